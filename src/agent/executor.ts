@@ -16,7 +16,7 @@ import {
 } from "../model/mod.ts";
 import { pidFilesOf, timeoutOf } from "./agent_traits.ts";
 import { Changes, haveOnlyBegun } from "./changes.ts";
-import { baseOf, metaOfClone } from "./clone_traits.ts";
+import { metaOfClone } from "./clone_traits.ts";
 import { conclude, concludeCancelled, type Conclusion } from "./conclusion.ts";
 import {
   givesWayTo,
@@ -46,7 +46,6 @@ import {
   isUnpromoted,
   keepDefinition,
   newRecord,
-  nextToEnd,
   type ResourceRecord,
 } from "./resource_record.ts";
 import type { ExecutorRules } from "./executor_rules.ts";
@@ -58,6 +57,8 @@ import {
   type SavedResources,
 } from "./resource_report.ts";
 import { PausedMonitors, type ResourceFilter } from "./paused_monitors.ts";
+import { nextReleaseActions } from "./release.ts";
+import type { StopStep } from "./stop_order.ts";
 import { Workload } from "./workload.ts";
 
 const PROBE: MonitorConfig = { interval: 0, depth: 0, role: null };
@@ -142,32 +143,13 @@ export class Executor {
     this.#begin(record, { action, meta });
   }
 
-  /**
-   * Stops all resources: addresses at once, for others may be about to take them; the rest from the
-   * end of its sequence, past what cannot be stopped. @returns true once nothing is left to stop.
-   */
-  release(sequences: readonly (readonly ResourceId[])[], spared: ResourceFilter): boolean {
-    const here = sequences.map((sequence) => sequence.flatMap((id) => this.#instancesOf(id)));
-    const ordered = new Set(here.flat());
-    const removed = [...this.#records.values()].filter((record) => !ordered.has(record));
-    const areDone = [...here, removed].map((sequence) =>
-      this.#releaseSequence(sequence.filter(({ id }) => !spared(id)))
-    );
-    return areDone.every(Boolean);
-  }
-
-  #instancesOf(id: ResourceId): readonly ResourceRecord[] {
-    const record = this.#records.get(id);
-    if (record !== undefined) return [record];
-    return [...this.#records.values()].filter((each) => baseOf(each.id) === id);
-  }
-
-  #releaseSequence(sequence: readonly ResourceRecord[]): boolean {
-    for (const record of nextToEnd(sequence)) {
-      const demotable = record.promoted && record.lastFailure?.action !== "demote";
-      this.#begin(record, { action: demotable ? "demote" : "stop", meta: {} });
+  /** Continues to stop all resources but the spared ones. @returns true once none is left to stop. */
+  release(order: readonly StopStep[], spared: ResourceFilter): boolean {
+    const records = [...this.#records.values()].filter(({ id }) => !spared(id));
+    for (const [record, action] of nextReleaseActions(order, records)) {
+      this.#begin(record, { action, meta: {} });
     }
-    return sequence.every(isAtRest);
+    return records.every(isAtRest);
   }
 
   /** Resources that run, may run, or are being started or stopped. */

@@ -22,3 +22,4 @@ export * from "./meaning.ts";
 export * from "./metadata.ts";
 export * from "./operation.ts";
 export { type ResourceSaved, SAVED_RESOURCES, type SavedResources } from "./resource_report.ts";
+export { stopOrder, type StopStep } from "./stop_order.ts";

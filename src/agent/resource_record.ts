@@ -6,7 +6,6 @@ import {
   type HistoryEntry,
   type Instant,
   type InstructionId,
-  isAddress,
   type Migration,
   type OperationFailures,
   type ResourceConfig,
@@ -109,21 +108,6 @@ export function busyWith(record: ResourceRecord): AgentAction | null {
 /** It does not run, or cannot be stopped, and no operation would change that. */
 export const isAtRest = (record: ResourceRecord): boolean =>
   (record.state === "stopped" || record.state === "stopFailed") && busyWith(record) === null;
-
-/**
- * What of a sequence that is given up is to end now: the last, and each address, which others may be
- * about to take while a service stops slowly.
- */
-export function nextToEnd(sequence: readonly ResourceRecord[]): readonly ResourceRecord[] {
-  const left = sequence.filter((record) => !isAtRest(record));
-  return left.filter((record) => record === left.at(-1) || bringsAddress(record))
-    .filter((record) => !["stop", "demote"].includes(busyWith(record) ?? ""));
-}
-
-function bringsAddress({ runningAs, config }: ResourceRecord): boolean {
-  const agent = (runningAs ?? config)?.agent;
-  return agent !== undefined && isAddress(agent);
-}
 
 /** It runs, may run, or is being started or stopped. */
 export function isActive(record: ResourceRecord): boolean {

@@ -4,7 +4,7 @@
  * Invariants: a node that nobody counts on releases all that it runs. While it releases, it coordinates
  * nothing and starts nothing.
  */
-import { baseOf, type Executor } from "../agent/mod.ts";
+import { baseOf, type Executor, stopOrder, type StopStep } from "../agent/mod.ts";
 import { isPair, LEASE_PART, type Membership } from "../membership/mod.ts";
 import {
   type ClusterConfig,
@@ -35,6 +35,7 @@ type Which = (id: ResourceId) => boolean;
 export class Lifecycle {
   #phase: Exclude<SenderPhase, "releasing"> = "starting";
   #releasing: Releasing | null = null;
+  #stopOrder: { readonly config: ClusterConfig; readonly steps: readonly StopStep[] } | null = null;
   #leaving = false;
   #panic: string | null = null;
 
@@ -88,7 +89,7 @@ export class Lifecycle {
 
   settle(config: ClusterConfig, units: readonly Unit[], now: Instant): readonly Event[] {
     const events = [...this.#releaseIfUnheard(config, units, now)];
-    if (this.#releasing !== null) events.push(...this.#continueRelease(units, now));
+    if (this.#releasing !== null) events.push(...this.#continueRelease(config, now));
     if (this.#releasing !== null) return events;
     if (this.#phase === "starting" && this.#knowsItsPeers(now)) this.#phase = "ready";
     return this.#leaving && this.#phase !== "left"
@@ -145,11 +146,10 @@ export class Lifecycle {
     return [{ kind: "releasing", why, resources }, ...steppedDown];
   }
 
-  #continueRelease(units: readonly Unit[], now: Instant): readonly Event[] {
-    const sequences = units.map((unit) => unit.members.map(({ id }) => id));
-    if (this.#releasing === null || !this.executor.release(sequences, this.#releasing.keeps)) {
-      return [];
-    }
+  #continueRelease(config: ClusterConfig, now: Instant): readonly Event[] {
+    if (this.#releasing === null) return [];
+    if (this.#stopOrder?.config !== config) this.#stopOrder = { config, steps: stopOrder(config) };
+    if (!this.executor.release(this.#stopOrder.steps, this.#releasing.keeps)) return [];
     const { since: start, mute } = this.#releasing;
     const took = since(start, now);
     this.#releasing = null;

@@ -10,6 +10,7 @@ import {
   type ResourceId,
   resourceId,
 } from "../../src/model/mod.ts";
+import { stopSequence } from "../../src/agent/stop_order.ts";
 import {
   type CloneTraits,
   Executor,
@@ -135,7 +136,7 @@ export class ExecutorRig {
   }
 
   release(...sequences: readonly (readonly ResourceId[])[]): boolean {
-    const done = this.executor.release(sequences, () => false);
+    const done = this.executor.release(sequences.flatMap(stopSequence), () => false);
     this.#drain();
     return done;
   }

@@ -1,5 +1,6 @@
 /** Resources that are not watched for a while. */
 import "../pure.ts";
+import { stopSequence } from "../../src/agent/stop_order.ts";
 import { assertEquals } from "@std/assert";
 import type { ResourceId } from "../../src/model/mod.ts";
 import { dummy, ERROR, ExecutorRig, NOT_RUNNING, OK } from "./executor_rig.ts";
@@ -75,8 +76,8 @@ Deno.test("what could not be stopped waits for its administrator as before", () 
 
 Deno.test("releasing spares what it is told to", () => {
   const rig = ExecutorRig.busy(A, B);
-  assertEquals(rig.executor.release([[A.id, B.id]], only(B.id)), false);
+  assertEquals(rig.executor.release(stopSequence([A.id, B.id]), only(B.id)), false);
   rig.tick(1).end(OK);
-  assertEquals(rig.executor.release([[A.id, B.id]], only(B.id)), true);
+  assertEquals(rig.executor.release(stopSequence([A.id, B.id]), only(B.id)), true);
   assertEquals(rig.executor.active(), [B.id]);
 });
