@@ -29,26 +29,60 @@ hostname >$root/etc/hostname
 echo "127.0.0.1 localhost $(hostname)" >$root/etc/hosts
 `;
 
+/**
+ * Runs "$@" in a new cgroup for the host whose directory is $0, and records it for the site's cleanup.
+ * Otherwise all hosts share one cgroup tree, and a unit contains the processes of every host.
+ */
+const IN_OWN_CGROUP = `
+site=$(dirname "$0")
+for tree in /sys/fs/cgroup /sys/fs/cgroup/unified /sys/fs/cgroup/systemd; do
+  [ -w $tree/cgroup.procs ] || continue
+  case $tree in */systemd) controller=name=systemd ;; *) controller= ;; esac
+  parent=$(sed -n "s/^[0-9]*:$controller://p" /proc/self/cgroup)
+  [ -d "$tree$parent" ] || parent=
+  cgroup=$tree$parent/$(basename "$site")-$$
+  mkdir -p "$cgroup" && echo "$cgroup" >>"$site/cgroups" && echo $$ >"$cgroup/cgroup.procs" || exit
+done
+exec "$@"
+`;
+
+/** The mount point of the site's shared directory on every host. */
+export const SHARED_MOUNT = "/mnt/lab";
+
 /** systemd-nspawn's exit status for it, under --keep-unit. */
 const REBOOT = 133;
 
 const WRITE = 'cat >"$0" && chmod "$1" "$0"';
 
 export class BootedHost extends ClusterNode {
-  #machine: Deno.ChildProcess | null = null;
+  /** Resolves when the host is off; a reboot does not resolve it. Null: the host is off. */
+  #running: Promise<void> | null = null;
+  #losingPower = false;
   #init = 0;
 
-  private constructor(ground: Ground) {
+  private constructor(ground: Ground, private readonly shared: string) {
     super(ground);
   }
 
   /** nNUMBER, switched off. */
   static async install(site: Site, number: number): Promise<BootedHost> {
-    return new BootedHost(await site.add({ name: `n${number}`, octet: number, script: DISK }));
+    const ground = await site.add({ name: `n${number}`, octet: number, script: DISK });
+    return new BootedHost(ground, site.shared);
+  }
+
+  get isOff(): boolean {
+    return this.#running === null;
+  }
+
+  /** The host's PID 1 in this machine's PID namespace; 0: there is none. */
+  get init(): number {
+    if (this.isOff) return 0;
+    if (!isInit(this.#init)) this.#init = processesIn(this.space.net).find(isInit) ?? 0;
+    return this.#init;
   }
 
   override get socket(): string {
-    return `/proc/${this.#init}/root/run/hb/hb.sock`;
+    return `/proc/${this.init}/root/run/hb/hb.sock`;
   }
 
   /** Its network, from outside. */
@@ -56,37 +90,46 @@ export class BootedHost extends ClusterNode {
     return this.ground.space;
   }
 
-  /** Power on, until systemd says that all has started. */
-  async boot(): Promise<void> {
-    this.#powerUp();
-    await this.booted();
+  /** Switches the host on, if it is off, and does not wait for the boot. */
+  switchOn(): void {
+    this.#running ??= this.#runUntilOff().finally(() => {
+      this.#running = null;
+      this.#losingPower = false;
+    });
   }
 
-  #powerUp(): void {
+  async #runUntilOff(): Promise<void> {
+    await this.mendSilently();
+    while (!this.#losingPower && (await this.#spawn().status).code === REBOOT) {
+      // The network namespace outlives a reboot, but a real host's addresses do not.
+      await this.forgetAddresses();
+    }
+  }
+
+  #spawn(): Deno.ChildProcess {
     const { space, room, name } = this.ground;
     const [program = "", ...args] = space.enter([
+      ...["sh", "-c", IN_OWN_CGROUP, room],
       "systemd-nspawn",
       "--quiet",
       `--directory=${room}/disk/root`,
       `--machine=${name}`,
       `--hostname=${name}`,
       `--network-namespace-path=/proc/${space.pid}/ns/net`,
+      `--bind-ro=${this.shared}:${SHARED_MOUNT}`,
       "--capability=all",
       "--register=no",
       "--keep-unit",
       "--console=pipe",
       "--boot",
     ]);
-    const machine = new Deno.Command(program, {
+    return new Deno.Command(program, {
       args,
       stdin: "null",
       stdout: "null",
       stderr: "null",
       detached: true,
     }).spawn();
-    this.#machine = machine;
-    // systemctl reboot ends it, and leaves the rest to whoever had started it.
-    machine.status.then(({ code }) => code === REBOOT ? this.#powerUp() : null);
   }
 
   /** Waits until it is up, also after it was told to boot again. */
@@ -96,8 +139,6 @@ export class BootedHost extends ClusterNode {
       `${this.name} has booted`,
       BOOT_WITHIN,
       async () => {
-        this.#init = this.#findInit();
-        if (this.#init === 0) return false;
         state = (await this.run("systemctl", "is-system-running")).output.trim();
         return state === "running" || state === "degraded";
       },
@@ -109,24 +150,40 @@ export class BootedHost extends ClusterNode {
   /** Power off: all its processes and cables in the same moment. @returns when. */
   async powerOff(): Promise<number> {
     const at = labNow();
+    if (this.isOff) return at;
+    this.#losingPower = true;
     const cut = this.cutSilently();
-    // The kernel ends what is left in a PID namespace when its PID 1 dies.
-    Deno.kill(this.#init, "SIGKILL");
-    // The addresses first: another host may take them within deadtime.
-    await Promise.all([cut, this.forgetAddresses()]);
-    await this.#machine?.status;
+    // A host that has only begun to boot has no PID 1 yet, so the kill is repeated.
+    const off = until(`${this.name} is off`, BOOT_WITHIN, () => {
+      this.#killInit();
+      return this.isOff;
+    });
+    // The addresses at once: another host may take them within deadtime.
+    await Promise.all([cut, this.forgetAddresses(), off]);
     return at;
   }
 
-  /** Power on again, on the same disk. */
-  async powerOn(): Promise<void> {
-    await this.mendSilently();
-    await this.boot();
+  /** The kernel ends what is left in a PID namespace when its PID 1 dies. */
+  #killInit(): void {
+    const { init } = this;
+    try {
+      if (init !== 0) Deno.kill(init, "SIGKILL");
+    } catch (cause) {
+      if (!(cause instanceof Deno.errors.NotFound)) throw cause;
+    }
   }
 
-  /** Any command on it, in all its namespaces. */
+  /** Switches the host on and waits until it has booted. The disk keeps its contents. */
+  async powerOn(): Promise<void> {
+    this.switchOn();
+    await this.booted();
+  }
+
+  /** Runs a command in all of the host's namespaces. Exits 255, like ssh, if the host is down. */
   async run(...argv: readonly string[]): Promise<Ended> {
-    return await run(this.#enter(argv));
+    const { init } = this;
+    if (init === 0) return { code: 255, output: `${this.name} is down` };
+    return await run(this.#enter(argv, init));
   }
 
   /** The same where failing is not expected. @throws {LabProblem} */
@@ -156,14 +213,9 @@ export class BootedHost extends ClusterNode {
     return (await this.run("journalctl", "--no-pager", "--lines=25", "--output=cat")).output;
   }
 
-  #enter(argv: readonly string[]): readonly string[] {
-    if (this.#init === 0) throw new LabProblem(`Cannot run ${argv[0]}: ${this.name} is off`);
-    return ["nsenter", "--target", String(this.#init), "--all", "--", ...argv];
-  }
-
-  /** Its PID 1 as this machine counts it; 0: there is none. */
-  #findInit(): number {
-    return processesIn(this.space.net).find(isInit) ?? 0;
+  #enter(argv: readonly string[], init: number = this.init): readonly string[] {
+    if (init === 0) throw new LabProblem(`Cannot run ${argv[0]}: ${this.name} is off`);
+    return ["nsenter", "--target", String(init), "--all", "--", ...argv];
   }
 }
 

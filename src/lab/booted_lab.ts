@@ -1,8 +1,9 @@
 /** Hosts that boot, and a client on their network. */
-import { BootedHost } from "./booted_host.ts";
+import { BootedHost, SHARED_MOUNT } from "./booted_host.ts";
 import { Holding } from "./holding.ts";
 import type { Namespace } from "./namespace.ts";
 import type { HbCommand } from "./part.ts";
+import { type Outlet, PowerSwitch } from "./power_switch.ts";
 import { Probe } from "./probe.ts";
 import { addClient, Site } from "./site.ts";
 
@@ -29,7 +30,7 @@ export class BootedLab {
       for (let number = 1; number <= count; number += 1) {
         hosts.push(await BootedHost.install(site, number));
       }
-      await Promise.all(hosts.map((host) => host.boot()));
+      await Promise.all(hosts.map((host) => host.powerOn()));
       return new BootedLab(site, hosts, client, hb);
     } catch (cause) {
       await site.close();
@@ -42,6 +43,14 @@ export class BootedLab {
     const probe = new Probe(this.client, this.hb, address);
     this.#parts.push(probe);
     return probe;
+  }
+
+  /** A fence device until the lab is closed. Its command needs `hb install` on the calling host. */
+  async powerSwitch(outlets: readonly Outlet[]): Promise<PowerSwitch> {
+    const hb: HbCommand = ["/usr/local/bin/hb"];
+    const installed = await PowerSwitch.install(outlets, this.site.shared, hb, SHARED_MOUNT);
+    this.#parts.push(installed);
+    return installed;
   }
 
   /** Watches what every host's kernel holds until the lab is closed. */

@@ -49,6 +49,10 @@ export class LabNode extends ClusterNode {
     return `/proc/${this.space.pid}/root`;
   }
 
+  get isOff(): boolean {
+    return this.processes().length === 0;
+  }
+
   override get socket(): string {
     return `${this.root}/run/hb/hb.sock`;
   }

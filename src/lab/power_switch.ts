@@ -4,7 +4,6 @@
  * it unless a test says so.
  */
 import { LabProblem } from "./command.ts";
-import type { LabNode } from "./lab_node.ts";
 import { type HbCommand, partArguments, partCommand } from "./part.ts";
 import { labNow } from "./until.ts";
 
@@ -15,6 +14,14 @@ export interface SwitchCall {
   readonly at: number;
   readonly action: string;
   readonly node: string;
+}
+
+/** A node as the switch controls it. */
+export interface Outlet {
+  readonly name: string;
+  readonly isOff: boolean;
+  crash(): Promise<unknown>;
+  powerOn(): Promise<unknown>;
 }
 
 const DONE = 0;
@@ -38,7 +45,7 @@ export class PowerSwitch {
   readonly #visitors = new Set<Deno.UnixConn>();
 
   private constructor(
-    private readonly nodes: readonly LabNode[],
+    private readonly nodes: readonly Outlet[],
     /** What a node is to call, with an action and a node's name. */
     readonly command: string,
     private readonly listener: Deno.UnixListener,
@@ -46,17 +53,18 @@ export class PowerSwitch {
     void this.#serve();
   }
 
-  /** Its files are in `room`. */
+  /** Its files are in `room`, which the nodes see as `mountPoint`. */
   static async install(
-    nodes: readonly LabNode[],
+    nodes: readonly Outlet[],
     room: string,
     hb: HbCommand,
+    mountPoint: string = room,
   ): Promise<PowerSwitch> {
     const path = `${room}/power.sock`;
-    const command = `${room}/power`;
-    const words = partCommand(hb, "power", [path, "$1", "$2"]).map(quoted).join(" ");
-    await Deno.writeTextFile(command, `#!/bin/sh\nexec ${words}\n`, { mode: 0o755 });
-    return new PowerSwitch(nodes, command, Deno.listen({ transport: "unix", path }));
+    const words = partCommand(hb, "power", [`${mountPoint}/power.sock`, "$1", "$2"]).map(quoted)
+      .join(" ");
+    await Deno.writeTextFile(`${room}/power`, `#!/bin/sh\nexec ${words}\n`, { mode: 0o755 });
+    return new PowerSwitch(nodes, `${mountPoint}/power`, Deno.listen({ transport: "unix", path }));
   }
 
   end(): Promise<void> {
@@ -91,7 +99,7 @@ export class PowerSwitch {
     if (action === "monitor") return DONE;
     const node = this.nodes.find((each) => each.name === name);
     if (node === undefined) throw new LabProblem(`Cannot switch ${name}: there is no such node`);
-    const isOff = node.processes().length === 0;
+    const { isOff } = node;
     switch (action) {
       case "status":
         return isOff ? IS_OFF : DONE;

@@ -32,6 +32,11 @@ export class Site {
     private readonly networks: readonly Network[],
   ) {}
 
+  /** A directory that every booted host can read. */
+  get shared(): string {
+    return `${this.room}/shared`;
+  }
+
   static async open(networkCount: number): Promise<Site> {
     const room = await Deno.makeTempDir({ prefix: "hb-lab-" });
     const outside = await Namespace.outermost(FAREWELL, [room]);
@@ -45,7 +50,9 @@ export class Site {
         `link add name ${bridge} type bridge\nlink set ${bridge} up\n`,
       );
     }
-    return new Site(room, outside, networks);
+    const site = new Site(room, outside, networks);
+    await Deno.mkdir(site.shared);
+    return site;
   }
 
   async add({ name, octet, script = "", networks: count }: Plot): Promise<Ground> {
@@ -80,7 +87,7 @@ export const addClient = async (site: Site): Promise<Namespace> =>
 
 /**
  * Run when the site closes or its process dies: kills what runs in its namespaces until nothing
- * does, then removes its files.
+ * does, then removes its cgroups and files.
  */
 const FAREWELL = `
 killed=1
@@ -92,6 +99,12 @@ while [ $killed = 1 ]; do
     kill -9 \${process#/proc/} 2>/dev/null && killed=1
   done
 done
+[ -e "$1/cgroups" ] && while read -r cgroup; do
+  for attempt in 1 2 3 4 5; do
+    find "$cgroup" -depth -type d -delete 2>/dev/null && break
+    sleep 0.2
+  done
+done <"$1/cgroups"
 umount "$1"/*.net
 rm -rf "$1"
 `;
