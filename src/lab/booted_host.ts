@@ -209,6 +209,13 @@ export class BootedHost extends ClusterNode {
     return await this.run("hb", ...args);
   }
 
+  /** The journal of all boots. It is read from the disk, so the host may be off. */
+  async journal(): Promise<string> {
+    const directory = `--directory=${this.ground.room}/disk/root/var/log/journal`;
+    const argv = ["journalctl", directory, "--no-pager", "--utc", "--output=short-precise"];
+    return (await run(this.space.enter(argv))).output;
+  }
+
   protected override async log(): Promise<string> {
     return (await this.run("journalctl", "--no-pager", "--lines=25", "--output=cat")).output;
   }

@@ -3,8 +3,10 @@
  * at keepalive 200 ms and deadtime 1 s. Prints a table beside its peers' figures, measured on the
  * same scenarios; asserts nothing. `deno task bench side-by-side [ROUNDS]` runs the peers, too, and
  * `deno task bench overload [MINUTES]` tries short deadtimes on a host that is busy.
+ * `deno task bench baseline EXECUTABLE [ROUNDS]` compares with another hb on booted hosts.
  */
 import { type HbCommand, labProblem } from "../../src/lab/mod.ts";
+import { againstBaseline } from "./against_baseline.ts";
 import { idle } from "./idle.ts";
 import { CASES } from "./cases.ts";
 import { longestStages, scheduling, simulating } from "./scheduler.ts";
@@ -21,7 +23,11 @@ if (problem !== null) {
   console.error(`Cannot measure: ${problem}.`);
   Deno.exit(1);
 }
-const [first, second] = Deno.args;
+const [first, second, third = ROUNDS] = Deno.args;
+if (first === "baseline" && second !== undefined && Number(third) >= 1) {
+  await againstBaseline(HB, second, Number(third), note);
+  Deno.exit(0);
+}
 if (first === "side-by-side") {
   await sideBySide(HB, Number(second ?? ROUNDS), note);
   Deno.exit(0);
@@ -32,7 +38,10 @@ if (first === "overload") {
 }
 const rounds = Number(first ?? ROUNDS);
 if (!(rounds >= 1)) {
-  console.error("Usage: deno task bench [ROUNDS | side-by-side [ROUNDS] | overload [MINUTES]]");
+  console.error(
+    "Usage: deno task bench [ROUNDS | side-by-side [ROUNDS] | overload [MINUTES] | " +
+      "baseline EXECUTABLE [ROUNDS]]",
+  );
   Deno.exit(2);
 }
 const rows: Row[] = [];

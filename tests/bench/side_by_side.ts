@@ -19,7 +19,7 @@ const BOUND = 60_000;
 /** Quiet before and after an event, so that a gap is the event's own. */
 const QUIET = 2000;
 
-interface Gaps {
+export interface Gaps {
   readonly planned: number;
   readonly crash: number;
 }
@@ -43,7 +43,7 @@ async function play(hb: HbCommand, { setUp }: Contender): Promise<Gaps> {
 }
 
 /** Who serves, once that has not changed for a while. */
-const server = (probe: Probe): Promise<string> =>
+export const server = (probe: Probe): Promise<string> =>
   until("one node serves", BOUND, () => {
     const from = probe.last?.from ?? null;
     const isQuiet = (probe.answers.at(0)?.at ?? Infinity) < labNow() - QUIET &&
@@ -51,7 +51,11 @@ const server = (probe: Probe): Promise<string> =>
     return isQuiet ? from : null;
   });
 
-async function gapOf(probe: Probe, then: string, event: () => Promise<unknown>): Promise<number> {
+export async function gapOf(
+  probe: Probe,
+  then: string,
+  event: () => Promise<unknown>,
+): Promise<number> {
   const began = labNow();
   const done = event();
   await until(`${then} serves`, BOUND, () => probe.firstFrom(then, began) !== null);
@@ -83,8 +87,15 @@ export async function sideBySide(
     }
   }
   note("");
+  printGaps([...found].map(([{ name }, gaps]) => ({ name, gaps })), rounds);
+}
+
+export function printGaps(
+  results: readonly { name: string; gaps: readonly Gaps[] }[],
+  rounds: number,
+): void {
   console.log("| median (least–most) | planned | crash |\n| --- | --- | --- |");
-  for (const [{ name }, gaps] of found) {
+  for (const { name, gaps } of results) {
     const [planned, crash] = (["planned", "crash"] as const)
       .map((what) => spread(gaps.map((one) => one[what]), rounds));
     console.log(`| ${name} | ${planned} | ${crash} |`);

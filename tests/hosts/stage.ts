@@ -10,6 +10,7 @@ import {
   until,
 } from "../../src/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, HB, UNIT } from "../e2e/scenario.ts";
+import { installCluster } from "./install_cluster.ts";
 
 export interface Hosts {
   readonly n1: BootedHost;
@@ -74,24 +75,21 @@ export const failuresOf = async (hosts: Pick<Hosts, "n2">): Promise<number | und
   (await serviceOn1(hosts))?.failcount;
 
 /** The README's steps, on hosts that have nothing but nginx. */
-async function setUp(hosts: readonly BootedHost[], cluster: Partial<LabCluster>): Promise<void> {
+export async function setUp(
+  hosts: readonly BootedHost[],
+  cluster: Partial<LabCluster>,
+  executable: string = HB[0],
+): Promise<void> {
   const file = clusterFile({
     nodes: hosts.map(({ name }) => name),
     room: "/etc/hb",
     groups: [{ name: UNIT, address: ADDRESS, agent: "systemd:nginx", prefer: ["n1"] }],
     ...cluster,
   });
-  let keys = "";
   for (const host of hosts) {
-    await host.copy(HB[0], "/root/hb", 0o755);
-    await host.shell("/root/hb install && rm /root/hb");
-    if (keys === "") keys = await host.shell("hb keygen");
-    await host.write("/etc/hb/keys", keys, 0o600);
-    await host.write("/etc/hb/cluster.toml", file, 0o640);
     await host.write("/etc/nginx/sites-available/default", pageOf(host.name));
-    await host.shell("hb check /etc/hb/cluster.toml");
   }
-  await Promise.all(hosts.map((host) => host.shell("systemctl enable --now hb")));
+  await installCluster(hosts, executable, file);
 }
 
 const pageOf = (name: string): string =>

@@ -1,0 +1,49 @@
+/**
+ * `deno task bench baseline EXECUTABLE [ROUNDS]`: the client's downtime with the README's two-node
+ * nginx set-up on booted hosts. The executables alternate, so that load affects both equally.
+ */
+import { type BootedHost, BootedLab, bootProblem, type HbCommand } from "../../src/lab/mod.ts";
+import { giveUp } from "../../tools/command.ts";
+import { ADDRESS, UNIT } from "../e2e/scenario.ts";
+import { bothSee, setUp } from "../hosts/stage.ts";
+import { gapOf, type Gaps, printGaps, server } from "./side_by_side.ts";
+
+async function measure(hb: HbCommand, executable: string): Promise<Gaps> {
+  const lab = await BootedLab.open(hb, 2);
+  try {
+    const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
+    await setUp(lab.hosts, {}, executable);
+    await bothSee({ n1, n2 }, "n1");
+    const probe = lab.probe(ADDRESS);
+    await server(probe);
+    const planned = await gapOf(probe, "n2", () => n1.shell(`hb move ${UNIT} n2`));
+    const crash = await gapOf(probe, "n1", () => n2.powerOff());
+    return { planned, crash };
+  } finally {
+    await lab.close();
+  }
+}
+
+export async function againstBaseline(
+  hb: HbCommand,
+  baseline: string,
+  rounds: number,
+  note: (text: string) => void,
+): Promise<void> {
+  const problem = await bootProblem();
+  if (problem !== null) giveUp(`Cannot boot hosts: ${problem}`);
+  const path = await Deno.realPath(baseline).catch(() => giveUp(`No such file: ${baseline}`));
+  const results = [
+    { name: "dist/hb", executable: hb[0], gaps: [] as Gaps[] },
+    { name: "baseline", executable: path, gaps: [] as Gaps[] },
+  ];
+  for (let round = 1; round <= rounds; round += 1) {
+    for (const { name, executable, gaps } of round % 2 === 1 ? results : results.toReversed()) {
+      note(`${name}: ${round} of ${rounds}`);
+      gaps.push(await measure(hb, executable));
+    }
+  }
+  note("");
+  console.log("Client downtime for hb move (planned) and a power loss (crash); deadtime 1 s\n");
+  printGaps(results, rounds);
+}

@@ -1,0 +1,20 @@
+/** The README's installation steps on booted hosts. */
+import type { BootedHost } from "../../src/lab/mod.ts";
+
+/** Installs `executable` with `file` as cluster.toml, and starts hb on all hosts. */
+export async function installCluster(
+  hosts: readonly BootedHost[],
+  executable: string,
+  file: string,
+): Promise<void> {
+  let keys = "";
+  for (const host of hosts) {
+    await host.copy(executable, "/root/hb", 0o755);
+    await host.shell("/root/hb install && rm /root/hb");
+    if (keys === "") keys = await host.shell("hb keygen");
+    await host.write("/etc/hb/keys", keys, 0o600);
+    await host.write("/etc/hb/cluster.toml", file, 0o640);
+    await host.shell("hb check /etc/hb/cluster.toml");
+  }
+  await Promise.all(hosts.map((host) => host.shell("systemctl enable --now hb")));
+}
