@@ -5,11 +5,13 @@ import {
   type NodeName,
   type NodeReport,
   type ResourceId,
+  type Settings,
 } from "../model/mod.ts";
 import type { Blocked, ReportMessage } from "../wire/mod.ts";
 
 interface Known {
   readonly report: NodeReport;
+  readonly settings: Settings;
   readonly blocked: readonly Blocked[];
   readonly pending: readonly FencePending[];
 }
@@ -35,7 +37,10 @@ export class Reports {
     );
     const fencing = report.fencing ?? known?.fencing ?? NO_FENCING_REPORT;
     const whole = { ...report, attributes, fencing, resources };
-    this.#known.set(from, { report: whole, blocked, pending });
+    // A partial report carries the settings only if they have changed.
+    const isUnchanged = base > 0 && Object.keys(message.settings).length === 0;
+    const settings = isUnchanged ? this.settingsOf(from) : message.settings;
+    this.#known.set(from, { report: whole, settings, blocked, pending });
     return true;
   }
 
@@ -52,6 +57,11 @@ export class Reports {
   current(node: NodeName, generation: number, version: number): NodeReport | null {
     const report = this.of(node);
     return report?.generation === generation && report.version >= version ? report : null;
+  }
+
+  /** The runtime settings that the node had when it sent its report. */
+  settingsOf(node: NodeName): Settings {
+    return this.#known.get(node)?.settings ?? {};
   }
 
   pendingBy(node: NodeName): readonly FencePending[] {

@@ -4,6 +4,7 @@
  */
 import type { NoQuorumPolicy } from "./cluster.ts";
 import type { NodeName, ResourceId, UnitName } from "./names.ts";
+import type { Millis } from "./time.ts";
 import type { OneOf } from "./one_of.ts";
 import type { NodeState } from "./node_state.ts";
 
@@ -72,7 +73,9 @@ interface WaitingReasons {
   needed: { resource: ResourceId; by: ResourceId; node: NodeName };
   active: { resource: ResourceId; node: NodeName };
   /** The plans would lead back to the present state, and begin again. */
-  circle: { unit: UnitName };
+  cycle: { unit: UnitName; retryAfter: Millis };
+  /** The final check has rejected an action, because the resource may be active on `node`. */
+  unsafePlan: { action: string; node: NodeName };
 }
 
 /** Why a resource cannot run on a node. */

@@ -1,5 +1,6 @@
 /** The words for every reason: a clause that can stand after "because" or a colon. */
 import type { Reason } from "./reason.ts";
+import { formatMillis } from "./time.ts";
 
 export const reasonText = (reason: Reason): string =>
   (WORDS[reason.kind] as (reason: Reason) => string)(reason);
@@ -43,7 +44,13 @@ const WORDS: {
     `${resource} waits until ${other} has left ${node}`,
   needed: ({ by, node, resource }) => `${by} still runs on ${node}, and needs ${resource}`,
   active: ({ resource, node }) => `${resource} is still active on ${node}`,
-  circle: ({ unit }) => `${unit} stays as it is: what is planned for it leads back to this`,
+  cycle: ({ unit, retryAfter }) =>
+    `scheduling cycle: the actions for ${unit} undo each other, so hb pauses them for ${
+      formatMillis(retryAfter)
+    }. Check its constraints and scores with: hb explain ${unit}. To retry now, run: hb cleanup ${unit}`,
+  unsafePlan: ({ action, node }) =>
+    `unsafe action withheld: ${action} conflicts with a possible instance on ${node}. ` +
+    "This is a bug in hb; collect the details with: hb report",
   standing: ({ node, standing }) => `${node} ${STANDINGS[standing]}`,
   otherConfig: ({ node }) => `${node} has another configuration`,
   failures: ({ resource, node, count, threshold }) =>

@@ -107,6 +107,7 @@ export class Coordination {
       nodes,
       cutOffFor: (name: NodeName) =>
         name === self ? view.cutOffFor : reports.of(name)?.cutOffFor ?? null,
+      settingsOf: (name: NodeName) => name === self ? view.settings : reports.settingsOf(name),
       leaving: phase === "leaving" || phase === "left",
     };
   }

@@ -8,6 +8,7 @@
 import {
   assert,
   type ClusterConfig,
+  earliest,
   type Epoch,
   type Event,
   type Instant,
@@ -28,6 +29,7 @@ import {
 import { type Action, type Blocked, nextInput, type Placement } from "../scheduler/mod.ts";
 import { type Limits, Notices, Orders } from "../transition/mod.ts";
 import type { Order } from "../wire/mod.ts";
+import { type CleanupView, CleanupWait } from "./cleanup_wait.ts";
 import {
   CoordinatorFencing,
   type CoordinatorFencingView,
@@ -45,7 +47,8 @@ import {
 } from "./picture.ts";
 import { SeenResources } from "./seen_resources.ts";
 
-export interface CoordinatorView extends PictureSources, Omit<CoordinatorFencingView, "fencing"> {
+export interface CoordinatorView
+  extends PictureSources, CleanupView, Omit<CoordinatorFencingView, "fencing"> {
   readonly units: readonly Unit[];
   readonly nodes: readonly SeenNode[];
   readonly cutOffFor: (node: NodeName) => number | null;
@@ -73,6 +76,7 @@ export class Coordinator {
   /** Since when each unit has been blocked. */
   readonly #waitingSince = new Map<UnitName, Instant>();
   readonly #planner = new Planner();
+  readonly #cleanups = new CleanupWait();
   readonly #seen = new SeenResources();
   readonly fencing: CoordinatorFencing;
 
@@ -105,7 +109,7 @@ export class Coordinator {
 
   /** When the plan goes on though nothing has changed. */
   deadline(now: Instant): Instant {
-    return this.#planner.deadline(now);
+    return earliest(this.#planner.deadline(now), this.#cleanups.deadline(now));
   }
 
   confirm(node: NodeName, resources: NodeReport["resources"]): void {
@@ -150,7 +154,9 @@ export class Coordinator {
     const { settings, ended } = this.fencing.conclude({ ...view, settings: asked }, now);
     const known = { ...view, settings };
     const basis = this.#basisOf(known);
-    const transition = this.#planner.plan(
+    if (this.#cleanups.hasNewRequest(settings, nodes)) this.#planner.retryNow(now);
+    const isHeld = this.#cleanups.holds(view, nodes, view.config.deadtime, now);
+    const transition = isHeld ? null : this.#planner.plan(
       basis,
       () => nextInput(this.last, pictureOf(known, nodes, this.memory)),
       now,

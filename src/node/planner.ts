@@ -5,6 +5,9 @@
 import { type Instant, later, type Millis, NEVER } from "../model/mod.ts";
 import {
   hasChangedOutside,
+  isPaused,
+  retried,
+  retryDelay,
   schedule,
   type ScheduleInput,
   scheduleInStages,
@@ -57,6 +60,8 @@ export class Planner {
   #next = -Infinity as Instant;
   /** The next plan is due at `#next`. */
   #waits = false;
+  /** When a plan that is paused because of a cycle is tried again. */
+  #retryAt: Instant = NEVER;
 
   get last(): Planned | null {
     return this.#last;
@@ -65,7 +70,7 @@ export class Planner {
   /** When to call `plan` again though nothing has changed. */
   deadline(now: Instant): Instant {
     if (this.#planning !== null) return later(now, 1);
-    const due = this.#waits ? this.#next : NEVER;
+    const due = this.#waits ? this.#next : this.#retryAt;
     // If it is due already, the coordinator still waits for nodes to join, and plans once they have.
     return due > now ? due : NEVER;
   }
@@ -92,7 +97,8 @@ export class Planner {
   /** The plan for what is known now; null: it is not finished yet, or waits. */
   plan(basis: Basis, input: () => ScheduleInput, now: Instant): Transition | null {
     this.#waits = false;
-    if (this.#last !== null && isSame(basis, this.#basis)) {
+    const isRetry = now >= this.#retryAt;
+    if (this.#last !== null && !isRetry && isSame(basis, this.#basis)) {
       this.#planning = null;
       return this.#last.transition;
     }
@@ -108,12 +114,17 @@ export class Planner {
       this.#planning = null;
     } else if (this.#mustWait(now)) return null;
     this.#begun += 1;
-    const known = input();
+    const known = isRetry ? retried(input()) : input();
     if (sizeOf(known) < STAGED_FROM || this.#begun > MOST_BEGINNINGS) {
       return this.#finish(basis, known, schedule(known), now);
     }
     this.#planning = { basis, input: known, stages: scheduleInStages(known), made: null };
     return null;
+  }
+
+  /** Ends the pause after a cycle early. */
+  retryNow(now: Instant): void {
+    if (this.#retryAt !== NEVER) this.#retryAt = now;
   }
 
   /** Orders of the last plan have begun, which it has counted on. */
@@ -132,6 +143,8 @@ export class Planner {
     this.#next = size < BURSTS_FROM
       ? now
       : Math.max(later(now, BURST), later(this.#paidAt, -MOST_OWED)) as Instant;
+    if (!isPaused(transition)) this.#retryAt = NEVER;
+    else if (this.#retryAt === NEVER) this.#retryAt = later(now, retryDelay(input));
     this.#basis = basis;
     this.#last = { input, transition };
     this.#planning = null;

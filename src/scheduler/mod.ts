@@ -33,7 +33,7 @@
  *
  * Invariants: each plan is made from all that is known, and only its targets outlast it
  * (`nextInput`). A resource that runs well moves only to a node where it then stays. Nothing starts
- * where it may still run elsewhere; `live/guard.ts` looks once more before orders are given.
+ * where it may still run elsewhere; `live/final_check.ts` verifies that on the finished plan.
  * `blocked` has the reason for everything that is not done. The order of nodes and resources in the
  * input decides only ties. `tests/scheduler/verify.ts` checks plans by these rules.
  *
@@ -46,8 +46,11 @@ export {
   type Instance,
   instancesIn,
   isMultipleActive,
+  isPaused,
   type MadePlan,
   nextInput,
+  retried,
+  retryDelay,
   schedule,
   type ScheduleInput,
   scheduleInStages,

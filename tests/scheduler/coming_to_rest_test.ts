@@ -10,13 +10,7 @@ import {
   unitName,
   unitsOf,
 } from "../../src/model/mod.ts";
-import {
-  type MadePlan,
-  nextInput,
-  schedule,
-  type ScheduleInput,
-  type Transition,
-} from "../../src/scheduler/mod.ts";
+import { schedule, type ScheduleInput } from "../../src/scheduler/mod.ts";
 import { runs } from "../fuzz.ts";
 import { drawCluster } from "./drawn_cluster.ts";
 import { carryOut } from "./carry_out.ts";
@@ -120,48 +114,4 @@ Deno.test("a resource that the next plan would stop is not started, and the stat
     [["c would have to be stopped again", false]],
   );
   carryOut(input, []);
-});
-
-/** The group prefers n2, and runs on n1. */
-const WHOLE = readStory([
-  "group web: vip nginx prefer n2",
-  "auto_failback",
-  "n1: vip nginx",
-  "n2:",
-]);
-
-/** The same cluster with its nodes in another state. */
-const stateOf = (...nodes: readonly string[]): ScheduleInput => ({
-  ...WHOLE,
-  nodes: readStory(["group web: vip nginx prefer n2", ...nodes]).nodes,
-});
-const HALF = stateOf("n1: vip", "n2:");
-
-/** The plan for the last of these states; the coordinator has made one for each. */
-const planThrough = (states: readonly ScheduleInput[]): Transition =>
-  states.reduce<MadePlan | null>((last, state) => {
-    const input = nextInput(last, state);
-    return { input, transition: schedule(input) };
-  }, null)?.transition as Transition;
-
-Deno.test("a cluster whose plans lead in a circle stays where most runs, and says why", () => {
-  assertEquals(planThrough([WHOLE, HALF]).actions.length > 0, true);
-  const { actions, blocked } = planThrough([WHOLE, HALF, WHOLE]);
-  assertEquals(actions, []);
-  assertEquals(
-    blocked.map(({ unit, reason, passing }) => [unit as string, reasonText(reason), passing]),
-    [
-      ["web", "web stays as it is: what is planned for it leads back to this", false],
-    ],
-  );
-});
-
-Deno.test("a change from outside is no circle", () => {
-  const gone = stateOf("n1: vip", "n2 offline");
-  const passing = stateOf("n1: vip", "n2 pending");
-  const failed = stateOf("n1: vip nginx=failed 1", "n2:");
-  for (const between of [[gone], [passing, gone, passing], [failed]]) {
-    const { actions } = planThrough([WHOLE, HALF, ...between, WHOLE]);
-    assertEquals(actions.length > 0, true);
-  }
 });

@@ -1,5 +1,6 @@
 /** The parts of a picture, and of a plan's input, that most tests have no need to set. */
 import { NO_WISHES } from "../../src/model/mod.ts";
+import { NO_HISTORY } from "../../src/scheduler/live/schedule_input.ts";
 
 export const DEFAULT_PICTURE = {
   coordinator: null,
@@ -13,7 +14,7 @@ export const DEFAULT_PICTURE = {
   announce: [],
   lastHolders: {},
   targets: [],
-  pastStates: [],
+  history: NO_HISTORY,
   shortLived: [],
 } as const;
 

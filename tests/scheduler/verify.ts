@@ -33,6 +33,9 @@ import {
 export function verify(transition: Transition, input: ScheduleInput): readonly string[] {
   const plan = new Plan(transition.actions);
   return [
+    ...transition.blocked.flatMap(({ reason }) =>
+      reason.kind === "unsafePlan" ? `the final check rejected ${reason.action}` : []
+    ),
     ...(plan.byId.size === transition.actions.length ? [] : ["an action is there twice"]),
     ...transition.actions.flatMap((action) => dangling(action, plan)),
     ...(isCyclic(plan) ? ["the actions wait for each other in a circle"] : []),

@@ -2,9 +2,6 @@
  * The input for the plan after the last one. A plan is made anew after every step. Half way another node
  * may look better than before. So the targets of the last plan hold until they are reached, or until
  * something changes from outside.
- *
- * The states that plans have led through are kept too. If one comes again, plans lead in a circle. Then
- * the cluster stays in that state of the circle in which most runs.
  */
 import { baseOf } from "../../agent/mod.ts";
 import {
@@ -15,15 +12,9 @@ import {
   type ResourceReport,
 } from "../../model/mod.ts";
 import type { Transition } from "../transition_plan.ts";
-import { carriedOut, isAtRest, placesOf, servicesOn } from "./carried_out.ts";
-import { type Instance, instancesIn } from "./configured_input.ts";
-import {
-  firstInput,
-  type PastState,
-  type ScheduleInput,
-  type StateSummary,
-  type Target,
-} from "./schedule_input.ts";
+import { carriedOut, isAtRest, placesOf } from "./carried_out.ts";
+import { continuedHistory, isPaused, newHistory } from "./cycles.ts";
+import { firstInput, type ScheduleInput, type Target } from "./schedule_input.ts";
 
 /** A plan, and the input that it was made from. */
 export interface MadePlan {
@@ -35,19 +26,19 @@ export interface MadePlan {
 export function nextInput(last: MadePlan | null, picture: ClusterPicture): ScheduleInput {
   const next = firstInput(picture);
   if (last === null || hasChangedOutside(last.input, next)) {
-    return { ...next, pastStates: withStateOf(next, []) };
+    return { ...next, history: newHistory(next) };
   }
   const { input, transition } = last;
   const isResting = isAtRest(transition);
   // Only something from outside, a date for example, leads away from a state with nothing to do.
-  const isNewStart = isResting && !isBestOfCircle(input);
+  const isNewStart = isResting && !isPaused(transition) && input.history.pending.length === 0;
   // An instance that has just started may be the best one to promote: its score is judged anew.
   const isJudgedAnew = isResting ||
     !input.nodes.every((node, at) => hasSameAttributes(node, next.nodes[at]));
   return {
     ...next,
     targets: isJudgedAnew ? [] : targetsAfter(last),
-    pastStates: withStateOf(next, isNewStart ? [] : input.pastStates),
+    history: isNewStart ? newHistory(next) : continuedHistory(input.history, transition, next),
   };
 }
 
@@ -117,62 +108,3 @@ const hasNews = (before: Reports, now: Reports): boolean =>
   });
 
 const NEWS: ReadonlySet<ResourceReport["state"]> = new Set(["failed", "stopFailed", "unknown"]);
-
-/** A longer circle is not found. */
-const MOST_STATES = 1000;
-
-/** The past states with that of `input`, which is not there twice in a row. */
-function withStateOf(input: ScheduleInput, past: readonly PastState[]): readonly PastState[] {
-  const last = past.at(-1) ?? null;
-  const now = stateOf(input, last);
-  return last?.hash === now.hash ? past : [...past.slice(-MOST_STATES), now];
-}
-
-/** Whether the cluster has come round in a circle, to the state of it in which most runs. */
-export function isBestOfCircle({ pastStates }: ScheduleInput): boolean {
-  const now = pastStates.at(-1);
-  if (now === undefined) return false;
-  const before = pastStates.findLastIndex(({ hash }, at) =>
-    at < pastStates.length - 1 && hash === now.hash
-  );
-  return before >= 0 && pastStates.slice(before).every(({ services }) => services <= now.services);
-}
-
-/** A node that says nothing for a moment is as it was. */
-function stateOf({ config, nodes }: ScheduleInput, last: PastState | null): PastState {
-  const instances = instancesIn(config);
-  const byNode = new Map(nodes.map((node) => {
-    const before = node.resources === null ? last?.nodes.get(node.name) : undefined;
-    return [node.name, before ?? summaryOf(node, instances)] as const;
-  }));
-  const all = [...byNode.values()];
-  return {
-    nodes: byNode,
-    hash: hashOf(all.map(({ hash }) => String(hash))),
-    services: all.reduce((sum, { services }) => sum + services, 0),
-  };
-}
-
-function summaryOf(node: NodePicture, instances: readonly Instance[]): StateSummary {
-  const told = instances.map(({ resource: { id } }) => {
-    const report = node.resources?.[id];
-    return `${report?.state} ${report?.promoted} ${report?.migration?.kind} ${report?.definition}`;
-  });
-  return {
-    hash: hashOf([...told, JSON.stringify(node.attributes)]),
-    services: servicesOn(node, instances),
-  };
-}
-
-/** Two FNV-1a hashes of 32 bits with different beginnings, as one number of 53 bits. */
-function hashOf(texts: readonly string[]): number {
-  let [high, low] = [0x811c9dc5, 0x01000193];
-  for (const text of texts) {
-    for (let at = 0; at <= text.length; at += 1) {
-      const code = at === text.length ? 0xffff : text.charCodeAt(at);
-      high = Math.imul(high ^ code, 0x01000193);
-      low = Math.imul(low ^ code, 0x01000193);
-    }
-  }
-  return (high >>> 11) * 2 ** 32 + (low >>> 0);
-}

@@ -4,18 +4,19 @@ import type { NodeName, ResourceId, UnitName } from "../../model/mod.ts";
 import type { Obstacle } from "../input.ts";
 import { drain, runInStages } from "../run.ts";
 import type { Action, Blocked, Transition } from "../transition_plan.ts";
+import { filterActions, type Separated } from "./action_filter.ts";
 import { ActionReasons } from "./action_reasons.ts";
 import { blockedUnits } from "./blocked.ts";
 import { isAtRest, isNotice } from "./carried_out.ts";
 import { copiesIn, overlappingUnits, withoutCopies } from "./copies.ts";
 import { withoutCircularMigrations, withoutWaitingInstances } from "./corrected_input.ts";
+import { isBestOfCycle, retryDelay } from "./cycles.ts";
 import { blockedByFencing, fencesOf } from "./fencing.ts";
-import { guard, type Separated } from "./guard.ts";
+import { finalCheck } from "./final_check.ts";
 import { withHandOvers } from "./hand_over.ts";
 import { shortLivedIn, targetsToStay } from "./lasting_plan.ts";
-import { liveInput } from "./live_input.ts";
+import { type LiveInput, liveInput } from "./live_input.ts";
 import { announcements, duplicateStops, withDuplicateStops } from "./multiple_active.ts";
-import { isBestOfCircle } from "./next_input.ts";
 import { placementsOf } from "./placements.ts";
 import { readPlan } from "./read_plan.ts";
 import { statusOn } from "./resource_status.ts";
@@ -26,16 +27,29 @@ export const schedule = (input: ScheduleInput): Transition => drain(scheduleInSt
 
 /** The same a stage at a time, so that the caller can send keepalives between them. */
 export function* scheduleInStages(input: ScheduleInput): Generator<void, Transition> {
+  const { schedulerInput: _, ...transition } = yield* checkedPlan(input);
+  return transition;
+}
+
+interface Plan extends Transition {
+  /** The input of the scheduler run that produced the actions, with all corrections. */
+  readonly schedulerInput: LiveInput;
+}
+
+/** All stages of planning. */
+function* checkedPlan(input: ScheduleInput): Generator<void, Plan> {
   const plan = yield* lastingPlan(input);
   // All targets are reached: the best nodes are looked for anew.
   if (input.targets.length > 0 && isAtRest(plan)) {
-    return yield* scheduleInStages({ ...input, targets: [] });
+    return yield* checkedPlan({ ...input, targets: [] });
   }
-  return isBestOfCircle(input) ? withoutChanges(plan, input) : plan;
+  const { schedulerInput } = plan;
+  const finished = isBestOfCycle(input) ? withoutChanges(plan, input) : plan;
+  return { ...finalCheck(finished, schedulerInput, input), schedulerInput };
 }
 
 /** The plan without what the plans after it would undo. */
-function* lastingPlan(input: ScheduleInput): Generator<void, Transition> {
+function* lastingPlan(input: ScheduleInput): Generator<void, Plan> {
   const first = yield* planInStages(input);
   const staying = yield* targetsToStay(first, input, planInStages);
   const lasting = staying.length === 0 ? input : { ...input, targets: staying };
@@ -55,7 +69,7 @@ const isSameAction = (one: Obstacle, other: Obstacle): boolean =>
   one.resource === other.resource && one.task === other.task && one.node === other.node;
 
 /** One plan, whatever the plans before and after it do. */
-function* planInStages(known: ScheduleInput): Generator<void, Transition> {
+function* planInStages(known: ScheduleInput): Generator<void, Plan> {
   const overlapping = overlappingUnits(known);
   const copies = copiesIn(known, overlapping);
   const input = withoutCopies(known, copies);
@@ -75,8 +89,8 @@ function* planInStages(known: ScheduleInput): Generator<void, Transition> {
   const reasons = new ActionReasons(input, placements);
   const read = readPlan(working, busyIn(known), (action) => reasons.of(action));
   const planned = withDuplicateStops(read.actions, duplicateStops(input));
-  const { actions: guarded, blocked, separated } = guard(planned, live, input);
-  const actions = withHandOvers(guarded, overlapping, copies, known, working);
+  const { actions: filtered, blocked, separated } = filterActions(planned, live, input);
+  const actions = withHandOvers(filtered, overlapping, copies, known, working);
   return {
     fences: fencesOf(working, live, input),
     actions: [...actions, ...announcements(actions, input)],
@@ -91,6 +105,7 @@ function* planInStages(known: ScheduleInput): Generator<void, Transition> {
       unitsIn(actions, input),
     )),
     placements,
+    schedulerInput: told,
   };
 }
 
@@ -125,12 +140,12 @@ const withoutHope = (blocked: Blocked): Blocked =>
     ? { ...blocked, passing: false }
     : blocked;
 
-/** Plans lead in a circle: nothing of this one is begun, and its units stay as they are. */
+/** Pauses a cycle: no action of the plan begins. */
 function withoutChanges(plan: Transition, input: ScheduleInput): Transition {
   const changes = plan.actions.filter((action) => !isNotice(action));
   const staying = [...unitsIn(changes, input)].map((unit): Blocked => ({
     unit,
-    reason: { kind: "circle", unit },
+    reason: { kind: "cycle", unit, retryAfter: retryDelay(input) },
     passing: false,
   }));
   return {

@@ -2,20 +2,21 @@
 import {
   type ClusterPicture,
   type NodeName,
+  type NodePicture,
   type ResourceId,
   type Unit,
   type UnitName,
   unitsOf,
 } from "../../model/mod.ts";
 import type { Obstacle } from "../input.ts";
+import type { Action } from "../transition_plan.ts";
 
 export interface ScheduleInput extends ClusterPicture {
   /** The groups, clones and lone resources of the configuration. */
   readonly units: readonly Unit[];
   /** Where the last plan was bringing units. */
   readonly targets: readonly Target[];
-  /** States of the cluster since the last change from outside, this one last; empty: not known. */
-  readonly pastStates: readonly PastState[];
+  readonly history: PlanHistory;
   /** Starts and promotions that the next plan would undo: they are not begun. */
   readonly shortLived: readonly Obstacle[];
 }
@@ -38,10 +39,21 @@ export interface StateSummary {
   readonly services: number;
 }
 
-/** A state that the cluster has been in. */
-export interface PastState extends StateSummary {
-  readonly nodes: ReadonlyMap<NodeName, StateSummary>;
+export interface NodeSummary extends StateSummary, Pick<NodePicture, "resources"> {}
+
+/** The effects of hb's own actions since the last external change; see `cycles.ts`. */
+export interface PlanHistory {
+  /** The current state is the last. */
+  readonly states: readonly StateSummary[];
+  /** The last reported state of each node. */
+  readonly nodes: ReadonlyMap<NodeName, NodeSummary>;
+  /** Actions that were planned within this history and may still be running. */
+  readonly pending: readonly Action[];
+  /** How often the plan was retried after a cycle. */
+  readonly retries: number;
 }
+
+export const NO_HISTORY: PlanHistory = { states: [], nodes: new Map(), pending: [], retries: 0 };
 
 /** The unit of each resource. */
 export const unitsByMember = ({ units }: ScheduleInput): ReadonlyMap<string, Unit> =>
@@ -52,6 +64,6 @@ export const firstInput = (picture: ClusterPicture): ScheduleInput => ({
   ...picture,
   units: unitsOf(picture.config),
   targets: [],
-  pastStates: [],
+  history: NO_HISTORY,
   shortLived: [],
 });

@@ -1,6 +1,6 @@
 /**
- * The last look at a plan before its orders are given. The scheduler keeps these rules already; here
- * they are checked without regard to how it does:
+ * The filter stage. Pacemaker's scheduler plans some actions that hb must not order yet, or at all. This
+ * stage removes them, together with the actions that depend on them, so that:
  *
  * - nothing is started or promoted while another node may have it;
  * - no node gets more instances of a clone than it may have;
@@ -35,7 +35,7 @@ import { followersIn } from "./read_plan.ts";
 import { isActive, lastHolderOf, type ResourceStatus, statusOn } from "./resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "./schedule_input.ts";
 
-export interface Guarded {
+export interface Filtered {
   readonly actions: readonly Action[];
   readonly blocked: readonly Blocked[];
   /** In the order in which they were found: a unit may wait for one that waits itself. */
@@ -50,11 +50,11 @@ export interface Separated {
 }
 
 /** Leaves out actions that break a rule, and all that were to follow them. */
-export function guard(
+export function filterActions(
   actions: readonly Action[],
   { limitOf, fencing }: Pick<LiveInput, "limitOf" | "fencing">,
   input: ScheduleInput,
-): Guarded {
+): Filtered {
   const byId = new Map(actions.map((action) => [action.id, action]));
   const unitOf = unitsByMember(input);
   const refused: ActionId[] = [];
@@ -218,25 +218,21 @@ function otherHolder(
   if (!promotes && action.kind !== "start" && action.kind !== "migrate_from") return null;
   const most = promotes ? limit.promoted : limit.active;
   if (most === Infinity) return null;
-  const holders: BlockReason[] = [];
-  const ends = promotes ? ["demote", "stop"] : ["stop", "migrate_to"];
-  const freed = new Set(
-    [...allBefore(action, byId)].flatMap((id) => {
-      const one = byId.get(id);
-      return one?.resource === action.resource && ends.includes(one.kind) ? one.node : [];
-    }),
-  );
+  const holders = new Map<NodeName, BlockReason>();
   for (const node of input.nodes) {
-    if (freed.has(node.name) || (promotes && node.name === action.node)) continue;
-    if (node.standing === "unclean") {
-      if (isAwaited(action.resource, node)) holders.push(uncleanOn(node));
-      continue;
-    }
-    const status = statusOn(node, { id: action.resource });
-    const why = holding(action.resource, status, promotes, node, input);
-    if (why !== null) holders.push(why);
+    if (promotes && node.name === action.node) continue;
+    const why = node.standing === "unclean"
+      ? isAwaited(action.resource, node) ? uncleanOn(node) : null
+      : holding(action.resource, statusOn(node, { id: action.resource }), promotes, node, input);
+    if (why !== null) holders.set(node.name, why);
   }
-  return holders.length < most ? null : holders[0] ?? null;
+  if (holders.size < most) return null;
+  const ends = promotes ? ["demote", "stop"] : ["stop", "migrate_to"];
+  for (const id of allBefore(action, byId)) {
+    const one = byId.get(id);
+    if (one?.resource === action.resource && ends.includes(one.kind)) holders.delete(one.node);
+  }
+  return holders.size < most ? null : holders.values().next().value ?? null;
 }
 
 /** Why the node may have the resource, or have it promoted; null: it has not. */
