@@ -147,7 +147,7 @@ Deno.test("words leave only over the borders that make them printable", () => {
     // The lab and the demo hand on what hb itself has said.
     [
       /\bconsole\.(log|info|warn|error|debug)\(|\bstd(out|err)\.(write|fd)|writeSync\(/,
-      /^src\/(cli\/(real_world|demo|demo_screen)|io\/(log\/log|daemon\/start_daemon|state\/short_lives|host\/libc|\w+\/[a-z_]*file[a-z_]*)|lab\/\w+)\.ts$/,
+      /^src\/(cli\/(real_world|demo|demo_screen)|io\/(log\/log|host\/libc|\w+\/[a-z_]*file[a-z_]*)|lab\/\w+)\.ts$/,
     ],
     [/\bsendToUnixSocket\(/, /^src\/io\/(log\/(systemd|syslog)|net\/socket)\.ts$/],
     [/\bcontext\.(text|json|html|body)\(/, /^src\/status\/app\.ts$/],

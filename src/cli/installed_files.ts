@@ -1,5 +1,6 @@
 /** What `hb install` puts where. */
 import exampleConfig from "../../config/cluster.toml" with { type: "text" };
+import cleanupUnit from "../../config/hb-cleanup.service" with { type: "text" };
 import unit from "../../config/hb.service" with { type: "text" };
 import type { InstalledFile } from "../io/mod.ts";
 import type { Command } from "./command.ts";
@@ -28,6 +29,8 @@ export async function supportFiles(
   const texts: Readonly<Record<string, string>> = {
     "/etc/systemd/system/hb.service": unit,
     "/etc/systemd/system/hb@.service": oneOfMany(unit),
+    "/etc/systemd/system/hb-cleanup.service": cleanupUnit,
+    "/etc/systemd/system/hb-cleanup@.service": oneOfMany(cleanupUnit),
     "/etc/systemd/system/hb-resources.target": TARGET,
     "/usr/local/share/bash-completion/completions/hb": bashCompletion(commands),
     "/usr/local/share/man/man8/hb.8": manPage(commands, version),
@@ -44,8 +47,9 @@ export async function supportFiles(
  */
 const oneOfMany = (text: string): string =>
   text
-    .replace("/etc/hb/cluster.toml'", "/etc/hb/%i.toml'")
-    .replace(/^(Documentation=.*)cluster\.toml$/m, "$1%i.toml")
+    .replaceAll("/etc/hb/cluster.toml", "/etc/hb/%i.toml")
+    .replaceAll("hb-cleanup.service", "hb-cleanup@%i.service")
+    .replace("/run/hb/reload", "/run/hb-%i/reload")
     .replace(/^(Description=.*)$/m, "$1: %i")
     .replaceAll(/^(SyslogIdentifier|StateDirectory|RuntimeDirectory)=hb$/gm, "$1=hb-%i");
 

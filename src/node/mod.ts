@@ -33,6 +33,7 @@ export { takeHostNews } from "./host_news.ts";
 export * from "./input.ts";
 export { Deadlines } from "./deadlines.ts";
 export { JunkLog } from "./limited_events.ts";
+export { LocalStop } from "./local_stop.ts";
 export { Node } from "./node.ts";
 export { type KeptConfig, type NodeInit, resumeConfig } from "./node_init.ts";
 export { OwnLinks } from "./own_links.ts";

@@ -23,7 +23,11 @@ export interface StatusDocument {
   readonly promises: readonly FaultPromise[];
   /** The programs of [[run]] on `madeBy`. Absent: its hb has none yet. */
   readonly programs?: readonly ProgramView[];
+  /** Installed files that the daemon on `madeBy` refused to load. Absent in older versions. */
+  readonly rejected?: readonly RejectedFile[];
 }
+
+export type RejectedFile = "configuration" | "executable";
 
 /** A program that hb keeps running beside itself. */
 export interface ProgramView {

@@ -24,7 +24,13 @@ export { CONFIG_PATH, controlApp, PICTURE_PATH, type Submit } from "./control.ts
 export { describe, type Description, type Level } from "./describe.ts";
 export { type Alert, alertOf } from "./alert.ts";
 export { mailOf, webhookBody } from "./alert_message.ts";
-export type { ProgramView, RecordedEvent, StatusDocument, Warning } from "./document.ts";
+export type {
+  ProgramView,
+  RecordedEvent,
+  RejectedFile,
+  StatusDocument,
+  Warning,
+} from "./document.ts";
 export { nagios, type NagiosResult, nagiosWithout } from "./nagios.ts";
 export { type LiveUpdate, liveUpdate, renderHtml } from "./page/page.tsx";
 export { isProbe } from "./probes.ts";

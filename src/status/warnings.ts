@@ -8,6 +8,7 @@ import type { LimitedView, NodeView, ResourceOnNode, Snapshot } from "../node/mo
 import { OTHER_TERMS } from "./describe.ts";
 import { uncleanBecause } from "./fence_state.ts";
 import { warnOfPrograms } from "./programs.ts";
+import { warnOfRejectedFiles } from "./rejected_files.ts";
 import { adviceOnDeadtime } from "./screen_links.ts";
 import { everywhere, heldTwice, isUp, resourceNames, selfOf } from "./standing.ts";
 import { warnOfVersions } from "./versions.ts";
@@ -22,6 +23,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfTwoHolders(snapshot),
     ...warnOfPartition(snapshot),
     ...warnOfConfig(snapshot),
+    ...warnOfRejectedFiles(document),
     ...warnOfSafeguards(snapshot),
     ...warnOfUnits(snapshot),
     ...snapshot.warnings.map(warning),

@@ -13,7 +13,7 @@ Deno.test("the last words are written though their file is not open yet", async 
   writer.write("last words");
   // By now it waits for the file.
   await new Promise((resolve) => setTimeout(resolve, 0));
-  writer.flush(true);
+  writer.flushAtExit();
   assertEquals(written, ["last words\n"]);
 });
 

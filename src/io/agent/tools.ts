@@ -8,6 +8,7 @@
  */
 import { AGENT_TOOLS } from "../../tools/mod.ts";
 import { makeDirectory, statOf } from "../file/stat.ts";
+import { readTextSync } from "../file/text_file.ts";
 
 const PERL = "/usr/bin/perl";
 
@@ -26,6 +27,10 @@ export function makeAgentTools(directory: string, socket: string): void {
   const script = statOf(PERL)?.isFile ? inPerl(socket) : inShell();
   for (const tool of AGENT_TOOLS) {
     const path = `${directory}/${tool}`;
+    // Skipping an unchanged tool lets the daemon restart while /run is full.
+    const installed = readTextSync(path);
+    const isExecutable = ((statOf(path)?.mode ?? 0) & 0o777) === 0o755;
+    if (installed.ok && installed.value === script && isExecutable) continue;
     // Replaced by a rename, because an agent may be about to run the old one.
     Deno.writeTextFileSync(`${path}.new`, script);
     Deno.chmodSync(`${path}.new`, 0o755);

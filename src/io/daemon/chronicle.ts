@@ -54,6 +54,11 @@ export class Chronicle {
     return { events: this.#events.list(), activity: this.#activity.list() };
   }
 
+  /** Resolves when all events are written. */
+  idle(): Promise<void> {
+    return this.#events.idle();
+  }
+
   /** The daemon ends. */
   close(): void {
     this.#last.write();

@@ -18,7 +18,8 @@ import {
 } from "../../model/mod.ts";
 import type { Effect } from "../../node/mod.ts";
 import { replaceFile } from "../file/replaced_file.ts";
-import type { DaemonOptions } from "./paths.ts";
+import { readPreviousRun } from "../state/state.ts";
+import { type DaemonOptions, mayHaveResources, pathsOf } from "./paths.ts";
 import { type FileMark, markOf } from "../file/stat.ts";
 import { hostFacts, hostname } from "../facts/host.ts";
 import { readText } from "../file/text_file.ts";
@@ -34,6 +35,8 @@ export interface ClusterFiles {
   readonly warnings: readonly string[];
   /** The state of both files before they were read. */
   readonly marks: ClusterFileMarks;
+  /** True if cluster.toml is unusable, and `text` is the saved configuration instead. */
+  readonly isFallback: boolean;
 }
 
 export interface ClusterFileMarks {
@@ -59,7 +62,28 @@ export async function readClusterFiles(
   return await clusterFilesOf(text.value, mark, path, node, when);
 }
 
-/** The same, with this text in the place of cluster.toml's. @param mark of the file that has it. */
+/**
+ * Reads the files for a start. If resources may still be running, they need a daemon, so the saved
+ * configuration replaces an unusable cluster.toml.
+ */
+export async function readFilesForStart(
+  options: DaemonOptions,
+): Promise<Result<ClusterFiles, readonly string[]>> {
+  const { config: path, node } = options;
+  const paths = pathsOf(options);
+  const files = await readClusterFiles(path, node, "start");
+  if (files.ok || !mayHaveResources(paths)) return files;
+  const { configText } = await readPreviousRun(paths.state, paths.copies);
+  if (configText === null) return files;
+  const saved = await clusterFilesOf(configText, null, path, node, "start");
+  if (!saved.ok) return files;
+  const notice = `Configuration file refused: ${path} has errors, so hb starts from the saved ` +
+    "configuration. Fix the errors above, run hb check, then: systemctl reload hb";
+  const warnings = [...files.problem, notice, ...saved.value.warnings];
+  return ok({ ...saved.value, warnings, isFallback: true });
+}
+
+/** As `readClusterFiles`, with this text in the place of cluster.toml's. @param mark of the file that has it. */
 async function clusterFilesOf(
   text: string,
   mark: FileMark,
@@ -79,7 +103,15 @@ async function clusterFilesOf(
   if (!keys.ok) return refuse([...errorsOf(problems), ...keys.problem]);
   const marks = { config: mark, keys: keysMark };
   const { config } = parsed;
-  return ok({ config, text, keys: keys.value, self, warnings: problems.map(formatProblem), marks });
+  return ok({
+    config,
+    text,
+    keys: keys.value,
+    self,
+    warnings: problems.map(formatProblem),
+    marks,
+    isFallback: false,
+  });
 }
 
 /** Who is refused reads what stands in the way, and no warning. */

@@ -19,9 +19,10 @@ import {
 import { type Effect, type Event, type ExitCode, resumeConfig } from "../../node/mod.ts";
 import { controlApp, liveUpdate, statusApp, type StatusDocument } from "../../status/mod.ts";
 import { loadMetadata } from "../agent/metadata.ts";
-import { onSignals, onUncaught, reexec } from "../host/own_process.ts";
+import { onUncaught } from "../host/own_process.ts";
+import type { Signals } from "../host/signals.ts";
 import { bootId, bootNow, wallNow } from "../host/clock.ts";
-import { type ClusterFiles, readClusterFiles, useFile } from "./cluster_files.ts";
+import { type ClusterFiles, useFile } from "./cluster_files.ts";
 import { type ControlServer, openControl } from "../http/control_server.ts";
 import { agentHost, type DaemonOptions, type DaemonPaths, fenceHost } from "./paths.ts";
 import { Chronicle } from "./chronicle.ts";
@@ -34,7 +35,8 @@ import { ConfigTexts, NOT_RESUMED } from "../state/kept_config.ts";
 import { LeaseFile } from "../state/lease_file.ts";
 import { Links } from "../link/links.ts";
 import { makeEngine } from "./make_engine.ts";
-import { restartOf, updateOf } from "./restart.ts";
+import { Reloader } from "./reloader.ts";
+import { awaitWrites, restartOf, updateOf } from "./restart.ts";
 import { feedSystemdWatchdog, notify } from "../log/systemd.ts";
 import { hostPower, panic } from "../fence/panic.ts";
 import { endStart, readWholeProgram } from "../host/realtime.ts";
@@ -48,7 +50,7 @@ import { Succession } from "./succession.ts";
 import { Surroundings } from "./surroundings.ts";
 
 /** EX_SOFTWARE of sysexits(3): the engine has a bug. */
-const BUG = 70;
+export const BUG = 70;
 
 /** Agents that take longer to print their meta-data have the default timeouts. */
 const METADATA_WITHIN: Millis = 2000;
@@ -63,6 +65,7 @@ export class Daemon {
   readonly #succession: Succession;
   readonly #endpoint: StatusEndpoint;
   readonly #chronicle: Chronicle;
+  readonly #reloader: Reloader;
   readonly #texts = new ConfigTexts();
   readonly #end = Promise.withResolvers<number>();
   #config: ClusterConfig;
@@ -70,7 +73,8 @@ export class Daemon {
   #promises: readonly FaultPromise[];
   #logger: Logger;
   #control: ControlServer | null = null;
-  #reloading: Promise<unknown> = Promise.resolve();
+  /** Why the engine refused the file that is being loaded; null: it did not. */
+  #refusal: string | null = null;
   /** Resolves when the status port follows the configuration in force. */
   #configured: Promise<void> = Promise.resolve();
 
@@ -80,6 +84,7 @@ export class Daemon {
     private files: ClusterFiles,
     { store, generation, saved, config: kept }: StateOpened,
     private readonly lives: ShortLives,
+    private readonly signals: Signals,
     word: FirstWord | null,
     heartbeat: HeartbeatLife | null,
   ) {
@@ -123,6 +128,11 @@ export class Daemon {
     );
     this.#lease = new LeaseFile(paths.runtime, bootId());
     this.#succession = new Succession(store, paths.runtime, options.version);
+    this.#reloader = new Reloader(options, paths.runtime, {
+      logger: () => this.#logger,
+      upgrade: (beforeExec) => this.#upgrade(beforeExec),
+      load: (files) => this.#load(files),
+    });
     const engine = makeEngine({
       resumed,
       self,
@@ -147,7 +157,7 @@ export class Daemon {
       panic: (why) => this.#panic(why),
       persist: (state) => store.save(state),
       config: (effect) => this.#takeOver(effect),
-      file: (effect) => useFile(effect, this.options, () => this.#reload()),
+      file: (effect) => useFile(effect, this.options, () => this.#reloader.apply()),
       lease: (left) => this.#lease.write(left),
       report: (event) => this.#report(event),
       exit: (code) => void this.#finish(code),
@@ -188,23 +198,22 @@ export class Daemon {
     );
     const handler = withTools(app.fetch, () => this.#document());
     const control = await openControl(this.paths.socket, handler);
-    if (!control.ok) {
-      this.#logger.close();
-      return control.problem;
-    }
+    if (!control.ok) return control.problem;
     this.#control = control.value;
     this.#links.configure(this.#config.links, this.#self);
     onUncaught((text) => this.#logger.warning(text), (error) => this.#crash(error));
-    onSignals({ leave: () => void this.#leave(), reload: () => void this.#reload() });
+    this.#store.saveAccepted(this.files.text);
     this.#driver.start();
     endStart();
     void readWholeProgram();
-    this.#reloading = this.#learnAgents();
+    this.#reloader.start(this.files, this.#learnAgents());
     this.#around.start();
     this.#chronicle.follow(() => this.#driver.snapshot());
     feedSystemdWatchdog(() => this.#driver.turnedAgo() < this.#config.deadtime);
     await this.#configureStatus(this.#config);
     notify("READY");
+    void this.signals.shutdown.then(() => this.#leave());
+    this.signals.onReload(() => void this.#reloader.reload());
     void this.#succession.prepare(this.#config, this.files);
     return null;
   }
@@ -244,10 +253,12 @@ export class Daemon {
       deadtime: this.#config.deadtime,
       promises: this.#promises,
       programs: this.#around.programs,
+      rejected: this.#reloader.rejected,
     };
   }
 
   #report(event: Event): void {
+    if (event.kind === "configRefused") this.#refusal = event.why;
     const { level, text } = this.#chronicle.add(event);
     this.#around.tell(event, () => this.#driver.snapshot());
     this.#logger[level](text);
@@ -257,62 +268,37 @@ export class Daemon {
   async #leave(): Promise<void> {
     notify("STOPPING");
     const restart = await restartOf(this.options, this.#config);
-    if (restart?.why === null) {
-      this.#breakOff();
-      Deno.exit(0);
+    if (restart !== null) {
+      const why = restart.why ?? await this.#prepareRestart();
+      if (why === null) Deno.exit(0);
+      this.#logger.warning(`hb is restarted, and hands over first: ${why}`);
     }
-    if (restart) this.#logger.warning(`hb is restarted, and hands over first: ${restart.why}`);
     this.#driver.turn({ kind: "leave" });
   }
 
-  /** Nothing is handed over and nobody is told: the next life takes up what this one has. */
-  #breakOff(): void {
+  /** Null: the process may end without a handover. Writing the event also tests the disk. */
+  #prepareRestart(): Promise<string | null> {
     this.#report({ kind: "restarting" });
     this.lives.forget();
+    return awaitWrites([this.#store.idle(), this.#chronicle.idle(), this.#logger.idle()]);
   }
 
-  /** Another executable, where one has come, goes on in the place of this one. */
-  async #update(): Promise<void> {
+  async #upgrade(beforeExec: () => void): Promise<string | null> {
     const update = await updateOf(this.options, this.#config);
-    if (update === null) return;
-    const stays = "Cannot go on as the new executable, so this one stays";
-    if (update.why !== null) return this.#logger.warning(`${stays}: ${update.why}`);
-    this.#breakOff();
-    this.#logger.error(`${stays}: ${reexec()}`);
+    if (update === null) return null;
+    return update.why ?? await this.#prepareRestart() ?? await this.signals.reexec(beforeExec);
   }
 
-  /** One after the other: a second SIGHUP may bring a change that the first one has just missed. */
-  #reload(): Promise<string | null> {
-    const read = this.#reloading.then(async () => {
-      notify("RELOADING");
-      this.#logger.reopen();
-      await this.#update();
-      const problem = await this.#readAgain();
-      notify("READY");
-      return problem;
-    });
-    this.#reloading = read;
-    return read;
-  }
-
-  /** Null: the file was taken over; else what is wrong with it. */
-  async #readAgain(): Promise<string | null> {
-    const { config: path, node } = this.options;
-    const files = await readClusterFiles(path, node, "reload");
-    if (!files.ok) {
-      for (const problem of files.problem) this.#logger.error(problem);
-      this.#logger.error(
-        `Cannot take over ${path} as it is now: the configuration in force stays; put right what ` +
-          "is said above, check it with hb check, then reload again",
-      );
-      return files.problem.join("; ");
-    }
-    const { config, text, keys, warnings } = files.value;
+  async #load(files: ClusterFiles): Promise<string | null> {
+    const { config, text, keys, warnings } = files;
     this.#texts.note(config, text);
     const agents = await this.#askAgents(config);
     for (const warning of warnings) this.#logger.warning(warning);
-    this.files = files.value;
+    this.#refusal = null;
     this.#driver.turn({ kind: "reconfigure", config, keys, agents, text });
+    if (this.#refusal !== null) return this.#refusal;
+    this.files = files;
+    this.#store.saveAccepted(text);
     this.#succession.note(this.#config, this.files);
     await this.#configured;
     return null;
@@ -367,7 +353,7 @@ export class Daemon {
     await Promise.all([
       this.#control?.close(),
       this.#endpoint.close(),
-      this.#store.close(),
+      this.#store.close(code !== "again"),
       this.#around.leave(),
     ]);
     this.#links.close();
@@ -375,7 +361,7 @@ export class Daemon {
     this.#around.close(code !== 1);
     this.lives.forget();
     if (code !== "again") return this.#end.resolve(code);
-    this.#logger.error(`Cannot begin anew in this process: ${reexec()}`);
+    this.#logger.error(`Cannot begin anew in this process: ${await this.signals.reexec()}`);
     this.#end.resolve(1);
   }
 

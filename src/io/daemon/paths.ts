@@ -2,6 +2,7 @@
 import type { AgentHost } from "../../agent/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import type { FenceHost } from "../fence/call.ts";
+import { statOf } from "../file/stat.ts";
 
 export interface DaemonOptions {
   /** cluster.toml. */
@@ -14,6 +15,11 @@ export interface DaemonOptions {
   readonly state?: string;
   /** The control socket. */
   readonly socket?: string;
+  /**
+   * Only stop the resources that a previous daemon left running. `handover` joins the cluster and
+   * leaves it in an orderly way; `local` does not contact other nodes.
+   */
+  readonly cleanup?: "handover" | "local";
 }
 
 export interface DaemonPaths {
@@ -21,6 +27,8 @@ export interface DaemonPaths {
   readonly socket: string;
   /** The socket's directory. Its files survive the daemon, but not a reboot. */
   readonly runtime: string;
+  /** Copies of the saved state. A clean shutdown removes this directory. */
+  readonly copies: string;
   /** HA_RSCTMP: the agents' files there must not survive a reboot. */
   readonly agents: string;
   /** Pacemaker's tools for agents, as hb implements them. First on the agents' PATH. */
@@ -34,10 +42,14 @@ export function pathsOf(options: DaemonOptions): DaemonPaths {
     state: options.state ?? ofSystemd("STATE_DIRECTORY") ?? "/var/lib/hb",
     socket,
     runtime: directoryOf(socket),
+    copies: `${directoryOf(socket)}/kept`,
     agents: `${directoryOf(socket)}/agents`,
     tools: `${directoryOf(socket)}/bin`,
   };
 }
+
+/** True if a daemon has started in this boot and has not shut down cleanly. */
+export const mayHaveResources = ({ copies }: DaemonPaths): boolean => statOf(copies) !== null;
 
 const directoryOf = (path: string): string => fromRoot(path).replace(/\/[^/]*$/, "");
 

@@ -8,10 +8,11 @@
  */
 import { type ClusterConfig, formatMillis, type Millis } from "../../model/mod.ts";
 import { ownProgram } from "../host/own_process.ts";
+import { within } from "../host/time_limit.ts";
 import { markOf } from "../file/stat.ts";
 import { runTool } from "../process/run_tool.ts";
-import { readClusterFiles } from "./cluster_files.ts";
-import type { DaemonOptions } from "./paths.ts";
+import { readFilesForStart } from "./cluster_files.ts";
+import { type DaemonOptions, fromRoot } from "./paths.ts";
 
 /** Measured: after a restart the next life is heard after 0.3 to 0.6 s. A busy host takes its time. */
 const SHORTEST_FOR_RESTART: Millis = 3000;
@@ -25,6 +26,10 @@ const BEGAN_AS = JSON.stringify(markOf(PROGRAM));
 
 /** A systemd that does not answer is no reason to stay. */
 const ANSWER_WITHIN: Millis = 5000;
+
+/** `hb check` queries the agents. With the wait for writes, this fits systemd's 60 s for a reload. */
+const CHECK_WITHIN: Millis = 40_000;
+const WRITES_WITHIN: Millis = 5000;
 
 /**
  * Null: systemd does not start this daemon again once it has ended. `why`: what keeps the next life from
@@ -44,10 +49,22 @@ export async function updateOf(
   options: DaemonOptions,
   config: ClusterConfig,
 ): Promise<{ readonly why: string | null } | null> {
-  return JSON.stringify(markOf(PROGRAM)) === BEGAN_AS
-    ? null
-    : { why: await whyNotResumed(options, config, SHORTEST_FOR_UPDATE) };
+  return isReplaced() ? { why: await whyNotResumed(options, config, SHORTEST_FOR_UPDATE) } : null;
 }
+
+/**
+ * Waits for writes in progress. The kernel completes neither an exec nor an exit while a thread is
+ * blocked on a disk, and the node would send no heartbeats meanwhile.
+ * @returns null, or the reason why this process must keep running.
+ */
+export async function awaitWrites(writes: readonly Promise<void>[]): Promise<string | null> {
+  if (await within(WRITES_WITHIN, Promise.all(writes)) !== null) return null;
+  return `a write to the state directory or log file did not finish in ${
+    formatMillis(WRITES_WITHIN)
+  }`;
+}
+
+const isReplaced = (): boolean => JSON.stringify(markOf(PROGRAM)) !== BEGAN_AS;
 
 async function isRestarting(): Promise<boolean> {
   if (Deno.env.get("NOTIFY_SOCKET") === undefined) return false;
@@ -67,8 +84,14 @@ async function whyNotResumed(
 ): Promise<string | null> {
   if (heartbeat !== null) return "this node is a member of a Heartbeat cluster";
   if (deadtime < shortest) return `deadtime is shorter than ${formatMillis(shortest)}`;
-  const files = await readClusterFiles(options.config, options.node, "start");
+  const files = await readFilesForStart(options);
   if (!files.ok) return files.problem[0] ?? "its configuration cannot be used";
-  const { status, output } = await runTool([PROGRAM, "version"], ANSWER_WITHIN);
-  return status === 0 ? null : `${PROGRAM} does not run: ${output}`;
+  if (!isReplaced()) return null;
+  // Another version may not support every key. All released versions have this command line.
+  const { status, output } = await runTool(
+    [PROGRAM, "check", "--node", files.value.self, fromRoot(options.config)],
+    CHECK_WITHIN,
+  );
+  if (status === 0) return null;
+  return `${PROGRAM} check ${options.config} exited with status ${status}: ${output}`;
 }

@@ -2,20 +2,33 @@
  * The daemon's first milliseconds: priority and first word. The rest of the program is loaded after
  * that (`start_daemon.ts`), because loading takes longer than both.
  */
-import { type DaemonOptions, pathsOf } from "./paths.ts";
+import { type DaemonOptions, mayHaveResources, pathsOf } from "./paths.ts";
 import { sayFirstWord } from "./first_word.ts";
 import { becomeRealtime, stayInMemory } from "../host/realtime.ts";
+import { Signals } from "../host/signals.ts";
 import { ShortLives } from "../state/short_lives.ts";
 
 /** Runs the daemon. @returns its exit status. */
 export async function runDaemon(options: DaemonOptions): Promise<number> {
   // First of all: a life that succeeds a killed one must be heard in time.
   const refusal = becomeRealtime();
+  const signals = new Signals();
   const paths = pathsOf(options);
+  if (options.cleanup !== undefined && !mayHaveResources(paths)) return 0;
+  if (options.cleanup === "local") {
+    const { stopAbandoned } = await import("./stop_abandoned.ts");
+    return await stopAbandoned(options, paths) ? 0 : 1;
+  }
+  if (options.cleanup === "handover") signals.requestShutdown();
   const lives = new ShortLives(paths.runtime);
-  if (!await lives.begin()) return 0;
+  const delay = lives.begin();
+  if (delay !== null) {
+    const { backOff } = await import("./start_daemon.ts");
+    const status = await backOff(delay, { options, paths, lives, signals });
+    if (status !== null) return status;
+  }
   const word = sayFirstWord(options, paths);
   const refusals = [...refusal === null ? [] : [refusal], ...stayInMemory()];
   const { startDaemon } = await import("./start_daemon.ts");
-  return await startDaemon({ options, paths, lives, word, refusals });
+  return await startDaemon({ options, paths, lives, signals, word, refusals });
 }

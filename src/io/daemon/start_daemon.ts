@@ -1,15 +1,19 @@
 /** The start of the daemon: opens what it needs, or says why it cannot run. */
-import { printable } from "../../model/mod.ts";
+import { describeBug, ok, refuse, type Result } from "../../model/mod.ts";
 import { makeAgentDirectories } from "../agent/tools.ts";
 import { wallNow } from "../host/clock.ts";
-import { readClusterFiles } from "./cluster_files.ts";
-import { Daemon } from "./daemon.ts";
+import { type ClusterFiles, readFilesForStart } from "./cluster_files.ts";
+import { BUG, Daemon } from "./daemon.ts";
 import { type DaemonOptions, type DaemonPaths, fromRoot } from "./paths.ts";
 import type { FirstWord } from "./first_word.ts";
 import { awaitInherited } from "../process/child.ts";
 import { beginHeartbeatLife } from "../state/heartbeat_files.ts";
-import type { ShortLives } from "../state/short_lives.ts";
-import { openState } from "../state/state.ts";
+import type { BackOff, ShortLives } from "../state/short_lives.ts";
+import { openState, type StateOpened } from "../state/state.ts";
+import type { Signals } from "../host/signals.ts";
+import { within } from "../host/time_limit.ts";
+import { printError } from "../log/log.ts";
+import { stopAbandoned } from "./stop_abandoned.ts";
 
 const BAD_CONFIGURATION = 78;
 const COULD_NOT = 1;
@@ -18,37 +22,87 @@ export interface Begun {
   readonly options: DaemonOptions;
   readonly paths: DaemonPaths;
   readonly lives: ShortLives;
+  readonly signals: Signals;
   /** The first word of this life; null: none was sent. */
   readonly word: FirstWord | null;
   /** What the host has refused, a sentence each. */
   readonly refusals: readonly string[];
 }
 
-/** Runs the daemon. @returns its exit status. */
-export async function startDaemon(begun: Begun): Promise<number> {
-  const { options, paths, lives, word, refusals } = begun;
-  awaitInherited();
-  const files = await readClusterFiles(options.config, options.node, "start");
-  if (!files.ok) return refuseStart(files.problem, BAD_CONFIGURATION, lives);
-  const state = await openState(paths.state, wallNow(), word, `${paths.runtime}/kept`);
-  if (!state.ok) return refuseStart([state.problem], COULD_NOT, lives);
-  const unmade = makeAgentDirectories({ ...paths, socket: fromRoot(paths.socket) });
-  if (unmade !== null) return refuseStart([unmade], COULD_NOT, lives);
-  const { heartbeat: config } = files.value.config;
-  const heartbeat = config && await beginHeartbeatLife(config, paths.state, wallNow());
-  if (heartbeat?.ok === false) return refuseStart([heartbeat.problem], BAD_CONFIGURATION, lives);
-  // Saved state of hb's own cluster means nothing in a Heartbeat cluster.
-  const opened = heartbeat === null ? state.value : { ...state.value, saved: null, config: null };
-  const life = heartbeat?.value ?? null;
-  const daemon = new Daemon(options, paths, files.value, opened, lives, word, life);
-  const warnings = [...files.value.warnings, ...state.value.problems, ...refusals];
-  const problem = await daemon.start(warnings);
-  return problem === null ? await daemon.ended : refuseStart([problem], COULD_NOT, lives);
+interface StartFailure {
+  readonly problems: readonly string[];
+  readonly status: number;
 }
 
-function refuseStart(problems: readonly string[], status: number, lives: ShortLives): number {
-  for (const problem of problems) console.error(printable(problem));
+/**
+ * Delays a start after repeated crashes. The peers may take over meanwhile, so the resources stop first.
+ * @returns the exit status if a shutdown was requested, else null.
+ */
+export async function backOff(
+  { wait, text }: BackOff,
+  { options, paths, lives, signals }: Omit<Begun, "word" | "refusals">,
+): Promise<number | null> {
+  printError(text);
+  const [isStopped, isShutDown] = await Promise.all([
+    stopAbandoned(options, paths),
+    within(wait, signals.shutdown),
+  ]);
+  if (!isShutDown) return null;
+  lives.forget();
+  return isStopped ? 0 : COULD_NOT;
+}
+
+/** Runs the daemon. @returns its exit status. */
+export async function startDaemon(begun: Begun): Promise<number> {
+  const { options, paths, word } = begun;
+  awaitInherited();
+  const files = await readFilesForStart(options);
+  if (!files.ok) {
+    word?.unlock();
+    return await refuseStart({ problems: files.problem, status: BAD_CONFIGURATION }, begun);
+  }
+  const state = await openState(paths.state, wallNow(), word, paths.copies);
+  if (!state.ok) return await refuseStart({ problems: [state.problem], status: COULD_NOT }, begun);
+  const daemon = await launch(begun, files.value, state.value);
+  if (daemon.ok) return await daemon.value.ended;
+  state.value.store.abandon();
+  return await refuseStart(daemon.problem, begun);
+}
+
+async function launch(
+  { options, paths, lives, signals, word, refusals }: Begun,
+  files: ClusterFiles,
+  state: StateOpened,
+): Promise<Result<Daemon, StartFailure>> {
+  const fail = (problem: string, status: number) => refuse({ problems: [problem], status });
+  const unmade = makeAgentDirectories({ ...paths, socket: fromRoot(paths.socket) });
+  if (unmade !== null) return fail(unmade, COULD_NOT);
+  const { heartbeat: config } = files.config;
+  const heartbeat = config && await beginHeartbeatLife(config, paths.state, wallNow());
+  if (heartbeat?.ok === false) return fail(heartbeat.problem, BAD_CONFIGURATION);
+  // Saved state of hb's own cluster means nothing in a Heartbeat cluster.
+  const opened = heartbeat === null ? state : { ...state, saved: null, config: null };
+  const life = heartbeat?.value ?? null;
+  let daemon: Daemon;
+  try {
+    daemon = new Daemon(options, paths, files, opened, lives, signals, word, life);
+  } catch (error) {
+    return fail(
+      `Cannot start because of a bug in hb: ${describeBug(error)}; please report it`,
+      BUG,
+    );
+  }
+  const problem = await daemon.start([...files.warnings, ...state.problems, ...refusals]);
+  return problem === null ? ok(daemon) : fail(problem, COULD_NOT);
+}
+
+async function refuseStart(
+  { problems, status }: StartFailure,
+  { options, paths, lives }: Begun,
+): Promise<number> {
+  problems.forEach(printError);
   lives.note(problems[0] ?? "");
+  await stopAbandoned(options, paths);
   // systemd does not restart it then (RestartPreventExitStatus). The next start by hand is not
   // delayed.
   if (status === BAD_CONFIGURATION) lives.forget();

@@ -49,6 +49,7 @@ export const MSG_DONTWAIT = 0x40;
 export const MSG_NOSIGNAL = 0x4000;
 
 export const POLLIN = 1;
+export const POLLOUT = 4;
 
 const NAMES = {
   1: "EPERM",
@@ -132,6 +133,8 @@ const open = () =>
         result: "i32",
         nonblocking: true,
       },
+      poll: { parameters: ["buffer", "u64", "i32"], result: "i32" },
+      sigaction: { parameters: ["i32", "buffer", "buffer"], result: "i32" },
       epoll_create1: { parameters: ["i32"], result: "i32" },
       epoll_ctl: { parameters: ["i32", "i32", "i32", "buffer"], result: "i32" },
       epollWaitBeside: {

@@ -1,24 +1,5 @@
-/** The daemon's own process: its signals, errors that nothing caught, and its replacement. */
+/** The daemon's own process: errors that nothing caught, and its replacement. */
 import { cString, lastRefusal, libc, pointerTable } from "./libc.ts";
-
-export interface SignalActions {
-  /** SIGTERM, SIGINT. Called once. */
-  leave(): void;
-  /** SIGHUP. */
-  reload(): void;
-}
-
-export function onSignals({ leave, reload }: SignalActions): void {
-  let isLeaving = false;
-  const leaveOnce = () => {
-    if (isLeaving) return;
-    isLeaving = true;
-    leave();
-  };
-  Deno.addSignalListener("SIGTERM", leaveOnce);
-  Deno.addSignalListener("SIGINT", leaveOnce);
-  Deno.addSignalListener("SIGHUP", reload);
-}
 
 /**
  * Reports errors that nothing has caught. A rejected promise is survived, e.g. when a client goes

@@ -32,7 +32,7 @@ export class EventLog {
     this.#path = `${directory}/history.jsonl`;
     this.#file = appendTo(this.#path, "history", warn);
     this.#size = statOf(this.#path)?.size ?? 0;
-    globalThis.addEventListener("unload", () => this.#file.flush(true));
+    globalThis.addEventListener("unload", () => this.#file.flushAtExit());
   }
 
   /**
@@ -48,6 +48,11 @@ export class EventLog {
       this.#write(JSON.stringify({ at: wall, node, ...said, event, units }));
     }
     return said;
+  }
+
+  /** Resolves when no write is in progress. */
+  idle(): Promise<void> {
+    return this.#file.idle();
   }
 
   /** Oldest first. */

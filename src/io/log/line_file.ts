@@ -10,8 +10,9 @@ export function appendTo(path: string, what: string, warn: (text: string) => voi
   const options = { append: true, create: true, mode: FILE_MODE };
   return new LineWriter({
     async open() {
-      await made(path, FILE_MODE);
-      return await Deno.open(path, options);
+      // Deno opens on this thread, and O_CREAT blocks on a frozen file system.
+      const exists = await made(path, FILE_MODE);
+      return await Deno.open(path, { ...options, create: !exists });
     },
     writeNow(bytes) {
       using file = Deno.openSync(path, options);

@@ -22,7 +22,7 @@ export interface LineTarget {
  * How long the last lines wait for those before them. This thread cannot see their end without
  * going on. A disk that takes longer hangs, and its lines are lost.
  */
-const LAST_WRITE_MS = 250;
+export const LAST_WRITE_MS = 250;
 
 /** Further lines are dropped. */
 const MAX_WAITING = 10_000;
@@ -30,7 +30,8 @@ const MAX_WAITING = 10_000;
 export class LineWriter {
   #destination: Destination | null = null;
   #waiting: string[] = [];
-  #isWriting = false;
+  /** Null: no line is waiting or being written. */
+  #draining: Promise<void> | null = null;
   /** The other thread may still be writing. */
   #isUnderWay = false;
   #isStale = false;
@@ -42,10 +43,19 @@ export class LineWriter {
   write(line: string): void {
     if (this.#waiting.length >= MAX_WAITING) return this.#tell("it does not take lines any more");
     this.#waiting.push(`${line}\n`);
-    if (this.#isWriting) return;
-    this.#isWriting = true;
     // After this turn of the event loop, so that its lines are written in one piece.
-    queueMicrotask(() => this.#drain());
+    this.#draining ??= Promise.resolve().then(() => this.#drain());
+  }
+
+  /** Resolves when no write is in progress. */
+  async idle(): Promise<void> {
+    await this.#draining;
+  }
+
+  /** Closes the destination after the waiting lines. */
+  async close(): Promise<void> {
+    await this.idle();
+    this.#close();
   }
 
   /** Opens it anew before the next line. @param first is done before, and may fail. */
@@ -54,13 +64,10 @@ export class LineWriter {
     this.#beforeOpening = first;
   }
 
-  /**
-   * Writes all waiting lines on this thread.
-   * @param isLast the process ends after this: lines that the other thread is writing go first.
-   */
-  flush(isLast: boolean): void {
+  /** Writes all waiting lines on this thread. It may block, so call it only when the process exits. */
+  flushAtExit(): void {
     const bytes = this.#take();
-    if (isLast && this.#isUnderWay) standStill(LAST_WRITE_MS);
+    if (this.#isUnderWay) standStill(LAST_WRITE_MS);
     if (bytes.length === 0) return;
     try {
       this.target.writeNow(bytes);
@@ -72,7 +79,7 @@ export class LineWriter {
   async #drain(): Promise<void> {
     while (this.#waiting.length > 0) {
       const destination = await this.#open();
-      // Not before it is open: until then `flush` can write them. Without it they are lost.
+      // Not before it is open: until then `flushAtExit` can write them. Without it they are lost.
       const bytes = this.#take();
       if (destination === null) continue;
       try {
@@ -86,7 +93,7 @@ export class LineWriter {
         this.#isUnderWay = false;
       }
     }
-    this.#isWriting = false;
+    this.#draining = null;
   }
 
   /** Null: it cannot be opened, which is told. */

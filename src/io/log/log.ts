@@ -3,11 +3,11 @@
  * line. A failure of one of them is told once on standard error, and stops nothing.
  */
 import { configureSync, getLogger, type LogRecord, type Sink } from "@logtape/logtape";
-import type { LogConfig, NodeName, WallTime } from "../../model/mod.ts";
+import { type LogConfig, type NodeName, printable, type WallTime } from "../../model/mod.ts";
 import { wallNow } from "../host/clock.ts";
-import { type Bytes, libc } from "../host/libc.ts";
+import { type Bytes, libc, POLLOUT } from "../host/libc.ts";
 import { appendTo } from "./line_file.ts";
-import { LineWriter } from "./line_writer.ts";
+import { LAST_WRITE_MS, LineWriter } from "./line_writer.ts";
 import { formatLogLine, type LogLevel, oneLine, SEVERITIES } from "./line.ts";
 import { sendToSyslog } from "./syslog.ts";
 
@@ -18,14 +18,15 @@ export interface Logger {
   error(message: string): void;
   /** After logrotate has moved the file away. */
   reopen(): void;
-  /** Writes the waiting lines. To be called before the process ends. */
+  /** Resolves when no write to the log file is in progress. */
+  idle(): Promise<void>;
+  /** Never blocks: the waiting lines are written in the background, or when the process exits. */
   close(): void;
 }
 
 /** Only one logger at a time: close the old one before. */
 export function openLogger(config: LogConfig, node: NodeName): Logger {
-  const console = new LineWriter(STANDARD_ERROR);
-  const say = sayOn(console, node);
+  const say = sayOn(STANDARD_ERROR, node);
   const warn = (text: string) => say(wallNow(), "warning", text);
   const file = config.file === undefined ? null : appendTo(config.file, "log", warn);
   const sinks: Record<string, Sink> = { console: toSink(say) };
@@ -39,12 +40,7 @@ export function openLogger(config: LogConfig, node: NodeName): Logger {
       { category: ["logtape", "meta"], sinks: ["console"], lowestLevel: "warning" },
     ],
   });
-  const flush = (isLast: boolean) => {
-    file?.flush(isLast);
-    console.flush(isLast);
-  };
-  const sayLastWords = () => flush(true);
-  globalThis.addEventListener("unload", sayLastWords);
+  if (file !== null) openFiles.add(file);
   const logger = getLogger("hb");
   return {
     debug: (message) => logger.debug(message),
@@ -52,12 +48,20 @@ export function openLogger(config: LogConfig, node: NodeName): Logger {
     warning: (message) => logger.warning(message),
     error: (message) => logger.error(message),
     reopen: () => file?.reopen(),
-    close() {
-      globalThis.removeEventListener("unload", sayLastWords);
-      flush(false);
-    },
+    idle: async () => await file?.idle(),
+    close: () => void file?.close().then(() => openFiles.delete(file)),
   };
 }
+
+/** Writes a line to standard error without blocking, for use while no logger is open. */
+export const printError = (text: string): void => STANDARD_ERROR.write(printable(text));
+
+const openFiles = new Set<LineWriter>();
+
+globalThis.addEventListener("unload", () => {
+  // Standard error is last, because it reports the errors of the files.
+  for (const writer of [...openFiles, STANDARD_ERROR]) writer.flushAtExit();
+});
 
 type Say = (wall: WallTime, level: LogLevel, text: string) => void;
 
@@ -88,15 +92,25 @@ function isJournal(): boolean {
   }
 }
 
-const STANDARD_ERROR = {
+/** A writable pipe accepts this many bytes without blocking (pipe(7)). */
+const PIPE_BUF = 4096;
+
+/** Shared by all loggers, so that lines stay in order when the log configuration changes. */
+const STANDARD_ERROR = new LineWriter({
   open: () =>
     Promise.resolve({ write: (bytes: Uint8Array) => Deno.stderr.write(bytes), close: () => {} }),
   // Not by Deno's function, which refuses while another write is under way.
   writeNow: (bytes: Uint8Array) => {
-    libc().write(2, bytes as Bytes, BigInt(bytes.length));
+    const pollfd = new Uint8Array(new Int32Array([2, POLLOUT]).buffer);
+    for (let at = 0; at < bytes.length; at += PIPE_BUF) {
+      // A stalled reader must not prevent the exit: systemd is waiting to restart the daemon.
+      if (libc().poll(pollfd, 1n, LAST_WRITE_MS) === 0) return;
+      const chunk = bytes.subarray(at, at + PIPE_BUF);
+      libc().write(2, chunk as Bytes, BigInt(chunk.length));
+    }
   },
   onProblem: () => {},
-};
+});
 
 function toSyslog(facility: string, warn: (text: string) => void): Say {
   let isLosing = false;

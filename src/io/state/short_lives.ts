@@ -6,10 +6,9 @@
  * /run; after some of them it waits before it begins, longer each time, and says why.
  */
 import * as v from "valibot";
-import { type Instant, type Millis, printable, type Read, since, typed } from "../../model/mod.ts";
+import { type Instant, type Millis, type Read, since, typed } from "../../model/mod.ts";
 import { bootNow } from "../host/clock.ts";
 import { notify } from "../log/systemd.ts";
-import { within } from "../host/time_limit.ts";
 
 /** Of a life that told why it ended, and of one that did not, which may have been killed by hand. */
 const SHORT: Millis = 10_000;
@@ -49,6 +48,12 @@ export function turnAfter(last: LastLife | null, now: Instant): Turn {
   return { count, wait };
 }
 
+export interface BackOff {
+  readonly wait: Millis;
+  /** The explanation for the log. */
+  readonly text: string;
+}
+
 export class ShortLives {
   readonly #path: string;
   /** Only systemd starts a daemon again. */
@@ -59,22 +64,19 @@ export class ShortLives {
     this.#path = `${directory}/last-life`;
   }
 
-  /** Waits, if it must. False: it was told to end instead. */
-  async begin(): Promise<boolean> {
-    if (!this.#isCounting) return true;
+  /** Records this start. @returns the delay that it must observe; null: none. */
+  begin(): BackOff | null {
+    if (!this.#isCounting) return null;
     const last = this.#read();
     const now = bootNow();
     const { count, wait } = turnAfter(last, now);
     this.#write({ begun: now + wait as Instant, count, why: null });
-    if (wait === 0) return true;
+    if (wait === 0) return null;
     const why = last?.why ?? "it was killed, or ended without a word";
     const seconds = wait / 1000;
     const text = `Waits ${seconds}s before it begins, having ended at once ${count} times: ${why}`;
-    console.error(printable(text));
     notify("STATUS", text);
-    if (!await isToldToEnd(wait)) return true;
-    this.forget();
-    return false;
+    return { wait, text };
   }
 
   /** For the next life, and for `systemctl status`. */
@@ -112,13 +114,4 @@ export class ShortLives {
       return;
     }
   }
-}
-
-async function isToldToEnd(wait: Millis): Promise<boolean> {
-  const { promise, resolve } = Promise.withResolvers<true>();
-  const end = () => resolve(true);
-  Deno.addSignalListener("SIGTERM", end);
-  const told = await within(wait, promise);
-  Deno.removeSignalListener("SIGTERM", end);
-  return told !== null;
 }

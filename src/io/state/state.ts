@@ -14,7 +14,7 @@
  * a busy disk may take long, and a daemon that is killed meanwhile would leave an older state. And where the
  * directory was lost or damaged, the next life would not know what still runs here.
  */
-import type { Result, WallTime } from "../../model/mod.ts";
+import type { Millis, Result, WallTime } from "../../model/mod.ts";
 import { MOST_GENERATION, ok, refuse } from "../../model/mod.ts";
 import type { SavedState } from "../../node/mod.ts";
 import { writeDurably } from "../file/durable_file.ts";
@@ -22,9 +22,15 @@ import { GENERATION, lockDirectory, readGeneration } from "./own_directory.ts";
 import { newerFormat, printSavedState, readSavedState } from "./saved_state.ts";
 import { type KeptTexts, readKeptTexts } from "./kept_config.ts";
 import { NO_SUCH_FILE, readText } from "../file/text_file.ts";
+import { statOf } from "../file/stat.ts";
+import { within } from "../host/time_limit.ts";
 
 const STATE = "state.json";
 const CONFIG = "config.json";
+/** Only on /run: the text of the last configuration file that the daemon accepted. */
+const ACCEPTED = "cluster.toml";
+/** After an unclean exit the peers are counting down deadtime, so a start waits no longer for the disk. */
+const RESTART_WRITE_LIMIT: Millis = 100;
 /** In MiB: the state of ten thousand resources has about 20. */
 const LARGEST = 64;
 
@@ -84,11 +90,33 @@ export async function openState(
   const { saved, config } = await readKept();
   const generation = Math.max((stored ?? 0) + 1, Math.floor(wall));
   const store = new StateStore(directory, generation, unlock.value, false, copies);
-  const problem = await store.saveGeneration();
+  const written = store.reserveGeneration().then((problem) => ({ problem }));
+  const isRestart = copies !== null && statOf(copies) !== null;
+  const { problem } = await (isRestart ? within(RESTART_WRITE_LIMIT, written) : written) ??
+    { problem: `Slow state directory: ${directory}/${GENERATION} is still being written` };
   if (problem !== null) {
     problems.push(`${problem}; goes on with generation ${generation}, taken from the clock`);
   }
   return ok({ store, generation, saved, config, problems });
+}
+
+/** The state that the previous daemon left behind. */
+export interface PreviousRun {
+  readonly saved: SavedState | null;
+  /** The text of its configuration; null: none was saved. */
+  readonly configText: string | null;
+}
+
+/** Needs neither the lock nor a writable disk. */
+export async function readPreviousRun(directory: string, copies: string): Promise<PreviousRun> {
+  const newest = async <Value>(name: string, parse: (text: string) => Result<Value, string>) =>
+    await readCopy(copies, name, parse, []) ?? await readCopy(directory, name, parse, []);
+  const accepted = await readCopy<string>(copies, ACCEPTED, ok, []);
+  const kept = await newest(CONFIG, readKeptTexts);
+  return {
+    saved: await newest(STATE, readSavedState),
+    configText: accepted ?? kept?.next ?? kept?.inForce ?? null,
+  };
 }
 
 export class StateStore {
@@ -135,7 +163,17 @@ export class StateStore {
     return this.#last = this.#last.then(() => this.#keep(CONFIG, text));
   }
 
-  async saveGeneration(): Promise<string | null> {
+  /** Keeps the text of an accepted configuration file on /run, as a fallback for a restart. */
+  saveAccepted(text: string): void {
+    this.#lastCopy = this.#lastCopy.then(() => this.#copy(ACCEPTED, text));
+  }
+
+  /** Writes the generation. Must be the first write; later ones wait for it. */
+  reserveGeneration(): Promise<string | null> {
+    return this.#last = this.#saveGeneration();
+  }
+
+  async #saveGeneration(): Promise<string | null> {
     const problem = await this.#replace(GENERATION, `${this.generation}\n`);
     this.#generationSaved = problem === null;
     return problem;
@@ -147,21 +185,37 @@ export class StateStore {
    */
   async keepFree(): Promise<number | null> {
     const next = this.generation + 1;
+    await this.#last;
     if (!this.#generationSaved || next >= MOST_GENERATION) return null;
     const written = this.#last.then(() => this.#replace(GENERATION, `${next}\n`));
     this.#last = written;
     return await written === null ? next : null;
   }
 
-  /** Waits for all writes, and unlocks the directory. The copies go: this life has left nothing undone. */
-  async close(): Promise<void> {
+  /** Unlocks the directory after a failed start, without waiting for the disk. */
+  abandon(): void {
+    this.unlock();
+  }
+
+  /** Resolves when no write is in progress. */
+  async idle(): Promise<void> {
     let last: unknown;
     while (last !== this.#last) {
       last = this.#last;
       await last;
     }
     await this.#lastCopy;
-    if (this.copies !== null) await Deno.remove(this.copies, { recursive: true }).catch(() => {});
+  }
+
+  /**
+   * Waits for all writes, and unlocks the directory.
+   * @param isClean false keeps the copies, which tell the next process that resources may be running.
+   */
+  async close(isClean = true): Promise<void> {
+    await this.idle();
+    if (isClean && this.copies !== null) {
+      await Deno.remove(this.copies, { recursive: true }).catch(() => {});
+    }
     this.unlock();
   }
 
@@ -185,7 +239,7 @@ export class StateStore {
     this.#waiting = null;
     const text = this.#textOf(waiting.state);
     if (text === this.#written) return null;
-    const problem = (this.#generationSaved ? null : await this.saveGeneration()) ??
+    const problem = (this.#generationSaved ? null : await this.#saveGeneration()) ??
       await this.#replace(STATE, text);
     this.#written = problem === null ? text : null;
     return problem;

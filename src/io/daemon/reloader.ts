@@ -1,0 +1,94 @@
+/** Runs reloads one at a time, and records for the status which files the daemon has rejected. */
+import type { RejectedFile } from "../../status/mod.ts";
+import type { Logger } from "../log/log.ts";
+import { notify } from "../log/systemd.ts";
+import { type ClusterFiles, readClusterFiles } from "./cluster_files.ts";
+import type { DaemonOptions } from "./paths.ts";
+import { ReloadRequests } from "./reload_requests.ts";
+
+export interface ReloadTarget {
+  logger(): Logger;
+  /** Switches to a new executable. Returns null if there is none, else the reason for the failure. */
+  upgrade(beforeExec: () => void): Promise<string | null>;
+  /** Passes valid files to the engine. Returns null, or the reason why the engine refused them. */
+  load(files: ClusterFiles): Promise<string | null>;
+}
+
+export class Reloader {
+  readonly #requests: ReloadRequests;
+  readonly #rejected = new Set<RejectedFile>();
+  #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    private readonly options: DaemonOptions,
+    runtime: string,
+    private readonly target: ReloadTarget,
+  ) {
+    this.#requests = new ReloadRequests(runtime, (text) => target.logger().warning(text));
+  }
+
+  get rejected(): readonly RejectedFile[] {
+    return [...this.#rejected];
+  }
+
+  /** @param startUp reloads wait for this part of the daemon's start-up. */
+  start({ isFallback }: ClusterFiles, startUp: Promise<unknown>): void {
+    if (isFallback) this.#rejected.add("configuration");
+    this.#queue = startUp;
+    this.#requests.open();
+  }
+
+  /** Handles SIGHUP. */
+  reload(): Promise<void> {
+    return this.#enqueue(async () => {
+      const requests = this.#requests.pending();
+      if (await this.#run() !== null) this.#rejected.add("configuration");
+      this.#requests.answer(requests, this.#rejected.size === 0);
+    });
+  }
+
+  /** Loads a file from `hb apply`. A problem is not recorded: the caller restores the previous file. */
+  apply(): Promise<string | null> {
+    return this.#enqueue(() => this.#run());
+  }
+
+  #enqueue<Value>(task: () => Promise<Value>): Promise<Value> {
+    return this.#queue = this.#queue.then(task, task);
+  }
+
+  /** @returns null if the configuration was loaded, else the problem. */
+  async #run(): Promise<string | null> {
+    notify("RELOADING");
+    this.target.logger().reopen();
+    await this.#upgrade();
+    const problem = await this.#load();
+    if (problem === null) this.#rejected.delete("configuration");
+    notify("READY");
+    return problem;
+  }
+
+  async #upgrade(): Promise<void> {
+    let isClosed = false;
+    const problem = await this.target.upgrade(() => {
+      this.#requests.close();
+      isClosed = true;
+    });
+    if (isClosed) this.#requests.open();
+    if (problem === null) return void this.#rejected.delete("executable");
+    this.#rejected.add("executable");
+    this.target.logger().error(`New executable not loaded: ${problem}; the old one keeps running`);
+  }
+
+  async #load(): Promise<string | null> {
+    const { config: path, node } = this.options;
+    const files = await readClusterFiles(path, node, "reload");
+    if (files.ok) return await this.target.load(files.value);
+    const logger = this.target.logger();
+    for (const problem of files.problem) logger.error(problem);
+    logger.error(
+      `Reload refused: ${path} has errors, so the configuration in force stays. Fix the errors ` +
+        "above, run hb check, then reload again",
+    );
+    return files.problem.join("; ");
+  }
+}

@@ -1,0 +1,58 @@
+/** The daemon's signals. A signal that arrives during start-up is recorded and handled afterwards. */
+import type { Millis } from "../../model/mod.ts";
+import { libc } from "./libc.ts";
+import { reexec } from "./own_process.ts";
+import { within } from "./time_limit.ts";
+
+const SIGTERM = 15;
+/** glibc's struct sigaction. All zeros select the default action. */
+const SIZE_OF_SIGACTION = 152;
+
+/** Time for the runtime to pass a signal that it has already caught to its listener. */
+const DELIVERY: Millis = 20;
+
+export class Signals {
+  readonly #shutdown = Promise.withResolvers<true>();
+  #isReloadPending = false;
+  #reload: () => void = () => this.#isReloadPending = true;
+
+  constructor() {
+    Deno.addSignalListener("SIGTERM", () => this.requestShutdown());
+    Deno.addSignalListener("SIGINT", () => this.requestShutdown());
+    Deno.addSignalListener("SIGHUP", () => this.#reload());
+  }
+
+  /** Resolves at the first SIGTERM or SIGINT. */
+  get shutdown(): Promise<true> {
+    return this.#shutdown.promise;
+  }
+
+  requestShutdown(): void {
+    this.#shutdown.resolve(true);
+  }
+
+  onReload(reload: () => void): void {
+    this.#reload = reload;
+    if (this.#isReloadPending) reload();
+  }
+
+  /**
+   * Replaces this process, unless a shutdown was requested. An exec would discard a SIGTERM that was
+   * caught but not yet handled. So SIGTERM terminates the process from here on, as it does right
+   * after the exec, and hb-cleanup.service stops the resources.
+   *
+   * @param prepare runs immediately before the exec.
+   * @returns the reason why the process was not replaced.
+   */
+  async reexec(prepare: () => void = () => {}): Promise<string> {
+    const handler = new Uint8Array(SIZE_OF_SIGACTION);
+    libc().sigaction(SIGTERM, new Uint8Array(SIZE_OF_SIGACTION), handler);
+    try {
+      if (await within(DELIVERY, this.shutdown)) return "hb is shutting down";
+      prepare();
+      return reexec();
+    } finally {
+      libc().sigaction(SIGTERM, handler, null);
+    }
+  }
+}
