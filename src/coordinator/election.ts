@@ -23,6 +23,8 @@ export interface ElectionView {
   readonly order: readonly NodeName[];
   /** This node has the arbiter's vote, and would be too few without it. */
   readonly hasVote: boolean;
+  /** This node has the latest report of each of `peers`. */
+  readonly hasAllReports: boolean;
   /** How many other nodes this one hears. */
   readonly hears: number;
   /** The peers that are heard and hear this node, with their latest keepalives. */
@@ -62,6 +64,7 @@ function electAble(view: ElectionView): ElectionResult {
   if (best !== undefined && compareEpochs(best.epoch, accepted) > (leading ? 0 : -1)) {
     // Its votes count only together with the arbiter's, which this node has, and which counts here.
     if (view.phase === "ready" && view.hasVote && view.able && !best.hasQuorum) return claim(view);
+    if (shouldReplace(best.name, view)) return claim(view);
     return { kind: "follow", node: best.name, epoch: best.epoch };
   }
   const followers = followersOfOthers(view);
@@ -84,6 +87,19 @@ function electAble(view: ElectionView): ElectionResult {
     return { kind: "apart", because: { kind: "oldClaim", node: best.name } };
   }
   return electWithoutClaims(view);
+}
+
+/**
+ * A DC that lacks reports cannot plan, so a node that has the reports of the whole partition outbids it.
+ * The DC does not resign on its own: it could be elected again, or no other node might do better.
+ */
+function shouldReplace(dc: NodeName, view: ElectionView): boolean {
+  const { self, phase, able, hasAllReports, peers } = view;
+  const { missingReports = [], leads } = peers.find(({ name }) => name === dc)?.keepalive ?? {};
+  return missingReports.length > 0 && phase === "ready" && able && hasAllReports &&
+    [...missingReports, ...leads?.members ?? []].every((node) =>
+      node === self || peers.some(({ name }) => name === node)
+    );
 }
 
 function electWithoutClaims(view: ElectionView): ElectionResult {

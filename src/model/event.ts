@@ -111,6 +111,8 @@ interface Events {
   excess: { what: "attributes" | "settings" | "report"; by: NodeName; why: string };
   /** The node's hb speaks no level that this one speaks; at most once a minute. */
   notUnderstood: { node: NodeName; release: Release; own: Release };
+  /** The node's keepalives arrive but its reports do not. `mtu` is the path MTU that hb needs. */
+  reportsMissing: { node: NodeName; mtu: number };
   configDiffers: { node: NodeName };
   configAgrees: { node: NodeName };
   reconfigured: null;

@@ -22,6 +22,7 @@ import {
 } from "../model/mod.ts";
 import type { Keepalive, Leads, Life, SenderPhase } from "../wire/mod.ts";
 import { Coordinator } from "./coordinator.ts";
+import { MissingReports } from "./missing_reports.ts";
 
 export interface Quorum {
   readonly held: boolean;
@@ -50,6 +51,7 @@ export class Leadership {
   #members: readonly NodeName[] = [];
   /** As coordinator: which silent nodes have surely released all. */
   absences: Absences;
+  readonly missing: MissingReports;
 
   constructor(
     private readonly self: NodeName,
@@ -61,6 +63,7 @@ export class Leadership {
     private readonly random: Random,
   ) {
     this.absences = new Absences(membership);
+    this.missing = new MissingReports(self, membership, reports);
   }
 
   /** The members of this node's partition, by its coordinator's word; empty without a coordinator. */
@@ -111,17 +114,18 @@ export class Leadership {
       !hasQuorum(this.membership.votes(counting, now, false));
     const hears =
       this.membership.names.filter((name) => this.membership.peer(name).kind === "alive").length;
+    const overdue = this.missing.update(now);
     const own = { self, generation, phase, accepted, highest, leading };
     const verdict = this.#losesToTwin(now)
       ? TWIN
-      : elect({ ...own, able, hasVote, hears, order, peers });
+      : elect({ ...own, able, hasVote, hears, order, peers, hasAllReports: this.missing.hasAll });
     this.#verdict = verdict;
     const mayLead = verdict.kind === "apart"
       ? verdict.because.kind === "awaitsClaim"
       : verdict.kind !== "follow";
     this.lacksVote = mayLead && !enough && config.arbiter !== null &&
       hasQuorum(this.membership.votes(counting, now, true));
-    const events = [...this.#apply(verdict, now), ...this.#countVotes(now)];
+    const events = [...overdue, ...this.#apply(verdict, now), ...this.#countVotes(now)];
     this.#check(phase);
     return events;
   }

@@ -270,6 +270,7 @@ export class Outbox {
       lent,
       terms: ownState.terms,
       keys: ownState.keys,
+      ...ownState.missingReports?.length ? { missingReports: ownState.missingReports } : {},
       release: this.codec.release,
     };
   }

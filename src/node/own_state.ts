@@ -33,7 +33,15 @@ export type Reported = Pick<
   "attributes" | "written" | "fencing" | "fenced" | "watchdog" | "pings"
 >;
 
-type Led = "follows" | "epoch" | "coordinator" | "highest" | "leads" | "blocked" | "pending";
+type Led =
+  | "follows"
+  | "epoch"
+  | "coordinator"
+  | "highest"
+  | "leads"
+  | "blocked"
+  | "pending"
+  | "missingReports";
 
 /** Characters of all reasons together. Where there are very many, each is cut short. */
 const REASONS_LIMIT = 256 * 1024;
@@ -54,7 +62,7 @@ export const toldBlocked = (
   }));
 
 export const ownStateOf = (
-  { accepted: epoch, coordinator, follows, highest, leads, coordinating }: Leadership,
+  { accepted: epoch, coordinator, follows, highest, leads, coordinating, missing }: Leadership,
   rest: Omit<OwnState, Led>,
 ): OwnState => ({
   ...rest,
@@ -63,6 +71,7 @@ export const ownStateOf = (
   follows,
   highest,
   leads,
+  missingReports: missing.overdue,
   blocked: toldBlocked(coordinating?.blocked ?? []),
   pending: coordinating?.fencing.progress.map(({ problem, because, ...rest }) => ({
     ...rest,

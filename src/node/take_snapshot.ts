@@ -299,7 +299,7 @@ function attributesOf(name: NodeName, sources: SnapshotSources): NodeAttributes 
 
 /** Warnings that no other part of the snapshot shows. */
 function warningsOf(
-  { persistence, membership, inbox, config }: SnapshotSources,
+  { persistence, leadership, membership, inbox, config }: SnapshotSources,
   resources: ReadonlyMap<NodeName, NodeResources>,
   now: Instant,
 ): readonly string[] {
@@ -312,6 +312,7 @@ function warningsOf(
   return [
     ...persistence.problem === null ? [] : [`Cannot save the state: ${persistence.problem}`],
     ...isMissing ? inbox.suspicions(config.deadtime, now) : [],
+    ...leadership.missing.warnings(),
     ...remarks,
   ];
 }

@@ -148,6 +148,11 @@ const SENTENCES: Sentences = {
     reached
       ? info(`ping node ${ping} answers`)
       : error(`ping node ${ping} does not answer for ${formatAge(silent)}`),
+  reportsMissing: ({ node, mtu }) =>
+    error(
+      `Resource reports missing: heartbeats from ${node} arrive but its reports do not. The network ` +
+        `probably drops large packets; check that the path MTU is at least ${mtu}`,
+    ),
   notUnderstood: ({ node, release, own }) =>
     error(
       `node ${node} runs ${versionOf(release)} and this node ${versionOf(own)}, which do not ` +

@@ -127,6 +127,7 @@ function isOrdinary(event: Event): boolean {
 
 const UNTOLD: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
   ...["peerLate", "peerRecovered", "heldUp", "junk", "excess", "notUnderstood"] as const,
+  "reportsMissing",
   ...["configDiffers", "configAgrees", "configProposed", "configWithdrawn", "configJoint"] as const,
   ...["keysTurned", "keysDropped", "termsDiffer", "termsAgree", "stateNotSaved"] as const,
   ...["stateSaved", "unblocked", "failuresForgotten", "fenceBegun", "fenceDevice"] as const,

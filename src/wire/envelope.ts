@@ -54,8 +54,12 @@ export type Junk =
   | "unproven"
   | Refusal;
 
-/** With this each datagram of hb fits an Ethernet frame, so that no router fragments it. */
-export const BODY_LIMIT = 1200;
+/** The largest IP packet that hb sends: the minimum MTU of IPv6 (RFC 8200), which tunnels also carry. */
+export const PACKET_LIMIT = 1280;
+const IPV6_AND_UDP_HEADERS = 40 + 8;
+
+/** The largest body that hb accepts. Earlier versions send bodies of this size. */
+const BODY_LIMIT = 1200;
 
 /** Nothing longer can be one of hb's datagrams: names and key id at their longest, and a body. */
 export const DATAGRAM_LIMIT = RELAY_LENGTH + 3 + 1 + 255 + 32 + 1 + 255 + 1 + 255 + 20 +
@@ -69,6 +73,13 @@ const MAC_LENGTH = 32;
 const FIXED_LENGTH = 8 + 8 + 2 + 2;
 
 const text = { encode: new TextEncoder(), decode: new TextDecoder("utf-8", { fatal: true }) };
+
+/** The largest body whose packet fits `PACKET_LIMIT` even if it is encrypted, relayed and sent over IPv6. */
+export function bodyCapacity(cluster: string, from: NodeName, key: Key): number {
+  const texts = 3 + text.encode.encode(key.id + cluster + from).length;
+  const header = MAGIC.length + 1 + texts + MAC_LENGTH + FIXED_LENGTH;
+  return PACKET_LIMIT - IPV6_AND_UDP_HEADERS - RELAY_LENGTH - header - SECRET_OVERHEAD;
+}
 
 /** The signed bytes of `envelope`. @param isSecret whether its body is encrypted. */
 export function sealEnvelope(envelope: Envelope, key: Key, isSecret = false): Uint8Array {

@@ -117,6 +117,8 @@ const KEEPALIVE = v.object({
   terms: v.optional(v.nullable(SAID_TERMS), null),
   /** Fingerprints of the keys that it takes, first the one it signs with; null: as `terms`. */
   keys: v.optional(v.nullable(v.array(NAME)), null),
+  /** Peers whose keepalives reach the sender but whose reports do not. Absent if there are none. */
+  missingReports: v.optional(v.array(node)),
   /** The sender's hb. */
   release: RELEASE_SAID,
 });

@@ -10,7 +10,7 @@ import {
   type Result,
 } from "../model/mod.ts";
 import { Assembler } from "./assembler.ts";
-import { BODY_LIMIT, type Envelope, type Junk, openEnvelope, sealEnvelope } from "./envelope.ts";
+import { bodyCapacity, type Envelope, type Junk, openEnvelope, sealEnvelope } from "./envelope.ts";
 import {
   type AddressedMessage,
   decodeMessage,
@@ -74,7 +74,7 @@ interface Sender {
 /** A report in the largest cluster takes half of them. */
 const PARTS_LIMIT = 16_384;
 /** A keepalive in the largest cluster takes half of them. No longer message proves a life. */
-const PROOF_PARTS_LIMIT = 32;
+const PROOF_PARTS_LIMIT = 48;
 
 export class MessageCodec {
   #seq = 0;
@@ -149,11 +149,12 @@ export class MessageCodec {
     const beat = level < 3 || !mayRefer ? null : beatOf(message, at, this.#whole);
     this.#isBeat = beat !== null;
     const whole = encodeMessage(beat === null ? addressed : { ...addressed, message: beat }, level);
-    const parts = Math.max(1, Math.ceil(whole.length / BODY_LIMIT));
+    const capacity = bodyCapacity(this.cluster, this.self, this.keys[0]);
+    const parts = Math.max(1, Math.ceil(whole.length / capacity));
     if (parts > PARTS_LIMIT) return null;
     const written = Array.from({ length: parts }, (_, part) => {
       this.#seq += 1;
-      const body = whole.subarray(part * BODY_LIMIT, (part + 1) * BODY_LIMIT);
+      const body = whole.subarray(part * capacity, (part + 1) * capacity);
       const { cluster, self: from, generation } = this;
       return sealEnvelope(
         { cluster, from, generation, seq: this.#seq, part, parts, body },

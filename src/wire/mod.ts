@@ -1,7 +1,7 @@
 /**
  * The language of the nodes: messages, their signed datagrams, and what is thrown away and why.
  *
- *     out:  Message ─► news? ─► JSON in a level that all read ─► parts of at most 1200 bytes ─► signed datagrams
+ *     out:  Message ─► news? ─► JSON in a level that all read ─► parts for an MTU of 1280 ────► signed datagrams
  *           message    beat     addressed_message, levels        message_codec                  envelope
  *
  *     in:   datagram ─► signature ─► life believed? ─► new? ─────────► all parts? ─► JSON ─► Received
@@ -19,7 +19,13 @@
  * Messages are JSON, because they are few, and a person with a packet capture can read them.
  */
 export type { Envelope, Junk } from "./envelope.ts";
-export { BODY_LIMIT, DATAGRAM_LIMIT, openEnvelope, sealEnvelope } from "./envelope.ts";
+export {
+  bodyCapacity,
+  DATAGRAM_LIMIT,
+  openEnvelope,
+  PACKET_LIMIT,
+  sealEnvelope,
+} from "./envelope.ts";
 export {
   type AddressedMessage,
   decodeMessage,

@@ -27,6 +27,7 @@ const ALONE: ElectionView = {
   able: true,
   order: [N1, N2, N3],
   hasVote: false,
+  hasAllReports: true,
   hears: 0,
   peers: [],
 };

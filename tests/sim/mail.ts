@@ -98,6 +98,7 @@ export class Mail {
   #post(addressed: Letter): void {
     this.#keep(addressed);
     const { from, to, link } = addressed;
+    if (!this.cluster.network.fits(from, to, addressed.bytes)) return;
     const delays = this.cluster.network.carry(from, to, link);
     const late = this.#mishandle(addressed);
     if (late === null) return;

@@ -13,11 +13,17 @@ export interface Weather {
 /** More is trouble, which is over when all is mended. */
 const USUAL_LOSS = 0.05;
 
+/** Every simulated path is an IPv6 tunnel with the smallest MTU that hb supports. */
+const MTU = 1280;
+const IPV6_AND_UDP_HEADERS = 48;
+
 export class Network {
   /** Each way that is cut, and by how many cuts. */
   readonly #cut = new Map<string, number>();
   /** Ways that nothing mends. */
   readonly #broken = new Set<string>();
+  /** Paths with an MTU below `MTU`. */
+  readonly #mtus = new Map<string, number>();
 
   constructor(private readonly random: Random, private weather: Weather) {}
 
@@ -32,6 +38,16 @@ export class Network {
     };
   }
 
+  /** Silently drops larger packets on this path. Returns a function that removes the limit. */
+  limitMtu(from: string, to: string, mtu: number): () => void {
+    this.#mtus.set(`${from}>${to}`, mtu);
+    return () => this.#mtus.delete(`${from}>${to}`);
+  }
+
+  fits(from: string, to: string, datagram: Uint8Array): boolean {
+    return datagram.length + IPV6_AND_UDP_HEADERS <= (this.#mtus.get(`${from}>${to}`) ?? MTU);
+  }
+
   break(from: string, to: string): void {
     this.#broken.add(`${from}>${to}`);
   }
@@ -39,6 +55,7 @@ export class Network {
   /** All but what is broken. */
   heal(): void {
     this.#cut.clear();
+    this.#mtus.clear();
   }
 
   /** Bad weather ends; what is usual goes on. */

@@ -4,7 +4,7 @@
  * a kind that the older does not know.
  */
 import type { ClusterConfig, Keys, NodeName, Release } from "../../src/model/mod.ts";
-import { BODY_LIMIT, LEVELS, openEnvelope, sealEnvelope } from "../../src/wire/mod.ts";
+import { bodyCapacity, LEVELS, openEnvelope, sealEnvelope } from "../../src/wire/mod.ts";
 import { readRelayed } from "../../src/wire/relayed.ts";
 import { withMore } from "../with_more.ts";
 
@@ -43,5 +43,7 @@ export function reworded(
   const said = JSON.parse(text.decode.decode(envelope.body));
   const kind = seq % STRANGE === 0 ? "song" : said.kind;
   const body = text.encode.encode(JSON.stringify(withMore({ ...said, kind })));
-  return body.length > BODY_LIMIT ? bytes : sealEnvelope({ ...envelope, body }, keys[0]);
+  return body.length > bodyCapacity(cluster, from, keys[0])
+    ? bytes
+    : sealEnvelope({ ...envelope, body }, keys[0]);
 }

@@ -335,6 +335,12 @@ const TABLE: Told = {
     "info",
     "2 messages passed over on ucast:eth1: of a kind that only a newer hb knows",
   ]],
+  reportsMissing: [[
+    { node: n2, mtu: 1280 },
+    "error",
+    "Resource reports missing: heartbeats from n2 arrive but its reports do not. The network " +
+    "probably drops large packets; check that the path MTU is at least 1280",
+  ]],
   notUnderstood: [[
     {
       node: n2,

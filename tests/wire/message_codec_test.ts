@@ -3,7 +3,6 @@ import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import fc from "fast-check";
 import { type Keys, linkName, NO_FENCING_REPORT, nodeName } from "../../src/model/mod.ts";
 import {
-  BODY_LIMIT,
   DATAGRAM_LIMIT,
   encodeMessage,
   handOn,
@@ -60,7 +59,7 @@ const problem = (receiver: MessageCodec, bytes: Uint8Array, link = ETH0): string
 
 /** A report of which the body has `parts` parts. */
 function long(parts: number, mark = "x"): ReportMessage {
-  const gone = Array.from({ length: parts * 5 - 2 }, () => mark.repeat(237));
+  const gone = Array.from({ length: parts * 5 - 2 }, () => mark.repeat(220));
   return {
     kind: "report",
     base: 0,
@@ -192,7 +191,7 @@ Deno.test("a life that is not believed says what it says, and is believed once i
     null,
   ], "in a large cluster a keepalive takes several datagrams");
   assertEquals(
-    new Set(written(sender, long(40)).map((part) => problem(receiver, part))),
+    new Set(written(sender, long(52)).map((part) => problem(receiver, part))),
     new Set(["unproven"]),
     "so long is no keepalive",
   );
@@ -286,7 +285,7 @@ Deno.test("a long message goes in frames, its parts come in any order, doubled a
   const two = [long(2, "x"), long(3, "y")] as const;
   const parts = two.map((message) => written(sender, message));
   assertEquals(parts.map((each) => each.length), [2, 3]);
-  assert(parts.flat().every(({ length }) => length < BODY_LIMIT + 100));
+  assert(parts.flat().every(({ length }) => length <= 1232));
   fc.assert(fc.property(
     fc.shuffledSubarray([...parts.flat(), ...parts.flat()], { minLength: 10 }),
     (order) => {
@@ -299,6 +298,41 @@ Deno.test("a long message goes in frames, its parts come in any order, doubled a
       assertEquals(byLength, [...two]);
     },
   ));
+});
+
+Deno.test("an encrypted, relayed IPv6 packet fits an MTU of 1280 with names of any length", () => {
+  for (const length of [1, 32, 255]) {
+    const name = "n".repeat(length);
+    const sender = new MessageCodec(
+      name,
+      nodeName(name),
+      1,
+      [key(name, 1)],
+      new Set(),
+      RELEASE,
+      true,
+    );
+    const packets = written(sender, long(3)).map((datagram) => 40 + 8 + handOn(datagram).length);
+    assertEquals(Math.max(...packets), 1280);
+  }
+});
+
+Deno.test("the 1200-byte parts of earlier versions are still accepted", () => {
+  const whole = encodeMessage({ to: null, at: 7, message: long(2) }, 1);
+  const receiver = believing();
+  const read = [whole.subarray(0, 1200), whole.subarray(1200)].map((body, part) => {
+    const envelope = {
+      cluster: "web",
+      from: A,
+      generation: 1,
+      seq: part + 1,
+      part,
+      parts: 2,
+      body,
+    };
+    return receiver.read(sealEnvelope(envelope, OLD), ETH0);
+  });
+  assertEquals(read.map((each) => each.ok && each.value?.message), [null, long(2)]);
 });
 
 Deno.test("a message of which a part is lost is never there; those after it are", () => {
