@@ -24,6 +24,8 @@ export type Effect =
   | { readonly kind: "askArbiter"; readonly request: ArbiterRequest }
   /** Feeds the watchdog device, which then waits for its whole timeout again. */
   | { readonly kind: "feedWatchdog" }
+  /** Pings all ping nodes now, in addition to their interval; `pingAnswered` may follow. */
+  | { readonly kind: "ping" }
   /** Ends this host at once, as `panic` in [fencing] says. */
   | { readonly kind: "panic"; readonly why: string }
   /**

@@ -274,11 +274,10 @@ export class Cluster {
       case "cancelAgent":
         return this.#agents.cancel(name, daemon, effect.operation);
       case "runFence":
-        return this.outside.runFence(name, daemon, effect.operation);
       case "askArbiter":
-        return this.outside.askArbiter(name, daemon, effect.request);
       case "feedWatchdog":
-        return this.outside.feed(name, daemon);
+      case "ping":
+        return this.outside.carryOut(name, daemon, effect);
       case "panic":
         return this.#panic(name, effect.why);
       case "persist":

@@ -2,6 +2,7 @@
 import type { ArbiterAnswer, ArbiterRequest } from "../../src/arbiter/mod.ts";
 import type { FenceOperation, FenceOutcome } from "../../src/fencing/mod.ts";
 import { later, type NodeName, type PingName, type Random } from "../../src/model/mod.ts";
+import type { Effect } from "../../src/node/mod.ts";
 import { ArbiterStore } from "./arbiter_store.ts";
 import type { Cluster, Daemon } from "./cluster.ts";
 import { Devices } from "./power.ts";
@@ -13,6 +14,11 @@ export interface Pace {
   readonly slowestArbiter: number;
   readonly arbiterRate: number;
 }
+
+type OutsideEffect = Extract<Effect, { kind: "runFence" | "askArbiter" | "feedWatchdog" | "ping" }>;
+
+/** The daemon reads ping replies after this many milliseconds. */
+const PING_REPLY = 50;
 
 const GONE: ArbiterAnswer = { kind: "failed", why: "the connection broke" };
 
@@ -50,10 +56,28 @@ export class Outside {
 
   #ping(name: NodeName, daemon: Daemon, ping: PingName, interval: number): void {
     if (this.cluster.daemons.get(name) !== daemon) return;
-    if (!this.silentPings.has(`${ping}<${name}`)) {
-      this.cluster.give(name, daemon, { kind: "pingAnswered", ping });
-    }
+    this.#reply(name, daemon, ping);
     this.cluster.onHost(name, interval, () => this.#ping(name, daemon, ping, interval));
+  }
+
+  #reply(name: NodeName, daemon: Daemon, ping: PingName): void {
+    if (this.silentPings.has(`${ping}<${name}`)) return;
+    this.cluster.give(name, daemon, { kind: "pingAnswered", ping });
+  }
+
+  carryOut(name: NodeName, daemon: Daemon, effect: OutsideEffect): void {
+    switch (effect.kind) {
+      case "runFence":
+        return this.runFence(name, daemon, effect.operation);
+      case "askArbiter":
+        return this.askArbiter(name, daemon, effect.request);
+      case "feedWatchdog":
+        return this.feed(name, daemon);
+      case "ping":
+        for (const ping of daemon.working.pings) {
+          this.cluster.onHost(name, PING_REPLY, () => this.#reply(name, daemon, ping.name));
+        }
+    }
   }
 
   #tellWatchdog(name: NodeName, daemon: Daemon, armed: boolean): void {

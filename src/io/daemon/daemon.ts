@@ -154,6 +154,7 @@ export class Daemon {
       runFence: (operation) => fencer.run(operation),
       askArbiter: (request) => this.#around.arbiter.ask(request),
       feedWatchdog: () => this.#around.watchdog.feed(),
+      ping: () => this.#around.pings.askAll(),
       panic: (why) => this.#panic(why),
       persist: (state) => store.save(state),
       config: (effect) => this.#takeOver(effect),

@@ -62,6 +62,7 @@ export interface World {
   runFence(operation: FenceOperation): void;
   askArbiter(request: ArbiterRequest): void;
   feedWatchdog(): void;
+  ping(): void;
   /** Ends this host. Returns only if that fails. */
   panic(why: string): void;
   /** Null once the state is on the disk, else the problem. */
@@ -208,6 +209,8 @@ export class Driver {
         return this.world.askArbiter(effect.request);
       case "feedWatchdog":
         return this.world.feedWatchdog();
+      case "ping":
+        return this.world.ping();
       case "panic":
         return this.world.panic(effect.why);
       case "persist":

@@ -31,7 +31,7 @@ const cableOf = (node: NodeName, resource: ResourceId, isIn: boolean): Request =
 export class Surroundings {
   readonly arbiter: ArbiterClient;
   readonly watchdog: Watchdog;
-  readonly #pings: Pings;
+  readonly pings: Pings;
   readonly #alerts: Alerts;
   readonly #units: UnitOverrides;
   readonly #programs: KeptPrograms;
@@ -59,7 +59,7 @@ export class Surroundings {
       onWarning: complain,
     });
     this.watchdog.configure(config.watchdog);
-    this.#pings = new Pings({
+    this.pings = new Pings({
       onAnswer: (ping) => turn({ kind: "pingAnswered", ping }),
       onProblem: complain,
     });
@@ -76,7 +76,7 @@ export class Surroundings {
 
   /** Begins what the engine may already be told of. The watchdog is armed before that. */
   start(): void {
-    this.#pings.configure(this.config.pings);
+    this.pings.configure(this.config.pings);
     void this.#units.configure(this.config.resources);
     this.#programs.start(this.config.runs);
   }
@@ -89,7 +89,7 @@ export class Surroundings {
   /** The arbiter is configured apart: while configurations change it is that of both. */
   configure(config: ClusterConfig): void {
     this.config = config;
-    this.#pings.configure(config.pings);
+    this.pings.configure(config.pings);
     this.watchdog.configure(config.watchdog);
     void this.#units.configure(config.resources);
     this.#programs.configure(config.runs);
@@ -115,7 +115,7 @@ export class Surroundings {
 
   /** @param isIdle false: a resource could not be stopped, and nobody monitors it from now on. */
   close(isIdle: boolean): void {
-    this.#pings.close();
+    this.pings.close();
     this.#units.close();
     this.#addresses.close();
     void this.#alerts.close();

@@ -55,7 +55,12 @@ export class Pings {
     this.close();
     this.#configs = configs;
     this.#timers = configs.map((config) => setInterval(() => this.#ask(config), config.interval));
-    for (const config of configs) this.#ask(config);
+    this.askAll();
+  }
+
+  /** Pings all ping nodes now. */
+  askAll(): void {
+    for (const config of this.#configs) this.#ask(config);
   }
 
   close(): void {
