@@ -18,6 +18,10 @@ export interface AgentTraits {
   readonly secrets?: readonly string[];
   /** Where the service notes its main process unless a parameter says otherwise. */
   readonly pidFiles?: readonly string[];
+  /** The start job of this systemd unit ends only when the service is ready. */
+  readonly signalsReadiness?: boolean;
+  /** Why the meta-data is unavailable, so that the timeouts are provisional. */
+  readonly problem?: string;
 }
 
 /** How a running resource takes new values of some parameters. */
@@ -45,7 +49,35 @@ export function timeoutOf(
     DEFAULT_TIMEOUT;
 }
 
-export const traitsOf = (metadata: AgentMetadata): AgentTraits => ({
+/** Long, because a stop that is killed too early gets a healthy node fenced. */
+export const PROVISIONAL_TIMEOUT: Millis = 300_000;
+
+/** The traits of an agent whose meta-data has not been read yet. */
+export const PROVISIONAL_TRAITS: AgentTraits = {
+  timeouts: Object.fromEntries(TIMED_ACTIONS.map((action) => [action, PROVISIONAL_TIMEOUT])),
+  reload: null,
+};
+
+export const traitsOf = (metadata: AgentMetadata): AgentTraits =>
+  metadata.unitType === undefined ? traitsOfOcfAgent(metadata) : {
+    timeouts: unitTimeouts(advisedTimeouts(metadata)),
+    reload: null,
+    signalsReadiness: ["forking", "notify", "notify-reload", "dbus"].includes(metadata.unitType),
+  };
+
+/** Lets systemd's timeout expire first, so that systemd can clean up and report the cause. */
+const UNIT_MARGIN: Millis = 20_000;
+
+/** For a unit whose timeout is `infinity`, or whose type has none. */
+const UNLIMITED_UNIT_TIMEOUT: Millis = 900_000;
+
+/** TimeoutStopSec applies to ExecStop, and again to SIGTERM. Source: systemd.service(5). */
+const unitTimeouts = ({ start, stop }: AgentTraits["timeouts"]): AgentTraits["timeouts"] => ({
+  start: start === undefined ? UNLIMITED_UNIT_TIMEOUT : start + UNIT_MARGIN,
+  stop: stop === undefined ? UNLIMITED_UNIT_TIMEOUT : 2 * stop + UNIT_MARGIN,
+});
+
+const traitsOfOcfAgent = (metadata: AgentMetadata): AgentTraits => ({
   timeouts: advisedTimeouts(metadata),
   reload: reloadOf(metadata),
   secrets: metadata.parameters.filter((parameter) => parameter.secret).map(({ name }) => name),

@@ -11,11 +11,10 @@ import {
   type WallTime,
 } from "../model/mod.ts";
 import { failcountOf, failureAsks, noteFailure } from "./failures.ts";
-import { SYSTEMD_SILENT } from "./invocation.ts";
-import { type Meaning, meaningOf } from "./meaning.ts";
+import { isFinal, type Meaning, meaningOf } from "./meaning.ts";
 import { clearMonitors, keyOf, rescheduleMonitor, scheduleMonitors } from "./monitors.ts";
 import type { Operation, Outcome } from "./operation.ts";
-import { reasonIn } from "./output.ts";
+import { crashedAtStart, reasonIn } from "./output.ts";
 import {
   isPromotable,
   noteMigratedAway,
@@ -23,6 +22,8 @@ import {
   remember,
   type ResourceRecord,
 } from "./resource_record.ts";
+import { checkStopEvidence } from "./stop_evidence.ts";
+import { SYSTEMD_SILENT } from "./systemd_scripts.ts";
 
 export interface Conclusion {
   readonly events: readonly Event[];
@@ -79,13 +80,13 @@ export function conclude(
   }
   const wasUnwatched = record.monitorProblem !== null;
   const said = meaningOf(operation.resource.agent, action, outcome);
-  const meaning = notBegun
-    ? acceptNeedlessStop(record, operation, said)
-    : checkRole(record, operation, said);
+  const proven = checkStopEvidence(record, action, outcome, said);
+  const meaning = checkCrash(operation, outcome, checkRole(record, operation, proven), ended);
   const { status, text } = meaning;
   const reason = clip(meaning.reason, LONGEST_REASON);
   const { wall, took } = ended;
-  const entry = { action, interval, role, status, meaning: text, reason, wall, took };
+  const origin = notBegun && !outcome.transient ? { notExecuted: true } : {};
+  const entry = { action, interval, role, status, meaning: text, reason, wall, took, ...origin };
   const repeated = isRepeated(record, operation, meaning);
   if (!repeated && action !== "notify") remember(record, entry);
   const before = failcountOf(record);
@@ -143,15 +144,19 @@ function concludeUnanswered(
   };
 }
 
-/** A stop without an agent succeeds where nothing was ever started. */
-const acceptNeedlessStop = (
-  record: ResourceRecord,
-  { action }: Operation,
+/** A unit that crashes right after its start has failed to start, though a monitor reports it. */
+function checkCrash(
+  { action, resource }: Operation,
+  outcome: Outcome,
   meaning: Meaning,
-): Meaning =>
-  action === "stop" && record.runningAs === null && isFinal(meaning)
-    ? { ...meaning, verdict: "done", severity: "none" }
+  { startFailureIsFatal }: Ended,
+): Meaning {
+  const crashed = action === "monitor" && resource.agent.class === "systemd" &&
+    outcome.kind === "exited" && crashedAtStart(outcome.output);
+  return crashed && startFailureIsFatal
+    ? { ...meaning, severity: "hard", reason: `${meaning.reason}, right after its start` }
     : meaning;
+}
 
 const stateOf = ({ state, promoted }: ResourceRecord): string => `${state} ${promoted}`;
 
@@ -206,7 +211,9 @@ function apply(record: ResourceRecord, result: Result, repeated: boolean): reado
 
 function applyProbe(record: ResourceRecord, { meaning, entry, ended }: Result): readonly Event[] {
   const { now } = ended;
-  record.promoted = meaning.promoted && isPromotable(record);
+  // A failed probe does not prove a demotion.
+  const staysPromoted = record.promoted && meaning.verdict === "failed";
+  record.promoted = (meaning.promoted || staysPromoted) && isPromotable(record);
   switch (meaning.verdict) {
     case "running":
     case "done":
@@ -257,13 +264,15 @@ function applyStart(record: ResourceRecord, result: Result): void {
     record.startedAt = now;
     return scheduleMonitors(record, now);
   }
-  if (notBegun && operation.action === "start") {
+  // The built-in agent may have added some of its addresses before it ran out of descriptors.
+  const isUntouched = notBegun && operation.resource.agent.class !== "hb";
+  if (isUntouched && operation.action === "start" && record.state === "stopped") {
     noteStopped(record);
     return noteFailure(record, entry, isFinal(meaning), now);
   }
   record.state = "failed";
   record.startedAt = null;
-  const fatal = operation.action === "start" && startFailureIsFatal;
+  const fatal = operation.action === "start" && startFailureIsFatal && !notBegun;
   noteFailure(record, entry, fatal || isFinal(meaning), now);
 }
 
@@ -332,8 +341,6 @@ function noteAnswers(record: ResourceRecord, outcome: Outcome): readonly Event[]
     return { kind: "addressAnswered", resource: record.id, address, mac };
   });
 }
-
-const isFinal = ({ severity }: Meaning): boolean => severity === "hard" || severity === "fatal";
 
 const saidBy = ({ verdict, status, text }: Meaning): string => `${verdict} ${status} ${text}`;
 

@@ -59,6 +59,7 @@ import {
 import { PausedMonitors, type ResourceFilter } from "./paused_monitors.ts";
 import { nextReleaseActions } from "./release.ts";
 import type { StopStep } from "./stop_order.ts";
+import { cleanupConfirmsStop } from "./stop_evidence.ts";
 import { Workload } from "./workload.ts";
 
 const PROBE: MonitorConfig = { interval: 0, depth: 0, role: null };
@@ -191,10 +192,9 @@ export class Executor {
   }
 
   #cleanUp(record: ResourceRecord, why: ForgottenWhy): void {
+    if (cleanupConfirmsStop(record)) record.startedAt = null;
     this.#forget(record, why);
     if (record.state === "started" || busyWith(record) !== null) return;
-    // An administrator who cleans up after a failed stop has stopped the resource by hand.
-    if (record.state === "stopFailed") record.startedAt = null;
     record.state = "unknown";
     this.#changes.note(record);
   }
@@ -264,6 +264,7 @@ export class Executor {
       id: this.#operations,
       meta: { ...told, ...record.meta, ...begun.meta },
       secrets: traits?.secrets ?? [],
+      signalsReadiness: traits?.signalsReadiness ?? false,
       pidFiles: pidFilesOf(begun.resource, traits),
       timeout,
     };

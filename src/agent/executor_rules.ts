@@ -1,6 +1,11 @@
 /** What the executor needs from the configuration and from the agents' meta-data. */
-import type { ClusterConfig, NodeName, ResourceConfig } from "../model/mod.ts";
-import type { Agents } from "./agent_traits.ts";
+import {
+  type ClusterConfig,
+  formatAgentRef,
+  type NodeName,
+  type ResourceConfig,
+} from "../model/mod.ts";
+import { type Agents, PROVISIONAL_TRAITS } from "./agent_traits.ts";
 import { type CloneTraits, instancesOf } from "./clone_traits.ts";
 
 export interface ExecutorRules {
@@ -19,7 +24,8 @@ export const executorRules = (
   self: NodeName,
 ): ExecutorRules => ({
   instances: isWitness(config, self) ? [] : instancesOf(config),
-  agents: agents ?? new Map(),
+  agents: agents ??
+    new Map(config.resources.map(({ agent }) => [formatAgentRef(agent), PROVISIONAL_TRAITS])),
   areAgentsKnown: agents !== null,
   startFailureIsFatal: config.options.startFailureIsFatal,
 });

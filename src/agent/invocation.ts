@@ -5,9 +5,11 @@ import {
   isBroughtAlong,
   type NodeName,
   type ResourceConfig,
+  wholeUnit,
 } from "../model/mod.ts";
 import { CHECK_AGENT } from "./check_agent.ts";
 import type { Operation } from "./operation.ts";
+import { systemdScript } from "./systemd_scripts.ts";
 
 export interface Invocation {
   /** The first program that exists is run. If none exists, the agent is not installed here. */
@@ -63,17 +65,29 @@ export function invocationOf(operation: Operation, host: AgentHost): Invocation 
         env: { ...commonEnv(host), OCF_ROOT: host.ocfRoot, HA_RSCTMP: host.stateDir },
       };
     case "systemd":
-      return systemd(agent.type, action, host);
+      return {
+        programs: ["/bin/sh"],
+        args: ["-c", systemdScript(operation), wholeUnit(agent.type)],
+        env: commonEnv(host),
+      };
   }
 }
 
-/** How an OCF agent is asked about itself; null: agents of other classes cannot be asked. */
+/** Null: the class does not support the inquiry. The meta-data of a unit are its properties. */
 export function inquiryOf(
   resource: ResourceConfig,
   inquiry: Inquiry,
   host: AgentHost,
 ): Invocation | null {
-  return resource.agent.class === "ocf" ? ocf(resource, resource.agent, inquiry, host, {}) : null;
+  const { agent } = resource;
+  if (agent.class === "ocf") return ocf(resource, agent, inquiry, host, {});
+  if (agent.class !== "systemd" || inquiry !== "meta-data") return null;
+  const properties = "--property=Type,TimeoutStartUSec,TimeoutStopUSec,TimeoutUSec";
+  return {
+    programs: ["/usr/bin/systemctl", "/bin/systemctl"],
+    args: ["show", properties, "--", wholeUnit(agent.type)],
+    env: commonEnv(host),
+  };
 }
 
 type Called = Exclude<AgentAction, "announce">;
@@ -143,131 +157,6 @@ function ocf(
     },
   };
 }
-
-/**
- * `start` and `stop` wait for the unit's job. The state is read with `show`, because `is-active`
- * hardly tells a missing unit, a stopped one and a failed one apart.
- *
- * The script waits, at most for the operation's timeout, while a unit is starting or stopping, and
- * while systemd does not answer (systemctl daemon-reexec).
- */
-function systemd(unit: string, action: Called, host: AgentHost): Invocation {
-  const name = wholeUnit(unit);
-  const script = `${SYSTEMD_RUNS}${systemdScript(action)}`;
-  return { programs: ["/bin/sh"], args: ["-c", script, name], env: commonEnv(host) };
-}
-
-/** As systemd does: a name without a type is a service's. */
-export const wholeUnit = (name: string): string =>
-  /\.[a-z]+$/.test(name) ? name : `${name}.service`;
-
-function systemdScript(action: Called): string {
-  switch (action) {
-    case "stop":
-      return `job=stop\n${LEFT_OVER}${GOING_DOWN}${JOB}`;
-    case "start":
-    case "reload":
-      return `job=${action}\nended() { :; }\n${JOB}`;
-    case "probe":
-    case "monitor":
-      return SETTLED_STATE;
-    case "promote":
-    case "demote":
-    case "notify":
-    case "migrate_to":
-    case "migrate_from":
-      return `echo "systemd knows no ${action}"; exit 3`;
-  }
-}
-
-/** Without systemd (sd_booted(3)) the agent is not installed: OCF's exit status 5. */
-const SYSTEMD_RUNS = `[ -d /run/systemd/system ] || {
-  echo "this host does not run systemd"; exit 5
-}
-`;
-
-/** The last line begins with this where systemd has not answered a call. */
-export const SYSTEMD_SILENT = "systemd does not answer";
-
-/**
- * When the host goes down systemd has a stop of its own for the unit, which waits for hb's end
- * (`io/agent/unit_overrides.ts`), and this stop becomes one with it. So as soon as the host goes down, be it in
- * the middle of this, systemd is told beside it that the unit need not wait.
- */
-const GOING_DOWN = `while :; do
-  [ "$(systemctl is-system-running)" != stopping ] ||
-    systemctl --no-block --job-mode=ignore-dependencies stop -- "$0"
-  sleep 0.5
-done >/dev/null 2>&1 &
-trap 'kill $!' EXIT
-`;
-
-/**
- * Processes that are left of a stopped unit end here: they hold its port, or write to its disk. systemd
- * ends them itself; on a busy host some were found all the same after a unit had been killed. With
- * KillMode=process they are meant to stay (containers, virtual machines), and a unit that somebody has
- * started meanwhile is his. Source: systemd.kill(5).
- */
-const LEFT_OVER = `left() {
-  for groups in /sys/fs/cgroup /sys/fs/cgroup/systemd; do
-    { read -r pid <"$groups/system.slice/$0/cgroup.procs"; } 2>/dev/null && return
-  done
-  return 1
-}
-ended() {
-  left || return 0
-  set -- $(systemctl show --property=KillMode,ActiveState -- "$0")
-  case "$*" in *=process* | *=none* | *=activ*) return 0 ;; esac
-  while left; do
-    kill -KILL "$pid"
-    sleep 0.02
-  done 2>/dev/null
-}
-`;
-
-/** If systemctl loses its connection, the job may be done or not. Asking again does no harm. */
-const JOB = `set -f
-while :; do
-  said=$(systemctl --no-ask-password $job -- "$0" 2>&1) && { ended; exit 0; }
-  status=$?
-  case $said in
-    *"message bus"* | *" to bus"* | *"onnection "* | *"not connected"* | *"receive a reply"*) ;;
-    *) systemctl show --property=ActiveState -- "$0" >/dev/null 2>&1 && break ;;
-  esac
-  echo "${SYSTEMD_SILENT}:" $said
-  sleep 0.2
-done
-printf '%s\\n' "$said"
-exit $status
-`;
-
-const PROPERTIES = "LoadState,ActiveState,SubState,Result,Job,MainPID";
-
-/**
- * A unit with a job is on its way, too: between the two halves of `systemctl restart` it is inactive. Soon
- * after its main process has died it is settled, so the first looks follow each other closely.
- */
-const SETTLED_STATE = `set -f
-set -- 0.02 0.02 0.05 0.05 0.1
-echo "${SYSTEMD_SILENT}"
-while :; do
-  if state=$(systemctl show --property=${PROPERTIES} -- "$0" 2>&1); then
-    case $state in
-      *SubState=auto-restart*) break ;;
-      *ActiveState=activating* | *ActiveState=deactivating* | *Job=[1-9]*)
-        echo "the unit is still on its way" ;;
-      *ActiveState=[a-z]*) break ;;
-      *) echo "${SYSTEMD_SILENT}:" $state ;;
-    esac
-  else
-    case $state in *"nit name"* | *mangle*) printf '%s\\n' "$state"; exit 6 ;; esac
-    echo "${SYSTEMD_SILENT}:" $state
-  fi
-  sleep \${1:-0.2}
-  [ $# = 0 ] || shift
-done
-printf '%s\\n' "$state"
-`;
 
 /** Messages in English, and of the daemon's environment no more than the path. */
 const commonEnv = ({ cluster, node }: AgentHost): Readonly<Record<string, string>> => ({

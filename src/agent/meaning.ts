@@ -27,6 +27,10 @@ export interface Meaning {
  */
 export type Severity = "none" | "soft" | "hard" | "fatal";
 
+/** Whether another attempt on this node cannot help. */
+export const isFinal = ({ severity }: Meaning): boolean =>
+  severity === "hard" || severity === "fatal";
+
 /** Sources: OCF resource agent API 1.1, LSB 5 "Init Script Actions". */
 export function meaningOf(agent: AgentRef, action: AgentAction, outcome: Outcome): Meaning {
   const meaning = judge(agent, action, outcome);
@@ -78,7 +82,7 @@ function notSpawned(
 /** The result of an action that changes something. All classes have the same exit statuses. */
 function judgeChange(action: AgentAction, status: number, output: string): Judgement {
   const { text, severity } = wordsFor(status);
-  const alreadyStopped = action === "stop" && (status === NOT_RUNNING || status === NOT_INSTALLED);
+  const alreadyStopped = action === "stop" && status === NOT_RUNNING;
   if (status === OK || alreadyStopped) {
     return { verdict: "done", severity: "none", status, text, reason: "" };
   }
@@ -131,9 +135,13 @@ export function judgeStopByStatus(agent: AgentRef, stop: Outcome, status: Outcom
   if (stop.kind !== "exited" || status.kind !== "exited" || /usage/i.test(status.output)) {
     return stop;
   }
+  // A script that aborts before it reads its argument prints the same error for every action.
+  const aborts = status.status === stop.status && status.output === stop.output &&
+    stop.output !== "";
+  const printsStopped = /not\s+running|stopped/i.test(status.output);
   const isStopped = agent.class === "heartbeat"
-    ? /not\s+running|stopped/i.test(status.output)
-    : LSB_STATUS[status.status]?.like === NOT_RUNNING;
+    ? printsStopped
+    : LSB_STATUS[status.status]?.like === NOT_RUNNING && (printsStopped || !aborts);
   return isStopped ? { ...stop, status: NOT_RUNNING } : stop;
 }
 
@@ -161,9 +169,16 @@ function judgeStatus(
       reason: expected && reason === "" ? "" : because,
     };
   }
-  const verdict = action === "probe" && like === NOT_INSTALLED ? "stopped" : "failed";
+  const verdict = action === "probe" && isUnavailable(like) ? "stopped" : "failed";
   return { verdict, severity, status, text, reason: because };
 }
+
+/**
+ * The agent cannot work on this node, and has not checked the service. As in Pacemaker
+ * (pcmk_is_masked_probe), such a probe counts as "stopped"; `stop_evidence.ts` limits that.
+ */
+export const isUnavailable = (status: number | null): boolean =>
+  status === INVALID_PARAMETER || status === NOT_INSTALLED;
 
 function why(status: number, output: string): string {
   const said = reasonIn(output);
@@ -177,6 +192,7 @@ function why(status: number, output: string): string {
 
 const OK = 0;
 const GENERIC = 1;
+const INVALID_PARAMETER = 2;
 const INSUFFICIENT_PRIVILEGES = 4;
 const NOT_INSTALLED = 5;
 const NOT_RUNNING = 7;

@@ -9,6 +9,8 @@ export interface AgentMetadata {
   readonly longdesc: string;
   readonly parameters: readonly AgentParameter[];
   readonly actions: readonly AdvisedAction[];
+  /** Only for a systemd unit: its `Type=`. The timeouts of `actions` are then systemd's own. */
+  readonly unitType?: string;
 }
 
 export interface AgentParameter {

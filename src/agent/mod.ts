@@ -20,6 +20,7 @@ export { Executor } from "./executor.ts";
 export { type ExecutorRules, executorRules } from "./executor_rules.ts";
 export * from "./meaning.ts";
 export * from "./metadata.ts";
+export * from "./metadata_answer.ts";
 export * from "./operation.ts";
 export { type ResourceSaved, SAVED_RESOURCES, type SavedResources } from "./resource_report.ts";
 export { stopOrder, type StopStep } from "./stop_order.ts";

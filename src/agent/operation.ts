@@ -30,6 +30,8 @@ export interface Operation {
   readonly secrets?: readonly string[];
   /** Where the service may note its main process, the likeliest first. */
   readonly pidFiles?: readonly string[];
+  /** See `AgentTraits`. */
+  readonly signalsReadiness?: boolean;
   /** After this time the agent's process group is killed. */
   readonly timeout: Millis;
 }

@@ -7,21 +7,45 @@ export interface ServiceState {
   readonly reason: string;
 }
 
-/**
- * Reads `systemctl show --property=LoadState,ActiveState,SubState,Result`.
- *
- * ActiveState counts first: a unit still runs if its file was removed or masked meanwhile. After
- * `failed` systemd has ended all processes of the unit and does not start it again, so it is
- * stopped; Result has the reason. A unit that is still activating at the end of the timeout
- * restarts again and again: it may run, and is not well.
- */
-export function readSystemdState(output: string): ServiceState {
-  const properties = new Map(
+/** Parses the output of `systemctl show`. */
+export const unitProperties = (output: string): ReadonlyMap<string, string> =>
+  new Map(
     output.split("\n").map((line) => {
       const [name = "", ...value] = line.trim().split("=");
       return [name, value.join("=")];
     }),
   );
+
+/** Pacemaker 2.1 checks a unit this long after its start, and fails the start if it is down. */
+const START_PHASE_MICROSECONDS = 2_000_000;
+
+const SIGKILL = "9";
+
+/** Whether a unit failed right after it became active. SIGKILL has a cause outside of the service. */
+export function crashedAtStart(output: string): boolean {
+  const properties = unitProperties(output);
+  const activeFor = Number(properties.get("ActiveExitTimestampMonotonic")) -
+    Number(properties.get("ActiveEnterTimestampMonotonic"));
+  const wasKilled = properties.get("Result") === "signal" &&
+    properties.get("ExecMainStatus") === SIGKILL;
+  return properties.get("ActiveState") === "failed" && !wasKilled &&
+    activeFor > 0 && activeFor < START_PHASE_MICROSECONDS;
+}
+
+/**
+ * Reads `systemctl show --property=LoadState,ActiveState,SubState,Result`.
+ *
+ * ActiveState counts first: a unit still runs if its file was removed or masked meanwhile. After
+ * `failed` systemd does not start the unit again, so unless a process has survived it is
+ * stopped; Result has the reason. A unit that is still activating at the end of the timeout
+ * restarts again and again: it may run, and is not well.
+ */
+export function readSystemdState(output: string): ServiceState {
+  const properties = unitProperties(output);
+  const survivor = properties.get("Survivor");
+  if (survivor !== undefined) {
+    return { like: 1, reason: `the unit is not active, but its process ${survivor} still runs` };
+  }
   const active = properties.get("ActiveState") ?? "";
   const load = properties.get("LoadState") ?? "";
   const result = properties.get("Result") ?? "";

@@ -5,8 +5,11 @@
 import * as v from "valibot";
 import {
   byName,
+  clip,
+  formatAgentRef,
   historyEntry,
   type Instant,
+  LONGEST_REASON,
   migration,
   named,
   operationFailures,
@@ -45,7 +48,9 @@ export function reportOf(
     definition: runningAs === null ? null : digest(runningAs),
     reloadsTo: reloads ? digest(config) : null,
     startedFor: startedAt === null ? null : since(startedAt, now),
-    remark: monitorProblem === null ? remarkOn(rivals) : `nobody can look at it: ${monitorProblem}`,
+    remark: monitorProblem === null
+      ? remarkOn(rivals) ?? metadataRemark(runningAs, agents)
+      : `nobody can look at it: ${monitorProblem}`,
   };
 }
 
@@ -87,6 +92,13 @@ const savedRecord = (record: ResourceRecord): ResourceSaved => {
 
 export function restore(record: ResourceRecord, { running, ...rest }: ResourceSaved): void {
   Object.assign(record, { ...rest, runningAs: running } satisfies Partial<ResourceRecord>);
+}
+
+function metadataRemark(running: ResourceConfig | null, agents: Agents): string | null {
+  const problem = running && agents.get(formatAgentRef(running.agent))?.problem;
+  return problem
+    ? clip(`agent meta-data unavailable, using provisional timeouts: ${problem}`, LONGEST_REASON)
+    : null;
 }
 
 function remarkOn(rivals: ReadonlyMap<string, string>): string | null {

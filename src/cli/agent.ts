@@ -141,7 +141,9 @@ async function showMetadata({ resource, host, timeout }: Trial, world: World): P
     }
     return ExitCode.done;
   }
-  const outcome = await world.runInquiry(resource, "meta-data", host, timeout);
+  const outcome = resource.agent.class === "ocf"
+    ? await world.runInquiry(resource, "meta-data", host, timeout)
+    : null;
   if (outcome?.kind === "exited" && outcome.status === 0) {
     world.print(outcome.output.trimEnd().split("\n"));
     return ExitCode.done;

@@ -1,5 +1,5 @@
 /** What the agents of a configuration say of themselves on this host: for `hb check`. */
-import { type AgentMetadata, parseMetadata } from "../agent/mod.ts";
+import { type AgentMetadata, METADATA_TIMEOUT, metadataFrom } from "../agent/mod.ts";
 import { agentPath, type HostFacts } from "../config/mod.ts";
 import {
   type AgentRef,
@@ -13,7 +13,7 @@ import {
 } from "../model/mod.ts";
 import type { World } from "./world.ts";
 
-/** How long one may take to say what it can do. */
+/** The time limit for a fence agent's metadata. */
 const ANSWER_TIME: Millis = 10_000;
 
 type Answer = Result<AgentMetadata, string>;
@@ -53,19 +53,17 @@ async function ask(
   world: World,
 ): Promise<Answer | null> {
   const host = world.agentHost(node);
-  const outcome = await world.runInquiry(resource, "meta-data", host, ANSWER_TIME);
+  const outcome = await world.runInquiry(resource, "meta-data", host, METADATA_TIMEOUT);
   if (outcome === null) {
     const why = isScript(resource.agent) ? await world.whyNotRun(path) : null;
     return why === null ? null : refuse(why);
   }
-  switch (outcome.kind) {
-    case "exited":
-      return outcome.status === 0 ? parseMetadata(outcome.output) : null;
-    case "timedOut":
-      return null;
-    case "notSpawned":
-      return refuse(outcome.why);
-  }
+  // An agent need not implement meta-data, and systemd does not run while an image is built.
+  if (outcome.kind === "exited" && outcome.status !== 0) return null;
+  const metadata = metadataFrom(resource.agent, outcome);
+  return !metadata.ok && outcome.kind === "timedOut"
+    ? refuse(`${metadata.problem}; the timeouts shown ignore the agent's advice`)
+    : metadata;
 }
 
 /** It has no meta-data; but whether it could be run can be told. */

@@ -21,6 +21,12 @@ export const isBroughtAlong = (agent: AgentRef): boolean =>
 export const isAddress = (agent: AgentRef): boolean =>
   agent.class === "hb" || /^(IPaddr2?|IPv6addr)$/.test(agent.type);
 
+/** Source: systemd.unit(5). */
+const UNIT_TYPE = /\.(service|socket|device|mount|automount|swap|target|path|timer|slice|scope)$/;
+
+/** The full name of a systemd unit. As in systemctl, a name without a unit type is a service. */
+export const wholeUnit = (name: string): string => UNIT_TYPE.test(name) ? name : `${name}.service`;
+
 const AGENT_CLASSES = ["hb", "ocf", "lsb", "systemd", "heartbeat"] as const;
 
 /** Names of files, never paths: `..` or `/` would run an agent from another directory. */

@@ -71,6 +71,8 @@ export const historyEntry = ({ sentence, number, duration, addedLater }: Strictn
     reason: sentence,
     wall: WALL_TIME,
     took: number,
+    /** The agent is missing or not executable, so `status` is not its own. */
+    notExecuted: v.optional(v.boolean()),
   });
 export const HISTORY_ENTRY = historyEntry(ON_WIRE);
 export interface HistoryEntry extends Read<typeof HISTORY_ENTRY> {}

@@ -112,6 +112,8 @@ Deno.test("systemd is told to wait for the job, and asked for a settled state", 
   const monitor = invocationOf(operation("systemd:backup.timer", "monitor"), HOST)!;
   assertStringIncludes(monitor.args[1]!, "systemctl show");
   assertEquals(monitor.args[2], "backup.timer");
+  const dotted = invocationOf(operation("systemd:vpn@example.com", "monitor"), HOST)!;
+  assertEquals(dotted.args[2], "vpn@example.com.service");
 });
 
 Deno.test("no program is run for built-in agents, nor to announce any other", () => {

@@ -19,7 +19,7 @@ for (
   const [status, probe, monitor, start, stop] of [
     [0, "running none ok", "running none ok", "done none ok", "done none ok"],
     [1, "failed soft error", "failed soft error", "failed soft error", "failed soft error"],
-    [2, ...Array(4).fill("failed hard invalid parameter")],
+    [2, "stopped hard invalid parameter", ...Array(3).fill("failed hard invalid parameter")],
     [3, ...Array(4).fill("failed hard unimplemented feature")],
     [4, ...Array(4).fill("failed hard insufficient privileges")],
     [
@@ -27,7 +27,7 @@ for (
       "stopped hard not installed",
       "failed hard not installed",
       "failed hard not installed",
-      "done none not installed",
+      "failed hard not installed",
     ],
     [6, ...Array(4).fill("failed fatal not configured")],
     [

@@ -80,6 +80,9 @@ Deno.test("an init script that fails to stop what is stopped has stopped it; oth
     assertEquals(await stop("heartbeat:agent", "echo it is stopped"), "done");
     assertEquals(await stop("heartbeat:agent", "echo running"), "failed");
     assertEquals(await stop("heartbeat:agent", "exit 1"), "failed");
+    await Deno.writeTextFile(`${dir}/agent`, "#!/bin/sh\necho no config file; exit 1\n");
+    const aborted = await runOperation(operation("lsb:agent", "stop"), host);
+    assertEquals(words("lsb:agent", "stop", aborted), "failed 1 no config file");
   }));
 
 /** Stands in for systemctl: while the file `busy` is there systemd does not answer. */
@@ -89,7 +92,9 @@ echo "$*" >>$dir/asked
 [ ! -e $dir/busy ] || { echo "Failed to connect to bus: Connection refused" >&2; exit 1; }
 case "$*" in
   *start*bad*) echo "Job for bad.service failed because of it." >&2; exit 1 ;;
-  *show*) printf 'LoadState=loaded\\nActiveState=active\\nSubState=running\\nResult=success\\n' ;;
+  *" stop "*) : >$dir/stopped ;;
+  *show*) [ ! -e $dir/stopped ] || exec echo ActiveState=inactive
+    printf 'LoadState=loaded\\nActiveState=active\\nSubState=running\\nResult=success\\n' ;;
 esac
 `;
 

@@ -20,32 +20,34 @@ async function inDirectory(act: (dir: string) => Promise<void>): Promise<void> {
 const sleeper = (seconds: string) =>
   new Deno.Command("sleep", { args: [seconds], detached: true }).spawn();
 
-Deno.test("the first agent of a new life waits for the one that the last life left", () =>
-  inDirectory(async (dir) => {
-    const ended = `${dir}/ended`;
-    await Deno.writeTextFile(
-      `${dir}/slow`,
-      `#!/bin/sh\n[ "$1" = start ] || exit 3\nsleep 0.5\ntouch ${ended}\n`,
-    );
-    await Deno.chmod(`${dir}/slow`, 0o755);
-    const host = { ...HOST, stateDir: dir, initDir: dir };
-    const order: string[] = [];
-    const done = Promise.withResolvers<void>();
-    const firstDone = Promise.withResolvers<void>();
-    const first = new AgentRunner(host, () => firstDone.resolve());
-    first.run(operation("lsb:slow", "start"));
-    const name = operation("lsb:slow", "start").resource.id;
-    while (!await Deno.stat(`${dir}/${name}.agent`).then(() => true, () => false)) {
-      await new Promise((resolve) => setTimeout(resolve, 5));
-    }
-    const second = new AgentRunner(host, () => {
-      order.push(`probed, start ended: ${exists(ended)}`);
-      done.resolve();
-    });
-    second.run(operation("lsb:slow", "probe"));
-    await Promise.all([done.promise, firstDone.promise]);
-    assertEquals(order, ["probed, start ended: true"]);
-  }));
+for (const action of ["start", "migrate_from"] as const) {
+  Deno.test(`a restarted daemon waits for the ${action} that its predecessor left running`, () =>
+    inDirectory(async (dir) => {
+      const ended = `${dir}/ended`;
+      await Deno.writeTextFile(
+        `${dir}/slow`,
+        `#!/bin/sh\n[ "$1" = ${action} ] || exit 3\nsleep 0.5\ntouch ${ended}\n`,
+      );
+      await Deno.chmod(`${dir}/slow`, 0o755);
+      const host = { ...HOST, stateDir: dir, initDir: dir };
+      const order: string[] = [];
+      const done = Promise.withResolvers<void>();
+      const firstDone = Promise.withResolvers<void>();
+      const first = new AgentRunner(host, () => firstDone.resolve());
+      first.run(operation("lsb:slow", action));
+      const name = operation("lsb:slow", "start").resource.id;
+      while (!await Deno.stat(`${dir}/${name}.agent`).then(() => true, () => false)) {
+        await new Promise((resolve) => setTimeout(resolve, 5));
+      }
+      const second = new AgentRunner(host, () => {
+        order.push(`probed, start ended: ${exists(ended)}`);
+        done.resolve();
+      });
+      second.run(operation("lsb:slow", "probe"));
+      await Promise.all([done.promise, firstDone.promise]);
+      assertEquals(order, ["probed, start ended: true"]);
+    }));
+}
 
 Deno.test("an agent left behind is ended when its time is up", () =>
   inDirectory(async (dir) => {

@@ -129,14 +129,21 @@ Deno.test("hb simulate tells of a running cluster's fencing as crm_simulate does
 });
 
 Deno.test("a stop that fails fences the node, but not where its agent cannot be executed", () => {
-  const failed = (status: number, meaning: string): ResourceReport => {
+  const failed = (status: number, meaning: string, notExecuted: boolean): ResourceReport => {
     const stop = { action: "stop", interval: 0, role: null, reason: "", wall: 0, took: 1 } as const;
-    return { ...STOPPED, state: "stopFailed", lastFailure: { ...stop, status, meaning } };
+    return {
+      ...STOPPED,
+      state: "stopFailed",
+      lastFailure: { ...stop, status, meaning, notExecuted },
+    };
   };
   const config = clusterConfig({ nodes: 2, alone: ["db"] });
-  const after = (status: number, meaning: string) =>
-    plan(cluster(config, [["online", { db: failed(status, meaning) }], ["online", {}]]));
+  const after = (status: number, meaning: string, notExecuted = false) =>
+    plan(
+      cluster(config, [["online", { db: failed(status, meaning, notExecuted) }], ["online", {}]]),
+    );
   assertEquals(after(1, "error"), ["fence n1"]);
-  assertEquals(after(5, "not installed"), []);
-  assertEquals(after(4, "insufficient privileges"), []);
+  assertEquals(after(5, "not installed"), ["fence n1"]);
+  assertEquals(after(5, "not installed", true), []);
+  assertEquals(after(4, "insufficient privileges", true), []);
 });

@@ -1,5 +1,5 @@
 /** Where the scripts of resource agents are looked for, and what to say when none is there. */
-import { type AgentRef, isBroughtAlong } from "../../model/mod.ts";
+import { type AgentRef, isBroughtAlong, wholeUnit } from "../../model/mod.ts";
 
 /** Sources: systemd.unit(5), in its order. */
 const UNIT_FOLDERS = ["/etc/systemd/system", "/run/systemd/system", "/usr/lib/systemd/system"];
@@ -52,6 +52,5 @@ function pathsOf(agent: AgentRef): readonly string[] {
 
 /** `nginx` is nginx.service; an instance, `getty@tty1`, is made from its template. */
 function unitFile({ type }: { readonly type: string }): string {
-  const unit = /\.(service|socket|target|timer|mount|path)$/.test(type) ? type : `${type}.service`;
-  return unit.replace(/@[^.]+(?=\.)/, "@");
+  return wholeUnit(type).replace(/@.+(?=\.)/, "@");
 }

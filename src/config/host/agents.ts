@@ -36,6 +36,8 @@ export interface AgentDescription {
     /** Of a fence agent's `on`: to be called at each start of a node. */
     readonly automatic: boolean;
   }[];
+  /** Present for a systemd unit. */
+  readonly unitType?: string;
 }
 
 /**
@@ -60,6 +62,7 @@ export function fitOfAgents(
       const said = agents.get(formatAgentRef(resource.agent));
       if (said === undefined) return [];
       if (!said.ok) return [warning([...path, "agent"], `${resource.id}: ${said.problem}`)];
+      if (said.value.unitType !== undefined) return checkUnitTimeouts(path, resource, said.value);
       return [
         ...checkParameters(path, resource.id, resource.params, said.value, isForAnyAgent),
         ...checkTimes(path, resource, said.value),
@@ -146,6 +149,23 @@ function checkTimes(
   return all.length === 0 ? [] : [
     warning(path, `${id} has less time than its agent advises (in brackets): ${all.join(", ")}`),
   ];
+}
+
+function checkUnitTimeouts(
+  path: Path,
+  { id, timeouts }: ResourceConfig,
+  { actions }: AgentDescription,
+): readonly HostProblem[] {
+  return (["start", "stop"] as const).flatMap((action) => {
+    const configured = timeouts[action];
+    const own = least(actions.filter(({ name }) => name === action), "timeout");
+    return configured === undefined || configured >= own ? [] : [warning(
+      path,
+      `Timeout shorter than the systemd unit's: the ${action} of ${id} fails after ` +
+        `${formatMillis(configured)}, but systemd allows ${formatMillis(own)}. Remove or raise ` +
+        "this timeout, or lower the unit's",
+    )];
+  });
 }
 
 /** The least of several, e.g. one for each role; 0: nothing is advised. */

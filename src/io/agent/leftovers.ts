@@ -2,7 +2,7 @@
  * Agents of an earlier life of the daemon that are still running, because it was killed.
  *
  * A start may end after its daemon, when the next life has already found the resource stopped. So
- * the process of each start and stop is noted. Before its first operation on a resource, a new life
+ * the process of each state change is noted. Before its first operation on a resource, a new life
  * waits for the end of the old one, or kills it after its timeout.
  */
 import { type Instant, instant, type ResourceId } from "../../model/mod.ts";

@@ -63,7 +63,7 @@ export class AgentRunner {
     const { resource: { id }, action } = operation;
     await this.#leftovers.settle(id, signal);
     const spared = LEAVES_SERVICE.has(action) ? { sparedMark: newMark() } : {};
-    const changes = action === "start" || action === "stop";
+    const changes = CHANGES_STATE.has(action);
     const until = later(bootNow(), operation.timeout);
     const spawned = (pid: number) => changes ? this.#leftovers.note(id, pid, until) : undefined;
     const outcome = await runOperation(operation, this.host, { signal, spawned, ...spared });
@@ -98,6 +98,14 @@ const LEAVES_SERVICE: ReadonlySet<AgentAction> = new Set([
   "promote",
   "reload",
   "migrate_from",
+]);
+
+/** A probe proves nothing while one of these actions is still running. */
+const CHANGES_STATE: ReadonlySet<AgentAction> = new Set([
+  ...LEAVES_SERVICE,
+  "stop",
+  "demote",
+  "migrate_to",
 ]);
 
 /** Runs one operation to its end. Never rejects. */

@@ -5,8 +5,8 @@
  * systemd says which process it is. Of other agents the service's own pid file does, where there is one; a file
  * that names a wrong process costs a monitor more, and no more.
  */
-import { type Operation, type Outcome, wholeUnit } from "../../agent/mod.ts";
-import type { ResourceId } from "../../model/mod.ts";
+import type { Operation, Outcome } from "../../agent/mod.ts";
+import { type ResourceId, wholeUnit } from "../../model/mod.ts";
 import { statOf } from "../file/stat.ts";
 import { readTextSync } from "../file/text_file.ts";
 import { Deaths } from "../process/deaths.ts";
@@ -21,8 +21,11 @@ export class ServiceDeaths {
 
   /** Takes the end of any operation that has found the resource running, or has started it. */
   async learn(operation: Operation, outcome: Outcome): Promise<void> {
-    const { id } = operation.resource;
+    const { id, agent } = operation.resource;
     const pid = await mainProcess(operation, outcome);
+    // The main process may have exited before it could be watched.
+    const isStartedUnit = agent.class === "systemd" && operation.action === "start";
+    if (isStartedUnit && statOf(`/proc/${pid}`) === null) return this.died(id);
     if (pid === 0 || this.#watched.get(id) === pid) return;
     this.#watched.set(id, pid);
     this.#deaths.watch(pid, () => {

@@ -5,8 +5,7 @@
  * The unit is ordered by a target that does nothing else (`config/hb.service`), and not by hb.service itself:
  * a daemon that was killed would not be started again before a start or stop that is under way has ended.
  */
-import { wholeUnit } from "../../agent/mod.ts";
-import type { ResourceConfig } from "../../model/mod.ts";
+import { type ResourceConfig, wholeUnit } from "../../model/mod.ts";
 import { makeDirectory, statOf } from "../file/stat.ts";
 import { readTextSync } from "../file/text_file.ts";
 import { runTool } from "../process/run_tool.ts";

@@ -19,7 +19,6 @@ import {
   sameDigest,
 } from "../../model/mod.ts";
 import type { FailureInput, MigrationFact, NodeInput, Reaction, ResourceFact } from "../input.ts";
-import { OCF } from "../state/action.ts";
 import { agentName, type Instance, type LimitOf } from "./configured_input.ts";
 import { type Fencing, isFencedWithoutQuorum } from "./fencing.ts";
 import { isActive, statusOn } from "./resource_status.ts";
@@ -133,7 +132,8 @@ function reactionTo(
   if (state === "stopFailed") {
     const configured = config?.onFail.stop;
     if (configured === "ignore" || configured === "block") return configured;
-    return mayFence && !isNotAsked(lastFailure) ? "fence" : "block";
+    // Fencing cannot repair a missing agent; an administrator must.
+    return mayFence && !lastFailure?.notExecuted ? "fence" : "block";
   }
   if (state !== "failed") return null;
   const configured = lastFailure === null || config === undefined
@@ -142,11 +142,6 @@ function reactionTo(
   if (configured === "fence" && !mayFence) return "stop";
   return configured === undefined || configured === "restart" ? "recover" : configured;
 }
-
-/** The agent is missing, or may not be executed: an administrator mends that, and no reset does. */
-const isNotAsked = (failure: ResourceReport["lastFailure"]): boolean =>
-  failure?.action === "stop" &&
-  (failure.status === OCF.notInstalled || failure.status === OCF.insufficientPrivileges);
 
 function onFailOf(
   config: ResourceConfig,

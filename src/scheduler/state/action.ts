@@ -100,8 +100,6 @@ export class GraphAction {
 
 /** What agents answer when they are asked how a resource is. Source: OCF 1.1, exit statuses. */
 export const OCF = {
-  insufficientPrivileges: 4,
-  notInstalled: 5,
   notRunning: 7,
   promoted: 8,
 } as const;
