@@ -1,0 +1,53 @@
+/** The README's guarantee table, applied to a round. Deliberately independent of hb's own table. */
+import type { Round, Shape, Step } from "./plan.ts";
+
+/**
+ * strict: no resource runs on two nodes. slowStop: the same, except while a node that lost quorum is
+ * still stopping its resources. none: a split brain is possible until the faults are repaired.
+ */
+export type Exclusion = "strict" | "slowStop" | "none";
+
+export interface Guarantee {
+  readonly exclusion: Exclusion;
+  /** The service must run before the faults are repaired. */
+  readonly available: boolean;
+}
+
+export function guaranteeOf(shape: Shape, round: Round): Guarantee {
+  return { exclusion: exclusionOf(shape, round), available: isAvailable(shape, round) };
+}
+
+const isFault = ({ kind }: Step): boolean =>
+  ["systemctl", "killDaemon", "partition", "hang", "reboot", "powerLoss"].includes(kind);
+const isPartition = ({ kind }: Step): boolean => kind === "partition";
+const isHang = ({ kind }: Step): boolean => kind === "hang";
+const suspends = ({ kind }: Step): boolean => kind === "suspend" || kind === "timedMaintenance";
+
+function exclusionOf({ nodes, fencing }: Shape, round: Round): Exclusion {
+  if (fencing) return "strict";
+  if (round.some(isHang) || (nodes === 2 && pairCannotDecide(round))) return "none";
+  return round.some(isPartition) ? "slowStop" : "strict";
+}
+
+/** The rows for two nodes with no working link, and for nodes that start without contact. */
+function pairCannotDecide(round: Round): boolean {
+  const faults = round.filter(isFault);
+  const isSplit = faults.some((step) =>
+    step.kind === "partition" && (step.drops === "all" || faults.length > 1)
+  );
+  // A node that was down when maintenance began may start while its peer's daemon is down.
+  const missedMaintenance = round.findIndex(suspends) > round.findIndex(isFault) &&
+    targetsOf(faults) > 1;
+  return isSplit || missedMaintenance;
+}
+
+/** The table covers the faults of one node while the resources are managed. */
+function isAvailable({ nodes }: Shape, round: Round): boolean {
+  const faults = round.filter(isFault);
+  if (round.some(suspends) || targetsOf(faults) > 1) return false;
+  // A partition affects both of two nodes, so a further fault may hit the only survivor.
+  return nodes > 2 || faults.length === 1 || !faults.some(isPartition);
+}
+
+const targetsOf = (steps: readonly Step[]): number =>
+  new Set(steps.map(({ target }) => target)).size;
