@@ -48,7 +48,17 @@ export class Watch {
       this.#sequence.atStart(id, name);
       if (this.scene.load === "world") this.#promises.atStart(id, name);
     }
+    if (outcome === null) this.#releaseKeepsOrder(name, operation);
     this.#notices.onAgent(name, operation, outcome, this.scene.cluster.now);
+  }
+
+  #releaseKeepsOrder(name: NodeName, operation: Operation): void {
+    const { cluster } = this.scene;
+    const blocker = cluster.host(name).blockerOf(operation);
+    if (blocker === null) return;
+    if (cluster.daemons.get(name)?.node.snapshot(cluster.now).phase !== "releasing") return;
+    const { action, resource } = operation;
+    throw new Violation(`${action} of ${resource.id} begins while ${blocker} runs on ${name}`);
   }
 
   #epochsNeverGoBack(name: NodeName, daemon: Daemon): void {

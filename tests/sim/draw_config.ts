@@ -19,6 +19,8 @@ export type Load = OldLoad | StoryLoad;
  * harsh, many: worse weather and clocks; up to 32 nodes (`draw_harsh.ts`).
  * versions: any of these, in a fleet of two versions of hb (`versions.ts`).
  * changes: other configurations while a cluster runs (`draw_changes.ts`).
+ * orders: stops that fail while a dependent resource runs (`draw_orders.ts`).
+ * mtu: paths that drop large packets (`draw_mtu.ts`).
  * overlaps: resources that may run on two nodes while they move (`stories.ts`).
  */
 export const STORY_LOADS = [
@@ -40,6 +42,8 @@ export const STORY_LOADS = [
   "versions",
   "changes",
   "overlaps",
+  "orders",
+  "mtu",
 ] as const;
 export type StoryLoad = typeof STORY_LOADS[number];
 

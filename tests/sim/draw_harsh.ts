@@ -30,7 +30,7 @@ export function drawHarsh(seed: number): Story {
     config: { ...config, links },
     weather: { ...weather, loss: random.pick([0, 0.1, 0.2, 0.3]) },
     // Three stops fit into what such clocks leave for releasing.
-    temper: { ...temper, slowestStop: Math.floor(config.deadtime / 25) },
+    temper: { ...temper, slowestStop: Math.floor(temper.slowestStop * 4 / 5) },
     make: {
       ...make,
       rates: Object.fromEntries(config.nodes.map(({ name }) => [name, skewed()])),

@@ -40,6 +40,8 @@ export type Fault =
     readonly link?: LinkName;
     readonly for: Millis;
   }
+  /** The path silently drops larger packets. */
+  | { readonly kind: "mtu"; readonly way: Way; readonly mtu: number; readonly for: Millis }
   /** Something that was sent to the node before, be it to or by an earlier life, comes once more. */
   | {
     readonly kind: "replay";
@@ -159,6 +161,7 @@ export function promisedFaults(
     case "jump":
     case "replay":
     case "mail":
+    case "mtu":
     case "twin":
     case "die":
     case "disk":
@@ -199,6 +202,8 @@ export function describeFault(fault: Fault): string {
       return `cut ${listWays(fault.ways)}${fault.link ? ` on ${fault.link}` : ""}${until}`;
     case "replay":
       return `${fault.what} number ${fault.nth} comes to ${fault.node} once more`;
+    case "mtu":
+      return `${listWays([fault.way])} has an MTU of ${fault.mtu}${until}`;
     case "mail": {
       const fate = fault.by === null ? "lost" : `late by ${Math.round(fault.by)} ms`;
       return `the next ${fault.count} ${fault.what} on ${listWays([fault.way])} are ${fate}`;
@@ -247,7 +252,7 @@ export const listWays = (ways: readonly Way[]): string =>
 
 /** The nodes without which the fault means nothing. */
 export function nodesOf(fault: Fault): readonly NodeName[] {
-  if (fault.kind === "mail") return [fault.way.from, fault.way.to];
+  if ("way" in fault) return [fault.way.from, fault.way.to];
   const own = "node" in fault ? [fault.node] : "nodes" in fault ? fault.nodes : [];
   return fault.kind === "ask" && "node" in fault.request && fault.request.node !== null
     ? [...own, fault.request.node]

@@ -39,6 +39,8 @@ const LOADS: readonly Load[] = [
   "changes",
   "twins",
   "overlaps",
+  "orders",
+  "mtu",
 ];
 
 /** A smaller failure is worth so many seconds. */

@@ -2,6 +2,7 @@
 import { type ClusterConfig, Random } from "../../src/model/mod.ts";
 import { Cluster } from "./cluster.ts";
 import { drawConfig, type Load, type OldLoad } from "./draw_config.ts";
+import { slowestStopFor } from "./stop_time.ts";
 
 /**
  * crashes: hosts lose power and come back, operators command. cuts: links fail too, in one or both
@@ -42,7 +43,7 @@ export function drawScene(seed: number, load: OldLoad): Scene {
   // All that a node runs is stopped within the quarter of deadtime that it has for releasing.
   const temper = {
     slowestStart: random.pick([20, 300]),
-    slowestStop: Math.floor(deadtime / 20),
+    slowestStop: slowestStopFor(config, deadtime / 20),
     startFails: random.pick([0, 0, 0.1]),
     ...load === "groups" ? {} : { scores: [5, 10, 100] },
   };

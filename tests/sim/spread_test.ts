@@ -15,6 +15,8 @@ const SPREAD = [
   ["harsh", 8],
   ["versions", 100],
   ["changes", 100],
+  ["orders", 1],
+  ["mtu", 1],
 ] as const;
 
 for (const [load, first] of SPREAD) {

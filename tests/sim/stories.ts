@@ -6,6 +6,8 @@ import { drawHarsh, drawMany } from "./draw_harsh.ts";
 import { drawLasting } from "./draw_lasting.ts";
 import { drawLives } from "./draw_lives.ts";
 import { withOverlaps } from "./draw_mixture.ts";
+import { drawMtu } from "./draw_mtu.ts";
+import { drawOrders } from "./draw_orders.ts";
 import { drawFocused } from "./focus.ts";
 import { drawStory, type Story } from "./story.ts";
 
@@ -35,6 +37,10 @@ export function drawStoryOf(load: StoryLoad, seed: number): Story {
     case "fencing":
     case "arbiter":
       return drawFocused(seed, load);
+    case "orders":
+      return drawOrders(seed);
+    case "mtu":
+      return drawMtu(seed);
     case "versions":
       return inTwoVersions(seed);
     case "overlaps":

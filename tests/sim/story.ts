@@ -11,6 +11,7 @@ import { describeFault, promisedFaults, type Struck } from "./fault.ts";
 import { describeFile, isKept } from "./files.ts";
 import { describeLasting, type Lasting, promisedUnder } from "./lasting.ts";
 import type { Weather } from "./network.ts";
+import { slowestStopFor } from "./stop_time.ts";
 import type { AgentTemper } from "./world.ts";
 
 export interface Story {
@@ -52,7 +53,7 @@ export function drawStory(seed: number): Story {
     temper: {
       slowestStart: random.pick([20, 300]),
       // All that a node runs is stopped within the quarter of deadtime that it has for releasing.
-      slowestStop: Math.floor(deadtime / 20),
+      slowestStop: slowestStopFor(config, deadtime / 20),
       startFails: random.pick([0, 0, 0.1]),
       scores: [5, 10, 100],
       halfDone: 0.5,

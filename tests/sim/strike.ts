@@ -42,6 +42,10 @@ export function strike(cluster: Cluster, fault: Fault): void {
       if (addressed !== null) cluster.note("fault", `it was said by ${addressed.from}`);
       return;
     }
+    case "mtu": {
+      const { from, to } = fault.way;
+      return after(cluster, fault.for, cluster.network.limitMtu(from, to, fault.mtu));
+    }
     case "mail": {
       const { way, what: kind, by: late, count } = fault;
       const mishandling = { ...way, kind, late, count };

@@ -48,6 +48,8 @@ export interface AgentTemper {
   readonly scores?: readonly number[];
   /** How often an agent that is killed has done its work by then. */
   readonly halfDone?: number;
+  /** By resource: the resources that make its stop or demotion fail while they run on the same host. */
+  readonly dependents?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** hangs: until it is killed. lies: says that it is done, and has done nothing. */
@@ -171,9 +173,17 @@ export class Host {
     if (halfDone > 0 && this.random.chance(halfDone)) this.#carryOut(operation);
   }
 
+  /** The running resource that makes this operation fail, or null. */
+  blockerOf({ action, resource: { id } }: Operation): string | null {
+    if ((action !== "stop" && action !== "demote") || !this.running.has(id)) return null;
+    return this.temper.dependents?.[id]?.find((each) => this.running.has(each as ResourceId)) ??
+      null;
+  }
+
   /** Carries the operation out; its end is what the agent would report. */
   perform(operation: Operation): Outcome {
     const { action, resource: { id } } = operation;
+    if (this.blockerOf(operation) !== null) return exited(1);
     const mishap = this.mishapOf(action, id);
     if (mishap === null) return this.#carryOut(operation);
     if (mishap === "fails") return exited(1);

@@ -1,0 +1,22 @@
+/** Draws MTU black holes, which pass keepalives and drop reports, around network partitions. */
+import { Random } from "../../src/model/mod.ts";
+import type { Struck } from "./fault.ts";
+import { drawFocused } from "./focus.ts";
+import type { Story } from "./story.ts";
+
+/** A node that rejoins after a partition must exchange full reports, which are the largest. */
+export function drawMtu(seed: number): Story {
+  const random = new Random(seed).fork();
+  const story = drawFocused(seed, random.pick(["cuts", "cuts", "late", "fencing"] as const));
+  const names = story.config.nodes.map(({ name }) => name);
+  const holes = story.faults.flatMap(({ at }): readonly Struck[] => {
+    const node = random.pick(names);
+    const inbound = names.filter((name) => name !== node).map((from) => ({ from, to: node }));
+    const outbound = inbound.map(({ from }) => ({ from: node, to: from }));
+    const limit = { mtu: random.between(800, 1279), for: random.between(2000, 20_000) };
+    return random.pick([inbound, outbound, [...inbound, ...outbound]])
+      .map((way) => ({ at, fault: { kind: "mtu", way, ...limit } }));
+  });
+  const faults = [...story.faults, ...holes].toSorted((one, other) => one.at - other.at);
+  return { ...story, load: "mtu", faults };
+}
