@@ -75,7 +75,7 @@ export class Absences {
     this.#settledAt = now;
     this.#majoritySince = isMajority ? this.#majoritySince ?? now : null;
     for (const name of this.membership.names) {
-      if (this.membership.off(name)) this.#settleOff(name, now);
+      if (this.membership.off(name) && !this.#isHeld(name)) this.#settleOff(name, now);
       else {
         this.#offSince.delete(name);
         this.#deafSince.delete(name);
@@ -83,6 +83,10 @@ export class Absences {
         this.#returnedAt.delete(name);
       }
     }
+  }
+
+  #isHeld(name: NodeName): boolean {
+    return this.membership.takeoverHold.nodes.includes(name);
   }
 
   #settleOff(name: NodeName, now: Instant): void {
@@ -132,7 +136,7 @@ export class Absences {
 
   #hasLeftForGood(name: NodeName, now: Instant): boolean {
     const left = this.membership.peer(name);
-    if (left.kind !== "silent" || left.cause !== "left") return false;
+    if (left.kind !== "silent" || left.cause !== "left" || this.#isHeld(name)) return false;
     if (this.#majoritySince !== null && this.#majoritySince <= left.heardAt) return true;
     const saying = this.#members.filter((member) => {
       const said = lastWord(this.membership.peer(member));

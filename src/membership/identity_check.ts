@@ -99,7 +99,13 @@ export class IdentityCheck {
   #isCurrent(from: NodeName, message: Keepalive, longest: Millis, now: Instant): boolean {
     const answered = this.answeredBy(message);
     const earliest = this.#acceptedAt.get(from) ?? -Infinity;
-    return answered !== null && answered >= earliest && since(answered, now) <= longest;
+    return answered !== null && answered >= earliest && this.isFresh(message, longest, now);
+  }
+
+  /** True if the keepalive echoes a message that this node has sent within `longest`. */
+  isFresh(message: Keepalive, longest: Millis, now: Instant): boolean {
+    const answered = this.answeredBy(message);
+    return answered !== null && since(answered, now) <= longest;
   }
 
   /** When this node sent the message that the keepalive echoes; null: none of this life. */

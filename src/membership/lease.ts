@@ -46,10 +46,17 @@ const DEAF_PART = 2 / 3;
 
 /**
  * When the peer last heard this node. After a silence the time starts anew, because the peer's
- * messages may have been under way since before.
+ * messages may have been under way since before. A keepalive with `isolated` counts like an echo:
+ * both rule out a takeover for one deadtime.
  */
-export const heardUsSince = ({ heardUsAt, aliveSince }: Alive): Instant =>
-  Math.max(heardUsAt ?? 0, aliveSince) as Instant;
+export const heardUsSince = ({ heardUsAt, aliveSince, isolatedAt }: Alive): Instant =>
+  Math.max(heardUsAt ?? 0, aliveSince, isolatedAt ?? 0) as Instant;
+
+/** Of two nodes: until when an isolated peer leaves the quorum to this node; null: it does not. */
+export function isolationLease(peer: Peer, lease: Millis): Instant | null {
+  if (peer.kind !== "alive" || peer.isolatedAt === null || peer.hearsUs) return null;
+  return peer.keepalive?.isolated === true ? later(peer.isolatedAt, lease) : null;
+}
 
 /** Votes that surely count for this node until a time. */
 export interface Grant {

@@ -9,6 +9,7 @@ import {
   type ClusterConfig,
   earliest,
   type Instant,
+  isPair,
   isSameArbiter,
   later,
   type LeaseLeft,
@@ -22,13 +23,15 @@ import {
 import {
   type Grant,
   heardUsSince,
+  isolationLease,
   leaseOf,
   type LeaseTerms,
   majorityUntil,
   mayTakeOver,
 } from "./lease.ts";
+import type { Isolation } from "./isolation.ts";
 import { isOff, lastWord, type Peer } from "./peer.ts";
-import { hasQuorum, isPair, type Votes, votesOf } from "./quorum.ts";
+import { hasQuorum, type Votes, votesOf } from "./quorum.ts";
 import { WaitForAll } from "./wait_for_all.ts";
 
 export type MajorityConfig =
@@ -55,6 +58,7 @@ export interface MajorityInit {
   readonly self: NodeName;
   /** The live map of the `Membership`. */
   readonly peers: ReadonlyMap<NodeName, Peer>;
+  readonly isolation: Isolation;
   /** What this node's last life had; null: unknown, or nothing. */
   readonly left: LeaseLeft | null;
   readonly leasePart: number;
@@ -64,6 +68,7 @@ export interface MajorityInit {
 export class Majority {
   readonly #self: NodeName;
   readonly #peers: ReadonlyMap<NodeName, Peer>;
+  readonly #isolation: Isolation;
   readonly #leasePart: number;
   readonly #waiting: WaitForAll;
   #left: Granted | null;
@@ -73,9 +78,10 @@ export class Majority {
   /** Until when this life has the arbiter's vote; null: it does not have it. */
   #arbiterUntil: Instant | null = null;
 
-  constructor({ config, self, peers, left, leasePart, now }: MajorityInit) {
+  constructor({ config, self, peers, isolation, left, leasePart, now }: MajorityInit) {
     this.#self = self;
     this.#peers = peers;
+    this.#isolation = isolation;
     this.#leasePart = leasePart;
     this.#left = left;
     this.#config = config;
@@ -189,18 +195,24 @@ export class Majority {
    *
    * @param hasArbiter whether the arbiter's vote counts.
    */
-  votes(members: readonly NodeName[], hasArbiter: boolean): Votes {
-    const all = this.#terms.map((terms) => this.#votesBy(terms, members, hasArbiter));
+  votes(members: readonly NodeName[], hasArbiter: boolean, now: Instant): Votes {
+    const all = this.#terms.map((terms) => this.#votesBy(terms, members, hasArbiter, now));
     return all.reduce((one, other) => isLess(other, one) ? other : one);
   }
 
-  #votesBy(terms: Count, members: readonly NodeName[], hasArbiter: boolean): Votes {
+  #votesBy(terms: Count, members: readonly NodeName[], hasArbiter: boolean, now: Instant): Votes {
     const of = votesOf(terms);
     if (this.waitsFor.length > 0) return { here: 0, of, survivor: false };
     const lent = terms.lends && hasArbiter ? 1 : 0;
     const counted = members.filter((name) => votesFor(this.#peers.get(name), terms));
     const here = [this.#self, ...counted].reduce((sum, name) => sum + votesIn(terms, name), lent);
-    return { here, of, survivor: this.#isPair(terms) && this.#othersOf(terms).every(isOff) };
+    const isOut = (peer: Peer): boolean => isOff(peer) || now <= this.#isolationEnd(peer);
+    return { here, of, survivor: this.#isPair(terms) && this.#othersOf(terms).every(isOut) };
+  }
+
+  #isolationEnd(peer: Peer): Instant {
+    const counts = this.#terms.every((terms) => this.#isPair(terms) && votesFor(peer, terms));
+    return (counts ? isolationLease(peer, this.lease) : null) ?? GONE_BY;
   }
 
   mayHold(now: Instant): boolean {
@@ -225,14 +237,16 @@ export class Majority {
       this.#isPair(terms) && this.#othersOf(terms).every(isOff)
     );
     const peers = Object.fromEntries(
-      [...this.#peers].map(([name, peer]) => [name, isLeft ? NEVER : this.leaseEnd(name, peer)]),
+      [...this.#peers].map((
+        [name, peer],
+      ) => [name, isLeft ? NEVER : latest(this.leaseEnd(name, peer), this.#isolationEnd(peer))]),
     );
     return { peers, arbiter: ifAny(this.#arbiterEnd), lent: ifAny(this.#lentEnd) };
   }
 
-  /** Of two nodes the one that is left needs no other vote, once the wait for all is over. */
+  /** Of two nodes the one that is left needs no other vote, unless it waits for all or is isolated. */
   #isPair(terms: Terms): boolean {
-    return isPair(terms) && this.waitsFor.length === 0;
+    return isPair(terms) && this.waitsFor.length === 0 && !this.#isolation.needsPeer;
   }
 
   #othersOf({ nodes }: Terms): readonly Peer[] {

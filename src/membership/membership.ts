@@ -15,6 +15,8 @@ import {
 import type { Heard, Keepalive, Received } from "../wire/mod.ts";
 import { IdentityCheck, type IdentityResult } from "./identity_check.ts";
 import { heardOf, isDirect, lastHeardOf, summaryOf } from "./hearing.ts";
+import { Isolation } from "./isolation.ts";
+import { TakeoverHold } from "./takeover_hold.ts";
 import { Majority, type MajorityConfig } from "./majority.ts";
 import {
   type Alive,
@@ -29,6 +31,7 @@ import {
   type Peer,
   peerDeadline,
   silenceOf,
+  timeOut,
 } from "./peer.ts";
 import { PeerLinks } from "./peer_links.ts";
 import type { Votes } from "./quorum.ts";
@@ -51,6 +54,8 @@ export class Membership {
   #silences = new LongestSilences();
   /** Which lives of the peers are believed. */
   readonly identity: IdentityCheck;
+  readonly isolation: Isolation;
+  readonly takeoverHold: TakeoverHold = new TakeoverHold(this.#peers);
   readonly #majority: Majority;
   #config: Config;
   #startedAt: Instant;
@@ -66,7 +71,9 @@ export class Membership {
     leasePart: number = LEASE_PART,
   ) {
     this.identity = new IdentityCheck(self, generation);
-    this.#majority = new Majority({ config, self, peers: this.#peers, left, leasePart, now });
+    const peers = this.#peers;
+    const isolation = this.isolation = new Isolation(peers, left, now);
+    this.#majority = new Majority({ config, self, peers, isolation, left, leasePart, now });
     this.#config = config;
     this.#startedAt = now;
     this.#tickedAt = now;
@@ -113,6 +120,9 @@ export class Membership {
 
   /** Checks a message of a life that is not believed yet. */
   identify(received: Received, now: Instant): IdentityResult {
+    const { message } = received;
+    const isEcho = message?.kind === "keepalive" && this.identity.isFresh(message, this.lease, now);
+    this.takeoverHold.note(received, isEcho, now);
     return this.identity.check(received, this.#peers, this.lease, now);
   }
 
@@ -166,7 +176,8 @@ export class Membership {
       this.#peers.set(from, heard);
       return events;
     }
-    return [...events, ...this.#hearKeepalive(received, heard, message, answered, now)];
+    const dated = message.isolated ? { ...heard, isolatedAt: later(now, -age) } : heard;
+    return [...events, ...this.#hearKeepalive(received, dated, message, answered, now)];
   }
 
   /** A message of an unknown version has no readable time. */
@@ -237,27 +248,11 @@ export class Membership {
   }
 
   #tickPeer(node: NodeName, peer: Peer, now: Instant): readonly Event[] {
-    const { warntime, deadtime, initdead } = this.#config;
-    switch (peer.kind) {
-      case "unseen":
-        if (isOff(peer) || now < later(this.#startedAt, initdead)) return [];
-        this.#peers.set(node, { kind: "unseen", dead: true });
-        return [{ kind: "peerDead", node, silent: null }];
-      case "alive": {
-        const { heardAt, late, generation, seq, offset } = peer;
-        const silent = since(heardAt, now);
-        if (now >= later(heardAt, deadtime)) {
-          const gone = { kind: "silent", cause: "silence", generation, seq, heardAt } as const;
-          this.#peers.set(node, { ...gone, offset, heardUsAt: null, report: null });
-          return [{ kind: "peerDead", node, silent }];
-        }
-        if (now < later(heardAt, warntime) || late) return [];
-        this.#peers.set(node, { ...peer, late: true });
-        return [{ kind: "peerLate", node, silent }];
-      }
-      case "silent":
-        return [];
-    }
+    const change = timeOut(node, peer, this.#config, this.#startedAt, now);
+    if (change === null) return [];
+    const [next, event] = change;
+    this.#peers.set(node, next);
+    return [event];
   }
 
   /** When `tick` is due. */
@@ -270,6 +265,7 @@ export class Membership {
         this.links.deadline(node, deadtime),
       );
     });
+    moments.push(this.isolation.deadline(), this.takeoverHold.deadline());
     return earliest(...moments, ...this.#majority.ends().map((end) => this.#afterTick(end)));
   }
 
@@ -294,6 +290,7 @@ export class Membership {
     for (const [node, peer] of this.#peers) {
       this.#peers.set(node, isNew(peer) ? peer : { kind: "unseen", dead: false });
     }
+    this.isolation.startOver(now);
     this.#majority.startOver(now);
   }
 
@@ -330,9 +327,9 @@ export class Membership {
     return isOff(this.peer(name));
   }
 
-  /** @param nodes are off, as an operator has confirmed: `wait_for_all` does not wait for them. */
+  /** @param nodes are off, as an operator has confirmed: this node does not wait for them. */
   assumeOff(nodes: readonly NodeName[]): void {
-    this.#majority.assumeOff(nodes);
+    for (const part of [this.#majority, this.isolation, this.takeoverHold]) part.assumeOff(nodes);
   }
 
   /** The nodes that `wait_for_all` still waits for. Until then this node has no quorum. */
@@ -342,12 +339,12 @@ export class Membership {
 
   /** The votes of this partition. `members`: without this node; `arbiter`: whether its vote counts. */
   votes(members: readonly NodeName[], now: Instant, arbiter = this.hasArbiter(now)): Votes {
-    return this.#majority.votes(members, arbiter);
+    return this.#majority.votes(members, arbiter, now);
   }
 
   /**
    * Whether resources may run here: this node has leases of a majority, so no other majority can
-   * take it for dead. Of two nodes: the other one hears it, or is silent.
+   * take it for dead. Of two nodes: the other one hears it, is silent, or is isolated.
    */
   mayHold(now: Instant): boolean {
     return this.#majority.mayHold(now);

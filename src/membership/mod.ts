@@ -9,6 +9,8 @@
  * Without leases of a majority a node releases its resources (`mayHold`), before others can take it
  * for dead. `Absences` is the coordinator's side of the same rule.
  *
+ * Two nodes have no majority. `Isolation` and `TakeoverHold` handle one that receives nothing.
+ *
  * Invariants
  * - A life of a peer is believed once it has echoed a message of this node's life
  *   (`IdentityCheck`).
@@ -32,4 +34,5 @@ export {
   type Unseen,
 } from "./peer.ts";
 export { PingNodes } from "./ping_nodes.ts";
-export { hasQuorum, isPair, type Votes, votesOf } from "./quorum.ts";
+export { isPair } from "../model/mod.ts";
+export { hasQuorum, type Votes, votesOf } from "./quorum.ts";

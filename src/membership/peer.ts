@@ -1,5 +1,7 @@
 /** What this node knows of a peer by hearing it. */
 import {
+  type ClusterConfig,
+  type Event,
   type Instant,
   later,
   type Millis,
@@ -46,6 +48,8 @@ export interface Alive {
   readonly heardUsAt: Instant | null;
   /** Whether the echo in its latest keepalive was recent. */
   readonly hearsUs: boolean;
+  /** When it sent its last keepalive with `isolated`; null: it has sent none. */
+  readonly isolatedAt: Instant | null;
 }
 
 /** Dead after a silence, or stopped as planned. Nothing more of that life is believed. */
@@ -69,6 +73,28 @@ export const isOff = (peer: Peer): boolean =>
 
 /** Nobody waits for a new node, and nobody misses it. */
 export const isNew = (peer: Peer): boolean => peer.kind === "unseen" && peer.isNew === true;
+
+/** The peer's next state if it has become late or dead by now; null: it has not changed. */
+export function timeOut(
+  node: NodeName,
+  peer: Peer,
+  { warntime, deadtime, initdead }: Pick<ClusterConfig, "warntime" | "deadtime" | "initdead">,
+  startedAt: Instant,
+  now: Instant,
+): readonly [Peer, Event] | null {
+  if (peer.kind !== "alive") {
+    if (isOff(peer) || now < later(startedAt, initdead)) return null;
+    return [{ kind: "unseen", dead: true }, { kind: "peerDead", node, silent: null }];
+  }
+  const { heardAt, late, generation, seq, offset } = peer;
+  const silent = since(heardAt, now);
+  if (now >= later(heardAt, deadtime)) {
+    const gone = { kind: "silent", cause: "silence", generation, seq, heardAt } as const;
+    return [{ ...gone, offset, heardUsAt: null, report: null }, { kind: "peerDead", node, silent }];
+  }
+  if (now < later(heardAt, warntime) || late) return null;
+  return [{ ...peer, late: true }, { kind: "peerLate", node, silent }];
+}
 
 /** When the peer turns late or dead, if it stays silent. */
 export function peerDeadline(peer: Peer, warntime: Millis, deadtime: Millis): Instant {
@@ -99,6 +125,7 @@ export const newlyHeard = (
   seq: 0,
   heardUsAt: before.kind === "unseen" ? null : before.heardUsAt,
   hearsUs: false,
+  isolatedAt: null,
 });
 
 export const silenceOf = (peer: Peer, now: Instant): Millis | null =>

@@ -6,7 +6,7 @@ export interface Votes {
   readonly here: number;
   /** All configured votes, with the arbiter's. */
   readonly of: number;
-  /** Of two nodes (`isPair`) this one is left: the other is silent for deadtime, or has left. */
+  /** Of two nodes (`isPair`) this one is left: the other is silent for deadtime, has left, or is isolated. */
   readonly survivor: boolean;
 }
 
@@ -23,7 +23,3 @@ type Voters = Pick<Terms, "nodes" | "arbiter">;
 /** All votes: those of the nodes, and one of the arbiter. */
 export const votesOf = ({ nodes, arbiter }: Voters): number =>
   nodes.reduce((sum, { votes }) => sum + votes, arbiter === null ? 0 : 1);
-
-/** Two nodes with one vote each, and no arbiter. */
-export const isPair = ({ nodes, arbiter }: Voters): boolean =>
-  arbiter === null && nodes.length === 2 && nodes.every(({ votes }) => votes === 1);

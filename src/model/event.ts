@@ -38,6 +38,10 @@ interface Events {
   putBack: null;
   /** The peer is heard but does not hear this node. */
   notHeard: { node: NodeName };
+  /** Of two nodes: this one reaches neither its peer nor a ping node, or that has ended. */
+  isolation: { isolated: boolean };
+  /** Of two nodes: the peer sends keepalives that cannot be verified. */
+  takeoverHeld: { node: NodeName };
   link: { link: LinkName; node: NodeName | null; up: boolean; why: string };
   /** This node reaches a ping node again, or no more. `silent`: for how long it has not answered. */
   ping: { ping: PingName; reached: boolean; silent: Millis };

@@ -30,6 +30,7 @@ export * from "./one_of.ts";
 export * from "./operator_wishes.ts";
 export * from "./own.ts";
 export * from "./paint.ts";
+export * from "./pair.ts";
 export * from "./part.ts";
 export * from "./picture.ts";
 export * from "./printable.ts";

@@ -270,6 +270,7 @@ export class Outbox {
       lent,
       terms: ownState.terms,
       keys: ownState.keys,
+      isolated: this.membership.isolation.isIsolated,
       ...ownState.missingReports?.length ? { missingReports: ownState.missingReports } : {},
       release: this.codec.release,
     };

@@ -16,7 +16,7 @@ import type { Blocked, Keepalive } from "../wire/mod.ts";
 import type { Leadership } from "./leadership.ts";
 
 export interface OwnState
-  extends Omit<Keepalive, "kind" | "report" | "hears" | "listening" | "release"> {
+  extends Omit<Keepalive, "kind" | "report" | "hears" | "listening" | "isolated" | "release"> {
   readonly self: NodeName;
   readonly generation: number;
   readonly settings: Settings;

@@ -72,7 +72,7 @@ export class Safeguards {
   };
 
   constructor(
-    config: ClusterConfig,
+    private config: ClusterConfig,
     private readonly parts: Parts,
     attempts: readonly FenceAttempt[],
     random: Random,
@@ -89,6 +89,7 @@ export class Safeguards {
   }
 
   configure(config: ClusterConfig, now: Instant): void {
+    this.config = config;
     this.#fenceExecutor.configure(config.fencing, now);
     this.#pings.configure(config.pings, now);
     this.#reach.configure(config, now);
@@ -113,6 +114,7 @@ export class Safeguards {
       case "arbiterAnswered":
         return this.#tell(...this.#arbiter?.answered(input.request, input.answer, now) ?? []);
       case "pingAnswered":
+        this.parts.membership.isolation.noteReply(input.ping, now);
         return this.#pings.answered(input.ping, now);
       case "watchdog":
         this.#watchdog.report = clipped(input.state);
@@ -143,6 +145,11 @@ export class Safeguards {
     this.#fenceExecutor.tick(now);
     this.#tell(...this.#pings.tick(now), ...this.#arbiter?.tick(now) ?? []);
     this.#lendVote();
+    const { membership: { isolation, takeoverHold }, reports } = this.parts;
+    this.#tell(
+      ...isolation.tick(this.config, (node) => reports.lastOf(node)?.pings ?? {}, now),
+      ...takeoverHold.tick(this.config, now),
+    );
   }
 
   #lendVote(): void {
@@ -250,6 +257,7 @@ export class Safeguards {
         ({ kind: "askArbiter", request }) as const
       ),
       ...this.#watchdog.drain(),
+      ...this.parts.membership.isolation.takePing() ? [{ kind: "ping" } as const] : [],
     ];
   }
 

@@ -33,6 +33,7 @@ import type {
   Snapshot,
   Standing,
 } from "./snapshot.ts";
+import { pairWarnings } from "./pair_warnings.ts";
 import type { SeenNode } from "./picture.ts";
 import { leftOn } from "./see_nodes.ts";
 import { viewUnits } from "./view_unit.ts";
@@ -313,6 +314,7 @@ function warningsOf(
     ...persistence.problem === null ? [] : [`Cannot save the state: ${persistence.problem}`],
     ...isMissing ? inbox.suspicions(config.deadtime, now) : [],
     ...leadership.missing.warnings(),
+    ...pairWarnings(membership),
     ...remarks,
   ];
 }

@@ -135,6 +135,18 @@ const SENTENCES: Sentences = {
     error(
       `node ${node} is heard but does not hear this node: look at its cable and firewall`,
     ),
+  isolation: ({ isolated }) =>
+    isolated
+      ? error(
+        "Node isolated: this node reaches neither its peer nor a ping node and gives up quorum. " +
+          "Check the network and the firewall on this node",
+      )
+      : info("Node isolation ended"),
+  takeoverHeld: ({ node }) =>
+    error(
+      `Takeover held back: ${node} sends heartbeats but does not receive them. ` +
+        `Check the network and the firewall on ${node}`,
+    ),
   sameName: ({ node, generation }) =>
     error(
       `two hosts say that they are ${node}: the one that came later (life ` +

@@ -1,5 +1,5 @@
 import "../pure.ts";
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertMatch } from "@std/assert";
 import fc from "fast-check";
 import { type Fault, holdersIn, promisesOf } from "../../src/config/mod.ts";
 import type { ClusterConfig } from "../../src/model/mod.ts";
@@ -31,6 +31,17 @@ Deno.test("of two nodes alone a crash leaves one holder, a cut leaves two", () =
   assertEquals(held(pair, "cut"), "at least one");
   assertEquals(held(pair, "oneWayCut"), "exactly one");
   assertEquals(held(pair, "powerUp"), "at least one");
+});
+
+Deno.test("the guarantees state what two nodes cannot decide, with and without ping nodes", () => {
+  const plain = promise(cluster({ nodes: 2 }), "oneWayCut");
+  assertMatch(plain.because, /cannot decide.*even if clients cannot reach it/);
+  assertMatch(plain.provided ?? "", /does not boot.*split brain/);
+  const pinging = cluster({ nodes: 2, more: ['[[ping]]\naddress = "10.0.0.1"'] });
+  assertMatch(promise(pinging, "oneWayCut").because, /gives up quorum/);
+  assertMatch(promise(pinging, "crash").provided ?? "", /the survivor reaches a ping node/);
+  assertEquals(held(pinging, "cut"), "at least one");
+  assertEquals(promise({ ...pinging, deadtime: 400 }, "oneWayCut"), plain);
 });
 
 Deno.test("fencing, a witness or an arbiter: each is enough for one holder after a cut", () => {

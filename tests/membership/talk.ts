@@ -26,6 +26,7 @@ export const keepalive = (
   hears,
   listening,
   succeeds: null,
+  isolated: false,
   lent: null,
   terms: null,
   keys: null,

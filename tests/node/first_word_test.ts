@@ -58,6 +58,7 @@ function answered(seq: number) {
       hears,
       listening: 60_000,
       succeeds: null,
+      isolated: false,
       lent: null,
       terms: null,
       keys: null,

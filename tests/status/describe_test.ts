@@ -128,6 +128,13 @@ const TABLE: Told = {
     ],
   ],
   peerLeft: [[{ node: n2 }, "info", "node n2 has left the cluster as planned"]],
+  isolation: [[{ isolated: false }, "info", "Node isolation ended"]],
+  takeoverHeld: [[
+    { node: n2 },
+    "error",
+    "Takeover held back: n2 sends heartbeats but does not receive them. " +
+    "Check the network and the firewall on n2",
+  ]],
   notHeard: [[
     { node: n2 },
     "error",

@@ -75,6 +75,7 @@ const keepalive = fc.record({
   })),
   listening: millis,
   succeeds: maybe(counter),
+  isolated: fc.boolean(),
   lent: maybe(millis),
   keys: maybe(fc.array(name)),
   terms: maybe(

@@ -1,7 +1,9 @@
 /** The properties of a configuration that decide on its promises. */
 import {
   type ClusterConfig,
+  detectsIsolation,
   type FenceDeviceConfig,
+  isPair,
   isQuorumBound,
   metaOf,
   type Millis,
@@ -21,6 +23,8 @@ export interface Grounds {
   readonly needsArbiter: boolean;
   /** Of two nodes with a vote each the survivor goes on (corosync: two_node). */
   readonly twoNodes: boolean;
+  /** Of two nodes, one that reaches neither its peer nor a ping node has no quorum. */
+  readonly detectsIsolation: boolean;
   /** Without a quorum a node releases what it runs before the others may take over. */
   readonly releases: boolean;
   /** Every part of the cluster may start what it does not hear elsewhere. */
@@ -70,6 +74,7 @@ export function groundsOf(config: ClusterConfig): Grounds {
     arbiter: arbiter !== null,
     needsArbiter: arbiter !== null && nodes.some((lost) => (votes - 1 - lost.votes) * 2 <= votes),
     twoNodes,
+    detectsIsolation: detectsIsolation(config),
     releases: isQuorumBound(config),
     ignoresQuorum,
     panics: noQuorum === "fence" && typeof fencing.panic === "string",
@@ -83,9 +88,6 @@ export function groundsOf(config: ClusterConfig): Grounds {
     ignoresStop: config.resources.find(({ onFail }) => onFail.stop === "ignore")?.id ?? null,
   };
 }
-
-const isPair = ({ nodes, arbiter }: ClusterConfig): boolean =>
-  arbiter === null && nodes.length === 2 && nodes.every(({ votes }) => votes === 1);
 
 function indispensableOf({ nodes }: ClusterConfig, votes: number): Grounds["indispensable"] {
   const lost = nodes.find((node) => (votes - node.votes) * 2 <= votes);

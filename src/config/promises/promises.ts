@@ -1,5 +1,10 @@
 /** What a configuration guarantees under each fault, why, and what would make it more. */
-import { type ClusterConfig, formatMillis, type Millis } from "../../model/mod.ts";
+import {
+  type ClusterConfig,
+  formatMillis,
+  type Millis,
+  MIN_ISOLATION_DEADTIME,
+} from "../../model/mod.ts";
 import { type FenceProof, type Grounds, groundsOf } from "./promise_grounds.ts";
 
 /**
@@ -27,8 +32,8 @@ interface PromisedHolders {
   /** It goes on, or is taken over by itself. */
   readonly atLeastOne: boolean;
   /**
-   * A clause that goes on after "if"; null: it needs nothing. Without it there is no holder, and never
-   * two, but for a watchdog that is not armed: that keeps nobody from anything.
+   * A clause that goes on after "if"; null: it needs nothing. Without it there is no holder. There may
+   * be two only with a watchdog that is not armed, or with one-way links between two nodes.
    */
   readonly provided: string | null;
   /** A clause that goes on after "because". */
@@ -84,11 +89,14 @@ function crash(grounds: Grounds): PromisedHolders {
       THIRD_VOTE,
     );
   }
+  const ping = grounds.detectsIsolation
+    ? "the survivor reaches a ping node, or both nodes had already lost them"
+    : null;
   if (fencing.kind === "covers") {
-    return one("the others fence it and then take over", confirmed(grounds));
+    return one("the others fence it and then take over", both(confirmed(grounds), ping));
   }
   const silence = `the others take over after ${formatMillis(deadtime)} of silence`;
-  return one(silence, grounds.needsArbiter ? "the arbiter answers" : null);
+  return one(silence, grounds.needsArbiter ? "the arbiter answers" : ping);
 }
 
 /** What its resources do meanwhile nobody knows: those of a stopped hb go on. */
@@ -154,7 +162,10 @@ function cut(grounds: Grounds): PromisedHolders {
     return several('with no_quorum = "ignore" each part runs everything', ...fence, STOP);
   }
   if (twoNodes) {
-    return several("each of two nodes takes itself for the survivor", ...fence, THIRD_VOTE);
+    const because = grounds.detectsIsolation
+      ? "two nodes that both reach a ping node cannot decide which one has failed"
+      : "each of two nodes takes itself for the survivor";
+    return { ...several(because, ...fence, THIRD_VOTE), provided: needOfPing(grounds) };
   }
   if (!releases) {
     return several(
@@ -186,7 +197,10 @@ function fenceRace(grounds: Grounds): PromisedHolders {
   const isFair = grounds.fencing.kind === "covers" && grounds.fencing.delayed;
   const race = isFair ? null : "they do not fence each other at the same moment";
   return {
-    ...one("who fences the other first takes over", both(confirmed(grounds), race)),
+    ...one(
+      "who fences the other first takes over",
+      both(both(confirmed(grounds), race), needOfPing(grounds)),
+    ),
     strengthen: isFair ? [] : [DELAY],
   };
 }
@@ -225,11 +239,31 @@ function oneWayCut(grounds: Grounds): PromisedHolders {
     );
   }
   if (!twoNodes) return majority(grounds);
-  return one(
-    "a node that is not heard releases all at ¾ deadtime, before the other takes over",
-    null,
-  );
+  return oneWayPair(grounds);
 }
+
+/** A node that receives nothing cannot distinguish that from a crash of its peer, except by ping nodes. */
+function oneWayPair(grounds: Grounds): PromisedHolders {
+  const { detectsIsolation, waitForAll } = grounds;
+  const because = detectsIsolation
+    ? "a node that receives neither heartbeats nor ping replies gives up quorum; if it loses only " +
+      "heartbeats, its peer stops all resources before it takes over"
+    : "two nodes cannot decide which one is faulty: the node that receives no heartbeats runs the " +
+      "resources, even if clients cannot reach it, and its peer stops them at ¾ deadtime";
+  const provided = detectsIsolation
+    ? "no node boots during the fault, or the faulty node stays isolated (else split brain is possible)"
+    : "the node that receives nothing does not boot during the fault (else split brain is possible)";
+  const ping = `a [[ping]] node, with a deadtime of at least ${
+    formatMillis(MIN_ISOLATION_DEADTIME)
+  }`;
+  return {
+    ...one(because, waitForAll ? null : provided),
+    strengthen: [...detectsIsolation ? [] : [ping], THIRD_VOTE],
+  };
+}
+
+const needOfPing = ({ detectsIsolation }: Grounds): string | null =>
+  detectsIsolation ? "a node reaches a ping node" : null;
 
 /** A node that must release all does not stop before the others take over. */
 function slowStop(grounds: Grounds): PromisedHolders {
@@ -273,12 +307,13 @@ function powerUp(grounds: Grounds): PromisedHolders {
   if (runners.length === 1) return alone(grounds);
   if (fencing.kind === "covers" && fencing.startup) return fenceRace(grounds);
   if (twoNodes || ignoresQuorum) {
-    return several(
+    const apart = several(
       "each starts what it does not hear of elsewhere after initdead",
       fencing.kind === "covers" ? "startup = true in [fencing]" : fencing.remedy,
       "wait_for_all = true",
       twoNodes ? THIRD_VOTE : STOP,
     );
+    return { ...apart, provided: needOfPing(grounds) };
   }
   if (grounds.halvable) return halves(grounds);
   return one("nothing starts without a majority", needOfVotes(grounds));

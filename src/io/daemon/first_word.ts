@@ -117,5 +117,6 @@ const keepaliveOf = ({ configDigest, succeeds, version }: NextLife): Keepalive =
   // Not counted yet: the terms of the last life hold until the next keepalive.
   terms: null,
   keys: null,
+  isolated: false,
   release: { version, ...LEVELS },
 });
