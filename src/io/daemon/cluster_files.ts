@@ -6,6 +6,7 @@ import {
   type ParsedConfig,
   parseKeys,
   type Problem,
+  problemOf,
 } from "../../config/mod.ts";
 import {
   type ClusterConfig,
@@ -64,7 +65,7 @@ export async function readClusterFiles(
 
 /**
  * Reads the files for a start. If resources may still be running, they need a daemon, so the saved
- * configuration replaces an unusable cluster.toml.
+ * configuration replaces a cluster.toml that is invalid, or that a running cluster cannot change to.
  */
 export async function readFilesForStart(
   options: DaemonOptions,
@@ -72,14 +73,17 @@ export async function readFilesForStart(
   const { config: path, node } = options;
   const paths = pathsOf(options);
   const files = await readClusterFiles(path, node, "start");
-  if (files.ok || !mayHaveResources(paths)) return files;
+  if (!mayHaveResources(paths)) return files;
   const { configText } = await readPreviousRun(paths.state, paths.copies);
-  if (configText === null) return files;
+  if (configText === null || (files.ok && files.value.text === configText)) return files;
   const saved = await clusterFilesOf(configText, null, path, node, "start");
   if (!saved.ok) return files;
+  const conflict = files.ok ? problemOf(saved.value.config, files.value.config) : null;
+  if (files.ok && conflict === null) return files;
+  const problems = files.ok ? [`${path}: ${conflict}`] : files.problem;
   const notice = `Configuration file refused: ${path} has errors, so hb starts from the saved ` +
     "configuration. Fix the errors above, run hb check, then: systemctl reload hb";
-  const warnings = [...files.problem, notice, ...saved.value.warnings];
+  const warnings = [...problems, notice, ...saved.value.warnings];
   return ok({ ...saved.value, warnings, isFallback: true });
 }
 

@@ -6,12 +6,13 @@
  * - `systemctl restart hb`: systemd ends this process and starts another one, which takes longer. It sends
  *   SIGTERM for a stop and for a restart alike; only its list of jobs tells which it is.
  */
+import { problemOf } from "../../config/mod.ts";
 import { type ClusterConfig, formatMillis, type Millis } from "../../model/mod.ts";
 import { ownProgram } from "../host/own_process.ts";
 import { within } from "../host/time_limit.ts";
 import { markOf } from "../file/stat.ts";
 import { runTool } from "../process/run_tool.ts";
-import { readFilesForStart } from "./cluster_files.ts";
+import { readClusterFiles, readFilesForStart } from "./cluster_files.ts";
 import { type DaemonOptions, fromRoot } from "./paths.ts";
 
 /** Measured: after a restart the next life is heard after 0.3 to 0.6 s. A busy host takes its time. */
@@ -29,6 +30,8 @@ const ANSWER_WITHIN: Millis = 5000;
 
 /** `hb check` queries the agents. With the wait for writes, this fits systemd's 60 s for a reload. */
 const CHECK_WITHIN: Millis = 40_000;
+/** The errors come first, and a longer output loses its beginning. */
+const CHECK_OUTPUT_BYTES = 16_384;
 const WRITES_WITHIN: Millis = 5000;
 
 /**
@@ -79,18 +82,24 @@ async function isRestarting(): Promise<boolean> {
 
 async function whyNotResumed(
   options: DaemonOptions,
-  { deadtime, heartbeat }: ClusterConfig,
+  config: ClusterConfig,
   shortest: Millis,
 ): Promise<string | null> {
+  const { deadtime, heartbeat } = config;
   if (heartbeat !== null) return "this node is a member of a Heartbeat cluster";
   if (deadtime < shortest) return `deadtime is shorter than ${formatMillis(shortest)}`;
-  const files = await readFilesForStart(options);
+  const installed = await readClusterFiles(options.config, options.node, "start");
+  // Such a change takes effect only after a clean shutdown.
+  const conflict = installed.ok ? problemOf(config, installed.value.config) : null;
+  if (conflict !== null) return conflict;
+  const files = installed.ok ? installed : await readFilesForStart(options);
   if (!files.ok) return files.problem[0] ?? "its configuration cannot be used";
   if (!isReplaced()) return null;
   // Another version may not support every key. All released versions have this command line.
   const { status, output } = await runTool(
     [PROGRAM, "check", "--node", files.value.self, fromRoot(options.config)],
     CHECK_WITHIN,
+    CHECK_OUTPUT_BYTES,
   );
   if (status === 0) return null;
   return `${PROGRAM} check ${options.config} exited with status ${status}: ${output}`;
