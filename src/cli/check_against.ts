@@ -11,9 +11,10 @@ import {
   type Result,
   stripNumber,
 } from "../model/mod.ts";
-import { afterChange, simulate, simulationDocument } from "../simulation/mod.ts";
+import { firstInput } from "../scheduler/mod.ts";
+import { afterChange, simulateLive, simulationDocument } from "../simulation/mod.ts";
 import type { StatusDocument } from "../status/mod.ts";
-import { inputOf } from "./cluster_source.ts";
+import { pictureFrom } from "./cluster_source.ts";
 import type { Given } from "./command.ts";
 import { configInForce, readConfig } from "./config_file.ts";
 import { askStatus, fail, type Failure } from "./daemon.ts";
@@ -124,11 +125,11 @@ function resourceLines(
 ): readonly string[] {
   const isRedefined = (resource: string) => redefined.has(resourceId(stripNumber(resource)));
   const changed = afterChange(
-    inputOf(before, document, now),
-    inputOf(after, document, now),
+    firstInput(pictureFrom(before, document, now)),
+    firstInput(pictureFrom(after, document, now)),
     (resource) => isRedefined(resource) ? changeOf(resource, before, after) : null,
   );
-  const { resources } = simulationDocument(simulate(changed));
+  const { resources } = simulationDocument(simulateLive(changed));
   return resources.flatMap(({ id, change, because, before, after }) => {
     if (change === null) return [];
     const places = [before.nodes, after.nodes].map((nodes) => nodes.join(" "));

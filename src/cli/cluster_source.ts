@@ -15,12 +15,13 @@ import {
   type Result,
 } from "../model/mod.ts";
 import {
+  describedState,
   firstInput,
   type SchedulerInput,
-  simulatedInput,
   suppose,
   type Supposition,
 } from "../scheduler/mod.ts";
+import { simulateLive, type Simulation } from "../simulation/mod.ts";
 import type { StatusDocument } from "../status/mod.ts";
 import { readConfig } from "./config_file.ts";
 import type { Failure } from "./daemon.ts";
@@ -32,14 +33,14 @@ type NodeView = StatusDocument["snapshot"]["nodes"][number];
 export interface KnownCluster {
   readonly input: SchedulerInput;
   /** After changes, each of a node or resource that is there. */
-  readonly supposing: (changes: readonly Supposition[]) => SchedulerInput;
+  readonly simulate: (changes: readonly Supposition[], explain: boolean) => Simulation;
 }
 
 export function knownBy(picture: ClusterPicture): KnownCluster {
   const known = firstInput(picture);
   return {
-    input: simulatedInput(known),
-    supposing: (changes) => simulatedInput(suppose(known, changes)),
+    input: describedState(known),
+    simulate: (changes) => simulateLive(suppose(known, changes)),
   };
 }
 
@@ -54,13 +55,7 @@ export async function readCluster(
 }
 
 /** @param now seconds since 1970. */
-export const inputOf = (
-  config: ClusterConfig,
-  document: StatusDocument | null,
-  now: number,
-): SchedulerInput => knownBy(pictureFrom(config, document, now)).input;
-
-function pictureFrom(
+export function pictureFrom(
   config: ClusterConfig,
   document: StatusDocument | null,
   now: number,

@@ -1,6 +1,5 @@
 /** `hb explain`: why a resource is to be where it is to be, why not elsewhere, what that would take. */
 import { formatScore, type Role } from "../model/mod.ts";
-import { runScheduler } from "../scheduler/mod.ts";
 import { explain as explainResource, type Explanation, type Place } from "../simulation/mod.ts";
 import { type Command, CONFIG_FILE } from "./command.ts";
 import { fail, SOCKET } from "./daemon.ts";
@@ -27,9 +26,8 @@ export const explain: Command = {
     const file = given.values.get("config") ?? CONFIG_FILE;
     const source = await readSource(given, world, { file, running: true });
     if (!source.ok) return fail(source.problem, world);
-    const { input } = source.value;
-    const stranger = node === undefined ? null : unknownNode(input, node);
-    const plan = runScheduler(input, true);
+    const { plan } = source.value.simulate(true);
+    const stranger = node === undefined ? null : unknownNode(plan.input, node);
     const found = explainResource(plan, resource);
     const problem = found.length === 0 ? unknownResource(plan, resource) : stranger;
     if (problem !== null) {

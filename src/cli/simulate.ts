@@ -1,12 +1,7 @@
 /** `hb simulate`: what a cluster would do now, and how it would stand afterwards; nothing is touched. */
 import { ok, refuse } from "../model/mod.ts";
 import { allocationScores } from "../scheduler/mod.ts";
-import {
-  simulate as simulateCluster,
-  simulationDocument,
-  simulationLines,
-  whyStuck,
-} from "../simulation/mod.ts";
+import { simulationDocument, simulationLines, whyStuck } from "../simulation/mod.ts";
 import { RUNNING } from "./check_against.ts";
 import type { Command, Given } from "./command.ts";
 import { askConfig, fail, SOCKET } from "./daemon.ts";
@@ -37,7 +32,7 @@ export const simulate: Command = {
     if (!source.ok) return fail(source.problem, world);
     if (given.flags.has("verify")) return ExitCode.done;
     const detailed = given.flags.has("json") || given.flags.has("scores");
-    const simulation = simulateCluster(source.value.input, detailed);
+    const simulation = source.value.simulate(detailed);
     if (given.flags.has("json")) {
       world.print(jsonLines(simulationDocument(simulation)));
     } else {

@@ -2,6 +2,7 @@
 import { type CibProblem, readCib, readTime } from "../cib/mod.ts";
 import { type Lines, nearest, ok, refuse, type Result, stripNumber } from "../model/mod.ts";
 import type { ResourceFact, SchedulerInput, Supposition, WorkingSet } from "../scheduler/mod.ts";
+import { simulate, type Simulation } from "../simulation/mod.ts";
 import { knownBy, type KnownCluster, readCluster } from "./cluster_source.ts";
 import type { Given, Option } from "./command.ts";
 import { bad } from "./config_file.ts";
@@ -42,7 +43,8 @@ export const SUPPOSED: readonly Option[] = [
 export const LARGEST_CIB = 128;
 
 export interface SimulationSource {
-  readonly input: SchedulerInput;
+  /** `explain`: the named parts of every score are needed. */
+  readonly simulate: (explain: boolean) => Simulation;
   /** What is said of the moment from which it is looked at; null: it is now. */
   readonly date: string | null;
 }
@@ -70,9 +72,13 @@ export async function readSource(
   if (!read.ok) return bad(problemLines(file, read.problem));
   const { supposing, warnings, ...input } = read.value;
   if (warnings.length > 0) world.complain(problemLines(file, warnings));
-  const supposed = suppose({ input, supposing }, given);
+  const supposed = suppose({
+    input,
+    simulate: (changes, explain) =>
+      simulate(changes.length === 0 ? input : supposing(changes), explain),
+  }, given);
   if (!supposed.ok) return supposed;
-  return ok({ input: supposed.value, date: dateText(at, text.value) });
+  return ok({ simulate: supposed.value, date: dateText(at, text.value) });
 }
 
 export interface ClusterSource {
@@ -91,7 +97,7 @@ async function readOwn(
     : await readStated(file, given, world);
   if (!cluster.ok) return cluster;
   const supposed = suppose(cluster.value, given);
-  return supposed.ok ? ok({ input: supposed.value, date: null }) : supposed;
+  return supposed.ok ? ok({ simulate: supposed.value, date: null }) : supposed;
 }
 
 /** By the daemon's own picture; where it has none, by its status. */
@@ -164,9 +170,9 @@ function dateText(at: string | undefined, xml: string): string | null {
 }
 
 function suppose(
-  { input, supposing }: KnownCluster,
+  { input, simulate }: KnownCluster,
   given: Given,
-): Result<SchedulerInput, Failure<Lines>> {
+): Result<SimulationSource["simulate"], Failure<Lines>> {
   const changes: Supposition[] = [];
   for (const kind of ["down", "up", "standby"] as const) {
     for (const node of given.lists.get(`node-${kind}`) ?? []) {
@@ -185,7 +191,7 @@ function suppose(
     }
     changes.push({ kind: "failed", resource: running.resource, node });
   }
-  return ok(changes.length === 0 ? input : supposing(changes));
+  return ok((explain) => simulate(changes, explain));
 }
 
 /** Instances that are alike are known by the name of what is cloned. */

@@ -245,6 +245,8 @@ export interface TicketInput {
  * id; for an instance the id of what is cloned, with `:N` if instances are unique.
  */
 export interface ResourceFact {
+  /** A simulation assumes this result of a probe, and still shows the probe. */
+  readonly assumed?: boolean;
   readonly resource: string;
   readonly node: string;
   /** Needed for a resource that is configured no more. */

@@ -40,7 +40,9 @@
  * Comments name the function of Pacemaker that does the same, e.g. `pcmk__create_graph`.
  */
 export {
+  describedState,
   firstInput,
+  forecast,
   hasChangedOutside,
   holdersOf,
   type Instance,
@@ -54,7 +56,6 @@ export {
   schedule,
   type ScheduleInput,
   scheduleInStages,
-  simulatedInput,
   suppose,
   tiedTo,
 } from "./live/mod.ts";

@@ -46,7 +46,13 @@ export const currentRole = ({ role, runningOn }: Primitive): Role =>
   role === "stopped" && runningOn.length > 0 ? "started" : role;
 
 /** Empty: no change. Several: a stop on each of several nodes. */
-export function changesOf(resource: Primitive): readonly Change[] {
+export const changesOf = (resource: Primitive): readonly Change[] => [
+  ...scheduledChanges(resource),
+  ...resource.actions.filter(({ added, task }) => added && task === "stop")
+    .flatMap((stop) => change("Stop", { from: stop.node, to: null }, stop)),
+];
+
+function scheduledChanges(resource: Primitive): readonly Change[] {
   const { managed, assignedTo: to, nextRole, meta, runningOn } = resource;
   const from = activeNode(resource);
   if (!managed || (from === null && to === null)) return [];
@@ -80,7 +86,7 @@ const actionOn = (
   node: SchedulerNode | null,
 ): GraphAction | null =>
   resource.actions.find((action) =>
-    action.task === task && action.interval === 0 &&
+    action.task === task && action.interval === 0 && !action.added &&
     (node === null || action.node === null || action.node === node)
   ) ?? null;
 

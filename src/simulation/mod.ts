@@ -5,7 +5,7 @@
  *                  └──► runScheduler ─► summary · actions in order
  *                                   └─► afterPlan ─► unpack ─► status after
  *
- *     old, new input ─► afterChange ─► the new one, with what runs by the old one at rest
+ * For an hb cluster, `simulateLive` replaces `runScheduler` with the daemon's planner (`forecast`).
  *
  * Invariants: only the scheduler decides. Actions keep the order of the plan. The text is that of
  * `crm_simulate -S` in Pacemaker 2.1.5, so the two can be compared; nodes and resources are rows of
@@ -13,6 +13,13 @@
  *
  * Why crm_simulate's words: its users know them, and Pacemaker's regression cases test hb, too.
  */
+export { afterChange } from "./after_change.ts";
 export { type SimulationDocument, simulationDocument } from "./document.ts";
 export { explain, type Explanation, type Place } from "./explain.ts";
-export { afterChange, simulate, type Simulation, simulationLines, whyStuck } from "./simulation.ts";
+export {
+  simulate,
+  simulateLive,
+  type Simulation,
+  simulationLines,
+  whyStuck,
+} from "./simulation.ts";

@@ -3,8 +3,10 @@ import { DISABLED, item, nodeLines, resourceLines } from "../crm_mon/mod.ts";
 import { plain } from "../model/mod.ts";
 import {
   afterPlan,
+  forecast,
   type GraphAction,
   runScheduler,
+  type ScheduleInput,
   type SchedulerInput,
   unpack,
   type WorkingSet,
@@ -25,10 +27,18 @@ export interface Simulation {
   readonly outcome: SchedulerInput;
 }
 
-/** `explain`: also keep the named parts of every score. */
-export function simulate(input: SchedulerInput, explain = false): Simulation {
+/** Simulates a Pacemaker cluster. `explain`: also keep the named parts of every score. */
+export const simulate = (input: SchedulerInput, explain = false): Simulation =>
+  simulationOf(input, runScheduler(input, explain));
+
+/** Simulates an hb cluster with the daemon's planner. */
+export function simulateLive(input: ScheduleInput): Simulation {
+  const { current, graph } = forecast(input);
+  return simulationOf(current, graph);
+}
+
+function simulationOf(input: SchedulerInput, plan: WorkingSet): Simulation {
   const before = unpack(input);
-  const plan = runScheduler(input, explain);
   const order = executionOrder(plan);
   if (order.length === 0) return { before, plan, order, after: before, outcome: input };
   const outcome = afterPlan(input, plan, order);
@@ -101,26 +111,4 @@ function statusLines(working: WorkingSet, pending: boolean): readonly string[] {
     item(1, "Full List of Resources:"),
     ...resources.length === 0 ? [item(2, "No resources")] : resources,
   ];
-}
-
-/**
- * The input for a new configuration: its resources run where the plan for the old one leaves them.
- * @param definitionOf what the new file's definition of a resource, or an instance (`:N`), asks for.
- */
-export function afterChange(
-  before: SchedulerInput,
-  after: SchedulerInput,
-  definitionOf: (resource: string) => "reload" | "restart" | null,
-): SchedulerInput {
-  const { facts, failures } = simulate(before).outcome;
-  const names = new Set(after.nodes.map(({ name }) => name));
-  const isThere = ({ node }: { readonly node: string }) => names.has(node);
-  return {
-    ...after,
-    failures: failures.filter(isThere),
-    facts: facts.filter(isThere).map((fact) => ({
-      ...fact,
-      definition: definitionOf(fact.resource) ?? fact.definition,
-    })),
-  };
 }

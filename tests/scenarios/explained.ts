@@ -2,13 +2,13 @@
 import { assertEquals } from "@std/assert";
 import type { ClusterPicture, Instant } from "../../src/model/mod.ts";
 import type { Node } from "../../src/node/mod.ts";
-import { firstInput, runScheduler, simulatedInput } from "../../src/scheduler/mod.ts";
+import { firstInput, forecast } from "../../src/scheduler/mod.ts";
 import { placementsOf } from "../../src/scheduler/live/placements.ts";
 
 /** Each unit's score for each node, as text and back as it comes over the control socket. */
 function explained(picture: ClusterPicture): readonly string[] {
   const known = firstInput(JSON.parse(JSON.stringify(picture)));
-  return scoresOf(placementsOf(runScheduler(simulatedInput(known), true), known));
+  return scoresOf(placementsOf(forecast(known).graph, known));
 }
 
 const scoresOf = (placements: ReturnType<typeof placementsOf>): readonly string[] =>

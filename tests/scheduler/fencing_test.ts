@@ -9,9 +9,9 @@ import {
   type ResourceReport,
   unitsOf,
 } from "../../src/model/mod.ts";
-import { schedule, type ScheduleInput, simulatedInput } from "../../src/scheduler/mod.ts";
+import { schedule, type ScheduleInput } from "../../src/scheduler/mod.ts";
 import { verify } from "./verify.ts";
-import { simulate, simulationLines } from "../../src/simulation/mod.ts";
+import { simulateLive, simulationLines } from "../../src/simulation/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { fencingOf, STOPPED } from "./story.ts";
 import { DEFAULT_NODE, DEFAULT_PICTURE } from "./default_picture.ts";
@@ -122,7 +122,7 @@ Deno.test("a witness has no instance, and none is missing there", () => {
 Deno.test("hb simulate tells of a running cluster's fencing as crm_simulate does", () => {
   const config = clusterConfig({ nodes: 2, alone: ["vip"] });
   const input = cluster(config, [["unclean", { [resourceId("vip")]: RUNS }], ["online", {}]]);
-  const text = simulationLines(simulate(simulatedInput(input))).join("\n");
+  const text = simulationLines(simulateLive(input)).join("\n");
   assertStringIncludes(text, "Node n1: UNCLEAN (offline)");
   assertStringIncludes(text, "Fence (reboot) n1 'it has fallen silent'");
   assertStringIncludes(text, "Move       vip     ( n1 -> n2 )");

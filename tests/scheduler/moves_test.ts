@@ -4,7 +4,7 @@
  */
 import "../pure.ts";
 import fc from "fast-check";
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { askMove, pendingMoves } from "../../src/coordinator/mod.ts";
 import { type NodeName, type NodePicture, type Settings, type Unit } from "../../src/model/mod.ts";
 import { endMoves, settleMoves } from "../../src/node/moves_and_restarts.ts";
@@ -12,6 +12,7 @@ import type { ScheduleInput, Transition } from "../../src/scheduler/mod.ts";
 import { runs } from "../fuzz.ts";
 import { drawCluster } from "./drawn_cluster.ts";
 import { carryOut } from "./carry_out.ts";
+import { readStory } from "./story.ts";
 
 /** Where the unit runs whole, or is promoted. */
 const placeOf = ({ members, clone }: Unit, nodes: readonly NodePicture[]): NodeName | null =>
@@ -46,30 +47,49 @@ function afterMove(
   return placeOf(unit, carryOut(arrived, picks, { asked, planned }).nodes);
 }
 
-function arrives(seed: number, which: number, picks: readonly number[]): void {
+/** Returns whether the unit arrived. Constraints or a standby target can forbid a move. */
+function arrives(seed: number, which: number, picks: readonly number[]): boolean {
   const drawn = drawCluster(seed);
   fc.pre(drawn !== null);
-  if (drawn === null) return;
   const rested = carryOut(drawn, []);
   const movable = rested.units.filter(({ clone }) => clone === null || clone.meta.promotable);
   const unit = movable[which % movable.length];
   const from = unit === undefined ? null : placeOf(unit, rested.nodes);
   fc.pre(unit !== undefined && from !== null);
-  if (unit === undefined || from === null) return;
   const others = rested.nodes.filter(({ name }) => name !== from);
-  const to = others[which % others.length]?.name;
-  if (to === undefined || afterMove(rested, unit, to, []) !== to) return;
-  assertEquals(afterMove(rested, unit, to, picks), to, `${unit.name} from ${from}`);
+  const to = others[which % others.length];
+  assert(to !== undefined);
+  if (afterMove(rested, unit, to.name, []) !== to.name) return false;
+  assertEquals(afterMove(rested, unit, to.name, picks), to.name, `${unit.name} from ${from}`);
+  return true;
 }
 
+const PICKS = fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 5 });
+const SEEDS = fc.noShrink(fc.integer({ min: 1, max: 2 ** 31 }));
+
 Deno.test("a move that whole plans carry out is carried out step by step, too", () => {
+  let arrived = 0;
+  const options = runs(100);
   fc.assert(
-    fc.property(
-      fc.noShrink(fc.integer({ min: 1, max: 2 ** 31 })),
-      fc.nat({ max: 20 }),
-      fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 5 }),
-      arrives,
-    ),
-    runs(100),
+    fc.property(SEEDS, fc.nat({ max: 20 }), PICKS, (seed, which, picks) => {
+      if (arrives(seed, which, picks)) arrived += 1;
+    }),
+    options,
   );
+  assert(arrived >= options.numRuns / 3, `only ${arrived} of ${options.numRuns} moves arrived`);
+});
+
+Deno.test("a move to an online node always arrives if no constraint forbids it", () => {
+  const cluster = readStory([
+    "group web: vip fs nginx prefer n1",
+    "resource db prefer n2",
+    "n1: vip fs nginx",
+    "n2: db",
+    "n3:",
+  ]);
+  for (const unit of cluster.units) {
+    for (const { name } of cluster.nodes) {
+      for (const picks of [[], [0]]) assertEquals(afterMove(cluster, unit, name, picks), name);
+    }
+  }
 });

@@ -67,7 +67,8 @@ const isKnown = (instance: Instance, node: SchedulerNode): boolean =>
     : instance.children.some((member) => member.known[node.index] === 1);
 
 function probePrimitive(working: WorkingSet, primitive: Primitive, node: SchedulerNode): void {
-  if (primitive.orphan || primitive.known[node.index] === 1) return;
+  if (primitive.orphan) return;
+  if (primitive.known[node.index] === 1 && !primitive.facts.get(node.index)?.assumed) return;
   if (working.byId.has(primitive.input.container ?? "")) return;
   if (!isToBeDiscovered(primitive, node)) return;
   const probe = newAction(working, { resource: primitive, node, task: "monitor", optional: false });

@@ -77,8 +77,6 @@ export interface Circumstances {
   readonly mayMove: (id: string) => boolean;
   /** Pacemaker's `requires`; undefined: as by default. */
   readonly requiresOf: (id: ResourceId) => ResourceMeta["requires"];
-  /** Whether the plan sets up recurring monitors. In a running cluster each node does that itself. */
-  readonly monitors: boolean;
 }
 
 /** In the order of the file: groups, lone resources, clones. */
@@ -127,7 +125,7 @@ function primitiveOf(
   resource: ResourceConfig,
   around: readonly string[],
   { autoFailback, defaults }: ClusterConfig,
-  { wishes, mayMove, requiresOf, monitors }: Circumstances,
+  { wishes, mayMove, requiresOf }: Circumstances,
 ): PrimitiveInput {
   const { id, agent, migrationThreshold, failureTimeout } = resource;
   const stickiness = stickinessOf(resource, autoFailback, mayMove);
@@ -144,7 +142,7 @@ function primitiveOf(
       ...optional({ requires: requiresOf(id) }),
     },
     defaults,
-    operations: operationsOf(resource, monitors),
+    operations: operationsOf(resource),
     operationDefaults: () => ({}),
     utilization: new Map(Object.entries(resource.utilization)),
     params: new Map(Object.entries(resource.params)),
@@ -168,22 +166,21 @@ export function stickinessOf(
   return mayMove(id) ? LOW_STICKINESS : INFINITY;
 }
 
-function operationsOf(resource: ResourceConfig, monitors: boolean): readonly OperationOptions[] {
+function operationsOf(resource: ResourceConfig): readonly OperationOptions[] {
   const names = ["start", "stop", "promote", "demote", "migrate_to", "migrate_from"] as const;
-  const once = names.flatMap((name): readonly OperationOptions[] => {
+  return names.flatMap((name): readonly OperationOptions[] => {
     const onFail = resource.onFail[name];
     return onFail === undefined ? [] : [{ name, interval: 0, role: null, onFail }];
   });
-  if (!monitors) return once;
-  return [
-    ...once,
-    ...resource.monitors.map(({ interval, role, onFail, enabled }) => ({
-      name: "monitor",
-      interval,
-      role,
-      ...optional({ onFail: onFail ?? resource.onFail.monitor, enabled }),
-    })),
-  ];
+}
+
+export function monitorOperationsOf(resource: ResourceConfig): readonly OperationOptions[] {
+  return resource.monitors.map(({ interval, role, onFail, enabled }) => ({
+    name: "monitor",
+    interval,
+    role,
+    ...optional({ onFail: onFail ?? resource.onFail.monitor, enabled }),
+  }));
 }
 
 /** Without fields that are undefined: an optional field may be absent, but not undefined. */

@@ -97,7 +97,7 @@ function circularMigrationsIn(working: WorkingSet): ReadonlySet<string> {
   return new Set(circular.map(({ resource }) => baseOf(resource)));
 }
 
-function eachPrimitive<Input extends ResourceInput>(
+export function eachPrimitive<Input extends ResourceInput>(
   resource: Input,
   change: (one: PrimitiveInput) => PrimitiveInput,
 ): Input {

@@ -1,8 +1,8 @@
 /**
  * The scheduler's input for a running cluster: the configuration with the operators' wishes, the nodes'
- * reports, and what hb adds to both. `simulatedInput` is the same for `hb simulate` and `hb explain`.
+ * reports, and what hb adds to both.
  */
-import { isWitness, type NodePicture, type ResourceConfig } from "../../model/mod.ts";
+import { isWitness, type NodePicture, type ResourceConfig, stripNumber } from "../../model/mod.ts";
 import type { RecurringFact, ResourceFact, ResourceInput, SchedulerInput } from "../input.ts";
 import { rank } from "../state/resource.ts";
 import { addedLocations, nodesReachingFewer, nodesWithoutCable } from "./added_locations.ts";
@@ -11,10 +11,12 @@ import {
   instancesIn,
   type LimitOf,
   limitsOf,
+  monitorOperationsOf,
   optionsOf,
   resourcesOf,
   tiedTo,
 } from "./configured_input.ts";
+import { eachPrimitive } from "./corrected_input.ts";
 import { type Fencing, fencingIn, noQuorumIn } from "./fencing.ts";
 import { withoutDuplicates } from "./multiple_active.ts";
 import { obstaclesIn } from "./obstacles.ts";
@@ -51,7 +53,7 @@ export function liveInput(input: ScheduleInput): LiveInput {
     nodes: nodes.filter((node) => !isWitness(config, node.name))
       .map((node) => nodeInputOf(node, input)),
     resources: runningFirst(
-      resourcesOf(config, { wishes, mayMove, requiresOf: fencing.requiresOf, monitors: false }),
+      resourcesOf(config, { wishes, mayMove, requiresOf: fencing.requiresOf }),
       input,
       last,
     ),
@@ -76,27 +78,24 @@ export function liveInput(input: ScheduleInput): LiveInput {
   };
 }
 
-/**
- * With the recurring monitors, which in a running cluster each node sets up itself; and without the
- * obstacles, which only hold up orders for a moment.
- */
-export function simulatedInput(input: ScheduleInput): SchedulerInput {
-  const { config, wishes } = input;
-  const live = liveInput(input);
+/** Adds probes and recurring monitors for display. In a running cluster each node schedules its own. */
+export function withMonitors(live: LiveInput, { config }: ScheduleInput): SchedulerInput {
   return {
     ...live,
     options: { ...live.options, enableStartupProbes: config.options.enableStartupProbes },
-    resources: resourcesOf(config, {
-      wishes,
-      mayMove: mayMoveIn(input),
-      requiresOf: live.fencing.requiresOf,
-      monitors: true,
-    }),
+    resources: live.resources.map((resource) =>
+      eachPrimitive(resource, (one) => ({
+        ...one,
+        operations: [
+          ...one.operations,
+          ...monitorOperationsOf(live.byId.get(one.id) as ResourceConfig),
+        ],
+      }))
+    ),
     facts: live.facts.map((fact) => ({
       ...fact,
-      recurring: monitorsOf(live.byId.get(fact.resource), fact),
+      recurring: monitorsOf(live.byId.get(stripNumber(fact.resource)), fact),
     })),
-    obstacles: [],
   };
 }
 

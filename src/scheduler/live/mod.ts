@@ -27,11 +27,12 @@
  * 9. `final_check` verifies the instance limits. It changes the plan only if an earlier stage has a bug.
  *
  * `schedule_input` has the types of step 1. `resource_status` says how a resource stands on a node; all
- * others ask it. `suppose` changes a picture, to see what the cluster would do.
+ * others ask it. `suppose` changes a picture, to see what the cluster would do. `forecast` runs all
+ * stages for `hb simulate` and `hb explain`, and `plan_graph` turns the result into the graph they print.
  */
 export { type Instance, instancesIn, tiedTo } from "./configured_input.ts";
 export { isPaused, retried, retryDelay } from "./cycles.ts";
-export { simulatedInput } from "./live_input.ts";
+export { describedState, forecast } from "./forecast.ts";
 export { isMultipleActive } from "./multiple_active.ts";
 export { hasChangedOutside, type MadePlan, nextInput } from "./next_input.ts";
 export { holdersOf, isActive, lastHolderOf, statusOn } from "./resource_status.ts";

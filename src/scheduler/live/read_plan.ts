@@ -77,16 +77,16 @@ export function readPlan(
 }
 
 /** An action that a node gets an order for. */
-interface NodeAction extends GraphAction {
+export interface NodeAction extends GraphAction {
   readonly resource: Primitive;
   readonly node: SchedulerNode;
 }
 
-const isForNode = (action: GraphAction): action is NodeAction =>
+export const isForNode = (action: GraphAction): action is NodeAction =>
   KINDS.has(action.task) && !action.pseudo && action.node !== null &&
   action.resource?.kind === "primitive";
 
-function idOf({ task, meta, resource, node }: NodeAction): ActionId {
+export function idOf({ task, meta, resource, node }: NodeAction): ActionId {
   const operation = task === "notify"
     ? `notify ${meta.get("notify_type")}-${meta.get("notify_operation")}`
     : KINDS.get(task);

@@ -37,7 +37,7 @@ interface Plan extends Transition {
 }
 
 /** All stages of planning. */
-function* checkedPlan(input: ScheduleInput): Generator<void, Plan> {
+export function* checkedPlan(input: ScheduleInput): Generator<void, Plan> {
   const plan = yield* lastingPlan(input);
   // All targets are reached: the best nodes are looked for anew.
   if (input.targets.length > 0 && isAtRest(plan)) {

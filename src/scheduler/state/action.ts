@@ -25,6 +25,8 @@ export class GraphAction {
   migrateRunnable = false;
   /** In the plan. */
   inPlan = false;
+  /** A stage after the scheduler has added it, e.g. the stop of a duplicate instance. */
+  added = false;
   /** It stops half of a migration that was given up. No start follows from it. */
   dangling = false;
   /** It is in the plan even where it is optional, for it marks where something begins or ends. */

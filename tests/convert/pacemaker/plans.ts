@@ -1,6 +1,6 @@
 /** What a cluster would do in which nothing runs yet, by a CIB and by what has been made of it. */
 import { readCib } from "../../../src/cib/mod.ts";
-import { inputOf } from "../../../src/cli/cluster_source.ts";
+import { knownBy, pictureFrom } from "../../../src/cli/cluster_source.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import type {
   NodeInput,
@@ -66,7 +66,7 @@ const settled = (resource: PrimitiveInput): PrimitiveInput => ({
 export function planOfConfig(toml: string): readonly string[] {
   const { config, problems } = parseConfig(toml, "cluster.toml");
   if (config === null) throw new Error(JSON.stringify(problems));
-  return planOf(inputOf(config, null, NOW));
+  return planOf(knownBy(pictureFrom(config, null, NOW)).input);
 }
 
 /** What is done at first, and then once the first node is lost, and is back. */
