@@ -3,7 +3,7 @@ import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } f
 import { type AgentHost, meaningOf, type Operation, type Outcome } from "../../src/agent/mod.ts";
 import type { AgentAction } from "../../src/model/mod.ts";
 import { AgentRunner, runInquiry, runOperation } from "../../src/io/agent/run_agent.ts";
-import { loadMetadata } from "../../src/io/agent/metadata.ts";
+import { AgentCatalog } from "../../src/io/agent/metadata.ts";
 import { HOST, operation, resource } from "../agent/agents.ts";
 
 const HAS_AGENTS = await Deno.stat("/usr/lib/ocf/resource.d/heartbeat/Dummy")
@@ -91,13 +91,16 @@ Deno.test({
     onHost(async (host) => {
       const agents = ["Dummy", "Delay", "IPaddr2", "nginx", "Dummy", "NoSuch"]
         .map((type) => resource(`ocf:heartbeat:${type}`));
-      const traits = await loadMetadata([...agents, resource("lsb:nginx")], host, 20_000);
+      const timing = { wait: 20_000, repeat: 60_000 };
+      const catalog = new AgentCatalog(host.stateDir, () => {}, () => {}, timing);
+      const traits = await catalog.load([...agents, resource("lsb:nginx")], host);
+      await catalog.close();
       const timeouts = { start: 30_000, stop: 30_000, monitor: 30_000 };
       const delay = { timeouts, reload: null, secrets: [], pidFiles: [] };
       assertEquals(traits.get("ocf:heartbeat:Delay"), delay);
       assertEquals(traits.get("ocf:heartbeat:nginx")?.timeouts.stop, 60_000);
       assertEquals(traits.get("ocf:heartbeat:IPaddr2")?.timeouts.start, 20_000);
-      assertEquals(traits.get("ocf:heartbeat:NoSuch"), { timeouts: {}, reload: null });
+      assertStringIncludes(traits.get("ocf:heartbeat:NoSuch")?.problem ?? "", "install it");
       assertEquals(traits.size, 6);
     }),
 });

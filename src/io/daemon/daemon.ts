@@ -9,16 +9,10 @@
  */
 import type { Agents } from "../../agent/mod.ts";
 import { type FaultPromise, promisesOf } from "../../config/mod.ts";
-import {
-  type ClusterConfig,
-  describeBug,
-  type LogConfig,
-  type Millis,
-  type NodeName,
-} from "../../model/mod.ts";
+import { type ClusterConfig, describeBug, type LogConfig, type NodeName } from "../../model/mod.ts";
 import { type Effect, type Event, type ExitCode, resumeConfig } from "../../node/mod.ts";
 import { controlApp, liveUpdate, statusApp, type StatusDocument } from "../../status/mod.ts";
-import { loadMetadata } from "../agent/metadata.ts";
+import { AgentCatalog } from "../agent/metadata.ts";
 import { onUncaught } from "../host/own_process.ts";
 import type { Signals } from "../host/signals.ts";
 import { bootId, bootNow, wallNow } from "../host/clock.ts";
@@ -52,13 +46,11 @@ import { Surroundings } from "./surroundings.ts";
 /** EX_SOFTWARE of sysexits(3): the engine has a bug. */
 export const BUG = 70;
 
-/** Agents that take longer to print their meta-data have the default timeouts. */
-const METADATA_WITHIN: Millis = 2000;
-
 export class Daemon {
   readonly #self: NodeName;
   readonly #store: StateStore;
   readonly #driver: Driver;
+  readonly #catalog: AgentCatalog;
   readonly #links: Links;
   readonly #around: Surroundings;
   readonly #lease: LeaseFile;
@@ -115,6 +107,11 @@ export class Daemon {
       paths.runtime,
     );
     this.#links.watchInterfaces((interfaces) => this.#around.review(interfaces));
+    this.#catalog = new AgentCatalog(
+      paths.state,
+      (agents) => this.#driver.turn({ kind: "agents", agents }),
+      (warning) => this.#logger.warning(warning),
+    );
     const runner = new AgentRunner(
       agentHost(config.name, self, paths),
       (operation, outcome, took) =>
@@ -230,8 +227,7 @@ export class Daemon {
   }
 
   #askAgents({ name, resources }: ClusterConfig): Promise<Agents> {
-    const host = agentHost(name, this.#self, this.paths);
-    return loadMetadata(resources, host, METADATA_WITHIN);
+    return this.#catalog.load(resources, agentHost(name, this.#self, this.paths));
   }
 
   #document(): StatusDocument {
@@ -354,6 +350,7 @@ export class Daemon {
     await Promise.all([
       this.#control?.close(),
       this.#endpoint.close(),
+      this.#catalog.close(),
       this.#store.close(code !== "again"),
       this.#around.leave(),
     ]);

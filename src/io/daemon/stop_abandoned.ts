@@ -3,10 +3,10 @@
  * no keys, no network, no valid cluster.toml and no writable disk.
  */
 import { parseConfig } from "../../config/mod.ts";
-import { type ClusterConfig, type Millis, type NodeName, nodeName } from "../../model/mod.ts";
+import { type ClusterConfig, type NodeName, nodeName } from "../../model/mod.ts";
 import { LocalStop } from "../../node/mod.ts";
 import { describe } from "../../status/mod.ts";
-import { loadMetadata } from "../agent/metadata.ts";
+import { AgentCatalog } from "../agent/metadata.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
 import { hostname } from "../facts/host.ts";
 import { statOf } from "../file/stat.ts";
@@ -16,8 +16,6 @@ import { type Logger, openLogger, printError } from "../log/log.ts";
 import { lockDirectory } from "../state/own_directory.ts";
 import { readPreviousRun, StateStore } from "../state/state.ts";
 import { agentHost, type DaemonOptions, type DaemonPaths, mayHaveResources } from "./paths.ts";
-
-const METADATA_WITHIN: Millis = 2000;
 
 /** Does nothing while another daemon runs. @returns false if managed resources may still be running. */
 export async function stopAbandoned(options: DaemonOptions, paths: DaemonPaths): Promise<boolean> {
@@ -109,7 +107,13 @@ async function runStops(
     if (isDone) done.resolve();
   };
   step();
-  stop.takeAgents(await loadMetadata(config.resources, host, METADATA_WITHIN), bootNow());
+  const catalog = new AgentCatalog(
+    paths.state,
+    (agents) => stop.takeAgents(agents, bootNow()),
+    (warning) => logger.warning(warning),
+  );
+  stop.takeAgents(await catalog.load(config.resources, host), bootNow());
   step();
   await done.promise;
+  await catalog.close();
 }
