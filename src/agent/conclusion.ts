@@ -257,7 +257,7 @@ function applyMonitor(record: ResourceRecord, result: Result, repeated: boolean)
 function applyStart(record: ResourceRecord, result: Result): void {
   const { operation, meaning, entry, ended, notBegun } = result;
   const { now, startFailureIsFatal } = ended;
-  record.promoted = false;
+  record.promoted = meaning.promoted && isPromotable(record);
   if (meaning.verdict === "done") {
     record.state = "started";
     record.migration = null;
@@ -280,6 +280,7 @@ function applyStop(record: ResourceRecord, { meaning, entry, ended }: Result): v
   clearMonitors(record);
   if (meaning.verdict !== "done") {
     record.state = "stopFailed";
+    record.promoted ||= meaning.promoted && isPromotable(record);
     return noteFailure(record, entry, true, ended.now);
   }
   noteStopped(record);
@@ -295,8 +296,7 @@ function applyDemote(record: ResourceRecord, result: Result): void {
   const { meaning, entry, ended: { now } } = result;
   if (meaning.verdict !== "done") {
     record.promoted = failureAsks(record, entry) === "block";
-    if (meaning.status === NOT_RUNNING) noteStopped(record);
-    else record.state = "failed";
+    record.state = "failed";
     clearMonitors(record);
     return noteFailure(record, entry, isFinal(meaning), now);
   }
@@ -305,8 +305,6 @@ function applyDemote(record: ResourceRecord, result: Result): void {
   if (failure !== null && failureAsks(record, failure) !== "demote") return clearMonitors(record);
   applyRole(record, now);
 }
-
-const NOT_RUNNING = 7;
 
 function applyRole(record: ResourceRecord, now: Instant): void {
   record.state = "started";

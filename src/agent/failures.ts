@@ -27,7 +27,7 @@ export function noteFailure(
 ): void {
   record.failedAt = now;
   record.lastFailure = entry;
-  if (!COUNTED.has(entry.action) || failureAsks(record, entry) === "ignore") return;
+  if (!(final || COUNTED.has(entry.action)) || failureAsks(record, entry) === "ignore") return;
   const same = (each: OperationFailures) =>
     each.action === entry.action && each.interval === entry.interval;
   const count = record.failures.find(same)?.count ?? 0;
@@ -38,7 +38,7 @@ export function noteFailure(
   ];
 }
 
-/** Pacemaker does not count failed migrations and reloads: a restart follows them. */
+/** Pacemaker does not count soft failures of migrations and reloads: a restart follows them. */
 const COUNTED: ReadonlySet<string> = new Set([
   "probe",
   "monitor",

@@ -9,7 +9,7 @@ export interface Meaning {
    * other actions: done or failed.
    */
   readonly verdict: "running" | "stopped" | "done" | "failed";
-  /** A probe or monitor has found the resource promoted, well or not. */
+  /** The agent reports the resource as promoted, healthy or not. */
   readonly promoted: boolean;
   readonly severity: Severity;
   /** The agent's exit status; null: it timed out, or could not be run for want of memory. */
@@ -34,8 +34,7 @@ export const isFinal = ({ severity }: Meaning): boolean =>
 /** Sources: OCF resource agent API 1.1, LSB 5 "Init Script Actions". */
 export function meaningOf(agent: AgentRef, action: AgentAction, outcome: Outcome): Meaning {
   const meaning = judge(agent, action, outcome);
-  const asked = isQuestion(action) && agent.class === "ocf";
-  return { ...meaning, promoted: asked && PROMOTED.has(meaning.status ?? OK) };
+  return { ...meaning, promoted: agent.class === "ocf" && PROMOTED.has(meaning.status ?? OK) };
 }
 
 type Judgement = Omit<Meaning, "promoted">;

@@ -83,7 +83,7 @@ Deno.test("a failed promotion may have promoted it; a failed demotion is followe
   const blocked = dummy("db", { monitors: MONITORS, onFail: { demote: "block" } });
   assertEquals(is(started(blocked, true).order("db", "demote").end(ERROR)), ["failed", true, 1]);
   const dead = started(DB, true).order("db", "demote").end(NOT_RUNNING);
-  assertEquals(is(dead), ["stopped", false, 1]);
+  assertEquals(is(dead), ["failed", false, 1]);
 });
 
 Deno.test("being demoted mends only what asked for no more", () => {
