@@ -59,3 +59,9 @@ export function formatLocalTime(wall: WallTime): string {
   const size = Math.abs(minutes);
   return `${local}${minutes < 0 ? "-" : "+"}${two(size / 60)}:${two(size % 60)}`;
 }
+
+/**
+ * A node that receives no acknowledgement for this fraction of deadtime stops its resources. It has the
+ * rest of deadtime to do so before another node may take over.
+ */
+export const LEASE_PART = 0.75;

@@ -47,12 +47,16 @@ case " $* " in
 esac
 `;
 
-/** The example as it is shipped, with the lab's names and addresses, and another service. */
+/** The example as it is shipped, with the lab's names, addresses and fence device, and another service. */
 async function exampleFor(lab: Lab): Promise<string> {
   const path = new URL("../../config/mariadb-drbd.toml", import.meta.url);
   const links = /\[\[link\]\][^[]*\[\[link\]\][^[]*/;
   const addresses = lab.names.map((name, at) => `${name} = "10.77.0.${at + 1}"`).join(", ");
+  const { command } = await lab.powerSwitch();
   return (await Deno.readTextFile(path))
+    .replaceAll('"fence_ipmilan"', '"command"')
+    .replaceAll(/^params = \{ ip = .*$/gm, `command = ["${command}"]`)
+    .replace("[[fence]]", '[fencing]\naction = "off"\npanic = ["true"]\n[[fence]]')
     .replace(
       'name = "db"',
       `name = "db"\nkeepalive = "200ms"\ndeadtime = "2s"

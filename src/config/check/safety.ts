@@ -2,6 +2,7 @@
 import { type ClusterConfig, fencesNodes, formatMillis } from "../../model/mod.ts";
 import type { Checking } from "./checking.ts";
 import { type Grounds, groundsOf } from "../promises/promise_grounds.ts";
+import { slowStops, timeToStop } from "../promises/slow_stops.ts";
 
 type SafetyCheck = (checking: Checking, config: ClusterConfig, grounds: Grounds) => void;
 
@@ -10,6 +11,7 @@ export function checkSafety(checking: Checking, config: ClusterConfig): void {
   const grounds = groundsOf(config);
   const checks: readonly SafetyCheck[] = [
     splitBrain,
+    slowStop,
     oneDecides,
     fencingNotUsed,
     fencingAsked,
@@ -44,6 +46,20 @@ const splitBrain: SafetyCheck = (checking, { noQuorum }, grounds) => {
       path,
       'no_quorum = "freeze" without fencing: a part without the majority goes on with what it ' +
         'runs, and the part that has it takes that over; write "stop", or add [[fence]]',
+    );
+  }
+};
+
+const slowStop: SafetyCheck = (checking, config, grounds) => {
+  if (grounds.fencing.kind === "covers") return;
+  for (const id of slowStops(config, grounds)) {
+    checking.warning(
+      ["resource", config.resources.findIndex((resource) => resource.id === id)],
+      `Slow stop without fencing: ${id} has ${
+        formatMillis(timeToStop(config))
+      } to stop on a node ` +
+        "that loses quorum, including the stops ordered before it. If it takes longer, it is active on " +
+        `two nodes and can corrupt its data. Configure ${grounds.fencing.remedy}`,
     );
   }
 };

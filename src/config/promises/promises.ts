@@ -6,6 +6,7 @@ import {
   MIN_ISOLATION_DEADTIME,
 } from "../../model/mod.ts";
 import { type FenceProof, type Grounds, groundsOf } from "./promise_grounds.ts";
+import { timelyStopCondition } from "./slow_stops.ts";
 
 /**
  * What can go wrong, of one node or between any, in the order in which people ask. "Goes on": after more
@@ -33,7 +34,7 @@ interface PromisedHolders {
   readonly atLeastOne: boolean;
   /**
    * A clause that goes on after "if"; null: it needs nothing. Without it there is no holder. There may
-   * be two only with a watchdog that is not armed, or with one-way links between two nodes.
+   * be two only with a watchdog that is not armed, a slow stop, or one-way links between two nodes.
    */
   readonly provided: string | null;
   /** A clause that goes on after "because". */
@@ -50,7 +51,12 @@ export function promisesOf(config: ClusterConfig): readonly FaultPromise[] {
   const hasArbiter = grounds.arbiter && config.heartbeat === null;
   const ofHeartbeat = config.heartbeat && promisesOfHeartbeat(config.deadtime);
   return FAULTS.filter((fault) => fault !== "arbiterLost" || hasArbiter)
-    .map((fault) => ({ fault, ...ofHeartbeat?.[fault] ?? JUDGES[fault](grounds) }));
+    .map((fault) => ({ fault, ...ofHeartbeat?.[fault] ?? JUDGES[fault](grounds) }))
+    .map((row) =>
+      row.atMostOne && (row.fault === "cut" || row.fault === "oneWayCut")
+        ? { ...row, provided: both(row.provided, timelyStopCondition(config, grounds)) }
+        : row
+    );
 }
 
 /** How many holders there are, in words. */
