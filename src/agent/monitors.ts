@@ -12,8 +12,9 @@ import { isPromotable, type ResourceRecord } from "./resource_record.ts";
 
 type MonitorKey = Pick<MonitorConfig, "interval" | "depth" | "role">;
 
+/** A monitor that is configured without a role runs with the role `unpromoted`; both have one key. */
 export const keyOf = ({ interval, depth, role }: MonitorKey): string =>
-  `${interval} ${depth} ${role ?? ""}`;
+  `${interval} ${depth} ${role ?? "unpromoted"}`;
 
 /** The role that a monitor of a promotable clone must find; null for other resources. */
 export const roleOf = (record: ResourceRecord): OperationRole =>
