@@ -44,6 +44,9 @@ export interface Plan {
 
 export const ROUNDS = 6;
 
+/** The seed that CI runs. plan_test.ts checks which cases it covers. */
+export const FIXED_SEED = 496117;
+
 /** In milliseconds. Some are near the end of the lease (3 s) and near deadtime (4 s). */
 const DELAYS = [0, 0, 100, 500, 1500, 3200, 4200, 6000];
 

@@ -1,0 +1,18 @@
+/** A change to the drawing must not silently remove cases from the seed that CI runs. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { drawPlan, FIXED_SEED, type Step } from "./plan.ts";
+
+function nameOf(step: Step): string {
+  if (step.kind === "systemctl") return step.verbs.join(",");
+  return step.kind === "partition" ? `drop-${step.drops}` : step.kind;
+}
+
+Deno.test("the fixed seed covers a stop during probes, a partition, and one in maintenance", () => {
+  const { shape, rounds } = drawPlan(FIXED_SEED);
+  assertEquals([shape.nodes, shape.fencing, shape.monitorSeconds], [3, false, 1]);
+  const text = rounds
+    .map((round) => round.map((step) => `${nameOf(step)}@${step.target}`).join(" ")).join("\n");
+  assertMatch(text, /restart,stop@0$/m);
+  assertMatch(text, /^drop-all@0$/m);
+  assertMatch(text, /^suspend@\d drop-all@0 resume@[12]$/m);
+});
