@@ -158,6 +158,31 @@ export class Executor {
     return [...this.#records.values()].filter(isActive).map(({ id }) => id);
   }
 
+  /** All resources and clone instances that this node knows. */
+  ids(): readonly ResourceId[] {
+    return [...this.#records.keys()];
+  }
+
+  /** The active resources, and those whose probe has not finished. */
+  notStopped(): readonly ResourceId[] {
+    return [...this.#records.values()]
+      .filter((record) => record.state === "unknown" || isActive(record)).map(({ id }) => id);
+  }
+
+  /** Whether the state of some resource is unknown. */
+  get isProbing(): boolean {
+    return this.#records.values().some(({ state }) => state === "unknown");
+  }
+
+  /** Probes stopped resources again, because an administrator may have started them manually. */
+  reprobe(which: ResourceFilter): void {
+    for (const record of this.#records.values()) {
+      if (record.state !== "stopped" || record.running !== null || !which(record.id)) continue;
+      record.state = "unknown";
+      this.#changes.note(record);
+    }
+  }
+
   /** Whether it runs well, and is neither promoted nor being promoted. */
   isUnpromoted(id: ResourceId): boolean {
     const record = this.#records.get(id);
@@ -184,11 +209,8 @@ export class Executor {
 
   /** Pauses the monitors of these resources. Those that are no longer paused are probed. */
   pauseMonitors(which: ResourceFilter): void {
-    for (const record of this.#paused.pause(which, this.#records.values())) {
-      if (record.state !== "stopped" || record.running !== null) continue;
-      record.state = "unknown";
-      this.#changes.note(record);
-    }
+    const resumed = new Set(this.#paused.pause(which, this.#records.values()).map(({ id }) => id));
+    this.reprobe((id) => resumed.has(id));
   }
 
   #cleanUp(record: ResourceRecord, why: ForgottenWhy): void {

@@ -112,6 +112,8 @@ export const isAtRest = (record: ResourceRecord): boolean =>
 /** It runs, may run, or is being started or stopped. */
 export function isActive(record: ResourceRecord): boolean {
   const busy = busyWith(record);
+  // After a daemon restart, the saved definition shows that the resource was running.
+  if (record.state === "unknown" && record.runningAs !== null) return true;
   return record.state === "started" || record.state === "failed" ||
     record.state === "stopFailed" || (busy !== null && busy !== "probe");
 }

@@ -76,8 +76,8 @@ export function whatItMeans(node: NodeName, document: StatusDocument): Lines {
   const had = snapshot.units.filter((unit) =>
     namesUp(snapshot).has(node)
       ? partlyActiveOn(unit, snapshot).includes(node)
-      : unit.resources.some(({ on }) =>
-        on.some((one) => one.node === node && one.state !== "stopped")
+      : unit.resources.some(({ id, on }) =>
+        view?.mayRun?.includes(id) || on.some((one) => one.node === node && one.state !== "stopped")
       )
   );
   const names = had.map(({ name }) => name).join(", ");
@@ -94,10 +94,14 @@ export function whatItMeans(node: NodeName, document: StatusDocument): Lines {
 export const judgeConfirmed = (node: NodeName) => ({ snapshot }: StatusDocument): Progress => {
   const view = snapshot.nodes.find(({ name }) => name === node);
   if (view === undefined) return GONE;
-  const isUnclean = view.standing === "unclean" || view.unclean !== null;
+  const isUnclean = view.standing === "unclean" || view.unclean !== null ||
+    view.mayRun !== undefined;
   if (!isUnclean) return { kind: "done", text: `${node} counts as off` };
   if (!snapshot.quorum.held) {
     return { kind: "waiting", what: "without quorum nobody may take it over" };
   }
-  return { kind: "waiting", what: `it is still unclean (${view.unclean ?? "not told why"})` };
+  return {
+    kind: "waiting",
+    what: `it is still unclean (${view.unclean ?? "resources may still run there"})`,
+  };
 };

@@ -1,5 +1,9 @@
 /** `hb unmanage`, `hb manage` and `hb maintenance`: what the cluster is to leave alone for a while. */
-import type { StatusDocument } from "../status/mod.ts";
+import {
+  type StatusDocument,
+  unacknowledgedMaintenance,
+  warnOfUnknownState,
+} from "../status/mod.ts";
 import type { Command } from "./command.ts";
 import { GONE, orderAndWait, orderOn, type Progress, SPREADING, WAITING } from "./await_effect.ts";
 import { misused } from "./exit_code.ts";
@@ -73,6 +77,14 @@ export const maintenance: Command = {
   },
 };
 
+function awaitingPeers({ snapshot }: StatusDocument): Progress | null {
+  const what = unacknowledgedMaintenance(snapshot);
+  return what === null ? null : { kind: "waiting", what };
+}
+
+const unknownStates = ({ snapshot }: StatusDocument): readonly string[] =>
+  warnOfUnknownState(snapshot).map(({ text }) => text);
+
 function judgeManaged(name: string, managed: boolean, document: StatusDocument): Progress {
   const target = targetOf(name, document);
   if (target === null) return GONE;
@@ -81,12 +93,13 @@ function judgeManaged(name: string, managed: boolean, document: StatusDocument):
   // In maintenance nothing is managed, whatever is wanted of it.
   if (so.managed !== managed && !so.maintenance) return SPREADING;
   if (managed) {
-    const more = so.maintenance ? ["it is in maintenance still"] : [];
+    const more = so.maintenance ? ["it is in maintenance still"] : unknownStates(document);
     return { kind: "done", text: `${name} is managed again`, more };
   }
   const [busy] = underWay(resources, document);
   if (busy !== undefined) return { kind: "waiting", what: `${busy} is under way` };
-  return { kind: "done", text: `${name} is left alone`, more: ["its monitors go on"] };
+  return awaitingPeers(document) ??
+    { kind: "done", text: `${name} is left alone`, more: ["its monitors go on"] };
 }
 
 function judgeMaintenance(node: string | null, on: boolean, document: StatusDocument): Progress {
@@ -101,7 +114,12 @@ function judgeMaintenance(node: string | null, on: boolean, document: StatusDocu
   const [busy] = underWay(here, document);
   if (busy !== undefined) return { kind: "waiting", what: `${busy} is under way` };
   const what = node ?? "the cluster";
-  if (on) return { kind: "done", text: `${what} is in maintenance`, more: ["nothing is touched"] };
-  const more = node !== null && maintenance ? ["the whole cluster is in maintenance still"] : [];
+  if (on) {
+    return awaitingPeers(document) ??
+      { kind: "done", text: `${what} is in maintenance`, more: ["nothing is touched"] };
+  }
+  const more = node !== null && maintenance
+    ? ["the whole cluster is in maintenance still"]
+    : unknownStates(document);
   return { kind: "done", text: `${what} is no longer in maintenance`, more };
 }

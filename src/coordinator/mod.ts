@@ -11,6 +11,7 @@
  * that merges in any order, so that they need no coordinator and survive every one.
  */
 export { elect, type ElectionResult, type ElectionView } from "./election.ts";
+export { exemptionOf, exemptionRevision, writeExemption } from "./exemptions.ts";
 export {
   type FactKind,
   nodeFacts,

@@ -164,6 +164,8 @@ export const KINDS = {
     askedIn(LIFE),
     (text, node) => text === null ? null : `${node} is said to be off`,
   ),
+  /** See `exemptions.ts`. */
+  exemption: new SettingKind<[NodeName, string], string>("exemption/NODE/PART", TEXT, () => null),
   /** For rules. */
   attribute: new SettingKind<[NodeName, string], string>(
     "attribute/NODE/NAME",

@@ -142,5 +142,6 @@ interface Events {
   /** systemd restarts this daemon; its next life takes up what runs. */
   restarting: null;
   leaving: null;
-  left: null;
+  /** `running`: the resources that keep running without hb. */
+  left: { running?: readonly ResourceId[] };
 }

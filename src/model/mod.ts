@@ -49,6 +49,7 @@ export * from "./score.ts";
 export * from "./secret.ts";
 export * from "./settings.ts";
 export * from "./spelling.ts";
+export * from "./stop_evidence.ts";
 export * from "./terms.ts";
 export * from "./time.ts";
 export * from "./unit.ts";

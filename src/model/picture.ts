@@ -8,6 +8,7 @@ import type { NodeState } from "./node_state.ts";
 import type { OperatorWishes } from "./operator_wishes.ts";
 import type { UncleanReason } from "./reason.ts";
 import type { OrderAction, ResourceReport } from "./report.ts";
+import type { Departure } from "./stop_evidence.ts";
 
 export interface ClusterPicture {
   readonly config: ClusterConfig;
@@ -48,6 +49,8 @@ export interface NodePicture {
   readonly sameConfig: boolean;
   /** Its last report; empty for a node that is off; null: there is none that can be trusted. */
   readonly resources: Readonly<Record<ResourceId, ResourceReport>> | null;
+  /** The evidence that resources are stopped, if the node no longer sends reports. */
+  readonly departure?: Departure;
   /** Why it must be fenced; null: it need not be. */
   readonly unclean: UncleanReason | null;
   /** Why fencing it has failed so far; null: it has not. */

@@ -44,6 +44,8 @@ interface WaitingReasons {
   operation: { resource: ResourceId; node: NodeName };
   /** It is not known whether the resource runs there. */
   unknown: { resource: ResourceId; node: NodeName };
+  /** The node's configuration lacks the resource, so the node has not probed it. */
+  notConfigured: { resource: ResourceId; node: NodeName };
   /** The node must be fenced before. */
   unclean: {
     node: NodeName;

@@ -18,6 +18,9 @@ const WORDS: {
   told: ({ text }) => text,
   operation: ({ resource, node }) => `waits for an operation of ${resource} on ${node}`,
   unknown: ({ resource, node }) => `it is not known yet whether ${resource} runs on ${node}`,
+  notConfigured: ({ resource, node }) =>
+    `${node} has not probed ${resource} because its cluster.toml does not define it. ` +
+    `Copy the file to ${node} and run there: systemctl reload hb`,
   unclean: ({ node, because, problem }) => {
     const failed = problem === null ? "" : `, which has failed so far: ${problem}`;
     const why = because === null ? "it is unclean" : reasonText(because);

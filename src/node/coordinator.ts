@@ -5,6 +5,7 @@
  *
  * Invariant: without a quorum it gives orders only where `no_quorum` permits that.
  */
+import { exemptionOf, wishesIn } from "../coordinator/mod.ts";
 import {
   assert,
   type ClusterConfig,
@@ -26,7 +27,13 @@ import {
   type Unit,
   type UnitName,
 } from "../model/mod.ts";
-import { type Action, type Blocked, nextInput, type Placement } from "../scheduler/mod.ts";
+import {
+  type Action,
+  type Blocked,
+  instancesIn,
+  nextInput,
+  type Placement,
+} from "../scheduler/mod.ts";
 import { type Limits, Notices, Orders } from "../transition/mod.ts";
 import type { Order } from "../wire/mod.ts";
 import { type CleanupView, CleanupWait } from "./cleanup_wait.ts";
@@ -231,9 +238,18 @@ export class Coordinator {
   }
 
   /** Only with a quorum the last holders are certain, for then no other node gives orders. */
-  #noteHolders({ config, quorum }: CoordinatorView, nodes: readonly NodePicture[]): void {
-    if (quorum) this.#lastHolders.see(nodes, config);
-    else this.#lastHolders.clear();
+  #noteHolders({ config, quorum, settings }: CoordinatorView, nodes: readonly NodePicture[]): void {
+    if (!quorum) return this.#lastHolders.clear();
+    const exempt = new Set(nodes.flatMap(({ name }) => {
+      const exemption = exemptionOf(settings, name);
+      return exemption === "all"
+        ? instancesIn(config).map(({ resource }) => resource.id)
+        : exemption;
+    }));
+    this.#lastHolders.see(nodes, config, exempt);
+    if (exempt.size > 0) {
+      this.#lastHolders.forgetMovedManually(exempt, nodes, config, wishesIn(settings));
+    }
   }
 
   /** An obstacle that should pass by itself is told once it has lasted for deadtime. */

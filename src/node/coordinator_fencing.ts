@@ -41,6 +41,8 @@ export interface CoordinatorFencingView extends Omit<FencerView, "fencing"> {
 export interface EndedLife {
   readonly node: NodeName;
   readonly generation: number;
+  /** Only the node's watchdog proves it. The watchdog does not end resources in maintenance mode. */
+  readonly byWatchdog?: boolean;
 }
 
 export interface FencingDecision {
@@ -75,7 +77,9 @@ export class CoordinatorFencing {
     let settings = withoutDone(confirmed.settings, view);
     for (const result of this.#fencer.drain()) {
       const { target: node } = result;
-      if (result.kind === "fenced") over.push({ node, generation: result.generation });
+      if (result.kind === "fenced") {
+        over.push({ node, generation: result.generation, byWatchdog: result.by.length === 0 });
+      }
       settings = endFence(settings, node, view.self);
       this.#unconfirmed.delete(node);
     }

@@ -2,6 +2,7 @@
  * Holders, as a coordinator remembers them in its epoch: the last holder of each resource, where each unit
  * runs, and of several holders the one that keeps the unit.
  */
+import { baseOf } from "../agent/mod.ts";
 import { type Holder, keepOne, type Kept } from "../coordinator/mod.ts";
 import {
   type ClusterConfig,
@@ -9,8 +10,11 @@ import {
   type Instant,
   isHeld,
   isMember,
+  metaOf,
   type NodeName,
   type NodePicture,
+  type OperatorWishes,
+  partsOf,
   type ResourceId,
   since,
   type Unit,
@@ -39,14 +43,42 @@ export class LastHolders {
   }
 
   /** Reads the members' reports. The holder of a promotable resource is the promoted instance. */
-  see(nodes: readonly NodePicture[], config: ClusterConfig): void {
+  see(nodes: readonly NodePicture[], config: ClusterConfig, exempt: ReadonlySet<ResourceId>): void {
     this.#use(config);
     for (const { name, resources } of nodes.filter(isMember)) {
       for (const { resource: { id }, limit } of this.#instances) {
         const report = resources?.[id];
-        const active = report?.state === "started" || report?.state === "failed";
+        // A resource that was moved away manually shows as failed.
+        const active = report?.state === "started" ||
+          (report?.state === "failed" && !exempt.has(id));
         if (active && (limit.promoted === 0 || report.promoted)) this.#holders.set(id, name);
       }
+    }
+  }
+
+  /**
+   * An administrator may have moved an unmanaged resource to a node that is unreachable now. So the
+   * last holder proves nothing if the resource disappeared from it outside the cluster's control.
+   */
+  forgetMovedManually(
+    exempt: ReadonlySet<ResourceId>,
+    nodes: readonly NodePicture[],
+    config: ClusterConfig,
+    wishes: OperatorWishes,
+  ): void {
+    const parts = partsOf(config);
+    for (const id of exempt) {
+      const holder = this.#holders.get(id);
+      const node = nodes.find(({ name }) => name === holder);
+      const report = node?.resources?.[id];
+      if (report?.state === "started" || node?.ordered[id] !== undefined) continue;
+      const part = parts.get(baseOf(id));
+      const meta = part === undefined ? {} : metaOf(part, config.defaults, wishes);
+      const isUnmanaged = meta.managed === false || meta.maintenance === true ||
+        (wishes.maintenance ?? config.options.maintenanceMode);
+      const isGoneAtProbe = report?.state === "stopped" &&
+        report.history.at(-1)?.action === "probe";
+      if (isUnmanaged || isGoneAtProbe) this.#holders.delete(id);
     }
   }
 
@@ -62,6 +94,11 @@ export class LastHolders {
 
   #use(config: ClusterConfig): void {
     if (config === this.#config) return;
+    // A resource that is added again may have been started manually in the meantime.
+    const before = new Set(this.#instances.map(({ resource }) => resource.id));
+    for (const { resource: { id } } of instancesIn(config)) {
+      if (!before.has(id)) this.#holders.delete(id);
+    }
     this.#config = config;
     this.#instances = instancesIn(config).filter(({ limit: { active, promoted } }) =>
       promoted === 1 || (promoted === 0 && active === 1)

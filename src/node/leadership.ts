@@ -51,6 +51,7 @@ export class Leadership {
   #members: readonly NodeName[] = [];
   /** As coordinator: which silent nodes have surely released all. */
   absences: Absences;
+  #knownExemptions: ReadonlySet<NodeName> = new Set();
   readonly missing: MissingReports;
 
   constructor(
@@ -171,6 +172,7 @@ export class Leadership {
       case "claim":
         this.coordinating = new Coordinator(verdict.epoch, this.random.fork(), now);
         this.absences = new Absences(this.membership);
+        this.#knownExemptions = new Set();
         return this.#accept(verdict.epoch, this.self);
       case "follow":
         this.coordinating = null;
@@ -227,7 +229,27 @@ export class Leadership {
     // With a quorum that is only remembered, no silent node counts as gone.
     if (counted || !this.coordinating.hasQuorum) this.absences.settle(following, counted, now);
     else this.absences.clear();
+    this.#noteKnownExemptions(following, now);
     return { held: this.coordinating.hasQuorum, votes: votes.here, of };
+  }
+
+  /** Step 3 of `lease_exemption.ts`: reports carry the settings, so a quorum's must be current. */
+  #noteKnownExemptions(following: readonly NodeName[], now: Instant): void {
+    const { membership, reports } = this;
+    const gone = new Set(membership.names.filter((name) => this.absences.isSure(name)));
+    const isCurrent = (name: NodeName): boolean => {
+      const peer = membership.peer(name);
+      return peer.kind === "alive" && peer.keepalive !== null &&
+        reports.current(name, peer.generation, peer.keepalive.report) !== null;
+    };
+    const isInformed = gone.isSubsetOf(this.#knownExemptions) ||
+      hasQuorum(membership.votes(following.filter(isCurrent), now));
+    this.#knownExemptions = isInformed ? gone : gone.intersection(this.#knownExemptions);
+  }
+
+  /** As DC: whether it has received every lease exemption that the absent node may rely on. */
+  knowsExemptionOf(name: NodeName): boolean {
+    return this.#knownExemptions.has(name);
   }
 
   /** The generation of the node's last life that this node or a peer knows of; 0: none. */

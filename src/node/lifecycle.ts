@@ -19,6 +19,7 @@ import {
 import type { SenderPhase } from "../wire/mod.ts";
 import type { Effect } from "./effect.ts";
 import type { Leadership } from "./leadership.ts";
+import type { LeaseExemption } from "./lease_exemption.ts";
 import type { Wishes } from "./wishes.ts";
 
 /** A stop of all resources here, by this node's own decision. */
@@ -37,6 +38,8 @@ export class Lifecycle {
   #releasing: Releasing | null = null;
   #stopOrder: { readonly config: ClusterConfig; readonly steps: readonly StopStep[] } | null = null;
   #leaving = false;
+  /** Since when the shutdown has waited for peers to acknowledge the lease exemption. */
+  #awaitsPeersSince: Instant | null = null;
   #panic: string | null = null;
 
   constructor(
@@ -44,6 +47,7 @@ export class Lifecycle {
     private readonly executor: Executor,
     private readonly leadership: Leadership,
     private readonly wishes: Wishes,
+    private readonly exemption: LeaseExemption,
   ) {}
 
   /** A panic that was decided since the last call. */
@@ -83,17 +87,19 @@ export class Lifecycle {
     this.membership.startOver(now);
     const events = this.leadership.stepDown(now);
     return this.#releasable().length > 0
-      ? [...events, ...this.#release(why, true, this.wishes.unmanaged.onAllNodes, now)]
+      ? [...events, ...this.#release(why, true, this.exemption.covers, now)]
       : events;
   }
 
   settle(config: ClusterConfig, units: readonly Unit[], now: Instant): readonly Event[] {
+    if (this.#awaitsPeersSince !== null) this.exemption.updateForShutdown(config, now);
+    else this.exemption.update(config, this.mayRun(config, now), now);
     const events = [...this.#releaseIfUnheard(config, units, now)];
     if (this.#releasing !== null) events.push(...this.#continueRelease(config, now));
     if (this.#releasing !== null) return events;
     if (this.#phase === "starting" && this.#knowsItsPeers(now)) this.#phase = "ready";
     return this.#leaving && this.#phase !== "left"
-      ? [...events, ...this.#handOver(units, now)]
+      ? [...events, ...this.#handOver(config, units, now)]
       : events;
   }
 
@@ -110,9 +116,11 @@ export class Lifecycle {
   /** Too few nodes hear this one, and the others are about to take over. It releases all before that. */
   #releaseIfUnheard(config: ClusterConfig, units: readonly Unit[], now: Instant): readonly Event[] {
     if (this.#releasing !== null || this.mayRun(config, now)) return [];
+    // A daemon that starts without a lease gets one round of heartbeats to obtain one.
+    if (this.executor.isProbing && this.membership.listening(now) < config.keepalive / 2) return [];
     const keeps = config.noQuorum === "demote"
       ? this.#keptWhenDemoting(units)
-      : this.wishes.unmanaged.onAllNodes;
+      : this.exemption.covers;
     if (this.#releasable(keeps).length === 0) return [];
     const why = isPair(config)
       ? "the other node does not hear this one and is about to take over"
@@ -122,19 +130,19 @@ export class Lifecycle {
     return this.#release(why, false, keeps, now);
   }
 
-  /** Unmanaged resources, and healthy instances of promotable clones that are not promoted. */
+  /** Exempt resources, and healthy instances of promotable clones that are not promoted. */
   #keptWhenDemoting(units: readonly Unit[]): Which {
     const promotable = new Set(
       units.filter(({ clone }) => clone?.meta.promotable === true)
         .flatMap(({ members }) => members.map(({ id }) => id)),
     );
     return (id) =>
-      this.wishes.unmanaged.onAllNodes(id) ||
+      this.exemption.covers(id) ||
       (promotable.has(baseOf(id)) && this.executor.isUnpromoted(id));
   }
 
   /** The resources here that this node is to stop, without those whose stop has failed. */
-  #releasable(keeps: Which = this.wishes.unmanaged.onAllNodes): readonly ResourceId[] {
+  #releasable(keeps: Which = this.exemption.covers): readonly ResourceId[] {
     const stuck = this.executor.stuck();
     return this.executor.active().filter((id) => !keeps(id) && !stuck.includes(id));
   }
@@ -173,18 +181,33 @@ export class Lifecycle {
   }
 
   /**
-   * The coordinator moves the resources away; without a coordinator this node stops them. Then it has left.
-   * Unmanaged resources go on without hb.
+   * Continues the shutdown. The DC moves the resources away; without a DC this node stops them. The
+   * node leaves only after every probe has finished, because unknown is not stopped.
    */
-  #handOver(units: readonly Unit[], now: Instant): readonly Event[] {
+  #handOver(config: ClusterConfig, units: readonly Unit[], now: Instant): readonly Event[] {
+    const { executor, exemption, wishes: { unmanaged } } = this;
+    if (this.#phase !== "leaving") executor.reprobe(unmanaged.here);
     this.#phase = "leaving";
-    if (this.#isHandedOver(units)) {
-      this.#phase = "left";
-      return [{ kind: "left" }];
-    }
+    if (executor.isProbing) return [];
+    if (this.#isHandedOver(units)) return this.#leaveOnceAcknowledged(config, now);
+    this.#awaitsPeersSince = null;
     if (this.leadership.coordinator !== null) return [];
-    const why = "this node leaves and nobody coordinates";
-    return this.#release(why, false, this.wishes.unmanaged.onAllNodes, now);
+    const keeps: Which = (id) => unmanaged.here(id) && exemption.covers(id);
+    return this.#release("hb is shutting down and there is no DC", false, keeps, now);
+  }
+
+  /** Unmanaged resources keep running without hb only if the other nodes know about them. */
+  #leaveOnceAcknowledged(config: ClusterConfig, now: Instant): readonly Event[] {
+    this.exemption.updateForShutdown(config, now);
+    this.#awaitsPeersSince ??= now;
+    if (this.#releasable().length === 0) {
+      this.#phase = "left";
+      const running = this.executor.active();
+      return [running.length === 0 ? { kind: "left" } : { kind: "left", running }];
+    }
+    if (since(this.#awaitsPeersSince, now) < config.deadtime) return [];
+    const why = "hb is shutting down and no majority of nodes acknowledged the maintenance";
+    return this.#release(why, false, this.exemption.covers, now);
   }
 
   /** All have stopped but unmanaged resources, those that they need of their group, and failed stops. */

@@ -230,6 +230,7 @@ export class Node {
         if (reports.take(from, generation, message)) outbox.noteReport(from);
         else this.#out.push(...outbox.askForReport(from, this.#inForce.config.keepalive, now));
         attributes.confirm(message.report);
+        this.#parts.exemption.noteSettingsOf(from, message.settings);
         return this.#tell(...wishes.take(from, message.settings, now));
       case "want":
         return void this.#out.push(...outbox.answer(message, this.#ownState(now), from, now));
@@ -323,11 +324,13 @@ export class Node {
   }
 
   #coordinate(now: Instant): void {
+    const { exemption, safeguards } = this.#parts;
+    exemption.revoke((peer) => safeguards.isConfirmedOff(peer, this.#inForce.config, now));
     const work = this.#coordination.coordinate(this.#view(now), now);
     if (work === null) return;
     this.#tell(...work.events);
     this.#adoptSettings(work.settings);
-    this.#parts.safeguards.note(work.ended, now);
+    safeguards.note(work.ended, now);
     this.#out.push(...this.#instructions.give(work.begun, now));
     // A node that is known to be off now may permit more starts.
     if (work.ended.length > 0) this.#coordinate(now);
@@ -375,8 +378,16 @@ export class Node {
     const hasLeft = lifecycle.phase === "left";
     if (hasLeft) attributes.clear();
     const { attempts } = safeguards.fencing;
+    const { unacknowledged } = this.#parts.exemption;
     this.#out.push(
-      ...persistence.save(leadership.highest, wishes, executor, attributes.own, attempts),
+      ...persistence.save(
+        leadership.highest,
+        wishes,
+        executor,
+        attributes.own,
+        attempts,
+        unacknowledged,
+      ),
       ...persistence.saveLease(
         hasLeft ? null : membership.leaseLeft,
         this.#inForce.config.keepalive,

@@ -9,6 +9,7 @@ import { ConfigChange } from "./config_change.ts";
 import { GivenFiles } from "./given_files.ts";
 import { Inbox } from "./inbox.ts";
 import { Leadership } from "./leadership.ts";
+import { LeaseExemption } from "./lease_exemption.ts";
 import { Lifecycle } from "./lifecycle.ts";
 import { Lifetimes } from "./lifetimes.ts";
 import { type NodeInit, savedInThisBoot } from "./node_init.ts";
@@ -40,6 +41,10 @@ export function makeParts(init: NodeInit) {
   const epoch = saved?.epoch ?? 0;
   const leadership = new Leadership(self, generation, epoch, membership, reports, random.fork());
   const wishes = new Wishes(self, saved?.settings ?? {}, saved?.cleaned ?? {}, now);
+  const exemption = new LeaseExemption(self, membership, executor, wishes, {
+    unacknowledged: saved?.unacknowledged ?? null,
+    shutDownCleanly: lease === null,
+  });
   const wall = new WallClock();
   wall.note(init.wall, now);
   const watched = { self, membership, reports, leadership };
@@ -49,11 +54,12 @@ export function makeParts(init: NodeInit) {
     change,
     codec,
     executor,
+    exemption,
     files: new GivenFiles(wishes),
     inbox: new Inbox(self, codec, membership),
     leadership,
     lifetimes: new Lifetimes(self, wishes, leadership, wall),
-    lifecycle: new Lifecycle(membership, executor, leadership, wishes),
+    lifecycle: new Lifecycle(membership, executor, leadership, wishes, exemption),
     links: new OwnLinks(self, config.links),
     membership,
     outbox: new Outbox(codec, membership, executor, init),

@@ -1,6 +1,14 @@
 /** The state that outlives the daemon: when to write it, and whether the disk takes it. */
 import type { Executor } from "../agent/mod.ts";
-import type { Event, FenceAttempt, Instant, LeaseLeft, Millis, NodeName } from "../model/mod.ts";
+import type {
+  Event,
+  FenceAttempt,
+  Instant,
+  LeaseLeft,
+  Millis,
+  NodeName,
+  ResourceId,
+} from "../model/mod.ts";
 import type { AttributeValues } from "./attributes.ts";
 import type { Effect } from "./effect.ts";
 import type { SavedState } from "./saved_state.ts";
@@ -28,11 +36,12 @@ export class Persistence {
     executor: Executor,
     attributes: AttributeValues,
     fencing: readonly FenceAttempt[],
+    unacknowledged: readonly ResourceId[],
   ): readonly Effect[] {
     const saved = this.#saved;
     const same = saved?.epoch === epoch && saved.settings === settings &&
       saved.cleaned === carriedOut && saved.attributes === attributes &&
-      saved.fencing === fencing &&
+      saved.fencing === fencing && saved.unacknowledged === unacknowledged &&
       this.#executorVersion === executor.savedVersion;
     if (same) return [];
     const { boot, generation } = this;
@@ -46,6 +55,7 @@ export class Persistence {
       resources: executor.saved(),
       attributes,
       fencing,
+      unacknowledged,
     };
     return [{ kind: "persist", state: this.#saved }];
   }

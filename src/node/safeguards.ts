@@ -61,6 +61,8 @@ export class Safeguards {
   #arbiter: ArbiterLease | null = null;
   /** The executor's attempts, when they were last looked at. */
   #seen: readonly FenceAttempt[];
+  /** The last generation of each node that this node saw a device or an operator confirm off. */
+  readonly #confirmedOff = new Map<NodeName, number>();
   #events: Event[] = [];
   readonly deadlines: DeadlineOf = {
     "fence executor": () => this.#fenceExecutor.deadline(),
@@ -189,7 +191,7 @@ export class Safeguards {
     for (const attempt of attempts) {
       const isNews = this.#seen.every(({ id, state }) => id !== attempt.id || state === "underWay");
       if (isNews && provesOff(fencing, attempt)) {
-        this.#proofs.note(attempt.target, attempt.generation, now);
+        this.note([{ node: attempt.target, generation: attempt.generation }], now);
       }
     }
     this.#seen = attempts;
@@ -208,7 +210,16 @@ export class Safeguards {
 
   /** Takes the proofs of the coordinator's fencing. */
   note(over: readonly EndedLife[], now: Instant): void {
-    for (const { node, generation } of over) this.#proofs.note(node, generation, now);
+    for (const { node, generation, byWatchdog } of over) {
+      this.#proofs.note(node, generation, now);
+      if (!byWatchdog) this.#confirmedOff.set(node, generation);
+    }
+  }
+
+  /** Like `isOff`, but a watchdog timeout is not enough. */
+  isConfirmedOff(node: NodeName, config: ClusterConfig, now: Instant): boolean {
+    return (this.#confirmedOff.get(node) ?? -1) >= this.parts.leadership.generationOf(node) &&
+      this.isOff(node, config, now);
   }
 
   /** Whether the last known life of a node is proved to be over. */

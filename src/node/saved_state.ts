@@ -7,7 +7,9 @@ import {
   GENERATION,
   MOST_SAVED_EPOCH,
   MOST_SAVED_STAMP,
+  named,
   type Read,
+  type ResourceId,
   SAVED,
   setting,
   upTo,
@@ -33,5 +35,7 @@ export const SAVED_STATE = v.object({
    */
   cleaned: byName(stamp),
   resources: SAVED_RESOURCES,
+  /** See `LeaseExemption`. Absent if a version without lease exemptions saved the state. */
+  unacknowledged: v.optional(v.array(named<ResourceId>())),
 });
 export interface SavedState extends Read<typeof SAVED_STATE> {}

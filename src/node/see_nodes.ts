@@ -1,11 +1,18 @@
 /**
  * How this node sees each node: the one place where a node's state is derived.
  *
- * Invariant: a silent node counts as off only by its good-bye, by a proof, or once its lease has surely
- * ended; with `no_quorum = "ignore"` after deadtime.
+ * Invariant: only `departed` makes a node offline, and it requires evidence (`model/stop_evidence.ts`).
  */
-import { isInMaintenance, isStandby, nodeFacts } from "../coordinator/mod.ts";
-import { type Absence, type Alive, isNew, type Peer, type Silent } from "../membership/mod.ts";
+import { instancesOf } from "../agent/mod.ts";
+import { exemptionOf, isInMaintenance, isStandby, nodeFacts } from "../coordinator/mod.ts";
+import {
+  type Absence,
+  type Alive,
+  isNew,
+  isPair,
+  type Peer,
+  type Silent,
+} from "../membership/mod.ts";
 import {
   compareEpochs,
   fencesNodes,
@@ -20,6 +27,7 @@ import {
   type ResourceReport,
   sameDigest,
   since,
+  type StopEvidence,
   type UncleanReason,
 } from "../model/mod.ts";
 import type { Keepalive, SenderPhase } from "../wire/mod.ts";
@@ -82,7 +90,7 @@ function seePeer(name: NodeName, sources: Sources): SeenNode {
 
 type SeenResources =
   & Pick<SeenNode, "name" | "standing" | "sameConfig" | "resources">
-  & Partial<Pick<SeenNode, "unclean" | "fenceProblem">>;
+  & Partial<Pick<SeenNode, "unclean" | "fenceProblem" | "departure">>;
 
 function seeResources(name: NodeName, sources: Sources): SeenResources {
   const absence = absenceOf(name, sources);
@@ -91,14 +99,14 @@ function seeResources(name: NodeName, sources: Sources): SeenResources {
   const isSure = absence.isSure ||
     (sources.config.noQuorum === "ignore" && !isBackElsewhere(name, peer, sources));
   const report = sources.reports.of(name);
-  if (isOff(name, sources)) return off(name, {});
+  if (isOff(name, sources)) return absent(name, "fenced", sources);
   switch (peer.kind) {
     case "unseen":
-      if (isNew(peer)) return off(name, {});
+      if (isNew(peer)) return departed(name, "neverEligible");
       if (!peer.dead || !isSure) return unknown(name, sources);
       return sources.config.fencing.startup
         ? gone(name, { kind: "unheard" }, sources)
-        : off(name, {});
+        : timedOut(name, sources);
     case "silent":
       if (peer.cause === "left") {
         if (hasLastReport(name, peer, sources)) {
@@ -123,8 +131,8 @@ const isBackElsewhere = (name: NodeName, peer: Peer, { leadership }: Sources): b
 /** A node whose lease has ended: offline, or with fencing unclean until it is proved to be off. */
 function gone(name: NodeName, why: UncleanReason, sources: Sources): SeenResources {
   const { config, reports, leadership: { pendingFences } } = sources;
-  if (isWitness(sources.config, name)) return off(name, {});
-  if (!fencesNodes(config.fencing) || isOff(name, sources)) return off(name, {});
+  if (isWitness(sources.config, name)) return departed(name, "neverEligible");
+  if (!fencesNodes(config.fencing)) return timedOut(name, sources);
   const resources = reports.lastOf(name)?.resources ?? null;
   const fenceProblem = pendingFences.find(({ node }) => node === name)?.problem ?? null;
   return { name, standing: "unclean", sameConfig: true, resources, unclean: why, fenceProblem };
@@ -140,7 +148,7 @@ function seeLeft(
   if (stuck !== undefined && fencesNodes(sources.config.fencing)) {
     return gone(name, { kind: "leftRunning", resource: stuck[0] as ResourceId }, sources);
   }
-  return off(name, left);
+  return departed(name, "reported", Object.keys(left) as ResourceId[], left);
 }
 
 /** The last report of a node that has left is here. Nothing in it can change any more. */
@@ -239,21 +247,40 @@ export function leftOn(
   return left ? leftBehind(sources.reports.of(name)) : {};
 }
 
-/** Resources whose stop failed before the node left, or that are unmanaged, still run there. */
+/** The resources that the node's final report does not show as stopped. */
 function leftBehind(report: NodeReport | null): Readonly<Record<ResourceId, ResourceReport>> {
   const resources = Object.entries(report?.resources ?? {});
   return Object.fromEntries(
-    resources.filter(([, { state }]) => state !== "stopped" && state !== "unknown"),
+    resources.filter(([, { state, busy }]) =>
+      state !== "stopped" || busy === "start" || busy === "migrate_from"
+    ),
   );
 }
 
-function off(
+/** An unreachable node whose lease has expired and that is not fenced. */
+function timedOut(name: NodeName, sources: Sources): SeenResources {
+  const { config, leadership } = sources;
+  if (!isQuorumBound(config) || isPair(config)) return absent(name, "assumed", sources);
+  return leadership.coordinating === null || leadership.knowsExemptionOf(name)
+    ? absent(name, "leaseExpired", sources)
+    : unknown(name, sources);
+}
+
+/** The evidence does not cover the resources in the node's lease exemption. */
+function absent(name: NodeName, evidence: StopEvidence, sources: Sources): SeenResources {
+  const exempt = exemptionOf(sources.settings, name);
+  const except = exempt === "all" ? instancesOf(sources.config).map(([{ id }]) => id) : exempt;
+  return departed(name, evidence, except);
+}
+
+function departed(
   name: NodeName,
-  resources: Readonly<Record<ResourceId, ResourceReport>>,
+  evidence: StopEvidence,
+  except: readonly ResourceId[] = [],
+  resources: Readonly<Record<ResourceId, ResourceReport>> = {},
 ): SeenResources {
-  const standing = Object.keys(resources).length === 0 ? "offline" : "left";
-  // `sameConfig: false`: a resource that it does not report does not run there.
-  return { name, standing, sameConfig: false, resources };
+  const standing = except.length === 0 ? "offline" : evidence === "reported" ? "left" : "silent";
+  return { name, standing, sameConfig: false, resources, departure: { evidence, except } };
 }
 
 /** A node whose resources are not known; a witness has none. */
@@ -262,7 +289,7 @@ function unknown(name: NodeName, sources: Sources): SeenResources {
   const isAwaited = peer.kind === "alive" || (peer.kind === "unseen" && !peer.dead);
   const standing = isAwaited ? "joining" : "silent";
   if (isWitness(sources.config, name)) {
-    return { ...off(name, {}), standing: isAwaited ? "joining" : "offline" };
+    return { ...departed(name, "neverEligible"), standing: isAwaited ? "joining" : "offline" };
   }
   return { name, standing, sameConfig: true, resources: null, unclean: dueFencing(name, sources) };
 }

@@ -63,6 +63,8 @@ export interface Snapshot {
   readonly wishes: OperatorWishes;
   /** Standby and maintenance that end by themselves. */
   readonly limited: readonly LimitedView[];
+  /** Unmanaged resources that this node must still stop if it loses quorum. Absent: none. */
+  readonly unacknowledged?: readonly ResourceId[];
   readonly links: readonly LinkView[];
   readonly pace: PaceView;
   /** Pacemaker's cluster properties, with those that agents have set. */
@@ -131,6 +133,8 @@ export interface NodeView {
   readonly standing: Standing;
   /** The state that plans are made by, which is more exact. */
   readonly state: NodeState;
+  /** Resources that may still run on the node although it is offline. Absent: none. */
+  readonly mayRun?: readonly ResourceId[];
   /** An operator has set standby, whatever the standing. */
   readonly standby: boolean;
   /** An operator has set maintenance, whatever the standing. */

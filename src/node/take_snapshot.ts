@@ -1,4 +1,5 @@
 /** Makes the snapshot from this node's own state and the others' reports. */
+import { baseOf } from "../agent/mod.ts";
 import { viewGiven } from "./accept_file.ts";
 import {
   fenceWishes,
@@ -56,6 +57,7 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
   const nodes = sources.seen.map((seen) =>
     seen.name === self ? viewSelf(seen, sources) : viewPeer(seen, sources, now)
   );
+  const unacknowledged = sources.exemption.unacknowledged.filter(sources.wishes.unmanaged.here);
   return {
     cluster: config.name,
     node: self,
@@ -84,6 +86,7 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
     maintenance,
     wishes,
     limited: sources.lifetimes.view(now),
+    ...unacknowledged.length === 0 ? {} : { unacknowledged },
     links: sources.links.all(),
     pace: sources.pace.view(sources.lifecycle.phase, config, now),
     properties: { ...optionsOf(config, maintenance), ...properties(sources.settings) },
@@ -97,12 +100,28 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
 }
 
 /** Without a coordinator that gives orders, all units are blocked for one reason. */
-function blockedUnits({ units, config, leadership, reports }: SnapshotSources): readonly Blocked[] {
+function blockedUnits(sources: SnapshotSources): readonly Blocked[] {
+  const { units, config, leadership, reports } = sources;
   const { coordinator, coordinating } = leadership;
   const reason = leadership.standstill(config);
   if (reason !== null) return toldBlocked(units.map(({ name: unit }) => ({ unit, reason })));
   if (coordinating !== null) return toldBlocked(coordinating.blocked);
-  return coordinator === null ? [] : reports.blockedBy(coordinator);
+  return coordinator === null
+    ? []
+    : [...reports.blockedBy(coordinator), ...undefinedOn(coordinator, sources)];
+}
+
+/** A DC with an older configuration cannot report a resource that it does not know as blocked. */
+function undefinedOn(node: NodeName, { units, seen }: SnapshotSources): readonly Blocked[] {
+  const dc = seen.find(({ name }) => name === node);
+  if (!dc?.resources || dc.sameConfig || dc.standing === "witness") return [];
+  const known = new Set((Object.keys(dc.resources) as ResourceId[]).map(baseOf));
+  return toldBlocked(units.flatMap(({ name: unit, members }) => {
+    const resource = members.find(({ id }) => !known.has(id))?.id;
+    return resource === undefined
+      ? []
+      : [{ unit, reason: { kind: "notConfigured", resource, node } }];
+  }));
 }
 
 /** Pacemaker's properties that agents ask for, by their names there. */
@@ -218,11 +237,12 @@ function ownWords(name: NodeName, sources: SnapshotSources) {
   return { votes, witness, watchdog: told?.watchdog ?? null, pings: told?.pings ?? {} };
 }
 
-function stateOf({ name, standing, unclean }: SeenNode, { settings }: SnapshotSources) {
+function stateOf({ name, standing, unclean, departure }: SeenNode, { settings }: SnapshotSources) {
   return {
     name,
     standing: standing === "silent" && unclean !== null ? "unclean" : SHOWN[standing],
     state: standing,
+    ...departure?.except.length ? { mayRun: departure.except } : {},
     standby: isStandby(settings, name),
     maintenance: isInMaintenance(settings, name),
     unclean: unclean && reasonText(unclean),

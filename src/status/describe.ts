@@ -53,7 +53,10 @@ const SENTENCES: Sentences = {
   arbiterAnswers: () => info("the arbiter answers again"),
   restarting: () => info("hb is restarted: what runs here goes on meanwhile"),
   leaving: () => info("hb is stopping: hands over what runs here first"),
-  left: () => info("hb has handed over and leaves the cluster"),
+  left: ({ running }) =>
+    running === undefined
+      ? info("hb has handed over and leaves the cluster")
+      : info(`hb left the cluster; these resources keep running without it: ${running.join(", ")}`),
   stillThere: ({ node }) =>
     error(
       `${node} is still there, though it was fenced or said to be off: what fences it does ` +

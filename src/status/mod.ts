@@ -18,6 +18,7 @@
  *
  * Why crm_mon's screen: administrators and their scripts know its words and options.
  */
+export { unacknowledgedMaintenance, warnOfUnknownState } from "./warn_of_exemptions.ts";
 export { ACTIVITY, type Activity, withLook } from "./activity.ts";
 export { isOwnHost, type Source, type StatusApp, statusApp } from "./app.ts";
 export { CONFIG_PATH, controlApp, PICTURE_PATH, type Submit } from "./control.ts";

@@ -12,6 +12,7 @@ import { warnOfRejectedFiles } from "./rejected_files.ts";
 import { adviceOnDeadtime } from "./screen_links.ts";
 import { everywhere, heldTwice, isUp, resourceNames, selfOf } from "./standing.ts";
 import { warnOfVersions } from "./versions.ts";
+import { warnOfExemptions } from "./warn_of_exemptions.ts";
 import { warnOfSafeguards } from "./warn_of_safeguards.ts";
 import { critical, notice, type StatusDocument, type Warning, warning } from "./document.ts";
 import { formatAge, listOf, votesWord } from "./format.ts";
@@ -26,6 +27,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfRejectedFiles(document),
     ...warnOfSafeguards(snapshot),
     ...warnOfUnits(snapshot),
+    ...warnOfExemptions(snapshot),
     ...snapshot.warnings.map(warning),
     ...snapshot.nodes.flatMap((node) => warnOfNode(node, document)),
     ...warnOfVersions(snapshot),

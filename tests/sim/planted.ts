@@ -63,8 +63,8 @@ export const PLANTED: readonly Planted[] = [
     bug: "a silent node counts as off before it is fenced",
     file: "src/node/see_nodes.ts",
     guards: [[
-      "if (!fencesNodes(config.fencing) || isOff(name, sources)) return off(name, {});",
-      "if (config.nodes.length > 0) return off(name, {});",
+      "if (!fencesNodes(config.fencing)) return timedOut(name, sources);",
+      "if (config.nodes.length > 0) return timedOut(name, sources);",
     ]],
     focus: "fencing",
     seed: 1,
@@ -97,10 +97,10 @@ export const PLANTED: readonly Planted[] = [
   },
   {
     bug: "what is not known of a node counts as nothing there",
-    file: "src/scheduler/live/resource_status.ts",
+    file: "src/model/stop_evidence.ts",
     guards: [[
-      'if (node.standing === "unclean" || node.resources === null) return { state: "unknown", ...IDLE };',
-      'if (node.standing === "unclean" || node.resources === null) return { state: "off", ...IDLE };',
+      'if (standing === "unclean") return null;',
+      'if (standing === "unclean" || resources === null) return "assumed";',
     ]],
     focus: "late",
     seed: 1,

@@ -4,7 +4,14 @@
  * without an answer, and for unclean nodes.
  */
 import { baseOf } from "../../agent/mod.ts";
-import type { NodeName, NodePicture, ResourceConfig, ResourceId, Unit } from "../../model/mod.ts";
+import {
+  isMember,
+  type NodeName,
+  type NodePicture,
+  type ResourceConfig,
+  type ResourceId,
+  type Unit,
+} from "../../model/mod.ts";
 import type { BlockReason, Obstacle } from "../input.ts";
 import type { Instance } from "./configured_input.ts";
 import { type Fencing, uncleanOn } from "./fencing.ts";
@@ -81,7 +88,12 @@ function whyNowhere(
 ): BlockReason | null {
   if (state === "unknown") {
     const holder = lastHolderOf(id, input) ?? node.name;
-    return node.name === holder ? unknownOn(id, node.name) : null;
+    if (node.name !== holder) return null;
+    const lacksDefinition = isMember(node) && !node.sameConfig &&
+      node.resources?.[id] === undefined;
+    return lacksDefinition
+      ? { reason: { kind: "notConfigured", resource: id, node: node.name }, passing: true }
+      : unknownOn(id, node.name);
   }
   return changing ? operationOn(id, node.name) : null;
 }

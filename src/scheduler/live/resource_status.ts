@@ -3,6 +3,7 @@
  * have it. The node's report says it, together with the orders that the node has not finished.
  */
 import { baseOf } from "../../agent/mod.ts";
+import { stopEvidence } from "../../model/mod.ts";
 import type {
   AgentAction,
   ClusterPicture,
@@ -35,23 +36,23 @@ export function statusOn(
   node: NodePicture,
   resource: Pick<ResourceConfig, "id">,
 ): ResourceStatus {
-  if (node.standing === "offline" || node.standing === "witness") return { state: "off", ...IDLE };
-  if (node.standing === "unclean" || node.resources === null) return { state: "unknown", ...IDLE };
-  const report = node.resources[resource.id];
+  const hasReport = node.standing !== "offline" && node.standing !== "witness" &&
+    node.standing !== "unclean" && node.resources !== null;
+  const report = hasReport ? node.resources[resource.id] : undefined;
+  const presumed = stopEvidence(node, resource.id) === null ? RESTING.unknown : RESTING.stopped;
+  if (!hasReport) return presumed;
   const ordered = node.ordered[resource.id] ?? null;
   if (report === undefined) {
     const instances = instancesOn(node, resource.id);
-    if (instances.length > 0) return together(instances);
-    // A node with another configuration may not know the resource: then it does not run there.
-    const state = node.sameConfig ? "unknown" : "off";
-    return { state, promoted: false, migratedAway: false, ...workOf([ordered]) };
+    return instances.length > 0 ? together(instances) : { ...presumed, ...workOf([ordered]) };
   }
+  const resting = report.state === "stopped" ? presumed : RESTING[report.state];
   const isResting = ordered === null && report.busy === null && !report.promoted &&
     report.migration === null;
-  if (isResting) return RESTING[report.state];
+  if (isResting) return resting;
   const promoting = report.busy === "promote" || ordered === "promote";
   return {
-    state: RESTING[report.state].state,
+    state: resting.state,
     promoted: report.promoted || promoting,
     migratedAway: report.migration?.kind === "to" && report.state === "stopped" &&
       [ordered, report.busy].every((action) => action === null || action === "stop"),
