@@ -49,12 +49,12 @@ const DEAF_PART = 2 / 3;
  * messages may have been under way since before. A keepalive with `isolated` counts like an echo:
  * both rule out a takeover for one deadtime.
  */
-export const heardUsSince = ({ heardUsAt, aliveSince, isolatedAt }: Alive): Instant =>
-  Math.max(heardUsAt ?? 0, aliveSince, isolatedAt ?? 0) as Instant;
+export const heardUsSince = ({ heardUsAt, graceSince, isolatedAt }: Alive): Instant =>
+  Math.max(heardUsAt ?? 0, graceSince, isolatedAt ?? 0) as Instant;
 
 /** Of two nodes: until when an isolated peer leaves the quorum to this node; null: it does not. */
 export function isolationLease(peer: Peer, lease: Millis): Instant | null {
-  if (peer.kind !== "alive" || peer.isolatedAt === null || peer.hearsUs) return null;
+  if (peer.kind !== "alive" || peer.isolatedAt === null) return null;
   return peer.keepalive?.isolated === true ? later(peer.isolatedAt, lease) : null;
 }
 

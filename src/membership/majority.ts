@@ -71,6 +71,7 @@ export class Majority {
   readonly #isolation: Isolation;
   readonly #leasePart: number;
   readonly #waiting: WaitForAll;
+  readonly #lastHeard: LeaseLeft["heard"];
   #left: Granted | null;
   #config: MajorityConfig;
   #terms: Counts;
@@ -84,6 +85,7 @@ export class Majority {
     this.#isolation = isolation;
     this.#leasePart = leasePart;
     this.#left = left;
+    this.#lastHeard = left?.heard ?? {};
     this.#config = config;
     this.#terms = countsBy(config);
     this.#startedAt = now;
@@ -169,6 +171,13 @@ export class Majority {
 
   leaseEnd(name: NodeName, peer: Peer): Instant {
     return leaseOf(peer, this.#termsOf(name));
+  }
+
+  /** When the grace of a newly heard peer begins. A restart of this daemon does not renew it. */
+  graceStart(name: NodeName, generation: number, now: Instant): Instant {
+    const isInherited = this.#peers.get(name)?.kind === "unseen" &&
+      this.#lastHeard[name]?.generation === generation;
+    return isInherited ? later(this.#firstOf(name), -this.lease) : now;
   }
 
   #termsOf(name: NodeName): LeaseTerms {

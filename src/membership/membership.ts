@@ -160,7 +160,8 @@ export class Membership {
     if (before.kind === "silent" && before.generation === generation) {
       this.#silences.noteReturn(from, before, seq, this.#config.keepalive, now);
     }
-    const base = sameLife ? before : newlyHeard(before, generation, later(now, -age), now);
+    const grace = this.#majority.graceStart(from, generation, now);
+    const base = sameLife ? before : newlyHeard(before, generation, later(now, -age), now, grace);
     // After so long a pause the peer may have slept, and have forgotten what it had heard.
     const slept = since(base.heardAt, now) > this.lease;
     const heard: Alive = {
@@ -169,6 +170,7 @@ export class Membership {
       heardAt: Math.max(base.heardAt, later(now, -age)) as Instant,
       directAt: hops === 0 ? now : base.directAt,
       aliveSince: slept ? now : base.aliveSince,
+      graceSince: slept ? now : base.graceSince,
       late: false,
       seq: Math.max(base.seq, seq),
     };

@@ -37,6 +37,8 @@ export interface Alive {
   readonly offset: ClockOffset | null;
   /** When it was first heard in this life, or after its last silence. */
   readonly aliveSince: Instant;
+  /** Of two nodes: the peer takes nothing over within deadtime from here, even without an echo. */
+  readonly graceSince: Instant;
   readonly late: boolean;
   /** The latest keepalive of this life; null: none yet. */
   readonly keepalive: Keepalive | null;
@@ -111,6 +113,7 @@ export const newlyHeard = (
   generation: number,
   heardAt: Instant,
   now: Instant,
+  graceSince: Instant = now,
 ): Alive => ({
   kind: "alive",
   generation,
@@ -122,6 +125,7 @@ export const newlyHeard = (
   keepalive: null,
   keepaliveSeq: 0,
   aliveSince: now,
+  graceSince,
   seq: 0,
   heardUsAt: before.kind === "unseen" ? null : before.heardUsAt,
   hearsUs: false,

@@ -79,6 +79,15 @@ for (const [setup, more] of Object.entries(SETUPS)) {
   });
 }
 
+Deno.test("the peer of an isolated node keeps quorum without a break, whichever is the DC", () => {
+  for (const [isolated, peer] of [[N1, N2], [N2, N1]] as const) {
+    const rig = pair(PING);
+    dropInput(rig, isolated);
+    rig.run(2 * DEADTIME);
+    assertEquals(rig.reports(peer).filter(({ kind }) => kind === "quorum"), []);
+  }
+});
+
 Deno.test("a disconnected active node stops before the standby takes over", () => {
   const rig = pair(PING);
   dropInput(rig, N1);
@@ -175,6 +184,15 @@ Deno.test("a rebooted node holds back its takeover until the deaf active node st
   rig.crash(N1);
   takesOver(rig, N2, DEADTIME + 150);
   assertEquals(warnings(rig, N2), "");
+});
+
+Deno.test("a daemon restart does not extend the lease from a deaf standby", () => {
+  const rig = pair();
+  dropInput(rig, N2);
+  rig.run(DEADTIME * 0.4);
+  rig.kill(N1);
+  rig.start(N1);
+  takesOver(rig, N2);
 });
 
 /** Records n1 while it is deaf. The result replays the recording to n2 in a loop for some time. */
