@@ -36,6 +36,7 @@ export function verify(transition: Transition, input: ScheduleInput): readonly s
     ...transition.blocked.flatMap(({ reason }) =>
       reason.kind === "unsafePlan" ? `the final check rejected ${reason.action}` : []
     ),
+    ...falseCycles(transition, input),
     ...(plan.byId.size === transition.actions.length ? [] : ["an action is there twice"]),
     ...transition.actions.flatMap((action) => dangling(action, plan)),
     ...(isCyclic(plan) ? ["the actions wait for each other in a circle"] : []),
@@ -48,6 +49,16 @@ export function verify(transition: Transition, input: ScheduleInput): readonly s
     ...transition.actions.flatMap((action) => outOfGroupOrder(action, plan, input)),
     ...transition.actions.flatMap((action) => outOfOrder(action, plan, input)),
   ];
+}
+
+/** Groups and resources that do not depend on each other always converge. */
+function falseCycles({ blocked }: Transition, { config }: ScheduleInput): readonly string[] {
+  const { clones, colocations, colocationSets, orders, orderSets, options } = config;
+  const ties = [clones, colocations, colocationSets, orders, orderSets];
+  if (ties.some(({ length }) => length > 0) || options.placementStrategy !== "default") return [];
+  return blocked.flatMap(({ unit, reason }) =>
+    reason.kind === "cycle" ? `${unit} is paused for a cycle that cannot exist` : []
+  );
 }
 
 class Plan {

@@ -21,6 +21,7 @@ export type Load = OldLoad | StoryLoad;
  * changes: other configurations while a cluster runs (`draw_changes.ts`).
  * orders: stops that fail while a dependent resource runs (`draw_orders.ts`).
  * mtu: paths that drop large packets (`draw_mtu.ts`).
+ * recoveries: short network partitions and cleanups (`draw_recoveries.ts`).
  * overlaps: resources that may run on two nodes while they move (`stories.ts`).
  */
 export const STORY_LOADS = [
@@ -42,6 +43,7 @@ export const STORY_LOADS = [
   "versions",
   "changes",
   "overlaps",
+  "recoveries",
   "orders",
   "mtu",
 ] as const;

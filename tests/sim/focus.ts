@@ -123,7 +123,7 @@ function drawFaults(
 const BUSIEST_STALL = 50;
 
 /** `oneWay`: it hears the others, and nobody hears it. */
-const cutOff = (
+export const cutOff = (
   one: NodeName,
   names: readonly NodeName[],
   oneWay: boolean,

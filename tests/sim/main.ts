@@ -39,6 +39,7 @@ const LOADS: readonly Load[] = [
   "changes",
   "twins",
   "overlaps",
+  "recoveries",
   "orders",
   "mtu",
 ];

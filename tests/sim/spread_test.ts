@@ -17,6 +17,7 @@ const SPREAD = [
   ["changes", 100],
   ["orders", 1],
   ["mtu", 1],
+  ["recoveries", 1],
 ] as const;
 
 for (const [load, first] of SPREAD) {

@@ -8,6 +8,7 @@ import { drawLives } from "./draw_lives.ts";
 import { withOverlaps } from "./draw_mixture.ts";
 import { drawMtu } from "./draw_mtu.ts";
 import { drawOrders } from "./draw_orders.ts";
+import { drawRecoveries } from "./draw_recoveries.ts";
 import { drawFocused } from "./focus.ts";
 import { drawStory, type Story } from "./story.ts";
 
@@ -43,6 +44,8 @@ export function drawStoryOf(load: StoryLoad, seed: number): Story {
       return drawMtu(seed);
     case "versions":
       return inTwoVersions(seed);
+    case "recoveries":
+      return drawRecoveries(seed);
     case "overlaps":
       return withOverlapping(seed);
   }
