@@ -14,6 +14,7 @@ export type Load = OldLoad | StoryLoad;
 /**
  * world: with fencing, votes, arbiters and all that can go wrong with hosts (`story.ts`).
  * cuts, late, busy, fencing, arbiter: small clusters, one kind of trouble (`focus.ts`).
+ * deaf: one of two nodes receives nothing (`deaf_node.ts`).
  * lasting: links that stay broken (`draw_lasting.ts`).
  * replays, astray, wipes, reverts, twins, sleeps: trouble across lives (`draw_lives.ts`).
  * harsh, many: worse weather and clocks; up to 32 nodes (`draw_harsh.ts`).
@@ -44,6 +45,7 @@ export const STORY_LOADS = [
   "changes",
   "overlaps",
   "recoveries",
+  "deaf",
   "orders",
   "mtu",
 ] as const;

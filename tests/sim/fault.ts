@@ -42,6 +42,13 @@ export type Fault =
   }
   /** The path silently drops larger packets. */
   | { readonly kind: "mtu"; readonly way: Way; readonly mtu: number; readonly for: Millis }
+  /** The node receives no heartbeats, and during the first `pingsFor` no ping replies either. */
+  | {
+    readonly kind: "deaf";
+    readonly node: NodeName;
+    readonly pingsFor: Millis;
+    readonly for: Millis;
+  }
   /** Something that was sent to the node before, be it to or by an earlier life, comes once more. */
   | {
     readonly kind: "replay";
@@ -151,6 +158,8 @@ export function promisedFaults(
       return ["unpromised"];
     case "cut":
       return isBothWays(fault.ways) ? ["cut", "powerUp"] : ["cut", "oneWayCut", "powerUp"];
+    case "deaf":
+      return ["oneWayCut"];
     case "mishap":
       if (fault.how === "lies" || (fault.action !== "stop" && fault.action !== "demote")) return [];
       return ["stopFails", "slowStop"];
@@ -200,6 +209,8 @@ export function describeFault(fault: Fault): string {
       return `the clock of ${fault.node} jumps by ${Math.round(fault.by)} ms`;
     case "cut":
       return `cut ${listWays(fault.ways)}${fault.link ? ` on ${fault.link}` : ""}${until}`;
+    case "deaf":
+      return `${fault.node} receives no heartbeats${until}, no pings for ${fault.pingsFor} ms`;
     case "replay":
       return `${fault.what} number ${fault.nth} comes to ${fault.node} once more`;
     case "mtu":

@@ -25,6 +25,7 @@ const LOADS: readonly Load[] = [
   "world",
   "harsh",
   "lasting",
+  "deaf",
   "world",
   "replays",
   "mixture",

@@ -71,12 +71,12 @@ export function playStory(
   };
 }
 
-/** When the last of them has struck; of machines that are put back, and of twins: when that is over. */
+/** When the last of them has struck; of machines that are put back, twins and deaf nodes: when that is over. */
 const endOf = (faults: Story["faults"]): number =>
   Math.max(
     0,
     ...faults.map(({ at, fault }) => {
-      const lasts = fault.kind === "revert" || fault.kind === "twin";
+      const lasts = fault.kind === "revert" || fault.kind === "twin" || fault.kind === "deaf";
       return at + (lasts ? fault.for : 0);
     }),
   );

@@ -15,6 +15,7 @@ const SPREAD = [
   ["harsh", 8],
   ["versions", 100],
   ["changes", 100],
+  ["deaf", 1],
   ["orders", 1],
   ["mtu", 1],
   ["recoveries", 1],

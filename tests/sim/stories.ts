@@ -1,5 +1,6 @@
 /** All that draws a story from a seed, by name. */
 import { Random } from "../../src/model/mod.ts";
+import { drawDeaf } from "./deaf_node.ts";
 import { drawChanges } from "./draw_changes.ts";
 import type { StoryLoad } from "./draw_config.ts";
 import { drawHarsh, drawMany } from "./draw_harsh.ts";
@@ -26,6 +27,8 @@ export function drawStoryOf(load: StoryLoad, seed: number): Story {
     case "twins":
     case "sleeps":
       return drawLives(seed, load);
+    case "deaf":
+      return drawDeaf(seed);
     case "harsh":
       return drawHarsh(seed);
     case "many":

@@ -9,6 +9,7 @@ import {
 } from "../../src/model/mod.ts";
 import type { Input, Request } from "../../src/node/mod.ts";
 import type { Cluster } from "./cluster.ts";
+import { expectPeerToServe } from "./deaf_node.ts";
 import { describeFault, type Fault } from "./fault.ts";
 import { apply } from "./given_file.ts";
 import { revert, twin, wipe } from "./other_lives.ts";
@@ -100,6 +101,13 @@ export function strike(cluster: Cluster, fault: Fault): void {
       return exclude(cluster, cluster.outside.arbiter.unreachedBy, [fault.node], fault.for);
     case "arbiterForgets":
       return cluster.outside.arbiter.forget();
+    case "deaf": {
+      const { node, pingsFor } = fault;
+      for (const from of cluster.names) after(cluster, fault.for, cluster.network.cut(from, node));
+      const ways = cluster.config.pings.map(({ name }) => `${name}<${node}`);
+      exclude(cluster, cluster.outside.silentPings, ways, pingsFor);
+      return expectPeerToServe(cluster, fault);
+    }
     case "pingLost": {
       const ways = fault.nodes.map((node) => `${fault.ping}<${node}`);
       return exclude(cluster, cluster.outside.silentPings, ways, fault.for);
