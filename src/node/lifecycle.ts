@@ -122,7 +122,9 @@ export class Lifecycle {
       ? this.#keptWhenDemoting(units)
       : this.exemption.covers;
     if (this.#releasable(keeps).length === 0) return [];
-    const why = isPair(config)
+    const why = this.membership.isolation.needsPeer
+      ? "this node lost contact with its peer and all ping nodes"
+      : isPair(config)
       ? "the other node does not hear this one and is about to take over"
       : "too few nodes hear this one for a quorum";
     // Pacemaker: no-quorum-policy=suicide. The release is for a panic command that spares the host.
