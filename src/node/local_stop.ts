@@ -16,6 +16,7 @@ import {
   stopOrder,
   type StopStep,
 } from "../agent/mod.ts";
+import { exemptionOf } from "../coordinator/mod.ts";
 import {
   type ClusterConfig,
   type Instant,
@@ -50,7 +51,12 @@ export class LocalStop {
     );
     const { unmanaged, settings } = new Wishes(self, saved?.settings ?? {}, {}, now);
     unmanaged.update(config, settings, self);
-    this.#isSpared = unmanaged.onAllNodes;
+    const exempt = exemptionOf(settings, self);
+    const isPublished = (id: ResourceId) => exempt === "all" || exempt.includes(id);
+    // The peers take over a resource unless they know that it may still run here (`LeaseExemption`).
+    this.#isSpared = (id) =>
+      (unmanaged.onAllNodes(id) || (unmanaged.here(id) && isPublished(id))) &&
+      !saved?.unacknowledged?.includes(id);
   }
 
   /** The meta-data contains the stop timeouts. Only virtual IPs stop before it arrives. */

@@ -17,6 +17,9 @@ import { lockDirectory } from "../state/own_directory.ts";
 import { readPreviousRun, StateStore } from "../state/state.ts";
 import { agentHost, type DaemonOptions, type DaemonPaths, mayHaveResources } from "./paths.ts";
 
+/** The peers are about to take over, so a slow agent stops with its saved timeouts. */
+const METADATA_TIMING = { wait: 300, repeat: 60_000 } as const;
+
 /** Does nothing while another daemon runs. @returns false if managed resources may still be running. */
 export async function stopAbandoned(options: DaemonOptions, paths: DaemonPaths): Promise<boolean> {
   if (!mayHaveResources(paths)) return true;
@@ -111,6 +114,7 @@ async function runStops(
     paths.state,
     (agents) => stop.takeAgents(agents, bootNow()),
     (warning) => logger.warning(warning),
+    METADATA_TIMING,
   );
   stop.takeAgents(await catalog.load(config.resources, host), bootNow());
   step();
