@@ -1,16 +1,13 @@
 /** hb must decide on random clusters as crm_simulate does, if that is installed. */
 import { assertEquals } from "@std/assert";
 import { fuzz } from "./fuzz.ts";
+import { HAS_CRM_SIMULATE } from "./installed.ts";
 
 const SEEDS = Array.from({ length: 150 }, (_, at) => at + 1);
 
-const installed = await new Deno.Command("crm_simulate", { args: ["--version"] }).output()
-  .then(({ stdout }) => new TextDecoder().decode(stdout).includes("Pacemaker 2.1.5"))
-  .catch(() => false);
-
 Deno.test({
   name: `${SEEDS.length} random clusters, as crm_simulate 2.1.5 (pacemaker-cli-utils) has them`,
-  ignore: !installed,
+  ignore: !HAS_CRM_SIMULATE,
   fn: async () => {
     const told: string[] = [];
     const { compared } = await fuzz(SEEDS, true, (text) => told.push(text));

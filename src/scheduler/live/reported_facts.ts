@@ -92,6 +92,10 @@ export function factsOf(
         : migration?.role ?? roleOf(report, pending, limitOf(id).promoted > 0),
       failureIgnored: reaction === "ignore",
       reaction,
+      // As in Pacemaker, another instance is promoted after a failed promotion.
+      nextRole: reaction === "recover" && report.lastFailure?.action === "promote"
+        ? "unpromoted"
+        : null,
       definition: active ? definitionOf(node, baseOf(id), report, definitions) : "same",
       pending,
       ...migration === null ? {} : { migrating: migration.fact },
