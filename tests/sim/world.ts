@@ -1,16 +1,17 @@
 /** What is really so on a host, whatever the daemon on it believes: processes, disk, power, clock. */
 import type { Operation, Outcome } from "../../src/agent/mod.ts";
-import type {
-  AgentAction,
-  ClusterConfig,
-  Instant,
-  LeaseLeft,
-  Millis,
+import {
+  type AgentAction,
+  type ClusterConfig,
+  type Instant,
+  type LeaseLeft,
+  type Millis,
   Random,
-  ResourceId,
+  type ResourceId,
 } from "../../src/model/mod.ts";
 import type { KeptConfig, SavedState } from "../../src/node/mod.ts";
 import type { HostClock } from "./clock.ts";
+import { drawFailureStatus } from "./exit_statuses.ts";
 
 export interface Disk {
   generation: number;
@@ -101,6 +102,8 @@ export class Host {
   resetAt: Instant | null = null;
   /** From now on nothing fails any more. */
   reliable = false;
+  /** Mixed from the drawn durations, so that drawing a status does not shift other draws. */
+  #statusSeed = 0;
 
   constructor(
     private readonly random: Random,
@@ -131,7 +134,9 @@ export class Host {
   }
 
   duration(operation: Operation): number {
-    return this.slowness * this.#usual(operation);
+    const usual = this.#usual(operation);
+    this.#statusSeed = Math.imul(this.#statusSeed, 31) + Math.round(1000 * usual);
+    return this.slowness * usual;
   }
 
   #usual({ action }: Operation): number {
@@ -152,6 +157,10 @@ export class Host {
       case "announce":
         return this.random.between(1, 10);
     }
+  }
+
+  #failure(action: AgentAction, id: ResourceId): Outcome {
+    return exited(drawFailureStatus(new Random(this.#statusSeed), action, this.running.has(id)));
   }
 
   #fails(): boolean {
@@ -185,8 +194,11 @@ export class Host {
     const { action, resource: { id } } = operation;
     if (this.blockerOf(operation) !== null) return exited(1);
     const mishap = this.mishapOf(action, id);
+    if (action === "probe" && this.mishapOf("monitor", id) === "fails") {
+      return this.#failure(action, id);
+    }
     if (mishap === null) return this.#carryOut(operation);
-    if (mishap === "fails") return exited(1);
+    if (mishap === "fails") return this.#failure(action, id);
     const untrue = action === "stop" ? this.running.has(id) : this.promoted.has(id);
     if (untrue && (action === "stop" || action === "demote")) this.ghosts.add(id);
     return exited(0);
@@ -195,7 +207,7 @@ export class Host {
   #carryOut({ action, resource }: Operation): Outcome {
     switch (action) {
       case "start":
-        if (this.#fails()) return exited(1);
+        if (this.#fails()) return this.#failure(action, resource.id);
         this.running.add(resource.id);
         return exited(0);
       case "stop":
