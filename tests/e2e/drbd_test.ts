@@ -63,6 +63,8 @@ async function exampleFor(lab: Lab): Promise<string> {
 initdead = "5s"\nkeys = "${lab.room}/keys"`,
     )
     .replace(links, `[[link]]\nkind = "ucast"\ninterface = "eth0"\naddresses = { ${addresses} }\n`)
+    // The instance that starts last sees its peer and would get the higher score, overriding `prefer`.
+    .replace("{ drbd_resource", '{ adjust_master_score = "0 10 10000 10000", drbd_resource')
     .replace('"witness"', '"n3"')
     .replaceAll(/"node(\d)"/g, '"n$1"')
     .replace('"/dev/drbd0"', `"${lab.room}/${STATE}/data"`)
