@@ -5,6 +5,7 @@ import {
   type Event,
   type Instant,
   later,
+  LEASE_PART,
   type LeaseLeft,
   type LinkName,
   type Millis,
@@ -36,12 +37,6 @@ import {
 import { PeerLinks } from "./peer_links.ts";
 import type { Votes } from "./quorum.ts";
 import { ageOf, isSignOfLife, type MessageAge } from "./message_age.ts";
-
-/**
- * After this part of deadtime without an answer a node releases its resources. The rest of deadtime
- * is its time to do so, before others may take over.
- */
-export const LEASE_PART = 0.75;
 
 type Config =
   & MajorityConfig

@@ -22,7 +22,8 @@
 export { type Absence, Absences } from "./absences.ts";
 export type { IdentityResult } from "./identity_check.ts";
 export { LENT_PART } from "./lease.ts";
-export { LEASE_PART, Membership } from "./membership.ts";
+export { LEASE_PART } from "../model/mod.ts";
+export { Membership } from "./membership.ts";
 export {
   type Alive,
   aliveIn,

@@ -106,8 +106,15 @@ export const PLANTED: readonly Planted[] = [
     seed: 1,
   },
   {
+    bug: "a release ignores order constraints",
+    file: "src/agent/stop_order.ts",
+    guards: [["if (!predecessors.has(first)) first.after.push(last);", ""]],
+    focus: "orders",
+    seed: 1,
+  },
+  {
     bug: "a lease is nearly as long as deadtime",
-    file: "src/membership/membership.ts",
+    file: "src/model/time.ts",
     guards: [["export const LEASE_PART = 0.75;", "export const LEASE_PART = 0.95;"]],
     focus: "cuts",
     seed: 2,
