@@ -136,7 +136,7 @@ const onePerUnit = (blocked: readonly Blocked[]): readonly Blocked[] =>
 
 /** What waited for other units to change waits for good. */
 const withoutHope = (blocked: Blocked): Blocked =>
-  ["nowhere", "unrunnable"].includes(blocked.reason.kind)
+  ["nowhere", "unrunnable", "alone", "together"].includes(blocked.reason.kind)
     ? { ...blocked, passing: false }
     : blocked;
 
