@@ -21,6 +21,7 @@ export type Load = OldLoad | StoryLoad;
  * versions: any of these, in a fleet of two versions of hb (`versions.ts`).
  * changes: other configurations while a cluster runs (`draw_changes.ts`).
  * orders: stops that fail while a dependent resource runs (`draw_orders.ts`).
+ * administration: maintenance, quick restarts and adopted services (`draw_administration.ts`).
  * mtu: paths that drop large packets (`draw_mtu.ts`).
  * recoveries: short network partitions and cleanups (`draw_recoveries.ts`).
  * overlaps: resources that may run on two nodes while they move (`stories.ts`).
@@ -48,6 +49,7 @@ export const STORY_LOADS = [
   "deaf",
   "orders",
   "mtu",
+  "administration",
 ] as const;
 export type StoryLoad = typeof STORY_LOADS[number];
 

@@ -7,6 +7,7 @@ import type {
   Millis,
   NodeName,
   PingName,
+  ResourceId,
 } from "../../src/model/mod.ts";
 import type { Request } from "../../src/node/mod.ts";
 import type { MailKind } from "./mail.ts";
@@ -79,6 +80,8 @@ export type Fault =
   | { readonly kind: "revert"; readonly node: NodeName; readonly for: Millis }
   /** A second host is started as a node there is already. */
   | { readonly kind: "twin"; readonly node: NodeName; readonly for: Millis }
+  /** An administrator starts a service that cluster.toml does not define yet. */
+  | { readonly kind: "manualStart"; readonly node: NodeName; readonly resource: ResourceId }
   /** Something that runs there dies. `nth`: of what runs by then. */
   | { readonly kind: "die"; readonly node: NodeName; readonly nth: number }
   | {
@@ -172,6 +175,7 @@ export function promisedFaults(
     case "mail":
     case "mtu":
     case "twin":
+    case "manualStart":
     case "die":
     case "disk":
     case "reload":
@@ -227,6 +231,8 @@ export function describeFault(fault: Fault): string {
       return `${fault.node} is put back to what it is now after ${Math.round(fault.for)} ms`;
     case "twin":
       return `a second ${fault.node}${until}`;
+    case "manualStart":
+      return `${fault.resource} is started manually on ${fault.node}`;
     case "die":
       return `resource number ${fault.nth} of ${fault.node} dies`;
     case "mishap":

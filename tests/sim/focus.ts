@@ -21,7 +21,7 @@ export type Focus = typeof FOCUSES[number];
 
 const DEADTIME = 1000;
 
-const SAFEGUARD: Readonly<Record<Focus, readonly string[]>> = {
+export const SAFEGUARD: Readonly<Record<Focus, readonly string[]>> = {
   cuts: [],
   late: [],
   busy: [],

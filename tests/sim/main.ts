@@ -43,6 +43,7 @@ const LOADS: readonly Load[] = [
   "recoveries",
   "orders",
   "mtu",
+  "administration",
 ];
 
 /** A smaller failure is worth so many seconds. */

@@ -1,6 +1,7 @@
 /** All that draws a story from a seed, by name. */
 import { Random } from "../../src/model/mod.ts";
 import { drawDeaf } from "./deaf_node.ts";
+import { drawAdministration } from "./draw_administration.ts";
 import { drawChanges } from "./draw_changes.ts";
 import type { StoryLoad } from "./draw_config.ts";
 import { drawHarsh, drawMany } from "./draw_harsh.ts";
@@ -43,6 +44,8 @@ export function drawStoryOf(load: StoryLoad, seed: number): Story {
       return drawFocused(seed, load);
     case "orders":
       return drawOrders(seed);
+    case "administration":
+      return drawAdministration(seed);
     case "mtu":
       return drawMtu(seed);
     case "versions":

@@ -60,6 +60,8 @@ export function strike(cluster: Cluster, fault: Fault): void {
       return revert(cluster, fault.node, fault.for);
     case "twin":
       return twin(cluster, fault.node, fault.for);
+    case "manualStart":
+      return void cluster.host(fault.node).running.add(fault.resource);
     case "die":
       return die(cluster, fault.node, fault.nth);
     case "mishap":
