@@ -55,7 +55,7 @@ export class LocalStop {
     const isPublished = (id: ResourceId) => exempt === "all" || exempt.includes(id);
     // The peers take over a resource unless they know that it may still run here (`LeaseExemption`).
     this.#isSpared = (id) =>
-      (unmanaged.onAllNodes(id) || (unmanaged.here(id) && isPublished(id))) &&
+      (unmanaged.onAllNodes(id) || isPublished(id)) &&
       !saved?.unacknowledged?.includes(id);
   }
 
