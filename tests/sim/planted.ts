@@ -4,7 +4,7 @@
  *
  * Not here: orders of another epoch or life. They are refused by sequence number, by epoch and
  * generation, and by the executor; without the first two the third was still enough in all that was
- * played. Nor the guard of the scheduler: the plan is right before it looks. Nor what a life must prove,
+ * played. Nor the final check of a plan, which never fires on a correct plan. Nor what a life must prove,
  * whom a report's sender followed, for how long a member has listened, and the vote that the last life
  * left: without one of them the others were enough in 45 seconds each; tests/node and tests/membership
  * show them one by one.

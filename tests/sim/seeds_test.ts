@@ -17,6 +17,7 @@ const FOUND: readonly (readonly [number, Load, string])[] = [
   [759085488, "mixture", "a copy was stopped for another to start in its place"],
   [1484226799, "mixture", "a cloned group's instances met on one node, uncounted, for ever"],
   [935575811, "mixture", "a start under way was judged by what had changed since"],
+  [705, "mixture", "with on_fail = demote, a failed demotion was repeated forever"],
   [759085500, "mixture", "a live migration made a circle, and the plan's reader ran out of stack"],
   [
     1061655995,

@@ -166,7 +166,8 @@ function onFailOf(
     }
     case "demote": {
       const promoted = config.monitors.find((one) => one.role === "promoted");
-      return config.onFail.demote ?? promoted?.onFail;
+      // Another demotion cannot recover from a failed one.
+      return config.onFail.demote ?? (promoted?.onFail === "demote" ? undefined : promoted?.onFail);
     }
     case "start":
     case "stop":
