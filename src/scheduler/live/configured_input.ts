@@ -46,12 +46,19 @@ export interface Instance {
 }
 
 export const instancesIn = (config: ClusterConfig): readonly Instance[] => {
+  const known = INSTANCES.get(config);
+  if (known !== undefined) return known;
   const able = config.nodes.filter(({ name }) => !isWitness(config, name)).length;
-  return instancesOf(config).map(([resource, clone]) => ({
+  const instances = instancesOf(config).map(([resource, clone]) => ({
     resource,
     limit: limitIn(clone, able),
   }));
+  INSTANCES.set(config, instances);
+  return instances;
 };
+
+/** Several stages of every plan need the instances. */
+const INSTANCES = new WeakMap<ClusterConfig, readonly Instance[]>();
 
 const ONE: Limit = { active: 1, promoted: 0 };
 
