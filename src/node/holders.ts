@@ -48,9 +48,9 @@ export class LastHolders {
     for (const { name, resources } of nodes.filter(isMember)) {
       for (const { resource: { id }, limit } of this.#instances) {
         const report = resources?.[id];
-        // A resource that was moved away manually shows as failed.
-        const active = report?.state === "started" ||
-          (report?.state === "failed" && !exempt.has(id));
+        // A failed probe, or a failure after a manual move, does not show that the resource ran here.
+        const ranHere = report?.lastFailure?.action !== "probe" && !exempt.has(id);
+        const active = report?.state === "started" || (report?.state === "failed" && ranHere);
         if (active && (limit.promoted === 0 || report.promoted)) this.#holders.set(id, name);
       }
     }

@@ -235,6 +235,18 @@ for (const first of ["the DC", "its host"]) {
   });
 }
 
+Deno.test("a failed probe of a new resource does not excuse the other nodes from theirs", () => {
+  const rig = cluster({ groups: ["web: vip"] });
+  const dc = snapshot(rig, N1).coordinator!;
+  const host = rig.names.find((name) => name !== dc)!;
+  rig.host(host).running.add(DB);
+  rig.host(dc).mishaps.set("probe db", "fails");
+  const file = clusterConfig({ ...SHAPE, groups: ["web: vip", "data: db"] });
+  for (const name of rig.names) if (name !== host) rig.reload(name, file);
+  rig.run(5000);
+  assertEquals(hostsOf(rig), [host]);
+});
+
 for (const outdated of [N2, N3]) {
   Deno.test(`the status names ${outdated} if its older configuration delays a new resource`, () => {
     const rig = cluster({ groups: ["web: vip"] });

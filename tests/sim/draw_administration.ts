@@ -29,7 +29,10 @@ export function drawAdministration(seed: number): Story {
   const names = Array.from({ length: nodes }, (_, index) => nodeName(`n${index + 1}`));
   const shape = { nodes, units: 2, keepalive: 100, deadtime: DEADTIME, failback: false };
   const lines = [...drawGroups(random, shape, names), ...safeguard];
-  const config = readConfig([...lines, `[[resource]]\nname = "${ADOPTED}"\nagent = "lsb:adopted"`]);
+  const config = readConfig([
+    ...lines,
+    `[[resource]]\nname = "${ADOPTED}"\nagent = "ocf:heartbeat:Dummy"`,
+  ]);
   const episodes = Array.from({ length: 5 }, (_, index) => {
     const at = DEADTIME * (8 + 7 * index);
     return (random.chance(0.3) ? stopDuringStartup : maintenanceWindow)(random, names, at);
@@ -50,6 +53,17 @@ export function drawAdministration(seed: number): Story {
 
 const adoption = (random: Random, names: readonly NodeName[], at: number): Struck[] => [
   { at, fault: { kind: "manualStart", node: random.pick(names), resource: ADOPTED } },
+  ...names.filter(() => random.chance(0.15)).map((node): Struck => ({
+    at,
+    fault: {
+      kind: "mishap",
+      node,
+      action: "probe",
+      resource: ADOPTED,
+      how: "fails",
+      for: 2 * DEADTIME,
+    },
+  })),
   ...names.map((node): Struck => ({
     at: at + random.between(1, 2 * DEADTIME),
     fault: { kind: "reload", node, file: 1 },
@@ -74,7 +88,11 @@ function maintenanceWindow(random: Random, names: readonly NodeName[], at: numbe
     (on) => ({ kind: "manage", name: "g0", on: !on }),
     (on) => ({ kind: "manage", name: "r1_0", on: !on }),
   ]);
-  const ask = (on: boolean): Fault => ({ kind: "ask", node: random.pick(names), request: request(on) });
+  const ask = (on: boolean): Fault => ({
+    kind: "ask",
+    node: random.pick(names),
+    request: request(on),
+  });
   const trouble = (node: NodeName, wait: number): Fault =>
     random.pick<Fault>([
       cutOff(node, names, false, wait),
