@@ -85,6 +85,14 @@ export class Cable {
     await must(this.ends.inside.enter(dropNothing(this.interface)));
   }
 
+  /** Adds static ARP entries. Without them a one-way fault becomes two-way when an entry expires. */
+  async pinNeighbors(peers: readonly Cable[]): Promise<void> {
+    const entries = peers.map(({ address }) =>
+      `neigh replace ${address} lladdr ${hardwareOf(address)} dev ${this.interface} nud permanent`
+    );
+    await this.#inside(entries.join("\n"));
+  }
+
   /** The interface is gone, with its addresses; `lay` makes it again. */
   async remove(): Promise<void> {
     await this.#inside(`link del ${this.interface}`);

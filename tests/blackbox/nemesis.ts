@@ -94,6 +94,10 @@ export class Nemesis {
   }
 
   async #partition(host: BootedHost, drops: "all" | "incoming" | "outgoing"): Promise<void> {
+    if (drops !== "all") {
+      const cables = this.hosts.flatMap((each) => each.cables);
+      await Promise.all(cables.map((own) => own.pinNeighbors(cables.filter((c) => c !== own))));
+    }
     this.record(`${host.name}: network drops ${drops} packets`);
     if (drops !== "outgoing") this.#deaf.add(host);
     if (drops !== "incoming") this.#mute.add(host);
