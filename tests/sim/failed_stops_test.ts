@@ -1,0 +1,35 @@
+/** A drawn stop failure seldom coincides with a stop. Here failing monitors force the stops. */
+import { assert, assertEquals } from "@std/assert";
+import { playStory } from "./play_story.ts";
+import { drawStory, type Story } from "./story.ts";
+
+/** Small clusters whose faults include a failing stop. */
+const SEEDS: readonly number[] = [119, 174, 248, 304, 421, 450, 506, 744];
+
+/** Keeps only the failing stops, and extends them to the monitors of all resources on all nodes. */
+function withBrokenAgents(story: Story): Story {
+  const { nodes, resources } = story.config;
+  const faults = story.faults.flatMap(({ at, fault }) => {
+    if (fault.kind !== "mishap" || fault.action !== "stop" || fault.how !== "fails") return [];
+    return nodes.flatMap(({ name: node }) =>
+      resources.flatMap(({ id: resource }) =>
+        (["monitor", "stop"] as const).map((action) => ({
+          at,
+          fault: { ...fault, node, resource, action },
+        }))
+      )
+    );
+  });
+  return { ...story, faults };
+}
+
+Deno.test("simulator: the guarantees hold whichever status a stop fails with", () => {
+  const statuses = SEEDS.flatMap((seed) => {
+    const { violation, summary, log } = playStory(withBrokenAgents(drawStory(seed)), {
+      telling: true,
+    });
+    assertEquals(violation, null, summary);
+    return log.flatMap((line) => /stop \S+ exits (\d+)/.exec(line)?.[1] ?? []);
+  });
+  assert(statuses.includes("5"), "no stop exited 5; choose other seeds");
+});
