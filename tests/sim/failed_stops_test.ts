@@ -24,12 +24,16 @@ function withBrokenAgents(story: Story): Story {
 }
 
 Deno.test("simulator: the guarantees hold whichever status a stop fails with", () => {
-  const statuses = SEEDS.flatMap((seed) => {
+  const blocks = SEEDS.flatMap((seed) => {
     const { violation, summary, log } = playStory(withBrokenAgents(drawStory(seed)), {
       telling: true,
     });
     assertEquals(violation, null, summary);
-    return log.flatMap((line) => /stop \S+ exits (\d+)/.exec(line)?.[1] ?? []);
+    return log.flatMap((line, at) => {
+      const [, node, id] = /(\S+) +stop (\S+) exits 5$/.exec(line) ?? [];
+      const blocked = `${id} could not be stopped on ${node}`;
+      return id === undefined ? [] : [log.slice(at, at + 5).some((next) => next.includes(blocked))];
+    });
   });
-  assert(statuses.includes("5"), "no stop exited 5; choose other seeds");
+  assert(blocks.includes(true), "no stop that exited 5 has blocked its resource");
 });
