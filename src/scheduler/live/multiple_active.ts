@@ -3,6 +3,7 @@
  * example. The coordinator chooses the node that keeps the unit (`kept`). Nothing is done to it there.
  * The duplicates on the other nodes are hidden from the scheduler; their stops are added to its plan.
  */
+import { stopOrder, type StopStep } from "../../agent/mod.ts";
 import {
   type ClusterPicture,
   isMember,
@@ -72,31 +73,37 @@ export function mayStop(
   );
 }
 
-/** Stops of the duplicates, the last member of a group first. */
+/** Stops of the duplicates. They follow groups and order constraints, like the stops without a DC. */
 export const duplicateStops = (input: ScheduleInput): readonly Action[] =>
-  input.nodes.filter(isMember).flatMap((node) =>
-    input.units.filter((unit) => isDuplicateOn(unit, node, input)).flatMap((unit) => {
-      const running = unit.members.filter((member) => {
-        const { state } = statusOn(node, member);
-        return state === "on" || state === "failed";
-      });
-      return running.map(({ id }, index): Action => {
-        const later = unit.members.slice(unit.members.findIndex((one) => one.id === id) + 1);
-        return {
-          id: actionId("stop", id, node.name),
-          kind: "stop",
-          resource: id,
-          node: node.name,
-          after: running.slice(index + 1, index + 2).map((one) =>
-            actionId("stop", one.id, node.name)
-          ),
-          waits: statusOn(node, { id }).busy || later.some((one) => isOpen(statusOn(node, one))),
-          meta: {},
-          because: { kind: "kept", by: input.kept[unit.name] as NodeName },
-        };
-      });
-    })
+  input.nodes.filter(isMember).flatMap((node) => duplicateStopsOn(node, input));
+
+function duplicateStopsOn(node: NodePicture, input: ScheduleInput): readonly Action[] {
+  const keepers = new Map(
+    input.units.filter((unit) => isDuplicateOn(unit, node, input))
+      .flatMap(({ name, members }) => members.map(({ id }) => [id, input.kept[name]] as const)),
   );
+  if (keepers.size === 0) return [];
+  const stops: Action[] = [];
+  /** What the successors of each step wait for. A step without a stop passes its conditions on. */
+  const conditions = new Map<StopStep, Pick<Action, "after" | "waits">>();
+  for (const step of stopOrder(input.config)) {
+    const { resource, action } = step;
+    const earlier = step.after.flatMap((each) => conditions.get(each) ?? []);
+    const after = [...new Set(earlier.flatMap((each) => each.after))];
+    const keeper = action === "stop" ? keepers.get(resource) : undefined;
+    const status = statusOn(node, { id: resource });
+    const waits = earlier.some((each) => each.waits) || (keeper !== undefined && isOpen(status));
+    if (keeper === undefined || (status.state !== "on" && status.state !== "failed")) {
+      conditions.set(step, { after, waits });
+      continue;
+    }
+    const id = actionId("stop", resource, node.name);
+    const because = { kind: "kept", by: keeper } as const;
+    stops.push({ id, kind: "stop", resource, node: node.name, after, waits, meta: {}, because });
+    conditions.set(step, { after: [id], waits });
+  }
+  return stops;
+}
 
 /** It may still turn out to run. */
 const isOpen = ({ state, busy }: ResourceStatus): boolean => busy || state === "unknown";
@@ -116,7 +123,7 @@ export function withDuplicateStops(
     const first = stops.flatMap(({ id, resource }) => resource === action.resource ? id : []);
     return { ...action, after: [...new Set([...action.after, ...first])] };
   });
-  return [...stops.toReversed(), ...later];
+  return [...stops, ...later];
 }
 
 /** Two nodes have held an address: the one that keeps it tells the network again. */

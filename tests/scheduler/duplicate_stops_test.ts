@@ -1,0 +1,37 @@
+/** The stops that end a split brain follow the order constraints. */
+import { assertEquals } from "@std/assert";
+import { type OrderConstraint, resourceId } from "../../src/model/mod.ts";
+import { schedule } from "../../src/scheduler/mod.ts";
+import { readStory } from "./story.ts";
+
+const order = (first: string, then: string): OrderConstraint => ({
+  id: `${first}-${then}`,
+  first: resourceId(first),
+  firstAction: "start",
+  then: resourceId(then),
+  thenAction: "start",
+  kind: "mandatory",
+  symmetrical: true,
+  requireAll: true,
+});
+
+/** The actions that begin immediately if n1 keeps everything and n2 runs `duplicates`. */
+function firstActions(duplicates: string): readonly string[] {
+  const input = readStory([
+    ...["disk", "db", "app"].flatMap((name) => [`resource ${name}`, `kept ${name} n1`]),
+    "n1: disk db app",
+    `n2: ${duplicates}`,
+  ]);
+  const config = { ...input.config, orders: [order("disk", "db"), order("db", "app")] };
+  return schedule({ ...input, config }).actions
+    .filter(({ after, waits }) => after.length === 0 && !waits)
+    .map(({ kind, resource, node }) => `${kind} ${resource} ${node}`);
+}
+
+Deno.test("after a split brain, a duplicate stops only after the duplicates that depend on it", () => {
+  assertEquals(firstActions("disk db app"), ["stop app n2"]);
+  assertEquals(firstActions("disk app"), ["stop app n2"]);
+  assertEquals(firstActions("disk db"), ["stop db n2"]);
+  assertEquals(firstActions("disk db=busy stop"), []);
+  assertEquals(firstActions("disk"), ["stop disk n2"]);
+});
