@@ -114,7 +114,7 @@ export function carryOut(
     return transition;
   };
   for (let round = 0; round < ROUNDS; round += 1) {
-    holders.see(input.nodes, input.config as never);
+    holders.see(input.nodes, input.config as never, new Set());
     const plan = planNext(input);
     const actions = plan.actions.filter(({ kind }) => kind !== "notify");
     told.push(tellPlan({ ...plan, actions }));
