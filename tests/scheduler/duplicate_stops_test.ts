@@ -28,6 +28,16 @@ function firstActions(duplicates: string): readonly string[] {
     .map(({ kind, resource, node }) => `${kind} ${resource} ${node}`);
 }
 
+Deno.test("a planned stop waits for the stop of a duplicate that depends on it", () => {
+  const input = readStory(["resource disk", "resource db", "kept db n1", "n1: db", "n2: disk db"]);
+  const config = { ...input.config, orders: [order("disk", "db")] };
+  const wishes = { ...input.wishes, targetRoles: { disk: "stopped" as const } };
+  const stop = schedule({ ...input, config, wishes }).actions.find(({ resource }) =>
+    resource === "disk"
+  );
+  assertEquals(stop?.after.map(String).includes("stop db on n2"), true);
+});
+
 Deno.test("after a split brain, a duplicate stops only after the duplicates that depend on it", () => {
   assertEquals(firstActions("disk db app"), ["stop app n2"]);
   assertEquals(firstActions("disk app"), ["stop app n2"]);

@@ -3,7 +3,7 @@
  * example. The coordinator chooses the node that keeps the unit (`kept`). Nothing is done to it there.
  * The duplicates on the other nodes are hidden from the scheduler; their stops are added to its plan.
  */
-import { stopOrder, type StopStep } from "../../agent/mod.ts";
+import { baseOf, stopOrder, type StopStep } from "../../agent/mod.ts";
 import {
   type ClusterPicture,
   isMember,
@@ -14,7 +14,7 @@ import {
   type Unit,
   wishedMeta,
 } from "../../model/mod.ts";
-import { type Action, actionId } from "../transition_plan.ts";
+import { type Action, type ActionId, actionId } from "../transition_plan.ts";
 import { holdersOf, type ResourceStatus, statusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
@@ -73,19 +73,24 @@ export function mayStop(
   );
 }
 
-/** Stops of the duplicates. They follow groups and order constraints, like the stops without a DC. */
-export const duplicateStops = (input: ScheduleInput): readonly Action[] =>
-  input.nodes.filter(isMember).flatMap((node) => duplicateStopsOn(node, input));
+type Conditions = Pick<Action, "after" | "waits">;
 
-function duplicateStopsOn(node: NodePicture, input: ScheduleInput): readonly Action[] {
+interface DuplicateStops {
+  readonly stops: readonly Action[];
+  /** The stops of duplicates that each other stop or demotion on the node must wait for. */
+  readonly awaited: readonly (readonly [ActionId, Conditions])[];
+}
+
+/** The stops follow groups and order constraints, like the stops without a DC. */
+function duplicateStopsOn(node: NodePicture, input: ScheduleInput): DuplicateStops {
   const keepers = new Map(
     input.units.filter((unit) => isDuplicateOn(unit, node, input))
       .flatMap(({ name, members }) => members.map(({ id }) => [id, input.kept[name]] as const)),
   );
-  if (keepers.size === 0) return [];
+  if (keepers.size === 0) return { stops: [], awaited: [] };
   const stops: Action[] = [];
   /** What the successors of each step wait for. A step without a stop passes its conditions on. */
-  const conditions = new Map<StopStep, Pick<Action, "after" | "waits">>();
+  const conditions = new Map<StopStep, Conditions>();
   for (const step of stopOrder(input.config)) {
     const { resource, action } = step;
     const earlier = step.after.flatMap((each) => conditions.get(each) ?? []);
@@ -102,7 +107,10 @@ function duplicateStopsOn(node: NodePicture, input: ScheduleInput): readonly Act
     stops.push({ id, kind: "stop", resource, node: node.name, after, waits, meta: {}, because });
     conditions.set(step, { after: [id], waits });
   }
-  return stops;
+  const awaited = [...conditions].map(([{ action, resource }, each]) =>
+    [actionId(action, resource, node.name), each] as const
+  );
+  return { stops, awaited };
 }
 
 /** It may still turn out to run. */
@@ -114,13 +122,17 @@ const isOpen = ({ state, busy }: ResourceStatus): boolean => busy || state === "
  */
 export function withDuplicateStops(
   actions: readonly Action[],
-  stops: readonly Action[],
+  input: ScheduleInput,
 ): readonly Action[] {
+  const onNodes = input.nodes.filter(isMember).map((node) => duplicateStopsOn(node, input));
+  const stops = onNodes.flatMap((each) => each.stops);
   if (stops.length === 0) return actions;
   const ids = new Set(stops.map(({ id }) => id));
+  const awaited = new Map(onNodes.flatMap((each) => each.awaited));
   const later = actions.filter(({ id }) => !ids.has(id)).map((action) => {
-    if (action.kind !== "start") return action;
-    const first = stops.flatMap(({ id, resource }) => resource === action.resource ? id : []);
+    const first = action.kind === "start"
+      ? stops.flatMap(({ id, resource }) => resource === action.resource ? id : [])
+      : awaited.get(actionId(action.kind, baseOf(action.resource), action.node))?.after ?? [];
     return { ...action, after: [...new Set([...action.after, ...first])] };
   });
   return [...stops, ...later];

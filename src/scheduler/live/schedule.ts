@@ -16,7 +16,7 @@ import { finalCheck } from "./final_check.ts";
 import { withHandOvers } from "./hand_over.ts";
 import { shortLivedIn, targetsToStay } from "./lasting_plan.ts";
 import { type LiveInput, liveInput } from "./live_input.ts";
-import { announcements, duplicateStops, withDuplicateStops } from "./multiple_active.ts";
+import { announcements, withDuplicateStops } from "./multiple_active.ts";
 import { placementsOf } from "./placements.ts";
 import { readPlan } from "./read_plan.ts";
 import { statusOn } from "./resource_status.ts";
@@ -88,7 +88,7 @@ function* planInStages(known: ScheduleInput): Generator<void, Plan> {
   const placements = placementsOf(working, input);
   const reasons = new ActionReasons(input, placements);
   const read = readPlan(working, busyIn(known), (action) => reasons.of(action));
-  const planned = withDuplicateStops(read.actions, duplicateStops(input));
+  const planned = withDuplicateStops(read.actions, input);
   const { actions: filtered, blocked, separated } = filterActions(planned, live, input);
   const actions = withHandOvers(filtered, overlapping, copies, known, working);
   return {
