@@ -1,17 +1,10 @@
-/** Turns what the user typed after a command's name into `Given`, or says what is wrong with it. */
-import {
-  type KnownOptions,
-  nearest,
-  ok,
-  type OptionFault,
-  readCommandLine,
-  refuse,
-  type Result,
-} from "../model/mod.ts";
+/** Parses the arguments of one of hb's own commands. */
+import { parseArgs } from "@std/cli";
+import { nearest, ok, refuse, type Result } from "../model/mod.ts";
 import type { Command, Given, Option } from "./command.ts";
 
 /** All commands have it. */
-const HELP: Option = { name: "help", letter: "h", help: "Explain this command" };
+const HELP: Option = { name: "help", letter: "h", help: "Show help for this command" };
 
 /** The problem is a whole sentence; the caller adds where to read more. */
 export function parseArguments(
@@ -19,49 +12,85 @@ export function parseArguments(
   typed: readonly string[],
 ): Result<Given, string> {
   const options = [...command.options, HELP];
-  const read = readCommandLine(typed, spellingsOf(options));
-  if (!read.ok) return refuse(explainFault(read.problem, options));
-  const { given, operands } = read.value;
-  for (const [name, value] of given) {
-    const isFlag = options.some((option) => option.name === name && option.value === undefined);
-    if (isFlag && value !== null) {
-      return refuse(`--${name} takes no value, but ${JSON.stringify(value)} was given`);
-    }
-    // The next option, and no value.
-    if (value !== null && /^-./s.test(value)) return refuse(explainLack(name, options));
-  }
-  const valued = given.flatMap(([name, value]) => value === null ? [] : [[name, value] as const]);
-  const many = options.filter((option) => option.many);
+  const words = inLongForm(typed, options);
+  if (!words.ok) return words;
+  const names = options.map(({ name }) => name);
+  const parsed = parseArgs(words.value, { string: ["_", ...names], collect: names });
+  const valuesOf = (name: string): readonly string[] => parsed[name] ?? [];
+  const given = options.filter(({ name }) => valuesOf(name).length > 0);
   return checkCount(command, {
-    operands,
-    flags: new Set(given.flatMap(([name, value]) => value === null ? [name] : [])),
-    values: new Map(valued),
-    lists: new Map(many.map(({ name }) => [
-      name,
-      valued.flatMap(([other, value]) => other === name ? [value] : []),
-    ])),
+    operands: parsed._,
+    flags: new Set(given.filter(isFlag).map(({ name }) => name)),
+    values: new Map(
+      given.filter((option) => !isFlag(option)).map((
+        { name },
+      ) => [name, valuesOf(name).at(-1) ?? ""]),
+    ),
+    lists: new Map(options.filter(({ many }) => many).map(({ name }) => [name, valuesOf(name)])),
   });
 }
 
-const spellingsOf = (options: readonly Option[]): KnownOptions =>
-  Object.fromEntries(
-    options.flatMap(({ name, letter = name, value }) =>
-      [name, letter].map((spelling) =>
-        [spelling, [name, value === undefined ? "flag" : "value"]] as const
-      )
-    ),
-  );
+const isFlag = ({ value }: Option): boolean => value === undefined;
 
-function explainFault(fault: OptionFault, options: readonly Option[]): string {
-  if (fault.kind === "noValue") return explainLack(fault.meaning, options);
-  const meant = fault.word.startsWith("--")
-    ? nearest(fault.word, options.map(({ name }) => name))
-    : null;
-  return `there is no option ${fault.word}${meant === null ? "" : `; did you mean --${meant}?`}`;
+/**
+ * Validates each option and spells it in its long form. `parseArgs` differs from getopt in the other
+ * spellings: it reads `-odir` as four flags, `--json true` as one option and `--config -` as two words.
+ */
+function inLongForm(
+  typed: readonly string[],
+  options: readonly Option[],
+): Result<string[], string> {
+  const rest = [...typed];
+  const words: string[] = [];
+  for (let word = rest.shift(); word !== undefined && word !== "--"; word = rest.shift()) {
+    if (!looksLikeOption(word)) words.push(word);
+    else {
+      for (const [spelling, attached] of splitOptions(word, options)) {
+        const option = optionOf(spelling, options);
+        if (option === undefined) return refuse(explainUnknown(spelling, options));
+        const { name } = option;
+        if (isFlag(option) && attached !== undefined) {
+          return refuse(`--${name} takes no value, but ${JSON.stringify(attached)} was given`);
+        }
+        const value = isFlag(option) ? "true" : attached ?? rest.shift();
+        if (value === undefined || looksLikeOption(value)) {
+          return refuse(`--${name} needs a value: --${name} ${option.value}`);
+        }
+        // parseArgs would drop the "no-" of --no-wait=true.
+        words.push(...isFlag(option) ? [`--${name}`, value] : [`--${name}=${value}`]);
+      }
+    }
+  }
+  return ok([...words, "--", ...rest]);
 }
 
-const explainLack = (name: string, options: readonly Option[]): string =>
-  `--${name} needs a value: --${name} ${options.find((option) => option.name === name)?.value}`;
+const looksLikeOption = (word: string): boolean => /^-./s.test(word);
+
+const optionOf = (spelling: string, options: readonly Option[]): Option | undefined =>
+  options.find(({ name, letter }) => [name, letter].includes(spelling.replace(/^--?/, "")));
+
+/** `-fodir` contains `-f`, and `-o` with the value `dir`. */
+function splitOptions(
+  word: string,
+  options: readonly Option[],
+): readonly (readonly [spelling: string, attached: string | undefined])[] {
+  const [, long, attached] = /^(--[^=]*)(?:=(.*))?$/s.exec(word) ?? [];
+  if (long !== undefined) return [[long, attached]];
+  const letters = [...word.slice(1)];
+  const valued = letters.findIndex((letter) => optionOf(letter, options)?.value !== undefined);
+  const value = valued < 0 ? "" : letters.splice(valued + 1).join("");
+  return letters.map((
+    letter,
+    at,
+  ) => [`-${letter}`, at === valued && value !== "" ? value : undefined]);
+}
+
+function explainUnknown(spelling: string, options: readonly Option[]): string {
+  const meant = spelling.startsWith("--")
+    ? nearest(spelling, options.map(({ name }) => name))
+    : null;
+  return `there is no option ${spelling}${meant === null ? "" : `; did you mean --${meant}?`}`;
+}
 
 function checkCount(
   { name, operands: usage, fewest }: Command,

@@ -1,0 +1,5 @@
+/** The form of `parseArgs` that hb uses: every option is a collected string. `_` has the operands. */
+export function parseArgs(
+  args: readonly string[],
+  options: { readonly string: readonly string[]; readonly collect: readonly string[] },
+): { readonly _: readonly string[] } & Readonly<Record<string, readonly string[]>>;
