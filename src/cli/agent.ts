@@ -22,6 +22,8 @@ import type { World } from "./world.ts";
 /** Pacemaker's, for agents that name none. */
 const DEFAULT_TIMEOUT = "20s";
 
+const OCF_ERR_UNIMPLEMENTED = 3;
+
 export const agent: Command = {
   name: "agent",
   operands: "WHAT [AGENT…]",
@@ -192,7 +194,7 @@ async function validate(
   if (outcome === null) return [];
   const { status, text, reason, verdict } = meaningOf(resource.agent, "start", outcome);
   // OCF resource agent API 1.1: validate-all is optional, and 3 says that an agent lacks an action.
-  const isLacking = text === "unimplemented feature";
+  const isLacking = status === OCF_ERR_UNIMPLEMENTED;
   const wrong = verdict === "done" || isLacking ? null : "its parameters must be valid";
   const meaning = reason === "" ? text : `${text} (${reason})`;
   return [{ step: "validate", status, meaning, took: world.now() - start, wrong }];

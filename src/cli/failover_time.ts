@@ -44,7 +44,7 @@ export function failoverLines(
   const common = commonSteps(config, measured);
   const gaps = new Map(
     storiesOf(events, self).flatMap(({ gaps }) => gaps)
-      .filter(({ after }) => after.endsWith("was last heard"))
+      .filter(({ cause }) => cause === "peerDead")
       .map(({ unit, length }) => [unit, length]),
   );
   const more = units.length - MOST_UNITS;

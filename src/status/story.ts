@@ -44,6 +44,8 @@ export interface Gap {
   readonly length: Millis;
   /** What it began with: `n1 was last heard`. */
   readonly after: string;
+  /** The kind of event that began the downtime. */
+  readonly cause: Event["kind"];
 }
 
 /** How long it is quiet at most before what follows from the event. What comes later is another story. */
@@ -277,7 +279,9 @@ function gapBefore(
 ): Gap | null {
   const last = before.findLastIndex(({ event }) => event.kind === "serves" && event.unit === unit);
   const first = firstEnd(before.slice(last + 1), new Set(resources), self, holder);
-  return first === undefined ? null : { unit, node, length: wall - first.at, after: first.text };
+  return first === undefined
+    ? null
+    : { unit, node, length: wall - first.at, after: first.text, cause: first.cause };
 }
 
 const firstEnd = (
@@ -285,9 +289,11 @@ const firstEnd = (
   resources: ReadonlySet<ResourceId>,
   self: NodeName,
   holder: NodeName | undefined,
-): Step | undefined =>
-  events.flatMap((one) => endOf(one, resources, self, holder) ?? [])
-    .toSorted((one, other) => one.at - other.at)[0];
+): (Step & Pick<Gap, "cause">) | undefined =>
+  events.flatMap((one) => {
+    const end = endOf(one, resources, self, holder);
+    return end === null ? [] : [{ ...end, cause: one.event.kind }];
+  }).toSorted((one, other) => one.at - other.at)[0];
 
 const isStart = ({ event }: RecordedEvent): boolean =>
   event.kind === "operation" && event.good && event.action === "start";
