@@ -1,4 +1,4 @@
-/** The code's form: what DESIGN says of modules, sizes and names, so that the picture cannot rot. */
+/** Enforces the source layout of `src/README.md`: imports, purity, file names and unused code. */
 import { assertEquals } from "@std/assert";
 import { type Name, readSources, type SourceFile } from "./sources.ts";
 

@@ -1,5 +1,5 @@
 /**
- * Resource agents: how they are called, what their results mean, and the executor that runs them.
+ * Resource agents: calling conventions, exit statuses, and the local executor.
  *
  *     Operation ─► invocationOf ─► (io runs it) ─► Outcome ─► meaningOf ─► Meaning
  *     meta-data ─► parseMetadata ─► traitsOf ─► timeoutOf, isReloadable
@@ -8,10 +8,10 @@
  *
  * Invariants
  * - A resource has one operation at a time.
- * - Only this node writes the report on what it runs.
- * - Every result of an agent has a meaning, whatever the agent prints or returns.
+ * - Only the local executor writes the report on this node's resources.
+ * - Every output and exit status of an agent maps to a `Meaning`.
  *
- * The classes of agents differ only here: no other module knows an exit status.
+ * The rest of the engine does not depend on the agent class (OCF, LSB, systemd and others).
  */
 export * from "./agent_traits.ts";
 export { baseOf, type CloneTraits, instancesOf } from "./clone_traits.ts";

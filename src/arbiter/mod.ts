@@ -1,15 +1,15 @@
 /**
- * The arbiter's vote: a lease in a consensus store (corosync: quorum device). One node has it at a
- * time.
+ * The arbiter's vote: a lease in a consensus store, comparable to corosync's quorum device.
  *
  *     want ─► ArbiterLease ─► ArbiterRequest ─► (io: etcd) ─► ArbiterAnswer ─► until
  *
- * Invariants. No lost, late or doubled message, and no pause, gives the vote to two nodes:
- * - The vote counts for ¾ `ttl`, by this node's clock, from when a successful request was sent.
- * - A node that sees the end of a lease waits a whole `ttl` before it acquires the vote. So the
- *   store must be linearizable, and its clock does not matter.
- * - Each acquire and release expects the revision that was seen last, and changes it.
- * - A node never counts on a vote that it has begun to release, or that another life of it has.
+ * These rules keep the vote on one node despite pauses and lost, delayed or duplicated messages:
+ * - The vote counts for ¾ `ttl` on the local clock, from when the successful request was sent.
+ * - A node that sees a lease expire waits a whole `ttl` before it acquires the vote. The store must
+ *   be linearizable, but its clock does not matter.
+ * - Each acquire and release is a compare-and-swap on the last revision seen.
+ * - `ArbiterLease` never counts a vote that it has begun to release or that another generation
+ *   acquired. `membership` accounts for a lease inherited from the previous generation.
  */
 export { ArbiterLease, type ArbiterView } from "./arbiter_lease.ts";
 export type {

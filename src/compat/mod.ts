@@ -1,19 +1,18 @@
 /**
- * This node as a member of a Heartbeat 3 cluster with haresources, beside a node that runs
- * Heartbeat.
+ * Runs this node as a member of a Heartbeat 3 cluster that uses haresources.
  *
  *     datagram ─► heartbeat's Exchange ─► Partner (alive, dead, left)
  *                                     └─► Takeover: Handshake or LegacyTakeover ─► GroupRunner ─► Executor
  *
- * `HeartbeatMember` takes the place of hb's own engine (`node`): inputs, effects and snapshot are
- * the same, so the daemon is the same. The two share nothing else, because Heartbeat's promises are
- * weaker than hb's.
+ * `HeartbeatMember` replaces hb's engine (`node`). It has the same inputs, effects and snapshot, so
+ * the daemon is unchanged. It uses none of hb's quorum or lease logic and gives only Heartbeat's
+ * weaker guarantees. See `docs/protocol-versions.md`.
  *
  * Invariants
  * - The module is pure: no clock, no I/O.
- * - A group starts here only after the partner has stopped it, has left, or was silent for its
- *   deadtime.
- * - A failed stop is repeated until it succeeds. The partner is not told of the stop before.
- * - A node says good-bye only when it runs nothing.
+ * - A group starts here only after the peer has stopped it, has shut down, or has sent no heartbeat
+ *   for its deadtime.
+ * - A failed stop is retried until it succeeds. Only then is the peer notified.
+ * - A node announces its shutdown only after its resources have stopped.
  */
 export { HeartbeatMember, type MemberInit } from "./heartbeat_member.ts";

@@ -1,32 +1,27 @@
 /**
- * cluster.toml and the keys file: text → what they say, or everything that is wrong with them.
+ * Parses and validates cluster.toml and the keys file.
  *
  *     text ─ toml ─► tree ─ schema ─► draft ─ check, build ─► ClusterConfig ─ print ─► text
- *              │ syntax     │ keys, values    │ what does not        │
- *              │            │                 │ go together          └─► promises, host, change
- *              └────────────┴─────────────────┴─► Problem[] (file:line:column, all at once)
+ *              │ syntax     │ keys, values    │ conflicts            └─► promises, host, change
+ *              └────────────┴─────────────────┴─► Problem[] (file:line:column)
  *
- * The folders, in the order in which a text goes through them. Each imports only those before it.
- * - `toml`: the language: text ↔ tree with places; problems.
- * - `rule`: the language of `rule = "…"` in a [[location]].
- * - `schema`: every key: its range, its default, how it is read and how it is written.
- * - `build`: what follows from other keys: templates, defaults, times, constraints of single units.
- * - `promises`: under each fault how many nodes hold a resource, and why.
- * - `check`: what does not go together, and what a good file risks.
- * - `host`: whether a host fits a good file. `change`: how two good files differ.
+ * - `toml/`: converts between text and a tree with source positions.
+ * - `rule/`: the expression language of `rule` in a [[location]].
+ * - `schema/`: the range, default, parser and printer of every key.
+ * - `build/`: values derived from other keys, such as templates, timers and implied constraints.
+ * - `promises/`: the split-brain guarantees of a configuration, for each kind of fault.
+ * - `check/`: conflicts between keys, and the risks of a valid file.
+ * - `host/`: checks a configuration against the local host.
+ * - `change/`: compares two valid configurations.
  *
  * Invariants
- * - An error anywhere gives no configuration at all. Nothing is guessed, and no key is ignored.
- * - One mistake is one problem: what was refused is undefined in the draft, and later stages pass
- *   over it. What the absence of a key means stands in `schema`, and in `build` where it follows
- *   from other keys.
- * - `parseConfig(printConfig(config))` gives `config` again, for whatever `parseConfig` gave.
- * - Pure: what has to be known of the host comes in as `HostFacts`.
+ * - Any error rejects the whole file. The parser guesses no value and ignores no key.
+ * - One mistake produces one problem: a rejected value is undefined in the draft, and later stages
+ *   skip it.
+ * - `parseConfig(printConfig(config))` returns `config` for every result of `parseConfig`.
+ * - The module is pure. The caller supplies `HostFacts`.
  *
- * Why so: Heartbeat said "configuration error" without a line, and keepalived ran on with a guess
- * (see tests/config/faults_test.ts). The schema is written by hand, over a tree that keeps
- * positions, because a general schema library knows neither the line nor what an administrator
- * would have to type instead.
+ * The module uses no schema library, because an error must give the line and the correction.
  */
 export { agentPath, explainAgent } from "./host/agent_files.ts";
 export { pingTimes } from "./build/outside.ts";

@@ -1,14 +1,15 @@
 /**
- * Who coordinates, and what the coordinator knows.
+ * Elects the DC ("coordinator" in the code), and stores node reports and runtime settings.
  *
- *     keepalives ─► elect ─► lead | claim | follow | apart
+ *     heartbeats ─► elect ─► lead | claim | follow | apart | unable
  *     report messages ─► Reports ─┐
- *     settings ─► wishes, facts ──┴─► (node: the scheduler's input)
+ *     runtime settings ───────────┴─► the scheduler's input, assembled by `node`
  *
- * Invariants: an epoch belongs to one life of one node, so there is one coordinator an epoch; a
- * node obeys no epoch older than the latest it accepted; each node alone writes its report, and
- * a report is of use only in the life of the node that wrote it; operators' wishes are a map
- * that merges in any order, so that they need no coordinator and survive every one.
+ * Invariants
+ * - An epoch belongs to one generation of one node, so each epoch has one DC.
+ * - A node ignores epochs older than the latest one that it accepted.
+ * - Only a node itself writes its report, and the report is valid only for that generation.
+ * - Runtime settings are a map that merges in any order, so they do not depend on a DC.
  */
 export { elect, type ElectionResult, type ElectionView } from "./election.ts";
 export { exemptionOf, exemptionRevision, writeExemption } from "./exemptions.ts";

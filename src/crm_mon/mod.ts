@@ -1,15 +1,15 @@
 /**
- * The screen of Pacemaker's crm_mon: rows as plain data, and the one renderer of them as text.
+ * The output format of Pacemaker's crm_mon: rows as plain data, and their text renderer.
  *
  *     snapshot of a running cluster ──► status/rows.ts ─────┐          ┌─► lines of text
  *                                                           ├─► rows ──┼─► tables of the status page
  *     working set of the scheduler ───► simulation/rows.ts ─┘          └─► XML (crm_mon --as-xml)
  *
- * Invariants: a row holds facts, and only this module puts them into words. The words, their order
- * and the short form of clone sets are those of Pacemaker 2.1.5. `deno task conformance` compares the
- * lines with crm_simulate's, and so keeps hb's own screen to Pacemaker's form.
+ * The wording, its order and the short form of clone sets match Pacemaker 2.1.5. `deno task
+ * conformance` compares the lines with those of crm_simulate.
  *
- * Why a module of its own: `status` knows no scheduler, and `simulation` no daemon.
+ * The module is separate so that `status` need not import the scheduler, and `simulation` need not
+ * import the engine.
  */
 export {
   cloneItems,

@@ -1,32 +1,31 @@
 /**
- * Fencing: makes sure that a node runs nothing any more (Pacemaker: fencer, STONITH).
+ * Executes fencing (STONITH). Other modules decide which nodes to fence.
  *
- *     coordinator: FencerNeed[] ─► Fencer (levels, delays, retries) ─► FenceOrder ─► a node's FenceExecutor
- *                                    ▲                                      │ runFence / fenceFinished
- *                                    └── FencingReport of every node ◄──────┘
+ *     DC: FencerNeed[] ─► Fencer (levels, delays, retries) ─► FenceOrder ─► a node's FenceExecutor
+ *                           ▲                                                    │ runFence
+ *                           └──────────── FencingReport of every node ◄──────────┘
  *
  * Invariants
- * - A node counts as off only once each device of one level has confirmed it.
- * - That counts for the life that was known at the first call, and for no later one.
+ * - A node counts as fenced only after every device of one level has confirmed it.
+ * - The result applies to the generation known at the first call, not to later generations.
  * - A call with an unknown result has failed.
- * - A device is called for one target at a time in the whole cluster, and each node makes one
- *   call of it at a time.
- * - An order is never taken back. If its need ends, the result still counts.
- * - This module does not decide which nodes are to be fenced.
+ * - A device handles one target at a time in the whole cluster, and one call at a time on each
+ *   node.
+ * - An order is never cancelled. Its result counts even if fencing is no longer needed.
  *
- * A round goes through the levels, the lowest number first, and through the devices of each. If a
- * device fails it is called from the next node, as often as it has retries; then comes the next
- * level. After a round without success the target rests for 2 s, and twice as long each time, up to
- * a minute. With Pacemaker the tries end at stonith-max-attempts, here with the need.
+ * A round tries the levels in ascending order, and the devices of each level in turn. A failed
+ * device is retried from the next node until its retries are used up; then the next level begins.
+ * After a failed round the fencer waits 2 s, doubling up to a minute. It continues as long as
+ * fencing is needed, whereas Pacemaker stops at stonith-max-attempts.
  *
- * Two nodes that do not hear each other would fence each other. The one that waits longer loses.
- * The delay before each round has three parts: that of the need, less on the node with the more
- * important resources; the configured delay of the first device; and a random part. An operator's
- * request waits for nothing.
+ * Two partitioned nodes race to fence each other, and the node with the shorter delay wins. The
+ * delay before a round is the sum of a priority delay (shorter on the node with the more important
+ * resources), the first device's configured delay and a random delay. An administrator's request
+ * has no delay.
  *
- * A `manual` device is an operator. The levels after it are not tried; those before it are tried
- * again in each round. `hb fence confirm` ends the need itself. A `watchdog` device is the target's
- * own: nobody calls it, and time is the proof.
+ * A `manual` device waits for `hb fence confirm`. Later levels are not tried; earlier levels are
+ * retried in each round. A `watchdog` device is never called: it succeeds once the target's own
+ * watchdog must have reset the target.
  */
 export { FenceExecutor, type FenceExecutorEffect } from "./fence_executor.ts";
 export type { FenceOperation, FenceOutcome } from "./fence_operation.ts";

@@ -1,14 +1,14 @@
 /**
- * The protocol of Heartbeat 3.0.6 on UDP port 694, and nothing of hb's own.
+ * The wire protocol of Heartbeat 3.0.6 on UDP port 694. hb's own protocol is in `wire`.
  *
- *     bytes ─► readDatagram (framing, signature) ─► Exchange (each once, in any order) ─► Heard
- *     fields ─► Exchange.write (number, generation, signature) ─► bytes
+ *     bytes ─► readDatagram (framing, signature) ─► Exchange (drops duplicates) ─► Heard
+ *     fields ─► Exchange.write (sequence number, generation, signature) ─► bytes
  *
  * Invariants
  * - The module is pure: no clock, no I/O.
- * - What was read can be written again byte for byte.
- * - Any bytes have a result: a message, or the reason why not. None throws.
- * - No answer tells the right signature to the sender of a wrong one.
+ * - A parsed message can be serialized again byte for byte.
+ * - Any input gives a message or a reason for rejection, never an exception.
+ * - No reply reveals the correct signature to the sender of a wrong one.
  *
  * Sources: captures of Heartbeat 3.0.6 (`tests/heartbeat/captures`), authkeys(5), ha.cf(5).
  */

@@ -1,38 +1,43 @@
 /**
- * The world: all that touches the host, and the daemon that runs the engine in it.
+ * Host I/O, and the daemon that drives the engine.
  *
  *     link/      datagram ──────┐                                       ┌─► link/      send
- *     agent/     end of a run ──┤  one at a time, with the time         ├─► agent/     run, cancel
- *     fence/     end of a call ─┼─► Driver ─► engine.step(input, now) ─►┼─► fence/     call, feed, panic
- *     ping/, arbiter/  answer ──┤  (daemon/)       effects, in order    ├─► arbiter/   ask
- *     http/      request ───────┘  └ one timer ─► wake                  └─► state/, log/  save, report
+ *     agent/     agent result ──┤  one at a time, with the time         ├─► agent/     run, cancel
+ *     fence/     fence result ──┼─► Driver ─► engine.step(input, now) ─►┼─► fence/     call, feed, panic
+ *     ping/, arbiter/  reply ───┤  (daemon/)       effects, in order    ├─► arbiter/   request
+ *     http/      request ───────┘  └ one timer ─► wake                  └─► state/, log/  save, log
  *
- * An input comes in by `Driver.turn`, an effect goes out by `Driver`'s `World`; the constructor of
- * `daemon/daemon.ts` joins both to the folders. The folders import only those above them here:
+ * Inputs enter through `Driver.turn`, and effects leave through the driver's `World`.
+ * `daemon/daemon.ts` connects both to these directories, which have no import cycles:
  *
- *     host/      libc, clocks, priority, this process
- *     net/       sockets by libc, interfaces, IP addresses, netlink, socket filters
- *     file/      files read whole, files written whole or not at all
- *     log/       standard error, file, syslog, systemd
- *     facts/     what checks of a configuration ask of this host
- *     process/   one run of a program: its start, input, output, time limit and end
- *     link/      the datagrams between nodes      ping/   ICMP echo      arbiter/   etcd
- *     alert/     who is told of events            run/    programs that run beside the daemon
- *     vip/       the agent hb:vip                 fence/  fence devices; this host's watchdog and panic
- *     agent/     runs of resource agents, their meta-data, the tools that they call
+ *     host/      libc, clocks, priority, signals, this process
+ *     net/       sockets, interfaces, IP addresses, netlink, socket filters
+ *     file/      whole-file reads and atomic writes
+ *     log/       standard error, log file, syslog, systemd
+ *     facts/     host facts for the configuration checks
+ *     process/   child processes: start, input, output, timeout, exit
+ *     link/      cluster links
+ *     ping/      ICMP echo
+ *     arbiter/   the etcd client
+ *     alert/     alert delivery
+ *     run/       supervised [[run]] programs
+ *     vip/       the built-in agent hb:vip
+ *     fence/     fence devices, the local watchdog, panic
+ *     agent/     resource agent runs, their meta-data, the tools that agents call
  *     http/      the control socket and the status port
- *     state/     what outlives the daemon, on the disk and on /run
- *     daemon/    start, first word, main loop
+ *     state/     saved state, on disk and in /run
+ *     daemon/    start-up, first heartbeat, main loop, reload, cleanup
  *
  * Invariants
- * - Only this module names Deno, libc, the clock, files and processes; it decides nothing.
- * - One input after another, each with the time; a late loop wakes the engine before anything else.
- * - Nothing on the engine's thread waits: files are written and agents run beside it.
- * - A generation is on the disk, or taken from a later clock, before the daemon sends a message.
- * - What was started for the cluster outlives the daemon, however that ends.
+ * - The engine makes all cluster decisions; this module executes them.
+ * - The engine receives one input at a time. After a delay it receives a `wake` first.
+ * - Agents and disk writes do not block the running engine. Writes to /run, and some reads, are
+ *   synchronous.
+ * - The generation is saved on disk, or derived from the clock, before the daemon sends a message.
+ * - Resources keep running if the daemon is killed, so that its successor can adopt them.
  *
- * `mod.ts` loads little: the daemon's code is read once its first word has left (`daemon/run_daemon.ts`),
- * and what commands seldom need at the first call (`on_demand.ts`).
+ * This file imports little. Most of the daemon loads after the first heartbeat
+ * (`daemon/run_daemon.ts`), and rarely used functions load on their first call (`on_demand.ts`).
  */
 export { type Answer, type NoAnswer, request } from "./http/control_client.ts";
 export { agentHost, type DaemonOptions, fenceHost } from "./daemon/paths.ts";

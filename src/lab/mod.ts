@@ -1,20 +1,22 @@
 /**
- * A laboratory for clusters on one machine, for `hb demo`, the end-to-end tests and the benchmarks.
+ * Runs test clusters on one machine, for `hb demo`, the end-to-end tests and the benchmarks.
  *
- *     host ── outermost namespace: switches sw0, sw1 … (bridges)
- *                 ├─ port n1p0 ══ cable ══ eth0  n1: hb run, nginx, watched by `holding`
- *                 ├─ port n2p0 ══ cable ══ eth0  n2: the same
- *                 └─ port cp0  ══ cable ══ eth0  client: asks the address every 10 ms (`probe`)
+ *     host ── outer namespace: switches sw0, sw1 … (bridges)
+ *                 ├─ port n1p0 ══ link ══ eth0  n1: hb run, nginx, observed by `holding`
+ *                 ├─ port n2p0 ══ link ══ eth0  n2: the same
+ *                 └─ port cp0  ══ link ══ eth0  client: polls the virtual IP every 10 ms (`probe`)
  *
- * Each node has a network, mounts and a host name of its own: hb runs in it as on a host of its own,
- * with real interfaces, real init scripts and a real web server. Nothing of the host is changed, and
- * root is not needed where user namespaces are permitted.
+ * Each node has its own network, mounts and host name, with real interfaces, init scripts and a web
+ * server. This changes nothing on the host, and needs no root if user namespaces are enabled.
+ * `BootedLab` boots each node with systemd-nspawn instead, and needs root.
  *
- * Invariants: whatever runs in a node is found by its network namespace and ended by pid; when the
- * lab closes, or its process dies in any way, the outermost namespace's holder ends all that is left
- * and removes the files. What is measured is asked of kernels and answered by real HTTP, never by hb.
+ * Invariants
+ * - The lab finds a node's processes by their network namespace and kills them by PID.
+ * - If the lab closes or its process dies, the process that owns the outer namespace kills the
+ *   remaining processes and removes the files.
+ * - Measurements come from the kernel and from HTTP requests, never from hb.
  *
- * It throws `LabProblem` where a step fails: a lab that is not as it was asked for is of no use.
+ * A failed set-up step throws `LabProblem`.
  */
 export { BootedHost, bootProblem } from "./booted_host.ts";
 export { BootedLab } from "./booted_lab.ts";

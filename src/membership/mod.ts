@@ -1,23 +1,23 @@
 /**
- * Which nodes are alive, which of them hear this one, and whose votes count for it.
+ * Failure detection, votes and leases.
  *
- *     unseen ──heard──► alive ──warntime──► late ──deadtime──► silent     (heard again → alive)
- *        └──initdead──► dead       └──────── "left" ──────────►┘
+ *     unseen ──heartbeat──► alive ──warntime──► late ──deadtime──► silent ──heartbeat──► alive
+ *        └──initdead──► dead  └──────── clean shutdown ───────────►┘
  *
- * Each keepalive echoes the last message that its sender heard of each peer. So a node knows by its
- * own clock when each peer last heard it (`heardUsAt`). Each peer grants it a lease from then on.
- * Without leases of a majority a node releases its resources (`mayHold`), before others can take it
- * for dead. `Absences` is the coordinator's side of the same rule.
+ * Each heartbeat echoes the last message that its sender received from each peer. The echo grants
+ * that peer a lease, which starts when the peer sent the message (`heardUsAt`). A node without
+ * leases from a majority stops its resources (`mayHold`) before other nodes can declare it dead.
+ * `Absences` is the DC's side of the same rule. See `docs/safety.md`.
  *
- * Two nodes have no majority. `Isolation` and `TakeoverHold` handle one that receives nothing.
+ * In a two-node cluster no majority survives the loss of a node. `Isolation` and `TakeoverHold`
+ * handle a node of such a cluster that receives no packets.
  *
  * Invariants
- * - A life of a peer is believed once it has echoed a message of this node's life
- *   (`IdentityCheck`).
- * - The age of a message counts, not the time at which it arrives (`message_age.ts`).
- * - This node goes by its own deadtime, never by a peer's.
- * - The time in which this node was stopped is not its peers' silence (`discountPause`).
- * - A lease ends before the peer can give this node up.
+ * - A peer's generation counts only after `IdentityCheck` has verified it.
+ * - A message is dated by its estimated send time, not by its arrival (`message_age.ts`).
+ * - A node uses the deadtime of its own configuration.
+ * - A pause of this process does not count against its peers (`discountPause`).
+ * - A lease expires before the peer that granted it can declare this node dead.
  */
 export { type Absence, Absences } from "./absences.ts";
 export type { IdentityResult } from "./identity_check.ts";

@@ -1,12 +1,12 @@
 /**
- * The vocabulary of all modules: names, times, scores, epochs, events, reports, and the configuration.
+ * The types that all modules share: names, times, scores, epochs, events, reports and the
+ * configuration. One schema defines each type that hb sends or stores:
  *
- *     schema.ts ─► HISTORY_ENTRY ─┬─► type HistoryEntry      what is sent or kept has one schema
+ *     schema.ts ─► HISTORY_ENTRY ─┬─► type HistoryEntry
  *                                 ├─► wire: messages
  *                                 └─► node, io: the saved state
  *
- * Invariants: no I/O, no clock, no randomness of its own. Data is read-only. This module imports no other one
- * of hb.
+ * This module has no I/O, clock or unseeded randomness, and imports no other module of hb.
  */
 export * from "./agent_ref.ts";
 export * from "./bounds.ts";

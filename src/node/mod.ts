@@ -1,31 +1,33 @@
 /**
- * The engine: one node of the cluster, behind one door.
+ * The engine: the state machine of one cluster node.
  *
  *     Input, now ─► inbox ─► membership ─► leadership ─► coordination ─► instructions ─► executor
  *                                                                 Effect[] ◄─ outbox ◄──────┘
  *
- * `Node` (`node.ts`) hands each input to its parts (`node_parts.ts`) in turn. It has no clock and no timer
- * and never waits. So a program around it brings the inputs and carries out the effects:
+ * `Node` (`node.ts`) passes each input to its components (`node_parts.ts`) in turn. It has no clock
+ * or timer and never waits, so a driver supplies the inputs and executes the effects:
  *
- *     const node = new Node(init); // `init.generation` is on the disk already.
+ *     const node = new Node(init);
  *     let input: Input = { kind: "wake" };
  *     while (true) {
  *       for (const effect of node.step(input, clock.now())) {
  *         if (effect.kind === "exit") return effect.code;
- *         world.carryOut(effect); // In this order. An answer, such as `agentFinished`, is an input later.
+ *         world.carryOut(effect); // A result, such as `agentFinished`, returns as an input.
  *       }
- *       // A datagram, an answer or a request; null: none has come by the deadline.
- *       const next = await world.nextInput({ until: node.deadline() });
+ *       const next = await world.nextInput({ until: node.deadline() }); // Null at the deadline.
  *       input = next ?? { kind: "wake" };
  *     }
  *
- * That is `io/daemon/driver.ts`, which also notices when the process itself was stopped. The simulator
- * (`tests/sim/cluster.ts`) is another such program, with drawn clocks, networks, disks and agents.
+ * The daemon's driver is `io/daemon/driver.ts`. The simulator (`tests/sim/cluster.ts`) is a second
+ * driver, with randomized clocks, networks, disks and agents.
  *
- * Invariants:
- * - The same inputs at the same times give the same effects. `init.random` is the only source of chance.
- * - After each step `deadline()` is later than the time of the step.
- * - The generation is on the disk before the node is made. Epochs contain it, so they need no write.
+ * Invariants
+ * - The same inputs at the same times give the same effects. `init.random` is the only source of
+ *   randomness.
+ * - After each step, `deadline()` is later than the time of the step.
+ * - The driver never reuses `init.generation`. Epochs contain it, so they need no disk write.
+ *
+ * `docs/safety.md` explains how the engine prevents split brain.
  */
 export * from "./effect.ts";
 export type { Event } from "../model/mod.ts";

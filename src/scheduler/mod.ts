@@ -1,43 +1,45 @@
 /**
- * The scheduler: where each resource is to run, and what is to be done about it. It is pure, and
- * judges as Pacemaker 2.1.5 does.
+ * The scheduler places resources and plans the actions that move them there. It is pure and follows
+ * the rules of Pacemaker 2.1.5.
  *
  *     running cluster ─ live/ ─┐                                        ┌─ live/ ─────► Transition
  *                              ├─► SchedulerInput ─► run ─► WorkingSet ─┤
  *     Pacemaker's CIB ─ cib ───┘                                        └─ simulation ► text, JSON
  *
- * `run.ts` goes through these stages. All work on one `WorkingSet`:
+ * `run.ts` runs these steps on one `WorkingSet`:
  *
- *     unpack/  unpack               nodes, trees of resources; what runs where, and what has failed
- *     act/     clearPastFailures    failures that have expired are forgotten
- *     assign/  unpackPlacement      locations, colocations, tickets ─► on the resources they name
- *     order/   unpackOrders         order constraints ─► orderings
- *     assign/  applyNodeCriteria    locations, stickiness, failures ─► scores for nodes
- *     order/   internalConstraints  orderings inside resources, groups and clones
- *     act/     applyConfigChanges   changed definitions ─► restarts, reloads
- *     assign/  assignAll            scores ─► a node for each resource, a role for each instance
- *     assign/  keepAlikeInPlace     in a running cluster: instances do not change places
- *     act/     scheduleProbes       what is not known yet is asked
- *     act/     clearFailcounts      failures of resources that are configured no more
- *     act/     createActions        starts, stops, …: from what is to what is to be
- *     run.ts   holdUp               what has an obstacle cannot be done now
- *     act/     scheduleFencing…     unclean nodes are fenced, leaving ones shut down
- *     order/   applyOrderings       orderings ─► edges; actions become required or impossible
- *     order/   markPlan             required actions that can be done are the plan
+ *     unpack/  unpack               build nodes and resource trees, with their state and failures
+ *     act/     clearPastFailures    clear expired failures
+ *     assign/  unpackPlacement      attach locations, colocations and tickets to resources
+ *     order/   unpackOrders         turn order constraints into orderings
+ *     assign/  applyNodeCriteria    score nodes by locations, stickiness and failures
+ *     order/   internalConstraints  add orderings inside resources, groups and clones
+ *     act/     applyConfigChanges   restart or reload resources whose definition changed
+ *     assign/  assignAll            choose a node for each resource and a role for each instance
+ *     assign/  keepAlikeInPlace     in a running cluster, avoid swapping identical instances
+ *     act/     scheduleProbes       probe resources whose state is unknown
+ *     act/     clearFailcounts      clear the fail counts of removed resources
+ *     act/     createActions        create the actions from the current role to the next
+ *     run.ts   holdUp               make actions with an obstacle unrunnable
+ *     act/     scheduleFencing…     fence unclean nodes and shut down leaving nodes
+ *     order/   applyOrderings       turn orderings into edges and propagate flags
+ *     order/   markPlan             select the required, runnable actions
  *
- * Folders import only downwards: order ─► assign, act ─► graph ─► state; unpack ─► graph.
+ * Imports between directories: order ─► assign, act ─► graph ─► state; unpack ─► graph.
  *
- * Two things are called action. The stages work on `GraphAction`s: all that the cluster could do,
- * in the plan or not. An `Action` is an order for a node of the running cluster, with all that it
- * waits for; `live/` reads it from the plan.
+ * A `GraphAction` is any action that the cluster could run, in the plan or not. An `Action` is a
+ * planned operation on a node of the running cluster, with its prerequisites; `live/` extracts it.
  *
- * Invariants: each plan is made from all that is known, and only its targets outlast it
- * (`nextInput`). A resource that runs well moves only to a node where it then stays. Nothing starts
- * where it may still run elsewhere; `live/final_check.ts` verifies that on the finished plan.
- * `blocked` has the reason for everything that is not done. The order of nodes and resources in the
- * input decides only ties. `tests/scheduler/verify.ts` checks plans by these rules.
+ * Invariants, which `tests/scheduler/verify.ts` checks
+ * - Each plan is computed from the whole cluster state. `nextInput` carries over the previous
+ *   plan's targets, not its actions.
+ * - A healthy resource moves only to a node on which it will stay.
+ * - No resource starts while it may still run elsewhere, unless it allows `overlap`.
+ *   `live/final_check.ts` verifies this on the finished plan.
+ * - `blocked` has a reason for every resource that cannot reach its target.
+ * - The order of nodes and resources in the input only breaks ties.
  *
- * Comments name the function of Pacemaker that does the same, e.g. `pcmk__create_graph`.
+ * Comments name the corresponding Pacemaker function, for example `pcmk__create_graph`.
  */
 export {
   describedState,

@@ -1,5 +1,5 @@
 /**
- * Simulation: what a cluster would do now, and how it would stand afterwards, without touching it.
+ * Predicts a cluster's next actions and the resulting state, without changing the cluster.
  *
  *     SchedulerInput ─► unpack ─────────────────────────────► status before
  *                  └──► runScheduler ─► summary · actions in order
@@ -7,11 +7,9 @@
  *
  * For an hb cluster, `simulateLive` replaces `runScheduler` with the daemon's planner (`forecast`).
  *
- * Invariants: only the scheduler decides. Actions keep the order of the plan. The text is that of
- * `crm_simulate -S` in Pacemaker 2.1.5, so the two can be compared; nodes and resources are rows of
- * the module `crm_mon` (`rows.ts`).
- *
- * Why crm_simulate's words: its users know them, and Pacemaker's regression cases test hb, too.
+ * The scheduler makes all decisions, and the output keeps its order of actions. The text matches
+ * `crm_simulate -S` of Pacemaker 2.1.5, so Pacemaker's regression cases also test hb. `rows.ts`
+ * converts nodes and resources for the `crm_mon` module.
  */
 export { afterChange } from "./after_change.ts";
 export { type SimulationDocument, simulationDocument } from "./document.ts";

@@ -1,22 +1,19 @@
 /**
- * The status: pure views of one `StatusDocument`.
+ * Renders one `StatusDocument` as text, HTML, JSON and metrics, and defines the HTTP routes.
  *
- *     Snapshot + events ─► StatusDocument ─┬─► warnings ──────┐
- *                                          ├─► screen (text) ◄┤
- *                                          ├─► page/ (HTML)  ◄┤  its first sentence: headline
- *                                          ├─► nagios, metrics◄┘
- *                                          └─► probes
- *     events ─► stories: what happened, step by step
- *     Request ─► app (Hono, reads only) ◄─ control (adds requests, on the unix socket only)
+ *     Snapshot + events ─► StatusDocument ─► warnings ─► screen (text), page/ (HTML), nagios, metrics
+ *                                        └─► probes (health checks)
+ *     events ─► story: the timeline of an incident
+ *     successive snapshots ─► activity: the history of active nodes
+ *     Request ─► app (Hono, read-only) ◄─ control (adds commands, on the Unix socket only)
  *
- *     Snapshots, one after the other ─► activity: who was active when
+ * Invariants
+ * - No view changes the cluster or reads a clock. A document records its time and its node.
+ * - Warnings (`warnings.ts`) and rows (`rows.ts`) are derived once, so all views agree.
+ * - The last report of an unreachable node is not shown as its current state.
+ * - The text and the page show the sections that `screen.ts` lists.
  *
- * Invariants: nothing here changes the cluster or reads a clock. Every view says when its document
- * was made, and by which node. Warnings are derived once (`warnings.ts`), so all views have the
- * same. Nodes and resources are derived once (`rows.ts`); the last report of a silent node is not
- * shown as its present state. Text and page show the sections that `screen.ts` lists.
- *
- * Why crm_mon's screen: administrators and their scripts know its words and options.
+ * The text follows crm_mon, because administrators and their scripts know that format.
  */
 export { unacknowledgedMaintenance, warnOfUnknownState } from "./warn_of_exemptions.ts";
 export { ACTIVITY, type Activity, withLook } from "./activity.ts";

@@ -1,16 +1,16 @@
 /**
- * The commands of Pacemaker and Heartbeat, answered by this node's daemon or by hb's own commands.
+ * Implements the command-line tools of Pacemaker and Heartbeat on top of hb. Resource agents call
+ * them, for example to set promotion scores, and so do administrators' scripts. The originals work
+ * only with their own daemons.
  *
  *     an agent ─► /run/hb/bin/crm_attribute ─► the daemon, else hb tool crm_attribute … ─► runTool
  *     an administrator ─► crm_mon, a symlink to hb ─► hb tool crm_mon … ─► runTool
  *                                             runTool ─► status · control socket · HbCommands
  *
- * Invariants: options, output and exit statuses are those of Pacemaker 2.1, Heartbeat 3 and crmsh
- * 4. What hb does not have is refused, with the command to use instead. Where a tool that changes
- * something returns 0, the daemon has accepted the change.
- *
- * Why hb brings them: agents call them, e.g. to set promotion scores, and Pacemaker's own need its
- * daemons. Administrators and their scripts know them.
+ * Invariants
+ * - Options, output and exit statuses match Pacemaker 2.1, Heartbeat 3 and crmsh 4.
+ * - An unsupported request fails and names the command to use instead.
+ * - If a tool that makes a change exits with 0, the daemon has accepted the change.
  */
 export { AGENT_TOOLS, runTool, TOOL_NAMES } from "./run_tool.ts";
 export type { HbCommands, Outcome, ToolWorld } from "./tool.ts";

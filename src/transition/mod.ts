@@ -1,16 +1,16 @@
 /**
- * Orders: the actions of a plan that may begin now, until their nodes report them done.
+ * Tracks orders. An order is a planned action that the DC has dispatched to a node.
  *
- *     plan ─► release ─► order ─► (sent, repeated) ─► acknowledged ─► reported done
+ *     plan ─► ready action ─► order ─► sent, retransmitted ─► acknowledged ─► reported complete
  *
  * Invariants
  * - A resource has one order on a node at a time.
- * - An order is never taken back. It ends when its node reports it done or is gone. It ends, too,
- *   when the node follows another coordinator and the order is too old to be obeyed. So no late
- *   datagram can start anything.
+ * - The DC never cancels an order, because a delayed copy could still arrive. An order ends when
+ *   its node reports the result, is gone, or follows another DC and would reject the order as too
+ *   old.
  *
- * The rest of a plan is not kept: once an order is done, the next plan is made from the new facts.
- * So an interrupted plan is as good as a new one.
+ * The DC does not keep the rest of a plan. It plans again after each result, so an interrupted plan
+ * needs no recovery.
  */
 export { Notices } from "./notices.ts";
 export { type Limits, Orders } from "./orders.ts";

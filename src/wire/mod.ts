@@ -1,22 +1,23 @@
 /**
- * The language of the nodes: messages, their signed datagrams, and what is thrown away and why.
+ * The wire protocol: messages, signed datagrams, fragmentation and replay protection.
  *
- *     out:  Message ─► news? ─► JSON in a level that all read ─► parts for an MTU of 1280 ────► signed datagrams
- *           message    beat     addressed_message, levels        message_codec                  envelope
+ *     out:  Message ─► short form ─► JSON at the common level ─► fragments (MTU 1280) ─► signature
+ *           message    beat          addressed_message, levels   message_codec           envelope
  *
- *     in:   datagram ─► signature ─► life believed? ─► new? ─────────► all parts? ─► JSON ─► Received
- *           relayed     envelope     message_codec     replay_window   assembler     addressed_message
+ *     in:   datagram ─► signature ─► generation ───► replay check ─► reassembly ─► Received
+ *           relayed     envelope     message_codec   replay_window   assembler     addressed_message
  *
- * A datagram that is refused on this way is `Junk`, and is counted by its kind. Any other one of a life that
- * is believed is a sign of life, though its message may not be understood.
+ * A rejected datagram is `Junk` and is counted by its cause. Any other message from a verified
+ * generation shows that the sender is alive, even if this version cannot decode it.
  *
- * Invariants:
- * - Nothing that comes in throws.
- * - Nothing unsigned or seen before is acted on, nor what is for another life than this one.
- * - Of a life that has not answered this one nothing is believed.
- * - A copy that came another way only shows that the way works.
+ * Invariants
+ * - No input causes an exception.
+ * - A node ignores messages that are unsigned, replayed or addressed to another generation.
+ * - A message from an unverified generation grants no lease and carries no order.
+ * - A duplicate that arrives on another link only shows that the link works.
  *
- * Messages are JSON, because they are few, and a person with a packet capture can read them.
+ * Messages are JSON because the traffic is low and packet captures stay readable.
+ * `docs/protocol-versions.md` has the rules for changing them.
  */
 export type { Envelope, Junk } from "./envelope.ts";
 export {

@@ -1,20 +1,16 @@
 /**
- * Bugs planted on purpose: the simulator must find each. A copy of the sources with one guard taken out
- * is played by a process of its own, so that the product needs no switches for tests.
+ * Mutation tests for the simulator, which must detect each bug listed here. A separate process runs
+ * a copy of the sources with one safety check removed, so the product needs no test switches.
  *
- * Not here: orders of another epoch or life. They are refused by sequence number, by epoch and
- * generation, and by the executor; without the first two the third was still enough in all that was
- * played. Nor the final check of a plan, which never fires on a correct plan. Nor what a life must prove,
- * whom a report's sender followed, for how long a member has listened, and the vote that the last life
- * left: without one of them the others were enough in 45 seconds each; tests/node and tests/membership
- * show them one by one.
- *
- * Nor, of changes of the configuration, what was not found in a minute each. What seems to stand behind it,
- * though nobody has taken that out too: votes that count whatever their nodes count by (who hears of later
- * terms has no majority); a change that does not wait for who is silent and not known to be gone (a majority
- * of both is needed); joint said before it is kept (it takes a kill in that moment); a new node's file that
- * counts as one agreed on (where one holder is promised such nodes are too few); a node that is taken out
- * while hb runs there (one seed in five hundred shows it).
+ * These checks have no mutation, because other checks mask their removal or random runs rarely
+ * reach them:
+ * - the epoch and generation of an order, which the executor checks again;
+ * - the final check of a plan, which never fires on a correct plan;
+ * - generation verification, the epoch of a report, a member's listening time and the inherited
+ *   arbiter vote, which tests/node and tests/membership test individually;
+ * - in a configuration change: votes under another quorum configuration, the wait for unreachable
+ *   nodes, saving the joint state before announcing it, a new node's unconfirmed file, and the
+ *   removal of a running node.
  */
 import type { StoryLoad } from "./draw_config.ts";
 

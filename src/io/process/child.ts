@@ -1,22 +1,19 @@
 /**
- * Starts a program, and reports its end.
+ * Starts a child process and reports its exit, without delaying heartbeats.
  *
- * Not by Deno.Command: its spawn() blocks the calling thread until the child has called exec, and
- * the child has ordinary priority before that. On two processors with 20 busy processes each start
- * blocked for 11.5 ms (median) to 30 ms; forty starts stopped the keepalives for half a second.
+ * Deno.Command blocks the calling thread until the child calls exec, and the child has normal
+ * priority until then. On a busy host each start blocks for 10 to 30 ms, so a burst of starts
+ * delays heartbeats. A separate spawning thread does not help: at normal priority it starves, and
+ * at real-time priority its children preempt the engine.
  *
  *     engine's thread   posix_spawn ── blocked ─┐ gives the child its ordinary priority
  *     child             real time, until exec ──┘──► /bin/sh ─► agent
  *
- * Here the child has real-time priority until exec, below that of the engine. On the same host a
- * start blocks for 1.1 ms, at most 5 ms. One child is started in a turn of the event loop.
+ * This module gives the child a real-time priority below the engine's until exec, so a start blocks
+ * for about 1 ms. It starts one child per turn of the event loop.
  *
- * A thread of its own for posix_spawn was worse. With ordinary priority a start took 60 ms there;
- * with real-time priority the children ran before the engine.
- *
- * No child keeps that priority. The kernel resets it for the child's own children
- * (SCHED_RESET_ON_FORK), and this module resets the child's once it runs its program. Sources:
- * posix_spawn(3), sched(7), vfork(2), wait(2).
+ * The module resets the child's priority after exec, and the kernel resets it for the child's own
+ * children (SCHED_RESET_ON_FORK). Sources: posix_spawn(3), sched(7), vfork(2), wait(2).
  */
 import { ok, refuse, type Result } from "../../model/mod.ts";
 import { readTextSync } from "../file/text_file.ts";

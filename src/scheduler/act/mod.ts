@@ -1,14 +1,16 @@
 /**
- * Actions: everything that a plan may need. Most turn out optional; `order/` finds out which.
+ * Creates every action that a plan may need. Most stay optional; `order/` decides which are
+ * required.
  *
  *     before assignment   clearPastFailures · applyConfigChanges
  *     each node           scheduleProbes · scheduleFencingAndShutdowns
- *     each resource       createActions     stop, start, promote … from role to role; monitors;
- *                                           migration; the points around groups and clones
+ *     each resource       createActions: role changes, monitors, migrations, and the
+ *                         pseudo actions of groups and clones
  *     orphans             clearFailcounts
- *     the plan            createNotifications   once it is known what there is to tell
+ *     the finished plan   createNotifications
  *
- * In: resources with `role`, `runningOn`, `nextRole` and `assignedTo`. Out: the graph's actions.
+ * Input: resources with `role`, `runningOn`, `nextRole` and `assignedTo`. Output: the graph's
+ * actions.
  */
 export { clearFailcounts, clearPastFailures } from "./cleanup.ts";
 export { applyConfigChanges } from "./config_change.ts";

@@ -1,22 +1,24 @@
 /**
- * Assignment: a node for each primitive, and a role for each instance of a promotable clone.
+ * Assigns a node to each primitive, and a role to each instance of a promotable clone.
  *
- *     unpackPlacement     locations · health · colocations · tickets ─► on the resources they name
- *     applyNodeCriteria   locations, stickiness, failures ─► scores: each resource by itself
- *     assignAll           one resource after the other, by priority:
- *                           primaries of its colocations ─► colocations ─► the best node left
- *                           group: the first member gets a node, and the others follow
- *                           clone: instances one by one, those that may stay first; then roles
+ *     unpackPlacement     attach locations, node health, colocations and tickets to resources
+ *     applyNodeCriteria   score nodes for each resource: locations, stickiness, failures
+ *     assignAll           for each resource, by priority:
+ *                           assign its colocation primaries, apply colocations, pick the best node
+ *                           group: assign the first member; the other members follow it
+ *                           clone: assign instances that can stay, then the rest, then roles
  *
- * In: unpacked resources and constraints. Out: `assignedTo` and `nextRole` of each resource.
+ * Input: unpacked resources and constraints. Output: `assignedTo` and `nextRole` of each resource.
  *
- * Invariants: each change of a score has a name, for `hb explain`. ABSENT is no score: the node is
- * not allowed until a constraint names it. −INFINITY wins over INFINITY. A resource counts on its
- * node until it is withdrawn. Ties go by the number of resources on a node, then by name.
+ * Invariants
+ * - Each score change has a label, which `hb explain` prints.
+ * - ABSENT is not a score: the node is excluded until a constraint names it.
+ * - −INFINITY overrides INFINITY.
+ * - A resource counts towards its node's load until it is unassigned.
+ * - The number of resources on a node breaks ties, then the node name.
  *
- * Files here call each other in a circle (`assign` from within `assignPrimitive`): the primary of a
- * colocation needs its node first, whatever kind of resource it is. `assigning` ends circles of
- * colocations.
+ * `assign` and `assignPrimitive` are mutually recursive, because the primary of a colocation is
+ * assigned first and can be any kind of resource. The `assigning` flag breaks colocation cycles.
  */
 export { keepAlikeInPlace } from "./alike_instances.ts";
 export { assignAll } from "./assign.ts";

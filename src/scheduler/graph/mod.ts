@@ -1,18 +1,19 @@
 /**
- * The tools of the graph: they make actions and what stands between them. Every stage uses them.
+ * Builds the action graph. Every scheduler stage uses these functions.
  *
- *     newAction · nodeAction · pseudoAction      an action: of a resource, of a node, a mere point
- *     fenceAction · fenceNode · triggerUnfencing fencing and unfencing of nodes
- *     newOrdering · orderTasks                   an ordering between actions that may be missing
- *     orderActions                               an edge between two actions
- *     latestAction · actionsOf …                 a resource's actions by task
- *     clearFlag · actionFlags                    optional, runnable: taken away, and asked for
+ *     newAction · nodeAction · pseudoAction       create a resource, node or pseudo action
+ *     fenceAction · fenceNode · triggerUnfencing  schedule fencing and unfencing
+ *     newOrdering · orderTasks                    order actions that may not exist yet
+ *     orderActions                                add an edge between two actions
+ *     latestAction · actionsOf                    find a resource's actions by task
+ *     clearFlag · actionFlags                     clear or read "optional" and "runnable"
  *
- * In: the working set. Out: its `actions` and `orderings`, and those of its resources.
+ * The functions update `actions` and `orderings` of the working set and of its resources.
  *
- * Invariants: for one task, interval and node a resource has one action, so a second request gets
- * the same. A request as required makes it required for all. Ties go by the order in which actions
- * are made, and that order is Pacemaker's.
+ * Invariants
+ * - A resource has one action for each task, interval and node. A second request returns it.
+ * - An action is required if any request requires it.
+ * - Creation order breaks ties, and matches Pacemaker's.
  */
 export {
   actionFlags,

@@ -1,17 +1,18 @@
 /**
- * Order: which action comes before which, and what follows from that.
+ * Orders the actions and decides which of them enter the plan.
  *
- *     unpackOrders         order constraints                     ─► orderings
- *     internalConstraints  what resources bring with them        ─► orderings
- *     applyOrderings       orderings ─► edges between actions; flags pass along them until none
- *                          changes any more (`Settling`)
- *     markPlan             the plan: required actions that can be done, and what they wait for
+ *     unpackOrders         order constraints ─► orderings
+ *     internalConstraints  implicit orders of resources, groups and clones ─► orderings
+ *     applyOrderings       orderings ─► edges; propagates flags to a fixed point (`Settling`)
+ *     markPlan             selects the required, runnable actions and their prerequisites
  *
- * In: constraints, and the actions of `act/`. Out: `inPlan` of actions and edges.
+ * Input: constraints and the actions from `act/`. Output: `inPlan` of actions and edges.
  *
- * Invariants: an action that has become required or impossible stays so, unless it needs only some
- * of the actions before it (`requiresAny`); so settling ends. An ordering is looked at again only
- * if one of its actions has changed. A plan's action waits only for actions of the plan.
+ * Invariants
+ * - Propagation terminates because a required or unrunnable action stays so. The exception is an
+ *   action that needs only some of its predecessors (`requiresAny`).
+ * - An ordering is evaluated again only if one of its actions has changed.
+ * - An action in the plan waits only for actions in the plan.
  */
 export { applyOrderings } from "./apply_orderings.ts";
 export { internalConstraints } from "./internal_constraints.ts";

@@ -1,13 +1,13 @@
 /**
- * The state of one run: the data that all stages work on, and questions about it.
+ * The data structures of one scheduler run, and queries on them.
  *
  *     WorkingSet ─┬─ SchedulerNode ◄────────┐ runs on, is assigned to
  *                 ├─ Resource: Primitive · Group · Clone ─► Location · Colocation · Ticket
- *                 ├─ GraphAction ◄──Edge──► GraphAction      what the cluster could do
- *                 └─ Ordering                                "first before then", not yet edges
+ *                 ├─ GraphAction ◄──Edge──► GraphAction      candidate actions
+ *                 └─ Ordering                                orders that are not edges yet
  *
- * In: `SchedulerInput`, from which `unpack/` makes it. Out: after the last stage the same data are
- * the plan. Nothing here makes an action or decides anything.
+ * `unpack/` builds the working set from a `SchedulerInput`. After the last stage it contains the
+ * plan. This directory creates no actions and makes no decisions.
  */
 export { type Edge, type Follower, GraphAction, OCF } from "./action.ts";
 export { effectiveFailcount, failcount, findOperation } from "./failures.ts";

@@ -1,15 +1,17 @@
 /**
- * The first stage: from the input to the working set.
+ * The first scheduler stage builds the working set from the input.
  *
  *     NodeInput      ─► SchedulerNode                 with its state and attributes
  *     ResourceInput  ─► Primitive · Group · Clone     trees, with every instance
  *     ResourceFact   ─► role, node, flags, bans       of the resource or instance that it names
  *
- * Nodes come first, then resources by priority, then facts in the order in which they were noted.
- * Each fact of an anonymous clone takes the first instance that is free.
+ * It unpacks nodes, then resources by priority, then facts in recorded order. Each fact about an
+ * anonymous clone goes to the first free instance.
  *
- * Invariants: the input is not changed. A resource with facts and no configuration is an orphan,
- * and is never lost. What a failure asks for begins here (a required stop, an unclean node), so all
- * later stages see the same.
+ * Invariants
+ * - The input is not modified.
+ * - A resource with facts but no configuration is kept as an orphan.
+ * - The consequences of a failure (a required stop, an unclean node) are applied here, so all later
+ *   stages agree on them.
  */
 export { unpack } from "./unpack.ts";
