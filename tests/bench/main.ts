@@ -17,13 +17,15 @@ import { printTable, type Row, spread } from "./table.ts";
 
 const HB: HbCommand = [new URL("../../dist/hb", import.meta.url).pathname];
 const ROUNDS = 5;
+/** Fewer, because each round boots and installs four hosts. */
+const BOOTED_ROUNDS = 3;
 
 const problem = await labProblem();
 if (problem !== null) {
   console.error(`Cannot measure: ${problem}.`);
   Deno.exit(1);
 }
-const [first, second, third = ROUNDS] = Deno.args;
+const [first, second, third = BOOTED_ROUNDS] = Deno.args;
 if (first === "baseline" && second !== undefined && Number(third) >= 1) {
   await againstBaseline(HB, second, Number(third), note);
   Deno.exit(0);
