@@ -12,7 +12,7 @@ import {
   type Problem,
   promisesOf,
 } from "../config/mod.ts";
-import { type ClusterConfig, type NodeName, nodeName, unitsOf } from "../model/mod.ts";
+import { type ClusterConfig, type NodeName, nodeName } from "../model/mod.ts";
 import { type AgentsAnswer, askAgents } from "./ask_agents.ts";
 import { traitsOf } from "../agent/mod.ts";
 import { keeperOf, readEvents } from "./event_file.ts";
@@ -28,22 +28,27 @@ import type { World } from "./world.ts";
 export const check: Command = {
   name: "check",
   operands: "[FILE]",
-  summary: "Every problem of a configuration, as file:line:column",
-  details: `FILE is ${CONFIG_FILE} where none is named. On a host that is one of the nodes its\n` +
-    "interfaces, its keys and its agents are checked too. A file without errors is followed by\n" +
-    "what it promises: how many nodes hold a resource while something is wrong, and how long a\n" +
-    "failover takes.\n" +
-    "With --against it says, too, what a reload of one host after the other would do: what each\n" +
-    "takes at once, what all take together, which resources restart, what is promised no more. The\n" +
-    "exit status is 75 where it needs another order or cannot be done on a running cluster.\n" +
-    "With --print standard output has the configuration and nothing else.",
+  summary: "Check a configuration for errors and split-brain risks",
+  details: "Prints errors, then warnings, as file:line:column. If there are no errors, a verdict " +
+    "on\n" +
+    `split-brain protection follows. FILE defaults to ${CONFIG_FILE}. On a cluster node, ` +
+    "the\n" +
+    "command also checks the network interfaces, the keys file and the agents.\n" +
+    "--against previews a rolling reload: which changes apply immediately, which wait for " +
+    "all nodes,\n" +
+    "which resources restart and which guarantees become weaker. The exit status is 75 if " +
+    "the change\n" +
+    "requires other steps first or cannot be applied to a running cluster.\n" +
+    "With --print, the configuration goes to standard output and all messages to standard " +
+    "error.",
   options: [
-    { name: "node", value: "NODE", help: "Check as this node (this host's own name)" },
-    { name: "strict", help: "Warnings are as bad as errors" },
+    { name: "node", value: "NODE", help: "Check this host as NODE (default: the host name)" },
+    { name: "verbose", help: "Also show the guarantee for each fault, and failover times" },
+    { name: "strict", help: "Treat warnings as errors" },
     {
       name: "against",
       value: `FILE|${RUNNING}`,
-      help: `Compare with another file, or with what is in force (${RUNNING})`,
+      help: `Compare with another file, or with the active configuration (${RUNNING})`,
     },
     { name: "print", help: "Print the configuration, with every default filled in" },
     SOCKET,
@@ -63,15 +68,23 @@ export const check: Command = {
       ? { problems: [], agents: new Map() }
       : await lookAtHost(parsed, parsed.config, node, world, file);
     const problems = [...parsed.problems, ...host.problems];
-    problems.forEach((problem) => world.print(formatProblem(problem)));
+    const { error: errors = [], warning: warnings = [] } = Object.groupBy(
+      problems,
+      ({ severity }) => severity,
+    );
+    [...errors, ...warnings].forEach((problem) => world.print(formatProblem(problem)));
     if (parsed.config !== null && isPrinted) outside.print(configLines(parsed.config));
     else if (parsed.config !== null) {
-      const time = await timeLines(parsed.config, host.agents, given, world);
-      world.print([
-        ...promiseLines(promisesOf(parsed.config)),
-        ...time,
-        ...wireLines(parsed.config),
-      ]);
+      const promises = promisesOf(parsed.config);
+      if (errors.length === 0) world.print(protectionLines(promises));
+      if (given.flags.has("verbose")) {
+        const time = await timeLines(parsed.config, host.agents, given, world);
+        world.print([...promiseLines(promises), ...time, ...wireLines(parsed.config)]);
+      } else if (errors.length === 0) {
+        world.print(
+          "Add --verbose for each guarantee's conditions and reasons, and failover times.",
+        );
+      }
     }
     const against = given.values.get("against");
     const compared = against === undefined || parsed.config === null
@@ -152,15 +165,31 @@ function verdict(
   const contents = [
     count(config.nodes.length, "node"),
     count(config.links.length, "link"),
-    `${count(config.resources.length, "resource")} in ${count(unitsOf(config).length, "unit")}`,
+    count(config.resources.length, "resource"),
   ].join(", ");
-  const where = node === null ? "; this host is none of the nodes, so it was not checked" : "";
+  const where = node === null
+    ? "; host checks skipped because this host is not a cluster node"
+    : "";
   return `${file}: good (${contents}${found === "" ? "" : `; ${found}`}${where})`;
+}
+
+/** Lists the faults that can cause a split brain, with the preferred remedies. */
+function protectionLines(promises: readonly FaultPromise[]): readonly string[] {
+  const risks = promises.filter(({ atMostOne }) => !atMostOne);
+  if (risks.length === 0) {
+    return [`Split-brain protection: covers all ${promises.length} types of fault.`];
+  }
+  const remedies = new Set(risks.flatMap(({ strengthen }) => strengthen.slice(0, 1)));
+  return [
+    "Split-brain protection: incomplete. A resource may run on two nodes if:",
+    ...risks.map(({ fault }) => `  - ${FAULT_WORDS[fault]}`),
+    `Recommended: ${[...remedies].join("; ")}.`,
+  ];
 }
 
 /** How many nodes hold a resource while something is wrong, why, and what would promise more. */
 const promiseLines = (promises: readonly FaultPromise[]): readonly string[] => [
-  "How many nodes hold a resource (an instance, of a clone) while something is wrong:",
+  "Number of nodes that run a resource (or a clone instance) during each fault:",
   ...promises.flatMap(linesOf),
 ];
 
@@ -171,21 +200,21 @@ function wireLines({ heartbeat, encrypt }: ClusterConfig): readonly string[] {
 }
 
 const SECRET_LINES: readonly string[] = [
-  "Messages between nodes are signed and encrypted. Who listens on the links reads the names of cluster,",
-  "  nodes and key, and sees how much is said.",
+  "Messages between nodes are signed and encrypted. An eavesdropper can see the cluster name,",
+  "  node names, key name and traffic volume.",
 ];
 
 const PLAIN_LINES: readonly string[] = [
-  "Messages between nodes are signed, not encrypted. Who listens on the links reads names of nodes,",
-  "  resources and devices, what runs where, attributes, and what failed and why in the agents' words",
-  "  (values of secret parameters are blotted out of these). Parameters are told by keyed digests only.",
-  "  With encrypt = true in [cluster] nobody reads them.",
+  "Messages between nodes are signed but not encrypted. An eavesdropper can read node, resource",
+  "  and device names, resource locations, node attributes and agent error messages (with",
+  "  secret parameters redacted). Parameters are sent only as keyed digests.",
+  "  To encrypt messages, set encrypt = true in [cluster].",
 ];
 
 /** The same where Heartbeat's protocol is spoken. */
 const HEARTBEAT_LINES: readonly string[] = [
-  "Messages between nodes are Heartbeat's: signed as authkeys says (the method crc signs nothing), and not",
-  "  encrypted. Who listens on the links reads names of nodes, and what runs where.",
+  "Messages between nodes use Heartbeat's protocol: signed as set in authkeys (crc does not",
+  "  authenticate), not encrypted. An eavesdropper can read node names and resource locations.",
 ];
 
 const WIDTH = Math.max(...FAULTS.map((fault) => FAULT_WORDS[fault].length)) + 2;
@@ -196,6 +225,6 @@ function linesOf(promise: FaultPromise): readonly string[] {
   return [
     `  ${FAULT_WORDS[fault].padEnd(WIDTH)}${holdersIn(promise)}${condition}`,
     `      because ${because}`,
-    ...strengthen.length === 0 ? [] : [`      more with ${strengthen.join("; or ")}`],
+    ...strengthen.length === 0 ? [] : [`      improve with ${strengthen.join("; or ")}`],
   ];
 }

@@ -45,29 +45,29 @@ export async function checkAgainst(
   const needsOrder = orderLines(difference, document);
   const sections: readonly (readonly [string, readonly string[]])[] = [
     [
-      "Another one waits already; unless all have read it by then, this one takes its place:",
+      "Pending change, which this file replaces unless all nodes load that change first:",
       document?.snapshot.config.next?.changes ?? [],
     ],
-    ["All nodes take together, once all have reloaded; nothing stops for it:", [
+    ["Applied cluster-wide after all nodes have reloaded, without downtime:", [
       ...difference.added.map(addedLine),
       ...difference.removed.filter((node) => isStopped(node, document)).map((node) =>
-        `${node} is taken out: hb there has stopped`
+        `${node} is removed: hb is already stopped on it`
       ),
       ...difference.together,
     ]],
-    ["Each node takes at once when it reloads:", difference.atOnce],
+    ["Applied on each node as soon as it reloads:", difference.atOnce],
     [
       document === null
-        ? "Resources, if all nodes are there and all is well:"
-        : "Resources, by what runs now:",
+        ? "Resource actions, assuming that all nodes are online and healthy:"
+        : "Resource actions, based on the current cluster state:",
       resourceLines(other.value, config, difference, world.wallClock()),
     ],
-    ["Less is promised than before:", difference.weaker.flatMap(weakerLines)],
-    ["NOT safe as it is:", needsOrder],
+    ["Weaker guarantees:", difference.weaker.flatMap(weakerLines)],
+    ["NOT safe to apply with a reload alone:", needsOrder],
   ];
   const filled = sections.filter(([, lines]) => lines.length > 0);
   world.print([
-    filled.length === 0 ? `No difference to ${name}.` : `Compared with ${name}:`,
+    filled.length === 0 ? `No difference from ${name}.` : `Compared with ${name}:`,
     ...filled.flatMap(([title, lines]) => [`  ${title}`, ...lines.map((line) => `    ${line}`)]),
   ]);
   return needsOrder.length === 0 ? ExitCode.done : ExitCode.otherOrder;
@@ -88,17 +88,17 @@ async function readOther(
   if (!document.ok) return document;
   const config = inForce.value;
   if (config === null) {
-    const why = "this hb does not understand it; compare with a file: --against FILE";
+    const why = "this version of hb cannot parse it; use --against FILE instead";
     return refuse({
-      text: `Cannot compare with what is in force: ${why}`,
+      text: `Cannot compare with the active configuration: ${why}`,
       code: ExitCode.couldNot,
     });
   }
-  return ok({ name: "what is in force", config, document: document.value });
+  return ok({ name: "the active configuration", config, document: document.value });
 }
 
 const addedLine = (node: NodeName): string =>
-  `${node} is added: hb there may be started before or after; it counts once the others have reloaded`;
+  `${node} is added: start hb on it at any time; it joins after the other nodes have reloaded`;
 
 /** What cannot be done by a reload of one node after the other. */
 function orderLines(
@@ -108,7 +108,7 @@ function orderLines(
   return [
     ...problem === null ? [] : [problem],
     ...removed.filter((node) => !isStopped(node, document)).map((node) =>
-      `${node} is taken out: systemctl stop hb on ${node} first, then reload the others`
+      `${node} is removed: run systemctl stop hb on ${node} first, then reload the other nodes`
     ),
   ];
 }
@@ -136,7 +136,7 @@ function resourceLines(
     const [from = "", to = ""] = places;
     const where = from === to || to === "" ? from : from === "" ? to : `${from} -> ${to}`;
     const reload = change === "Restart" && isRedefined(id)
-      ? ", or a reload where its agent can do that"
+      ? ", or reload if the agent supports it"
       : "";
     const why = because === null ? "" : ` (${because})`;
     return [`${id}: ${change.toLowerCase()} ${where}${reload}${why}`];

@@ -71,7 +71,7 @@ export const report: Command = {
     const files = new Map([
       ["README.txt", README.join("\n")],
       ["why.txt", await said(["why", ...passOn(given, "state")])],
-      ["config/check.txt", await said(["check", file, ...socket])],
+      ["config/check.txt", await said(["check", file, "--verbose", ...socket])],
       ["config/in_force.toml", await said(["config", ...socket])],
       ["host/versions.txt", `${await said(["version"])}${await versionsOf(world)}`],
     ]);

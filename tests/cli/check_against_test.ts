@@ -65,7 +65,7 @@ const running = (...documents: readonly StatusDocument[]): Scene => ({ documents
 
 Deno.test("the same file is no difference", async () => {
   const { code, compared } = await check(toml(), toml());
-  assertEquals([code, compared], [0, "No difference to /old.toml."]);
+  assertEquals([code, compared], [0, "No difference from /old.toml."]);
 });
 
 Deno.test("times that all nodes take together are safe, and nothing stops", async () => {
@@ -74,12 +74,12 @@ Deno.test("times that all nodes take together are safe, and nothing stops", asyn
   assertEquals(code, 0);
   assertStringIncludes(
     compared,
-    "Compared with what is in force:\n" +
-      "  All nodes take together, once all have reloaded; nothing stops for it:\n" +
+    "Compared with the active configuration:\n" +
+      "  Applied cluster-wide after all nodes have reloaded, without downtime:\n" +
       "    keepalive 1s -> 500ms\n" +
       "    deadtime 10s -> 5s\n",
   );
-  assertEquals(/Resources|NOT safe/.test(compared), false, compared);
+  assertEquals(/Resource actions|NOT safe/.test(compared), false, compared);
 });
 
 Deno.test("what each node takes by itself is told apart", async () => {
@@ -88,7 +88,7 @@ Deno.test("what each node takes by itself is told apart", async () => {
   assertEquals([code, compared], [
     0,
     "Compared with /old.toml:\n" +
-    "  Each node takes at once when it reloads:\n" +
+    "  Applied on each node as soon as it reloads:\n" +
     "    auto_failback false -> true\n" +
     "    resource nginx: monitors",
   ]);
@@ -100,7 +100,7 @@ Deno.test("a node may be added before or after; one is taken out only once hb th
   assertEquals(added.code, 0);
   assertStringIncludes(
     added.compared,
-    "    n3 is added: hb there may be started before or after; it counts once the others have " +
+    "    n3 is added: start hb on it at any time; it joins after the other nodes have " +
       "reloaded\n",
   );
   const views = (third: Parameters<typeof peerView>[0]) =>
@@ -109,12 +109,12 @@ Deno.test("a node may be added before or after; one is taken out only once hb th
   assertEquals(there.code, 75);
   assertStringIncludes(
     there.compared,
-    "  NOT safe as it is:\n" +
-      "    n3 is taken out: systemctl stop hb on n3 first, then reload the others",
+    "  NOT safe to apply with a reload alone:\n" +
+      "    n3 is removed: run systemctl stop hb on n3 first, then reload the other nodes",
   );
   const left = await check(three, toml(), views({ standing: "offline", because: "left" }));
   assertEquals(left.code, 0);
-  assertStringIncludes(left.compared, "    n3 is taken out: hb there has stopped\n");
+  assertStringIncludes(left.compared, "    n3 is removed: hb is already stopped on it\n");
 });
 
 Deno.test("what cannot be changed while hb runs is refused by the engine's own rules", async () => {
@@ -136,13 +136,16 @@ Deno.test("which resources are restarted, started, stopped, and why, by what run
   const scene = () => running(documentOf());
   const vip = await check(toml(), toml({ address: "10.0.0.10" }), scene());
   assertEquals(vip.code, 0);
-  assertMatch(vip.compared, /Resources, by what runs now:\n {4}vip: reload n1$/);
+  assertMatch(
+    vip.compared,
+    /Resource actions, based on the current cluster state:\n {4}vip: reload n1$/,
+  );
   const nginx = await check(toml(), toml({ nginx: "params = { port = 80 }" }), scene());
-  assertMatch(nginx.compared, /nginx: restart n1, or a reload where its agent can do that/);
+  assertMatch(nginx.compared, /nginx: restart n1, or reload if the agent supports it/);
   const gone = await check(toml(), toml({ members: ["vip"] }), scene());
-  assertMatch(gone.compared, /by what runs now:\n {4}nginx: stop n1/);
+  assertMatch(gone.compared, /based on the current cluster state:\n {4}nginx: stop n1/);
   const more = await check(toml(), toml({ members: ["vip", "nginx", "db"] }), scene());
-  assertMatch(more.compared, /by what runs now:\n {4}db: start n1/);
+  assertMatch(more.compared, /based on the current cluster state:\n {4}db: start n1/);
   const away = await check(
     toml(),
     toml({ more: '[[location]]\nresource = "web"\nnode = "n1"\nscore = "-INFINITY"\n' }),
@@ -170,11 +173,11 @@ Deno.test("fencing taken out: which promise is lost, and why", async () => {
   assertEquals(code, 0);
   assertMatch(
     compared,
-    /Each node takes at once when it reloads:\n(?: {4}.*\n)* {4}fence device hand is taken out/,
+    /Applied on each node as soon as it reloads:\n(?: {4}.*\n)* {4}fence device hand is taken out/,
   );
   assertMatch(
     compared,
-    /Less is promised than before:\n(.*\n)* {4}no link between nodes works: exactly one, if .* -> at least one\n {8}because /,
+    /Weaker guarantees:\n(.*\n)* {4}the network is partitioned: exactly one, if .* -> split brain possible\n {8}because /,
   );
 });
 
@@ -183,7 +186,10 @@ Deno.test("without a daemon, or with a bad file, that is what is said", async ()
   assertEquals([none.code, none.complaints], [69, "Cannot talk to the daemon on /run/hb/hb.sock"]);
   const strange = await check("[clutser]\n", toml(), running(documentOf()));
   assertEquals(strange.code, 1);
-  assertMatch(strange.complaints, /^Cannot compare with what is in force: this hb does not/);
+  assertMatch(
+    strange.complaints,
+    /^Cannot compare with the active configuration: this version of hb cannot/,
+  );
   assertEquals((await check("[clutser]\n", toml())).code, 78);
   assertEquals((await check(toml(), "[clutser]\n")).code, 78);
 });
@@ -193,12 +199,12 @@ Deno.test("what is down is no reason to promise moves of what rests", async () =
     nodes: [ownView(), peerView({ name: n2, standing: "offline", because: "silent" })],
   });
   const { compared } = await check(toml(), toml({ cluster: 'initdead = "70s"' }), running(down));
-  assertEquals(/Resources/.test(compared), false, compared);
+  assertEquals(/Resource actions/.test(compared), false, compared);
 });
 
 Deno.test("a change that waits already is told", async () => {
   const next = { changes: ["nodes", "deadtime"], awaited: [] };
   const waiting = documentOf({ config: { outdated: false, next, keyless: [] } });
   const { compared } = await check(toml(), toml(), running(waiting));
-  assertMatch(compared, /Another one waits already; .*\n {4}nodes\n {4}deadtime$/);
+  assertMatch(compared, /Pending change, .*\n {4}nodes\n {4}deadtime$/);
 });

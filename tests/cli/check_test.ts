@@ -27,19 +27,39 @@ async function check(text: string, ...more: readonly string[]) {
 Deno.test("a good file is called good, with what is in it", async () => {
   const { code, text } = await check(toml(["n1", "n2"]));
   assertEquals(code, 0);
-  assertMatch(text, /\/c\.toml: good \(2 nodes, 1 link, 1 resource in 1 unit; \d warnings?\)$/);
+  assertMatch(text, /\/c\.toml: good \(2 nodes, 1 link, 1 resource; \d warnings?\)$/);
 });
 
-Deno.test("a file without errors is told what it promises, why, and what would promise more", async () => {
-  const { text } = await check(toml(["n1", "n2"]));
+Deno.test("a short split-brain verdict follows the warnings", async () => {
+  const lines = (await check(toml(["n1", "n2", "n3"]))).text.split("\n");
+  assertEquals(lines.slice(lines.findLastIndex((line) => line.includes(": warning: ")) + 1, -1), [
+    "Split-brain protection: incomplete. A resource may run on two nodes if:",
+    "  - a node or its daemon hangs, then resumes",
+    "  - a virtual machine pauses, then resumes",
+    "  - resources stop slowly after quorum loss",
+    "Recommended: a [[fence]] device for every node.",
+    "Add --verbose for each guarantee's conditions and reasons, and failover times.",
+  ]);
+  const fenced = await check(toml(["a", "b"], '[[fence]]\nname = "ipmi"\nagent = "fence_ipmilan"'));
+  assertStringIncludes(fenced.text, "Split-brain protection: covers all 8 types of fault.");
+});
+
+Deno.test("host errors precede warnings and suppress the verdict", async () => {
+  const { text } = await check(toml(["a", "b"]), "--node", "n1");
+  assertMatch(text, /^.*: error: .*\n(.*: warning: .*\n)+\/c\.toml: 1 error, \d warnings?$/);
+});
+
+Deno.test("--verbose shows each guarantee with its reason and remedies", async () => {
+  const { text } = await check(toml(["n1", "n2"]), "--verbose");
   assertStringIncludes(
     text,
-    "  no link between nodes works               at least one\n" +
-      "      because each of two nodes takes itself for the survivor\n" +
-      "      more with fencing: a [[fence]] for every node; or a third vote: a node, a witness or " +
-      "an [arbiter]\n",
+    "  the network is partitioned                split brain possible\n" +
+      "      because each of the two nodes assumes that its peer has failed\n" +
+      "      improve with a [[fence]] device for every node; or a third vote (a node, a witness " +
+      "or an [arbiter])\n",
   );
-  assertEquals((await check(toml(["n1", "n2"], "[satus]\n"))).text.includes("at least one"), false);
+  const invalid = await check(toml(["n1", "n2"], "[satus]\n"), "--verbose");
+  assertEquals(invalid.text.includes("split brain possible"), false);
 });
 
 Deno.test("how long a failover takes is told by the timeouts, and as it was measured here", async () => {
@@ -57,7 +77,7 @@ Deno.test("how long a failover takes is told by the timeouts, and as it was meas
     "/var/lib/hb/history.jsonl": kept.join("\n"),
   };
   const world = fakeWorld({ files });
-  assertEquals(await main(["check", "/c.toml"], world), 0);
+  assertEquals(await main(["check", "/c.toml", "--verbose"], world), 0);
   const [, told = ""] = /has crashed, .*:\n([^]*?)\nMessages/.exec(world.printed.join("\n")) ?? [];
   assertEquals(told.split("\n"), [
     "  noticed                     11 s at most, 10 s the last time (deadtime and a keepalive)",
@@ -65,7 +85,7 @@ Deno.test("how long a failover takes is told by the timeouts, and as it was meas
     "  start of vip                20 s at most, 42 ms the last time",
     "      so vip runs again within 41 s; the last time it was 10 s",
   ]);
-  const alone = await check(toml(["n1"]));
+  const alone = await check(toml(["n1"]), "--verbose");
   assertEquals(alone.text.includes("How long"), false);
 });
 
@@ -84,7 +104,7 @@ Deno.test("every problem is told with its place, and the status is 78", async ()
 Deno.test("on a host that is no node the host is not checked, and that is said", async () => {
   const { code, text } = await check(toml(["a", "b"]));
   assertEquals(code, 0);
-  assertStringIncludes(text, "this host is none of the nodes, so it was not checked");
+  assertStringIncludes(text, "host checks skipped because this host is not a cluster node");
 });
 
 Deno.test("--node checks the host as that node", async () => {

@@ -55,7 +55,7 @@ Deno.test("a crash leaves one holder, and nearly everything else may leave two",
   const held = Object.fromEntries(promises.map((each) => [each.fault, holdersIn(each)]));
   assertEquals(held["crash"], "exactly one");
   for (const fault of ["hang", "vmPause", "cut", "oneWayCut", "slowStop", "powerUp"]) {
-    assertEquals(held[fault], "at least one", fault);
+    assertEquals(held[fault], "split brain possible", fault);
   }
 });
 

@@ -28,19 +28,21 @@ const held = (config: ClusterConfig, fault: Fault): string => holdersIn(promise(
 Deno.test("of two nodes alone a crash leaves one holder, a cut leaves two", () => {
   const pair = cluster({ nodes: 2 });
   assertEquals(held(pair, "crash"), "exactly one");
-  assertEquals(held(pair, "cut"), "at least one");
+  assertEquals(held(pair, "cut"), "split brain possible");
   assertEquals(held(pair, "oneWayCut"), "exactly one");
-  assertEquals(held(pair, "powerUp"), "at least one");
+  assertEquals(held(pair, "powerUp"), "split brain possible");
 });
 
 Deno.test("the guarantees state what two nodes cannot decide, with and without ping nodes", () => {
   const plain = promise(cluster({ nodes: 2 }), "oneWayCut");
   assertMatch(plain.because, /cannot decide.*even if clients cannot reach it/);
-  assertMatch(plain.provided ?? "", /does not boot.*split brain/);
+  assertMatch(plain.provided ?? "", /ARP keeps working.*does not boot.*split brain/);
+  const waiting = promise({ ...cluster({ nodes: 2 }), waitForAll: true }, "oneWayCut");
+  assertEquals(waiting.provided, "ARP keeps working (otherwise split brain is possible)");
   const pinging = cluster({ nodes: 2, more: ['[[ping]]\naddress = "10.0.0.1"'] });
   assertMatch(promise(pinging, "oneWayCut").because, /gives up quorum/);
   assertMatch(promise(pinging, "crash").provided ?? "", /the survivor reaches a ping node/);
-  assertEquals(held(pinging, "cut"), "at least one");
+  assertEquals(held(pinging, "cut"), "split brain possible");
   assertEquals(promise({ ...pinging, deadtime: 400 }, "oneWayCut"), plain);
 });
 
@@ -53,20 +55,20 @@ Deno.test("fencing, a witness or an arbiter: each is enough for one holder after
   assertEquals(enough.map((config) => held(config, "cut")), Array(3).fill("exactly one"));
   const conditions = enough.map((config) => promise(config, "cut").provided);
   assertEquals(conditions, [
-    "its fence device confirms it",
-    "a part has 2 of 3 votes",
-    "the arbiter answers one of the parts",
+    "the fence device confirms the fencing",
+    "one partition has 2 of 3 votes",
+    "one partition reaches the arbiter",
   ]);
 });
 
 Deno.test("what hangs or is paused holds on unless it is fenced; a watchdog sleeps with its host", () => {
   const three = cluster({ nodes: 3 });
   const watched = cluster({ nodes: 3, more: ["[watchdog]"] });
-  assertEquals(held(three, "hang"), "at least one");
+  assertEquals(held(three, "hang"), "split brain possible");
   assertEquals(held(cluster({ nodes: 3, more: [IPMI] }), "hang"), "exactly one");
   assertEquals(held(cluster({ nodes: 3, more: [IPMI] }), "vmPause"), "exactly one");
   assertEquals(held(watched, "hang"), "exactly one");
-  assertEquals(held(watched, "vmPause"), "at least one");
+  assertEquals(held(watched, "vmPause"), "split brain possible");
 });
 
 Deno.test("a watchdog that resets after the others have taken over promises nothing", () => {
@@ -75,7 +77,7 @@ Deno.test("a watchdog that resets after the others have taken over promises noth
     ...config,
     watchdog: { device: "/dev/watchdog", timeout: 2000, requireQuorum: false },
   };
-  assertEquals(held(late, "hang"), "at least one");
+  assertEquals(held(late, "hang"), "split brain possible");
 });
 
 Deno.test("halves of a cluster have no majority, and nothing runs; votes decide who is a half", () => {
@@ -113,8 +115,8 @@ Deno.test("a resource that does not wait for fencing has no promise of it", () =
     more: [IPMI],
     resource: { vip: ['agent = "ocf:heartbeat:Dummy"', 'requires = "quorum"'] },
   });
-  assertEquals(held(hasty, "cut"), "at least one");
-  assertEquals(promise(hasty, "cut").strengthen[0], 'requires = "fencing" of vip');
+  assertEquals(held(hasty, "cut"), "split brain possible");
+  assertEquals(promise(hasty, "cut").strengthen[0], 'requires = "fencing" for vip');
 });
 
 Deno.test("fencing takes no promise of one holder at most away", () => {

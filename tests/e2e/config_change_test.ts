@@ -245,7 +245,7 @@ scenario("a node is added, and taken out again", {
   const three = service.file({ nodes: THREE });
   const added = await check(service, three);
   assertEquals(added.code, 0, added.output);
-  assertStringIncludes(added.output, "n3 is added: hb there may be started before or after");
+  assertStringIncludes(added.output, "n3 is added: start hb on it at any time");
   await write(n3, three);
   n3.start();
   await until("n3 answers", EVENTUALLY, async () => (await n3.status()) !== null);
@@ -258,7 +258,7 @@ scenario("a node is added, and taken out again", {
   const two = service.file({});
   const removed = await check(service, two);
   assertEquals(removed.code, 75, removed.output);
-  assertStringIncludes(removed.output, "n3 is taken out: systemctl stop hb on n3 first");
+  assertStringIncludes(removed.output, "n3 is removed: run systemctl stop hb on n3 first");
   const [leader, other] = await coordinatorFirst(service);
   await reload(leader, two);
   await reload(other, two);

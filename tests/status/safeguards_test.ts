@@ -206,7 +206,7 @@ Deno.test("the page shows the safeguards, open fencing and what is promised", ()
   assertStringIncludes(page, "<small>witness</small>");
   assertStringIncludes(page, "Arbiter (etcd /hb/shop): this node has its vote");
   assertStringIncludes(page, "<h2>Pending Fencing Actions</h2>");
-  assertStringIncludes(page, '<b class="moving">at least one</b>');
+  assertStringIncludes(page, '<b class="moving">split brain possible</b>');
 });
 
 Deno.test("probes: what is to be fenced is not healthy, a witness takes nothing over", async () => {

@@ -115,22 +115,24 @@ function fencingOf(config: ClusterConfig): FencingGrounds {
   const runners = config.nodes.filter(({ witness }) => !witness).map(({ name }) => name);
   const none = (why: string, remedy: string): FencingGrounds => ({ kind: "none", why, remedy });
   if (devices.length === 0) {
-    return none("there is no fencing", "fencing: a [[fence]] for every node");
+    return none("fencing is not configured", "a [[fence]] device for every node");
   }
-  if (!enabled) return none("fencing is not enabled", "enabled = true in [fencing]");
+  if (!enabled) return none("fencing is disabled", "enabled = true in [fencing]");
   const naked = runners.find((node) => devices.every(({ targets }) => !(node in targets)));
-  if (naked !== undefined) return none(`nothing can fence ${naked}`, `a [[fence]] for ${naked}`);
+  if (naked !== undefined) {
+    return none(`no device can fence ${naked}`, `a [[fence]] device for ${naked}`);
+  }
   const hasty = startedUnfenced(config);
   if (hasty !== null) {
-    return none(`${hasty} does not wait for fencing`, `requires = "fencing" of ${hasty}`);
+    return none(`${hasty} does not wait for fencing`, `requires = "fencing" for ${hasty}`);
   }
   const isDelayed = ({ delay, randomDelay }: FenceDeviceConfig) =>
     randomDelay > 0 || Object.values(delay).some((millis) => millis > 0);
   const proof = weakest(runners.flatMap((node) => proofsOf(node, devices)));
   if (proof === "watchdog" && !lapses(config)) {
     return none(
-      "the watchdog of a node that is only cut off is fed as before",
-      "fencing by a device instead of the watchdog alone",
+      "the watchdog does not reset a node that is only partitioned",
+      "a fence device instead of watchdog-only fencing",
     );
   }
   return {

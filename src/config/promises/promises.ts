@@ -14,14 +14,14 @@ import { timelyStopCondition } from "./slow_stops.ts";
  */
 export const FAULT_WORDS = {
   crash: "a node crashes",
-  hang: "a node, or hb on it, hangs and goes on",
-  vmPause: "a virtual host is paused and goes on",
-  cut: "no link between nodes works",
+  hang: "a node or its daemon hangs, then resumes",
+  vmPause: "a virtual machine pauses, then resumes",
+  cut: "the network is partitioned",
   oneWayCut: "links work in one direction only",
-  stopFails: "a stop fails",
-  slowStop: "a node that lost its quorum stops slowly",
-  arbiterLost: "the arbiter does not answer",
-  powerUp: "nodes boot and do not hear each other",
+  stopFails: "a resource fails to stop",
+  slowStop: "resources stop slowly after quorum loss",
+  arbiterLost: "the arbiter is unreachable",
+  powerUp: "nodes boot during a network partition",
 } as const;
 
 export type Fault = keyof typeof FAULT_WORDS;
@@ -62,7 +62,7 @@ export function promisesOf(config: ClusterConfig): readonly FaultPromise[] {
 /** How many holders there are, in words. */
 export function holdersIn({ atMostOne, atLeastOne }: PromisedHolders): string {
   if (atMostOne) return atLeastOne ? "exactly one" : "at most one";
-  return atLeastOne ? "at least one" : "none to several";
+  return atLeastOne ? "split brain possible" : "split brain or outage possible";
 }
 
 const JUDGES: Readonly<Record<Fault, (grounds: Grounds) => PromisedHolders>> = {
@@ -79,30 +79,35 @@ const JUDGES: Readonly<Record<Fault, (grounds: Grounds) => PromisedHolders>> = {
 
 const SECOND_NODE = "a second node";
 const STOP = 'no_quorum = "stop"';
-const THIRD_VOTE = "a third vote: a node, a witness or an [arbiter]";
-const ODD_VOTES = "an odd number of votes: one more node, a witness or an [arbiter]";
-const WITHOUT_ARBITER = "an odd number of votes: no [arbiter]";
+const THIRD_VOTE = "a third vote (a node, a witness or an [arbiter])";
+const ODD_VOTES = "an odd number of votes (add a node, a witness or an [arbiter])";
+const WITHOUT_ARBITER = "an odd number of votes (remove the [arbiter])";
 const DELAY = "delay or random_delay in a [[fence]]";
-const DEVICE = "fencing by a device instead of the watchdog alone";
+const DEVICE = "a fence device instead of watchdog-only fencing";
 
 function crash(grounds: Grounds): PromisedHolders {
   const { runners, indispensable, fencing, votes, deadtime } = grounds;
-  if (runners.length === 1) return none(`only ${runners[0]} may run anything`, SECOND_NODE);
+  if (runners.length === 1) return none(`only ${runners[0]} can run resources`, SECOND_NODE);
   if (indispensable !== null) {
     const { node, left } = indispensable;
     return none(
-      `without ${node} there are ${left} of ${votes} votes, and that is no majority`,
+      `only ${left} of ${votes} votes remain without ${node}, which is not a majority`,
       THIRD_VOTE,
     );
   }
   const ping = grounds.detectsIsolation
-    ? "the survivor reaches a ping node, or both nodes had already lost them"
+    ? "the survivor reaches a ping node, or both nodes had already lost all ping nodes"
     : null;
   if (fencing.kind === "covers") {
-    return one("the others fence it and then take over", both(confirmed(grounds), ping));
+    return one(
+      "the surviving nodes fence the failed node and then take over",
+      both(confirmed(grounds), ping),
+    );
   }
-  const silence = `the others take over after ${formatMillis(deadtime)} of silence`;
-  return one(silence, grounds.needsArbiter ? "the arbiter answers" : ping);
+  const silence = `the surviving nodes take over after ${
+    formatMillis(deadtime)
+  } without heartbeats`;
+  return one(silence, grounds.needsArbiter ? "the arbiter is reachable" : ping);
 }
 
 /** What its resources do meanwhile nobody knows: those of a stopped hb go on. */
@@ -110,13 +115,13 @@ function hang(grounds: Grounds): PromisedHolders {
   const { watchdogInTime, latestWatchdog, fencing } = grounds;
   if (watchdogInTime && fencing.kind === "none" && grounds.runners.length > 1) {
     const gone = crash(grounds);
-    const because = "its watchdog resets it before the others take over";
-    return { ...gone, provided: both(gone.provided, "its watchdog is armed"), because };
+    const because = "the watchdog resets the node before its peers take over";
+    return { ...gone, provided: both(gone.provided, "the node's watchdog is armed"), because };
   }
   const longest = Math.ceil(latestWatchdog / 1000) - 1;
   const watchdog = longest < 1
     ? "a longer deadtime and a [watchdog]"
-    : `a [watchdog] with timeout = "${longest}s" at most`;
+    : `a [watchdog] with timeout = "${longest}s" or less`;
   return asleep(grounds, [...fencingFor(grounds), watchdog]);
 }
 
@@ -125,7 +130,14 @@ function vmPause(grounds: Grounds): PromisedHolders {
   const { fencing } = grounds;
   const isAsleep = fencing.kind === "covers" && fencing.proof === "watchdog";
   const blind: Grounds = isAsleep
-    ? { ...grounds, fencing: { kind: "none", why: "its watchdog sleeps with it", remedy: DEVICE } }
+    ? {
+      ...grounds,
+      fencing: {
+        kind: "none",
+        why: "the watchdog pauses with the virtual machine",
+        remedy: DEVICE,
+      },
+    }
     : grounds;
   return asleep(blind, fencingFor(blind));
 }
@@ -137,8 +149,8 @@ function asleep(grounds: Grounds, strengthen: readonly string[]): PromisedHolder
   return {
     ...gone,
     atMostOne: false,
-    because: `${fencing.why}: the others take over after ${formatMillis(deadtime)}, and what it ` +
-      "runs goes on until hb there comes to itself",
+    because: `${fencing.why}: the peers take over after ${formatMillis(deadtime)}, but the node ` +
+      "keeps its resources until its daemon resumes",
     strengthen: [...strengthen, ...gone.strengthen],
   };
 }
@@ -146,13 +158,16 @@ function asleep(grounds: Grounds, strengthen: readonly string[]): PromisedHolder
 function stopFails(grounds: Grounds): PromisedHolders {
   const { ignoresStop, fencing, runners } = grounds;
   if (ignoresStop !== null && runners.length > 1) {
-    return several(`on_fail of ${ignoresStop}'s stop is "ignore"`, 'on_fail = "fence" or "block"');
+    return several(
+      `the stop operation of ${ignoresStop} has on_fail = "ignore"`,
+      'on_fail = "fence" or "block"',
+    );
   }
   if (fencing.kind === "covers" && runners.length > 1) {
-    return { ...crash(grounds), because: 'its node is fenced, unless on_fail says "block"' };
+    return { ...crash(grounds), because: 'the node is fenced, unless on_fail is "block"' };
   }
   return none(
-    "what could not be stopped is started nowhere else until hb cleanup",
+    "the resource is blocked and does not start on another node until you run hb cleanup",
     ...fencingFor(grounds),
   );
 }
@@ -160,22 +175,23 @@ function stopFails(grounds: Grounds): PromisedHolders {
 /** No part of the cluster hears the other. */
 function cut(grounds: Grounds): PromisedHolders {
   const { nodes, runners, fencing, releases, ignoresQuorum, twoNodes } = grounds;
-  if (nodes === 1) return one("there is no other node", null);
+  if (nodes === 1) return one("the cluster has only one node", null);
   if (runners.length === 1) return alone(grounds);
   if (fencing.kind === "covers") return fenceRace(grounds);
   const fence = fencingFor(grounds);
   if (ignoresQuorum) {
-    return several('with no_quorum = "ignore" each part runs everything', ...fence, STOP);
+    return several('with no_quorum = "ignore", every partition runs all resources', ...fence, STOP);
   }
   if (twoNodes) {
     const because = grounds.detectsIsolation
       ? "two nodes that both reach a ping node cannot decide which one has failed"
-      : "each of two nodes takes itself for the survivor";
+      : "each of the two nodes assumes that its peer has failed";
     return { ...several(because, ...fence, THIRD_VOTE), provided: needOfPing(grounds) };
   }
   if (!releases) {
     return several(
-      'with no_quorum = "freeze" what runs goes on, and the part with the majority takes it over',
+      'with no_quorum = "freeze", the minority keeps its resources while the majority ' +
+        "starts them too",
       ...fence,
       STOP,
     );
@@ -185,9 +201,9 @@ function cut(grounds: Grounds): PromisedHolders {
 
 /** Only one node ever holds anything; the question is whether it keeps the quorum that it needs. */
 function alone(grounds: Grounds): PromisedHolders {
-  const because = `only ${grounds.runners[0]} may run anything`;
+  const because = `only ${grounds.runners[0]} can run resources`;
   return grounds.halvable && grounds.releases
-    ? none(`${because}, and it may be left without a majority`, ODD_VOTES)
+    ? none(`${because}, and it may lose quorum`, ODD_VOTES)
     : one(because, null);
 }
 
@@ -196,15 +212,15 @@ function fenceRace(grounds: Grounds): PromisedHolders {
   if (grounds.halvable) return halves(grounds);
   if (!grounds.twoNodes && !grounds.ignoresQuorum) {
     return one(
-      "the part with the majority fences the others and then takes over",
+      "the majority partition fences the other nodes and then takes over",
       both(needOfVotes(grounds), confirmed(grounds)),
     );
   }
   const isFair = grounds.fencing.kind === "covers" && grounds.fencing.delayed;
-  const race = isFair ? null : "they do not fence each other at the same moment";
+  const race = isFair ? null : "the nodes do not fence each other simultaneously";
   return {
     ...one(
-      "who fences the other first takes over",
+      "the node that wins the fence race takes over",
       both(both(confirmed(grounds), race), needOfPing(grounds)),
     ),
     strengthen: isFair ? [] : [DELAY],
@@ -214,23 +230,24 @@ function fenceRace(grounds: Grounds): PromisedHolders {
 function majority(grounds: Grounds): PromisedHolders {
   if (grounds.halvable) return halves(grounds);
   return one(
-    "a node that too few hear releases all at ¾ deadtime, before the part with the majority takes over",
+    "a node without quorum stops all resources at ¾ deadtime, before the majority " +
+      "partition takes over",
     needOfVotes(grounds),
   );
 }
 
 const halves = ({ votes, arbiter }: Grounds): PromisedHolders =>
   none(
-    `a cut may leave each part with half of the ${votes} votes or less`,
+    `the cluster can split so that no partition has more than half of the ${votes} votes`,
     arbiter ? WITHOUT_ARBITER : ODD_VOTES,
   );
 
 const needOfVotes = ({ votes, nodes, arbiter }: Grounds): string | null =>
   arbiter
-    ? "the arbiter answers one of the parts"
+    ? "one partition reaches the arbiter"
     : nodes === 2
     ? null
-    : `a part has ${Math.floor(votes / 2) + 1} of ${votes} votes`;
+    : `one partition has ${Math.floor(votes / 2) + 1} of ${votes} votes`;
 
 /** The one that hears but is not heard knows it by the echoes. */
 function oneWayCut(grounds: Grounds): PromisedHolders {
@@ -239,7 +256,7 @@ function oneWayCut(grounds: Grounds): PromisedHolders {
   if (!releases) {
     const policy = ignoresQuorum ? "ignore" : "freeze";
     return several(
-      `with no_quorum = "${policy}" a node that nobody hears goes on`,
+      `with no_quorum = "${policy}", a node whose heartbeats are lost keeps its resources`,
       ...fencingFor(grounds),
       STOP,
     );
@@ -257,13 +274,18 @@ function oneWayPair(grounds: Grounds): PromisedHolders {
     : "two nodes cannot decide which one is faulty: the node that receives no heartbeats runs the " +
       "resources, even if clients cannot reach it, and its peer stops them at ¾ deadtime";
   const provided = detectsIsolation
-    ? "no node boots during the fault, or the faulty node stays isolated (else split brain is possible)"
-    : "the node that receives nothing does not boot during the fault (else split brain is possible)";
+    ? "ARP keeps working and no node boots during the fault, or the faulty node stays " +
+      "isolated (otherwise split brain is possible)"
+    : "ARP keeps working and the node that receives no heartbeats does not boot during the " +
+      "fault (otherwise split brain is possible)";
+  // A node that receives no ARP replies soon cannot send either, which is a full partition.
+  const arp = `ARP keeps working${detectsIsolation ? ", or the faulty node stays isolated" : ""} ` +
+    "(otherwise split brain is possible)";
   const ping = `a [[ping]] node, with a deadtime of at least ${
     formatMillis(MIN_ISOLATION_DEADTIME)
   }`;
   return {
-    ...one(because, waitForAll ? null : provided),
+    ...one(because, waitForAll ? arp : provided),
     strengthen: [...detectsIsolation ? [] : [ping], THIRD_VOTE],
   };
 }
@@ -276,11 +298,17 @@ function slowStop(grounds: Grounds): PromisedHolders {
   const apart = cut(grounds);
   const { fencing, panics, runners } = grounds;
   if (!apart.atMostOne || fencing.kind === "covers" || runners.length === 1) return apart;
-  if (panics) return { ...apart, because: 'with no_quorum = "fence" it resets itself' };
+  if (panics) {
+    return {
+      ...apart,
+      because: 'with no_quorum = "fence", a node that loses quorum resets itself',
+    };
+  }
   return {
     ...apart,
     atMostOne: false,
-    because: `${fencing.why}: the others take over at deadtime, whatever still runs there`,
+    because:
+      `${fencing.why}: the peers take over at deadtime, even if resources are still stopping`,
     strengthen: [
       ...fencingFor(grounds),
       'no_quorum = "fence"',
@@ -294,10 +322,10 @@ function arbiterLost({ votes }: Grounds): PromisedHolders {
   const own = votes - 1;
   return own * 2 > votes
     ? one(
-      `the nodes have ${own} of ${votes} votes while they hear each other`,
-      "no node is lost too",
+      `the nodes have ${own} of ${votes} votes while they can reach each other`,
+      "no node fails at the same time",
     )
-    : none(`the nodes have ${own} of ${votes} votes without it`, SECOND_NODE);
+    : none(`the nodes have only ${own} of ${votes} votes without the arbiter`, SECOND_NODE);
 }
 
 /** After a start nobody knows what the others have been doing. */
@@ -306,15 +334,15 @@ function powerUp(grounds: Grounds): PromisedHolders {
   if (nodes === 1) return cut(grounds);
   if (waitForAll) {
     return none(
-      "nothing starts before all nodes have been there at once (wait_for_all)",
-      ...twoNodes ? [`${THIRD_VOTE}, instead of wait_for_all`] : [],
+      "no resource starts until all nodes have been online at the same time (wait_for_all)",
+      ...twoNodes ? [`${THIRD_VOTE} instead of wait_for_all`] : [],
     );
   }
   if (runners.length === 1) return alone(grounds);
   if (fencing.kind === "covers" && fencing.startup) return fenceRace(grounds);
   if (twoNodes || ignoresQuorum) {
     const apart = several(
-      "each starts what it does not hear of elsewhere after initdead",
+      "each partition starts all resources after initdead",
       fencing.kind === "covers" ? "startup = true in [fencing]" : fencing.remedy,
       "wait_for_all = true",
       twoNodes ? THIRD_VOTE : STOP,
@@ -322,7 +350,7 @@ function powerUp(grounds: Grounds): PromisedHolders {
     return { ...apart, provided: needOfPing(grounds) };
   }
   if (grounds.halvable) return halves(grounds);
-  return one("nothing starts without a majority", needOfVotes(grounds));
+  return one("no resource starts without quorum", needOfVotes(grounds));
 }
 
 /** An arbiter is of no use to it. */
@@ -331,27 +359,31 @@ function promisesOfHeartbeat(
 ): Readonly<Partial<Record<Fault, PromisedHolders>>> {
   const silence = formatMillis(deadtime);
   const asleep = several(
-    `the other node takes over after ${silence}, and what runs there goes on: Heartbeat has no lease`,
+    `the peer takes over after ${silence} while the stalled node keeps its resources: ` +
+      "Heartbeat has no lease",
     HB,
   );
   const apart = several(
-    `each node takes over what it does not hear for ${silence}: Heartbeat has no quorum`,
+    `a node takes over after ${silence} without heartbeats: Heartbeat has no quorum`,
     HB,
   );
   return {
-    crash: one(`the other node takes over after ${silence} of silence`, null),
+    crash: one(`the peer takes over after ${silence} without heartbeats`, null),
     hang: asleep,
     vmPause: asleep,
     cut: apart,
     oneWayCut: apart,
-    stopFails: none("hb tries it again and the other node waits; Heartbeat resets its host", HB),
-    slowStop: several("a node that nobody hears releases nothing: Heartbeat has no quorum", HB),
-    powerUp: several("each starts what it does not hear of elsewhere after initdead", HB),
+    stopFails: none(
+      "hb retries the stop while the peer waits; a node that runs Heartbeat reboots",
+      HB,
+    ),
+    slowStop: several("an isolated node keeps its resources: Heartbeat has no quorum", HB),
+    powerUp: several("each node starts all resources after initdead", HB),
   };
 }
 
 /** What would give more. */
-const HB = "both nodes with hb, and no heartbeat3 in [compat]";
+const HB = "hb on both nodes, without heartbeat3 in [compat]";
 
 /** Exactly one holder. */
 const one = (because: string, provided: string | null): PromisedHolders => (
@@ -381,7 +413,7 @@ const confirmed = ({ fencing }: Grounds): string | null =>
   fencing.kind === "none" ? null : CONFIRMED[fencing.proof];
 
 const CONFIRMED: Readonly<Record<FenceProof, string>> = {
-  device: "its fence device confirms it",
-  operator: "a device or an operator (hb fence confirm) confirms it",
-  watchdog: "its watchdog was armed",
+  device: "the fence device confirms the fencing",
+  operator: "a device or an administrator (hb fence confirm) confirms the fencing",
+  watchdog: "the lost node's watchdog was armed",
 };
