@@ -21,22 +21,21 @@ export function answerRequest(
       return move(request.unit, request.to, sources, now);
     case "cleanup":
       if (request.node !== null && request.node !== self) {
-        return `${partner} forgets its failures itself`;
+        return `the fail counts of ${partner} can only be cleared on that node`;
       }
       sources.executor.cleanUp(request.resource);
       sources.groups.retryGivenUp();
       return null;
     default:
-      return "this node is a member of a Heartbeat 3 cluster (heartbeat3 in [compat]), which has " +
-        "nothing like it";
+      return "this operation is not supported in a Heartbeat 3 cluster (heartbeat3 in [compat])";
   }
 }
 
-const NOTHING_LASTS = "Heartbeat 3 knows no lasting standby, so there is none to end; to bring a " +
-  "group back: hb move GROUP NODE";
+const NOTHING_LASTS =
+  "Heartbeat 3 has no persistent standby mode to end. To move a group back, run: hb " +
+  "move GROUP NODE";
 
-const NOTHING_ENDS = "Heartbeat 3 knows no standby that lasts, so there is nothing to end: leave " +
-  "--for out";
+const NOTHING_ENDS = "Heartbeat 3 has no persistent standby mode, so --for is not supported";
 
 function move(
   name: string,
@@ -51,6 +50,6 @@ function move(
   const isHere = groups.wanted.has(line.unit.name);
   const target = to ?? (isHere ? partner : self);
   if (target !== self && target !== partner) return `there is no node ${target}`;
-  if (isHere === (target === self)) return `${name} is on ${target} already`;
+  if (isHere === (target === self)) return `${name} is already on ${target}`;
   return isHere ? takeover.give(line.side, now) : takeover.take(line.side);
 }

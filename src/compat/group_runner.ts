@@ -141,7 +141,9 @@ export class GroupRunner {
 
   #giveUp({ unit }: Line, member: number): readonly Event[] {
     this.#givenUp.add(unit.name);
-    const why = `${unit.members[member]?.id} cannot be started here: the whole of it is stopped`;
+    const why = `${
+      unit.members[member]?.id
+    } failed to start on this node, so the whole group is stopped`;
     return [{ kind: "blocked", unit: unit.name, why }];
   }
 

@@ -193,10 +193,10 @@ export class Handshake implements Takeover {
   }
 
   #whyNotNow(): string | null {
-    if (!this.host.isPartnerActive()) return "the other node is not there";
+    if (!this.host.isPartnerActive()) return "the peer is offline";
     const isCalm = this.#stage === "settled" && this.#isPartnerSettled && this.#handover === null &&
       !this.#takes;
-    return isCalm ? null : "resources are on their way already; try again in some seconds";
+    return isCalm ? null : "a resource transition is in progress; try again in a few seconds";
   }
 
   #hearHeld({ message, generation, seq }: Heard, now: Instant): void {

@@ -222,8 +222,8 @@ export class HeartbeatMember {
     }
     if (fixedOf(config) !== fixedOf(this.#config)) {
       const why =
-        "the nodes, authkeys and legacy_failback of a member of a Heartbeat 3 cluster are " +
-        "taken when it starts: systemctl restart hb";
+        "in a Heartbeat 3 cluster, changing the nodes, authkeys or legacy_failback requires " +
+        "a restart. Run: systemctl restart hb";
       return this.#tell({ kind: "configRefused", why });
     }
     this.#configure(config, now);

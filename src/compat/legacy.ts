@@ -14,8 +14,8 @@ import type { Takeover, TakeoverHost } from "./takeover.ts";
 const ASK_AGAIN: Millis = 30_000;
 
 const NO_HANDOVER =
-  "with auto_failback legacy a node takes its own groups when it starts, and nothing " +
-  "else moves them but a stop of the other node";
+  "with auto_failback legacy, groups move only when their preferred node starts or " +
+  "their active node stops";
 
 export class LegacyTakeover implements Takeover {
   #stage: "waiting" | "member" | "leaving" | "left" = "waiting";

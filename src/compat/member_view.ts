@@ -45,7 +45,7 @@ export function viewMember(sources: MemberSources, now: Instant): Snapshot {
   );
   const blocked = groups.givenUp.map((unit) => ({
     unit,
-    why: `it could not be started on ${self}; try again with hb cleanup`,
+    why: `it failed to start on ${self}; to retry, run: hb cleanup`,
   }));
   return {
     cluster: config.name,
@@ -105,11 +105,12 @@ const RUNS: ResourceReport = {
 function warningsOf({ authkeys, awaited }: MemberSources): readonly string[] {
   const isSigned = authkeys.keys.get(authkeys.signs)?.method !== "crc";
   return [
-    "This node is a member of a Heartbeat 3 cluster (heartbeat3 in [compat]): what hb promises does " +
-    "not hold here; hb check says what does",
-    ...isSigned
-      ? []
-      : ["authkeys has the method crc: whoever reaches the port can command this cluster"],
+    "Heartbeat 3 compatibility mode (heartbeat3 in [compat]): hb's usual guarantees do " +
+    "not apply. To see which do, run: hb check",
+    ...isSigned ? [] : [
+      "Unauthenticated heartbeats: authkeys uses the crc method, so any host that can " +
+      "reach the port can control this cluster",
+    ],
     ...awaited === null ? [] : [awaited],
   ];
 }

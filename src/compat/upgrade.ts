@@ -87,16 +87,17 @@ export class Upgrade {
     const { name, state, hb } = this.partner;
     if (this.#next === null) {
       return this.#hasPartnerGone
-        ? `${name} speaks hb's own protocol, which this node does not hear: take heartbeat3 out of ` +
-          "cluster.toml here, too, then: systemctl reload hb"
+        ? `Protocol mismatch: ${name} has switched to hb's native protocol and this node has ` +
+          "not. Remove heartbeat3 from cluster.toml on this node, then run: systemctl reload hb"
         : null;
     }
     const what =
-      "cluster.toml has no heartbeat3 any more: this node goes over to hb's own protocol";
-    if (state !== "alive") return `${what} once ${name} is there and has read the same`;
-    if (hb === null) return `${what} once ${name} runs hb, too`;
-    return `${what} once ${name} has read the same, and nothing is on its way from one to the ` +
-      "other: systemctl reload hb there";
+      "Protocol switch pending: heartbeat3 was removed from cluster.toml. This node will " +
+      "switch to hb's native protocol";
+    if (state !== "alive") return `${what} once ${name} is online and has loaded the same file`;
+    if (hb === null) return `${what} once ${name} also runs hb`;
+    return `${what} once ${name} has loaded the same file and no resource is moving. Run there: ` +
+      "systemctl reload hb";
   }
 
   handOver(generation: number, now: Instant): readonly Effect[] {

@@ -73,8 +73,8 @@ function setFact<Names extends readonly [...string[], string]>(
     Object.entries(changed).filter(([key]) => FACTS.some((fact) => fact.namesIn(key) !== null)),
   );
   return bytes <= FACT_BYTES ? ok(changed) : refuse(
-    `What is kept for good of nodes and the cluster has at most ${FACT_BYTES} bytes, names that ` +
-      `were taken back among them; with this there would be ${bytes}`,
+    `Permanent attributes and cluster properties are limited to ${FACT_BYTES} bytes, ` +
+      `including deleted names; this change would need ${bytes}`,
   );
 }
 
@@ -88,15 +88,16 @@ const UNKEPT = /[\0-\x08\v\f\x0e-\x1f\ufffe\uffff\p{Cs}]/u;
 /** Null: both can be kept and told. Other text in a value is kept as it is, and shown printable. */
 export function problemOfAttribute(name: string, value: string | null): string | null {
   if (!NAME.test(name) || name.length > LONGEST_NAME || isWordOfObjects(name)) {
-    return `An attribute's name has 1 to ${LONGEST_NAME} characters, no blanks or control ` +
-      "characters among them, and is no word of JavaScript's";
+    return `An attribute name must have 1 to ${LONGEST_NAME} characters, without spaces or ` +
+      "control characters, and must not be a reserved name such as __proto__";
   }
   if (value === null) return null;
   if (value.length > LONGEST_TEXT) {
-    return `An attribute's value has at most ${LONGEST_TEXT} characters; ` +
-      `${name} would have ${value.length}`;
+    return `An attribute value is limited to ${LONGEST_TEXT} characters; ${name} would have ` +
+      `${value.length}`;
   }
   return UNKEPT.test(value)
-    ? `An attribute's value has no control characters but line ends and tabs; ${name} would`
+    ? `The value of attribute ${name} must not contain control characters other than ` +
+      "newlines and tabs"
     : null;
 }

@@ -102,38 +102,38 @@ export const KINDS = {
     "move/UNIT",
     PLACE,
     (text, unit) =>
-      text === null ? null : `${unit} is to move ${text === ANY ? "elsewhere" : `to ${text}`}`,
+      text === null ? null : `move ${unit} ${text === ANY ? "elsewhere" : `to ${text}`}`,
   ),
   cleanup: new SettingKind<[ResourceId | Any, NodeName | Any], string>(
     "cleanup/RESOURCE/NODE",
     TEXT,
     (_text, resource, node) => {
       const what = resource === ANY ? "everything" : resource;
-      return `clean-up of ${what} on ${node === ANY ? "every node" : node}`;
+      return `cleanup of ${what} on ${node === ANY ? "every node" : node}`;
     },
   ),
   target: new SettingKind<[string], "started" | "stopped">(
     "target/NAME",
     oneOf(TARGET_ROLE.options),
-    (text, name) => `${name} ${text === null ? "may run again" : `is to be ${text}`}`,
+    (text, name) => `${name} ${text === null ? "is enabled" : `has target role ${text}`}`,
   ),
   managed: new SettingKind<[string], boolean>(
     "managed/NAME",
     FLAG,
-    (text, name) => `${name} is ${text === "off" ? "not managed" : "managed"}`,
+    (text, name) => `${name} is ${text === "off" ? "unmanaged" : "managed"}`,
   ),
   /** The value: where it was, and is to be again. */
   restart: new SettingKind<[string], NodeName | Any>(
     "restart/NAME",
     PLACE,
-    (text, name) => text === null ? null : `${name} is to restart`,
+    (text, name) => text === null ? null : `restart ${name}`,
   ),
   maintenance: new SettingKind<[], boolean>(
     "maintenance",
     FLAG,
     (text) =>
       text === null
-        ? "maintenance of the cluster is as configured"
+        ? "cluster maintenance mode follows cluster.toml"
         : `the cluster is ${text === "on" ? "" : "not "}in maintenance`,
   ),
   nodeMaintenance: new SettingKind<[NodeName], boolean>(
@@ -149,20 +149,20 @@ export const KINDS = {
       const lifetime = text === null ? null : LIFETIME.read(text);
       if (lifetime === null) return null;
       return lifetime === "over"
-        ? `the time set for ${wishInWords(key)} is over`
-        : `${wishInWords(key)} is to end after ${formatMillis(lifetime.length)}`;
+        ? `${wishInWords(key)} has expired`
+        : `${wishInWords(key)} expires after ${formatMillis(lifetime.length)}`;
     },
   ),
   fence: new SettingKind<[NodeName], readonly [FenceAction, number]>(
     "fence/NODE",
     askedIn(oneOf(FENCE_ACTION.options)),
-    (text, node) => text === null ? null : `${node} is to be fenced (${text.split(" ")[0]})`,
+    (text, node) => text === null ? null : `fence ${node} (${text.split(" ")[0]})`,
   ),
   /** The value: the life of the node that is over, by an operator's word. */
   confirmed: new SettingKind<[NodeName], readonly [number, number]>(
     "confirmed/NODE",
     askedIn(LIFE),
-    (text, node) => text === null ? null : `${node} is said to be off`,
+    (text, node) => text === null ? null : `${node} is confirmed powered off`,
   ),
   /** See `exemptions.ts`. */
   exemption: new SettingKind<[NodeName, string], string>("exemption/NODE/PART", TEXT, () => null),
@@ -223,5 +223,5 @@ export function describeSetting(key: string, text: string | null): string | null
     const said = kind.describe(key, text);
     if (said !== undefined) return said;
   }
-  return `${key}, which only a later hb knows, is ${text ?? "not set"}`;
+  return `${key} (a setting of a newer hb version) is ${text ?? "not set"}`;
 }

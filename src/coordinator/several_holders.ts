@@ -52,11 +52,11 @@ export function keepOne(unit: Unit, holders: readonly Holder[]): Kept {
   const rule = first.inStandby !== second.inStandby
     ? `${second.node} is in standby`
     : first.started !== second.started
-    ? "more of it runs there"
+    ? "it runs more of the group's resources"
     : first.cutOff !== second.cutOff
-    ? `${second.node} had been cut off`
+    ? `${second.node} was disconnected`
     : first.heldFor !== second.heldFor
-    ? "it has held it longer"
+    ? "it has been active longer"
     : "it comes first in the configuration";
   return { node: first.node, rule, together };
 }

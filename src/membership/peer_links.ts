@@ -89,7 +89,7 @@ export class PeerLinks {
       if (!record.up || record.heardAt === null) continue;
       if (now < later(record.heardAt, deadtime)) continue;
       record.up = false;
-      events.push({ kind: "link", link, node, up: false, why: "silent for deadtime" });
+      events.push({ kind: "link", link, node, up: false, why: "no heartbeat within deadtime" });
     }
     return events;
   }

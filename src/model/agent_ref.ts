@@ -39,7 +39,7 @@ export function parseAgentRef(text: string): Result<AgentRef, string> {
     case "hb":
       return rest.length === 1 && rest[0] === "vip"
         ? ok({ class: "hb", type: "vip" })
-        : refuse("built-in agents are hb:vip");
+        : refuse("the only built-in agent is hb:vip");
     case "ocf": {
       const [provider = "", type = ""] = rest;
       return rest.length === 2 && FILE_NAME.test(provider) && FILE_NAME.test(type)
@@ -66,7 +66,7 @@ export function parseAgentRef(text: string): Result<AgentRef, string> {
     }
     default:
       return refuse(
-        `an agent begins with one of ${AGENT_CLASSES.map((name) => `${name}:`).join(" ")}`,
+        `an agent name must begin with one of ${AGENT_CLASSES.map((name) => `${name}:`).join(" ")}`,
       );
   }
 }

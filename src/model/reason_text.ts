@@ -8,35 +8,34 @@ export const reasonText = (reason: Reason): string =>
 const WORDS: {
   readonly [Kind in Reason["kind"]]: (reason: Extract<Reason, { kind: Kind }>) => string;
 } = {
-  silent: () => "it has fallen silent",
-  unheard: () => "it has not been heard since this node started",
-  leftRunning: ({ resource }) => `it has left and could not stop ${resource}`,
-  notFencedYet: () => "it is silent, and has not been fenced yet",
+  silent: () => "it stopped sending heartbeats",
+  unheard: () => "no heartbeat has arrived from it since this node started",
+  leftRunning: ({ resource }) => `it left the cluster after failing to stop ${resource}`,
+  notFencedYet: () => "it is unreachable and has not been fenced yet",
   quorumLost: () => 'this partition has lost quorum (no_quorum = "fence")',
   notStoppedThere: ({ resource }) => `${resource} could not be stopped there`,
   failedThere: ({ resource }) => `${resource} failed there (on_fail = "fence")`,
   told: ({ text }) => text,
-  operation: ({ resource, node }) => `waits for an operation of ${resource} on ${node}`,
-  unknown: ({ resource, node }) => `it is not known yet whether ${resource} runs on ${node}`,
+  operation: ({ resource, node }) => `an operation of ${resource} is still in progress on ${node}`,
+  unknown: ({ resource, node }) => `the state of ${resource} on ${node} is not known yet`,
   notConfigured: ({ resource, node }) =>
     `${node} has not probed ${resource} because its cluster.toml does not define it. ` +
     `Copy the file to ${node} and run there: systemctl reload hb`,
   unclean: ({ node, because, problem }) => {
-    const failed = problem === null ? "" : `, which has failed so far: ${problem}`;
+    const failed = problem === null ? "" : `, but fencing has failed so far: ${problem}`;
     const why = because === null ? "it is unclean" : reasonText(because);
-    return `${node} is to be fenced first (${why})${failed}`;
+    return `${node} must be fenced first (${why})${failed}`;
   },
   undoneNext: ({ resource, done }) => `${resource} would have to be ${done} again`,
   outOfReach: ({ resource, node }) =>
-    `${resource} runs on ${node}, which cannot be told to stop it now`,
+    `${resource} runs on ${node}, which cannot receive a stop request now`,
   leftFailed: ({ resource, node }) =>
-    `${resource} has failed on ${node} and is left as it is (on_fail = "block")${
-      cleanup(resource)
-    }`,
+    `${resource} failed on ${node} and automatic recovery is disabled (on_fail = ` +
+    `"block")${cleanup(resource)}`,
   notStopped: ({ resource, node }) =>
     `${resource} could not be stopped on ${node}${cleanup(resource)}`,
-  before: ({ action }) => `waits for an operation before ${action}`,
-  stopAll: () => "everything is to be stopped (stop_all_resources)",
+  before: ({ action }) => `another operation must finish before ${action}`,
+  stopAll: () => "all resources are disabled (stop_all_resources)",
   nowhere: ({ what, objections }) =>
     `${what} cannot run anywhere: ${objections.map(reasonText).join("; ")}`,
   unrunnable: ({ resource, role, node, because }) =>
@@ -44,8 +43,8 @@ const WORDS: {
   waitsUntil: ({ resource, role }) => `it waits until ${resource} is ${role}`,
   alone: ({ resource, without, node }) => `${resource} waits until ${without} runs on ${node}`,
   together: ({ resource, with: other, node }) =>
-    `${resource} waits until ${other} has left ${node}`,
-  needed: ({ by, node, resource }) => `${by} still runs on ${node}, and needs ${resource}`,
+    `${resource} waits until ${other} has stopped on ${node}`,
+  needed: ({ by, node, resource }) => `${by} still runs on ${node} and depends on ${resource}`,
   active: ({ resource, node }) => `${resource} is still active on ${node}`,
   cycle: ({ unit, retryAfter }) =>
     `scheduling cycle: the actions for ${unit} undo each other, so hb pauses them for ${
@@ -55,61 +54,63 @@ const WORDS: {
     `unsafe action withheld: ${action} conflicts with a possible instance on ${node}. ` +
     "This is a bug in hb; collect the details with: hb report",
   standing: ({ node, standing }) => `${node} ${STANDINGS[standing]}`,
-  otherConfig: ({ node }) => `${node} has another configuration`,
+  otherConfig: ({ node }) => `${node} has a different configuration`,
   failures: ({ resource, node, count, threshold }) =>
-    `${resource} failed ${count} of ${threshold} times on ${node}`,
+    `${resource} reached its migration threshold on ${node} (fail count ${count}, ` +
+    `threshold ${threshold})`,
   cannotRun: ({ resource, node, last, said }) => {
-    const how = last === null ? "failed" : `${last.action} ended with "${last.meaning}"`;
+    const how = last === null ? "failed" : `${last.action} returned "${last.meaning}"`;
     return `${resource} cannot run on ${node}: ${how}${said === "" ? "" : ` (${said})`}`;
   },
-  constraint: ({ resource, node, name }) => `${resource} may not run on ${node} (${name})`,
+  constraint: ({ resource, node, name }) => `${resource} is banned from ${node} (${name})`,
   noQuorum: ({ policy }) => `this partition has no quorum (no_quorum = ${policy})`,
-  bestToPromote: ({ of }) => `it is the best of ${of} to be promoted`,
-  otherPromoted: ({ of }) => `another of ${of} is to be promoted`,
+  bestToPromote: ({ of }) => `it is the best promotion candidate of ${of}`,
+  otherPromoted: ({ of }) => `another instance of ${of} will be promoted`,
   notice: ({ when, operation, of }) => `${when}-${operation} of ${of}`,
-  reload: ({ resource }) => `parameters of ${resource} have changed that it can load anew`,
-  migration: ({ to }) => `it moves to ${to} without a stop`,
+  reload: ({ resource }) => `reloadable parameters of ${resource} have changed`,
+  migration: ({ to }) => `it live-migrates to ${to}`,
   removed: () => "it is no longer in the configuration",
-  tooMany: ({ of }) => `there are more of ${of} than there may be`,
-  kept: ({ by }) => `${by} keeps it after both had it`,
-  wasDoubled: () => "another node held the address too",
+  tooMany: ({ of }) => `${of} has more instances than allowed`,
+  kept: ({ by }) => `${by} keeps it after a split brain`,
+  wasDoubled: () => "the virtual IP was also active on another node",
   failed: ({ resource, node, meaning }) => `${resource} failed on ${node} (${meaning})`,
-  notRunning: ({ resource, node }) => `${resource} does not run on ${node}`,
+  notRunning: ({ resource, node }) => `${resource} is not running on ${node}`,
   redefined: ({ resource }) => `the definition of ${resource} has changed`,
-  dependencyRestarts: () => "what it depends on restarts",
-  instance: ({ unit, node }) => `an instance of ${unit} is to run on ${node}`,
+  dependencyRestarts: () => "a resource that it depends on is restarting",
+  instance: ({ unit, node }) => `an instance of ${unit} is assigned to ${node}`,
   runsNowhere: ({ prefers }) =>
-    `it runs nowhere${prefers === null ? "" : ` and prefers ${prefers}`}`,
-  operator: ({ does, what }) => `an operator ${does} ${what}`,
-  needs: ({ what }) => `it needs ${what}, which is to be stopped`,
-  targetRole: () => "it is to be stopped (target_role)",
-  noPlace: () => "it must not run anywhere",
+    `it is not running anywhere${prefers === null ? "" : ` and prefers ${prefers}`}`,
+  operator: ({ does, what }) =>
+    `an administrator ${does === "restarts" ? "is restarting" : "stopped"} ${what}`,
+  needs: ({ what }) => `it depends on ${what}, which is disabled`,
+  targetRole: () => "it is disabled (target_role)",
+  noPlace: () => "no node is allowed to run it",
   moreReach: ({ node, than }) => `${node} reaches more ping nodes than ${than}`,
-  placed: ({ node }) => `it is to run on ${node}`,
-  plan: () => "the plan needs it",
+  placed: ({ node }) => `it is assigned to ${node}`,
+  plan: () => "the transition requires it",
   started: () => "this node has just started",
-  starting: () => "this node waits for the others",
-  releasing: () => "this node releases its resources first",
-  standingDown: () => "this node has stood down",
-  twin: () => "another host has the name of this node",
-  oldClaim: ({ node }) => `this node waits for ${node} to renew its epoch`,
-  awaitsClaim: ({ node }) => `this node waits for ${node} to coordinate`,
+  starting: () => "this node is waiting for its peers",
+  releasing: () => "this node must stop its resources first",
+  standingDown: () => "this node has stepped down as DC",
+  twin: () => "another host uses this node's name",
+  oldClaim: ({ node }) => `this node is waiting for ${node} to start a new epoch`,
+  awaitsClaim: ({ node }) => `this node is waiting for ${node} to become DC`,
   stranger: ({ follower, coordinator }) =>
-    `${follower} follows ${coordinator}, who is not heard here`,
-  apart: ({ because }) => `nobody coordinates here: ${reasonText(because)}`,
+    `${follower} uses ${coordinator} as its DC, which this node cannot reach`,
+  apart: ({ because }) => `this partition has no DC: ${reasonText(because)}`,
 };
 
 const cleanup = (resource: string): string =>
-  `; look at it there, then run: hb cleanup ${resource}`;
+  `; fix the resource on that node, then run: hb cleanup ${resource}`;
 
 const STANDINGS = {
   standby: "is in standby",
-  leaving: "is leaving",
+  leaving: "is shutting down",
   maintenance: "is in maintenance",
   witness: "is a witness",
   joining: "has not joined",
-  silent: "is not heard",
-  left: "has left",
+  silent: "is unreachable",
+  left: "has left the cluster",
   unclean: "is unclean",
   offline: "is offline",
 } as const;

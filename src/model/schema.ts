@@ -73,7 +73,7 @@ const finite = v.pipe(v.number(), v.finite());
 export const SAVED: Strictness = {
   // The other nodes are told such names, and use them as keys.
   name: <Name extends string>() =>
-    typed<Name>(v.pipe(NAME, v.check((name) => !isWordOfObjects(name), "a word of JavaScript's"))),
+    typed<Name>(v.pipe(NAME, v.check((name) => !isWordOfObjects(name), "a reserved name"))),
   sentence: v.pipe(v.string(), v.transform((whole) => clip(whole, LONGEST_REASON))),
   number: finite,
   duration: v.pipe(finite, v.minValue(0)),

@@ -72,7 +72,7 @@ export function explainExcess(settings: Settings): string | null {
   const bytes = jsonBytes(settings);
   return bytes <= SETTINGS_BYTES
     ? null
-    : `all that operators and agents have set takes ${bytes} bytes, and at most ${SETTINGS_BYTES} are kept`;
+    : `runtime settings would use ${bytes} bytes; the limit is ${SETTINGS_BYTES}`;
 }
 
 /** Of what was saved all that can be kept and told to others: the latest first. */

@@ -28,27 +28,31 @@ export function acceptFile(
   seconds: number,
 ): Result<Settings, string> {
   if (text.length > LONGEST_FILE) {
-    return refuse(`it has ${text.length} characters, and at most ${LONGEST_FILE} can be given`);
+    return refuse(`the file has ${text.length} characters; the limit is ${LONGEST_FILE}`);
   }
   const parsed = parseConfig(text, "the file").config;
-  const problem = parsed === null ? "it has errors: see hb check" : problemOf(config, parsed);
+  const problem = parsed === null
+    ? "the file has errors; run: hb check"
+    : problemOf(config, parsed);
   if (problem !== null) return refuse(problem);
   const { quorum, nodes } = snapshot();
   if (!quorum.held) {
     return refuse(
-      "the nodes that are here have no quorum, and others may go on by what is in force: change " +
-        "cluster.toml on each host, then run: systemctl reload hb",
+      "this partition has no quorum, and other nodes may still use the active " +
+        "configuration. Edit cluster.toml on each host, then run: systemctl reload hb",
     );
   }
   const file = givenOf(text, keys);
   if (kind === "giveFile") return ok(giveFile(settings, file, self, seconds));
   const given = viewGiven(settings);
-  if (given?.digest !== file.digest) return refuse("another file was given to the nodes meanwhile");
+  if (given?.digest !== file.digest) {
+    return refuse("another file was sent to the nodes in the meantime");
+  }
   const here = nodes.filter(({ because }) => because === "self" || because === "heard");
   const problems = here.flatMap(({ name }) => {
     const said = given.verdicts.find(({ node }) => node === name);
-    if (said === undefined) return [`${name} has not looked at it yet`];
-    return said.word === "cannot" ? [`${name} cannot take it: ${said.why}`] : [];
+    if (said === undefined) return [`${name} has not validated the file yet`];
+    return said.word === "cannot" ? [`${name} rejected the file: ${said.why}`] : [];
   });
   if (problems.length > 0) return refuse(problems.join("; "));
   return ok(applyFile(settings, file.digest, self, seconds));

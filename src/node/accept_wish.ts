@@ -42,7 +42,7 @@ export function acceptWish(
     const key = maintenanceKey(request.node);
     const { lasts = null } = request;
     if (lasts !== null && (set[key]?.value ?? null) === null) {
-      return refuse("the end has no use: cluster.toml says maintenance_mode = true");
+      return refuse("a time limit has no effect because cluster.toml sets maintenance_mode = true");
     }
     return ok(limitWish(set, key, lasts, view.self, seconds));
   }
@@ -96,7 +96,7 @@ function started(part: Part, view: WishView): Result<readonly Wish[], string> {
   const stopped = part.around.findLast((outer) => metaIn(outer, view).targetRole === "stopped");
   if (stopped !== undefined) {
     return refuse(
-      `it belongs to ${stopped.name}, which is to be stopped; run: hb start ${stopped.name}`,
+      `it belongs to ${stopped.name}, which is disabled; run: hb start ${stopped.name}`,
     );
   }
   return ok(
@@ -112,7 +112,7 @@ function managed(part: Part, view: WishView): Result<readonly Wish[], string> {
   const unmanaged = part.around.findLast((outer) => metaIn(outer, view).managed === false);
   if (unmanaged !== undefined) {
     return refuse(
-      `it belongs to ${unmanaged.name}, which is not managed; run: hb manage ${unmanaged.name}`,
+      `it belongs to ${unmanaged.name}, which is unmanaged; run: hb manage ${unmanaged.name}`,
     );
   }
   return ok(
@@ -127,11 +127,11 @@ function managed(part: Part, view: WishView): Result<readonly Wish[], string> {
 function restart(part: Part, view: WishView): Result<readonly Wish[], string> {
   const { name } = part;
   const { targetRole, managed, maintenance } = metaIn(part, view);
-  if (targetRole === "stopped") return refuse(`it is to be stopped; run: hb start ${name}`);
-  if (managed === false) return refuse(`it is not managed; first run: hb manage ${name}`);
+  if (targetRole === "stopped") return refuse(`it is disabled; run: hb start ${name}`);
+  if (managed === false) return refuse(`it is unmanaged; first run: hb manage ${name}`);
   const all = wishesIn(view.settings).maintenance ?? view.config.options.maintenanceMode;
   if (all) return refuse("the cluster is in maintenance; first run: hb maintenance off");
-  if (maintenance === true) return refuse("it is in maintenance, by cluster.toml");
+  if (maintenance === true) return refuse("cluster.toml puts it in maintenance mode");
   const node = placesOf(part, view.snapshot()).find((one) => isInMaintenance(view.settings, one));
   if (node !== undefined) {
     return refuse(

@@ -80,13 +80,14 @@ export class Attributes {
     if ((own(known, name) ?? null) === value) return null;
     const write = { serial: this.#serial + 1, name, value };
     const excess = excessOf(known, write);
-    if (excess !== null) return `Cannot keep attribute ${name} of ${node}: ${excess}`;
+    if (excess !== null) return `Cannot store attribute ${name} of ${node}: ${excess}`;
     const others = this.pendingFor(node).filter((pending) => pending.name !== name);
     const pending = [...others, write];
     const isTooMuch = pending.length > 2 * MOST_ATTRIBUTES ||
       jsonBytes(pending) > 2 * ATTRIBUTE_BYTES;
     if (node !== this.self && isTooMuch) {
-      return `Cannot tell ${node} more now: it has not taken what was said of it before; try again`;
+      return `Too many pending attribute updates: ${node} has not acknowledged the earlier ones; ` +
+        "try again";
     }
     this.#serial += 1;
     if (node === this.self) this.#own = changed(known, write);
@@ -164,10 +165,11 @@ function excessOf(values: AttributeValues, write: AttributeWrite): string | null
   if (write.value === null) return null;
   const after = changed(values, write);
   if (Object.keys(after).length > MOST_ATTRIBUTES) {
-    return `a node has at most ${MOST_ATTRIBUTES} attributes`;
+    return `a node is limited to ${MOST_ATTRIBUTES} attributes`;
   }
   const [bytes, before] = [jsonBytes(after), jsonBytes(values)];
   return bytes <= ATTRIBUTE_BYTES || bytes < before
     ? null
-    : `all attributes of a node have at most ${ATTRIBUTE_BYTES} bytes, and with it there are ${bytes}`;
+    : `the attributes of a node are limited to ${ATTRIBUTE_BYTES} bytes; this change would ` +
+      `need ${bytes}`;
 }

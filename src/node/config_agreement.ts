@@ -39,7 +39,7 @@ export function awaitedBy(agreement: Agreement, now: Instant): readonly Awaited[
   const { membership, leadership } = agreement;
   if (leadership.coordinating === null) {
     const isAlone = leadership.coordinator === null;
-    return isAlone ? [{ node: null, why: "nobody coordinates here" }] : [];
+    return isAlone ? [{ node: null, why: "this partition has no DC" }] : [];
   }
   const { self } = agreement;
   const awaited = [self, ...membership.names].flatMap((node): readonly Awaited[] => {
@@ -49,10 +49,14 @@ export function awaitedBy(agreement: Agreement, now: Instant): readonly Awaited[
   });
   if (awaited.length > 0) return awaited;
   if (!hasMajority(agreement, now)) {
-    return [{ node: null, why: "the nodes that are there are no majority of it" }];
+    return [{ node: null, why: "the online nodes are not a majority under the new configuration" }];
   }
   return mayDivide(agreement)
-    ? [{ node: null, why: "those that are gone and the arbiter may go on without it: start them" }]
+    ? [{
+      node: null,
+      why: "the offline nodes and the arbiter could form a quorum under the old configuration. " +
+        "Start those nodes",
+    }]
     : [];
 }
 
@@ -67,18 +71,20 @@ function obstacleOf(
   const stays = next.nodes.some((node) => node.name === name);
   const peer = membership.peer(name);
   if (peer.kind === "alive") {
-    if (!stays) return "it is to be taken out and hb runs there: systemctl stop hb there";
+    if (!stays) return "the node is being removed but still runs hb. Run there: systemctl stop hb";
     const said = peer.keepalive?.terms ?? null;
     return said !== null && agrees(said)
       ? null
-      : "it has not read the new configuration: systemctl reload hb there";
+      : "the node has not loaded the new configuration. Run there: systemctl reload hb";
   }
   if (isNew(peer)) return null;
-  if (!leadership.isGone(name)) return "it is not known yet whether it is gone";
+  if (!leadership.isGone(name)) return "the node is not confirmed offline yet";
   if (stays) return null;
   const standing = leadership.coordinating?.last?.input.nodes.find((node) => node.name === name)
     ?.standing;
-  return standing === "offline" ? null : "it is to be taken out, and what runs there is not known";
+  return standing === "offline"
+    ? null
+    : "the node is being removed, but the state of its resources is unknown";
 }
 
 /**
@@ -95,7 +101,7 @@ function obstacleToWitness(
   const isIdle = resources && Object.values(resources).every(({ state }) => state === "stopped");
   return isIdle && !coordinating?.isBusy(name)
     ? null
-    : `it is to be a witness and may run something: hb standby ${name}`;
+    : `the node is becoming a witness but may still run resources. Run: hb standby ${name}`;
 }
 
 /**

@@ -182,7 +182,7 @@ function needsFrom(
     ...wishes.map(({ node, action }) => ({
       node,
       action,
-      because: "an operator asked for it",
+      because: "an administrator requested it",
       delay: 0,
       byOperator: true,
     })),

@@ -125,8 +125,8 @@ export class Lifecycle {
     const why = this.membership.isolation.needsPeer
       ? "this node lost contact with its peer and all ping nodes"
       : isPair(config)
-      ? "the other node does not hear this one and is about to take over"
-      : "too few nodes hear this one for a quorum";
+      ? "the peer is not receiving this node's heartbeats and is about to take over"
+      : "too few nodes acknowledge this node's heartbeats to keep quorum";
     // Pacemaker: no-quorum-policy=suicide. The release is for a panic command that spares the host.
     if (config.noQuorum === "fence") this.#panic = why;
     return this.#release(why, false, keeps, now);

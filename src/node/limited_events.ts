@@ -18,9 +18,9 @@ const TOLD_EVERY: Millis = 60_000;
 
 /** Datagrams that two configurations or two keys files explain. */
 const DIFFERENT_FILES = {
-  unknownKey: "are signed with a key that this node does not have: make the keys file the same",
-  badSignature: "are signed with another secret than this node's: make the keys file the same",
-  unknownNode: "come from a node that its file does not name: make cluster.toml the same",
+  unknownKey: "are signed with an unknown key. Use the same keys file",
+  badSignature: "have an invalid signature. Use the same keys file",
+  unknownNode: "come from a node that is not configured. Use the same cluster.toml",
 } satisfies Partial<Record<Junk, string>>;
 
 /** When an event was last told for each key. */
@@ -70,7 +70,7 @@ export class JunkLog {
       const found = own<string>(DIFFERENT_FILES, junk);
       if (found === undefined || since(at, now) >= patience) return [];
       return [
-        `Datagrams on ${link} are refused, which may be those of a node that is not heard: they ` +
+        `Packets rejected on ${link}, possibly from a node that appears offline: they ` +
         `${found} on all nodes`,
       ];
     });

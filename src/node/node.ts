@@ -215,7 +215,10 @@ export class Node {
     for (const part of [codec, membership, attributes, persistence, leadership]) {
       part.begin(generation);
     }
-    this.#tell({ kind: "putBack" }, ...startOver("this host was put back", this.#parts, now));
+    this.#tell(
+      { kind: "putBack" },
+      ...startOver("a snapshot rollback or cloned VM was detected", this.#parts, now),
+    );
   }
 
   #read(received: Received, now: Instant): void {

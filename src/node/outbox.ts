@@ -199,7 +199,7 @@ export class Outbox {
     const sent = this.#trySend(message, to, now) ??
       this.#trySend({ ...message, report: withoutHistories(report) }, to, now);
     this.#tooLong = sent === null
-      ? `it is too long for any message, with ${Object.keys(resources).length} resources`
+      ? `the report for ${Object.keys(resources).length} resources exceeds the message size limit`
       : null;
     return sent ?? [];
   }

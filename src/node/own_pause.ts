@@ -28,7 +28,7 @@ export function noticePause(node: Woken, now: Instant): readonly Event[] {
   safeguards.discountPause(late, now);
   const length = silentFor(node, now);
   if (length === null) return [];
-  const why = `this node did not run for ${Math.round(length)} ms`;
+  const why = `this node stalled for ${Math.round(length)} ms`;
   return [{ kind: "paused", length }, ...startOver(why, node, now)];
 }
 

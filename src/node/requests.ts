@@ -92,7 +92,7 @@ function accept(
   const accepted = acceptOne(request, view, wall);
   if (!accepted.ok || accepted.value === view.settings) return accepted;
   const excess = explainExcess(accepted.value);
-  return excess === null ? accepted : refuse(`Cannot keep one more: ${excess}`);
+  return excess === null ? accepted : refuse(`Cannot store the setting: ${excess}`);
 }
 
 function acceptOne(
@@ -198,14 +198,14 @@ function acceptMove(
 /** Why the unit can move to no node at all; null: it can move. */
 function whyImmovable({ name, clone }: Unit, { snapshot }: RequestView): string | null {
   if (clone !== null && clone.meta.promotable !== true) {
-    return "it is a clone, with an instance on every node that may have one: there is nothing " +
-      "to move; to free a node of it, run: hb standby NODE";
+    return "it is a clone and already runs on every eligible node. To stop it on one node, run: " +
+      "hb standby NODE";
   }
   const { units, maintenance } = snapshot();
   const seen = units.find((each) => each.name === name);
   if (maintenance) return "the cluster is in maintenance; first run: hb maintenance off";
-  if (seen?.targetRole === "stopped") return `it is to be stopped; first run: hb start ${name}`;
-  if (seen?.managed === false) return `it is not managed; first run: hb manage ${name}`;
+  if (seen?.targetRole === "stopped") return `it is disabled; first run: hb start ${name}`;
+  if (seen?.managed === false) return `it is unmanaged; first run: hb manage ${name}`;
   return null;
 }
 
@@ -217,7 +217,7 @@ function badTarget(
 ): string | null {
   const node = view.snapshot().nodes.find(({ name }) => name === to);
   if (node === undefined) return `there is no node ${to}; the nodes are ${nodesOf(view)}`;
-  if (holder === to) return `it runs on ${to} already`;
+  if (holder === to) return `it already runs on ${to}`;
   if (node.standing === "standby") return `${to} is in standby; first run: hb online ${to}`;
   if (node.standing === "maintenance") {
     return `${to} is in maintenance; first run: hb maintenance off ${to}`;
@@ -237,7 +237,7 @@ function failedTooOften({ name }: Unit, to: NodeName, { snapshot }: RequestView)
       return `${id} has failed on ${to} ${count(failcount)}; first run: ${remedy}`;
     }
     const why = lastFailure?.reason || lastFailure?.meaning || "it has failed too often";
-    return `${id} cannot run on ${to} (${why}); mend that, then run: ${remedy}`;
+    return `${id} cannot run on ${to} (${why}); fix the cause, then run: ${remedy}`;
   }
   return null;
 }
@@ -251,8 +251,8 @@ function movesBackAtOnce(unit: Unit, to: NodeName, view: RequestView): string | 
     view.snapshot().nodes.some((node) => node.name === name && node.standing === "online");
   const preferred = unit.prefer.find(online);
   if (preferred === undefined || preferred === to) return null;
-  return `auto_failback = true would bring it straight back to ${preferred}, which it prefers; ` +
-    `set auto_failback = false, or run: hb standby ${preferred}`;
+  return "auto_failback = true would immediately move it back to its preferred node, " +
+    `${preferred}; set auto_failback = false, or run: hb standby ${preferred}`;
 }
 
 function nowhereElse(unit: Unit, holder: NodeName | null, view: RequestView): string | null {
@@ -292,7 +292,9 @@ const nodesOf = ({ config }: RequestView): string =>
 function unknownName(name: string, { config }: RequestView): string {
   const names = [...partsOf(config).keys()];
   const meant = nearest(name, names);
-  const question = meant === null ? `there are ${names.join(", ")}` : `did you mean ${meant}?`;
+  const question = meant === null
+    ? `the configured names are ${names.join(", ")}`
+    : `did you mean ${meant}?`;
   return `There is no resource, group or clone ${name}; ${question}`;
 }
 
@@ -309,8 +311,8 @@ function acceptFence(
   // A later coordinator would carry it out when the operator does not expect it any more.
   if (view.snapshot().coordinator === null) {
     return refuse(
-      `nobody coordinates here, so nobody would carry it out: switch ${node} off by hand, or ask ` +
-        "where there is a quorum",
+      `this partition has no DC to perform fencing. Power off ${node} manually, or run the ` +
+        "command on a node that has quorum",
     );
   }
   return ok(askFence(view.settings, { node, action }, askerIn(view), seconds));
@@ -323,7 +325,7 @@ function acceptConfirmation(
   seconds: number,
 ): Result<Settings, string> {
   if (view.leadership.isHeard(node)) {
-    return refuse(`${node} is not off: it is heard at this moment`);
+    return refuse(`${node} is not powered off: it is still sending heartbeats`);
   }
   const generation = view.leadership.generationOf(node);
   return ok(confirmOff(view.settings, { node, generation }, askerIn(view), seconds));

@@ -289,7 +289,7 @@ function viewFencing(sources: SnapshotSources): FencingView {
         .map(({ node, action }) => ({
           node,
           action,
-          because: "an operator asked for it",
+          because: "an administrator requested it",
           problem: null,
         })),
     ],
@@ -327,7 +327,7 @@ function warningsOf(
   const isMissing = membership.names.some((name) => membership.peer(name).kind !== "alive");
   const remarks = [...resources].flatMap(([node, reports]) =>
     Object.entries(reports).flatMap(([id, { remark }]) =>
-      remark === null ? [] : [`${id} on ${node}: ${remark}`]
+      remark === null ? [] : [`Resource warning: ${id} on ${node}: ${remark}`]
     )
   );
   return [

@@ -41,7 +41,7 @@ export class Wishes {
     this.carriedOut = carriedOut;
     this.settings = keepable(saved);
     const left = Object.keys(saved).length - Object.keys(this.settings).length;
-    const why = left === 0 ? null : `${left} of those that were saved are too long or too many`;
+    const why = left === 0 ? null : `${left} of the saved settings exceed the size limits`;
     this.leftOut = this.#oversize.note(self, why, now);
   }
 

@@ -40,7 +40,7 @@ export function mailOf({ kind, facts, text }: Told, to: readonly string[]): stri
     ...rsc === undefined ? [] : [`Resource:  ${printable(rsc)}`],
     `When:      ${timestamp}`,
     "",
-    "To look further, on any node:",
+    "For details, run on any node:",
     "",
     `    ${LOOK[kind]}`,
     "    hb history",

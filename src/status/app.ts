@@ -54,7 +54,7 @@ export function statusApp(
     const allowed = writable.includes(path) ? "POST, OPTIONS" : READABLE;
     if (method === "OPTIONS") return signed(context.body(null, 204, { allow: allowed }), document);
     if (!allowed.split(", ").includes(method)) {
-      const refusal = `Cannot answer ${method} ${path}: only ${allowed} are answered here`;
+      const refusal = `Method not allowed: ${method} ${path}. Allowed methods: ${allowed}`;
       return signed(answerText(context, refusal, 405, { allow: allowed }), document);
     }
     await next();
@@ -72,13 +72,13 @@ export function statusApp(
   app.onError((error, context) =>
     answerText(
       context,
-      [`Cannot answer: hb has a bug: ${describeBug(error)}; please report it`],
+      [`Internal error: ${describeBug(error)}. This is a bug in hb; please report it`],
       500,
     )
   );
   app.notFound((context) => {
     const paths = [...new Set(app.routes.map(({ path }) => path))].filter((path) => path !== "/*");
-    const why = `Cannot find ${context.req.path}: there is ${paths.join(" ")}`;
+    const why = `Not found: ${context.req.path}. Available paths: ${paths.join(" ")}`;
     return answerText(context, [why, signature(context.var.document)], 404);
   });
   return app;
@@ -145,7 +145,7 @@ function addProbes(app: StatusApp): void {
       const unit = unitNamed(document.snapshot, name);
       if (unit !== undefined) return answer(context, probe(document, unit));
       const known = document.snapshot.units.map((one) => one.name).join(" ");
-      const why = `Cannot find group or resource ${name}: there is ${known}`;
+      const why = `Unknown group or resource: ${name}. Configured names: ${known}`;
       return answerText(context, [why, signature(document)], 404);
     });
   }
@@ -192,7 +192,7 @@ const madeOf = ({ madeAt, madeBy }: StatusDocument): Made => ({
 /** The last line of every text: when it was made, and by which node. */
 function signature(document: StatusDocument): string {
   const { at, by } = madeOf(document);
-  return `made ${at} by ${by}`;
+  return `generated ${at} by ${by}`;
 }
 
 /** Headers of every answer: when it was made, and what browsers and caches may not do with it. */

@@ -68,7 +68,7 @@ const ofNamed = (ask: (name: string) => Request): Order =>
   order('{"resource": "RESOURCE"}', { resource: v.string() }, ({ resource }) => ask(resource));
 
 const ofFile = (kind: "giveFile" | "applyFile"): Order => ({
-  ...order('{"text": "cluster.toml as it is to be"}', { text: v.string() }, ({ text }) => ({
+  ...order('{"text": "CONTENTS OF cluster.toml"}', { text: v.string() }, ({ text }) => ({
     kind,
     text,
   })),
@@ -77,7 +77,7 @@ const ofFile = (kind: "giveFile" | "applyFile"): Order => ({
 
 const ORDERS: Readonly<Record<string, Order>> = {
   "/control/standby": order(
-    '{"node": "NODE", "lasts": MILLISECONDS, if it ends}',
+    '{"node": "NODE", "lasts": MILLISECONDS (optional)}',
     { node: Node, lasts: Lasts },
     (asked) => ({ kind: "standby", on: true, ...asked }),
   ),
@@ -93,7 +93,7 @@ const ORDERS: Readonly<Record<string, Order>> = {
   "/control/manage": ofNamed((name) => ({ kind: "manage", name, on: true })),
   "/control/unmanage": ofNamed((name) => ({ kind: "manage", name, on: false })),
   "/control/maintenance": order(
-    '{"on": true or false, "node": "NODE" or null, "lasts": MILLISECONDS, if it ends}',
+    '{"on": true or false, "node": "NODE" or null, "lasts": MILLISECONDS (optional)}',
     { on: v.boolean(), node: AnyNode, lasts: Lasts },
     (asked) => ({ kind: "maintenance", ...asked }),
   ),
@@ -142,7 +142,8 @@ export function controlApp(source: Source, submit: Submit, inside: Inside): Stat
     app.post(path, async (context) => {
       const { by = null, uid = null } = context.env ?? {};
       if (isOwn && (uid === null || (uid !== 0 && uid !== inside.uid))) {
-        const problem = "only root may do that, for the file names commands that run as root";
+        const problem =
+          "only root may change the configuration, because it specifies commands that run as root";
         return answerJson(context, { problem }, 403);
       }
       const request = read(await context.req.json().catch(() => undefined));

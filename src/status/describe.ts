@@ -21,122 +21,135 @@ const error = (text: string): Description => ({ level: "error", text });
 export function describe(event: Event): Description {
   const sentence = own(SENTENCES, event.kind) as ((event: Event) => Description) | undefined;
   // A command may ask the daemon of a later hb.
-  return sentence?.(event) ?? info(`${event.kind}: an event that this hb does not know`);
+  return sentence?.(event) ??
+    info(`Unknown event: ${event.kind} (not supported by this hb version)`);
 }
 
 /** What is said of a node whose vote is not counted for its configuration. */
-export const OTHER_TERMS = "has other nodes, votes, links, times or another arbiter in its " +
-  "cluster.toml: neither counts the other's vote; make the files equal, then reload both";
+export const OTHER_TERMS =
+  "has different nodes, votes, links, timers or arbiter in its cluster.toml, so the " +
+  "two nodes ignore each other's votes. Make the files identical, then reload hb on " +
+  "both";
 
 type Sentences = {
   readonly [Kind in Event["kind"]]: (event: Extract<Event, { kind: Kind }>) => Description;
 };
 
 const SENTENCES: Sentences = {
-  started: ({ generation }) => info(`hb has started, generation ${generation}`),
+  started: ({ generation }) => info(`hb started: generation ${generation}`),
   coordinator: ({ node, epoch }) =>
     node === null
-      ? warning(`no coordinator is known any more (last epoch ${epoch})`)
-      : info(`${node} coordinates now, epoch ${epoch}`),
+      ? warning(`DC lost: no DC is known (last epoch ${epoch})`)
+      : info(`DC elected: ${node} (epoch ${epoch})`),
   quorum: ({ held, votes, of }) =>
     held
-      ? info(`this partition has quorum: ${votes} of ${of} votes`)
-      : error(`this partition has LOST quorum: ${votes} of ${of} votes`),
+      ? info(`Quorum acquired: ${votes} of ${of} votes`)
+      : error(`Quorum lost: ${votes} of ${of} votes`),
   arbiterVote: ({ held, wanted, why }) => {
-    if (held) return info("this node has the arbiter's vote");
+    if (held) return info("Arbiter vote acquired");
     return wanted
-      ? error(`this node has LOST the arbiter's vote: ${why}`)
-      : info("this node has given the arbiter's vote back: it is not needed any more");
+      ? error(`Arbiter vote lost: ${why}`)
+      : info("Arbiter vote released: this node no longer needs it");
   },
-  arbiterFails: ({ why }) =>
-    warning(`the arbiter does not answer: ${why}; its vote cannot be had now`),
-  arbiterAnswers: () => info("the arbiter answers again"),
-  restarting: () => info("hb is restarted: what runs here goes on meanwhile"),
-  leaving: () => info("hb is stopping: hands over what runs here first"),
+  arbiterFails: ({ why }) => warning(`Arbiter unreachable: ${why}. Its vote is unavailable`),
+  arbiterAnswers: () => info("Arbiter reachable again"),
+  restarting: () => info("hb is restarting: resources keep running"),
+  leaving: () => info("hb is stopping: moving resources off this node first"),
   left: ({ running }) =>
     running === undefined
-      ? info("hb has handed over and leaves the cluster")
+      ? info("hb left the cluster: handover complete")
       : info(`hb left the cluster; these resources keep running without it: ${running.join(", ")}`),
   stillThere: ({ node }) =>
     error(
-      `${node} is still there, though it was fenced or said to be off: what fences it does ` +
-        "not work",
+      `Fenced node still running: ${node} sends heartbeats although it was fenced or ` +
+        "confirmed powered off. Check its fence device",
     ),
   paused: ({ length }) =>
-    error(`this node stood still for ${formatAge(length)} (paused, or overloaded)`),
+    error(`Node stalled: this node did not run for ${formatAge(length)} (paused or overloaded)`),
   putBack: () =>
     error(
-      "this host was put back to an earlier state, or copied while it ran: the other nodes have " +
-        "heard more of it than it has said; it releases all that it runs, and joins anew",
+      "Snapshot rollback or cloned VM detected: peers have received messages that this " +
+        "node has no record of sending. Stopping all resources and rejoining the cluster",
     ),
   heldUp: ({ by }) =>
     warning(
-      `this node was held up for ${formatAge(by)}: its host is too busy; it runs fewer ` +
-        "agents at a time until it keeps up again",
+      `High load: this node was delayed by ${formatAge(by)}. Running fewer agents ` +
+        "concurrently until it recovers",
     ),
-  reconfigured: () => info("the new configuration is in force"),
+  reconfigured: () => info("Configuration applied"),
   configProposed: ({ changes }) =>
     info(
-      `the new configuration changes ${listOf(changes)}: it is taken ` +
-        "once all nodes have read it; hb status says which have not",
+      `Configuration change pending (${listOf(changes)}): it takes effect once all nodes ` +
+        "have loaded it. To see which have not, run: hb status",
     ),
-  configWithdrawn: () => info("the new configuration is withdrawn: the one in force stays"),
-  configJoint: () => debug("all nodes have read the new configuration: it is about to be in force"),
-  configNotKept: ({ problem }) =>
-    error(`Cannot take the new configuration yet, it cannot be saved: ${problem}`),
-  configRefused: ({ why }) =>
-    error(`Cannot take the new configuration, the one in force stays: ${why}`),
+  configWithdrawn: () =>
+    info("Configuration change withdrawn: the active configuration is unchanged"),
+  configJoint: () => debug("Configuration loaded on all nodes: it is about to take effect"),
+  configNotKept: ({ problem }) => error(`Configuration change delayed: cannot save it: ${problem}`),
+  configRefused: ({ why }) => error(`Configuration refused, keeping the active one: ${why}`),
   configDiffers: ({ node }) =>
-    error(`node ${node} has another cluster.toml than this node: make them equal`),
-  configAgrees: ({ node }) => info(`node ${node} has the same cluster.toml as this node`),
+    error(
+      `Configuration mismatch: cluster.toml on ${node} differs from this node's. Make the ` +
+        "files identical",
+    ),
+  configAgrees: ({ node }) =>
+    info(`Configuration mismatch resolved: ${node} has the same cluster.toml as this node`),
   keysTurned: ({ key }) =>
-    info(`all nodes that are there take key ${key}: this node signs with it now`),
+    info(`Signing key changed: all online nodes accept key ${key}, so this node now signs with it`),
   keysDropped: () =>
     info(
-      "all nodes that are there sign with new keys: the old ones are not taken any more",
+      "Key rotation complete: all online nodes sign with new keys, so the old keys are no " +
+        "longer accepted",
     ),
-  termsDiffer: ({ node }) => error(`node ${node} ${OTHER_TERMS}`),
-  termsAgree: ({ node }) => info(`node ${node} counts votes as this node does again`),
+  termsDiffer: ({ node }) => error(`Quorum configuration mismatch: ${node} ${OTHER_TERMS}`),
+  termsAgree: ({ node }) =>
+    info(`Quorum configuration mismatch resolved: the vote of ${node} counts again`),
   setting: ({ user, what, by }) =>
     info(
-      user === null ? `${what}, set on ${by}` : `${what}, by ${user} on ${by}`,
+      user === null
+        ? `Runtime change: ${what}, set on ${by}`
+        : `Runtime change: ${what}, by ${user} on ${by}`,
     ),
   excess: ({ what, by, why }) => {
     switch (what) {
       case "attributes":
-        return warning(`Cannot keep attributes of this node that were set on ${by}: ${why}`);
+        return warning(`Cannot store the node attributes received from ${by}: ${why}`);
       case "settings":
-        return warning(`Cannot keep what operators want, as ${by} knows it: ${why}`);
+        return warning(`Cannot store the runtime settings received from ${by}: ${why}`);
       case "report":
-        return error(`Cannot tell the others what runs here: ${why}`);
+        return error(`Cannot send the resource report: ${why}`);
     }
   },
   // What a newer hb says besides can be done without.
   junk: ({ count: times, link, junk }) =>
     junk === "unknownKind"
       ? info(
-        `${count(times, "message")} passed over on ${link}: of a kind that only a newer hb knows`,
+        `Unknown message type: ignored ${count(times, "message")} from a newer hb version on ` +
+          `${link}`,
       )
-      : warning(`${count(times, "datagram")} refused on ${link}: ${inWords(junk)}`),
+      : warning(`Packets rejected: ${count(times, "packet")} on ${link}: ${inWords(junk)}`),
   stateNotSaved: ({ problem }) =>
-    error(`Cannot save the state: ${problem}; goes on without, free some space`),
-  stateSaved: () => info("the state can be saved again"),
+    error(
+      `Cannot save the state: ${problem}. Continuing without saving; check the free disk space`,
+    ),
+  stateSaved: () => info("State saved: the state file is writable again"),
   peerAlive: ({ node, after, generation }) => {
-    const silence = after === null ? "" : ` after ${formatAge(after)} of silence`;
-    return info(`node ${node} is alive${silence}, generation ${generation}`);
+    const silence = after === null ? "" : ` after ${formatAge(after)} without heartbeats`;
+    return info(`Node online: ${node}${silence}, generation ${generation}`);
   },
   peerLate: ({ node, silent }) =>
-    warning(`late heartbeat: node ${node} is silent for ${formatAge(silent)}`),
+    warning(`Late heartbeat: no heartbeat from ${node} for ${formatAge(silent)}`),
   peerRecovered: ({ node, silent }) =>
-    warning(`node ${node} is heard again after ${formatAge(silent)}, in time`),
+    warning(`Heartbeat resumed: ${node} responded after ${formatAge(silent)}, within deadtime`),
   peerDead: ({ silent, node }) =>
     silent === null
-      ? warning(`node ${node} has not been heard since the start: taken for dead`)
-      : error(`node ${node} is dead: silent for ${formatAge(silent)}`),
-  peerLeft: ({ node }) => info(`node ${node} has left the cluster as planned`),
+      ? warning(`Node declared dead: ${node} (no heartbeat since hb started)`)
+      : error(`Node declared dead: ${node} (no heartbeat for ${formatAge(silent)})`),
+  peerLeft: ({ node }) => info(`Node left: ${node} shut down cleanly`),
   notHeard: ({ node }) =>
     error(
-      `node ${node} is heard but does not hear this node: look at its cable and firewall`,
+      `One-way connectivity: ${node} is not receiving heartbeats from this node. Check the ` +
+        `network and the firewall on ${node}`,
     ),
   isolation: ({ isolated }) =>
     isolated
@@ -152,17 +165,19 @@ const SENTENCES: Sentences = {
     ),
   sameName: ({ node, generation }) =>
     error(
-      `two hosts say that they are ${node}: the one that came later (life ` +
-        `${generation}) is not let in; give it a name of its own, or stop hb there`,
+      `Duplicate node name ${node}: rejected the second host (generation ${generation}). ` +
+        "Rename that host or stop hb on it",
     ),
   link: ({ link, node, up, why }) => {
-    const name = `link ${link}${node === null ? "" : ` to ${node}`}`;
-    return up ? info(`${name} is up`) : warning(`${name} is DOWN${why === "" ? "" : `: ${why}`}`);
+    const name = `${link}${node === null ? "" : ` to ${node}`}`;
+    return up
+      ? info(`Link up: ${name}`)
+      : warning(`Link down: ${name}${why === "" ? "" : `: ${why}`}`);
   },
   ping: ({ reached, ping, silent }) =>
     reached
-      ? info(`ping node ${ping} answers`)
-      : error(`ping node ${ping} does not answer for ${formatAge(silent)}`),
+      ? info(`Ping node reachable: ${ping}`)
+      : error(`Ping node unreachable: ${ping} (no reply for ${formatAge(silent)})`),
   reportsMissing: ({ node, mtu }) =>
     error(
       `Resource reports missing: heartbeats from ${node} arrive but its reports do not. The network ` +
@@ -170,88 +185,92 @@ const SENTENCES: Sentences = {
     ),
   notUnderstood: ({ node, release, own }) =>
     error(
-      `node ${node} runs ${versionOf(release)} and this node ${versionOf(own)}, which do not ` +
-        `understand each other (${levelsWord(release)}; here ${levelsWord(own)}): update the ` +
-        "older one",
+      `Incompatible versions: ${node} runs ${versionOf(release)} (protocol ` +
+        `${levelsWord(release)}) and this node runs ${versionOf(own)} (protocol ` +
+        `${levelsWord(own)}). Upgrade the older node`,
     ),
-  releasing: ({ resources, why }) => error(`releases ${listOf(resources)}: ${why}`),
-  released: ({ took }) => info(`has released everything after ${formatAge(took)}`),
+  releasing: ({ resources, why }) =>
+    error(`Stopping resources: ${listOf(resources)}, because ${why}`),
+  released: ({ took }) => info(`Finished stopping resources after ${formatAge(took)}`),
   operation: ({ action, resource, good, meaning, reason, took }) => {
     const why = reason === "" ? "" : ` (${reason})`;
-    const text = `${action} of ${resource}: ${meaning}${why} after ${formatAge(took)}`;
+    const text = `Result of ${action} of ${resource}: ${meaning}${why} after ${formatAge(took)}`;
     if (good) return action === "monitor" ? debug(text) : info(text);
     return action === "stop" ? error(text) : warning(text);
   },
   notLooked: ({ resource, why }) =>
     error(
-      `nobody could look at ${resource}, which is taken to be as it was: ${why}`,
+      `Cannot monitor ${resource}: ${why}; assuming that its state is unchanged`,
     ),
-  adopted: ({ resource }) => info(`${resource} runs here already: adopted as it is`),
+  adopted: ({ resource }) => info(`Resource adopted: ${resource} is already running on this node`),
   failures: ({ resource, count, threshold }) =>
     warning(
-      `${resource}: fail-count ${formatScore(count)} here` +
-        ` (migration-threshold ${formatScore(threshold)})`,
+      `Fail count increased: ${resource} has fail-count ${formatScore(count)} on this node ` +
+        `(migration-threshold ${formatScore(threshold)})`,
     ),
   failuresForgotten: ({ resource, why }) =>
     info(
-      `failures of ${resource} are forgotten: ` +
+      `Fail count cleared: ${resource}: ` +
         {
-          cleanup: "cleaned up",
-          expired: "failure-timeout is over",
+          cleanup: "cleanup requested",
+          expired: "failure-timeout expired",
           interfaceUp: "its interface is up again",
         }[why],
     ),
   action: ({ action, resource, node, because }) =>
-    info(`${action} ${resource} on ${node}: ${because}`),
-  blocked: ({ unit, why }) => error(`${unit} is blocked: ${why}`),
-  unblocked: ({ unit }) => info(`${unit} is no longer blocked`),
+    info(`Scheduled ${action} of ${resource} on ${node}: ${because}`),
+  blocked: ({ unit, why }) => error(`Resource blocked: ${unit}: ${why}`),
+  unblocked: ({ unit }) => info(`Resource unblocked: ${unit}`),
   severalHolders: ({ unit, holders, kept, rule }) =>
     error(
-      `${unit} is held by ${listOf(holders)} at once: ${kept} keeps it` +
-        ` (${rule}), the others release all`,
+      `Split brain detected: ${unit} is active on ${listOf(holders)}. Keeping it on ` +
+        `${kept} (${rule}) and stopping it elsewhere`,
     ),
   oneHolder: ({ kept, unit, together }) =>
     warning(
-      `only ${kept} holds ${unit} again; several did for ${formatAge(together)}`,
+      `Split brain resolved: ${unit} is active only on ${kept}, after ` +
+        `${formatAge(together)} on multiple nodes`,
     ),
   serves: ({ unit, node, promoted }) =>
-    info(`${unit} ${promoted ? "is promoted" : "runs"} on ${node} now`),
+    info(`Resource active: ${unit} ${promoted ? "is promoted" : "runs"} on ${node}`),
   addressAnswered: ({ resource, mac, address }) =>
     mac === null
-      ? info(`${resource}: no other host answers for ${address} any more`)
-      : error(`${resource}: another host, ${mac}, answers for ${address}, too`),
+      ? info(`Address conflict resolved: no other host answers for ${address} (${resource})`)
+      : error(
+        `Address conflict: another host with MAC address ${mac} also answers for ${address} ` +
+          `(${resource})`,
+      ),
   fencing: ({ node, action, delay, because }) => {
     const after = delay > 0 ? ` after ${formatMillis(delay)}` : "";
-    const text = `fences ${node} (${action})${after}, because ${because}`;
+    const text = `Fencing scheduled: ${node} (${action})${after}, because ${because}`;
     return action === "on" ? info(text) : warning(text);
   },
   fenced: ({ node, action, devices, by }) => {
-    const callers = by.length === 0 ? "" : `, called by ${listOf(by)}`;
+    const callers = by.length === 0 ? "" : `, executed on ${listOf(by)}`;
     const how = `by ${listOf(devices)}${callers}`;
     return action === "on"
-      ? info(`${node} is switched on ${how}`)
-      : warning(`${node} is fenced (${action}) ${how}`);
+      ? info(`Node powered on: ${node} ${how}`)
+      : warning(`Node fenced: ${node} (${action}) ${how}`);
   },
   fencingFailed: ({ node, why, again }) =>
     error(
-      `Cannot fence ${node}: ${why}; tries again in ${
-        formatMillis(again)
-      }; if it is off for certain: hb fence confirm ${node}`,
+      `Fencing failed: ${node}: ${why}. Retrying in ${formatMillis(again)}. If you are ` +
+        `sure that the node is powered off, run: hb fence confirm ${node}`,
     ),
   fenceBegun: ({ device, node, action, because }) =>
     info(
-      `calls ${device} for ${node} (${action}), because ${because}`,
+      `Fence action started: ${device} for ${node} (${action}), because ${because}`,
     ),
   fenceEnded: ({ device, node, action, good, took, why }) => {
     const call = `${device} for ${node} (${action})`;
     return good
-      ? info(`${call} has succeeded after ${formatAge(took)}`)
-      : error(`${call} failed after ${formatAge(took)}: ${why}`);
+      ? info(`Fence action succeeded: ${call} after ${formatAge(took)}`)
+      : error(`Fence action failed: ${call} after ${formatAge(took)}: ${why}`);
   },
   fenceDevice: ({ works, device, why }) =>
     works
-      ? info(`fence device ${device} works again`)
-      : error(`fence device ${device} does NOT work: ${why}`),
+      ? info(`Fence device recovered: ${device}`)
+      : error(`Fence device failed: ${device}: ${why}`),
 };
 
 /** `badSignature` → `bad signature` */

@@ -10,7 +10,7 @@ export function uncleanBecause(node: NodeView, { fencing }: Snapshot): string | 
   const begun = fencing.history.find(({ target, state, action }) =>
     target === node.name && state === "underWay" && (action === "off" || action === "reboot")
   );
-  const silent = node.standing === "unclean" ? "it is silent" : null;
+  const silent = node.standing === "unclean" ? "it is unreachable" : null;
   return node.unclean ?? wanted?.because ?? begun?.because ?? silent;
 }
 

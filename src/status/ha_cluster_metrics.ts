@@ -11,19 +11,19 @@ import { uncleanBecause } from "./fence_state.ts";
 import { everywhere, isActive, isMember, isUp, namesUp, upkeepOf } from "./standing.ts";
 
 const HELP = {
-  ha_cluster_pacemaker_nodes: "1 for each status that a node is in.",
+  ha_cluster_pacemaker_nodes: "1 if the node has this status.",
   ha_cluster_pacemaker_node_attributes: "Attributes of each node; always 1.",
-  ha_cluster_pacemaker_resources: "1 for each status that a resource is in.",
-  ha_cluster_pacemaker_stonith_enabled: "1 where nodes are fenced when that is needed.",
-  ha_cluster_pacemaker_maintenance_mode_enabled: "1 while the whole cluster is in maintenance.",
-  ha_cluster_pacemaker_fail_count: "Failures of a resource on a node that are not forgotten yet.",
-  ha_cluster_pacemaker_migration_threshold: "Failures after which a resource leaves a node.",
-  ha_cluster_corosync_quorate: "1 where this partition has quorum.",
+  ha_cluster_pacemaker_resources: "1 if the resource has this status.",
+  ha_cluster_pacemaker_stonith_enabled: "1 if fencing is enabled.",
+  ha_cluster_pacemaker_maintenance_mode_enabled: "1 if the cluster is in maintenance mode.",
+  ha_cluster_pacemaker_fail_count: "Fail count of the resource on the node.",
+  ha_cluster_pacemaker_migration_threshold: "Fail count at which the resource moves off the node.",
+  ha_cluster_corosync_quorate: "1 if this partition has quorum.",
   ha_cluster_corosync_quorum_votes: "Votes, by type.",
   ha_cluster_corosync_member_votes: "Votes of each member.",
-  ha_cluster_corosync_rings: "1 for a link that is up on this node's own side.",
-  ha_cluster_corosync_ring_errors: "Links that are down on this node's own side.",
-  ha_cluster_scrape_success: "Always 1: hb knows its own state.",
+  ha_cluster_corosync_rings: "1 if the link is up on this node.",
+  ha_cluster_corosync_ring_errors: "Number of links that are down on this node.",
+  ha_cluster_scrape_success: "Always 1, because hb exports its own state.",
 } as const;
 
 export function renderHaClusterMetrics(document: StatusDocument): string {

@@ -34,7 +34,7 @@ export function headlineOf(document: StatusDocument): Headline {
   ];
   return {
     state: state === "ok" && isLeftAlone(snapshot) ? "maintenance" : state,
-    clauses: clauses.length > 0 ? clauses : ["nothing is configured to run"],
+    clauses: clauses.length > 0 ? clauses : ["no resources are configured"],
   };
 }
 
@@ -42,11 +42,11 @@ const isLeftAlone = ({ maintenance, nodes }: Snapshot): boolean =>
   maintenance || nodes.some((node) => node.maintenance);
 
 function onPartition({ node, phase, quorum, maintenance }: Snapshot): readonly string[] {
-  if (phase === "starting") return [`${node} has just started and waits for the others`];
-  if (phase === "releasing") return [`${node} is releasing all that it runs`];
+  if (phase === "starting") return [`${node} has just started and is waiting for its peers`];
+  if (phase === "releasing") return [`${node} is stopping all resources`];
   if (phase === "leaving") return [`hb on ${node} is stopping`];
   if (!quorum.held) return [`${node} has NO quorum, only ${votesWord(quorum)}`];
-  return maintenance ? ["maintenance: hb leaves everything as it is"] : [];
+  return maintenance ? ["maintenance mode: resource management is disabled"] : [];
 }
 
 /** What is wrong first, each by its name; then what runs, by its nodes. */
@@ -57,12 +57,13 @@ function onUnits(places: readonly Held[], snapshot: Snapshot): readonly string[]
   const running = new Map<string, UnitView[]>();
   for (const { unit, on } of places) {
     const { name } = unit;
-    if (twice.has(unit)) wrong.push(`${name} runs on ${listOf(on ?? [])} AT THE SAME TIME`);
-    else if (on === null) wrong.push(`it is not known where ${name} runs`);
+    if (twice.has(unit)) wrong.push(`SPLIT BRAIN: ${name} runs on ${listOf(on ?? [])}`);
+    else if (on === null) wrong.push(`the state of ${name} is unknown`);
     else if (on.length > 0) running.set(listOf(on), [...running.get(listOf(on)) ?? [], unit]);
     else if (isDisabled(unit) || unit.resources.every(isDisabled)) calm.push(`${name} is stopped`);
-    else if (unit.lacks !== null) calm.push(`${name} is stopped with ${unit.lacks}`);
-    else wrong.push(whyNowhere(unit, snapshot));
+    else if (unit.lacks !== null) {
+      calm.push(`${name} is stopped because it depends on ${unit.lacks}`);
+    } else wrong.push(whyNowhere(unit, snapshot));
   }
   const runs = [...running].map(([nodes, units]) =>
     `${
@@ -73,7 +74,7 @@ function onUnits(places: readonly Held[], snapshot: Snapshot): readonly string[]
   );
   const missing = snapshot.nodes.flatMap((node) => whyMissing(node, snapshot));
   return [
-    ...few(wrong, "more are not well"),
+    ...few(wrong, "more have problems"),
     ...missing,
     ...runs,
     ...few(calm, "more are stopped"),
@@ -81,9 +82,9 @@ function onUnits(places: readonly Held[], snapshot: Snapshot): readonly string[]
 }
 
 function whyMissing(node: NodeView, snapshot: Snapshot): readonly string[] {
-  if (uncleanBecause(node, snapshot) !== null) return [`${node.name} is to be fenced`];
+  if (uncleanBecause(node, snapshot) !== null) return [`${node.name} must be fenced`];
   if (isUp(node) || node.because === "left" || snapshot.phase === "starting") return [];
-  return [`${node.name} is ${node.because === "silent" ? "dead" : "not there"}`];
+  return [`${node.name} is ${node.because === "silent" ? "dead" : "offline"}`];
 }
 
 const few = (clauses: readonly string[], rest: string): readonly string[] =>
@@ -94,13 +95,13 @@ const few = (clauses: readonly string[], rest: string): readonly string[] =>
 function whyNowhere(unit: UnitView, snapshot: Snapshot): string {
   const { name, blocked, resources } = unit;
   // What to do about it is a warning's part.
-  if (blocked !== null) return `${name} runs nowhere: ${blocked.split(";")[0]}`;
+  if (blocked !== null) return `${name} is not running: ${blocked.split(";")[0]}`;
   const places = placesOf(unit, snapshot);
   const busy = places.find((place) => place.busy === "start" || place.busy === "migrate_from");
   if (busy !== undefined) return `${name} is starting on ${busy.node}`;
   const failed = resources.find(({ on }) => on.some(({ state }) => state === "failed"));
-  if (failed !== undefined) return `${name} does not run: ${failed.id} has failed`;
-  return places.length > 0 ? `${name} runs only in part` : `${name} runs nowhere`;
+  if (failed !== undefined) return `${name} is not running: ${failed.id} has failed`;
+  return places.length > 0 ? `${name} is only partly running` : `${name} is not running`;
 }
 
 /** Who could take over what runs on one node alone. */
@@ -114,7 +115,7 @@ function onSpares(places: readonly Held[], snapshot: Snapshot): readonly string[
     const others = held.filter(({ on }) => on?.[0] !== node.name);
     return others.length > 0 && others.every(({ unit }) => couldTake(unit, node));
   }).map(({ name }) => name);
-  if (able.length === 0) return ["nobody is ready to take over"];
+  if (able.length === 0) return ["no node is ready to take over"];
   const who: string = able.length > NAMED ? count(able.length, "node") : listOf(able);
   return [`${who} ${able.length === 1 ? "is" : "are"} ready to take over`];
 }

@@ -16,7 +16,7 @@ export function nagios(document: StatusDocument): NagiosResult {
   const { snapshot } = document;
   const warnings = warningsOf(document);
   const idle = notHeld(snapshot, wantedOf(snapshot)).filter(({ blocked }) => blocked === null)
-    .map(({ name }) => `${name} runs nowhere in full`);
+    .map(({ name }) => `${name} is not fully running on any node`);
   const textsOf = (wanted: Warning["severity"]) =>
     warnings.filter(({ severity }) => severity === wanted).map(({ text }) => text);
   const critical = [...textsOf("critical"), ...idle];

@@ -46,60 +46,60 @@ const STANDINGS: readonly Standing[] = [
 const SEVERITIES: readonly Warning["severity"][] = ["critical", "warning", "notice"];
 
 const MADE = fields({
-  at: text("When the answer was made", { format: "date-time" }),
-  by: text("The node that made it"),
+  at: text("Time at which the response was generated", { format: "date-time" }),
+  by: text("Node that generated the response"),
 });
 
 const NODE = fields({
-  name: text("As uname -n prints it"),
-  standing: text("What the cluster makes of it", { enum: STANDINGS }),
-  standby: yes("An operator has set standby"),
-  maintenance: yes("An operator has set maintenance"),
-  votes: number("Its votes"),
+  name: text("Node name, as printed by uname -n"),
+  standing: text("Membership state of the node", { enum: STANDINGS }),
+  standby: yes("True if the node is in standby"),
+  maintenance: yes("True if the node is in maintenance mode"),
+  votes: number("Number of quorum votes"),
 });
 
 const ON_NODE = fields({
-  node: text("The node that has reported it"),
-  state: text("started, stopped, failed, stopFailed or another word"),
-  promoted: yes("It is promoted there"),
-  failcount: number("Failures that are not forgotten yet; 1000000 stands for INFINITY"),
+  node: text("Node that reported this state"),
+  state: text("Resource state: started, stopped, failed, stopFailed or another value"),
+  promoted: yes("True if the resource is promoted on the node"),
+  failcount: number("Fail count; 1000000 means INFINITY"),
 });
 
 const RESOURCE = fields({
-  id: text("Its name, with :N for an instance of a clone that has numbers"),
-  managed: yes("False: nothing starts or stops it"),
-  on: list(ON_NODE, "What each node has reported"),
+  id: text("Resource name, with the suffix :N for an instance of a globally unique clone"),
+  managed: yes("False if hb does not start or stop the resource"),
+  on: list(ON_NODE, "State of the resource on each node"),
 });
 
 const UNIT = fields({
-  name: text("A group, a clone, or a resource in neither"),
-  holder: orNull(text("The first node that holds it; null: none")),
-  holders: list(text("A node"), "All that hold it, or an instance of it"),
-  blocked: orNull(text("Why it is not as it should be; null: nothing stands in the way")),
+  name: text("Name of a group, clone or standalone resource"),
+  holder: orNull(text("First active node, or null if there is none")),
+  holders: list(text("Node name"), "All nodes on which the resource, group or clone is active"),
+  blocked: orNull(text("Reason why the resource, group or clone is blocked, or null")),
   resources: list(RESOURCE),
 });
 
 const STATUS = fields({
-  format: { const: STATUS_FORMAT, description: "Of the fields that are described here" },
+  format: { const: STATUS_FORMAT, description: "Format version of the documented fields" },
   made: MADE,
   version: text("The version of hb"),
   nagios: fields({
     code: { enum: [0, 1, 2, 3], description: "OK, WARNING, CRITICAL, UNKNOWN" },
-    line: text("What hb status --nagios prints"),
+    line: text("Output of hb status --nagios"),
   }),
   warnings: list(
     fields({
-      severity: text("The worst come first", { enum: SEVERITIES }),
-      text: text("A sentence for people; its words may change"),
+      severity: text("Severity; the most severe warnings come first", { enum: SEVERITIES }),
+      text: text("Human-readable message; the wording may change"),
     }),
   ),
   snapshot: fields({
-    cluster: text("Its name"),
-    node: text("Whose view this is"),
-    coordinator: orNull(text("The node that coordinates; null: none is known")),
-    maintenance: yes("The whole cluster is in maintenance"),
+    cluster: text("Cluster name"),
+    node: text("Node that reports this status"),
+    coordinator: orNull(text("Current DC, or null if none is known")),
+    maintenance: yes("True if the cluster is in maintenance mode"),
     quorum: fields({
-      held: yes("This partition has quorum"),
+      held: yes("True if this partition has quorum"),
       votes: number("Votes in this partition"),
       of: number("Votes in the whole cluster"),
     }),
@@ -112,10 +112,10 @@ const EVENTS = fields({
   made: MADE,
   events: list(
     fields({
-      at: text("When it was", { format: "date-time" }),
-      level: text("How loudly it is said", { enum: ["debug", "info", "warning", "error"] }),
-      text: text("A sentence for people; its words may change"),
-      event: fields({ kind: text("What has happened, in one word") }),
+      at: text("Time of the event", { format: "date-time" }),
+      level: text("Log level", { enum: ["debug", "info", "warning", "error"] }),
+      text: text("Human-readable message; the wording may change"),
+      event: fields({ kind: text("Event type") }),
     }),
     "Oldest first",
   ),
@@ -139,64 +139,69 @@ const GROUP = {
   in: "path",
   required: true,
   schema: { type: "string" },
-  description: "A group, a clone, or a resource in neither",
+  description: "Name of a group, clone or standalone resource",
 };
 
 /** The status code is the answer. No token is needed for it. */
 const probe = (when: string, ofGroup = false): Schema => ({
   get: {
-    summary: `200 ${when}, else 503`,
+    summary: `Returns 200 ${when}, otherwise 503`,
     security: [],
     ...ofGroup ? { parameters: [GROUP] } : {},
     responses: {
       200: answer("Yes", "text/plain"),
-      503: answer("No, and why", "text/plain"),
-      ...ofGroup ? { 404: answer("There is no such group", "text/plain") } : {},
+      503: answer("The check failed; the body gives the reason", "text/plain"),
+      ...ofGroup ? { 404: answer("Unknown group or resource", "text/plain") } : {},
     },
   },
 });
 
-const HOLDS = "where this node holds it";
-const STANDS_BY = "where this node is well and does not hold it";
+const HOLDS = "if this node runs the named group, or any group if none is named";
+const STANDS_BY = "if this node is healthy, passive and able to take over";
 
 const PATHS: Readonly<Record<string, Schema>> = {
   "/": {
     get: {
-      summary: "The status for people",
+      summary: "Human-readable cluster status",
       responses: {
         200: {
-          description: "The page for browsers, else the screen of hb status",
+          description: "The status page for browsers, otherwise the output of hb status",
           content: { "text/plain": {}, "text/html": {} },
         },
       },
     },
   },
-  "/api/v1/status": json("All that this node knows; hb status --json prints it", STATUS),
-  "/api/v1/events": json("What has happened lately", EVENTS),
-  "/api/v1/version": json("The version of hb", fields({ made: MADE, version: text("As 1.2.3") })),
+  "/api/v1/status": json("Full cluster status, as printed by hb status --json", STATUS),
+  "/api/v1/events": json("Recent events", EVENTS),
+  "/api/v1/version": json(
+    "The version of hb",
+    fields({ made: MADE, version: text("Version number, such as 1.2.3") }),
+  ),
   "/api/v1/stream": {
     get: {
-      summary: "What an open page follows: status where something has changed, else alive",
+      summary:
+        "Live updates for the status page: a status event after a change, otherwise an alive " +
+        "event",
       responses: { 200: answer("Server-sent events", "text/event-stream") },
     },
   },
-  "/api/v1/openapi.json": json("This description", { type: "object" }),
+  "/api/v1/openapi.json": json("This OpenAPI document", { type: "object" }),
   "/metrics": {
     get: {
-      summary: "For Prometheus",
+      summary: "Prometheus metrics",
       parameters: [{
         name: "names",
         in: "query",
         schema: { enum: ["hb", "ha_cluster"] },
-        description: "ha_cluster: the names of ha_cluster_exporter",
+        description: "Set to ha_cluster to use the metric names of ha_cluster_exporter",
       }],
-      responses: { 200: answer("Prometheus' text format, version 0.0.4", "text/plain") },
+      responses: { 200: answer("Prometheus text format, version 0.0.4", "text/plain") },
     },
   },
-  "/livez": probe("where the main loop has turned within deadtime"),
-  "/readyz": probe("where this node has joined, has a link, and is not in standby"),
-  "/health": probe("where this node is a member and nothing has failed on it"),
-  "/cluster": probe("where the cluster has quorum and serves something"),
+  "/livez": probe("if the main loop has run within deadtime"),
+  "/readyz": probe("if this node has joined, has a link up, and is not in standby or maintenance"),
+  "/health": probe("if this node is a member and has no failed resources"),
+  "/cluster": probe("if this partition has quorum and runs at least one resource or group"),
   "/active": probe(HOLDS),
   "/active/{group}": probe(HOLDS, true),
   "/standby": probe(STANDS_BY),
@@ -210,14 +215,22 @@ export const openApi = (version: string): Schema => ({
     title: "hb",
     version,
     description:
-      "Read-only. Fields that are described here stay as long as `format` is the same; " +
-      "others may change with any version.",
+      "Read-only API. Documented fields are stable as long as `format` is unchanged. Other " +
+      "fields may change in any version.",
   },
   security: [{ bearer: [] }, { password: [] }, {}],
   components: {
     securitySchemes: {
-      bearer: { type: "http", scheme: "bearer", description: "token_file of [status]" },
-      password: { type: "http", scheme: "basic", description: "The token, with any user" },
+      bearer: {
+        type: "http",
+        scheme: "bearer",
+        description: "The token from token_file in [status]",
+      },
+      password: {
+        type: "http",
+        scheme: "basic",
+        description: "The token as the password, with any user name",
+      },
     },
   },
   paths: PATHS,

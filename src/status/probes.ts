@@ -19,9 +19,7 @@ export type Findings = readonly Check[];
 export function live({ loopTurnedAgo, deadtime }: StatusDocument): Findings {
   const stuck = loopTurnedAgo < deadtime
     ? null
-    : `the main loop last came round ${formatAge(loopTurnedAgo)} ago, deadtime is ${
-      formatAge(deadtime)
-    }`;
+    : `the main loop last ran ${formatAge(loopTurnedAgo)} ago (deadtime ${formatAge(deadtime)})`;
   return [{ name: "loop", problem: stuck }];
 }
 
@@ -33,7 +31,7 @@ export function ready({ snapshot }: StatusDocument): Findings {
   return [
     joined(snapshot),
     { name: "links", problem: cut ? "no link is up on this node" : null },
-    { name: "standby", problem: self?.standby === true ? "this node is set to standby" : null },
+    { name: "standby", problem: self?.standby === true ? "this node is in standby" : null },
     { name: "maintenance", problem: self?.maintenance ? "this node is in maintenance" : null },
   ];
 }
@@ -47,7 +45,7 @@ export function healthy({ snapshot }: StatusDocument): Findings {
   const unclean = self === undefined ? null : uncleanBecause(self, snapshot);
   return [
     joined(snapshot),
-    { name: "fencing", problem: unclean === null ? null : `this node is to be fenced: ${unclean}` },
+    { name: "fencing", problem: unclean === null ? null : `this node must be fenced: ${unclean}` },
     {
       name: "resources",
       problem: failed.length === 0 ? null : `${listOf(failed)} failed on this node`,
@@ -61,11 +59,11 @@ const isFailure = (state: string): boolean => state === "failed" || state === "s
 export function active({ snapshot }: StatusDocument, unit: UnitView | null): Findings {
   const { node } = snapshot;
   if (unit !== null) {
-    const why = `${node} does not hold ${unit.name}, ${whoHolds(unit, snapshot)}`;
+    const why = `${unit.name} is not active on ${node}${whoHolds(unit, snapshot)}`;
     return [{ name: unit.name, problem: isHeldBy(unit, node) ? null : why }];
   }
   const some = snapshot.units.some((one) => isHeldBy(one, node));
-  return [{ name: "units", problem: some ? null : `${node} holds nothing` }];
+  return [{ name: "units", problem: some ? null : `${node} has no active resources` }];
 }
 
 /** Healthy, able to take the unit over, and not its holder. */
@@ -80,12 +78,14 @@ export function standingBy(document: StatusDocument, unit: UnitView | null): Fin
     ...healthy(document),
     {
       name: "holder",
-      problem: held.length === 0 ? null : `${node} holds ${listOf(held.map(({ name }) => name))}`,
+      problem: held.length === 0
+        ? null
+        : `${node} is the active node for ${listOf(held.map(({ name }) => name))}`,
     },
     {
       name: "standby",
       problem: selfOf(snapshot)?.standby === true
-        ? "this node is set to standby: it would take nothing over"
+        ? "this node is in standby and cannot take over"
         : null,
     },
     { name: "management", problem: whyNotTaken(unit, snapshot) },
@@ -93,22 +93,22 @@ export function standingBy(document: StatusDocument, unit: UnitView | null): Fin
       name: "fail-count",
       problem: banned.length === 0
         ? null
-        : `${listOf(banned)} failed too often on this node: run hb cleanup`,
+        : `${listOf(banned)} reached the migration threshold on this node; run: hb cleanup`,
     },
   ];
 }
 
 /** Why this node would not take it over, whatever became of its holder. */
 function whyNotTaken(unit: UnitView | null, snapshot: Snapshot): string | null {
-  if (snapshot.maintenance) return "the cluster is in maintenance: nothing is taken over";
-  if (selfOf(snapshot)?.witness === true) return "this node is a witness: it takes nothing over";
+  if (snapshot.maintenance) return "the cluster is in maintenance, so failover is disabled";
+  if (selfOf(snapshot)?.witness === true) return "this node is a witness and cannot take over";
   if (selfOf(snapshot)?.maintenance === true) {
-    return "this node is in maintenance: it would take nothing over";
+    return "this node is in maintenance and cannot take over";
   }
   if (unit === null) return null;
-  if (isDisabled(unit) || unit.resources.every(isDisabled)) return `${unit.name} is to be stopped`;
-  if (unit.lacks !== null) return `${unit.name} needs ${unit.lacks}, which is to be stopped`;
-  return unit.managed ? null : `${unit.name} is not managed: nothing takes it over`;
+  if (isDisabled(unit) || unit.resources.every(isDisabled)) return `${unit.name} is disabled`;
+  if (unit.lacks !== null) return `${unit.name} depends on ${unit.lacks}, which is disabled`;
+  return unit.managed ? null : `${unit.name} is unmanaged and does not fail over`;
 }
 
 /** Some member holds something, and this partition has quorum. */
@@ -121,7 +121,7 @@ export function clusterServes({ snapshot }: StatusDocument): Findings {
       name: "quorum",
       problem: quorum.held ? null : `WITHOUT quorum: ${votesWord(quorum)}`,
     },
-    { name: "units", problem: served ? null : "no member holds anything" },
+    { name: "units", problem: served ? null : "no node has active resources" },
   ];
 }
 
@@ -135,18 +135,18 @@ function joined({ phase, coordinator }: Snapshot): Check {
 }
 
 const PHASES: Readonly<Record<Snapshot["phase"], string>> = {
-  starting: "this node has just started and waits for its peers",
-  joined: "no coordinator is known",
-  apart: "this node is not a member: it follows no coordinator",
-  releasing: "this node is releasing all that it runs",
+  starting: "this node has just started and is waiting for its peers",
+  joined: "no DC is known",
+  apart: "this node is not a member: it has not joined a DC",
+  releasing: "this node is stopping all resources",
   leaving: "this node is leaving the cluster",
 };
 
 function whoHolds(unit: UnitView, snapshot: Snapshot): string {
   const holders = holdersOf(unit, snapshot);
-  if (holders.length === 0 && isDisabled(unit)) return "for it is to be stopped";
-  if (holders.length === 0 && unit.lacks !== null) return `for it needs ${unit.lacks}`;
-  return holders.length === 0 ? "nor does any other node" : `${listOf(holders)} does`;
+  if (holders.length === 0 && isDisabled(unit)) return " because it is disabled";
+  if (holders.length === 0 && unit.lacks !== null) return ` because it depends on ${unit.lacks}`;
+  return holders.length === 0 ? " or any other node" : `; it is active on ${listOf(holders)}`;
 }
 
 /** Whether a path is asked by load balancers and the like, which go by the status code. */

@@ -4,12 +4,12 @@ import { count, formatAge } from "./format.ts";
 import type { Screen, Section } from "./section.ts";
 
 export const programs = ({ document, paint }: Pick<Screen, "document" | "paint">): Section => ({
-  title: "Programs of [[run]] on this node",
+  title: "Supervised Programs ([[run]]) on This Node",
   lines: (document.programs ?? []).map(({ name, user, state, for: age, why }) => {
     const words = {
-      runs: `${paint("runs", "green")} for ${formatAge(age)}`,
-      waits: why === null ? "is being started" : `${paint("has ended", "red")}: ${why}`,
-      over: `has ended, and is not wanted again: ${why}`,
+      runs: `${paint("running", "green")} for ${formatAge(age)}`,
+      waits: why === null ? "starting" : `${paint("exited", "red")}: ${why}`,
+      over: `exited and will not be restarted: ${why}`,
     };
     return `  * ${name} (user ${user}): ${words[state]}`;
   }),
@@ -21,5 +21,7 @@ const KEEPS_ENDING = 3;
 export const warnOfPrograms = ({ programs = [] }: StatusDocument): readonly Warning[] =>
   programs.filter(({ state, ends }) => state !== "over" && ends >= KEEPS_ENDING)
     .map(({ name, ends, why }) =>
-      warning(`${name} of [[run]] keeps ending, ${count(ends, "time")} in a row: ${why}`)
+      warning(
+        `Program keeps exiting: ${name} ([[run]]) exited ${count(ends, "time")} in a row: ${why}`,
+      )
     );

@@ -48,7 +48,7 @@ export function resourcesOn(name: string, snapshot: Snapshot): readonly Resource
 
 function remarksOn({ because, late }: NodeView): readonly string[] {
   if (because === "left") return ["left"];
-  return late ? ["late"] : because === "unseen" ? ["not heard yet"] : [];
+  return late ? ["late"] : because === "unseen" ? ["never seen"] : [];
 }
 
 function unitRows(unit: UnitView, snapshot: Snapshot): readonly UnitRow[] {
@@ -100,8 +100,8 @@ export function doubtOn({ on }: ResourceView, { phase, nodes, quorum }: Snapshot
     (quorum.held ? standing === "unclean" : because === "silent" || because === "unseen")
   );
   if (silent.length > 0 && phase !== "starting") {
-    const fate = quorum.held ? "is to be fenced" : "cannot be heard";
-    return `not known: ${listOf(silent.map(({ name }) => name))} may run it, and ${fate}`;
+    const fate = quorum.held ? "must be fenced" : "cannot be reached";
+    return `unknown: ${listOf(silent.map(({ name }) => name))} may be running it and ${fate}`;
   }
   const isTold = phase !== "starting" && nodes.every((node) => hasTold(node, on));
   return isTold ? null : "not known yet";

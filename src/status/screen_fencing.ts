@@ -68,9 +68,9 @@ function deviceLine(device: FenceDeviceView, paint: Paint): string {
   const head = `  * ${name} (${wordOf(agent)}, level ${level}) for ${listOf(targets)}`;
   const works = on.filter(({ state }) => state === "works").map(({ node }) => node);
   const said = [
-    ...works.length === 0 ? [] : [`works for ${listOf(works)}`],
+    ...works.length === 0 ? [] : [`OK on ${listOf(works)}`],
     ...failuresOf(device)
-      .map(({ node, why }) => `${paint(`does NOT work for ${node}`, "red")} (${why})`),
+      .map(({ node, why }) => `${paint(`FAILED on ${node}`, "red")} (${why})`),
   ];
   return said.length === 0 ? head : `${head}: ${said.join("; ")}`;
 }

@@ -20,20 +20,22 @@ export function attributes({ document }: Screen): Section {
     title: "Node Attributes",
     lines: nodes.flatMap((node) => [
       `  * Node: ${node.name}:`,
-      row("generation", node.generation === null ? "not known" : String(node.generation)),
+      row("generation", node.generation === null ? "unknown" : String(node.generation)),
       row("standby", node.standby ? "on" : "off"),
       ...(node.maintenance ? [row("maintenance", "on")] : []),
       row(
         "cluster.toml",
         node.sameConfig === null
-          ? "not known"
+          ? "unknown"
           : node.sameTerms === false
-          ? "DIFFERENT, other votes"
+          ? "DIFFERENT (quorum configuration)"
           : node.sameConfig
           ? "same"
           : "DIFFERENT",
       ),
-      ...(node.hb ? [row("hb", `${node.hb.version ?? "not said"}, ${levelsWord(node.hb)}`)] : []),
+      ...(node.hb
+        ? [row("hb", `${node.hb.version ?? "unknown version"}, ${levelsWord(node.hb)}`)]
+        : []),
       ...(node.witness ? [row("witness", "yes")] : []),
       ...(node.votes === 1 ? [] : [row("votes", String(node.votes))]),
       ...(isUp(node) ? [...watchdogRow(node), ...pingRow(node)] : []),

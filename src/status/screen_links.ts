@@ -21,8 +21,8 @@ const LATE: Millis = 50;
 
 const lateness = ({ pace: { worstLateness, agentsAtOnce } }: Snapshot): readonly string[] =>
   worstLateness < LATE ? [] : [
-    `  * This node: late with its own work by ${formatAge(worstLateness)} at most` +
-    `; runs ${agentsAtOnce} agents at a time`,
+    `  * This node: longest scheduling delay ${formatAge(worstLateness)}; runs up to ` +
+    `${agentsAtOnce} agents concurrently`,
   ];
 
 function linksTo(node: NodeView, { document, paint }: Screen): readonly string[] {
@@ -30,24 +30,26 @@ function linksTo(node: NodeView, { document, paint }: Screen): readonly string[]
     `  * Node ${node.name}: ${hearing(node)}${silence(node, document.deadtime)}`,
     ...node.links.map(({ link, up, heardAgo }) => {
       const word = up ? paint("up", "green") : paint("down", "red");
-      const heard = heardAgo === null ? "never heard" : `heard ${formatAge(heardAgo)} ago`;
+      const heard = heardAgo === null
+        ? "no heartbeat received"
+        : `last heartbeat ${formatAge(heardAgo)} ago`;
       return `    * ${link}: ${word} (${heard})`;
     }),
   ];
 }
 
 function hearing({ heardAgo, because, hearsUs }: NodeView): string {
-  if (because === "left") return "left as planned";
-  if (heardAgo === null) return "not heard since hb started here";
-  const oneWay = hearsUs === false ? ", does not hear this node" : "";
-  return `heard ${formatAge(heardAgo)} ago${oneWay}`;
+  if (because === "left") return "shut down cleanly";
+  if (heardAgo === null) return "no heartbeat since hb started on this node";
+  const oneWay = hearsUs === false ? ", not receiving this node's heartbeats" : "";
+  return `last heartbeat ${formatAge(heardAgo)} ago${oneWay}`;
 }
 
 function silence(node: NodeView, deadtime: Millis): string {
   const { worstSilence } = node;
   if (!isUp(node) || worstSilence <= 0) return "";
   const advice = adviceOnDeadtime(node, deadtime);
-  return `, worst silence ${formatAge(worstSilence)}${advice === null ? "" : `; ${advice}`}`;
+  return `, longest gap ${formatAge(worstSilence)}${advice === null ? "" : `; ${advice}`}`;
 }
 
 /**
@@ -60,9 +62,11 @@ export function adviceOnDeadtime(node: NodeView, deadtime: Millis): string | nul
   if (worst <= 0) return null;
   const step = worst < 1000 ? 100 : worst < 10_000 ? 500 : 1000;
   const fitting = Math.ceil((2 * worst) / step) * step;
-  if (fitting > deadtime) return `deadtime ${formatAge(deadtime)} should be ${formatAge(fitting)}`;
+  if (fitting > deadtime) {
+    return `raise deadtime from ${formatAge(deadtime)} to ${formatAge(fitting)}`;
+  }
   if (fitting * 2 > deadtime || (node.heardFor ?? 0) < A_DAY) return null;
-  return `deadtime ${formatAge(deadtime)} could be ${formatAge(fitting)}`;
+  return `deadtime could be lowered from ${formatAge(deadtime)} to ${formatAge(fitting)}`;
 }
 
 const A_DAY: Millis = 86_400_000;

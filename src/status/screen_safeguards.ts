@@ -10,10 +10,11 @@ export function safeguards({ document, paint }: Pick<Screen, "document" | "paint
   const { snapshot, promises } = document;
   const doubtful = promises.filter(({ atMostOne }) => !atMostOne).length;
   const promised = doubtful === 0
-    ? "promised under each fault"
-    : `not promised under ${doubtful} of ${count(promises.length, "fault")} (hb check says why)`;
+    ? "prevented in every failure scenario"
+    : `possible in ${doubtful} of ${count(promises.length, "failure scenario")} (see hb ` +
+      "check --verbose)";
   const lines = [
-    ...promises.length === 0 ? [] : [`At most one holder: ${promised}`],
+    ...promises.length === 0 ? [] : [`Split brain: ${promised}`],
     ...fencingLine(snapshot, paint),
     ...arbiterLine(snapshot, paint),
     ...watchdogLine(snapshot, paint),
@@ -29,9 +30,9 @@ function fencingLine({ fencing }: Snapshot, paint: Paint): readonly string[] {
   const failing = devices.flatMap((device) => {
     const nodes = failuresOf(device).map(({ node }) => node);
     if (nodes.length === 0) return [];
-    return [`${device.name} ${paint(`does NOT work for ${listOf(nodes)}`, "red")}`];
+    return [`${device.name} ${paint(`FAILED on ${listOf(nodes)}`, "red")}`];
   });
-  const off = enabled ? [] : [`${paint("DISABLED", "yellow")}, only hb fence uses them`];
+  const off = enabled ? [] : [`${paint("DISABLED", "yellow")} (manual hb fence only)`];
   return [`Fencing: ${[count(devices.length, "device"), ...off, ...failing].join(", ")}`];
 }
 
@@ -42,9 +43,9 @@ function arbiterLine({ arbiter, node }: Snapshot, paint: Paint): readonly string
   const has = held || holder === node ? "this node has its vote" : `${holder} has its vote`;
   const said = [
     ...holder === null && !held ? [] : [has],
-    ...problem === null ? [] : [paint("does NOT answer", "red")],
+    ...problem === null ? [] : [paint("UNREACHABLE", "red")],
   ];
-  const words = said.length === 0 ? "nobody needs its vote now" : said.join(", ");
+  const words = said.length === 0 ? "no node needs its vote now" : said.join(", ");
   return [`Arbiter (${kind} ${key}): ${words}`];
 }
 

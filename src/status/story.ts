@@ -42,7 +42,7 @@ export interface Gap {
   /** Where it runs again. */
   readonly node: NodeName;
   readonly length: Millis;
-  /** What it began with: `n1 was last heard`. */
+  /** What it began with: `the last heartbeat from n1`. */
   readonly after: string;
   /** The kind of event that began the downtime. */
   readonly cause: Event["kind"];
@@ -166,9 +166,11 @@ function tell(
     const say = (text: string, at = wall) => steps.push({ at, text });
     switch (event.kind) {
       case "peerDead":
-        say(`${event.node} was last heard`, wall - (event.silent ?? 0));
+        say(`The last heartbeat from ${event.node} arrived`, wall - (event.silent ?? 0));
         return say(
-          `${event.node} counted as dead after ${formatAge(event.silent ?? 0)} of silence`,
+          `${event.node} was declared dead after ${
+            formatAge(event.silent ?? 0)
+          } without heartbeats`,
         );
       case "operation":
         return say(
@@ -177,17 +179,18 @@ function tell(
       case "action":
         if (reasons.isTold(index)) return;
         return say(
-          `${event.node} was told to ${event.action} ${event.resource}, because ${event.because}`,
+          `The DC scheduled a ${event.action} of ${event.resource} on ${event.node}, because ` +
+            `${event.because}`,
         );
       case "failures":
         return say(
-          `${event.resource} has fail-count ${formatScore(event.count)} on ${self} now ` +
+          `${event.resource} now has fail-count ${formatScore(event.count)} on ${self} ` +
             `(migration-threshold ${formatScore(event.threshold)})`,
         );
       case "releasing":
-        return say(`${self} released ${listOf(event.resources)}: ${event.why}`);
+        return say(`${self} began stopping ${listOf(event.resources)}, because ${event.why}`);
       case "fencing":
-        return say(`${self} ${describe(event).text}`);
+        return say(`${describe(event).text} (DC: ${self})`);
       case "serves": {
         const { unit, node, promoted } = event;
         const gap = gapBefore(chapter.slice(0, index), event, wall, self, holders.get(unit));
@@ -234,7 +237,7 @@ function operationText(event: Operation, self: NodeName): string {
   const why = reason === "" ? "" : ` (${reason})`;
   return good
     ? `${action} of ${resource} on ${self}: ${meaning} (${formatAge(took)})`
-    : `${resource} failed on ${self}: its ${action} said '${meaning}'${why}`;
+    : `${resource} failed on ${self}: ${action} returned '${meaning}'${why}`;
 }
 
 /** Why this node's own operations were ordered: each reason is told once, with the first that it led to. */
@@ -259,7 +262,7 @@ class Reasons {
 
   of(operation: Operation): string {
     const because = this.#byOperation.get(operation);
-    return because === undefined ? "" : `, ordered because ${because}`;
+    return because === undefined ? "" : `, because ${because}`;
   }
 
   isTold(index: number): boolean {
@@ -327,11 +330,11 @@ function endOf(
   switch (event.kind) {
     case "peerDead":
       return holder === undefined || holder === event.node
-        ? { at: beginOf(one), text: `${event.node} was last heard` }
+        ? { at: beginOf(one), text: `the last heartbeat from ${event.node}` }
         : null;
     case "releasing":
       return event.resources.some((id) => resources.has(id))
-        ? { at: wall, text: `${self} released it` }
+        ? { at: wall, text: `${self} began stopping it` }
         : null;
     case "operation": {
       if (!resources.has(event.resource)) return null;
@@ -341,11 +344,11 @@ function endOf(
       }
       return good || action === "start"
         ? null
-        : { at: wall, text: `${resource} was found to fail` };
+        : { at: wall, text: `the failure of ${resource} was detected` };
     }
     case "action":
       return resources.has(event.resource) && ENDING.has(event.action)
-        ? { at: wall, text: `the ${event.action} of ${event.resource} was ordered` }
+        ? { at: wall, text: `the ${event.action} of ${event.resource} was scheduled` }
         : null;
     default:
       return null;

@@ -22,13 +22,13 @@ export const mixedWord = (snapshot: Snapshot): string => isMixed(snapshot) ? `${
 export function warnOfVersions(snapshot: Snapshot): readonly Warning[] {
   const versions = [...versionsIn(snapshot)].map(([version, on]) => `${version} on ${listOf(on)}`);
   const mixed = isMixed(snapshot)
-    ? [warning(`${MIXED}: ${versions.join("; ")}: bring all nodes to one version`)]
+    ? [warning(`${MIXED}: ${versions.join("; ")}. Upgrade all nodes to the same version`)]
     : [];
   const apart = snapshot.nodes.flatMap(({ name, hb }) =>
     hb?.understood === false
       ? critical(
-        `Node ${name} runs ${versionOf(hb)}, which does not understand this node's hb, nor this ` +
-          `node it (${levelsWord(hb)} there): update the older one`,
+        `Incompatible versions: ${name} runs ${versionOf(hb)} (protocol ${levelsWord(hb)}) ` +
+          "and cannot communicate with this node. Upgrade the older node",
       )
       : []
   );
@@ -37,7 +37,7 @@ export function warnOfVersions(snapshot: Snapshot): readonly Warning[] {
 
 /** `hb 1.2.0` */
 export const versionOf = ({ version }: Release): string =>
-  version === null ? "an hb that does not say its version" : `hb ${version}`;
+  version === null ? "an unknown hb version" : `hb ${version}`;
 
 /** `level 1`, `levels 1 to 2` */
 export const levelsWord = ({ lowest, highest }: Release): string =>

@@ -23,9 +23,11 @@ function warnOfUnclean(node: NodeView, snapshot: Snapshot): readonly Warning[] {
   if (because === null) return [];
   const { name } = node;
   const problem = fenceProblem(name, snapshot);
-  const trouble = problem === null ? "" : `; fencing it FAILED so far (${problem})`;
-  const remedy = isUp(node) ? "" : `; if it is off for certain: hb fence confirm ${name}`;
-  return [critical(`Node ${name} is UNCLEAN and is to be fenced: ${because}${trouble}${remedy}`)];
+  const trouble = problem === null ? "" : `. Fencing has FAILED so far (${problem})`;
+  const remedy = isUp(node)
+    ? ""
+    : `. If you are sure that the node is powered off, run: hb fence confirm ${name}`;
+  return [critical(`Node UNCLEAN: ${name} must be fenced because ${because}${trouble}${remedy}`)];
 }
 
 /** One warning for each reason, with all nodes that have it. */
@@ -33,18 +35,18 @@ const warnOfDevices = ({ fencing }: Snapshot): readonly Warning[] =>
   fencing.devices.flatMap((device) =>
     [...Map.groupBy(failuresOf(device), ({ why }) => why)].map(([why, failures]) => {
       const nodes = listOf(failures.map(({ node }) => node));
-      return warning(`Fence device ${device.name} does NOT work for ${nodes}: ${why}`);
+      return warning(`Fence device failed: ${device.name} on ${nodes}: ${why}`);
     })
   );
 
 /** Only a warning: the nodes' own votes may suffice. Lost quorum has a warning of its own. */
 function warnOfArbiter({ arbiter }: Snapshot): readonly Warning[] {
   if (arbiter === null || arbiter.problem === null) return [];
-  return [warning(`The arbiter does not answer this node: ${arbiter.problem}`)];
+  return [warning(`Arbiter unreachable: ${arbiter.problem}`)];
 }
 
 const warnOfWatchdogs = (up: readonly NodeView[]): readonly Warning[] =>
-  unarmedIn(up).map(({ nodes, why }) => warning(`The watchdog is NOT armed on ${nodes}${why}`));
+  unarmedIn(up).map(({ nodes, why }) => warning(`Watchdog not armed on ${nodes}${why}`));
 
 /** A node that reaches no ping node has lost its connection; else the ping node may be at fault. */
 function warnOfPings(up: readonly NodeView[]): readonly Warning[] {
@@ -54,13 +56,12 @@ function warnOfPings(up: readonly NodeView[]): readonly Warning[] {
   return [
     ...lost.map((node) =>
       warning(
-        `Node ${node.name} reaches no ping node (${
-          listOf(reachOf(node).missed)
-        }): look at its cable`,
+        `Connectivity lost: ${node.name} cannot reach any ping node ` +
+          `(${listOf(reachOf(node).missed)}). Check its network connection`,
       )
     ),
     ...[...Map.groupBy(partly, ({ ping }) => ping)].map(([ping, all]) =>
-      warning(`Ping node ${ping} is not reached from ${listOf(all.map(({ node }) => node))}`)
+      warning(`Ping node unreachable: ${ping} from ${listOf(all.map(({ node }) => node))}`)
     ),
   ];
 }

@@ -42,16 +42,16 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
 function warnOfLoop({ loopTurnedAgo, deadtime }: StatusDocument): readonly Warning[] {
   if (loopTurnedAgo < deadtime) return [];
   return [critical(
-    `hb on this node is stuck: its main loop last came round ${formatAge(loopTurnedAgo)} ago`,
+    `Daemon stalled: the main loop on this node last ran ${formatAge(loopTurnedAgo)} ago`,
   )];
 }
 
 function warnOfTwoHolders(snapshot: Snapshot): readonly Warning[] {
   return heldTwice(snapshot).map(({ unit, holders }) =>
     critical(
-      `${unit.name} ${unit.clone?.promotable ? "is promoted" : "runs"} on ${
-        listOf(holders)
-      } at the same time`,
+      `Split brain detected: ${unit.name} ` +
+        `${unit.clone?.promotable ? "is promoted" : "runs"} on ${listOf(holders)} at the ` +
+        "same time",
     )
   );
 }
@@ -62,19 +62,19 @@ function warnOfPartition(snapshot: Snapshot): readonly Warning[] {
     case "starting":
       return [warnOfWait(snapshot)];
     case "releasing":
-      return [critical("This node is releasing all that it runs")];
+      return [critical("Stopping resources: this node is stopping all its resources")];
     case "leaving":
-      return [warning("hb on this node is stopping and hands over what runs here")];
+      return [warning("hb is stopping: moving resources off this node")];
     case "apart":
     case "joined": {
       const without = quorum.held ? [] : [
-        critical(`This partition is WITHOUT quorum: ${votesWord(quorum)}${missedVote(snapshot)}`),
+        critical(`No quorum: this partition has ${votesWord(quorum)}${missedVote(snapshot)}`),
       ];
       const because = apart === null ? "" : ` (${apart})`;
       const leaderless = coordinator === null && nodes.length > 1
         ? [
           warning(
-            `No coordinator is known${because}: nothing is started or moved until there is one`,
+            `No DC${because}: resources cannot start or move until a DC is elected`,
           ),
         ]
         : [];
@@ -86,7 +86,7 @@ function warnOfPartition(snapshot: Snapshot): readonly Warning[] {
 /** Why the arbiter's vote is not among them. */
 function missedVote({ arbiter }: Snapshot): string {
   if (arbiter === null || arbiter.held) return "";
-  if (arbiter.problem !== null) return "; the arbiter does not answer";
+  if (arbiter.problem !== null) return "; the arbiter is unreachable";
   return arbiter.holder === null ? "" : `; ${arbiter.holder} has the arbiter's vote`;
 }
 
@@ -94,13 +94,12 @@ function missedVote({ arbiter }: Snapshot): string {
 function warnOfWait({ quorum: { waitsFor }, nodes }: Snapshot): Warning {
   const missing = nodes.filter((node) => waitsFor.includes(node.name) && !isUp(node))
     .filter(({ standing }) => standing !== "pending").map(({ name }) => name);
-  if (missing.length === 0) return warning("This node has just started and waits for its peers");
+  if (missing.length === 0) return warning("Waiting for peers: this node has just started");
   const remedy = missing.map((name) => `hb fence confirm ${name}`).join("; ");
   return critical(
-    `Nothing is started before ${
-      listOf(missing)
-    } has been heard (wait_for_all); start hb there, or, ` +
-      `if it is off for certain: ${remedy}`,
+    "Waiting for all nodes (wait_for_all): resources cannot start without " +
+      `${listOf(missing)}. Start hb there. If you are sure that a missing node is powered ` +
+      `off, run: ${remedy}`,
   );
 }
 
@@ -110,15 +109,16 @@ function warnOfConfig(snapshot: Snapshot): readonly Warning[] {
   return [
     ...outdated
       ? [critical(
-        "This node's vote does not count: others have gone on to a later configuration; make " +
-          "cluster.toml the same as theirs, then: systemctl reload hb",
+        "Configuration outdated: other nodes use a newer configuration, so this node's vote " +
+          "does not count. Copy their cluster.toml to this node, then run: systemctl reload hb",
       )]
       : [],
     ...warnOfNext(snapshot),
     ...keyless.map((node) =>
       warning(
-        `New keys wait: ${node} does not take the first one yet, so the old one signs; give it the ` +
-          "keys file, then: systemctl reload hb there",
+        `Key rotation pending: ${node} does not accept the new key yet, so messages are ` +
+          `still signed with the old key. Copy the keys file to ${node} and run there: ` +
+          "systemctl reload hb",
       )
     ),
     ...nodes.filter(isUp).flatMap(warnOfOtherConfig),
@@ -127,7 +127,7 @@ function warnOfConfig(snapshot: Snapshot): readonly Warning[] {
 
 function warnOfNext({ node, coordinator, config: { next } }: Snapshot): readonly Warning[] {
   if (next === null) return [];
-  const what = `A new configuration waits (${next.changes.join(", ")})`;
+  const what = `Configuration change pending (${next.changes.join(", ")})`;
   if (next.awaited.length > 0) {
     return next.awaited.map((each) =>
       warning(`${what}: ${each.node === null ? "" : `${each.node}: `}${each.why}`)
@@ -135,15 +135,23 @@ function warnOfNext({ node, coordinator, config: { next } }: Snapshot): readonly
   }
   return [warning(
     coordinator === null || coordinator === node
-      ? `${what}: it is about to be in force`
-      : `${what}: this node has read it; hb status on ${coordinator}, which decides, says for whom`,
+      ? `${what}: it is about to take effect`
+      : `${what}: this node has loaded it. To see which nodes have not, run hb status on the ` +
+        `DC, ${coordinator}`,
   )];
 }
 
 function warnOfOtherConfig({ name, sameTerms, sameConfig }: NodeView): readonly Warning[] {
-  if (sameTerms === false) return [warning(`Node ${name} ${OTHER_TERMS}`)];
+  if (sameTerms === false) {
+    return [warning(`Quorum configuration mismatch: ${name} ${OTHER_TERMS}`)];
+  }
   return sameConfig === false
-    ? [warning(`Node ${name} has another cluster.toml than this node: make them equal`)]
+    ? [
+      warning(
+        `Configuration mismatch: cluster.toml on ${name} differs from this node's. Make the ` +
+          "files identical",
+      ),
+    ]
     : [];
 }
 
@@ -153,7 +161,7 @@ function warnOfUnits(snapshot: Snapshot): readonly Warning[] {
   const blocked = snapshot.units.flatMap(({ name, blocked, unsureOf }) =>
     blocked === null
       ? []
-      : [critical(`${name} is blocked: ${blocked}${settledBy(unsureOf, snapshot)}`)]
+      : [critical(`Resource blocked: ${name}: ${blocked}${settledBy(unsureOf, snapshot)}`)]
   );
   return [...failedStops, ...blocked];
 }
@@ -161,8 +169,8 @@ function warnOfUnits(snapshot: Snapshot): readonly Warning[] {
 /** Of a resource whose stop has failed. */
 export function whyNotStopped(id: string, { node, lastFailure }: ResourceOnNode): string {
   const reason = lastFailure?.reason || lastFailure?.meaning || "no reason given";
-  return `${id} could not be stopped on ${node} (${reason}): stop it there by hand, then run: ` +
-    `hb cleanup ${id}`;
+  return `Stop failed: ${id} could not be stopped on ${node} (${reason}). Stop it manually on ` +
+    `that node, then run: hb cleanup ${id}`;
 }
 
 /** What would make it known what runs on the node. */
@@ -171,10 +179,10 @@ function settledBy(unsureOf: NodeName | null, { nodes }: Snapshot): string {
   if (node === undefined) return "";
   const { name } = node;
   return isUp(node)
-    ? `; ${name} is heard but has not joined: look at hb status there, or run there: ` +
-      "systemctl restart hb"
-    : `; mend the links of ${name}, start hb there, or, if it is off for certain, run: ` +
-      `hb fence confirm ${name}`;
+    ? `; ${name} sends heartbeats but has not joined. Check hb status on that node, or run ` +
+      "there: systemctl restart hb"
+    : `; restore the links to ${name} or start hb there. If you are sure that the node is ` +
+      `powered off, run: hb fence confirm ${name}`;
 }
 
 function warnOfNode(node: NodeView, { snapshot, deadtime }: StatusDocument): readonly Warning[] {
@@ -184,25 +192,34 @@ function warnOfNode(node: NodeView, { snapshot, deadtime }: StatusDocument): rea
   const texts: string[] = [];
   if (node.because === "silent" && !isUp(node) && !isUnclean) {
     texts.push(
-      `Node ${name} is dead: ${heardAgo === null ? "not heard" : `silent for ${silence}`}; look ` +
-        "at its power and cables, and there at: systemctl status hb",
+      `Node declared dead: ${name} ` +
+        `(${heardAgo === null ? "no heartbeat received" : `no heartbeat for ${silence}`}). ` +
+        "Check its power and network, and run there: systemctl status hb",
     );
   }
   if (node.because === "unseen" && !isUp(node) && !isUnclean) {
-    texts.push(`Node ${name} has not been heard yet: look at hb, cable and firewall there`);
+    texts.push(
+      `Node never seen: no heartbeat from ${name} yet. Check hb, the network and the ` +
+        "firewall on that node",
+    );
   }
   const advice = adviceOnDeadtime(node, deadtime);
   if (isUp(node) && node.worstSilence >= deadtime && advice !== null) {
     texts.push(
-      `Node ${name} was called dead though it was only silent for ` +
-        `${formatAge(node.worstSilence)}: ${advice}, or its host less busy`,
+      `Deadtime exceeded: ${name} was declared dead but was only unreachable for ` +
+        `${formatAge(node.worstSilence)}. Reduce its load or ${advice}`,
     );
   }
   if (isUp(node) && node.late) {
-    texts.push(`Node ${name} is late: silent for ${silence} (deadtime ${formatAge(deadtime)})`);
+    texts.push(
+      `Late heartbeat: no heartbeat from ${name} for ${silence} (deadtime ${formatAge(deadtime)})`,
+    );
   }
   if (isUp(node) && node.hearsUs === false) {
-    texts.push(`Node ${name} is heard but does not hear this node: look at cable and firewall`);
+    texts.push(
+      `One-way connectivity: ${name} is not receiving heartbeats from this node. Check the ` +
+        `network and the firewall on ${name}`,
+    );
   }
   return texts.map(warning);
 }
@@ -211,12 +228,12 @@ function warnOfNode(node: NodeView, { snapshot, deadtime }: StatusDocument): rea
 function warnOfLinks(snapshot: Snapshot): readonly Warning[] {
   const own = snapshot.links.filter(({ up }) => !up);
   const ownDown = own.map(({ link, why }) =>
-    warning(`Link ${link} is down on this node${why === "" ? "" : `: ${why}`}`)
+    warning(`Link down: ${link} on this node${why === "" ? "" : `: ${why}`}`)
   );
   const silent = snapshot.nodes.filter((node) => isUp(node) && node !== selfOf(snapshot))
     .flatMap((node) =>
       node.links.filter(({ link, up }) => !up && !own.some((down) => down.link === link))
-        .map(({ link }) => warning(`Link ${link} to node ${node.name} is down`))
+        .map(({ link }) => warning(`Link down: ${link} to ${node.name}`))
     );
   return [...ownDown, ...silent];
 }
@@ -229,35 +246,37 @@ function leftByOperators(snapshot: Snapshot): readonly Warning[] {
   const limited = snapshot.limited ?? [];
   const stillFor = (wish: LimitedView["wish"], node: NodeName | null): string => {
     const one = limited.find((each) => each.wish === wish && each.node === node);
-    return one === undefined ? "" : ` for ${formatAge(one.left)} more`;
+    return one === undefined ? "" : ` for another ${formatAge(one.left)}`;
   };
   const known = new Set(resourceNames({ units }));
   const mine = (names: readonly string[]) => names.filter((name) => known.has(name));
   const texts = [
     ...maintenance
       ? [
-        `The cluster is in maintenance${stillFor("maintenance", null)}: nothing is started, ` +
-        "stopped or looked at" +
+        `Cluster in maintenance${stillFor("maintenance", null)}: hb does not start, stop or ` +
+        "monitor resources" +
         (wishes.maintenance === null ? " (maintenance_mode)" : " (hb maintenance off)"),
       ]
       : [],
     ...nodes.filter((node) => node.maintenance).map(({ name }) =>
-      `Node ${name} is in maintenance${stillFor("maintenance", name)} (hb maintenance off ${name})`
+      `Node in maintenance: ${name}${stillFor("maintenance", name)} (hb maintenance off ${name})`
     ),
     ...limited.flatMap(({ wish, node }) =>
       wish === "standby"
-        ? `Node ${node} is in standby${stillFor(wish, node)} (hb online ${node})`
+        ? `Node in standby: ${node}${stillFor(wish, node)} (hb online ${node})`
         : []
     ),
     ...mine(namesOf(targetRoles, "stopped")).map((name) => {
       const along = units.filter(({ lacks }) => lacks === name).map((unit) => unit.name);
-      const too = along.length === 0 ? "" : `, and with it ${listOf(along)}`;
-      return `${name} has been stopped by an operator${too} (hb start ${name})`;
+      const too = along.length === 0 ? "" : `, which also stops ${listOf(along)}`;
+      return `Resource disabled: an administrator stopped ${name}${too} (hb start ${name})`;
     }),
     ...mine(namesOf(managed, false)).map((name) =>
-      `${name} is not managed, by an operator's wish (hb manage ${name})`
+      `Resource unmanaged: an administrator disabled management of ${name} (hb manage ${name})`
     ),
-    ...mine(restarting).map((name) => `${name} is being restarted by an operator`),
+    ...mine(restarting).map((name) =>
+      `Resource restarting: an administrator requested a restart of ${name}`
+    ),
   ];
   return texts.map(notice);
 }

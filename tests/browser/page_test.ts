@@ -47,7 +47,7 @@ browserTest(
     await until(page, "document.title.startsWith('CRITICAL: shop: db runs nowhere')");
     assertMatch(
       await page.textContent("h1") ?? "",
-      /^db runs nowhere: .*; n2 is dead; web runs on n1/,
+      /^db is not running: .*; n2 is dead; web runs on n1/,
     );
     assertEquals(await page.textContent("code"), "hb cleanup postgres");
     assertEquals(
@@ -73,7 +73,7 @@ browserTest(
     await until(page, "document.title.startsWith('STALE: OK: ')");
     assertMatch(
       await page.textContent("#stale") ?? "",
-      /^\s*STALE: nothing heard since .* 2026\.\s+What is below is \d+ s old\.\s*$/,
+      /^\s*STALE: no update since .* 2026\.\s+The status below is \d+ s old\.\s*$/,
     );
     assertEquals(
       await page.evaluate("getComputedStyle(document.querySelector('main')).filter"),

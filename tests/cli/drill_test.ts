@@ -114,7 +114,7 @@ Deno.test("what is not safe is refused with the reason, and nothing moves", asyn
       /not all is well: the disk is full$/,
     ],
     [documentOf(alone), /no other node could take web/],
-    [NOWHERE, /not all is well: web runs nowhere in full/],
+    [NOWHERE, /not all is well: web is not fully running on any node/],
   ];
   for (const [document, reason] of cases) {
     const { world, moves } = rehearsal({}, document);

@@ -143,7 +143,7 @@ Deno.test("after the time is up it says what stands in the way", async () => {
 
 Deno.test("--no-wait leaves at once", async () => {
   const { code, said } = await order("move web --no-wait", { documents: [onN1] });
-  assertEquals([code, said], [0, ["web is to move"]]);
+  assertEquals([code, said], [0, ["move web"]]);
 });
 
 Deno.test("cleanup waits until the failures are gone, and names them", async () => {

@@ -46,7 +46,7 @@ Deno.test("without an argument the last failure is told, step by step", async ()
     " 1. TIME  mysql failed on n1: its monitor said 'not running'.",
     " 2. TIME  mysql stopped on n1 (20ms).",
     " 3. TIME  mysql started on n1 (20ms).",
-    " 4. TIME  db runs on n1 again, 80ms after mysql was found to fail.",
+    " 4. TIME  db runs on n1 again, 80ms after the failure of mysql was detected.",
   ]);
 });
 
@@ -75,7 +75,7 @@ Deno.test("a node that did not coordinate knows its groups, and its own name, by
 Deno.test("as JSON a story has its steps and how long each unit was missed", async () => {
   const { gaps, steps } = JSON.parse((await why("--json")).said);
   assertEquals(gaps, [
-    { unit: "db", node: "n1", length: 80, cause: "operation", after: "mysql was found to fail" },
+    { unit: "db", node: "n1", length: 80, cause: "operation", after: "the failure of mysql was detected" },
   ]);
   assertEquals(steps.length, 4);
 });

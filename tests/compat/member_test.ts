@@ -56,7 +56,7 @@ Deno.test("auto_failback on: what came by a death goes back when its owner retur
 Deno.test("hb_standby and hb_takeover: by an operator's command, on either node", () => {
   const pair = started();
   assertEquals(pair.ask(N1, { kind: "standby", node: N1, on: true }), null);
-  assertMatch(pair.ask(N1, { kind: "standby", node: N1, on: true }) ?? "", /on their way/);
+  assertMatch(pair.ask(N1, { kind: "standby", node: N1, on: true }) ?? "", /transition is in progress/);
   pair.run(SOON);
   assertEquals(pair.holders(), ALL("n2"));
   assertEquals(pair.ask(N1, { kind: "move", unit: unitName("a"), to: N1 }), null);
@@ -66,7 +66,7 @@ Deno.test("hb_standby and hb_takeover: by an operator's command, on either node"
   assertEquals(pair.ask(N2, { kind: "standby", node: N1, on: true }), null);
   pair.run(SOON);
   assertEquals(pair.holders(), ALL("n2"));
-  assertMatch(pair.ask(N1, { kind: "standby", node: N1, on: false }) ?? "", /no lasting standby/);
+  assertMatch(pair.ask(N1, { kind: "standby", node: N1, on: false }) ?? "", /no persistent standby/);
   assertMatch(pair.ask(N1, { kind: "property", name: "a", value: "b" }) ?? "", /Heartbeat 3/);
   assertEquals(pair.together, []);
 });
@@ -167,7 +167,7 @@ Deno.test("without heartbeat3 in both files both go over to hb's engine, and kee
   pair.tell(N1, reload(pair));
   pair.run(5000);
   assertEquals(pair.host(N1).ended, []);
-  assertMatch(pair.host(N1).member?.snapshot(pair.now).warnings[1] ?? "", /reload hb there/);
+  assertMatch(pair.host(N1).member?.snapshot(pair.now).warnings[1] ?? "", /Run there: systemctl reload hb/);
   pair.tell(N2, reload(pair));
   pair.run(1000);
   assertEquals([pair.host(N1).ended, pair.host(N2).ended], [["again"], ["again"]]);
@@ -190,9 +190,9 @@ Deno.test("who hears the other in hb's own protocol follows at once, if its own 
   pair.run(300);
   const warnings = () => pair.host(N2).member?.snapshot(pair.now).warnings.join() ?? "";
   pair.tell(N2, ownWord(N1, { ...HB_KEY, secret: new Uint8Array(16).fill(1) }));
-  assertEquals(warnings().includes("hb's own protocol"), false);
+  assertEquals(warnings().includes("hb's native protocol"), false);
   pair.tell(N2, ownWord(N1));
-  assertMatch(warnings(), /n1 speaks hb's own protocol, .* take heartbeat3 out/);
+  assertMatch(warnings(), /n1 has switched to hb's native protocol .* Remove heartbeat3/);
   assertEquals(pair.host(N2).ended, []);
   pair.tell(N2, reload(pair));
   assertEquals(pair.host(N2).ended, ["again"]);
@@ -264,7 +264,7 @@ Deno.test("a handover that Heartbeat has begun and passed over itself is not wai
   assertEquals(pair.holders(), { a: "n1", b: "", c: "n1" });
   say({ t: "ask_resources", rsc_hold: "all", info: "me" });
   const standby = { kind: "standby", node: N1, on: true } as const;
-  assertMatch(pair.ask(N1, standby) ?? "", /on their way/);
+  assertMatch(pair.ask(N1, standby) ?? "", /transition is in progress/);
   live(11_000);
   assertEquals(pair.ask(N1, standby), null);
 });

@@ -114,7 +114,7 @@ Deno.test("the epoch accepted is followed on, an older one never", () => {
   assertEquals(decided({ accepted: epoch(3), peers }), "follow n2 in 3");
   assertEquals(
     decided({ accepted: epoch(4, N3), highest: 4, peers }),
-    "apart: this node waits for n2 to renew its epoch",
+    "apart: this node is waiting for n2 to start a new epoch",
   );
 });
 
@@ -137,7 +137,7 @@ Deno.test("without a claim the first ready node of the configuration's order cla
   assertEquals(decided({ peers: [peer(N2), peer(N3)] }), "claim 1");
   assertEquals(
     decided({ order: [N2, N1, N3], peers: [peer(N2)] }),
-    "apart: this node waits for n2 to coordinate",
+    "apart: this node is waiting for n2 to become DC",
   );
   const leaving = peer(N2, { phase: "leaving" });
   assertEquals(decided({ order: [N2, N1, N3], peers: [leaving] }), "claim 1");
@@ -145,7 +145,7 @@ Deno.test("without a claim the first ready node of the configuration's order cla
 
 Deno.test("who hears more nodes claims before the first node does", () => {
   const peers = [peer(N2, { hears: [heard(N3)] })];
-  assertEquals(decided({ peers }), "apart: this node waits for n2 to coordinate");
+  assertEquals(decided({ peers }), "apart: this node is waiting for n2 to become DC");
   assertEquals(decided({ hears: 1, peers }), "claim 1");
 });
 
@@ -162,26 +162,26 @@ Deno.test("a claim that only a peer has heard yet is awaited, and not outbid", (
     highest: 3,
     peers: [peer(N2), follower],
   };
-  assertEquals(decided(view), "apart: this node waits for n2 to coordinate");
+  assertEquals(decided(view), "apart: this node is waiting for n2 to become DC");
 });
 
 Deno.test("who leaves coordinates only where nobody else can", () => {
   assertEquals(
     decided({ phase: "leaving", peers: [peer(N2)] }),
-    "apart: this node waits for n2 to coordinate",
+    "apart: this node is waiting for n2 to become DC",
   );
   assertEquals(decided({ phase: "leaving", peers: [peer(N2, { phase: "starting" })] }), "claim 1");
 });
 
 Deno.test("who starts, or releases all, claims nothing", () => {
-  assertEquals(decided({ phase: "starting" }), "apart: this node waits for the others");
-  assertEquals(decided({ phase: "releasing" }), "apart: this node releases its resources first");
+  assertEquals(decided({ phase: "starting" }), "apart: this node is waiting for its peers");
+  assertEquals(decided({ phase: "releasing" }), "apart: this node must stop its resources first");
 });
 
 Deno.test("one deaf node does not unseat whom the others follow", () => {
   assertEquals(
     decided({ peers: [peer(N2, { coordinator: N3, epoch: epoch(3, N3) })] }),
-    "apart: n2 follows n3, who is not heard here",
+    "apart: n2 uses n3 as its DC, which this node cannot reach",
   );
 });
 

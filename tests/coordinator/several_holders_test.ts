@@ -43,7 +43,7 @@ Deno.test("then: where more of it runs, however short and cut off", () => {
     holder("n1", { vip: 9000 }),
     holder("n2", { vip: 100, nginx: 100 }, 50),
   ]);
-  assertEquals([kept.node, kept.rule], ["n2", "more of it runs there"]);
+  assertEquals([kept.node, kept.rule], ["n2", "it runs more of the group's resources"]);
 });
 
 Deno.test("then: the one that had not lost its own links while both had it", () => {
@@ -52,7 +52,7 @@ Deno.test("then: the one that had not lost its own links while both had it", () 
     holder("n1", { vip: 90_000, nginx: 90_000 }, 100),
     holder("n2", both),
   ]);
-  assertEquals([kept.node, kept.rule], ["n2", "n1 had been cut off"]);
+  assertEquals([kept.node, kept.rule], ["n2", "n1 was disconnected"]);
 });
 
 Deno.test("links lost long before do not count", () => {
@@ -60,13 +60,13 @@ Deno.test("links lost long before do not count", () => {
     holder("n1", { vip: 90_000, nginx: 90_000 }, 5001),
     holder("n2", { vip: 5000, nginx: 5000 }),
   ]);
-  assertEquals([kept.node, kept.rule], ["n1", "it has held it longer"]);
+  assertEquals([kept.node, kept.rule], ["n1", "it has been active longer"]);
 });
 
 Deno.test("then: the one that has held it longer, then the first in the configuration", () => {
   const both = { vip: 5000, nginx: 5000 };
   const longer = keepOne(WEB, [holder("n1", both), holder("n2", { vip: 5001, nginx: 10 })]);
-  assertEquals([longer.node, longer.rule], ["n2", "it has held it longer"]);
+  assertEquals([longer.node, longer.rule], ["n2", "it has been active longer"]);
   const first = keepOne(WEB, [holder("n1", both), holder("n2", both)]);
   assertEquals([first.node, first.rule], ["n1", "it comes first in the configuration"]);
 });

@@ -66,12 +66,12 @@ Deno.test("each setting can be said, and the end of a move is not worth saying",
     Object.entries(settings).map(([key, { value }]) => describeSetting(key, value));
   assertEquals(said(setStandby({}, N2, true, N1, 5)), ["n2 is in standby"]);
   assertEquals(said(setStandby({}, N2, false, N1, 5)), ["n2 is online"]);
-  assertEquals(said(askMove({}, WEB, N2, N1, 5)), ["web is to move to n2"]);
-  assertEquals(said(askMove({}, WEB, null, N1, 5)), ["web is to move elsewhere"]);
+  assertEquals(said(askMove({}, WEB, N2, N1, 5)), ["move web to n2"]);
+  assertEquals(said(askMove({}, WEB, null, N1, 5)), ["move web elsewhere"]);
   assertEquals(said(endMove({}, WEB, N1, 5)), [null]);
-  assertEquals(said(askCleanup({}, [VIP], N2, N1, 5)), ["clean-up of vip on n2"]);
-  assertEquals(said(askCleanup({}, null, null, N1, 5)), ["clean-up of everything on every node"]);
-  const later = "pinned/web, which only a later hb knows, is";
+  assertEquals(said(askCleanup({}, [VIP], N2, N1, 5)), ["cleanup of vip on n2"]);
+  assertEquals(said(askCleanup({}, null, null, N1, 5)), ["cleanup of everything on every node"]);
+  const later = "pinned/web (a setting of a newer hb version) is";
   assertEquals(describeSetting("pinned/web", "n1"), `${later} n1`);
   assertEquals(describeSetting("pinned/web", null), `${later} not set`);
 });
@@ -129,19 +129,19 @@ Deno.test("what a later hb may write is not understood, and does no harm", () =>
 Deno.test("each wish that lasts can be said", () => {
   const said = (wish: Wish) =>
     Object.entries(wishing({}, wish)).map(([key, { value }]) => describeSetting(key, value));
-  assertEquals(said({ kind: "target", name: "web", value: "stopped" }), ["web is to be stopped"]);
-  assertEquals(said({ kind: "managed", name: "web", value: false }), ["web is not managed"]);
-  assertEquals(said({ kind: "restart", name: "web", value: "*" }), ["web is to restart"]);
+  assertEquals(said({ kind: "target", name: "web", value: "stopped" }), ["web has target role stopped"]);
+  assertEquals(said({ kind: "managed", name: "web", value: false }), ["web is unmanaged"]);
+  assertEquals(said({ kind: "restart", name: "web", value: "*" }), ["restart web"]);
   assertEquals(said({ kind: "maintenance", value: true }), ["the cluster is in maintenance"]);
   assertEquals(said({ kind: "nodeMaintenance", node: N2, value: true }), ["n2 is in maintenance"]);
   assertEquals(
     ["target/web", "managed/web", "restart/web", "maintenance", "maintenance/n2"]
       .map((key) => describeSetting(key, null)),
     [
-      "web may run again",
+      "web is enabled",
       "web is managed",
       null,
-      "maintenance of the cluster is as configured",
+      "cluster maintenance mode follows cluster.toml",
       "n2 is no longer in maintenance",
     ],
   );

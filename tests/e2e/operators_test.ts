@@ -27,7 +27,7 @@ servedBy1("what is stopped stays so until it is started", {}, async (stage) => {
   assertEquals(holding.holders(ADDRESS), []);
   const nagios = await n1.hb("status", "--nagios");
   assertEquals(nagios.code, 0, nagios.output);
-  assertMatch(nagios.output, /web has been stopped by an operator \(hb start web\)/);
+  assertMatch(nagios.output, /Resource disabled: an administrator stopped web \(hb start web\)/);
   assertMatch((await n1.hb("status", "-r")).output, /Resource Group: web \(disabled\):/);
 
   // It holds over the end of the coordinator, and of every daemon.
@@ -63,7 +63,7 @@ servedBy1("what is not managed is not repaired until it is managed again", {}, a
   for (const pid of n1.processes("nginx")) Deno.kill(pid, "SIGKILL");
   await until("it is told", EVENTUALLY, async () => {
     const { code, output } = await n1.hb("status", "--nagios");
-    return code === 2 && /web runs nowhere in full/.test(output);
+    return code === 2 && /web is not fully running on any node/.test(output);
   });
   assertEquals(n1.processes("nginx"), []);
   assertMatch(

@@ -57,13 +57,13 @@ servedBy1("after a crash hb why tells it step by step, and hb report has it", {}
   });
   assertMatch(
     told,
-    /n1 was last heard\.[^]*n1 counted as dead after [^]*web-vip started on n2[^]*after n1 was last heard/,
+    /last heartbeat from n1 arrived\.[^]*n1 was declared dead after [^]*web-vip started on n2[^]*after the last heartbeat from n1/,
   );
   const file = `${n2.room}/report.tar.gz`;
   const config = ["--config", `${n2.room}/cluster.toml`];
   const report = await n2.hb("report", "-o", file, ...config, ...state);
   assertEquals(report.code, 0, report.output);
   const listed = await n2.shell(`tar xzOf ${file} --wildcards '*/why.txt' '*/n2/status.txt'`);
-  assertMatch(listed, /n1 was last heard/);
+  assertMatch(listed, /last heartbeat from n1/);
   assertMatch(listed, /OFFLINE: \[ n1 \]/);
 });

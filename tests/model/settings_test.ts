@@ -74,7 +74,7 @@ Deno.test("of saved settings those stay that can be told to others, the latest f
     Array.from({ length: 1100 }, (_, at) => [`property/${at}`, of("v".repeat(4096), at)]),
   );
   assertEquals(explainExcess(whole), null);
-  assertMatch(explainExcess(many) ?? "", /takes 4\d{6} bytes, and at most 4194304 are kept/);
+  assertMatch(explainExcess(many) ?? "", /would use 4\d{6} bytes; the limit is 4194304/);
   const kept = keepable(many);
   assertEquals(explainExcess(kept), null);
   assertEquals(["property/1099" in kept, "property/0" in kept], [true, false]);

@@ -316,7 +316,7 @@ Deno.test("the status says whom a change waits for; nobody is told that files di
   const changes = ["deadtime", "initdead"];
   const awaited = [{
     node: n3,
-    why: "it has not read the new configuration: systemctl reload hb there",
+    why: "the node has not loaded the new configuration. Run there: systemctl reload hb",
   }];
   for (const name of [n1, n2]) {
     const next = { changes, awaited: name === leader ? awaited : [] };

@@ -16,7 +16,7 @@ const slower = (config: ClusterConfig): ClusterConfig => ({
 function apply({ rig }: Cast, on: Cast["holder"], file: ClusterConfig): string | null {
   const text = textOf(file);
   assertEquals(rig.ask(on, { kind: "giveFile", text }), null);
-  assertStringIncludes(rig.ask(on, { kind: "applyFile", text }) ?? "", "has not looked at it yet");
+  assertStringIncludes(rig.ask(on, { kind: "applyFile", text }) ?? "", "has not validated the file yet");
   rig.run(1000);
   return rig.ask(on, { kind: "applyFile", text });
 }
@@ -40,7 +40,7 @@ Deno.test("a node that cannot take it keeps it from all, and is named with its r
     ...cast.config,
     nodes: cast.config.nodes.filter(({ name }) => name !== gone),
   });
-  assertStringIncludes(apply(cast, cast.holder, file) ?? "", `${gone} cannot take it`);
+  assertStringIncludes(apply(cast, cast.holder, file) ?? "", `${gone} rejected the file`);
   cast.rig.run(4000);
   assertEquals(goBy(cast, file), []);
 });
@@ -71,5 +71,5 @@ Deno.test("without a quorum no file is given, for the others may go on by the ol
   cast.rig.run(5000);
   const text = textOf(slower(cast.config));
   const answer = cast.rig.ask(cast.holder, { kind: "giveFile", text });
-  assertStringIncludes(answer ?? "", "have no quorum");
+  assertStringIncludes(answer ?? "", "has no quorum");
 });

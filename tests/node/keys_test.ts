@@ -109,8 +109,8 @@ Deno.test("a node with other keys is not heard, and the status says why while it
   rig.kill(n2);
   rig.run(5000);
   assertEquals(warnings(), "");
-  assertStringIncludes(speak(NEW), "signed with a key that this node does not have");
-  assertStringIncludes(speak({ ...NEW, id: OLD.id }), "signed with another secret");
+  assertStringIncludes(speak(NEW), "signed with an unknown key");
+  assertStringIncludes(speak({ ...NEW, id: OLD.id }), "have an invalid signature");
   rig.run(5000);
   assertEquals(warnings(), "");
 });

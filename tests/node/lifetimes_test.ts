@@ -45,7 +45,7 @@ Deno.test("a standby ends by itself, on all nodes, and all say how long it lasts
   const told = rig.reports(N3).flatMap((event) => event.kind === "setting" ? event.what : []);
   assertEquals(told.slice(-2).toSorted(), [
     "n1 is online",
-    "the time set for standby of n1 is over",
+    "standby of n1 has expired",
   ]);
 });
 

@@ -135,7 +135,7 @@ Deno.test("what cannot be is refused with a sentence that says why and what can"
     "There is no resource, group or clone nope; there are web, vip, nginx, db",
   );
   assertEquals(move("web", "n9"), "Cannot move web: there is no node n9; the nodes are n1, n2");
-  assertEquals(move("nginx", "n1"), "Cannot move web: it runs on n1 already");
+  assertEquals(move("nginx", "n1"), "Cannot move web: it already runs on n1");
   assertEquals(
     rig.ask(N1, { kind: "standby", node: nodeName("n9"), on: true }),
     "There is no node n9; the nodes are n1, n2",
@@ -157,8 +157,8 @@ Deno.test("with auto_failback a move that would come straight back is refused", 
   const rig = Rig.settled({ nodes: 2, ...WEB, cluster: ["auto_failback = true"] });
   assertEquals(
     rig.ask(N1, { kind: "move", unit: unitName("web"), to: N2 }),
-    "Cannot move web: auto_failback = true would bring it straight back to n1, which it prefers; " +
-      "set auto_failback = false, or run: hb standby n1",
+    "Cannot move web: auto_failback = true would immediately move it back to its preferred " +
+"node, n1; set auto_failback = false, or run: hb standby n1",
   );
 });
 

@@ -102,7 +102,7 @@ Deno.test("a report that is too long goes without the past; one that still is is
     kind: "excess",
     what: "report",
     by: N1,
-    why: "it is too long for any message, with 1 resources",
+    why: "the report for 1 resources exceeds the message size limit",
   }]);
 });
 

@@ -56,14 +56,14 @@ Deno.test("a start takes back what is said of all in it; of a member alone it is
   rig.ask(N1, stop("web"));
   assertEquals(
     rig.ask(N1, start("nginx")),
-    "it belongs to web, which is to be stopped; run: hb start web",
+    "it belongs to web, which is disabled; run: hb start web",
   );
   assertEquals(rig.ask(N1, start("web")), null);
   assertEquals(wishes(rig, N1)?.targetRoles, {});
   rig.ask(N1, manage("web", false));
   assertEquals(
     rig.ask(N1, manage("vip", true)),
-    "it belongs to web, which is not managed; run: hb manage web",
+    "it belongs to web, which is unmanaged; run: hb manage web",
   );
   assertEquals(rig.ask(N1, manage("web", true)), null);
   assertEquals(wishes(rig, N1)?.managed, {});
@@ -102,11 +102,11 @@ Deno.test("unknown names are refused with the nearest", () => {
 Deno.test("only what may be touched restarts", () => {
   const rig = settled();
   rig.ask(N1, stop("web"));
-  assertEquals(rig.ask(N1, restart("web")), "it is to be stopped; run: hb start web");
+  assertEquals(rig.ask(N1, restart("web")), "it is disabled; run: hb start web");
   rig.ask(N1, start("web"));
   rig.run(1000);
   rig.ask(N1, manage("web", false));
-  assertEquals(rig.ask(N1, restart("vip")), "it is not managed; first run: hb manage vip");
+  assertEquals(rig.ask(N1, restart("vip")), "it is unmanaged; first run: hb manage vip");
   rig.ask(N1, manage("web", true));
   rig.ask(N1, maintenance(true, "n1"));
   assertEquals(
@@ -133,13 +133,13 @@ Deno.test("what cannot move is refused with its reason", () => {
   const move = (unit: string) => rig.ask(N1, { kind: "move", unit: unitName(unit), to: null });
   assertEquals(
     move("pings"),
-    "Cannot move pings: it is a clone, with an instance on every node that may have one: there " +
-      "is nothing to move; to free a node of it, run: hb standby NODE",
+    "Cannot move pings: it is a clone and already runs on every eligible node. To stop it " +
+"on one node, run: hb standby NODE",
   );
   rig.ask(N1, manage("web", false));
-  assertEquals(move("web"), "Cannot move web: it is not managed; first run: hb manage web");
+  assertEquals(move("web"), "Cannot move web: it is unmanaged; first run: hb manage web");
   rig.ask(N1, stop("app"));
-  assertEquals(move("app"), "Cannot move app: it is to be stopped; first run: hb start app");
+  assertEquals(move("app"), "Cannot move app: it is disabled; first run: hb start app");
   rig.ask(N1, maintenance(true, "n2"));
   assertEquals(
     rig.ask(N1, { kind: "move", unit: unitName("dbs"), to: N2 }),
@@ -240,7 +240,7 @@ Deno.test("every node tells whose command it was, once, and keeps it over a new 
     rig.reports(name).flatMap((event) => event.kind === "setting" ? [event] : [])
       .filter(({ user }) => user !== null);
   const expected = [
-    { kind: "setting" as const, what: "web is to be stopped", by: N1, user: "alice (uid 1001)" },
+    { kind: "setting" as const, what: "web has target role stopped", by: N1, user: "alice (uid 1001)" },
     { kind: "setting" as const, what: "n2 is in maintenance", by: N2, user: "bob (uid 1002)" },
   ];
   for (const name of [N1, N2]) assertEquals(told(name), expected);
@@ -271,7 +271,7 @@ Deno.test("what agents keep for good is bounded, and keeps no operator's word fr
   const answers = Array.from({ length: 100 }, (_, at) => keep(at, "v".repeat(4000)));
   const refused = answers.findIndex((answer) => answer !== null);
   assert(refused > 14 && refused < 17, `${refused}`);
-  assertMatch(answers[refused] ?? "", /^What is kept for good .* has at most 65536 bytes/);
+  assertMatch(answers[refused] ?? "", /^Permanent attributes .* are limited to 65536 bytes/);
   assertEquals(keep(0, null), null);
   assertEquals(rig.ask(N1, { kind: "standby", node: N1, on: true }), null);
   rig.run(2000);

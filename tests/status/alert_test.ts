@@ -15,7 +15,7 @@ Deno.test("a node's coming and going, told by the first that is up", () => {
   assertEquals(alertOf(died, snapshot), {
     kind: "node",
     facts: { node: "n3", desc: "lost" },
-    text: "[shop] n1: node n3 is dead: silent for 1s",
+    text: "[shop] n1: Node declared dead: n3 (no heartbeat for 1s)",
   });
   assertEquals(alertOf(died, second), null);
   assertEquals(

@@ -79,7 +79,7 @@ Deno.test("probes say yes on a well node that holds the group", async () => {
   for (const path of ["/livez", "/readyz", "/health", "/active", "/active/web", "/cluster"]) {
     const response = await ask(well, path);
     assertEquals(response.status, 200, path);
-    assertEquals(await response.text(), "ok\nmade 2026-11-22T08:52:13.000Z by n1\n", path);
+    assertEquals(await response.text(), "ok\ngenerated 2026-11-22T08:52:13.000Z by n1\n", path);
   }
 });
 
@@ -87,7 +87,7 @@ Deno.test("/livez says no once the loop has not come round within deadtime", asy
   const stuck = documentOf({}, { loopTurnedAgo: 10_000 });
   const response = await ask(stuck, "/livez");
   assertEquals(response.status, 503);
-  assertStringIncludes(await response.text(), "last came round 10s ago, deadtime is 10s");
+  assertStringIncludes(await response.text(), "last ran 10s ago (deadtime 10s)");
 });
 
 Deno.test("/readyz says no before joining, without links, in standby", async () => {
@@ -118,7 +118,7 @@ Deno.test("/health says no while a resource has failed on this node", async () =
 Deno.test("/active says no on the other node, and who holds the group", async () => {
   const response = await ask(holderIsPeer, "/active/web");
   assertEquals(response.status, 503);
-  assertStringIncludes(await response.text(), "n1 does not hold web, n2 does");
+  assertStringIncludes(await response.text(), "web is not active on n1; it is active on n2");
   assertEquals(await statusOf(holderIsPeer, "/active"), 503);
 });
 
@@ -173,7 +173,7 @@ Deno.test("an unknown group is not found, and the known ones are named", async (
     assertEquals(response.status, 404);
     assertStringIncludes(
       await response.text(),
-      "Cannot find group or resource wbe: there is web\n",
+      "Unknown group or resource: wbe. Configured names: web\n",
     );
   }
 });
@@ -217,7 +217,7 @@ Deno.test("/api/v1/events tells each event as data and as a sentence", async () 
   assertEquals(body.events[0], {
     at: "2026-11-22T08:51:12.000Z",
     level: "info",
-    text: "hb has started, generation 4",
+    text: "hb started: generation 4",
     event: { kind: "started", generation: 4 },
   });
 });

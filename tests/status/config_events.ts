@@ -16,51 +16,54 @@ export const CONFIG_EVENTS = {
   configDiffers: [[
     { node: n2 },
     "error",
-    "node n2 has another cluster.toml than this node: make them equal",
+    "Configuration mismatch: cluster.toml on n2 differs from this node's. Make the files " +
+"identical",
   ]],
   configAgrees: [[{ node: n2 }, "info", "node n2 has the same cluster.toml as this node"]],
-  reconfigured: [[{}, "info", "the new configuration is in force"]],
+  reconfigured: [[{}, "info", "Configuration applied"]],
   configProposed: [[
     { changes: ["nodes", "wait_for_all"] },
     "info",
-    "the new configuration changes nodes and wait_for_all: it is taken once all nodes have read it; " +
-    "hb status says which have not",
+    "Configuration change pending (nodes and wait_for_all): it takes effect once all nodes " +
+"have loaded it. To see which have not, run: hb status",
   ]],
   configWithdrawn: [[
     {},
     "info",
-    "the new configuration is withdrawn: the one in force stays",
+    "Configuration change withdrawn: the active configuration is unchanged",
   ]],
   configJoint: [[
     {},
     "debug",
-    "all nodes have read the new configuration: it is about to be in force",
+    "Configuration loaded on all nodes: it is about to take effect",
   ]],
   configNotKept: [[
     { problem: "disk full" },
     "error",
-    "Cannot take the new configuration yet, it cannot be saved: disk full",
+    "Configuration change delayed: cannot save it: disk full",
   ]],
   configRefused: [[
     { why: "so" },
     "error",
-    "Cannot take the new configuration, the one in force stays: so",
+    "Configuration refused, keeping the active one: so",
   ]],
   keysTurned: [[
     { key: "2027" },
     "info",
-    "all nodes that are there take key 2027: this node signs with it now",
+    "Signing key changed: all online nodes accept key 2027, so this node now signs with it",
   ]],
   keysDropped: [[
     {},
     "info",
-    "all nodes that are there sign with new keys: the old ones are not taken any more",
+    "Key rotation complete: all online nodes sign with new keys, so the old keys are no " +
+"longer accepted",
   ]],
   termsDiffer: [[
     { node: n2 },
     "error",
-    "node n2 has other nodes, votes, links, times or another arbiter in its cluster.toml: neither " +
-    "counts the other's vote; make the files equal, then reload both",
+    "Quorum configuration mismatch: n2 has different nodes, votes, links, timers or " +
+"arbiter in its cluster.toml, so the two nodes ignore each other's votes. Make the " +
+"files identical, then reload hb on both",
   ]],
-  termsAgree: [[{ node: n2 }, "info", "node n2 counts votes as this node does again"]],
+  termsAgree: [[{ node: n2 }, "info", "Quorum configuration mismatch resolved: the vote of n2 counts again"]],
 } satisfies Partial<Told>;

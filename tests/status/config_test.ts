@@ -18,7 +18,7 @@ const nextOf = (next: Snapshot["config"]["next"], changes: Partial<Snapshot> = {
   documentOf({ config: { outdated: false, next, keyless: [] }, ...changes });
 
 const CHANGES = ["nodes", "deadtime"];
-const UNREAD = "it has not read the new configuration: systemctl reload hb there";
+const UNREAD = "the node has not loaded the new configuration. Run there: systemctl reload hb";
 
 const waiting = nextOf({ changes: CHANGES, awaited: [{ node: n3, why: UNREAD }] }, {
   coordinator: n1,
@@ -26,7 +26,7 @@ const waiting = nextOf({ changes: CHANGES, awaited: [{ node: n3, why: UNREAD }] 
 });
 
 Deno.test("who coordinates says which nodes a new configuration waits for, and what to do", async () => {
-  assertEquals(texts(waiting), [`A new configuration waits (nodes, deadtime): n3: ${UNREAD}`]);
+  assertEquals(texts(waiting), [`Configuration change pending (nodes, deadtime): n3: ${UNREAD}`]);
   assertEquals(nagios(waiting).code, 1);
   const marked = UNREAD.replace("systemctl reload hb", "<code>$&</code>");
   assertStringIncludes(renderHtml(waiting, "UTC"), `(nodes, deadtime): n3: ${marked}`);
@@ -38,27 +38,27 @@ Deno.test("who coordinates says which nodes a new configuration waits for, and w
 });
 
 Deno.test("what no single node stands in the way of is told without a name", () => {
-  const awaited = [{ node: null, why: "nobody coordinates here" }];
+  const awaited = [{ node: null, why: "this partition has no DC" }];
   assertEquals(texts(nextOf({ changes: ["votes"], awaited })), [
-    "A new configuration waits (votes): nobody coordinates here",
+    "Configuration change pending (votes): this partition has no DC",
   ]);
 });
 
 Deno.test("who does not coordinate says that it has read it, and who decides", () => {
   assertEquals(texts(nextOf({ changes: CHANGES, awaited: [] }, { coordinator: n2 })), [
-    "A new configuration waits (nodes, deadtime): this node has read it; hb status on n2, which " +
-    "decides, says for whom",
+    "Configuration change pending (nodes, deadtime): this node has loaded it. To see which " +
+"nodes have not, run hb status on the DC, n2",
   ]);
   assertEquals(texts(nextOf({ changes: CHANGES, awaited: [] }, { coordinator: n1 })), [
-    "A new configuration waits (nodes, deadtime): it is about to be in force",
+    "Configuration change pending (nodes, deadtime): it is about to take effect",
   ]);
 });
 
 Deno.test("a node that the others have left behind says so first of all", () => {
   const document = documentOf({ config: { outdated: true, next: null, keyless: [] } });
   assertEquals(texts(document), [
-    "This node's vote does not count: others have gone on to a later configuration; make " +
-    "cluster.toml the same as theirs, then: systemctl reload hb",
+    "Configuration outdated: other nodes use a newer configuration, so this node's vote " +
+"does not count. Copy their cluster.toml to this node, then run: systemctl reload hb",
   ]);
   assertEquals(nagios(document).code, 2);
 });
@@ -67,14 +67,16 @@ Deno.test("a node whose vote is not counted is told apart from one whose file di
   const differing = (changes: Parameters<typeof peerView>[0]) =>
     documentOf({ nodes: [ownView(), peerView({ sameConfig: false, ...changes })] });
   assertEquals(texts(differing({ sameTerms: false })), [
-    "Node n2 has other nodes, votes, links, times or another arbiter in its cluster.toml: neither " +
-    "counts the other's vote; make the files equal, then reload both",
+    "Quorum configuration mismatch: n2 has different nodes, votes, links, timers or " +
+"arbiter in its cluster.toml, so the two nodes ignore each other's votes. Make the " +
+"files identical, then reload hb on both",
   ]);
   assertEquals(texts(differing({})), [
-    "Node n2 has another cluster.toml than this node: make them equal",
+    "Configuration mismatch: cluster.toml on n2 differs from this node's. Make the files " +
+"identical",
   ]);
   const shown = (document: StatusDocument) => `${textOf(document, { attributes: true })}\n`;
-  assertStringIncludes(shown(differing({ sameTerms: false })), ": DIFFERENT, other votes\n");
+  assertStringIncludes(shown(differing({ sameTerms: false })), ": DIFFERENT (quorum configuration)\n");
   assertStringIncludes(shown(differing({})), ": DIFFERENT\n");
 });
 
@@ -90,7 +92,7 @@ Deno.test("/metrics says whether a configuration waits, and whether this node is
 Deno.test("new keys that a node does not take yet are told with its name", () => {
   const document = documentOf({ config: { outdated: false, next: null, keyless: [n2] } });
   assertEquals(texts(document), [
-    "New keys wait: n2 does not take the first one yet, so the old one signs; give it the keys file, " +
-    "then: systemctl reload hb there",
+    "Key rotation pending: n2 does not accept the new key yet, so messages are still " +
+"signed with the old key. Copy the keys file to n2 and run there: systemctl reload hb",
   ]);
 });

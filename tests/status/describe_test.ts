@@ -22,112 +22,113 @@ const TABLE: Told = {
   sameName: [[
     { node: n2, generation: 3 },
     "error",
-    "two hosts say that they are n2: the one that came later (life 3) is not let in; give it a name " +
-    "of its own, or stop hb there",
+    "Duplicate node name n2: rejected the second host (generation 3). Rename that host or " +
+"stop hb on it",
   ]],
   putBack: [[
     {},
     "error",
-    "this host was put back to an earlier state, or copied while it ran: the other nodes have heard " +
-    "more of it than it has said; it releases all that it runs, and joins anew",
+    "Snapshot rollback or cloned VM detected: peers have received messages that this node " +
+"has no record of sending. Stopping all resources and rejoining the cluster",
   ]],
   stillThere: [[
     { node: n2, generation: 3 },
     "error",
-    "n2 is still there, though it was fenced or said to be off: what fences it does not work",
+    "Fenced node still running: n2 sends heartbeats although it was fenced or confirmed " +
+"powered off. Check its fence device",
   ]],
-  started: [[{ generation: 4 }, "info", "hb has started, generation 4"]],
+  started: [[{ generation: 4 }, "info", "hb started: generation 4"]],
   coordinator: [
-    [{ node: n1, epoch: 7 }, "info", "n1 coordinates now, epoch 7"],
-    [{ node: null, epoch: 7 }, "warning", "no coordinator is known any more (last epoch 7)"],
+    [{ node: n1, epoch: 7 }, "info", "DC elected: n1 (epoch 7)"],
+    [{ node: null, epoch: 7 }, "warning", "DC lost: no DC is known (last epoch 7)"],
   ],
   quorum: [
-    [{ held: true, votes: 2, of: 3 }, "info", "this partition has quorum: 2 of 3 votes"],
-    [{ held: false, votes: 1, of: 3 }, "error", "this partition has LOST quorum: 1 of 3 votes"],
+    [{ held: true, votes: 2, of: 3 }, "info", "Quorum acquired: 2 of 3 votes"],
+    [{ held: false, votes: 1, of: 3 }, "error", "Quorum lost: 1 of 3 votes"],
   ],
   peerAlive: [
-    [{ node: n2, generation: 9, after: null }, "info", "node n2 is alive, generation 9"],
+    [{ node: n2, generation: 9, after: null }, "info", "Node online: n2, generation 9"],
     [
       { node: n2, generation: 9, after: 12_300 },
       "info",
-      "node n2 is alive after 12.3s of silence, generation 9",
+      "Node online: n2 after 12.3s without heartbeats, generation 9",
     ],
   ],
   fencing: [
     [
-      { node: n2, action: "reboot", because: "it has fallen silent", delay: 5000 },
+      { node: n2, action: "reboot", because: "it stopped sending heartbeats", delay: 5000 },
       "warning",
-      "fences n2 (reboot) after 5s, because it has fallen silent",
+      "Fencing scheduled: n2 (reboot) after 5s, because it stopped sending heartbeats",
     ],
     [
-      { node: n2, action: "on", because: "an operator asked for it", delay: 0 },
+      { node: n2, action: "on", because: "an administrator requested it", delay: 0 },
       "info",
-      "fences n2 (on), because an operator asked for it",
+      "Fencing scheduled: n2 (on), because an administrator requested it",
     ],
   ],
   fenced: [
     [
       { node: n2, action: "off", devices: [ipmi], by: [n1] },
       "warning",
-      "n2 is fenced (off) by ipmi, called by n1",
+      "Node fenced: n2 (off) by ipmi, executed on n1",
     ],
     [
       { node: n2, action: "off", devices: [ipmi], by: [] },
       "warning",
-      "n2 is fenced (off) by ipmi",
+      "Node fenced: n2 (off) by ipmi",
     ],
     [
       { node: n2, action: "on", devices: [ipmi], by: [n1] },
       "info",
-      "n2 is switched on by ipmi, called by n1",
+      "Node powered on: n2 by ipmi, executed on n1",
     ],
   ],
   fencingFailed: [[
     { node: n2, why: "ipmi on n1: login failed", again: 4000 },
     "error",
-    "Cannot fence n2: ipmi on n1: login failed; tries again in 4s; " +
-    "if it is off for certain: hb fence confirm n2",
+    "Fencing failed: n2: ipmi on n1: login failed. Retrying in 4s. If you are sure that " +
+"the node is powered off, run: hb fence confirm n2",
   ]],
   fenceBegun: [[
-    { node: n2, action: "off", device: ipmi, because: "it has fallen silent" },
+    { node: n2, action: "off", device: ipmi, because: "it stopped sending heartbeats" },
     "info",
-    "calls ipmi for n2 (off), because it has fallen silent",
+    "Fence action started: ipmi for n2 (off), because it stopped sending heartbeats",
   ]],
   fenceEnded: [
     [
       { node: n2, action: "off", device: ipmi, good: true, why: "", took: 1200 },
       "info",
-      "ipmi for n2 (off) has succeeded after 1.2s",
+      "Fence action succeeded: ipmi for n2 (off) after 1.2s",
     ],
     [
       { node: n2, action: "off", device: ipmi, good: false, why: "login failed", took: 1200 },
       "error",
-      "ipmi for n2 (off) failed after 1.2s: login failed",
+      "Fence action failed: ipmi for n2 (off) after 1.2s: login failed",
     ],
   ],
   fenceDevice: [
     [
       { device: ipmi, works: false, why: "no route to host" },
       "error",
-      "fence device ipmi does NOT work: no route to host",
+      "Fence device failed: ipmi: no route to host",
     ],
-    [{ device: ipmi, works: true, why: "" }, "info", "fence device ipmi works again"],
+    [{ device: ipmi, works: true, why: "" }, "info", "Fence device recovered: ipmi"],
   ],
-  peerLate: [[{ node: n2, silent: 5010 }, "warning", "late heartbeat: node n2 is silent for 5s"]],
+  peerLate: [[{ node: n2, silent: 5010 }, "warning", "Late heartbeat: no heartbeat from n2 for 5s"]],
   peerRecovered: [[
     { node: n2, silent: 6200 },
     "warning",
-    "node n2 is heard again after 6.2s, in time",
+    "Heartbeat resumed: n2 responded after 6.2s, within deadtime",
   ]],
   peerDead: [
-    [{ node: n2, silent: 10_020 }, "error", "node n2 is dead: silent for 10s"],
+    [{ node: n2, silent: 10_020 }, "error", "Node declared dead: n2 (no heartbeat for 10s)"],
     [
       { node: n2, silent: null },
       "warning",
-      "node n2 has not been heard since the start: taken for dead",
+      "Node declared dead: n2 (no heartbeat since hb started)",
     ],
   ],
-  peerLeft: [[{ node: n2 }, "info", "node n2 has left the cluster as planned"]],
+  peerLeft: [[{ node: n2 }, "info", "Node left: n2 shut down cleanly"]],
   isolation: [[{ isolated: false }, "info", "Node isolation ended"]],
   takeoverHeld: [[
     { node: n2 },
@@ -138,61 +139,62 @@ const TABLE: Told = {
   notHeard: [[
     { node: n2 },
     "error",
-    "node n2 is heard but does not hear this node: look at its cable and firewall",
+    "One-way connectivity: n2 is not receiving heartbeats from this node. Check the " +
+"network and the firewall on n2",
   ]],
   link: [
-    [{ link, node: n2, up: true, why: "" }, "info", "link ucast:eth1 to n2 is up"],
-    [{ link, node: n2, up: false, why: "" }, "warning", "link ucast:eth1 to n2 is DOWN"],
+    [{ link, node: n2, up: true, why: "" }, "info", "Link up: ucast:eth1 to n2"],
+    [{ link, node: n2, up: false, why: "" }, "warning", "Link down: ucast:eth1 to n2"],
     [
       { link, node: null, up: false, why: "no carrier on eth1" },
       "warning",
-      "link ucast:eth1 is DOWN: no carrier on eth1",
+      "Link down: ucast:eth1: no carrier on eth1",
     ],
   ],
   ping: [
-    [{ ping: gateway, reached: true, silent: 20 }, "info", "ping node 192.0.2.1 answers"],
+    [{ ping: gateway, reached: true, silent: 20 }, "info", "Ping node reachable: 192.0.2.1"],
     [
       { ping: gateway, reached: false, silent: 10_040 },
       "error",
-      "ping node 192.0.2.1 does not answer for 10s",
+      "Ping node unreachable: 192.0.2.1 (no reply for 10s)",
     ],
   ],
   arbiterVote: [
-    [{ held: true, wanted: true, why: "" }, "info", "this node has the arbiter's vote"],
+    [{ held: true, wanted: true, why: "" }, "info", "Arbiter vote acquired"],
     [
       { held: false, wanted: true, why: "n2 has it" },
       "error",
-      "this node has LOST the arbiter's vote: n2 has it",
+      "Arbiter vote lost: n2 has it",
     ],
     [
       { held: false, wanted: false, why: "" },
       "info",
-      "this node has given the arbiter's vote back: it is not needed any more",
+      "Arbiter vote released: this node no longer needs it",
     ],
   ],
   arbiterFails: [[
     { why: "no answer within 500ms" },
     "warning",
-    "the arbiter does not answer: no answer within 500ms; its vote cannot be had now",
+    "Arbiter unreachable: no answer within 500ms. Its vote is unavailable",
   ]],
-  arbiterAnswers: [[{}, "info", "the arbiter answers again"]],
+  arbiterAnswers: [[{}, "info", "Arbiter reachable again"]],
   heldUp: [[
     { by: 640 },
     "warning",
-    "this node was held up for 640ms: its host is too busy; it runs fewer agents at a time until " +
-    "it keeps up again",
+    "High load: this node was delayed by 640ms. Running fewer agents concurrently until it " +
+"recovers",
   ]],
   paused: [[
     { length: 61_000 },
     "error",
-    "this node stood still for 1m 1s (paused, or overloaded)",
+    "Node stalled: this node did not run for 1m 1s (paused or overloaded)",
   ]],
   releasing: [[
     { why: "quorum is lost", resources: [vip, resourceId("nginx")] },
     "error",
-    "releases vip and nginx: quorum is lost",
+    "Stopping resources: vip and nginx, because quorum is lost",
   ]],
-  released: [[{ took: 250 }, "info", "has released everything after 250ms"]],
+  released: [[{ took: 250 }, "info", "Finished stopping resources after 250ms"]],
   operation: [
     [
       { resource: vip, action: "start", good: true, meaning: "ok", reason: "", took: 3 },
@@ -233,62 +235,64 @@ const TABLE: Told = {
     [
       { resource: vip, action: "monitor", why: "Cannot start /bin/a: Too many open files" },
       "error",
-      "nobody could look at vip, which is taken to be as it was: Cannot start /bin/a: Too many open " +
-      "files",
+      "Cannot monitor vip: Cannot start /bin/a: Too many open files; assuming that its state " +
+"is unchanged",
     ],
   ],
-  adopted: [[{ resource: vip }, "info", "vip runs here already: adopted as it is"]],
+  adopted: [[{ resource: vip }, "info", "Resource adopted: vip is already running on this node"]],
   failures: [
     [
       { resource: vip, count: 2, threshold: 3 },
       "warning",
-      "vip: fail-count 2 here (migration-threshold 3)",
+      "Fail count increased: vip has fail-count 2 on this node (migration-threshold 3)",
     ],
     [
       { resource: vip, count: INFINITY, threshold: INFINITY },
       "warning",
-      "vip: fail-count INFINITY here (migration-threshold INFINITY)",
+      "Fail count increased: vip has fail-count INFINITY on this node (migration-threshold " +
+"INFINITY)",
     ],
   ],
   failuresForgotten: [
-    [{ resource: vip, why: "cleanup" }, "info", "failures of vip are forgotten: cleaned up"],
+    [{ resource: vip, why: "cleanup" }, "info", "Fail count cleared: vip: cleanup requested"],
     [
       { resource: vip, why: "expired" },
       "info",
-      "failures of vip are forgotten: failure-timeout is over",
+      "Fail count cleared: vip: failure-timeout expired",
     ],
     [
       { resource: vip, why: "interfaceUp" },
       "info",
-      "failures of vip are forgotten: its interface is up again",
+      "Fail count cleared: vip: its interface is up again",
     ],
   ],
   action: [[
     { node: n1, resource: vip, action: "start", because: "n2 is dead" },
     "info",
-    "start vip on n1: n2 is dead",
+    "Scheduled start of vip on n1: n2 is dead",
   ]],
   blocked: [[
     { unit: web, why: "no node may run it" },
     "error",
-    "web is blocked: no node may run it",
+    "Resource blocked: web: no node may run it",
   ]],
-  unblocked: [[{ unit: web }, "info", "web is no longer blocked"]],
+  unblocked: [[{ unit: web }, "info", "Resource unblocked: web"]],
   severalHolders: [[
     { unit: web, holders: [n1, n2], kept: n1, rule: "it holds it longer" },
     "error",
-    "web is held by n1 and n2 at once: n1 keeps it (it holds it longer), the others release all",
+    "Split brain detected: web is active on n1 and n2. Keeping it on n1 (it holds it " +
+"longer) and stopping it elsewhere",
   ]],
   oneHolder: [[
     { unit: web, kept: n1, together: 340 },
     "warning",
-    "only n1 holds web again; several did for 340ms",
+    "Split brain resolved: web is active only on n1, after 340ms on multiple nodes",
   ]],
   serves: [
     [
       { unit: web, node: n2, promoted: false, resources: [vip] },
       "info",
-      "web runs on n2 now",
+      "Resource active: web runs on n2",
     ],
     [
       { unit: web, node: n2, promoted: true, resources: [vip] },
@@ -305,42 +309,42 @@ const TABLE: Told = {
     [
       { resource: vip, address: "10.0.0.1", mac: null },
       "info",
-      "vip: no other host answers for 10.0.0.1 any more",
+      "Address conflict resolved: no other host answers for 10.0.0.1 (vip)",
     ],
   ],
   setting: [
-    [{ what: "n2 is in standby", by: n1, user: null }, "info", "n2 is in standby, set on n1"],
+    [{ what: "n2 is in standby", by: n1, user: null }, "info", "Runtime change: n2 is in standby, set on n1"],
     [
       { what: "n2 is in standby", by: n1, user: "alice (uid 1001)" },
       "info",
-      "n2 is in standby, by alice (uid 1001) on n1",
+      "Runtime change: n2 is in standby, by alice (uid 1001) on n1",
     ],
   ],
   excess: [[
-    { what: "attributes", by: n2, why: "a node has at most 500 attributes" },
+    { what: "attributes", by: n2, why: "a node is limited to 500 attributes" },
     "warning",
-    "Cannot keep attributes of this node that were set on n2: a node has at most 500 attributes",
+    "Cannot store the node attributes received from n2: a node is limited to 500 attributes",
   ], [
     { what: "settings", by: n2, why: "3 are too long" },
     "warning",
-    "Cannot keep what operators want, as n2 knows it: 3 are too long",
+    "Cannot store the runtime settings received from n2: 3 are too long",
   ], [
-    { what: "report", by: n2, why: "it is too long for any message, with 9 resources" },
+    { what: "report", by: n2, why: "the report for 9 resources exceeds the message size limit" },
     "error",
-    "Cannot tell the others what runs here: it is too long for any message, with 9 resources",
+    "Cannot send the resource report: the report for 9 resources exceeds the message size limit",
   ]],
   junk: [[
     { junk: "badSignature", link, count: 3 },
     "warning",
-    "3 datagrams refused on ucast:eth1: bad signature",
+    "Packets rejected: 3 packets on ucast:eth1: bad signature",
   ], [
     { junk: "unknownLevel", link, count: 1 },
     "warning",
-    "1 datagram refused on ucast:eth1: unknown level",
+    "Packets rejected: 1 packet on ucast:eth1: unknown level",
   ], [
     { junk: "unknownKind", link, count: 2 },
     "info",
-    "2 messages passed over on ucast:eth1: of a kind that only a newer hb knows",
+    "Unknown message type: ignored 2 messages from a newer hb version on ucast:eth1",
   ]],
   reportsMissing: [[
     { node: n2, mtu: 1280 },
@@ -355,18 +359,19 @@ const TABLE: Told = {
       own: { version: "0.1.0", lowest: 1, highest: 1 },
     },
     "error",
-    "node n2 runs hb 2.0.0 and this node hb 0.1.0, which do not understand each other (levels 3 to 4; " +
-    "here level 1): update the older one",
+    "Incompatible versions: n2 runs hb 2.0.0 (protocol levels 3 to 4) and this node runs " +
+"hb 0.1.0 (protocol level 1). Upgrade the older node",
   ]],
   stateNotSaved: [[
     { problem: "no space left on device" },
     "error",
-    "Cannot save the state: no space left on device; goes on without, free some space",
+    "Cannot save the state: no space left on device. Continuing without saving; check the " +
+"free disk space",
   ]],
-  stateSaved: [[{}, "info", "the state can be saved again"]],
-  restarting: [[{}, "info", "hb is restarted: what runs here goes on meanwhile"]],
-  leaving: [[{}, "info", "hb is stopping: hands over what runs here first"]],
-  left: [[{}, "info", "hb has handed over and leaves the cluster"]],
+  stateSaved: [[{}, "info", "State saved: the state file is writable again"]],
+  restarting: [[{}, "info", "hb is restarting: resources keep running"]],
+  leaving: [[{}, "info", "hb is stopping: moving resources off this node first"]],
+  left: [[{}, "info", "hb left the cluster: handover complete"]],
 };
 
 for (const [kind, cases] of Object.entries(TABLE)) {
@@ -382,6 +387,6 @@ Deno.test("an event of a later hb is told by its name, for a command may ask suc
   const event = { kind: "solved", by: 3 } as unknown as Event;
   assertEquals(describe(event), {
     level: "info",
-    text: "solved: an event that this hb does not know",
+    text: "Unknown event: solved (not supported by this hb version)",
   });
 });

@@ -51,7 +51,7 @@ export const ALL_SAFEGUARDS = documentOf({
       standing: "unclean",
       because: "silent",
       heardAgo: 12_300,
-      unclean: "it has fallen silent",
+      unclean: "it stopped sending heartbeats",
       links: [],
     }),
     peerView({

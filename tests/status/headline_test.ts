@@ -21,13 +21,13 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
       quorum: { held: true, votes: 1, of: 2, waitsFor: [] },
     }),
     "warning",
-    "n2 is dead; web runs on n1; nobody is ready to take over",
+    "n2 is dead; web runs on n1; no node is ready to take over",
   ],
   [
     "a split, not healed yet",
     documentOf({ units: [unit(webOn(on(n1, "started"), on(n2, "started")))] }),
     "critical",
-    "web runs on n1 and n2 AT THE SAME TIME",
+    "SPLIT BRAIN: web runs on n1 and n2",
   ],
   [
     "a healed split",
@@ -48,7 +48,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
       units: [unit(webOn(on(n1, "stopped")), { holder: null })],
     }),
     "critical",
-    "n1 has NO quorum, only 1 of 3 votes; it is not known where web runs; n2 is dead",
+    "n1 has NO quorum, only 1 of 3 votes; the state of web is unknown; n2 is dead",
   ],
   [
     "blocked",
@@ -59,13 +59,13 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
       })],
     }),
     "critical",
-    "web runs nowhere: vip failed",
+    "web is not running: vip failed",
   ],
   [
     "maintenance",
     documentOf({ maintenance: true, wishes: { ...NO_WISHES, maintenance: true } }),
     "maintenance",
-    "maintenance: hb leaves everything as it is; web runs on n1",
+    "maintenance mode: resource management is disabled; web runs on n1",
   ],
 ];
 

@@ -46,10 +46,10 @@ const onN2 = (document: StatusDocument): StatusDocument => ({
 
 Deno.test("of a promotable clone the promoted instance is the active one, the others stand by", async () => {
   const document = documentOf({ nodes: THREE, units: [DBS] });
-  assertEquals(await probe(document, "/active/dbs"), "503 n1 does not hold dbs, n2 does");
+  assertEquals(await probe(document, "/active/dbs"), "503 dbs is not active on n1; it is active on n2");
   assertEquals(await probe(onN2(document), "/active/dbs"), "200");
   assertEquals(await probe(document, "/standby/dbs"), "200");
-  assertEquals(await probe(onN2(document), "/standby/dbs"), "503 n2 holds dbs");
+  assertEquals(await probe(onN2(document), "/standby/dbs"), "503 n2 is the active node for dbs");
   assertEquals(await probe(document, "/cluster"), "200");
 });
 
@@ -57,9 +57,9 @@ Deno.test("a clone is active wherever an instance of it runs whole", async () =>
   assertEquals(await probe(withClones, "/active/pings"), "200");
   assertEquals(
     await probe(onN2(withClones), "/active/pings"),
-    "503 n2 does not hold pings, n1 does",
+    "503 pings is not active on n2; it is active on n1",
   );
-  assertEquals(await probe(onN2(withClones), "/active/webs"), "503 n2 does not hold webs, n1 does");
+  assertEquals(await probe(onN2(withClones), "/active/webs"), "503 webs is not active on n2; it is active on n1");
   assertEquals(await probe(withClones, "/active/ips"), "200");
 });
 
@@ -76,10 +76,9 @@ Deno.test("what an operator has stopped or works on is told, and no alarm", () =
   assertEquals(nagios(LEFT), {
     code: 0,
     line: "CLUSTER OK: 2 nodes online, 1 node in maintenance, 6 resource instances configured; " +
-      "Node n3 is in maintenance (hb maintenance off n3); " +
-      "web has been stopped by an operator (hb start web); " +
-      "pings is not managed, by an operator's wish (hb manage pings)" +
-      " | nodes_up=3;;;0;3 units_held=2;;;0;3",
+"Node in maintenance: n3 (hb maintenance off n3); Resource disabled: an administrator " +
+"stopped web (hb start web); Resource unmanaged: an administrator disabled management " +
+"of pings (hb manage pings) | nodes_up=3;;;0;3 units_held=2;;;0;3",
   });
 });
 
@@ -113,14 +112,14 @@ Deno.test("probes say what would not be taken over, and why", async () => {
   const document = documentOf({ units: [stopped] });
   assertEquals(
     await probe(document, "/active/web"),
-    "503 n1 does not hold web, for it is to be stopped",
+    "503 web is not active on n1 because it is disabled",
   );
-  assertEquals(await probe(document, "/standby/web"), "503 web is to be stopped");
+  assertEquals(await probe(document, "/standby/web"), "503 web is disabled");
   const elsewhere = unit(webOn(on(n1, "stopped"), on(n2, "started")), { holder: n2 });
   const unmanaged = documentOf({ units: [{ ...elsewhere, managed: false }] });
   assertEquals(
     await probe(unmanaged, "/standby/web"),
-    "503 web is not managed: nothing takes it over",
+    "503 web is unmanaged and does not fail over",
   );
   const resting = documentOf({
     nodes: [ownView({ standing: "maintenance", maintenance: true }), peerView()],
@@ -128,7 +127,7 @@ Deno.test("probes say what would not be taken over, and why", async () => {
   });
   assertEquals(
     await probe(resting, "/standby/web"),
-    "503 this node is in maintenance: it would take nothing over",
+    "503 this node is in maintenance and cannot take over",
   );
   assertEquals(await probe(resting, "/readyz"), "503 this node is in maintenance");
   const all = documentOf({
@@ -138,7 +137,7 @@ Deno.test("probes say what would not be taken over, and why", async () => {
   });
   assertEquals(
     await probe(all, "/standby/web"),
-    "503 the cluster is in maintenance: nothing is taken over",
+    "503 the cluster is in maintenance, so failover is disabled",
   );
 });
 
@@ -153,10 +152,21 @@ Deno.test("what ends by itself is told with the time that is left", () => {
     ],
   });
   assertEquals(warningsOf(document).map(({ text }) => text), [
-    "The cluster is in maintenance for 1m 30s more: nothing is started, stopped or looked at " +
-    "(hb maintenance off)",
-    "Node n2 is in maintenance (hb maintenance off n2)",
-    "Node n1 is in standby for 2h 0m more (hb online n1)",
+    "Cluster in maintenance for another 1m 30s: hb does not start, stop or monitor " +
+"resources (hb maintenance off)",
+    "Node in maintenance: n2 (hb maintenance off n2)",
+    "Node in standby: n1 for another 2h 0m (hb online n1)",
+  ]);
+});
+
+Deno.test("an expired time limit that this node cannot end is shown as expired", () => {
+  const document = documentOf({
+    nodes: [ownView({ maintenance: true }), peerView()],
+    limited: [{ wish: "maintenance", node: n1, left: 0 }],
+  });
+  assertEquals(warningsOf(document).map(({ text }) => text), [
+    "Node in maintenance: n1, time limit expired, waiting for the cluster to end it " +
+    "(hb maintenance off n1)",
   ]);
 });
 
@@ -207,42 +217,42 @@ Deno.test("what needs something that is to be stopped is no alarm either, and is
   const document = documentOf({ units: [web!, app], wishes });
   const { code, line } = nagios(document);
   assertEquals(code, 0);
-  assertMatch(line, /web has been stopped by an operator, and with it app \(hb start web\)/);
+  assertMatch(line, /an administrator stopped web, which also stops app \(hb start web\)/);
   assertEquals(
     await probe(document, "/active/app"),
-    "503 n1 does not hold app, for it needs web",
+    "503 app is not active on n1 because it depends on web",
   );
   assertEquals(
     await probe(document, "/standby/app"),
-    "503 app needs web, which is to be stopped",
+    "503 app depends on web, which is disabled",
   );
 });
 
 Deno.test("where it is not known what runs on a node, the status says what would settle it", () => {
-  const why = "it is not known yet whether nginx runs on n2";
+  const why = "the state of nginx on n2 is not known yet";
   const said = (node: Parameters<typeof peerView>[0]) =>
     warningsOf(documentOf({
       nodes: [ownView(), peerView(node)],
       units: [unit(webOn(on(n1, "stopped")), { holder: null, blocked: why, unsureOf: n2 })],
-    })).flatMap(({ text }) => text.startsWith("web is blocked") ? text : []);
+    })).flatMap(({ text }) => text.startsWith("Resource blocked: web") ? text : []);
   assertEquals(said({ standing: "offline", because: "silent", heardAgo: 60_000 }), [
-    `web is blocked: ${why}; mend the links of n2, start hb there, or, if it is off for certain, ` +
-    "run: hb fence confirm n2",
+    `Resource blocked: web: ${why}; restore the links to n2 or start hb there. If you are ` +
+"sure that the node is powered off, run: hb fence confirm n2",
   ]);
   assertEquals(said({ standing: "pending" }), [
-    `web is blocked: ${why}; n2 is heard but has not joined: look at hb status there, or run ` +
-    "there: systemctl restart hb",
+    `Resource blocked: web: ${why}; n2 sends heartbeats but has not joined. Check hb ` +
+"status on that node, or run there: systemctl restart hb",
   ]);
 });
 
 Deno.test("what has failed and is left so is shown as blocked, counted, and told with the way out", () => {
-  const why = 'db has failed on n2 and is left as it is (on_fail = "block"); look at it there, ' +
-    "then run: hb cleanup db";
+  const why = "db failed on n2 and automatic recovery is disabled (on_fail = \"block\"); fix the " +
+"resource on that node, then run: hb cleanup db";
   const db = resource("db", "hb:vip", [on(n1, "stopped"), on(n2, "failed", { failcount: 1 })]);
   const text = textOf(documentOf({ units: [unit([db], { holder: null, blocked: why })] }), {});
   assertStringIncludes(text, "FAILED n2 (blocked)");
   assertStringIncludes(text, "(1 BLOCKED from further action)");
-  assertStringIncludes(text, `web is blocked: ${why}`);
+  assertStringIncludes(text, `Resource blocked: web: ${why}`);
 });
 
 Deno.test("what a node has left running when it went is not shown as stopped", () => {

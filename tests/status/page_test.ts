@@ -51,5 +51,5 @@ Deno.test("the page shows who runs what, and when and by whom it was made", () =
     "UTC",
   );
   assertStringIncludes(page, '<span class="good">Started n2</span>');
-  assertStringIncludes(page, "As of <time>Sun Nov 22 08:52:13 2026</time> by n1, hb 0.1.0");
+  assertStringIncludes(page, "Updated <time>Sun Nov 22 08:52:13 2026</time> on n1, hb 0.1.0");
 });

@@ -25,14 +25,14 @@ Deno.test("each program has a line, and one that keeps ending a warning", () => 
   });
   assertStringIncludes(
     textOf(document),
-    `Programs of [[run]] on this node:
-  * watch-disk (user hacluster): runs for 1m 30s
-  * typo (user hacluster): has ended: there is no /x; install it
-  * once (user hacluster): has ended, and is not wanted again: exit status 100
+    `Supervised Programs ([[run]]) on This Node:
+  * watch-disk (user hacluster): running for 1m 30s
+  * typo (user hacluster): exited: there is no /x; install it
+  * once (user hacluster): exited and will not be restarted: exit status 100
 `,
   );
   assertEquals(warningsOf(document).map(({ text }) => text), [
-    "typo of [[run]] keeps ending, 3 times in a row: there is no /x; install it",
+    "Program keeps exiting: typo ([[run]]) exited 3 times in a row: there is no /x; install it",
   ]);
   assertEquals(warningsOf(documentOf({}, { programs: [program({ ...failing, ends: 2 })] })), []);
 });

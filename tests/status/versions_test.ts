@@ -21,7 +21,8 @@ const APART = documentWith({
   heardAgo: 12_000,
   hb: hb("3.0.0", 3, 4, false),
 });
-const SAID = "MIXED-VERSION: hb 0.1.0 on n1 and n3; hb 0.2.0 on n2: bring all nodes to one version";
+const SAID = "MIXED-VERSION: hb 0.1.0 on n1 and n3; hb 0.2.0 on n2. Upgrade all nodes to the same " +
+"version";
 
 Deno.test("the screen shows: hb status: a rolling upgrade has come half way", async () => {
   const about = "hb status: a rolling upgrade has come half way";
@@ -70,8 +71,8 @@ Deno.test("a node that is there, and with which there is no common level, is cri
   const [first] = warningsOf(APART);
   assertEquals(first, {
     severity: "critical",
-    text: "Node n2 runs hb 3.0.0, which does not understand this node's hb, nor this node it " +
-      "(levels 3 to 4 there): update the older one",
+    text: "Incompatible versions: n2 runs hb 3.0.0 (protocol levels 3 to 4) and cannot " +
+"communicate with this node. Upgrade the older node",
   });
   assertNotMatch(textOf(APART), /MIXED-VERSION/);
 });

@@ -20,7 +20,7 @@ export function ActivityStrips({ screen: { document } }: { screen: Screen }) {
   return (
     <section id="activity">
       <h2>
-        Who was active <small>last 24 hours, as {document.madeBy} has seen it</small>
+        Active node history <small>last 24 hours, as seen by {document.madeBy}</small>
       </h2>
       {shown.map(({ unit, spans }) => (
         <div class="strip">
@@ -48,10 +48,10 @@ export function ActivityStrips({ screen: { document } }: { screen: Screen }) {
           </span>
         ))}
         <span>
-          <i class="nowhere" /> nowhere, or twice
+          <i class="nowhere" /> stopped or split brain
         </span>
         <span>
-          <i class="unknown" /> not known
+          <i class="unknown" /> unknown
         </span>
       </p>
     </section>
@@ -96,7 +96,7 @@ const mostOf = (name: string, { units }: Snapshot): number =>
 const inWords = (unit: string, spans: readonly Span[]): string =>
   `${unit}: ${
     spans.toReversed().slice(0, 5).map(({ from, to, on }) =>
-      `${on === null ? "not known" : on.length === 0 ? "nowhere" : on.join(" and ")} for ${
+      `${on === null ? "unknown" : on.length === 0 ? "nowhere" : on.join(" and ")} for ${
         formatAge(Math.round((to - from) / 60_000) * 60_000)
       }`
     ).join(", before that ")

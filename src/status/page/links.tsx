@@ -26,7 +26,7 @@ export function Links({ screen: { document } }: { screen: Screen }) {
       <h2>
         Links{" "}
         <small>
-          longest silence in each minute of the last hour; top: {formatAge(deadtime)} (deadtime)
+          longest heartbeat gap per minute, last hour; scale: {formatAge(deadtime)} (deadtime)
         </small>
       </h2>
       <ul class="rows">
@@ -62,7 +62,7 @@ const HEIGHT = 24;
 
 function Gaps({ gaps, deadtime }: { gaps: readonly Millis[]; deadtime: Millis }) {
   const worst = Math.max(0, ...gaps);
-  const said = worst === 0 ? "nothing heard" : `at most ${formatAge(worst)}`;
+  const said = worst === 0 ? "no heartbeat" : `max ${formatAge(worst)}`;
   const path = steps(gaps.map((gap) => Math.min(1, gap / deadtime)));
   return (
     <>
@@ -71,7 +71,7 @@ function Gaps({ gaps, deadtime }: { gaps: readonly Millis[]; deadtime: Millis })
         viewBox={`0 0 ${gaps.length || 1} ${HEIGHT}`}
         preserveAspectRatio="none"
         role="img"
-        aria-label={`silences of the last hour: ${said}`}
+        aria-label={`heartbeat gaps in the last hour: ${said}`}
       >
         <path d={path} />
       </svg>

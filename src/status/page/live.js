@@ -59,9 +59,9 @@
       const seconds = Math.round(silent / 1000);
       const age = seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
       // Only the first part is read aloud, and only once.
-      const text = `STALE: nothing heard since ${since}.`;
+      const text = `STALE: no update since ${since}.`;
       if (note.children[0].textContent !== text) note.children[0].textContent = text;
-      note.children[1].textContent = `What is below is ${age} old.`;
+      note.children[1].textContent = `The status below is ${age} old.`;
     }
     if (note.hidden === isStale) {
       note.hidden = !isStale;

@@ -32,7 +32,7 @@ function Node({ row, screen: { rows, document: { snapshot, madeBy } } }: NodeOf)
   const duties = [
     ...row.name === snapshot.coordinator ? ["coordinates"] : [],
     ...row.witness ? ["witness"] : [],
-    ...row.name === madeBy ? ["made this page"] : [],
+    ...row.name === madeBy ? ["serves this page"] : [],
     ...node?.votes === 1 || node === undefined ? [] : [`${node.votes} votes`],
   ];
   const condition = nodeCondition(row);
@@ -46,10 +46,10 @@ function Node({ row, screen: { rows, document: { snapshot, madeBy } } }: NodeOf)
         {runs.length > 0
           ? `runs ${runs.slice(0, NAMED).join(", ")}${more > 0 ? ` and ${more} more` : ""}`
           : row.witness
-          ? "votes, and runs nothing"
+          ? "quorum vote only"
           : node !== undefined && isMember(node)
-          ? "runs nothing"
-          : "not known what it runs"}
+          ? "no active resources"
+          : "resource state unknown"}
       </p>
       {duties.length > 0 && <small>{duties.join(" · ")}</small>}
     </li>

@@ -79,7 +79,7 @@ export function renderHtml(whole: StatusDocument, zone?: string, isLive = false)
           <b role="alert"></b> <span></span>
         </p>
         <p id="made">
-          As of <time>{formatWall(document.madeAt, zone)}</time> by {document.madeBy}, hb{" "}
+          Updated <time>{formatWall(document.madeAt, zone)}</time> on {document.madeBy}, hb{" "}
           {document.version}
         </p>
         <main>
@@ -248,7 +248,7 @@ function Promises({ promises }: Pick<StatusDocument, "promises">) {
   if (promises.length === 0) return null;
   return (
     <details id="promises" open>
-      <summary>How many nodes hold a resource while something is wrong</summary>
+      <summary>Split-brain protection: active nodes in each failure scenario</summary>
       <dl>
         {promises.map((promise) => (
           <div>
