@@ -180,7 +180,7 @@ function tell(
         if (reasons.isTold(index)) return;
         return say(
           `The DC scheduled a ${event.action} of ${event.resource} on ${event.node}, because ` +
-            `${event.because}`,
+            event.because,
         );
       case "failures":
         return say(

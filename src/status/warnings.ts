@@ -246,7 +246,11 @@ function leftByOperators(snapshot: Snapshot): readonly Warning[] {
   const limited = snapshot.limited ?? [];
   const stillFor = (wish: LimitedView["wish"], node: NodeName | null): string => {
     const one = limited.find((each) => each.wish === wish && each.node === node);
-    return one === undefined ? "" : ` for another ${formatAge(one.left)}`;
+    if (one === undefined) return "";
+    // Only the DC or the node that accepted the command ends it, and both may be unreachable.
+    return one.left < 1
+      ? ", time limit expired, waiting for the cluster to end it"
+      : ` for another ${formatAge(one.left)}`;
   };
   const known = new Set(resourceNames({ units }));
   const mine = (names: readonly string[]) => names.filter((name) => known.has(name));

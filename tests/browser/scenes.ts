@@ -149,7 +149,13 @@ export const BAD_DAY: StatusDocument = documentOf({
     ...BEFORE,
     ...telling(
       [0.106, { kind: "peerDead", node: nodeName("n2"), silent: 12_000 }],
-      [0.1055, { kind: "link", link: eth0, node: n2, up: false, why: "no heartbeat within deadtime" }],
+      [0.1055, {
+        kind: "link",
+        link: eth0,
+        node: n2,
+        up: false,
+        why: "no heartbeat within deadtime",
+      }],
       [0.105, operation("db_ip", "start", 60)],
       [0.1, {
         ...operation("postgres", "start", 2140),

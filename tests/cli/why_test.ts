@@ -75,7 +75,13 @@ Deno.test("a node that did not coordinate knows its groups, and its own name, by
 Deno.test("as JSON a story has its steps and how long each unit was missed", async () => {
   const { gaps, steps } = JSON.parse((await why("--json")).said);
   assertEquals(gaps, [
-    { unit: "db", node: "n1", length: 80, cause: "operation", after: "the failure of mysql was detected" },
+    {
+      unit: "db",
+      node: "n1",
+      length: 80,
+      cause: "operation",
+      after: "the failure of mysql was detected",
+    },
   ]);
   assertEquals(steps.length, 4);
 });

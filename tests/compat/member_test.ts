@@ -56,7 +56,10 @@ Deno.test("auto_failback on: what came by a death goes back when its owner retur
 Deno.test("hb_standby and hb_takeover: by an operator's command, on either node", () => {
   const pair = started();
   assertEquals(pair.ask(N1, { kind: "standby", node: N1, on: true }), null);
-  assertMatch(pair.ask(N1, { kind: "standby", node: N1, on: true }) ?? "", /transition is in progress/);
+  assertMatch(
+    pair.ask(N1, { kind: "standby", node: N1, on: true }) ?? "",
+    /transition is in progress/,
+  );
   pair.run(SOON);
   assertEquals(pair.holders(), ALL("n2"));
   assertEquals(pair.ask(N1, { kind: "move", unit: unitName("a"), to: N1 }), null);
@@ -66,7 +69,10 @@ Deno.test("hb_standby and hb_takeover: by an operator's command, on either node"
   assertEquals(pair.ask(N2, { kind: "standby", node: N1, on: true }), null);
   pair.run(SOON);
   assertEquals(pair.holders(), ALL("n2"));
-  assertMatch(pair.ask(N1, { kind: "standby", node: N1, on: false }) ?? "", /no persistent standby/);
+  assertMatch(
+    pair.ask(N1, { kind: "standby", node: N1, on: false }) ?? "",
+    /no persistent standby/,
+  );
   assertMatch(pair.ask(N1, { kind: "property", name: "a", value: "b" }) ?? "", /Heartbeat 3/);
   assertEquals(pair.together, []);
 });
@@ -167,7 +173,10 @@ Deno.test("without heartbeat3 in both files both go over to hb's engine, and kee
   pair.tell(N1, reload(pair));
   pair.run(5000);
   assertEquals(pair.host(N1).ended, []);
-  assertMatch(pair.host(N1).member?.snapshot(pair.now).warnings[1] ?? "", /Run there: systemctl reload hb/);
+  assertMatch(
+    pair.host(N1).member?.snapshot(pair.now).warnings[1] ?? "",
+    /Run there: systemctl reload hb/,
+  );
   pair.tell(N2, reload(pair));
   pair.run(1000);
   assertEquals([pair.host(N1).ended, pair.host(N2).ended], [["again"], ["again"]]);

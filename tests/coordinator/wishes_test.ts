@@ -129,7 +129,9 @@ Deno.test("what a later hb may write is not understood, and does no harm", () =>
 Deno.test("each wish that lasts can be said", () => {
   const said = (wish: Wish) =>
     Object.entries(wishing({}, wish)).map(([key, { value }]) => describeSetting(key, value));
-  assertEquals(said({ kind: "target", name: "web", value: "stopped" }), ["web has target role stopped"]);
+  assertEquals(said({ kind: "target", name: "web", value: "stopped" }), [
+    "web has target role stopped",
+  ]);
   assertEquals(said({ kind: "managed", name: "web", value: false }), ["web is unmanaged"]);
   assertEquals(said({ kind: "restart", name: "web", value: "*" }), ["restart web"]);
   assertEquals(said({ kind: "maintenance", value: true }), ["the cluster is in maintenance"]);

@@ -15,7 +15,10 @@ onHosts("systemctl reboot hands over first, and the host joins again", {}, async
   assertEquals(probe.last?.from, "n2");
   const journal = await n1.shell("journalctl --boot=-1 --identifier=systemd --output=cat");
   assertMatch(journal, /Stopping hb\.service[^]*Stopping nginx\.service/);
-  assertMatch((await n1.hb("history")).output, /hb left the cluster: handover complete[^]*hb started/);
+  assertMatch(
+    (await n1.hb("history")).output,
+    /hb left the cluster: handover complete[^]*hb started/,
+  );
   assertEquals(holding.overlaps(ADDRESS), []);
 });
 

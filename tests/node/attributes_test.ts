@@ -178,7 +178,10 @@ Deno.test("a node that is not heard is not told without end what to keep", () =>
     setNamed(rig, N2, `x${at}`, null),
   ]).flat();
   assertEquals(answers[0], null);
-  assertMatch(answers.find((answer) => answer !== null) ?? "", /^Too many pending attribute updates: n2 /);
+  assertMatch(
+    answers.find((answer) => answer !== null) ?? "",
+    /^Too many pending attribute updates: n2 /,
+  );
 });
 
 Deno.test("of what was saved, or comes from another node, what is too much is left out and told", () => {
@@ -193,7 +196,10 @@ Deno.test("of what was saved, or comes from another node, what is too much is le
   assertEquals(Object.keys(known(rig, N1, N1).transient), kept);
   assertEquals(Object.keys(known(rig, N2, N1).transient), kept);
   const excess = rig.reports(N1).flatMap((event) => event.kind === "excess" ? [event.why] : []);
-  assertMatch(excess.join(), /a5, and 204 more: the attributes of a node are limited to 65536 bytes/);
+  assertMatch(
+    excess.join(),
+    /a5, and 204 more: the attributes of a node are limited to 65536 bytes/,
+  );
   // Both ask within the bound, and together they are above it.
   assertEquals(setNamed(rig, N3, "mine", "1".repeat(4000)), null);
   for (const from of [N1, N2]) {

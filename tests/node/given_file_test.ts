@@ -16,7 +16,10 @@ const slower = (config: ClusterConfig): ClusterConfig => ({
 function apply({ rig }: Cast, on: Cast["holder"], file: ClusterConfig): string | null {
   const text = textOf(file);
   assertEquals(rig.ask(on, { kind: "giveFile", text }), null);
-  assertStringIncludes(rig.ask(on, { kind: "applyFile", text }) ?? "", "has not validated the file yet");
+  assertStringIncludes(
+    rig.ask(on, { kind: "applyFile", text }) ?? "",
+    "has not validated the file yet",
+  );
   rig.run(1000);
   return rig.ask(on, { kind: "applyFile", text });
 }

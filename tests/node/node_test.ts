@@ -158,7 +158,7 @@ Deno.test("with auto_failback a move that would come straight back is refused", 
   assertEquals(
     rig.ask(N1, { kind: "move", unit: unitName("web"), to: N2 }),
     "Cannot move web: auto_failback = true would immediately move it back to its preferred " +
-"node, n1; set auto_failback = false, or run: hb standby n1",
+      "node, n1; set auto_failback = false, or run: hb standby n1",
   );
 });
 

@@ -134,7 +134,7 @@ Deno.test("what cannot move is refused with its reason", () => {
   assertEquals(
     move("pings"),
     "Cannot move pings: it is a clone and already runs on every eligible node. To stop it " +
-"on one node, run: hb standby NODE",
+      "on one node, run: hb standby NODE",
   );
   rig.ask(N1, manage("web", false));
   assertEquals(move("web"), "Cannot move web: it is unmanaged; first run: hb manage web");
@@ -240,7 +240,12 @@ Deno.test("every node tells whose command it was, once, and keeps it over a new 
     rig.reports(name).flatMap((event) => event.kind === "setting" ? [event] : [])
       .filter(({ user }) => user !== null);
   const expected = [
-    { kind: "setting" as const, what: "web has target role stopped", by: N1, user: "alice (uid 1001)" },
+    {
+      kind: "setting" as const,
+      what: "web has target role stopped",
+      by: N1,
+      user: "alice (uid 1001)",
+    },
     { kind: "setting" as const, what: "n2 is in maintenance", by: N2, user: "bob (uid 1002)" },
   ];
   for (const name of [N1, N2]) assertEquals(told(name), expected);

@@ -51,7 +51,7 @@ Deno.test("it waits while the group's first member is not known on their node", 
   assertEquals(planOf(tied("n1: vip=unknown", "n2 standby")), {
     starts: [],
     blocked: [
-      "web: the state of vip on n1 …",
+      "web: the state of vip on n1 is not known yet …",
       "cache: cache waits until web runs on n1 …",
     ],
     unsureOf: ["n1"],

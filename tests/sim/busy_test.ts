@@ -7,6 +7,11 @@ for (let seed = 1; seed <= 8; seed += 1) {
   Deno.test(`simulator: busy hosts ${seed} call nobody dead and let nothing go`, () => {
     const { summary, violation, log } = playStory(drawFocused(seed, "busy"), { telling: true });
     assertEquals(violation, null, summary);
-    assertEquals(log.filter((line) => /Node declared dead: \S+ \(no heartbeat for|Stopping resources|Node stalled/.test(line)), []);
+    assertEquals(
+      log.filter((line) =>
+        /Node declared dead: \S+ \(no heartbeat for|Stopping resources|Node stalled/.test(line)
+      ),
+      [],
+    );
   });
 }

@@ -17,15 +17,19 @@ export const CONFIG_EVENTS = {
     { node: n2 },
     "error",
     "Configuration mismatch: cluster.toml on n2 differs from this node's. Make the files " +
-"identical",
+    "identical",
   ]],
-  configAgrees: [[{ node: n2 }, "info", "node n2 has the same cluster.toml as this node"]],
+  configAgrees: [[
+    { node: n2 },
+    "info",
+    "Configuration mismatch resolved: n2 has the same cluster.toml as this node",
+  ]],
   reconfigured: [[{}, "info", "Configuration applied"]],
   configProposed: [[
     { changes: ["nodes", "wait_for_all"] },
     "info",
     "Configuration change pending (nodes and wait_for_all): it takes effect once all nodes " +
-"have loaded it. To see which have not, run: hb status",
+    "have loaded it. To see which have not, run: hb status",
   ]],
   configWithdrawn: [[
     {},
@@ -56,14 +60,18 @@ export const CONFIG_EVENTS = {
     {},
     "info",
     "Key rotation complete: all online nodes sign with new keys, so the old keys are no " +
-"longer accepted",
+    "longer accepted",
   ]],
   termsDiffer: [[
     { node: n2 },
     "error",
     "Quorum configuration mismatch: n2 has different nodes, votes, links, timers or " +
-"arbiter in its cluster.toml, so the two nodes ignore each other's votes. Make the " +
-"files identical, then reload hb on both",
+    "arbiter in its cluster.toml, so the two nodes ignore each other's votes. Make the " +
+    "files identical, then reload hb on both",
   ]],
-  termsAgree: [[{ node: n2 }, "info", "Quorum configuration mismatch resolved: the vote of n2 counts again"]],
+  termsAgree: [[
+    { node: n2 },
+    "info",
+    "Quorum configuration mismatch resolved: the vote of n2 counts again",
+  ]],
 } satisfies Partial<Told>;

@@ -47,7 +47,7 @@ Deno.test("what no single node stands in the way of is told without a name", () 
 Deno.test("who does not coordinate says that it has read it, and who decides", () => {
   assertEquals(texts(nextOf({ changes: CHANGES, awaited: [] }, { coordinator: n2 })), [
     "Configuration change pending (nodes, deadtime): this node has loaded it. To see which " +
-"nodes have not, run hb status on the DC, n2",
+    "nodes have not, run hb status on the DC, n2",
   ]);
   assertEquals(texts(nextOf({ changes: CHANGES, awaited: [] }, { coordinator: n1 })), [
     "Configuration change pending (nodes, deadtime): it is about to take effect",
@@ -58,7 +58,7 @@ Deno.test("a node that the others have left behind says so first of all", () => 
   const document = documentOf({ config: { outdated: true, next: null, keyless: [] } });
   assertEquals(texts(document), [
     "Configuration outdated: other nodes use a newer configuration, so this node's vote " +
-"does not count. Copy their cluster.toml to this node, then run: systemctl reload hb",
+    "does not count. Copy their cluster.toml to this node, then run: systemctl reload hb",
   ]);
   assertEquals(nagios(document).code, 2);
 });
@@ -68,15 +68,18 @@ Deno.test("a node whose vote is not counted is told apart from one whose file di
     documentOf({ nodes: [ownView(), peerView({ sameConfig: false, ...changes })] });
   assertEquals(texts(differing({ sameTerms: false })), [
     "Quorum configuration mismatch: n2 has different nodes, votes, links, timers or " +
-"arbiter in its cluster.toml, so the two nodes ignore each other's votes. Make the " +
-"files identical, then reload hb on both",
+    "arbiter in its cluster.toml, so the two nodes ignore each other's votes. Make the " +
+    "files identical, then reload hb on both",
   ]);
   assertEquals(texts(differing({})), [
     "Configuration mismatch: cluster.toml on n2 differs from this node's. Make the files " +
-"identical",
+    "identical",
   ]);
   const shown = (document: StatusDocument) => `${textOf(document, { attributes: true })}\n`;
-  assertStringIncludes(shown(differing({ sameTerms: false })), ": DIFFERENT (quorum configuration)\n");
+  assertStringIncludes(
+    shown(differing({ sameTerms: false })),
+    ": DIFFERENT (quorum configuration)\n",
+  );
   assertStringIncludes(shown(differing({})), ": DIFFERENT\n");
 });
 
@@ -93,6 +96,6 @@ Deno.test("new keys that a node does not take yet are told with its name", () =>
   const document = documentOf({ config: { outdated: false, next: null, keyless: [n2] } });
   assertEquals(texts(document), [
     "Key rotation pending: n2 does not accept the new key yet, so messages are still " +
-"signed with the old key. Copy the keys file to n2 and run there: systemctl reload hb",
+    "signed with the old key. Copy the keys file to n2 and run there: systemctl reload hb",
   ]);
 });

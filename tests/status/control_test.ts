@@ -66,7 +66,7 @@ Deno.test("a wrong body is refused with the right form", async () => {
     assertEquals([status, asked], [400, []]);
     assertEquals(
       problem,
-      "the body must be JSON of the form {\"node\": \"NODE\", \"lasts\": MILLISECONDS (optional)}",
+      'the body must be JSON of the form {"node": "NODE", "lasts": MILLISECONDS (optional)}',
     );
   }
 });

@@ -23,19 +23,19 @@ const TABLE: Told = {
     { node: n2, generation: 3 },
     "error",
     "Duplicate node name n2: rejected the second host (generation 3). Rename that host or " +
-"stop hb on it",
+    "stop hb on it",
   ]],
   putBack: [[
     {},
     "error",
     "Snapshot rollback or cloned VM detected: peers have received messages that this node " +
-"has no record of sending. Stopping all resources and rejoining the cluster",
+    "has no record of sending. Stopping all resources and rejoining the cluster",
   ]],
   stillThere: [[
     { node: n2, generation: 3 },
     "error",
     "Fenced node still running: n2 sends heartbeats although it was fenced or confirmed " +
-"powered off. Check its fence device",
+    "powered off. Check its fence device",
   ]],
   started: [[{ generation: 4 }, "info", "hb started: generation 4"]],
   coordinator: [
@@ -87,7 +87,7 @@ const TABLE: Told = {
     { node: n2, why: "ipmi on n1: login failed", again: 4000 },
     "error",
     "Fencing failed: n2: ipmi on n1: login failed. Retrying in 4s. If you are sure that " +
-"the node is powered off, run: hb fence confirm n2",
+    "the node is powered off, run: hb fence confirm n2",
   ]],
   fenceBegun: [[
     { node: n2, action: "off", device: ipmi, because: "it stopped sending heartbeats" },
@@ -114,7 +114,11 @@ const TABLE: Told = {
     ],
     [{ device: ipmi, works: true, why: "" }, "info", "Fence device recovered: ipmi"],
   ],
-  peerLate: [[{ node: n2, silent: 5010 }, "warning", "Late heartbeat: no heartbeat from n2 for 5s"]],
+  peerLate: [[
+    { node: n2, silent: 5010 },
+    "warning",
+    "Late heartbeat: no heartbeat from n2 for 5s",
+  ]],
   peerRecovered: [[
     { node: n2, silent: 6200 },
     "warning",
@@ -140,7 +144,7 @@ const TABLE: Told = {
     { node: n2 },
     "error",
     "One-way connectivity: n2 is not receiving heartbeats from this node. Check the " +
-"network and the firewall on n2",
+    "network and the firewall on n2",
   ]],
   link: [
     [{ link, node: n2, up: true, why: "" }, "info", "Link up: ucast:eth1 to n2"],
@@ -182,7 +186,7 @@ const TABLE: Told = {
     { by: 640 },
     "warning",
     "High load: this node was delayed by 640ms. Running fewer agents concurrently until it " +
-"recovers",
+    "recovers",
   ]],
   paused: [[
     { length: 61_000 },
@@ -199,12 +203,12 @@ const TABLE: Told = {
     [
       { resource: vip, action: "start", good: true, meaning: "ok", reason: "", took: 3 },
       "info",
-      "start of vip: ok after 3ms",
+      "Result of start of vip: ok after 3ms",
     ],
     [
       { resource: vip, action: "monitor", good: true, meaning: "ok", reason: "", took: 3 },
       "debug",
-      "monitor of vip: ok after 3ms",
+      "Result of monitor of vip: ok after 3ms",
     ],
     [
       {
@@ -216,7 +220,7 @@ const TABLE: Told = {
         took: 3,
       },
       "warning",
-      "monitor of vip: not running (address is gone) after 3ms",
+      "Result of monitor of vip: not running (address is gone) after 3ms",
     ],
     [
       {
@@ -228,7 +232,7 @@ const TABLE: Told = {
         took: 20_000,
       },
       "error",
-      "stop of vip: timed out after 20s",
+      "Result of stop of vip: timed out after 20s",
     ],
   ],
   notLooked: [
@@ -236,7 +240,7 @@ const TABLE: Told = {
       { resource: vip, action: "monitor", why: "Cannot start /bin/a: Too many open files" },
       "error",
       "Cannot monitor vip: Cannot start /bin/a: Too many open files; assuming that its state " +
-"is unchanged",
+      "is unchanged",
     ],
   ],
   adopted: [[{ resource: vip }, "info", "Resource adopted: vip is already running on this node"]],
@@ -250,7 +254,7 @@ const TABLE: Told = {
       { resource: vip, count: INFINITY, threshold: INFINITY },
       "warning",
       "Fail count increased: vip has fail-count INFINITY on this node (migration-threshold " +
-"INFINITY)",
+      "INFINITY)",
     ],
   ],
   failuresForgotten: [
@@ -281,7 +285,7 @@ const TABLE: Told = {
     { unit: web, holders: [n1, n2], kept: n1, rule: "it holds it longer" },
     "error",
     "Split brain detected: web is active on n1 and n2. Keeping it on n1 (it holds it " +
-"longer) and stopping it elsewhere",
+    "longer) and stopping it elsewhere",
   ]],
   oneHolder: [[
     { unit: web, kept: n1, together: 340 },
@@ -297,14 +301,14 @@ const TABLE: Told = {
     [
       { unit: web, node: n2, promoted: true, resources: [vip] },
       "info",
-      "web is promoted on n2 now",
+      "Resource active: web is promoted on n2",
     ],
   ],
   addressAnswered: [
     [
       { resource: vip, address: "10.0.0.1", mac: "02:00:00:00:00:07" },
       "error",
-      "vip: another host, 02:00:00:00:00:07, answers for 10.0.0.1, too",
+      "Address conflict: another host with MAC address 02:00:00:00:00:07 also answers for 10.0.0.1 (vip)",
     ],
     [
       { resource: vip, address: "10.0.0.1", mac: null },
@@ -313,7 +317,11 @@ const TABLE: Told = {
     ],
   ],
   setting: [
-    [{ what: "n2 is in standby", by: n1, user: null }, "info", "Runtime change: n2 is in standby, set on n1"],
+    [
+      { what: "n2 is in standby", by: n1, user: null },
+      "info",
+      "Runtime change: n2 is in standby, set on n1",
+    ],
     [
       { what: "n2 is in standby", by: n1, user: "alice (uid 1001)" },
       "info",
@@ -360,13 +368,13 @@ const TABLE: Told = {
     },
     "error",
     "Incompatible versions: n2 runs hb 2.0.0 (protocol levels 3 to 4) and this node runs " +
-"hb 0.1.0 (protocol level 1). Upgrade the older node",
+    "hb 0.1.0 (protocol level 1). Upgrade the older node",
   ]],
   stateNotSaved: [[
     { problem: "no space left on device" },
     "error",
     "Cannot save the state: no space left on device. Continuing without saving; check the " +
-"free disk space",
+    "free disk space",
   ]],
   stateSaved: [[{}, "info", "State saved: the state file is writable again"]],
   restarting: [[{}, "info", "hb is restarting: resources keep running"]],

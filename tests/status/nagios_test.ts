@@ -22,7 +22,10 @@ Deno.test("a dead peer is a warning while the service runs", () => {
     nodes: [ownView(), peerView({ standing: "offline", because: "silent", heardAgo: 12_000 })],
   }));
   assertEquals(code, 1);
-  assertMatch(line, /^CLUSTER WARN: Node declared dead: n2 \(no heartbeat for 12s\)\. .* \| nodes_up=1/);
+  assertMatch(
+    line,
+    /^CLUSTER WARN: Node declared dead: n2 \(no heartbeat for 12s\)\. .* \| nodes_up=1/,
+  );
 });
 
 Deno.test("what no probe could make anything of is not said to run", () => {

@@ -46,7 +46,10 @@ const onN2 = (document: StatusDocument): StatusDocument => ({
 
 Deno.test("of a promotable clone the promoted instance is the active one, the others stand by", async () => {
   const document = documentOf({ nodes: THREE, units: [DBS] });
-  assertEquals(await probe(document, "/active/dbs"), "503 dbs is not active on n1; it is active on n2");
+  assertEquals(
+    await probe(document, "/active/dbs"),
+    "503 dbs is not active on n1; it is active on n2",
+  );
   assertEquals(await probe(onN2(document), "/active/dbs"), "200");
   assertEquals(await probe(document, "/standby/dbs"), "200");
   assertEquals(await probe(onN2(document), "/standby/dbs"), "503 n2 is the active node for dbs");
@@ -59,7 +62,10 @@ Deno.test("a clone is active wherever an instance of it runs whole", async () =>
     await probe(onN2(withClones), "/active/pings"),
     "503 pings is not active on n2; it is active on n1",
   );
-  assertEquals(await probe(onN2(withClones), "/active/webs"), "503 webs is not active on n2; it is active on n1");
+  assertEquals(
+    await probe(onN2(withClones), "/active/webs"),
+    "503 webs is not active on n2; it is active on n1",
+  );
   assertEquals(await probe(withClones, "/active/ips"), "200");
 });
 
@@ -76,9 +82,9 @@ Deno.test("what an operator has stopped or works on is told, and no alarm", () =
   assertEquals(nagios(LEFT), {
     code: 0,
     line: "CLUSTER OK: 2 nodes online, 1 node in maintenance, 6 resource instances configured; " +
-"Node in maintenance: n3 (hb maintenance off n3); Resource disabled: an administrator " +
-"stopped web (hb start web); Resource unmanaged: an administrator disabled management " +
-"of pings (hb manage pings) | nodes_up=3;;;0;3 units_held=2;;;0;3",
+      "Node in maintenance: n3 (hb maintenance off n3); Resource disabled: an administrator " +
+      "stopped web (hb start web); Resource unmanaged: an administrator disabled management " +
+      "of pings (hb manage pings) | nodes_up=3;;;0;3 units_held=2;;;0;3",
   });
 });
 
@@ -153,7 +159,7 @@ Deno.test("what ends by itself is told with the time that is left", () => {
   });
   assertEquals(warningsOf(document).map(({ text }) => text), [
     "Cluster in maintenance for another 1m 30s: hb does not start, stop or monitor " +
-"resources (hb maintenance off)",
+    "resources (hb maintenance off)",
     "Node in maintenance: n2 (hb maintenance off n2)",
     "Node in standby: n1 for another 2h 0m (hb online n1)",
   ]);
@@ -237,17 +243,17 @@ Deno.test("where it is not known what runs on a node, the status says what would
     })).flatMap(({ text }) => text.startsWith("Resource blocked: web") ? text : []);
   assertEquals(said({ standing: "offline", because: "silent", heardAgo: 60_000 }), [
     `Resource blocked: web: ${why}; restore the links to n2 or start hb there. If you are ` +
-"sure that the node is powered off, run: hb fence confirm n2",
+    "sure that the node is powered off, run: hb fence confirm n2",
   ]);
   assertEquals(said({ standing: "pending" }), [
     `Resource blocked: web: ${why}; n2 sends heartbeats but has not joined. Check hb ` +
-"status on that node, or run there: systemctl restart hb",
+    "status on that node, or run there: systemctl restart hb",
   ]);
 });
 
 Deno.test("what has failed and is left so is shown as blocked, counted, and told with the way out", () => {
-  const why = "db failed on n2 and automatic recovery is disabled (on_fail = \"block\"); fix the " +
-"resource on that node, then run: hb cleanup db";
+  const why = 'db failed on n2 and automatic recovery is disabled (on_fail = "block"); fix the ' +
+    "resource on that node, then run: hb cleanup db";
   const db = resource("db", "hb:vip", [on(n1, "stopped"), on(n2, "failed", { failcount: 1 })]);
   const text = textOf(documentOf({ units: [unit([db], { holder: null, blocked: why })] }), {});
   assertStringIncludes(text, "FAILED n2 (blocked)");

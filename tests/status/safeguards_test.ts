@@ -23,7 +23,7 @@ const unclean = peerView({
   standing: "unclean",
   because: "silent",
   heardAgo: 12_300,
-  unclean: "it has fallen silent",
+  unclean: "it stopped sending heartbeats",
 });
 
 /** One is to be fenced, and that has not been tried yet. */
@@ -37,13 +37,13 @@ const texts = (document: StatusDocument, wanted: Warning["severity"]): readonly 
 Deno.test("an unclean node is the first thing to read: why, what went wrong, what to do", () => {
   const nodes = [ownView(), unclean];
   assertEquals(critical(documentOf({ nodes, fencing: waiting })), [
-    "Node n2 is UNCLEAN and is to be fenced: it has fallen silent; if it is off for certain: " +
-    "hb fence confirm n2",
+    "Node UNCLEAN: n2 must be fenced because it stopped sending heartbeats. If you are " +
+    "sure that the node is powered off, run: hb fence confirm n2",
   ]);
   const failed = documentOf({ nodes, fencing: FENCING });
   assertMatch(
     critical(failed)[0] ?? "",
-    /fencing it FAILED so far \(ipmi-n2 on n1: no answer within 60 s\); if it is off/,
+    /Fencing has FAILED so far \(ipmi-n2 on n1: no answer within 60 s\)\. If you are sure/,
   );
   assertEquals(nagios(failed).code, 2);
   assertEquals(texts(failed, "warning").filter((text) => text.includes("dead")), []);
@@ -79,7 +79,7 @@ Deno.test("a node that is to be fenced though it is heard is unclean too, as crm
 Deno.test("what an unclean node runs is not known before it is off", () => {
   const units = [unit(webOn(on(n1, "stopped")), { holder: null })];
   const waits = documentOf({ nodes: [ownView(), unclean], fencing: waiting, units });
-  assertStringIncludes(textOf(waits), "not known: n2 may run it, and is to be fenced");
+  assertStringIncludes(textOf(waits), "unknown: n2 may be running it and must be fenced");
   const off = peerView({ standing: "offline", because: "silent", heardAgo: 12_300 });
   const over = textOf(documentOf({ nodes: [ownView(), off], units }), { inactive: true });
   assertStringIncludes(over, "Stopped");
@@ -101,8 +101,8 @@ Deno.test("what failed is shown until it is made good, or the node's life is ove
 
 Deno.test("quorum says whom it waits for", () => {
   const document = documentOf({ quorum: { held: false, votes: 1, of: 2, waitsFor: [n2] } });
-  const said = "WITHOUT quorum: 1 of 2 votes, wait_for_all waits for n2";
-  assertEquals(critical(document), [`This partition is ${said}`]);
+  const said = "1 of 2 votes, wait_for_all waits for n2";
+  assertEquals(critical(document), [`No quorum: this partition has ${said}`]);
   assertStringIncludes(textOf(document), "(1 of 2 votes, wait_for_all waits for n2)");
 });
 
@@ -114,8 +114,8 @@ Deno.test("who waits for one that does not come is told what to do, once that is
     documentOf({ ...alone, quorum, nodes: [ownView(), peerView({ ...unseen, standing })] });
   assertEquals(critical(waits("pending")), []);
   assertEquals(critical(waits("offline")), [
-    "Nothing is started before n2 has been heard (wait_for_all); start hb there, or, if it is off " +
-    "for certain: hb fence confirm n2",
+    "Waiting for all nodes (wait_for_all): resources cannot start without n2. Start hb " +
+    "there. If you are sure that a missing node is powered off, run: hb fence confirm n2",
   ]);
 });
 
@@ -123,11 +123,11 @@ Deno.test("without quorum the arbiter's part in it is told", () => {
   const quorum = { held: false, votes: 1, of: 3, waitsFor: [] };
   const said = (arbiter: Partial<typeof ARBITER>) =>
     critical(documentOf({ quorum, arbiter: { ...ARBITER, held: false, ...arbiter } }));
-  const without = "This partition is WITHOUT quorum: 1 of 3 votes";
+  const without = "No quorum: this partition has 1 of 3 votes";
   assertEquals(said({ holder: n2 }), [`${without}; n2 has the arbiter's vote`]);
   assertEquals(said({ holder: null }), [without]);
   assertEquals(said({ problem: "connection refused" }), [
-    `${without}; the arbiter does not answer`,
+    `${without}; the arbiter is unreachable`,
   ]);
 });
 
@@ -141,9 +141,9 @@ Deno.test("an arbiter, watchdogs and devices that fail are warnings", () => {
     fencing: { ...FENCING, history: [], pending: [] },
   });
   assertEquals(texts(document, "warning"), [
-    "Fence device ipmi-n2 does NOT work for n3: no route",
-    "The arbiter does not answer this node: connection refused",
-    "The watchdog is NOT armed on n1: there is no /dev/watchdog",
+    "Fence device failed: ipmi-n2 on n3: no route",
+    "Arbiter unreachable: connection refused",
+    "Watchdog not armed on n1: there is no /dev/watchdog",
   ]);
   assertEquals(nagios(document).code, 1);
 });
@@ -162,11 +162,13 @@ Deno.test("a node that reaches no ping node is told apart from a ping node that 
     );
   assertEquals(of([true, true]), []);
   assertEquals(of([false, false]), [
-    "Node n1 reaches no ping node (gateway and dns): look at its cable",
+    "Connectivity lost: n1 cannot reach any ping node (gateway and dns). Check its network " +
+    "connection",
   ]);
   assertEquals(of([true, false], [true, false], [false, false]), [
-    "Node n3 reaches no ping node (gateway and dns): look at its cable",
-    "Ping node dns is not reached from n1 and n2",
+    "Connectivity lost: n3 cannot reach any ping node (gateway and dns). Check its network " +
+    "connection",
+    "Ping node unreachable: dns from n1 and n2",
   ]);
 });
 
@@ -215,12 +217,12 @@ Deno.test("probes: what is to be fenced is not healthy, a witness takes nothing 
     return [response.status, (await response.text()).split("\n")[1]];
   };
   const doomed = documentOf({ nodes: [ownView({ unclean: "a stop failed" }), peerView()] });
-  assertEquals(await ask(doomed, "/health"), [503, "this node is to be fenced: a stop failed"]);
+  assertEquals(await ask(doomed, "/health"), [503, "this node must be fenced: a stop failed"]);
   const idle = [unit(webOn(on(n1, "stopped"), on(n2, "started")), { holder: n2 })];
   const witness = documentOf({ nodes: [ownView({ witness: true }), peerView()], units: idle });
   assertEquals((await ask(witness, "/health"))[0], 200);
   assertEquals(await ask(witness, "/standby/web"), [
     503,
-    "this node is a witness: it takes nothing over",
+    "this node is a witness and cannot take over",
   ]);
 });

@@ -21,8 +21,9 @@ const APART = documentWith({
   heardAgo: 12_000,
   hb: hb("3.0.0", 3, 4, false),
 });
-const SAID = "MIXED-VERSION: hb 0.1.0 on n1 and n3; hb 0.2.0 on n2. Upgrade all nodes to the same " +
-"version";
+const SAID =
+  "MIXED-VERSION: hb 0.1.0 on n1 and n3; hb 0.2.0 on n2. Upgrade all nodes to the same " +
+  "version";
 
 Deno.test("the screen shows: hb status: a rolling upgrade has come half way", async () => {
   const about = "hb status: a rolling upgrade has come half way";
@@ -72,7 +73,7 @@ Deno.test("a node that is there, and with which there is no common level, is cri
   assertEquals(first, {
     severity: "critical",
     text: "Incompatible versions: n2 runs hb 3.0.0 (protocol levels 3 to 4) and cannot " +
-"communicate with this node. Upgrade the older node",
+      "communicate with this node. Upgrade the older node",
   });
   assertNotMatch(textOf(APART), /MIXED-VERSION/);
 });
