@@ -10,11 +10,11 @@ export function safeguards({ document, paint }: Pick<Screen, "document" | "paint
   const { snapshot, promises } = document;
   const doubtful = promises.filter(({ atMostOne }) => !atMostOne).length;
   const promised = doubtful === 0
-    ? "prevented in every failure scenario"
-    : `possible in ${doubtful} of ${count(promises.length, "failure scenario")} (see hb ` +
+    ? "guaranteed in every failure scenario"
+    : `not guaranteed in ${doubtful} of ${count(promises.length, "failure scenario")} (see hb ` +
       "check --verbose)";
   const lines = [
-    ...promises.length === 0 ? [] : [`Split brain: ${promised}`],
+    ...promises.length === 0 ? [] : [`Split-brain protection: ${promised}`],
     ...fencingLine(snapshot, paint),
     ...arbiterLine(snapshot, paint),
     ...watchdogLine(snapshot, paint),
