@@ -11,7 +11,7 @@ const way = await makeExecutable({ name: "hb", sources: ROOT, info: await buildI
 const megabytes = ((await Deno.stat(BINARY)).size / 1e6).toFixed(1);
 const { code, output } = await run([BINARY, "version"]);
 if (code !== 0) giveUp(`dist/hb was built but does not run:\n${output}`);
-console.log(`dist/hb: ${megabytes} MB, ${way}\n${output.trim()}`);
+console.log(`Built dist/hb (${megabytes} MB)\nRuntime: ${way}\n${output.trim()}`);
 
 async function buildInfo(): Promise<BuildInfo> {
   const { version } = JSON.parse(await Deno.readTextFile(`${ROOT}/deno.json`));

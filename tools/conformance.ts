@@ -45,7 +45,7 @@ const text = (name: "binary" | "diff" | "fuzz" | "keep"): string | null => given
 
 if (text("fuzz") !== null) Deno.exit(await fuzzAll(text("fuzz") as string));
 if (directory === undefined) {
-  giveUp("Cannot compare: name a directory, e.g. deno task conformance DIR, or use --fuzz SEEDS");
+  giveUp("Cannot compare: specify a directory (deno task conformance DIR) or --fuzz SEEDS");
 }
 const binary = text("binary");
 const ours: Contender = binary === null
@@ -53,7 +53,7 @@ const ours: Contender = binary === null
   : program(binary.endsWith(".ts") ? [Deno.execPath(), "run", "-A", binary] : [binary]);
 const only = text("diff");
 const cases = (await readIndex(directory)).filter(({ name }) => only === null || name === only);
-if (cases.length === 0) giveUp(`Cannot compare: there is no such case in ${directory}`);
+if (cases.length === 0) giveUp(`Cannot compare: no matching case in ${directory}`);
 Deno.exit(await compareAll(directory, cases));
 
 async function compareAll(directory: string, cases: readonly Case[]): Promise<number> {
@@ -97,7 +97,7 @@ async function compareOne(
   const expected = given.oracle === true
     ? await oracle(file, now)
     : { kind: "text", text: await Deno.readTextFile(`${directory}/${name}.summary`) } as const;
-  if (expected.kind === "none") return `nothing to compare with: ${expected.why}`;
+  if (expected.kind === "none") return `no reference output: ${expected.why}`;
   const said = await ours(file, now);
   if (said.kind === "none") return said.why;
   return [parseSections(said.text), parseSections(expected.text)];
@@ -145,7 +145,7 @@ async function fuzzAll(range: string): Promise<number> {
     }
   }
   console.log(
-    `${compared} compared, ${skipped} without a plan to compare with, ${odd.length} differ`,
+    `${compared} compared, ${skipped} skipped (no reference plan), ${odd.length} differ`,
   );
   for (const [feature, count] of frequencies(odd).slice(0, 30)) {
     console.log(`  ${count} ${feature}`);

@@ -4,7 +4,7 @@ import { close, ROOT, runSuite, UNIT } from "./suite.ts";
 
 for (const [name, ...args] of [["fmt", "--check"], ["lint"], ["check"]] as const) {
   const { code, output } = await run([Deno.execPath(), name, "--quiet", ...args], { cwd: ROOT });
-  if (code !== 0) giveUp(`deno ${name} found:\n${output}`);
+  if (code !== 0) giveUp(`deno ${name} failed:\n${output}`);
   console.log(`deno ${name}: ok`);
 }
 close([await runSuite("unit", UNIT)]);

@@ -67,7 +67,7 @@ export function close(tallies: readonly Tally[]): never {
   const failed = tallies.reduce((sum, tally) => sum + tally.failed, 0);
   const leftOut = tallies.flatMap((tally) => tally.leftOut);
   console.log("");
-  for (const name of leftOut) console.log(`left out: ${name}`);
+  for (const name of leftOut) console.log(`skipped: ${name}`);
   const skipped = leftOut.length === 0 ? "" : `, ${leftOut.length} skipped`;
   console.log(`${passed} passed, ${failed} failed${skipped}`);
   Deno.exit(failed === 0 ? 0 : 1);
@@ -81,7 +81,7 @@ export async function freshBinary(): Promise<string | null> {
     cwd: ROOT,
   });
   console.log(output.trim());
-  return code === 0 ? null : "dist/hb cannot be built here (see above)";
+  return code === 0 ? null : "the build of dist/hb failed (see above)";
 }
 
 /** The same, for a task that is nothing without it. */

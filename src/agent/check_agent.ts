@@ -34,13 +34,13 @@ valid() {
   for number in "\${OCF_RESKEY_fall:-1}" "\${OCF_RESKEY_rise:-1}" "\${OCF_RESKEY_timeout:-1}"; do
     case $number in
     '' | *[!0-9]* | 0)
-      echo "ocf-exit-reason:fall, rise and timeout are whole numbers from 1 on, not $number" >&2
+      echo "ocf-exit-reason:fall, rise and timeout must be positive integers, not $number" >&2
       exit 6
       ;;
     esac
   done
   if [ -n "$OCF_RESKEY_user" ] && ! id "$OCF_RESKEY_user" >/dev/null 2>&1; then
-    echo "ocf-exit-reason:there is no user $OCF_RESKEY_user" >&2
+    echo "ocf-exit-reason:user $OCF_RESKEY_user does not exist" >&2
     exit 5
   fi
 }
@@ -77,38 +77,38 @@ meta-data)
 <resource-agent name="check" version="1.0">
 <version>1.1</version>
 <longdesc lang="en">
-Runs a command again and again and keeps its answer as an attribute of the node: 1 where it ends with
-exit status 0, else 0. Clone it, and let a location's rule go by the attribute.
+Runs a command periodically and stores the result in a node attribute: 1 if the command exits with
+status 0, otherwise 0. Clone the resource and test the attribute in a location rule.
 </longdesc>
-<shortdesc lang="en">A command's answer as a node attribute</shortdesc>
+<shortdesc lang="en">Stores a health check's result in a node attribute</shortdesc>
 <parameters>
 <parameter name="command" required="1">
-<longdesc lang="en">What /bin/sh runs; its exit status is the answer.</longdesc>
+<longdesc lang="en">The command to run with /bin/sh. Exit status 0 means success.</longdesc>
 <shortdesc lang="en">Command</shortdesc>
 <content type="string"/>
 </parameter>
 <parameter name="name">
-<longdesc lang="en">The attribute's name; the resource's where nothing is said.</longdesc>
+<longdesc lang="en">The name of the node attribute. Default: the resource name.</longdesc>
 <shortdesc lang="en">Attribute</shortdesc>
 <content type="string"/>
 </parameter>
 <parameter name="fall">
-<longdesc lang="en">After so many failures in a row the answer is 0.</longdesc>
+<longdesc lang="en">The number of consecutive failures that sets the attribute to 0.</longdesc>
 <shortdesc lang="en">Failures</shortdesc>
 <content type="integer" default="1"/>
 </parameter>
 <parameter name="rise">
-<longdesc lang="en">After so many successes in a row the answer is 1 again.</longdesc>
+<longdesc lang="en">The number of consecutive successes that sets the attribute back to 1.</longdesc>
 <shortdesc lang="en">Successes</shortdesc>
 <content type="integer" default="1"/>
 </parameter>
 <parameter name="timeout">
-<longdesc lang="en">Seconds after which the command has failed; until the next look where nothing is said.</longdesc>
+<longdesc lang="en">The command's timeout in seconds. Default: the monitor interval.</longdesc>
 <shortdesc lang="en">Seconds</shortdesc>
 <content type="integer"/>
 </parameter>
 <parameter name="user">
-<longdesc lang="en">Who runs the command; root where nothing is said.</longdesc>
+<longdesc lang="en">The user that runs the command. Default: root.</longdesc>
 <shortdesc lang="en">User</shortdesc>
 <content type="string"/>
 </parameter>

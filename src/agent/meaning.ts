@@ -47,7 +47,8 @@ function judge(agent: AgentRef, action: AgentAction, outcome: Outcome): Judgemen
         severity: "soft",
         status: null,
         text: "timed out",
-        reason: reasonIn(outcome.output) || `no end after ${Math.round(outcome.after) / 1000}s`,
+        reason: reasonIn(outcome.output) ||
+          `did not finish within ${Math.round(outcome.after) / 1000}s`,
       };
     case "notSpawned":
       return notSpawned(action, outcome);
@@ -185,7 +186,7 @@ function why(status: number, output: string): string {
   if (status in OCF_STATUS) return "";
   // Shells, and `io/process`, return 128 + N after signal N.
   return status > 128 && status <= 192
-    ? `ended by signal ${status - 128}`
+    ? `killed by signal ${status - 128}`
     : `exit status ${status}`;
 }
 

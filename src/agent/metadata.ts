@@ -50,7 +50,7 @@ export function parseMetadata(xml: string): Result<AgentMetadata, string> {
   if (!root.ok) return refuse(`Cannot read the agent's meta-data: ${root.problem}`);
   const agent = root.value;
   if (agent.name !== "resource-agent") {
-    return refuse("Cannot read the agent's meta-data: there is no <resource-agent> in it");
+    return refuse("Cannot read the agent's meta-data: it has no <resource-agent> element");
   }
   return ok({
     name: attribute(agent, "name"),

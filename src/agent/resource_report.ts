@@ -50,7 +50,7 @@ export function reportOf(
     startedFor: startedAt === null ? null : since(startedAt, now),
     remark: monitorProblem === null
       ? remarkOn(rivals) ?? metadataRemark(runningAs, agents)
-      : `nobody can look at it: ${monitorProblem}`,
+      : `cannot be monitored: ${monitorProblem}`,
   };
 }
 
@@ -105,5 +105,6 @@ function remarkOn(rivals: ReadonlyMap<string, string>): string | null {
   const found = [...rivals].map(([address, mac]) => `${mac} for ${address}`);
   return found.length === 0
     ? null
-    : `another host answers, too: ${found.join(", ")}; take the address away there`;
+    : `duplicate IP address: another host replies (${found.join(", ")}); remove the address ` +
+      "from that host";
 }

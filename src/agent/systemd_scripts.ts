@@ -28,7 +28,7 @@ export function systemdScript({ action, signalsReadiness = false }: Operation): 
 }
 
 /** The last line begins with this if systemd has not responded to a call. */
-export const SYSTEMD_SILENT = "systemd does not answer";
+export const SYSTEMD_SILENT = "systemd is not responding";
 
 /** Without systemd (sd_booted(3)) the agent is not installed: OCF's exit status 5. */
 const SYSTEMD_RUNS = `[ -d /run/systemd/system ] || {
@@ -89,7 +89,7 @@ settle() {
   while :; do
     case $SubState,$ActiveState,$Job in
       auto-restart*) return ;;
-      *activating,* | *,[1-9]*) echo "the unit is still on its way" ;;
+      *activating,* | *,[1-9]*) echo "the unit is still starting or stopping" ;;
       *) return ;;
     esac
     sleep \${1:-0.2}

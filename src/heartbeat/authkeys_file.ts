@@ -18,23 +18,23 @@ export function parseAuthkeys(text: string): Result<AuthKeys, string> {
     const [first = "", second = "", ...rest] = words;
     const number = Number(first === "auth" ? second : first);
     if (!Number.isInteger(number) || number < 0 || number > MOST_NUMBER) {
-      return wrong(`a key has a number from 0 to ${MOST_NUMBER}`);
+      return wrong(`the key number must be between 0 and ${MOST_NUMBER}`);
     }
     if (first === "auth") {
       signs = number;
       continue;
     }
-    if (!METHODS.includes(second)) return wrong(`the method is one of ${METHODS.join(", ")}`);
+    if (!METHODS.includes(second)) return wrong(`the method must be one of ${METHODS.join(", ")}`);
     const method = second as AuthKey["method"];
     const [secret] = rest;
     if (method === "crc") {
-      if (secret !== undefined) return wrong("crc has no secret");
+      if (secret !== undefined) return wrong("crc does not use a secret");
       keys.set(number, { method });
     } else {
       if (secret === undefined) return wrong(`${method} needs a secret`);
       keys.set(number, { method, secret });
     }
   }
-  if (signs === null) return refuse("there is no line `auth NUMBER`");
-  return keys.has(signs) ? ok({ signs, keys }) : refuse(`there is no key ${signs}`);
+  if (signs === null) return refuse("the line `auth NUMBER` is missing");
+  return keys.has(signs) ? ok({ signs, keys }) : refuse(`key ${signs} is not defined`);
 }

@@ -76,12 +76,12 @@ function explainOne(plan: WorkingSet, resource: Primitive): Explanation {
 function remarksOn(resource: Primitive): readonly string[] {
   const { meta, blocked, managed, orphan, nextRoleBecause } = resource;
   return [
-    ...(orphan ? ["it is not configured any more"] : []),
+    ...(orphan ? ["the resource is no longer configured"] : []),
     ...(blocked
-      ? ["it is blocked after a failure, until someone has looked"]
+      ? ["the resource is blocked after a failure; fix the cause, then run: hb cleanup"]
       : managed
       ? []
-      : ["it is not managed, so nothing is done with it"]),
+      : ["the resource is unmanaged, so hb does not start or stop it"]),
     ...(meta.targetRole === "stopped" ? ["its target-role is Stopped"] : []),
     ...(nextRoleBecause === null || PLAIN.has(nextRoleBecause) ? [] : [nextRoleBecause]),
   ];
@@ -114,13 +114,13 @@ function placeOf(plan: WorkingSet, resource: Primitive, node: SchedulerNode): Pl
     parts: withRest(parts, score, node.name),
     against: chosen ? [] : [
       ...(away ? [`${node.name} is ${state}`] : []),
-      ...(banned ? [ban === "" ? "it may not run there" : `it may not run there: ${ban}`] : []),
+      ...(banned ? [ban === "" ? "banned from this node" : `banned from this node: ${ban}`] : []),
       ...(behind ? [behindText(score, best, assignedTo?.name ?? "")] : []),
     ],
     takes: chosen ? [] : [
       ...(away ? [remedyOf(node, state)] : []),
-      ...bans.map(({ name }) => `that “${name}” holds no more`),
-      ...(best !== null && !away && !banned ? [`a score above ${text(best)} there`] : []),
+      ...bans.map(({ name }) => `removing the ban “${name}”`),
+      ...(best !== null && !away && !banned ? [`a score above ${text(best)} on this node`] : []),
       ...(assignedTo === null && !away && !banned ? nowhere(plan, resource) : []),
     ],
   };
@@ -134,18 +134,18 @@ function withRest(
 ): readonly ScorePart[] {
   const sum = parts.reduce((total, part) => addScores(total, part.score), 0);
   if (sum === score || Math.abs(score) >= INFINITY) return parts;
-  return [...parts, { node, name: "what it is grouped or colocated with", score: score - sum }];
+  return [...parts, { node, name: "grouped or colocated resources", score: score - sum }];
 }
 
 const behindText = (score: Score, best: Score, node: string): string =>
   score === best
-    ? `${node} is as good, and comes first or has less to run`
-    : `its score is lower than that of ${node}: ${text(score)} against ${text(best)}`;
+    ? `${node} has the same score, but is listed first or runs fewer resources`
+    : `${node} has a higher score (${text(best)} versus ${text(score)})`;
 
 function remedyOf({ name }: SchedulerNode, state: string): string {
-  if (state.startsWith("standby")) return `that ${name} leaves standby`;
-  if (state === "maintenance") return `that ${name} leaves maintenance`;
-  return `that ${name} is online`;
+  if (state.startsWith("standby")) return `taking ${name} out of standby`;
+  if (state === "maintenance") return `taking ${name} out of maintenance mode`;
+  return `bringing ${name} online`;
 }
 
 /** For a node that could run it, while it is to run nowhere. */

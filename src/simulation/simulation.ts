@@ -54,9 +54,9 @@ export function whyStuck({ plan, order }: Simulation): string | null {
     resource === null ? key : `${task} ${resource.id}${node === null ? "" : ` on ${node.name}`}`
   );
   const shown = steps.length > MOST_STEPS ? [...steps.slice(0, MOST_STEPS), "…"] : steps;
-  return `Cannot carry out this transition: its actions wait for each other in a circle (${
-    [...shown, steps[0]].join(" after ")
-  }); look for an order that contradicts a group or another order`;
+  return "Cannot execute this transition: its actions form an ordering cycle " +
+    `(${[...shown, steps[0]].join(" after ")}); check for an order constraint that contradicts ` +
+    "a group or another order constraint";
 }
 
 const MOST_STEPS = 8;

@@ -32,12 +32,12 @@ const UNSAFE = 107;
 export async function cibadmin(call: Call): Promise<Outcome> {
   const read = readOptions(call.args, SPELLINGS);
   if (!read.ok) {
-    const why = `hb knows only --query; use cluster.toml for changes (${read.problem})`;
+    const why = `hb supports only --query; use cluster.toml for changes (${read.problem})`;
     return fail(call, Exit.unimplemented, why);
   }
   const options = read.value;
   if (has(options, "upgrade")) return upgrade(call, has(options, "force"));
-  if (!has(options, "query")) return lacks(call, "such command of cibadmin", "cibadmin --query");
+  if (!has(options, "query")) return lacks(call, "this cibadmin command", "cibadmin --query");
   const path = valueOf(options, "xpath") ?? null;
   const sought = path === null ? null : readPath(path);
   if (sought !== null) {
@@ -49,7 +49,9 @@ export async function cibadmin(call: Call): Promise<Outcome> {
       return withStatus(call, (document) => tellSection(cib(document, config), section, call));
     }
     const named = /^\/\/(?:primitive|group|clone)\[@id=(["'])(.+)\1\]$/.exec(path)?.[2];
-    if (named === undefined) return fail(call, Exit.unimplemented, `hb cannot look for ${path}`);
+    if (named === undefined) {
+      return fail(call, Exit.unimplemented, `hb does not support the XPath query ${path}`);
+    }
     const found = resourceElement(named, config);
     return tellFound(found === null ? [] : [found], call);
   });
@@ -59,11 +61,13 @@ export async function cibadmin(call: Call): Promise<Outcome> {
 function upgrade(call: Call, force: boolean): number {
   if (!force) {
     const why =
-      "The supplied command is considered dangerous; it needs --force, and hb needs neither";
+      "The supplied command is considered dangerous and requires --force. hb has no CIB, so " +
+      "no upgrade is needed";
     return fail(call, UNSAFE, why);
   }
   call.print(
-    "There is nothing to upgrade: hb has no CIB, and reads cluster.toml of any earlier hb",
+    "There is nothing to upgrade: hb has no CIB, and it reads cluster.toml files from all " +
+      "earlier versions",
   );
   return Exit.ok;
 }

@@ -67,7 +67,11 @@ const SUB_COMMANDS: Readonly<Record<string, SubCommand>> = {
     return up ? Status.ok : Status.no;
   },
   clientstatus: ({ call }) =>
-    fail(call, Status.no, "hb has no clients; use hb status, which tells of nodes and resources"),
+    fail(
+      call,
+      Status.no,
+      "hb does not support Heartbeat API clients; use hb status to list nodes and resources",
+    ),
   rscstatus: ({ call, snapshot, options }) =>
     withConfig(call, (config) => {
       const word = holdingWord(snapshot, config);

@@ -63,7 +63,7 @@ const attribute = (of: string, tool: Tool, options: readonly string[], ways: Way
   phrase(`${of} set|delete|show NAME [VALUE]`, ([name = "", how = "", key = "", value], call) => {
     const way = own(ways(key, value ?? ""), how);
     return way === undefined
-      ? fail(call, Exit.usage, `Cannot ${how} it: it is set, delete or show`)
+      ? fail(call, Exit.usage, `Unknown action ${how}: expected set, delete or show`)
       : tool({ ...call, args: [...options, name, ...way] });
   });
 
@@ -97,7 +97,7 @@ const FAILCOUNT: Phrase = phrase("RESOURCE show|delete|set NODE [0]", (words, ca
   if (how === "delete" || (how === "set" && value === "0")) {
     return crmFailcount({ ...call, args: [...args, "-D"] });
   }
-  return lacks(call, "fail counts that are set by hand", "hb standby, or hb move");
+  return lacks(call, "setting a fail count manually", "hb standby, or hb move");
 });
 
 const PHRASES: Readonly<Record<string, Phrase>> = {
@@ -120,12 +120,12 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
   "resource move": phrase("RESOURCE [NODE]", (words, call) => {
     const [name = "", node, ...more] = words.filter((word) => word !== "force");
     if (more.length > 0) {
-      return lacks(call, "lifetime of a move", "hb move, which leaves no constraint");
+      return lacks(call, "a lifetime for a move", "hb move, which leaves no constraint");
     }
     return { hb: [["move", name, ...node === undefined ? [] : [node]]] };
   }),
   "resource clear": phrase("RESOURCE", ([name = ""], call) => {
-    call.print(`There is nothing to take back: a move of ${name} leaves no constraint in hb`);
+    call.print(`There is nothing to clear: moving ${name} leaves no constraint in hb`);
     return Exit.ok;
   }),
   "resource ban": byTool("RESOURCE", crmResource, ([name = ""]) => ["-B", "-r", name]),
@@ -166,11 +166,17 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
   "node maintenance": ofNode((node) => ["maintenance", "on", node]),
   "node ready": ofNode((node) => ["maintenance", "off", node]),
   "node fence": byHb("NODE", ([node = ""]) => ["fence", node]),
-  "node clearstate": without("crm node clearstate", "hb fence confirm NODE, once it is off"),
+  "node clearstate": without(
+    "crm node clearstate",
+    "hb fence confirm NODE after you have verified that the node is powered off",
+  ),
   "node attribute": ofNodeItself("-l", "forever"),
   "node status-attr": ofNodeItself("-l", "reboot"),
   "node utilization": ofNodeItself("-z"),
-  "node delete": without("crm node delete", "systemctl disable --now hb there, then cluster.toml"),
+  "node delete": without(
+    "crm node delete",
+    "systemctl disable --now hb on that node, then remove the node from cluster.toml",
+  ),
   "configure show": phrase(
     "[NAME]…",
     (words, call) =>
@@ -197,7 +203,7 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
   "cluster stop": without("crm cluster stop", "systemctl stop hb on each node"),
   "cluster restart": without(
     "crm cluster restart",
-    "systemctl restart hb on one node after the other",
+    "systemctl restart hb on one node at a time",
   ),
   "cluster status": byHb("", () => ["status"]),
   "history": without("crm history", "hb status -r and the log"),
@@ -251,7 +257,7 @@ export async function crm(call: Call): Promise<Outcome> {
 function speak(words: readonly string[], call: Call): Outcome | Promise<Outcome> {
   const [first = "", second = ""] = words;
   if (first === "" || first === "help" || first === "-h" || first === "--help") {
-    call.print(["hb knows these phrases of crm:", ...usages(() => true)]);
+    call.print(["hb supports these crm commands:", ...usages(() => true)]);
     return first === "" ? Exit.usage : Exit.ok;
   }
   for (const [said, length] of [[`${first} ${second}`, 2], [first, 1]] as const) {
@@ -265,12 +271,12 @@ function speak(words: readonly string[], call: Call): Outcome | Promise<Outcome>
     return lacks(
       call,
       `crm configure ${second}`,
-      "cluster.toml; hb convert makes it of crm's text",
+      "cluster.toml, which hb convert can generate from a crm configuration",
     );
   }
   const near = usages((name) => name.startsWith(`${first} `));
   call.complain([
-    `crm: hb has no crm ${words.join(" ")}; it knows`,
+    `crm: hb does not support crm ${words.join(" ")}. Supported commands:`,
     ...near.length > 0 ? near : usages(() => true),
   ]);
   return Exit.usage;
@@ -306,7 +312,7 @@ function configure(
   });
   const [first] = wanted;
   if (wanted.some(({ value }) => value === null) || first === undefined) {
-    return fail(call, Exit.usage, "settings are written NAME=VALUE");
+    return fail(call, Exit.usage, "settings must have the form NAME=VALUE");
   }
   if (wanted.length === 1 && first.name === "maintenance-mode") {
     return { hb: [["maintenance", isOn(first.value) ? "on" : "off"]] };

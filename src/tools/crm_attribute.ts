@@ -204,7 +204,7 @@ export async function crmStandby(call: Call): Promise<number> {
   return await withStatus(call, async ({ snapshot }) => {
     const node = valueOf(read.value, "node") ?? snapshot.node;
     const seen = snapshot.nodes.find(({ name }) => (name as string) === node);
-    if (seen === undefined) return fail(call, Exit.noSuch, `There is no node ${node}`);
+    if (seen === undefined) return fail(call, Exit.noSuch, `Unknown node ${node}`);
     if (command !== "query") {
       const on = command === "update" && isOn(valueOf(read.value, "update"));
       return await change(call, `/control/${on ? "standby" : "online"}`, { node });

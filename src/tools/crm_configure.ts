@@ -49,7 +49,9 @@ export function crmObjects(config: ClusterConfig, { properties }: Snapshot): rea
       const oneWay = symmetrical ? "" : " symmetrical=false";
       return object(id, `order ${id} ${capital(kind)}: ${both}${oneWay}`);
     }),
-    ...others.map(({ id }) => object(id, `# ${id}: between sets of resources; see cluster.toml`)),
+    ...others.map(({ id }) =>
+      object(id, `# ${id}: constraint with resource sets; see cluster.toml`)
+    ),
     object("cib-bootstrap-options", "property cib-bootstrap-options:", [
       ["", Object.entries(properties)],
     ]),

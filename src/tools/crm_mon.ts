@@ -46,12 +46,12 @@ const SPELLINGS: Spellings = {
 
 export const crmMon = withOptions(SPELLINGS, async (options, call): Promise<Outcome> => {
   if (has(options, "daemon")) {
-    const instead = "its status page and /metrics, or hb status --nagios";
-    return lacks(call, "crm_mon that runs in the background", instead, Exit.usage);
+    const instead = "the status page, /metrics or hb status --nagios";
+    return lacks(call, "running crm_mon in the background", instead, Exit.usage);
   }
   if ((valueOf(options, "file") ?? "-") !== "-") {
-    const instead = "crm_mon --output-as=html > FILE, or its status page";
-    return lacks(call, "crm_mon that writes files", instead, Exit.usage);
+    const instead = "crm_mon --output-as=html > FILE, or the status page";
+    return lacks(call, "writing files from crm_mon", instead, Exit.usage);
   }
   if (has(options, "simple")) return await simple(call);
   const format = formatOf(options);
@@ -209,7 +209,7 @@ function sectionsOf(options: Options): ReadonlySet<Section> | string {
       else if (name === (takes ? "none" : "all")) shown.clear();
       else if (section === undefined) {
         const known = ["all", "default", "none", ...Object.keys(SECTIONS)].join(", ");
-        return `--${meaning}: there is no section ${name}; the sections are ${known}`;
+        return `--${meaning}: unknown section ${name}; the sections are ${known}`;
       } else if (section !== null && takes) shown.add(section);
       else if (section !== null) shown.delete(section);
     }

@@ -68,13 +68,13 @@ const SPELLINGS: Spellings = {
 
 /** What to use instead of commands that hb does not have. */
 const INSTEAD: Readonly<Record<string, string>> = {
-  "--wait": "hb move, hb start, hb stop and hb restart, which wait by themselves",
-  "--constraints": "hb explain, which names each of them with its score",
+  "--wait": "hb move, hb start, hb stop or hb restart, which wait for completion",
+  "--constraints": "hb explain, which lists each constraint with its score",
   "--fail": "hb simulate --fail, or hb restart",
   "--delete": "cluster.toml, and systemctl reload hb on all nodes",
-  "--force-…": "hb agent test, or hb unmanage and then the agent by hand",
+  "--force-…": "hb agent test, or run hb unmanage and then call the agent manually",
   "--list-agents": "ls /usr/lib/ocf/resource.d/*, and the agents' own meta-data",
-  ban: 'hb move, or for good a [[location]] with score = "-INFINITY"',
+  ban: 'hb move, or a [[location]] with score = "-INFINITY" for a permanent ban',
 };
 
 const COMMANDS = [
@@ -110,7 +110,7 @@ export const crmResource = withOptions(SPELLINGS, async (options, call): Promise
       return await change(call, "/control/cleanup", { resource, node });
     case "move":
       if (has(options, "lifetime")) {
-        return lacks(call, "lifetime of a move", "hb move, which leaves no constraint behind");
+        return lacks(call, "a lifetime for a move", "hb move, which leaves no constraint behind");
       }
       return await change(call, "/control/move", { resource, node });
     case "restart":
@@ -170,7 +170,7 @@ function tell(
 
 function whyLine(unit: UnitView, { snapshot }: StatusDocument): string {
   if (partlyActiveOn(unit, snapshot).length > 0) return `Resource ${unit.name} is running`;
-  const why = unit.targetRole === "stopped" ? "it is to be stopped" : unit.blocked;
+  const why = unit.targetRole === "stopped" ? "it is disabled" : unit.blocked;
   return `Resource ${unit.name} is not running${why === null ? "" : `: ${why}`}`;
 }
 
@@ -189,7 +189,7 @@ async function set(
   const asked = has(options, "meta") ? wishOf(name, value) : null;
   if (asked !== null) return await change(call, asked, { resource });
   if (has(options, "utilization")) {
-    return lacks(call, "utilization that is set by command", "utilization in cluster.toml");
+    return lacks(call, "setting utilization with this command", "utilization in cluster.toml");
   }
   const of = { named: resource, params: !has(options, "meta") };
   return await tellOfFile(call, [{ name, value, of }]);

@@ -27,7 +27,7 @@ const FAILURE = /^(.+)_[a-z_]+_\d+@(.+)=\d+$/;
 export function crmSimulate(call: Call): Outcome {
   const read = readOptions(call.args, SIMULATE);
   if (!read.ok) {
-    const why = `${read.problem}; hb help simulate tells what can be supposed`;
+    const why = `${read.problem}; see hb help simulate for the supported options`;
     return fail(call, Exit.usage, why);
   }
   const source = sourceOf(read.value);
@@ -39,7 +39,7 @@ export function crmSimulate(call: Call): Outcome {
     } else if (meaning === "inject") {
       const [, resource, node] = FAILURE.exec(value ?? "") ?? [];
       if (resource === undefined) {
-        const why = `Cannot read ${value}: it is RESOURCE_TASK_INTERVAL@NODE=STATUS`;
+        const why = `Cannot parse ${value}: expected RESOURCE_TASK_INTERVAL@NODE=STATUS`;
         return fail(call, Exit.usage, why);
       }
       supposed.push("--fail", `${resource}@${node}`);
@@ -53,7 +53,7 @@ const VERIFY: Spellings = { ...SOURCE, "text=": "X xml-text", "save=": "S save-x
 
 export const crmVerify = withOptions(VERIFY, (options, call): Outcome => {
   if (has(options, "text") || has(options, "save")) {
-    return lacks(call, "such option of crm_verify", "crm_verify --xml-file FILE");
+    return lacks(call, "this crm_verify option", "crm_verify --xml-file FILE");
   }
   const source = sourceOf(options);
   if (source === null) return withoutSource(call);
@@ -73,4 +73,8 @@ function sourceOf(options: Options): readonly string[] | null {
 const isOwn = (file: string): boolean => file.endsWith(".toml");
 
 const withoutSource = (call: Call): number =>
-  fail(call, Exit.error, "No configuration source specified: -L, the running cluster, or -x FILE");
+  fail(
+    call,
+    Exit.error,
+    "No configuration source specified: use -L for the running cluster, or -x FILE",
+  );

@@ -21,7 +21,7 @@ const COMMANDS = ["dc", "nodes", "status", "daemon", "election", "stop"] as cons
 export const crmadmin = withOptions(SPELLINGS, async (options, call): Promise<Outcome> => {
   const command = lastOf(options, COMMANDS);
   if (command === undefined) return fail(call, Exit.usage, "Must specify a command option");
-  if (command === "election") return lacks(call, "elections by hand", "hb move or hb standby");
+  if (command === "election") return lacks(call, "forcing a DC election", "hb move or hb standby");
   if (command === "stop") return lacks(call, "crmadmin --kill", "systemctl stop hb on that node");
   return await withStatus(call, ({ snapshot }) => {
     const say = (quiet: string, full: string) => call.print(has(options, "quiet") ? quiet : full);
@@ -42,7 +42,7 @@ export const crmadmin = withOptions(SPELLINGS, async (options, call): Promise<Ou
       case "status": {
         const name = valueOf(options, "status") ?? "";
         const node = nodes.find((each) => each.name as string === name);
-        if (node === undefined) return fail(call, Exit.noSuch, `There is no node ${name}`);
+        if (node === undefined) return fail(call, Exit.noSuch, `Unknown node ${name}`);
         if (!isMember(node)) return fail(call, Exit.error, `${name} is ${node.standing}`);
         const state = node.name === coordinator ? "S_IDLE" : "S_NOT_DC";
         say(state, `Controller on ${name} in state ${state}: ok`);

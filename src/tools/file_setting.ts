@@ -39,9 +39,10 @@ function tell(call: Call, changes: readonly Change[]): number {
   const open = changes.flatMap((change) => change.kind === "open" ? [change.what] : []);
   if (open.length === 0) return Exit.ok;
   call.complain([
-    `${call.name}: nothing has changed: hb keeps this in cluster.toml. Change there, on all nodes:`,
+    `${call.name}: nothing was changed, because hb stores this setting in cluster.toml. Edit ` +
+    "that file on all nodes:",
     ...open.map((what) => `  ${what}`),
-    "Then run on each of them: systemctl reload hb",
+    "Then run on each node: systemctl reload hb",
   ]);
   return Exit.unimplemented;
 }
@@ -59,7 +60,7 @@ function changeOf(setting: Setting, parsed: ParsedConfig, lines: readonly string
   const at = parsed.locate([...path, key]);
   const isThere = at.line !== around.line || at.column !== around.column;
   if (setting.value === null) {
-    return isThere ? { kind: "open", what: `line ${at.line}: take out ${key}` } : { kind: "said" };
+    return isThere ? { kind: "open", what: `line ${at.line}: remove ${key}` } : { kind: "said" };
   }
   const literal = literalOf(setting.value, place);
   if (!literal.good) return { kind: "unable", why: literal.why };
@@ -129,7 +130,7 @@ function literalOf(value: string, { header, key, isParam }: Place): Literal {
   );
   const good = objections.indexOf(undefined);
   return good < 0
-    ? { good: false, why: objections[0] ?? "it cannot be written" }
+    ? { good: false, why: objections[0] ?? "the value is invalid" }
     : { good: true, text: ways[good] ?? "" };
 }
 

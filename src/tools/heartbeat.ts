@@ -57,7 +57,7 @@ async function handOver(
     if (moving.length > 0) {
       return { hb: moving.map(({ unit }) => ["move", unit.name, ...to(self)]), failed: Exit.error };
     }
-    call.print(`There is nothing to hand over (${which})`);
+    call.print(`There are no resources to move (${which})`);
     return Exit.ok;
   };
   const outcome = await withConfig(
@@ -93,12 +93,12 @@ export async function heartbeat(call: Call): Promise<Outcome> {
     "-k": "systemctl stop hb",
     "-r": "systemctl reload hb",
     "-R": "systemctl restart hb",
-    "-D": "hb check, which tells of each key that is wrong or missing",
+    "-D": "hb check, which reports invalid and missing keys",
   };
   return fail(
     call,
     Exit.error,
-    `hb is a service of systemd; use ${own(instead, first) ?? "systemctl, and hb help"}`,
+    `hb runs as a systemd service; use ${own(instead, first) ?? "systemctl, and hb help"}`,
   );
 }
 

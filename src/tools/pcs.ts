@@ -44,5 +44,5 @@ export const pcs: Tool = async (call): Promise<Outcome> => {
     return await crm({ ...call, args });
   }
   if (words.length > 0) return lacks(call, `pcs ${words.join(" ")}`, "hb help", Exit.error);
-  return fail(call, Exit.error, `hb knows: ${Object.keys(PHRASES).join(", ")}`);
+  return fail(call, Exit.error, `Supported commands: ${Object.keys(PHRASES).join(", ")}`);
 };

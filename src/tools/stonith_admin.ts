@@ -65,11 +65,15 @@ export const stonithAdmin = withOptions(SPELLINGS, async (options, call): Promis
       return lacks(call, "stonith_admin --metadata", `${agent} -o metadata`);
     }
     case "installed":
-      return lacks(call, "list of installed fence agents", "ls /usr/sbin/fence_*");
+      return lacks(call, "listing installed fence agents", "ls /usr/sbin/fence_*");
     case "validate":
       return lacks(call, "stonith_admin --validate", "hb check and hb fence test DEVICE");
     case "register":
-      return lacks(call, "registration of devices", "a [[fence]] in cluster.toml");
+      return lacks(
+        call,
+        "registering fence devices with this command",
+        "a [[fence]] in cluster.toml",
+      );
     case undefined:
       return fail(call, Exit.usage, "Must specify a command option");
   }
@@ -95,7 +99,7 @@ const devices = (call: Call, node: string | null): Promise<Outcome> =>
 const targets = (call: Call, name: string): Promise<Outcome> =>
   withStatus(call, ({ snapshot }) => {
     const device = snapshot.fencing.devices.find((each) => each.name as string === name);
-    if (device === undefined) return fail(call, Exit.noSuch, `There is no fence device ${name}`);
+    if (device === undefined) return fail(call, Exit.noSuch, `Unknown fence device ${name}`);
     device.targets.forEach((target) => call.print(target));
     return Exit.ok;
   });

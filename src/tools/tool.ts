@@ -80,7 +80,7 @@ export async function withConfig(
   if (!text.ok) return fail(call, Exit.disconnected, text.problem);
   const parsed = parseConfig(text.value, "cluster.toml");
   return parsed.config === null
-    ? fail(call, Exit.error, "Cannot read the configuration in force; look at hb check")
+    ? fail(call, Exit.error, "Cannot read the active configuration; run: hb check")
     : await goOn(parsed.config, text.value, parsed);
 }
 
@@ -92,4 +92,4 @@ export async function change(call: Call, path: string, body: unknown): Promise<n
 
 /** Refuses, with an alternative: `hb has no ban; use hb move`. */
 export const lacks = (call: Call, what: string, instead: string, status?: number): number =>
-  fail(call, status ?? Exit.unimplemented, `hb has no ${what}; use ${instead}`);
+  fail(call, status ?? Exit.unimplemented, `hb does not support ${what}; use ${instead}`);

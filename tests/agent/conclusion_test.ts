@@ -71,7 +71,7 @@ Deno.test("an agent that cannot be executed forbids its node, and has nothing to
 Deno.test("what runs goes on when its agent cannot be executed any more, and that is shown", () => {
   const rig = ExecutorRig.busy(A).tick(10_000).end(BROKEN).tick(20_000).end(BROKEN);
   assertEquals([...judged(rig), ...rig.kinds()], ["started", 0, "notLooked"]);
-  assertEquals(rig.of("a").remark, "nobody can look at it: /a is not executable");
+  assertEquals(rig.of("a").remark, "cannot be monitored: /a is not executable");
   const next = new ExecutorRig([A], rig.executor.saved()).tick().end(BROKEN);
   assertEquals(judged(next), ["started", 0], "a next life takes it for what it was");
   assertEquals([judged(next.tick(10_000).end(OK)), next.of("a").remark], [["started", 0], null]);
@@ -86,11 +86,11 @@ Deno.test("what runs goes on when its agent cannot be executed any more, and tha
 
 Deno.test("a systemd that does not answer says nothing of its units", () => {
   const unit = dummy("a", { agent: { class: "systemd", type: "a" } });
-  const output = "systemd does not answer: Failed to connect to bus\n";
+  const output = "systemd is not responding: Failed to connect to bus\n";
   const silent = { kind: "timedOut", after: 20_000, output } as const;
   assertEquals(judged(ExecutorRig.busy(unit).tick(10_000).end(silent)), ["started", 0]);
   assertEquals(judged(new ExecutorRig([unit]).tick().end(silent)), ["unknown", 0]);
-  const coming = { ...silent, output: `${output}the unit is still on its way\n` };
+  const coming = { ...silent, output: `${output}the unit is still starting or stopping\n` };
   assertEquals(judged(ExecutorRig.busy(unit).tick(10_000).end(coming)), ["failed", 1]);
 });
 
@@ -185,7 +185,8 @@ Deno.test("an address that another host answers for is remarked until it does so
   const answered = { kind: "addressAnswered", address: "10.0.0.1", mac: "aa:bb" } as const;
   const taken = { kind: "exited", status: 0, output: "", notes: [answered] } as const;
   const rig = ExecutorRig.idle(A).order("a", "start").end(taken);
-  const remark = "another host answers, too: aa:bb for 10.0.0.1; take the address away there";
+  const remark =
+    "duplicate IP address: another host replies (aa:bb for 10.0.0.1); remove the address from that host";
   assertEquals(rig.of("a").remark, remark);
   rig.order("a", "stop").end(OK);
   assertEquals(rig.of("a").remark, null);

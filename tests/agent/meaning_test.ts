@@ -59,7 +59,7 @@ for (
       "failed soft promoted (degraded)",
       "failed soft promoted (degraded)",
     ],
-    [137, ...Array(4).fill("failed soft error: ended by signal 9")],
+    [137, ...Array(4).fill("failed soft error: killed by signal 9")],
     [99, ...Array(4).fill("failed soft error: exit status 99")],
   ] as [number, string, string, string, string][]
 ) {
@@ -156,7 +156,7 @@ Deno.test("a timeout is a failure that may pass", () => {
     promoted: false,
     severity: "soft",
     text: "timed out",
-    reason: "no end after 20s",
+    reason: "did not finish within 20s",
   });
 });
 

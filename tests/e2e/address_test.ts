@@ -35,7 +35,7 @@ for (const address of [ADDRESS, IPV6]) {
     n2.start();
     await until("both have refused it", EVENTUALLY, async () => {
       const { output } = await n1.hb("status", "-1");
-      return output.split(`it is in use by ${mac}`).length > 2;
+      return output.split(`the address is in use by ${mac}`).length > 2;
     }, () => n1.lastWords());
     assertEquals([await has(n1, address), await has(n2, address)], [false, false]);
 

@@ -50,7 +50,7 @@ command = ["${power.command}"]
   await allSee(lab, "n2", EVENTUALLY);
   assertEquals([await runsOn(n1), await runsOn(n2)], [false, true]);
   const moved = await n1.hb("move", UNIT, "n1");
-  assertStringIncludes(moved.output, "end as on Windows");
+  assertStringIncludes(moved.output, "has Windows line endings");
 
   await n2.shell("mount -o remount,bind,noexec /etc/init.d");
   const complaint = `/etc/init.d/${SERVICE} cannot be executed: /etc/init.d is mounted noexec`;

@@ -310,7 +310,7 @@ servedBy1('with no_quorum = "fence" a node that too few hear ends itself', {
   await until("n1 is off", EVENTUALLY, () => n1.processes().length === 0);
   assertStringIncludes(
     await Deno.readTextFile(n1.logFile),
-    "Ends this host at once: too few nodes",
+    "Self-fencing this host now: too few nodes",
   );
   assertEquals(power.calls[0]?.node, "n1");
   await until("another node serves", EVENTUALLY, () => {

@@ -67,9 +67,13 @@ servedBy1("a flood makes no living peer dead", { needs: { python3: "python3" } }
   const log = () => Deno.readTextFile(n2.logFile);
   assertMatch(
     await log(),
-    /is flooded with foreign datagrams; until that ends, nobody is heard but 10\.77\.0\.1/,
+    /Packet flood on \S+: until it ends, hb accepts datagrams only from 10\.77\.0\.1/,
   );
-  await until("every host is heard again", EVENTUALLY, async () => /has ended/.test(await log()));
+  await until(
+    "every host is heard again",
+    EVENTUALLY,
+    async () => /Packet flood ended/.test(await log()),
+  );
   assertEquals(await deaths(), deathsBefore);
   assertLess(probe.longestGap(began), UNDISTURBED);
 });

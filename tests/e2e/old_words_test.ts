@@ -39,7 +39,7 @@ servedBy1(
     // The group goes to the other node and may come again; then n2 takes nothing that it has.
     assertMatch(await types(n1, "hb_standby"), /^web now runs on n2 .*\n\[0\]/);
     await holdsAlone(holding, "n2", SLACK);
-    assertMatch(await types(n1, "hb_takeover local"), /There is nothing to hand over/);
+    assertMatch(await types(n1, "hb_takeover local"), /There are no resources to move/);
     assertMatch(await types(n1, "hb_takeover foreign"), /^web now runs on n1 .*\n\[0\]/);
     await holdsAlone(holding, "n1", SLACK);
 
@@ -54,7 +54,7 @@ servedBy1(
     const asked = await types(n1, "crm configure rsc_defaults migration-threshold=1");
     assertMatch(
       asked,
-      /nothing has changed.*\n.*migration_threshold = 1\n.*systemctl reload hb\n\[1\]/,
+      /nothing was changed.*\n.*migration_threshold = 1\n.*systemctl reload hb\n\[1\]/,
     );
     assertMatch(await types(n1, "crm configure show"), /^group web web-vip web-service/m);
     const planned = await types(n1, "crm_simulate -SL --node-down n2");

@@ -233,7 +233,7 @@ for (
         await node.shell(`grep -q '"format": 2' ${node.room}/state/state.json.format2`);
         assertMatch(
           await Deno.readTextFile(node.logFile),
-          /A newer hb wrote .*state\.json, in format 2/,
+          /Newer state format: .*state\.json has format 2/,
         );
       }
       const [holder = ""] = holding.holders(ADDRESS);

@@ -59,7 +59,7 @@ Deno.test("one that fails, hangs or is not there is complained of once, until it
   await eventually("three complaints", () => said.length === 3);
   assertMatch(
     said.toSorted().join("\n"),
-    /gone: there is no \/nowhere.*\n.*mail: exit status 1\n.*slow: no end/,
+    /gone: \/nowhere does not exist.*\n.*mail: exit status 1\n.*slow: timed out/,
   );
   alerts.tell(lost("n2"), [alert("/bin/false")]);
   alerts.tell(lost("n2"), [alert("/bin/false", { name: "other" })]);
@@ -115,7 +115,7 @@ Deno.test("a webhook gets all news in their order, again where it was not there,
     for (const node of ["n3", "n4"]) alerts.tell(lost(node), [chat]);
     await eventually("a complaint", () => said.length > 0);
     await alerts.close();
-    assertMatch(said.join("\n"), /^Cannot tell the alert chat: [^\n]*refused[^\n]*$/i);
+    assertMatch(said.join("\n"), /^Cannot deliver alert chat: [^\n]*refused[^\n]*$/i);
     assertEquals(said.join().includes("secret"), false);
   });
 });
@@ -140,7 +140,7 @@ Deno.test("a webhook that does not answer is not waited for, nor is one asked ag
   await eventually("two complaints", () => said.length === 2);
   assertMatch(
     said.join("\n"),
-    /gone: it answered with HTTP status 404\n.*deaf: no answer within 0.2 s/,
+    /gone: the server returned HTTP status 404\n.*deaf: no response within 0.2 s/,
   );
   assertEquals(asked, 3);
   await alerts.close();

@@ -71,7 +71,7 @@ Deno.test("a command that hangs has failed in time for the next look", async () 
 Deno.test("a check without a command, or with a number that is none, cannot start", async () => {
   await onStage(async ({ act }) => {
     assertEquals(await act("start", { command: "" }), "failed command is missing");
-    const reason = "fall, rise and timeout are whole numbers from 1 on, not many";
+    const reason = "fall, rise and timeout must be positive integers, not many";
     assertEquals(await act("start", { fall: "many" }), `failed ${reason}`);
   });
 });

@@ -12,7 +12,10 @@ Deno.test("a port that answers, its text, a refusal, and nobody", async () => {
   const url = `http://127.0.0.1:${port}`;
   assertEquals(await answersOn("127.0.0.1", port, 60_000), true);
   assertEquals(await getText(`${url}/`, 60_000), { ok: true, value: "héllo" });
-  assertEquals(await getText(`${url}/no`, 60_000), { ok: false, problem: "it answered 503" });
+  assertEquals(await getText(`${url}/no`, 60_000), {
+    ok: false,
+    problem: "the server returned HTTP status 503",
+  });
   await server.shutdown();
   assertEquals(await answersOn("127.0.0.1", port, 60_000), false);
   const nobody = await getText(`${url}/`, 60_000);

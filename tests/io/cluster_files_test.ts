@@ -16,7 +16,7 @@ interface = "nosuch0"
 `;
 
 const IS_ROOT = Deno.uid() === 0;
-if (!IS_ROOT) console.log("left out: tests of the keys file, because it must belong to root");
+if (!IS_ROOT) console.log("skipped: tests of the keys file, because it must belong to root");
 
 const inDirectory = (
   name: string,

@@ -82,7 +82,7 @@ Deno.test("what a dead daemon left is removed, a living one is left alone", () =
     const server = await open(path, app.fetch);
     const other = await openControl(path, app.fetch);
     assert(!other.ok);
-    assertMatch(other.problem, /another hb answers on it; .*--socket/);
+    assertMatch(other.problem, /another hb daemon is using it; .*--socket/);
     assert((await request(path, "GET", "/hello")).ok);
     await server.close();
   }));
@@ -138,7 +138,7 @@ Deno.test("a file that is no socket is not removed", () =>
     await Deno.writeTextFile(path, "precious");
     const server = await openControl(path, app.fetch);
     assert(!server.ok);
-    assertMatch(server.problem, /^Cannot listen on control socket .*no socket; remove it$/);
+    assertMatch(server.problem, /^Cannot listen on control socket .*not a socket; remove it$/);
     assertEquals(await Deno.readTextFile(path), "precious");
   }));
 
@@ -147,7 +147,7 @@ Deno.test("without a daemon the client says so and what to do", () =>
     const answer = await request(`${directory}/none.sock`, "GET", "/");
     assert(!answer.ok);
     assertEquals(answer.problem.kind, "noDaemon");
-    assertMatch(answer.problem.why, /^Cannot talk to the daemon on .*; start it with: hb run/);
+    assertMatch(answer.problem.why, /^Cannot connect to the daemon on .*; start it with: hb run/);
   }));
 
 Deno.test("a daemon that does not answer is waited for only so long", () =>
@@ -158,7 +158,7 @@ Deno.test("a daemon that does not answer is waited for only so long", () =>
     const answer = await request(path, "GET", "/", undefined, 50);
     assert(!answer.ok);
     assertEquals(answer.problem.kind, "broken");
-    assertMatch(answer.problem.why, /did not answer within 0.05s$/);
+    assertMatch(answer.problem.why, /timed out after 0.05s$/);
     resolve(new Response());
     await server.close();
   }));
@@ -191,7 +191,10 @@ Deno.test("a status port that is taken is said once and the daemon goes on", asy
   await endpoint.configure({ listen: { hostname: "127.0.0.1", port } });
   assertEquals(endpoint.address(), null);
   assertLess(said.length, 2);
-  assertMatch(said[0]!, /^Cannot serve the status on 127\.0\.0\.1:\d+: Address already in use/);
+  assertMatch(
+    said[0]!,
+    /^Cannot serve the status endpoint on 127\.0\.0\.1:\d+: Address already in use/,
+  );
   taken.close();
   await endpoint.configure({ listen: { hostname: "127.0.0.1", port: 0 } });
   const address = endpoint.address();

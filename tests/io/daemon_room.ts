@@ -6,7 +6,7 @@ import type { StatusDocument } from "../../src/status/mod.ts";
 const ROOM_NEEDS = Deno.uid() === 0 &&
   await Deno.stat("/usr/lib/ocf/resource.d/heartbeat/Dummy").then(() => true, () => false);
 if (!ROOM_NEEDS) {
-  console.log("left out: tests of the daemon, because they need root and resource-agents");
+  console.log("skipped: tests of the daemon, because they need root and resource-agents");
 }
 
 export const CONFIG = `

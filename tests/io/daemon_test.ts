@@ -52,7 +52,7 @@ inRoom(
     const said = saidBy(child);
     await room.write(CONFIG.replace("deadtime", "deadtyme").replace("200ms", "soon"));
     child.kill("SIGHUP");
-    await said((text) => text.includes("configuration in force stays"));
+    await said((text) => text.includes("active configuration is unchanged"));
     await said((text) => text.includes("deadtyme") && text.includes('"soon"'));
     assertEquals((await room.until("it still runs", runs)).deadtime, 1000);
     await room.write(CONFIG.replace('deadtime = "1s"', 'deadtime = "1500ms"'));
@@ -77,7 +77,7 @@ inRoom("a second daemon on the same state is refused, and the first goes on", as
   await room.until("the resource runs", runs);
   const { code, said } = await ending(room.start(`${room.dir}/other.sock`));
   assertEquals(code, 1);
-  assertStringIncludes(said, "another hb runs with state directory");
+  assertStringIncludes(said, "another hb daemon is using state directory");
   await room.until("the first still runs it", runs);
   first.kill("SIGTERM");
   assertEquals((await ending(first)).code, 0);

@@ -258,8 +258,8 @@ Deno.test("after the exit nothing is stepped, and who still waits is told", () =
     stage.driver.turn({ kind: "leave" });
     stage.driver.turn({ kind: "wake" });
     assertEquals(stage.log, ["0 request", "0 leave", "exit 0", "cancel 1"]);
-    assertEquals(await answer, "this hb is stopping");
-    assertEquals(await stage.driver.request(move, null), "this hb is stopping");
+    assertEquals(await answer, "the daemon is shutting down");
+    assertEquals(await stage.driver.request(move, null), "the daemon is shutting down");
   }));
 
 Deno.test("the timer wakes the engine at its deadline, again and again", () =>

@@ -3,7 +3,7 @@ import type { ArbiterConfig, Millis } from "../../src/model/mod.ts";
 import { freePort } from "./free_port.ts";
 
 export const HAS_ETCD = await Deno.stat("/usr/bin/etcd").then(() => true, () => false);
-if (!HAS_ETCD) console.log("left out: tests of etcd, because the package etcd-server is not there");
+if (!HAS_ETCD) console.log("skipped: tests of etcd, because the package etcd-server is missing");
 
 interface Member {
   readonly name: string;

@@ -114,7 +114,7 @@ etcdTest(
       });
       await etcd.ctl(["put", "/hb/test/turn", "7"]);
       await etcd.ctl(["del", "/hb/test"]);
-      assertMatch(whyOf(await store.ask(LOOK)), /\/turn holds 7, which hb has not written/);
+      assertMatch(whyOf(await store.ask(LOOK)), /\/turn contains 7, which hb did not write/);
       await etcd.ctl(["del", "/hb/test/turn"]);
       assertEquals(await store.ask(LOOK), {
         kind: "found",
@@ -130,7 +130,10 @@ etcdTest(
       const held = heldOf(await store.ask(acquire()));
       await etcd.pause(0);
       const began = performance.now();
-      assertMatch(whyOf(await store.ask(LOOK)), /^http:\/\/127.0.0.1:\d+: no answer within 300ms$/);
+      assertMatch(
+        whyOf(await store.ask(LOOK)),
+        /^http:\/\/127.0.0.1:\d+: no response within 300ms$/,
+      );
       assert(performance.now() - began < 2000);
       etcd.resume(0);
       await answered(store, LOOK);
@@ -178,7 +181,7 @@ etcdTest(
       // It goes on as the leader for an election's time, a second.
       for (let nth = 0; nth < 5; nth++) {
         const answer = await cutOff.ask({ id: 3, kind: "renew", lease, revision });
-        assertMatch(whyOf(answer), /no answer within/);
+        assertMatch(whyOf(answer), /no response within/);
       }
       await cutOff.close();
     }, { count: 3 }),
@@ -255,15 +258,15 @@ Deno.test("what is not etcd is said to be so, and an answer without an end is en
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, () => reply());
   const store = new EtcdStore(arbiterConfig([`http://127.0.0.1:${server.addr.port}`]));
   const why = async () => whyOf(await store.ask(LOOK));
-  assertMatch(await why(), /its answer, with HTTP status 200, is not etcd's/);
+  assertMatch(await why(), /invalid etcd response \(HTTP status 200\)/);
   for (const body of ["null", "{}", '{"responses":[{}]}', '{"responses":[null,null]}']) {
     reply = () => new Response(body);
-    assertMatch(await why(), /is not etcd's/);
+    assertMatch(await why(), /invalid etcd response/);
   }
   const endless = () =>
     new ReadableStream({ pull: (to) => to.enqueue(new Uint8Array(8192).fill(0x20)) });
   reply = () => new Response(endless());
-  assertMatch(await why(), /does not end/);
+  assertMatch(await why(), /body is too large/);
   reply = () => new Response('{"error":"etcdserver: no leader","code":14}', { status: 503 });
   assertMatch(await why(), /: etcdserver: no leader$/);
   reply = () => Response.redirect("http://127.0.0.1:1/");

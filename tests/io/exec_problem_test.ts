@@ -24,19 +24,19 @@ const words = (agent: string, action: AgentAction, outcome: Outcome): string => 
 /** What is at fault in a script, and what is said of it where F is the file. */
 const BROKEN: readonly (readonly [fault: string, text: string, mode: number, said: string])[] = [
   ["no run bit", "#!/bin/sh\n", 0o644, "4 F is not executable; run: chmod 755 F"],
-  ["no interpreter", "#!/no/sh -e\n", 0o755, "5 F needs /no/sh, which is not here; install it"],
+  ["no interpreter", "#!/no/sh -e\n", 0o755, "5 F needs /no/sh, which is missing; install it"],
   [
     "no interpreter for env",
     "#!/usr/bin/env -S no-such-python -u\n",
     0o755,
-    "5 F needs no-such-python, which is not here; install it",
+    "5 F needs no-such-python, which is missing; install it",
   ],
   ...["#!/bin/sh\r\n", "#!/bin/sh -e\r\nexit 0\r\n", "#!/usr/bin/env sh\r\n"].map((text) =>
     [
       `Windows' line ends (${JSON.stringify(text)})`,
       text,
       0o755,
-      "5 the lines of F end as on Windows; run: sed -i 's/\\r$//' F",
+      "5 F has Windows line endings; run: sed -i 's/\\r$//' F",
     ] as const
   ),
   ["another machine's program", "\x7fELF\x02", 0o755, "5 F cannot be executed: Exec format error"],
@@ -121,6 +121,6 @@ Deno.test("systemd is asked again while it does not answer, and a job that faile
     await Deno.writeTextFile(`${dir}/busy`, "");
     assertEquals(
       await call("systemd:web", "monitor", 3000),
-      "failed null systemd does not answer: Failed to connect to bus: Connection refused",
+      "failed null systemd is not responding: Failed to connect to bus: Connection refused",
     );
   }));

@@ -37,7 +37,10 @@ const CASES: Readonly<Record<string, Case>> = {
     await runFence(operationOf(device, "off"), host);
     const status = await runFence(operationOf(device, "status"), host);
     if (!kind.tells) {
-      assertMatch(whyOf(status), /cannot tell whether a node is off; set verify = false/);
+      assertMatch(
+        whyOf(status),
+        /(cannot report a node's power state|does not support the status action); set verify = false/,
+      );
       return;
     }
     assertEquals(status, { kind: "isOff" });
@@ -56,7 +59,7 @@ const CASES: Readonly<Record<string, Case>> = {
   "is ended with its children when its time is up": async (kind, host, dir) => {
     const began = performance.now();
     const why = whyOf(await runFence(operationOf(await kind.hangs(dir), "off", 1000), host));
-    assertMatch(why, /^no answer within \d+(\.\d)? s/);
+    assertMatch(why, /^no response within \d+(\.\d)? s/);
     assertLess(performance.now() - began, 5000);
     const child = await Deno.readTextFile(`${dir}/child`).catch(() => null);
     if (child !== null) await untilDead(Number(child));
@@ -64,13 +67,13 @@ const CASES: Readonly<Record<string, Case>> = {
 
   "that is not installed has fenced nobody": async (kind, host) => {
     const why = whyOf(await runFence(operationOf(kind.missing, "off"), host));
-    assertMatch(why, /^there is no .*; install it$/);
+    assertMatch(why, /^\S+ (does not exist|was not found in .*); install it$/);
   },
 };
 
 for (const kind of [COMMAND, PLUGIN, FENCE_AGENT]) {
   if (kind.lacks !== null) {
-    console.log(`left out: tests of ${kind.name}, because ${kind.lacks} is not installed`);
+    console.log(`skipped: tests of ${kind.name}, because ${kind.lacks} is not installed`);
   }
   for (const [name, play] of Object.entries(CASES)) {
     Deno.test({

@@ -48,7 +48,9 @@ Deno.test("whatever a state directory holds, it is used, or kept and said", asyn
         const written = new TextDecoder().decode(new TextEncoder().encode(text));
         assert(found.some(([, content]) => content === written));
         if (saved !== null) used += 1;
-        else assert(problems.some((problem) => /state\.json.*goes on without it/s.test(problem)));
+        else {assert(problems.some((problem) =>
+            /state\.json.*continuing without it/s.test(problem)
+          ));}
       } finally {
         await Deno.remove(directory, { recursive: true });
       }

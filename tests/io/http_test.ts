@@ -96,7 +96,7 @@ Deno.test("what is no request is refused with a reason, and the connection ends"
     for (const [request, status] of cases) {
       const answer = await say(port, request);
       assertEquals([request.slice(0, 80), statusOf(answer)], [request.slice(0, 80), status]);
-      assertMatch(answer, /\r\nconnection: close\r\n\r\nCannot read this request: .+\n$/);
+      assertMatch(answer, /\r\nconnection: close\r\n\r\nInvalid request: .+\n$/);
     }
   }));
 

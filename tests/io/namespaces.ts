@@ -20,7 +20,7 @@ export const whyNoNamespaces: string | null = (() => {
 
 /** A test that needs namespaces; says so where it is left out. */
 export function namespaceTest(name: string, run: () => Promise<void>): void {
-  if (whyNoNamespaces !== null) console.log(`left out: ${name}, because ${whyNoNamespaces}`);
+  if (whyNoNamespaces !== null) console.log(`skipped: ${name}, because ${whyNoNamespaces}`);
   Deno.test({ name, ignore: whyNoNamespaces !== null, fn: run });
 }
 

@@ -51,11 +51,11 @@ Deno.test("a panic command is run, and says why it could not", async () => {
     assertEquals(await Deno.readTextFile(`${dir}/mark`), "n1\n");
     assertEquals(
       await runPanicCommand(["sh", "-c", "echo no power; exit 3"], host),
-      "Cannot end this host by sh: exit status 3 (no power)",
+      "Cannot self-fence with sh: exit status 3 (no power)",
     );
     assertMatch(
       await runPanicCommand(["/no/such"], host) ?? "",
-      /there is no \/no\/such; install it$/,
+      /\/no\/such does not exist; install it$/,
     );
   } finally {
     await Deno.remove(dir, { recursive: true });

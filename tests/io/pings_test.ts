@@ -132,7 +132,7 @@ namespaceTest(
     await using bare = new Child(spaces, "one", ["setpriv", "--bounding-set=-net_raw"]);
     await bare.ask({ kind: "pings", pings: [ping("main", "10.9.0.2")] });
     const { problem } = await bare.until((said) => said.problem !== undefined);
-    assertMatch(problem, /^Cannot ping 10\.9\.0\.2: no socket for ICMP: .*CAP_NET_RAW$/);
+    assertMatch(problem, /^Cannot ping 10\.9\.0\.2: cannot open an ICMP socket: .*CAP_NET_RAW$/);
     await spaces.sh(["ip netns exec one sysctl -qw net.ipv4.ping_group_range='0 0'"]);
     await answers(bare, "main");
   },

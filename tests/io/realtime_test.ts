@@ -47,7 +47,9 @@ Deno.test("a real-time process says what it was refused, and its children are or
     args: ["eval", "--ext=ts", script],
   }).output();
   const { refused, own, child, output } = JSON.parse(new TextDecoder().decode(stdout));
-  const wasRefused = refused.some((said: string) => said.startsWith("Cannot raise the priority"));
+  const wasRefused = refused.some((said: string) =>
+    said.startsWith("Cannot set real-time priority")
+  );
   assertEquals(own, wasRefused ? "0" : "2");
   assertEquals(child, "0");
   assertEquals(output, "0\n0\n", "an agent has kept the priority");

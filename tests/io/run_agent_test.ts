@@ -10,7 +10,7 @@ const HAS_AGENTS = await Deno.stat("/usr/lib/ocf/resource.d/heartbeat/Dummy")
   .then(() => true, () => false);
 if (!HAS_AGENTS) {
   console.log(
-    "left out: tests of OCF agents, because the package resource-agents is not installed",
+    "skipped: tests of OCF agents, because the package resource-agents is not installed",
   );
 }
 
@@ -121,7 +121,7 @@ Deno.test("an agent without its script is not installed", () =>
   onHost(async (host, dir) => {
     assertEquals(
       await run(operation("lsb:nosuch", "probe"), host),
-      `stopped (not installed) there is no ${dir}/nosuch; install it`,
+      `stopped (not installed) ${dir}/nosuch does not exist; install it`,
     );
   }));
 

@@ -104,9 +104,9 @@ Deno.test("what an agent cannot do is not asked of it", () =>
     const resets = await agent(dir, metadata(["plug"], ["reboot", "monitor"]));
     for (
       const [action, why] of [
-        ["off", 'fence_test cannot keep a node off; set action = "reboot"'],
-        ["on", "fence_test cannot switch a node on"],
-        ["status", "fence_test cannot tell whether a node is off; set verify = false"],
+        ["off", 'fence_test does not support the off action; set action = "reboot"'],
+        ["on", "fence_test does not support the on action"],
+        ["status", "fence_test does not support the status action; set verify = false"],
       ] as const
     ) {
       assertEquals(await runFence(operationOf(resets, action), host), { kind: "failed", why });
@@ -182,7 +182,7 @@ esac
     await until(() => Deno.stat(`${dir}/monitor`).then(({ size }) => size > 0, () => false));
     const began = performance.now();
     runner.run({ ...operationOf(device, "off"), id: 2 });
-    const why = "given up, for it was to fence a node";
+    const why = "monitor cancelled because the device is needed to fence a node";
     assertEquals(await next(), { id: 1, outcome: { kind: "failed", why } });
     assertEquals(await next(), { id: 2, outcome: DONE });
     assertLess(performance.now() - began, 5000);

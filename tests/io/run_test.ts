@@ -79,7 +79,7 @@ inRoom(
     life().start([run("loud", "seq 20000; printf 'the end'; exit 100")]);
     await eventually(
       "its last words",
-      () => said.some((text) => text.includes("not wanted again")),
+      () => said.some((text) => text.includes("will not be restarted")),
     );
     assertEquals(said.slice(-3, -1), ["loud: 20000", "loud: the end"]);
     assertEquals(said[0], "loud: 1");
@@ -97,7 +97,7 @@ inRoom("one that ends is started again, unless it says that it is not wanted", a
   assertEquals(read(), ["x", "x"]);
   assertMatch(
     said.join("\n"),
-    /^watch of .* ended: exit status 3; starts again in 1 s\nwatch .*not wanted again: exit status 100$/,
+    /^\S+ program watch exited: exit status 3; restarting in 1 s\n\S+ program watch .*will not be restarted: exit status 100$/,
   );
 });
 
@@ -136,7 +136,10 @@ inRoom("it runs as its user, with its groups and home", async ({ life, said }) =
   const text = said.join("\n");
   assertMatch(text, /uid=\d+\(daemon\) gid=\d+\(daemon\) groups=\d+\(daemon\)\n/);
   assertMatch(text, /watch: \/usr\/sbin daemon/);
-  assertMatch(text, /typo of \[\[run\]\] has ended: there is no user no-such-user; starts again/);
+  assertMatch(
+    text,
+    /\[\[run\]\] program typo exited: user no-such-user does not exist; restarting/,
+  );
 }, Deno.uid() !== 0);
 
 Deno.test("pauses grow to five minutes", () => {

@@ -82,11 +82,14 @@ Deno.test("a newer hb's file that may not be read is kept, said, and gone on wit
     assertEquals(problems.length, 1);
     assertMatch(
       problems[0] ?? "",
-      /^Cannot use \/state\.json: .*; it is kept for that hb as \/state\.json\.format\d, goes on/,
+      /^Cannot use \/state\.json: .*\. The file was saved for the newer version as \/state\.json\.format\d; continuing/,
     );
   }
   const { problems: [said = ""] } = await start({ "state.json": newer(2) });
-  assertMatch(said, /: a newer hb wrote it, in format 2, and this one reads format 1 at most;/);
+  assertMatch(
+    said,
+    /: a newer version of hb wrote it in format 2; this version supports formats up to 1\./,
+  );
 });
 
 Deno.test("of a newer hb's file that may be read all is kept, and what is known is used", async () => {
@@ -96,8 +99,9 @@ Deno.test("of a newer hb's file that may be read all is kept, and what is known 
   assertEquals(saved, read(FORMAT_1));
   assertEquals([found["state.json.format4"], newerFormat(found["state.json"] ?? "")], [text, null]);
   assertEquals(problems, [
-    "A newer hb wrote /state.json, in format 4: what this one understands is used, and the whole " +
-    "is kept for that hb as /state.json.format4",
+    "Newer state format: /state.json has format 4. This version of hb uses only the " +
+    "fields that it supports. The original " +
+    "is saved for the newer version as /state.json.format4",
   ]);
 });
 
@@ -167,7 +171,7 @@ Deno.test("a generation that no clock can have said is set aside, and the clock 
     assertEquals([generation, found["generation.bad"]], [WALL, `${stored}\n`]);
     assertMatch(
       problems.join(),
-      /^Cannot use \/generation: \d{1,40} is too large: .* set aside as/,
+      /^Cannot use \/generation: \d{1,40} is too large: .* renamed to/,
     );
   }
 });

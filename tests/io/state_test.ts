@@ -178,7 +178,10 @@ Deno.test("two daemons cannot have one state directory", () =>
     const { store } = await open(directory);
     const other = await openState(directory, WALL);
     assert(!other.ok);
-    assertMatch(other.problem, /^Cannot start: another hb runs with state directory .*--state/);
+    assertMatch(
+      other.problem,
+      /^Cannot start: another hb daemon is using state directory .*--state/,
+    );
     await store.close();
     await (await open(directory)).store.close();
   }));
@@ -215,7 +218,7 @@ for (
       await Deno.writeTextFile(`${directory}/generation`, `${2 * WALL}\n`);
       const { store, generation, saved, problems } = await open(directory);
       assertEquals([generation, saved, problems.length], [2 * WALL + 1, null, 1]);
-      assertMatch(problems[0]!, /Cannot use .*state\.json: .*; it is set aside as .*\.bad/);
+      assertMatch(problems[0]!, /Cannot use .*state\.json: .*\. The file was renamed to .*\.bad/);
       assertEquals(await Deno.readTextFile(`${directory}/state.json.bad`), text);
       assertEquals(await store.save(STATE), null);
       await store.close();
@@ -264,7 +267,7 @@ Deno.test("a full disk is said, lived with, and written to once there is room", 
   inDirectory(async (directory) => {
     const unmount = await fullDisk(directory);
     if (unmount === null) {
-      return console.log("left out: the full disk, because only root may mount a file system");
+      return console.log("skipped: the full disk, because only root may mount a file system");
     }
     try {
       const { store, generation, problems } = await open(directory);
@@ -302,7 +305,7 @@ Deno.test("what was lost with the directory is known to the next life in this bo
     assertEquals(next.saved, STATE);
     assertMatch(
       next.problems.join(),
-      /state\.json of the state directory is lost: goes on by its copy/,
+      /State file lost: recovering state\.json from the copy/,
     );
     await next.store.close();
     await Deno.remove(directory, { recursive: true });

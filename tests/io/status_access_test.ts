@@ -63,7 +63,7 @@ Deno.test("who has the token reads, load balancers get yes or no, and others not
       for (const path of ["/", "/metrics", "/api/v1/status", "/active/web/x", "/nowhere"]) {
         const [status, text] = await ask(port, path, wrong);
         assertEquals([path, wrong, status], [path, wrong, 401]);
-        assertMatch(text, /^Cannot answer without the token/);
+        assertMatch(text, /^Token required/);
       }
     }
     assertEquals(await ask(port, "/active/web"), [200, "ok\n"]);
@@ -83,7 +83,10 @@ Deno.test("a reload takes a renewed certificate and token, and keeps the old one
     const good = await Deno.readTextFile(made.keyFile);
     await Deno.writeTextFile(made.keyFile, "none");
     await reload();
-    assertMatch(said.join("\n"), /key\.pem do not do: .*; what it has read before stays in use$/);
+    assertMatch(
+      said.join("\n"),
+      /cannot use certificate .* with key .*key\.pem: .*; the previously loaded settings remain in use$/,
+    );
     assertEquals((await ask(port, "/metrics", `Bearer ${TOKEN}new`))[0], 200);
     await Deno.writeTextFile(made.keyFile, good);
     await Deno.chmod(tokenFile, 0o640);

@@ -26,7 +26,7 @@ Deno.test("a file that cannot be read says why, and is never waited for", async 
     await Deno.writeFile(`${directory}/latin1`, new Uint8Array([0x66, 0xfc, 0x72]));
     assertEquals(await problem(`${directory}/latin1`), "it is not UTF-8 text");
     await Deno.writeFile(`${directory}/large`, new Uint8Array(4 * MIB + 1));
-    assertEquals(await problem(`${directory}/large`), "it has more than 4 MiB");
+    assertEquals(await problem(`${directory}/large`), "it is larger than 4 MiB");
     await Deno.writeTextFile(`${directory}/good`, "für");
     assertEquals(await readText(`${directory}/good`), { ok: true, value: "für" });
   } finally {
@@ -52,8 +52,8 @@ Deno.test("what bzip2 has packed is unpacked, up to the size that is worth readi
     assertEquals(await read(btoa("plain")), { ok: true, value: "plain" });
     for (
       const [packed, problem] of [
-        [zeros, "unpacked it has more than 2 MiB"],
-        [word.slice(0, 40), "it is packed by bzip2 and damaged"],
+        [zeros, "its decompressed size exceeds 2 MiB"],
+        [word.slice(0, 40), "its bzip2 data is corrupt"],
       ] as const
     ) assertEquals(await read(packed), { ok: false, problem });
   } finally {

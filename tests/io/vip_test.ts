@@ -71,7 +71,10 @@ namespaceTest(
     assertStringIncludes(await addressesOf(spaces, "host1"), "10.9.0.100/24");
     const elsewhere = await ask(host, "start", { address: "192.168.77.1" });
     assertEquals(elsewhere.status, 6);
-    assertStringIncludes(elsewhere.output, "no interface has a network with 192.168.77.1 in it");
+    assertStringIncludes(
+      elsewhere.output,
+      "no interface is on a subnet that contains 192.168.77.1",
+    );
 
     await spaces.sh(["ip -n host1 link set eth0 down"]);
     assertEquals((await ask(host, "monitor", named)).status, 1);
@@ -104,7 +107,7 @@ namespaceTest("several addresses come and go together, under a label for old too
   await spaces.sh(["ip -n host1 addr del 10.9.0.101/24 dev eth0"]);
   const half = await ask(host, "monitor", params);
   assertEquals(half.status, 1);
-  assertStringIncludes(half.output, "10.9.0.101 is not on eth0; other addresses");
+  assertStringIncludes(half.output, "10.9.0.101 is not assigned to eth0; other addresses");
   assertEquals((await ask(host, "start", params)).status, 0);
   assertEquals((await ask(host, "monitor", params)).status, 0);
   assertEquals((await ask(host, "stop", params)).status, 0);
@@ -121,7 +124,7 @@ namespaceTest("what the host sends comes from the address while it is there", as
 
   const alone = await ask(host, "start", params);
   assertEquals(alone.status, 0);
-  assertStringIncludes(alone.output, "no default route leads by eth0");
+  assertStringIncludes(alone.output, "no default route uses eth0");
 
   await spaces.sh(["ip -n host1 route add default via 10.9.0.2"]);
   assertEquals((await ask(host, "monitor", params)).status, 0);
@@ -203,7 +206,10 @@ namespaceTest(
     const refused = await ask(two, "start", params);
     assertEquals(refused.status, 1);
     const mac = await macOf(spaces, "host1");
-    assertStringIncludes(refused.output, `Cannot start 10.9.0.100: it is in use by ${mac};`);
+    assertStringIncludes(
+      refused.output,
+      `Cannot start 10.9.0.100: the address is in use by ${mac};`,
+    );
     assertEquals((await addressesOf(spaces, "host2")).includes("10.9.0.100"), false);
     assertEquals((await ask(two, "monitor", params)).status, 7);
 
@@ -220,7 +226,7 @@ namespaceTest(
     const params = { address: "10.9.0.100", interface: "eth0" };
     const refused = await ask(bare, "start", { ...params, conflict: "refuse" });
     assertEquals(refused.status, 4);
-    assertStringIncludes(refused.output, "nobody could be asked whether another host has it");
+    assertStringIncludes(refused.output, "cannot check for a duplicate address");
     assertEquals((await ask(bare, "start", { ...params, conflict: "warn" })).status, 0);
   },
 );
@@ -335,7 +341,10 @@ namespaceTest("who has an IPv6 address is found out, and it is taken or refused"
 
   const refused = await ask(two, "start", strict);
   assertEquals(refused.status, 1);
-  assertStringIncludes(refused.output, `Cannot start fd00:9::100: it is in use by ${mac};`);
+  assertStringIncludes(
+    refused.output,
+    `Cannot start fd00:9::100: the address is in use by ${mac};`,
+  );
   assertEquals((await ipv6On(spaces, "host2")).includes("fd00:9::100"), false);
 
   const taken = await ask(two, "start", FLOATING);

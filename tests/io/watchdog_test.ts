@@ -75,7 +75,7 @@ Deno.test("a device that cannot be opened is told of once, and tried again every
   const kennel = new Kennel().configure();
   kennel.problem = "it is busy";
   kennel.watchdog.feed();
-  const problem = "Cannot arm /dev/watchdog: it is busy";
+  const problem = "Cannot arm watchdog /dev/watchdog: it is busy";
   const told = { armed: false, timeout: 10_000, problem };
   assertEquals(kennel.look(), ["open /dev/watchdog", told]);
   kennel.time = 9999;
@@ -94,8 +94,8 @@ Deno.test("a device that does not take the timeout is released, with the one it 
   const kennel = new Kennel().configure();
   kennel.limit = 5;
   kennel.watchdog.feed();
-  const problem = "Cannot arm /dev/watchdog: Dog takes no timeout of 10 s: " +
-    "Invalid argument (EINVAL); it has a timeout of 60 s";
+  const problem = "Cannot arm watchdog /dev/watchdog: Dog rejected a timeout of 10 s: " +
+    "Invalid argument (EINVAL); its current timeout is 60 s";
   const told = { armed: false, timeout: 10_000, problem };
   assertEquals(kennel.look(), ["open /dev/watchdog", "disarmed", told]);
 });
@@ -114,7 +114,8 @@ Deno.test("a device that takes no food any more is fed on, and told of", () => {
   kennel.broken = true;
   kennel.look();
   kennel.watchdog.feed();
-  const problem = "Cannot feed /dev/watchdog: Input/output error (errno 5); it may reset this host";
+  const problem =
+    "Cannot feed watchdog /dev/watchdog: Input/output error (errno 5); it may reset this host";
   assertEquals(kennel.look(), ["fed", { armed: false, timeout: 10_000, problem }]);
   kennel.broken = false;
   kennel.watchdog.feed();
@@ -125,11 +126,11 @@ Deno.test("a driver that lets nothing stop it is warned of, when it is armed and
   const kennel = new Kennel().configure();
   kennel.traits.nowayout = true;
   kennel.watchdog.feed();
-  assertMatch(String(kennel.look()[1]), /nowayout: it resets this host after hb has been stopped/);
+  assertMatch(String(kennel.look()[1]), /nowayout, so it resets this host even after a clean stop/);
   kennel.watchdog.disarm();
   const [disarmed, warning] = kennel.look();
   assertEquals(disarmed, "disarmed");
-  assertMatch(String(warning), /^Cannot stop the watchdog Dog: .* within 10 s unless/);
+  assertMatch(String(warning), /^Cannot disarm watchdog Dog: .* within 10 s unless/);
 });
 
 Deno.test("a device that stops when hb dies is warned of", () => {
@@ -138,7 +139,7 @@ Deno.test("a device that stops when hb dies is warned of", () => {
   kennel.watchdog.feed();
   assertEquals(
     kennel.look()[1],
-    "Watchdog Dog: it stops when hb dies, and resets a host whose hb hangs only",
+    "Watchdog Dog: it is disarmed when hb exits, so it resets this host if hb hangs but not if hb crashes",
   );
 });
 
@@ -193,7 +194,7 @@ class Feeder implements AsyncDisposable {
 }
 
 function softdogTest(name: string, run: (softdog: Softdog) => Promise<void>): void {
-  if (whyNoSoftdog !== null) console.log(`left out: ${name}, because ${whyNoSoftdog}`);
+  if (whyNoSoftdog !== null) console.log(`skipped: ${name}, because ${whyNoSoftdog}`);
   Deno.test({
     name,
     ignore: whyNoSoftdog !== null,
@@ -245,13 +246,13 @@ softdogTest(
       const [state] = await second.tell("feed") as { problem: string }[];
       return state!.problem;
     };
-    assertMatch(await problemOf(softdog.path, 20_000), /another program has it.*fuser -v/);
-    assertMatch(await problemOf("/dev/null", 20_000), /^Cannot arm .*: it is no watchdog device$/);
+    assertMatch(await problemOf(softdog.path, 20_000), /in use by another program.*fuser -v/);
+    assertMatch(await problemOf("/dev/null", 20_000), /^Cannot arm .*: not a watchdog device$/);
     assertMatch(await problemOf("/dev/nosuch", 20_000), /No such file or directory \(ENOENT\)$/);
     await first.tell("disarm");
     assertMatch(
       await problemOf(softdog.path, 65_536_000),
-      /Software Watchdog takes no timeout of 65536 s: Invalid argument \(EINVAL\); it has a timeout of/,
+      /Software Watchdog rejected a timeout of 65536 s: Invalid argument \(EINVAL\); its current timeout is/,
     );
   },
 );

@@ -96,7 +96,7 @@ Deno.test("explain says why there, why not elsewhere, and what that would take",
   assert(text.startsWith("web: started on node1; stays there\n"), text);
   assert(text.includes("→ node1:"), text);
   assert(text.includes("not there: node2 is standby"), text);
-  assert(text.includes("it would take: that node2 leaves standby"), text);
+  assert(text.includes("it would take: taking node2 out of standby"), text);
   const unknown = await ask("explain", "wbe", "--cib", "/cib.xml");
   assertEquals(unknown.code, 64);
   assertEquals(
@@ -169,8 +169,8 @@ Deno.test("a transition that goes round in circles is said, with the circle", as
   const world = fakeWorld({ files });
   const code = await main(["simulate", "--cib", "/c.xml", "--node-standby", "node1"], world);
   assertEquals([code, world.complaints], [1, [
-    "Cannot carry out this transition: its actions wait for each other in a circle " +
-    "(start web on node2 after start db on node2 after start web on node2); look for an order " +
-    "that contradicts a group or another order",
+    "Cannot execute this transition: its actions form an ordering cycle " +
+    "(start web on node2 after start db on node2 after start web on node2); check for an order constraint " +
+    "that contradicts a group or another order constraint",
   ]]);
 });

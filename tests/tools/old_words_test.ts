@@ -49,8 +49,8 @@ Deno.test("hb_standby and hb_takeover move what is meant, once", async () => {
   await check([
     ["hb_standby", "hb move vip"],
     ["hb_standby local", "hb move vip"],
-    ["hb_standby failback", "There is nothing to hand over (failback) | [0]"],
-    ["hb_takeover", "There is nothing to hand over (all) | [0]"],
+    ["hb_standby failback", "There are no resources to move (failback) | [0]"],
+    ["hb_takeover", "There are no resources to move (all) | [0]"],
     ["hb_standby some", "[1]"],
     ["hb_standby all all", "[1]"],
   ]);
@@ -58,7 +58,7 @@ Deno.test("hb_standby and hb_takeover move what is meant, once", async () => {
   assertEquals(await told("hb_takeover local", onN2), "hb move vip n2");
   assertEquals(
     await told("hb_takeover foreign", onN2),
-    "There is nothing to hand over (foreign) | [0]",
+    "There are no resources to move (foreign) | [0]",
   );
 });
 

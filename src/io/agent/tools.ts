@@ -48,7 +48,9 @@ export function makeAgentDirectories(
     makeAgentTools(tools, socket);
     return null;
   } catch (error) {
-    return `Cannot make the agents' directories in ${runtime}: ${(error as Error).message}`;
+    return `Cannot create the resource agent directories in ${runtime}: ${
+      (error as Error).message
+    }`;
   }
 }
 

@@ -31,7 +31,7 @@ export class UnitOverrides {
     const changes = [...gone.map(takeBack), ...this.#units.map((unit) => this.#tell(unit))];
     if (!changes.includes(true)) return;
     const { status, output } = await runTool(["systemctl", "daemon-reload"]);
-    if (status !== 0) this.complain(`Cannot make systemd read its units anew: ${output}`);
+    if (status !== 0) this.complain(`Cannot reload the systemd configuration: ${output}`);
   }
 
   /** hb leaves: what an operator starts now is systemd's again, which reads a unit when it starts. */
@@ -51,7 +51,7 @@ export class UnitOverrides {
       Deno.chmodSync(path, 0o644);
       return true;
     } catch (error) {
-      this.complain(`Cannot tell systemd that ${unit} is hb's: ${(error as Error).message}`);
+      this.complain(`Cannot update the systemd override for ${unit}: ${(error as Error).message}`);
       return false;
     }
   }

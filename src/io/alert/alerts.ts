@@ -88,9 +88,11 @@ export class Alerts {
     const complain = (why: string) => {
       if (queue.said.has(why)) return;
       queue.said.add(why);
-      this.complain(`Cannot tell the alert ${alert.name}: ${why}`);
+      this.complain(`Cannot deliver alert ${alert.name}: ${why}`);
     };
-    if (queue.waiting >= MOST_WAITING) return complain(`${MOST_WAITING} events wait for it`);
+    if (queue.waiting >= MOST_WAITING) {
+      return complain(`its queue is full (${MOST_WAITING} events)`);
+    }
     queue.waiting += 1;
     queue.last = queue.last.then(async () => {
       const why = await this.#deliver(alert, news);
@@ -134,7 +136,7 @@ async function run(
     case "notSpawned":
       return outcome.why;
     case "timedOut":
-      return `no end within ${timeout / 1000} s`;
+      return `timed out after ${timeout / 1000} s`;
     case "exited": {
       if (outcome.status === 0) return null;
       const said = outcome.output.trim();

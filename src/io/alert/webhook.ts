@@ -58,10 +58,10 @@ export class Webhooks {
       await answer.body?.cancel();
       if (answer.ok) return null;
       const { status } = answer;
-      return { why: `it answered with HTTP status ${status}`, again: isPassing(status) };
+      return { why: `the server returned HTTP status ${status}`, again: isPassing(status) };
     } catch (error) {
       const why = signal.aborted
-        ? `no answer within ${timeout / 1000} s`
+        ? `no response within ${timeout / 1000} s`
         : reasonOf(error as Error);
       return { why: blotted(why, secretsOf(alert)), again: true };
     }

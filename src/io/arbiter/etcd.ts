@@ -170,7 +170,7 @@ function readKeys(responses: unknown): readonly (Fields | undefined)[] {
 function readTurn(turn: unknown): Turn {
   const { by, ttl } = isFields(turn) ? turn : {};
   if (typeof by !== "string" || typeof ttl !== "number") {
-    throw new Error(`the key /turn holds ${JSON.stringify(turn)}, which hb has not written`);
+    throw new Error(`the key /turn contains ${JSON.stringify(turn)}, which hb did not write`);
   }
   return { by, ttl };
 }
@@ -181,7 +181,7 @@ function text(value: unknown): string {
 }
 
 const notEtcds = (found: unknown): Error =>
-  new Error(`its answer is not etcd's: ${JSON.stringify(found)?.slice(0, 60)}`);
+  new Error(`invalid etcd response: ${JSON.stringify(found)?.slice(0, 60)}`);
 
 const encode = (plain: string): string =>
   btoa(String.fromCharCode(...new TextEncoder().encode(plain)));

@@ -75,7 +75,7 @@ export class EtcdGateway {
       return { ok: true, value: await work(call) };
     } catch (error) {
       const why = abort.signal.aborted
-        ? `no answer within ${Math.round(limit)}ms`
+        ? `no response within ${Math.round(limit)}ms`
         : reasonOf(error as Error);
       return { ok: false, problem: `${endpoint}: ${why}` };
     } finally {
@@ -108,7 +108,7 @@ export class EtcdGateway {
     const { passwordFile } = this.config;
     const password = passwordFile === null ? "" : await readPassword(passwordFile);
     const { token } = await this.#post(endpoint, "auth/authenticate", { name, password }, signal);
-    if (typeof token !== "string") throw new Error("it gave no token");
+    if (typeof token !== "string") throw new Error("etcd returned no authentication token");
     return token;
   }
 
@@ -164,7 +164,9 @@ async function readBounded(response: Response): Promise<string> {
   let text = "";
   for await (const part of response.body ?? []) {
     text += decoder.decode(part, { stream: true });
-    if (text.length > LONGEST_ANSWER) throw new Error("its answer is not etcd's: it does not end");
+    if (text.length > LONGEST_ANSWER) {
+      throw new Error("invalid etcd response: the body is too large");
+    }
   }
   return text;
 }
@@ -176,7 +178,7 @@ function readFields(text: string, status: number): Fields {
   } catch {
     // Said below.
   }
-  throw new Error(`its answer, with HTTP status ${status}, is not etcd's`);
+  throw new Error(`invalid etcd response (HTTP status ${status})`);
 }
 
 export const isFields = (value: unknown): value is Fields =>

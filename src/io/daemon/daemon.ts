@@ -268,7 +268,7 @@ export class Daemon {
     if (restart !== null) {
       const why = restart.why ?? await this.#prepareRestart();
       if (why === null) Deno.exit(0);
-      this.#logger.warning(`hb is restarted, and hands over first: ${why}`);
+      this.#logger.warning(`Restart requires moving resources off this node first: ${why}`);
     }
     this.#driver.turn({ kind: "leave" });
   }
@@ -335,7 +335,7 @@ export class Daemon {
 
   #panic(why: string): void {
     const complain = (problem: string) => this.#logger.error(problem);
-    complain(`Ends this host at once: ${why}`);
+    complain(`Self-fencing this host now: ${why}`);
     panic(
       this.#config.fencing.panic,
       hostPower(fenceHost(this.#config.name, this.#self)),
@@ -359,20 +359,21 @@ export class Daemon {
     this.#around.close(code !== 1);
     this.lives.forget();
     if (code !== "again") return this.#end.resolve(code);
-    this.#logger.error(`Cannot begin anew in this process: ${await this.signals.reexec()}`);
+    this.#logger.error(`Cannot re-execute the daemon: ${await this.signals.reexec()}`);
     this.#end.resolve(1);
   }
 
   /** No clean-up: after a bug the engine cannot be trusted. The other nodes take over. */
   #crash(error: unknown): never {
     this.#logger.error(
-      `hb has a bug and ends at once, leaving what runs here as it is: ${describeBug(error)}; ` +
-        `please report it with this line, hb's version (${this.options.version}) and the log before it`,
+      `Internal error: ${describeBug(error)}. hb is exiting without stopping its resources. ` +
+        `Please report this bug with this line, the hb version (${this.options.version}) and ` +
+        "the preceding log",
     );
     if (Deno.env.get("HB_DEBUG") === "1" && error instanceof Error) {
       this.#logger.error(error.stack ?? error.message);
     }
-    this.lives.note(`hb has a bug: ${describeBug(error)}`);
+    this.lives.note(`internal error in hb: ${describeBug(error)}`);
     Deno.exit(BUG);
   }
 }

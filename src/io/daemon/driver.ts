@@ -86,7 +86,7 @@ const LONGEST_TIMER: Millis = 1000;
 /** A later wake is late. Timers and other inputs take a few milliseconds. */
 const LATE_BY: Millis = 10;
 
-const STOOD_STILL = "this node stood still just before";
+const STOOD_STILL = "this node stalled just before the call";
 
 /** After a longer time this process was stopped: no list of effects takes so long. */
 const STALE_AFTER: Millis = 500;
@@ -125,7 +125,7 @@ export class Driver {
    * @param by the operator, if known.
    */
   request(request: Request, by: string | null): Promise<string | null> {
-    if (this.#isOver) return Promise.resolve("this hb is stopping");
+    if (this.#isOver) return Promise.resolve("the daemon is shutting down");
     const id = ++this.#requests;
     return new Promise((resolve) => {
       this.#waiting.set(id, resolve);
@@ -152,7 +152,7 @@ export class Driver {
     this.#isOver = true;
     this.#queue.length = 0;
     clearTimeout(this.#timer);
-    for (const answer of this.#waiting.values()) answer("this hb is stopping");
+    for (const answer of this.#waiting.values()) answer("the daemon is shutting down");
     this.#waiting.clear();
   }
 

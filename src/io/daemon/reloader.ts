@@ -86,8 +86,8 @@ export class Reloader {
     const logger = this.target.logger();
     for (const problem of files.problem) logger.error(problem);
     logger.error(
-      `Reload refused: ${path} has errors, so the configuration in force stays. Fix the errors ` +
-        "above, run hb check, then reload again",
+      `Reload refused: ${path} has errors, so the active configuration is unchanged. Fix the ` +
+        "errors above, run hb check, then reload again",
     );
     return files.problem.join("; ");
   }

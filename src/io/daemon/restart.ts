@@ -93,7 +93,7 @@ async function whyNotResumed(
   const conflict = installed.ok ? problemOf(config, installed.value.config) : null;
   if (conflict !== null) return conflict;
   const files = installed.ok ? installed : await readFilesForStart(options);
-  if (!files.ok) return files.problem[0] ?? "its configuration cannot be used";
+  if (!files.ok) return files.problem[0] ?? "the configuration is invalid";
   if (!isReplaced()) return null;
   // Another version may not support every key. All released versions have this command line.
   const { status, output } = await runTool(

@@ -123,7 +123,8 @@ export class Surroundings {
     if (!this.watchdog.isArmed) return;
     this.say(
       "error",
-      "The watchdog stays armed, because not all could be stopped here: it resets this host soon",
+      "Watchdog left armed: some resources could not be stopped, so the watchdog will reset " +
+        "this host soon",
     );
   }
 }

@@ -60,9 +60,9 @@ export async function askFenceAgent(
     case "exited":
       return outcome.status === 0
         ? parseMetadata(outcome.output)
-        : refuse(`${name} does not say what it can do: exit status ${outcome.status}`);
+        : refuse(`${name} did not return its metadata: exit status ${outcome.status}`);
     case "timedOut":
-      return refuse(`${name} does not say in time what it can do`);
+      return refuse(`${name} did not return its metadata in time`);
     case "notSpawned":
       return refuse(outcome.why);
   }
@@ -113,17 +113,17 @@ function actionOf(
 ): Result<string, string> {
   if (actions === null) return ok(action);
   if (!actions.includes("off") && !actions.includes("reboot")) {
-    return refuse(`${name} can fence nobody: it knows neither off nor reboot; take another agent`);
+    return refuse(`${name} supports neither off nor reboot; use another fence agent`);
   }
   if (action === "monitor" || actions.includes(action)) return ok(action);
   switch (action) {
     case "reboot":
       return ok("off");
     case "status":
-      return refuse(`${name} cannot tell whether a node is off; set verify = false`);
+      return refuse(`${name} does not support the status action; set verify = false`);
     case "on":
-      return refuse(`${name} cannot switch a node on`);
+      return refuse(`${name} does not support the on action`);
     case "off":
-      return refuse(`${name} cannot keep a node off; set action = "reboot"`);
+      return refuse(`${name} does not support the off action; set action = "reboot"`);
   }
 }

@@ -55,8 +55,8 @@ export function fenceOutcomeOf({ action }: FenceOperation, outcome: Outcome): Fe
     }
     case "timedOut": {
       const line = lineOf(outcome.output);
-      const after = `no answer within ${Math.round(outcome.after / 100) / 10} s`;
-      return failed(line === "" ? after : `${after}; it said last: ${line}`);
+      const after = `no response within ${Math.round(outcome.after / 100) / 10} s`;
+      return failed(line === "" ? after : `${after}; last output: ${line}`);
     }
     case "notSpawned":
       return failed(outcome.why);

@@ -54,13 +54,13 @@ export const hostPower = (host: FenceHost): HostPower => ({
       Deno.writeTextFileSync(TRIGGER, key, { create: false });
       return null;
     } catch (error) {
-      return `Cannot end this host by ${TRIGGER}: ${(error as Error).message}`;
+      return `Cannot self-fence with ${TRIGGER}: ${(error as Error).message}`;
     }
   },
   reboot: (how) =>
     libc().reboot(how) === 0
       ? null
-      : `Cannot end this host by reboot(2): ${lastRefusal().text}; switch it off by hand`,
+      : `Cannot self-fence with reboot(2): ${lastRefusal().text}; power off this host manually`,
   command: (command) => runPanicCommand(command, host),
 });
 
@@ -74,14 +74,14 @@ export async function runPanicCommand(
     { programs, args, env: commonEnv(host) },
     { timeout: COMMAND_WITHIN },
   );
-  const cannot = `Cannot end this host by ${program}: `;
+  const cannot = `Cannot self-fence with ${program}: `;
   switch (outcome.kind) {
     case "exited": {
       if (outcome.status === 0) return null;
       return `${cannot}exit status ${outcome.status} (${lineOf(outcome.output)})`;
     }
     case "timedOut":
-      return `${cannot}it did not end within ${COMMAND_WITHIN / 60_000} min`;
+      return `${cannot}timed out after ${COMMAND_WITHIN / 60_000} min`;
     case "notSpawned":
       return `${cannot}${outcome.why}`;
   }

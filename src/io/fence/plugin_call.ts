@@ -21,7 +21,7 @@ export function fencePluginCall(
   const { action, device } = operation;
   // A plugin's `status` is that of the device, and not of a target.
   if (action === "status") {
-    return refuse("a STONITH plugin cannot tell whether a node is off; set verify = false");
+    return refuse("a STONITH plugin cannot report a node's power state; set verify = false");
   }
   const common = commonEnv(host);
   const env = {

@@ -62,7 +62,9 @@ export class FenceRunner {
     this.#monitors.set(name, { controller, ended });
     const outcome = await ended;
     if (this.#monitors.get(name)?.controller === controller) this.#monitors.delete(name);
-    return controller.signal.aborted ? failed("given up, for it was to fence a node") : outcome;
+    return controller.signal.aborted
+      ? failed("monitor cancelled because the device is needed to fence a node")
+      : outcome;
   }
 
   async #fence(operation: FenceOperation): Promise<FenceOutcome> {
@@ -119,9 +121,9 @@ async function callOf(
     case "command":
       return commandCall(agent.command, operation, host);
     case "manual":
-      return refuse("an operator is the device: hb fence confirm NODE");
+      return refuse("manual fencing requires an administrator to run: hb fence confirm NODE");
     case "watchdog":
-      return refuse("the node's own watchdog is the device");
+      return refuse("watchdog fencing has no agent to call; the target node resets itself");
   }
 }
 
@@ -134,7 +136,7 @@ function commandCall(
   operation: FenceOperation,
   host: FenceHost,
 ): Result<FenceCall, string> {
-  if (program === undefined) return refuse("its command is empty");
+  if (program === undefined) return refuse("the fence command is empty");
   const { action, device, target } = operation;
   return ok({
     programs: programsOf(program, host),

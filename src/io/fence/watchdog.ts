@@ -59,7 +59,9 @@ export class Watchdog {
     if (this.#device === null && !this.#arm(this.#config)) return;
     const refusal = this.#device?.feed() ?? null;
     if (refusal === null) return this.#tell(null);
-    this.#tell(`Cannot feed ${this.#config.device}: ${refusal.text}; it may reset this host`);
+    this.#tell(
+      `Cannot feed watchdog ${this.#config.device}: ${refusal.text}; it may reset this host`,
+    );
   }
 
   get isArmed(): boolean {
@@ -80,7 +82,7 @@ export class Watchdog {
     const problem = opened.ok ? this.#set(opened.value, config) : opened.problem;
     this.#retryAt = problem === null ? null : later(now, RETRY_AFTER);
     if (problem !== null) {
-      this.#tell(`Cannot arm ${config.device}: ${problem}`);
+      this.#tell(`Cannot arm watchdog ${config.device}: ${problem}`);
       return false;
     }
     if (opened.ok) this.#warn(opened.value, config);
@@ -98,28 +100,31 @@ export class Watchdog {
       return null;
     }
     this.#stop(device, own.ok ? own.value : wanted);
-    const advice = own.ok ? `; it has a timeout of ${own.value} s` : "";
-    return `${device.identity} takes no timeout of ${wanted} s: ${set.problem.text}${advice}`;
+    const advice = own.ok ? `; its current timeout is ${own.value} s` : "";
+    return `${device.identity} rejected a timeout of ${wanted} s: ${set.problem.text}${advice}`;
   }
 
   #stop(device: WatchdogDevice, seconds: number): void {
     device.disarm();
     if (!device.nowayout) return;
     this.events.onWarning(
-      `Cannot stop the watchdog ${device.identity}: its driver was loaded with nowayout; it resets ` +
-        `this host within ${seconds} s unless it is fed again`,
+      `Cannot disarm watchdog ${device.identity}: its driver was loaded with nowayout; it ` +
+        `will reset this host within ${seconds} s unless it is fed again`,
     );
   }
 
   #warn(device: WatchdogDevice, { timeout }: WatchdogConfig): void {
     const warnings = [
-      device.survivesClose ? null : "it stops when hb dies, and resets a host whose hb hangs only",
+      device.survivesClose
+        ? null
+        : "it is disarmed when hb exits, so it resets this host if hb hangs but not if hb crashes",
       device.nowayout
-        ? "its driver was loaded with nowayout: it resets this host after hb has been stopped, too"
+        ? "its driver was loaded with nowayout, so it resets this host even after a clean stop " +
+          "of hb"
         : null,
       this.#timeout === timeout
         ? null
-        : `it took a timeout of ${this.#timeout / 1000} s instead of ${timeout / 1000} s`,
+        : `the driver set a timeout of ${this.#timeout / 1000} s instead of ${timeout / 1000} s`,
     ];
     for (const warning of warnings) {
       if (warning !== null) this.events.onWarning(`Watchdog ${device.identity}: ${warning}`);

@@ -54,7 +54,7 @@ export const openWatchdogDevice: OpenWatchdog = (path) => {
   if (libc().ioctl(fd, WDIOC_GETSUPPORT, support) === 0) return ok(deviceOf(fd, path, support));
   const refusal = lastRefusal();
   libc().close(fd);
-  return refuse(refusal.name === "ENOTTY" ? "it is no watchdog device" : refusal.text);
+  return refuse(refusal.name === "ENOTTY" ? "not a watchdog device" : refusal.text);
 };
 
 function deviceOf(fd: number, path: string, support: Bytes): WatchdogDevice {
@@ -74,9 +74,10 @@ function deviceOf(fd: number, path: string, support: Bytes): WatchdogDevice {
 }
 
 function whyNotOpened(path: string, { name, text }: Refusal): string {
-  if (name === "ENXIO") return "it is no watchdog device";
+  if (name === "ENXIO") return "not a watchdog device";
   if (name !== "EBUSY") return text;
-  return `another program has it, such as systemd (RuntimeWatchdogSec) or sbd; see: fuser -v ${path}`;
+  return "the device is in use by another program, such as systemd (RuntimeWatchdogSec) or sbd; " +
+    `see: fuser -v ${path}`;
 }
 
 /** An ioctl(2) that takes an int and gives one. */

@@ -19,7 +19,9 @@ export const isBzip2 = (bytes: Bytes): boolean =>
 export function unpackBzip2(packed: Bytes, largest: number): Result<Bytes, string> {
   const library = open();
   if (library === null) {
-    return refuse(`it is packed by bzip2, and this host has no ${LIBRARY}; unpack it with bunzip2`);
+    return refuse(
+      `it is compressed with bzip2 and ${LIBRARY} is not installed; decompress it with bunzip2`,
+    );
   }
   try {
     // Memory that is not written to costs nothing.
@@ -37,9 +39,9 @@ export function unpackBzip2(packed: Bytes, largest: number): Result<Bytes, strin
       case BZ_OK:
         return ok(unpacked.subarray(0, length[0]));
       case BZ_OUTBUFF_FULL:
-        return refuse(`unpacked it has more than ${largest / 1024 / 1024} MiB`);
+        return refuse(`its decompressed size exceeds ${largest / 1024 / 1024} MiB`);
       default:
-        return refuse("it is packed by bzip2 and damaged");
+        return refuse("its bzip2 data is corrupt");
     }
   } finally {
     library.close();

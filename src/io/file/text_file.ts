@@ -77,7 +77,7 @@ function explainUnfit(found: Deno.FileInfo, largest: number): string | null {
 const kindOf = ({ isFifo, isSocket }: Deno.FileInfo): string =>
   isFifo ? "a FIFO" : isSocket ? "a socket" : "a device";
 
-const tooLarge = (largest: number): string => `it has more than ${largest} MiB`;
+const tooLarge = (largest: number): string => `it is larger than ${largest} MiB`;
 
 /** A file may grow while it is read, and standard input does not say how long it is. */
 async function readWhole(file: Source, largest: number): Promise<Result<Bytes, string>> {

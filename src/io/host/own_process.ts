@@ -8,7 +8,7 @@ import { cString, lastRefusal, libc, pointerTable } from "./libc.ts";
 export function onUncaught(say: (text: string) => void, onBug: (error: unknown) => void): void {
   globalThis.addEventListener("unhandledrejection", (event) => {
     event.preventDefault();
-    say(`Cannot finish something in the background: ${String(event.reason)}`);
+    say(`Background task failed: ${String(event.reason)}`);
   });
   globalThis.addEventListener("error", (event) => {
     event.preventDefault();

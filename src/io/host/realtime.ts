@@ -40,8 +40,8 @@ let isRealtime = false;
 export function becomeRealtime(): string | null {
   isRealtime = libc().sched_setscheduler(0, SCHED_RR, cInt(PRIORITY)) === 0;
   if (isRealtime) return null;
-  return `Cannot raise the priority to real time: ${lastRefusal().text}; a busy host may delay ` +
-    "keepalives (needs root, CAP_SYS_NICE or LimitRTPRIO=1 in the unit)";
+  return `Cannot set real-time priority: ${lastRefusal().text}; high CPU load may delay heartbeats ` +
+    "(needs root, CAP_SYS_NICE or LimitRTPRIO=1 in the systemd unit)";
 }
 
 /** Locks memory, and protects from the OOM killer. Each refusal gives a sentence; none is fatal. */
@@ -127,8 +127,8 @@ function lockImage(): string | null {
     why = lastRefusal().text;
   }
   if (refused === 0) return null;
-  return `Cannot keep ${refused} parts of the program in memory: ${why}; a host short of memory ` +
-    "may delay keepalives (needs root, CAP_IPC_LOCK or LimitMEMLOCK=infinity in the unit)";
+  return `Cannot lock ${refused} memory regions: ${why}; memory pressure may delay heartbeats ` +
+    "(needs root, CAP_IPC_LOCK or LimitMEMLOCK=infinity in the systemd unit)";
 }
 
 const ownMaps = (): string => Deno.readTextFileSync("/proc/self/maps");
@@ -166,6 +166,6 @@ function shieldFromOomKiller(): string | null {
   const { text } = lastRefusal();
   if (fd >= 0) libc().close(fd);
   if (written >= 0n) return null;
-  return `Cannot shield this process from the out-of-memory killer: ${text} (needs root, or ` +
-    "OOMScoreAdjust=-900 in the unit)";
+  return `Cannot protect the daemon from the OOM killer: ${text} (needs root, or ` +
+    "OOMScoreAdjust=-900 in the systemd unit)";
 }

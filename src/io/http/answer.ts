@@ -38,7 +38,7 @@ export function answerHead(
 }
 
 export const refusalAnswer = ({ status, why }: Refused): Uint8Array => {
-  const text = new TextEncoder().encode(`Cannot read this request: ${why}\n`);
+  const text = new TextEncoder().encode(`Invalid request: ${why}\n`);
   const head = new TextEncoder().encode(
     `HTTP/1.1 ${status} ${WORDS[status]}\r\ncontent-type: text/plain; charset=utf-8\r\n` +
       `content-length: ${text.length}\r\nconnection: close\r\n\r\n`,

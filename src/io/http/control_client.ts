@@ -37,10 +37,10 @@ export async function request(
   try {
     const bytes = await within(limit, exchange(connection, method, path, body));
     if (bytes === null) {
-      return broken(socket, `it did not answer within ${limit / 1000}s`);
+      return broken(socket, `timed out after ${limit / 1000}s`);
     }
     const answer = readAnswer(bytes);
-    return answer === null ? broken(socket, "its answer is not HTTP or was cut off") : ok(answer);
+    return answer === null ? broken(socket, "the response is truncated or not HTTP") : ok(answer);
   } catch (error) {
     return broken(socket, (error as Error).message);
   } finally {
@@ -49,22 +49,22 @@ export async function request(
 }
 
 const broken = (socket: string, why: string): Result<never, NoAnswer> =>
-  refuse({ kind: "broken", why: `Cannot get an answer from the daemon on ${socket}: ${why}` });
+  refuse({ kind: "broken", why: `Cannot get a response from the daemon on ${socket}: ${why}` });
 
 async function connect(socket: string): Promise<Result<Deno.Conn, NoAnswer>> {
   try {
     return ok(await Deno.connect({ transport: "unix", path: socket }));
   } catch (error) {
     if (error instanceof Deno.errors.PermissionDenied) {
-      const why = "permission denied; be root, or a member of the group haclient";
-      return refuse({ kind: "refused", why: `Cannot talk to the daemon on ${socket}: ${why}` });
+      const why = "permission denied; run as root or as a member of the group haclient";
+      return refuse({ kind: "refused", why: `Cannot connect to the daemon on ${socket}: ${why}` });
     }
     const isThere = !(error instanceof Deno.errors.NotFound);
-    const why = isThere ? "nobody listens on it any more" : "there is no such socket";
+    const why = isThere ? "connection refused" : "the socket does not exist";
     const advice = "start it with: hb run (or: systemctl start hb)";
     return refuse({
       kind: "noDaemon",
-      why: `Cannot talk to the daemon on ${socket}: ${why}; ${advice}`,
+      why: `Cannot connect to the daemon on ${socket}: ${why}; ${advice}`,
     });
   }
 }
@@ -99,7 +99,7 @@ async function readToEnd(connection: Deno.Conn): Promise<Uint8Array> {
     });
     if (count === null) return joined(parts);
     length += count;
-    if (length > LARGEST_ANSWER) throw new Error("the answer is larger than 64 MiB");
+    if (length > LARGEST_ANSWER) throw new Error("the response is larger than 64 MiB");
     parts.push(buffer.slice(0, count));
   }
 }

@@ -51,10 +51,10 @@ async function clearWay(path: string): Promise<string | null> {
     throw error;
   });
   if (found === null) return null;
-  if (!found.isSocket) return "there is a file of this name that is no socket; remove it";
+  if (!found.isSocket) return "the path exists and is not a socket; remove it";
   try {
     (await Deno.connect({ transport: "unix", path })).close();
-    return "another hb answers on it; stop it, or give this one a socket of its own with --socket";
+    return "another hb daemon is using it; stop that daemon, or choose another path with --socket";
   } catch (error) {
     // Any other error may mean that a daemon is alive: this process may lack descriptors, or the
     // other one may be busy.

@@ -45,8 +45,8 @@ export class RequestReader {
   /** The next request; null: the client has closed the connection without one. */
   async next(): Promise<Result<ReadRequest, Refused> | null> {
     const end = await this.#headEnd();
-    if (end === null) return this.#length === 0 ? null : refused(400, "the request was cut off");
-    if (end < 0) return refused(431, `the head is longer than ${LARGEST_HEAD} bytes`);
+    if (end === null) return this.#length === 0 ? null : refused(400, "the request is truncated");
+    if (end < 0) return refused(431, `the headers are longer than ${LARGEST_HEAD} bytes`);
     const head = readHead(new TextDecoder("latin1").decode(this.#buffer.subarray(0, end)));
     this.#drop(end + 4);
     if (!head.ok) return head;
@@ -56,7 +56,7 @@ export class RequestReader {
       await this.line.write(new TextEncoder().encode("HTTP/1.1 100 Continue\r\n\r\n"));
     }
     while (this.#length < length.value) {
-      if (!await this.#fill()) return refused(400, "the body was cut off");
+      if (!await this.#fill()) return refused(400, "the body is truncated");
     }
     const body = this.#buffer.slice(0, length.value);
     this.#drop(length.value);
@@ -110,7 +110,7 @@ function readHead(text: string): Result<Head, Refused> {
   if (method === undefined || target === undefined) {
     return refused(400, "it does not begin with METHOD PATH HTTP/1.1");
   }
-  if (version !== "1.1" && version !== "1.0") return refused(505, "only HTTP/1.1 is spoken here");
+  if (version !== "1.1" && version !== "1.0") return refused(505, "only HTTP/1.1 is supported");
   const headers = new Headers();
   for (const field of fields) {
     const [, name, value = ""] = FIELD.exec(field) ?? [];
@@ -118,12 +118,14 @@ function readHead(text: string): Result<Head, Refused> {
       return refused(400, "a header field is not of the form NAME: VALUE");
     }
     // With two lengths, or two hosts, a proxy may have used the other one.
-    if (ONLY_ONCE.test(name) && headers.has(name)) return refused(400, `${name} is given twice`);
+    if (ONLY_ONCE.test(name) && headers.has(name)) return refused(400, `duplicate ${name} header`);
     headers.append(name, value.trim());
   }
   const isOld = version === "1.0";
   const host = headers.get("host");
-  if (host === null ? !isOld : !HOST.test(host)) return refused(400, "it has no good Host");
+  if (host === null ? !isOld : !HOST.test(host)) {
+    return refused(400, "the Host header is missing or invalid");
+  }
   return ok({ method, target, isOld, headers });
 }
 
@@ -140,10 +142,10 @@ const ONLY_ONCE = /^(content-length|host|transfer-encoding)$/i;
 
 function bodyLength(headers: Headers): Result<number, Refused> {
   if (headers.has("transfer-encoding")) {
-    return refused(411, "a body in chunks is not read here; send it with its Content-Length");
+    return refused(411, "chunked encoding is not supported; send the body with a Content-Length");
   }
   const length = headers.get("content-length") ?? "0";
-  if (!/^\d{1,15}$/.test(length)) return refused(400, "its Content-Length is no number");
+  if (!/^\d{1,15}$/.test(length)) return refused(400, "Content-Length is not a number");
   return Number(length) > LARGEST_BODY
     ? refused(413, `the body is larger than ${LARGEST_BODY} bytes`)
     : ok(Number(length));
@@ -163,7 +165,7 @@ function requestOf(
     const ends = /\bclose\b/i.test(headers.get("connection") ?? "");
     return ok({ request, keepAlive: !isOld && !ends });
   } catch {
-    return refused(400, "its method, path or Host cannot be used");
+    return refused(400, "the method, path or Host header is invalid");
   }
 }
 

@@ -151,14 +151,14 @@ const answerOf = async (request: Request, asker: Asker, handler: Handler): Promi
   try {
     return await handler(request, asker);
   } catch (error) {
-    return new Response(`Cannot answer: ${printable(String(error))}\n`, { status: 500 });
+    return new Response(`Internal server error: ${printable(String(error))}\n`, { status: 500 });
   }
 };
 
 /** @throws if the client has gone, or does not read. */
 async function send(connection: Connection, bytes: Uint8Array): Promise<void> {
   const sent = await within(READ_WITHIN, writeAll(connection, bytes).then(() => true));
-  if (sent === null) throw new Error("the answer is not read");
+  if (sent === null) throw new Error("the client is not reading the response");
 }
 
 function close(connection: Connection): void {

@@ -31,7 +31,9 @@ function readPair(
   if (!secret.ok) return refuse(`${key}: ${secret.problem}`);
   const pair = { cert: cert.value, key: secret.value };
   const why = explainKeyPair(pair);
-  return why === null ? ok(pair) : refuse(`${certificate} and ${key} do not do: ${why}`);
+  return why === null
+    ? ok(pair)
+    : refuse(`cannot use certificate ${certificate} with key ${key}: ${why}`);
 }
 
 /** Characters. A shorter token could be guessed, at 50 requests a second. */
@@ -46,8 +48,8 @@ function readToken(path: string): Result<string, string> {
   if (!text.ok) return refuse(`${path}: ${text.problem}`);
   const token = text.value.trim();
   return /^[!-~]+$/.test(token) && token.length >= SHORTEST ? ok(token) : refuse(
-    `${path}: it must hold one word of ${SHORTEST} characters or more; make one with ` +
-      `(umask 077; openssl rand -hex 32 > ${path})`,
+    `${path}: the file must contain one token of at least ${SHORTEST} characters; create one ` +
+      `with (umask 077; openssl rand -hex 32 > ${path})`,
   );
 }
 
@@ -73,8 +75,8 @@ export async function answerWith(
     });
   }
   const text =
-    "Cannot answer without the token: send it as Authorization: Bearer TOKEN, or as the " +
-    "password of any user\n";
+    "Token required: send it as Authorization: Bearer TOKEN, or as the basic authentication " +
+    "password with any user name\n";
   return new Response(text, {
     status: 401,
     headers: [...Object.entries(headers), ["www-authenticate", 'Basic realm="hb", Bearer']],

@@ -49,7 +49,9 @@ export class StatusEndpoint {
     const isSame = isEqual([listen, tls, tokenFile], [config.listen, config.tls, config.tokenFile]);
     if (isSame && this.#server !== null) {
       const access = readAccess(config);
-      if (!access.ok) return this.#explain(access.problem, "what it has read before stays in use");
+      if (!access.ok) {
+        return this.#explain(access.problem, "the previously loaded settings remain in use");
+      }
       const isRenewed = !isEqual(access.value.tls, this.#access?.tls);
       this.#access = access.value;
       if (!isRenewed) return;
@@ -103,7 +105,7 @@ export class StatusEndpoint {
       });
       this.#said = "";
     } catch (error) {
-      this.#explain((error as Error).message, `tries again every ${RETRY_EVERY / 1000}s`);
+      this.#explain((error as Error).message, `retrying every ${RETRY_EVERY / 1000}s`);
       this.#retry = setTimeout(() => this.#open(), RETRY_EVERY);
     }
   }
@@ -111,7 +113,9 @@ export class StatusEndpoint {
   #explain(why: string, consequence: string): void {
     const { hostname, port } = this.#config.listen ?? {};
     if (why !== this.#said) {
-      this.complain(`Cannot serve the status on ${hostname}:${port}: ${why}; ${consequence}`);
+      this.complain(
+        `Cannot serve the status endpoint on ${hostname}:${port}: ${why}; ${consequence}`,
+      );
     }
     this.#said = why;
   }
@@ -122,10 +126,8 @@ export class StatusEndpoint {
     // Browsers always send a host. Load balancers with HTTP/1.0 do not.
     if (host === null || isOwnHost(host, this.#names)) return null;
     const text =
-      `Cannot answer for host ${
-        printable(host)
-      }: it is no name of this cluster; ask by address, or ` +
-      "add the name to hosts of [status]\n";
+      `Unknown host name ${printable(host)}: connect by IP address, or add the name to hosts ` +
+      "in [status]\n";
     return new Response(text, { status: 421, headers: { "x-content-type-options": "nosniff" } });
   }
 }

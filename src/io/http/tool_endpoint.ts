@@ -46,7 +46,9 @@ async function answerTool(
   // Tools that need a command of hb run where they were called: see `agent/tools.ts`.
   return typeof outcome === "number"
     ? new Response(`${outcome}\n${said.join("")}`)
-    : new Response(`the daemon does not answer as ${printable(name)}\n`, { status: 404 });
+    : new Response(`the daemon does not implement the command ${printable(name)}\n`, {
+      status: 404,
+    });
 }
 
 /** Null: accepted; else why not. */
@@ -60,5 +62,5 @@ async function ask(
   const answer = await handler(request, asker);
   if (answer.ok) return null;
   const { problem } = await answer.json() as { readonly problem?: string };
-  return problem ?? `the daemon answered ${answer.status}`;
+  return problem ?? `the daemon returned HTTP status ${answer.status}`;
 }

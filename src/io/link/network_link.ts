@@ -109,7 +109,7 @@ export class NetworkLink implements Medium {
     const { name } = this.config;
     const heard = senders.join(", ");
     this.events.onFlood(
-      `${name} is flooded with foreign datagrams; until that ends, nobody is heard but ${heard}`,
+      `Packet flood on ${name}: until it ends, hb accepts datagrams only from ${heard}`,
     );
     const look = () => {
       const before = this.counters.filteredPackets;
@@ -118,7 +118,9 @@ export class NetworkLink implements Medium {
         if (!this.#guard.isOver(this.counters.filteredPackets - before)) return look();
         this.#flood = undefined;
         this.#socket?.hearOnly(null);
-        this.events.onFlood(`The flood on ${name} has ended; every host is heard again`);
+        this.events.onFlood(
+          `Packet flood ended on ${name}: hb accepts datagrams from all hosts again`,
+        );
       }, FLOOD_LASTS);
     };
     look();

@@ -108,7 +108,9 @@ function setUp(fd: number, baud: number): string | null {
   const before = flags.getUint32(TERMIOS.cflag, true);
   flags.setUint32(TERMIOS.cflag, ((before | CLOCAL | CREAD) & ~CRTSCTS) >>> 0, true);
   const speed = SPEEDS[baud];
-  if (speed === undefined || c.cfsetspeed(settings, speed) !== 0) return `no line has ${baud} baud`;
+  if (speed === undefined || c.cfsetspeed(settings, speed) !== 0) {
+    return `unsupported baud rate ${baud}`;
+  }
   if (c.tcsetattr(fd, TCSANOW, settings) !== 0) return lastRefusal().text;
   return c.ioctl(fd, TIOCEXCL, null) === 0 ? null : lastRefusal().text;
 }

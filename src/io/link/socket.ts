@@ -90,7 +90,7 @@ export class LinkSocket {
     const options = ipv4 === null ? ipv6Group(group, ttl, at) : ipv4Group(ipv4, ttl, at);
     for (const [level, option, value] of options) {
       if (libc().setsockopt(this.fd, level, option, value, value.length) === 0) continue;
-      return `Cannot join ${group} on ${at.name}: ${lastRefusal().text}`;
+      return `Cannot join multicast group ${group} on ${at.name}: ${lastRefusal().text}`;
     }
     return null;
   }
@@ -222,7 +222,9 @@ function whyNotListening(error: unknown, port: number): string {
   if (error instanceof Deno.errors.PermissionDenied && port < 1024) {
     return "ports below 1024 need root or CAP_NET_BIND_SERVICE";
   }
-  if (error instanceof Deno.errors.AddrInUse) return "another program has it; see: ss -ulpn";
+  if (error instanceof Deno.errors.AddrInUse) {
+    return "the port is in use by another program; see: ss -ulpn";
+  }
   return error instanceof Error ? error.message : String(error);
 }
 

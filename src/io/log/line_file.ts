@@ -19,9 +19,12 @@ export function appendTo(path: string, what: string, warn: (text: string) => voi
       file.writeSync(bytes);
     },
     onProblem(why) {
-      if (why === null) warn(`The ${what} file ${path} is written again`);
+      if (why === null) warn(`Logging resumed: the ${what} file ${path} is writable again`);
       else {
-        warn(`Cannot write the ${what} file ${path}: ${why}; lines are lost there until it can be`);
+        warn(
+          `Cannot write the ${what} file ${path}: ${why}; dropping its messages until it is ` +
+            "writable",
+        );
       }
     },
   });

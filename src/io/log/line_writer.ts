@@ -41,7 +41,7 @@ export class LineWriter {
   constructor(private readonly target: LineTarget) {}
 
   write(line: string): void {
-    if (this.#waiting.length >= MAX_WAITING) return this.#tell("it does not take lines any more");
+    if (this.#waiting.length >= MAX_WAITING) return this.#tell("the write queue is full");
     this.#waiting.push(`${line}\n`);
     // After this turn of the event loop, so that its lines are written in one piece.
     this.#draining ??= Promise.resolve().then(() => this.#drain());

@@ -117,7 +117,7 @@ function toSyslog(facility: string, warn: (text: string) => void): Say {
   return (wall, level, text) => {
     const why = sendToSyslog(facility, wall, level, text);
     if (why !== null && !isLosing) {
-      warn(`Cannot write to syslog: /dev/log: ${why}; lines are lost there until it can be`);
+      warn(`Cannot write to syslog: /dev/log: ${why}; dropping its messages until it is writable`);
     }
     isLosing = why !== null;
   };

@@ -19,12 +19,12 @@ export async function getText(url: string, limit: Millis): Promise<Result<string
     const response = await fetch(url, { signal: AbortSignal.timeout(limit), redirect: "error" });
     if (!response.ok) {
       await response.body?.cancel();
-      return refuse(`it answered ${response.status}`);
+      return refuse(`the server returned HTTP status ${response.status}`);
     }
     let text = "";
     for await (const part of response.body?.pipeThrough(new TextDecoderStream()) ?? []) {
       text += part;
-      if (text.length > LARGEST) return refuse("its answer is longer than 64 MiB");
+      if (text.length > LARGEST) return refuse("the response is larger than 64 MiB");
     }
     return ok(text);
   } catch (error) {

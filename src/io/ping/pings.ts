@@ -90,10 +90,10 @@ export class Pings {
   /** Null: asked; else why not. */
   #send(config: PingConfig, text: string): string | null {
     const address = pingAddress(text);
-    if (address === null) return "it is no address here";
+    if (address === null) return "invalid IP address or unknown interface";
     const socket = this.#open(address.version);
     if (!(socket instanceof IcmpSocket)) {
-      return `no socket for ICMP: ${socket.text}; run as root, or with CAP_NET_RAW`;
+      return `cannot open an ICMP socket: ${socket.text}; run as root, or with CAP_NET_RAW`;
     }
     const sequence = this.#sequence++ % SEQUENCES;
     const refusal = socket.send({ sequence, token: this.#token }, address.to);

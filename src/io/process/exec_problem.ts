@@ -15,22 +15,22 @@ const FIRST_BYTES = 256;
  */
 export async function execProblem(file: string, path: string): Promise<ExecProblem | null> {
   const found = await Deno.stat(file).catch(() => null);
-  if (found === null || !found.isFile) return { why: `there is no ${file}; install it` };
+  if (found === null || !found.isFile) return { why: `${file} does not exist; install it` };
   if (((found.mode ?? 0o111) & 0o111) === 0) {
     return { why: `${file} is not executable; run: chmod 755 ${file}`, forbidden: true };
   }
   const mount = await mountWithoutExec(file);
   if (mount !== null) {
-    const why = `${file} cannot be executed: ${mount} is mounted noexec; mount it without that`;
+    const why = `${file} cannot be executed: ${mount} is mounted noexec; remount it with exec`;
     return { why, forbidden: true };
   }
   const first = await firstLineOf(file);
   if (!first.startsWith("#!")) return null;
   if (first.endsWith("\r")) {
-    return { why: `the lines of ${file} end as on Windows; run: sed -i 's/\\r$//' ${file}` };
+    return { why: `${file} has Windows line endings; run: sed -i 's/\\r$//' ${file}` };
   }
   const absent = await absentInterpreter(first.slice(2).trim().split(/\s+/), path);
-  return absent === null ? null : { why: `${file} needs ${absent}, which is not here; install it` };
+  return absent === null ? null : { why: `${file} needs ${absent}, which is missing; install it` };
 }
 
 async function firstLineOf(file: string): Promise<string> {

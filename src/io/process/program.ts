@@ -89,10 +89,9 @@ export async function runProgram(
 
 const TRIM_EVERY: Millis = 250;
 
-const FREE_SOME = "free some of what this host has run out of";
+const FREE_SOME = "check this host's memory, process and open-file limits";
 
-const LACKING =
-  `this host has no file descriptor left for what an agent reads and says; ${FREE_SOME}`;
+const LACKING = `no file descriptors are available for the agent's input and output; ${FREE_SOME}`;
 
 /** SIGKILL works at once, unless the kernel itself is stuck, e.g. in a dead file server. */
 const DEATH_WITHIN: Millis = 1000;
@@ -167,7 +166,7 @@ async function ending(
   const after = bootNow() - start;
   killGroup(child.pid);
   const died = await within(DEATH_WITHIN, child.ended);
-  const stuck = died === null ? "\nit was killed and is not dead: the kernel is stuck in it" : "";
+  const stuck = died === null ? "\nthe process survived SIGKILL: it is blocked in the kernel" : "";
   return { kind: "timedOut", after, output: said(false) + stuck };
 }
 
@@ -199,9 +198,8 @@ async function whyNotBegun(
 
 function whyNowhere(programs: Invocation["programs"]): string {
   const [first] = programs;
-  if (programs.length === 1) return `there is no ${first}; install it`;
+  if (programs.length === 1) return `${first} does not exist; install it`;
   const folders = programs.map((program) => program.slice(0, program.lastIndexOf("/")));
-  return `there is no ${first.slice(first.lastIndexOf("/") + 1)} in ${
-    folders.join(", ")
-  }; install it`;
+  return `${first.slice(first.lastIndexOf("/") + 1)} was not found in ${folders.join(", ")}; ` +
+    "install it";
 }

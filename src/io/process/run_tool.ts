@@ -35,6 +35,6 @@ export async function runTool(
     case "notSpawned":
       return { status: 127, output: outcome.why };
     case "timedOut":
-      return { status: 124, output: `no answer within ${timeout / 1000} s` };
+      return { status: 124, output: `timed out after ${timeout / 1000} s` };
   }
 }

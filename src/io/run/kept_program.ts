@@ -107,13 +107,13 @@ export class KeptProgram {
       if (why.isFinal) {
         return this.say(
           "info",
-          `${name} of [[run]] has ended, and is not wanted again: ${why.text}`,
+          `[[run]] program ${name} exited and will not be restarted: ${why.text}`,
         );
       }
       const pause = pauseAfter(this.#ends);
       this.say(
         "warning",
-        `${name} of [[run]] has ended: ${why.text}; starts again in ${pause / 1000} s`,
+        `[[run]] program ${name} exited: ${why.text}; restarting in ${pause / 1000} s`,
       );
       await within(pause, new Promise(() => {}), signal);
     }
@@ -183,7 +183,7 @@ async function explain(
   const text = `exit status ${status}`;
   if (status === NOT_WANTED) return { text, isFinal: true };
   if (status === NO_USER && (await runTool(["id", "--", user])).status !== 0) {
-    return { text: `there is no user ${user}`, isFinal: false };
+    return { text: `user ${user} does not exist`, isFinal: false };
   }
   const known = status === 126 || status === 127 ? await execProblem(program, path) : null;
   return { text: known?.why ?? text, isFinal: false };

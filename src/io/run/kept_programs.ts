@@ -28,7 +28,10 @@ export class KeptPrograms {
       const left = [...Deno.readDirSync(this.directory)].map(({ name }) => name);
       for (const name of left) this.#free.set(name, endLeftover(this.#noteOf(name)));
     } catch (error) {
-      this.say("warning", `Cannot note what [[run]] starts: ${(error as Error).message}`);
+      this.say(
+        "warning",
+        `Cannot record the process IDs of [[run]] programs: ${(error as Error).message}`,
+      );
     }
     this.configure(runs);
   }

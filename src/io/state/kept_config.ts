@@ -27,8 +27,8 @@ const KEPT = v.object({
 });
 
 export const NOT_RESUMED =
-  "Cannot go on by the configuration that was in force: this hb does not understand it, or this " +
-  "node is not in it; takes cluster.toml as it is";
+  "Cannot restore the saved configuration: this version of hb cannot parse it, or it does " +
+  "not list this node. Using cluster.toml instead";
 
 /** Texts of cluster.toml. */
 export type KeptTexts = Read<typeof KEPT>;
@@ -36,9 +36,9 @@ export type KeptTexts = Read<typeof KEPT>;
 export function readKeptTexts(text: string): Result<KeptTexts, string> {
   try {
     const read = v.safeParse(KEPT, JSON.parse(text));
-    return read.success ? ok(read.output) : refuse("it does not say what is in force");
+    return read.success ? ok(read.output) : refuse("it does not contain an active configuration");
   } catch {
-    return refuse("it is damaged");
+    return refuse("it is corrupt");
   }
 }
 
@@ -66,7 +66,7 @@ export class ConfigTexts {
   }
 
   #parse(text: string, self: NodeName): ClusterConfig | null {
-    const { config } = parseConfig(text, "what was in force");
+    const { config } = parseConfig(text, "saved configuration");
     if (config === null || !config.nodes.some(({ name }) => name === self)) return null;
     this.note(config, text);
     return config;

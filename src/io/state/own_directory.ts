@@ -14,7 +14,7 @@ export function readGeneration(text: string): Result<number, string> {
   }
   return Number(word) < MOST_GENERATION
     ? ok(Number(word))
-    : refuse(`${word.slice(0, 40)} is too large: a generation is below ${MOST_GENERATION}`);
+    : refuse(`${word.slice(0, 40)} is too large: a generation must be below ${MOST_GENERATION}`);
 }
 
 /** Whether `generation` is the number that the last life has kept free (`StateStore.keepFree`). */
@@ -49,7 +49,8 @@ export function lockDirectory(path: string): Result<() => void, string> {
   libc().close(fd);
   return refuse(
     refusal.name === "EAGAIN"
-      ? `Cannot start: another hb runs with state directory ${path}; stop it, or give this one a directory of its own with --state`
+      ? `Cannot start: another hb daemon is using state directory ${path}; stop that daemon, ` +
+        "or choose another directory with --state"
       : `Cannot lock state directory ${path}: ${refusal.text}`,
   );
 }

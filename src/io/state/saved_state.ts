@@ -64,7 +64,8 @@ export function readSavedState(text: string): Result<SavedState, string> {
   const { format, readableFrom = format } = header.output;
   if (readableFrom > FORMAT) {
     return refuse(
-      `a newer hb wrote it, in format ${format}, and this one reads format ${FORMAT} at most`,
+      `a newer version of hb wrote it in format ${format}; this version supports formats up ` +
+        `to ${FORMAT}`,
     );
   }
   const read = v.safeParse(SAVED_STATE, json);
@@ -72,7 +73,7 @@ export function readSavedState(text: string): Result<SavedState, string> {
 }
 
 const explain = ([issue]: readonly [v.BaseIssue<unknown>, ...unknown[]]): string =>
-  `${v.getDotPath(issue) ?? "the whole"}: ${issue.message}`;
+  `${v.getDotPath(issue) ?? "top level"}: ${issue.message}`;
 
 const HEADER = v.object({
   format: v.pipe(WHOLE, v.minValue(1)),

@@ -72,9 +72,11 @@ export class ShortLives {
     const { count, wait } = turnAfter(last, now);
     this.#write({ begun: now + wait as Instant, count, why: null });
     if (wait === 0) return null;
-    const why = last?.why ?? "it was killed, or ended without a word";
+    const why = last?.why ?? "the daemon was killed or exited without reporting a reason";
     const seconds = wait / 1000;
-    const text = `Waits ${seconds}s before it begins, having ended at once ${count} times: ${why}`;
+    const text =
+      `Crash loop: delaying startup by ${seconds}s after ${count} early exits. Last exit: ` +
+      `${why}`;
     notify("STATUS", text);
     return { wait, text };
   }

@@ -82,7 +82,7 @@ export async function openState(
   try {
     await Deno.mkdir(directory, { recursive: true, mode: 0o750 });
   } catch (error) {
-    return refuse(`Cannot make state directory ${directory}: ${(error as Error).message}`);
+    return refuse(`Cannot create state directory ${directory}: ${(error as Error).message}`);
   }
   const unlock = lockDirectory(directory);
   if (!unlock.ok) return unlock;
@@ -95,7 +95,7 @@ export async function openState(
   const { problem } = await (isRestart ? within(RESTART_WRITE_LIMIT, written) : written) ??
     { problem: `Slow state directory: ${directory}/${GENERATION} is still being written` };
   if (problem !== null) {
-    problems.push(`${problem}; goes on with generation ${generation}, taken from the clock`);
+    problems.push(`${problem}; continuing with generation ${generation}, derived from the clock`);
   }
   return ok({ store, generation, saved, config, problems });
 }
@@ -292,11 +292,13 @@ async function read<Value>(
   const aside = newer === null ? `${path}.bad` : besides(path, newer);
   const isMoved = await Deno.rename(path, aside).then(() => true, () => false);
   const where = !isMoved
-    ? "left where it is"
+    ? "left in place"
     : newer === null
-    ? `set aside as ${aside}`
-    : `kept for that hb as ${aside}`;
-  problems.push(`Cannot use ${path}: ${value.problem}; it is ${where}, goes on without it`);
+    ? `renamed to ${aside}`
+    : `saved for the newer version as ${aside}`;
+  problems.push(
+    `Cannot use ${path}: ${value.problem}. The file was ${where}; continuing without it`,
+  );
   return null;
 }
 
@@ -311,7 +313,7 @@ async function readCopy<Value>(
   const text = await readText(`${copies}/${name}`, LARGEST);
   const value = text.ok ? parse(text.value) : text;
   if (!value.ok) return null;
-  problems.push(`${name} of the state directory is lost: goes on by its copy ${copies}/${name}`);
+  problems.push(`State file lost: recovering ${name} from the copy ${copies}/${name}`);
   return value.value;
 }
 
@@ -320,12 +322,15 @@ const besides = (path: string, format: number): string => `${path}.format${forma
 /** By a second name (link): it takes no room on the disk, and stays when the first is replaced. */
 async function keepNewer(path: string, format: number): Promise<string> {
   const aside = besides(path, format);
-  const said = `A newer hb wrote ${path}, in format ${format}: what this one understands is used`;
+  const said =
+    `Newer state format: ${path} has format ${format}. This version of hb uses only the fields ` +
+    "that it supports";
   try {
     await Deno.remove(aside).catch(() => {});
     await Deno.link(path, aside);
-    return `${said}, and the whole is kept for that hb as ${aside}`;
+    return `${said}. The original is saved for the newer version as ${aside}`;
   } catch (error) {
-    return `${said}, and the rest is lost, for it cannot be kept: ${(error as Error).message}`;
+    return `${said}. The other fields will be lost because the original cannot be saved: ` +
+      `${(error as Error).message}`;
   }
 }

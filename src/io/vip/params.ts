@@ -45,7 +45,7 @@ export function readVipParams(
 ): Result<readonly VipParams[], string> {
   const { address = "", interface: at = null, conflict = "warn", label = null, source } = params;
   if (conflict !== "warn" && conflict !== "refuse") {
-    return refuse(`Cannot use params.conflict: got "${conflict}"; write "warn" or "refuse"`);
+    return refuse(`Cannot use params.conflict: got "${conflict}"; expected "warn" or "refuse"`);
   }
   const vips: VipParams[] = [];
   for (const text of address.trim().split(/\s+/)) {
@@ -53,7 +53,8 @@ export function readVipParams(
     if (one === null) {
       const said = text === "" ? "it is missing" : `got "${text}"`;
       return refuse(
-        `Cannot use params.address: ${said}; give one like 10.0.0.5, 10.0.0.5/24 or fd00::5/64`,
+        `Cannot use params.address: ${said}; expected an address such as 10.0.0.5, ` +
+          "10.0.0.5/24 or fd00::5/64",
       );
     }
     const isSource = source === "true" && one.version === 4 && !vips.some((vip) => vip.isSource);
@@ -115,7 +116,7 @@ export function whyNoPlace(params: VipParams): string {
   if (params.interface !== null) {
     return `interface ${params.interface} does not exist`;
   }
-  return `no interface has a network with ${nameOf(params)} in it; name one with params.interface`;
+  return `no interface is on a subnet that contains ${nameOf(params)}; set params.interface`;
 }
 
 /** The prefix of the narrowest network on the interface. The address itself does not count. */

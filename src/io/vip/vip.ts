@@ -91,9 +91,10 @@ function together(outcomes: readonly Outcome[]): Outcome {
   const gone = exits.filter(({ status }) => status === OCF_NOT_RUNNING);
   const [first] = gone;
   if (first !== undefined) {
-    return gone.length === exits.length
-      ? first
-      : exited(OCF_ERR_GENERIC, `${first.output}; other addresses of the resource are there`);
+    return gone.length === exits.length ? first : exited(
+      OCF_ERR_GENERIC,
+      `${first.output}; other addresses of the resource are still assigned`,
+    );
   }
   const said = exits.map(({ output }) => output).filter((output) => output !== "");
   return { ...exited(OCF_SUCCESS, said.join("; ")), notes: exits.flatMap(({ notes }) => notes) };
@@ -156,11 +157,13 @@ function nowhere(action: AgentAction, vip: VipParams): Exited {
 function monitor(scene: Scene): Exited {
   const { address, vip, announcer } = scene;
   const { name, place, held } = address;
-  if (held.length === 0) return exited(OCF_NOT_RUNNING, `${name} is not on ${place.name}`);
+  if (held.length === 0) return exited(OCF_NOT_RUNNING, `${name} is not assigned to ${place.name}`);
   if (held.every(({ refused }) => refused)) {
-    return exited(OCF_ERR_GENERIC, `${name} on ${place.name} is a duplicate, says the kernel`);
+    return exited(OCF_ERR_GENERIC, `${name} on ${place.name} failed duplicate address detection`);
   }
-  if (!place.up) return exited(OCF_ERR_GENERIC, `${place.name}, which has ${name}, is down`);
+  if (!place.up) {
+    return exited(OCF_ERR_GENERIC, `interface ${place.name} with virtual IP ${name} is down`);
+  }
   announcer.found(address);
   // Whoever changes the default route, such as NetworkManager, knows nothing of this.
   beSource(vip, address);
@@ -172,7 +175,7 @@ async function start(scene: Scene): Promise<Outcome> {
   const { address: { name, place, held, adding }, vip: { conflict }, signal } = scene;
   const cannot = `Cannot start ${name}`;
   if (!place.up) {
-    const advice = `switch it on with: ip link set ${place.name} up`;
+    const advice = `bring it up with: ip link set ${place.name} up`;
     return exited(OCF_ERR_GENERIC, `${cannot}: interface ${place.name} is down; ${advice}`);
   }
   if (held.length > 0) return announceAndAsk(scene);
@@ -222,10 +225,9 @@ async function askOthersFreshly({ address, signal }: Scene): Promise<OtherHolder
 type OtherHolder = Result<string | null, Refusal>;
 
 const inUse = (mac: string): string =>
-  `it is in use by ${mac}; once that host has given it up: hb cleanup`;
+  `the address is in use by ${mac}; remove it from that host, then run: hb cleanup`;
 
-const whyNotAsked = ({ text }: Refusal): string =>
-  `nobody could be asked whether another host has it: ${text}`;
+const whyNotAsked = ({ text }: Refusal): string => `cannot check for a duplicate address: ${text}`;
 
 async function stop(scene: Scene): Promise<Outcome> {
   const { address, announcer } = scene;
@@ -244,9 +246,12 @@ async function stop(scene: Scene): Promise<Outcome> {
 /** An address that cannot be announced still works, so this is told, and is no failure. */
 function announceHeld({ address, vip, announcer }: Scene): Exited {
   const refusal = announcer.announce(address, true);
-  const effect = "hosts that knew another holder find this one when their entries expire";
+  const effect = "neighbors may use the old MAC address until their cache entries expire";
   const what = `${address.name} on ${address.place.name}`;
-  const unsaid = refusal === null ? [] : [`Cannot announce ${what}: ${refusal.text}; ${effect}`];
+  const unsaid = refusal === null ? [] : [
+    `Cannot send gratuitous ARP or neighbor advertisement for ${what}: ${refusal.text}; ` +
+    `${effect}`,
+  ];
   return exited(OCF_SUCCESS, [...unsaid, ...beSource(vip, address)].join("; "));
 }
 
@@ -258,8 +263,8 @@ function beSource(
   if (!isSource || typeof address !== "number") return [];
   const done = preferSource(place.index, address);
   if (done.ok && done.value) return [];
-  const why = done.ok ? `no default route leads by ${place.name}` : done.problem.text;
-  return [`Cannot send from ${name}: ${why}`];
+  const why = done.ok ? `no default route uses ${place.name}` : done.problem.text;
+  return [`Cannot set ${name} as the source address: ${why}`];
 }
 
 /** The command `ip` may be allowed to do what netlink refuses to this process. Null: success. */
@@ -279,7 +284,7 @@ async function orByCommand(
   const why = outcome.kind === "exited"
     ? outcome.output.trim().replaceAll("\n", "; ") || "ip failed"
     : outcome.kind === "timedOut"
-    ? "ip did not end in time"
+    ? "ip timed out"
     : outcome.why;
   return `${refusal.text}; ip addr ${verb}: ${why}`;
 }
@@ -294,7 +299,7 @@ const refusedBy = (refusal: Refusal, why: string): Outcome =>
     : exited(statusOf(refusal), why);
 
 const unknown = (action: AgentAction): Exited =>
-  exited(OCF_ERR_UNIMPLEMENTED, `hb:vip knows no ${action}`);
+  exited(OCF_ERR_UNIMPLEMENTED, `hb:vip does not support the ${action} action`);
 
 const statusOf = ({ name }: Refusal): number =>
   name === "EPERM" || name === "EACCES" ? OCF_ERR_PERM : OCF_ERR_GENERIC;
