@@ -179,7 +179,7 @@ function tell(
       case "action":
         if (reasons.isTold(index)) return;
         return say(
-          `The DC scheduled a ${event.action} of ${event.resource} on ${event.node}, because ` +
+          `The DC scheduled the ${event.action} of ${event.resource} on ${event.node}, because ` +
             event.because,
         );
       case "failures":

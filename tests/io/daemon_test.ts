@@ -59,7 +59,7 @@ inRoom(
     child.kill("SIGHUP");
     await room.until("the new deadtime is in force", ({ deadtime }) => deadtime === 1500);
     child.kill("SIGTERM");
-    await said((text) => text.includes("leaves the cluster"));
+    await said((text) => text.includes("left the cluster: handover complete"));
     assertEquals((await child.status).code, 0);
   },
 );

@@ -47,7 +47,7 @@ Deno.test("operations by the node itself; of monitors only those that fail", () 
       status: "0",
       exec_time: "12",
     },
-    text: "[shop] n2: start of web: ok after 12ms",
+    text: "[shop] n2: Result of start of web: ok after 12ms",
   });
   assertEquals(alertOf(operation("monitor", true), snapshot), null);
   assertEquals(alertOf(operation("monitor", false), snapshot)?.facts["desc"], "not running");

@@ -75,7 +75,10 @@ Deno.test("a clone on several nodes is no conflict; one promoted on two is", () 
   const promoted = (node: typeof n1) => on(node, "started", { promoted: true });
   const db = resource("db", "ocf:heartbeat:pgsql", [promoted(n1), promoted(n2)]);
   const split = documentOf({ units: [{ ...DBS, resources: [db] }] });
-  assertMatch(nagios(split).line, /CRIT: dbs is promoted on n1 and n2 at the same time/);
+  assertMatch(
+    nagios(split).line,
+    /CRIT: Split brain detected: dbs is promoted on n1 and n2 at the same time/,
+  );
 });
 
 Deno.test("what an operator has stopped or works on is told, and no alarm", () => {
