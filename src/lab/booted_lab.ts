@@ -1,5 +1,6 @@
 /** Hosts that boot, and a client on their network. */
 import { BootedHost, SHARED_MOUNT } from "./booted_host.ts";
+import { type Ended, run } from "./command.ts";
 import { Holding } from "./holding.ts";
 import type { Namespace } from "./namespace.ts";
 import type { HbCommand } from "./part.ts";
@@ -43,6 +44,11 @@ export class BootedLab {
     const probe = new Probe(this.client, this.hb, address);
     this.#parts.push(probe);
     return probe;
+  }
+
+  /** Runs a shell command in the client's network namespace. */
+  runOnClient(command: string): Promise<Ended> {
+    return run(this.client.enter(["sh", "-c", command]));
   }
 
   /** A fence device until the lab is closed. Its command needs `hb install` on the calling host. */

@@ -27,18 +27,25 @@ export function onHosts(
   cluster: Partial<LabCluster>,
   play: (hosts: Hosts) => Promise<void>,
 ): void {
+  onBareHosts(name, async (lab) => {
+    const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
+    const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
+    await setUp([n1, n2], cluster);
+    await until("n1 serves", EVENTUALLY, () => probe.last?.from === "n1", () => n1.lastWords());
+    await bothSee({ n1, n2 }, "n1");
+    await play({ n1, n2, probe, holding });
+  });
+}
+
+/** Registers a test on two booted hosts that do not have hb yet. */
+export function onBareHosts(name: string, play: (lab: BootedLab) => Promise<void>): void {
   Deno.test({
     name: problem === null ? name : `${name} (because ${problem})`,
     ignore: problem !== null,
     fn: async () => {
       const lab = await BootedLab.open(HB, 2);
-      const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
       try {
-        const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
-        await setUp([n1, n2], cluster);
-        await until("n1 serves", EVENTUALLY, () => probe.last?.from === "n1", () => n1.lastWords());
-        await bothSee({ n1, n2 }, "n1");
-        await play({ n1, n2, probe, holding });
+        await play(lab);
       } catch (cause) {
         for (const host of lab.hosts) console.error(await host.lastWords());
         throw cause;
@@ -86,10 +93,13 @@ export async function setUp(
     groups: [{ name: UNIT, address: ADDRESS, agent: "systemd:nginx", prefer: ["n1"] }],
     ...cluster,
   });
-  for (const host of hosts) {
-    await host.write("/etc/nginx/sites-available/default", pageOf(host.name));
-  }
+  for (const host of hosts) await serveHostName(host);
   await installCluster(hosts, executable, file);
+}
+
+/** Configures nginx to answer every request with the host's name. */
+export async function serveHostName(host: BootedHost): Promise<void> {
+  await host.write("/etc/nginx/sites-available/default", pageOf(host.name));
 }
 
 const pageOf = (name: string): string =>
