@@ -1,16 +1,17 @@
 /**
- * A Pacemaker CIB, read as Pacemaker's scheduler would: the configuration, and of its status section
- * what runs where.
+ * Reads the configuration and status sections of a Pacemaker CIB as Pacemaker's scheduler does.
  *
- *     XML ─► elements ─► options, nodes, resources, constraints ─┐
- *                        histories ─► one fact a resource and node ─┴─► SchedulerInput
+ *     XML ─► elements ─┬─► options, nodes, resources, constraints ─────┬─► SchedulerInput
+ *                      └─► histories ─► one fact per resource and node ┘
  *
- * Invariants: nothing is decided here of what is to be done; the same text and time give the same
- * input; what cannot be read, or would be misread, is refused with all problems; what Pacemaker
- * passes over is passed over with a warning. Names, defaults and leniencies are Pacemaker 2.1's, for
- * all schemas since 1.0: what has been renamed since is renamed before anything looks at it.
+ * Invariants
+ * - The module makes no scheduling decisions. The same text and time give the same result.
+ * - A CIB that hb cannot read correctly is rejected with a list of all problems.
+ * - Elements that Pacemaker ignores are ignored with a warning.
+ * - Names, defaults and tolerated errors match Pacemaker 2.1. Legacy names from schemas since 1.0
+ *   are translated first.
  *
- * Elements with their places, and the readers of single ones, are for `convert`.
+ * `convert` uses the exported parsers for individual elements.
  */
 export { matchesOf } from "./constraint/location.ts";
 export { readAction, roleFilter } from "./constraint/resource_set.ts";

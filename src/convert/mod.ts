@@ -1,19 +1,17 @@
 /**
- * Configurations of Heartbeat, Pacemaker and keepalived → cluster.toml and a keys file.
+ * Converts Heartbeat, Pacemaker and keepalived configurations to cluster.toml and a keys file.
  *
- *     files ─ a reader each ─► Statement[] ─ rules ─► Draft (tables, each key with its statements)
- *                                   │                   └─► cluster.toml, with the old line beside each key
- *                                   └─► Account: carried · changed · needless · left · refused
+ *     files ─ parser ─► Statement[] ─ rules ─► Draft ─► cluster.toml, annotated with source lines
+ *                           └─► Account: carried · changed · needless · left · refused
  *
  * Invariants
- * - Nothing is lost silently: each statement that was read ends with one fate or more, and one
- *   without any is told as left.
- * - Nothing is guessed: a value that the old files do not say has a comment that says so, and one
- *   that hb needs otherwise is `changed`, which stands beside its key.
- * - What is written passes `parseConfig`, unless the old files themselves cannot be made good.
+ * - Every source statement has at least one outcome. A statement that no rule handles is reported
+ *   as `left`.
+ * - A comment marks each value that is missing from the source or that the converter changed.
+ * - The output passes `parseConfig`, unless the source has errors that cannot be corrected.
  *
- * Why tables of drafts and not a `ClusterConfig`: people go on with the file, so it holds only
- * what they had said, in their order, and says where each key came from.
+ * The output is built from a draft instead of a `ClusterConfig`, because administrators will edit
+ * it. The draft keeps only their own settings, in their order, with the origin of each key.
  */
 export { type Conversion, convert, convertible } from "./convert.ts";
 export type { Remark } from "./statement.ts";

@@ -1,10 +1,10 @@
 /**
- * XML → elements with their places: of CIBs, and of what resource agents say of themselves.
+ * Parses CIBs and resource agent meta-data into elements with source positions.
  *
- *     text ─ saxes ─► Element (name, attributes, children, place) ─ childOf, childrenOf ─► its reader
+ *     text ─ saxes ─► Element (name, attributes, children, place) ─► childOf, childrenOf
  *
- * Invariants: no file is read and no entity of a document is expanded, whatever it declares; elements
- * have a bound within each other; what is refused has line and column.
+ * The parser reads no files, expands no entities that a document declares, and limits the nesting
+ * depth. Errors have a line and a column.
  */
 import { SaxesParser } from "saxes";
 import { ok, refuse, type Result } from "../model/mod.ts";

@@ -1,5 +1,5 @@
 /**
- * The table of promises that README.md and src/README.md show is what `promisesOf` says. `--rewrite`
+ * The table of promises that README.md shows is what `promisesOf` says. `--rewrite`
  * writes it into both: `deno test -A tests/config/promises_table_test.ts -- --rewrite`.
  */
 import { assertEquals } from "@std/assert";
@@ -42,7 +42,7 @@ const plain = (lines: readonly string[]): readonly string[] =>
     line.replaceAll(/ +\|/g, " |").replaceAll(/\| +/g, "| ")
   );
 
-for (const name of ["README.md", "src/README.md"]) {
+for (const name of ["README.md"]) {
   const file = new URL(`../../${name}`, import.meta.url);
   const shown = () => /^\| what goes wrong[^\n]*\n(\|[^\n]*\n)+/m.exec(Deno.readTextFileSync(file));
   if (Deno.args.includes("--rewrite")) {
