@@ -109,9 +109,9 @@ for (const name of ["fencing.toml", "witness.toml", "arbiter.toml"]) {
   });
 }
 
-Deno.test("the README has each example in its table", () => {
-  const readme = Deno.readTextFileSync(new URL("../README.md", folder));
-  const listed = [...readme.matchAll(/^\| `([\w-]+\.toml)`/gm)].map(([, name]) => name);
+Deno.test("docs/resources.md lists every example", () => {
+  const page = Deno.readTextFileSync(new URL("../docs/resources.md", folder));
+  const listed = [...page.matchAll(/^\| `([\w-]+\.toml)`/gm)].map(([, name]) => name);
   assertEquals(listed.toSorted(), examples.toSorted());
 });
 

@@ -1,6 +1,6 @@
 /**
- * The table of promises that README.md shows is what `promisesOf` says. `--rewrite`
- * writes it into both: `deno test -A tests/config/promises_table_test.ts -- --rewrite`.
+ * The guarantee table in docs/split-brain.md must match `promisesOf`. To regenerate it, run
+ * `deno test -A tests/config/promises_table_test.ts -- --rewrite`, then `deno fmt`.
  */
 import { assertEquals } from "@std/assert";
 import { type Fault, FAULT_WORDS, FAULTS, holdersIn, promisesOf } from "../../src/config/mod.ts";
@@ -30,7 +30,7 @@ function cell(config: ClusterConfig, fault: Fault): string {
 const row = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
 
 const table = [
-  row(["what goes wrong", ...Object.keys(COLUMNS)]),
+  row(["Fault", ...Object.keys(COLUMNS)]),
   ...FAULTS.map((fault) =>
     row([FAULT_WORDS[fault], ...Object.values(COLUMNS).map((config) => cell(config, fault))])
   ),
@@ -42,17 +42,15 @@ const plain = (lines: readonly string[]): readonly string[] =>
     line.replaceAll(/ +\|/g, " |").replaceAll(/\| +/g, "| ")
   );
 
-for (const name of ["README.md"]) {
-  const file = new URL(`../../${name}`, import.meta.url);
-  const shown = () => /^\| what goes wrong[^\n]*\n(\|[^\n]*\n)+/m.exec(Deno.readTextFileSync(file));
-  if (Deno.args.includes("--rewrite")) {
-    const [head = "", ...rows] = table;
-    const columns = Object.keys(COLUMNS).map(() => "---");
-    const written = `${[head, row(["---", ...columns]), ...rows].join("\n")}\n`;
-    const text = Deno.readTextFileSync(file);
-    Deno.writeTextFileSync(file, text.replace(shown()?.[0] ?? "\0", written));
-  }
-  Deno.test(`the promises in ${name} are those of the code`, () => {
-    assertEquals(plain((shown()?.[0] ?? "").trimEnd().split("\n")), plain(table));
-  });
+const file = new URL("../../docs/split-brain.md", import.meta.url);
+const shown = () => /^\| Fault[^\n]*\n(\|[^\n]*\n)+/m.exec(Deno.readTextFileSync(file));
+if (Deno.args.includes("--rewrite")) {
+  const [head = "", ...rows] = table;
+  const columns = Object.keys(COLUMNS).map(() => "---");
+  const written = `${[head, row(["---", ...columns]), ...rows].join("\n")}\n`;
+  const text = Deno.readTextFileSync(file);
+  Deno.writeTextFileSync(file, text.replace(shown()?.[0] ?? "\0", written));
 }
+Deno.test("the guarantee table matches the code", () => {
+  assertEquals(plain((shown()?.[0] ?? "").trimEnd().split("\n")), plain(table));
+});
