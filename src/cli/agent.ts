@@ -27,20 +27,27 @@ const OCF_ERR_UNIMPLEMENTED = 3;
 export const agent: Command = {
   name: "agent",
   operands: "WHAT [AGENT…]",
-  summary: "Try a resource agent on this host",
-  details: "list: the agents that this host has, but for systemd's units, which are all agents.\n" +
-    "meta: what hb:vip or an OCF agent says of itself: parameters, actions, timeouts.\n" +
-    "validate AGENT [NAME=VALUE…]: whether an OCF agent accepts these parameters on this host.\n" +
-    "test AGENT [NAME=VALUE…]: AGENT is as in cluster.toml, e.g. lsb:nginx, and NAME=VALUE are its\n" +
-    "parameters. Validates them where the agent can, and asks whether it runs here.\n" +
-    "With --cycle it is really started and stopped, each twice, and its status asked in between:\n" +
-    "the test that ClusterLabs asks every init script to pass. Refused where it runs already.",
+  summary: "List, describe or test the resource agents on this host",
+  details: "WHAT is one of:\n" +
+    "  list                          List the installed agents (systemd units also work).\n" +
+    "  meta AGENT                    Show the metadata of hb:vip or an OCF agent.\n" +
+    "  validate AGENT [NAME=VALUE…]  Check that an OCF agent accepts the parameters on this host.\n" +
+    "  test AGENT [NAME=VALUE…]      Validate the parameters, if supported, and run a probe.\n\n" +
+    "Write AGENT as in cluster.toml, for example lsb:nginx. OCF metadata lists the agent's\n" +
+    "parameters, actions and timeouts.\n\n" +
+    "test --cycle really starts the resource twice and stops it twice, and checks its status\n" +
+    "after each step. This is the ClusterLabs compliance test for init scripts. hb refuses to\n" +
+    "run the cycle if the resource is already running.",
+  examples: [
+    { args: "meta ocf:heartbeat:Filesystem", purpose: "Show the parameters of an agent" },
+    { args: "test systemd:nginx --cycle", purpose: "Check that nginx starts and stops correctly" },
+  ],
   options: [
-    { name: "cycle", help: "Start and stop it as well" },
+    { name: "cycle", help: "With test: also start and stop the resource" },
     {
       name: "timeout",
       value: "TIME",
-      help: `The most that each step may take (${DEFAULT_TIMEOUT})`,
+      help: `Timeout for each step (default: ${DEFAULT_TIMEOUT})`,
     },
   ],
   run: async (given, world) => {
@@ -52,7 +59,7 @@ export const agent: Command = {
       ? await validate(trial.value, world)
       : await tryOut(trial.value, given.flags.has("cycle"), world);
     if (rows.length === 0) {
-      world.complain("Cannot validate its parameters: only OCF agents can be asked");
+      world.complain("Cannot validate the parameters: only OCF agents support validation");
       return ExitCode.couldNot;
     }
     const table = rows.map(({ step, status, meaning, took, wrong }) => [
@@ -64,7 +71,7 @@ export const agent: Command = {
     world.print(inColumns([["STEP", "STATUS", "TIME", "MEANING"], ...table]));
     const wrong = rows.filter((row) => row.wrong !== null).length;
     if (wrong === 0) return ExitCode.done;
-    world.complain(`${wrong} of ${rows.length} steps went wrong`);
+    world.complain(`${wrong} of ${rows.length} steps failed`);
     return ExitCode.couldNot;
   },
 };
@@ -87,14 +94,14 @@ interface Row {
 function readTrial(given: Given, world: World): Result<Trial, string> {
   const [verb, name = "", ...params] = given.operands;
   if (verb !== "test" && verb !== "meta" && verb !== "validate") {
-    return refuse(`there is no hb agent ${verb}, only hb agent test, validate, meta and list`);
+    return refuse(`unknown subcommand ${verb}; expected test, validate, meta or list`);
   }
   const ref = parseAgentRef(name);
-  if (!ref.ok) return refuse(`${JSON.stringify(name)} is no agent: ${ref.problem}`);
+  if (!ref.ok) return refuse(`${JSON.stringify(name)} is not a valid agent: ${ref.problem}`);
   const odd = params.find((param) => !/^[^=]+=/.test(param));
   if (odd !== undefined) return refuse(`${JSON.stringify(odd)} is not of the form NAME=VALUE`);
   const timeout = parseTime(given.values.get("timeout") ?? DEFAULT_TIMEOUT);
-  if (timeout === null) return refuse("--timeout needs a time with its unit, e.g. 20s");
+  if (timeout === null) return refuse("--timeout requires a duration with a unit, e.g. 20s");
   const resource: ResourceConfig = {
     id: resourceId("test"),
     agent: ref.value,
@@ -137,7 +144,7 @@ async function list(world: World): Promise<ExitCode> {
 
 async function showMetadata({ resource, host, timeout }: Trial, world: World): Promise<ExitCode> {
   if (resource.agent.class === "hb") {
-    world.print(["hb:vip: an IP address, or several, that moves from host to host", ""]);
+    world.print(["hb:vip: manages one or more virtual IP addresses", ""]);
     for (const [name, { help }] of Object.entries(VIP_PARAMS)) {
       world.print([`  ${name}`, ...inLines(help.split(" "), "      ")]);
     }
@@ -151,9 +158,9 @@ async function showMetadata({ resource, host, timeout }: Trial, world: World): P
     return ExitCode.done;
   }
   const why = outcome === null
-    ? "only hb:vip and OCF agents can be asked"
-    : meaningOf(resource.agent, "start", outcome).reason || "it does not answer";
-  world.complain(`Cannot show what ${formatAgentRef(resource.agent)} says of itself: ${why}`);
+    ? "only hb:vip and OCF agents provide metadata"
+    : meaningOf(resource.agent, "start", outcome).reason || "the agent returned no metadata";
+  world.complain(`Cannot show the metadata of ${formatAgentRef(resource.agent)}: ${why}`);
   return ExitCode.couldNot;
 }
 
@@ -176,9 +183,11 @@ async function tryOut(trial: Trial, cycle: boolean, world: World): Promise<reado
   const validated = await validate(trial, world);
   const { row, verdict, hard } = await take(["probe", "probe", "stopped"], trial, world);
   const rows = (wrong: string | null): readonly Row[] => [...validated, { ...row, wrong }];
-  if (hard) return rows("it cannot run on this host");
+  if (hard) return rows("the resource cannot run on this host");
   if (!cycle) return rows(verdict === "running" ? null : row.wrong);
-  if (verdict === "running") return rows("the cycle would stop it, so nothing was tried");
+  if (verdict === "running") {
+    return rows("cycle skipped because it would stop the running resource");
+  }
   if (row.wrong !== null) return rows(row.wrong);
   const steps: Row[] = [];
   for (const step of CYCLE) steps.push((await take(step, trial, world)).row);
@@ -195,7 +204,7 @@ async function validate(
   const { status, text, reason, verdict } = meaningOf(resource.agent, "start", outcome);
   // OCF resource agent API 1.1: validate-all is optional, and 3 says that an agent lacks an action.
   const isLacking = status === OCF_ERR_UNIMPLEMENTED;
-  const wrong = verdict === "done" || isLacking ? null : "its parameters must be valid";
+  const wrong = verdict === "done" || isLacking ? null : "parameter validation failed";
   const meaning = reason === "" ? text : `${text} (${reason})`;
   return [{ step: "validate", status, meaning, took: world.now() - start, wrong }];
 }
@@ -216,4 +225,4 @@ async function take([step, action, expected]: Step, trial: Trial, world: World) 
   return { row, verdict, hard: severity === "hard" || severity === "fatal" };
 }
 
-const WORDS = { running: "ok, it runs", stopped: "not running", done: "ok" } as const;
+const WORDS = { running: "ok (running)", stopped: "not running", done: "ok" } as const;

@@ -13,25 +13,30 @@ import type { World } from "./world.ts";
 const WOULD_CHANGE = 2;
 
 const OPTIONS: readonly Option[] = [
-  { name: "dry-run", help: "Only say what would change, and what would be done" },
+  { name: "dry-run", help: "Show the changes and resulting actions without applying them" },
   {
     name: "check",
-    help: `As --dry-run; the exit status is ${WOULD_CHANGE} if something would change`,
+    help: `Like --dry-run, but exit with status ${WOULD_CHANGE} if anything would change`,
   },
   ...WAITING.filter(({ name }) => name !== "no-wait"),
 ];
 
 const HOW =
-  "Each node that is there looks first whether it can go by the file; if one cannot, nothing\n" +
-  "changes anywhere. Else each puts it into the place of its cluster.toml, keeps the old one as\n" +
-  "cluster.toml.old, and reads it. Resources that are the same in both are not touched. A node that\n" +
-  "is not there takes the file when it is back. Only root may do this, for files name commands.";
+  "Every online node validates the file first. If any node rejects it, nothing changes.\n" +
+  "Otherwise, each node saves its cluster.toml as cluster.toml.old, installs the new file\n" +
+  "and loads it. Unchanged resources are not affected. An offline node receives the file\n" +
+  "when it rejoins. This command requires root because the file specifies commands to run.";
 
 export const apply: Command = {
   name: "apply",
   operands: "FILE",
-  summary: "Give a cluster.toml to all nodes: all take it, or none",
-  details: `${HOW}\nThe same file once more changes nothing, and says so.`,
+  summary: "Apply a cluster.toml to all nodes, or to none if one rejects it",
+  details: `${HOW}\n\n` +
+    "If the file is already active, hb reports that and changes nothing.",
+  examples: [
+    { args: "new.toml --dry-run", purpose: "Preview the changes" },
+    { args: "new.toml", purpose: "Apply the file to all nodes" },
+  ],
   options: OPTIONS,
   run: async (given, world) => {
     const file = given.operands[0] ?? "";
@@ -49,15 +54,20 @@ export const apply: Command = {
 export const set: Command = {
   name: "set",
   operands: "PATH [VALUE]",
-  summary: "Change one value of cluster.toml on all nodes",
-  details: "PATH is TABLE.KEY, as in defaults.stickiness, or TABLE.NAME.KEY, as in\n" +
-    "resource.nginx.monitor or resource.vip.params.address. Comments and order of the file stay.\n" +
-    `Then it goes on as hb apply does:\n${HOW}`,
-  options: [{ name: "unset", help: "Take the key out, so that its default counts" }, ...OPTIONS],
+  summary: "Change one value in cluster.toml on all nodes",
+  details: "PATH is TABLE.KEY, such as defaults.stickiness, or TABLE.NAME.KEY, such as\n" +
+    "resource.nginx.monitor or resource.vip.params.address. hb preserves the file's comments\n" +
+    "and order, and distributes the edited file in the same way as hb apply.\n\n" +
+    HOW,
+  examples: [
+    { args: "resource.nginx.monitor 5s", purpose: "Monitor nginx every 5 seconds" },
+    { args: "defaults.stickiness --unset", purpose: "Restore the default stickiness" },
+  ],
+  options: [{ name: "unset", help: "Remove the key so that its default applies" }, ...OPTIONS],
   run: async (given, world) => {
     const [path = "", typed] = given.operands;
     if ((typed === undefined) !== given.flags.has("unset")) {
-      world.complain(`Cannot set ${path}: give a value, or --unset`);
+      world.complain(`Cannot set ${path}: specify either a value or --unset`);
       return ExitCode.usage;
     }
     const before = await askConfig(given, world);
@@ -88,14 +98,14 @@ async function give(
   const news = problems.filter(({ message }) => !known.includes(message));
   news.forEach((problem) => world.complain(formatProblem(problem)));
   if (config === null) {
-    world.complain(`Cannot apply ${file}: put right what is said above; nothing was changed`);
+    world.complain(`Cannot apply ${file}: fix the errors above; nothing was changed`);
     return ExitCode.badConfig;
   }
   const status = await askStatus(given, world);
   if (!status.ok) return fail(status.problem, world);
   const { nodes } = status.value.snapshot;
   if (before === text && nodes.every(({ sameConfig }) => sameConfig !== false)) {
-    world.print("Nothing changes: this file is in force on all nodes that are there");
+    world.print("No changes: this configuration is already active on all online nodes");
     return ExitCode.done;
   }
   const compared = await checkAgainst(config, RUNNING, given, world);
@@ -150,23 +160,28 @@ function judge(
   const here = nodes.map(({ name }) => name).filter(isHere);
   const saying = (...words: readonly string[]) =>
     given?.verdicts.filter(({ node, word }) => isHere(node) && words.includes(word)) ?? [];
-  const refusals = saying("cannot").map(({ node, why }) => `${node} cannot take it: ${why}`);
+  const refusals = saying("cannot").map(({ node, why }) =>
+    `${node} rejected the configuration: ${why}`
+  );
   const said = saying("cannot", wanted, "has").map(({ node }) => node);
   const late = here.filter((name) => !said.includes(name));
   if (late.length > 0) {
-    const silent = `${listOf(late)} ${late.length === 1 ? "has" : "have"} not answered`;
+    const silent = `${listOf(late)} ${late.length === 1 ? "has" : "have"} not responded`;
     return { kind: "waiting", what: [...refusals, silent].join("; ") };
   }
   if (refusals.length > 0) return { kind: "failed", text: refusals.join("; ") };
-  if (wanted === "can") return { kind: "done", text: `${listOf(here)} can take it` };
+  if (wanted === "can") return { kind: "done", text: `${listOf(here)} accepted the configuration` };
   if (next !== null) {
     const why = next.awaited.map((one) => one.node === null ? one.why : `${one.node}: ${one.why}`);
-    return { kind: "waiting", what: why.join("; ") || "the nodes have not agreed on it yet" };
+    return {
+      kind: "waiting",
+      what: why.join("; ") || "the nodes have not yet agreed on the configuration",
+    };
   }
   const away = (config?.nodes ?? []).map(({ name }) => name).filter((name) => !isHere(name));
   return {
     kind: "done",
-    text: `It is in force on ${listOf(here)}`,
-    more: away.map((name) => `${name} is not here, and takes it when it is back`),
+    text: `The configuration is active on ${listOf(here)}`,
+    more: away.map((name) => `${name} is offline and will receive it after rejoining`),
   };
 }

@@ -89,7 +89,7 @@ function explainUnknown(spelling: string, options: readonly Option[]): string {
   const meant = spelling.startsWith("--")
     ? nearest(spelling, options.map(({ name }) => name))
     : null;
-  return `there is no option ${spelling}${meant === null ? "" : `; did you mean --${meant}?`}`;
+  return `unknown option ${spelling}${meant === null ? "" : `; did you mean --${meant}?`}`;
 }
 
 function checkCount(
@@ -101,9 +101,9 @@ function checkCount(
   const words = usage === "" ? [] : usage.split(" ");
   const needed = words.filter((word) => !word.startsWith("["));
   if (operands.length < (fewest ?? needed.length)) {
-    return refuse(`something is missing: hb ${name} ${usage}`);
+    return refuse(`missing argument; usage: hb ${name} ${usage}`);
   }
   if (operands.length <= words.length || usage.includes("…")) return ok(given);
   const extra = operands.slice(words.length).map((word) => JSON.stringify(word)).join(" ");
-  return refuse(`there is too much: ${extra}`);
+  return refuse(`too many arguments: ${extra}`);
 }

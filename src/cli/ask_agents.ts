@@ -62,7 +62,7 @@ async function ask(
   if (outcome.kind === "exited" && outcome.status !== 0) return null;
   const metadata = metadataFrom(resource.agent, outcome);
   return !metadata.ok && outcome.kind === "timedOut"
-    ? refuse(`${metadata.problem}; the timeouts shown ignore the agent's advice`)
+    ? refuse(`${metadata.problem}; the timeouts shown ignore the agent's recommendations`)
     : metadata;
 }
 

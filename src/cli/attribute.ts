@@ -13,15 +13,29 @@ type Kind = "permanent" | "transient" | "utilization";
 export const attribute: Command = {
   name: "attribute",
   operands: "NODE [NAME [VALUE]]",
-  summary: "Show or set what is said of a node, for rules and agents",
+  summary: "Show or set node attributes",
   details:
-    "Without VALUE it prints the value of NAME, without NAME all there are. What is set holds\n" +
-    "until it is deleted, over what cluster.toml says; with --transient until the node leaves.\n" +
-    "A value that begins with a dash is written after two of them: hb attribute n1 db -- -5",
+    "Rules and resource agents read node attributes. Omit VALUE to print the value of NAME.\n" +
+    "Omit NAME to list all attributes of the node.\n\n" +
+    "A value that you set overrides cluster.toml until you delete it. With --transient, it\n" +
+    "lasts until the node leaves the cluster. Put -- before a value that starts with a dash.",
+  examples: [
+    { args: "node1", purpose: "List the attributes of node1" },
+    { args: "node1 rack 2", purpose: "Set the attribute rack to 2" },
+    { args: "node1 db -- -5", purpose: "Set a negative value" },
+  ],
   options: [
-    { name: "transient", letter: "t", help: "Only for as long as the node is up" },
-    { name: "utilization", letter: "z", help: "What the node has of something, e.g. cpu" },
-    { name: "delete", letter: "d", help: "Take back what was set" },
+    {
+      name: "transient",
+      letter: "t",
+      help: "Use a transient attribute, which lasts until the node leaves",
+    },
+    {
+      name: "utilization",
+      letter: "z",
+      help: "Use a utilization attribute (node capacity, such as cpu)",
+    },
+    { name: "delete", letter: "d", help: "Delete the value that was set at runtime" },
     SOCKET,
   ],
   run: async (given, world) => {

@@ -12,8 +12,12 @@ const DEFAULT_BOUND = "60s";
 
 /** The options of all commands that order something. */
 export const WAITING: readonly Option[] = [
-  { name: "timeout", value: "TIME", help: `How long to wait for the effect (${DEFAULT_BOUND})` },
-  { name: "no-wait", help: "Do not wait for the effect" },
+  {
+    name: "timeout",
+    value: "TIME",
+    help: `Maximum time to wait for the result (default: ${DEFAULT_BOUND})`,
+  },
+  { name: "no-wait", help: "Submit the request without waiting for the result" },
   SOCKET,
 ];
 
@@ -28,7 +32,7 @@ export type Progress =
   | { readonly kind: "waiting"; readonly what: string }
   | { readonly kind: "failed"; readonly text: string };
 
-export const SPREADING: Progress = { kind: "waiting", what: "the order has not spread yet" };
+export const SPREADING: Progress = { kind: "waiting", what: "the request has not propagated yet" };
 export const GONE: Progress = { kind: "failed", text: "it is no longer in the configuration" };
 
 export interface AwaitedOrder {
@@ -72,7 +76,7 @@ export async function orderAndWait(
   const typed = given.values.get("timeout") ?? DEFAULT_BOUND;
   const bound = parseTime(typed);
   if (bound === null) {
-    world.complain(`Cannot wait for ${typed}: a time is a number with its unit, e.g. 30s, 2m`);
+    world.complain(`Invalid timeout ${typed}: specify a number with a unit, e.g. 30s, 2m`);
     return ExitCode.usage;
   }
   const start = world.now();
@@ -109,7 +113,7 @@ async function awaitEffect(
     if (passed >= bound) {
       world.complain([
         `Cannot ${order.what} within ${inSeconds(bound)}: ${progress.what}`,
-        "It is still asked for; look at hb status",
+        "The request remains in effect; check its progress with hb status",
       ]);
       return ExitCode.couldNot;
     }

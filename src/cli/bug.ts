@@ -8,13 +8,13 @@ import type { World } from "./world.ts";
 export function tellBug(error: unknown, args: readonly string[], world: World): ExitCode {
   world.complain([
     `Cannot finish hb ${args.map(quoted).join(" ")}: hb has a bug: ${describeBug(error)}`,
-    "Please report it with these lines, with the file that was read, if any (without secrets), " +
-    `and with the version: hb ${BUILD.version} (commit ${BUILD.commit}, ${world.runtime})`,
+    "Please report it. Include this output, any input file (with secrets removed) " +
+    `and the version: hb ${BUILD.version} (commit ${BUILD.commit}, ${world.runtime})`,
   ]);
   const stack = error instanceof Error ? error.stack : undefined;
   if (world.environment("HB_DEBUG") === "1" && stack !== undefined) {
     world.complain(stack.split("\n"));
-  } else world.complain("HB_DEBUG=1 before the command shows where in hb it happened");
+  } else world.complain("Run the command with HB_DEBUG=1 to print a stack trace");
   return ExitCode.bug;
 }
 

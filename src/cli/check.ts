@@ -41,6 +41,10 @@ export const check: Command = {
     "requires other steps first or cannot be applied to a running cluster.\n" +
     "With --print, the configuration goes to standard output and all messages to standard " +
     "error.",
+  examples: [
+    { args: "", purpose: "Check the installed configuration" },
+    { args: "new.toml --against running", purpose: "Preview the effect of a change" },
+  ],
   options: [
     { name: "node", value: "NODE", help: "Check this host as NODE (default: the host name)" },
     { name: "verbose", help: "Also show the guarantee for each fault, and failover times" },

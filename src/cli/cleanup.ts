@@ -7,25 +7,26 @@ import { ordering, type Progress, WAITING } from "./await_effect.ts";
 export const cleanup: Command = {
   name: "cleanup",
   operands: "[RESOURCE]",
-  summary: "Forget failures, so that a resource may run again where it failed",
+  summary: "Clear failures so that a resource can run where it failed",
   details:
-    "Without RESOURCE those of all resources, without --node those on all nodes. A group's\n" +
-    "name stands for all its members.",
+    "By default, hb clears the failures of all resources on all nodes. A group name selects\n" +
+    "all members of the group.",
+  examples: [{ args: "nginx --node node1", purpose: "Clear the failures of nginx on node1" }],
   options: [
-    { name: "node", value: "NODE", help: "Forget the failures on this node only" },
+    { name: "node", value: "NODE", help: "Clear only the failures on NODE" },
     ...WAITING,
   ],
   run: ordering(({ operands: [resource = null], values }, before) => {
     const node = values.get("node") ?? null;
     const failed = failuresOf(resource, node, before);
     const forgotten = failed.length === 0
-      ? "there were no failures to forget; asked all the same"
-      : `the failures of ${failed.map(inWords).join(", ")} are forgotten`;
+      ? "no failures were recorded; cleanup requested anyway"
+      : `cleared the failures of ${failed.map(inWords).join(", ")}`;
     return {
       what: `clean up ${resource ?? "all resources"}`,
       path: "/control/cleanup",
       body: { resource, node },
-      asked: `the failures of ${resource ?? "all resources"} are to be forgotten`,
+      asked: `cleanup requested for ${resource ?? "all resources"}`,
       judge: (document) => judgeCleanup(resource, node, forgotten, document),
     };
   }),
@@ -40,7 +41,7 @@ function judgeCleanup(
   const left = failuresOf(resource, node, document);
   return left.length === 0
     ? { kind: "done", text: forgotten }
-    : { kind: "waiting", what: `${left.map(inWords).join(", ")} has failures still` };
+    : { kind: "waiting", what: `failures remain for ${left.map(inWords).join(", ")}` };
 }
 
 type Place = ReturnType<typeof everywhere>[number];

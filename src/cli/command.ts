@@ -16,16 +16,24 @@ export interface Option {
   readonly help: string;
 }
 
+interface Example {
+  /** The arguments after the command's name, separated by spaces. */
+  readonly args: string;
+  /** Starts with a verb; no full stop. */
+  readonly purpose: string;
+}
+
 export interface Command {
   readonly name: string;
   /** What follows the name, options left out: `RESOURCE [NODE]`. So many operands it takes. */
   readonly operands: string;
   /** How many will do, where an option may stand for those that are needed. */
   readonly fewest?: number;
-  /** One line, no full stop. */
+  /** One line that starts with a verb; no full stop. */
   readonly summary: string;
   /** Further paragraphs of `hb help COMMAND`. */
   readonly details: string;
+  readonly examples: readonly [Example, ...Example[]];
   readonly options: readonly Option[];
   /** What follows its first operand belongs to somebody else, and is handed on as it was typed. */
   readonly verbatim?: true;

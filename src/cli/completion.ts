@@ -6,10 +6,14 @@ import { ExitCode, misused } from "./exit_code.ts";
 export const completion: Command = {
   name: "completion",
   operands: "WHAT",
-  summary: "What a shell offers after hb and a tab",
-  details: "WHAT is bash: its script, which hb install puts in its place. For this shell alone:\n" +
-    "  . <(hb completion bash)\n" +
-    "or nodes, or resources: the names that the daemon knows, one a line.",
+  summary: "Print the bash completion script, or node or resource names",
+  details: "WHAT is one of:\n" +
+    "  bash       Print the completion script. hb install installs it for all users.\n" +
+    "  nodes      Query the daemon for the node names and print one per line.\n" +
+    "  resources  Query the daemon for the resource names and print one per line.\n\n" +
+    "To enable completion in the current shell only, run:\n" +
+    "  . <(hb completion bash)",
+  examples: [{ args: "resources", purpose: "List the resource names" }],
   options: [SOCKET],
   run: async (given, world, commands) => {
     const [what = ""] = given.operands;
@@ -18,7 +22,7 @@ export const completion: Command = {
       return ExitCode.done;
     }
     if (what !== "nodes" && what !== "resources") {
-      return misused("completion", `there is no completion for ${what}`, world);
+      return misused("completion", `expected bash, nodes or resources, not ${what}`, world);
     }
     const status = await askStatus(given, world);
     if (!status.ok) {

@@ -18,21 +18,24 @@ import { ExitCode } from "./exit_code.ts";
 export const config: Command = {
   name: "config",
   operands: "",
-  summary: "The configuration in force, with every default filled in",
+  summary: "Print the active configuration, including all defaults",
   details:
-    "The text is that of a cluster.toml. A changed file is not in force before all nodes have\n" +
-    "read it: hb status says for whom it waits, and hb check FILE --print shows what it says.\n" +
-    "What each key means: hb help config KEY, and all of them hb help config, man cluster.toml.\n" +
-    "Passwords and other secrets of agents are printed as ****.",
-  options: [{ name: "secrets", help: "Print the secrets too" }, SOCKET],
+    "The output has the format of cluster.toml. Passwords and other agent secrets appear as\n" +
+    "****.\n\n" +
+    "A changed file becomes active only after all nodes have loaded it. hb status shows which\n" +
+    "nodes have not. To print a file that is not active, run hb check FILE --print.\n\n" +
+    "hb help config KEY describes one key. hb help config and man cluster.toml describe all\n" +
+    "keys.",
+  examples: [{ args: "", purpose: "Print the configuration with secrets redacted" }],
+  options: [{ name: "secrets", help: "Print secrets instead of redacting them" }, SOCKET],
   run: async (given, world) => {
     const inForce = await configInForce(given, world);
     if (!inForce.ok) return fail(inForce.problem, world);
     const config = inForce.value;
     if (config === null) {
-      const why = "this hb does not understand it; run the hb that the daemon runs";
+      const why = "this version of hb cannot parse it; use the same version as the daemon";
       return fail(
-        { code: ExitCode.couldNot, text: `Cannot print what is in force: ${why}` },
+        { code: ExitCode.couldNot, text: `Cannot print the active configuration: ${why}` },
         world,
       );
     }

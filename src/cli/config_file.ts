@@ -22,7 +22,7 @@ export async function configInForce(
   world: World,
 ): Promise<Result<ClusterConfig | null, Failure>> {
   const text = await askConfig(given, world);
-  return text.ok ? ok(parseConfig(text.value, "what is in force").config) : text;
+  return text.ok ? ok(parseConfig(text.value, "active configuration").config) : text;
 }
 
 /** For files that are missing or wrong. */

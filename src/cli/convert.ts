@@ -15,17 +15,22 @@ import type { World } from "./world.ts";
 export const convertFiles: Command = {
   name: "convert",
   operands: "DIR|FILE…",
-  summary: "Old files of other systems as cluster.toml and keys",
-  details:
-    "DIR is /etc/ha.d, say; FILE one of ha.cf, haresources, authkeys, cib.xml, the text of\n" +
-    "crm configure show, keepalived.conf. The new cluster.toml goes to standard output, or with -o\n" +
-    "to a directory, with a new keys file beside it; both are the same for all nodes. On one of the\n" +
-    "old nodes it finds the addresses that ha.cf does not say. What could not be carried over is\n" +
-    "told, and stands in the new file. Exit status: 0 all of it is there, 1 something is left for\n" +
-    "you to decide, 78 the old files have mistakes; the new file is made all the same.",
+  summary: "Convert a Heartbeat, Pacemaker or keepalived configuration",
+  details: "DIR is a configuration directory such as /etc/ha.d. FILE is ha.cf, haresources,\n" +
+    "authkeys, cib.xml, keepalived.conf, or the output of crm configure show.\n\n" +
+    "hb prints the new cluster.toml to standard output. With -o, it writes cluster.toml and a\n" +
+    "new keys file to a directory. Use the same two files on all nodes. Run the command on an\n" +
+    "existing cluster node so that hb can detect addresses that ha.cf omits. Settings that hb\n" +
+    "cannot convert are reported and noted in the new file.\n\n" +
+    "The exit status is 0 if the conversion is complete, 1 if a setting needs your decision,\n" +
+    "and 78 if the input has errors. hb generates the new file in all three cases.",
+  examples: [
+    { args: "/etc/ha.d -o converted", purpose: "Convert a Heartbeat configuration" },
+    { args: "cib.xml", purpose: "Print a Pacemaker CIB as cluster.toml" },
+  ],
   options: [
-    { name: "output", letter: "o", value: "DIR", help: "Write cluster.toml and keys there" },
-    { name: "force", letter: "f", help: "With -o: replace files that are there already" },
+    { name: "output", letter: "o", value: "DIR", help: "Write cluster.toml and keys to DIR" },
+    { name: "force", letter: "f", help: "With -o: overwrite existing files" },
   ],
   run: async (given, world) => {
     const files = await readAll(given.operands, world);
@@ -70,9 +75,9 @@ async function write(
   ], replace);
   if (problem === null) {
     world.print([
-      `${directory}/cluster.toml and ${directory}/keys are written. Next:`,
+      `Wrote ${directory}/cluster.toml and ${directory}/keys. Next steps:`,
       `  hb check ${directory}/cluster.toml`,
-      "  copy both to /etc/hb of each node, keys with mode 0600",
+      "  copy both files to /etc/hb on each node; the keys file must have mode 0600",
     ]);
     return null;
   }
@@ -80,7 +85,7 @@ async function write(
     (problem.includes("already") ? "; choose another directory, or add --force" : "");
 }
 
-const WORDS = { changed: "changed", left: "to be decided", refused: "mistake" } as const;
+const WORDS = { changed: "changed", left: "to be decided", refused: "error" } as const;
 
 function formatRemark({ statement, fate, text }: Remark): string {
   const { file, line, column } = statement;
@@ -99,8 +104,8 @@ async function readAll(
     const inside = names.ok ? convertible(names.value) : [];
     if (names.ok && inside.length === 0) {
       return refuse(
-        `Cannot convert ${path}: there is no ha.cf, haresources, authkeys, cib.xml, *.crm or ` +
-          "keepalived.conf in it",
+        `Cannot convert ${path}: the directory contains no ha.cf, haresources, authkeys, cib.xml, ` +
+          "*.crm or keepalived.conf",
       );
     }
     for (const name of names.ok ? inside.map((each) => `${directory}/${each}`) : [path]) {

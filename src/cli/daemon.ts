@@ -11,7 +11,7 @@ const DEFAULT_SOCKET = "/run/hb/hb.sock";
 export const SOCKET: Option = {
   name: "socket",
   value: "PATH",
-  help: `The daemon's control socket (else $HB_SOCKET, else ${DEFAULT_SOCKET})`,
+  help: `Control socket (default: $HB_SOCKET or ${DEFAULT_SOCKET})`,
 };
 
 /** Why a command cannot go on, and the exit status that says so. */
@@ -32,7 +32,7 @@ export async function askStatus(
   return document === null
     ? refuse({
       code: ExitCode.couldNot,
-      text: `Cannot read the daemon's status: ${socketOf(given, world)} does not answer as hb does`,
+      text: `Cannot read the daemon's status: unexpected response from ${socketOf(given, world)}`,
     })
     : ok(document);
 }
@@ -44,7 +44,9 @@ export async function askConfig(given: Given, world: World): Promise<Result<stri
   const { inForce } = (read(body.value) ?? {}) as { readonly inForce?: unknown };
   return typeof inForce === "string" ? ok(inForce) : refuse({
     code: ExitCode.couldNot,
-    text: `Cannot read what is in force: ${socketOf(given, world)} does not answer as hb does`,
+    text: `Cannot read the active configuration: unexpected response from ${
+      socketOf(given, world)
+    }`,
   });
 }
 
@@ -59,7 +61,7 @@ export async function askPicture(
   return picture === undefined
     ? refuse({
       code: ExitCode.couldNot,
-      text: `Cannot read what is known: ${socketOf(given, world)} does not answer as hb does`,
+      text: `Cannot read the cluster state: unexpected response from ${socketOf(given, world)}`,
     })
     : ok(picture);
 }
@@ -81,7 +83,7 @@ export async function askText(
   const answer = await world.request(socket, "GET", path);
   if (!answer.ok) return refuse(failureOf(answer.problem));
   if (answer.value.status === 200) return ok(answer.value.body);
-  const text = `Cannot read ${path}: the daemon answered ${answer.value.status}`;
+  const text = `Cannot read ${path}: the daemon returned HTTP status ${answer.value.status}`;
   return refuse({ code: ExitCode.couldNot, text });
 }
 
@@ -98,7 +100,7 @@ export async function ask(
   if (!answer.ok) return refuse(failureOf(answer.problem));
   if (answer.value.status === 200) return ok(null);
   const problem = (read(answer.value.body) as { problem?: string } | undefined)?.problem ??
-    `the daemon answered ${answer.value.status}`;
+    `the daemon returned HTTP status ${answer.value.status}`;
   return refuse({ code: ExitCode.couldNot, text: sentence(what, problem) });
 }
 

@@ -27,11 +27,13 @@ const LOOK = 1200;
 export const demo: Command = {
   name: "demo",
   operands: "",
-  summary: "See a cluster of two nodes fail over, on this machine",
+  summary: "Demonstrate a two-node failover on this machine",
   details:
-    "Makes two nodes and a client in network namespaces, crashes the active node, measures the\n" +
-    "gap that the client sees, and leaves nothing behind. Needs root, or unprivileged user namespaces.",
-  options: [{ name: "keep", help: "Leave the cluster running until Ctrl-C, to be looked at" }],
+    "The demo creates two nodes and a client in network namespaces, crashes the active node,\n" +
+    "and measures the client's downtime. It removes everything that it created when it exits.\n" +
+    "It requires root or unprivileged user namespaces.",
+  examples: [{ args: "--keep", purpose: "Run the demo, then explore the cluster" }],
+  options: [{ name: "keep", help: "Keep the cluster running until you press Ctrl-C" }],
   run: ({ flags }) => play(flags.has("keep")),
 };
 
@@ -40,7 +42,7 @@ async function play(isKept: boolean): Promise<ExitCode> {
   if (await playPart()) return ExitCode.done;
   const problem = await labProblem();
   if (problem !== null) {
-    console.error(`Cannot show the demo: ${problem}.`);
+    console.error(`Cannot run the demo: ${problem}.`);
     return ExitCode.couldNot;
   }
   const hb = hbCommand();
@@ -60,7 +62,7 @@ async function play(isKept: boolean): Promise<ExitCode> {
     return ExitCode.done;
   } catch (cause) {
     if (!(cause instanceof LabProblem)) throw cause;
-    console.error(`\nThe demo did not get to its end: ${cause.message}`);
+    console.error(`\nThe demo failed: ${cause.message}`);
     return ExitCode.couldNot;
   } finally {
     for (const signal of ["SIGINT", "SIGTERM"] as const) {
@@ -87,15 +89,15 @@ function hbCommand(): HbCommand {
 }
 
 function introduce(screen: DemoScreen): void {
-  screen.print(`${bold("hb demo")}: two hosts, one address, one web server. \
+  screen.print(`${bold("hb demo")}: two nodes, one virtual IP, one web server. \
 Nothing on this machine is changed.
 
      n1 10.77.0.1 ──┐
                     ├── switch ── client: GET http://${ADDRESS}/ every 10 ms
      n2 10.77.0.2 ──┘
 
-     The strip is what the client sees: one mark is 50 ms, coloured by the node that answered,
-     and a dot where nobody did. A peer is taken for dead after 1 s of silence (deadtime).`);
+     The bar shows the responses: each mark is 50 ms, colored by the node that responded.
+     A dot means no response. A node is declared dead after 1 s without a heartbeat (deadtime).`);
 }
 
 interface Measured {
@@ -108,8 +110,8 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
   const measured: Measured[] = [];
 
   screen.step(
-    "The hosts",
-    "each with its own network card, host name, init scripts and web server",
+    "Create the nodes",
+    "each node has its own network interface, host name, init scripts and web server",
   );
   await lab.configure(clusterFile({
     nodes: lab.names,
@@ -118,17 +120,17 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
   }));
   screen.result(
     `ready after ${seconds(labNow() - began)}; web server: ${
-      lab.service === "nginx" ? "nginx" : "hb's own (nginx is not installed)"
+      lab.service === "nginx" ? "nginx" : "built-in (nginx is not installed)"
     }`,
   );
 
-  screen.step("hb run, on both", "the same cluster.toml on each; n1 is preferred");
+  screen.step("Start hb on both nodes", "both nodes use the same cluster.toml; n1 is preferred");
   const probe = lab.probe(ADDRESS);
   const started = labNow();
   n1.start();
   n2.start();
   await until(
-    "the client gets its first answer",
+    "the client receives its first response",
     BOUND,
     () => probe.last !== null,
     () => n1.lastWords(),
@@ -137,7 +139,7 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
   screen.result(`serving ${seconds((probe.answers[0]?.at ?? 0) - started)} after the start`);
   screen.command("hb status -1", (await n2.hb("status", "-1")).output);
 
-  screen.step("n1 loses its power", "every process killed, the cable cut, in the same moment");
+  screen.step("n1 loses power", "all its processes are killed and its link goes down");
   measured.push(
     await watch(screen, probe, "crash of the active node", async () => {
       await n1.crash();
@@ -145,7 +147,7 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
     }),
   );
 
-  screen.step("n1 comes back", "it joins and asks for nothing: n2 keeps what works");
+  screen.step("n1 rejoins the cluster", "the resources stay on n2 (no automatic failback)");
   measured.push(
     await watch(screen, probe, "return of the crashed node", async () => {
       await n1.powerOn();
@@ -154,8 +156,8 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
   );
 
   screen.step(
-    "A planned move",
-    "hb standby n2: stopped there, started here, no waiting for deadtime",
+    "Planned move",
+    "hb stops the resources on n2 and starts them on n1 without waiting for deadtime",
   );
   measured.push(
     await watch(screen, probe, "planned move", async () => {
@@ -166,12 +168,12 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
   );
   await n2.hb("online", "n2");
 
-  screen.step("The web server dies", "kill -9, on n1; the monitor runs every 500 ms");
+  screen.step("The web server crashes", "kill -9 on n1; the monitor runs every 500 ms");
   measured.push(
-    await watch(screen, probe, "death of the web server", async () => {
+    await watch(screen, probe, "crash of the web server", async () => {
       const died = labNow();
       n1.killService();
-      await until("the client gets an answer again", BOUND, async () => {
+      await until("the client receives a response again", BOUND, async () => {
         await pause(300);
         return (probe.last?.at ?? 0) > died + 200 && probe.longestGap(labNow() - 200) < 200;
       });
@@ -200,14 +202,14 @@ async function watch(
   const gap = probe.longestGap(since);
   screen.strip(probe.answers, labNow());
   screen.result(
-    `longest wait for an answer: ${gap < 100 ? good(millis(gap)) : bold(millis(gap))}; ` +
-      `now ${probe.last?.from ?? bad("nobody")} answers`,
+    `longest gap between responses: ${gap < 100 ? good(millis(gap)) : bold(millis(gap))}; ` +
+      `active node: ${probe.last?.from ?? bad("none")}`,
   );
   return { what, gap };
 }
 
 function summarise(screen: DemoScreen, measured: readonly Measured[]): void {
-  screen.print(`\n${bold("What the client saw")}`);
+  screen.print(`\n${bold("Downtime measured by the client")}`);
   const width = Math.max(...measured.map(({ what }) => what.length));
   for (const { what, gap } of measured) {
     screen.result(`${what.padEnd(width)}  ${millis(gap).padStart(8)}`);

@@ -21,10 +21,10 @@ export async function keepDemo(
   );
   const pages = lab.nodes.map((node, index) => ({ node, relay: statusOf(lab, node, index) }));
   try {
-    screen.print(`\n${bold("It goes on running until you press Ctrl-C.")} In your browser:`);
-    screen.result(`${site.url}  the site, by the address that moves`);
+    screen.print(`\n${bold("The cluster keeps running until you press Ctrl-C.")} In your browser:`);
+    screen.result(`${site.url}  the web site, through the virtual IP`);
     for (const { node, relay } of pages) screen.result(`${relay.url}  ${node.name}'s status page`);
-    screen.print("\nIn another terminal, e.g.:");
+    screen.print("\nTry these commands in another terminal:");
     screen.result(`export HB_SOCKET=${lab.node(1).socket} STATE_DIRECTORY=${lab.node(1).state}`);
     // Run from its sources, hb is no command of this machine.
     screen.result(`alias hb='${lab.hb.join(" ")}'`);

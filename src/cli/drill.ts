@@ -21,21 +21,23 @@ const ANSWERED_WITHIN: Millis = 30_000;
 export const drill: Command = {
   name: "drill",
   operands: "[GROUP]",
-  summary: "Rehearse a failover: there and back again, measured by a client",
+  summary: "Test a failover and measure the downtime",
   details:
-    "Moves a group or resource to another node and back, and says for how long a client on this host\n" +
-    "was not answered. The client connects to the group's address, on its port where that is known\n" +
-    "or given; else the status is asked. Refused unless the cluster is well and another node can take\n" +
-    "it. Ctrl-C brings it back home first.",
+    "hb moves a group or resource to another node and back, and reports the downtime for a\n" +
+    "client on this host. The client connects to the group's virtual IP if the port is known\n" +
+    "or given with --port. Otherwise, hb polls the cluster status.\n\n" +
+    "The drill requires a healthy cluster and another node that can run the group. If you\n" +
+    "press Ctrl-C, hb moves the group back before it exits.",
+  examples: [{ args: "web --port 443", purpose: "Measure the downtime of web on TCP port 443" }],
   options: [
-    { name: "yes", help: "Do not ask; needed where there is no terminal" },
-    { name: "port", value: "PORT", help: "The TCP port on which the group serves" },
+    { name: "yes", help: "Skip the confirmation prompt (required without a terminal)" },
+    { name: "port", value: "PORT", help: "TCP port of the service" },
     ...WAITING.filter(({ name }) => name !== "no-wait"),
   ],
   run: async (given, world, commands) => {
     const port = given.values.get("port");
     if (port !== undefined && !/^[1-9]\d{0,4}$/.test(port)) {
-      return misused("drill", `${port} is no port`, world);
+      return misused("drill", `${port} is not a valid port`, world);
     }
     const status = await askStatus(given, world);
     if (!status.ok) return fail(status.problem, world);
@@ -43,13 +45,14 @@ export const drill: Command = {
     if (typeof chosen === "string") return refused(chosen, world);
     const home = holderOf(chosen, status.value.snapshot);
     const danger = whyUnsafe(chosen, home, status.value);
-    if (danger !== null || home === null) return refused(danger ?? "it runs nowhere", world);
-    const question =
-      `Move ${chosen.name} from ${home} to another node and back? Its clients will ` +
-      "miss it for a moment";
+    if (danger !== null || home === null) {
+      return refused(danger ?? "the resource is not running", world);
+    }
+    const question = `Move ${chosen.name} from ${home} to another node and back? Clients will ` +
+      "see a brief outage";
     const agreed = given.flags.has("yes") || world.confirm(question);
-    if (agreed === null) return refused("nobody can be asked here; say --yes", world);
-    if (!agreed) return refused("you said no", world);
+    if (agreed === null) return refused("confirmation requires a terminal; use --yes", world);
+    if (!agreed) return refused("canceled at the prompt", world);
     const service = await findService(
       chosen,
       port === undefined ? null : Number(port),
@@ -61,7 +64,7 @@ export const drill: Command = {
 };
 
 function refused(why: string, world: World): ExitCode {
-  world.complain(`Cannot rehearse a failover: ${why}`);
+  world.complain(`Cannot complete the failover drill: ${why}`);
   return ExitCode.couldNot;
 }
 
@@ -71,11 +74,11 @@ function choose(name: string | undefined, { snapshot }: StatusDocument): UnitVie
   const names = movable.map((unit) => unit.name).join(", ");
   if (name === undefined) {
     const [only, ...others] = movable;
-    if (only === undefined) return "there is nothing that moves";
-    return others.length === 0 ? only : `name one of ${names}`;
+    if (only === undefined) return "the cluster has no movable resources";
+    return others.length === 0 ? only : `specify one of ${names}`;
   }
   return movable.find((unit) => unit.name as string === name) ??
-    `there is no group ${name} that moves; there are ${names}`;
+    `${name} is not a movable group or resource; specify one of ${names}`;
 }
 
 function whyUnsafe(
@@ -90,15 +93,17 @@ function whyUnsafe(
   if (resting !== undefined) {
     return `${resting.name} is in maintenance (hb maintenance off ${resting.name})`;
   }
-  if (!quorum.held) return "there is no quorum";
-  if (coordinator === null) return "nobody coordinates now";
+  if (!quorum.held) return "the cluster has no quorum";
+  if (coordinator === null) return "the cluster has no DC";
   const { code, line } = nagios(document);
-  if (code !== 0) return `not all is well: ${line.replace(/^CLUSTER \w+: |\|.*$/g, "").trim()}`;
-  if (home === null) return `${unit.name} runs nowhere`;
+  if (code !== 0) {
+    return `the cluster is not healthy: ${line.replace(/^CLUSTER \w+: |\|.*$/g, "").trim()}`;
+  }
+  if (home === null) return `${unit.name} is not running`;
   const others = nodes.filter(({ name, standing, witness }) =>
     name !== home && standing === "online" && !witness
   );
-  return others.length === 0 ? `no other node could take ${unit.name}` : null;
+  return others.length === 0 ? `no other node can run ${unit.name}` : null;
 }
 
 /** Only a service that answers now can be missed. */
@@ -127,9 +132,9 @@ async function rehearse(
   { run }: Commands,
 ): Promise<ExitCode> {
   const where = service === null
-    ? "the status (no port of it answers here; see --port)"
-    : `${service.address} port ${service.port}`;
-  world.print(`Measured by ${where}`);
+    ? "polling the cluster status (no service port is reachable from this host; see --port)"
+    : `connecting to ${service.address} port ${service.port}`;
+  world.print(`Measuring downtime by ${where}`);
   const isServed = async (): Promise<boolean> => {
     if (service !== null) return await world.answersOn(service.address, service.port);
     const status = await askStatus(given, world);
@@ -142,7 +147,7 @@ async function rehearse(
   const interrupted = Promise.withResolvers<null>();
   let isInterrupted = false;
   const forget = world.onInterrupt(() => {
-    if (!isInterrupted) world.complain(`Brings ${name} back to ${home} first`);
+    if (!isInterrupted) world.complain(`Moving ${name} back to ${home} before exiting`);
     isInterrupted = true;
     interrupted.resolve(null);
   });
@@ -166,23 +171,23 @@ async function rehearse(
       Promise.race([run(["move", name, ...options], there), interrupted.promise])
     );
     if (away.code !== null && away.code !== ExitCode.done) {
-      return refused(`${name} did not get to another node; look at hb status`, world);
+      return refused(`${name} did not move to another node; check hb status`, world);
     }
     const back = await measured(() => run(["move", name, home, ...options], world));
     if (back.code !== ExitCode.done) {
-      return refused(`${name} is not back on ${home}; look at hb status`, world);
+      return refused(`${name} did not move back to ${home}; check hb status`, world);
     }
     if (isInterrupted) return refused(`interrupted; ${name} is on ${home} again`, world);
     const silent = [away, back].find(({ isAnswered }) => !isAnswered);
     if (silent !== undefined) {
       return refused(
-        `${name} ran, and its client was not answered for ${inSeconds(silent.missed)}`,
+        `${name} started but did not respond to the client for ${inSeconds(silent.missed)}`,
         world,
       );
     }
     world.print(
-      `Good: ${name} can run elsewhere, and is on ${home} again. Its client was not answered for ` +
-        `${inSeconds(away.missed)} on the way there, and ${inSeconds(back.missed)} on the way back`,
+      `Drill passed: ${name} ran on another node and is back on ${home}. Downtime: ` +
+        `${inSeconds(away.missed)} during failover, ${inSeconds(back.missed)} during failback`,
     );
     return ExitCode.done;
   } finally {

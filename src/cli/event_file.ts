@@ -18,7 +18,7 @@ const LARGEST = 8;
 export const STATE_DIR: Option = {
   name: "state",
   value: "DIR",
-  help: "The daemon's state directory ($STATE_DIRECTORY, /var/lib/hb)",
+  help: "State directory (default: $STATE_DIRECTORY or /var/lib/hb)",
 };
 
 export interface KeptEvent extends RecordedEvent {
@@ -41,7 +41,7 @@ export async function readEvents(
   const path = `${state}/history.jsonl`;
   const last = await world.readFile(path, LARGEST);
   if (!last.ok) {
-    const hint = values.has("state") ? "" : "; --state DIR names another directory";
+    const hint = values.has("state") ? "" : "; use --state DIR to read another directory";
     return { ok: false, problem: `Cannot read ${path}: ${last.problem}${hint}` };
   }
   const before = await world.readFile(`${path}.old`, LARGEST);

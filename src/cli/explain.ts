@@ -10,16 +10,24 @@ import { readSource, SOURCE, SUPPOSED, unknownNode, unknownResource } from "./si
 export const explain: Command = {
   name: "explain",
   operands: "RESOURCE [NODE]",
-  summary: "Why a resource is where it is, and why not elsewhere",
-  details: "The daemon on this host is asked what it knows, unless --state or --cib say it.\n" +
-    "Each score has its parts, and each other node what it would take.\n" +
-    "Of a group or clone each member or instance is explained.",
+  summary: "Explain why a resource is placed on a node",
+  details: "The output breaks down the score of each node and shows what must change for the\n" +
+    "resource to run elsewhere. For a group or clone, it covers every member or instance.\n\n" +
+    "hb reads the cluster state from the local daemon unless you specify --state or --cib.",
+  examples: [
+    { args: "web node2", purpose: "Show why web does or does not run on node2" },
+    { args: "web --node-down node1", purpose: "Show where web would run if node1 failed" },
+  ],
   options: [
-    { name: "config", value: "FILE", help: `With --state: the configuration (${CONFIG_FILE})` },
+    {
+      name: "config",
+      value: "FILE",
+      help: `Configuration file for --state (default: ${CONFIG_FILE})`,
+    },
     SOCKET,
     ...SOURCE,
     ...SUPPOSED,
-    { name: "json", help: "As JSON" },
+    { name: "json", help: "Print the explanation as JSON" },
   ],
   run: async (given, world) => {
     const [resource = "", node] = given.operands;
@@ -56,25 +64,27 @@ const linesOf = (one: Explanation): readonly string[] => [
   ),
 ];
 
-const wordOf = (role: Role): string => role === "unknown" ? "not looked for yet" : role;
+const wordOf = (role: Role): string => role === "unknown" ? "not probed yet" : role;
 
 const nowText = ({ role, runsOn }: Explanation): string =>
   runsOn.length === 0 ? wordOf(role) : `${wordOf(role)} on ${runsOn.join(", ")}`;
 
 function nextText({ change, node, nextRole, because }: Explanation): string {
   const why = because === null ? "" : ` (${because})`;
-  if (change === null) return node === null ? "stays so" : "stays there";
-  if (node === null || nextRole === "stopped") return `is to be stopped${why}`;
-  return `${change.toLowerCase()}: is to be ${wordOf(nextRole)} on ${node}${why}`;
+  if (change === null) return node === null ? "no change planned" : "stays there";
+  if (node === null || nextRole === "stopped") return `will be stopped${why}`;
+  return `${change.toLowerCase()}: will be ${wordOf(nextRole)} on ${node}${why}`;
 }
 
 function placeLines({ node, chosen, score, parts, against, takes }: Place): readonly string[] {
   const named = parts.map((part) => `      ${formatScore(part.score).padStart(9)}  ${part.name}`);
   return [
     `  ${chosen ? "→" : " "} ${node}: ${formatScore(score)}${
-      chosen ? "" : `; not there: ${against.join("; ") || "it is to run nowhere"}`
+      chosen
+        ? ""
+        : `; not chosen: ${against.join("; ") || "the resource is not placed on any node"}`
     }`,
     ...named,
-    ...(takes.length === 0 ? [] : [`      it would take: ${takes.join("; ")}`]),
+    ...(takes.length === 0 ? [] : [`      requires: ${takes.join("; ")}`]),
   ];
 }

@@ -17,14 +17,17 @@ import type { World } from "./world.ts";
 export const failcount: Command = {
   name: "failcount",
   operands: "[RESOURCE]",
-  summary: "Show how often which operations have failed",
+  summary: "Show fail counts by resource, node and operation",
   details:
-    "Without RESOURCE those of all resources, without --node those on all nodes. A group's or\n" +
-    "clone's name stands for all that is in it. At the limit the resource leaves the node; after\n" +
-    "failure_timeout without another failure all are forgotten. hb cleanup forgets them at once.",
+    "By default, hb shows the fail counts of all resources on all nodes. A group or clone\n" +
+    "name selects all of its members.\n\n" +
+    "A resource moves off a node when its fail count reaches LIMIT (migration_threshold).\n" +
+    "Fail counts expire after failure_timeout passes without a new failure. hb cleanup clears\n" +
+    "them immediately.",
+  examples: [{ args: "nginx", purpose: "Show the fail counts of nginx on all nodes" }],
   options: [
-    { name: "node", value: "NODE", help: "Show the failures on this node only" },
-    { name: "json", help: "As JSON; times in milliseconds since 1970" },
+    { name: "node", value: "NODE", help: "Show only the failures on NODE" },
+    { name: "json", help: "Print JSON, with times in milliseconds since the Unix epoch" },
     SOCKET,
   ],
   run: async (given, world) => {
@@ -75,7 +78,7 @@ function show(document: StatusDocument, given: Given, world: World): number {
     world.print("there are no failures");
     return ExitCode.done;
   }
-  const titles = ["RESOURCE", "NODE", "OPERATION", "COUNT", "LIMIT", "LAST", "FORGOTTEN"];
+  const titles = ["RESOURCE", "NODE", "OPERATION", "COUNT", "LIMIT", "LAST", "EXPIRES"];
   for (const line of inColumns([titles, ...rows])) world.print(line.trim());
   return ExitCode.done;
 }
@@ -84,6 +87,6 @@ function show(document: StatusDocument, given: Given, world: World): number {
 function unknown(name: string | null, known: readonly string[], what: string): string | null {
   if (name === null || known.includes(name)) return null;
   const meant = nearest(name, known);
-  const question = meant === null ? `there are ${known.join(", ")}` : `did you mean ${meant}?`;
+  const question = meant === null ? `valid names: ${known.join(", ")}` : `did you mean ${meant}?`;
   return `there is no ${what} ${name}; ${question}`;
 }

@@ -14,7 +14,7 @@ import {
   type Unit,
   unitsOf,
 } from "../model/mod.ts";
-import { count, type RecordedEvent, storiesOf } from "../status/mod.ts";
+import { type RecordedEvent, storiesOf } from "../status/mod.ts";
 import { inSeconds } from "./format.ts";
 
 /** Of more units the first are told. */
@@ -49,7 +49,7 @@ export function failoverLines(
   );
   const more = units.length - MOST_UNITS;
   return [
-    "How long it takes until all runs again after a node has crashed, by the timeouts of this file:",
+    "Worst-case failover time after a node crash, based on the configured timeouts:",
     ...common.map(lineOf),
     ...units.slice(0, MOST_UNITS).flatMap((unit) => {
       const starts = startsOf(unit, agents, measured.starts);
@@ -58,17 +58,17 @@ export function failoverLines(
       const most = whole.includes(null)
         ? null
         : whole.reduce<Millis>((sum, one) => sum + (one ?? 0), 0);
-      const took = last === undefined ? "" : `; the last time it was ${inSeconds(last)}`;
-      const within = most === null ? "once that is done" : `within ${inSeconds(most)}`;
-      return [...starts.map(lineOf), `      so ${unit.name} runs again ${within}${took}`];
+      const took = last === undefined ? "" : `; last measured: ${inSeconds(last)}`;
+      const within = most === null ? "after these steps complete" : `within ${inSeconds(most)}`;
+      return [...starts.map(lineOf), `      total: ${unit.name} recovers ${within}${took}`];
     }),
-    ...more > 0 ? [`  and ${count(more, "unit")} more in the same way`] : [],
+    ...more > 0 ? [`  (${more} more resources, groups or clones not shown)`] : [],
   ];
 }
 
 function lineOf({ name, most, last, remark }: Step): string {
   const bound = most === null ? "no limit" : `${inSeconds(most)} at most`;
-  const took = last === null ? "" : `, ${inSeconds(last)} the last time`;
+  const took = last === null ? "" : `, last measured: ${inSeconds(last)}`;
   return `  ${name.padEnd(WIDTH)}${bound}${took}${remark === "" ? "" : ` (${remark})`}`;
 }
 
@@ -81,16 +81,16 @@ function commonSteps(config: ClusterConfig, measured: Measured): readonly Step[]
   const vote = arbiter === null ? 0 : arbiter.ttl * 1.5;
   return [
     {
-      name: "noticed",
+      name: "failure detection",
       most: Math.max(deadtime + keepalive, vote),
       last: measured.silence,
-      remark: vote > deadtime + keepalive ? "the arbiter's vote" : "deadtime and a keepalive",
+      remark: vote > deadtime + keepalive ? "expiry of the arbiter lease" : "deadtime + keepalive",
     },
     {
-      name: "decided",
+      name: "scheduling",
       most: deadtime,
       last: measured.decision,
-      remark: "who is joining is waited for",
+      remark: "the DC waits for joining nodes",
     },
     ...fence,
   ];
@@ -116,10 +116,10 @@ function fenceStep(config: ClusterConfig, last: Millis | null): Step {
     most = Math.max(most, sum);
   }
   return {
-    name: "fenced",
+    name: "fencing",
     most: isByHand ? null : most,
     last,
-    remark: isByHand ? "until somebody says hb fence confirm" : "by the first level of its devices",
+    remark: isByHand ? "until an administrator runs hb fence confirm" : "first fencing level",
   };
 }
 

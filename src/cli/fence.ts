@@ -14,19 +14,30 @@ import type { World } from "./world.ts";
 export const fence: Command = {
   name: "fence",
   operands: "[confirm|test|list] NAME",
-  summary: "Switch a node off or reset it, or say that it is off",
-  details: "hb fence NODE has the node's fence devices called at once, whatever runs there.\n" +
-    "hb fence confirm NODE says that a node is off or cut off from all that it shared: what it had\n" +
-    "is started elsewhere at once. Look first: if it still runs, two nodes write to the same disks.\n" +
-    "hb fence list [NODE] tells of the devices, of who is to be fenced and of what has been done.\n" +
-    "hb fence test DEVICE asks a device of cluster.toml, from this host, whether it works and whether its\n" +
-    "nodes are on. It fences nobody, unless the device is a command that does not look at what it\n" +
-    "is asked: it is called with monitor, and with status and the node's name.",
+  summary: "Fence a node, confirm that it is off, or inspect fence devices",
+  details: "hb fence NODE fences the node immediately, even if it is running resources.\n\n" +
+    "hb fence confirm NODE declares that the node is powered off or isolated from all shared\n" +
+    "storage and networks. Its resources start on other nodes immediately. Check the node\n" +
+    "first: if it is still running, two nodes can write to the same disks and corrupt data.\n\n" +
+    "hb fence list [NODE] shows the fence devices, pending actions and fencing history.\n\n" +
+    "hb fence test DEVICE checks from this host that a device in cluster.toml works, and\n" +
+    "queries the power state of its nodes. hb calls the device with monitor, then with status\n" +
+    "and each node name. This fences no node, unless the device is a custom command that\n" +
+    "ignores the requested action.",
+  examples: [
+    { args: "node2", purpose: "Reboot node2 through its fence device" },
+    { args: "confirm node2 --yes", purpose: "Confirm that you have powered off node2" },
+    { args: "test ipmi", purpose: "Test the fence device named ipmi" },
+  ],
   options: [
-    { name: "action", value: "ACTION", help: "reboot (else this is taken), off or on" },
-    { name: "json", help: "With list: as JSON" },
-    { name: "yes", help: "With confirm: you have looked, and the node is off" },
-    { name: "config", value: "FILE", help: `With test: the configuration (${CONFIG_FILE})` },
+    { name: "action", value: "ACTION", help: "Fencing action: reboot (default), off or on" },
+    { name: "json", help: "With list: print JSON" },
+    { name: "yes", help: "With confirm: state that you have verified that the node is off" },
+    {
+      name: "config",
+      value: "FILE",
+      help: `With test: configuration file (default: ${CONFIG_FILE})`,
+    },
     ...WAITING,
   ],
   run: async (given, world) => {
@@ -45,7 +56,7 @@ export const fence: Command = {
     }
     return second === undefined
       ? await order(first as NodeName, given, world)
-      : misused("fence", `there is no hb fence ${first}, only confirm, list and test`, world);
+      : misused("fence", `unknown subcommand ${first}; expected confirm, list or test`, world);
   },
 };
 
@@ -55,7 +66,7 @@ async function list(node: string | null, given: Given, world: World): Promise<Ex
   const { nodes } = document.value.snapshot;
   if (node !== null && !nodes.some(({ name }) => name as string === node)) {
     world.complain(
-      `Cannot tell of ${node}: there is no such node, only ${
+      `Cannot show fencing for ${node}: there is no such node; the nodes are ${
         nodes.map(({ name }) => name).join(", ")
       }`,
     );
@@ -72,23 +83,23 @@ async function list(node: string | null, given: Given, world: World): Promise<Ex
 async function order(node: NodeName, given: Given, world: World): Promise<number> {
   const action = given.values.get("action") ?? "reboot";
   if (!v.is(FENCE_ACTION, action)) {
-    return misused("fence", `--action is reboot, off or on, not ${action}`, world);
+    return misused("fence", `--action must be reboot, off or on, not ${action}`, world);
   }
   return await ordering((_, before) => {
     const own = before.snapshot.fencing.devices.filter(({ targets }) => targets.includes(node));
     if (own.length > 0 && !own.some(isCallable)) {
       const kinds = own.map(({ name, agent }) => `${name} is ${agent.kind}`).join(", ");
       world.complain([
-        `Cannot fence ${node}: no device can be called for it (${kinds})`,
-        `Switch it off by hand, then run: hb fence confirm ${node}`,
+        `Cannot fence ${node}: none of its fence devices can be triggered on demand (${kinds})`,
+        `Power off the node manually, then run: hb fence confirm ${node}`,
       ]);
       return ExitCode.couldNot;
     }
     return {
-      what: action === "on" ? `switch ${node} on` : `fence ${node}`,
+      what: action === "on" ? `power on ${node}` : `fence ${node}`,
       path: "/control/fence",
       body: { node, action },
-      asked: `${node} is to be fenced (${action})`,
+      asked: `fencing requested for ${node} (${action})`,
       judge: judgeFenced(node, action, before),
     };
   })(given, world);
@@ -104,7 +115,7 @@ const confirm = (node: NodeName) =>
       what: `confirm that ${node} is off`,
       path: "/control/fence-confirm",
       body: { node },
-      asked: `${node} is said to be off`,
+      asked: `submitted the confirmation that ${node} is off`,
       judge: judgeConfirmed(node),
     };
   });

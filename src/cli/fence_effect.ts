@@ -37,12 +37,12 @@ export function judgeFenced(
     if (news === null) {
       return document.madeAt - before.madeAt < NOT_CALLED
         ? SPREADING
-        : { kind: "failed", text: `no device could be called; look at hb fence list ${node}` };
+        : { kind: "failed", text: `no fence device could be called; check hb fence list ${node}` };
     }
     if (news.state === "failed") return { kind: "failed", text: tell(news) };
     // That it is off is asked by status, after off.
     const last = news.action === "status" ? "off" : news.action;
-    const done = action === "on" ? "switched on" : `fenced (${last})`;
+    const done = action === "on" ? "powered on" : `fenced (${last})`;
     return { kind: "done", text: `${node} is ${done} by ${news.device} on ${news.by}` };
   };
 }
@@ -63,8 +63,8 @@ function tell(attempt: FenceAttempt | null): string {
   if (attempt === null) return "no device has been called yet";
   const { device, action, by, state, why } = attempt;
   return state === "failed"
-    ? `${device}, called on ${by}, failed: ${why}`
-    : `${by} calls ${device} (${action})`;
+    ? `fence device ${device} failed on ${by}: ${why}`
+    : `${by} is calling ${device} (${action})`;
 }
 
 /** Said before an operator's word is taken: what is known of the node, and what will be done. */
@@ -72,7 +72,7 @@ export function whatItMeans(node: NodeName, document: StatusDocument): Lines {
   const { snapshot } = document;
   const view = snapshot.nodes.find(({ name }) => name === node);
   const heardAgo = view?.heardAgo ?? null;
-  const last = heardAgo === null ? "not been heard" : `last been heard ${inSeconds(heardAgo)} ago`;
+  const last = heardAgo === null ? "never" : `${inSeconds(heardAgo)} ago`;
   const had = snapshot.units.filter((unit) =>
     namesUp(snapshot).has(node)
       ? partlyActiveOn(unit, snapshot).includes(node)
@@ -82,10 +82,11 @@ export function whatItMeans(node: NodeName, document: StatusDocument): Lines {
   );
   const names = had.map(({ name }) => name).join(", ");
   return [
-    `Cannot take it that ${node} is off: that has to be said with --yes`,
-    `${node} has ${last}; it had ${names === "" ? "nothing that is known of" : names}.`,
-    "With your word what it had is started elsewhere at once. If it still runs it, both write to",
-    "the same disks and answer for the same addresses. Look at its console or pull its plugs, then:",
+    `Cannot confirm that ${node} is off: --yes is required`,
+    `Last heartbeat from ${node}: ${last}. Resources: ${names === "" ? "none known" : names}.`,
+    "If you confirm, its resources start on other nodes immediately. If the node still runs them,",
+    "two nodes will write to the same disks and use the same virtual IPs (split brain).",
+    "Check the node's console or disconnect its power, then run:",
     `  hb fence confirm ${node} --yes`,
   ];
 }
@@ -96,12 +97,12 @@ export const judgeConfirmed = (node: NodeName) => ({ snapshot }: StatusDocument)
   if (view === undefined) return GONE;
   const isUnclean = view.standing === "unclean" || view.unclean !== null ||
     view.mayRun !== undefined;
-  if (!isUnclean) return { kind: "done", text: `${node} counts as off` };
+  if (!isUnclean) return { kind: "done", text: `${node} is confirmed off` };
   if (!snapshot.quorum.held) {
-    return { kind: "waiting", what: "without quorum nobody may take it over" };
+    return { kind: "waiting", what: "no node can take over its resources without quorum" };
   }
   return {
     kind: "waiting",
-    what: `it is still unclean (${view.unclean ?? "resources may still run there"})`,
+    what: `the node is still unclean (${view.unclean ?? "resources may still run there"})`,
   };
 };

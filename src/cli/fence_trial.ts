@@ -22,11 +22,13 @@ export async function tryDevice(name: string, file: string, world: World): Promi
   const device = devices.find((each) => each.name as string === name);
   if (device === undefined) {
     const names = devices.map((each) => each.name).join(", ") || "none";
-    world.complain(`Cannot test ${name}: ${file} has no such [[fence]] device, only ${names}`);
+    world.complain(
+      `Cannot test ${name}: ${file} has no such [[fence]] device; configured devices: ${names}`,
+    );
     return ExitCode.couldNot;
   }
   if (!isCallable(device)) {
-    world.complain(`Cannot test ${name}: ${device.agent.kind} is no agent that could be called`);
+    world.complain(`Cannot test ${name}: a ${device.agent.kind} device has no fence agent to call`);
     return ExitCode.couldNot;
   }
   const rows: Row[] = [...await questionMetadata(device, world)];
@@ -34,10 +36,10 @@ export async function tryDevice(name: string, file: string, world: World): Promi
     rows.push(await take(operation, config.value.name, world));
   }
   const table = rows.map(({ step, took, said }) => [step, `${Math.round(took)} ms`, said]);
-  world.print(inColumns([["STEP", "TIME", "ANSWER"], ...table]));
+  world.print(inColumns([["STEP", "TIME", "RESULT"], ...table]));
   const wrong = rows.filter((row) => row.wrong).length;
   if (wrong === 0) return ExitCode.done;
-  world.complain(`${wrong} of ${rows.length} steps went wrong`);
+  world.complain(`${wrong} of ${rows.length} steps failed`);
   return ExitCode.couldNot;
 }
 
@@ -50,7 +52,7 @@ async function questionMetadata(
   const start = world.now();
   const metadata = await world.askFenceAgent(agent.name, timeout);
   if (metadata.ok) return [];
-  const said = `${metadata.problem}; it is called as most are`;
+  const said = `${metadata.problem}; assuming the standard fence agent interface`;
   return [{ step: "metadata", took: world.now() - start, said, wrong: false }];
 }
 
@@ -84,9 +86,9 @@ async function take(operation: FenceOperation, cluster: string, world: World): P
 function answerOf(action: FenceOperation["action"], outcome: FenceOutcome): string {
   switch (outcome.kind) {
     case "done":
-      return action === "status" ? "it is on" : "ok, it works";
+      return action === "status" ? "powered on" : "ok";
     case "isOff":
-      return "it is off";
+      return "powered off";
     case "failed":
       return `failed: ${outcome.why}`;
   }

@@ -2,8 +2,8 @@
 import type { Command, Option } from "./command.ts";
 
 export const EXIT_STATUS: readonly string[] = [
-  "Exit status: 0 done, 1 could not, 64 wrong usage, 69 no daemon to talk to, 70 hb has a bug,",
-  "75 not safe in this order, 78 bad configuration.",
+  "Exit status: 0 success, 1 failure, 64 usage error, 69 daemon unreachable, 70 internal error,",
+  "75 configuration change is unsafe to apply in one step, 78 invalid configuration.",
 ];
 
 /** Every command with one line. */
@@ -19,11 +19,11 @@ export function helpOnAll(
     "",
     ...inColumns(rows),
     "",
-    "hb help COMMAND explains a command and its options.",
+    "Run hb help COMMAND for details, options and examples.",
     "",
-    "Called by one of these names, as that of a symlink, hb answers as that command does:",
+    "hb emulates these commands when you run it through a symlink with that name:",
     ...inLines(oldNames),
-    "To have one: ln -s /usr/local/bin/hb /usr/local/sbin/crm_mon; for all: hb help tool",
+    "Example: ln -s /usr/local/bin/hb /usr/local/sbin/crm_mon (see hb help tool)",
     "",
     ...EXIT_STATUS,
   ];
@@ -38,8 +38,18 @@ export function helpOn(command: Command): readonly string[] {
     `${command.summary}.`,
     ...(command.details === "" ? [] : ["", ...command.details.split("\n")]),
     ...(options.length === 0 ? [] : ["", "Options:", ...inColumns(options)]),
+    "",
+    ...exampleLines(command),
   ];
 }
+
+/** The purpose is a shell comment, so the whole line can be pasted. */
+export const exampleLines = ({ name, examples }: Command): readonly string[] => [
+  examples.length === 1 ? "Example:" : "Examples:",
+  ...inColumns(
+    examples.map(({ args, purpose }) => [`hb ${name} ${args}`.trimEnd(), `# ${purpose}`]),
+  ),
+];
 
 export const usageOf = ({ name, operands }: Command): string =>
   operands === "" ? name : `${name} ${operands}`;

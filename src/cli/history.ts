@@ -7,24 +7,25 @@ import type { World } from "./world.ts";
 export const history: Command = {
   name: "history",
   operands: "",
-  summary: "What happened on this node, and when",
+  summary: "Show the event history of this node",
   details:
-    "The events of the last weeks, oldest first, with all that operators have asked for. Each node\n" +
-    "keeps its own; the one that coordinated then tells why something was done. hb why makes a\n" +
-    "story of them.",
+    "The history covers the last few weeks, oldest event first, and includes administrator\n" +
+    "commands. Each node keeps its own history. The node that was DC at the time also records\n" +
+    "the reason for each action. To see the timeline of one incident, use hb why.",
+  examples: [{ args: "--since 2h", purpose: "Show the events of the last two hours" }],
   options: [
     {
       name: "since",
       value: "TIME",
-      help: "30m or 2h ago, 03:10 of the last day, or 2026-12-23T03:10",
+      help: "Start time: 30m or 2h (ago), 03:10 (last 24 hours) or 2026-12-23T03:10",
     },
-    { name: "json", help: "Print each event as a line of JSON, with all that is known of it" },
+    { name: "json", help: "Print each event as a line of JSON, with all its fields" },
     STATE_DIR,
   ],
   run: async (given, world) => {
     const typed = given.values.get("since");
     const since = typed === undefined ? 0 : momentOf(typed, world.wallClock() * 1000);
-    if (since === null) return misused("history", `${typed} is no time`, world);
+    if (since === null) return misused("history", `${typed} is not a valid time`, world);
     const events = await readEvents(given, world);
     if (!events.ok) {
       world.complain(events.problem);

@@ -12,18 +12,24 @@ const GROUP = "haclient";
 export const install: Command = {
   name: "install",
   operands: "",
-  summary: "Put hb, its systemd unit and the rest into their places",
+  summary: "Install hb, its systemd units and its support files",
   details:
-    "Writes what is missing or has changed, and says so. A text that was another one is kept as\n" +
-    `FILE.old; ${CONFIG_FILE} is only written where there is none. Nothing is started.\n` +
-    "A host in several clusters, as their witness, runs hb@NAME for each: /etc/hb/NAME.toml.",
+    "hb writes and lists the files that are missing or out of date. It first backs up a text\n" +
+    `file with different contents as FILE.old. It creates ${CONFIG_FILE} only if that file\n` +
+    "does not exist. It does not start the daemon.\n\n" +
+    "To use one host as the witness of several clusters, run one hb@NAME service per cluster.\n" +
+    "Each service reads /etc/hb/NAME.toml.",
+  examples: [
+    { args: "--dry-run", purpose: "Preview the installation" },
+    { args: "", purpose: "Install or update hb on this host" },
+  ],
   options: [
-    { name: "dry-run", help: "Only say what would be done" },
-    { name: "uninstall", help: "Take it out again; configuration and state stay" },
+    { name: "dry-run", help: "Show the changes without making them" },
+    { name: "uninstall", help: "Remove hb, but keep the configuration and state" },
   ],
   run: async (given, world, commands) => {
     if (BUILD.commit === "source") {
-      world.complain("Cannot install hb from its sources: deno task build makes dist/hb");
+      world.complain("Cannot install hb from source: run deno task build, then dist/hb install");
       return ExitCode.couldNot;
     }
     const job: Job = { world, isTrial: given.flags.has("dry-run"), changed: [] };
@@ -62,7 +68,7 @@ async function takeOut(job: Job, commands: Commands): Promise<Problem> {
   const { world, isTrial, changed } = job;
   const running = await world.runTool(["systemctl", "is-active", "hb", "hb@*"]);
   if (running.status === 0) {
-    return "Cannot take hb out while it runs; first: systemctl disable --now hb";
+    return "Cannot uninstall hb while it is running; first run: systemctl disable --now hb";
   }
   // First: firewalld refuses a zone that names a service without a file.
   const closed = await closeFirewall(job);
@@ -72,7 +78,7 @@ async function takeOut(job: Job, commands: Commands): Promise<Problem> {
     if (!found.ok) return `Cannot read ${file.path}: ${found.problem}`;
     if (found.value === "absent") continue;
     if (found.value === "other" && file !== EXECUTABLE) {
-      report(job, "left, since it was changed", file.path);
+      world.print(`kept (locally modified): ${file.path}`);
       continue;
     }
     const problem = isTrial ? null : await world.removeFile(file.path);
@@ -82,7 +88,7 @@ async function takeOut(job: Job, commands: Commands): Promise<Problem> {
   }
   const problem = await readUnits(job);
   if (problem !== null) return problem;
-  world.print(`Left: /etc/hb, /var/lib/hb and the group ${GROUP}`);
+  world.print(`Kept: /etc/hb, /var/lib/hb and the group ${GROUP}`);
   return null;
 }
 
@@ -105,7 +111,7 @@ async function putFiles(job: Job, files: readonly InstalledFile[]): Promise<Prob
     const found = await world.whatIsInPlace(file);
     if (!found.ok) return `Cannot read ${path}: ${found.problem}`;
     if (found.value === "same") {
-      report(job, "there already", path);
+      world.print(`unchanged: ${path}`);
       continue;
     }
     const isKept = found.value === "other" && text !== null;
@@ -113,7 +119,7 @@ async function putFiles(job: Job, files: readonly InstalledFile[]): Promise<Prob
       await world.putInPlace(file);
     if (problem !== null) return `Cannot write ${path}: ${problem}`;
     changed.push(path);
-    report(job, "written", isKept ? `${path} (the old one: ${path}.old)` : path);
+    report(job, "written", isKept ? `${path} (backup: ${path}.old)` : path);
   }
   return null;
 }
@@ -132,16 +138,17 @@ async function makeGroup(job: Job): Promise<Problem> {
   const isThere = (await world.runTool(["getent", "group", GROUP])).status === 0;
   if (!isThere && !isTrial) {
     const made = await world.runTool(["groupadd", "--system", GROUP]);
-    if (made.status !== 0) return `Cannot make the group ${GROUP}: ${made.output}`;
+    if (made.status !== 0) return `Cannot create the group ${GROUP}: ${made.output}`;
   }
-  report(job, isThere ? "there already" : "made", `group ${GROUP}`);
+  if (isThere) world.print(`unchanged: group ${GROUP}`);
+  else report(job, "created", `group ${GROUP}`);
   return null;
 }
 
 async function readUnits({ world, isTrial, changed }: Job): Promise<Problem> {
   if (isTrial || !changed.some((path) => path.startsWith("/etc/systemd/"))) return null;
   const { status, output } = await world.runTool(["systemctl", "daemon-reload"]);
-  return status === 0 ? null : `Cannot make systemd read its new units: ${output}`;
+  return status === 0 ? null : `Cannot reload the systemd units: ${output}`;
 }
 
 /** In the zone that is the default one: the port of the example, 694/udp. */
@@ -153,7 +160,9 @@ async function openFirewall(job: Job): Promise<Problem> {
     const problem = await tellFirewall(world, "--add-service=hb");
     if (problem !== null) return problem;
   }
-  report(job, isOpen ? "open already" : "opened", "firewalld: 694/udp, by the service hb");
+  const port = "firewalld: 694/udp (service hb)";
+  if (isOpen) world.print(`already open: ${port}`);
+  else report(job, "opened", port);
   return null;
 }
 
@@ -161,7 +170,7 @@ async function closeFirewall(job: Job): Promise<Problem> {
   const { world, isTrial } = job;
   if (!await isFirewalled(world) || !await knowsService(world)) return null;
   const problem = isTrial ? null : await tellFirewall(world, "--remove-service=hb");
-  if (problem === null) report(job, "closed", "firewalld: the service hb");
+  if (problem === null) report(job, "closed", "firewalld: service hb");
   return problem;
 }
 
@@ -181,8 +190,7 @@ async function tellFirewall(world: World, change: string): Promise<Problem> {
 }
 
 function report({ world, isTrial }: Job, done: string, what: string): void {
-  const isToCome = isTrial && !/already|left/.test(done);
-  world.print(`${isToCome ? `to be ${done}` : done}: ${what}`);
+  world.print(`${isTrial ? `would be ${done}` : done}: ${what}`);
 }
 
 /** What is left for the administrator, in its order. */
@@ -190,13 +198,15 @@ async function nextSteps({ world, changed }: Job, isNew: boolean): Promise<reado
   const isRunning = (await world.runTool(["systemctl", "is-active", "hb"])).status === 0;
   if (isRunning) {
     return changed.includes(EXECUTABLE.path)
-      ? ["hb runs on as it was, until: systemctl reload hb"]
-      : ["hb runs."];
+      ? ["The daemon is still running the previous executable. To switch, run: systemctl reload hb"]
+      : ["hb is running."];
   }
   const hasKeys = world.hostFacts(KEYS_FILE).keysFile.exists;
   return [
-    "Next:",
-    ...(isNew ? [`  edit ${CONFIG_FILE}: what is marked (*), the same file on every node`] : []),
+    "Next steps:",
+    ...(isNew
+      ? [`  edit ${CONFIG_FILE}: set the values marked (*), then copy the file to every node`]
+      : []),
     ...(hasKeys ? [] : [
       `  (umask 077; hb keygen > ${KEYS_FILE})    # once, on one node; then copy it to the others`,
     ]),

@@ -54,7 +54,7 @@ const oneOfMany = (text: string): string =>
     .replaceAll(/^(SyslogIdentifier|StateDirectory|RuntimeDirectory)=hb$/gm, "$1=hb-%i");
 
 const TARGET = `[Unit]
-Description=Units that hb starts stop after this, and hb before it
+Description=Shutdown ordering for services managed by hb
 `;
 
 /**
@@ -75,7 +75,7 @@ const ROTATION = `/var/log/hb*.log {
 const FIREWALL_SERVICE = `<?xml version="1.0" encoding="utf-8"?>
 <service>
   <short>hb</short>
-  <description>The nodes of a cluster of hb hear each other on this port.</description>
+  <description>hb cluster nodes exchange heartbeats on this port.</description>
   <port protocol="udp" port="694"/>
 </service>
 `;

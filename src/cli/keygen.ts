@@ -6,10 +6,13 @@ import { ExitCode } from "./exit_code.ts";
 export const keygen: Command = {
   name: "keygen",
   operands: "",
-  summary: "A new keys file on standard output",
-  details: "All nodes need the same file, owned by root and with mode 0600:\n" +
-    "  umask 077; hb keygen > /etc/hb/keys\n" +
-    "Each new key has a name of its own, so that old and new can stand in one file for a while.",
+  summary: "Generate a keys file and print it to standard output",
+  details:
+    "All nodes need the same keys file, owned by root and with mode 0600. To create it, run:\n" +
+    "  umask 077; hb keygen > /etc/hb/keys\n\n" +
+    "Each new key has a unique name, so one file can contain both the old and the new key\n" +
+    "during a key rotation.",
+  examples: [{ args: "", purpose: "Print a new key" }],
   options: [],
   run: (_given, world) => {
     world.print(generateKeys(world.randomBytes).trimEnd().split("\n"));

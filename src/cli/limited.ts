@@ -7,7 +7,7 @@ import type { Given, Option } from "./command.ts";
 export const FOR: Option = {
   name: "for",
   value: "TIME",
-  help: "End it again after this time, e.g. 30m, 2h; also over restarts",
+  help: "Revert after TIME, e.g. 30m or 2h; the timer survives restarts",
 };
 
 /** Null: until it is taken back. The problem is a clause. */
@@ -16,7 +16,9 @@ export function lastsOf({ values }: Given): Result<Millis | null, string> {
   if (typed === undefined) return ok(null);
   const length = parseTime(typed);
   return length === null || length === 0
-    ? refuse(`${typed} is no time; a time is a number with its unit, e.g. 30m, 2h`)
+    ? refuse(
+      `${typed} is not a valid duration; specify a positive number with a unit, e.g. 30m, 2h`,
+    )
     : ok(length);
 }
 
@@ -29,6 +31,6 @@ export function withEnd(progress: Progress, lasts: Millis | null): Progress {
   if (lasts === null || progress.kind !== "done") return progress;
   return {
     ...progress,
-    more: [...progress.more ?? [], `it ends by itself in ${formatMillis(lasts)}`],
+    more: [...progress.more ?? [], `this setting expires in ${formatMillis(lasts)}`],
   };
 }

@@ -5,7 +5,7 @@
 import { configReference, type TableReference } from "../config/mod.ts";
 import type { Command } from "./command.ts";
 import { keysLike, sentencesOn } from "./config_help.ts";
-import { EXIT_STATUS, spellingOf, usageOf } from "./help.ts";
+import { exampleLines, EXIT_STATUS, spellingOf, usageOf } from "./help.ts";
 
 export function manPage(commands: readonly Command[], version: string): string {
   return [
@@ -20,10 +20,10 @@ export function manPage(commands: readonly Command[], version: string): string {
     ".SH EXIT STATUS",
     ...EXIT_STATUS.map(plain),
     ".SH FILES",
-    ...entry("/etc/hb/cluster.toml", "The configuration, the same on every node."),
-    ...entry("/etc/hb/keys", "What the nodes sign their messages with."),
-    ...entry("/var/lib/hb", "What outlives the daemon."),
-    ...entry("/run/hb/hb.sock", "The control socket: for root and the group haclient."),
+    ...entry("/etc/hb/cluster.toml", "The configuration file. It must be identical on all nodes."),
+    ...entry("/etc/hb/keys", "The shared keys that authenticate cluster messages."),
+    ...entry("/var/lib/hb", "Persistent state and the event history."),
+    ...entry("/run/hb/hb.sock", "The control socket, accessible to root and the group haclient."),
     ".SH SEE ALSO",
     "cluster.toml(5)",
     "",
@@ -36,8 +36,9 @@ export const configManPage = (version: string): string =>
     ".SH NAME",
     "cluster.toml \\- the configuration of hb",
     ".SH DESCRIPTION",
-    "/etc/hb/cluster.toml is in TOML, and the same on every node. Times have a unit: 200ms, 2s, 1m.",
-    "hb check says what is wrong with a file, hb config what is in force.",
+    "/etc/hb/cluster.toml is a TOML file that must be identical on all nodes.",
+    "Durations require a unit: 200ms, 2s, 1m.",
+    "hb check reports the problems in a file. hb config prints the active configuration.",
     ".SH TABLES",
     ...configReference().flatMap(describeTable),
     ".SH SEE ALSO",
@@ -63,6 +64,10 @@ const describe = (command: Command): readonly string[] => [
     ? []
     : [".PP", ".nf", ...command.details.split("\n").map(plain), ".fi"]),
   ...command.options.flatMap((option) => entry(spellingOf(option).trim(), option.help)),
+  ".PP",
+  ".nf",
+  ...exampleLines(command).map(plain),
+  ".fi",
 ];
 
 const entry = (term: string, text: string): readonly string[] => [".TP", plain(term), plain(text)];

@@ -13,14 +13,16 @@ import { targetOf, underWay } from "./target.ts";
 export const unmanage: Command = {
   name: "unmanage",
   operands: "RESOURCE",
-  summary: "Leave a resource, group or clone alone: nothing starts or stops it",
+  summary: "Stop managing a resource, group or clone",
   details:
-    "Its monitors go on and tell of failures, and nothing is done about these. It is so until\n" +
-    "hb manage takes it back. For work by hand see hb maintenance, which ends the monitors too.",
+    "The cluster does not start or stop the resource until you run hb manage. Monitors keep\n" +
+    "running and report failures, but hb does not recover the resource. For manual work,\n" +
+    "consider hb maintenance, which also pauses the monitors.",
+  examples: [{ args: "nginx", purpose: "Prevent the cluster from starting or stopping nginx" }],
   options: WAITING,
   run: (given, world) => {
     const name = given.operands[0] ?? "";
-    const asked = `${name} is to be left alone`;
+    const asked = `unmanaged mode requested for ${name}`;
     const judge = (document: StatusDocument) => judgeManaged(name, false, document);
     return orderAndWait({ ...orderOn(name, "unmanage"), asked, judge }, given, world);
   },
@@ -29,14 +31,14 @@ export const unmanage: Command = {
 export const manage: Command = {
   name: "manage",
   operands: "RESOURCE",
-  summary: "Let the cluster manage a resource again after hb unmanage",
-  details:
-    "With a group or clone all that is in it is managed again. It also overrides managed =\n" +
-    "false in cluster.toml.",
+  summary: "Resume managing a resource after hb unmanage",
+  details: "A group or clone name selects all of its members. This command also overrides the\n" +
+    "setting managed = false in cluster.toml.",
+  examples: [{ args: "nginx", purpose: "Return nginx to cluster control" }],
   options: WAITING,
   run: (given, world) => {
     const name = given.operands[0] ?? "";
-    const asked = `${name} is to be managed again`;
+    const asked = `managed mode requested for ${name}`;
     const judge = (document: StatusDocument) => judgeManaged(name, true, document);
     return orderAndWait({ ...orderOn(name, "manage"), asked, judge }, given, world);
   },
@@ -45,22 +47,28 @@ export const manage: Command = {
 export const maintenance: Command = {
   name: "maintenance",
   operands: "on|off [NODE]",
-  summary: "Leave alone all resources, or all on a node, to work on them",
-  details:
-    "Nothing is started, stopped or monitored; hb itself may be stopped and started, and the\n" +
-    "resources run on. With off everything is looked at anew before anything is done. A node that\n" +
-    "the others cannot hear releases what it runs even if it alone is in maintenance.",
+  summary: "Turn maintenance mode on or off for the cluster or a node",
+  details: "In maintenance mode, hb does not start, stop or monitor resources. You can stop and\n" +
+    "start hb itself while the resources keep running. When maintenance ends, hb probes the\n" +
+    "resources before it takes any action.\n\n" +
+    "Cluster-wide maintenance protects resources only after a majority of nodes has\n" +
+    "acknowledged it; the command waits for that. If only one node is in maintenance mode,\n" +
+    "that node still stops its resources when it loses quorum.",
+  examples: [
+    { args: "on --for 2h", purpose: "Put the cluster in maintenance mode for two hours" },
+    { args: "off node1", purpose: "End maintenance mode on node1" },
+  ],
   options: [FOR, ...WAITING],
   run: async (given, world) => {
     const [how, node = null] = given.operands;
     if (how !== "on" && how !== "off") {
-      return misused("maintenance", `it is on or off, not ${how}`, world);
+      return misused("maintenance", `expected on or off, not ${how}`, world);
     }
     const on = how === "on";
     const lasts = lastsOf(given);
     if (!lasts.ok) return misused("maintenance", lasts.problem, world);
     if (!on && lasts.value !== null) {
-      return misused("maintenance", "--for goes with on only", world);
+      return misused("maintenance", "--for is valid only with hb maintenance on", world);
     }
     const what = node ?? "the cluster";
     return await orderAndWait(
@@ -68,7 +76,7 @@ export const maintenance: Command = {
         what: `${on ? "put" : "take"} ${what} ${on ? "into" : "out of"} maintenance`,
         path: "/control/maintenance",
         body: { on, node, ...limited(lasts.value) },
-        asked: `${what} is to be ${on ? "in" : "out of"} maintenance`,
+        asked: `${on ? "maintenance" : "end of maintenance"} requested for ${what}`,
         judge: (document) => withEnd(judgeMaintenance(node, on, document), lasts.value),
       },
       given,
@@ -93,13 +101,13 @@ function judgeManaged(name: string, managed: boolean, document: StatusDocument):
   // In maintenance nothing is managed, whatever is wanted of it.
   if (so.managed !== managed && !so.maintenance) return SPREADING;
   if (managed) {
-    const more = so.maintenance ? ["it is in maintenance still"] : unknownStates(document);
+    const more = so.maintenance ? ["it is still in maintenance"] : unknownStates(document);
     return { kind: "done", text: `${name} is managed again`, more };
   }
   const [busy] = underWay(resources, document);
-  if (busy !== undefined) return { kind: "waiting", what: `${busy} is under way` };
+  if (busy !== undefined) return { kind: "waiting", what: `${busy} is in progress` };
   return awaitingPeers(document) ??
-    { kind: "done", text: `${name} is left alone`, more: ["its monitors go on"] };
+    { kind: "done", text: `${name} is unmanaged`, more: ["its monitors keep running"] };
 }
 
 function judgeMaintenance(node: string | null, on: boolean, document: StatusDocument): Progress {
@@ -112,14 +120,18 @@ function judgeMaintenance(node: string | null, on: boolean, document: StatusDocu
     on: resource.on.filter((one) => node === null || one.node as string === node),
   }));
   const [busy] = underWay(here, document);
-  if (busy !== undefined) return { kind: "waiting", what: `${busy} is under way` };
+  if (busy !== undefined) return { kind: "waiting", what: `${busy} is in progress` };
   const what = node ?? "the cluster";
   if (on) {
     return awaitingPeers(document) ??
-      { kind: "done", text: `${what} is in maintenance`, more: ["nothing is touched"] };
+      {
+        kind: "done",
+        text: `${what} is in maintenance`,
+        more: ["hb will not start, stop or monitor its resources"],
+      };
   }
   const more = node !== null && maintenance
-    ? ["the whole cluster is in maintenance still"]
+    ? ["the whole cluster is still in maintenance"]
     : unknownStates(document);
   return { kind: "done", text: `${what} is no longer in maintenance`, more };
 }

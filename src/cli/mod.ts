@@ -25,15 +25,20 @@ import { type Outside, withPrintableWords, type World } from "./world.ts";
 const help: Command = {
   name: "help",
   operands: "[COMMAND] [KEY]",
-  summary: "All commands, or one in full",
+  summary: "List all commands, or describe one command",
   details:
-    "hb help config: every key of cluster.toml too; hb help config KEY: one key or table of it.",
+    "hb help config also describes every key of cluster.toml. Add KEY to see only one key or\n" +
+    "table.",
+  examples: [
+    { args: "move", purpose: "Describe hb move" },
+    { args: "config deadtime", purpose: "Describe the configuration key deadtime" },
+  ],
   options: [],
   run: async ({ operands: [name, key] }, world) => {
     if (name !== "config") {
       return key === undefined
         ? await explain(name, world)
-        : misused("help", `there is too much: ${JSON.stringify(key)}`, world);
+        : misused("help", `too many arguments: ${JSON.stringify(key)}`, world);
     }
     const { helpOnKey, helpOnKeys } = await import("./config_help.ts");
     if (key === undefined) {

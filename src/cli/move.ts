@@ -10,17 +10,18 @@ import { membersOf, nowOn } from "./format.ts";
 export const move: Command = {
   name: "move",
   operands: "RESOURCE [NODE]",
-  summary: "Move a group or resource to another node, once",
+  summary: "Move a group or resource to another node",
   details:
-    "A resource moves with the group that it belongs to; of a promotable clone the promoted\n" +
-    "instance moves. Without NODE the best other node is taken. No rule stays behind: later\n" +
-    "events may move it again.",
+    "A group member moves with its whole group. For a promotable clone, the promoted role\n" +
+    "moves. If you omit NODE, hb chooses the best other node. The move leaves no location\n" +
+    "constraint, so later events can move the resource again.",
+  examples: [{ args: "web node2", purpose: "Move the group web to node2" }],
   options: WAITING,
   run: ordering(({ operands: [resource = "", node] }, before, world) => {
     const unit = unitOf(resource, before);
     const from = unit === undefined ? null : holderOf(unit, before.snapshot);
     if (unit !== undefined && from !== null && from === node) {
-      world.print(`${unit.name} runs on ${node}${membersOf(unit)} already`);
+      world.print(`${unit.name} already runs on ${node}${membersOf(unit)}`);
       return ExitCode.done;
     }
     const name = unit?.name ?? resource;
@@ -28,7 +29,7 @@ export const move: Command = {
       what: `move ${name}${node === undefined ? "" : ` to ${node}`}`,
       path: "/control/move",
       body: { resource: name, node: node ?? null },
-      asked: `${name} is to move`,
+      asked: `move requested for ${name}`,
       judge: judgeMove(before, name as UnitName, from, node as NodeName | undefined),
     };
   }),
@@ -71,10 +72,10 @@ function judgeMove(
     const isPrepared = places.some((node) => node !== holder);
     if (isTried && holder !== null && !isPrepared) {
       const came = holder !== from
-        ? `went to ${holder} instead`
+        ? `moved to ${holder} instead`
         : hasLeft
-        ? `came back to ${holder}`
-        : `stays on ${holder}`;
+        ? `moved back to ${holder}`
+        : `stayed on ${holder}`;
       return { kind: "failed", text: `it ${came}${whyNot(unit, to)}` };
     }
     return {

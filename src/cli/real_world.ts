@@ -84,7 +84,7 @@ export const realWorld: Outside = {
 /** The error's text has all paths, also those of files that nobody knows of. */
 function whyNotWritten(error: unknown): string {
   const { code, message } = error as Error & { code?: string };
-  if (code === "EEXIST") return "there are files of these names already";
+  if (code === "EEXIST") return "the files already exist";
   return code === "EACCES" || code === "EPERM" ? "permission denied" : message;
 }
 

@@ -12,10 +12,12 @@ import { runsOn, targetOf } from "./target.ts";
 export const reload: Command = {
   name: "reload",
   operands: "RESOURCE",
-  summary: "Have a service here read its own files again, without a restart",
+  summary: "Reload a service on this node without restarting it",
   details:
-    "By the agent's action reload, e.g. systemctl reload for systemd:nginx. The resource must run on\n" +
-    "this host. hb itself reads cluster.toml again by: systemctl reload hb",
+    "hb calls the agent's reload action; for systemd:nginx, that is systemctl reload nginx.\n" +
+    "The resource must be running on this node.\n\n" +
+    "To make hb itself reload cluster.toml, run: systemctl reload hb",
+  examples: [{ args: "nginx", purpose: "Make nginx reload its configuration files" }],
   options: [SOCKET],
   run: async (given, world) => {
     const [name = ""] = given.operands;
@@ -31,15 +33,19 @@ export const reload: Command = {
     const resource = resources.find(({ id }) => id as string === name);
     const target = targetOf(name, status.value);
     if (resource === undefined || target === null) {
-      return cannot(`there is no such resource, only ${listOf(resources.map(({ id }) => id))}`);
+      return cannot(
+        `there is no such resource; the resources are ${listOf(resources.map(({ id }) => id))}`,
+      );
     }
-    if (resource.agent.class === "hb") return cannot("an address has no files");
+    if (resource.agent.class === "hb") return cannot("a virtual IP does not support reload");
     const { madeBy } = status.value;
     const places = runsOn(target, status.value);
     const others = places.filter((node) => node !== madeBy);
     if (!places.includes(madeBy)) {
       return cannot(
-        others.length === 0 ? "it runs nowhere" : `it runs on ${listOf(others)}: run it there`,
+        others.length === 0
+          ? "it is not running"
+          : `it runs on ${listOf(others)}; run hb reload there`,
       );
     }
     const start = world.now();
@@ -47,10 +53,10 @@ export const reload: Command = {
     const outcome = await world.runOperation(operation, world.agentHost(madeBy));
     const { verdict, text: meaning, reason } = meaningOf(resource.agent, "reload", outcome);
     if (verdict !== "done") {
-      return cannot(`${formatAgentRef(resource.agent)} says: ${reason || meaning}`);
+      return cannot(`${formatAgentRef(resource.agent)} reported: ${reason || meaning}`);
     }
-    world.print(`${name} is reloaded on ${madeBy} after ${inSeconds(world.now() - start)}`);
-    if (others.length > 0) world.print(`It runs on ${listOf(others)} too: run it there`);
+    world.print(`${name} was reloaded on ${madeBy} after ${inSeconds(world.now() - start)}`);
+    if (others.length > 0) world.print(`It runs on ${listOf(others)} too; run hb reload there`);
     return ExitCode.done;
   },
 };

@@ -22,38 +22,41 @@ import { packed } from "./tar.ts";
 import type { World } from "./world.ts";
 
 const README = [
-  "What hb report has found on this host and on the others. No keys, passwords and tokens are in it:",
-  "**** stands where one was. Names, addresses and what failed are.",
+  "hb report collected this data from the cluster nodes. Keys, passwords and tokens are replaced",
+  "with ****. Host names, IP addresses and failure details are not redacted.",
   "",
-  "  why.txt           the last failure or move as a story; hb why tells others",
-  "  NODE/status.txt   the cluster as that node sees it: read this first",
-  "  NODE/status.json  the same with all that is known; hb simulate FILE --state takes it",
-  "  NODE/events.json  what that node's daemon remembers",
-  "  NODE/history.jsonl  what this node has kept, of weeks; hb why --state DIR and hb history read it",
-  "  config/           cluster.toml as hb reads it, the one in force, and what hb check says",
-  "  host/             this host: versions, network, clock, SELinux, systemd's unit and journal",
-  "  missing.txt       what could not be had, and why",
-  "  NODE/why.txt, NODE/config/, NODE/host/, NODE/missing.txt  the same of another host, asked by ssh",
+  "  why.txt           timeline of the last failure or move; use hb why for earlier incidents",
+  "  NODE/status.txt   cluster status reported by that node; read this first",
+  "  NODE/status.json  full status; input for hb simulate FILE --state",
+  "  NODE/events.json  recent events from that node's daemon",
+  "  NODE/history.jsonl  event history of recent weeks; input for hb why|history --state DIR",
+  "  config/           parsed cluster.toml, active configuration and hb check output",
+  "  host/             this host: versions, network, clock, SELinux, systemd unit and journal",
+  "  missing.txt       data that could not be collected, with the reasons",
+  "  NODE/why.txt, NODE/config/, NODE/host/, NODE/missing.txt  the same data from other nodes (ssh)",
   "",
 ];
 
 export const report: Command = {
   name: "report",
   operands: "",
-  summary: "Status, events, configuration and host in one archive",
-  details:
-    "Other nodes are asked by ssh, as crm report does it, if it needs no password; else on their status\n" +
-    "ports, where these listen for this host ([status]); run it on each node where neither works. It\n" +
-    "works without a daemon too. README.txt in it says what is where. Only root can read the file.",
+  summary: "Collect diagnostic data from all nodes into one archive",
+  details: "The archive contains the status, events, configuration and host information. Its\n" +
+    "README.txt describes the files. Only root can read the archive. The command also works\n" +
+    "if the daemon is not running.\n\n" +
+    "Like crm report, hb collects data from other nodes over passwordless ssh. If ssh fails,\n" +
+    "hb queries their status ports, which must accept requests from this host (see [status]\n" +
+    "in cluster.toml). If neither method works, run hb report on each node.",
+  examples: [{ args: "-o report.tar.gz", purpose: "Write the archive to report.tar.gz" }],
   options: [
     {
       name: "output",
       letter: "o",
       value: "FILE",
-      help: "Write it there (./hb-report-NODE-TIME.tar.gz)",
+      help: "Archive to write (default: ./hb-report-NODE-TIME.tar.gz)",
     },
-    { name: "config", value: "FILE", help: `The configuration (${CONFIG_FILE})` },
-    { name: "here", help: "Only this host's part, as JSON on standard output" },
+    { name: "config", value: "FILE", help: `Configuration file (default: ${CONFIG_FILE})` },
+    { name: "here", help: "Print only this host's data, as JSON on standard output" },
     STATE_DIR,
     SOCKET,
   ],
@@ -148,7 +151,9 @@ async function addOther(
     return why === null ? null : `${part.problem}: ${why}`;
   }
   part.value.forEach((text, path) => files.set(path, text));
-  return files.has(`${node}/status.txt`) ? null : `its daemon's status: see ${node}/missing.txt`;
+  return files.has(`${node}/status.txt`)
+    ? null
+    : `daemon status unavailable; see ${node}/missing.txt`;
 }
 
 /** @returns why there is none; null: it is there. */
@@ -160,7 +165,7 @@ async function addStatus(
   const status = await get("/api/v1/status");
   if (!status.ok) return status.problem;
   const document = readStatus(status.value);
-  if (document === null) return "its answer is no status";
+  if (document === null) return "the response is not a valid status document";
   const screen = renderText(document, { attributes: true, failcounts: true, inactive: true });
   files.set(`${node}/status.txt`, screen.join("\n"));
   files.set(`${node}/status.json`, status.value);
@@ -177,15 +182,15 @@ async function getFrom(
   world: World,
 ): Promise<Result<string, string>> {
   const listen = config?.status.listen;
-  if (listen === undefined) return refuse("its status port is off (listen of [status])");
+  if (listen === undefined) return refuse("its status port is disabled (see listen in [status])");
   if (/^(127\.|localhost$|::1$|\[::1\]$)/.test(listen.hostname)) {
     return refuse(
-      `its status port answers its own host only (listen of [status]); run hb report there`,
+      `its status port accepts only local connections (see listen in [status]); run hb report there`,
     );
   }
   const addresses =
     config?.links.flatMap((link) => link.kind === "ucast" ? link.addresses[node] ?? [] : []) ?? [];
-  let last: Result<string, string> = refuse("it has no address");
+  let last: Result<string, string> = refuse("the node has no address");
   for (const host of [...addresses, node]) {
     last = await world.getText(`http://${host}:${listen.port}${path}`);
     if (last.ok) return last;
@@ -213,10 +218,10 @@ async function write(
     world.complain(`Cannot write ${path}: ${problem}`);
     return ExitCode.couldNot;
   }
-  missing.forEach((one) => world.complain(`Not in it: ${one}`));
+  missing.forEach((one) => world.complain(`Not collected: ${one}`));
   const whose = found.length === 0
-    ? "of no node's daemon"
+    ? "without the status of any node"
     : `with the status of ${found.toSorted().join(", ")}`;
-  world.print(`${path}: ${count(clean.size, "file")}, ${whose}; secrets are left out`);
+  world.print(`${path}: ${count(clean.size, "file")}, ${whose}; secrets are redacted`);
   return ExitCode.done;
 }

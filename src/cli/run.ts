@@ -6,22 +6,31 @@ import { misused } from "./exit_code.ts";
 export const run: Command = {
   name: "run",
   operands: "",
-  summary: "The daemon, in the foreground",
+  summary: "Run the daemon in the foreground",
   details:
-    "Made to be started by systemd. SIGTERM hands everything over, then it ends; SIGHUP reads\n" +
-    "the configuration again. When it is killed, what it runs goes on and is adopted later.\n" +
-    "After such an unclean exit, hb starts from the saved configuration if the file has errors, and\n" +
-    "stops the resources if it cannot start at all.\n" +
-    "--cleanup stops them too, and exits: handover joins the cluster and leaves it in an orderly way;\n" +
-    "local does not contact other nodes. hb-cleanup.service runs both after hb.service has stopped.",
+    "systemd normally runs this command. On SIGTERM, the daemon moves its resources to other\n" +
+    "nodes and exits. On SIGHUP, it reloads the configuration.\n\n" +
+    "If the daemon is killed, its resources keep running, and it resumes managing them when\n" +
+    "it restarts. After such an unclean exit, hb uses the saved configuration if the file has\n" +
+    "errors, and stops the resources if it cannot start at all.\n\n" +
+    "--cleanup stops the resources of a killed daemon and exits. In handover mode, hb joins\n" +
+    "the cluster and then leaves it cleanly. In local mode, it does not contact other nodes.\n" +
+    "hb-cleanup.service runs both modes after hb.service has stopped.\n\n" +
+    "The control socket defaults to $HB_SOCKET, then $RUNTIME_DIRECTORY/hb.sock, then\n" +
+    "/run/hb/hb.sock.",
+  examples: [{ args: "--config cluster.toml", purpose: "Run the daemon without systemd" }],
   options: [
-    { name: "config", value: "FILE", help: `The configuration (${CONFIG_FILE})` },
-    { name: "node", value: "NODE", help: "This node's name (this host's own)" },
-    { name: "state", value: "DIR", help: "Where to keep state ($STATE_DIRECTORY, /var/lib/hb)" },
+    { name: "config", value: "FILE", help: `Configuration file (default: ${CONFIG_FILE})` },
+    { name: "node", value: "NODE", help: "Name of this node (default: the host name)" },
+    {
+      name: "state",
+      value: "DIR",
+      help: "State directory (default: $STATE_DIRECTORY or /var/lib/hb)",
+    },
     {
       name: "socket",
       value: "PATH",
-      help: "The control socket ($HB_SOCKET, $RUNTIME_DIRECTORY/hb.sock, /run/hb/hb.sock)",
+      help: "Control socket (see above for the default)",
     },
     { name: "cleanup", value: "handover|local", help: "Stop resources left by a killed daemon" },
   ],

@@ -13,17 +13,22 @@ import type { World } from "./world.ts";
 export const simulate: Command = {
   name: "simulate",
   operands: `[FILE|${RUNNING}]`,
-  summary: "What a cluster would do now, and how it would stand afterwards",
+  summary: "Simulate the cluster's next actions and the resulting state",
   details:
-    `FILE is a cluster.toml; ${RUNNING} takes the cluster as it is now, by the daemon on this host;\n` +
-    "--cib takes one of Pacemaker's. Nothing is changed. The text is that of crm_simulate -S.",
+    `FILE is a cluster.toml. Specify "${RUNNING}" to read the live cluster state from the\n` +
+    "local daemon, or --cib to read a Pacemaker CIB. The simulation does not change the\n" +
+    "cluster. The output has the format of crm_simulate -S.",
+  examples: [
+    { args: "cluster.toml --scores", purpose: "Show the initial placement and its scores" },
+    { args: "running --node-down node1", purpose: "Show what would happen if node1 failed" },
+  ],
   options: [
     ...SOURCE,
     ...SUPPOSED,
     SOCKET,
-    { name: "verify", help: "Only say what is wrong with the configuration, as crm_verify does" },
-    { name: "scores", help: "Each resource's score for each node" },
-    { name: "json", help: "As JSON, with every action's reason and every score's parts" },
+    { name: "verify", help: "Only report configuration problems, as crm_verify does" },
+    { name: "scores", help: "Show each resource's score on each node" },
+    { name: "json", help: "Print JSON, including action reasons and score components" },
   ],
   run: async (given, world) => {
     const [file] = given.operands;

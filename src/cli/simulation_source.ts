@@ -13,29 +13,33 @@ import type { World } from "./world.ts";
 
 /** Options that say which cluster is meant. */
 export const SOURCE: readonly Option[] = [
-  { name: "state", value: "STATE", help: "What hb status --json has said of it" },
+  {
+    name: "state",
+    value: "STATE",
+    help: "Read the cluster state from saved hb status --json output",
+  },
   {
     name: "cib",
     value: "FILE",
-    help: "A Pacemaker CIB with its status, also as .bz2; - is standard input",
+    help: "Read a Pacemaker CIB with status (XML or .bz2; - for standard input)",
   },
   {
     name: "at",
     value: "TIME",
-    help: "Look at it from this moment (ISO 8601; the CIB's own, or now)",
+    help: "Evaluate the CIB at TIME (ISO 8601; default: its own time, or now)",
   },
 ];
 
 /** Options that change what is known of it. */
 export const SUPPOSED: readonly Option[] = [
-  { name: "node-down", value: "NODE", many: true, help: "Suppose that the node is lost" },
-  { name: "node-up", value: "NODE", many: true, help: "Suppose that the node is online" },
-  { name: "node-standby", value: "NODE", many: true, help: "Suppose that the node is in standby" },
+  { name: "node-down", value: "NODE", many: true, help: "Assume that NODE has failed" },
+  { name: "node-up", value: "NODE", many: true, help: "Assume that NODE is online" },
+  { name: "node-standby", value: "NODE", many: true, help: "Assume that NODE is in standby" },
   {
     name: "fail",
     value: "RESOURCE@NODE",
     many: true,
-    help: "Suppose that the resource has failed there",
+    help: "Assume that RESOURCE has failed on NODE",
   },
 ];
 
@@ -58,12 +62,12 @@ export async function readSource(
   const at = given.values.get("at");
   const moment = at === undefined ? null : readTime(at);
   if (at !== undefined && moment === null) {
-    return wrong(`Cannot look from ${at}: a time is written as in 2026-01-31 12:00:00`);
+    return wrong(`Invalid time ${at}: use the format 2026-01-31 12:00:00`);
   }
   const file = given.values.get("cib");
   if (file === undefined) {
     return cluster === null
-      ? wrong("Cannot simulate: name a cluster.toml, or a Pacemaker CIB with --cib FILE")
+      ? wrong("Cannot simulate: specify a cluster.toml, or a Pacemaker CIB with --cib FILE")
       : await readOwn(cluster, given, world);
   }
   const text = await world.readFile(file === "-" ? "/dev/stdin" : file, LARGEST_CIB);
@@ -127,7 +131,7 @@ async function readStated(
   if (text?.ok === false) return bad(`Cannot read ${state}: ${text.problem}`);
   const document = text === null ? null : readState(text.value);
   if (text !== null && document === null) {
-    return bad(`Cannot use ${state} as a state: it is not what hb status --json prints`);
+    return bad(`Cannot use ${state} as the cluster state: expected the output of hb status --json`);
   }
   return await readCluster(file, document, world);
 }
@@ -177,17 +181,17 @@ function suppose(
   for (const kind of ["down", "up", "standby"] as const) {
     for (const node of given.lists.get(`node-${kind}`) ?? []) {
       const problem = unknownNode(input, node);
-      if (problem !== null) return wrong(`Cannot suppose --node-${kind} ${node}: ${problem}`);
+      if (problem !== null) return wrong(`Cannot simulate --node-${kind} ${node}: ${problem}`);
       changes.push({ kind, node });
     }
   }
   for (const what of given.lists.get("fail") ?? []) {
     const [resource = "", node = ""] = what.split("@");
     const problem = unknownNode(input, node);
-    if (problem !== null) return wrong(`Cannot suppose --fail ${what}: ${problem}`);
+    if (problem !== null) return wrong(`Cannot simulate --fail ${what}: ${problem}`);
     const running = runningFact(input, resource, node);
     if (running === undefined) {
-      return wrong(`Cannot suppose --fail ${what}: ${resource} does not run on ${node}`);
+      return wrong(`Cannot simulate --fail ${what}: ${resource} does not run on ${node}`);
     }
     changes.push({ kind: "failed", resource: running.resource, node });
   }

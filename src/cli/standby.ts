@@ -12,9 +12,15 @@ import { membersOf, nowOn } from "./format.ts";
 export const standby: Command = {
   name: "standby",
   operands: "[NODE]",
-  summary: "Move everything away from a node and keep it free",
-  details: "NODE is this host's own where none is named. The node stays a member and votes. The\n" +
-    "order holds over restarts, until hb online takes it back, or the time of --for is over.",
+  summary: "Put a node in standby and move its resources to other nodes",
+  details:
+    "NODE defaults to this node. A standby node remains a cluster member and keeps its quorum\n" +
+    "vote. Standby persists across restarts until you run hb online or the --for period\n" +
+    "expires.",
+  examples: [
+    { args: "", purpose: "Put this node in standby" },
+    { args: "node2 --for 30m", purpose: "Put node2 in standby for 30 minutes" },
+  ],
   options: [FOR, ...WAITING],
   run: ordering((given, before, world) => {
     const node = nodeOf(given, before);
@@ -26,7 +32,7 @@ export const standby: Command = {
       what: `set ${node} to standby`,
       path: "/control/standby",
       body: { node, ...limited(lasts.value) },
-      asked: `${node} is to become standby`,
+      asked: `standby requested for ${node}`,
       judge: (document) => withEnd(judgeStandby(node, names, document), lasts.value),
     };
   }),
@@ -35,10 +41,11 @@ export const standby: Command = {
 export const online: Command = {
   name: "online",
   operands: "[NODE]",
-  summary: "Let a node run resources again after hb standby",
+  summary: "Take a node out of standby so that it can run resources",
   details:
-    "NODE is this host's own where none is named. What runs elsewhere comes back only where\n" +
-    "auto_failback says so.",
+    "NODE defaults to this node. Resources move back to the node only if auto_failback is\n" +
+    "enabled.",
+  examples: [{ args: "node2", purpose: "Take node2 out of standby" }],
   options: WAITING,
   run: ordering((given, before) => {
     const node = nodeOf(given, before);
@@ -46,7 +53,7 @@ export const online: Command = {
       what: `set ${node} online`,
       path: "/control/online",
       body: { node },
-      asked: `${node} is to become online`,
+      asked: `end of standby requested for ${node}`,
       judge: (document) => judgeOnline(node, document),
     };
   }),
@@ -84,12 +91,12 @@ function judgeStandby(
     .map((unit) => ({ unit, holder: holderOf(unit, snapshot) }));
   const late = moved.find(({ unit, holder }) => holder === null && unit.blocked === null);
   if (late !== undefined) {
-    return { kind: "waiting", what: `${late.unit.name} is not started elsewhere yet` };
+    return { kind: "waiting", what: `${late.unit.name} has not started on another node yet` };
   }
   const more = moved.map(({ unit, holder }) =>
-    holder === null ? `${unit.name} runs nowhere: ${unit.blocked}` : nowOn(unit, holder)
+    holder === null ? `${unit.name} is not running: ${unit.blocked}` : nowOn(unit, holder)
   );
-  const staying = alone.map(({ name }) => `${name} stays on ${node}, for it is not managed`);
+  const staying = alone.map(({ name }) => `${name} stays on ${node} because it is not managed`);
   return { kind: "done", text: `${node} is in standby`, more: [...more, ...staying] };
 }
 
@@ -100,6 +107,6 @@ function judgeOnline(node: NodeName, { snapshot }: StatusDocument): Progress {
   const view = snapshot.nodes.find(({ name }) => name === node);
   if (view === undefined || view.standby || view.standing === "standby") return SPREADING;
   return view.standing === "offline"
-    ? { kind: "done", text: `${node} is set online`, more: ["it is OFFLINE now"] }
+    ? { kind: "done", text: `${node} is no longer in standby`, more: ["the node is still OFFLINE"] }
     : { kind: "done", text: `${node} is online and may run resources again` };
 }

@@ -18,13 +18,13 @@ export const stop: Command = {
   name: "stop",
   operands: "RESOURCE",
   summary: "Stop a resource, group or clone, and keep it stopped",
-  details:
-    "What needs it to run is stopped with it. That holds over restarts and failures of nodes,\n" +
-    "until hb start takes it back.",
+  details: "hb also stops the resources that depend on it. The resource stays stopped across\n" +
+    "restarts and node failures until you run hb start.",
+  examples: [{ args: "web", purpose: "Stop all members of the group web" }],
   options: WAITING,
   run: ordering(({ operands: [name = ""] }, before) => ({
     ...orderOn(name, "stop"),
-    asked: `${name} is to be stopped`,
+    asked: `stop requested for ${name}`,
     judge: (document) => judgeStop(name, before, document),
   })),
 };
@@ -32,10 +32,10 @@ export const stop: Command = {
 export const start: Command = {
   name: "start",
   operands: "RESOURCE",
-  summary: "Let a resource, group or clone run again after hb stop",
-  details:
-    "With a group or clone all that is in it may run again. It also overrides target_role =\n" +
-    '"stopped" in cluster.toml.',
+  summary: "Start a resource, group or clone after hb stop",
+  details: "A group or clone name selects all of its members. This command also overrides the\n" +
+    'setting target_role = "stopped" in cluster.toml.',
+  examples: [{ args: "web", purpose: "Start all members of the group web" }],
   options: WAITING,
   run: ordering(({ operands: [name = ""] }, before, world) => {
     const target = targetOf(name, before);
@@ -45,7 +45,7 @@ export const start: Command = {
     }
     return {
       ...orderOn(name, "start"),
-      asked: `${name} may run again`,
+      asked: `start requested for ${name}`,
       judge: (document) => judgeStart(name, document),
     };
   }),
@@ -54,19 +54,20 @@ export const start: Command = {
 export const restart: Command = {
   name: "restart",
   operands: "RESOURCE",
-  summary: "Stop a resource, group or clone, and start it again where it was",
-  details: "What needs it to run is stopped before and started after it.",
+  summary: "Restart a resource, group or clone in place",
+  details: "hb stops dependent resources first and starts them again afterwards.",
+  examples: [{ args: "nginx", purpose: "Restart nginx on its current node" }],
   options: WAITING,
   run: ordering(({ operands: [name = ""] }, before, world) => {
     const target = targetOf(name, before);
     if (target !== null && !isToStop(target) && runsOn(target, before).length === 0) {
       const why = target.unit.blocked === null ? "" : ` (${target.unit.blocked})`;
-      world.complain(`Cannot restart ${name}: it does not run now${why}`);
+      world.complain(`Cannot restart ${name}: it is not running${why}`);
       return ExitCode.couldNot;
     }
     return {
       ...orderOn(name, "restart"),
-      asked: `${name} is to restart`,
+      asked: `restart requested for ${name}`,
       judge: (document) => judgeRestart(name, before, document),
     };
   }),
@@ -86,11 +87,11 @@ function judgeStop(name: string, before: StatusDocument, document: StatusDocumen
     return {
       kind: "done",
       text: `${name} is stopped${membersOf(target)}`,
-      more: besides.length === 0 ? [] : [`so is ${besides.join(", ")}`],
+      more: besides.length === 0 ? [] : [`also stopped: ${besides.join(", ")}`],
     };
   }
   const alone = whyLeftAlone(target, document);
-  if (alone !== null) return { kind: "done", text: `${name} is to be stopped`, more: [alone] };
+  if (alone !== null) return { kind: "done", text: `stop requested for ${name}`, more: [alone] };
   const stuck = whyStuck(target);
   if (stuck !== null) return { kind: "failed", text: stuck };
   return { kind: "waiting", what: target.unit.blocked ?? `it runs on ${places.join(", ")}` };
@@ -102,10 +103,11 @@ function judgeStart(name: string, document: StatusDocument): Progress {
   if (target.resources.every(({ targetRole }) => targetRole === "stopped")) return SPREADING;
   if (isSettled(target, document)) return { kind: "done", text: tellRunning(target, document) };
   const alone = whyLeftAlone(target, document);
-  if (alone !== null) return { kind: "done", text: `${name} may run again`, more: [alone] };
+  if (alone !== null) return { kind: "done", text: `start requested for ${name}`, more: [alone] };
   const { lacks } = target.unit;
   if (lacks !== null) {
-    const text = `it needs ${lacks}, which is to be stopped; first run: hb start ${lacks}`;
+    const text =
+      `it depends on ${lacks}, whose target role is stopped; first run: hb start ${lacks}`;
     return { kind: "failed", text };
   }
   return { kind: "waiting", what: target.unit.blocked ?? busyText(target, document) };
@@ -152,7 +154,7 @@ const isSettled = (target: Target, document: StatusDocument): boolean =>
   (target.unit.clone === null || underWay(target.resources, document).length === 0);
 
 const busyText = ({ resources }: Target, document: StatusDocument): string =>
-  underWay(resources, document)[0] ?? "it is not started yet";
+  underWay(resources, document)[0] ?? "it has not started yet";
 
 /** `web runs on n1 (vip, nginx)`, `dbs runs on n1, n2, promoted on n1`. */
 function tellRunning(target: Target, document: StatusDocument): string {

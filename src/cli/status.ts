@@ -12,24 +12,28 @@ const REFRESH = 1000;
 export const status: Command = {
   name: "status",
   operands: "",
-  summary: "What runs where, and what an administrator should know",
-  details: "The screen and the letters are those of crm_mon; they may be joined: hb status -1Afr",
+  summary: "Show the state of nodes and resources, and any warnings",
+  details: "The layout and the short options match crm_mon. You can combine short options.",
+  examples: [
+    { args: "-1Afr", purpose: "Include attributes, fail counts and inactive resources" },
+    { args: "--watch", purpose: "Refresh the status every second" },
+  ],
   options: [
-    { name: "once", letter: "1", help: "Print once and end, which is the default" },
-    { name: "attributes", letter: "A", help: "Show what is known of each node" },
+    { name: "once", letter: "1", help: "Print the status once and exit (default)" },
+    { name: "attributes", letter: "A", help: "Show node attributes" },
     { name: "failcounts", letter: "f", help: "Show fail counts" },
     {
       name: "inactive",
       letter: "r",
-      help: "Show resources that do not run too, and recent events",
+      help: "Also show inactive resources and recent events",
     },
     { name: "by-node", letter: "n", help: "Group resources by node" },
     { name: "operations", letter: "o", help: "Show the operations of each resource" },
-    { name: "timing", letter: "t", help: "Show the operations with their times" },
-    { name: "fencing", letter: "m", help: "Show fence devices and all that they have done" },
-    { name: "json", help: "Print all that the daemon knows, as JSON" },
-    { name: "nagios", help: "Print one line and end with 0 OK, 1 WARN, 2 CRIT or 3 UNKNOWN" },
-    { name: "watch", help: "Print again every second, until interrupted" },
+    { name: "timing", letter: "t", help: "Show operations with timing details" },
+    { name: "fencing", letter: "m", help: "Show fence devices and the fencing history" },
+    { name: "json", help: "Print the full status as JSON" },
+    { name: "nagios", help: "Print one line and exit with 0 OK, 1 WARN, 2 CRIT or 3 UNKNOWN" },
+    { name: "watch", help: "Refresh every second until interrupted" },
     SOCKET,
   ],
   run: async (given, world) => {
@@ -61,7 +65,7 @@ async function showLast(given: Given, world: World): Promise<void> {
   if (last === null) return;
   const age = formatAge(world.wallClock() * 1000 - last.madeAt);
   world.print([
-    `hb does not run here. ${age} ago it said this, and much may have changed since:`,
+    `hb is not running on this node. This status was saved ${age} ago and may be out of date:`,
     "",
   ]);
   world.draw(renderText(last, flagsOf(given), { colour: world.colour }));

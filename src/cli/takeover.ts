@@ -8,8 +8,9 @@ import { ExitCode } from "./exit_code.ts";
 export const takeover: Command = {
   name: "takeover",
   operands: "[GROUP…]",
-  summary: "Move groups to this node: those named, or all that run elsewhere",
-  details: "One after the other, each as by hb move; nothing is left behind.",
+  summary: "Move the named groups, or all groups, to this node",
+  details: "hb moves the groups one at a time. Like hb move, this leaves no location constraint.",
+  examples: [{ args: "web", purpose: "Move the group web to this node" }],
   options: WAITING,
   run: async (given, world, { run }) => {
     const status = await askStatus(given, world);
@@ -20,7 +21,7 @@ export const takeover: Command = {
       return unit.clone === null && holder !== null && holder !== madeBy;
     });
     const names = given.operands.length > 0 ? given.operands : elsewhere.map(({ name }) => name);
-    if (names.length === 0) world.print(`Nothing runs elsewhere that could come to ${madeBy}`);
+    if (names.length === 0) world.print(`No resources on other nodes can move to ${madeBy}`);
     const options = [
       ...[...given.flags].map((flag) => `--${flag}`),
       ...[...given.values].map(([name, value]) => `--${name}=${value}`),

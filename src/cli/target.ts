@@ -65,7 +65,7 @@ export function whyLeftAlone(target: Target, document: StatusDocument): string |
   if (snapshot.maintenance) return "the cluster is in maintenance (hb maintenance off)";
   const node = snapshot.nodes.find(({ name, maintenance }) => maintenance && places.includes(name));
   return node === undefined
-    ? "it is in maintenance, by cluster.toml"
+    ? "cluster.toml puts it in maintenance mode"
     : `${node.name} is in maintenance (hb maintenance off ${node.name})`;
 }
 

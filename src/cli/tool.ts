@@ -11,15 +11,18 @@ export const tool: Command = {
   name: "tool",
   operands: "NAME [ARGUMENT…]",
   fewest: 0,
-  summary: "Answer as a command of Pacemaker or Heartbeat",
+  summary: "Emulate a Pacemaker or Heartbeat command",
   details:
-    "Options, output and exit status are those of Pacemaker 2.1, Heartbeat 3 and crmsh 4, as far\n" +
-    "as hb has what they tell of. Agents that the daemon runs find the tools on their PATH. An\n" +
-    "administrator has them by symlinks to hb, each or all:\n\n" +
+    "Options, output and exit statuses match Pacemaker 2.1, Heartbeat 3 and crmsh 4 for the\n" +
+    "features that hb supports. Resource agents that the daemon runs find these commands on\n" +
+    "their PATH. To use them in your shell, create a symlink to hb for one command or for\n" +
+    "all:\n\n" +
     "  ln -s /usr/local/bin/hb /usr/local/sbin/crm_mon\n" +
     "  for name in $(hb tool --names); do ln -s /usr/local/bin/hb /usr/local/sbin/$name; done\n\n" +
-    `NAME is one of\n${inLines(TOOL_NAMES).join("\n")}`,
-  options: [{ name: "names", help: "Print the names, one a line" }],
+    "NAME is one of:\n" +
+    inLines(TOOL_NAMES).join("\n"),
+  examples: [{ args: "crm_mon -1", purpose: "Print the cluster status as crm_mon does" }],
+  options: [{ name: "names", help: "Print the command names, one per line" }],
   verbatim: true,
   run: async (given, world, commands) => {
     if (given.flags.has("names")) {
@@ -30,7 +33,11 @@ export const tool: Command = {
     const outcome = await runTool(name ?? "", args, toolWorld(given, world));
     if (typeof outcome === "number") return outcome;
     if (outcome !== null) return await runInstead(outcome, world, commands);
-    return misused("tool", `there is no ${name ?? "name"}`, world);
+    return misused(
+      "tool",
+      name === undefined ? "missing command name" : `unknown command ${name}`,
+      world,
+    );
   },
 };
 
@@ -59,7 +66,7 @@ const toolWorld = (given: Given, world: World): ToolWorld => ({
   status: async () => reasonOnly(await askStatus(given, world)),
   config: async () => reasonOnly(await askConfig(given, world)),
   ask: async (path, body) => {
-    const taken = await ask("change it", path, body, given, world);
+    const taken = await ask("apply the change", path, body, given, world);
     return taken.ok ? null : taken.problem.text;
   },
   // A terminal. Who wants no colours has what is printed once.

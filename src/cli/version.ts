@@ -6,8 +6,9 @@ import { ExitCode } from "./exit_code.ts";
 export const version: Command = {
   name: "version",
   operands: "",
-  summary: "Version, commit and runtime of this executable",
+  summary: "Print the version, commit and runtime of this executable",
   details: "",
+  examples: [{ args: "", purpose: "Identify the installed build" }],
   options: [],
   run: (_given, world) => {
     world.print(`hb ${BUILD.version} (commit ${BUILD.commit}, ${world.runtime})`);

@@ -12,12 +12,17 @@ const MOST_STEPS = 60;
 export const why: Command = {
   name: "why",
   operands: "[TIME|GROUP]",
-  summary: "The last failure or move, step by step",
-  details:
-    "TIME is 2h (ago), 03:12 of the last day, or 2026-12-23T03:12: what happened next to it. With a\n" +
-    "group or resource it is the last time that this one failed or moved. Made from this node's own\n" +
-    "events, as hb history has them; no daemon is needed. The node that coordinated then knows most.",
-  options: [{ name: "json", help: "Print the story as JSON" }, STATE_DIR],
+  summary: "Show the timeline of the last failure or move",
+  details: "Specify TIME to select the incident closest to that time: 2h (two hours ago), 03:12\n" +
+    "(within the last 24 hours) or 2026-12-23T03:12. Specify a group or resource to select\n" +
+    "its last failure or move.\n\n" +
+    "hb builds the timeline from this node's event history (see hb history), so the daemon\n" +
+    "does not need to be running. The node that was DC at the time has the most detail.",
+  examples: [
+    { args: "web", purpose: "Show why web last failed or moved" },
+    { args: "03:12", purpose: "Show the incident closest to 03:12" },
+  ],
+  options: [{ name: "json", help: "Print the timeline as JSON" }, STATE_DIR],
   run: async (given, world) => {
     const events = await readEvents(given, world);
     if (!events.ok) {
@@ -32,8 +37,8 @@ export const why: Command = {
       const isGroup = typed !== undefined && stories.length > 0;
       world.complain(
         isGroup
-          ? `Cannot tell of ${typed}: nothing of that name has failed or moved, as far as ${self} knows`
-          : `Nothing has failed or moved, as far as ${self} knows`,
+          ? `No failure or move of ${typed} is recorded on ${self}`
+          : `No failure or move is recorded on ${self}`,
       );
       return ExitCode.couldNot;
     }
@@ -69,6 +74,6 @@ function storyLines(story: Story, self: NodeName): readonly string[] {
   ];
   const more = coordinator === null
     ? []
-    : [`${coordinator} coordinated then: hb why there tells the reasons, and when all ran again.`];
-  return [`${formatMoment(from).slice(0, 10)}, as ${self} knows it:`, ...shown, ...more];
+    : [`${coordinator} was the DC. Run hb why there to see the reasons and the recovery time.`];
+  return [`${formatMoment(from).slice(0, 10)}, as recorded on ${self}:`, ...shown, ...more];
 }

@@ -70,7 +70,7 @@ export abstract class ClusterNode {
     const log = await this.log();
     const units = (await this.status())?.snapshot.units
       .map(({ name, holder, blocked }) => `${name} on ${holder}${blocked ? ` (${blocked})` : ""}`);
-    return `\n${this.name}: ${units?.join(", ") ?? "no daemon answers"}\n` +
+    return `\n${this.name}: ${units?.join(", ") ?? "the daemon is not responding"}\n` +
       log.split("\n").slice(-25).map((line) => `  ${this.name}| ${line}`).join("\n");
   }
 }

@@ -39,7 +39,7 @@ export async function must(argv: readonly string[], input = ""): Promise<string>
   const { code, output } = await run(argv, input);
   if (code !== 0) {
     throw new LabProblem(
-      `Cannot run ${argv.join(" ")}: it ended with ${code}: ${input}${output.trim()}`,
+      `Cannot run ${argv.join(" ")}: exit status ${code}: ${input}${output.trim()}`,
     );
   }
   return output;

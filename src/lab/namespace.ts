@@ -73,7 +73,9 @@ export class Namespace {
     const reader = holder.stdout.getReader();
     const first = await reader.read();
     await reader.cancel();
-    if (first.done) throw new LabProblem("Cannot make a namespace: its holder ended at once");
+    if (first.done) {
+      throw new LabProblem("Cannot create a namespace: its first process exited immediately");
+    }
     return new Namespace(holder, asUser);
   }
 }
@@ -109,6 +111,6 @@ export async function labProblem(): Promise<string | null> {
   const bridge = "ip link add name sw type bridge && ip link add name a type veth peer name b";
   const { code, output } = await run(["unshare", ...user, ...FLAGS, "sh", "-c", bridge]);
   if (code === 0) return null;
-  return `network namespaces cannot be made here (${output.trim().split("\n")[0]}); ` +
+  return `network namespaces cannot be created (${output.trim().split("\n")[0]}); ` +
     "run it as root, or allow unprivileged user namespaces";
 }

@@ -23,7 +23,9 @@ export async function until<Answer>(
     const answer = await ask();
     if (answer !== null && answer !== false) return answer;
     if (labNow() - began > bound) {
-      throw new LabProblem(`Not within ${bound} ms: ${what}. ${await found()}`.trim());
+      throw new LabProblem(
+        `Timed out after ${bound} ms waiting until ${what}. ${await found()}`.trim(),
+      );
     }
     await pause(every);
   }

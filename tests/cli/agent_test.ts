@@ -46,7 +46,7 @@ Deno.test("the cycle starts and stops twice and asks in between", async () => {
 Deno.test("a step that goes wrong is marked", async () => {
   const { runOperation } = service({ stopTwice: 1 });
   const { code, text, complaints } = await tryOut("lsb:x --cycle", { runOperation });
-  assertEquals([code, complaints], [1, "1 of 9 steps went wrong"]);
+  assertEquals([code, complaints], [1, "1 of 9 steps failed"]);
   assertMatch(text, /stop again +1 .*← expected: ok/);
 });
 
@@ -68,14 +68,14 @@ Deno.test("what runs already is not put through the cycle", async () => {
   const { steps, runOperation } = service({ running: true });
   const { code, text } = await tryOut("lsb:x --cycle", { runOperation });
   assertEquals([code, steps], [1, ["probe"]]);
-  assertStringIncludes(text, "so nothing was tried");
+  assertStringIncludes(text, "cycle skipped");
 });
 
 Deno.test("an agent that is not installed cannot run here", async () => {
   const runOperation = () => Promise.resolve({ kind: "notSpawned", why: "no such file" } as const);
   const { code, text } = await tryOut("lsb:x", { runOperation });
   assertEquals(code, 1);
-  assertStringIncludes(text, "it cannot run on this host");
+  assertStringIncludes(text, "the resource cannot run on this host");
 });
 
 Deno.test("an agent that cannot validate has no wrong parameters", async () => {
@@ -100,7 +100,7 @@ Deno.test("parameters reach the agent, and are validated where it can", async ()
   });
   assertEquals(code, 1);
   assertEquals(seen, [{ nic: "eth0", x: "a=b" }, "validate-all", 3000]);
-  assertMatch(text, /validate +6 .*ip is missing.*← its parameters must be valid/);
+  assertMatch(text, /validate +6 .*ip is missing.*← parameter validation failed/);
 });
 
 Deno.test("list names the agents of this host as cluster.toml does, and no helper files", async () => {
@@ -136,7 +136,7 @@ Deno.test("meta prints what an OCF agent says of itself; others cannot be asked"
   assertEquals(await main(["agent", "meta", "lsb:nginx"], world), 1);
   assertMatch(
     world.complaints.join(),
-    /lsb:nginx says of itself: only hb:vip and OCF agents can be asked/,
+    /metadata of lsb:nginx: only hb:vip and OCF agents provide metadata/,
   );
 });
 
@@ -157,7 +157,7 @@ Deno.test("validate asks an OCF agent about its parameters, and starts nothing",
   assertMatch(`${said}`, /validate +6 .*no such file/);
   assertMatch(
     `${(await validate("lsb:nginx", null))[1]}`,
-    /only OCF agents can be asked/,
+    /only OCF agents support validation/,
   );
   assertEquals(steps, []);
 });

@@ -30,7 +30,7 @@ Deno.test("the file in force changes nothing, and --check tells scripts so", asy
   const files = { "/same.toml": BEFORE, "/new.toml": BEFORE.replace("10s", "20s") };
   const same = await hb(["apply", "/same.toml", "--check"], { files });
   assertEquals([same.code, same.requests], [0, []]);
-  assertStringIncludes(same.said, "Nothing changes");
+  assertStringIncludes(same.said, "No changes");
   const other = await hb(["apply", "/new.toml", "--check"], { files });
   assertEquals([other.code, other.requests], [2, []]);
   assertStringIncludes(other.said, "deadtime 10s -> 20s");

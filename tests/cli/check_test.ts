@@ -78,15 +78,16 @@ Deno.test("how long a failover takes is told by the timeouts, and as it was meas
   };
   const world = fakeWorld({ files });
   assertEquals(await main(["check", "/c.toml", "--verbose"], world), 0);
-  const [, told = ""] = /has crashed, .*:\n([^]*?)\nMessages/.exec(world.printed.join("\n")) ?? [];
+  const [, told = ""] =
+    /after a node crash, .*:\n([^]*?)\nMessages/.exec(world.printed.join("\n")) ?? [];
   assertEquals(told.split("\n"), [
-    "  noticed                     11 s at most, 10 s the last time (deadtime and a keepalive)",
-    "  decided                     10 s at most, 20 ms the last time (who is joining is waited for)",
-    "  start of vip                20 s at most, 42 ms the last time",
-    "      so vip runs again within 41 s; the last time it was 10 s",
+    "  failure detection           11 s at most, last measured: 10 s (deadtime + keepalive)",
+    "  scheduling                  10 s at most, last measured: 20 ms (the DC waits for joining nodes)",
+    "  start of vip                20 s at most, last measured: 42 ms",
+    "      total: vip recovers within 41 s; last measured: 10 s",
   ]);
   const alone = await check(toml(["n1"]), "--verbose");
-  assertEquals(alone.text.includes("How long"), false);
+  assertEquals(alone.text.includes("Worst-case failover time"), false);
 });
 
 Deno.test("under --strict a warning is as bad as an error", async () => {

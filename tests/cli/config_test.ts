@@ -66,5 +66,8 @@ Deno.test("what this hb does not understand is not printed in part", async () =>
   const world = fakeWorld({ documents: [documentOf()], inForce: `${IN_FORCE}tomorrow = 1\n` });
   assertEquals(await main(["config"], world), 1);
   assertEquals(world.printed, []);
-  assertStringIncludes(world.complaints.join(), "Cannot print what is in force: this hb does not");
+  assertStringIncludes(
+    world.complaints.join(),
+    "Cannot print the active configuration: this version of hb cannot",
+  );
 });

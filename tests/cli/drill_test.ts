@@ -71,18 +71,18 @@ Deno.test("the group goes to another node and back, and a client measures both w
   const { world, moves } = rehearsal();
   assertEquals(await main(["drill"], world), 0, world.complaints.join("\n"));
   assertEquals(moves, ["/control/move null", "/control/move n1"]);
-  assertEquals(world.printed[0], "Measured by 10.0.0.9 port 80");
+  assertEquals(world.printed[0], "Measuring downtime by connecting to 10.0.0.9 port 80");
   assertMatch(
     world.printed.at(-1) ?? "",
-    /^Good: web can run elsewhere, and is on n1 again\. .* for 0\.[23] s on the way there, and 0\.[23] s/,
+    /^Drill passed: web ran on another node and is back on n1\. Downtime: 0\.[23] s during failover, 0\.[23] s/,
   );
 });
 
 Deno.test("without a port that answers the status is asked", async () => {
   const { world } = rehearsal({ answersOn: () => Promise.resolve(false) });
   assertEquals(await main(["drill", "web"], world), 0, world.complaints.join("\n"));
-  assertMatch(world.printed[0] ?? "", /^Measured by the status/);
-  assertMatch(world.printed.at(-1) ?? "", /^Good: .* for 0\.\d s on the way there/);
+  assertMatch(world.printed[0] ?? "", /^Measuring downtime by polling the cluster status/);
+  assertMatch(world.printed.at(-1) ?? "", /^Drill passed: .* Downtime: 0\.\d s during failover/);
 });
 
 Deno.test("after Ctrl-C it is brought home first", async () => {
@@ -100,8 +100,8 @@ Deno.test("after Ctrl-C it is brought home first", async () => {
   assertEquals(await main(["drill", "--yes"], world), 1);
   assertEquals(moves, ["/control/move null", "/control/move n1"]);
   assertEquals(world.complaints, [
-    "Brings web back to n1 first",
-    "Cannot rehearse a failover: interrupted; web is on n1 again",
+    "Moving web back to n1 before exiting",
+    "Cannot complete the failover drill: interrupted; web is on n1 again",
   ]);
 });
 
@@ -111,10 +111,10 @@ Deno.test("what is not safe is refused with the reason, and nothing moves", asyn
     [documentOf({ ...NODES, maintenance: true }), /the cluster is in maintenance/],
     [
       documentOf({ ...NODES, warnings: ["the disk is full"] }),
-      /not all is well: the disk is full$/,
+      /the cluster is not healthy: the disk is full$/,
     ],
-    [documentOf(alone), /no other node could take web/],
-    [NOWHERE, /not all is well: web is not fully running on any node/],
+    [documentOf(alone), /no other node can run web/],
+    [NOWHERE, /the cluster is not healthy: web is not fully running on any node/],
   ];
   for (const [document, reason] of cases) {
     const { world, moves } = rehearsal({}, document);
@@ -124,5 +124,5 @@ Deno.test("what is not safe is refused with the reason, and nothing moves", asyn
   }
   const { world } = rehearsal({ confirm: () => null });
   assertEquals(await main(["drill"], world), 1);
-  assertMatch(world.complaints.join(), /say --yes/);
+  assertMatch(world.complaints.join(), /use --yes/);
 });

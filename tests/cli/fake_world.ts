@@ -86,7 +86,7 @@ export function fakeWorld(scene: Scene = {}): FakeWorld {
     writeFiles: (directory, all, replace) => {
       const paths = all.map((file) => [`${directory}/${file.name}`, file] as const);
       const isThere = paths.some(([path]) => Object.hasOwn(files, path) || written.has(path));
-      if (isThere && !replace) return Promise.resolve("there are files of these names already");
+      if (isThere && !replace) return Promise.resolve("the files already exist");
       paths.forEach(([path, file]) => written.set(path, file));
       return Promise.resolve(null);
     },

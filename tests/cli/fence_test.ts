@@ -44,8 +44,8 @@ Deno.test("what an earlier call achieved is not taken for this one's", async () 
   const { code, complaints } = await type("fence n2 --timeout 200ms", { documents: [before] });
   assertEquals(code, 1);
   assertEquals(complaints, [
-    "Cannot fence n2 within 0.2 s: the order has not spread yet\n" +
-    "It is still asked for; look at hb status",
+    "Cannot fence n2 within 0.2 s: the request has not propagated yet\n" +
+    "The request remains in effect; check its progress with hb status",
   ]);
 });
 
@@ -55,13 +55,13 @@ Deno.test("why a node could not be fenced is told", async () => {
     documents: [before, fencing({ history: [failed, attempt(1)] })],
   });
   assertEquals([code, complaints], [1, [
-    "Cannot fence n2: ipmi-n2, called on n1, failed: no route",
+    "Cannot fence n2: fence device ipmi-n2 failed on n1: no route",
   ]]);
 });
 
 Deno.test("where nothing is wanted any more and nothing was called, nothing could be", async () => {
   const { code, complaints } = await type("fence n2", { documents: [before, fencing({}, 5000)] });
-  const why = "Cannot fence n2: no device could be called; look at hb fence list n2";
+  const why = "Cannot fence n2: no fence device could be called; check hb fence list n2";
   assertEquals([code, complaints], [1, [why]]);
 });
 
@@ -97,7 +97,13 @@ const clean = unclean({ standing: "offline", unclean: null });
 Deno.test("that a node is off is taken from nobody who has not been told what it means", async () => {
   const { code, complaints, requests } = await type("fence confirm n2", { documents: [unclean()] });
   assertEquals([code, requests], [64, []]);
-  for (const part of ["last been heard 12 s ago", "it had web.", "hb fence confirm n2 --yes"]) {
+  for (
+    const part of [
+      "Last heartbeat from n2: 12 s ago",
+      "Resources: web.",
+      "hb fence confirm n2 --yes",
+    ]
+  ) {
     assertStringIncludes(complaints.join(), part);
   }
 });
@@ -107,7 +113,7 @@ Deno.test("a confirmation waits until the node counts as off", async () => {
     documents: [unclean(), unclean(), unclean(), clean],
   });
   assertEquals(requests, [{ kind: "fenceConfirm", node: n2 }]);
-  assertEquals([code, said], [0, ["n2 counts as off after 0.1 s"]]);
+  assertEquals([code, said], [0, ["n2 is confirmed off after 0.1 s"]]);
 });
 
 Deno.test("a node that is heard cannot be confirmed off", async () => {
@@ -132,7 +138,7 @@ Deno.test("the list tells of one node's devices and calls, or of all", async () 
   assertEquals(devices.map(({ name }: { name: string }) => name), ["pdu"]);
   const { code, complaints } = await type("fence list n9", { documents });
   assertEquals([code, complaints], [1, [
-    "Cannot tell of n9: there is no such node, only n1, n2",
+    "Cannot show fencing for n9: there is no such node; the nodes are n1, n2",
   ]]);
 });
 
@@ -168,10 +174,10 @@ Deno.test("a device is tried: whether it works, and whether each of its nodes is
   const { code, said, asked } = await tryOut("ipmi", { "status of n2": { kind: "isOff" } });
   assertEquals(asked, ["monitor", "status of n1", "status of n2"]);
   assertEquals([code, said.join().split("\n").map((line) => line.trim().split(/ {2,}/))], [0, [
-    ["STEP", "TIME", "ANSWER"],
-    ["monitor", "0 ms", "ok, it works"],
-    ["status of n1", "0 ms", "it is on"],
-    ["status of n2", "0 ms", "it is off"],
+    ["STEP", "TIME", "RESULT"],
+    ["monitor", "0 ms", "ok"],
+    ["status of n1", "0 ms", "powered on"],
+    ["status of n2", "0 ms", "powered off"],
   ]]);
 });
 
@@ -179,7 +185,7 @@ Deno.test("a device that does not answer is told, and the exit status says so", 
   const { code, said, complaints } = await tryOut("ipmi", {
     "status of n1": { kind: "failed", why: "no route" },
   });
-  assertEquals([code, complaints], [1, ["1 of 3 steps went wrong"]]);
+  assertEquals([code, complaints], [1, ["1 of 3 steps failed"]]);
   assertStringIncludes(said.join(), "failed: no route");
 });
 
@@ -190,17 +196,17 @@ Deno.test("a plugin is not asked what it cannot know", async () => {
 Deno.test("what is no device is refused with those that there are", async () => {
   const { code, complaints } = await tryOut("ipmy", {});
   assertEquals([code, complaints], [1, [
-    "Cannot test ipmy: c.toml has no such [[fence]] device, only ipmi, plugin",
+    "Cannot test ipmy: c.toml has no such [[fence]] device; configured devices: ipmi, plugin",
   ]]);
 });
 
 Deno.test("hb fence refuses what it does not know", async () => {
   for (
     const [typed, why] of [
-      ["fence n2 --action away", "--action is reboot, off or on, not away"],
+      ["fence n2 --action away", "--action must be reboot, off or on, not away"],
       ["fence confirm", "confirm needs the node's name"],
       ["fence test", "test needs the device's name"],
-      ["fence n1 n2", "there is no hb fence n1, only confirm, list and test"],
+      ["fence n1 n2", "unknown subcommand n1; expected confirm, list or test"],
     ] as const
   ) {
     const { code, complaints } = await type(typed, { documents: [before] });

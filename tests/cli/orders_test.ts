@@ -62,7 +62,7 @@ Deno.test("standby says what can run nowhere now", async () => {
   ];
   const { code, said } = await order("standby n1", { documents });
   assertEquals(code, 0);
-  assertEquals(said, ["n1 is in standby after 0 ms; web runs nowhere: no node may run it"]);
+  assertEquals(said, ["n1 is in standby after 0 ms; web is not running: no node may run it"]);
 });
 
 Deno.test("online waits until the order has spread", async () => {
@@ -83,7 +83,7 @@ Deno.test("move takes the group of a resource, and says where it runs now", asyn
 
 Deno.test("move to where it runs already is done at once", async () => {
   const { code, said, requests } = await order("move web n1", { documents: [onN1] });
-  assertEquals([code, said, requests], [0, ["web runs on n1 (vip, nginx) already"], []]);
+  assertEquals([code, said, requests], [0, ["web already runs on n1 (vip, nginx)"], []]);
 });
 
 Deno.test("move tells that it came back, and why", async () => {
@@ -92,7 +92,7 @@ Deno.test("move tells that it came back, and why", async () => {
   const { code, complaints } = await order("move web", { documents: [onN1, moving, back] });
   assertEquals(code, 1);
   assertEquals(complaints, [
-    "Cannot move web: it came back to n1; monitor of vip on n2 returned 'not running'" +
+    "Cannot move web: it moved back to n1; monitor of vip on n2 returned 'not running'" +
     " (no process matches /run/nginx.pid)",
   ]);
 });
@@ -137,13 +137,13 @@ Deno.test("after the time is up it says what stands in the way", async () => {
   const { code, complaints } = await order("move web --timeout 500ms", { documents: [blocked] });
   assertEquals(code, 1);
   assertEquals(complaints, [
-    "Cannot move web within 0.5 s: n2 is late\nIt is still asked for; look at hb status",
+    "Cannot move web within 0.5 s: n2 is late\nThe request remains in effect; check its progress with hb status",
   ]);
 });
 
 Deno.test("--no-wait leaves at once", async () => {
   const { code, said } = await order("move web --no-wait", { documents: [onN1] });
-  assertEquals([code, said], [0, ["move web"]]);
+  assertEquals([code, said], [0, ["move requested for web"]]);
 });
 
 Deno.test("cleanup waits until the failures are gone, and names them", async () => {
@@ -153,7 +153,7 @@ Deno.test("cleanup waits until the failures are gone, and names them", async () 
     documents: [before, before, onN1],
   });
   assertEquals(code, 0);
-  assertEquals(said, ["the failures of nginx on n2 are forgotten after 50 ms"]);
+  assertEquals(said, ["cleared the failures of nginx on n2 after 50 ms"]);
   assertEquals(requests, [{ kind: "cleanup", resource: resourceId("nginx"), node: n2 }]);
 });
 
@@ -175,5 +175,5 @@ Deno.test("takeover moves here what runs elsewhere, or what is named", async () 
   assertEquals(named.code, 1);
   const none = await order("takeover", { documents: [onN1] });
   assertEquals([none.code, none.requests], [0, []]);
-  assertMatch(none.said.join(), /Nothing runs elsewhere/);
+  assertMatch(none.said.join(), /No resources on other nodes/);
 });

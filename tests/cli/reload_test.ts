@@ -39,7 +39,7 @@ async function reload(name: string, nodes = [n1], status = 0, number = "") {
 Deno.test("a service that runs here is reloaded by its agent", async () => {
   const { code, begun, said } = await reload("nginx", [n1, n2]);
   assertEquals([code, begun], [0, ["reload nginx"]]);
-  assertMatch(said, /^nginx is reloaded on n1 after .*\nIt runs on n2 too: run it there$/);
+  assertMatch(said, /^nginx was reloaded on n1 after .*\nIt runs on n2 too; run hb reload there$/);
 });
 
 Deno.test("an instance with a number is found by the name of its resource", async () => {
@@ -57,9 +57,13 @@ Deno.test("what stands in the way is said, and nothing else is done", async () =
     assertEquals([done.code, done.begun], [1, begun]);
     assertMatch(done.said, want);
   };
-  await refused(/^Cannot reload nginx: it runs on n2: run it there$/, [], "nginx", [n2]);
-  await refused(/^Cannot reload nginx: it runs nowhere$/, [], "nginx", []);
-  await refused(/^Cannot reload vip: an address has no files$/, [], "vip");
-  await refused(/^Cannot reload db: there is no such resource, only vip and nginx$/, [], "db");
-  await refused(/: lsb:nginx says: nginx: bad file$/, ["reload nginx"], "nginx", [n1], 1);
+  await refused(/^Cannot reload nginx: it runs on n2; run hb reload there$/, [], "nginx", [n2]);
+  await refused(/^Cannot reload nginx: it is not running$/, [], "nginx", []);
+  await refused(/^Cannot reload vip: a virtual IP does not support reload$/, [], "vip");
+  await refused(
+    /^Cannot reload db: there is no such resource; the resources are vip and nginx$/,
+    [],
+    "db",
+  );
+  await refused(/: lsb:nginx reported: nginx: bad file$/, ["reload nginx"], "nginx", [n1], 1);
 });

@@ -98,7 +98,7 @@ Deno.test("a report has all nodes' status, events, the configuration and the hos
   }
   assertStringIncludes(files.get("config/cluster.toml") ?? "", 'test_passwd = "****"');
   assertStringIncludes(files.get("config/in_force.toml") ?? "", 'name = "db"');
-  assertStringIncludes(files.get("config/check.txt") ?? "", "How many nodes hold a resource");
+  assertStringIncludes(files.get("config/check.txt") ?? "", "Number of nodes that run a resource");
   assertStringIncludes(files.get("host/journal.txt") ?? "", "$ journalctl --unit=hb");
   const told = files.get("README.txt") ?? "";
   for (const path of files.keys()) {

@@ -39,7 +39,7 @@ Deno.test("where hb has ended its last status is shown, with its age", async () 
   const wallClock = () => last.madeAt / 1000 + 240;
   const { code, text, world } = await show("-r", { files, changes: { wallClock } });
   assertEquals(code, 69);
-  assertStringIncludes(text, "hb does not run here. 4m 0s ago it said this");
+  assertStringIncludes(text, "hb is not running on this node. This status was saved 4m 0s ago");
   assertStringIncludes(text, "Full List of Resources:");
   assertStringIncludes(world.complaints.join(), "Cannot talk to the daemon");
 });
@@ -70,5 +70,5 @@ Deno.test("what is not hb is not shown as one", async () => {
     },
   });
   assertEquals(code, 1);
-  assertMatch(world.complaints.join(), /does not answer as hb does/);
+  assertMatch(world.complaints.join(), /unexpected response from/);
 });

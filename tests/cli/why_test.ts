@@ -41,9 +41,9 @@ Deno.test("without an argument the last failure is told, step by step", async ()
   const { code, said } = await why();
   assertEquals(code, 0);
   const lines = said.split("\n").map((one) => one.replace(/\d\d:\d\d:\d\d\.\d{3}/, "TIME"));
-  assertMatch(lines[0] ?? "", /^2020-09-1\d, as n1 knows it:$/);
+  assertMatch(lines[0] ?? "", /^2020-09-1\d, as recorded on n1:$/);
   assertEquals(lines.slice(1), [
-    " 1. TIME  mysql failed on n1: its monitor said 'not running'.",
+    " 1. TIME  mysql failed on n1: monitor returned 'not running'.",
     " 2. TIME  mysql stopped on n1 (20ms).",
     " 3. TIME  mysql started on n1 (20ms).",
     " 4. TIME  db runs on n1 again, 80ms after the failure of mysql was detected.",
@@ -58,7 +58,7 @@ Deno.test("a time chooses what happened next to it; a group or resource its own 
   const { code, complaints } = await why("wbe");
   assertEquals([code, complaints], [
     1,
-    "Cannot tell of wbe: nothing of that name has failed or moved, as far as n1 knows",
+    "No failure or move of wbe is recorded on n1",
   ]);
 });
 
@@ -69,7 +69,7 @@ Deno.test("a node that did not coordinate knows its groups, and its own name, by
   const file = [kept(NOW - MINUTE, "start", "web"), kept(NOW - 2000, "stop", "other")];
   const world = fakeWorld({ files: { [FILE]: file.join("\n") } });
   assertEquals(await main(["why", "web"], world), 0, world.complaints.join());
-  assertMatch(world.printed.join(), /as web-1 knows it:[^]*nginx started on web-1/);
+  assertMatch(world.printed.join(), /as recorded on web-1:[^]*nginx started on web-1/);
 });
 
 Deno.test("as JSON a story has its steps and how long each unit was missed", async () => {
@@ -89,7 +89,7 @@ Deno.test("as JSON a story has its steps and how long each unit was missed", asy
 Deno.test("where nothing has happened, or nothing was kept, that is said", async () => {
   const calm = fakeWorld({ files: { [FILE]: "" } });
   assertEquals(await main(["why"], calm), 1);
-  assertEquals(calm.complaints, ["Nothing has failed or moved, as far as n1 knows"]);
+  assertEquals(calm.complaints, ["No failure or move is recorded on n1"]);
   const none = fakeWorld();
   assertEquals(await main(["why"], none), 1);
   assertMatch(none.complaints.join(), /Cannot read .*history\.jsonl/);

@@ -65,7 +65,7 @@ Deno.test("stop tells what has stopped with it", async () => {
   const { said } = await order("stop web", {
     documents: [beside(running, "started"), beside(stopped, "stopped")],
   });
-  assertEquals(said, ["web is stopped (vip, nginx) after 0 ms; so is app"]);
+  assertEquals(said, ["web is stopped (vip, nginx) after 0 ms; also stopped: app"]);
 });
 
 Deno.test("a stop that fails is told at once", async () => {
@@ -85,14 +85,14 @@ Deno.test("a stop of what nobody touches is done when it is asked, and says so",
   const places: readonly ResourceOnNode[] = [on(n1, "started")];
   const alone = documentOf({ units: [web(places, { ...STOPPED, managed: false })] });
   assertEquals((await order("stop web", { documents: [running, alone] })).said, [
-    "web is to be stopped after 0 ms; it is not managed (hb manage web)",
+    "stop requested for web after 0 ms; it is not managed (hb manage web)",
   ]);
   const all = documentOf({
     maintenance: true,
     units: [web(places, { ...STOPPED, managed: false, maintenance: true })],
   });
   assertEquals((await order("stop web", { documents: [running, all] })).said, [
-    "web is to be stopped after 0 ms; the cluster is in maintenance (hb maintenance off)",
+    "stop requested for web after 0 ms; the cluster is in maintenance (hb maintenance off)",
   ]);
 });
 
@@ -140,7 +140,7 @@ Deno.test("restart waits for the stop and the start", async () => {
 
 Deno.test("what does not run is not restarted", async () => {
   const { code, complaints } = await order("restart web", { documents: [idle] });
-  assertEquals([code, complaints], [1, ["Cannot restart web: it does not run now"]]);
+  assertEquals([code, complaints], [1, ["Cannot restart web: it is not running"]]);
 });
 
 Deno.test("unmanage waits for what is under way, manage for the word alone", async () => {
@@ -150,7 +150,7 @@ Deno.test("unmanage waits for what is under way, manage for the word alone", asy
     documents: [running, unmanaged("start"), unmanaged(null)],
   });
   assertEquals([off.code, off.said], [0, [
-    "web is left alone after 0.1 s; its monitors go on",
+    "web is unmanaged after 0.1 s; its monitors keep running",
   ]]);
   assertEquals(off.requests, [{ kind: "manage", name: "web", on: false }]);
   const again = await order("manage web", { documents: [unmanaged(null), running] });
@@ -160,7 +160,9 @@ Deno.test("unmanage waits for what is under way, manage for the word alone", asy
 Deno.test("maintenance of the cluster, and its end with a look at everything", async () => {
   const all = documentOf({ maintenance: true });
   const start = await order("maintenance on", { documents: [running, all] });
-  assertEquals(start.said, ["the cluster is in maintenance after 50 ms; nothing is touched"]);
+  assertEquals(start.said, [
+    "the cluster is in maintenance after 50 ms; hb will not start, stop or monitor its resources",
+  ]);
   assertEquals(start.requests, [{ kind: "maintenance", on: true, node: null }]);
   const looking = documentOf({ units: [web([on(n1, "started", { busy: "probe" })])] });
   const end = await order("maintenance off", { documents: [all, looking, running] });
@@ -172,7 +174,9 @@ Deno.test("maintenance of a node", async () => {
     nodes: [ownView(), peerView({ standing: "maintenance", maintenance: true })],
   });
   const { said, requests } = await order("maintenance on n2", { documents: [running, set] });
-  assertEquals(said, ["n2 is in maintenance after 50 ms; nothing is touched"]);
+  assertEquals(said, [
+    "n2 is in maintenance after 50 ms; hb will not start, stop or monitor its resources",
+  ]);
   assertEquals(requests, [{ kind: "maintenance", on: true, node: n2 }]);
 });
 
@@ -181,11 +185,11 @@ Deno.test("standby and maintenance for a while say when they end", async () => {
   const documents = [running, set];
   const { said, requests } = await order("maintenance on --for 1.5h", { documents });
   assertEquals(said, [
-    "the cluster is in maintenance after 50 ms; nothing is touched; it ends by itself in 90m",
+    "the cluster is in maintenance after 50 ms; hb will not start, stop or monitor its resources; this setting expires in 90m",
   ]);
   assertEquals(requests, [{ kind: "maintenance", on: true, node: null, lasts: 5_400_000 }]);
   const standby = await order("standby n2 --for 30m", { documents: [running, set] });
-  assertEquals(standby.said, ["n2 is in standby after 0 ms; it ends by itself in 30m"]);
+  assertEquals(standby.said, ["n2 is in standby after 0 ms; this setting expires in 30m"]);
   assertEquals(standby.requests, [{ kind: "standby", on: true, node: n2, lasts: 1_800_000 }]);
   for (const typed of ["maintenance off --for 1h", "standby n2 --for soon", "standby --for 0s"]) {
     assertEquals((await order(typed, { documents: [running] })).code, 64, typed);
@@ -195,7 +199,7 @@ Deno.test("standby and maintenance for a while say when they end", async () => {
 Deno.test("maintenance is on or off", async () => {
   const { code, complaints } = await order("maintenance yes", { documents: [running] });
   assertEquals(code, 64);
-  assertMatch(complaints.join(), /it is on or off, not yes/);
+  assertMatch(complaints.join(), /expected on or off, not yes/);
 });
 
 Deno.test("what the engine refuses is told", async () => {
@@ -275,6 +279,6 @@ Deno.test("start of what needs something that is to be stopped fails at once", a
   });
   const { code, complaints } = await order("start web", { documents: [lacking] });
   assertEquals([code, complaints], [1, [
-    "Cannot start web: it needs dbs, which is to be stopped; first run: hb start dbs",
+    "Cannot start web: it depends on dbs, whose target role is stopped; first run: hb start dbs",
   ]]);
 });

@@ -130,11 +130,11 @@ scenario("hb apply and hb set change the file of both nodes, or of none", WANTED
   assertEquals([tried.code, await fileOf(n1)], [2, before], tried.output);
   const applied = await apply(longer);
   assertEquals(applied.code, 0, applied.output);
-  assertStringIncludes(applied.output, "It is in force on n1 and n2 after");
+  assertStringIncludes(applied.output, "The configuration is active on n1 and n2 after");
   assertEquals(await deadtimes(n1, n2), [3000, 3000]);
   assertEquals([await fileOf(n1), await fileOf(n2)], [longer, longer]);
   assertEquals(await fileOf(n2, ".old"), before);
-  assertStringIncludes((await apply(longer)).output, "Nothing changes");
+  assertStringIncludes((await apply(longer)).output, "No changes");
 
   const set = await n2.hb("set", "cluster.deadtime", "2s");
   assertEquals(set.code, 0, set.output);
@@ -145,7 +145,7 @@ scenario("hb apply and hb set change the file of both nodes, or of none", WANTED
   const elsewhere = '\n[[link]]\nkind = "bcast"\ninterface = "eth9"\n';
   const refused = await apply(`${after}${elsewhere}`);
   assertEquals(refused.code, 1, refused.output);
-  assertStringIncludes(refused.output, "n2 cannot take it");
+  assertStringIncludes(refused.output, "n2 rejected the configuration");
   assertStringIncludes(refused.output, "Nothing was changed");
   assertEquals([await fileOf(n1), await fileOf(n2)], [after, after]);
   service.wentOn();

@@ -47,7 +47,7 @@ scenario("Heartbeat's files are converted, and their cluster starts and fails ov
 
   const { code, output } = await n1.hb("convert", old, "-o", `${n1.room}/new`);
   assertEquals(code, 78, output);
-  assertStringIncludes(output, "haresources:1:1: mistake: redhat6.4_3");
+  assertStringIncludes(output, "haresources:1:1: error: redhat6.4_3");
   const config = await Deno.readTextFile(`${n1.room}/new/cluster.toml`);
   await lab.configure(config.replace("[cluster]\n", `$&keys = "${n1.room}/new/keys"\n`));
 

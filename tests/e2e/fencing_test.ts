@@ -162,7 +162,7 @@ servedBy1("what no device can end an operator can: hb fence confirm", {}, async 
   assertEquals(asked.code, 64);
   assertEquals(holding.holders(ADDRESS), []);
   const confirmed = await n2.hb("fence", "confirm", "n1", "--yes");
-  assertEquals([confirmed.code, confirmed.output.split(" after ")[0]], [0, "n1 counts as off"]);
+  assertEquals([confirmed.code, confirmed.output.split(" after ")[0]], [0, "n1 is confirmed off"]);
   await holdsAlone(holding, "n2", SLACK);
 });
 
@@ -235,7 +235,7 @@ servedBy1("an operator fences a node that runs well, and switches it on again", 
   ]);
   await holdsAlone(holding, "n2", EVENTUALLY);
   const on = await n2.hb("fence", "n1", "--action", "on");
-  assertEquals([on.code, on.output.split(" after ")[0]], [0, "n1 is switched on by power on n2"]);
+  assertEquals([on.code, on.output.split(" after ")[0]], [0, "n1 is powered on by power on n2"]);
   await until(
     "n1 is back",
     EVENTUALLY,

@@ -16,13 +16,13 @@ servedBy1("a drill is measured and ends at home; a standby for a while ends by i
 }) => {
   const drill = await n2.hb("drill", UNIT, "--yes", "--port", "80");
   assertEquals(drill.code, 0, drill.output);
-  assertMatch(drill.output, /Measured by 10\.77\.0\.200 port 80/);
-  assertMatch(drill.output, /Good: web can run elsewhere, and is on n1 again/);
+  assertMatch(drill.output, /Measuring downtime by connecting to 10\.77\.0\.200 port 80/);
+  assertMatch(drill.output, /Drill passed: web ran on another node and is back on n1/);
   await holdsAlone(holding, "n1", SLACK);
   assertEquals(holding.overlaps(ADDRESS), []);
 
   const standby = await n1.hb("standby", "n1", "--for", "3s");
-  assertMatch(standby.output, /^n1 is in standby .*; it ends by itself in 3s/);
+  assertMatch(standby.output, /^n1 is in standby .*; this setting expires in 3s/);
   // The node that took the command is not needed for its end.
   await n1.killDaemon();
   await until("n1 is online for n2", EVENTUALLY, async () => {
@@ -37,7 +37,7 @@ const TOLD = "each node tells of a group what it did itself, whoever coordinated
 servedBy1(TOLD, {}, async ({ n1, n2 }) => {
   assertEquals((await n1.hb("move", UNIT, "n2")).code, 0);
   for (const [node, did] of [[n1, "stopped"], [n2, "started"]] as const) {
-    const told = new RegExp(`as ${node.name} knows it:[^]*web-vip ${did} on ${node.name}`);
+    const told = new RegExp(`as recorded on ${node.name}:[^]*web-vip ${did} on ${node.name}`);
     await until(
       `${node.name} tells it`,
       EVENTUALLY,

@@ -8,8 +8,8 @@ onHosts(
   async ({ n1 }) => {
     const again = await n1.hb("install");
     assertEquals(again.code, 0);
-    assertNotMatch(again.output, /written|made/);
-    assertMatch(again.output, /hb runs\./);
+    assertNotMatch(again.output, /written|created/);
+    assertMatch(again.output, /hb is running\./);
 
     const offered = await n1.run("bash", "-c", COMPLETE);
     assertEquals(offered.output, "status standby start stop\nn1 n2\nweb web-vip web-service\n");
@@ -19,14 +19,14 @@ onHosts(
 
     const refused = await n1.hb("install", "--uninstall");
     assertEquals(refused.code, 1);
-    assertStringIncludes(refused.output, "first: systemctl disable --now hb");
+    assertStringIncludes(refused.output, "first run: systemctl disable --now hb");
   },
 );
 
 onHosts("what an administrator had changed is kept, and what is his stays", {}, async ({ n2 }) => {
   const unit = "/etc/systemd/system/hb.service";
   await n2.shell(`echo '# mine' >>${unit}`);
-  assertMatch((await n2.hb("install")).output, /hb\.service \(the old one: .*hb\.service\.old\)/);
+  assertMatch((await n2.hb("install")).output, /hb\.service \(backup: .*hb\.service\.old\)/);
   assertMatch(await n2.shell(`cat ${unit}.old`), /# mine\n$/);
   assertEquals((await n2.run("systemd-analyze", "verify", "hb@web.service")).output, "");
 
@@ -47,7 +47,7 @@ onHosts(
     assertNotMatch(await services(), /\bhb\b/);
     assertMatch((await n1.hb("install")).output, /^opened: firewalld: 694\/udp/m);
     assertMatch(await services(), /\bhb\b/);
-    assertMatch((await n1.hb("install")).output, /^open already: firewalld/m);
+    assertMatch((await n1.hb("install")).output, /^already open: firewalld/m);
     await bothSee(hosts, "n1");
     await n1.shell("systemctl disable --now hb && hb install --uninstall");
     assertNotMatch(await services(), /\bhb\b/);

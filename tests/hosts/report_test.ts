@@ -15,7 +15,7 @@ onHosts(
       echo "StrictHostKeyChecking accept-new" >~/.ssh/config
       echo 10.77.0.2 n2 >>/etc/hosts`);
     const alone = await n1.hb("report", "-o", "/tmp/alone.tar.gz");
-    assertMatch(alone.output, /^Not in it: n2: ssh: .*refused.*; run hb report there$/m);
+    assertMatch(alone.output, /^Not collected: n2: ssh: .*refused.*; run hb report there$/m);
 
     await n2.shell(`${FRESH_SSH}; systemctl start ssh`);
     const known = (await n1.shell(`cat ${key}.pub`)).trim();
@@ -35,11 +35,11 @@ onHosts("hb reload has nginx read its files; where they are bad it goes on", {},
   const served = () => n1.shell("curl -s http://127.0.0.1/");
   await n1.shell(`sed -i 's/"n1/"new/' ${page}`);
   const reloaded = await n1.hb("reload", "web-service");
-  assertMatch(reloaded.output, /^web-service is reloaded on n1 after /);
+  assertMatch(reloaded.output, /^web-service was reloaded on n1 after /);
   await until("the new file is served", EVENTUALLY, async () => await served() === "new\n");
   await n1.shell(`echo nonsense >>${page}`);
   const refused = await n1.hb("reload", "web-service");
   assertEquals(refused.code, 1);
-  assertMatch(refused.output, /^Cannot reload web-service: systemd:nginx says: /);
+  assertMatch(refused.output, /^Cannot reload web-service: systemd:nginx reported: /);
   assertEquals(await served(), "new\n");
 });

@@ -58,7 +58,7 @@ Deno.test("what cannot be supposed is refused with what is meant", async () => {
       [["--node-down", "nod1"], 'there is no node "nod1"; did you mean node1?'],
       [["--fail", "web@node2"], "web does not run on node2"],
       [["--fail", "web"], 'there is no node ""'],
-      [["--at", "soon"], "Cannot look from soon"],
+      [["--at", "soon"], "Invalid time soon"],
     ] as const
   ) {
     const { code, complaints } = await ask("simulate", "--cib", "/cib.xml", ...typed);
@@ -96,7 +96,7 @@ Deno.test("explain says why there, why not elsewhere, and what that would take",
   assert(text.startsWith("web: started on node1; stays there\n"), text);
   assert(text.includes("→ node1:"), text);
   assert(text.includes("not there: node2 is standby"), text);
-  assert(text.includes("it would take: taking node2 out of standby"), text);
+  assert(text.includes("requires: taking node2 out of standby"), text);
   const unknown = await ask("explain", "wbe", "--cib", "/cib.xml");
   assertEquals(unknown.code, 64);
   assertEquals(
