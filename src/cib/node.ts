@@ -39,14 +39,14 @@ export function readNodes(
     if (id === undefined) {
       reading.warn(element, "has no id and is ignored");
     } else if (type?.toLowerCase() === "remote") {
-      reading.refuse(element, "is a remote node, and hb has none");
+      reading.refuse(element, "is a remote node, which hb does not support");
     } else {
       const twin = nodes.find((one) =>
         one.id.toLowerCase() === id.toLowerCase() ||
         one.name.toLowerCase() === (uname ?? id).toLowerCase()
       );
       if (twin !== undefined) {
-        reading.refuse(element, `is there twice: ${twin.name} has its id or name`);
+        reading.refuse(element, `is defined twice: ${twin.name} has the same id or name`);
       }
       nodes.push(readNode(reading, element, id, uname ?? id, cib, options));
     }

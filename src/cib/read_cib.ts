@@ -41,7 +41,7 @@ export function readCib(
   const root = parseXml(xml);
   if (!root.ok) return refuse([{ where: "the document", text: root.problem }]);
   if (root.value.name !== "cib") {
-    const text = `Cannot read the CIB: its first element is <${root.value.name}>, not <cib>`;
+    const text = `Cannot read the CIB: the root element is <${root.value.name}>, not <cib>`;
     return refuse([{ where: root.value.name, text }]);
   }
   const misfits = findMisfits(root.value);
@@ -72,9 +72,8 @@ function excessOf({ resources, nodes }: SchedulerInput): readonly CibProblem[] {
     const max = one.meta.cloneMax ?? one.defaults.cloneMax ?? nodes.length;
     all += max * (one.child.kind === "group" ? one.child.members.length : 1);
     if (all <= MOST_INSTANCES) return [];
-    const text =
-      `Cannot use clone-max ${max} of ${one.id}: with it there are ${all} instances of clones, and ` +
-      `${MOST_INSTANCES} are the most`;
+    const text = `Cannot use clone-max ${max} of ${one.id}: the total of ${all} clone ` +
+      `instances exceeds the limit of ${MOST_INSTANCES}`;
     return [{ where: `clone ${one.id}`, text }];
   });
 }

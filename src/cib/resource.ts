@@ -94,10 +94,10 @@ class ResourceReader {
       case "master":
         return this.#readClone(element);
       case "bundle":
-        this.reading.refuse(element, "is a bundle, and hb has none");
+        this.reading.refuse(element, "is a bundle, which hb does not support");
         return null;
       default:
-        this.reading.warn(element, "is no resource that is known, and is ignored");
+        this.reading.warn(element, "is an unknown type of resource and is ignored");
         return null;
     }
   }
@@ -162,16 +162,19 @@ class ResourceReader {
     const id = idOf(element);
     const agent = agentOf(element);
     if (agent.type === "remote" && agent.provider === "pacemaker") {
-      reading.refuse(element, "makes a remote node, and hb has none");
+      reading.refuse(element, "defines a remote node, which hb does not support");
     }
     this.#noteDerived(original, id);
     const operations = findOperations(reading, element);
     const meta = this.#pairsOf(element, agent, parents);
-    if (meta.has("remote-node")) reading.refuse(element, "makes a guest node, and hb has none");
+    if (meta.has("remote-node")) {
+      reading.refuse(element, "defines a guest node, which hb does not support");
+    }
     if (clone?.promotable && agent.class.toLowerCase() !== "ocf") {
       reading.refuse(
         element,
-        `cannot be promoted, being of the class ${agent.class}, but ${clone.id} is promotable`,
+        `cannot be in the promotable clone ${clone.id}: ` +
+          `${agent.class} agents do not support promotion`,
       );
     }
     const input: PrimitiveInput = {

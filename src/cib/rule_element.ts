@@ -51,7 +51,7 @@ function readPart(reading: Reading, part: Element, matches: Matches | null): Rul
       };
     }
     default:
-      reading.warn(part, "is no part of a rule that is known: it never holds");
+      reading.warn(part, "is an unknown rule element and evaluates to false");
       return NEVER;
   }
 }
@@ -62,7 +62,7 @@ function readAttributeRule(reading: Reading, part: Element, matches: Matches | n
   const { attribute, value } = part.attributes;
   const operation = readWord(part.attributes["operation"], OPERATIONS);
   if (attribute === undefined || operation === null) {
-    reading.warn(part, "has no attribute, or no operation that is known: it never holds");
+    reading.warn(part, "lacks an attribute or a valid operation and evaluates to false");
     return NEVER;
   }
   const type = readWord(part.attributes["type"], ["string", "integer", "number", "version"]);
@@ -89,7 +89,7 @@ function readDateRule(reading: Reading, part: Element): Rule {
   if (operation === null) {
     reading.warn(
       part,
-      `has the operation ${named.toLowerCase()}, which is not known: it never holds`,
+      `has unknown operation ${named.toLowerCase()} and evaluates to false`,
     );
     return NEVER;
   }

@@ -147,7 +147,7 @@ export function findMisfits(cib: Element): readonly CibProblem[] {
     if (strict && element !== cib) problems.push(...unfitAttributes(element, attributes));
     for (const child of element.children) {
       if (strict && !children.has(child.name)) {
-        const text = `cannot stand in <${element.name}>: Pacemaker has no such element there`;
+        const text = `is not allowed in <${element.name}> by the Pacemaker schema`;
         problems.push({ where: nameOf(child), text });
       } else visit(child);
     }
@@ -166,11 +166,11 @@ function unfitAttributes(element: Element, allowed: Names): readonly CibProblem[
 function misfitOf(name: string, value: string, allowed: Names): string | null {
   // Attributes of other namespaces say nothing to Pacemaker.
   if (!allowed.has(name) && !/[:]|^xmlns$/.test(name)) {
-    return `has the attribute ${name}, which Pacemaker does not have there`;
+    return `has the attribute ${name}, which the Pacemaker schema does not allow here`;
   }
   return own(VALUES, name)?.(value) ?? true
     ? null
-    : `has the ${name} ${JSON.stringify(value)}, which Pacemaker does not know`;
+    : `has the invalid ${name} value ${JSON.stringify(value)}`;
 }
 
 /** Without a schema to keep to, only what is named by its id must have it alone. */
@@ -186,7 +186,7 @@ function noteTwin(
   if (other === undefined) seen.set(id, element);
   else {problems.push({
       where: nameOf(element),
-      text: `has an id that is there already: ${nameOf(other)}`,
+      text: `has an id that is already used by ${nameOf(other)}`,
     });}
 }
 

@@ -122,7 +122,7 @@ export class Table {
   /** Sets a key, unless `usual`, hb's default, is the same value. */
   setUnless(usual: TomlValue, key: string, value: TomlValue, statement: Statement): this {
     if (value !== usual) return this.set(key, value, statement);
-    this.account.needless(statement, "it is hb's default");
+    this.account.needless(statement, "this is hb's default");
     return this;
   }
 

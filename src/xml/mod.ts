@@ -76,7 +76,7 @@ function parse(xml: string, isLoose: boolean): Result<Element, string> {
     open.at(-1)?.children.push(element);
     root ??= element;
     open.push(element);
-    if (open.length > DEEPEST) parser.fail(`more than ${DEEPEST} elements are within each other`);
+    if (open.length > DEEPEST) parser.fail(`elements are nested more than ${DEEPEST} levels deep`);
   });
   parser.on("closetag", () => {
     open.pop();
@@ -98,7 +98,7 @@ function parse(xml: string, isLoose: boolean): Result<Element, string> {
     const what = (error as Error).message.replace(/^\d+:\d+: |\.$/g, "");
     return refuse(`line ${parser.line}:${parser.column + 1}: ${what}`);
   }
-  return root === null ? refuse("there is no element in it") : ok(root);
+  return root === null ? refuse("the document has no root element") : ok(root);
 }
 
 /** The children of that name. */

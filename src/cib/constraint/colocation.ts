@@ -30,11 +30,11 @@ export function readColocation(
   const primary = readMeant(names, withRsc, { role: withRole });
   if (dependent === null || primary === null) {
     const missing = dependent === null ? rsc : withRsc;
-    reading.warn(element, `is ignored: ${missing} is no resource, template or tag`);
+    reading.warn(element, `is ignored: ${missing} is not a resource, template or tag`);
     return [];
   }
   if (dependent.kind === "several" && primary.kind === "several") {
-    reading.warn(element, "is ignored: two templates or tags cannot be placed with each other");
+    reading.warn(element, "is ignored: two templates or tags cannot be colocated");
     return [];
   }
   if (dependent.kind === "several" || primary.kind === "several") {

@@ -40,7 +40,7 @@ export function readConstraints(spec: LocationSpec): Constraints {
         tickets.push(...readTicketConstraint(reading, names, element));
         break;
       default:
-        reading.warn(element, "is no constraint that is known, and is ignored");
+        reading.warn(element, "is an unknown type of constraint and is ignored");
     }
   }
   return { locations, colocations, colocationSets: [], orders, orderSets, tickets };

@@ -43,7 +43,7 @@ function forName(
   const { role } = element.attributes;
   const meant = readMeant(spec.names, name, {});
   if (meant === null) {
-    spec.reading.warn(element, `is ignored: ${name} is no resource, template or tag`);
+    spec.reading.warn(element, `is ignored: ${name} is not a resource, template or tag`);
     return [];
   }
   const resources = meant.kind === "one" ? [meant.resource] : meant.set.resources;
@@ -61,7 +61,7 @@ function forPattern(
   const { role } = element.attributes;
   const matching = matchesOf(pattern, spec.names.topLevel);
   if (matching === null) {
-    spec.reading.warn(element, `is ignored: its rsc-pattern ${pattern} cannot be understood`);
+    spec.reading.warn(element, `is ignored: invalid rsc-pattern ${pattern}`);
     return [];
   }
   return [...matching].flatMap(([resource, matches]) =>
@@ -127,7 +127,7 @@ function forResource(
     if (known === undefined) return [];
     const filter = roleOf(role);
     if (filter === "wrong") {
-      reading.warn(element, `is ignored: ${role} is no role`);
+      reading.warn(element, `is ignored: ${role} is not a valid role`);
       return [];
     }
     const where = { kind: "node", node: known, score: readScore(score, health) } as const;
@@ -140,7 +140,7 @@ function forResource(
     if (rule === null) return [];
     const filter = roleOf(rule.attributes["role"], false);
     if (filter === "wrong") {
-      reading.warn(rule, `is ignored: ${rule.attributes["role"]} is no role`);
+      reading.warn(rule, `is ignored: ${rule.attributes["role"]} is not a valid role`);
       return [];
     }
     return [{

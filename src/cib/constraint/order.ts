@@ -27,7 +27,7 @@ export function readOrder(reading: Reading, names: Names, element: Element): Ord
   const latter = readMeant(names, then, { action: thenAction });
   if (former === null || latter === null) {
     const missing = former === null ? first : then;
-    reading.warn(element, `is ignored: ${missing} is no resource, template or tag`);
+    reading.warn(element, `is ignored: ${missing} is not a resource, template or tag`);
     return null;
   }
   if (former.kind === "several" || latter.kind === "several") {
@@ -61,7 +61,7 @@ function readKind(reading: Reading, element: Element): OrderConstraint["kind"] {
   }
   const known = readWord(kind, ["mandatory", "optional", "serialize"]);
   if (known !== null) return known;
-  reading.warn(element, `has the kind ${kind}, which is not known: it counts as Mandatory`);
+  reading.warn(element, `has unknown kind ${kind}; assuming Mandatory`);
   return "mandatory";
 }
 

@@ -14,7 +14,7 @@ export function readTicketConstraint(
 ): readonly TicketConstraint[] {
   const { ticket, rsc } = element.attributes;
   if (ticket === undefined) {
-    reading.warn(element, "is ignored: it names no ticket");
+    reading.warn(element, "is ignored: it does not specify a ticket");
     return [];
   }
   const sets = readSets(reading, names, element);
@@ -27,7 +27,7 @@ export function readTicketConstraint(
   const role = roleFilter(element.attributes["rsc-role"]);
   const meant = readMeant(names, rsc, { role });
   if (meant === null) {
-    reading.warn(element, `is ignored: ${rsc} is no resource, template or tag`);
+    reading.warn(element, `is ignored: ${rsc} is not a resource, template or tag`);
     return [];
   }
   const resources = meant.kind === "one" ? [meant.resource] : meant.set.resources;

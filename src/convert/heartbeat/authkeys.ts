@@ -27,8 +27,8 @@ export function keepOldSecrets(task: Task): string {
   for (const { first, second, statement } of lines) {
     if (first !== "auth") continue;
     if (keys.some((key) => key.first === second && explainKey(key) === null)) {
-      account.needless(statement, "hb signs with the first key of keys");
-    } else account.refused(statement, "there is no such key, so Heartbeat does not start");
+      account.needless(statement, "hb signs messages with the first key in its keys file");
+    } else account.refused(statement, "this key is not defined, so Heartbeat would not start");
   }
   const kept = keys.flatMap((key) => {
     const mistake = explainKey(key);
@@ -41,14 +41,14 @@ export function keepOldSecrets(task: Task): string {
   return kept.length === 0 ? "" : [HEADER, ...kept.map((line) => `# ${line}`), ""].join("\n");
 }
 
-const NO_SECRET = "crc has no secret; hb signs with the new key in keys";
-const KEPT = "hb signs with the new key in keys, where this one is kept as a comment";
+const NO_SECRET = "crc has no secret; hb signs messages with the new key in its keys file";
+const KEPT = "hb signs messages with a new key; the keys file keeps this one as a comment";
 const NOT_KEPT =
-  "hb signs with the new key in keys; only nodes that still run Heartbeat need authkeys";
+  "hb signs messages with a new key; authkeys is needed only while a node still runs Heartbeat";
 
 const HEADER = `
-# The old secret of authkeys, for as long as some nodes still run Heartbeat. Nodes of hb do not
-# need it: without its # they would obey whoever knows it.`;
+# The old secret from authkeys, for nodes that still run Heartbeat. hb does not need it here.
+# If you uncomment it, hb accepts messages from anyone who knows it.`;
 
 function readLines(task: Task): readonly Line[] {
   const file = fileNamed(task, "authkeys");
@@ -71,15 +71,15 @@ function readLines(task: Task): readonly Line[] {
 
 /** Why Heartbeat does not start with it. */
 function explainKey({ first, second: method, secret }: Line): string | null {
-  if (!/^\d+$/.test(first)) return "a line is auth NUMBER, or NUMBER METHOD KEY";
-  if (Number(first) > 15) return "keys have numbers from 1 to 15, or Heartbeat does not start";
-  if (!/^(crc|md5|sha1)$/.test(method)) return "Heartbeat knows crc, md5 and sha1 only";
+  if (!/^\d+$/.test(first)) return "expected auth NUMBER or NUMBER METHOD KEY";
+  if (Number(first) > 15) return "Heartbeat would not start: key numbers must be between 1 and 15";
+  if (!/^(crc|md5|sha1)$/.test(method)) return "Heartbeat supports only crc, md5 and sha1";
   if (method === "crc") {
     return secret === ""
       ? null
-      : "crc has no key, and no comment behind it, or Heartbeat does not start";
+      : "Heartbeat would not start: crc must not be followed by a key or a comment";
   }
-  return secret === "" ? `${method} needs a key, or Heartbeat does not start` : null;
+  return secret === "" ? `Heartbeat would not start: ${method} requires a key` : null;
 }
 
 /** As a line of hb's keys file; null where it could not be one: crc, too short, too long. */

@@ -10,7 +10,7 @@ export function convertNodes(settings: Settings, draft: Draft): readonly string[
   for (const { values, statement } of settings.all("node")) {
     for (const name of values) {
       if (names.some((each) => isCalled(each, name))) {
-        account.needless(statement, `${name} is there already`);
+        account.needless(statement, `${name} is already listed`);
         continue;
       }
       names.push(name);
@@ -39,13 +39,14 @@ export function convertFailback(settings: Settings, draft: Draft, decider: Decid
   const nice = settings.value("nice_failback", readBoolean, "on or off");
   if (nice !== null) {
     if (said === null) cluster.setUnless(false, "auto_failback", !nice.value, nice.statement);
-    else account.needless(nice.statement, "auto_failback is there, and counts");
+    else account.needless(nice.statement, "auto_failback overrides this setting");
   }
   if (said !== null) {
-    if (decider === "CIB") account.needless(said.statement, "with Pacemaker stickiness says it");
-    else cluster.setUnless(false, "auto_failback", said.value !== false, said.statement);
+    if (decider === "CIB") {
+      account.needless(said.statement, "with Pacemaker, stickiness controls failback");
+    } else cluster.setUnless(false, "auto_failback", said.value !== false, said.statement);
   } else if (nice === null && decider === "haresources") {
-    cluster.set("auto_failback", true, "Heartbeat's default (legacy); ha.cf does not say it");
+    cluster.set("auto_failback", true, "not set in ha.cf; Heartbeat's default is legacy");
   }
 }
 
@@ -53,17 +54,20 @@ export function convertLogs(settings: Settings, draft: Draft): void {
   const { account } = settings;
   const log = draft.table("[log]");
   const path = (word: string) => word.startsWith("/") ? word : null;
-  const file = settings.value("logfile", path, "a whole path");
-  const debug = settings.value("debugfile", path, "a whole path");
+  const file = settings.value("logfile", path, "an absolute path");
+  const debug = settings.value("debugfile", path, "an absolute path");
   if (file !== null) log.set("file", file.value, file.statement);
   if (debug !== null) {
     if (file === null) log.set("file", debug.value, debug.statement);
-    else account.needless(debug.statement, 'hb has one log file; level = "debug" has it say more');
+    else {account.needless(
+        debug.statement,
+        'hb has a single log file; set level = "debug" for debug messages',
+      );}
   }
   const facility = settings.value("logfacility", facilityOf, "a syslog facility such as local0");
   if (facility !== null) {
     if (facility.value !== "none") log.set("facility", facility.value, facility.statement);
-    else account.needless(facility.statement, "hb tells syslog nothing unless it is asked to");
+    else account.needless(facility.statement, "hb does not log to syslog by default");
   }
   const level = settings.value("debug", readNumber, "a number from 0 to 255");
   if (level !== null) {
@@ -71,11 +75,12 @@ export function convertLogs(settings: Settings, draft: Draft): void {
   }
   const daemon = settings.value("use_logd", readBoolean, "yes or no");
   if (daemon === null) return;
-  if (!daemon.value) account.needless(daemon.statement, "hb writes its log itself");
+  if (!daemon.value) account.needless(daemon.statement, "hb does not use a logging daemon");
   else {
     account.left(
       daemon.statement,
-      "hb writes its log itself; what /etc/logd.cf says of files and facility belongs to [log]",
+      "hb does not use a logging daemon; copy the log file and " +
+        "facility from /etc/logd.cf to [log]",
     );
   }
 }

@@ -35,22 +35,26 @@ export function convertFencing(settings: Settings, nodes: readonly string[], dra
   for (const { values: [type = "", file], statement } of settings.all("stonith")) {
     account.left(
       statement,
-      `add a [[fence]] with agent = "${agentName(type)}" and as params what stands in ` +
-        `${file ?? "its file"}, by name: stonith -t ${type} -n lists the names in its order`,
+      `add a [[fence]] with agent = "${agentName(type)}" and copy the values from ` +
+        `${file ?? "its file"} to params; stonith -t ${type} -n lists the parameter names in ` +
+        "order",
     );
   }
   // A device for some of the nodes only: Heartbeat takes nothing over from the others either.
   const bare = nodes.filter((node) => !fenced.includes(node));
   if (fenced.length > 0 && bare.length > 0) {
     draft.table("[[fence]]")
-      .note("No stonith_host is for them: a person confirms that they are off, hb fence confirm")
+      .note(
+        "These nodes have no stonith_host. An administrator must confirm " +
+          "that they are off: hb fence confirm NODE",
+      )
       .set("name", "operator", "").set("agent", "manual", "").set("nodes", bare, "");
   }
   const watchdog = settings.last("watchdog");
   if (watchdog === null) return;
   const [device = ""] = watchdog.values;
   if (device.startsWith("/")) draft.table("[watchdog]").set("device", device, watchdog.statement);
-  else account.refused(watchdog.statement, "a watchdog is a device: /dev/watchdog");
+  else account.refused(watchdog.statement, "expected a device path such as /dev/watchdog");
 }
 
 const agentName = (type: string): string =>
@@ -67,8 +71,8 @@ function convertHost(
   if (names === undefined) {
     account.left(
       statement,
-      `add a [[fence]] with agent = "${agentName(type)}" and these parameters by name; ` +
-        `stonith -t ${type} -n lists the names in the same order`,
+      `add a [[fence]] with agent = "${agentName(type)}" and copy these values to params; ` +
+        `stonith -t ${type} -n lists the parameter names in order`,
     );
     return [];
   }
@@ -82,13 +86,16 @@ function convertHost(
   if (targets.length === 0) {
     account.refused(
       statement,
-      `none of the nodes is among its parameters; they are ${names.join(" ")}`,
+      `no parameter names a cluster node; the parameters are: ${names.join(" ")}`,
     );
     return [];
   }
   const by = nodes.find((node) => isCalled(node, from));
   if (by === undefined && from !== "*") {
-    account.refused(statement, `ha.cf has no node ${from}; any node may use the device now`);
+    account.refused(
+      statement,
+      `ha.cf has no node ${from}; the new file lets any node use the device`,
+    );
   }
   const device = draft.table("[[fence]]");
   const name = `${type.replace("external/", "")}-${targets.join("-")}`;

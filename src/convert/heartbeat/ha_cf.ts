@@ -45,7 +45,7 @@ export function readHaCf({ name: file, text }: OldFile, account: Account): reado
     account.enter(statement);
     const found = nameOf(written, values, statement, account);
     if (found !== null && found.values.length === 0) {
-      account.needless(statement, "it has no value, so Heartbeat ignores it");
+      account.needless(statement, "Heartbeat ignores a directive without a value");
     }
     return found === null || found.values.length === 0 ? [] : [{ statement, ...found }];
   });
@@ -68,10 +68,10 @@ function nameOf(
     return null;
   }
   if (before !== name) {
-    account.refused(statement, `Heartbeat knows it in small letters only: ${name}`);
+    account.refused(statement, `Heartbeat requires lowercase: ${name}`);
   }
   if (!isAssigned) return { name, values };
-  account.refused(statement, `Heartbeat wants a blank between name and value, and no =`);
+  account.refused(statement, "Heartbeat requires a space between name and value, not =");
   const assigned = [after.join("="), ...values].map((word) => word.replace(/^=/, ""));
   return { name, values: assigned.filter((word) => word !== "") };
 }
@@ -95,7 +95,7 @@ export class Settings {
     const last = all.at(-1) ?? null;
     for (const { statement } of all.slice(0, -1)) {
       const line = last?.statement.line;
-      this.account.needless(statement, `line ${line} says it again, and the last one counts`);
+      this.account.needless(statement, `overridden by line ${line}`);
     }
     return last;
   }
@@ -116,22 +116,22 @@ export class Settings {
     const joined = read(`${first}${others[0] ?? ""}`);
     const value = read(first);
     if (value === null) {
-      refuse(`"${first}" is not ${kind}, so Heartbeat does not start`);
+      refuse(`Heartbeat would not start: "${first}" is not ${kind}`);
       return null;
     }
     if (others.length === 0) return { value, statement };
     const last = read(others.at(-1) ?? "");
     if (last !== null && others.every((word) => read(word) !== null)) {
       refuse(
-        `of several values Heartbeat takes the last, ${others.at(-1)}, and so does the new file`,
+        `multiple values; Heartbeat and the new file use the last one, ${others.at(-1)}`,
       );
       return { value: last, statement };
     }
     if (joined !== null && others.length === 1) {
-      refuse(`Heartbeat wants no blank within a value: ${first}${others[0]}`);
+      refuse(`Heartbeat does not allow a space inside a value; write ${first}${others[0]}`);
       return { value: joined, statement };
     }
-    refuse(`Heartbeat takes "${others.join(" ")}" for values, too; a comment begins with #`);
+    refuse(`Heartbeat reads "${others.join(" ")}" as additional values; start a comment with #`);
     return { value, statement };
   }
 }

@@ -49,8 +49,8 @@ function wholeLines(
     if (goesOn && from !== -1) {
       refuse(
         { text: raw.slice(from), line, column: from + 1 },
-        "a continued line can have no comment, Heartbeat takes its words for resources; " +
-          "put it on a line of its own, above",
+        "Heartbeat reads a comment on a continued line as resource names; " +
+          "move the comment to its own line above",
       );
     }
     const words = [...content.replace(/\\\s*$/, "").matchAll(/\S+/g)]
@@ -62,8 +62,8 @@ function wholeLines(
     if (backslash !== null && !isLast) {
       refuse(
         { text: "\\", line, column: backslash.index + 1 },
-        "nothing may follow a \\ that joins two lines, not even a blank; Heartbeat takes it for a " +
-          "resource, and the next line for another group",
+        "nothing may follow a line continuation (\\), not even a space; Heartbeat reads the " +
+          "backslash as a resource and the next line as a new group",
       );
     }
     goesOn = isLast || backslash !== null;

@@ -40,7 +40,7 @@ export function convertHeartbeat(task: Task, host: Host | null): void {
   if (here === null && host !== null && said !== undefined && config.name === IN_FORCE) {
     account.refused(
       said.statement,
-      `this host is called ${host.hostname} (uname -n), so Heartbeat does not start on it`,
+      `Heartbeat would not start on this host, whose name is ${host.hostname} (uname -n)`,
     );
   }
   convertName(settings, draft);
@@ -69,18 +69,21 @@ function deciderOf(settings: Settings, { files, account }: Task): Decider {
   if (said === null) return "haresources";
   const { statement, values } = said;
   if (readBoolean(values.at(-1) ?? "") === false) {
-    account.needless(statement, "hb decides itself");
+    account.needless(statement, "hb has a built-in resource manager");
     return "haresources";
   }
   const hasCib = files.some(({ text }) => /^\s*(<cib\b|<configuration\b|primitive\s)/m.test(text));
   if (hasCib) {
-    account.needless(statement, "hb decides itself, as Pacemaker does, by what the CIB says");
+    account.needless(
+      statement,
+      "hb has a built-in resource manager; the resources are converted from the CIB",
+    );
     return "CIB";
   }
   account.left(
     statement,
-    "Pacemaker's CIB says what runs, and was not given; give it to hb convert, too: " +
-      "cibadmin --query > cib.xml",
+    "the resources are defined in Pacemaker's CIB; export it and also pass " +
+      "it to hb convert: cibadmin --query > cib.xml",
   );
   return "CIB that is not there";
 }
@@ -100,7 +103,7 @@ function convertLines(
     for (const { statement } of lines) {
       account.changed(
         statement,
-        "with crm on Heartbeat did not read it; it is here for want of a CIB",
+        "with crm on, Heartbeat ignored this line; it was converted because no CIB was given",
       );
     }
   }
@@ -110,7 +113,7 @@ function convertLines(
 function passOver(lines: readonly ResourceLine[], account: Account): void {
   for (const { statement, resources } of lines) {
     for (const each of [statement, ...resources]) {
-      account.needless(each, "with crm on Heartbeat does not read it; the CIB counts");
+      account.needless(each, "with crm on, Heartbeat ignores haresources and uses the CIB");
     }
   }
 }

@@ -39,7 +39,7 @@ export function convertLinks(settings: Settings, draft: Draft, around: Surroundi
       if (ttl !== 1) table.set("ttl", ttl, broadcast.statement);
       for (const { kind, statement } of each) {
         if (statement === broadcast.statement) continue;
-        const why = kind === broadcast.kind ? "is there already" : "reaches the same hosts";
+        const why = kind === broadcast.kind ? "is already defined" : "reaches the same hosts";
         account.needless(statement, `the ${broadcast.kind} link on ${card} ${why}`);
       }
     }
@@ -55,7 +55,10 @@ function convertSerial(settings: Settings, draft: Draft): void {
   const baud = settings.last("baud");
   const speed = readNumber(baud?.values[0] ?? "");
   if (baud !== null && lines.length === 0) {
-    settings.account.needless(baud.statement, "it is for serial lines, and there is none");
+    settings.account.needless(
+      baud.statement,
+      "baud applies only to serial links, and none is configured",
+    );
   }
   for (const { values, statement } of lines) {
     for (const device of values) {
@@ -74,17 +77,18 @@ function convertPort(cluster: Table, port: number, ports: Media["ports"], first:
     const { statement } = said;
     if (said === last || said.port === PORT && port === PORT) {
       cluster.setUnless(PORT, "udpport", port, statement);
-    } else if (said.port === port) account.needless(statement, `the links use ${port} anyway`);
-    else if (statement.line < first) {
+    } else if (said.port === port) {
+      account.needless(statement, `the links already use port ${port}`);
+    } else if (statement.line < first) {
       account.needless(
         statement,
-        `line ${last?.statement.line} says it again, and the last counts`,
+        `overridden by line ${last?.statement.line}`,
       );
     } else {
       account.refused(
         statement,
-        `it stands behind the links, so Heartbeat uses ${port} for them, and so does the new file; ` +
-          `udpport = ${said.port} in [cluster] would change it`,
+        `udpport comes after the links, so Heartbeat and the new file use port ${port}; ` +
+          `to change it, set udpport = ${said.port} in [cluster]`,
       );
     }
   }
@@ -118,7 +122,7 @@ function speakTo(
   const { kind, addresses, fate, text = "" } = choose(card, peers, around, isSure);
   write(table, kind, card, ...statements);
   if (addresses !== undefined) table.set("addresses", addresses, statements);
-  else if (kind === "ucast") table.note(`To be filled in: ${wanted(around.nodes)}`);
+  else if (kind === "ucast") table.note(`Fill in: ${wanted(around.nodes)}`);
   if (fate !== undefined) account[fate](first.statement, text);
 }
 
@@ -136,28 +140,27 @@ function choose(
   const known = addressesHere(card, peers, around);
   if (known !== null) return { kind: "ucast", addresses: known };
   if (moving.some((address) => isBeside(address, card, peers))) {
-    const text =
-      "a bcast link, for ha.cf does not say both nodes' addresses; an address moves on " +
-      "this network, so broadcasts reach both";
+    const text = "converted to bcast because ha.cf does not list both nodes' addresses; this " +
+      "network has a virtual IP, so broadcasts reach both nodes";
     return { kind: "bcast", fate: "changed", text };
   }
   if (peers.length === nodes.length && peers.every(isAddress)) {
     const addresses = Object.fromEntries(nodes.map((node, at) => [node, peers[at] ?? ""]));
-    const text = "ha.cf does not say which address is whose; they are in the order of the nodes: " +
-      "run hb check on each node, which tells if they are not";
+    const text = "ha.cf does not map addresses to nodes, so they were assigned in node " +
+      "order; run hb check on each node to verify them";
     return { kind: "ucast", addresses, fate: "left", text };
   }
-  const unknown = `ha.cf does not say each node's own address on ${card}`;
+  const unknown = `ha.cf does not list every node's address on ${card}`;
   if (isSure) {
-    const text = `${unknown}, so it is a bcast link now; where broadcasts do not reach the other ` +
-      `node write kind = "ucast" and ${wanted(nodes)}`;
+    const text = `${unknown}, so the link was converted to bcast; if broadcasts do not reach ` +
+      `the peer, set kind = "ucast" and ${wanted(nodes)}`;
     return { kind: "bcast", fate: "left", text };
   }
   // With three nodes only this host's own address is known.
   const finder = nodes.length > 2
     ? ""
-    : ", or run hb convert on one of the nodes, which finds them";
-  const text = `${unknown}; add to this [[link]] ${wanted(nodes)}${finder}`;
+    : ", or run hb convert on one of the nodes to detect the addresses";
+  const text = `${unknown}; complete this [[link]] with ${wanted(nodes)}${finder}`;
   return { kind: "ucast", fate: "left", text };
 }
 

@@ -42,7 +42,7 @@ export function readMedia(settings: Settings): Media {
         case "bcast":
         case "udp":
           if (values.some((card) => card.includes(","))) {
-            account.refused(statement, "Heartbeat wants blanks between cards, and no commas");
+            account.refused(statement, "Heartbeat requires spaces between interfaces, not commas");
           }
           return values.flatMap((card) => card.split(",")).filter(Boolean).map((card) => ({
             kind: "bcast",
@@ -59,8 +59,8 @@ export function readMedia(settings: Settings): Media {
         default:
           account.left(
             statement,
-            "hb has no such link; let the nodes hear each other over a second network card instead: " +
-              '[[link]] with kind = "bcast"',
+            "hb does not support this link type; add a [[link]] with kind = " +
+              '"bcast" on a second network interface instead',
           );
           return [];
       }
@@ -77,14 +77,14 @@ export const cardOf = (name: string): string => name.replace(/:.*/, "");
 function readPort({ values, statement }: Directive, account: Account): number | null {
   const said = readNumber(values.at(-1) ?? "");
   if (said === null || said === 0) {
-    account.refused(statement, "a port is a number from 1 to 65535, or Heartbeat does not start");
+    account.refused(statement, "Heartbeat would not start: the port must be between 1 and 65535");
     return null;
   }
   if (said <= 65535) return said;
   const port = said % 65536 || PORT;
   account.refused(
     statement,
-    `a port is a number to 65535; Heartbeat really uses ${port}, and so does the new file`,
+    `the port exceeds 65535; Heartbeat actually uses port ${port}, and so does the new file`,
   );
   return port;
 }
@@ -95,11 +95,11 @@ function readUcast(
   account: Account,
 ): readonly Medium[] {
   if (peer === undefined) {
-    account.refused(statement, "the other node's address is missing: ucast CARD ADDRESS");
+    account.refused(statement, "the peer address is missing; expected ucast INTERFACE ADDRESS");
     return [];
   }
   if (more.length > 0) {
-    account.refused(statement, `ucast has a card and an address; "${more.join(" ")}" is too much`);
+    account.refused(statement, `unexpected "${more.join(" ")}" after ucast INTERFACE ADDRESS`);
   }
   return [{ kind: "ucast", interface: cardOf(card), peer, port, statement }];
 }

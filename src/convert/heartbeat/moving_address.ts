@@ -21,18 +21,21 @@ export interface MovingAddress {
 /** The problem is why it is none. */
 export function readMovingAddress(word: string): Result<MovingAddress, string> {
   const [address = "", ...fields] = word.split("/").filter((part) => part !== "");
-  if (parseNetwork(address)?.width !== 32) return refuse(`${address || word} is no IPv4 address`);
+  if (parseNetwork(address)?.width !== 32) {
+    return refuse(`${address || word} is not an IPv4 address`);
+  }
   const [mask, ...behind] = fields;
   const isCard = mask !== undefined && !/^\d/.test(mask);
   const prefix = mask === undefined || isCard ? null : prefixOf(mask);
-  if (prefix === undefined) return refuse(`${mask} is no netmask`);
+  if (prefix === undefined) return refuse(`${mask} is not a valid netmask`);
   const [card, broadcast] = isCard ? fields : /^\d/.test(behind[0] ?? "") ? [, ...behind] : behind;
   return ok({
     address,
     prefix,
     interface: card === undefined ? null : cardOf(card),
     mistake: isCard
-      ? `Heartbeat takes ${mask} for the netmask; that stands before the card: ${address}/24/${mask}`
+      ? `Heartbeat reads ${mask} as the netmask, which must come before ` +
+        `the interface: ${address}/24/${mask}`
       : null,
     change: explainBroadcast(broadcast, address, prefix),
   });
@@ -54,5 +57,6 @@ function explainBroadcast(
   const last = (parseNetwork(address)?.bits ?? 0n) | (size - 1n);
   return parseNetwork(broadcast)?.bits === last
     ? null
-    : `hb takes the last address of the /${prefix} for broadcasts, not ${broadcast}`;
+    : `hb uses the last address of the /${prefix} network as the ` +
+      `broadcast address, not ${broadcast}`;
 }

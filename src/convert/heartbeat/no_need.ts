@@ -3,31 +3,31 @@ import { type Draft, plainName } from "../draft.ts";
 import { reasonsFor } from "../reason.ts";
 import type { Directive, Settings } from "./ha_cf.ts";
 
-const OWN_PROTOCOL = "nodes of hb speak in a way of their own, which needs no such setting";
-const ONE_PROGRAM = "hb is one program, and starts none of Pacemaker's";
+const OWN_PROTOCOL = "hb uses its own protocol, which does not need this setting";
+const ONE_PROGRAM = "hb does not use Pacemaker's daemons";
 
 const WITHOUT_KEY = reasonsFor({
-  apiauth: "root and the members of the group haclient command hb",
+  apiauth: "only root and members of the haclient group can control hb",
   "compression compression_threshold max_rexmit_delay msgfmt traditional_compression": OWN_PROTOCOL,
-  conn_logd_time: "hb writes its log itself",
-  "coredumps coreroot": "systemd keeps them, if it is told to: coredumpctl",
+  conn_logd_time: "hb does not use a logging daemon",
+  "coredumps coreroot": "systemd can collect core dumps; see coredumpctl",
   "crm_daemon_dir crmd_spawns_pengine": ONE_PROGRAM,
-  enable_config_writes: "hb never writes into its configuration",
-  hbgenmethod: "hb keeps its generation on the disk",
-  hopfudge: "nodes hand on what others have signed, and know it by its number",
-  log_badpack: "hb counts what is not its cluster's, and hb status tells",
-  memreserve: "hb asks for what it needs",
-  "realtime rtprio": "hb takes real-time priority where it may",
-  record_config_changes: "hb tells of each new configuration in its log",
-  record_pengine_inputs: "hb simulate judges any state anew",
-  syslogmsgfmt: "hb's log has one form",
-  use_apphbd: "systemd watches hb: WatchdogSec in hb.service",
-  uuidfrom: "nodes are known by their names",
+  enable_config_writes: "hb changes its configuration only on request, with hb apply or hb set",
+  hbgenmethod: "hb stores its generation number on disk",
+  hopfudge: "hb relays signed messages and detects duplicates by sequence number",
+  log_badpack: "hb counts rejected packets and reports them in hb status",
+  memreserve: "hb allocates memory as needed",
+  "realtime rtprio": "hb uses real-time priority automatically if the host permits it",
+  record_config_changes: "hb logs every configuration change",
+  record_pengine_inputs: "use hb simulate to recompute the actions for a cluster state",
+  syslogmsgfmt: "hb does not use Heartbeat's syslog formats",
+  use_apphbd: "systemd supervises hb; to detect hangs, add WatchdogSec= to hb.service",
+  uuidfrom: "hb identifies nodes by name",
 }, {
-  env: "what hb starts has an environment of its own; set it in the resource's script",
-  hbaping: "hb pings IP addresses only; add [[ping]] with the address of a router",
-  quorum_server:
-    "hb has no such server; a third vote is a small host with witness = true, or an [arbiter]",
+  env: "hb runs agents in a separate environment; set the variable in the resource's script",
+  hbaping: "hb can ping only IP addresses; add a [[ping]] with the address of a router",
+  quorum_server: "hb does not support a quorum server; for a third vote, add a " +
+    "[[node]] with witness = true, or an [arbiter]",
 });
 
 export function convertTheRest(settings: Settings, draft: Draft): void {
@@ -38,23 +38,26 @@ export function convertTheRest(settings: Settings, draft: Draft): void {
   }
   for (const { statement, values } of settings.all("autojoin")) {
     const isNone = /^none$/i.test(values[0] ?? "");
-    if (isNone) account.needless(statement, "so it is with hb");
-    else account.left(statement, "hb wants each node in the file: add a [[node]] for who joined");
+    if (isNone) account.needless(statement, "hb never adds nodes automatically");
+    else {account.left(
+        statement,
+        "hb does not support autojoin; add a [[node]] for every node that joined automatically",
+      );}
   }
   settings.all("respawn").forEach((directive) => convertRespawn(directive, settings, draft));
 }
 
 /** Programs that Heartbeat kept running, by the last part of their path. */
 const PROGRAMS: Readonly<Record<string, string>> = {
-  attrd: "hb keeps attributes itself",
-  ccm: "hb knows itself who is a member",
+  attrd: "hb has built-in node attributes",
+  ccm: "hb has built-in cluster membership",
   cib: ONE_PROGRAM,
-  cibmon: "hb status --watch shows what changes, and the log has it",
+  cibmon: "use hb status --watch or the log to follow changes",
   crmd: ONE_PROGRAM,
-  ifcheckd: "hb watches its links itself, and hb status shows them",
+  ifcheckd: "hb monitors its links and shows them in hb status",
   lrmd: ONE_PROGRAM,
   pengine: ONE_PROGRAM,
-  stonithd: "hb fences itself, by [[fence]]",
+  stonithd: "hb has built-in fencing; see [[fence]]",
 };
 
 function convertRespawn(
@@ -67,7 +70,7 @@ function convertRespawn(
   if (path === undefined || !path.startsWith("/")) {
     return account.refused(
       statement,
-      "it needs a user and a program's whole path: respawn USER /PATH",
+      "expected a user and an absolute path: respawn USER /PATH",
     );
   }
   const program = path.split("/").at(-1) ?? "";
@@ -76,8 +79,9 @@ function convertRespawn(
     return account.needless(
       statement,
       pings > 0
-        ? "[[ping]] does it"
-        : "without a ping line it had nothing to compare; [[ping]] with a router's address would",
+        ? "replaced by [[ping]]"
+        : "this program had no effect without a ping node; to check connectivity, " +
+          "add a [[ping]] with the address of a router",
     );
   }
   const known = Object.hasOwn(PROGRAMS, program) ? PROGRAMS[program] : undefined;
@@ -85,14 +89,15 @@ function convertRespawn(
   if (program === "dopd") {
     return account.left(
       statement,
-      "DRBD asks it to outdate the other side over Heartbeat's links; give DRBD another fence-peer " +
-        "handler, or hb a [[fence]]",
+      "DRBD uses dopd to mark its peer as outdated, and hb has no equivalent; a " +
+        "failover can lose data without another fence-peer handler; see " +
+        "config/mariadb-drbd.toml, which also adds a [[fence]]",
     );
   }
   const number = draft.tables("[[run]]").length + 1;
   const run = draft.table("[[run]]").set("user", user, statement)
     .set("command", [path, ...args], statement);
   if (number > 1) {
-    run.set("name", `${plainName(program, 50)}-${number}`, "each has a name of its own");
+    run.set("name", `${plainName(program, 50)}-${number}`, "names must be unique");
   }
 }

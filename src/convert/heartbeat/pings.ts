@@ -18,18 +18,20 @@ export function convertPings(
     const hosts = name === "ping_group" ? values.slice(1) : values;
     const fit = hosts.filter(isNew);
     for (const host of hosts.filter((each) => !fit.includes(each))) {
-      if (asked.has(host)) account.needless(statement, `${host} is there already`);
+      if (asked.has(host)) account.needless(statement, `${host} is already listed`);
       else {
         account.left(
           statement,
-          `hb pings addresses, for a name server that is away would look like a broken cable; ` +
-            `add [[ping]] with address = "…" of ${host}`,
+          "hb does not ping host names, because a DNS outage would look like a link " +
+            `failure; add a [[ping]] with address = "…" for ${host}`,
         );
       }
     }
     fit.forEach((host) => asked.add(host));
     if (name === "ping_group") {
-      if (hosts.length === 0) account.refused(statement, "a group needs a name and an address");
+      if (hosts.length === 0) {
+        account.refused(statement, "ping_group requires a name and at least one address");
+      }
       if (fit.length === 0) continue;
       draft.table("[[ping]]").set("name", values[0] ?? "", statement)
         .set("addresses", fit, statement);
@@ -41,8 +43,8 @@ export function convertPings(
     if (!account.fatesOf(statement).has("carried")) continue;
     account.changed(
       statement,
-      "Heartbeat only watched it, for it did not run ipfail; hb moves what runs to the node that " +
-        "reaches more of these",
+      "without ipfail, Heartbeat only monitored this ping node; hb moves " +
+        "resources to the node that reaches more ping nodes",
     );
   }
   setDeadping(settings, draft.tables("[[ping]]"), times);
@@ -57,14 +59,15 @@ function setDeadping(
   if (said === null) return;
   const { account } = settings;
   const { statement } = said;
-  if (tables.length === 0) return account.needless(statement, "there is nothing to ping");
+  if (tables.length === 0) return account.needless(statement, "no ping node is configured");
   const usual = pingTimes({ interval: null, deadping: null }, { ...times, ...UNSAID });
   const isEnough = said.value > 2 * usual.interval;
   const deadping = isEnough ? Math.round(said.value) : 3 * usual.interval;
   if (!isEnough) {
     account.changed(
       statement,
-      `hb asks each ${formatMillis(usual.interval)}, and waits for three answers`,
+      `hb pings every ${formatMillis(usual.interval)}, and ` +
+        "deadping must cover at least three pings",
     );
   }
   const text = formatMillis(deadping);

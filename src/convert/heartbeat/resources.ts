@@ -50,8 +50,8 @@ function noteIn(seen: Seen, what: string, statement: Statement): Statement | und
 }
 
 const ON_HOST =
-  "heartbeat: is a script of /etc/ha.d/resource.d or /etc/init.d, which hb asks for its status every " +
-  "ten seconds; where a host has a unit instead, write systemd:NAME";
+  "A heartbeat: agent is a script in /etc/ha.d/resource.d or /etc/init.d. hb checks its " +
+  "status every 10 seconds. If the service is a systemd unit, use systemd:NAME instead.";
 
 /** A group has the name of its service, and where there is one resource only, it needs no group. */
 function group(
@@ -61,7 +61,7 @@ function group(
 ): void {
   const [first, ...others] = members;
   if (first === undefined) {
-    return account.needless(statement, "there is nothing in it that hb could run");
+    return account.needless(statement, "this line has no resource that hb can run");
   }
   const main = members.find(({ script }) => script?.isService) ?? members.at(-1) ?? first;
   const table = others.length === 0 ? first.table : draft.table("[[group]]");
@@ -71,8 +71,8 @@ function group(
     const known = nodes.length === 0 ? "" : `; the nodes are ${nodes.join(", ")}`;
     account.refused(
       statement,
-      `ha.cf has no node ${node}${known}. So the new file does not say where this would rather ` +
-        'run; add prefer = ["…"]',
+      `ha.cf has no node ${node}${known}. The new file therefore has no ` +
+        'preferred node for these resources; add prefer = ["…"]',
     );
   } else table.set("prefer", [preferred], statement);
   if (others.length > 0) table.set("members", members.map(({ name }) => name), statement);
@@ -97,13 +97,13 @@ function convertResource(
   if (before !== undefined) {
     account.refused(
       statement,
-      `line ${before.line} has it already; an address moves with one group`,
+      `line ${before.line} already uses this address; a virtual IP can belong to only one group`,
     );
     return null;
   }
   const { address: ip, prefix, interface: card, mistake, change } = address.value;
   if (!isBare && !script.startsWith("IPaddr")) {
-    account.refused(statement, `there is no script ${script}; Heartbeat's own is called IPaddr`);
+    account.refused(statement, `unknown script ${script}; Heartbeat's script is named IPaddr`);
   }
   if (mistake !== null) account.refused(statement, mistake);
   if (change !== null) account.changed(statement, change);
@@ -126,7 +126,7 @@ function convertScript(
   const { draft, account } = place;
   const script = readScript(statement.text, place.host);
   if (!script.ok) {
-    account.left(statement, `hb cannot run it: ${script.problem}`);
+    account.left(statement, `hb cannot run this resource: ${script.problem}`);
     return null;
   }
   const { agent, params } = script.value;
@@ -134,8 +134,8 @@ function convertScript(
   if (before !== undefined) {
     account.left(
       statement,
-      `line ${before.line} has it, too: where both run on one node, a stop of the one stops the ` +
-        "other; hb's way is a resource that runs on all nodes, a [[clone]]",
+      `line ${before.line} uses the same service, so if both groups run on one node, ` +
+        "stopping either stops it for both; use a [[clone]] to run it on all nodes",
     );
   }
   const [type = ""] = statement.text.split("::");

@@ -44,8 +44,8 @@ export function convertTimes(settings: Settings, cluster: Table) {
     else {
       account.refused(
         warntime.statement,
-        "it must be between keepalive and deadtime, or nobody is ever warned, or always; " +
-          "half of deadtime is taken, hb's default",
+        "warntime must be between keepalive and deadtime to be " +
+          "useful; using hb's default, deadtime / 2",
       );
     }
   }
@@ -54,8 +54,8 @@ export function convertTimes(settings: Settings, cluster: Table) {
     else {
       account.refused(
         initdead.statement,
-        "it must be deadtime at least, or Heartbeat does not start; " +
-          `${formatMillis(usual.initdead ?? 0)} is taken, hb's default`,
+        "Heartbeat would not start: initdead must be at least deadtime; using " +
+          `hb's default, ${formatMillis(usual.initdead ?? 0)}`,
       );
     }
   }
@@ -70,7 +70,9 @@ function setTime(
 ): void {
   const text = formatMillis(value);
   if (statement !== null) cluster.setUnless(formatMillis(usual ?? 0), name, text, statement);
-  else if (value !== usual) cluster.set(name, text, "Heartbeat's default; ha.cf does not say it");
+  else if (value !== usual) {
+    cluster.set(name, text, "not set in ha.cf; this is Heartbeat's default");
+  }
 }
 
 /** Numbers with or without decimals are seconds; `ms` and `us` are all the units there are. */
@@ -78,13 +80,13 @@ export function readTime(
   settings: Settings,
   name: DirectiveName,
 ): { readonly value: Millis; readonly statement: Statement } | null {
-  const found = settings.value(name, readMillis, "a time such as 10 or 1500ms");
+  const found = settings.value(name, readMillis, "a duration such as 10 or 1500ms");
   if (found === null) return null;
   const { value: { millis, unit }, statement } = found;
   if (unit !== null) {
     settings.account.refused(
       statement,
-      `Heartbeat does not know the unit ${unit}; ${formatMillis(millis)} is taken`,
+      `Heartbeat does not support the unit ${unit}; using ${formatMillis(millis)}`,
     );
   }
   return { value: millis, statement };
@@ -109,7 +111,10 @@ function withinRange(
   const [low = 0, high = 0] = CLUSTER_TIMES[name].map((limit) => parseTime(limit) ?? 0);
   const nearest = Math.min(Math.max(Math.round(value), low), high);
   if (nearest !== Math.round(value)) {
-    account.changed(statement, `hb takes ${CLUSTER_TIMES[name].join(" to ")}`);
+    account.changed(
+      statement,
+      `adjusted to the range that hb accepts, ${CLUSTER_TIMES[name].join(" to ")}`,
+    );
   }
   return nearest;
 }
@@ -123,13 +128,13 @@ function shortEnough(keepalive: Time, deadtime: Time, account: Account): Time {
   if (deadtime.statement !== null && deadtime.value <= 2 * keepalive.value) {
     account.refused(
       deadtime.statement,
-      "it must be more than twice keepalive, or Heartbeat does not start; " +
-        `keepalive ${formatMillis(value)} is taken`,
+      "Heartbeat would not start: deadtime must be more than twice " +
+        `keepalive; using keepalive ${formatMillis(value)}`,
     );
   }
   const statement = keepalive.statement ?? deadtime.statement;
   if (statement !== null) {
-    account.changed(statement, `hb wants keepalive to be a third of deadtime at most`);
+    account.changed(statement, "hb requires keepalive to be at most deadtime / 3");
   }
   return { value, statement };
 }

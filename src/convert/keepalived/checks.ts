@@ -53,7 +53,7 @@ export class Checks {
       const lines = [...tracked.map(({ entry }) => entry), ...weighedBy];
       this.judge.draft.table("[[location]]")
         .set("resource", resource, this.judge.cite(lines))
-        .set("rule", rule, "0: it has failed")
+        .set("rule", rule, "0 means that the check failed")
         .set(
           "score",
           score ?? "-INFINITY",
@@ -81,7 +81,7 @@ export class Checks {
     if (kind === "track_script" && this.#known.size === 0) table.note(EXIT_STATUS);
     table
       .set("name", name, origin(lines.block))
-      .set("agent", "ocf:hb:check", `keeps its answer as each node's attribute ${name}: 1 or 0`)
+      .set("agent", "ocf:hb:check", `sets the node attribute ${name} to 1 (passed) or 0 (failed)`)
       .set("params", { command, ...params }, origin(lines.command))
       .set("monitor", `${interval}s`, origin(lines.interval));
     // Else it would be ended after 20 s, for the agent advises that.
@@ -91,7 +91,7 @@ export class Checks {
         .set(
           "timeout",
           `${Math.min(longest + 5, 86_400)}s`,
-          "the command may take until the next look",
+          "longer than the time allowed for the command",
         );
     }
     const clone = this.judge.draft.freeName(`${name}-everywhere`);
@@ -101,8 +101,8 @@ export class Checks {
 }
 
 /** Many scripts of the field do that, for want of another way to get rid of the address. */
-const EXIT_STATUS = "(*) What fails says so by its exit status. A script that stops keepalived " +
-  "instead is to end with exit 1.";
+const EXIT_STATUS = "(*) The check must report failure through its exit status. If your script " +
+  "stops keepalived, change it to exit 1 instead.";
 
 /** For a check that not all hosts go by, as where their cards are named differently. */
 function isOneOf(hosts: ReadonlySet<Host>): string {

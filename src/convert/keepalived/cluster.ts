@@ -16,10 +16,10 @@ export function writeCluster(instances: readonly Instance[], judge: Judge): void
   table.set(
     "name",
     /^\d+$/.test(id) ? `vrrp-${id}` : "vrrp",
-    own?.length ? judge.cite(own) : "any name, the same on all nodes",
+    own?.length ? judge.cite(own) : "choose any name; it must be the same on all nodes",
   );
   for (const entry of others ?? []) {
-    judge.needless(entry, "hb tells its clusters apart by their names");
+    judge.needless(entry, "hb identifies clusters by name");
   }
   writeTimes(instances, table, judge);
 }
@@ -44,7 +44,10 @@ function writeTimes(instances: readonly Instance[], table: Table, judge: Judge):
     )
   );
   for (const entry of slower ?? []) {
-    judge.left(entry, `the cluster has one keepalive for all; the shortest one is ${seconds} s`);
+    judge.left(
+      entry,
+      `hb has one keepalive interval for the whole cluster; using the shortest, ${seconds} s`,
+    );
   }
   const counts = instances.map((instance) =>
     numberOf(instance.said, "down_timer_adverts", [1, 100], judge) ?? USUAL_ADVERTS
@@ -53,13 +56,13 @@ function writeTimes(instances: readonly Instance[], table: Table, judge: Judge):
   table.set(
     "keepalive",
     formatMillis(Math.min(seconds * 1000, LONGEST_KEEPALIVE)),
-    fastest?.length ? judge.cite(fastest) : `keepalived's own advert_int: ${USUAL_ADVERT} s`,
+    fastest?.length ? judge.cite(fastest) : `keepalived's default advert_int: ${USUAL_ADVERT} s`,
   ).set(
     "deadtime",
     formatMillis(Math.min((Math.max(USUAL_ADVERTS, ...counts) + 1) * seconds * 1000, LONGEST)),
     counted.length > 0
       ? judge.cite(counted)
-      : "VRRP waits for 3 of its master's messages and up to one more",
+      : "VRRP declares the master down after 3 to 4 advertisement intervals",
   );
 }
 
@@ -75,9 +78,8 @@ function advertOf(instance: Instance, judge: Judge): number | null {
   const rounded = Math.ceil(seconds);
   judge.refused(
     entry,
-    `VRRP 2 has whole seconds, so keepalived took ${rounded} s; hb can do keepalive = "${
-      formatMillis(seconds * 1000)
-    }"`,
+    `VRRPv2 supports only whole seconds, so keepalived used ${rounded} s; hb also ` +
+      `accepts keepalive = "${formatMillis(seconds * 1000)}"`,
   );
   return rounded;
 }

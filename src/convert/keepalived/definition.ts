@@ -77,7 +77,7 @@ export function definitionOf(
       .slice(0, 1)
   );
   if (first === undefined) {
-    judge.refused(entry, `there is no ${blocks[0]} ${name}; keepalived went on without it`);
+    judge.refused(entry, `${blocks[0]} ${name} is not defined; keepalived ignored this reference`);
     return null;
   }
   for (const other of others) compare(first, other, judge);
@@ -87,7 +87,7 @@ export function definitionOf(
   }
   const command = commandOf(said);
   if (command === null) {
-    judge.refused(first, `it does not say what to look at; keepalived went on without ${name}`);
+    judge.refused(first, `this block does not specify what to check; keepalived ignored ${name}`);
     return null;
   }
   const number = (word: string, most: number) => numberOf(said, word, [1, most], judge);
@@ -122,7 +122,10 @@ function compare(first: Entry, other: Entry, judge: Judge): void {
   for (const line of other.block ?? []) {
     const isSame = first.block?.some(({ statement }) => statement.text === line.statement.text);
     if (isSame) judge.cite([line]);
-    else judge.left(line, `all nodes make the same check, that of ${first.statement.file}`);
+    else {judge.left(
+        line,
+        `hb runs the same check on all nodes; using the definition in ${first.statement.file}`,
+      );}
   }
 }
 

@@ -78,7 +78,10 @@ export class EntryReader {
       if (this.#read.has(line)) continue;
       const [host = ""] = each.text.split(/\s/);
       const statement = this.#statement(each, 0, each.text);
-      this.account.left(statement, `it is for ${host.slice(1)}, which is none of the nodes`);
+      this.account.left(
+        statement,
+        `this line applies to ${host.slice(1)}, which is not a cluster node`,
+      );
     }
   }
 
@@ -88,7 +91,7 @@ export class EntryReader {
     if (first === undefined || first.kind === "end") return at + 1;
     if (first.kind === "}") {
       if (open.length > 1) this.#close(open);
-      else this.#refuse(first, "}", "it closes nothing; keepalived passes over it");
+      else this.#refuse(first, "}", "unmatched closing brace; keepalived ignores it");
       return at + 1;
     }
     let end = at;
@@ -99,7 +102,7 @@ export class EntryReader {
     const hasBlock = words[next]?.kind === "{";
     const header = { first, words: words.slice(at, end) };
     if (first.kind === "{") {
-      this.#refuse(first, "{", "it has no keyword before it");
+      this.#refuse(first, "{", "a keyword is missing before this brace");
       open.push({ header, entries: [], isWhole: true });
       return at + 1;
     }
@@ -126,7 +129,7 @@ export class EntryReader {
 
   #unclosed(header: Header | null, before: string): void {
     if (header === null) return;
-    this.#refuse(header.first, textOf(header), `its } is missing before ${before}`);
+    this.#refuse(header.first, textOf(header), `the closing } is missing before ${before}`);
   }
 
   #close(open: Open[]): void {

@@ -15,8 +15,9 @@ export interface Host {
   readonly entries: readonly Entry[] | null;
 }
 
-const AS_UNAME = "as uname -n prints it";
-const UNKNOWN = `(*) ${AS_UNAME} there; hb convert takes the files of all hosts at once`;
+const AS_UNAME = "must match uname -n";
+const UNKNOWN =
+  `(*) ${AS_UNAME} on that host; you can pass the files of all hosts to hb convert together`;
 
 /**
  * The hosts that the files speak of, in the order of the files.
@@ -37,16 +38,17 @@ export function hostsOf(
     const own = named.length > 0
       ? named.map((id, position): Host => ({
         name: nameOrNull(id) ?? gap(`host ${position + 1}`),
-        nameFrom: `(*) the lines with @${id}; ${AS_UNAME}, unless keepalived was started with -i`,
+        nameFrom: `(*) from the @${id} lines; ${AS_UNAME}, which can differ ` +
+          "if keepalived was started with -i",
         entries: reader.read(id),
       }))
       : [{
         name: name ?? gap(files.length > 1 ? `host ${index + 1}` : "this host"),
         nameFrom: isHere
-          ? "the host that this was made on, for the file is its own"
+          ? "the local host name, because the input is this host's keepalived.conf"
           : name === null
           ? UNKNOWN
-          : `(*) from the file's path; ${AS_UNAME}`,
+          : `(*) guessed from the file path; ${AS_UNAME}`,
         entries: reader.read(name),
       }];
     reader.finish();

@@ -46,8 +46,9 @@ const BLOCKS = [
   "track_bfd",
 ];
 
-const ROUTES = "hb has no key for it; make it a [[resource]] behind the address in members of a " +
-  '[[group]]: agent = "ocf:heartbeat:Route", or a script of your own';
+const ROUTES =
+  'hb has no equivalent key; add a [[resource]] with agent = "ocf:heartbeat:Route" or ' +
+  "your own script, and list it after the virtual IP in a [[group]]";
 
 export function readInstance(host: Host, entry: Entry, judge: Judge): Instance {
   const said = new Map<string, Entry>();
@@ -63,7 +64,7 @@ export function readInstance(host: Host, entry: Entry, judge: Judge): Instance {
       if (earlier !== undefined) {
         judge.refused(
           earlier,
-          `line ${each.statement.line} says it again, and the last one counts`,
+          `overridden by line ${each.statement.line}`,
         );
       }
       said.set(keyword, each);

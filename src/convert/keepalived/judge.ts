@@ -38,8 +38,8 @@ export class Judge {
   /** Of a block that has no name of its own, and is nothing without its lines. */
   nameless(entry: Entry): void {
     const { keyword, args, block } = entry;
-    if (args.length > 0) this.refused(entry, `${keyword} has no words before its {`);
-    else if (!block?.length) this.refused(entry, `${keyword} has no lines, so it says nothing`);
+    if (args.length > 0) this.refused(entry, `${keyword} does not accept arguments before {`);
+    else if (!block?.length) this.refused(entry, `the ${keyword} block is empty and has no effect`);
   }
 
   /** By the table of its block; what is not in it keepalived does not know either. */
@@ -47,13 +47,16 @@ export class Judge {
     const verdict = table.get(entry.keyword);
     const [number = ""] = entry.args;
     if (verdict !== undefined && POSITIVE.has(entry.keyword) && !(Number(number) > 0)) {
-      const why = `${number || "nothing"} is no time, and keepalived passes over it`;
+      const why = `${number || "an empty value"} is not a valid duration; keepalived ignores it`;
       return this.refused(entry, `${why}; ${verdict.text}`);
     }
     if (verdict !== undefined) return this[verdict.fate](entry, verdict.text);
     const near = nearest(entry.keyword, [...table.keys(), ...known]);
     const meant = near === null ? "" : `; did you mean ${near}?`;
-    this.refused(entry, `keepalived knows no ${entry.keyword} here and passes over it${meant}`);
+    this.refused(
+      entry,
+      `keepalived does not recognize ${entry.keyword} here and ignores it${meant}`,
+    );
   }
 
   #isNew(statement: Entry["statement"], text: string): boolean {

@@ -75,12 +75,12 @@ function judgeOthers({ entries }: Host, account: Account, judge: Judge): void {
       judge.nameless(entry);
       for (const each of lines) judge.byTable(each, GLOBAL);
     } else if (isOpen(entry) && (lines.length === 0 || args.length > 0)) {
-      if (NAMED.includes(keyword)) judge.refused(entry, "it has no block");
+      if (NAMED.includes(keyword)) judge.refused(entry, "the { … } block is missing");
       else judge.byTable(entry, OUTSIDE, [...NAMED, ...GLOBAL.keys()]);
     }
     // What belongs to nothing that was carried over, as the lines of a check that nothing tracks.
     for (const each of lines.flatMap(linesWithin).filter(isOpen)) {
-      judge.needless(each, `${[keyword, ...entry.args].join(" ")} has no use for it`);
+      judge.needless(each, `not used by ${[keyword, ...entry.args].join(" ")}`);
     }
   }
 }

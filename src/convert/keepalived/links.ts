@@ -73,14 +73,14 @@ function writeLink(
     if (args[0] === card) continue;
     judge.left(
       { statement },
-      `hb wants one name for the card on all hosts, and the first file says ${card}; ` +
-        "a systemd.link(5) file can rename it",
+      "hb requires the same interface name on all hosts, and the first file uses " +
+        `${card}; rename the interface with a systemd.link(5) file`,
     );
   }
   const cited = judge.cite(places.filter(({ args }) => args[0] === card));
   if (linked.has(card)) {
     for (const entry of unicast?.entries ?? []) {
-      judge.needless(entry, `the nodes hear each other over ${card} already`);
+      judge.needless(entry, `a link on ${card} is already defined`);
     }
     return;
   }
@@ -92,12 +92,15 @@ function writeLink(
   table.set(
     "interface",
     card,
-    cited.length > 0 ? cited : "(*) the card that both are on",
+    cited.length > 0 ? cited : "(*) the network interface that connects the nodes",
   );
   if (unicast === null) return;
   if (isIpv6) {
     for (const entry of unicast.entries) {
-      judge.left(entry, "hb's links are IPv4; this one speaks to all on the card's network");
+      judge.left(
+        entry,
+        "hb convert supports only IPv4 unicast peers; this link uses broadcast instead",
+      );
     }
     return;
   }
@@ -114,4 +117,4 @@ const addressIn = ({ keyword, args }: Entry): string =>
   keyword === "unicast_src_ip" ? args[0] ?? "" : keyword;
 
 const kindFrom = (unicast: Unicast | null): string =>
-  unicast === null ? "to all on the card's network, as VRRP does; UDP port 694" : "UDP port 694";
+  unicast === null ? "broadcast on UDP port 694 replaces VRRP multicast" : "UDP port 694";

@@ -44,11 +44,14 @@ export function placeOf(unit: Unit, judge: Judge): Place {
     if (stateOf(said) === "MASTER") {
       judge.refused(
         nopreempt,
-        "keepalived passes over it beside state MASTER, so the address goes " +
-          "back to the preferred host; if it is to stay: auto_failback = false",
+        "keepalived ignores nopreempt with state MASTER, so the virtual IP returns to the " +
+          "preferred host; to prevent that, set auto_failback = false",
       );
     } else if (nopreempt !== staying) {
-      judge.needless(nopreempt, "the preferred host's first instance says it");
+      judge.needless(
+        nopreempt,
+        "the first instance on the preferred host determines auto_failback",
+      );
     }
   }
   judgeRest(unit, ranks, judge);
@@ -78,7 +81,7 @@ export function writePlace(
   else writeOrder(ranks, unit, judge);
   for (const { instance: { said } } of ranks) {
     const state = said.get("state");
-    if (state) judge.needless(state, "who begins follows from who is preferred");
+    if (state) judge.needless(state, "the node preference determines the initial active node");
   }
 }
 
@@ -88,11 +91,11 @@ function judgeRest({ routers }: Unit, ranks: readonly Rank[], judge: Judge): voi
     const state = instance.said.get("state");
     const priority = instance.said.get("priority");
     if (state !== undefined && !STATES.test(state.args[0] ?? "")) {
-      judge.refused(state, "it is MASTER or BACKUP; keepalived took BACKUP");
+      judge.refused(state, "state must be MASTER or BACKUP; keepalived used BACKUP");
     }
     if (ranks.some((rank) => rank.instance === instance)) continue;
     for (const entry of [state, priority]) {
-      if (entry) judge.needless(entry, "the group's first instance says it for all");
+      if (entry) judge.needless(entry, "the first instance of the group determines this setting");
     }
   }
 }
@@ -107,7 +110,7 @@ function writeScores(
   const scores = ranks.map(({ instance: { host, said }, priority }) => ({
     host,
     score: scaled(priority),
-    origin: said.get("priority")?.statement ?? `keepalived's own priority: ${USUAL_PRIORITY}`,
+    origin: said.get("priority")?.statement ?? `keepalived's default priority: ${USUAL_PRIORITY}`,
   }));
   const gaps = absent.map((host) => ({
     host,
@@ -122,21 +125,25 @@ function writeScores(
 }
 
 const ARITHMETIC =
-  "As with VRRP the node with the highest sum has the address. All numbers are ten " +
-  "times keepalived's, so that a difference of 1 counts.";
+  "As in VRRP, the node with the highest total runs the virtual IP. Scores are ten times " +
+  "keepalived's values, so that a priority difference of 1 outweighs stickiness.";
 
 function writeOrder(ranks: readonly Rank[], unit: Table, judge: Judge): void {
   const priorities = ranks.flatMap(({ instance }) => instance.said.get("priority") ?? []);
   const isEven = ranks.length > 1 && ranks.every(({ priority }) => priority === ranks[0]?.priority);
   if (isEven) {
-    for (const entry of priorities) judge.needless(entry, "it is the same on all hosts");
+    for (const entry of priorities) judge.needless(entry, "the priority is the same on all hosts");
     return;
   }
   // The last one follows from the others.
   const best = ranks.slice(0, Math.max(1, ranks.length - 1)).map(({ instance }) =>
     instance.host.name
   );
-  unit.set("prefer", best, priorities.length > 0 ? judge.cite(priorities) : "no other host has it");
+  unit.set(
+    "prefer",
+    best,
+    priorities.length > 0 ? judge.cite(priorities) : "no other host defines this instance",
+  );
 }
 
 /**
@@ -161,7 +168,11 @@ function writeByState(
     return;
   }
   for (const entry of lines) {
-    judge.left(entry, 'the other hosts\' files say which node is the best; then: prefer = ["…"]');
+    judge.left(
+      entry,
+      "cannot determine the preferred node without the files of " +
+        'the other hosts; set prefer = ["…"]',
+    );
   }
 }
 
@@ -183,7 +194,7 @@ export function writeFailback(
   cluster.set(
     "auto_failback",
     true,
-    "VRRP goes back to the best host, unless it is told nopreempt",
+    "VRRP fails back to the preferred host unless nopreempt is set",
   );
   for (const [index, { staysBy }] of places.entries()) {
     if (staysBy !== null) tables[index]?.set("stickiness", "INFINITY", judge.cite([staysBy]));

@@ -35,7 +35,7 @@ export function writeUnit(
   judge.cite(sources);
   for (const each of instances.filter((instance) => instance.addresses.length === 0)) {
     const isCalling = sources.some(({ notices }) => notices.length > 0);
-    if (!isCalling) judge.refused(each, "it has no address, so there is nothing to move");
+    if (!isCalling) judge.refused(each, "this instance has no virtual IP to manage");
     else if (services.length === 0) judge.left(each, SCRIPTS_ALONE);
   }
   if (addresses.length + services.length === 0) return null;
@@ -60,12 +60,11 @@ export function writeUnit(
 }
 
 const SCRIPTS_ALONE =
-  "it moves no address, its scripts do something; make that a [[resource]]; for " +
-  "addresses of clouds there are agents, e.g. ocf:heartbeat:awseip";
+  "this instance runs scripts but has no virtual IP; replace the scripts with a " +
+  "[[resource]]; for a cloud address, use an agent such as ocf:heartbeat:awseip";
 
-const STAYS =
-  "beside nopreempt a weight moves nothing, with keepalived as here; if a failure is to " +
-  'move the address: score = "-INFINITY"';
+const STAYS = "with nopreempt, a weight never causes a failover, in keepalived or in hb; to " +
+  'fail over when the check fails, set score = "-INFINITY"';
 
 /** An address as all hosts have it. */
 interface Shared {
@@ -86,7 +85,7 @@ function addressesOf(router: Router, { taken, judge }: Scene): readonly Shared[]
     const own = router.map((instance) => same.filter((each) => each.instance === instance));
     const lines = own.flatMap((each) => each.slice(0, 1)).map(({ address }) => address.entry);
     for (const { address } of own.flatMap((each) => each.slice(1))) {
-      judge.needless(address.entry, "it is there already");
+      judge.needless(address.entry, "this address is already listed");
     }
     const cards = new Set(same.map(({ address, instance }) => cardOf(address, instance)));
     const [card = null] = cards;
@@ -95,15 +94,15 @@ function addressesOf(router: Router, { taken, judge }: Scene): readonly Shared[]
     const owner = taken.get(key);
     if (owner !== undefined) {
       const { file, line } = owner.statement;
-      for (const each of lines) judge.refused(each, `${file}:${line} has it already`);
+      for (const each of lines) judge.refused(each, `${file}:${line} already uses this address`);
       return [];
     }
     if (lines[0] !== undefined) taken.set(key, lines[0]);
     for (const each of lines.length < router.length ? lines : []) {
       judge.refused(
         each,
-        "not every host's file has it, and VRRP takes that for another router; " +
-          "here it is one file for all",
+        "this address is missing from some hosts' files, which VRRP treats as a different " +
+          "virtual router; the new file defines it for all nodes",
       );
     }
     const address = same[0]?.address.address ?? alone;
@@ -131,7 +130,9 @@ function writeAddress(name: string, shared: Shared, { judge }: Scene): Table {
   const params = { address, ...card === null ? {} : { interface: card } };
   const isLabelled = label !== null && VIP_PARAMS.label.explain(label, params) === null;
   if (label !== null && !isLabelled) {
-    for (const line of lines) judge.left(line, `with its interface the label ${label} is too long`);
+    for (const line of lines) {
+      judge.left(line, `the label ${label} is too long when combined with the interface name`);
+    }
   }
   return judge.draft.table("[[resource]]")
     .set("name", name, judge.cite(instances))

@@ -46,7 +46,7 @@ export function readWeight(
   if (/^[+-]?\d{1,3}$/.test(text) && Math.abs(Number(text)) <= 254) {
     return { value: Number(text), isReversed: rest[0] === "reverse" };
   }
-  judge.refused(entry, `${text || "nothing"} is no weight from -253 to 253`);
+  judge.refused(entry, `${text || "an empty value"} is not a weight between -253 and 253`);
   return null;
 }
 
@@ -62,6 +62,6 @@ export function numberOf(
   const text = entry.args[0] ?? "";
   const value = Number(text);
   if (/^\d+(\.\d+)?$/.test(text) && value >= least && value <= most) return value;
-  judge.refused(entry, `${text || "nothing"} is no number from ${least} to ${most}`);
+  judge.refused(entry, `${text || "an empty value"} is not a number between ${least} and ${most}`);
   return null;
 }

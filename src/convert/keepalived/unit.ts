@@ -68,8 +68,8 @@ function routersOf(hosts: readonly (readonly Instance[])[], judge: Judge): reado
 }
 
 const NOT_EVERYWHERE =
-  "not every host has it, and here it may run on all nodes; to keep it from one: " +
-  '[[location]] with that node and score = "-INFINITY"';
+  "only some hosts define this instance, but hb can run it on any node; to ban " +
+  'a node, add a [[location]] with score = "-INFINITY"';
 
 const numberOfRouter = ({ said }: Instance): string => said.get("virtual_router_id")?.args[0] ?? "";
 
@@ -89,13 +89,16 @@ function readGroup(
         router.some((instance) => instance.host === host && instance.name === name)
       );
       if (found.length === 0) {
-        judge.refused(line, `there is no vrrp_instance ${name}; keepalived goes on without it`);
+        judge.refused(
+          line,
+          `vrrp_instance ${name} is not defined; keepalived ignores this reference`,
+        );
       }
       return found;
     })
   );
   if (members.length === 0) {
-    judge.refused(entry, "it has no group { … } with instances, so keepalived passes over it");
+    judge.refused(entry, "keepalived ignores a sync group that has no instances in group { … }");
   }
   return { shared: readInstance(host, { ...entry, block: own }, judge), lines, members };
 }

@@ -25,7 +25,7 @@ export function readAddress(entry: Entry, judge: Judge): VirtualAddress | null {
   const isAddress = parseNetwork(keyword) !== null;
   // What does not even look like one stands for one: <VIP>, {{ vip }}, KEEPALIVED_VIP.
   if (!isAddress && /^[\da-fA-F.:/]*$/.test(keyword)) {
-    judge.refused(entry, `${keyword} is no address; keepalived runs on without it`);
+    judge.refused(entry, `${keyword} is not a valid address; keepalived ignores it`);
     return null;
   }
   const options = new Map<string, string>();
@@ -34,7 +34,10 @@ export function readAddress(entry: Entry, judge: Judge): VirtualAddress | null {
     if (WITH_VALUE.includes(word)) options.set(word, args[at += 1] ?? "");
     else if (word === "use_vmac") options.set(word, "");
     else if (!NEEDLESS.includes(word)) {
-      judge.refused(entry, `keepalived knows no ${word} beside an address and passes over it`);
+      judge.refused(
+        entry,
+        `keepalived does not recognize the address option ${word} and ignores it`,
+      );
     }
   }
   const label = /^[^:]+:([\w.-]+)$/.exec(options.get("label") ?? "")?.[1] ?? null;
@@ -56,16 +59,23 @@ function judgeOptions(
   judge: Judge,
 ): void {
   if (options.has("label") && label === null) {
-    judge.left(entry, `a label is the interface, a colon and a word, not ${options.get("label")}`);
+    judge.left(entry, `invalid label ${options.get("label")}; expected INTERFACE:NAME`);
   }
   const scope = options.get("scope") ?? "global";
   if (scope !== "global") {
-    judge.left(entry, `the address comes with the scope global, not ${scope}`);
+    judge.left(entry, `hb adds the address with scope global, not ${scope}`);
   }
   if (options.has("peer")) {
-    judge.left(entry, "hb:vip has no peer; use an agent of your own for an end of a tunnel");
+    judge.left(
+      entry,
+      "hb:vip does not support peer addresses; use your own agent for a tunnel endpoint",
+    );
   }
   if (options.has("use_vmac")) {
-    judge.left(entry, "the address answers with the card's own hardware address");
+    judge.left(
+      entry,
+      "hb does not support virtual MAC addresses; the virtual IP uses the " +
+        "interface's MAC address, and hb sends gratuitous ARP",
+    );
   }
 }

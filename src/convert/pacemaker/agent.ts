@@ -55,7 +55,9 @@ export function setAgent(
   } else {
     configuration.set(table, "agent", agent, element, ...said);
     if (element.attributes["class"] === "service") {
-      table.note("Pacemaker would take an init script of this name first: lsb:…");
+      table.note(
+        "Pacemaker prefers an init script of this name. If one exists, use lsb:NAME instead.",
+      );
     }
     setParams(configuration, table, params);
   }
@@ -68,7 +70,11 @@ export function setParams(
 ): void {
   for (const { name, value, element } of params) {
     if (value === "lrm://") {
-      configuration.tell("left", element, "its value is a file in /var/lib/pacemaker/lrm/secrets");
+      configuration.tell(
+        "left",
+        element,
+        "copy this value from its file in /var/lib/pacemaker/lrm/secrets",
+      );
     } else if (paramName(name) === null) {
       configuration.set(table, `params.${tomlKey(name)}`, value, element);
     } else configuration.tell("left", element, paramName(name) ?? "");

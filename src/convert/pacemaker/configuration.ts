@@ -94,7 +94,7 @@ export class Configuration {
         (other.text !== one.text || at < index)
       )
     );
-    table.set(key, value, places.length === 0 ? "as Pacemaker takes it" : places);
+    table.set(key, value, places.length === 0 ? "the value that Pacemaker uses" : places);
     for (const one of said) this.task.account.carried(one);
   }
 
@@ -133,7 +133,7 @@ export class Configuration {
   /** What needs nobody's care is told in the end, by its reasons, so that it buries nothing. */
   tellNeedless(): void {
     const ids = [...this.#ids].filter((one) => this.isOpen(one));
-    this.#needless.set("parts of a CIB have ids, which are not needed here", ids);
+    this.#needless.set("hb does not need the ids of CIB elements", ids);
     for (const [text, statements] of this.#needless) {
       const open = statements.filter((one) => this.task.account.fatesOf(one).size === 0);
       const more = open.length > 1 ? ` (and ${open.length - 1} more like it)` : "";
@@ -144,7 +144,7 @@ export class Configuration {
   /** What an `id-ref` stands for. */
   resolve(element: Element): Element | null {
     const found = this.reading.resolve(element);
-    if (found === null) this.tell("refused", element, "it refers to what does not exist");
+    if (found === null) this.tell("refused", element, "the referenced element does not exist");
     else if (found !== element) this.carried(element);
     return found;
   }
@@ -164,16 +164,16 @@ export class Configuration {
     const removed = new Set<string>();
     for (const set of sortedSets(this.reading, element, { sets })) {
       if (childOf(set, "rule") !== null) {
-        this.tell("left", set, "hb has no values that hold by a rule; write the one that you want");
+        this.tell("left", set, "hb does not support rule-based values; set a fixed value");
         continue;
       }
       for (const reference of pairsOf(set)) {
         const source = this.resolve(reference);
         const { name, value } = { ...source?.attributes, ...reference.attributes };
         if (name === undefined || value === undefined) {
-          this.tell("needless", reference, "it has no value");
+          this.tell("needless", reference, "this setting has no value");
         } else if (found.has(name) || removed.has(name)) {
-          this.tell("needless", reference, `another value of ${name} counts before it`);
+          this.tell("needless", reference, `another value of ${name} takes precedence`);
         } else if (value.toLowerCase() === "#default") {
           removed.add(name);
           this.tell("needless", reference, "this is the default");

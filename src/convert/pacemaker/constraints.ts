@@ -24,7 +24,7 @@ export function convertConstraint(tying: Tying, element: Element): void {
 function convertOne(tying: Tying, element: Element): Reason | null {
   if (childOf(element, "lifetime") !== null) {
     return left(
-      "hb has no constraints with a lifetime; write a date into the rule of a [[location]]",
+      "hb does not support constraint lifetimes; use a date in the rule of a [[location]]",
     );
   }
   switch (element.name) {
@@ -35,9 +35,9 @@ function convertOne(tying: Tying, element: Element): Reason | null {
     case "rsc_order":
       return convertOrder(tying, element);
     case "rsc_ticket":
-      return left("hb has no tickets: a cluster knows nothing of another one");
+      return left("hb does not support tickets or multi-site clusters");
     default:
-      return left(`hb has no ${element.name}`);
+      return left(`hb does not support ${element.name}`);
   }
 }
 
@@ -59,17 +59,25 @@ function convertColocation(tying: Tying, element: Element): Reason | null {
   const { score, influence, "node-attribute": attribute } = element.attributes;
   const sets = setsOf(tying, element);
   if (sets !== null && "fate" in sets) return sets;
-  if (sets !== null && isAlone(sets)) return needless("one resource alone is tied to nothing");
+  if (sets !== null && isAlone(sets)) {
+    return needless("a colocation with only one resource has no effect");
+  }
   const isListed =
     sets?.some(({ element: { attributes } }) =>
       (attributes["ordering"] ?? "group").toLowerCase() !== "group"
     ) ?? false;
-  if (isListed && sets?.length !== 1) return left("hb has no ordering of several sets; split them");
-  if (sets === null && readScore(score) === 0) return needless("a score of 0 ties nothing");
+  if (isListed && sets?.length !== 1) {
+    return left(
+      "hb does not support the ordering attribute with multiple sets; split the constraint",
+    );
+  }
+  if (sets === null && readScore(score) === 0) {
+    return needless("a colocation with score 0 has no effect");
+  }
   const pair = sets === null ? pairOf(tying, element, "rsc", "with-rsc") : null;
   if (pair !== null && "fate" in pair) return pair;
   if (pair !== null && pair.first.name === pair.second.name) {
-    return needless("it ties a resource to itself");
+    return needless("this constraint relates a resource to itself");
   }
   const table = newTable(tying, "[[colocation]]", element);
   if (sets !== null) setSets(tying, table, sets, isListed);
@@ -103,14 +111,16 @@ function convertOrder(tying: Tying, element: Element): Reason | null {
   const { kind, score, symmetrical, "require-all": all } = element.attributes;
   const sets = setsOf(tying, element);
   if (sets !== null && "fate" in sets) return sets;
-  if (sets !== null && isAlone(sets)) return needless("one resource alone has no order");
+  if (sets !== null && isAlone(sets)) {
+    return needless("an order with only one resource has no effect");
+  }
   const pair = sets === null ? pairOf(tying, element, "first", "then") : null;
   if (pair !== null && "fate" in pair) return pair;
   const never = pair === null ? null : neverDone(pair, element);
   if (never !== null) {
     return left(
-      `Pacemaker ignores this order, for ${never.name} is never promoted; if it is to start after the ` +
-        'promotion, write an [[order]] with then_action = "start"',
+      `Pacemaker ignores this order because ${never.name} is not promotable; to start it ` +
+        'after the promotion, add an [[order]] with then_action = "start"',
     );
   }
   const table = newTable(tying, "[[order]]", element);

@@ -31,7 +31,7 @@ function readRest(name: string, words: Words): readonly Element[] | null {
   if (/^fencing[-_]topology$/.test(name)) return levels(words);
   const whole = own(WHOLE, name)?.(words, name);
   if (whole !== undefined && !words.isEnd) {
-    throw new CrmFault(`${words.peek()} is not expected there`);
+    throw new CrmFault(`syntax error: unexpected ${words.peek()}`);
   }
   const read = whole ?? own(OTHERS, name)?.(words, name);
   return read === undefined ? null : [read];
@@ -75,7 +75,7 @@ const OTHERS: Readonly<Record<string, Reader>> = {
 function node(words: Words): Element {
   const { at } = words;
   const id = words.match(/^(?:\$id=(.*)|([^=]+):)$/);
-  const [uname = "", type] = words.take("a node's name").split(":");
+  const [uname = "", type] = words.take("a node name").split(":");
   const description = describe(words);
   const names = { attributes: "instance_attributes", utilization: "utilization" };
   const sets = attributeSets(words, names, "instance_attributes");
@@ -108,7 +108,7 @@ function primitive(words: Words, kind: string): Element {
     else {
       const first = children.length + operations.length === 0 ? "instance_attributes" : null;
       const sets = attributeSets(words, OF_PRIMITIVES, first, ["op", "operations"]);
-      if (sets.length === 0) throw new CrmFault(`${words.peek()} is not expected there`);
+      if (sets.length === 0) throw new CrmFault(`syntax error: unexpected ${words.peek()}`);
       children.push(...sets);
     }
   }
@@ -132,7 +132,7 @@ const OF_OPERATIONS = ("id name description interval interval-origin start-delay
 function operation(words: Words): Element {
   const { at } = words;
   words.take("op");
-  const name = words.take("an operation's name");
+  const name = words.take("an operation name");
   const names = { op_params: "instance_attributes", op_meta: "meta_attributes" };
   const ends = ["params", "meta", "utilization", "operations", "op", ...Object.keys(names)];
   const { children, attributes } = attributeSet(words, "instance_attributes", at, ends);
@@ -181,7 +181,7 @@ function location(words: Words): Element {
   if (words.match(/^\{$/)) {
     const { rest } = words;
     const end = rest.findIndex(({ text }) => text === "}");
-    if (end < 0) throw new CrmFault("a set in braces has no end");
+    if (end < 0) throw new CrmFault("syntax error: the resource set has no closing brace");
     sets.push(...resourceSets(rest.slice(0, end), "role"));
     for (let count = 0; count <= end; count++) words.take("}");
   } else if (pattern === undefined) rsc = words.take("a resource");

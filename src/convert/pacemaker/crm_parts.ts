@@ -46,7 +46,7 @@ export function attributeSet(
 /** `name=value`, `$id:name=value`, `@id` or `@id:name` for one that stands elsewhere. */
 function pair(words: Words): Element {
   const { at } = words;
-  const text = words.take("a name with its value");
+  const text = words.take("NAME=VALUE");
   const [, reference, as] = /^@([^:=]+)(?::(.+))?$/.exec(text) ?? [];
   if (reference !== undefined) return element("nvpair", at, { "id-ref": reference, name: as });
   const [, id, name = text, value] = /^(?:\$([^:=]+):)?([^=]+)=(.*)$/s.exec(text) ?? [];
@@ -99,12 +99,14 @@ function expression(words: Words): Element {
   const { at } = words;
   const first = words.take("an expression");
   if (/^(not_)?defined$/i.test(first)) {
-    const attribute = words.take("an attribute's name");
+    const attribute = words.take("an attribute name");
     return element("expression", at, { operation: first.toLowerCase(), attribute });
   }
   if (first === "date") return dateExpression(words, at);
   const [, type, operation] = words.match(COMPARISON) ?? [];
-  if (operation === undefined) throw new CrmFault(`${first} is followed by no comparison`);
+  if (operation === undefined) {
+    throw new CrmFault(`syntax error: expected a comparison operator after ${first}`);
+  }
   const value = words.take("a value");
   return element("expression", at, { attribute: first, type, operation, value });
 }

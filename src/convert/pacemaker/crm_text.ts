@@ -25,8 +25,9 @@ export function readCrmText({ account }: Task, { name: file, text }: OldFile): E
       text: command.words.slice(0, 3).map((word) => word.text).join(" "),
     };
     account.enter(statement);
-    if (SESSION.has(first?.text ?? "")) account.needless(statement, "it sets nothing");
-    else account.refused(statement, problem);
+    if (SESSION.has(first?.text ?? "")) {
+      account.needless(statement, "this command does not change the configuration");
+    } else account.refused(statement, problem);
     return [];
   });
   return cibOf(elements);
@@ -53,7 +54,7 @@ const SESSION = new Set(["commit", "verify", "show", "quit", "exit", "bye", "end
 function attempt(command: CrmCommand): readonly [readonly Element[] | null, string] {
   try {
     const read = readCommand(command);
-    return [read, `crm configure has no ${command.words[0]?.text}`];
+    return [read, `unknown crm configure command: ${command.words[0]?.text}`];
   } catch (fault) {
     if (fault instanceof CrmFault) return [null, fault.message];
     throw fault;

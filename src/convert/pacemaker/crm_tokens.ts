@@ -85,7 +85,7 @@ export class Words {
 
   /** The next word. @param expected what is missing where there is none. */
   take(expected: string): string {
-    if (this.isEnd) throw new CrmFault(`it ends where ${expected} is expected`);
+    if (this.isEnd) throw new CrmFault(`incomplete command: expected ${expected}`);
     return this.words[this.#next++]?.text ?? "";
   }
 

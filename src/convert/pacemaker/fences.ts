@@ -51,7 +51,7 @@ export function convertFences(
       writeNodes(configuration, table, device, targets, nodes);
       const said = levels.said(device, level);
       if (level > 1 && said.length > 0) configuration.setBy(table, "level", level, said);
-      else if (level > 1) table.set("level", level, "Pacemaker tries one device after the other");
+      else if (level > 1) table.set("level", level, "Pacemaker tries the devices in turn");
       if (users !== null) configuration.setBy(table, "from", users.names, users.said);
     }
     tellRest(configuration, device);
@@ -72,7 +72,10 @@ function tellUnfenced(configuration: Configuration): void {
   for (const { name, value, element } of pairs) {
     if (!/^(stonith|fencing)-enabled$/.test(name) || !isTrue(value)) continue;
     for (const statement of configuration.of(element)) {
-      configuration.task.account.changed(statement, "without a [[fence]] hb fences nobody");
+      configuration.task.account.changed(
+        statement,
+        "fencing is disabled because there is no [[fence]]",
+      );
     }
   }
 }
@@ -107,16 +110,21 @@ function devicesIn(configuration: Configuration, nodes: readonly OldNode[]): rea
 function tellRest(configuration: Configuration, { element }: Device): void {
   for (const { name, value, element: pair } of configuration.pairsIn(element, "meta_attributes")) {
     if (name === "provides" && value === "unfencing") {
-      configuration.tell("left", pair, "hb does not unfence nodes; do it before hb starts there");
+      configuration.tell(
+        "left",
+        pair,
+        "hb does not support unfencing; restore the node's storage access before hb starts there",
+      );
     } else if (name === "target-role" && value.toLowerCase() === "stopped") {
       configuration.tell(
         "left",
         pair,
-        "a device that is not to be used has no [[fence]]; remove it",
+        "hb cannot disable an individual fence device; remove its " +
+          "[[fence]] if it must not be used",
       );
     }
   }
-  configuration.tell("needless", element, "a fence device needs nothing else here");
+  configuration.tell("needless", element, "fence devices in hb do not need this setting");
 }
 
 /** The group and the clone that a device is in; they may hold more. */
@@ -221,12 +229,13 @@ function writeDevice(
     const read = rule === undefined ? null : ofTargets(rule[1](value), targets);
     if (rule !== undefined && read !== null) configuration.set(table, rule[0], read, pair);
     else if (rule !== undefined || NEEDLESS.test(name)) {
-      configuration.tell("needless", pair, "hb sees to it by itself");
+      configuration.tell("needless", pair, "hb handles this automatically");
     } else if (/^pcmk_/.test(name) && !OF_NODES.includes(name)) {
-      configuration.tell("left", pair, `hb has no ${name}`);
+      configuration.tell("left", pair, `hb does not support ${name}`);
     } else if (!OF_NODES.includes(name)) {
-      if (agent === "manual") configuration.tell("needless", pair, "a person needs no parameters");
-      else params.push({ name, value, element: pair });
+      if (agent === "manual") {
+        configuration.tell("needless", pair, "manual fencing has no parameters");
+      } else params.push({ name, value, element: pair });
     }
   }
   setParams(configuration, table, params);
@@ -257,7 +266,7 @@ function writeNodes(
     : Object.fromEntries(targets.map((name) => [name, plugs.get(name) ?? name]));
   if (!isAll || said.length > 0) {
     if (said.length > 0) configuration.setBy(table, "nodes", value, said);
-    else table.set("nodes", value, "by the order of fencing");
+    else table.set("nodes", value, "from the fencing topology");
   }
 }
 
@@ -293,9 +302,13 @@ function convertWatchdog(
 ): void {
   for (const { name, value, element } of properties) {
     if (!name.endsWith("watchdog-timeout")) {
-      configuration.tell("needless", element, "there is no fence device that it could be for");
+      configuration.tell("needless", element, "no fence device is configured");
     } else if ((readMillis(value) ?? 0) === 0) {
-      configuration.tell("needless", element, "without [watchdog] there is none");
+      configuration.tell(
+        "needless",
+        element,
+        "the watchdog is disabled unless [watchdog] is configured",
+      );
     } else if (nodes.length < 3) {
       configuration.tell("left", element, TWO_NODES);
     } else {
@@ -304,10 +317,10 @@ function convertWatchdog(
       const table = draft.table("[[fence]]");
       configuration.set(table, "name", names.make("watchdog"), element);
       configuration.set(table, "agent", "watchdog", element);
-      if (levels.last > 0) table.set("level", levels.last + 1, "after all devices");
+      if (levels.last > 0) table.set("level", levels.last + 1, "tried after all other devices");
     }
   }
 }
 
-const TWO_NODES = "of two nodes the one that is cut off is not reset; add a witness, and see " +
-  "config/witness.toml for [watchdog]";
+const TWO_NODES = "watchdog fencing does not reset an isolated node in a two-node cluster; add a " +
+  "witness and a [watchdog] as in config/witness.toml";

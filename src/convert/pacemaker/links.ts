@@ -7,10 +7,12 @@ import type { OldNode } from "./nodes.ts";
 /** Corosync has eight at most. */
 const RINGS = [0, 1, 2, 3, 4, 5, 6, 7];
 
-const UNNAMED = "corosync.conf does not name the network card; write it into interface of [[link]]";
-const UNKNOWN = "a CIB does not say how the nodes hear each other; write it into [[link]]";
-const QDEVICE = "hb asks no quorum device; add a [[node]] with witness = true, or an [arbiter]";
-const OWN_WAYS = "hb has its own: keepalive, deadtime and others of [cluster]";
+const UNNAMED = "corosync.conf does not specify the network interface; set interface in [[link]]";
+const UNKNOWN = "a CIB does not describe the cluster network; edit the [[link]]";
+const QDEVICE = "hb does not support a corosync quorum device; add a [[node]] " +
+  "with witness = true, or an [arbiter]";
+const OWN_WAYS =
+  "hb does not use corosync; see keepalive, deadtime and the other keys in [cluster]";
 
 /** @param named where the old files name a node, for the remark that nothing names its links. */
 export function convertLinks(
@@ -29,9 +31,9 @@ export function convertLinks(
   }
   if (!isOpen || draft.tables("[[link]]").length > 0) return;
   draft.table("[[link]]")
-    .note("(*) Nothing that was read says how the nodes hear each other. Two links are better.")
-    .set("kind", "bcast", "to all on this network; see also ucast")
-    .set("interface", "eth0", "(*) a network card that all nodes have");
+    .note("(*) The input does not describe the cluster network. Two links are recommended.")
+    .set("kind", "bcast", "broadcast; use ucast for unicast")
+    .set("interface", "eth0", "(*) a network interface that exists on all nodes");
   if (named !== undefined) account.left(named, UNKNOWN);
 }
 
@@ -64,8 +66,12 @@ function writeRings({ draft, account }: Task, { root }: Corosync, nodes: readonl
     if (first === undefined || found.length < nodes.length) continue;
     const addresses = Object.fromEntries(found.map(({ name, value }) => [name, value]));
     draft.table("[[link]]")
-      .set("kind", "ucast", "corosync speaks to each node by itself")
-      .set("interface", `eth${ring}`, "(*) the card that has these addresses: see ip address")
+      .set("kind", "ucast", "corosync uses unicast")
+      .set(
+        "interface",
+        `eth${ring}`,
+        "(*) the network interface with these addresses; see ip address",
+      )
       .set("addresses", addresses, found.map(({ statement }) => statement));
     account.left(first.statement, UNNAMED);
   }

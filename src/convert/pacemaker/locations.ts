@@ -19,17 +19,17 @@ export function convertLocation(tying: Tying, element: Element): Reason | null {
   const { node, score } = element.attributes;
   if (node !== undefined && (score ?? targets[0]?.by.attributes["score"]) !== undefined) {
     const place = placeOf(tying, { kind: "node", node });
-    if (place === null) return needless(`there is no node ${node}`);
+    if (place === null) return needless(`node ${node} does not exist`);
     for (const target of targets) write(tying, element, target, place, null);
     return null;
   }
   const rules = childrenOf(element, "rule").flatMap((one) => configuration.resolve(one) ?? []);
-  if (rules.length === 0) return needless("it has neither a score nor a rule");
+  if (rules.length === 0) return needless("this constraint has neither a score nor a rule");
   const reasons = rules.map((rule) => {
     const where = whereOf(configuration.reading, rule, tying.nodes);
     const place = where === null ? null : placeOf(tying, where);
     if (where === null) return left(UNSAID);
-    if (place === null) return needless("there is no such node");
+    if (place === null) return needless("the node does not exist");
     for (const target of targets) write(tying, element, target, place, rule);
     return null;
   });
@@ -43,8 +43,8 @@ export function convertLocation(tying: Tying, element: Element): Reason | null {
   return null;
 }
 
-const UNSAID = "cluster.toml cannot say this rule; write what is meant as a [[location]]";
-const MOVED = "left behind by a move; take it out where it is not meant to last";
+const UNSAID = "this rule cannot be converted; write an equivalent [[location]] manually";
+const MOVED = "a resource move created this constraint; remove it unless it should be permanent";
 
 function targetsOf(tying: Tying, element: Element): readonly Target[] | Reason {
   const { rsc, "rsc-pattern": pattern } = element.attributes;
@@ -65,7 +65,7 @@ function targetsOf(tying: Tying, element: Element): readonly Target[] | Reason {
   // Parts of the name that the pattern matched can stand in its rules.
   if (childrenOf(element, "rule").length > 0 && pattern.includes("(")) return left(UNSAID);
   return found.length === 0
-    ? needless("it matches no resource")
+    ? needless("the pattern matches no resource")
     : found.map((named) => ({ named, by: element }));
 }
 

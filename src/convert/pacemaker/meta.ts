@@ -22,7 +22,7 @@ export function convertDefaults(configuration: Configuration): void {
     configuration.tell(
       "left",
       element,
-      "hb has no default parameters; write it into a [[template]]",
+      "hb does not support default parameters; use a [[template]]",
     );
   }
   const operations = configuration.section("op_defaults");
@@ -34,8 +34,12 @@ export function convertDefaults(configuration: Configuration): void {
     } else if (name === "on-fail" && onFail !== null && onFail !== "ban") {
       configuration.set(table, "operation.on_fail", onFail, element);
     } else if (name === "record-pending") {
-      configuration.tell("needless", element, "hb shows what is under way");
-    } else configuration.tell("left", element, `hb has no default for ${name} of operations`);
+      configuration.tell("needless", element, "hb always shows pending operations");
+    } else {configuration.tell(
+        "left",
+        element,
+        `hb does not support ${name} as an operation default`,
+      );}
   }
 }
 
@@ -77,36 +81,46 @@ const NO_HEALTH = { red: 0, yellow: 0, green: 0 };
 /** Why it gets no key. */
 function explain(name: string, meta: ResourceMeta, { kind, promotable }: MetaSpec): Reason | null {
   const [field] = Object.keys(meta);
-  if (field === undefined) return own(KNOWN, name) ?? needless("Pacemaker does nothing by it");
+  if (field === undefined) {
+    return own(KNOWN, name) ?? needless("this attribute has no effect in Pacemaker");
+  }
   if (field === "restartType") {
     return meta.restartType === "restart"
-      ? left("what is ordered after a resource restarts with it; see kind of [[order]]")
-      : needless("it is the default");
+      ? left(
+        "hb does not support restart-type; the kind of an [[order]] " +
+          "determines whether dependent resources restart",
+      )
+      : needless("this is the default");
   }
   if (meta.requires === "unfencing") {
-    return left("hb does not unfence nodes; see to it that they can write before hb starts");
+    return left(
+      "hb does not support unfencing; restore the node's storage access before hb starts there",
+    );
   }
   if (field === "colocated") {
-    return meta.colocated ? needless("members of a group are always together") : left(
-      "members of a group are always together; take them out and tie them by an [[order]]",
+    return meta.colocated ? needless("group members are always colocated") : left(
+      "group members are always colocated; replace the group with an [[order]]",
     );
   }
   if (field === "ordered" && kind === "group") {
-    return meta.ordered ? needless("members of a group start in their order") : left(
-      "members of a group start in their order; take them out and tie them by a [[colocation]]",
+    return meta.ordered ? needless("group members always start in order") : left(
+      "group members always start in order; replace the group with a [[colocation]]",
     );
   }
   const role = meta.targetRole;
   if (kind !== "defaults" && !promotable && (role === "promoted" || role === "unpromoted")) {
-    return needless("it is never promoted, and is started");
+    return needless("the resource is not promotable, so this role means started");
   }
   if (kind === "clone" || !isOfClones(meta)) return null;
   return kind === "defaults"
-    ? left("hb has no default for it; write it into each [[clone]]")
-    : needless("only clones look at it");
+    ? left("hb does not support this setting as a default; set it in each [[clone]]")
+    : needless("this setting applies only to clones");
 }
 
-const GUEST = left("hb has no guest nodes; run what is in it from outside, or install hb there");
+const GUEST = left(
+  "hb does not support guest nodes; manage the guest's services " +
+    "from the host, or install hb in the guest",
+);
 
 /** Those that Pacemaker obeys, and `readMeta` has no field for. */
 const KNOWN: Readonly<Record<string, Reason>> = {
@@ -115,6 +129,8 @@ const KNOWN: Readonly<Record<string, Reason>> = {
   "remote-port": GUEST,
   "remote-connect-timeout": GUEST,
   "remote-allow-migrate": GUEST,
-  "container-attribute-target": left("hb has no bundles"),
-  container: left("hb has no containers of resources; tie the two by an [[order]]"),
+  "container-attribute-target": left("hb does not support bundles"),
+  container: left(
+    "hb does not support the container attribute; add an [[order]] between the two resources",
+  ),
 };

@@ -23,7 +23,7 @@ export function convertNodes(configuration: Configuration): readonly OldNode[] {
       return [];
     }
     if (elements.findIndex((one) => isNamed(one, uname)) < elements.indexOf(element)) {
-      configuration.tell("refused", element, `there is a node ${uname} already`);
+      configuration.tell("refused", element, `node ${uname} is already defined`);
       return [];
     }
     const pairs = configuration.pairsIn(element, "instance_attributes");
@@ -39,8 +39,8 @@ const isNamed = ({ attributes: { id, uname = id } }: Element, name: string): boo
   uname?.toLowerCase() === name.toLowerCase();
 
 const LEFT = {
-  remote: "hb has no remote nodes; install hb there and add a [[node]]",
-  ping: "write a [[ping]] with its address",
+  remote: "hb does not support remote nodes; install hb on that host and add a [[node]]",
+  ping: "add a [[ping]] with this node's address",
 } as const;
 
 function convertNode(configuration: Configuration, { name, element }: OldNode): void {
@@ -48,7 +48,7 @@ function convertNode(configuration: Configuration, { name, element }: OldNode): 
   const said = element.attributes["uname"] === undefined ? "id" : "uname";
   configuration.set(table, "name", name, element, said);
   if (element.attributes["score"] !== undefined) {
-    const text = "hb has no scores of nodes; write a [[location]] for each resource";
+    const text = "hb does not support node scores; add a [[location]] for each resource";
     configuration.tellOf("left", configuration.of(element, "score"), text);
   }
   if (element.attributes["type"] !== undefined) configuration.carried(element, "type");
@@ -67,8 +67,8 @@ function convertNode(configuration: Configuration, { name, element }: OldNode): 
 
 /** What operators say of nodes is no part of the file. */
 const STATES: Readonly<Record<string, (name: string) => string>> = {
-  standby: (name: string) => `say so once hb runs: hb standby ${name}`,
-  maintenance: (name: string) => `say so once hb runs: hb maintenance on ${name}`,
+  standby: (name: string) => `after starting hb, run: hb standby ${name}`,
+  maintenance: (name: string) => `after starting hb, run: hb maintenance on ${name}`,
 };
 
 /** ha.cf may have named it before. */

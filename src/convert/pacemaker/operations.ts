@@ -64,30 +64,30 @@ export class Operations {
   #write(operation: Operation): Reason | null {
     const { name, interval, settings } = operation;
     if (!TIMED_ACTIONS.some((known) => known === name)) {
-      return needless(`hb does not ask agents for ${name}`);
+      return needless(`hb does not schedule the ${name} operation`);
     }
     const isMonitor = name === "monitor";
     const role = readRole(settings.get("role")?.value);
     if (isMonitor && role === "stopped") {
-      return left("hb looks for strays when a node comes, and not again");
+      return left("hb does not monitor stopped resources; it probes them when a node joins");
     }
     const ofRole = role === "promoted" || (role === "unpromoted" && this.promotable) ? role : null;
     if (!this.promotable && (role === "promoted" || name === "promote" || name === "demote")) {
-      return needless("it is never promoted");
+      return needless("the resource is not promotable");
     }
     const depth = depthOf(settings);
     const key = `${name} ${depth} ${ofRole ?? ""}`;
     if (this.#keys.has(key)) {
       return interval === 0
-        ? needless("the first look has the timeout of the monitor")
-        : left("hb has one monitor of each depth and role");
+        ? needless("probes use the timeout of the monitor")
+        : left("hb supports only one monitor for each depth and role");
     }
     if (isMonitor && interval === 0 && (depth > 0 || ofRole !== null)) {
-      return needless("the first look is the plain monitor");
+      return needless("probes use the basic monitor, without a depth or role");
     }
     const keys = this.#keysOf(operation, { isMonitor, depth, role: ofRole });
     const [only] = keys;
-    if (only === undefined) return needless("hb does it as well without being told");
+    if (only === undefined) return needless("hb runs this operation by default");
     this.#keys.add(key);
     this.#fill(name, keys, operation);
     return null;
@@ -114,8 +114,12 @@ export class Operations {
       if (key === "id") continue;
       if (isUsual(key, value)) { for (const one of said) configuration.task.account.carried(one); }
       else if (key === "on-fail" && readOnFail(value) !== "ban") {
-        configuration.tellOf("needless", said, "Pacemaker does not obey it for this operation");
-      } else configuration.tellOf("left", said, `hb has no such ${key} for ${name}`);
+        configuration.tellOf("needless", said, "Pacemaker ignores this setting for this operation");
+      } else {configuration.tellOf(
+          "left",
+          said,
+          `hb does not support this ${key} value for ${name}`,
+        );}
     }
   }
 
@@ -132,7 +136,10 @@ export class Operations {
       const free = this.#freeInterval(interval);
       add("interval", "interval", formatMillis(free));
       for (const one of free === interval ? [] : settings.get("interval")?.said ?? []) {
-        this.configuration.task.account.changed(one, "monitors are told apart by their intervals");
+        this.configuration.task.account.changed(
+          one,
+          "adjusted because each monitor needs a distinct interval",
+        );
       }
     }
     if (depth > 0) add(DEPTH, "depth", depth);

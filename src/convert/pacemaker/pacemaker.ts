@@ -65,7 +65,11 @@ function nameCluster({ draft }: Task, corosync: Corosync | null): void {
   const cluster = draft.table("[cluster]");
   const said = corosync && sectionsOf(corosync.root, "totem")[0]?.values.get("cluster_name");
   if (said) cluster.set("name", new Names().make(said.value), said.statement);
-  cluster.set("auto_failback", true, "Pacemaker goes by scores alone, such as stickiness");
+  cluster.set(
+    "auto_failback",
+    true,
+    "as in Pacemaker, only scores such as stickiness control failback",
+  );
 }
 
 /** Sections without rules, and what only holds a CIB together. */
@@ -79,8 +83,9 @@ function leaveRest(configuration: Configuration): void {
 }
 
 const LEFT = {
-  alerts: "write [[alert]] with its path as command; agents that work with Pacemaker do with hb",
-  acls: "hb obeys root and the group haclient, and nobody else",
+  alerts:
+    "add an [[alert]] with the agent's path as command; Pacemaker alert agents work unchanged",
+  acls: "only root and members of the haclient group can control hb",
 } as const;
 
 /** Files of other systems, in which words of crm may stand. */

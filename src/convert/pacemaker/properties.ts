@@ -76,19 +76,34 @@ const NEEDLESS: ReadonlySet<string> = new Set(
 
 /** Properties for which hb has one behaviour: its value, and the advice for others. */
 const FIXED: Readonly<Record<string, readonly [value: boolean, text: string]>> = {
-  "stop-orphan-resources": [true, "hb stops what is taken out of the file; use hb unmanage before"],
+  "stop-orphan-resources": [
+    true,
+    "hb stops resources that are removed from the configuration; to " +
+    "prevent that, run hb unmanage first",
+  ],
   "stop-removed-resources": [
     true,
-    "hb stops what is taken out of the file; use hb unmanage before",
+    "hb stops resources that are removed from the configuration; to " +
+    "prevent that, run hb unmanage first",
   ],
-  "stop-orphan-actions": [true, "hb ends the monitors that are taken out of the file"],
-  "cancel-removed-actions": [true, "hb ends the monitors that are taken out of the file"],
-  "remove-after-stop": [false, "hb keeps what it knows of a resource; hb cleanup forgets it"],
+  "stop-orphan-actions": [
+    true,
+    "hb always cancels monitors that are removed from the configuration",
+  ],
+  "cancel-removed-actions": [
+    true,
+    "hb always cancels monitors that are removed from the configuration",
+  ],
+  "remove-after-stop": [
+    false,
+    "hb keeps the history of a stopped resource; clear it with hb cleanup",
+  ],
   "shutdown-lock": [
     false,
-    "hb moves what runs on a node that is shut down; use hb maintenance on before",
+    "hb moves resources off a node that shuts down; to prevent " +
+    "that, run hb maintenance on first",
   ],
-  "enable-acl": [false, "hb obeys root and the group haclient, and nobody else"],
+  "enable-acl": [false, "only root and members of the haclient group can control hb"],
 };
 
 /** Fencing by watchdog and stonith-timeout belong to devices: `fences.ts`. */
@@ -111,15 +126,15 @@ export function convertProperties(configuration: Configuration): readonly Pair[]
     } else if (reader !== undefined) {
       const read = reader(value);
       const [header, key] = keyOf(name);
-      if (read === null) configuration.tell("refused", element, `${name} has no such value`);
+      if (read === null) configuration.tell("refused", element, `invalid value for ${name}`);
       else configuration.set(draft.table(header), key, read, element);
     } else if (fixed !== undefined) {
       const [usual, text] = fixed;
       configuration.tell(isTrue(value) === usual ? "needless" : "left", element, text);
     } else if (NEEDLESS.has(name)) {
-      configuration.tell("needless", element, "hb finds out by itself, or works otherwise");
+      configuration.tell("needless", element, "this property is automatic in hb or does not apply");
     } else if (!OF_DEVICES.has(name)) {
-      configuration.tell("left", element, `hb has no property ${name}`);
+      configuration.tell("left", element, `hb does not support the property ${name}`);
     }
   }
   return pairs.filter(({ name }) => OF_DEVICES.has(name));

@@ -48,7 +48,7 @@ export class Resources {
           this.#leave(element, BUNDLE);
           break;
         default:
-          this.#leave(element, `hb has no ${element.name}`);
+          this.#leave(element, `hb does not support ${element.name}`);
       }
     }
     for (const tag of childrenOf(this.configuration.section("tags"), "tag")) this.#tag(tag);
@@ -57,7 +57,8 @@ export class Resources {
         .set(
           "monitor",
           "off",
-          "Pacemaker watches what has a monitor; without this line hb watches all",
+          "as in Pacemaker, run only explicit monitors; remove this " +
+            "line to monitor every resource",
         );
     }
   }
@@ -103,7 +104,9 @@ export class Resources {
   /** @returns its name; null: it is not in the new file. */
   #primitive(original: Element, around: readonly Element[]): string | null {
     const element = expandTemplate(this.configuration.reading, original, this.#all);
-    if (element === null) return this.#leave(original, "its template does not exist");
+    if (element === null) {
+      return this.#leave(original, "the template of this resource does not exist");
+    }
     if (isFence(element)) return null;
     const { type, provider } = element.attributes;
     if (provider === "pacemaker" && type === "remote") return this.#leave(original, REMOTE);
@@ -160,7 +163,7 @@ export class Resources {
 
   #clone(element: Element): void {
     const child = element.children.find(({ name }) => name === "primitive" || name === "group");
-    if (child === undefined) return void this.#leave(element, "there is nothing to clone");
+    if (child === undefined) return void this.#leave(element, "the clone contains no resource");
     const promotable = this.#isPromotable(element);
     const of = child.name === "group"
       ? this.#group(child, [element])
@@ -192,9 +195,11 @@ export class Resources {
   /** Devices are no resources here, so what held them is not needed. */
   #leaveEmpty(element: Element): null {
     const isOfFences = [...descendantsOf(element)].some(isFence);
-    if (!isOfFences) return this.#leave(element, "nothing of what it holds has been carried over");
+    if (!isOfFences) {
+      return this.#leave(element, "none of the contained resources could be converted");
+    }
     for (const one of element.children.filter(({ name }) => name.endsWith("_attributes"))) {
-      this.configuration.tell("needless", one, "fence devices run nowhere here");
+      this.configuration.tell("needless", one, "fence devices are not resources in hb");
     }
     return null;
   }
@@ -206,20 +211,21 @@ export class Resources {
       const isMeant = meant !== null && meant.kind !== "tag" && meant.kind !== "template";
       return isMeant ? [{ reference, name: meant.name }] : [];
     });
-    if (known.length === 0) return void this.#leave(element, "hb has tags for resources only");
+    if (known.length === 0) return void this.#leave(element, "hb supports tags only for resources");
     const table = this.#table("tag", element, false);
     const said = known.flatMap(({ reference }) => this.configuration.of(reference));
     this.configuration.setBy(table, "members", [...new Set(known.map((one) => one.name))], said);
-    this.configuration.tell("left", element, "hb has tags for resources only");
+    this.configuration.tell("left", element, "hb supports tags only for resources");
   }
 }
 
-const BUNDLE = "hb has no bundles; run its container by ocf:heartbeat:podman in a [[clone]], and " +
-  "its address by hb:vip";
-const REMOTE = "hb has no remote nodes; install hb there and add a [[node]]";
+const BUNDLE = "hb does not support bundles; use a [[clone]] of ocf:heartbeat:podman " +
+  "for the container and hb:vip for its address";
+const REMOTE = "hb does not support remote nodes; install hb on that host and add a [[node]]";
 
 const noAgent = ({ attributes: { class: standard, type } }: Element): string =>
-  `hb runs no agents of class ${standard}; find ${type} as ocf, systemd or lsb`;
+  `hb does not support the agent class ${standard}; use an ` +
+  `ocf, systemd or lsb agent for ${type}`;
 
 /** Fence devices are no resources in cluster.toml. */
 export const isFence = ({ attributes }: Element): boolean => attributes["class"] === "stonith";
@@ -238,11 +244,11 @@ function fittingPairs(
   return pairs.filter(({ name, value, element }) => {
     const ofPromoted = /^(promoted|master)-(node-)?max$/.test(name);
     const reason = ofPromoted && !promotable
-      ? "it is never promoted"
+      ? "the resource is not promotable"
       : /-node-max$/.test(name) && !unique
-      ? "copies that are alike run once on a node"
+      ? "an anonymous clone runs at most one instance per node"
       : ofPromoted && (readInteger(value) ?? 1) > most
-      ? "there are fewer copies"
+      ? "the value exceeds the number of clone instances"
       : null;
     if (reason !== null) configuration.tell("needless", element, reason);
     return reason === null;
@@ -270,7 +276,7 @@ export function setUtilization(
 ): void {
   for (const { name, value, element: pair } of configuration.pairsIn(element, "utilization")) {
     const amount = Number.parseInt(value, 10);
-    const reason = amount >= 0 ? capacityName(name) : "it must be a whole number from 0";
+    const reason = amount >= 0 ? capacityName(name) : "the value must be a non-negative integer";
     if (reason === null) {
       configuration.set(table, `utilization.${tomlKey(name)}`, amount, pair);
     } else configuration.tell("left", pair, reason);

@@ -33,12 +33,12 @@ export function newTable(
 /** The resource that an attribute names, or why a constraint cannot name it. */
 export function meantBy({ names, ids, fences }: Tying, id = ""): Named | Reason {
   const found = names.find(id);
-  if (found?.isUnused) return needless(`no resource is made from template ${id}`);
+  if (found?.isUnused) return needless(`no resource uses template ${id}`);
   if (found !== null) return found;
-  if (fences.has(id)) return needless("fence devices run nowhere here");
+  if (fences.has(id)) return needless("fence devices are not resources in hb");
   return ids.has(id)
-    ? left(`${id} is not in the new file`)
-    : needless(`there is no ${id || "resource"} that it could hold for`);
+    ? left(`${id} was not converted`)
+    : needless(`${id || "the resource"} does not exist, so this constraint has no effect`);
 }
 
 export const isReason = (found: Named | Reason): found is Reason => "fate" in found;
