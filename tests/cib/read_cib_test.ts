@@ -30,7 +30,7 @@ Deno.test("entities of XML are read, others are refused", () => {
 
 Deno.test("a document without a configuration is refused", () => {
   assertEquals(texts("<nodes/>"), [
-    "Cannot read the CIB: its first element is <nodes>, not <cib>",
+    "Cannot read the CIB: the root element is <nodes>, not <cib>",
   ]);
   assertEquals(texts("<cib/>"), ["Cannot read the CIB: it has no <configuration>"]);
 });
@@ -42,8 +42,8 @@ Deno.test("what Pacemaker ignores is ignored, and said", () => {
   });
   assertEquals(resources.map(({ id }) => id), ["a"]);
   assertEquals(warnings, [
-    { where: "primitive t", text: "is ignored: there is no template none" },
-    { where: "rsc_location l", text: "is ignored: ghost is no resource, template or tag" },
+    { where: "primitive t", text: "is ignored: template none does not exist" },
+    { where: "rsc_location l", text: "is ignored: ghost is not a resource, template or tag" },
   ]);
 });
 
@@ -56,15 +56,14 @@ Deno.test("elements within elements without end are refused, and so are instance
   const groups = '<group id="g">'.repeat(20_000) + "</group>".repeat(20_000);
   assertMatch(
     texts(document({ resources: groups })).join(),
-    /^Cannot read the CIB: line \d+:\d+: more than 100 elements are within each other$/,
+    /^Cannot read the CIB: line \d+:\d+: elements are nested more than 100 levels deep$/,
   );
   const clone = (max: number, id = "c") =>
     `<clone id="${id}">${meta(`clone-max=${max}`)}${dummy(`p-${id}`)}</clone>`;
   assertEquals(problemsOf(document({ resources: clone(2_000_000_000) })), [{
     where: "clone c",
-    text:
-      "Cannot use clone-max 2000000000 of c: with it there are 2000000000 instances of clones, " +
-      "and 10000 are the most",
+    text: "Cannot use clone-max 2000000000 of c: the total of 2000000000 clone instances " +
+      "exceeds the limit of 10000",
   }]);
   assertEquals(problemsOf(document({ resources: clone(6_000) + clone(6_000, "d") })).length, 1);
 });
@@ -73,18 +72,18 @@ Deno.test("what would be misread is refused, all at once", () => {
   const told = (parts: CibParts) => problemsOf(document(parts)).map(({ text }) => text);
   const set = (pairs: string) => dummy("a", meta(pairs));
   assertEquals(told({ resources: '<bundle id="b"/>' + set("remote-node=r") }), [
-    "is a bundle, and hb has none",
-    "makes a guest node, and hb has none",
+    "is a bundle, which hb does not support",
+    "defines a guest node, which hb does not support",
   ]);
   assertEquals(told({ nodes: '<node id="r" uname="r" type="remote"/><node id="1" uname="a"/>' }), [
-    "is a remote node, and hb has none",
+    "is a remote node, which hb does not support",
   ]);
   assertEquals(told({ nodes: '<node id="1" uname="a"/><node id="2" uname="A"/>' }), [
-    "is there twice: a has its id or name",
+    "is defined twice: a has the same id or name",
   ]);
   const init = '<primitive id="l" class="lsb" type="x"/>';
   assertEquals(told({ resources: `<clone id="c">${meta("promotable=true")}${init}</clone>` }), [
-    "cannot be promoted, being of the class lsb, but c is promotable",
+    "cannot be in the promotable clone c: lsb agents do not support promotion",
   ]);
   assertEquals(told({ resources: `<clone id="c">${init}</clone>` }), []);
 });
@@ -95,18 +94,18 @@ Deno.test("what no schema of Pacemaker's has is refused where there is one to ke
     constraints: '<rsc_location id="l" rsc="a" node="node1" score="lots"/>',
   };
   assertEquals(problemsOf(document(parts)), [
-    { where: "primitive a", text: "has an id that is there already: primitive a" },
+    { where: "primitive a", text: "has an id that is already used by primitive a" },
     {
       where: "gizmo g",
-      text: "cannot stand in <resources>: Pacemaker has no such element there",
+      text: "is not allowed in <resources> by the Pacemaker schema",
     },
     {
       where: "primitive b",
-      text: "has the attribute colour, which Pacemaker does not have there",
+      text: "has the attribute colour, which the Pacemaker schema does not allow here",
     },
     {
       where: "rsc_location l",
-      text: 'has the score "lots", which Pacemaker does not know',
+      text: 'has the invalid score value "lots"',
     },
   ]);
   assertEquals(problemsOf(document({ ...parts, schema: "none" })).length, 1);

@@ -23,7 +23,7 @@ Deno.test("what is passed over is said, the like of it gathered", async () => {
   assertEquals(lines, [
     "/c.xml: group g is a group without members and is ignored",
     ...[0, 1, 2].map((at) =>
-      `/c.xml: rsc_location l${at} is ignored: ghost is no resource, template or tag`
+      `/c.xml: rsc_location l${at} is ignored: ghost is not a resource, template or tag`
     ),
     "/c.xml: and 13 more like these: l3, l4, l5, l6, l7, l8, l9, l10, l11, l12, …",
   ]);
@@ -32,7 +32,7 @@ Deno.test("what is passed over is said, the like of it gathered", async () => {
 Deno.test("what cannot be used is refused", async () => {
   assertEquals(await complaintsOf(document({ resources: '<bundle id="b"/>' })), {
     code: 78,
-    lines: ["/c.xml: bundle b is a bundle, and hb has none"],
+    lines: ["/c.xml: bundle b is a bundle, which hb does not support"],
   });
   assertEquals(await complaintsOf("<cib>"), {
     code: 78,

@@ -58,7 +58,7 @@ Deno.test("what cannot be read or is nothing to convert is told by name", async 
   const table: readonly (readonly [string, RegExp])[] = [
     ["/etc/none", /^Cannot read \/etc\/none: there is no such file$/],
     ["/var", /^Cannot convert \/var: the directory contains no ha.cf, /],
-    ["/var/notes", /Cannot convert \/var\/notes: hb convert does not know what it is/],
+    ["/var/notes", /Cannot convert \/var\/notes: unknown file type/],
   ];
   for (const [typed, told] of table) {
     const { world, status } = await run(typed, { "/var/notes": "buy milk" });
@@ -88,7 +88,7 @@ Deno.test("on one of two nodes the addresses of a ucast line are found", async (
   // Elsewhere an address that moves on the same network shows that broadcasts do.
   assertEquals(await links("node a b\nucast eth0 10.0.0.2\n", here), [78, "bcast", undefined]);
   const { world } = await run("/etc/ha.d", { "/etc/ha.d/ha.cf": "bcast eth0\nnode a b\n" });
-  assertMatch(world.complaints.join("\n"), /ha.cf:2:1: error: .* this host is called n1/);
+  assertMatch(world.complaints.join("\n"), /ha.cf:2:1: error: .* this host, whose name is n1/);
   // Else it is left to be filled in.
   assertEquals(await links("node a b\nucast eth0 10.0.0.2\n", away), [78, "ucast", undefined]);
 });

@@ -36,7 +36,7 @@ function lost(files: readonly OldFile[], { config, remarks }: Conversion): reado
 }
 
 const unknown = ({ remarks }: Conversion) =>
-  remarks.filter(({ text }) => text.startsWith("hb convert does not know"));
+  remarks.filter(({ text }) => text.startsWith("hb convert does not recognize"));
 
 Deno.test("every line of every configuration is found again", () => {
   assertEquals(sets.flatMap((files) => lost(files, converted(files))), []);

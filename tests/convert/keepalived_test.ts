@@ -194,7 +194,7 @@ Deno.test("a card that only one host has counts against that host alone", () => 
 Deno.test("nopreempt is no way back, but not beside state MASTER, where keepalived passes over it", () => {
   const asMaster = pair("nopreempt");
   assertEquals(asMaster.config?.autoFailback, true);
-  assertStringIncludes(toldOf(asMaster, "refused").join(), "beside state MASTER");
+  assertStringIncludes(toldOf(asMaster, "refused").join(), "with state MASTER");
   const text = "vrrp_instance V { interface eth0\nstate BACKUP\nnopreempt\npriority 9\n" +
     "virtual_ipaddress { 10.0.0.9 }\n}";
   const asBackup = converted({ a: text, b: text.replace("9\n", "8\n") });
@@ -230,14 +230,19 @@ Deno.test("mistakes are told where they stand, all at once, and the rest goes on
   assertEquals(found.errors, []);
   const told = toldOf(found, "refused").join("\n");
   for (
-    const part of ["did you mean advert_int?", "no address", "no vrrp_script", "from 1 to 255"]
+    const part of [
+      "did you mean advert_int?",
+      "not a valid address",
+      "vrrp_script nosuch is not defined",
+      "between 1 and 255",
+    ]
   ) {
     assertStringIncludes(told, part);
   }
   const open = converted({ a: "vrrp_instance A {\n interface eth0\nvrrp_instance B {\n}\n" });
   assertStringIncludes(
     toldOf(open, "refused").join(),
-    "1: vrrp_instance A: its } is missing before line 3",
+    "1: vrrp_instance A: the closing } is missing before line 3",
   );
 });
 

@@ -42,7 +42,9 @@ Deno.test("what no rule knows is left, and not passed over", () => {
     'type="y" colour="red"/></resources><constraints><rsc_location id="l" rsc="a" node="n" ' +
     'score="1" mood="good"/></constraints><nodes><node id="n"/></nodes></configuration></cib>';
   const { remarks } = convert([{ name: "cib.xml", text }], (count) => new Uint8Array(count), null);
-  const unknown = remarks.filter(({ text }) => text === "hb convert does not know it");
+  const unknown = remarks.filter(({ text }) =>
+    text === "hb convert does not recognize this setting"
+  );
   assertEquals(unknown.map(({ fate }) => fate), ["left", "left"]);
 });
 

@@ -27,7 +27,7 @@ function configOf(...files: readonly OldFile[]): ClusterConfig {
 
 /** `left: …` and the like, of all but the link that is always missing. */
 const toldOf = (...files: readonly OldFile[]): readonly string[] =>
-  made(...files).remarks.filter(({ text }) => !text.includes("hear each other"))
+  made(...files).remarks.filter(({ text }) => !text.includes("describe the cluster network"))
     .map(({ fate, text }) => `${fate}: ${text}`);
 
 const cib = (configuration: string): OldFile => ({
@@ -70,9 +70,9 @@ Deno.test("what crm would refuse is told with its place", () => {
   })
     .remarks.filter(({ fate }) => fate === "refused");
   assertEquals(told.map(({ statement: { line }, text }) => `${line}: ${text}`), [
-    "3: now is not expected there",
-    "4: crm configure has no primitve",
-    "5: it ends where a resource is expected",
+    "3: syntax error: unexpected now",
+    "4: unknown crm configure command: primitve",
+    "5: incomplete command: expected a resource",
   ]);
 });
 
@@ -125,13 +125,13 @@ Deno.test("what hb has no equivalent for is told once for each, with what to do"
       '<alerts><alert id="a" path="/a"/></alerts><acls><acl_role id="o"/></acls>',
   )).filter((text) => text.startsWith("left"));
   assertEquals(told.map((text) => text.slice(6).split(/[;:,]/)[0]), [
-    "hb has no bundles",
-    "hb has no remote nodes",
-    "hb runs no agents of class upstart",
-    "hb has no tickets",
-    "b is not in the new file",
-    "write [[alert]] with its path as command",
-    "hb obeys root and the group haclient",
+    "hb does not support bundles",
+    "hb does not support remote nodes",
+    "hb does not support the agent class upstart",
+    "hb does not support tickets or multi-site clusters",
+    "b was not converted",
+    "add an [[alert]] with the agent's path as command",
+    "only root and members of the haclient group can control hb",
   ]);
 });
 
@@ -201,7 +201,7 @@ Deno.test("an order that Pacemaker ignores is told, for it was meant otherwise",
   const text = `${NODES}primitive db Stateful\nprimitive web Dummy\nms m db\n` +
     "order o inf: m:promote web";
   const [told = ""] = toldOf({ name: "a.crm", text }).filter((one) => one.startsWith("left"));
-  assertMatch(told, /ignores this order, for web is never promoted.*then_action = "start"/);
+  assertMatch(told, /ignores this order because web is not promotable.*then_action = "start"/);
   assertEquals(
     toldOf({ name: "a.crm", text: `${text}:start` }).filter((one) => /left/.test(one)),
     [],

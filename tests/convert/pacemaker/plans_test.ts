@@ -9,7 +9,7 @@ import { type Tree, walk, writeTree } from "../../conformance/tree.ts";
 import { planOfCib, planOfConfig } from "./plans.ts";
 
 const FOLDER = new URL("cibs/", import.meta.url);
-const NO_LINK = /how the nodes hear each other/;
+const NO_LINK = /does not describe the cluster network/;
 
 /** Null: something of it could not be carried over. */
 function converted(name: string, text: string): string | null {
