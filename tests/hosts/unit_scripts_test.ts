@@ -45,7 +45,8 @@ async function runAction(
 
 async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> {
   const isRunning = async (): Promise<boolean> =>
-    (await host.run("pgrep", "-f", "^(/bin/)?sleep 4321|^/bin/sh /opt/stubborn")).code === 0;
+    (await host.run("pgrep", "-f", "^(/bin/|/bin/sh -c )?sleep 4321|^/bin/sh /opt/stubborn"))
+      .code === 0;
   const expect = async (unit: string, action: AgentAction, verdict: string): Promise<string> => {
     const meaning = await runAction(host, unit, action);
     assertEquals(meaning.verdict, verdict, `${action} of ${unit}: ${meaning.reason}`);
