@@ -1,17 +1,18 @@
 /**
- * The commands: one file each, `parse → call → print`.
+ * The `hb` commands. Each command parses its arguments, calls other modules and prints the result.
  *
- *     args ─► mod ─► arguments ─► a Command ─► World ─► control socket · files · terminal
- *                └─► help: made of the same table
- *     crm_mon, a symlink to hb ─► hb tool crm_mon ─► `tools`, which may answer by a Command
+ *     args ─► mod ─► arguments ─► Command ─► World ─► control socket · files · terminal
+ *                └─► help
+ *     crm_mon (a symlink to hb) ─► hb tool crm_mon ─► `tools`, which may run a Command
  *
- * Invariants: what `hb help` names exists, and nothing else does; a command never touches the
- * world but through `World`; results go to standard output, complaints to standard error; the exit
- * status says which cause it was (`exit_code.ts`).
+ * Invariants
+ * - Usage, help and argument validation come from one table of commands, so they always agree.
+ * - Commands do their I/O through `World`. `hb demo` is the exception.
+ * - Results go to standard output and errors to standard error.
+ * - The exit status identifies the cause of a failure (`exit_code.ts`).
  *
- * Why a table of commands: usage, help and the check of what was typed cannot drift apart when all
- * three are read from one place. A command's code is read when it is asked for, because reading all
- * of hb takes longer than most of them, and longest before the daemon's first word.
+ * Commands load on demand. Loading all of hb would take longer than most commands run, and would
+ * delay the daemon's first heartbeat.
  */
 import { nearest, ok } from "../model/mod.ts";
 import { parseArguments } from "./arguments.ts";
