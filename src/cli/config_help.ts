@@ -41,7 +41,7 @@ export function helpOnKey(topic: string): Result<readonly string[], string> {
 /** What is to be said of a key, in sentences. */
 export function sentencesOn({ about, form, usual, needed }: KeyReference): readonly string[] {
   const kind = `${form.slice(0, 1).toUpperCase()}${form.slice(1)}.`;
-  if (needed !== null) return [about, `${kind} Needed: ${needed}`];
+  if (needed !== null) return [about, `${kind} Required: ${needed}`];
   return [about, usual === null ? kind : `${kind} Default: ${usual.text}`];
 }
 
@@ -57,7 +57,7 @@ const tableLines = (table: TableReference): readonly string[] => [
   table.header,
   ...wrapped(table.about, "  "),
   ...table.keys.filter(({ like }) => like === null).flatMap(keyLines),
-  ...keysLike(table).flatMap(([header, keys]) => wrapped(`As in ${header}: ${keys}`, "  ")),
+  ...keysLike(table).flatMap(([header, keys]) => wrapped(`Same as in ${header}: ${keys}`, "  ")),
 ];
 
 const keyLines = (key: KeyReference): readonly string[] => [
@@ -65,11 +65,16 @@ const keyLines = (key: KeyReference): readonly string[] => [
   ...sentencesOn(key).flatMap((sentence) => wrapped(sentence, "      ")),
 ];
 
-/** Of a key that is needed, or has a value by default, one has been shown. */
-const exampleLines = ({ key, needed, usual, example }: KeyReference): readonly string[] =>
+/** An example assignment, or null if `sentencesOn` already shows a value. */
+export const exampleOf = ({ key, needed, usual, example }: KeyReference): string | null =>
   needed !== null || usual?.isValue || example === undefined
-    ? []
-    : [`      Example: ${key} = ${tomlValue(example)}`];
+    ? null
+    : `${key} = ${tomlValue(example)}`;
+
+function exampleLines(key: KeyReference): readonly string[] {
+  const example = exampleOf(key);
+  return example === null ? [] : [`      Example: ${example}`];
+}
 
 const wrapped = (text: string, indent: string): readonly string[] =>
   inLines(text.split(" "), indent);

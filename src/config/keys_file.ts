@@ -6,11 +6,11 @@ import { type Key, keyLines, type Keys, keyWords, secretOf } from "../model/mod.
 import { type Problem, ProblemList } from "./toml/problem.ts";
 
 const HEADER = `\
-# The keys of an hb cluster: the same file on every node, owned by root, mode 0600.
-# A key a line: ID SECRET. The first signs what this node sends; what any of them signed is
-# accepted. To change keys without a break: 1. add the new key as the last line on every node,
-# 2. move it to the top on every node, 3. remove the old one on every node; after each of the
-# three steps let hb read the file again (systemctl reload hb).
+# hb cluster keys. Install the same file on every node, owned by root, mode 0600.
+# One key per line: ID SECRET. The first key signs outgoing messages; all keys are
+# accepted. To rotate keys without downtime: 1. add the new key as the last line on every node,
+# 2. move it to the top on every node, 3. remove the old key on every node. After each
+# step, run on every node: systemctl reload hb
 `;
 
 /** Bytes of a secret: HMAC-SHA256 is weak with fewer, and gains nothing from more. */
@@ -46,7 +46,7 @@ export function parseKeys(text: string, file: string): ParsedKeys {
   if (first === undefined && !problems.hasErrors) {
     problems.error(
       { line: 1, column: 1 },
-      "Cannot use this file: it has no key; make one with hb keygen",
+      "Cannot use this file: it has no key; generate one with hb keygen",
     );
   }
   const isGood = first !== undefined && !problems.hasErrors;
@@ -71,23 +71,25 @@ export const generateKeys = (randomBytes: (count: number) => Uint8Array): string
 function explainKey(words: readonly string[]): string | null {
   const [id = "", secret = ""] = words;
   if (words.length !== 2) {
-    return `Cannot read this line: a key is an ID and a SECRET, and here are ${words.length} words`;
+    return `Cannot read this line: expected 2 fields (ID SECRET), found ${words.length}`;
   }
   // A word in the place of the ID may be a secret, so it is never quoted.
   if (SECRET_LIKE.test(id)) {
-    return `Cannot use this key's ID: it is ${id.length} hexadecimal digits, as a secret is; the ID ` +
-      "stands before the SECRET";
+    return `Cannot use this key's ID: it looks like a secret (${id.length} hexadecimal digits); ` +
+      "put the ID before the SECRET";
   }
-  if (!ID.test(id)) return "Cannot use this key's ID: it has 1 to 32 of A-Z a-z 0-9 . _ -";
+  if (!ID.test(id)) {
+    return "Cannot use this key's ID: it must have 1 to 32 characters from A-Z a-z 0-9 . _ -";
+  }
   if (!/^([0-9A-Fa-f]{2})+$/.test(secret)) {
-    return "Cannot use this key's SECRET: it is not an even number of hexadecimal digits; " +
-      "make one with hb keygen";
+    return "Cannot use this key's SECRET: it must be an even number of hexadecimal digits; " +
+      "generate a key with hb keygen";
   }
   const bytes = secret.length / 2;
   return bytes >= LEAST_BYTES && bytes <= MOST_BYTES
     ? null
-    : `Cannot use this key's SECRET: it has ${bytes} bytes, and ${LEAST_BYTES} to ` +
-      `${MOST_BYTES} are allowed; make one with hb keygen`;
+    : `Cannot use this key's SECRET: it has ${bytes} bytes but must have ${LEAST_BYTES} to ` +
+      `${MOST_BYTES}; generate a key with hb keygen`;
 }
 
 function explainRepetition(
@@ -97,12 +99,13 @@ function explainRepetition(
 ): string | null {
   const sameId = seen.get(id);
   if (sameId !== undefined) {
-    return `Cannot use this key: its ID is on line ${sameId} already; give each its own`;
+    return `Cannot use this key: its ID is already used on line ${sameId}; each key needs a unique ID`;
   }
   const sameSecret = seen.get(secret);
   return sameSecret === undefined
     ? null
-    : `Cannot use this key: its secret is that of line ${sameSecret}; make one with hb keygen`;
+    : `Cannot use this key: its secret is already used on line ${sameSecret}; generate a key ` +
+      "with hb keygen";
 }
 
 const toHex = (bytes: Uint8Array): string =>

@@ -12,7 +12,7 @@ export interface TableReference {
 
 export interface KeyReference {
   readonly key: string;
-  /** One sentence. */
+  /** The key's purpose and the effect of each value. */
   readonly about: string;
   /** What may stand there, as a noun. */
   readonly form: string;

@@ -122,7 +122,7 @@ Deno.test("what cannot be changed while hb runs is refused by the engine's own r
   assertEquals(renamed.code, 75);
   assertStringIncludes(
     renamed.compared,
-    "    the cluster's name cannot be changed while it runs (shop to store): stop hb on all nodes first",
+    "    the cluster cannot be renamed from shop to store while it is running: stop hb on all nodes first",
   );
   const moved = await check(toml(), toml({ port: 6940 }));
   assertEquals(moved.code, 75);
@@ -173,7 +173,7 @@ Deno.test("fencing taken out: which promise is lost, and why", async () => {
   assertEquals(code, 0);
   assertMatch(
     compared,
-    /Applied on each node as soon as it reloads:\n(?: {4}.*\n)* {4}fence device hand is taken out/,
+    /Applied on each node as soon as it reloads:\n(?: {4}.*\n)* {4}fence device hand is removed/,
   );
   assertMatch(
     compared,

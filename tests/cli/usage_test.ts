@@ -12,7 +12,7 @@ Deno.test("what cannot be meant is refused with 64, a reason, and where to read 
     ["status -1x", "Cannot run hb status: unknown option -x\n"],
     ["help status web", 'Cannot run hb help: too many arguments: "web"'],
     ["help config keepaliv", 'has no table or key "keepaliv"; did you mean "keepalive"?'],
-    ["help config resource_stickiness", "here it is stickiness"],
+    ["help config resource_stickiness", "in hb this is stickiness"],
     ["status now", 'Cannot run hb status: too many arguments: "now"'],
     ["status --json=yes", 'Cannot run hb status: --json takes no value, but "yes" was given'],
     ["status --socket", "Cannot run hb status: --socket needs a value: --socket PATH"],

@@ -16,7 +16,7 @@ Deno.test("of many problems of one kind a hundred are told, and how many more th
   assertEquals(problems.length, 101);
   assertMatch(
     problems[0]?.message ?? "",
-    /^Cannot set priority = 1: the key is on line \d+ already/,
+    /^Cannot set priority = 1: the key is already defined on line \d+/,
   );
   assertEquals(problems.at(-1)?.message, "and 299,899 more of this kind");
   assertEquals(problems.reduce((sum, { count = 1 }) => sum + count, 0), 299_999);
@@ -24,7 +24,7 @@ Deno.test("of many problems of one kind a hundred are told, and how many more th
 
 Deno.test("a rare problem is told beside many of another kind", () => {
   const all = told(`${repeat(500, (at) => `k${at} = 1\n`)}[cluster]\n`);
-  assertEquals(all.filter((one) => one.startsWith("Cannot open [cluster] again")).length, 1);
+  assertEquals(all.filter((one) => one.startsWith("Cannot define [cluster] again")).length, 1);
   assertEquals(all.filter((one) => one === "and 400 more of this kind").length, 1);
 });
 
@@ -33,14 +33,14 @@ Deno.test("what would keep the parser busy, or exhaust its stack, is refused bef
     [`[${"a.".repeat(100_000)}a]\n`, /a key has more than 32 parts/],
     [`${"a.".repeat(100_000)}a = 1\n`, /a key has more than 32 parts/],
     [`x = { ${"a.".repeat(100_000)}a = 1 }\n`, /a key has more than 32 parts/],
-    [`x = ${"[".repeat(100_000)}`, /more than 32 brackets within brackets/],
-    [`x = ${"{a=".repeat(100_000)}`, /more than 32 brackets within brackets/],
-    [`x = "${"y".repeat(100_000)}"`, /a text has more than 65536 characters/],
-    [`x = """${"y\n".repeat(100_000)}"""`, /a text has more than 65536 characters/],
+    [`x = ${"[".repeat(100_000)}`, /nested more than 32 levels deep/],
+    [`x = ${"{a=".repeat(100_000)}`, /nested more than 32 levels deep/],
+    [`x = "${"y".repeat(100_000)}"`, /a string has more than 65536 characters/],
+    [`x = """${"y\n".repeat(100_000)}"""`, /a string has more than 65536 characters/],
     [`x = ${"9".repeat(100_000)}`, /a value has more than 65536 characters/],
     [`x = [${"1,".repeat(1_000_000)}]`, /more than 150000 values/],
     [repeat(200_000, () => "[[node]]\n"), /more than 150000 values/],
-    [`x = ${"''".repeat(1_000_000)}`, /more than 150000 texts/],
+    [`x = ${"''".repeat(1_000_000)}`, /more than 150000 strings/],
   ];
   for (const [more, expected] of table) {
     const all = told(more);
@@ -51,7 +51,7 @@ Deno.test("what would keep the parser busy, or exhaust its stack, is refused bef
 
 Deno.test("more tables than any cluster has are counted, not checked", () => {
   assertEquals(told(repeat(1000, (at) => `[[node]]\nname = "x${at}"\n`)), [
-    "Cannot use 1002 tables [[node]]: 64 are the most",
+    "Cannot use 1002 [[node]] tables: the maximum is 64",
   ]);
 });
 
@@ -65,7 +65,7 @@ Deno.test("instances of clones are counted each", () => {
   const [only] = told(clones).filter((one) => one.startsWith("Cannot run"));
   assertMatch(
     only ?? "",
-    /^Cannot run 1200\d resources, .*: 10000 are the most; all-c2 has 4002 of them: lower its max$/,
+    /^Cannot run 1200\d resources, .*: the maximum is 10000; all-c2 has 4002 of them: lower its max$/,
   );
 });
 

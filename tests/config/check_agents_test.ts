@@ -57,9 +57,9 @@ Deno.test("parameters that the agent requires, does not know, or wants no more a
   assertEquals(disk(GOOD), []);
   assertEquals(disk('params = { device = "/dev/sdb", directry = "/mnt", force = 1 }'), [
     "warning: disk lacks the parameter directory, which its agent requires",
-    "warning: directry has no effect: the agent of disk knows no such parameter; did you mean " +
-    '"directory"?',
-    "warning: force of disk is deprecated, its agent says; remove it",
+    "warning: directry has no effect: the agent of disk has no such parameter; did you " +
+    'mean "directory"?',
+    "warning: Deprecated agent parameter: force of disk; remove it",
   ]);
   assertEquals(disk(GOOD.replace("{", "{ trace_ra = 1,")), []);
 });
@@ -68,7 +68,8 @@ const monitor = (depth: number, interval: string, more = "") =>
   `[[resource.operation]]\nname = "monitor"\ndepth = ${depth}\ninterval = "${interval}"\n${more}`;
 
 Deno.test("times that the file makes shorter than the agent advises are told, each by its depth", () => {
-  const begin = "warning: disk has less time than its agent advises (in brackets): ";
+  const begin =
+    "warning: Timeouts or intervals below the agent's recommendation (in parentheses) for disk: ";
   assertEquals(disk(`${GOOD}\nmonitor = "5s"`), [`${begin}interval of monitor 5s (20s)`]);
   assertEquals(disk(`${GOOD}\n[[resource.operation]]\nname = "start"\ntimeout = "30s"`), [
     `${begin}timeout of start 30s (1m)`,
@@ -98,13 +99,13 @@ Deno.test("a fence agent must be able to fence, and is given what it knows", () 
   const good = FENCE('name="off"', 'name="monitor"');
   assertEquals(fence(good, 'ip = "10.0.0.1"'), []);
   assertEquals(fence(good, 'ipaddr = "10.0.0.1"'), [
-    "warning: ipaddr of d is deprecated, its agent says; write ip instead",
+    "warning: Deprecated agent parameter: ipaddr of d; use ip instead",
   ]);
   assertEquals(fence(FENCE('name="monitor"'), 'ip = "10.0.0.1"'), [
-    "error: Cannot fence anybody by d: its agent knows neither off nor reboot; take another one",
+    "error: Cannot fence with d: its agent supports neither off nor reboot; use another agent",
   ]);
   assertEquals(fence(FENCE('name="off"', 'name="on" automatic="1"'), 'ip = "10.0.0.1"'), [
-    "warning: d cuts nodes off and hb lets none in again by itself (unfencing); once one is well " +
-    "run: hb fence NODE --action on",
+    "warning: Manual unfencing required: hb does not restore a node's access after d has " +
+    "fenced it; when the node is healthy, run: hb fence NODE --action on",
   ]);
 });

@@ -69,16 +69,20 @@ Deno.test("a file that is not good is not held against the host", () => {
 
 Deno.test("this node has to be in the file (Heartbeat: Current node not in configuration)", () => {
   assertEquals(check({ hostname: "nod1" }, TEXT, "nod1"), [
-    '4:1: error: Cannot find this node in the file: this host is called nod1 (uname -n), and the nodes are node1, node2; add it, or say with --node which of them it is; did you mean "node1"?',
+    "4:1: error: Cannot find this node in the file: this host is called nod1 (uname -n), " +
+    "but the nodes are node1, node2; add it, or select a node with --node; did you mean " +
+    '"node1"?',
   ]);
 });
 
 Deno.test("the keys have to be there, and root's alone (Heartbeat: Bad permissions)", () => {
   assertEquals(check(keysFile({ exists: false, mode: null, owner: null })), [
-    '3:8: error: Cannot use keys = "/etc/hb/keys": there is no such file; make it once with (umask 077; hb keygen > /etc/hb/keys), and copy it to every node',
+    '3:8: error: Cannot use keys = "/etc/hb/keys": there is no such file; create it once ' +
+    "with (umask 077; hb keygen > /etc/hb/keys), and copy it to every node",
   ]);
   assertEquals(check(keysFile({ mode: 0o644 })), [
-    '3:8: error: Cannot use keys = "/etc/hb/keys": its mode is 0644, so others than its owner could read it or run it; chmod 600 /etc/hb/keys',
+    '3:8: error: Cannot use keys = "/etc/hb/keys": its mode is 0644, which is too ' +
+    "permissive for a secret; chmod 600 /etc/hb/keys",
   ]);
   assertEquals(check(keysFile({ owner: 65534 })), [
     '3:8: error: Cannot use keys = "/etc/hb/keys": it belongs to user 65534 instead of root; chown root /etc/hb/keys',
@@ -97,7 +101,8 @@ Deno.test("an interface has to exist, be up, and have a broadcast for bcast", ()
     "13:13: warning: ucast:eth1 is down: interface eth1 is not up",
   ]);
   assertEquals(check(withInterface("eth0", { broadcast: false })), [
-    '10:13: error: Cannot use link bcast:eth0: interface eth0 has no broadcast; write kind = "ucast" with addresses',
+    "10:13: error: Cannot use link bcast:eth0: interface eth0 does not support broadcast; " +
+    'use kind = "ucast" with addresses',
   ]);
 });
 
@@ -111,7 +116,8 @@ Deno.test("a node's own address has to be on the interface that is named", () =>
 Deno.test("an address needs an interface whose network it is in, or one that is named", () => {
   const elsewhere = TEXT.replace("10.1.0.100", "192.168.7.100");
   assertEquals(check({}, elsewhere), [
-    '18:22: error: Cannot bring up vip: no interface of this host has a network with 192.168.7.100/24 in it; add interface = "…" to its params',
+    "18:22: error: Cannot bring up vip: no interface on this host is in the subnet of " +
+    '192.168.7.100/24; add interface = "…" to params',
   ]);
   const listed = TEXT.replace('"10.1.0.100/24"', '["10.1.0.100/24", "192.168.7.100/24"]');
   assertEquals(check({}, listed).length, 1);
@@ -130,11 +136,14 @@ Deno.test("an address needs an interface whose network it is in, or one that is 
 
 Deno.test("scripts and units that are not there are warned of (keepalived ran unmonitored)", () => {
   assertEquals(check({ fileExists: () => false }), [
-    "21:9: warning: nginx cannot run here: there is no /etc/init.d/nginx; install it, or correct the name",
-    "24:9: warning: database cannot run here: there is no /etc/systemd/system/postgresql@.service and no /run/systemd/system/postgresql@.service; install it, or correct the name",
+    "21:9: warning: nginx cannot run on this host: cannot find /etc/init.d/nginx; install " +
+    "it, or correct the name",
+    "24:9: warning: database cannot run on this host: cannot find " +
+    "/etc/systemd/system/postgresql@.service or /run/systemd/system/postgresql@.service; " +
+    "install it, or correct the name",
   ]);
   assertEquals(check({ commandPath: () => null }), [
-    "24:9: warning: database cannot run here: there is no systemctl",
+    "24:9: warning: database cannot run on this host: systemctl is not installed",
   ]);
 });
 
@@ -158,8 +167,9 @@ agent = "ocf:heartbeat:Dummy"
   assertEquals(check({ fileExists }, text), []);
   assertEquals(asked("start", "stop", "monitor", "promote", "demote"), []);
   assertEquals(asked("start", "stop", "monitor"), [
-    "28:14: warning: dummy can never be promoted: its agent ocf:heartbeat:Dummy knows no promote " +
-    "and demote, only start, stop, monitor; remove promotable, or use another agent",
+    "28:14: warning: dummy can never be promoted: its agent ocf:heartbeat:Dummy does not " +
+    "support promote and demote, only start, stop, monitor; remove promotable, or use " +
+    "another agent",
   ]);
 });
 
@@ -191,16 +201,24 @@ ca_file = "/etc/hb/ca.pem"
 
 /** Of what fencing, the watchdog and the arbiter need. */
 const checkSafe = (facts: Partial<HostFacts>, node = "node1") =>
-  check(facts, SAFE, node).filter((line) => !/ (cannot run here|Cannot use address)/.test(line));
+  check(facts, SAFE, node).filter((line) =>
+    !/ (cannot run on this host|Cannot use address)/.test(line)
+  );
 
 Deno.test("fence agents, a watchdog and the arbiter's files that this host needs are looked for", () => {
   assertEquals(checkSafe({ fileExists: () => true }), []);
   assertEquals(checkSafe({ fileExists: () => false, commandPath: () => null }), [
-    "26:10: warning: This host could not end itself: there is no /usr/local/sbin/end; copy it to this host, or correct the name",
-    "29:9: warning: ipmi cannot be used here: there is no fence_ipmilan; install fence-agents, or correct the name",
-    "35:9: warning: glue cannot be used here: there is no /usr/lib/stonith/plugins/external/ipmi; install cluster-glue, or correct the name",
-    "39:9: warning: switch cannot be used here: there is no power; copy it to this host, or correct the name",
-    "42:1: warning: This host is not watched: there is no /dev/watchdog; load its driver at boot, without one softdog: echo softdog > /etc/modules-load.d/watchdog.conf",
+    "26:10: warning: Panic command missing, so this host cannot fence itself: cannot find " +
+    "/usr/local/sbin/end; copy it to this host, or correct the name",
+    "29:9: warning: Fence device ipmi cannot be used on this host: cannot find " +
+    "fence_ipmilan; install fence-agents, or correct the name",
+    "35:9: warning: Fence device glue cannot be used on this host: cannot find " +
+    "/usr/lib/stonith/plugins/external/ipmi; install cluster-glue, or correct the name",
+    "39:9: warning: Fence device switch cannot be used on this host: cannot find power; " +
+    "copy it to this host, or correct the name",
+    "42:1: warning: Watchdog device missing: /dev/watchdog does not exist; load its driver " +
+    "at boot or, without watchdog hardware, use softdog: echo softdog > " +
+    "/etc/modules-load.d/watchdog.conf",
     '47:17: error: Cannot use password_file = "/etc/hb/etcd-password": there is no such file; copy it to this host',
     '48:11: error: Cannot use ca_file = "/etc/hb/ca.pem": there is no such file; copy it to this host',
   ]);
@@ -215,8 +233,10 @@ Deno.test("passwords that others can read are warned of", () => {
   assertEquals(
     checkSafe({ fileExists: () => true, wayTo: (path) => [{ path, mode: 0o644, uid: 0, gid: 0 }] }),
     [
-      '30:40: warning: Others than root can read password of ipmi: chmod 600 cluster.toml, or let a script tell it: password_script = "/PATH"',
-      "47:17: warning: Others than root can read /etc/hb/etcd-password: chmod 600 /etc/hb/etcd-password",
+      "30:40: warning: Non-root users can read password of ipmi: chmod 600 cluster.toml, " +
+      'or supply it from a script: password_script = "/PATH"',
+      "47:17: warning: Non-root users can read /etc/hb/etcd-password: chmod 600 " +
+      "/etc/hb/etcd-password",
     ],
   );
 });
@@ -235,9 +255,12 @@ Deno.test("what others than root could change is warned of, each file once", () 
   });
   const text = `${TEXT}[[resource]]\nname = "nginx2"\nagent = "lsb:nginx"\nparams = { a = "1" }\n`;
   assertEquals(check(loose("cluster.toml", "/etc/hb", "/etc/init.d/nginx"), text), [
-    "1:1: warning: Not only root can change this file: everyone may write cluster.toml (mode 0777); chmod o-w cluster.toml",
-    "3:8: warning: Not only root can change the folder of the keys: everyone may write /etc/hb (mode 0777); chmod o-w /etc/hb",
-    "21:9: warning: Not only root can change lsb:nginx: everyone may write /etc/init.d/nginx (mode 0777); chmod o-w /etc/init.d/nginx",
+    "1:1: warning: Non-root users can modify this file: cluster.toml is world-writable " +
+    "(mode 0777); chmod o-w cluster.toml",
+    "3:8: warning: Non-root users can modify the directory of the keys file: /etc/hb is " +
+    "world-writable (mode 0777); chmod o-w /etc/hb",
+    "21:9: warning: Non-root users can modify lsb:nginx: /etc/init.d/nginx is " +
+    "world-writable (mode 0777); chmod o-w /etc/init.d/nginx",
   ]);
   const fences = [
     "/usr/local/sbin/end",
@@ -248,11 +271,16 @@ Deno.test("what others than root could change is warned of, each file once", () 
   ];
   const told = checkSafe(loose(...fences)).map((line) => line.replace(/; chmod.*/, ""));
   assertEquals(told, [
-    "26:10: warning: Not only root can change what ends this host: everyone may write /usr/local/sbin/end (mode 0777)",
-    "29:9: warning: Not only root can change what ipmi calls: everyone may write /usr/sbin/fence_ipmilan (mode 0777)",
-    "35:9: warning: Not only root can change what glue calls: everyone may write /usr/lib/stonith/plugins/external/ipmi (mode 0777)",
-    "39:9: warning: Not only root can change what switch calls: everyone may write /usr/sbin/power (mode 0777)",
-    "48:11: warning: Not only root can change ca_file: everyone may write /etc/hb/ca.pem (mode 0777)",
+    "26:10: warning: Non-root users can modify the panic command: /usr/local/sbin/end is " +
+    "world-writable (mode 0777)",
+    "29:9: warning: Non-root users can modify the agent of fence device ipmi: " +
+    "/usr/sbin/fence_ipmilan is world-writable (mode 0777)",
+    "35:9: warning: Non-root users can modify the agent of fence device glue: " +
+    "/usr/lib/stonith/plugins/external/ipmi is world-writable (mode 0777)",
+    "39:9: warning: Non-root users can modify the agent of fence device switch: " +
+    "/usr/sbin/power is world-writable (mode 0777)",
+    "48:11: warning: Non-root users can modify ca_file: /etc/hb/ca.pem is world-writable " +
+    "(mode 0777)",
   ]);
 });
 
@@ -267,7 +295,7 @@ params = { device = "//nas/x", directory = "/mnt", options = "username=a,passwor
     wayTo: (path: string) => [{ path, mode: 0o644, uid: 0, gid: 0 }],
   };
   assertEquals(check(open, text), [
-    "28:62: warning: Others than root can read options of share: chmod 600 cluster.toml",
+    "28:62: warning: Non-root users can read options of share: chmod 600 cluster.toml",
   ]);
   assertEquals(
     check({ ...open, wayTo: (path) => [{ path, mode: 0o640, uid: 0, gid: 0 }] }, text),

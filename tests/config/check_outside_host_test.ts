@@ -38,20 +38,24 @@ const check = (facts: Partial<HostFacts>): readonly string[] =>
 Deno.test("programs and files that are not there are told", () => {
   assertEquals(check({}), []);
   assertEquals(check({ fileExists: () => false }), [
-    "10 warning: ops gets no mail from here: there is no /usr/sbin/sendmail; install postfix, for example",
-    "12 warning: watch cannot run here: there is no /opt/watch; copy it to this host, or correct the name",
-    "15 error: Cannot use /c for the status: there is no such file; copy it to this host",
-    "15 error: Cannot use /k for the status: there is no such file; copy it to this host",
-    "16 error: Cannot use /t for the status: there is no such file; copy it to this host",
+    "10 warning: Alert ops cannot send mail from this host: /usr/sbin/sendmail does not " +
+    "exist; install a mail server such as postfix",
+    "12 warning: watch cannot run on this host: cannot find /opt/watch; copy it to this " +
+    "host, or correct the name",
+    "15 error: Cannot use /c in [status]: there is no such file; copy it to this host",
+    "15 error: Cannot use /k in [status]: there is no such file; copy it to this host",
+    "16 error: Cannot use /t in [status]: there is no such file; copy it to this host",
   ]);
 });
 
 Deno.test("what others can read of secrets, and change of what root runs, is told", () => {
   const open = check({ wayTo: (path) => [{ path, mode: 0o646, uid: 0, gid: 0 }] });
   assertEquals(open.slice(2), [
-    "7 warning: Others than root can read the webhook of chat: chmod 600 f",
-    "12 warning: Not only root can change what watch runs: everyone may write /opt/watch (mode 0646); chmod o-w /opt/watch",
-    "15 warning: Others than root can read /k: chmod 600 /k",
-    "16 error: Cannot use /t for the status: its mode is 0646, so others than its owner could read it or run it; chmod 600 /t",
+    "7 warning: Non-root users can read the webhook of chat: chmod 600 f",
+    "12 warning: Non-root users can modify the command of [[run]] watch: /opt/watch is " +
+    "world-writable (mode 0646); chmod o-w /opt/watch",
+    "15 warning: Non-root users can read /k: chmod 600 /k",
+    "16 error: Cannot use /t in [status]: its mode is 0646, which is too permissive for a " +
+    "secret; chmod 600 /t",
   ]);
 });

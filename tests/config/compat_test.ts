@@ -43,9 +43,9 @@ Deno.test("what Heartbeat has nothing like is refused", () => {
   const third = '[[node]]\nname = "third"\n';
   assertMatch(errors(`${BASE.replace(/addresses = .*/g, "")}\n${third}${COMPAT}`), /two nodes/);
   const clone = '[[resource]]\nname = "r"\nagent = "lsb:r"\n[[clone]]\nname = "c"\nof = "r"\n';
-  assertMatch(errors(`${BASE}\n${clone}${COMPAT}`), /knows no \[\[clone\]\]/);
+  assertMatch(errors(`${BASE}\n${clone}${COMPAT}`), /does not support clones/);
   const secret = BASE.replace("[cluster]", "[cluster]\nencrypt = true");
-  assertMatch(errors(`${secret}\n${COMPAT}`), /Heartbeat encrypts nothing/);
+  assertMatch(errors(`${secret}\n${COMPAT}`), /Heartbeat does not support encryption/);
   assertMatch(errors(`${BASE}\n${COMPAT}lines = { nothing = "x" }\n`), /no group|group nothing/);
   assertMatch(errors(`${BASE}\n[compat]\n`), /heartbeat3 is missing/);
 });
@@ -81,5 +81,5 @@ Deno.test("authkeys must be there, and root's alone", () => {
     ).join();
   assertEquals(found(true, 0o600), "");
   assertMatch(found(false, 0o600), /^error: Cannot use authkeys = .*there is no such file/);
-  assertMatch(found(true, 0o644), /^error: Cannot use authkeys = .*others than root can read it/);
+  assertMatch(found(true, 0o644), /^error: Cannot use authkeys = .*non-root users can read it/);
 });

@@ -251,8 +251,8 @@ Deno.test("a circle through a thousand resources is found, and told in one line"
   );
   const { problems } = parseConfig(BASE + chain.join(""), "");
   assertEquals(problems.map(({ message }) => message), [
-    "Cannot order r999 before r0: there is already r0 before r1 (line 58), r1 before r2 " +
-    "(line 65), r2 before r3 (line 72), r3 before r4 (line 79), r4 before r5 (line 86), " +
-    "r5 before r6 (line 93), and 993 more; remove one of these",
+    "Cannot order r999 before r0: it forms a cycle with r0 before r1 (line 58), r1 before " +
+    "r2 (line 65), r2 before r3 (line 72), r3 before r4 (line 79), r4 before r5 (line 86), " +
+    "r5 before r6 (line 93), and 993 more; remove one of these constraints",
   ]);
 });

@@ -25,8 +25,8 @@ Deno.test("what all nodes take together: votes, witnesses, links, times, the arb
   assertEquals(both.together, [
     "votes of n1 1 -> 3",
     "n3 becomes a witness",
-    "link bcast:eth1 is new",
-    "[arbiter] is new",
+    "link bcast:eth1 is added",
+    "[arbiter] is added",
     "wait_for_all false -> true",
     'no_quorum "stop" -> "freeze"',
   ]);
@@ -38,7 +38,7 @@ Deno.test("nodes that come and go are told by name, and so is another order of t
   assertEquals(change({ nodes: 2 }).removed, nodes(3).slice(2));
   const config = clusterConfig(BASE);
   const turned = { ...config, nodes: config.nodes.toReversed() };
-  assertEquals(differenceOf(config, turned).together, ["the order of the nodes"]);
+  assertEquals(differenceOf(config, turned).together, ["node order"]);
   assertEquals(change({ nodes: 4 }).together, []);
 });
 
@@ -54,7 +54,7 @@ Deno.test("what each node takes by itself: tables, groups, a resource's own keys
   assertEquals(atOnce, [
     "batch_limit",
     "group web: members",
-    "group db is new",
+    "group db is added",
     "[arbiter]: timeout",
     "node n2: attributes",
     "resource vip: monitors",

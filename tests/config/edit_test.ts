@@ -69,13 +69,13 @@ Deno.test("a key is taken out with its line, and what is left is TOML", () => {
 
 Deno.test("what cannot be set is refused with what there is", () => {
   assertEquals(edited("deadtime", "5"), {
-    why: "a path is TABLE.KEY or TABLE.NAME.KEY, e.g. resource.web.monitor",
+    why: "the path must be TABLE.KEY or TABLE.NAME.KEY, e.g. resource.web.monitor",
   });
   assertEquals(edited("resource.wep.monitor", '"5s"'), {
     why: "there is no resource wep; did you mean web?",
   });
   assertEquals(edited("cluster.deadtime.long", "1"), {
-    why: "cluster.deadtime is a value, and has no keys",
+    why: "cluster.deadtime is a value, not a table",
   });
   assertEquals(edited("cluster.keepalive", null), { why: "it is not in the file" });
 });

@@ -64,7 +64,7 @@ for (const name of examples) {
   Deno.test(`config/${name} is good, and warns of nothing that it could help`, () => {
     const { config, problems } = parseConfig(text, name);
     const told = problems.map(formatProblem).filter((line) =>
-      !OF_TWO_NODES.test(line) && !(OF_ONE_LINK.includes(name) && /A single link/.test(line))
+      !OF_TWO_NODES.test(line) && !(OF_ONE_LINK.includes(name) && /No redundant link/.test(line))
     );
     assertEquals(told, []);
     assert(config !== null);

@@ -43,22 +43,29 @@ Deno.test("every fault has its line, and no message holds a secret", () => {
   const problems = problemsOf(text);
   assertEquals(parseKeys(text, "keys").keys, null);
   assertEquals(problems, [
-    "keys:2:1: error: Cannot use this key: its ID is on line 1 already; give each its own",
-    "keys:3:1: error: Cannot use this key: its secret is that of line 1; make one with hb keygen",
-    "keys:4:1: error: Cannot use this key's SECRET: it has 2 bytes, and 16 to 64 are allowed; make one with hb keygen",
-    "keys:5:1: error: Cannot use this key's SECRET: it is not an even number of hexadecimal digits; make one with hb keygen",
-    "keys:6:1: error: Cannot read this line: a key is an ID and a SECRET, and here are 1 words",
-    "keys:7:1: error: Cannot use this key's ID: it is 64 hexadecimal digits, as a secret is; the ID stands before the SECRET",
-    "keys:8:1: error: Cannot read this line: a key is an ID and a SECRET, and here are 3 words",
-    "keys:9:1: error: Cannot use this key's SECRET: it is not an even number of hexadecimal digits; make one with hb keygen",
-    "keys:10:1: error: Cannot use this key's ID: it is 32 hexadecimal digits, as a secret is; the ID stands before the SECRET",
+    "keys:2:1: error: Cannot use this key: its ID is already used on line 1; each key " +
+    "needs a unique ID",
+    "keys:3:1: error: Cannot use this key: its secret is already used on line 1; generate " +
+    "a key with hb keygen",
+    "keys:4:1: error: Cannot use this key's SECRET: it has 2 bytes but must have 16 to 64; " +
+    "generate a key with hb keygen",
+    "keys:5:1: error: Cannot use this key's SECRET: it must be an even number of " +
+    "hexadecimal digits; generate a key with hb keygen",
+    "keys:6:1: error: Cannot read this line: expected 2 fields (ID SECRET), found 1",
+    "keys:7:1: error: Cannot use this key's ID: it looks like a secret (64 hexadecimal " +
+    "digits); put the ID before the SECRET",
+    "keys:8:1: error: Cannot read this line: expected 2 fields (ID SECRET), found 3",
+    "keys:9:1: error: Cannot use this key's SECRET: it must be an even number of " +
+    "hexadecimal digits; generate a key with hb keygen",
+    "keys:10:1: error: Cannot use this key's ID: it looks like a secret (32 hexadecimal " +
+    "digits); put the ID before the SECRET",
   ]);
   assert(!problems.some((problem) => problem.includes(SECRET) || problem.includes(OTHER)));
 });
 
 Deno.test("a file without a key is no keys file", () => {
   assertEquals(problemsOf("# nothing\n"), [
-    "keys:1:1: error: Cannot use this file: it has no key; make one with hb keygen",
+    "keys:1:1: error: Cannot use this file: it has no key; generate one with hb keygen",
   ]);
 });
 

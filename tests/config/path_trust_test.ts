@@ -21,11 +21,11 @@ Deno.test("a file is in good hands where root alone may write it and each folder
 Deno.test("the first folder that others may write is named, with what to do", () => {
   assertEquals(
     judged("/srv 777 0:0", "/srv/a 755 1000:0"),
-    "everyone may write /srv (mode 0777); chmod o-w /srv",
+    "/srv is world-writable (mode 0777); chmod o-w /srv",
   );
   assertEquals(
     judged("/srv 775 0:33", "/srv/a 755 0:0"),
-    "group 33 may write /srv (mode 0775); chmod g-w /srv",
+    "/srv is writable by group 33 (mode 0775); chmod g-w /srv",
   );
   assertEquals(
     judged("/srv 755 0:0", "/srv/a 755 7:0"),

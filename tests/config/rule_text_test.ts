@@ -116,28 +116,30 @@ Deno.test("what is wrong is told at its place, with what to write", () => {
     "(".repeat(50),
   ];
   assertEquals(faults.map(faultOf), [
-    "0: it ends where an attribute's name is expected",
-    "5: it ends where a comparison: lt, gt, lte, gte, eq, ne is expected",
-    '6: "<=" is no comparison here; write lte',
-    '6: "lst" is no comparison; did you mean "lt"?; they are lt, gt, lte, gte, eq, ne',
-    '6: "numbr" is no type; did you mean "number"?; they are string, integer, number, version',
-    "8: it ends where a value is expected",
-    '11: "not_defined" stands where "and", "or" or the end is expected; ' +
-    'write "and" or "or" before it',
-    '11: "&&" stands where "and", "or" or the end is expected; write and',
-    '0: there is no "not"; turn it round: not_defined for defined, ne for eq, gte for lt',
-    '0: a bracket is not closed; add ")"',
-    '10: ")" stands where "and", "or" or the end is expected; it closes no bracket',
-    '12: "york" stands where "and", "or" or the end is expected; ' +
-    "a value of several words stands in quotes",
-    '8: "2026-02-30" is no date; write 2026-01-31, or 2026-01-31T16:30:00Z with the time',
-    "22: the end is not after the beginning",
-    '5: "is" follows date; write lt, gt or in',
-    '6: "9-25" is no range of hours, which go from 0 to 23',
-    "11: hours is there already",
-    '9: "mon-fri" is no range of weekdays; write weekdays 1, or weekdays 1-7',
+    "0: the rule is incomplete; expected an attribute name",
+    "5: the rule is incomplete; expected a comparison operator (lt, gt, lte, gte, eq, ne)",
+    '6: "<=" is not a comparison operator; write lte',
+    '6: "lst" is not a comparison operator (lt, gt, lte, gte, eq, ne); did you mean "lt"?',
+    '6: "numbr" is not a type (string, integer, number, version); did you mean "number"?',
+    "8: the rule is incomplete; expected a value",
+    '11: expected "and", "or" or the end of the rule, found "not_defined"; write "and" or ' +
+    '"or" before it',
+    '11: expected "and", "or" or the end of the rule, found "&&"; write and',
+    '0: "not" is not supported; use the opposite operator: not_defined for defined, ne for ' +
+    "eq, gte for lt",
+    '0: a parenthesis is not closed; add ")"',
+    '10: expected "and", "or" or the end of the rule, found ")"; there is no matching "("',
+    '12: expected "and", "or" or the end of the rule, found "york"; quote a value that ' +
+    "contains spaces",
+    '8: "2026-02-30" is not a valid date; write 2026-01-31, or 2026-01-31T16:30:00Z to ' +
+    "include the time",
+    "22: the end date must be after the start date",
+    '5: expected lt, gt or in after date, found "is"',
+    '6: "9-25" is out of range: hours must be from 0 to 23',
+    "11: hours is specified twice",
+    '9: "mon-fri" is not a valid range of weekdays; write weekdays 1, or weekdays 1-7',
     "8: a quote is not closed",
-    "20: brackets are nested too deeply",
+    "20: parentheses are nested too deeply",
   ]);
 });
 

@@ -128,7 +128,10 @@ Deno.test("whose address is whose follows from who speaks to whom", () => {
 
 Deno.test("what no file says is a gap, and hb check points at it", () => {
   const { errors } = converted({ "keepalived.conf": SOURCES[0] ?? "" });
-  assertEquals(errors.length > 0 && errors.every((each) => each.includes("to be filled in")), true);
+  assertEquals(
+    errors.length > 0 && errors.every((each) => each.includes("is a placeholder")),
+    true,
+  );
 });
 
 Deno.test("a check without a weight takes the address away, one with a weight takes it off", () => {

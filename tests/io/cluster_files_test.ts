@@ -52,7 +52,10 @@ inDirectory("a missing interface is lived with at the start, refused at a reload
 });
 
 inDirectory("a node that is not in the file cannot start", async (read) => {
-  assertMatch(await read("n3", "start"), /error: Cannot find this node in the file: it is n3/);
+  assertMatch(
+    await read("n3", "start"),
+    /error: Cannot find this node in the file: the requested name is n3/,
+  );
 });
 
 inDirectory(
@@ -64,7 +67,7 @@ inDirectory(
     await Deno.writeTextFile(keys, "k1 tooshort\n");
     assertMatch(await read("n1", "start"), /keys:1:\d+: error: /);
     await Deno.remove(keys);
-    assertMatch(await read("n1", "start"), /there is no such file; make it once with/);
+    assertMatch(await read("n1", "start"), /there is no such file; create it once with/);
   },
 );
 

@@ -91,7 +91,7 @@ Deno.test("a reload takes a renewed certificate and token, and keeps the old one
     await Deno.writeTextFile(made.keyFile, good);
     await Deno.chmod(tokenFile, 0o640);
     await reload();
-    assertMatch(said.join("\n"), /its mode is 0640, so others .* could read it/);
+    assertMatch(said.join("\n"), /its mode is 0640, which is too permissive/);
   }));
 
 const sockets = (): number =>

@@ -46,12 +46,11 @@ export function differenceOf(before: ClusterConfig, after: ClusterConfig): Diffe
 /** Why a running cluster cannot change to `after`; null: it can. */
 export function problemOf(before: ClusterConfig, after: ClusterConfig): string | null {
   if (before.name !== after.name) {
-    return `the cluster's name cannot be changed while it runs (${before.name} to ` +
-      `${after.name}): stop hb on all nodes first`;
+    return `the cluster cannot be renamed from ${before.name} to ${after.name} while it is ` +
+      "running: stop hb on all nodes first";
   }
   if (before.heartbeat === null && after.heartbeat !== null) {
-    return "a node joins a Heartbeat 3 cluster (heartbeat3 in [compat]) when it starts, and not " +
-      "before: systemctl restart hb";
+    return "enabling heartbeat3 in [compat] requires a restart: systemctl restart hb";
   }
   const [moved] = movedLinks(before.links, after.links);
   if (moved === undefined) return null;
@@ -100,7 +99,7 @@ function nodeLines(before: ClusterConfig, after: ClusterConfig): readonly string
   const kept = (one: ClusterConfig, other: ClusterConfig) =>
     namesOf(one).filter((name) => namesOf(other).includes(name)).join();
   const isReordered = kept(before, after) !== kept(after, before);
-  return isReordered ? [...lines, "the order of the nodes"] : lines;
+  return isReordered ? [...lines, "node order"] : lines;
 }
 
 /** Changes outside of the shared terms. */
@@ -154,9 +153,9 @@ const TABLES: Readonly<Record<string, string>> = {
   resources: "",
   locations: "[[location]]",
   colocations: "[[colocation]]",
-  colocationSets: "[[colocation]] of sets",
+  colocationSets: "[[colocation]] with sets",
   orders: "[[order]]",
-  orderSets: "[[order]] of sets",
+  orderSets: "[[order]] with sets",
 };
 
 function valueLines(key: string, one: unknown, other: unknown): readonly string[] {
@@ -167,7 +166,7 @@ function valueLines(key: string, one: unknown, other: unknown): readonly string[
     const keys = differing(one, other, ["devices"]);
     return keys.length === 0 ? [] : [word === "" ? keys.join(", ") : `${word}: ${keys.join(", ")}`];
   }
-  if (isObject(one ?? other)) return [`${word} ${one === null ? "is new" : "is taken out"}`];
+  if (isObject(one ?? other)) return [`${word} ${one === null ? "is added" : "is removed"}`];
   const said = (value: unknown) =>
     TIMES.includes(key) ? formatMillis(Number(value)) : JSON.stringify(value);
   return [`${word} ${said(one)} -> ${said(other)}`];
@@ -184,12 +183,12 @@ function namedLines(
 ): readonly string[] {
   const changed = after.flatMap((one) => {
     const was = before.find(({ name }) => name === one.name);
-    if (was === undefined) return [`${word} ${one.name} is new`];
+    if (was === undefined) return [`${word} ${one.name} is added`];
     const keys = differing(was, one, []);
     return keys.length === 0 ? [] : [`${word} ${one.name}: ${keys.join(", ")}`];
   });
   const gone = before.filter((one) => !after.some(({ name }) => name === one.name));
-  return [...changed, ...gone.map(({ name }) => `${word} ${name} is taken out`)];
+  return [...changed, ...gone.map(({ name }) => `${word} ${name} is removed`)];
 }
 
 /** Keys with other values, as cluster.toml calls them. Values may be secret, and are not told. */

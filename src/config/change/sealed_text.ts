@@ -37,7 +37,7 @@ export function openText(sealed: string, keys: Keys): Result<string, string> {
     const packed = unseal(bytes, key);
     if (packed !== null) return unpack(packed);
   }
-  return refuse("it is sealed with a key that is not in this node's keys file");
+  return refuse("it is encrypted with a key that is not in this node's keys file");
 }
 
 /** Null: it was sealed with another key, or is damaged. */

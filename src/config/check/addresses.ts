@@ -19,7 +19,7 @@ export const checkVips: Check = (checking) => {
       if (param === undefined) {
         checking.error(
           [...path, name],
-          `Cannot use params.${name}: there is no such parameter of hb:vip` +
+          `Cannot use params.${name}: hb:vip has no such parameter` +
             (foreignWord(name) ?? suggestion(name, Object.keys(VIP_PARAMS))),
         );
       } else if (reason) {
@@ -41,7 +41,7 @@ export const checkAddressesOnce: Check = (checking) => {
   const owners = new Map<string, string>();
   for (const { value: { addresses } } of numbered(checking.draft.link)) {
     for (const [node, address] of Object.entries(addresses ?? {})) {
-      if (address !== undefined) owners.set(address, `node ${node} has it on a link`);
+      if (address !== undefined) owners.set(address, `it is a link address of node ${node}`);
     }
   }
   for (const { index, value: resource } of numbered(checking.directory.resources)) {
@@ -51,7 +51,7 @@ export const checkAddressesOnce: Check = (checking) => {
       const line = checking.line(path);
       owners.set(
         address,
-        owner ?? `${resource.name ?? "a resource"} on line ${line} has it already`,
+        owner ?? `${resource.name ?? "a resource"} on line ${line} already uses it`,
       );
     }
   }

@@ -13,21 +13,25 @@ export const checkAlerts: Check = (checking) => {
         lines,
         name,
         [...path, "name"],
-        (line) => `Cannot use name = "${name}": the [[alert]] on line ${line} is called so already`,
+        (line) =>
+          `Cannot use name = "${name}": the [[alert]] on line ${line} already has that name`,
       );
     }
     checkWay(checking, path, WAYS.filter((way) => alert[way] !== null));
     if (mail?.length === 0) {
-      checking.error([...path, "mail"], 'Cannot use mail = []: write mail = ["ops@example.org"]');
+      checking.error(
+        [...path, "mail"],
+        'Cannot use mail = []: add a recipient, e.g. mail = ["ops@example.org"]',
+      );
     }
-    checking.refuseRepeated([...path, "mail"], "write to", mail ?? []);
+    checking.refuseRepeated([...path, "mail"], "send mail to", mail ?? []);
     if (webhook === null && Object.keys(headers ?? {}).length > 0) {
-      checking.error([...path, "headers"], "Cannot use headers: they are for a webhook");
+      checking.error([...path, "headers"], "Cannot use headers: this key requires webhook");
     }
     if (command === null && (recipients ?? []).length > 0) {
       checking.error(
         [...path, "recipients"],
-        'Cannot use recipients: they are for a command; people get mail by mail = ["…"]',
+        'Cannot use recipients: this key requires command; to send email, use mail = ["…"]',
       );
     }
   }
@@ -41,14 +45,14 @@ function checkWay(
   if (first === undefined) {
     checking.error(
       path,
-      'Cannot use this [[alert]]: it tells nobody; add command = "/PATH", webhook = "https://…" or ' +
-        'mail = ["ops@example.org"]',
+      'Cannot use this [[alert]]: it has no destination; add command = "/PATH", webhook = ' +
+        '"https://…" or mail = ["ops@example.org"]',
     );
   } else if (second !== undefined) {
     checking.error(
       [...path, second],
-      `Cannot use ${second} beside ${first}: an [[alert]] has one of ${WAYS.join(", ")}; write ` +
-        "another [[alert]] for it",
+      `Cannot use ${second} together with ${first}: an [[alert]] accepts only one of ` +
+        `${WAYS.join(", ")}; add a second [[alert]]`,
     );
   }
 }

@@ -51,7 +51,7 @@ export class Checking {
   refuseRepeated(path: Path, what: string, list: readonly (string | undefined)[]): void {
     for (const { index, value } of numbered(list)) {
       if (list.indexOf(value) === index) continue;
-      this.error([...path, index], `Cannot ${what} "${value}": it is in the list already`);
+      this.error([...path, index], `Cannot ${what} "${value}": it is listed twice`);
     }
   }
 

@@ -32,7 +32,7 @@ function checkInstances(checking: Checking): void {
   const [largest] = clones;
   checking.error(
     largest === undefined ? ["resource"] : ["clone", largest.index],
-    `Cannot run ${all} resources, instances of clones counted each: ${MOST_INSTANCES} are the most` +
+    `Cannot run ${all} resources, including clone instances: the maximum is ${MOST_INSTANCES}` +
       (largest === undefined
         ? ""
         : `; ${largest.name ?? "this clone"} has ${largest.instances} of them: lower its max`),
@@ -47,16 +47,17 @@ function explainCloned({ directory }: Checking, of: string, clone: CloneDraft): 
     return `there is no such resource or group${suggestion(of, known)}`;
   }
   if (kind !== "resource" && kind !== "group") {
-    return `it is a ${kind}, and what is cloned is a resource or a group`;
+    return `it is a ${kind}; only a resource or a group can be cloned`;
   }
   const group = kind === "resource" ? directory.groupOf(of) : undefined;
   if (group !== undefined) {
-    return `it is a member of group ${group.name ?? ""}; clone the group, or take it out`;
+    return `it is a member of group ${group.name ?? ""}; clone the group, or remove the resource ` +
+      "from it";
   }
   const other = directory.cloneAround(of);
   return other === clone || other === undefined
     ? null
-    : `clone ${other.name ?? ""} copies it already; keep one of the two`;
+    : `it already belongs to clone ${other.name ?? ""}; remove one of the clones`;
 }
 
 /** What an agent of each class can be asked to do. */
@@ -73,14 +74,14 @@ function checkAgents(
     if (agent?.class === "hb") {
       checking.error(
         [...path, "of"],
-        `Cannot clone "${of}": ${member} is an address, which can be on one node only; ` +
-          "leave it outside and tie it to the clone by a [[colocation]]",
+        `Cannot clone "${of}": ${member} is a virtual IP, which can run on only one node; ` +
+          "keep it outside the clone and add a [[colocation]]",
       );
     } else if (promotable && agent !== undefined && agent.class !== "ocf") {
       checking.error(
         [...path, "promotable"],
-        `Cannot promote ${member}: agents of class ${agent.class} know no promote and demote, ` +
-          "only those of class ocf can; remove promotable",
+        `Cannot promote ${member}: ${agent.class} agents do not support promote and ` +
+          "demote; use an ocf agent or remove promotable",
       );
     }
   }
@@ -94,7 +95,7 @@ function checkNumbers(checking: Checking, path: Path, clone: CloneDraft): void {
   const exceeds = (key: keyof CloneDraft, limit: keyof CloneDraft) => {
     const [value, most] = [clone[key], clone[limit]];
     if (typeof value === "number" && typeof most === "number" && value > most) {
-      refuse(key, `it is more than ${limit} (${most})`);
+      refuse(key, `it exceeds ${limit} (${most})`);
     }
   };
   for (const key of PROMOTABLE_ONLY) {
@@ -104,7 +105,7 @@ function checkNumbers(checking: Checking, path: Path, clone: CloneDraft): void {
   }
   for (const key of ["node_max", "promoted_node_max"] as const) {
     if ((clone[key] ?? 1) > 1 && (clone.unique === null || clone.unique === false)) {
-      refuse(key, "instances on one node must be told apart; add unique = true");
+      refuse(key, "multiple instances on one node require unique = true");
     }
   }
   if (clone.promotable) {

@@ -6,30 +6,39 @@ export const checkCompat: Check = (checking) => {
   const { compat, node, group, clone } = draft;
   if (compat?.heartbeat3 !== true) return;
   const at = ["compat", "heartbeat3"];
-  const cannot = "Cannot be a member of a Heartbeat 3 cluster";
+  const cannot = "Cannot join a Heartbeat 3 cluster";
   if (node !== undefined && node.length !== 2) {
-    checking.error(at, `${cannot}: it has two nodes, and here are ${node.length}`);
+    checking.error(
+      at,
+      `${cannot}: exactly two nodes are required, but this file has ${node.length}`,
+    );
   }
   if (node?.some((one) => one?.witness === true)) {
-    checking.error(at, `${cannot}: it knows no witness; take it out until heartbeat3 is off`);
+    checking.error(
+      at,
+      `${cannot}: Heartbeat does not support witnesses; remove the witness while heartbeat3 ` +
+        "is enabled",
+    );
   }
   numbered(draft.link).filter(({ value }) => value.kind === "serial").forEach(({ index }) =>
     checking.error(
       ["link", index, "kind"],
-      `${cannot}: hb speaks its own protocol over serial lines; take the link out until heartbeat3 is off`,
+      `${cannot}: hb's serial protocol is incompatible with Heartbeat's; remove this link ` +
+        "while heartbeat3 is enabled",
     )
   );
   if (draft.cluster?.encrypt === true) {
     checking.error(
       ["cluster", "encrypt"],
-      `${cannot}: Heartbeat encrypts nothing; take it out until heartbeat3 is off`,
+      `${cannot}: Heartbeat does not support encryption; remove encrypt while heartbeat3 ` +
+        "is enabled",
     );
   }
   if (clone !== undefined && clone.length > 0) {
     checking.error(
       ["clone", 0],
-      `${cannot}: it runs each resource once, and knows no [[clone]]; take it out until ` +
-        "heartbeat3 is off",
+      `${cannot}: Heartbeat does not support clones; remove [[clone]] while heartbeat3 is ` +
+        "enabled",
     );
   }
   for (const key of UNUSED) {
@@ -37,10 +46,8 @@ export const checkCompat: Check = (checking) => {
     if (Array.isArray(table) && table.length === 0) continue;
     checking.warning(
       [key],
-      `${
-        Array.isArray(table) ? `[[${key}]]` : `[${key}]`
-      } is of no effect while heartbeat3 is on: ` +
-        "a Heartbeat cluster has nothing like it",
+      `${Array.isArray(table) ? `[[${key}]]` : `[${key}]`} has no effect while heartbeat3 ` +
+        "is enabled: Heartbeat 3 mode does not support it",
     );
   }
   const groups = numbered(group).map(({ value }) => value.name);
@@ -48,7 +55,10 @@ export const checkCompat: Check = (checking) => {
     if (groups.includes(name) || checking.directory.resources.some((one) => one?.name === name)) {
       continue;
     }
-    checking.error(["compat", "lines", name], `Cannot find group ${name}: there is none such`);
+    checking.error(
+      ["compat", "lines", name],
+      `Cannot find group ${name}: this file does not define it`,
+    );
   }
 };
 

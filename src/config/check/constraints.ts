@@ -15,28 +15,31 @@ export const checkLocations: Check = (checking) => {
     const isPlaced = byNode || byRule;
     if (byNode === byRule) {
       const reason = byNode
-        ? "node and rule exclude each other; keep one"
+        ? "node and rule are mutually exclusive; remove one"
         : 'it has neither node nor rule; add node = "…" or rule = "…"';
       checking.error(path, `Cannot use this [[location]]: ${reason}`);
     }
     if (byNode && score_attribute) {
       checking.error(
         [...path, "score_attribute"],
-        "Cannot use score_attribute with node: it is for a rule; write score",
+        "Cannot use score_attribute with node: it requires rule; use score instead",
       );
     } else if (score !== null && score_attribute) {
       checking.error(path, "Cannot use both score and score_attribute; keep one");
     } else if (score === null && score_attribute === null && discovery === "always" && isPlaced) {
       checking.error(
         path,
-        'Cannot use this [[location]]: score is missing; add score = 100, or "-INFINITY" for never',
+        'Cannot use this [[location]]: score is missing; add score = 100, or "-INFINITY" ' +
+          "for a ban",
       );
     }
     const why = node ? directory.whyNoNode(node) : null;
     if (why !== null) checking.error([...path, "node"], `Cannot use node = "${node}": ${why}`);
     for (const name of rule ? nodesNamedIn(rule) : []) {
       const reason = directory.whyNoNode(name);
-      if (reason !== null) checking.warning([...path, "rule"], `The rule names ${name}: ${reason}`);
+      if (reason !== null) {
+        checking.warning([...path, "rule"], `The rule refers to ${name}: ${reason}`);
+      }
     }
   }
 };
@@ -68,7 +71,8 @@ export const checkOrders: Check = (checking) => {
     if (kind === "serialize" && symmetrical) {
       checking.error(
         [...path, "symmetrical"],
-        'Cannot use symmetrical with kind = "serialize", which has no order to turn round; remove it',
+        'Cannot use symmetrical with kind = "serialize", which has no order to reverse; ' +
+          "remove it",
       );
     }
     if (sets && first_action) refuseBeside(checking, path, "first_action");
@@ -80,8 +84,8 @@ export const checkOrders: Check = (checking) => {
 const refuseBeside = (checking: Checking, path: Path, key: string): void =>
   checking.error(
     [...path, key],
-    `Cannot use ${key} beside sets; each set may have its own: ` +
-      `sets = [{ resources = ["a", "b"], … }, ["c"]]`,
+    `Cannot use ${key} together with sets; put options inside each set: sets = [{ ` +
+      'resources = ["a", "b"], … }, ["c"]]',
   );
 
 type SomeTarget = Target<string> | null | undefined;
@@ -101,7 +105,10 @@ function checkSides(
     const beside = [one === null ? null : oneKey, other === null ? null : otherKey]
       .filter((key) => key !== null);
     if (beside.length > 0) {
-      checking.error(path, `Cannot use ${beside.join(" and ")} beside sets; keep one of the two`);
+      checking.error(
+        path,
+        `Cannot use ${beside.join(" and ")} together with sets; choose one form`,
+      );
     }
     return;
   }
@@ -119,13 +126,15 @@ function checkSides(
   if (both !== undefined) {
     // A clone may well be started before it is promoted.
     const isStep = path[0] === "order" && one.name === other.name && one.word !== other.word;
-    if (!isStep) checking.error(path, `Cannot use ${title}: it ties ${both} to itself`);
+    if (!isStep) {
+      checking.error(path, `Cannot use ${title}: ${both} is on both sides of the constraint`);
+    }
   } else if (isIn(one.name, other.name) || isIn(other.name, one.name)) {
     const [group, member] = isIn(one.name, other.name) ? [other, one] : [one, other];
     checking.error(
       path,
-      `Cannot use ${title}: ${member.name} is a member of ${group.name}, ` +
-        "which keeps its members together and in order by itself",
+      `Cannot use ${title}: ${member.name} is a member of group ${group.name}, which ` +
+        "already colocates and orders its members",
     );
   }
 
@@ -163,7 +172,7 @@ function explainTarget({ directory }: Checking, name: string): string | null {
   }
   const clone = kind === "resource" || kind === "group" ? directory.cloneAround(name) : undefined;
   if (clone?.name === undefined) return null;
-  return `its instances are placed by clone ${clone.name}; write "${clone.name}"`;
+  return `it belongs to clone ${clone.name}; refer to "${clone.name}" instead`;
 }
 
 /** Only promotable clones have these roles and actions. */
@@ -173,15 +182,14 @@ function explainWord(
   key: string | null | undefined,
 ): string | null {
   if (word !== null && key) {
-    return `the word after the colon is also set by a key; keep one of the two`;
+    return "the role or action is set both after the colon and in a separate key; remove one";
   }
   const asked = word ?? key;
   if (!asked || !/^(un)?promote|^demote/.test(asked) || !directory.knowsAllNames) return null;
   const others = directory.targetsOf(name).filter((each) => !directory.isPromotable(each));
   return others.length === 0
     ? null
-    : `${others[0]} is never promoted, as "${asked}" asks for; only a [[clone]] with ` +
-      "promotable = true is";
+    : `${others[0]} is not promotable; "${asked}" requires a [[clone]] with promotable = true`;
 }
 
 function checkSets(
@@ -189,13 +197,15 @@ function checkSets(
   path: Path,
   sets: readonly (SetDraft | undefined)[] | null | undefined,
 ): void {
-  if (sets?.length === 0) checking.error(path, 'Cannot use sets: write sets = [["a", "b"], ["c"]]');
+  if (sets?.length === 0) {
+    checking.error(path, 'Cannot use sets: the list is empty; write sets = [["a", "b"], ["c"]]');
+  }
   const seen = new Set<string>();
   for (const { index, value: set } of numbered(sets ?? [])) {
     const here = [...path, index];
     const isOnly = sets?.length === 1 && set.resources?.length === 1;
     if (set.resources?.length === 0 || isOnly) {
-      const reason = isOnly ? "one resource alone is tied to nothing" : "it has no resource";
+      const reason = isOnly ? "a constraint needs at least two resources" : "it is empty";
       checking.error(here, `Cannot use this set: ${reason}`);
     }
     for (const { index: position, value: name } of numbered(set.resources)) {
@@ -211,6 +221,6 @@ function checkSets(
   function explainTwice(name: string): string | null {
     const twice = checking.directory.targetsOf(name).find((target) => seen.has(target));
     if (twice === undefined) return null;
-    return `${twice === name ? "it" : twice} is in these sets already`;
+    return `${twice === name ? "it" : twice} already appears in these sets`;
   }
 }

@@ -26,8 +26,8 @@ function checkTargets(checking: Checking, path: Path, { nodes }: FenceDraft): vo
   if (names.length === 0) {
     checking.error(
       here,
-      "Cannot use nodes: it is empty, so this fences nobody; name a node at least, or leave nodes " +
-        "out where it fences all",
+      "Cannot use nodes: it is empty; list at least one node, or omit the key if the " +
+        "device can fence all nodes",
     );
   }
   names.forEach((name, position) => {
@@ -50,9 +50,11 @@ function checkFrom(checking: Checking, path: Path, device: FenceDraft): void {
   if (lonely === undefined) return;
   checking.error(
     here,
-    `Cannot fence ${lonely} by ${name ?? "this device"}: ` +
-      (from.length === 0 ? "nobody may use it" : `only ${lonely} itself may use it`) +
-      "; name another node in from, or leave from out",
+    `Cannot fence ${lonely} with ${name ?? "this device"}: ` +
+      (from.length === 0
+        ? "no node may use the device"
+        : `only ${lonely} itself may use the device`) +
+      '; add another node to "from", or omit that key',
   );
 }
 
@@ -81,7 +83,7 @@ function checkDelays(checking: Checking, path: Path, device: FenceDraft): void {
   for (const node of Object.keys(delay).filter((each) => !targets.includes(each))) {
     checking.error(
       [...path, "delay", node],
-      `Cannot delay fencing of "${node}": this device fences ${targets.join(", ")}` +
+      `Cannot delay fencing of "${node}": this device fences only ${targets.join(", ")}` +
         suggestion(node, targets),
     );
   }
@@ -94,42 +96,43 @@ function checkAgent(checking: Checking, path: Path, device: FenceDraft): void {
   if (isCommand && !command?.length && command !== undefined) {
     checking.error(
       [...path, command === null ? "agent" : "command"],
-      'Cannot use agent = "command": it has no command; add command = ["/usr/local/sbin/power"]',
+      'Cannot use agent = "command": command is missing; add command = ' +
+        '["/usr/local/sbin/power"]',
     );
   }
   const [program] = command ?? [];
   if (isCommand && program?.includes("/") && !program.startsWith("/")) {
     checking.error(
       [...path, "command", 0],
-      `Cannot use command "${program}": it must be a path that begins with "/", or a name alone`,
+      `Cannot use command "${program}": it must be an absolute path or a program name ` +
+        "without a directory",
     );
   }
   if (!isCommand && command) {
     checking.error(
       [...path, "command"],
-      'Cannot use command: it is for agent = "command"; remove one of the two',
+      'Cannot use command: this key requires agent = "command"; remove it or change the agent',
     );
   }
   if (verify && agent.kind !== "fence" && !isCommand) {
     checking.error(
       [...path, "verify"],
-      `Cannot use verify = true: ${
-        CALLED[agent.kind]
-      } cannot tell whether a node is off; remove it`,
+      `Cannot use verify = true: ${CALLED[agent.kind]} cannot report a node's power state; ` +
+        "remove verify",
     );
   }
   if (monitor && isWithoutCalls(agent)) {
     checking.error(
       [...path, "monitor"],
-      `Cannot use monitor = "${formatMillis(monitor)}": ${CALLED[agent.kind]} cannot be asked ` +
-        "whether it works; remove it",
+      `Cannot use monitor = "${formatMillis(monitor)}": ${CALLED[agent.kind]} cannot be ` +
+        "monitored; remove monitor",
     );
   }
   if (agent.kind === "fence" && NEEDS_REGISTRATION.has(agent.name)) {
     checking.error(
       [...path, "agent"],
-      `Cannot use agent = "${agent.name}": it fences only nodes that have registered with the disk at ` +
-        "their start (unfencing), which hb does not do; take one that switches nodes off",
+      `Cannot use agent = "${agent.name}": it requires unfencing (each node registers with ` +
+        "the disk at startup), which hb does not support; use a power fencing agent",
     );
   }
   const reason = agent.kind === "watchdog" ? explainWatchdog(checking) : null;
@@ -143,24 +146,24 @@ const NEEDS_REGISTRATION: ReadonlySet<string> = new Set(["fence_scsi", "fence_mp
 
 /** A watchdog fences only where a node that is cut off stops feeding it. */
 function explainWatchdog({ draft: { watchdog, node, arbiter, cluster } }: Checking): string | null {
-  if (watchdog === null) return "no node has a watchdog that would reset it; add [watchdog]";
+  if (watchdog === null) return "no watchdog is configured; add [watchdog]";
   if (arbiter === null && node?.length === 2 && node.every((each) => each?.votes === 1)) {
-    return "of two nodes one that is only cut off goes on and feeds its watchdog; add an " +
-      "[arbiter] or a third node with witness = true, or take another agent";
+    return "in a two-node cluster, a partitioned node keeps running and feeds its watchdog; add " +
+      "an [arbiter] or a third node with witness = true, or use another agent";
   }
   const policy = cluster?.no_quorum;
   return policy === "ignore" || policy === "freeze"
-    ? `with no_quorum = "${policy}" a node that is only cut off goes on and feeds its ` +
-      'watchdog; write no_quorum = "stop", or take another agent'
+    ? `with no_quorum = "${policy}", a partitioned node keeps running and feeds its ` +
+      'watchdog; set no_quorum = "stop", or use another agent'
     : null;
 }
 
 const CALLED: Readonly<Record<FenceAgentRef["kind"], string>> = {
-  fence: "an agent of fence-agents",
-  stonith: "a plugin of cluster-glue",
+  fence: "a fence agent",
+  stonith: "a cluster-glue plugin",
   command: "a command",
-  manual: "an operator",
-  watchdog: "a watchdog",
+  manual: "manual fencing",
+  watchdog: "watchdog fencing",
 };
 
 function checkParams(checking: Checking, path: Path, { agent, params }: FenceDraft): void {
@@ -175,17 +178,22 @@ function checkParams(checking: Checking, path: Path, { agent, params }: FenceDra
     } else if (name.startsWith("pcmk_")) {
       checking.error(
         here,
-        `Cannot use params.${name}: it is Pacemaker's, and no agent knows it` +
+        `Cannot use params.${name}: it is a Pacemaker option, not an agent parameter` +
           (foreignWord(name) ?? "; remove it"),
       );
     } else if (agent.kind === "fence" && OWN_PARAMS.includes(name)) {
       checking.error(
         here,
-        `Cannot use params.${name}: hb says it itself, for each node; ` +
-          (name === "action" ? "write action beside params" : 'write nodes = { NODE = "…" }'),
+        `Cannot use params.${name}: hb sets this parameter for each target; ` +
+          (name === "action"
+            ? "set action in [[fence]], outside params"
+            : 'write nodes = { NODE = "…" }'),
       );
     } else if (agent.kind === "fence" && value !== undefined && /[\r\n]/.test(value)) {
-      checking.error(here, `Cannot use params.${name}: the agent reads one line of it; shorten it`);
+      checking.error(
+        here,
+        `Cannot use params.${name}: the agent reads only one line; remove the line breaks`,
+      );
     }
   }
 }
@@ -204,8 +212,8 @@ function checkPlugs(checking: Checking): void {
         if (other === node) continue;
         checking.warning(
           ["fence", index, "nodes", node],
-          `${other} and ${node} have the same plug "${plug}", so fencing one ends both; give each ` +
-            "its own",
+          `Duplicate fence plug: ${other} and ${node} both use "${plug}", so fencing ` +
+            "either node powers off both; give each node its own plug",
         );
       }
     }
@@ -223,8 +231,9 @@ function checkCoverage(checking: Checking): void {
     if (name === undefined || witness !== false || covered.has(name)) continue;
     checking.error(
       ["node", index, "name"],
-      `Cannot fence ${name}: no [[fence]] has it among its nodes, so what it runs could never be ` +
-        'taken over; add one, if need be with agent = "manual" (hb fence confirm)',
+      `Cannot fence ${name}: no [[fence]] device targets this node, so its resources could ` +
+        'never fail over; add a device, if necessary with agent = "manual" (see hb fence ' +
+        "confirm)",
     );
   }
 }

@@ -5,7 +5,7 @@ import type { LinkDraft } from "../schema/cluster_schema.ts";
 
 export const checkNodes: Check = (checking) => {
   if (checking.draft.node?.length === 0) {
-    checking.error([], "Cannot make a cluster: it has no node; add a [[node]] for each host");
+    checking.error([], "Cannot form a cluster: no nodes are defined; add a [[node]] for each host");
   }
 };
 
@@ -15,7 +15,7 @@ export const checkLinks: Check = (checking) => {
   if (several && links?.length === 0) {
     checking.error(
       [],
-      "Cannot make a cluster: its nodes have no link to hear each other by; add a [[link]]",
+      "Cannot form a cluster: no heartbeat links are defined; add a [[link]]",
     );
   }
   const lines = new Map<string, number>();
@@ -49,10 +49,8 @@ function checkAddresses(checking: Checking, index: number, link: LinkDraft): voi
     if (kinds.includes(kind) || !link[foreign as keyof LinkDraft]) continue;
     checking.error(
       [...path, foreign],
-      `Cannot use ${foreign} of a ${kind} link: it is for ${
-        kinds.join(", ")
-      }; remove it, or write ` +
-        `kind = "${kinds[0]}"`,
+      `Cannot use ${foreign} on a ${kind} link: it applies only to ${kinds.join(", ")}; ` +
+        `remove it, or set kind = "${kinds[0]}"`,
     );
   }
   if (kind !== "ucast" || addresses === undefined) return;
@@ -77,19 +75,20 @@ function checkLine(checking: Checking, index: number, { device, devices }: LinkD
   if ((device === null) === (devices === null)) {
     checking.error(
       path,
-      'Cannot use this serial link: write device = "/dev/ttyS0" or devices = { … }',
+      'Cannot use this serial link: set either device = "/dev/ttyS0" or devices = { … }',
     );
   } else if (device !== null && nodes.length > 2) {
     checking.error(
       [...path, "device"],
-      "Cannot use this serial link: a line joins two nodes; write devices = { … } with those two",
+      "Cannot use this serial link: it can connect only two nodes; name them in devices = { … }",
     );
   } else if (devices !== null) {
     const ends = Object.keys(devices);
     if (ends.length === 2 && ends.every((end) => nodes.includes(end))) return;
     checking.error(
       [...path, "devices"],
-      `Cannot use these devices: a line joins two nodes; the nodes are ${nodes.join(", ")}`,
+      "Cannot use these devices: a serial link connects exactly two of the nodes " +
+        `${nodes.join(", ")}`,
     );
   }
 }
@@ -103,18 +102,18 @@ function checkEachAddress(
   if (families.size > 1 && !families.has(undefined)) {
     checking.error(
       ["link", index, "addresses"],
-      "Cannot use these addresses together: a link speaks IPv4 or IPv6; make two links of them",
+      "Cannot mix IPv4 and IPv6 addresses on one link; define a separate link for each",
     );
   }
   const owners = new Map<string, string>();
   for (const [node, address] of Object.entries(addresses)) {
     const path = ["link", index, "addresses", node];
     const why = checking.directory.whyNoNode(node);
-    if (why !== null) checking.error(path, `Cannot use address of ${node}: ${why}`);
+    if (why !== null) checking.error(path, `Cannot use the address of ${node}: ${why}`);
     if (address === undefined) continue;
     const owner = owners.get(address);
     if (owner !== undefined) {
-      checking.error(path, `Cannot use address ${address} of ${node}: it is ${owner}'s already`);
+      checking.error(path, `Cannot use address ${address} for ${node}: ${owner} already uses it`);
     }
     owners.set(address, owner ?? node);
   }
@@ -134,8 +133,8 @@ function checkSocket(
   if (first !== undefined) {
     checking.error(
       [...path, "interface"],
-      `Cannot use interface ${link.interface} with port ${port}: the link on line ${first} does ` +
-        "already; give this one another interface or a port of its own",
+      `Cannot use interface ${link.interface} with port ${port}: the link on line ${first} ` +
+        "already uses both; choose another interface or port",
     );
   }
   lines.set(`${link.interface}:${port}`, first ?? checking.line(path));

@@ -26,8 +26,9 @@ function checkLevel(checking: Checking, path: Path, { name, params }: Owner) {
   if (level === undefined) return;
   checking.warning(
     path,
-    `${LEVEL} makes each monitor of ${name} a deep one; to have a quick one beside it write instead ` +
-      `a [[resource.operation]] with name = "monitor", depth = ${level} and an interval`,
+    `${LEVEL} in params applies to every monitor of ${name}; to keep a quick monitor too, ` +
+      `replace it with a [[resource.operation]] that has name = "monitor", depth = ${level} ` +
+      "and an interval",
   );
 }
 
@@ -57,31 +58,41 @@ function explainOperation(operation: OperationDraft, owner: Owner): string | nul
 
 const explainOnFail = (name: string, onFail: string): string =>
   name === "stop"
-    ? `on_fail = "${onFail}" would stop it again; write "fence", "block" or "ignore"`
-    : 'on_fail = "demote" is for promote, and for a monitor with role = "promoted"';
+    ? `on_fail = "${onFail}" would repeat the failed stop; use "fence", "block" or "ignore"`
+    : 'on_fail = "demote" applies only to promote and to a monitor with role = "promoted"';
 
 /** Why an operation that runs once cannot be set so; null: it can. */
 function explainSingle(operation: OperationDraft, owner: string | undefined): string | null {
   const { interval, depth, role, start_delay, enabled, timeout, on_fail } = operation;
-  if (interval) return "it runs once, so it has no interval; remove that";
-  if (depth) return "depth is for monitors; remove it";
-  if (role) return "role is for monitors; remove it";
-  if (start_delay) return "start_delay is for monitors; remove it";
+  if (interval) return "interval applies only to monitors; remove it";
+  if (depth) return "depth applies only to monitors; remove it";
+  if (role) return "role applies only to monitors; remove it";
+  if (start_delay) return "start_delay applies only to monitors; remove it";
   if (enabled !== null) {
-    return `enabled is for monitors; ${owner ?? "it"} needs its ${operation.name}`;
+    return `enabled applies only to monitors; ${
+      owner ?? "it"
+    } needs its ${operation.name} operation`;
   }
-  return timeout === null && on_fail === null ? 'it says nothing; add timeout = "60s"' : null;
+  return timeout === null && on_fail === null ? 'it has no settings; add timeout = "60s"' : null;
 }
 
 function explainMonitor(operation: OperationDraft, owner: Owner): string | null {
   const { interval, depth, role, timeout, on_fail, start_delay, enabled } = operation;
-  if (depth) return interval === null ? 'a deeper monitor needs interval = "1m"' : null;
-  if (role) return interval === null ? 'a monitor of one role needs interval = "11s"' : null;
+  if (depth) {
+    return interval === null
+      ? 'a monitor with a depth needs an interval, e.g. interval = "1m"'
+      : null;
+  }
+  if (role) {
+    return interval === null
+      ? 'a monitor with a role needs an interval, e.g. interval = "11s"'
+      : null;
+  }
   if (interval && owner.monitor !== null) {
-    return "its interval is set by the resource's key monitor already; keep one of the two";
+    return "the resource's monitor key already sets the interval; remove one of the two";
   }
   const isEmpty = [interval, timeout, on_fail, start_delay, enabled].every((each) => each === null);
-  return isEmpty ? 'it says nothing; add timeout = "20s"' : null;
+  return isEmpty ? 'it has no settings; add timeout = "20s"' : null;
 }
 
 /** A template may serve resources that cannot be promoted, so nothing is reported there. */
@@ -95,7 +106,7 @@ function explainRole(
   if (directory.kindOf(owner.name) !== "resource" || directory.isPromotable(owner.name)) {
     return null;
   }
-  return `${owner.name} is never promoted; a [[clone]] of it with promotable = true would be`;
+  return `${owner.name} is not promotable; put it in a [[clone]] with promotable = true`;
 }
 
 const keyOf = ({ name, depth, role }: OperationDraft): string => `${name} ${depth} ${role}`;
@@ -109,7 +120,7 @@ function explainRepetition(
   const first = lines.get(keyOf(operation));
   return first === undefined
     ? null
-    : `line ${first} has it already; bring the two together, or give each its own depth`;
+    : `it is already defined on line ${first}; merge the two, or use a different depth for each`;
 }
 
 /** Pacemaker and hb tell recurring operations apart by their intervals. */
@@ -123,9 +134,9 @@ function explainInterval(
   const isKey = !isPlainMonitor(operation) && interval === monitor;
   const first = lines.get(intervalKeyOf(interval));
   if (first === undefined && !isKey) return null;
-  const other = isKey ? "the key monitor" : `the monitor on line ${first}`;
-  return `${other} has the interval ${formatMillis(interval)} already; ` +
-    `write "${formatMillis(interval + 1000)}"`;
+  const other = isKey ? "the monitor key" : `the monitor on line ${first}`;
+  return `${other} already uses the interval ${formatMillis(interval)}; use ` +
+    `"${formatMillis(interval + 1000)}"`;
 }
 
 function rememberLine(

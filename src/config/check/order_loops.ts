@@ -38,8 +38,9 @@ function report(checking: Checking, loop: readonly Step[], last: Step): void {
   checking.error(
     last.path ?? [],
     different.length === 0
-      ? `Cannot order ${last.label}: that is a circle in itself`
-      : `Cannot order ${last.label}: there is already ${shown}; remove one of these`,
+      ? `Cannot order ${last.label}: the constraint forms a cycle`
+      : `Cannot order ${last.label}: it forms a cycle with ${shown}; remove one of these ` +
+        "constraints",
   );
 }
 

@@ -16,8 +16,8 @@ function refuseFractions(checking: Checking, table: string, key: string, millis:
   if (millis % 1000 === 0) return;
   checking.error(
     [table, key],
-    `Cannot use ${key} = "${formatMillis(millis)}": it must be whole seconds; ` +
-      `write "${Math.ceil(millis / 1000)}s"`,
+    `Cannot use ${key} = "${formatMillis(millis)}": it must be a whole number of seconds; ` +
+      `use "${Math.ceil(millis / 1000)}s"`,
   );
 }
 
@@ -49,9 +49,9 @@ function checkLease(checking: Checking): void {
   if (4 * timeout <= ttl) return;
   checking.error(
     checking.written("arbiter", "timeout", "ttl"),
-    `Cannot use timeout = "${formatMillis(timeout)}": four of them must fit into ttl ` +
-      `(${formatMillis(ttl)}), or one lost answer loses the vote; ` +
-      `write "${formatMillis(Math.floor(ttl / 4))}" at most`,
+    `Cannot use timeout = "${formatMillis(timeout)}": it must be at most a quarter of ttl ` +
+      `(${formatMillis(ttl)}), or one lost response forfeits the arbiter's vote; use ` +
+      `"${formatMillis(Math.floor(ttl / 4))}" or less`,
   );
 }
 
@@ -62,7 +62,7 @@ function refuseAlone(checking: Checking, key: Paired, other: Paired): void {
   if (!arbiter?.[key] || arbiter[other] !== null) return;
   checking.error(
     ["arbiter", key],
-    `Cannot use ${key}: it needs ${other} beside it; add ${other} = "…"`,
+    `Cannot use ${key}: it requires ${other}; add ${other} = "…"`,
   );
 }
 
@@ -94,8 +94,8 @@ function checkAddresses(
   if ((address === null) === (addresses === null) || addresses?.length === 0) {
     checking.error(
       path,
-      'Cannot use this [[ping]]: it needs either address = "192.168.1.254", or addresses = ["…", ' +
-        '"…"] of which one that answers is enough',
+      'Cannot use this [[ping]]: set either address = "192.168.1.254" or, for a group in ' +
+        'which one reply is enough, addresses = ["…", "…"]',
     );
   }
   const written = address === null
@@ -107,14 +107,14 @@ function checkAddresses(
       lines,
       value,
       here,
-      (line) => `Cannot ping ${value}: line ${line} has it already; remove one`,
+      (line) => `Cannot ping ${value}: it is already listed on line ${line}; remove the duplicate`,
     );
     const node = own.get(value);
     if (node !== undefined) {
       checking.error(
         here,
-        `Cannot ping ${value}: it is node ${node}'s own on a link; ping hosts outside the ` +
-          "cluster, e.g. the router",
+        `Cannot ping ${value}: it is a link address of node ${node}; choose a host outside ` +
+          "the cluster, e.g. the router",
       );
     }
   }
@@ -134,7 +134,7 @@ function checkName(
   if (first !== undefined && ping.name !== null) {
     checking.error(
       path,
-      `Cannot use name = "${name}": the [[ping]] on line ${first} is called so already`,
+      `Cannot use name = "${name}": the [[ping]] on line ${first} already has that name`,
     );
   }
   lines.set(name, first ?? checking.line(path));
@@ -149,7 +149,8 @@ function checkPingTimes(checking: Checking, index: number, ping: PingDraft): voi
   if (deadping > 2 * interval) return;
   checking.error(
     ["ping", index, ping.deadping === null ? "interval" : "deadping"],
-    `Cannot use deadping = "${formatMillis(deadping)}": it must be more than twice interval ` +
-      `(${formatMillis(interval)}), or one lost answer counts as a broken cable`,
+    `Cannot use deadping = "${formatMillis(deadping)}": it must be more than twice the ` +
+      `interval (${formatMillis(interval)}), or one lost reply counts as a loss of ` +
+      "connectivity",
   );
 }

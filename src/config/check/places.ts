@@ -40,16 +40,17 @@ function refuseNowhere(checking: Checking, unit: string, { bans }: Places): void
   if (last === undefined) {
     checking.error(
       checking.directory.pathOf(unit),
-      `Cannot run ${unit}: with symmetric_cluster = false nothing runs where it was not allowed; ` +
-        `add prefer = ["${nodes[0]}"] or a [[location]]`,
+      `Cannot run ${unit}: with symmetric_cluster = false, a resource runs only on ` +
+        `explicitly allowed nodes; add prefer = ["${nodes[0]}"] or a [[location]]`,
     );
     return;
   }
   const lines = [...new Set(bans.map(({ path }) => checking.line(path)))];
   checking.error(
     last.path,
-    `Cannot run ${unit}: ${lines.length === 1 ? "this keeps" : `lines ${lines.join(", ")} keep`} ` +
-      `it from every node (${nodes.join(", ")}); to keep it stopped write target_role = "stopped"`,
+    `Cannot run ${unit}: ` +
+      `${lines.length === 1 ? "this constraint bans" : `lines ${lines.join(", ")} ban`} it ` +
+      `from every node (${nodes.join(", ")}); to keep it stopped, set target_role = "stopped"`,
   );
 }
 
@@ -65,8 +66,9 @@ function checkAlwaysAndNever(checking: Checking): void {
       const line = checking.line(seen.get(key)?.path ?? []);
       checking.error(
         written.path,
-        `Cannot place ${resource} on ${where.node} always and never: line ${line} says ` +
-          `${formatScore(-where.score)}, and this ${formatScore(where.score)}; remove one`,
+        `Cannot place ${resource} on ${where.node}: the score ${formatScore(-where.score)} ` +
+          `on line ${line} conflicts with ${formatScore(where.score)} here; remove one ` +
+          "constraint",
       );
     }
     seen.set(key, written);
@@ -97,8 +99,8 @@ function checkApart(
   );
   checking.error(
     path,
-    `Cannot keep ${one.name} and ${other.name} apart: they are always together by ` +
-      `${reasons.join(", ")}; remove one of these`,
+    `Cannot keep ${one.name} and ${other.name} apart: other constraints colocate ` +
+      `${reasons.join(", ")}; remove one constraint`,
   );
 }
 
@@ -135,9 +137,8 @@ function checkTogether(
     if (isPossible || allowed.some(([, nodes]) => nodes.length === 0)) continue;
     checking.error(
       last.path,
-      `Cannot run ${
-        allowed.map(([unit]) => unit).join(" and ")
-      } together: no node may run them all ` +
+      `Cannot run ${allowed.map(([unit]) => unit).join(" and ")} together: they have no ` +
+        "allowed node in common " +
         `(${allowed.map(([unit, nodes]) => `${unit} on ${nodes.join(", ")}`).join("; ")})`,
     );
   }

@@ -22,7 +22,7 @@ const nothingToRun: Check = (checking) => {
   if (checking.draft.resource?.length !== 0) return;
   checking.warning(
     [],
-    "Nothing to run: there is no [[resource]], so the nodes only watch each other",
+    "No resources: the file has no [[resource]], so the nodes only monitor each other",
   );
 };
 
@@ -31,8 +31,8 @@ const oneCable: Check = (checking) => {
   if (link?.length !== 1 || (node?.length ?? 0) < 2) return;
   checking.warning(
     ["link", 0],
-    "A single link: one broken cable or switch separates the nodes; add a second [[link]] over " +
-      "another interface",
+    "No redundant link: one cable or switch failure causes a network partition; add a " +
+      "second [[link]] on another interface",
   );
 };
 
@@ -49,8 +49,9 @@ function slowLines(checking: Checking, { links, keepalive, deadtime }: ClusterCo
     if (keepalive >= beat && deadtime >= least) continue;
     checking.warning(
       ["link", index],
-      `This line is too slow for these times: where no other link works, the nodes may give each ` +
-        `other up; with ${link.baud} baud keepalive must be ${beat}ms and deadtime ${least}ms at least`,
+      "Serial link too slow: if no other link works, the nodes may declare each other " +
+        `dead; at ${link.baud} baud, keepalive must be at least ${beat}ms and deadtime at ` +
+        `least ${least}ms`,
     );
   }
 }
@@ -64,9 +65,9 @@ function failuresForEver(checking: Checking, { resources }: ClusterConfig): void
     isSaid ||= !isOwn;
     checking.warning(
       isOwn ? ["resource", index, "migration_threshold"] : ["defaults", "migration_threshold"],
-      `migration_threshold = ${migrationThreshold} without failure_timeout: failures are never ` +
-        "forgotten, so a node that reached the threshold is not used again before hb cleanup; " +
-        'set failure_timeout, e.g. "10m"',
+      `Fail counts never expire: with migration_threshold = ${migrationThreshold} and no ` +
+        "failure_timeout, a node that reaches the threshold stays banned until you run hb " +
+        'cleanup; set failure_timeout, e.g. "10m"',
     );
   }
 }
@@ -78,11 +79,11 @@ function overlapInVain(checking: Checking, config: ClusterConfig): void {
     for (const member of unit.members) {
       if (!member.overlap || overlapping.includes(member)) continue;
       const why = unit.clone !== null
-        ? `it is cloned by ${unit.name}`
+        ? `it belongs to clone ${unit.name}`
         : isAddress(member.agent)
-        ? "an address is on one node at a time"
+        ? "a virtual IP runs on only one node at a time"
         : bound !== undefined
-        ? `${bound.id} of the same group may run on one node only`
+        ? `${bound.id} in the same group can run on only one node`
         : `a constraint or placement_strategy decides when and where ${unit.name} starts`;
       checking.warning(
         ["resource", config.resources.findIndex(({ id }) => id === member.id), "overlap"],
@@ -102,7 +103,8 @@ const twins: Check = (checking) => {
     if (first !== undefined) {
       checking.warning(
         path,
-        `The same agent and parameters as on line ${first}: both would start and stop one thing`,
+        `Duplicate resource: line ${first} has the same agent and parameters, so both ` +
+          "resources would control the same service",
       );
     }
     lines.set(what, first ?? checking.line(path));
@@ -118,7 +120,8 @@ const noEffect: Check = (checking) => {
       if (!prefer?.length || around === undefined) continue;
       checking.warning(
         [kind, index, "prefer"],
-        `prefer of ${name} has no effect: it is in a ${around}, and the ${around}'s own prefer counts`,
+        `prefer of ${name} has no effect: it belongs to a ${around}; set prefer on the ` +
+          `${around} instead`,
       );
     }
   }
@@ -147,7 +150,8 @@ function warnOfUnusedOperations(checking: Checking): void {
       if (value.name !== "notify" || clone?.notify === true) continue;
       checking.warning(
         ["resource", index, "operation", position],
-        `Operation "notify" of ${name} has no effect: only a [[clone]] with notify = true notifies`,
+        `Operation "notify" of ${name} has no effect: notifications require a [[clone]] ` +
+          "with notify = true",
       );
     }
   }
@@ -160,14 +164,15 @@ const openStatus: Check = (checking) => {
   if (token === null && allow?.length === 0) {
     checking.warning(
       ["status", "listen"],
-      `Anyone who reaches port ${listen.port} can read the state of the cluster: it listens beyond ` +
-        'this host and asks for no password; name those who may with allow = ["10.0.0.0/24"], ask for ' +
-        `a token with token_file, or write listen = "127.0.0.1:${listen.port}"`,
+      `Unrestricted status port: any client that reaches port ${listen.port} can read the ` +
+        'cluster state without authentication; set allow = ["10.0.0.0/24"], token_file, or ' +
+        `listen = "127.0.0.1:${listen.port}"`,
     );
   } else if (token && tls === null) {
     checking.warning(
       ["status", "token_file"],
-      "The token goes over the network as plain text; add tls with certificate and key",
+      "Unencrypted status token: clients send the token as plain text; add tls with " +
+        "certificate and key",
     );
   }
 };

@@ -11,7 +11,8 @@ export const checkRuns: Check = (checking) => {
     if (run.command?.length === 0 || program?.startsWith("/") === false) {
       checking.error(
         [...path, "command"],
-        'Cannot use command: it begins with a program\'s path; write command = ["/PATH", "ARGUMENT"]',
+        "Cannot use command: it must begin with an absolute path; write command = " +
+          '["/PATH", "ARGUMENT"]',
       );
       continue;
     }
@@ -20,7 +21,7 @@ export const checkRuns: Check = (checking) => {
     const at = run.name === null ? [...path, "command"] : [...path, "name"];
     const why = explainName(name);
     if (why !== null) {
-      checking.error(at, `Cannot call this [[run]] "${name}": ${why}; add name = "…"`);
+      checking.error(at, `Cannot name this [[run]] "${name}": ${why}; add name = "…"`);
       continue;
     }
     checking.refuseSecond(
@@ -28,7 +29,8 @@ export const checkRuns: Check = (checking) => {
       name,
       at,
       (line) =>
-        `Cannot call this [[run]] ${name}: that on line ${line} is called so already; add another name`,
+        `Cannot name this [[run]] ${name}: the [[run]] on line ${line} already has that ` +
+        "name; set a different name",
     );
   }
 };

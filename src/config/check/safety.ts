@@ -31,21 +31,22 @@ const splitBrain: SafetyCheck = (checking, { noQuorum }, grounds) => {
   if (twoNodes) {
     checking.warning(
       path,
-      "Two nodes without fencing: while no link between them works, both run everything and both " +
-        "hold the addresses; once they hear each other again, one of them releases all; [[fence]], a " +
-        "third node with witness = true, or an [arbiter] would prevent it",
+      "Two nodes without fencing: a network partition causes a split brain, in which both " +
+        "nodes run all resources and virtual IPs until they reconnect; add a [[fence]] " +
+        "device, a third node with witness = true, or an [arbiter]",
     );
   } else if (noQuorum === "ignore") {
     checking.warning(
       path,
-      'no_quorum = "ignore": each part of a divided cluster runs everything; with "stop" only ' +
-        "the part that has the majority does",
+      'Split brain possible: with no_quorum = "ignore", every partition runs all ' +
+        'resources; set "stop" so that only the majority runs them',
     );
   } else if (noQuorum === "freeze") {
     checking.warning(
       path,
-      'no_quorum = "freeze" without fencing: a part without the majority goes on with what it ' +
-        'runs, and the part that has it takes that over; write "stop", or add [[fence]]',
+      'Split brain possible: with no_quorum = "freeze" and no fencing, a minority ' +
+        'partition keeps its resources while the majority starts them too; set "stop", or ' +
+        "add a [[fence]] device",
     );
   }
 };
@@ -71,8 +72,8 @@ const oneDecides: SafetyCheck = (checking, { nodes }, { indispensable, votes }) 
   const { node, left } = indispensable;
   checking.warning(
     ["node", nodes.findIndex(({ name }) => name === node), "votes"],
-    `Without ${node} there is no quorum: ${left} of ${votes} votes are left, which is no majority, ` +
-      "so nothing is taken over from it",
+    `Quorum depends on one node: if ${node} fails, only ${left} of ${votes} votes remain, ` +
+      "so its resources cannot fail over",
   );
 };
 
@@ -81,11 +82,11 @@ const fencingNotUsed: SafetyCheck = (checking, { fencing: { enabled, devices } }
   if (!enabled) {
     checking.warning(
       checking.written("fencing", "enabled"),
-      "Fencing is not enabled: the devices are there for hb fence alone, and what a silent node " +
-        "runs is taken over without it",
+      "Fencing is disabled: the resources of an unreachable node fail over without " +
+        "fencing; only hb fence uses the devices",
     );
   } else if (grounds.fencing.kind === "none") {
-    checking.warning(["fence", 0], `Fencing does not protect all: ${grounds.fencing.why}`);
+    checking.warning(["fence", 0], `Fencing is incomplete: ${grounds.fencing.why}`);
   }
 };
 
@@ -99,8 +100,8 @@ const fencingAsked: SafetyCheck = (checking, config) => {
     if (action === undefined) return;
     checking.warning(
       ["resource", index, "operation"],
-      `on_fail = "fence" of ${id}'s ${action} has no effect: there is no fencing, so it counts ` +
-        `as "stop"; add a [[fence]]`,
+      `on_fail = "fence" for the ${action} of ${id} has no effect: without fencing it is ` +
+        `treated as "${action === "stop" ? "block" : "stop"}"; add a [[fence]] device`,
     );
   });
   if (config.noQuorum !== "fence" || config.nodes.length < 2) return;
@@ -108,8 +109,8 @@ const fencingAsked: SafetyCheck = (checking, config) => {
   const what = typeof panic === "string" ? `panic = "${panic}"` : `panic: ${panic.join(" ")}`;
   checking.warning(
     checking.written("cluster", "no_quorum"),
-    `no_quorum = "fence" without a [[fence]]: a node without quorum ends itself (${what}), and ` +
-      "no device confirms that it did",
+    'no_quorum = "fence" without a [[fence]] device: a node that loses quorum fences ' +
+      `itself (${what}), but no device confirms it`,
   );
 };
 
@@ -118,9 +119,9 @@ const sameMoment: SafetyCheck = (checking, { fencing: { devices } }, { twoNodes,
   if (!isRace || devices.every(({ agent }) => agent.kind === "manual")) return;
   checking.warning(
     ["fence", 0],
-    "Two nodes fence each other at the same moment when the cable between them breaks, and both " +
-      'are gone: leave out priority_delay = "0s", or add delay = { NODE = "5s" } for the one that ' +
-      'should rather survive, or random_delay = "5s"',
+    "Fence race possible: in a network partition, the two nodes can power each other off " +
+      'simultaneously; remove priority_delay = "0s", add delay = { NODE = "5s" } for the ' +
+      'node that should survive, or add random_delay = "5s"',
   );
 };
 
@@ -133,15 +134,16 @@ const watchdogLate: SafetyCheck = (checking, { watchdog, deadtime, fencing }, gr
     const silence = formatMillis(Math.ceil((deadtime + 1.25 * watchdog.timeout) / 1000) * 1000);
     checking.warning(
       path,
-      `With the watchdog as fence device a node is taken over from after ${silence} of silence: ` +
-        `deadtime, and a quarter more than timeout (${timeout}); a shorter timeout is sooner`,
+      `Slow watchdog fencing: failover begins after ${silence} without heartbeats, which ` +
+        `is deadtime plus 1.25 times the watchdog timeout (${timeout}); lower the timeout ` +
+        "for a faster failover",
     );
   } else if (!grounds.watchdogInTime && grounds.fencing.kind === "none") {
     checking.warning(
       path,
-      `The watchdog resets a node that hangs after ${timeout}, and the others may have taken over ` +
-        `from it by then: with deadtime = "${formatMillis(deadtime)}" timeout must be less than ` +
-        formatMillis(grounds.latestWatchdog),
+      `Watchdog timeout too long: a hung node is reset after ${timeout}, when its peers ` +
+        `may already have taken over; with deadtime = "${formatMillis(deadtime)}", timeout ` +
+        `must be less than ${formatMillis(grounds.latestWatchdog)}`,
     );
   }
 };
@@ -150,8 +152,8 @@ const arbiterInVain: SafetyCheck = (checking, { arbiter }, { votes }) => {
   if (arbiter === null || votes % 2 === 1) return;
   checking.warning(
     ["arbiter"],
-    `The arbiter gains nothing: without it there are ${votes - 1} votes, of which one part of a ` +
-      "divided cluster has more than half; with its vote two parts may have half each; remove it",
+    `Unnecessary arbiter: the nodes already have an odd number of votes (${votes - 1}), ` +
+      "and the arbiter's vote makes a tie possible; remove [arbiter]",
   );
 };
 
@@ -167,17 +169,17 @@ const arbiterWithin: SafetyCheck = (checking, { arbiter, links, nodes }) => {
   if (owner === undefined) return;
   checking.warning(
     ["arbiter", "endpoints", 0],
-    `The arbiter is on node ${owner} and is lost with it: nothing is taken over from ${owner}; ` +
-      "let the store run on hosts outside the cluster",
+    `Arbiter on a cluster node: if ${owner} fails, the arbiter fails too, so resources ` +
+      `cannot fail over from ${owner}; run etcd outside the cluster`,
   );
 };
 
 const arbiterOverheard: SafetyCheck = (checking, { arbiter }) => {
   if (arbiter === null || !arbiter.endpoints.some((each) => each.startsWith("http:"))) return;
   const open = (key: string, what: string) =>
-    checking.warning(["arbiter", key], `${what}; write endpoints with https://`);
+    checking.warning(["arbiter", key], `${what}; use https:// endpoints`);
   if (arbiter.passwordFile !== null) {
-    open("password_file", "The arbiter's password goes over the network as plain text");
+    open("password_file", "The arbiter's password is sent as plain text");
   }
   if (arbiter.endpoints.some((each) => each.startsWith("https:"))) return;
   if (arbiter.caFile !== null) open("ca_file", "ca_file has no effect with http://");

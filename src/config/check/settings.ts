@@ -16,8 +16,8 @@ export const checkTargetRoles: Check = (checking) => {
       if (!isOfPromotables || name === undefined || directory.isPromotable(name)) continue;
       checking.error(
         [kind, index, "target_role"],
-        `Cannot use target_role = "${target_role}": ${name} is never promoted; that is for a ` +
-          "[[clone]] with promotable = true, and what it copies",
+        `Cannot use target_role = "${target_role}": ${name} is not promotable; this role ` +
+          "requires a [[clone]] with promotable = true",
       );
     }
   }

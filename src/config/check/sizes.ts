@@ -29,7 +29,7 @@ export function checkSizes(draft: Draft, root: TableTree, problems: ProblemList)
   });
   for (const { name, most, all } of excess) {
     const at = locateIn(root, [name, most]);
-    problems.error(at, `Cannot use ${all} tables [[${name}]]: ${most} are the most`);
+    problems.error(at, `Cannot use ${all} [[${name}]] tables: the maximum is ${most}`);
   }
   return excess.length === 0;
 }

@@ -14,7 +14,7 @@ export const checkTemplates: Check = (checking) => {
         `Cannot use template = "${template}": ` +
           (isOther === null
             ? `there is no such template${suggestion(template, directory.namesOf("template"))}`
-            : `it is a ${isOther}; move what they share into a [[template]]`),
+            : `it is a ${isOther}; move the shared settings into a [[template]]`),
       );
     } else {
       checkAgent(checking, index);
@@ -40,9 +40,8 @@ function checkIntervals(checking: Checking, index: number): void {
     if (!each.interval || !taken.includes(each.interval)) continue;
     checking.error(
       each.path,
-      `Cannot use "${formatMillis(each.interval)}" as interval: a monitor of template ` +
-        `${template} has it already; ` +
-        `write "${formatMillis(each.interval + 1000)}"`,
+      `Cannot use the interval "${formatMillis(each.interval)}": a monitor in template ` +
+        `${template} already uses it; use "${formatMillis(each.interval + 1000)}"`,
     );
   }
 }
@@ -55,7 +54,7 @@ function checkAgent(checking: Checking, index: number): void {
   if (resource.template === null) {
     checking.error(
       ["resource", index],
-      'Cannot use [[resource]]: agent is missing; add agent = "hb:vip" or another',
+      'Cannot use [[resource]]: agent is missing; add one, e.g. agent = "hb:vip"',
     );
     return;
   }
@@ -73,14 +72,14 @@ export const checkTags: Check = (checking) => {
   for (const { index, value: tag } of numbered(checking.draft.tag)) {
     const path = ["tag", index, "members"];
     if (tag.members?.length === 0) {
-      checking.error(path, `Cannot use tag ${tag.name ?? ""}: it stands for nothing; name members`);
+      checking.error(path, `Cannot use tag ${tag.name ?? ""}: it has no members; add at least one`);
     }
     for (const { index: position, value: member } of numbered(tag.members)) {
       const reason = explainTagged(member);
       if (reason !== null) {
         checking.error([...path, position], `Cannot tag "${member}": ${reason}`);
       } else if (tag.members?.indexOf(member) !== position) {
-        checking.error([...path, position], `Cannot tag "${member}": it is in the list already`);
+        checking.error([...path, position], `Cannot tag "${member}": it is listed twice`);
       }
     }
   }
@@ -88,7 +87,7 @@ export const checkTags: Check = (checking) => {
   function explainTagged(member: string): string | null {
     const kind = directory.kindOf(member);
     if (kind === "tag" || kind === "template") {
-      return `it is a ${kind}, and a tag stands for resources, groups and clones`;
+      return `it is a ${kind}; a tag can contain only resources, groups and clones`;
     }
     if (kind !== null || !directory.knowsAllNames) return null;
     const known = directory.namesOf("resource", "group", "clone");

@@ -20,7 +20,8 @@ export const checkTimes: Check = (checking) => {
       "warntime",
       "deadtime",
       warntime,
-      `it must be less than deadtime (${formatMillis(deadtime)}), or nobody is ever warned`,
+      `it must be less than deadtime (${formatMillis(deadtime)}), or the warning is never ` +
+        "logged",
     );
   }
   if (cluster.warntime && keepalive !== undefined && cluster.warntime <= keepalive) {
@@ -28,7 +29,8 @@ export const checkTimes: Check = (checking) => {
       "warntime",
       "keepalive",
       cluster.warntime,
-      `it must be more than keepalive (${formatMillis(keepalive)}), or every node is always late`,
+      `it must be more than keepalive (${formatMillis(keepalive)}), or every heartbeat ` +
+        "counts as late",
     );
   }
   if (initdead !== undefined && deadtime !== undefined && initdead < deadtime) {
@@ -36,8 +38,8 @@ export const checkTimes: Check = (checking) => {
       "initdead",
       "deadtime",
       initdead,
-      `it must be at least deadtime (${formatMillis(deadtime)}), ` +
-        "or a node that boots is taken for dead before it can speak",
+      `it must be at least deadtime (${formatMillis(deadtime)}), or a booting node is ` +
+        "declared dead before it can send a heartbeat",
     );
   }
 };
@@ -49,11 +51,11 @@ function refuseLongKeepalive(checking: Checking, keepalive: Millis, deadtime: Mi
   const longest = formatMillis(Math.floor(deadtime / KEEPALIVES));
   const shortest = formatMillis(Math.ceil(KEEPALIVES * keepalive));
   const rule = path.at(-1) === "keepalive"
-    ? `Cannot use keepalive = ${beat}: it must be a third of deadtime (${dead}) at most`
-    : `Cannot use deadtime = ${dead}: it must be three times keepalive (${beat}) at least`;
+    ? `Cannot use keepalive = ${beat}: it must be at most a third of deadtime (${dead})`
+    : `Cannot use deadtime = ${dead}: it must be at least three times keepalive (${beat})`;
   checking.error(
     path,
-    `${rule}, or healthy nodes release what they run; ` +
-      `set keepalive = "${longest}" or less, or deadtime = "${shortest}" or more`,
+    `${rule}, or healthy nodes may stop their resources; set keepalive = "${longest}" or ` +
+      `less, or deadtime = "${shortest}" or more`,
   );
 }

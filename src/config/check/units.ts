@@ -9,23 +9,23 @@ const NAMED = [
   {
     kinds: ["node"],
     again: (name: string, line: number) =>
-      `Cannot use node ${name}: line ${line} has it already; remove one`,
+      `Cannot use node ${name}: it is already defined on line ${line}; remove the duplicate`,
   },
   {
     kinds: KINDS,
     again: (name: string, line: number) =>
-      `Cannot use name = "${name}": line ${line} has it already; ` +
-      "each resource, group, clone, template and tag needs a name of its own",
+      `Cannot use name = "${name}": it is already used on line ${line}; each resource, ` +
+      "group, clone, template and tag needs a unique name",
   },
   {
     kinds: ["location", "colocation", "order"],
     again: (name: string, line: number) =>
-      `Cannot use name = "${name}": the constraint on line ${line} has it already`,
+      `Cannot use name = "${name}": the constraint on line ${line} already has that name`,
   },
   {
     kinds: ["fence"],
     again: (name: string, line: number) =>
-      `Cannot use name = "${name}": line ${line} has it already; each [[fence]] needs its own`,
+      `Cannot use name = "${name}": the [[fence]] on line ${line} already has that name`,
   },
 ] as const;
 
@@ -50,7 +50,7 @@ export const checkMembers: Check = (checking) => {
     if (group.members?.length === 0) {
       checking.error(
         ["group", index, "members"],
-        `Cannot use group ${group.name ?? ""}: it has no members; name one resource at least`,
+        `Cannot use group ${group.name ?? ""}: it has no members; add at least one resource`,
       );
     }
     for (const { index: position, value: member } of numbered(group.members)) {
@@ -71,7 +71,7 @@ function explainMember(
   const { directory } = checking;
   const kind = directory.kindOf(member);
   if (kind !== "resource") {
-    if (kind !== null) return `it is a ${kind}, and members are resources`;
+    if (kind !== null) return `it is a ${kind}; a group can contain only resources`;
     // It may be a resource whose name was refused.
     if (!directory.knowsAllNames) return null;
     return `there is no such resource${suggestion(member, directory.namesOf("resource"))}`;
@@ -79,8 +79,8 @@ function explainMember(
   const first = groupOf.get(member);
   if (first === undefined) return null;
   return first === group
-    ? "it is a member already"
-    : `it is a member of group ${first.name ?? ""} already`;
+    ? "it is listed twice"
+    : `it is already a member of group ${first.name ?? ""}`;
 }
 
 /** What is preferred is a node that runs resources, and is named once. */
@@ -92,7 +92,7 @@ export const checkPrefer: Check = (checking) => {
       const path = [kind, index, "prefer"];
       for (const { index: position, value: node } of numbered(prefer)) {
         const reason = directory.isWitness(node)
-          ? "it is a witness, which votes and runs nothing; remove it here"
+          ? "a witness cannot run resources; remove it from prefer"
           : directory.whyNoNode(node);
         if (reason !== null) {
           checking.error([...path, position], `Cannot prefer node "${node}": ${reason}`);

@@ -8,21 +8,21 @@ export const checkVotes: Check = (checking) => {
   if (node.every((each) => each?.witness === true)) {
     checking.error(
       ["node", 0, "witness"],
-      "Cannot make a cluster: every node is a witness, which runs nothing; remove witness = true",
+      "Cannot form a cluster: every node is a witness, so no node can run resources; " +
+        "remove witness = true",
     );
   }
   if (node.every((each) => each?.votes === 0)) {
     checking.error(
       ["node", 0, "votes"],
-      "Cannot make a cluster: no node has a vote, so there is never a quorum; remove votes = 0",
+      "Cannot form a cluster: no node has a vote, so quorum is impossible; remove votes = 0",
     );
   }
   for (const { index, value: { name, votes, witness } } of numbered(node)) {
     if (witness !== true || votes !== 0) continue;
     checking.error(
       ["node", index, "votes"],
-      `Cannot use node ${name ?? ""}: it is a witness and has no vote, so it is of no use; ` +
-        "remove votes = 0",
+      `Cannot use node ${name ?? ""}: a witness needs a vote; remove votes = 0`,
     );
   }
   for (const { path, it: { resource, where } } of checking.constraints.locations) {
@@ -30,8 +30,8 @@ export const checkVotes: Check = (checking) => {
     if (!checking.directory.isWitness(where.node)) continue;
     checking.error(
       path,
-      `Cannot place ${resource} with ${formatScore(where.score)} on "${where.node}": it is a ` +
-        "witness, which votes and runs nothing; remove it here",
+      `Cannot place ${resource} on "${where.node}" with score ${formatScore(where.score)}: ` +
+        "a witness cannot run resources; remove this constraint",
     );
   }
 };

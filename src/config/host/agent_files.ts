@@ -20,12 +20,12 @@ export function explainAgent(
   { fileExists, commandPath }: Installed,
 ): string | null {
   if (agent.class === "systemd" && commandPath("systemctl") === null) {
-    return "there is no systemctl";
+    return "systemctl is not installed";
   }
   const paths = pathsOf(agent);
   return paths.length === 0 || paths.some(fileExists)
     ? null
-    : `there is no ${paths.slice(0, 2).join(" and no ")}; install it, or correct the name`;
+    : `cannot find ${paths.slice(0, 2).join(" or ")}; install it, or correct the name`;
 }
 
 /** The agent's script or systemd unit; null: there is none. */

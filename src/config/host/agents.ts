@@ -108,13 +108,13 @@ function checkParameters(
       const here = [...path, "params", param];
       const found = parameters.find(({ name }) => name === param);
       if (found === undefined) {
-        const why = `the agent of ${id} knows no such parameter${suggestion(param, names)}`;
+        const why = `the agent of ${id} has no such parameter${suggestion(param, names)}`;
         return [warning(here, `${param} has no effect: ${why}`)];
       }
       if (!found.deprecated) return [];
       const now = parameters.find(({ oldName }) => oldName === param);
-      const remedy = now === undefined ? "remove it" : `write ${now.name} instead`;
-      return [warning(here, `${param} of ${id} is deprecated, its agent says; ${remedy}`)];
+      const remedy = now === undefined ? "remove it" : `use ${now.name} instead`;
+      return [warning(here, `Deprecated agent parameter: ${param} of ${id}; ${remedy}`)];
     }),
   ];
 }
@@ -147,7 +147,11 @@ function checkTimes(
   });
   const all = [...new Set([...single, ...recurring])];
   return all.length === 0 ? [] : [
-    warning(path, `${id} has less time than its agent advises (in brackets): ${all.join(", ")}`),
+    warning(
+      path,
+      `Timeouts or intervals below the agent's recommendation (in parentheses) for ${id}: ` +
+        `${all.join(", ")}`,
+    ),
   ];
 }
 
@@ -190,8 +194,8 @@ function checkPromotion(
   if (path === undefined || names.includes("promote") && names.includes("demote")) return [];
   return [warning(
     path,
-    `${id} can never be promoted: its agent ${formatAgentRef(agent)} knows no promote and ` +
-      `demote, only ${names.join(", ")}; remove promotable, or use another agent`,
+    `${id} can never be promoted: its agent ${formatAgentRef(agent)} does not support ` +
+      `promote and demote, only ${names.join(", ")}; remove promotable, or use another agent`,
   )];
 }
 
@@ -203,18 +207,18 @@ function checkFencing(
   const here = [...path, "agent"];
   const names = actions.map(({ name }) => name);
   if (actions.length > 0 && !names.includes("off") && !names.includes("reboot")) {
-    const why = "its agent knows neither off nor reboot; take another one";
+    const why = "its agent supports neither off nor reboot; use another agent";
     return [{
       severity: "error",
       path: here,
-      message: `Cannot fence anybody by ${device}: ${why}`,
+      message: `Cannot fence with ${device}: ${why}`,
     }];
   }
   return actions.some(({ name, automatic }) => name === "on" && automatic)
     ? [warning(
       here,
-      `${device} cuts nodes off and hb lets none in again by itself (unfencing); once one is well ` +
-        "run: hb fence NODE --action on",
+      `Manual unfencing required: hb does not restore a node's access after ${device} has ` +
+        "fenced it; when the node is healthy, run: hb fence NODE --action on",
     )]
     : [];
 }

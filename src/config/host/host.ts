@@ -81,24 +81,29 @@ export function checkHost(
     }
     const absent = explainAgent(resource.agent, facts);
     if (absent !== null) {
-      problems.warning(locate([...path, "agent"]), `${resource.id} cannot run here: ${absent}`);
+      problems.warning(
+        locate([...path, "agent"]),
+        `${resource.id} cannot run on this host: ${absent}`,
+      );
     }
   });
   return problems.inOrder();
 }
 
 function explainStranger(node: string, names: readonly string[], hostname: string): string {
-  const called = node === hostname ? `this host is called ${node} (uname -n)` : `it is ${node}`;
-  return `Cannot find this node in the file: ${called}, and the nodes are ${names.join(", ")}; ` +
-    `add it, or say with --node which of them it is${suggestion(node, names)}`;
+  const called = node === hostname
+    ? `this host is called ${node} (uname -n)`
+    : `the requested name is ${node}`;
+  return `Cannot find this node in the file: ${called}, but the nodes are ${names.join(", ")}; ` +
+    `add it, or select a node with --node${suggestion(node, names)}`;
 }
 
 /** Source of the rule: authkeys(5), which Heartbeat refuses in the same way. */
 function explainKeysFile(path: string, keys: KeysFileFacts): string | null {
   const thing = `Cannot use keys = "${path}"`;
   if (!keys.exists) {
-    return `${thing}: there is no such file; make it once with (umask 077; hb keygen > ${path}), ` +
-      "and copy it to every node";
+    return `${thing}: there is no such file; create it once with (umask 077; hb keygen > ` +
+      `${path}), and copy it to every node`;
   }
   const why = explainOpenSecret(path, keys.mode, keys.owner) ?? keys.problem;
   return why === null ? null : `${thing}: ${why}`;
@@ -127,7 +132,8 @@ function checkLink(
   if (!found.up) problems.warning(at, `${link.name} is down: interface ${found.name} is not up`);
   if (link.kind === "bcast") {
     if (found.broadcast) return;
-    const reason = `interface ${found.name} has no broadcast; write kind = "ucast" with addresses`;
+    const reason =
+      `interface ${found.name} does not support broadcast; use kind = "ucast" with addresses`;
     return problems.error(at, `Cannot use link ${link.name}: ${reason}`);
   }
   if (link.kind === "mcast") return;
@@ -170,7 +176,7 @@ function explainVip(
     return address !== null && !networks.some((network) => isWithin(address, network));
   });
   if (homeless === undefined) return null;
-  const reason = `no interface of this host has a network with ${homeless} in it; ` +
-    'add interface = "…" to its params';
+  const reason =
+    `no interface on this host is in the subnet of ${homeless}; add interface = "…" to params`;
   return { param: "address", reason };
 }

@@ -39,8 +39,9 @@ export function safetyOfHost(
     ...watchdog === null || host.fileExists(watchdog.device) ? [] : [
       warning(
         ["watchdog", "device"],
-        `This host is not watched: there is no ${watchdog.device}; load its driver at boot, ` +
-          "without one softdog: echo softdog > /etc/modules-load.d/watchdog.conf",
+        `Watchdog device missing: ${watchdog.device} does not exist; load its driver at ` +
+          "boot or, without watchdog hardware, use softdog: echo softdog > " +
+          "/etc/modules-load.d/watchdog.conf",
       ),
     ],
     ...arbiter === null ? [] : checkArbiter(arbiter, host),
@@ -48,13 +49,14 @@ export function safetyOfHost(
     ...heartbeat === null ? [] : checkAuthkeys(heartbeat, host),
     ...config.runs.flatMap(({ name, command: [program = ""] }, index) => {
       const absent = explainProgram(program, host);
-      const message = `${name} cannot run here: ${absent}`;
+      const message = `${name} cannot run on this host: ${absent}`;
       return absent === null ? [] : [warning(["run", index, "command"], message)];
     }),
     ...config.alerts.flatMap(({ name, mail }, index) =>
       mail === null || host.fileExists(SENDMAIL) ? [] : [warning(
         ["alert", index, "mail"],
-        `${name} gets no mail from here: there is no ${SENDMAIL}; install postfix, for example`,
+        `Alert ${name} cannot send mail from this host: ${SENDMAIL} does not exist; ` +
+          "install a mail server such as postfix",
       )]
     ),
   ];
@@ -67,9 +69,12 @@ function checkDevice(
   host: Guarded,
 ): readonly HostProblem[] {
   const absent = from.includes(node) ? explainAbsent(agent, host) : null;
-  return absent === null
-    ? []
-    : [warning(["fence", index, "agent"], `${name} cannot be used here: ${absent}`)];
+  return absent === null ? [] : [
+    warning(
+      ["fence", index, "agent"],
+      `Fence device ${name} cannot be used on this host: ${absent}`,
+    ),
+  ];
 }
 
 const GLUE = ["/usr/lib", "/usr/lib64"].map((folder) => `${folder}/stonith/plugins`);
@@ -97,11 +102,11 @@ function explainAbsent(agent: FenceAgentRef, host: Installed): string | null {
   if (agent.kind === "command") return explainProgram(agent.command[0] ?? "", host);
   if (fenceProgram(agent, host) !== null) return null;
   if (agent.kind === "fence") {
-    return `there is no ${agent.name}; install fence-agents, or correct the name`;
+    return `cannot find ${agent.name}; install fence-agents, or correct the name`;
   }
   return agent.name.startsWith("external/")
-    ? `there is no ${GLUE[0]}/${agent.name}; install cluster-glue, or correct the name`
-    : "there is no stonith; install cluster-glue";
+    ? `cannot find ${GLUE[0]}/${agent.name}; install cluster-glue, or correct the name`
+    : "cannot find the stonith command; install cluster-glue";
 }
 
 /** The path of a program that the file names; null: it does not exist. */
@@ -112,14 +117,17 @@ export const programPath = (program: string, host: Installed): string | null => 
 
 const explainProgram = (program: string, host: Installed): string | null =>
   programPath(program, host) === null
-    ? `there is no ${program}; copy it to this host, or correct the name`
+    ? `cannot find ${program}; copy it to this host, or correct the name`
     : null;
 
 function checkPanic(panic: readonly string[], host: Guarded): readonly HostProblem[] {
   const absent = explainProgram(panic[0] ?? "", host);
-  return absent === null
-    ? []
-    : [warning(["fencing", "panic", 0], `This host could not end itself: ${absent}`)];
+  return absent === null ? [] : [
+    warning(
+      ["fencing", "panic", 0],
+      `Panic command missing, so this host cannot fence itself: ${absent}`,
+    ),
+  ];
 }
 
 function checkArbiter(arbiter: ArbiterConfig, host: Guarded): readonly HostProblem[] {
@@ -139,7 +147,7 @@ function checkArbiter(arbiter: ArbiterConfig, host: Guarded): readonly HostProbl
     }
     const isSecret = key === "password_file" || key === "key_file";
     return isSecret && isOpen(host.wayTo(file), host.self)
-      ? [warning(path, `Others than root can read ${file}: chmod 600 ${file}`)]
+      ? [warning(path, `Non-root users can read ${file}: chmod 600 ${file}`)]
       : [];
   });
 }
@@ -158,10 +166,10 @@ function checkStatus({ tls, tokenFile }: StatusConfig, host: Guarded): readonly 
       ? explainOpenSecret(file, found?.mode ?? null, found?.uid ?? null)
       : null;
     if (why !== null) {
-      return [{ severity: "error", path, message: `Cannot use ${file} for the status: ${why}` }];
+      return [{ severity: "error", path, message: `Cannot use ${file} in [status]: ${why}` }];
     }
     return file === tls?.key && isOpen(host.wayTo(file), host.self)
-      ? [warning(path, `Others than root can read ${file}: chmod 600 ${file}`)]
+      ? [warning(path, `Non-root users can read ${file}: chmod 600 ${file}`)]
       : [];
   });
 }
@@ -171,7 +179,7 @@ function checkAuthkeys({ authkeys }: HeartbeatConfig, host: Guarded): readonly H
   const why = !host.fileExists(authkeys)
     ? "there is no such file; copy it from a node that runs Heartbeat"
     : isOpen(host.wayTo(authkeys), host.self)
-    ? `others than root can read it; chmod 600 ${authkeys}`
+    ? `non-root users can read it; chmod 600 ${authkeys}`
     : null;
   const message = `Cannot use authkeys = "${authkeys}": ${why}`;
   return why === null ? [] : [{ severity: "error", path: ["compat", "authkeys"], message }];

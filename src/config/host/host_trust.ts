@@ -29,23 +29,30 @@ export function trustOfHost(
   const resources = isWitness ? [] : config.resources;
   return [
     ...distrust([], "this file", file, host),
-    ...distrust(["cluster", "keys"], "the folder of the keys", folderOf(keysFile), host),
+    ...distrust(["cluster", "keys"], "the directory of the keys file", folderOf(keysFile), host),
     ...checkAgents(resources, host),
     ...devices.flatMap(({ name, agent, from }, index) =>
       from.includes(node)
-        ? distrust(["fence", index, "agent"], `what ${name} calls`, fenceProgram(agent, host), host)
+        ? distrust(
+          ["fence", index, "agent"],
+          `the agent of fence device ${name}`,
+          fenceProgram(agent, host),
+          host,
+        )
         : []
     ),
     ...config.alerts.flatMap(({ name, command }, index) =>
-      distrust(["alert", index, "command"], `what ${name} calls`, command, host)
+      distrust(["alert", index, "command"], `the command of alert ${name}`, command, host)
     ),
     ...config.runs.flatMap(({ name, command: [program = ""], user }, index) =>
-      user === "root" ? distrust(["run", index, "command"], `what ${name} runs`, program, host) : []
+      user === "root"
+        ? distrust(["run", index, "command"], `the command of [[run]] ${name}`, program, host)
+        : []
     ),
     ...openWebhooks(config, host, file),
     ...typeof panic === "string" ? [] : distrust(
       ["fencing", "panic", 0],
-      "what ends this host",
+      "the panic command",
       programPath(panic[0] ?? "", host),
       host,
     ),
@@ -86,7 +93,7 @@ function distrust(
   { wayTo, self }: Guarded,
 ): readonly HostProblem[] {
   const why = file === null ? null : explainDistrust(wayTo(file), self);
-  return why === null ? [] : [warning(path, `Not only root can change ${what}: ${why}`)];
+  return why === null ? [] : [warning(path, `Non-root users can modify ${what}: ${why}`)];
 }
 
 const folderOf = (path: string): string => path.replace(/\/[^/]*$/, "") || "/";
@@ -103,7 +110,7 @@ function openSecrets(
     secretParams(params).slice(0, 1).map((param) =>
       warning(
         [table, index, "params", param],
-        `Others than root can read ${param} of ${name}: chmod 600 ${file}` +
+        `Non-root users can read ${param} of ${name}: chmod 600 ${file}` +
           (/^pass(wd|word)$/.test(param) && hint !== ""
             ? `, ${hint} ${param}_script = "/PATH"`
             : ""),
@@ -118,7 +125,7 @@ function openSecrets(
           index,
           name,
           params,
-          agent.kind === "fence" ? "or let a script tell it:" : "",
+          agent.kind === "fence" ? "or supply it from a script:" : "",
         )
         : []
     ),
@@ -136,7 +143,7 @@ const openWebhooks = (
     : alerts.flatMap(({ name, webhook }, index) =>
       webhook === null ? [] : [warning(
         ["alert", index, "webhook"],
-        `Others than root can read the webhook of ${name}: chmod 600 ${file}`,
+        `Non-root users can read the webhook of ${name}: chmod 600 ${file}`,
       )]
     );
 

@@ -40,9 +40,9 @@ function explainOne({ path, mode, uid, gid }: PathFacts, self: Self): string | n
   // In a sticky folder, e.g. /tmp, nobody can replace what is another's (chmod(1)).
   if ((mode & STICKY) !== 0) return null;
   const shown = (mode & 0o7777).toString(8).padStart(4, "0");
-  if ((mode & 0o002) !== 0) return `everyone may write ${path} (mode ${shown}); chmod o-w ${path}`;
+  if ((mode & 0o002) !== 0) return `${path} is world-writable (mode ${shown}); chmod o-w ${path}`;
   return (mode & 0o020) !== 0 && isForeignGroup(gid, self)
-    ? `group ${gid} may write ${path} (mode ${shown}); chmod g-w ${path}`
+    ? `${path} is writable by group ${gid} (mode ${shown}); chmod g-w ${path}`
     : null;
 }
 
@@ -63,7 +63,7 @@ export function explainOpenSecret(
 ): string | null {
   if (mode !== null && (mode & 0o177) !== 0) {
     const shown = (mode & 0o7777).toString(8).padStart(4, "0");
-    return `its mode is ${shown}, so others than its owner could read it or run it; chmod 600 ${path}`;
+    return `its mode is ${shown}, which is too permissive for a secret; chmod 600 ${path}`;
   }
   return owner === null || owner === 0
     ? null

@@ -21,10 +21,11 @@ export function explainRange(unit: string, range: string): string | null {
   const [low, high] = DATE_UNITS[unit] ?? [0, 0];
   const [, from, to = from] = /^(\d{1,4})(?:-(\d{1,4}))?$/.exec(range) ?? [];
   if (from === undefined || to === undefined) {
-    return `"${range}" is no range of ${unit}; write ${unit} ${low}, or ${unit} ${low}-${high}`;
+    return `"${range}" is not a valid range of ${unit}; write ${unit} ${low}, or ${unit} ` +
+      `${low}-${high}`;
   }
   if (Number(from) < low || Number(to) > high) {
-    return `"${range}" is no range of ${unit}, which go from ${low} to ${high}`;
+    return `"${range}" is out of range: ${unit} must be from ${low} to ${high}`;
   }
   return Number(from) > Number(to)
     ? `"${range}" ends before it begins; join two ranges with "or"`

@@ -92,8 +92,8 @@ class RuleParser {
     const rule = this.#any();
     const left = this.#peek();
     if (left === null) return rule;
-    const meant = left.text === ")" ? "it closes no bracket" : this.#hint(left);
-    this.#fail(left, `"${left.text}" stands where "and", "or" or the end is expected; ${meant}`);
+    const meant = left.text === ")" ? 'there is no matching "("' : this.#hint(left);
+    this.#fail(left, `expected "and", "or" or the end of the rule, found "${left.text}"; ${meant}`);
   }
 
   #any(): Rule {
@@ -107,11 +107,11 @@ class RuleParser {
   }
 
   #one(): Rule {
-    const word = this.#take("an attribute's name");
+    const word = this.#take("an attribute name");
     if (word.quoted) return this.#comparison(word);
     if (word.text === "(") return this.#bracket(word);
     if (word.text === "defined" || word.text === "not_defined") {
-      const { text } = this.#take("an attribute's name");
+      const { text } = this.#take("an attribute name");
       return { kind: "attribute", operation: word.text, attribute: text };
     }
     if (word.text === "date") return this.#date();
@@ -120,23 +120,24 @@ class RuleParser {
     }
     if (RULE_WORDS.includes(word.text) || MEANT.has(word.text) || word.text === ")") {
       const advice = word.text === "not" || word.text === "!"
-        ? 'there is no "not"; turn it round: not_defined for defined, ne for eq, gte for lt'
-        : `"${word.text}" stands where an attribute's name is expected`;
+        ? '"not" is not supported; use the opposite operator: not_defined for defined, ne ' +
+          "for eq, gte for lt"
+        : `expected an attribute name, found "${word.text}"`;
       this.#fail(word, advice);
     }
     return this.#comparison(word);
   }
 
   #bracket(open: RuleWord): Rule {
-    if (++this.#depth > DEEPEST) this.#fail(open, "brackets are nested too deeply");
+    if (++this.#depth > DEEPEST) this.#fail(open, "parentheses are nested too deeply");
     const rule = this.#any();
-    if (!this.#takes(")")) this.#fail(this.#peek() ?? open, 'a bracket is not closed; add ")"');
+    if (!this.#takes(")")) this.#fail(this.#peek() ?? open, 'a parenthesis is not closed; add ")"');
     this.#depth--;
     return rule;
   }
 
   #comparison({ text: attribute }: RuleWord): AttributeRule {
-    const word = this.#take(`a comparison: ${COMPARISONS.join(", ")}`);
+    const word = this.#take(`a comparison operator (${COMPARISONS.join(", ")})`);
     const [first = "", second] = word.text.split(":");
     const operation = COMPARISONS.find((known) => known === (second ?? first));
     const type = second === undefined ? undefined : TYPES.find((known) => known === first);
@@ -146,7 +147,7 @@ class RuleParser {
     const value = this.#take("a value");
     const source = value.quoted ? null : /^(param|meta):(.+)$/.exec(value.text);
     if (!value.quoted && (value.text === "(" || value.text === ")" || isJoint(value.text))) {
-      this.#fail(value, `"${value.text}" stands where a value is expected; quote it if it is one`);
+      this.#fail(value, `expected a value, found "${value.text}"; quote it to use it as a value`);
     }
     return {
       kind: "attribute",
@@ -168,14 +169,17 @@ class RuleParser {
       case "in":
       case "in_range": {
         const start = this.#moment();
-        if (!this.#takes("to")) this.#fail(this.#peek(), 'between the two dates stands "to"');
+        if (!this.#takes("to")) this.#fail(this.#peek(), 'expected "to" between the two dates');
         const last = this.#peek();
         const end = this.#moment();
-        if (end <= start) this.#fail(last, "the end is not after the beginning");
+        if (end <= start) this.#fail(last, "the end date must be after the start date");
         return { kind: "date", operation: "in_range", start, end };
       }
       default:
-        this.#fail(word, `"${word.text}" follows date; write lt, gt or in${this.#meant(word)}`);
+        this.#fail(
+          word,
+          `expected lt, gt or in after date, found "${word.text}"${this.#meant(word)}`,
+        );
     }
   }
 
@@ -185,7 +189,8 @@ class RuleParser {
     if (moment !== null) return moment;
     this.#fail(
       word,
-      `"${word.text}" is no date; write 2026-01-31, or 2026-01-31T16:30:00Z with the time`,
+      `"${word.text}" is not a valid date; write 2026-01-31, or 2026-01-31T16:30:00Z to ` +
+        "include the time",
     );
   }
 
@@ -196,7 +201,7 @@ class RuleParser {
       const range = this.#take(`a range, e.g. ${unit.text} ${DATE_UNITS[unit.text]?.join("-")}`);
       const reason = explainRange(unit.text, range.text);
       if (reason !== null) this.#fail(range, reason);
-      if (spec[unit.text] !== undefined) this.#fail(unit, `${unit.text} is there already`);
+      if (spec[unit.text] !== undefined) this.#fail(unit, `${unit.text} is specified twice`);
       spec[unit.text] = range.text;
       const next = this.#peek();
       if (next === null || next.quoted || !isDateUnit(next.text)) break;
@@ -224,7 +229,7 @@ class RuleParser {
 
   #take(expected: string): RuleWord {
     const word = this.#peek();
-    if (word === null) this.#fail(null, `it ends where ${expected} is expected`);
+    if (word === null) this.#fail(null, `the rule is incomplete; expected ${expected}`);
     this.#next++;
     return word;
   }
@@ -234,7 +239,7 @@ class RuleParser {
     if (meant !== "") return meant.slice(2);
     return word.text === "(" || RULE_WORDS.includes(word.text)
       ? 'write "and" or "or" before it'
-      : "a value of several words stands in quotes";
+      : "quote a value that contains spaces";
   }
 
   #meant({ text }: RuleWord): string {
@@ -253,14 +258,13 @@ const isJoint = (text: string): boolean => text === "and" || text === "or";
 
 function explainComparison(text: string): string {
   const meant = MEANT.get(text);
-  if (meant !== undefined) return `"${text}" is no comparison here; write ${meant}`;
+  if (meant !== undefined) return `"${text}" is not a comparison operator; write ${meant}`;
   const [type = "", operation] = text.split(":");
   const isType = operation === undefined || TYPES.some((known) => known === type);
   return isType
-    ? `"${text}" is no comparison${suggestion(operation ?? type, COMPARISONS)}; they are ${
-      COMPARISONS.join(", ")
-    }`
-    : `"${type}" is no type${suggestion(type, TYPES)}; they are ${TYPES.join(", ")}`;
+    ? `"${text}" is not a comparison operator ` +
+      `(${COMPARISONS.join(", ")})${suggestion(operation ?? type, COMPARISONS)}`
+    : `"${type}" is not a type (${TYPES.join(", ")})${suggestion(type, TYPES)}`;
 }
 
 export interface RuleWord {

@@ -41,11 +41,11 @@ export function isWithin(address: Address, network: Address): boolean {
 /** Why no host can have this address; null where one can. */
 export function explainUnusable({ bits, prefix }: Address): string | null {
   const first = Math.floor(bits / 2 ** 24);
-  if (first === 0) return "addresses that begin with 0 are not a host's";
-  if (first >= 224) return "addresses from 224.0.0.0 on are not a host's";
+  if (first === 0) return "addresses in 0.0.0.0/8 are reserved";
+  if (first >= 224) return "addresses from 224.0.0.0 upward are multicast or reserved";
   if (prefix === null || prefix > 30) return null;
   const size = 2 ** (32 - prefix);
-  if (bits % size === 0) return `it is the network's own address in a /${prefix}`;
+  if (bits % size === 0) return `it is the network address of its /${prefix}`;
   if (bits % size === size - 1) return `it is the broadcast address of its /${prefix}`;
   return null;
 }
@@ -56,7 +56,7 @@ export function explainLoneIpv4(value: string, wanted: string): string | null {
   if (address === null) return wanted;
   return address.prefix === null
     ? explainUnusable(address)
-    : `it must be an address alone; leave out /${address.prefix}`;
+    : `it must not have a prefix length; remove /${address.prefix}`;
 }
 
 export interface Network {

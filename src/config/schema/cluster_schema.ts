@@ -36,27 +36,30 @@ const NODE_HEALTH = {
   strategy: optional(
     choice(["none", "only-green", "migrate-on-red", "progressive", "custom"]),
     DEFAULT_OPTIONS.nodeHealth.strategy,
-    "What the nodes' attributes #health-… do to resources there.",
+    'Selects how #health-* node attributes affect placement. "none" ignores them. ' +
+      '"migrate-on-red" bans resources from a node with a red attribute. "only-green" also ' +
+      'bans them for yellow. "progressive" adds base and the score of each attribute to the ' +
+      `node's score. "custom" does the same without base.`,
   ),
   base: optional(
     score(-INFINITY),
     DEFAULT_OPTIONS.nodeHealth.base,
-    'Of "progressive": the score to which the attributes\' scores are added.',
+    'The initial health score of each node with strategy = "progressive".',
   ),
   red: optional(
     score(-INFINITY),
     DEFAULT_OPTIONS.nodeHealth.red,
-    'The score that "red" stands for.',
+    'The score of a "red" attribute with strategy "progressive" or "custom".',
   ),
   yellow: optional(
     score(-INFINITY),
     DEFAULT_OPTIONS.nodeHealth.yellow,
-    'The score that "yellow" stands for.',
+    'The score of a "yellow" attribute with strategy "progressive" or "custom".',
   ),
   green: optional(
     score(-INFINITY),
     DEFAULT_OPTIONS.nodeHealth.green,
-    'The score that "green" stands for.',
+    'The score of a "green" attribute with strategy "progressive" or "custom".',
   ),
 };
 
@@ -72,56 +75,65 @@ export const CLUSTER = {
   name: required(
     name,
     'name = "web"',
-    "Nodes of clusters with other names on the same network are ignored.",
+    "The cluster name. Nodes ignore messages from clusters with a different name.",
   ),
   keepalive: optional(
     time(...CLUSTER_TIMES.keepalive),
     1000,
-    "How often a node says that it lives; at most a third of deadtime.",
+    "The interval between heartbeats. It must be at most a third of deadtime.",
   ),
   deadtime: optional(
     time(...CLUSTER_TIMES.deadtime),
     10_000,
-    "Silence after which a node is taken for dead, and its resources start elsewhere.",
+    "A node is declared dead, and failover begins, after this long without a heartbeat.",
   ),
   warntime: optional(
     time(...CLUSTER_TIMES.warntime),
     null,
-    "Silence after which a node is logged as late.",
+    "hb logs a warning after this long without a heartbeat from a node. It must be between " +
+      "keepalive and deadtime.",
     "half of deadtime",
   ),
   initdead: optional(
     formed(time(...CLUSTER_TIMES.initdead), { example: "30s" }),
     null,
-    "The same as deadtime after a start of hb: time for the other hosts to boot.",
-    "twice deadtime, and 12s at least",
+    "Replaces deadtime when hb starts, so that the other nodes have time to boot. It must " +
+      "be at least deadtime.",
+    "twice deadtime, but at least 12s",
   ),
-  udpport: optional(whole(1, 65535), 694, "The UDP port of all links that name no other."),
+  udpport: optional(whole(1, 65535), 694, "The UDP port for links that do not set their own port."),
   auto_failback: optional(
     boolean,
     false,
-    "Whether resources go back to the node that they prefer as soon as it returns.",
+    "If true, resources move back to a preferred node when it returns, unless stickiness " +
+      "outweighs the preference. If false, they stay on their current node.",
   ),
   keys: optional(
     path,
     "/etc/hb/keys",
-    "The file with the keys by which nodes sign their messages; hb keygen makes it.",
+    "The file with the shared keys that sign cluster messages. Create it with `hb keygen`.",
   ),
   encrypt: optional(
     boolean,
     false,
-    "Whether nodes encrypt what they say to each other; it is signed in any case.",
+    "If true, messages between nodes are encrypted as well as signed. If false, they are " +
+      "only signed.",
   ),
   no_quorum: optional(
     choice(["stop", "freeze", "ignore", "demote", "fence"]),
     "stop" as const,
-    "Without a majority: stop all, freeze what runs, ignore it, demote what is promoted, or reset itself.",
+    'Selects how a node reacts to quorum loss. "stop" stops all resources. "freeze" keeps ' +
+      'active resources running but starts no others. "ignore" continues as if the node had ' +
+      'quorum. "demote" demotes promotable clones and stops all other resources. "fence" ' +
+      'makes the node fence itself (see panic in [fencing]). Without fencing, "freeze" and ' +
+      '"ignore" can cause a split brain.',
   ),
   wait_for_all: optional(
     boolean,
     null,
-    "Whether nothing starts after a boot before all nodes have been there at once.",
-    "true for two nodes with fencing, else false",
+    "If true, no resource starts after a boot until all nodes have been online at the same " +
+      "time. If false, quorum is enough.",
+    "true for two nodes with fencing and no arbiter, otherwise false",
   ),
 };
 
@@ -130,62 +142,76 @@ export const OPTIONS = {
   symmetric_cluster: optional(
     boolean,
     DEFAULT_OPTIONS.symmetric,
-    "false: a resource runs only where a [[location]] or prefer allows it.",
+    "If true, resources can run on any node that is not banned. If false, a resource runs " +
+      "only on nodes that a [[location]] or prefer allows.",
   ),
   stop_all_resources: optional(
     boolean,
     DEFAULT_OPTIONS.stopAllResources,
-    "true: every resource is stopped, and stays so.",
+    "If true, hb stops all managed resources and keeps them stopped.",
   ),
   maintenance_mode: optional(
     boolean,
     DEFAULT_OPTIONS.maintenanceMode,
-    "true: nothing is started, stopped or monitored.",
+    "If true, hb does not start, stop or monitor any resource. Active resources keep " +
+      "running. `hb maintenance` overrides this key.",
   ),
   enable_startup_probes: optional(
     boolean,
     DEFAULT_OPTIONS.enableStartupProbes,
-    "Whether hb looks what runs already on a node that joins.",
+    "If false, simulations omit the initial probes. In a running cluster, each node always " +
+      "probes its resources when hb starts.",
   ),
   start_failure_is_fatal: optional(
     boolean,
     DEFAULT_OPTIONS.startFailureIsFatal,
-    "Whether a start that fails is not tried again on that node before hb cleanup.",
+    "If true, one failed start bans the resource from that node until `hb cleanup` or " +
+      "failure_timeout clears the failure. If false, hb retries up to migration_threshold.",
   ),
   node_health: withDefaults(
     NODE_HEALTH,
-    "node_health of [cluster]",
-    "How attributes #health-… of a node drive resources away from it.",
+    "[cluster.node_health]",
+    "Moves resources away from unhealthy nodes, based on #health-* node attributes.",
   ),
   placement_strategy: optional(
     choice(["default", "utilization", "minimal", "balanced"]),
     DEFAULT_OPTIONS.placementStrategy,
-    "Whether utilization counts for where resources run, and how they share the nodes.",
+    'Selects how utilization affects placement. "default" ignores it. The other values ' +
+      "exclude nodes without enough free capacity, and differ when scores are equal: " +
+      '"utilization" picks the node with the fewest resources, "balanced" picks the node ' +
+      'with the most free capacity, and "minimal" packs resources onto as few nodes as ' +
+      "possible.",
   ),
   batch_limit: optional(
     whole(0, 10_000),
     DEFAULT_OPTIONS.batchLimit,
-    "The most actions at once in the cluster; 0: as many as the nodes bear.",
+    "The maximum number of concurrent actions in the cluster. With 0, only " +
+      "node_action_limit applies.",
   ),
   node_action_limit: optional(
     whole(0, 10_000),
     DEFAULT_OPTIONS.nodeActionLimit,
-    "The most agents at once on a node; 0: twice its processors.",
+    "The maximum number of concurrent actions on one node. 0 means twice the number of CPUs.",
   ),
 };
 
 export const NODE = {
-  name: required(nodeNamed, 'name = "…" as uname -n prints it', "The host's name, by `uname -n`."),
+  name: required(
+    nodeNamed,
+    'name = "…" (the output of uname -n)',
+    "The host name, as printed by `uname -n`.",
+  ),
   votes: optional(
     whole(0, 100),
     1,
-    "How many votes it has: the majority of all may run resources.",
+    "The node's quorum votes. A partition needs more than half of all votes, except in a " +
+      "cluster of two nodes with one vote each and no arbiter.",
   ),
-  witness: optional(boolean, false, "true: it votes, and runs nothing."),
+  witness: optional(boolean, false, "If true, the node votes for quorum but never runs resources."),
   attributes: optionalRecord(
     param,
     explainAttributeName,
-    "What rules of [[location]] ask for: site, kind of disk.",
+    "Node attributes, such as the site or disk type, for use in [[location]] rules.",
   ),
   utilization: UTILIZATION,
 };
@@ -194,41 +220,51 @@ const LINK = {
   kind: required(
     choice(["ucast", "bcast", "mcast", "serial"]),
     'kind = "ucast", "bcast", "mcast" or "serial"',
-    "ucast: to each node's address; bcast: to all on the interface's network; mcast: to all that " +
-      "have joined the group; serial: over a null-modem cable between two nodes.",
+    `The transport. "ucast" sends UDP unicast to each node's address. "bcast" broadcasts ` +
+      `on the interface's subnet. "mcast" sends to a multicast group. "serial" uses a ` +
+      "null-modem cable between two nodes.",
   ),
-  interface: optional(interfaceName, null, "The network card; it has to be there on every node."),
+  interface: optional(
+    interfaceName,
+    null,
+    "The network interface, which must exist on every node. Required except for serial links.",
+  ),
   addresses: optional(
     formed(record(linkAddress, () => null), {
       example: { node1: "192.168.1.1", node2: "192.168.1.2" },
     }),
     null,
-    "Of ucast: each node's own address on this link, IPv4 or IPv6.",
+    "Each node's IPv4 or IPv6 address on a ucast link. Required for ucast.",
   ),
-  port: optional(whole(1, 65535), null, "The UDP port of this link.", "udpport of [cluster]"),
-  group: optional(multicastGroup, null, "Of mcast: the group's address.", DEFAULT_GROUP),
+  port: optional(whole(1, 65535), null, "The UDP port of this link.", "udpport in [cluster]"),
+  group: optional(
+    multicastGroup,
+    null,
+    "The multicast group address of an mcast link.",
+    DEFAULT_GROUP,
+  ),
   ttl: optional(
     whole(1, 255),
     null,
-    "Of mcast: so many networks the datagrams may cross.",
-    "1, the nodes' own network alone",
+    "The time to live (hop limit) of packets on an mcast link.",
+    "1 (local subnet only)",
   ),
   device: optional(
     formed(path, { example: "/dev/ttyS0" }),
     null,
-    "Of serial: the line's device, the same on both nodes.",
+    "The device of a serial link, if it is the same on both nodes of a two-node cluster.",
   ),
   devices: optional(
     formed(record(path, () => null), {
       example: { node1: "/dev/ttyS0", node2: "/dev/ttyUSB0" },
     }),
     null,
-    "Instead of device: that of each node, and so the two that the line joins.",
+    "The two nodes of a serial link and the device on each. Use instead of device.",
   ),
   baud: optional(
     baud,
     null,
-    "Of serial: the line's speed.",
+    "The baud rate of a serial link.",
     "19200",
   ),
 };
@@ -241,13 +277,17 @@ const LOG = {
   file: optional(
     formed(path, { example: "/var/log/hb.log" }),
     null,
-    "A file that gets the log, beside standard error.",
+    "If set, hb logs to this file in addition to standard error.",
   ),
-  facility: optional(choice(LOG_FACILITIES), null, "Syslog gets the log too, by this facility."),
+  facility: optional(
+    choice(LOG_FACILITIES),
+    null,
+    "If set, hb also logs to syslog with this facility.",
+  ),
   level: optional(
     choice(["debug", "info", "warning", "error"]),
     "info" as const,
-    "What is less than this is not logged.",
+    'The lowest severity that is logged: "debug" logs everything, and "error" logs only errors.',
   ),
 };
 
@@ -256,32 +296,44 @@ const TLS = {
   certificate: required(
     path,
     'certificate = "/etc/hb/status.crt"',
-    "The certificate, with those that lead to its authority (PEM).",
+    "The PEM file with the server certificate and its intermediate certificates.",
   ),
-  key: required(path, "key, the path of its PEM file", "The certificate's private key (PEM)."),
+  key: required(
+    path,
+    "the path of the private key file",
+    "The PEM file with the certificate's private key.",
+  ),
 };
 
 const STATUS = {
   listen: optional(
     listen,
     { hostname: "127.0.0.1", port: 7694 },
-    "Where the read-only page and its API answer.",
+    'The address of the read-only status page and HTTP API. ":PORT" listens on all IPv4 ' +
+      'addresses. "off" disables the listener.',
   ),
   hosts: optional(
     list(hostName),
     [],
-    "Names by which it may be asked, besides its addresses and the nodes' names.",
+    "Additional host names that clients may use in the URL. IP addresses and node names " +
+      "are always accepted.",
   ),
   allow: optional(
     list(network),
     [],
-    "Who may ask from beyond this host; without it everyone who reaches it.",
+    "The networks from which remote clients may connect. If empty, any client may connect. " +
+      "Local clients are always allowed.",
   ),
-  tls: optional(table(TLS, "tls of [status]"), null, "It answers by HTTPS alone, with this."),
+  tls: optional(
+    table(TLS, "[status.tls]"),
+    null,
+    "Serves the status page and API over HTTPS instead of HTTP.",
+  ),
   token_file: optional(
     path,
     null,
-    "A file with a token; who asks must send it as Authorization: Bearer TOKEN.",
+    "A file with a token that clients must send as `Authorization: Bearer TOKEN`. Without " +
+      'the token, health checks such as /active return only "ok" or "no".',
   ),
 };
 
@@ -289,81 +341,101 @@ const FILE = {
   cluster: required(
     table({ ...CLUSTER, ...OPTIONS }, "[cluster]"),
     "[cluster]",
-    "The cluster as a whole: its name, its times, who may go on.",
+    "Cluster-wide settings: name, timers, quorum policy and scheduling.",
   ),
-  node: optional(tables(table(NODE, "[[node]]")), [], "A host of the cluster."),
+  node: optional(tables(table(NODE, "[[node]]")), [], "A cluster node."),
   link: optional(
     tables(table(LINK, "[[link]]")),
     [],
-    "A way between the nodes. One is dead only when it is silent on all of them.",
+    "A heartbeat link between the nodes. A node is declared dead only if its heartbeats " +
+      "stop on all links.",
   ),
-  defaults: withDefaults(DEFAULTS, "[defaults]", "For every resource that does not say otherwise."),
+  defaults: withDefaults(DEFAULTS, "[defaults]", "Default settings for all resources."),
   group: optional(
     tables(table(GROUP, "[[group]]")),
     [],
-    "Resources that run on one node together.",
+    "Resources that run on the same node and start in order.",
   ),
   clone: optional(
     tables(table(CLONE, "[[clone]]")),
     [],
-    "A resource or group that runs on several nodes at once.",
+    "A resource or group that runs on several nodes at the same time.",
   ),
   resource: optional(
     tables(table(RESOURCE, "[[resource]]")),
     [],
-    "What one agent starts and stops.",
+    "A service, virtual IP or other resource that an agent starts, stops and monitors.",
   ),
   template: optional(
     tables(table(TEMPLATE, "[[template]]")),
     [],
-    "What several resources have in common.",
+    "Shared settings that resources inherit through their template key.",
   ),
-  tag: optional(tables(table(TAG, "[[tag]]")), [], "One name for several, in constraints."),
-  location: optional(tables(table(LOCATION, "[[location]]")), [], "Where a resource runs, or not."),
+  tag: optional(
+    tables(table(TAG, "[[tag]]")),
+    [],
+    "A name that refers to several resources in constraints.",
+  ),
+  location: optional(
+    tables(table(LOCATION, "[[location]]")),
+    [],
+    "A constraint that makes a resource prefer or avoid nodes.",
+  ),
   colocation: optional(
     tables(table(COLOCATION, "[[colocation]]")),
     [],
-    "Which resources run on the same node, or never do.",
+    "A constraint that keeps resources on the same node or on different nodes.",
   ),
-  order: optional(tables(table(ORDER, "[[order]]")), [], "What is started or stopped after what."),
+  order: optional(
+    tables(table(ORDER, "[[order]]")),
+    [],
+    "A constraint on the order in which resources start, stop, or change role.",
+  ),
   fencing: withDefaults(
     FENCING,
     "[fencing]",
-    "How nodes are switched off that may run what others take over.",
+    "Cluster-wide fencing (STONITH) settings. Fencing powers off or reboots a failed node " +
+      "before its resources start elsewhere.",
   ),
-  fence: optional(tables(table(FENCE, "[[fence]]")), [], "A device that switches nodes off."),
+  fence: optional(
+    tables(table(FENCE, "[[fence]]")),
+    [],
+    "A fence device, which powers off or reboots nodes.",
+  ),
   watchdog: optional(
     table(WATCHDOG, "[watchdog]"),
     null,
-    "The device that resets a host whose hb hangs.",
+    "A watchdog device, which resets the host if hb hangs.",
   ),
   arbiter: optional(
     table(ARBITER, "[arbiter]"),
     null,
-    "A store outside of the cluster that lends its vote to one side.",
+    "An external etcd cluster that gives one additional quorum vote to one partition.",
   ),
   ping: optional(
     tables(table(PING, "[[ping]]")),
     [],
-    "A host outside of the cluster by which nodes judge their own connection.",
+    "A ping node: an external host that nodes ping to check their connectivity. In a " +
+      "two-node cluster without an arbiter and with a deadtime of at least 500ms, a node " +
+      "that loses its peer and all ping nodes gives up quorum.",
   ),
   alert: optional(
     tables(table(ALERT, "[[alert]]")),
     [],
-    "Who is told what happens: a program, a webhook, or people by mail.",
+    "A destination for event notifications. Set exactly one of command, webhook and mail.",
   ),
   run: optional(
     tables(table(RUN, "[[run]]")),
     [],
-    "A program that hb keeps running beside itself on each node.",
+    "A program that hb runs on every node and restarts if it exits, like Heartbeat's respawn.",
   ),
   compat: optional(
     table(COMPAT, "[compat]"),
     null,
-    "This node as a member of a live Heartbeat 3 cluster.",
+    "Lets this node join a running Heartbeat 3 cluster during a migration.",
   ),
-  log: withDefaults(LOG, "[log]", "Where the log goes, and how much of it."),
-  status: withDefaults(STATUS, "[status]", "The read-only page and API."),
+  log: withDefaults(LOG, "[log]", "Log destinations and verbosity."),
+  status: withDefaults(STATUS, "[status]", "The read-only status page and HTTP API."),
 };
 
 /** The whole file, for its reference. */

@@ -20,16 +20,17 @@ const NAME = /^[A-Za-z0-9]([A-Za-z0-9_.-]{0,62}[A-Za-z0-9_])?$/;
 export const name = text(explainName, "name", "web");
 
 /** Names of what the file itself has. */
-export const nodeNamed = formed(name, { is: "name of a node", example: "node1" });
+export const nodeNamed = formed(name, { is: "node name", example: "node1" });
 export const unitNamed = formed(name, { is: "name of a resource, group or clone" });
-export const resourceNamed = formed(name, { is: "name of a resource", example: "vip" });
+export const resourceNamed = formed(name, { is: "resource name", example: "vip" });
 
 export function explainName(value: string): string | null {
   if (!NAME.test(value)) {
-    return "a name has 1 to 64 of A-Z a-z 0-9 _ . -, and neither begins nor ends with . or -";
+    return "a name must have 1 to 64 characters from A-Z a-z 0-9 _ . -, begin with a letter or " +
+      "digit, and not end with . or -";
   }
   // Every object of JavaScript has a property of such a name.
-  return isWordOfObjects(value) ? "this word is reserved; choose another" : null;
+  return isWordOfObjects(value) ? "this name is reserved; choose another" : null;
 }
 
 /** Linux allows 15 bytes. */
@@ -37,8 +38,8 @@ export const interfaceName = text(
   (value) =>
     /^[^\s/:]{1,15}$/.test(value) && value !== "." && value !== ".."
       ? null
-      : 'an interface is named as `ip link` prints it, e.g. "eth0"',
-  "interface as `ip link` prints it",
+      : 'it must be an interface name as shown by `ip link`, e.g. "eth0"',
+  "interface name as shown by `ip link`",
   "eth0",
 );
 
@@ -47,7 +48,7 @@ export const hostAddress = text(
   (value) => {
     if (isIpv6(value)) {
       return /^fe[89ab].*[^%]$/i.test(value) && !value.includes("%")
-        ? `it is on every link at once; write "${value}%eth0" with the interface`
+        ? `a link-local address needs an interface, e.g. "${value}%eth0"`
         : null;
     }
     return explainLoneIpv4(value, 'it must be an IPv4 or IPv6 address, e.g. "192.168.1.254"');
@@ -61,8 +62,8 @@ export const hostName = text(
   (value) =>
     /^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$/.test(value)
       ? null
-      : 'it must be a host\'s name alone, e.g. "status.example.org"',
-  "name of a host",
+      : 'it must be a host name without a scheme or port, e.g. "status.example.org"',
+  "host name",
   "status.example.org",
 );
 
@@ -89,26 +90,25 @@ export const endpoint: Reader<string> = formed((tree, reading) => {
 
 /** A file's path; relative ones would depend on where the daemon was started. */
 export const path = text(
-  (value) =>
-    value.startsWith("/") && !value.includes("\0")
-      ? null
-      : 'it must be a path that begins with "/"',
-  'path that begins with "/"',
+  (value) => value.startsWith("/") && !value.includes("\0") ? null : "it must be an absolute path",
+  "absolute path",
   "/etc/hb/file",
 );
 
 export const agent = writtenBy<AgentRef>(formatAgentRef, (tree, reading) => {
-  if (tree.kind !== "string") return complain(tree, reading, 'it must be text, e.g. "lsb:nginx"');
+  if (tree.kind !== "string") {
+    return complain(tree, reading, 'it must be a string, e.g. "lsb:nginx"');
+  }
   const parsed = parseAgentRef(tree.value);
   return parsed.ok ? parsed.value : complain(tree, reading, parsed.problem);
 }, {
-  is: "hb:vip, systemd:UNIT, lsb:SCRIPT, ocf:PROVIDER:TYPE or heartbeat:SCRIPT::ARGUMENT",
+  is: "one of hb:vip, systemd:UNIT, lsb:SCRIPT, ocf:PROVIDER:TYPE or heartbeat:SCRIPT::ARGUMENT",
   example: "systemd:nginx",
 });
 
 const FENCE_AGENT =
-  'it must be an agent of the fence-agents package, e.g. "fence_ipmilan", a plugin of ' +
-  'cluster-glue, e.g. "external/ipmi", or "command", "manual", "watchdog"';
+  'it must be a fence agent (e.g. "fence_ipmilan"), a cluster-glue plugin (e.g. ' +
+  '"external/ipmi"), "command", "manual" or "watchdog"';
 
 const writeFenceAgent = (agent: FenceAgentRef): string =>
   agent.kind === "fence"
@@ -129,10 +129,10 @@ export const fenceAgent = writtenBy<FenceAgentRef>(writeFenceAgent, (tree, readi
     .exec(value) ?? [];
   if (plugin !== undefined) return { kind: "stonith", name: plugin };
   const foreign: Readonly<Record<string, string>> = { meatware: "manual", ssh: "external/ssh" };
-  const here = Object.hasOwn(foreign, value) ? `; here it is "${foreign[value]}"` : "";
+  const here = Object.hasOwn(foreign, value) ? `; in hb this is "${foreign[value]}"` : "";
   return complain(tree, reading, `${FENCE_AGENT}${here}`);
 }, {
-  is: 'fence_NAME, external/NAME, "command", "manual" or "watchdog"',
+  is: 'one of fence_NAME, external/NAME, "command", "manual" or "watchdog"',
   example: "fence_ipmilan",
 });
 
@@ -141,24 +141,27 @@ export const plug: Reader<string> = formed((tree, reading) => {
   const value = param(tree, reading);
   return value === undefined || (value !== "" && !/[\r\n]/.test(value))
     ? value
-    : complain(tree, reading, "it must be the device's name for the node, on one line");
-}, { is: "text on one line", example: "7" });
+    : complain(tree, reading, "it must be the node's plug or port name on the device, on one line");
+}, { is: "single-line string", example: "7" });
 
 /** A word of a command. */
 export const commandWord = text(
-  (value) => value !== "" && !value.includes("\0") ? null : "a word of a command is not empty",
-  "word of a command",
+  (value) =>
+    value !== "" && !value.includes("\0")
+      ? null
+      : "a program or argument must not be empty or contain NUL",
+  "program or argument",
   "/usr/local/sbin/power",
 );
 
-const PARAM = "text, a number, true, false, or a list of them";
+const PARAM = "a string, a number, a boolean, or a list of these";
 
 /** Parameters reach agents through their environment, so each is text in the end. */
 export const param: Reader<string> = formed((tree, reading) => {
   switch (tree.kind) {
     case "string":
       return tree.value.includes("\0")
-        ? complain(tree, reading, "an environment cannot hold the character NUL")
+        ? complain(tree, reading, "a parameter cannot contain the NUL character")
         : tree.value;
     case "number":
       return /^[+-]?0[xob]/.test(tree.text) ? String(tree.value) : tree.text.replaceAll("_", "");
@@ -170,7 +173,7 @@ export const param: Reader<string> = formed((tree, reading) => {
       return listParam(tree, reading);
     case "date":
     case "table":
-      return complain(tree, reading, `a parameter is ${PARAM}`);
+      return complain(tree, reading, `a parameter must be ${PARAM}`);
   }
 }, { is: PARAM, example: "value" });
 
@@ -178,7 +181,7 @@ export const param: Reader<string> = formed((tree, reading) => {
 function listParam(tree: ArrayTree, reading: Reading): string | undefined {
   const parts = tree.items.map((item) =>
     item.kind === "array"
-      ? complain(item, reading, `a parameter is ${PARAM}`)
+      ? complain(item, reading, `a parameter must be ${PARAM}`)
       : param(item, reading)
   );
   const odd = tree.items.find((_, at) => /^$|\s/.test(parts[at] ?? "-"));
@@ -186,7 +189,8 @@ function listParam(tree: ArrayTree, reading: Reading): string | undefined {
     return complain(
       odd,
       reading,
-      "agents get a list with spaces between its parts, so none has one",
+      "list items must not be empty or contain spaces, because the agent receives a " +
+        "space-separated list",
     );
   }
   return parts.includes(undefined) ? undefined : parts.join(" ");
@@ -195,13 +199,13 @@ function listParam(tree: ArrayTree, reading: Reading): string | undefined {
 export const paramName = (key: string): string | null =>
   /^[A-Za-z][A-Za-z0-9_.-]*$/.test(key) && !isWordOfObjects(key)
     ? null
-    : "a parameter's name begins with a letter and goes on with A-Z a-z 0-9 _ . -";
+    : "a parameter name must begin with a letter and contain only A-Z a-z 0-9 _ . -";
 
 /** The name of a capacity: `cpu`, `memory`. */
 export const capacityName = (key: string): string | null =>
   /^[A-Za-z_][A-Za-z0-9_.-]*$/.test(key) && !isWordOfObjects(key)
     ? null
-    : "it is named with A-Z a-z 0-9 _ . -, and begins with a letter";
+    : "a utilization name must begin with a letter or _ and contain only A-Z a-z 0-9 _ . -";
 
 type Listen = NonNullable<StatusConfig["listen"]> | null;
 
@@ -223,6 +227,6 @@ export const listen = writtenBy<Listen>(writeListen, (tree, reading) => {
   return complain(
     tree,
     reading,
-    'it must be "ADDRESS:PORT", ":PORT" with a port to 65535, or "off"',
+    'it must be "ADDRESS:PORT", ":PORT" or "off", with a port from 1 to 65535',
   );
 }, { is: '"ADDRESS:PORT", ":PORT" or "off"', example: ":7694" });

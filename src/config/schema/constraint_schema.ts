@@ -13,8 +13,8 @@ const SCORE = score(-INFINITY);
 const NAME = optional(
   constraintName,
   null,
-  "What messages call the constraint.",
-  "made of the names in it",
+  "The constraint's name in messages.",
+  "generated from the names in the constraint",
 );
 
 export const LOCATION = {
@@ -22,80 +22,120 @@ export const LOCATION = {
   resource: required(
     target(ROLE),
     'resource = "web"',
-    "What the constraint is for: a resource, group, clone or tag.",
+    "The resource, group, clone or tag to place.",
   ),
-  node: optional(nodeNamed, null, "The node that the score is for; instead of a rule."),
-  rule: optional(rule, null, "The nodes that the score is for: those for which the rule holds."),
+  node: optional(nodeNamed, null, "The node that receives the score. Set either node or rule."),
+  rule: optional(
+    rule,
+    null,
+    "An expression that selects the nodes that receive the score. Compare attributes with " +
+      "lt, gt, lte, gte, eq or ne; test them with defined or not_defined; combine tests with " +
+      '"and" and "or". Time conditions look like "date gt 2026-01-31" or "hours 9-16 weekdays ' +
+      '1-5".',
+  ),
   score: optional(
     SCORE,
     null,
-    "How much the resource wants to run there: INFINITY always, -INFINITY never.",
-    "0 where discovery is given, else it is needed",
+    'A positive score prefers the nodes and a negative score avoids them. "INFINITY" ' +
+      'chooses them whenever they are available. "-INFINITY" bans them.',
+    '0 if discovery is "never" or "exclusive"; otherwise score or score_attribute is required',
   ),
   score_attribute: optional(
     attributeName,
     null,
-    "The node's attribute that holds the score; beside a rule, instead of score.",
+    "A node attribute whose value is used as the score. Requires rule and replaces score.",
   ),
-  role: optional(ROLE, null, "The role that the score is for.", "every role"),
+  role: optional(
+    ROLE,
+    null,
+    'Limits the constraint to one role. For example, "promoted" affects only where a clone ' +
+      "is promoted.",
+    "every role",
+  ),
   discovery: optional(
     choice(["always", "never", "exclusive"]),
     "always" as const,
-    "Whether hb looks on these nodes for the resource; exclusive: on these alone.",
+    '"exclusive" restricts the resource to the nodes that its exclusive constraints select. ' +
+      '"always" and "never" do not affect placement. Unlike in Pacemaker, "never" does not stop ' +
+      "a running node from probing the resource.",
   ),
 };
 
 export const COLOCATION = {
   name: NAME,
-  resource: optional(target(ROLE), null, "What is placed by where `with` runs."),
-  with: optional(target(ROLE), null, "What it is placed with, or away from."),
+  resource: optional(
+    target(ROLE),
+    null,
+    "The dependent resource, which is placed relative to `with`.",
+  ),
+  with: optional(target(ROLE), null, "The primary resource, which is placed first."),
   sets: optional(
     sets({ role: ROLE, score: SCORE }),
     null,
-    "Several resources at once, instead of resource and with.",
+    "Resource sets, which colocate several resources. Use instead of `resource` and `with`.",
   ),
-  score: optional(SCORE, INFINITY, "INFINITY: always together; -INFINITY: never."),
-  role: optional(ROLE, null, "The role of `resource` that this is for.", "every role"),
-  with_role: optional(ROLE, null, "The role that `with` must have there.", "every role"),
+  score: optional(
+    SCORE,
+    INFINITY,
+    '"INFINITY" requires the same node and "-INFINITY" requires different nodes. Other ' +
+      "scores are preferences: positive for together, negative for apart.",
+  ),
+  role: optional(
+    ROLE,
+    null,
+    "Applies the constraint only to this role of `resource`.",
+    "every role",
+  ),
+  with_role: optional(
+    ROLE,
+    null,
+    'Considers only instances of `with` that have this role, such as "promoted".',
+    "every role",
+  ),
   node_attribute: optional(
     attributeName,
     "#uname",
-    "Nodes with the same value of this attribute count as one place.",
+    "Nodes with the same value of this attribute count as the same location, such as a site.",
   ),
   influence: optional(
     boolean,
     null,
-    "Whether `with` moves where `resource` cannot run beside it.",
-    "as critical of `resource` says",
+    "If true, both resources move when `resource` can no longer run on their node. If " +
+      "false, `with` stays and `resource` stops.",
+    "the value of critical for `resource`",
   ),
 };
 
 export const ORDER = {
   name: NAME,
-  first: optional(target(ACTION), null, "What comes first."),
-  then: optional(target(ACTION), null, "What waits for it."),
+  first: optional(target(ACTION), null, "The resource whose action must complete first."),
+  then: optional(target(ACTION), null, "The resource whose action waits for `first`."),
   sets: optional(
     sets({ role: ROLE, action: ACTION }),
     null,
-    "Several resources at once, instead of first and then.",
+    "Resource sets, which order several resources. Use instead of `first` and `then`.",
   ),
   kind: optional(
     choice(["mandatory", "optional", "serialize"]),
     "mandatory" as const,
-    "optional: only where both are to be done; serialize: in any order, never at once.",
+    '"mandatory" runs the action of `then` only after that of `first` has succeeded. ' +
+      '"optional" applies the order only if both actions are scheduled together. "serialize" ' +
+      "allows either order but never runs the actions concurrently.",
   ),
   symmetrical: optional(
     boolean,
     null,
-    "Whether they are stopped in the reverse order.",
-    'true, but for kind = "serialize"',
+    "If true, the opposite actions run in reverse order: `then` stops before `first`. If " +
+      "false, only the stated order applies.",
+    'true, except with kind = "serialize"',
   ),
-  first_action: optional(ACTION, null, "What is done to `first`.", "start"),
-  then_action: optional(ACTION, null, "What is done to `then`.", "first_action"),
+  first_action: optional(ACTION, null, "The action of `first` that must complete.", "start"),
+  then_action: optional(ACTION, null, "The action of `then` that waits.", "first_action"),
   require_all: optional(
     boolean,
     null,
-    "false: one running instance of a clone that comes first is enough.",
+    "Applies if `first` is a clone. If true, `then` waits for all instances. If false, one " +
+      "running instance is enough.",
     "true",
   ),
 };

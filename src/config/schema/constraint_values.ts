@@ -35,17 +35,17 @@ export interface Target<Word extends string> {
 export function target<Word extends string>(word: Reader<Word>): Reader<Target<Word>> {
   return formed((tree, reading) => {
     if (tree.kind !== "string") {
-      return complain(tree, reading, `it is a name; write ${reading.what} = "web"`);
+      return complain(tree, reading, `it must be a quoted name, e.g. ${reading.what} = "web"`);
     }
     const [first = "", second, third] = tree.value.split(":");
-    if (third !== undefined) return complain(tree, reading, "a name has one colon at most");
+    if (third !== undefined) return complain(tree, reading, "it can contain at most one colon");
     const named = name(part(tree, first), reading);
     const said = second === undefined ? null : word(part(tree, second), {
       ...reading,
-      what: `${reading.what} = "${first}:…"; what follows the colon`,
+      what: `${reading.what} = "${first}:…" with suffix`,
     });
     return named === undefined || said === undefined ? undefined : { name: named, word: said };
-  }, { is: `NAME or NAME:WORD; WORD is ${word.form?.is}`, example: "web" });
+  }, { is: `NAME or NAME:SUFFIX, where SUFFIX is ${word.form?.is}`, example: "web" });
 }
 
 const part = (tree: Tree, value: string): Tree => ({
@@ -77,15 +77,30 @@ interface SetWords {
 export function sets({ role, action, score }: SetWords): Reader<readonly (SetDraft | undefined)[]> {
   const schema = {
     resources: required(list(unitNamed), 'resources = ["a", "b"]', "The members of the set."),
-    sequential: optional(boolean, true, "Whether the members depend on each other in their order."),
-    require_all: optional(boolean, true, "Whether all members must be started, or one is enough."),
-    role: optional(role, null, "The role that the members must have.", "any"),
-    ...(action === undefined
-      ? {}
-      : { action: optional(action, null, "What is put in order for the members.", '"start"') }),
-    ...(score === undefined
-      ? {}
-      : { score: optional(score, null, "The score of this set.", "that of the constraint") }),
+    sequential: optional(
+      boolean,
+      true,
+      "If true, the constraint also applies between the members, in list order. If false, " +
+        "they are independent of each other.",
+    ),
+    require_all: optional(
+      boolean,
+      true,
+      "In an order constraint: if true, the next set waits for all members; if false, one " +
+        "member is enough.",
+    ),
+    role: optional(role, null, "The role of the members to which the constraint applies.", "any"),
+    ...(action === undefined ? {} : {
+      action: optional(action, null, "The action of the members that is ordered.", '"start"'),
+    }),
+    ...(score === undefined ? {} : {
+      score: optional(
+        score,
+        null,
+        "The colocation score between the members of this set.",
+        "the constraint's score",
+      ),
+    }),
   };
   const asTable = table(schema, "a set");
   const names = list(name);
@@ -104,11 +119,11 @@ export function sets({ role, action, score }: SetWords): Reader<readonly (SetDra
       return { resources, sequential: true, require_all: true, ...NOTHING, isList: true };
     }
     if (tree.kind !== "table") {
-      return complain(tree, reading, 'a set is a list: sets = [["a", "b"], ["c"]]');
+      return complain(tree, reading, 'each set must be a list: sets = [["a", "b"], ["c"]]');
     }
     const read = asTable(tree, reading) as Decoded<typeof schema> | undefined;
     return read && { ...NOTHING, ...read } as SetDraft;
-  }, { is: "list of names, or a table as below", example: ["web", "db"], keys: schema }));
+  }, { is: "list of names, or a set table (see below)", example: ["web", "db"], keys: schema }));
 }
 
 const NOTHING = { role: null, action: null, score: null, isList: false };
@@ -116,7 +131,11 @@ const NOTHING = { role: null, action: null, score: null, isList: false };
 /** A rule. Its problems are reported at their own columns. */
 export const rule = writtenBy<Rule>(printRule, (tree, reading) => {
   if (tree.kind !== "string") {
-    return complain(tree, reading, 'it is text; write rule = "pingd lt 1 or not_defined pingd"');
+    return complain(
+      tree,
+      reading,
+      'it must be a string, e.g. rule = "pingd lt 1 or not_defined pingd"',
+    );
   }
   const parsed = parseRule(tree.value);
   if (parsed.ok) return parsed.value;
@@ -127,14 +146,14 @@ export const rule = writtenBy<Rule>(printRule, (tree, reading) => {
     isVerbatim ? { line, column: column + 1 + offset } : tree.at,
     `Cannot use ${reading.what} = ${shorten(tree.text)}: ${reason}`,
   );
-}, { is: "rule on attributes and times", example: "pingd lt 1 or not_defined pingd" });
+}, { is: "rule expression", example: "pingd lt 1 or not_defined pingd" });
 
 /** Longer than other names, because hb makes names of constraints from two others. */
 export const constraintName = text(
   (value) =>
     /^[A-Za-z0-9][A-Za-z0-9_.-]{0,254}$/.test(value) && !isWordOfObjects(value)
       ? null
-      : "a constraint's name has 1 to 255 of A-Z a-z 0-9 _ . -",
+      : "a constraint name must have 1 to 255 characters from A-Z a-z 0-9 _ . -",
   "name",
   "web-near-db",
 );
@@ -142,9 +161,10 @@ export const constraintName = text(
 /** Attributes of nodes; `#uname` and `#health-…` are Pacemaker's own. */
 export function explainAttributeName(value: string): string | null {
   if (!/^[A-Za-z0-9_#][A-Za-z0-9_.:#-]{0,254}$/.test(value)) {
-    return "an attribute's name begins with a letter, a digit, _ or #, and goes on with these or . : -";
+    return "an attribute name must begin with a letter, a digit, _ or #; the rest may also " +
+      "contain . : -";
   }
-  return isWordOfObjects(value) ? "this word is reserved; choose another" : null;
+  return isWordOfObjects(value) ? "this name is reserved; choose another" : null;
 }
 
-export const attributeName = text(explainAttributeName, "name of a node's attribute", "site");
+export const attributeName = text(explainAttributeName, "node attribute name", "site");

@@ -59,7 +59,7 @@ export interface Field<Value> {
   readonly read: Reader<Value>;
   /** Where the key is absent: its default, or a line to add because it has to be there. */
   readonly absent: { readonly value: Value } | { readonly add: string };
-  /** One plain sentence, for `hb help config`. */
+  /** The description in `hb help config`. */
   readonly about: string;
   /** What holds where the key is absent and its default follows from other keys. */
   readonly otherwise?: string;
@@ -98,7 +98,7 @@ export function complain(tree: Tree, { what, problems }: Reading, reason: string
   if (tree.kind === "unreadable") return;
   // `hb convert` writes `<…>` for values that the old files do not have.
   const isOpen = tree.kind === "string" && /^<.*>$/.test(tree.value);
-  const why = isOpen ? "it is still to be filled in" : reason;
+  const why = isOpen ? "this is a placeholder; replace it with the real value" : reason;
   problems.error(tree.at, `Cannot use ${what} = ${shorten(tree.text)}: ${why}`);
 }
 
@@ -167,10 +167,13 @@ export function tables<Value>(read: Reader<Value>): Reader<readonly (Value | und
     values.length === 0 ? undefined : writeAll(read, values);
   return writtenBy(writeTables, (tree, reading) => {
     if (tree.kind === "array") return tree.items.map((item) => read(item, reading));
-    if (tree.kind !== "table") return complain(tree, reading, `write [[${reading.what}]] above it`);
+    if (tree.kind !== "table") {
+      return complain(tree, reading, `it must be a table with the header [[${reading.what}]]`);
+    }
     reading.problems.error(
       tree.at,
-      `Cannot use [${reading.what}]: there may be several, so it is written [[${reading.what}]]`,
+      `Cannot use [${reading.what}]: this table can be repeated, so it needs double ` +
+        `brackets: [[${reading.what}]]`,
     );
   }, { ...read.form, isMany: true });
 }
@@ -186,7 +189,11 @@ export function record<Value>(
   };
   return writtenBy(writeRecord, (tree, reading) => {
     if (tree.kind !== "table") {
-      return complain(tree, reading, `write ${reading.what} = { name = "value" }`);
+      return complain(
+        tree,
+        reading,
+        `it must be a table; write ${reading.what} = { name = "value" }`,
+      );
     }
     const { what, problems } = reading;
     const values = [...tree.entries].map(([key, { keyAt, value }]) => {
@@ -212,9 +219,9 @@ export function list<Value>(read: Reader<Value>): Reader<readonly (Value | undef
     (tree, reading) =>
       tree.kind === "array"
         ? tree.items.map((item) => read(item, reading))
-        : complain(tree, reading, `it is a list; write ${reading.what} = [${tree.text}]`),
+        : complain(tree, reading, `it must be a list; write ${reading.what} = [${tree.text}]`),
     {
-      is: `list; each: ${read.form?.is}`,
+      is: `list; each item: ${read.form?.is}`,
       example: [read.form?.example ?? ""],
       ...read.form?.keys === undefined ? {} : { keys: read.form.keys, isMany: true },
     },
@@ -225,8 +232,8 @@ function refuseShape(tree: Tree, title: string, problems: ProblemList): undefine
   if (tree.kind === "unreadable") return;
   const isTwice = tree.kind === "array" && tree.text.startsWith("[[");
   const reason = isTwice
-    ? `there is one at most; write ${title}`
-    : `it is a table; write ${title} above its keys`;
+    ? `this table cannot be repeated; write ${title}`
+    : `it must be a table with the header ${title}`;
   problems.error(tree.at, `Cannot use ${shorten(tree.text)}: ${reason}`);
 }
 

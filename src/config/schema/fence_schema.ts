@@ -30,28 +30,42 @@ const DELAY = time("0s", "10m");
 const panic: Reader<"reboot" | "off" | readonly (string | undefined)[]> = formed(
   (tree, reading) =>
     tree.kind === "array" ? list(commandWord)(tree, reading) : OFF_OR_REBOOT(tree, reading),
-  { is: '"reboot", "off", or a command as a list of its words', example: "off" },
+  { is: '"reboot", "off", or a list with a program and its arguments', example: "off" },
 );
 
 export const FENCING = {
-  enabled: optional(boolean, NO_FENCING.enabled, "false: the devices are for `hb fence` alone."),
+  enabled: optional(
+    boolean,
+    NO_FENCING.enabled,
+    "If true, hb fences failed nodes automatically, provided that a [[fence]] device exists. " +
+      "If false, only `hb fence` uses the devices.",
+  ),
   action: optional(
     OFF_OR_REBOOT,
     NO_FENCING.action,
-    "off: somebody looks before the node may come back.",
+    '"reboot" power-cycles a fenced node. "off" leaves it powered off until an ' +
+      "administrator turns it on.",
   ),
   startup: optional(
     boolean,
     NO_FENCING.startup,
-    "Whether nodes are fenced too that nobody has heard since the start.",
+    "If true, hb also fences nodes that have not been seen since the cluster started. If " +
+      "false, it assumes that they run no resources, which risks a split brain.",
   ),
   priority_delay: optional(
     DELAY,
     null,
-    "So much later fences the other who runs less, so that the service stays.",
-    "of two nodes a fifth of deadtime, else 0s",
+    "In an even split, the side that runs fewer resources (or those with lower priority) " +
+      "waits this long before fencing, so the active node wins the fence race.",
+    "for two nodes without an arbiter, the greater of deadtime / 5 and twice keepalive; " +
+      "otherwise 0s",
   ),
-  panic: optional(panic, NO_FENCING.panic, "How a node ends itself where it must."),
+  panic: optional(
+    panic,
+    NO_FENCING.panic,
+    'Selects how a node fences itself. "reboot" resets the host immediately, "off" powers it ' +
+      "off, and a list runs that command.",
+  ),
 };
 
 /** `["n1", "n2"]`: each by its own name; `{ n1 = "3" }`: as the device calls it. */
@@ -67,7 +81,7 @@ const fencedNodes: Reader<FencedNodes> = formed((tree, reading) => {
   const names = list(name)(tree, reading);
   return names && { kind: "names", names };
 }, {
-  is: "list of nodes, or table of what the device calls each",
+  is: "list of node names, or a table that maps node names to plugs",
   example: { node1: "7", node2: "8" },
 });
 
@@ -77,79 +91,103 @@ const DELAYS = record(DELAY, () => null);
 const delays = writtenBy<Millis | Readonly<Record<string, Millis | undefined>>>(
   (delays) => DELAYS.write?.(delays),
   (tree, reading) => (tree.kind === "table" ? DELAYS : DELAY)(tree, reading),
-  { is: `${DELAY.form?.is}, or a table of one for each node`, example: "5s" },
+  { is: `${DELAY.form?.is}, or a table with a time for each target node`, example: "5s" },
 );
 
 export const FENCE = {
-  name: required(name, 'name = "ipmi"', "What commands and messages call the device."),
+  name: required(name, 'name = "ipmi"', "The device's name in commands and messages."),
   agent: required(
     fenceAgent,
-    'agent = "fence_ipmilan" or another',
-    "The program that speaks to the device.",
+    'agent = "fence_ipmilan" or another agent',
+    "The fencing method. fence_NAME runs an agent from the fence-agents package. " +
+      'external/NAME runs a cluster-glue plugin. "command" runs your own program. "manual" ' +
+      `waits for \`hb fence confirm\`. "watchdog" waits until the lost node's [watchdog] must ` +
+      "have reset it.",
   ),
   command: optional(
     list(commandWord),
     null,
-    'Of agent = "command": the command, which gets the action and the node.',
+    'The program and arguments for agent = "command". hb passes it the action and the ' +
+      "target node.",
   ),
   params: optionalRecord(
     param,
     paramName,
-    "The agent's own parameters; `fence_ipmilan -o metadata` lists those of that one.",
+    "The fence agent's parameters. To list them, run e.g. `fence_ipmilan -o metadata`.",
   ),
   nodes: optional(
     fencedNodes,
     null,
-    "Whom it fences; as a table also what the device calls each.",
+    "The nodes that this device can fence. A table also gives each node's plug, port or " +
+      "virtual machine name, like pcmk_host_map.",
     "all nodes",
   ),
   from: optional(
     formed(list(nodeNamed), { example: ["node1", "node2"] }),
     null,
-    "Who may call it.",
+    "The nodes that may use this device to fence others.",
     "all nodes",
   ),
   level: optional(
     whole(1, 9),
     1,
-    "Lower levels are tried first; of several devices on one level all must succeed.",
+    "The fencing level. hb tries lower levels first. All devices on a level must succeed.",
   ),
-  action: optional(OFF_OR_REBOOT, null, "What this device does.", "action of [fencing]"),
+  action: optional(
+    OFF_OR_REBOOT,
+    null,
+    'Overrides the fencing action for this device: "reboot" power-cycles the node, and "off" ' +
+      "leaves it powered off.",
+    "action in [fencing]",
+  ),
   delay: optional(
     delays,
     0,
-    "To wait before it fences, so that two nodes do not fence each other.",
+    "A fixed delay before fencing a target. To decide a fence race, set a delay for the " +
+      "node that should survive.",
     "0s",
   ),
-  random_delay: optional(DELAY, 0, "Up to so much more each time."),
-  timeout: optional(time("1s", "10m"), 60_000, "How long one call may take."),
-  retries: optional(whole(0, 10), 2, "How many calls more, before the next level."),
+  random_delay: optional(
+    DELAY,
+    0,
+    "The maximum random delay added to each fencing action. It breaks ties in a fence race.",
+  ),
+  timeout: optional(time("1s", "10m"), 60_000, "The timeout for each call of the fence agent."),
+  retries: optional(
+    whole(0, 10),
+    2,
+    "The number of retries after a failed call, before hb tries the next level.",
+  ),
   verify: optional(
     boolean,
     null,
-    "Whether the device is asked if the node is off once it was switched off.",
-    "true for agents fence_…, else false",
+    "If true, hb queries the power state to confirm that the node is off. If false, it " +
+      "trusts the agent's exit status.",
+    "true for fence_NAME agents, otherwise false",
   ),
   monitor: optional(
     time("1s", "24h", { off: 0 }),
     null,
-    "How often the device is asked whether it works.",
+    'The interval between health checks of the device. "off" disables them.',
     '"1m"; "off" for command, manual and watchdog',
   ),
 };
 
 export const WATCHDOG = {
-  device: optional(path, "/dev/watchdog", "The device's file."),
+  device: optional(path, "/dev/watchdog", "The path of the watchdog device."),
   timeout: optional(
     time("1s", "10m"),
     null,
-    "Silence of hb after which the host is reset, in whole seconds; shorter than deadtime.",
-    "three quarters of deadtime",
+    "The watchdog resets the host if hb does not feed it for this long. Use whole seconds. " +
+      "Without fencing, it must be less than deadtime minus keepalive to prevent a split " +
+      "brain.",
+    "three quarters of deadtime, rounded down, but at least 1s",
   ),
   require_quorum: optional(
     boolean,
     false,
-    "true: a node that has lost its quorum is reset even if it has stopped all.",
+    "If true, the watchdog resets a node that loses quorum, even if the node has stopped " +
+      "all resources.",
   ),
 };
 

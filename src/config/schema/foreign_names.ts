@@ -32,7 +32,7 @@ const AS_CALLED_HERE: Readonly<Record<string, Here>> = {
   debugfile: 'file in [log] with level = "debug"',
   logfacility: ["facility", "log"],
   nice_failback: ["auto_failback", "cluster"],
-  authkeys: "keys in [cluster], a file's path",
+  authkeys: "keys in [cluster], the path of the keys file",
   // cib.xml, crmsh and pcs
   primitive: "[[resource]]",
   rsc: ["resource"],
@@ -41,11 +41,11 @@ const AS_CALLED_HERE: Readonly<Record<string, Here>> = {
   master: "[[clone]] with promotable = true",
   ip: ["address"],
   nic: ["interface"],
-  cidr_netmask: 'a part of the address, "10.0.0.100/24"',
+  cidr_netmask: 'part of the address, e.g. "10.0.0.100/24"',
   op: "[[resource.operation]]",
   operations: "[[resource.operation]]",
-  meta: "keys of the table itself, e.g. target_role",
-  meta_attributes: "keys of the table itself, e.g. target_role",
+  meta: "written directly in the table, e.g. target_role",
+  meta_attributes: "written directly in the table, e.g. target_role",
   instance_attributes: ["params"],
   property: "[cluster]",
   rsc_defaults: "[defaults]",
@@ -55,7 +55,7 @@ const AS_CALLED_HERE: Readonly<Record<string, Here>> = {
   rsc_colocation: "[[colocation]]",
   collocation: "[[colocation]]",
   rsc_order: "[[order]]",
-  rsc_ticket: "a ticket, which this version of hb does not support",
+  rsc_ticket: "unavailable, because tickets are not supported",
   resource_set: 'sets = [["a", "b"], ["c"]]',
   resource_sets: 'sets = [["a", "b"], ["c"]]',
   with_rsc: ["with"],
@@ -66,9 +66,9 @@ const AS_CALLED_HERE: Readonly<Record<string, Here>> = {
   resource_discovery: ["discovery"],
   id: ["name"],
   uname: ["name"],
-  class: 'a part of agent, "ocf:heartbeat:IPaddr2"',
-  provider: 'a part of agent, "ocf:heartbeat:IPaddr2"',
-  type: 'a part of agent, "ocf:heartbeat:IPaddr2"',
+  class: 'part of agent, e.g. "ocf:heartbeat:IPaddr2"',
+  provider: 'part of agent, e.g. "ocf:heartbeat:IPaddr2"',
+  type: 'part of agent, e.g. "ocf:heartbeat:IPaddr2"',
   is_managed: ["managed"],
   is_managed_default: ["managed", "defaults"],
   resource_stickiness: ["stickiness"],
@@ -81,11 +81,11 @@ const AS_CALLED_HERE: Readonly<Record<string, Here>> = {
   master_node_max: ["promoted_node_max"],
   no_quorum_policy: ["no_quorum", "cluster"],
   symmetric: ["symmetric_cluster", "cluster"],
-  node_health_strategy: 'strategy in node_health = { strategy = "…" } of [cluster]',
-  node_health_base: "base in node_health = { base = 0 } of [cluster]",
-  node_health_red: "red in node_health = { red = … } of [cluster]",
-  node_health_yellow: "yellow in node_health = { yellow = … } of [cluster]",
-  node_health_green: "green in node_health = { green = … } of [cluster]",
+  node_health_strategy: "strategy in [cluster.node_health]",
+  node_health_base: "base in [cluster.node_health]",
+  node_health_red: "red in [cluster.node_health]",
+  node_health_yellow: "yellow in [cluster.node_health]",
+  node_health_green: "green in [cluster.node_health]",
   stonith_enabled: ["enabled", "fencing"],
   stonith_action: ["action", "fencing"],
   stonith_timeout: "timeout in a [[fence]]",
@@ -106,13 +106,13 @@ const AS_CALLED_HERE: Readonly<Record<string, Here>> = {
     [`pcmk_${action}_retries`, "retries"],
   ])),
   pcmk_reboot_action: ["action"],
-  pcmk_host_check: "nodes, which is always believed",
-  pcmk_host_argument: "what hb learns from the agent itself; leave it out",
-  pcmk_action_limit: "always one call at a time; leave it out",
+  pcmk_host_check: "always the static list in nodes",
+  pcmk_host_argument: "detected from the agent; remove it",
+  pcmk_action_limit: "fixed at one call at a time; remove it",
   have_watchdog: "[watchdog]",
   stonith_watchdog_timeout: ["timeout", "watchdog"],
   quorum_votes: "votes of a [[node]]",
-  two_node: "what hb does with two nodes; leave it out",
+  two_node: "automatic with two nodes; remove it",
   qdevice: "[arbiter], or a [[node]] with witness = true",
   ping_group: '[[ping]] with addresses = ["…", "…"]',
   ipfail: "[[ping]]",
@@ -149,9 +149,9 @@ export function foreignValue(value: string, words: readonly string[]): string | 
 export function foreignWord(word: string): string | null {
   const here = hereOf(word);
   if (here === null) return null;
-  if (typeof here === "string") return `; here it is ${here}`;
+  if (typeof here === "string") return `; in hb this is ${here}`;
   const [key, table] = here;
-  return `; here it is ${key}${table === undefined ? "" : ` in [${table}]`}`;
+  return `; in hb this is ${key}${table === undefined ? "" : ` in [${table}]`}`;
 }
 
 /** The key that stands for one of theirs; null: it has the same name, or is more than one key. */

@@ -7,8 +7,10 @@ import { text } from "./values.ts";
 export const linkAddress = text(
   (value) => {
     if (isIpv6(value)) {
-      if (value.includes("%")) return "leave out the zone behind %: it is the link's interface";
-      return /^(::1?|ff.*)$/i.test(value) ? "it is no address of one host" : null;
+      if (value.includes("%")) return "remove the zone after %; hb uses the link's interface";
+      return /^(::1?|ff.*)$/i.test(value)
+        ? "it must be a unicast address other than loopback"
+        : null;
     }
     return explainLoneIpv4(value, 'it must be an address, e.g. "192.168.1.1" or "fd00::1"');
   },

@@ -16,8 +16,8 @@ const key = text(
   (value) =>
     /^[\x21-\x7e]{1,255}$/.test(value)
       ? null
-      : "a key in the store has 1 to 255 visible characters and no blank",
-  "text without blanks",
+      : "an etcd key must have 1 to 255 printable ASCII characters and no spaces",
+  "string without spaces",
   "/hb/web",
 );
 
@@ -28,102 +28,168 @@ const word = text(
 );
 
 export const ARBITER = {
-  kind: required(choice(["etcd"]), 'kind = "etcd"', "The kind of store."),
+  kind: required(
+    choice(["etcd"]),
+    'kind = "etcd"',
+    'The type of arbiter. Only "etcd" is supported.',
+  ),
   endpoints: required(
     list(endpoint),
     'endpoints = ["http://10.0.0.1:2379"]',
-    "Where it is asked; the next one where one does not answer.",
+    "The etcd client URLs. If an endpoint does not respond, hb tries the next.",
   ),
-  key: optional(key, null, "The store's key that holds the vote.", "/hb/ and the cluster's name"),
+  key: optional(
+    key,
+    null,
+    "The etcd key that records which node has the arbiter's vote.",
+    "/hb/CLUSTER_NAME",
+  ),
   ttl: optional(
     time("2s", "1h"),
     null,
-    "How long the vote stays with a node that died with it.",
-    "deadtime, and 5s at least",
+    "The duration of the lease on the vote, in whole seconds. If the node with the vote " +
+      "fails, other nodes must wait for the lease to expire.",
+    "deadtime, but at least 5s",
   ),
   timeout: optional(
     formed(time("50ms", "5m"), { example: "1s" }),
     null,
-    "How long one answer may take.",
+    "The timeout for each etcd request. It must be at most a quarter of ttl.",
     "a quarter of ttl",
   ),
-  username: optional(word, null, "A user of the store who may read and write the key."),
-  password_file: optional(path, null, "The file with that user's password alone."),
-  ca_file: optional(path, null, "The certificate authority to believe (PEM).", "the system's"),
-  cert_file: optional(path, null, "This node's certificate (PEM), where the store asks for one."),
-  key_file: optional(path, null, "The private key of that certificate (PEM)."),
+  username: optional(
+    word,
+    null,
+    "An etcd user with read and write access to the key. Requires password_file.",
+  ),
+  password_file: optional(path, null, "A file that contains only the etcd user's password."),
+  ca_file: optional(
+    path,
+    null,
+    "The PEM file with the CA certificate that verifies the etcd servers.",
+    "the system's trusted CAs",
+  ),
+  cert_file: optional(
+    path,
+    null,
+    "The PEM file with this node's client certificate, if etcd requires one. Requires key_file.",
+  ),
+  key_file: optional(path, null, "The PEM file with the client certificate's private key."),
 };
 
 export const PING = {
-  name: optional(name, null, "What status and log call it.", "its first address"),
-  address: optional(hostAddress, null, "The host's address: a router, a switch."),
+  name: optional(
+    name,
+    null,
+    "The ping node's name in the status and the log.",
+    "its first address",
+  ),
+  address: optional(
+    hostAddress,
+    null,
+    "The address to ping, typically a router on the client network.",
+  ),
   addresses: optional(
     list(hostAddress),
     null,
-    "Instead of address: several, of which one that answers is enough.",
+    "A group of addresses that counts as reachable if any of them replies. Use instead of " +
+      "address.",
   ),
   interval: optional(
     time("100ms", "10m"),
     null,
-    "How often each address is asked.",
-    "keepalive, and 1s at least",
+    "The interval between pings to each address.",
+    "keepalive, but at least 1s",
   ),
   deadping: optional(
     time("200ms", "1h"),
     null,
-    "Silence after which it counts as not reached.",
-    "deadtime, and three intervals at least",
+    "The ping node counts as unreachable after this long without a reply. It must be more " +
+      "than twice the interval.",
+    "deadtime, but at least three intervals",
   ),
 };
 
 /** [[alert]]: who is told of events: a program as Pacemaker's alert agents are, a webhook, or people by mail. */
 export const ALERT = {
-  name: required(name, 'name = "mail"', "What the log calls it."),
-  command: optional(path, null, "A program; Pacemaker's alert agents work as they are."),
-  webhook: optional(webhook, null, "An address that gets each event as JSON, by POST."),
+  name: required(name, 'name = "mail"', "The alert's name in the log."),
+  command: optional(
+    path,
+    null,
+    "A program to run for each event. Pacemaker alert agents work unchanged.",
+  ),
+  webhook: optional(webhook, null, "A URL that receives each event as JSON in a POST request."),
   headers: optional(
     record(headerValue, explainHeaderName),
     {},
-    "Header fields for the webhook. Their values are kept secret.",
+    "Additional HTTP headers for the webhook. hb treats their values as secrets.",
   ),
-  mail: optional(list(mailAddress), null, "Who gets a mail, by this host's sendmail."),
-  recipients: optional(list(word), [], "The program is called once for each; without any, once."),
-  on: optional(list(choice([...ALERT_KINDS])), [...ALERT_KINDS], "What it is told of."),
-  timeout: optional(time("1s", "10m"), 30_000, "How long one call may take."),
+  mail: optional(
+    list(mailAddress),
+    null,
+    "The email addresses to notify through the local sendmail.",
+  ),
+  recipients: optional(
+    list(word),
+    [],
+    "hb runs the command once for each recipient, or just once if the list is empty.",
+  ),
+  on: optional(
+    list(choice([...ALERT_KINDS])),
+    [...ALERT_KINDS],
+    'The events to send. "node" covers nodes that join or leave. "fencing" covers fencing ' +
+      'results. "resource" covers resource operations, except probes and successful monitors.',
+  ),
+  timeout: optional(time("1s", "10m"), 30_000, "The timeout for each delivery."),
 };
 
 /** [[run]]: a program that hb keeps running beside itself on each node (ha.cf: respawn). */
 export const RUN = {
-  name: optional(name, null, "What status and log call it.", "the program's name"),
+  name: optional(
+    name,
+    null,
+    "The program's name in the status and the log.",
+    "the program's file name",
+  ),
   command: required(
     list(commandWord),
     'command = ["/usr/local/bin/watch-disk"]',
-    "The program and its arguments.",
+    "The program's absolute path, followed by its arguments.",
   ),
-  user: required(userName, 'user = "hacluster"', "As whom it runs, with that user's groups."),
+  user: required(
+    userName,
+    'user = "hacluster"',
+    "The program runs as this user, with the user's groups.",
+  ),
 };
 
 const line = text(
   (value) =>
     /^[^\s#]+$/.test(value)
       ? null
-      : 'it is one word of haresources, e.g. "IPaddr::10.0.0.1/24/eth0"',
-  "word of haresources",
+      : 'it must be a single haresources entry, e.g. "IPaddr::10.0.0.1/24/eth0"',
+  "haresources entry",
   "IPaddr::10.0.0.1/24/eth0",
 );
 
 export const COMPAT = {
-  heartbeat3: required(boolean, "heartbeat3 = true", "Whether to speak Heartbeat's own protocol."),
-  authkeys: optional(path, "/etc/ha.d/authkeys", "Heartbeat's file with its keys."),
+  heartbeat3: required(
+    boolean,
+    "heartbeat3 = true",
+    "If true, this node uses the Heartbeat 3 protocol, which has no split-brain protection. " +
+      "If false, it uses hb's protocol.",
+  ),
+  authkeys: optional(path, "/etc/ha.d/authkeys", "The path of Heartbeat's authkeys file."),
   legacy_failback: optional(
     boolean,
     false,
-    "true: ha.cf says auto_failback legacy, or does not say it.",
+    "Set to true if the peer's ha.cf has `auto_failback legacy` or no auto_failback directive.",
   ),
   lines: optional(
     formed(record(line, () => null), { example: { web: "IPaddr::10.0.0.1/24/eth0" } }),
     {},
-    "By group the first word of its line in haresources, where hb would write another.",
+    "Maps a group to the first resource on its haresources line. Needed only if that entry " +
+      "differs from the one that hb generates.",
   ),
 };
 

@@ -10,7 +10,7 @@ const secret = (
 ): Reader<string> =>
   formed((tree, { what, problems }) => {
     if (tree.kind === "unreadable") return undefined;
-    const reason = tree.kind === "string" ? refusal(tree.value) : "it is text, in quotes";
+    const reason = tree.kind === "string" ? refusal(tree.value) : "it must be a quoted string";
     if (tree.kind === "string" && reason === null) return tree.value;
     problems.error(tree.at, `Cannot use ${what}: ${reason}`);
     return undefined;
@@ -21,14 +21,14 @@ export const webhook = secret(
   (value) => {
     const url = URL.canParse(value) ? new URL(value) : null;
     if (url === null || !/^https?:$/.test(url.protocol) || /[\s#]/.test(value)) {
-      return 'it must be "https://HOST/PATH", as the chat system gives it';
+      return 'it must be a URL such as "https://HOST/PATH"';
     }
     return url.username + url.password === ""
       ? null
-      : "it must have no user and no password; write " +
-        'headers = { Authorization = "Basic …" }';
+      : "the URL must not contain a user name or password; use headers = { Authorization = " +
+        '"Basic …" }';
   },
-  "web address",
+  "HTTP or HTTPS URL",
   "https://chat.example.org/hooks/x7",
 );
 
@@ -37,15 +37,15 @@ export const headerValue = secret(
   (value) =>
     /^[\x21-\x7e]([\x20-\x7e]*[\x21-\x7e])?$/.test(value)
       ? null
-      : "a header field has printable ASCII characters on one line",
-  "text on one line",
+      : "a header value must be one line of printable ASCII characters",
+  "single-line string",
   "Bearer x7",
 );
 
 /** A token of RFC 9110, 5.1. What frames the request is not to be chosen. */
 export const explainHeaderName = (key: string): string | null =>
   !/^[A-Za-z0-9][A-Za-z0-9_-]*$/.test(key)
-    ? "a header field is named with A-Z a-z 0-9 - _"
+    ? "a header name can contain only A-Z a-z 0-9 - _"
     : /^(host|connection|content-length|transfer-encoding)$/i.test(key)
     ? "hb sets this header field itself"
     : null;
@@ -57,8 +57,8 @@ export const mailAddress = text(
         value,
       )
       ? null
-      : 'it must be an address alone, e.g. "ops@example.org", or a user of this host',
-  "mail address",
+      : 'it must be a plain email address, e.g. "ops@example.org", or a local user name',
+  "email address",
   "ops@example.org",
 );
 
@@ -67,7 +67,7 @@ export const userName = text(
   (value) =>
     /^[A-Za-z_][A-Za-z0-9_.-]{0,63}$/.test(value)
       ? null
-      : 'it must be a user\'s name, e.g. "hacluster"',
-  "user's name",
+      : 'it must be a user name, e.g. "hacluster"',
+  "user name",
   "hacluster",
 );

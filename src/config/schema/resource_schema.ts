@@ -38,17 +38,24 @@ const COUNT = whole(1, 10_000);
 export const UTILIZATION = optionalRecord(
   SIZE,
   capacityName,
-  "What a node has, or a resource needs, of each kind: { memory = 32, cpu = 8 }.",
+  "The capacity that a node provides or a resource requires, e.g. { memory = 32, cpu = 8 " +
+    '}. Ignored if placement_strategy is "default".',
 );
 
 const THRESHOLD = score(1);
 const FAILURE_TIMEOUT = time("1s", "8784h", { never: 0 });
 const STICKINESS = score(-INFINITY);
 
-const MOVES = "Failures on a node after which a resource moves; INFINITY: never for its monitor's.";
-const FORGETS = "After so long without another failure all are forgotten.";
-const STAYS = "How much it would rather stay where it is: a score against those of other nodes.";
-const INHERITED = "as its group, its clone or [defaults] says";
+const MOVES =
+  "The number of failures on a node after which the resource moves to another node. With " +
+  '"INFINITY", ordinary monitor failures always restart it in place.';
+const FORGETS =
+  'The fail count expires after this long without a new failure. With "never", it remains ' +
+  "until `hb cleanup`.";
+const STAYS =
+  "The score added to the resource's current node; a higher score makes a move less likely. " +
+  "It applies only with auto_failback = true. Otherwise stickiness is infinite.";
+const INHERITED = "inherited from the group, the clone or [defaults]";
 
 /** Of every resource in the end, its own or inherited. */
 export const FAILURES = {
@@ -62,69 +69,86 @@ export const META = {
   target_role: optional(
     choice(["started", "stopped", "unpromoted", "promoted"]),
     null,
-    "stopped: it is kept stopped; unpromoted: it is never promoted.",
-    '"started", or promoted where it can be',
+    'The desired state. "started" and "promoted" run the resource and allow promotion. ' +
+      '"stopped" keeps it stopped. "unpromoted" runs a promotable clone without promoting it.',
+    '"started"',
   ),
   managed: optional(
     boolean,
     null,
-    "false: it is monitored, and neither started nor stopped.",
+    "If false, hb monitors the resource but does not start or stop it.",
     "true",
   ),
   maintenance: optional(
     boolean,
     null,
-    "true: it is neither started, stopped nor monitored.",
+    "If true, hb does not start, stop or monitor the resource.",
     "false",
   ),
   priority: optional(
     score(-INFINITY),
     null,
-    "Where not all can run, those with a lower priority stop first.",
+    "If not all resources can run, hb stops those with a lower priority first.",
     "0",
   ),
   critical: optional(
     boolean,
     null,
-    "false: it is stopped rather than moving the others of its group with it.",
+    "If true, a resource that reaches migration_threshold moves together with its group " +
+      "and the resources that it is colocated with. If false, it stops and they stay.",
     "true",
   ),
   multiple_active: optional(
     choice(["stop_start", "block", "stop_only", "stop_unexpected"]),
     null,
-    "What is done where it is found on several nodes at once.",
-    '"stop_start"',
+    'The recovery for a resource that is active on several nodes. "stop_start" stops it ' +
+      'everywhere and starts it on one node. "stop_only" stops it everywhere and does not ' +
+      'start it in the same transition. "stop_unexpected" stops it only on nodes where it ' +
+      'should not run. "block" takes no action and waits for an administrator.',
+    "keep the resource running on one node and stop it on the others",
   ),
   requires: optional(
     choice(["nothing", "quorum", "fencing"], UNSUPPORTED_VALUES.requires),
     null,
-    "What must be so before it starts; fencing: every silent node is off.",
-    "quorum, and whoever may still run it is off",
+    'The precondition for a start. "fencing" requires quorum and waits until all unclean ' +
+      'nodes are fenced. "quorum" does not wait for fencing. "nothing" waits for neither, ' +
+      'but no_quorum still stops the resource. Both "quorum" and "nothing" risk a split ' +
+      "brain.",
+    "quorum, and fencing of the unclean nodes that may still run the resource (for a " +
+      "clone, all unclean nodes)",
   ),
   allow_migrate: optional(
     boolean,
     null,
-    "Whether it moves without a stop, by its agent's migrate_to and migrate_from.",
+    "If true, the resource moves by live migration (the agent's migrate_to and " +
+      "migrate_from actions). If false, it is stopped and then started.",
     "false",
   ),
   allow_unhealthy_nodes: optional(
     boolean,
     null,
-    "true: the nodes' health does not count for it.",
+    "If true, node health scores do not ban this resource from a node.",
     "false",
   ),
 };
 
-const AS_PACEMAKER = '"restart"; of a stop "fence" where there is fencing, else "block"';
+const ON_FAIL_HELP = 'The recovery after a failed operation. "restart" stops the resource and ' +
+  'starts it again, possibly on another node. "ignore" treats the operation as successful. ' +
+  '"block" takes no further action on the resource. "stop" stops it and keeps it stopped. ' +
+  '"standby" moves all resources off the node. "fence" fences the node. "demote" demotes the ' +
+  "instance without stopping it, and is valid only for promote and for a monitor of the " +
+  'promoted role. For a stop, use "fence", "block" or "ignore"; "ignore" risks a split brain.';
+
+const AS_PACEMAKER = '"restart"; for a stop, "fence" if fencing is enabled and otherwise "block"';
 
 const OPERATION_DEFAULTS = {
   timeout: optional(
     OPERATION_TIME,
     null,
-    "How long one run of an agent may take.",
-    "what the agent asks for, else 20s",
+    "The timeout for operations that have no more specific timeout.",
+    "derived from the agent's meta-data or the systemd unit, otherwise 20s",
   ),
-  on_fail: optional(ON_FAIL, null, "What a failed run of an agent leads to.", AS_PACEMAKER),
+  on_fail: optional(ON_FAIL, null, ON_FAIL_HELP, AS_PACEMAKER),
 };
 
 const TIMEOUTS = Object.fromEntries(TIMED_ACTIONS.map((action) => [
@@ -132,38 +156,42 @@ const TIMEOUTS = Object.fromEntries(TIMED_ACTIONS.map((action) => [
   optional(
     OPERATION_TIME,
     null,
-    `How long an agent's ${action} may take.`,
-    "timeout of [defaults.operation]",
+    `The timeout for ${action} operations.`,
+    "timeout in [defaults.operation]",
   ),
 ]));
 
 export const DEFAULTS = {
   migration_threshold: optional(THRESHOLD, INFINITY, MOVES),
   failure_timeout: optional(FAILURE_TIMEOUT, 0, FORGETS),
-  stickiness: optional(STICKINESS, null, STAYS, "0, and 1 for what is cloned"),
+  stickiness: optional(STICKINESS, null, STAYS, "0, or 1 for clones"),
   ...META,
-  monitor: optional(MONITOR, USUAL_MONITOR, "How often a resource is asked whether it is well."),
-  timeouts: withDefaults(TIMEOUTS, "timeouts of [defaults]", "By action, for every resource."),
+  monitor: optional(
+    MONITOR,
+    USUAL_MONITOR,
+    'The interval between health checks of each resource. "off" disables them.',
+  ),
+  timeouts: withDefaults(TIMEOUTS, "[defaults.timeouts]", "Default timeouts for each action."),
   operation: withDefaults(
     OPERATION_DEFAULTS,
     "[defaults.operation]",
-    "For every action of every resource.",
+    "Default settings for all operations of all resources.",
   ),
 };
 
 const PREFER = optional(
   list(nodeNamed),
   [],
-  "The nodes that it would rather run on, the best first.",
+  "The preferred nodes, with the most preferred first. See also auto_failback.",
 );
 
 export const GROUP = {
-  name: required(name, 'name = "web"', "What commands and constraints call it."),
+  name: required(name, 'name = "web"', "The group's name in commands and constraints."),
   prefer: PREFER,
   members: required(
     list(resourceNamed),
     'members = ["vip", "nginx"]',
-    "Started in this order, stopped in reverse.",
+    "The group's resources, which start in this order and stop in reverse order.",
   ),
   ...FAILURES,
   ...META,
@@ -173,38 +201,72 @@ export const CLONING = {
   promotable: optional(
     boolean,
     null,
-    "true: one instance is promoted, and the others follow it.",
+    "If true, instances start unpromoted and hb promotes up to promoted_max of them. " +
+      "Requires an OCF agent that supports promote and demote.",
     "false",
   ),
-  promoted_max: optional(COUNT, null, "How many instances are promoted.", "1"),
-  promoted_node_max: optional(COUNT, null, "How many of them on one node.", "1"),
-  max: optional(COUNT, null, "How many instances run.", "one for each node"),
-  node_max: optional(COUNT, null, "How many of them on one node.", "1"),
+  promoted_max: optional(
+    COUNT,
+    null,
+    "The maximum number of promoted instances in the cluster.",
+    "1",
+  ),
+  promoted_node_max: optional(
+    COUNT,
+    null,
+    "The maximum number of promoted instances on one node.",
+    "1",
+  ),
+  max: optional(
+    COUNT,
+    null,
+    "The maximum number of instances in the cluster.",
+    "one for each node",
+  ),
+  node_max: optional(
+    COUNT,
+    null,
+    "The maximum number of instances on one node. More than 1 requires unique = true.",
+    "1",
+  ),
   min: optional(
     whole(0, 10_000),
     null,
-    "How many must run before what is ordered after it starts.",
+    "The number of instances that must run before resources ordered after the clone can start.",
     "0",
   ),
   interleave: optional(
     boolean,
     null,
-    "true: another clone waits for the instance on its own node only.",
+    "Applies to constraints between clones. If true, an instance depends only on the other " +
+      "clone's instance on the same node. If false, it depends on all instances.",
     "false",
   ),
   notify: optional(
     boolean,
     null,
-    "true: instances are told when the others start, stop or are promoted.",
+    "If true, hb calls the agent's notify action before and after any instance starts, " +
+      "stops or changes role.",
     "false",
   ),
-  ordered: optional(boolean, null, "true: instances start one after the other.", "false"),
-  unique: optional(boolean, null, "true: each instance is another one, with a number.", "false"),
+  ordered: optional(
+    boolean,
+    null,
+    "If true, instances start one at a time. If false, they start concurrently.",
+    "false",
+  ),
+  unique: optional(
+    boolean,
+    null,
+    "If true, each instance has a distinct identity and number (Pacemaker's " +
+      "globally-unique). If false, instances are interchangeable.",
+    "false",
+  ),
 };
 
 export const CLONE = {
-  name: required(name, 'name = "db-clone"', "What commands and constraints call it."),
-  of: required(name, 'of = "db", a resource or a group', "What is cloned."),
+  name: required(name, 'name = "db-clone"', "The clone's name in commands and constraints."),
+  of: required(name, 'of = "db" (a resource or a group)', "The resource or group to clone."),
   prefer: PREFER,
   ...CLONING,
   ...FAILURES,
@@ -214,56 +276,72 @@ export const CLONE = {
 const OPERATION = {
   name: required(
     choice(TIMED_ACTIONS),
-    'name = "monitor", "start" or another',
-    "The action that this is for.",
+    'name = "monitor", "start" or another action',
+    "The agent action that these settings apply to.",
   ),
   interval: optional(
     OPERATION_TIME,
     null,
-    "Of a monitor: how often it runs.",
-    "monitor of the resource",
+    "The interval between runs of a monitor. Each monitor of a resource needs a different " +
+      "interval.",
+    "the resource's monitor key",
   ),
   timeout: optional(
     OPERATION_TIME,
     null,
-    "How long one run may take.",
-    "timeouts of [defaults], else what the agent asks for, else 20s",
+    "The operation fails if it takes longer than this.",
+    "inherited from [defaults], or derived from the agent's meta-data or the systemd unit, " +
+      "otherwise 20s",
   ),
   depth: optional(
     whole(0, 100),
     0,
-    "Of a monitor: how thoroughly the agent looks (OCF_CHECK_LEVEL).",
+    "The check level of a monitor (OCF_CHECK_LEVEL). 0 is the basic check; many agents " +
+      "check more thoroughly at 10 or 20.",
   ),
   role: optional(
     choice(["promoted", "unpromoted"]),
     null,
-    "Of a promotable clone's monitor: the role in which it runs.",
+    "Runs this monitor only on instances of a promotable clone that have this role.",
     "both",
   ),
-  on_fail: optional(ON_FAIL, null, "What a failure leads to.", AS_PACEMAKER),
-  start_delay: optional(time("0s", "24h"), null, "Time from the start to the first monitor.", "0s"),
-  enabled: optional(boolean, null, "false: the monitor does not run.", "true"),
+  on_fail: optional(ON_FAIL, null, ON_FAIL_HELP, AS_PACEMAKER),
+  start_delay: optional(
+    time("0s", "24h"),
+    null,
+    "The delay between the resource's start and the first run of this monitor.",
+    "0s",
+  ),
+  enabled: optional(boolean, null, "If false, this monitor does not run.", "true"),
 };
 
 const SETTINGS = {
   agent: optional(
     formed(agent, { example: "ocf:heartbeat:pgsql" }),
     null,
-    "What starts, stops and monitors it; hb agent list has those of this host.",
-    "that of its template",
+    "The resource agent. hb:vip is the built-in virtual IP. The other forms run a systemd " +
+      "unit, an init script, an OCF agent or a Heartbeat resource script. `hb agent list` " +
+      "shows the installed agents.",
+    "inherited from the template; required otherwise",
   ),
-  params: optionalRecord(param, paramName, "The agent's own parameters: hb agent meta AGENT."),
+  params: optionalRecord(
+    param,
+    paramName,
+    "The agent's parameters. To list them, run `hb agent meta AGENT`.",
+  ),
   prefer: PREFER,
   monitor: optional(
     MONITOR,
     null,
-    "How often it is asked whether it is well.",
-    "monitor of [defaults]",
+    'The interval between health checks of the resource. "off" disables them.',
+    "monitor in [defaults]",
   ),
   overlap: optional(
     boolean,
     null,
-    "true: it may run on two nodes while its group moves. It starts on the new one before the address.",
+    "If true, a planned move starts the resource on the new node before the group's " +
+      "virtual IP moves, which reduces downtime. Use it only for services that can safely " +
+      "run on two nodes.",
     "false",
   ),
   ...FAILURES,
@@ -272,17 +350,17 @@ const SETTINGS = {
 };
 
 export const RESOURCE = {
-  name: required(name, 'name = "vip"', "What commands and constraints call it."),
+  name: required(name, 'name = "vip"', "The resource's name in commands and constraints."),
   template: optional(
     formed(name, { example: "web-server" }),
     null,
-    "The [[template]] that has what is not said here.",
+    "The [[template]] that supplies the settings that this resource omits.",
   ),
   ...SETTINGS,
   operation: optional(
     tables(table(OPERATION, "[[resource.operation]]")),
     [],
-    "Timeouts, further monitors, and what a failure leads to.",
+    "Settings for one operation: its timeout, its failure handling, or an additional monitor.",
   ),
 };
 
@@ -295,19 +373,23 @@ export const isOfClones = (meta: ResourceMeta): boolean => writeTable(CLONING, m
 
 /** What several resources have in common. */
 export const TEMPLATE = {
-  name: required(name, 'name = "web-server"', "What `template` of a resource names."),
+  name: required(name, 'name = "web-server"', "The name that resources use in their template key."),
   ...SETTINGS,
   operation: optional(
     tables(table(OPERATION, "[[template.operation]]")),
     [],
-    "As [[resource.operation]].",
+    "Operation settings that the template's resources inherit.",
   ),
 };
 
 /** One name for several, in constraints. */
 export const TAG = {
-  name: required(name, 'name = "front"', "What constraints call all of them."),
-  members: required(list(unitNamed), 'members = ["web", "db"]', "Whom it stands for."),
+  name: required(name, 'name = "front"', "The tag's name in constraints."),
+  members: required(
+    list(unitNamed),
+    'members = ["web", "db"]',
+    "The resources, groups and clones that the tag refers to.",
+  ),
 };
 
 export type GroupDraft = Decoded<typeof GROUP>;

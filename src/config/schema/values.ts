@@ -21,7 +21,7 @@ export function text(
 ): Reader<string> {
   return formed((tree, reading) => {
     if (tree.kind !== "string") {
-      return complain(tree, reading, `it is text; write ${reading.what} = "${tree.text}"`);
+      return complain(tree, reading, `it must be a string; write ${reading.what} = "${tree.text}"`);
     }
     const reason = refusal(tree.value);
     return reason === null ? tree.value : complain(tree, reading, reason);
@@ -78,7 +78,7 @@ export function choice<const Word extends string>(
       return complain(tree, reading, "it is not supported by this version of hb");
     }
     const foreign = foreignValue(found, words);
-    const hint = foreign === null ? suggestion(found, words) : `; here it is "${foreign}"`;
+    const hint = foreign === null ? suggestion(found, words) : `; in hb this is "${foreign}"`;
     return complain(tree, reading, `it must be one of ${allowed}${hint}`);
   }, { is: words.length === 1 ? allowed : `one of ${allowed}`, example: words[0] ?? "" });
 }
@@ -114,7 +114,7 @@ export function time(
       return complain(
         tree,
         reading,
-        `a time has its unit; write ${reading.what} = "${tree.text}s"`,
+        `a time needs a unit; write ${reading.what} = "${tree.text}s"`,
       );
     }
     const found = tree.kind === "string" ? tree.value : tree.text;
@@ -133,9 +133,7 @@ function explainTime(found: string, words: readonly string[]): string {
   const meant = `${number}${unit?.toLowerCase()}`;
   if (number !== undefined && parseTime(meant) !== null) return `write "${meant}"`;
   const hint = suggestion(found, words);
-  return hint === ""
-    ? 'a time is a number with its unit, e.g. "200ms", "10s", "1m"'
-    : hint.slice(2);
+  return hint === "" ? 'it must be a number with a unit, e.g. "200ms", "10s", "1m"' : hint.slice(2);
 }
 
 /** Milliseconds, or null where `value` is no time. */

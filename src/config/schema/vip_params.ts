@@ -13,9 +13,9 @@ const LONGEST_LABEL = 15;
 
 export const VIP_PARAMS = {
   address: {
-    help:
-      'An address with its network, "10.0.0.100/24" or "2001:db8::100/64", or a list of them. ' +
-      "Without the network it has that of the interface. A changed list leaves those alone that stay in it.",
+    help: 'The virtual IP with its prefix length, e.g. "10.0.0.100/24" or "2001:db8::100/64", ' +
+      "or a list of addresses. The prefix length defaults to that of the interface. " +
+      "Changing the list does not interrupt the addresses that remain in it.",
     explain: (text, { interface: card }) => {
       const words = addressWords(text);
       const wrong = words.map((word) => explainVip(word, card !== undefined));
@@ -25,35 +25,36 @@ export const VIP_PARAMS = {
     },
   },
   interface: {
-    help: "The interface that has it. Else the one whose network it is in.",
+    help: "The network interface for the address. Default: the interface in the same subnet.",
     explain: () => null,
   },
   conflict: {
-    help: '"warn": an address for which another host answers is taken all the same, and told of; ' +
-      '"refuse": it does not start. Default: "warn".',
+    help: 'The response if another host already uses the address. "warn" adds the address anyway ' +
+      'and reports the conflict. "refuse" fails the start. Default: "warn".',
     explain: oneOf("warn", "refuse"),
   },
   label: {
-    help: 'For old tools such as ifconfig: "web" makes eth0:web of it. IPv4 only.',
+    help: 'An address label for tools such as ifconfig: "web" appears as eth0:web. IPv4 only.',
     explain: (text, { interface: card = "" }) => {
       if (!/^[\w.-]+$/.test(text)) {
-        return 'it is what stands behind the interface and its colon, e.g. "web" for eth0:web';
+        return 'it must be only the part after the colon, e.g. "web" for eth0:web';
       }
       const { length } = `${card}:${text}`;
       return length > LONGEST_LABEL
-        ? `with the interface and a colon it has ${length} characters, and Linux takes 15`
+        ? `the full label (INTERFACE:LABEL) has ${length} characters, but Linux allows 15`
         : null;
     },
   },
   source: {
-    help: "true: what this host sends by the interface's default route comes from this address, " +
-      "not from the host's own. Of several, from the first. IPv4 only. Default: false.",
+    help: "If true, the virtual IP (the first, in a list) becomes the source address of the " +
+      "interface's default route. IPv4 only. Default: false.",
     explain: (text, { address = "" }) =>
       text === "true" && addressWords(String(address)).every((word) => word.includes(":"))
-        ? "the kernel chooses among addresses of IPv6 by rules of its own (RFC 6724)"
+        ? "it requires an IPv4 address; the kernel selects IPv6 source addresses itself (RFC " +
+          "6724)"
         : text === "true" || text === "false"
         ? null
-        : "it is true or false",
+        : "it must be true or false",
   },
 } satisfies Readonly<Record<string, VipParam>>;
 
@@ -62,18 +63,20 @@ export const addressWords = (text: string): readonly string[] => text.split(/\s+
 
 function oneOf(...words: readonly string[]): (text: string) => string | null {
   const allowed = words.map((word) => `"${word}"`).join(" or ");
-  return (text) => words.includes(text) ? null : `it is ${allowed}${suggestion(text, words)}`;
+  return (text) => words.includes(text) ? null : `it must be ${allowed}${suggestion(text, words)}`;
 }
 
 const EXAMPLES =
-  'it must be an address with its network, e.g. "10.0.0.100/24" or "2001:db8::100/64"';
+  'it must be an address with a prefix length, e.g. "10.0.0.100/24" or "2001:db8::100/64"';
 
 function explainVip(text: string, hasInterface: boolean): string | null {
   const [ipv6 = "", prefix, ...more] = text.split("/");
   if (isIpv6(ipv6)) return more.length > 0 ? EXAMPLES : explainIpv6Vip(ipv6, prefix, hasInterface);
   const address = parseAddress(text);
   if (address === null) return EXAMPLES;
-  return address.prefix === 0 ? "a prefix is from 1 to 32" : explainUnusable(address);
+  return address.prefix === 0
+    ? "an IPv4 prefix length must be from 1 to 32"
+    : explainUnusable(address);
 }
 
 function explainIpv6Vip(
@@ -81,12 +84,14 @@ function explainIpv6Vip(
   prefix: string | undefined,
   hasInterface: boolean,
 ): string | null {
-  if (address.includes("%")) return "the interface is named by a parameter of its own: interface";
-  if (prefix !== undefined && !/^([1-9]|[1-9]\d|1[01]\d|12[0-8])$/.test(prefix)) {
-    return "a prefix of IPv6 is from 1 to 128";
+  if (address.includes("%")) {
+    return "remove the zone after % and set the interface parameter instead";
   }
-  if (/^ff/i.test(address) || address === "::") return "it is not a host's";
+  if (prefix !== undefined && !/^([1-9]|[1-9]\d|1[01]\d|12[0-8])$/.test(prefix)) {
+    return "an IPv6 prefix length must be from 1 to 128";
+  }
+  if (/^ff/i.test(address) || address === "::") return "it is not a unicast address";
   return hasInterface || !/^fe[89ab]/i.test(address)
     ? null
-    : 'each network has this one; add the interface beside it: interface = "eth0"';
+    : 'a link-local address needs an interface; add interface = "eth0"';
 }

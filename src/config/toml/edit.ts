@@ -28,10 +28,10 @@ interface Section {
  */
 export function editToml(text: string, path: string, value: string | null): Result<string, string> {
   const parsed = parse(text);
-  if ("fault" in parsed) return refuse(`the text cannot be read: ${parsed.fault.reason}`);
+  if ("fault" in parsed) return refuse(`the file is not valid TOML: ${parsed.fault.reason}`);
   const names = path.split(".");
   if (names.length < 2 || names.includes("")) {
-    return refuse("a path is TABLE.KEY or TABLE.NAME.KEY, e.g. resource.web.monitor");
+    return refuse("the path must be TABLE.KEY or TABLE.NAME.KEY, e.g. resource.web.monitor");
   }
   const sections = sectionsOf(parsed.program);
   const places = sections.flatMap(placesOf);
@@ -106,7 +106,7 @@ function insert(
     const line = lineOf(names.slice(depth), value);
     const inline = places.find(({ path }) => isSame(path, around))?.pair.value;
     if (inline?.type === "TOMLInlineTable") return ok(intoInline(text, inline, line));
-    if (inline !== undefined) return refuse(`${around.join(".")} is a value, and has no keys`);
+    if (inline !== undefined) return refuse(`${around.join(".")} is a value, not a table`);
     const section = sections.find(({ path }) => isSame(path, around));
     if (section !== undefined) return ok(intoSection(text, section.table, line));
   }
@@ -116,7 +116,7 @@ function insert(
   );
   if (known.length > 0 || rest.length > 0) {
     const meant = nearest(name, known);
-    const there = known.length === 0 ? "" : `; there are ${known.join(", ")}`;
+    const there = known.length === 0 ? "" : `; the file defines ${known.join(", ")}`;
     return refuse(
       `there is no ${table} ${name}${meant === null ? there : `; did you mean ${meant}?`}`,
     );

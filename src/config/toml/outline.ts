@@ -98,7 +98,7 @@ class Outliner {
         case "{":
           depth += 1;
           dots = 0;
-          if (depth > DEEPEST) this.#exceed(`it has more than ${DEEPEST} brackets within brackets`);
+          if (depth > DEEPEST) this.#exceed(`brackets are nested more than ${DEEPEST} levels deep`);
           break;
         case "]":
         case "}":
@@ -142,10 +142,12 @@ class Outliner {
   #string(quote: string): void {
     const start = this.#at;
     this.#texts += 1;
-    if (this.#texts > MOST_VALUES) this.#exceed(`it has more than ${MOST_VALUES} texts`);
+    if (this.#texts > MOST_VALUES) this.#exceed(`it has more than ${MOST_VALUES} strings`);
     const long = this.text.startsWith(quote.repeat(3), start);
     const end = long ? this.#endOfLong(quote, start + 3) : this.#endOfShort(quote, start + 1);
-    if (end - start > LONGEST_TEXT) this.#exceed(`a text has more than ${LONGEST_TEXT} characters`);
+    if (end - start > LONGEST_TEXT) {
+      this.#exceed(`a string has more than ${LONGEST_TEXT} characters`);
+    }
     for (let at = start; long && at < end; at++) {
       if (this.text[at] === "\n") [this.#line, this.#lineStart] = [this.#line + 1, at + 1];
     }

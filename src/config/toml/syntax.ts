@@ -19,7 +19,8 @@ export function readToml(text: string, problems: ProblemList): TableTree | null 
   if (text.length > MAX_LENGTH) {
     problems.error(
       { line: 1, column: 1 },
-      `Cannot read this file: it has ${text.length} characters, and ${MAX_LENGTH} are the most`,
+      `Cannot read this file: it has ${text.length} characters, but the maximum is ` +
+        `${MAX_LENGTH}`,
     );
     return null;
   }

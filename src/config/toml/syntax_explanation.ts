@@ -20,7 +20,7 @@ export function explainSyntax(fault: SyntaxFault, lines: readonly string[]): str
   const reason = fault.reason.charAt(0).toLowerCase() + fault.reason.slice(1);
   const open = openedBefore(fault, lines);
   return `Cannot read ${thing}: ${reason}` +
-    (open === null ? "" : `; the value that begins on line ${open} may lack its end`);
+    (open === null ? "" : `; the value that begins on line ${open} may be unterminated`);
 }
 
 function explainMistake(line: string): string | null {
@@ -49,7 +49,7 @@ function explainPasted(line: string): string | null {
   const plain = LOOKALIKES.reduce((text, { like, plain }) => text.replace(like, plain), line);
   if (found.length === 0 || "fault" in parse(plain)) return null;
   const kinds = [...new Set(found)].join(" and ");
-  return `it has ${kinds}, as word processors and web pages write them; write ${plain}`;
+  return `it contains ${kinds}, probably pasted from a document or web page; write ${plain}`;
 }
 
 /** Patterns are tried on what a person may have typed, not on what may keep them busy for long. */
@@ -65,11 +65,11 @@ const MISTAKES: readonly { readonly pattern: RegExp; readonly advice: string }[]
   },
   {
     pattern: new RegExp(String.raw`${KEY}=\s*(no|off|False|FALSE)\s*(#.*)?$`),
-    advice: 'write $1 = false, or $1 = "$2" where text is meant',
+    advice: 'write $1 = false, or $1 = "$2" for a string',
   },
   {
     pattern: new RegExp(String.raw`${KEY}=\s*(?![\d_]+\s*(?:#|$))([^\s"'\[{=][^"'#=]*?)\s*(#.*)?$`),
-    advice: 'text and times stand in quotes; write $1 = "$2"',
+    advice: 'strings and times must be quoted; write $1 = "$2"',
   },
   { pattern: new RegExp(String.raw`${KEY}=\s*(#.*)?$`), advice: "the value of $1 is missing" },
   {
@@ -78,15 +78,15 @@ const MISTAKES: readonly { readonly pattern: RegExp; readonly advice: string }[]
   },
   {
     pattern: new RegExp(String.raw`${KEY}[ \t:]\s*(\d+|true|false)\s*(#.*)?$`),
-    advice: 'a key and its value are joined by "="; write $1 = $2',
+    advice: 'the "=" after the key is missing; write $1 = $2',
   },
   {
     pattern: new RegExp(String.raw`${KEY}[ \t:]\s*"?([^"=#]+?)"?\s*(#.*)?$`),
-    advice: 'a key and its value are joined by "="; write $1 = "$2"',
+    advice: 'the "=" after the key is missing; write $1 = "$2"',
   },
   {
     pattern: new RegExp(String.raw`${KEY}=\s*("[^"]*"|[\w.]+)\s+[\w.-]+\s*=.*$`),
-    advice: "each key stands on a line of its own",
+    advice: "each key must be on its own line",
   },
   {
     pattern: new RegExp(String.raw`${KEY}=\s*"([^"]*\\[^"]*)"\s*(#.*)?$`),
@@ -94,7 +94,7 @@ const MISTAKES: readonly { readonly pattern: RegExp; readonly advice: string }[]
   },
   {
     pattern: /^(\[+)\s*([\w.-]+)\s*\]*\s*(#.*)?$/,
-    advice: "a table's header is closed by as many ] as it has [",
+    advice: "the brackets in the table header are unbalanced",
   },
 ];
 
@@ -105,19 +105,19 @@ function explainDuplicate(fault: SyntaxFault, lines: readonly string[]): string 
   const first = firstOf(line, before);
   if (!/^\s*\[/.test(line)) return explainRepeatedKey(line, first);
   const where = whereOf(first);
-  const thing = `Cannot open ${shorten(line.trim())}`;
+  const thing = `Cannot define ${shorten(line.trim())}`;
   const isList = (text: string) => text.trim().startsWith("[[");
   return isList(line) !== isList(lines[(first ?? 0) - 1] ?? "")
-    ? `${thing}: with other brackets it is ${where}; write the same in both places`
-    : `${thing} again: it is ${where}; bring its keys together there`;
+    ? `${thing}: it is ${where} with different brackets; use the same form in both places`
+    : `${thing} again: it is ${where}; merge the two tables`;
 }
 
 /** @param first the line that has the key already; null: it cannot be told. */
 export const explainRepeatedKey = (line: string, first: number | null): string =>
-  `Cannot set ${shorten(line.trim())}: the key is ${whereOf(first)}; keep one of the two`;
+  `Cannot set ${shorten(line.trim())}: the key is ${whereOf(first)}; remove the duplicate`;
 
 const whereOf = (first: number | null): string =>
-  first === null ? "there already" : `on line ${first} already`;
+  first === null ? "already defined" : `already defined on line ${first}`;
 
 /** The line where `before` defines what `line` defines again. */
 function firstOf(line: string, before: string): number | null {
