@@ -159,8 +159,8 @@ scenario("deadtime is changed by SIGHUP on one node after the other", WANTED, as
   await reload(leader, longer);
   assertStringIncludes(
     await waits(leader, ["deadtime", "initdead"]),
-    `A new configuration waits (deadtime, initdead): ${other.name}: it has not read the new ` +
-      "configuration: systemctl reload hb there",
+    `Configuration change pending (deadtime, initdead): ${other.name}: the node has not ` +
+      "loaded the new configuration. Run there: systemctl reload hb",
   );
   assertEquals(await deadtimes(leader, other), [1000, 1000]);
   await reload(other, longer);
@@ -170,7 +170,8 @@ scenario("deadtime is changed by SIGHUP on one node after the other", WANTED, as
   await reload(other, shorter);
   assertStringIncludes(
     await waits(other, ["deadtime", "initdead"]),
-    `this node has read it; hb status on ${leader.name}, which decides`,
+    "this node has loaded it. To see which nodes have not, run hb status on the DC, " +
+      `${leader.name}`,
   );
   assertEquals(await deadtimes(leader, other), [3000, 3000]);
   await reload(leader, shorter);
@@ -264,7 +265,8 @@ scenario("a node is added, and taken out again", {
   await reload(other, two);
   assertStringIncludes(
     await waits(leader, ["nodes", "links"]),
-    "(nodes, links): n3: it is to be taken out and hb runs there: systemctl stop hb there",
+    "(nodes, links): n3: the node is being removed but still runs hb. Run there: systemctl " +
+      "stop hb",
   );
   assertEquals((await n2.status())?.snapshot.quorum.of, 3);
   assertEquals(await n3.stop(), 0);

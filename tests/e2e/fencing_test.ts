@@ -169,7 +169,7 @@ servedBy1("what no device can end an operator can: hb fence confirm", {}, async 
 servedBy1("nobody's word is taken that a node is off which is heard", {}, async ({ n1, n2 }) => {
   const { code, output } = await n2.hb("fence", "confirm", "n1", "--yes");
   assertEquals(code, 1);
-  assertStringIncludes(output, "n1 is not off: it is heard at this moment");
+  assertStringIncludes(output, "n1 is not powered off: it is still sending heartbeats");
   assert((await n1.status()) !== null);
 });
 

@@ -46,7 +46,7 @@ scenario(
       );
     n1.start();
     await runs(1);
-    assertMatch((await n1.hb("status")).output, /\* watch \(user root\): runs for/);
+    assertMatch((await n1.hb("status")).output, /\* watch \(user root\): running for/);
     await n1.killDaemon();
     assertEquals(alive(), 1);
     n1.start();
