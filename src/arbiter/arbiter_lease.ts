@@ -100,7 +100,7 @@ export class ArbiterLease {
     this.#config = config;
     if (isOther) this.#forget();
     this.#askAt = now;
-    return this.#settle("another key is configured", now);
+    return this.#settle("the arbiter key was changed", now);
   }
 
   /**
@@ -114,7 +114,7 @@ export class ArbiterLease {
     if (wanted === this.#wanted) return [];
     this.#wanted = wanted;
     this.#askAt = now;
-    return this.#settle("it is not needed any more", now);
+    return this.#settle("the vote is no longer needed", now);
   }
 
   /** After a pause of this node the vote counts once the store has confirmed it again. */
@@ -122,7 +122,7 @@ export class ArbiterLease {
     this.#until = null;
     this.#pending = null;
     this.#askAt = now;
-    return this.#settle("this node did not run", now);
+    return this.#settle("this node stalled", now);
   }
 
   /** Takes an answer. One to an older request is ignored: its effect will be found in the store. */
@@ -148,10 +148,10 @@ export class ArbiterLease {
   /** Applies what the time alone has changed. */
   tick(now: Instant): readonly Event[] {
     if (this.#pending === null || now < this.#givenUpAt()) {
-      return this.#settle(this.#problem ?? "it was not renewed in time", now);
+      return this.#settle(this.#problem ?? "the lease was not renewed in time", now);
     }
     const { id } = this.#pending.request;
-    return this.answered(id, { kind: "failed", why: "no answer in time" }, now);
+    return this.answered(id, { kind: "failed", why: "the request timed out" }, now);
   }
 
   /** When `tick` is due. */
@@ -331,7 +331,9 @@ export class ArbiterLease {
 /** Why the vote is lost with this answer. */
 function lossOf(answer: ArbiterAnswer): string {
   if (answer.kind === "failed") return answer.why;
-  if (answer.kind === "held") return "the answer came too late";
+  if (answer.kind === "held") return "the response arrived too late";
   const { record } = answer;
-  return record.kind === "held" ? `${record.by} has it` : "its record is gone";
+  return record.kind === "held"
+    ? `${record.by} holds the lease`
+    : "the lease record no longer exists";
 }

@@ -27,7 +27,11 @@ export class Attempts {
   constructor(saved: readonly FenceAttempt[]) {
     this.#all = saved.slice(-KEPT).map((attempt) =>
       attempt.state === "underWay"
-        ? { ...clipped(attempt), state: "failed", why: "hb ended on this node meanwhile" }
+        ? {
+          ...clipped(attempt),
+          state: "failed",
+          why: "the daemon on this node exited during the call",
+        }
         : clipped(attempt)
     );
     for (const { id } of this.#all) this.#remember(id);

@@ -98,12 +98,16 @@ export class FenceCalls {
     this.#foreign.delete(node);
     this.#failing.delete(node);
     return this.#all().filter(({ by }) => by === node)
-      .map((call) => this.#end(call, "the node was lost, and nobody knows what came of it"));
+      .map((call) =>
+        this.#end(call, "the node that ran the fence agent was lost; the result is unknown")
+      );
   }
 
   giveUp(now: Instant): readonly CallResult[] {
     return this.#all().filter(({ givenUpAt }) => givenUpAt <= now)
-      .map((call) => this.#end(call, "the node did not say in time what came of it"));
+      .map((call) =>
+        this.#end(call, "the node that ran the fence agent did not report a result in time")
+      );
   }
 
   #end(call: FenceCall, problem: string | null): CallResult {

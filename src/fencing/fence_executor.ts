@@ -103,13 +103,21 @@ export class FenceExecutor {
     const line = this.#queues.get(order.device);
     const task = { id, order };
     if (line === undefined || line.isRemoved) {
-      return this.#refuse(task, `${this.self} has no device ${order.device} that it may use`, now);
+      return this.#refuse(task, `${this.self} has no usable fence device ${order.device}`, now);
     }
     if (!Object.hasOwn(line.device.targets, order.target)) {
-      return this.#refuse(task, `for ${this.self} it cannot fence ${order.target}`, now);
+      return this.#refuse(
+        task,
+        `the device is not configured on ${this.self} to fence ${order.target}`,
+        now,
+      );
     }
     if (line.waiting.length >= MOST_WAITING) {
-      return this.#refuse(task, `${MOST_WAITING} calls wait for ${order.device} already`, now);
+      return this.#refuse(
+        task,
+        `${MOST_WAITING} calls are already queued for ${order.device}`,
+        now,
+      );
     }
     line.waiting = [...line.waiting, task];
     // A monitor that hangs must not delay fencing: `io` ends it when this call begins.
@@ -209,4 +217,4 @@ export class FenceExecutor {
   }
 }
 
-const UNANSWERED: Judgement = { good: false, why: "no answer in time" };
+const UNANSWERED: Judgement = { good: false, why: "timed out" };

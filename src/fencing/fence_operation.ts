@@ -29,9 +29,11 @@ export interface Judgement {
 export function judge(action: FenceOperation["action"], outcome: FenceOutcome): Judgement {
   switch (outcome.kind) {
     case "done":
-      return action === "status" ? bad("the node is still on") : GOOD;
+      return action === "status" ? bad("the node is still powered on") : GOOD;
     case "isOff":
-      return action === "status" ? GOOD : bad(`it answered ${action} as if asked for the status`);
+      return action === "status"
+        ? GOOD
+        : bad(`the agent returned a power status instead of a result for ${action}`);
     case "failed":
       return bad(outcome.why);
   }

@@ -100,7 +100,9 @@ function givenUp(round: FenceRound): FenceRound {
 /** The problems as a clause; null: none. */
 export function problemOf({ problems, levels, action }: FenceRound): string | null {
   if (levels.length === 0) {
-    return action === "on" ? "no device can switch it on" : "no device is configured for it";
+    return action === "on"
+      ? "no fence device can power on the node"
+      : "no fence device is configured for the node";
   }
   const said = [...problems].map(([who, why]) => `${who}: ${why}`);
   return said.length === 0 ? null : said.join("; ");

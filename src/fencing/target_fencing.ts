@@ -189,7 +189,7 @@ export class TargetFencing {
   #take(round: FenceRound, step: FenceStep, scene: Scene): boolean {
     switch (step.device.agent.kind) {
       case "manual":
-        this.#move(refused(round, "waits for an operator"));
+        this.#move(refused(round, "waiting for manual confirmation"));
         return true;
       case "watchdog":
         return this.#awaitReset(round, scene);
@@ -223,7 +223,7 @@ export class TargetFencing {
     const nodes = this.#executors(device, scene);
     const by = nodes[round.tries % nodes.length];
     if (by === undefined) {
-      this.#move(refused(round, "no node is there that may use it"));
+      this.#move(refused(round, "no online node may use the device"));
       return true;
     }
     if (calls.isBusy(device.name)) return false;
@@ -269,9 +269,14 @@ const MARGIN = 1.25;
  */
 function selfReset(silent: Millis | null, after: Millis | null): SelfReset {
   if (after === null) {
-    return { kind: "never", why: "by its last word its watchdog would not reset it" };
+    return { kind: "never", why: "the node's last report showed no watchdog that would reset it" };
   }
-  if (silent === null) return { kind: "never", why: "a watchdog resets only what nobody hears" };
+  if (silent === null) {
+    return {
+      kind: "never",
+      why: "watchdog fencing works only if the node is unreachable from all peers",
+    };
+  }
   const rest = Math.ceil(after * MARGIN - silent);
   return rest <= 0 ? { kind: "done" } : { kind: "waits", rest };
 }

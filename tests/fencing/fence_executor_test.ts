@@ -136,7 +136,7 @@ Deno.test("status has succeeded if the node is off, the others if they are done"
     return seat.states.join();
   };
   assertEquals(judged("status", { kind: "isOff" }), "1 done");
-  assertEquals(judged("status", DONE), "1 failed: the node is still on");
+  assertEquals(judged("status", DONE), "1 failed: the node is still powered on");
   assertEquals(judged("status", BROKEN), "1 failed: login failed");
   assertEquals(judged("reboot", DONE), "1 done");
   assertEquals(judged("off", BROKEN), "1 failed: login failed");
@@ -155,10 +155,10 @@ Deno.test("what this node cannot call fails at once, and says why", () => {
   }
   assertEquals(seat.calls, []);
   assertEquals(seat.states, [
-    "0 failed: n1 has no device others that it may use",
-    "1 failed: n1 has no device hand that it may use",
-    "2 failed: n1 has no device dog that it may use",
-    "3 failed: for n1 it cannot fence n2",
+    "0 failed: n1 has no usable fence device others",
+    "1 failed: n1 has no usable fence device hand",
+    "2 failed: n1 has no usable fence device dog",
+    "3 failed: the device is not configured on n1 to fence n2",
   ]);
 });
 
@@ -167,10 +167,10 @@ Deno.test("a call without an answer is given up, and its late answer means nothi
   seat.order(1);
   seat.wake();
   assertEquals(seat.now, 25_000);
-  assertEquals(seat.states, ["1 failed: no answer in time"]);
+  assertEquals(seat.states, ["1 failed: timed out"]);
   seat.order(2);
   seat.fenceExecutor.finished(1, DONE, WALL, 30_000, seat.at());
-  assertEquals(seat.states, ["1 failed: no answer in time", "2 underWay"]);
+  assertEquals(seat.states, ["1 failed: timed out", "2 underWay"]);
 });
 
 Deno.test("what one coordinator wanted and was not begun ends with the first word of the next", () => {
@@ -229,7 +229,7 @@ Deno.test("its history outlives the daemon; what was under way then has failed",
   before.end(DONE);
   before.order(2);
   const seat = new Seat([ipmi], before.fenceExecutor.report.attempts);
-  assertEquals(seat.states, ["1 done", "2 failed: hb ended on this node meanwhile"]);
+  assertEquals(seat.states, ["1 done", "2 failed: the daemon on this node exited during the call"]);
   seat.order(2);
   assertEquals(seat.calls, []);
 });
@@ -294,7 +294,7 @@ Deno.test("a device that the configuration drops ends its call and is gone; a ch
   assertEquals(seat.fenceExecutor.report.devices.map((each) => each.device), ["pdu"]);
   seat.order(2);
   seat.end(DONE);
-  assertEquals(seat.states, ["1 done", "2 failed: n1 has no device ipmi that it may use"]);
+  assertEquals(seat.states, ["1 done", "2 failed: n1 has no usable fence device ipmi"]);
   assertEquals(seat.fenceExecutor.deadline(), Infinity);
 
   seat.order(3, { device: fenceDeviceName("pdu") });
@@ -309,6 +309,6 @@ Deno.test("calls in line for one device are bounded, and so is what is told of e
   const seat = new Seat([device("ipmi")]);
   for (let serial = 1; serial <= 100; serial++) seat.order(serial, { because: "x".repeat(5000) });
   const { attempts } = seat.fenceExecutor.report;
-  assertEquals(attempts.at(-1)?.why, "64 calls wait for ipmi already");
+  assertEquals(attempts.at(-1)?.why, "64 calls are already queued for ipmi");
   assert(attempts.every(({ because }) => because.length === 1000));
 });

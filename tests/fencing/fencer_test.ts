@@ -114,7 +114,7 @@ Deno.test("only an operator has the last member fence itself", () => {
   plant.needs = [need(n1)];
   plant.run(1500);
   assertEquals(plant.calls, []);
-  assertEquals(plant.fencer.progress[0]?.problem, "ipmi: no node is there that may use it");
+  assertEquals(plant.fencer.progress[0]?.problem, "ipmi: no online node may use the device");
   plant.needs = [need(n1, { byOperator: true })];
   plant.run(1500);
   assertEquals(plant.calls, ["n1: ipmi reboot n1"]);
@@ -129,8 +129,8 @@ Deno.test("the call of a node that was lost has failed, whatever comes of it lat
   assertEquals(plant.results, []);
   assertEquals(
     plant.fencer.progress[0]?.problem,
-    "ipmi on n3: the node was lost, and nobody knows what came of it; " +
-      "ipmi: no node is there that may use it",
+    "ipmi on n3: the node that ran the fence agent was lost; the result is unknown; " +
+      "ipmi: no online node may use the device",
   );
 });
 
@@ -145,7 +145,10 @@ Deno.test("where off is to be verified, the device must say afterwards that the 
   assertEquals(good.results.length, 1);
 
   for (
-    const [answer, said] of [[done(), "the node is still on"], [fails("busy"), "busy"]] as const
+    const [answer, said] of [[done(), "the node is still powered on"], [
+      fails("busy"),
+      "busy",
+    ]] as const
   ) {
     const bad = new Plant([verified], ({ action }) => action === "status" ? answer : done());
     bad.needs = [need(n2)];
@@ -290,7 +293,7 @@ Deno.test("a device that is the operator comes after those before it, each round
   assertEquals(plant.calls, ["n1: ipmi reboot n2", "n1: ipmi reboot n2"]);
   assertEquals(
     plant.fencer.progress[0]?.problem,
-    "ipmi on n1: no route to host; hand: waits for an operator",
+    "ipmi on n1: no route to host; hand: waiting for manual confirmation",
   );
 });
 
@@ -323,8 +326,8 @@ Deno.test("a watchdog that was not armed, or of a node that is heard, proves not
   const dog = device("dog", { agent: { kind: "watchdog" } });
   for (
     const [silentSince, watchdogOf, why] of [
-      [instant(-1e9), null, "by its last word its watchdog would not reset it"],
-      [null, 20_000, "a watchdog resets only what nobody hears"],
+      [instant(-1e9), null, "the node's last report showed no watchdog that would reset it"],
+      [null, 20_000, "watchdog fencing works only if the node is unreachable from all peers"],
     ] as const
   ) {
     const plant = new Plant([dog]);
@@ -340,7 +343,7 @@ Deno.test("a node without any device is said to have none", () => {
   const plant = new Plant([device("other", { targets: { [n3]: "3" } })]);
   plant.needs = [need(n2)];
   plant.run(100);
-  assertEquals(plant.fencer.progress[0]?.problem, "no device is configured for it");
+  assertEquals(plant.fencer.progress[0]?.problem, "no fence device is configured for the node");
 });
 
 Deno.test("a node to which the device did not answer is asked last", () => {

@@ -151,7 +151,7 @@ linksTest(
       const flood = `ip netns exec one python3 -c '${FLOOD}' ${flooder} ${flooded} ${port}`;
       await eventually(async () => {
         await spaces.sh([flood]);
-        return two.said.some(({ flood }) => flood?.startsWith(`${name} is flooded`));
+        return two.said.some(({ flood }) => flood?.startsWith(`Packet flood on ${name}:`));
       });
       await spaces.sh([flood]);
       await sayUntilHeard(one, two, name, "heard all the same");

@@ -153,7 +153,7 @@ function banFull({ a, clone, counts }: Distribution, instance: Instance): void {
     if (a.usable[node.index] === 0 || instance.orphan || theirs === ABSENT) {
       ban(instance, node, "cannot run there");
     } else if (theirs < 0) {
-      ban(instance, node, `${clone.id} is not to run there`);
+      ban(instance, node, `${clone.id} is not allowed on this node`);
     } else if ((counts[node.index] as number) >= clone.cloneNodeMax) {
       ban(instance, node, "clone-node-max is reached");
     }

@@ -27,7 +27,10 @@ export function finishAssignment(
   withdraw(resource);
   resource.unassigned = false;
   if (chosen === null) {
-    stop(resource, resource.nextRole === "stopped" ? resource.nextRoleBecause : "it has no place");
+    stop(
+      resource,
+      resource.nextRole === "stopped" ? resource.nextRoleBecause : "no node can run it",
+    );
     stopInstead(resource, untracked);
     return;
   }

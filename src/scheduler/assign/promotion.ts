@@ -188,7 +188,7 @@ function eligiblePlace(
 function leaveUnpromoted(resource: Resource): void {
   const active = hasPlace(resource);
   resource.nextRole = active ? "unpromoted" : "stopped";
-  resource.nextRoleBecause ??= active ? "is not chosen for promotion" : "it has no place";
+  resource.nextRoleBecause ??= active ? "is not chosen for promotion" : "no node can run it";
   for (const child of childrenOf(resource)) leaveUnpromoted(child);
 }
 

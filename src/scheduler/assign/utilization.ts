@@ -47,7 +47,7 @@ export function banWithoutRoom(a: Assignment, resource: Primitive): SchedulerNod
     : roomiestOf(inTableOrder(a.working.nodes, resource.allowed.scores).filter(able));
   const least = any ? needed : resource.input.utilization;
   for (const node of fit) {
-    if (!hasRoom(node, least)) addScore(resource, node, -INFINITY, "no room there");
+    if (!hasRoom(node, least)) addScore(resource, node, -INFINITY, "insufficient capacity");
   }
   return roomiest;
 }

@@ -39,7 +39,7 @@ function locationsOf(
 ): readonly AimedLocation[] {
   const kept = input.kept[unit.name];
   if (kept !== undefined) {
-    return [atNode("keeps it after several had it", unit.name, kept, INFINITY)];
+    return [atNode("kept here after a split brain", unit.name, kept, INFINITY)];
   }
   const holders = input.nodes.filter((node) =>
     unit.members.some((member) => isActive(statusOn(node, member)))
@@ -71,7 +71,7 @@ function stayInDoubt(
     return state === "on" && !busy;
   });
   if (!isWhole) return [];
-  const stay = atNode("stays while a start is in doubt", unit.name, holder.name, INFINITY);
+  const stay = atNode("kept here until it can start elsewhere", unit.name, holder.name, INFINITY);
   return [{ ...stay, aim: "stay" }];
 }
 
@@ -92,7 +92,7 @@ function comeBack(
     if (holders.some((holder) => isActive(statusOn(holder, member)))) return [];
     if (holders.length > 0 && !holders.some(({ name }) => name === node)) return [];
     const score = stickinessOf(member, config.autoFailback, mayMove);
-    return [atNode("it was there last", member.id, node, score)];
+    return [atNode("last active node", member.id, node, score)];
   });
 }
 
@@ -129,7 +129,7 @@ const bansOfUnknown = ({ config, nodes }: ScheduleInput): readonly AimedLocation
       ? []
       : config.resources.flatMap(({ id }) =>
         resources[id as ResourceId] === undefined
-          ? [atNode(`${name} has another configuration`, id, name, -INFINITY)]
+          ? [atNode(`${name} has a different configuration`, id, name, -INFINITY)]
           : []
       )
   );
@@ -173,7 +173,12 @@ function byCables(unit: Unit, { nodes }: ScheduleInput): readonly AimedLocation[
   return worse === undefined
     ? []
     : nodes.filter(({ name }) => !without.has(name)).map(({ name }) =>
-      atNode(`its address has no cable on ${worse}`, unit.name, name, MOST * A_PING_NODE)
+      atNode(
+        `the virtual IP's interface has no link on ${worse}`,
+        unit.name,
+        name,
+        MOST * A_PING_NODE,
+      )
     );
 }
 

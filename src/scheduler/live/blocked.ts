@@ -252,5 +252,5 @@ function awaitedBy({ reason, awaits }: GraphAction): Reason {
     const role = own(DONE, awaits.task) ?? awaits.task;
     return { kind: "waitsUntil", resource: stripNumber(awaits.resource.id), role };
   }
-  return { kind: "told", text: reason ?? "something before it cannot be done" };
+  return { kind: "told", text: reason ?? "a prerequisite action cannot run" };
 }

@@ -62,7 +62,7 @@ function stayOf(
   const isForWaiting = waiting.some((one) =>
     one.task === "promote" && one.node !== node && topOf(one.resource as Resource) === clone
   );
-  const why = "stays while a promotion is in doubt";
+  const why = "kept here until it can be promoted elsewhere";
   const stay = atNode(why, clone.id, node.name as NodeName, INFINITY);
   return isForWaiting ? [{ ...stay, aim: "stay", role: "promoted" }] : [];
 }

@@ -82,7 +82,7 @@ function addLate(working: WorkingSet, clone: Clone): Instance {
   const instance = addInstance(working, clone);
   if (!working.input.options.symmetric) return instance;
   for (const node of working.nodes) {
-    if (!node.online || node.shutdown) addScore(instance, node, -INFINITY, "is off");
+    if (!node.online || node.shutdown) addScore(instance, node, -INFINITY, "node is offline");
   }
   return instance;
 }
