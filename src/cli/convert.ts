@@ -81,8 +81,8 @@ async function write(
     ]);
     return null;
   }
-  return `Cannot write cluster.toml and keys to ${directory}: ${problem}` +
-    (problem.includes("already") ? "; choose another directory, or add --force" : "");
+  return `Cannot write cluster.toml and keys to ${directory}: ${problem.why}` +
+    (problem.exists ? "; choose another directory, or add --force" : "");
 }
 
 const WORDS = { changed: "changed", left: "to be decided", refused: "error" } as const;

@@ -52,7 +52,10 @@ export const realWorld: Outside = {
   readOldFile: readOldText,
   namesIn,
   writeFiles: (directory, files, replace) =>
-    writeTogether(directory, files, replace).then(() => null, whyNotWritten),
+    writeTogether(directory, files, replace).then(() => null, (error) => ({
+      why: whyNotWritten(error),
+      exists: error.code === "EEXIST",
+    })),
   whatIsInPlace: (file) => whatIsInPlace(file).then(ok, (error) => refuse(whyUnread(error))),
   putInPlace: (file) => putInPlace(file).then(() => null, whyNotWritten),
   removeFile: (path) => unlink(path).then(() => null, whyNotWritten),

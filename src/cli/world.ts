@@ -67,7 +67,7 @@ export interface Outside {
     directory: string,
     files: readonly NewFile[],
     replace: boolean,
-  ) => Promise<string | null>;
+  ) => Promise<{ readonly why: string; readonly exists: boolean } | null>;
   /** The problem is a reason alone, as in `readFile`. */
   readonly whatIsInPlace: (file: InstalledFile) => Promise<Result<InPlace, string>>;
   /** @returns why it could not; null: done. */

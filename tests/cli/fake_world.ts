@@ -86,7 +86,9 @@ export function fakeWorld(scene: Scene = {}): FakeWorld {
     writeFiles: (directory, all, replace) => {
       const paths = all.map((file) => [`${directory}/${file.name}`, file] as const);
       const isThere = paths.some(([path]) => Object.hasOwn(files, path) || written.has(path));
-      if (isThere && !replace) return Promise.resolve("the files already exist");
+      if (isThere && !replace) {
+        return Promise.resolve({ why: "the files already exist", exists: true });
+      }
       paths.forEach(([path, file]) => written.set(path, file));
       return Promise.resolve(null);
     },

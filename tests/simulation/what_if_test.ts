@@ -95,7 +95,7 @@ Deno.test("explain says why there, why not elsewhere, and what that would take",
   assertEquals(code, 0);
   assert(text.startsWith("web: started on node1; stays there\n"), text);
   assert(text.includes("→ node1:"), text);
-  assert(text.includes("not there: node2 is standby"), text);
+  assert(text.includes("not chosen: node2 is standby"), text);
   assert(text.includes("requires: taking node2 out of standby"), text);
   const unknown = await ask("explain", "wbe", "--cib", "/cib.xml");
   assertEquals(unknown.code, 64);
