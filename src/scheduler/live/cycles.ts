@@ -6,13 +6,14 @@
  * the same states as the restart that follows. The history therefore continues only while every change
  * is the result of an action that was planned within that history. Any other change starts a new one.
  */
-import type {
-  Millis,
-  NodeName,
-  NodePicture,
-  OrderAction,
-  ResourceId,
-  ResourceReport,
+import {
+  isPending,
+  type Millis,
+  type NodeName,
+  type NodePicture,
+  type OrderAction,
+  type ResourceId,
+  type ResourceReport,
 } from "../../model/mod.ts";
 import { type Action, actionId, type Transition } from "../transition_plan.ts";
 import { servicesOn } from "./carried_out.ts";
@@ -54,11 +55,18 @@ export function continuedHistory(
       causesOf(before?.[id], report)?.some((kind) => planned.has(actionId(kind, id, name))) ?? true
     );
   });
-  if (!isExplained) return newHistory(input);
+  // A node may rejoin in another state, for example online after it was shutting down.
+  const hasRejoinedChanged = input.nodes.some((node) =>
+    !isPending(node) && history.nodes.get(node.name)?.conditions !== conditionsOf(node)
+  );
+  if (!isExplained || hasRejoinedChanged) return newHistory(input);
   const nodes = new Map(input.nodes.map((node) => [node.name, node]));
   const pending = [...planned.values()].filter((action) => mayBeRunning(action, nodes));
   return withState({ ...history, pending }, input);
 }
+
+const conditionsOf = ({ standing, sameConfig, reach }: NodePicture): string =>
+  `${standing} ${sameConfig} ${reach}`;
 
 /** The actions whose success would explain the change; null if nothing has changed. */
 function causesOf(
@@ -108,8 +116,10 @@ export const retried = (input: ScheduleInput): ScheduleInput =>
 function withState(history: PlanHistory, input: ScheduleInput): PlanHistory {
   const instances = instancesIn(input.config);
   const nodes = new Map(input.nodes.map((node) => {
-    const before = node.resources === null ? history.nodes.get(node.name) : undefined;
-    return [node.name, before ?? summaryOf(node, instances)] as const;
+    const before = history.nodes.get(node.name);
+    const summary = (node.resources === null ? before : undefined) ?? summaryOf(node, instances);
+    const conditions = isPending(node) ? before?.conditions ?? null : conditionsOf(node);
+    return [node.name, { ...summary, conditions }] as const;
   }));
   const all = [...nodes.values()];
   const now: StateSummary = {
@@ -121,7 +131,10 @@ function withState(history: PlanHistory, input: ScheduleInput): PlanHistory {
   return { ...history, nodes, states: isSame ? states : [...states.slice(-MOST_STATES), now] };
 }
 
-function summaryOf(node: NodePicture, instances: readonly Instance[]): NodeSummary {
+function summaryOf(
+  node: NodePicture,
+  instances: readonly Instance[],
+): Omit<NodeSummary, "conditions"> {
   const told = instances.map(({ resource: { id } }) => {
     const report = node.resources?.[id];
     return `${report?.state} ${report?.promoted} ${report?.migration?.kind} ${report?.definition}`;
