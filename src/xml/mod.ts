@@ -51,7 +51,7 @@ export const parseLooseXml = (xml: string): Result<Element, string> =>
 const START_TAG = /<[\w:-]+(?:\s+[\w:-]+\s*=\s*(?:"[^"]*"|'[^']*'))+/g;
 
 /** Of the parser's messages those that speak of elements. */
-const OF_ELEMENTS = /\btag\b|unexpected end|within each other/;
+const OF_ELEMENTS = /\btag\b|unexpected end/;
 
 /**
  * They inherit nothing, so that any name can be an attribute's. Nor do the parser's own, but each of those
@@ -76,7 +76,9 @@ function parse(xml: string, isLoose: boolean): Result<Element, string> {
     open.at(-1)?.children.push(element);
     root ??= element;
     open.push(element);
-    if (open.length > DEEPEST) parser.fail(`elements are nested more than ${DEEPEST} levels deep`);
+    if (open.length > DEEPEST) {
+      throw new Error(`elements are nested more than ${DEEPEST} levels deep`);
+    }
   });
   parser.on("closetag", () => {
     open.pop();
