@@ -27,7 +27,7 @@ export interface Planted {
 export const PLANTED: readonly Planted[] = [
   {
     bug: "a node takes over after half of deadtime",
-    file: "src/membership/membership.ts",
+    file: "src/membership/peer.ts",
     guards: [[
       "if (now >= later(heardAt, deadtime)) {",
       "if (now >= later(heardAt, deadtime / 2)) {",

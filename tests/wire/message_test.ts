@@ -43,6 +43,7 @@ Deno.test("fields that are not known are ignored at every place, so that a later
 
 /** What an earlier hb of this level does not say, and how that is read. */
 const LATER = {
+  isolated: false,
   lent: null,
   terms: null,
   keys: null,
