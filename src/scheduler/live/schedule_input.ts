@@ -39,7 +39,10 @@ export interface StateSummary {
   readonly services: number;
 }
 
-export interface NodeSummary extends StateSummary, Pick<NodePicture, "resources"> {}
+export interface NodeSummary extends StateSummary, Pick<NodePicture, "resources"> {
+  /** The node's external conditions when it last accepted orders; null: it has not yet. */
+  readonly conditions: string | null;
+}
 
 /** The effects of hb's own actions since the last external change; see `cycles.ts`. */
 export interface PlanHistory {
