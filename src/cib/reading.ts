@@ -6,6 +6,8 @@ export interface CibProblem {
   readonly where: string;
   /** Goes on after `where`; or, with a capital, a sentence of its own. */
   readonly text: string;
+  /** Groups problems whose texts differ only in an id. Other problems group if they are identical. */
+  readonly kind?: "unknownReference" | "duplicateId";
 }
 
 export class Reading {
@@ -21,8 +23,8 @@ export class Reading {
     readonly now: number,
   ) {}
 
-  warn(element: Element, text: string): void {
-    this.warnings.push({ where: nameOf(element), text });
+  warn(element: Element, text: string, kind?: CibProblem["kind"]): void {
+    this.warnings.push({ where: nameOf(element), text, ...kind && { kind } });
   }
 
   refuse(element: Element, text: string): void {
@@ -34,7 +36,9 @@ export class Reading {
     const reference = element.attributes["id-ref"];
     if (reference === undefined) return element;
     const found = this.#ids().get(`${element.name} ${reference}`) ?? null;
-    if (found === null) this.warn(element, `refers to ${reference}, which does not exist`);
+    if (found === null) {
+      this.warn(element, `refers to ${reference}, which does not exist`, "unknownReference");
+    }
     return found;
   }
 

@@ -186,6 +186,7 @@ function noteTwin(
   if (other === undefined) seen.set(id, element);
   else {problems.push({
       where: nameOf(element),
+      kind: "duplicateId",
       text: `has an id that is already used by ${nameOf(other)}`,
     });}
 }

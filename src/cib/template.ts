@@ -14,7 +14,7 @@ export function expandTemplate(
     attributes["id"] === name
   );
   if (template === undefined || name === element.attributes["id"]) {
-    reading.warn(element, `is ignored: template ${name} does not exist`);
+    reading.warn(element, `is ignored: template ${name} does not exist`, "unknownReference");
     return null;
   }
   const operations = mergeOperations(

@@ -159,8 +159,7 @@ function problemLines(file: string, problems: readonly CibProblem[]): readonly s
 const sentenceOf = ({ where, text }: CibProblem): string =>
   /^[A-Z]/.test(text) ? text : `${where} ${text}`;
 
-const kindOf = ({ where, text }: CibProblem): string =>
-  [where.split(" ")[0], ...text.split(" ").slice(0, 2)].join(" ");
+const kindOf = ({ kind, text }: CibProblem): string => kind ?? text;
 
 /** In crm_simulate's words. */
 function dateText(at: string | undefined, xml: string): string | null {

@@ -42,8 +42,16 @@ Deno.test("what Pacemaker ignores is ignored, and said", () => {
   });
   assertEquals(resources.map(({ id }) => id), ["a"]);
   assertEquals(warnings, [
-    { where: "primitive t", text: "is ignored: template none does not exist" },
-    { where: "rsc_location l", text: "is ignored: ghost is not a resource, template or tag" },
+    {
+      where: "primitive t",
+      text: "is ignored: template none does not exist",
+      kind: "unknownReference",
+    },
+    {
+      where: "rsc_location l",
+      text: "is ignored: ghost is not a resource, template or tag",
+      kind: "unknownReference",
+    },
   ]);
 });
 
@@ -94,7 +102,11 @@ Deno.test("what no schema of Pacemaker's has is refused where there is one to ke
     constraints: '<rsc_location id="l" rsc="a" node="node1" score="lots"/>',
   };
   assertEquals(problemsOf(document(parts)), [
-    { where: "primitive a", text: "has an id that is already used by primitive a" },
+    {
+      where: "primitive a",
+      text: "has an id that is already used by primitive a",
+      kind: "duplicateId",
+    },
     {
       where: "gizmo g",
       text: "is not allowed in <resources> by the Pacemaker schema",

@@ -13,19 +13,20 @@ async function complaintsOf(cib: string) {
 Deno.test("what is passed over is said, the like of it gathered", async () => {
   const ghosts = Array.from(
     { length: 16 },
-    (_, at) => `<rsc_location id="l${at}" rsc="ghost" node="node1" score="1"/>`,
+    (_, at) => `<rsc_location id="l${at}" rsc="ghost${at}" node="node1" score="1"/>`,
   );
   const { code, lines } = await complaintsOf(document({
     resources: dummy("a") + '<group id="g"/>',
-    constraints: ghosts.join(""),
+    constraints: ghosts.join("") + '<rsc_location id="empty" rsc="a"/>',
   }));
   assertEquals(code, 0);
   assertEquals(lines, [
     "/c.xml: group g is a group without members and is ignored",
     ...[0, 1, 2].map((at) =>
-      `/c.xml: rsc_location l${at} is ignored: ghost is not a resource, template or tag`
+      `/c.xml: rsc_location l${at} is ignored: ghost${at} is not a resource, template or tag`
     ),
     "/c.xml: and 13 more like these: l3, l4, l5, l6, l7, l8, l9, l10, l11, l12, …",
+    "/c.xml: rsc_location empty is ignored: it has neither score nor rules",
   ]);
 });
 

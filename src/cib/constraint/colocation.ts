@@ -30,7 +30,11 @@ export function readColocation(
   const primary = readMeant(names, withRsc, { role: withRole });
   if (dependent === null || primary === null) {
     const missing = dependent === null ? rsc : withRsc;
-    reading.warn(element, `is ignored: ${missing} is not a resource, template or tag`);
+    reading.warn(
+      element,
+      `is ignored: ${missing} is not a resource, template or tag`,
+      "unknownReference",
+    );
     return [];
   }
   if (dependent.kind === "several" && primary.kind === "several") {

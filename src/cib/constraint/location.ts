@@ -43,7 +43,11 @@ function forName(
   const { role } = element.attributes;
   const meant = readMeant(spec.names, name, {});
   if (meant === null) {
-    spec.reading.warn(element, `is ignored: ${name} is not a resource, template or tag`);
+    spec.reading.warn(
+      element,
+      `is ignored: ${name} is not a resource, template or tag`,
+      "unknownReference",
+    );
     return [];
   }
   const resources = meant.kind === "one" ? [meant.resource] : meant.set.resources;

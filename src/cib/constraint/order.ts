@@ -27,7 +27,11 @@ export function readOrder(reading: Reading, names: Names, element: Element): Ord
   const latter = readMeant(names, then, { action: thenAction });
   if (former === null || latter === null) {
     const missing = former === null ? first : then;
-    reading.warn(element, `is ignored: ${missing} is not a resource, template or tag`);
+    reading.warn(
+      element,
+      `is ignored: ${missing} is not a resource, template or tag`,
+      "unknownReference",
+    );
     return null;
   }
   if (former.kind === "several" || latter.kind === "several") {

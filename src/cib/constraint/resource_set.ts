@@ -37,7 +37,11 @@ export function readSets(
     names.resource(name) === null && names.several(name) === null
   );
   if (wrong !== undefined) {
-    reading.warn(constraint, `is partly ignored: ${wrong} is not a resource, template or tag`);
+    reading.warn(
+      constraint,
+      `is partly ignored: ${wrong} is not a resource, template or tag`,
+      "unknownReference",
+    );
   }
   return elements.map((element, index) =>
     readSet(

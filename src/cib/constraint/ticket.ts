@@ -27,7 +27,11 @@ export function readTicketConstraint(
   const role = roleFilter(element.attributes["rsc-role"]);
   const meant = readMeant(names, rsc, { role });
   if (meant === null) {
-    reading.warn(element, `is ignored: ${rsc} is not a resource, template or tag`);
+    reading.warn(
+      element,
+      `is ignored: ${rsc} is not a resource, template or tag`,
+      "unknownReference",
+    );
     return [];
   }
   const resources = meant.kind === "one" ? [meant.resource] : meant.set.resources;
