@@ -11,6 +11,7 @@ import {
   type ResourceId,
   type Settings,
 } from "../model/mod.ts";
+import type { Life } from "../wire/mod.ts";
 import { ANY, KINDS } from "./setting_kinds.ts";
 
 /** The resources that a node may keep running without a lease. */
@@ -42,6 +43,24 @@ export function writeExemption(
     cleared,
   );
 }
+
+/** Writes the exemption of the node itself. */
+export const publishExemption = (
+  settings: Settings,
+  { node, generation }: Life,
+  exemption: Exemption,
+): Settings =>
+  KINDS.exemptionAuthor.change(
+    writeExemption(settings, node, exemption, node),
+    [node],
+    generation,
+    node,
+    0,
+  );
+
+/** Ignores an earlier generation's exemption, which a downgraded daemon would never withdraw. */
+export const currentExemptionOf = (settings: Settings, { node, generation }: Life): Exemption =>
+  KINDS.exemptionAuthor.valueIn(settings, node) === generation ? exemptionOf(settings, node) : [];
 
 function splitIntoValues(ids: readonly ResourceId[]): readonly string[] {
   const values: string[] = [];

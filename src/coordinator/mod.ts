@@ -12,7 +12,13 @@
  * - Runtime settings are a map that merges in any order, so they do not depend on a DC.
  */
 export { elect, type ElectionResult, type ElectionView } from "./election.ts";
-export { exemptionOf, exemptionRevision, writeExemption } from "./exemptions.ts";
+export {
+  currentExemptionOf,
+  exemptionOf,
+  exemptionRevision,
+  publishExemption,
+  writeExemption,
+} from "./exemptions.ts";
 export {
   type FactKind,
   nodeFacts,

@@ -166,6 +166,8 @@ export const KINDS = {
   ),
   /** See `exemptions.ts`. */
   exemption: new SettingKind<[NodeName, string], string>("exemption/NODE/PART", TEXT, () => null),
+  /** The generation that published the node's exemption. */
+  exemptionAuthor: new SettingKind<[NodeName], number>("exemptionAuthor/NODE", LIFE, () => null),
   /** For rules. */
   attribute: new SettingKind<[NodeName, string], string>(
     "attribute/NODE/NAME",

@@ -15,7 +15,12 @@
  *    operator's confirmation.
  */
 import type { Executor } from "../agent/mod.ts";
-import { exemptionOf, exemptionRevision, writeExemption } from "../coordinator/mod.ts";
+import {
+  exemptionOf,
+  exemptionRevision,
+  publishExemption,
+  writeExemption,
+} from "../coordinator/mod.ts";
 import { hasQuorum, isPair, type Membership } from "../membership/mod.ts";
 import {
   type ClusterConfig,
@@ -96,16 +101,17 @@ export class LeaseExemption {
 
   /**
    * A daemon that starts in maintenance mode has no lease yet and must not stop the resources that
-   * it finds. It distrusts only an exemption that its previous run failed to get acknowledged.
+   * it finds. After a crash it keeps only the exemption that was already acknowledged.
    */
   #restore({ unacknowledged, shutDownCleanly }: PreviousRun): void {
     const { executor, wishes: { settings, unmanaged } } = this;
     const saved = exemptionOf(settings, this.self);
     const active = executor.active();
+    const trustsOwnFile = shutDownCleanly || unacknowledged === null;
     const isUpgrade = unacknowledged === null && shutDownCleanly && active.some(unmanaged.here);
     this.#granted = new Set([
       ...saved === "all" ? executor.ids() : saved,
-      ...executor.ids().filter(unmanaged.onAllNodes),
+      ...trustsOwnFile ? executor.ids().filter(unmanaged.onAllNodes) : [],
       ...isUpgrade ? active : [],
     ]).difference(new Set(unacknowledged));
     this.#revision = exemptionRevision(settings, this.self);
@@ -120,7 +126,10 @@ export class LeaseExemption {
     if (this.#granted.size > 0) this.#granted = new Set(isRevoked ? [] : ids.filter(this.covers));
     const isCurrent = ids.length === 0 ? stored === null : stored === this.#revision &&
       asAll === this.#isPublishedAsAll && isSameList(ids, this.#published);
-    if (!isCurrent) wishes.adopt(writeExemption(wishes.settings, self, asAll ? "all" : ids, self));
+    if (!isCurrent) {
+      const author = { node: self, generation: this.membership.leaseLeft.generation };
+      wishes.adopt(publishExemption(wishes.settings, author, asAll ? "all" : ids));
+    }
     this.#published = ids;
     this.#isPublishedAsAll = asAll;
     this.#revision = isCurrent ? stored : exemptionRevision(wishes.settings, self);
@@ -143,7 +152,9 @@ export class LeaseExemption {
     const votes = membership.votes(peers, now, false);
     // Half of the votes overlap every majority. In a two-node cluster one node alone has quorum.
     const isHalf = votes.here * 2 === votes.of && !isPair(config);
-    return hasQuorum(votes) || isHalf || !isQuorumBound(config);
+    // An isolated peer can still take over, and cannot learn of the exemption.
+    const survivor = votes.survivor && membership.names.every((peer) => membership.off(peer));
+    return hasQuorum({ ...votes, survivor }) || isHalf || !isQuorumBound(config);
   }
 }
 

@@ -4,7 +4,13 @@
  * Invariant: only `departed` makes a node offline, and it requires evidence (`model/stop_evidence.ts`).
  */
 import { instancesOf } from "../agent/mod.ts";
-import { exemptionOf, isInMaintenance, isStandby, nodeFacts } from "../coordinator/mod.ts";
+import {
+  currentExemptionOf,
+  exemptionOf,
+  isInMaintenance,
+  isStandby,
+  nodeFacts,
+} from "../coordinator/mod.ts";
 import {
   type Absence,
   type Alive,
@@ -175,7 +181,8 @@ function seeAlive(name: NodeName, peer: Alive, sources: Sources): SeenResources 
     ...isWitness(sources.config, name) ? {} : { sameConfig },
   };
   if (keepalive === null || report?.generation !== generation) return notKnown;
-  const { resources, follows: followed, version } = report;
+  const { follows: followed, version } = report;
+  const resources = withoutOutdatedProbes(report, sources);
   if (isFollower(name, keepalive, sources) && isInThisEpoch(followed, sources)) {
     const standing = standingBy(keepalive.phase, name, sources);
     return { name, standing, sameConfig, resources };
@@ -184,6 +191,26 @@ function seeAlive(name: NodeName, peer: Alive, sources: Sources): SeenResources 
   const isLatest = version >= keepalive.report;
   const isKnown = isFree && isLatest && !isWitness(sources.config, name);
   return isKnown ? { name, standing: "joining", sameConfig, resources } : notKnown;
+}
+
+/**
+ * A node that has not learned of the end of maintenance has not probed again. Its "stopped" is then no
+ * evidence, because an administrator may have started the resource manually.
+ */
+function withoutOutdatedProbes(
+  report: NodeReport,
+  { settings, wishes }: Sources,
+): NodeReport["resources"] {
+  const exempt = currentExemptionOf(settings, report);
+  const ids = exempt === "all" ? Object.keys(report.resources) as ResourceId[] : exempt;
+  const outdated = ids.flatMap((id) => {
+    const resource = report.resources[id];
+    const isOutdated = resource?.state === "stopped" && !wishes.unmanaged.onAllNodes(id);
+    return isOutdated ? [[id, { ...resource, state: "unknown" }] as const] : [];
+  });
+  return outdated.length === 0
+    ? report.resources
+    : { ...report.resources, ...Object.fromEntries(outdated) };
 }
 
 /** The node followed the same coordinator in the same epoch when it reported. */

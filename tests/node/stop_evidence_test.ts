@@ -154,6 +154,42 @@ for (const count of [2, 3]) {
   }
 }
 
+for (const deafFor of [10, 6000]) {
+  Deno.test(`a probe from before maintenance is no evidence, ${deafFor} ms into a one-way partition`, () => {
+    const rig = cluster({ more: POWER });
+    const dc = snapshot(rig, N1).coordinator;
+    const host = dc === N2 ? N3 : N2;
+    command(rig, N1, maintenance(true));
+    rig.host(N1).running.delete(DB);
+    rig.host(host).running.add(DB);
+    for (const name of rig.names) rig.network.cut(name, host);
+    rig.run(deafFor);
+    command(rig, N1, maintenance(false), LONG);
+    assertEquals(hostsOf(rig), [host]);
+  });
+}
+
+Deno.test("an isolated standby must acknowledge maintenance, because it may take over later", () => {
+  const rig = cluster({ nodes: 2, more: ['[[ping]]\naddress = "10.0.0.1"'] });
+  rig.network.cut(N1, N2);
+  rig.outside.silentPings.add("10.0.0.1<n2");
+  rig.run(5000);
+  command(rig, N1, maintenance(true), 1000);
+  rig.outside.mend();
+  rig.run(LONG);
+  assertEquals(hostsOf(rig), [N2]);
+});
+
+Deno.test("a daemon that restarts in a partition does not trust a new managed = false", () => {
+  const rig = cluster();
+  isolate(rig, N1);
+  rig.kill(N1);
+  rig.reload(N1, clusterConfig({ ...SHAPE, defaults: [...SHAPE.defaults, "managed = false"] }));
+  rig.start(N1);
+  rig.run(LONG);
+  assertEquals(hostsOf(rig), [N2]);
+});
+
 Deno.test("fencing ends the block after maintenance", () => {
   const rig = cluster({ more: POWER });
   command(rig, N2, maintenance(true));
