@@ -44,7 +44,7 @@ browserTest(
     await page.evaluate("scrollTo(0, 40)");
     const scrolled = await page.evaluate("scrollY");
     stage.document = BAD_DAY;
-    await until(page, "document.title.startsWith('CRITICAL: shop: db runs nowhere')");
+    await until(page, "document.title.startsWith('CRITICAL: shop: db is not running')");
     assertMatch(
       await page.textContent("h1") ?? "",
       /^db is not running: .*; n2 is dead; web runs on n1/,
