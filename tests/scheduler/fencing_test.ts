@@ -124,7 +124,7 @@ Deno.test("hb simulate tells of a running cluster's fencing as crm_simulate does
   const input = cluster(config, [["unclean", { [resourceId("vip")]: RUNS }], ["online", {}]]);
   const text = simulationLines(simulateLive(input)).join("\n");
   assertStringIncludes(text, "Node n1: UNCLEAN (offline)");
-  assertStringIncludes(text, "Fence (reboot) n1 'it has fallen silent'");
+  assertStringIncludes(text, "Fence (reboot) n1 'it stopped sending heartbeats'");
   assertStringIncludes(text, "Move       vip     ( n1 -> n2 )");
 });
 

@@ -30,7 +30,7 @@ function Node({ row, screen: { rows, document: { snapshot, madeBy } } }: NodeOf)
     .map(({ id }) => id);
   const more = runs.length - NAMED;
   const duties = [
-    ...row.name === snapshot.coordinator ? ["coordinates"] : [],
+    ...row.name === snapshot.coordinator ? ["DC"] : [],
     ...row.witness ? ["witness"] : [],
     ...row.name === madeBy ? ["serves this page"] : [],
     ...node?.votes === 1 || node === undefined ? [] : [`${node.votes} votes`],
