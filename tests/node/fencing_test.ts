@@ -118,7 +118,9 @@ Deno.test("every node tells who is unclean, and nobody is who need not be fenced
 Deno.test("an operator's word that it is off is as good; of a node that is heard it is refused", () => {
   const rig = fenced(2);
   behaviour(rig, "fails");
-  assert(rig.ask(N2, { kind: "fenceConfirm", node: N1 })?.includes("it is heard"));
+  assert(
+    rig.ask(N2, { kind: "fenceConfirm", node: N1 })?.includes("it is still sending heartbeats"),
+  );
   rig.crash(N1);
   rig.run(10_000);
   assertEquals(rig.runsOn(N2), []);

@@ -67,7 +67,7 @@ Deno.test("an operator's word is refused while anybody is known to hear the node
   const rig = partlyUnheard(false);
   for (const name of [N1, N4]) {
     const problem = rig.ask(name, { kind: "fenceConfirm", node: N2 });
-    assert(problem?.includes("it is heard"), `${name}: ${problem}`);
+    assert(problem?.includes("it is still sending heartbeats"), `${name}: ${problem}`);
   }
   assertEquals(doubledIn(rig, 10_000), []);
 });
