@@ -89,9 +89,9 @@ function convertRespawn(
   if (program === "dopd") {
     return account.left(
       statement,
-      "DRBD uses dopd to mark its peer as outdated, and hb has no equivalent; a " +
-        "failover can lose data without another fence-peer handler; see " +
-        "config/mariadb-drbd.toml, which also adds a [[fence]]",
+      "hb has no equivalent of dopd, which outdates a DRBD peer; a " +
+        "failover can lose data without a fence-peer handler; see " +
+        "config/mariadb-drbd.toml",
     );
   }
   const number = draft.tables("[[run]]").length + 1;
