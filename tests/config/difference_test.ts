@@ -81,6 +81,12 @@ Deno.test("less is promised without fencing, and with one more condition; more i
   assertEquals(change({ cluster: ["auto_failback = true"] }).weaker, []);
 });
 
+Deno.test("a guarantee that now excludes split brain is not weaker", () => {
+  const more = ['[[fence]]\nname = "ipmi"\nagent = "fence_ipmilan"'];
+  const { weaker } = change({ more }, { ...BASE, nodes: 2 });
+  assertEquals(weaker.map(({ after }) => after.fault), ["crash"]);
+});
+
 Deno.test("told as shared is what the engine has all nodes agree on, and nothing else", () => {
   const isSilent = ({ problem, added, removed, together }: Difference) =>
     problem === null && [...added, ...removed, ...together].length === 0;

@@ -228,6 +228,9 @@ function weaker(before: ClusterConfig, after: ClusterConfig): Difference["weaker
   });
 }
 
-const isWeaker = (before: FaultPromise, after: FaultPromise): boolean =>
-  (before.atMostOne && !after.atMostOne) || (before.atLeastOne && !after.atLeastOne) ||
-  (before.provided === null && after.provided !== null);
+/** Split-brain prevention outweighs availability, which outweighs a new condition. */
+function isWeaker(before: FaultPromise, after: FaultPromise): boolean {
+  if (before.atMostOne !== after.atMostOne) return before.atMostOne;
+  if (before.atLeastOne !== after.atLeastOne) return before.atLeastOne;
+  return before.provided === null && after.provided !== null;
+}
