@@ -6,6 +6,7 @@ import type { Command } from "./command.ts";
 import { GONE, ordering, type Progress, WAITING } from "./await_effect.ts";
 import { ExitCode } from "./exit_code.ts";
 import { membersOf, nowOn } from "./format.ts";
+import { whyStuck } from "./target.ts";
 
 export const move: Command = {
   name: "move",
@@ -63,6 +64,9 @@ function judgeMove(
     const holder = holderOf(unit, snapshot);
     const arrived = to === undefined ? holder !== from : holder === to;
     if (holder !== null && arrived) return { kind: "done", text: nowOn(unit, holder) };
+    // Fencing may still complete the move, and a clone can be promoted beside a failed instance.
+    const stuck = snapshot.fencing.enabled || unit.clone !== null ? null : whyStuck(unit);
+    if (stuck !== null) return { kind: "failed", text: stuck };
     const places = placesOf(unit, document);
     leftOvers = leftOvers.filter((node) => places.includes(node));
     hasLeft ||= holder !== from && !places.includes(from as NodeName);

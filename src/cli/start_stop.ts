@@ -1,5 +1,5 @@
 /** `hb start`, `hb stop` and `hb restart`: of a resource, group or clone. */
-import { promotedOn, type StatusDocument, whyNotStopped } from "../status/mod.ts";
+import { promotedOn, type StatusDocument } from "../status/mod.ts";
 import type { Command } from "./command.ts";
 import { GONE, ordering, orderOn, type Progress, SPREADING, WAITING } from "./await_effect.ts";
 import { ExitCode } from "./exit_code.ts";
@@ -12,6 +12,7 @@ import {
   targetOf,
   underWay,
   whyLeftAlone,
+  whyStuck,
 } from "./target.ts";
 
 export const stop: Command = {
@@ -138,15 +139,6 @@ const startsOf = ({ resources }: Target): string =>
         .map(({ wall }) => `${id} ${node} ${wall}`)
     )
   ).join();
-
-/** Why the first of it that could not be stopped runs on; null: there is none. */
-function whyStuck({ resources }: Target): string | null {
-  const [stuck] = resources.flatMap(({ id, on }) =>
-    on.filter(({ state, busy }) => state === "stopFailed" && busy === null)
-      .map((here) => whyNotStopped(id, here))
-  );
-  return stuck ?? null;
-}
 
 /** It runs; of what runs in several places nothing is about to change. */
 const isSettled = (target: Target, document: StatusDocument): boolean =>

@@ -1,7 +1,7 @@
 /** What an operator names: a resource, group or clone, or what is cloned, as a node sees it. */
 import { isHeld, type NodeName, type UnitName } from "../model/mod.ts";
 import type { ResourceView, UnitView } from "../node/mod.ts";
-import { namesUp, reportsOf, type StatusDocument, upkeepOf } from "../status/mod.ts";
+import { namesUp, reportsOf, type StatusDocument, upkeepOf, whyNotStopped } from "../status/mod.ts";
 
 export interface Target {
   readonly name: string;
@@ -40,6 +40,15 @@ export function runsOn(target: Target, document: StatusDocument): readonly NodeN
   return placesOf(target, document).filter((node) =>
     groups.some((group) => isHeld(reportsOf(group, node), false))
   );
+}
+
+/** Describes the first failed stop among the resources; null: there is none. */
+export function whyStuck({ resources }: Pick<Target, "resources">): string | null {
+  const [stuck] = resources.flatMap(({ id, on }) =>
+    on.filter(({ state, busy }) => state === "stopFailed" && busy === null)
+      .map((here) => whyNotStopped(id, here))
+  );
+  return stuck ?? null;
 }
 
 /** Operations on it that are not over: `start of nginx on n1`. */

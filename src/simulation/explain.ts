@@ -83,7 +83,9 @@ function remarksOn(resource: Primitive): readonly string[] {
       ? []
       : ["the resource is unmanaged, so hb does not start or stop it"]),
     ...(meta.targetRole === "stopped" ? ["its target-role is Stopped"] : []),
-    ...(nextRoleBecause === null || PLAIN.has(nextRoleBecause) ? [] : [nextRoleBecause]),
+    ...(nextRoleBecause === null || !managed || PLAIN.has(nextRoleBecause)
+      ? []
+      : [nextRoleBecause]),
   ];
 }
 
@@ -103,7 +105,9 @@ function placeOf(plan: WorkingSet, resource: Primitive, node: SchedulerNode): Pl
   const bans = parts.filter((part) => part.score <= -INFINITY);
   const state = stateOf(node);
   const away = state !== "online";
-  const best = assignedTo === null ? null : scoreOn(resource, assignedTo);
+  // Scores do not decide where a blocked or unmanaged resource runs.
+  const pinned = resource.blocked ? "a blocked" : resource.managed ? null : "an unmanaged";
+  const best = assignedTo === null || pinned !== null ? null : scoreOn(resource, assignedTo);
   const ban = bans.map(({ name }) => name).join(", ");
   const banned = score <= -INFINITY;
   const behind = !away && !banned && best !== null && !chosen;
@@ -115,6 +119,7 @@ function placeOf(plan: WorkingSet, resource: Primitive, node: SchedulerNode): Pl
     against: chosen ? [] : [
       ...(away ? [`${node.name} is ${state}`] : []),
       ...(banned ? [ban === "" ? "banned from this node" : `banned from this node: ${ban}`] : []),
+      ...(pinned === null ? [] : [`hb does not move ${pinned} resource`]),
       ...(behind ? [behindText(score, best, assignedTo?.name ?? "")] : []),
     ],
     takes: chosen ? [] : [

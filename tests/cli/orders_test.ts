@@ -81,6 +81,13 @@ Deno.test("move takes the group of a resource, and says where it runs now", asyn
   assertEquals(requests, [{ kind: "move", unit: web, to: n2 }]);
 });
 
+Deno.test("move fails immediately if a stop fails and no fencing can follow", async () => {
+  const stuck = documentOf({ units: [unit(webOn(on(n1, "stopFailed")), { holder: null })] });
+  const { code, complaints } = await order("move web n2", { documents: [onN1, stuck] });
+  assertEquals(code, 1);
+  assertMatch(complaints.join(), /^Cannot move web to n2: Stop failed: vip .* hb cleanup vip$/);
+});
+
 Deno.test("move to where it runs already is done at once", async () => {
   const { code, said, requests } = await order("move web n1", { documents: [onN1] });
   assertEquals([code, said, requests], [0, ["web already runs on n1 (vip, nginx)"], []]);

@@ -77,7 +77,7 @@ Deno.test("a stop that fails is told at once", async () => {
   assertEquals(code, 1);
   assertMatch(
     complaints.join(),
-    /^Cannot stop web: vip could not be stopped on n1 \(error\): stop/,
+    /^Cannot stop web: Stop failed: vip could not be stopped on n1 \(error\)\. Stop/,
   );
 });
 

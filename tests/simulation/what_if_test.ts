@@ -105,6 +105,17 @@ Deno.test("explain says why there, why not elsewhere, and what that would take",
   );
 });
 
+Deno.test("explain does not blame scores for a resource that a failed stop blocks", async () => {
+  const failed = operation("web_last_0", "stop", 0, 1).replaceAll("1:1:1:u", "1:1:0:u");
+  const world = fakeWorld({
+    files: { "/cib.xml": CIB.replace(operation("web_last_0", "start", 0, 0), failed) },
+  });
+  assertEquals(await main(["explain", "web", "node2", "--cib", "/cib.xml"], world), 0);
+  const text = world.printed.join("\n");
+  assert(text.includes("not chosen: hb does not move a blocked resource"), text);
+  assert(!/score/.test(text), text);
+});
+
 /** The cluster of `documents.ts`: vip and nginx on n1. */
 const tomlOf = (monitor: string): string =>
   `[cluster]

@@ -68,7 +68,9 @@ function banAfterFailures(working: WorkingSet): void {
         .reduce((sum, one) => addScores(sum, effectiveFailcount(working, one, node)), 0);
       if (failures <= 0 || failures < threshold) continue;
       const banned = resource.unique ? resource : topOf(resource);
-      const name = `failed ${formatScore(failures)} of ${formatScore(threshold)} times`;
+      const name = `fail count ${formatScore(failures)}, migration threshold ${
+        formatScore(threshold)
+      }`;
       addScore(banned, node, -INFINITY, name);
     }
   }
