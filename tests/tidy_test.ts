@@ -19,8 +19,19 @@ const MODULES: Readonly<Record<string, readonly string[]>> = {
   cib: ["model", "xml", "scheduler"],
   simulation: ["model", "crm_mon", "scheduler"],
   convert: ["model", "config", "cib"],
-  coordinator: ["model", "wire", "agent", "membership"],
+  settings: ["model", "wire"],
   transition: ["model", "wire", "scheduler"],
+  coordinator: [
+    "model",
+    "wire",
+    "agent",
+    "fencing",
+    "membership",
+    "scheduler",
+    "settings",
+    "transition",
+  ],
+  reconfiguration: ["model", "config", "wire", "agent", "membership", "settings", "coordinator"],
   node: [
     "model",
     "config",
@@ -30,12 +41,13 @@ const MODULES: Readonly<Record<string, readonly string[]>> = {
     "arbiter",
     "membership",
     "scheduler",
+    "settings",
     "coordinator",
-    "transition",
+    "reconfiguration",
   ],
   compat: ["model", "wire", "agent", "heartbeat", "node"],
   status: ["model", "config", "crm_mon", "node"],
-  tools: ["model", "config", "crm_mon", "node", "status"],
+  legacy_commands: ["model", "config", "crm_mon", "node", "status"],
   cli: [
     "model",
     "config",
@@ -47,7 +59,7 @@ const MODULES: Readonly<Record<string, readonly string[]>> = {
     "simulation",
     "node",
     "status",
-    "tools",
+    "legacy_commands",
     "io",
     "lab",
   ],
@@ -62,7 +74,7 @@ const MODULES: Readonly<Record<string, readonly string[]>> = {
     "node",
     "compat",
     "status",
-    "tools",
+    "legacy_commands",
   ],
   lab: ["io", "status"],
 };
@@ -71,7 +83,7 @@ const MODULES: Readonly<Record<string, readonly string[]>> = {
 const WORLDLY = /^src\/(io|lab)\/|^src\/cli\/demo[a-z_]*\.ts$|^main\.ts$/;
 /** Modules whose code is pure and synchronous. */
 const PURE =
-  /^src\/(model|xml|config|wire|heartbeat|agent|fencing|arbiter|crm_mon|membership|scheduler|cib|convert|simulation|coordinator|transition|node|compat)\//;
+  /^src\/(model|xml|config|wire|heartbeat|agent|fencing|arbiter|crm_mon|membership|scheduler|cib|convert|simulation|settings|coordinator|reconfiguration|transition|node|compat)\//;
 const AMBIENT = /\b(Date\.now|new Date\(\)|Math\.random|performance\.now|set(Timeout|Interval)\()/;
 
 const VAGUE = /(^|_)(utils?|helpers?|managers?|misc|common|stuff|things?)(_|\.|$)/;

@@ -3,7 +3,7 @@
  *
  *     args ─► mod ─► arguments ─► Command ─► World ─► control socket · files · terminal
  *                └─► help
- *     crm_mon (a symlink to hb) ─► hb tool crm_mon ─► `tools`, which may run a Command
+ *     crm_mon (a symlink to hb) ─► hb tool crm_mon ─► `legacy_commands`, which may run a Command
  *
  * Invariants
  * - Usage, help and argument validation come from one table of commands, so they always agree.
@@ -124,7 +124,7 @@ async function withCalledName(
   { calledAs }: World,
 ): Promise<readonly string[]> {
   if (/^(hb|deno)\b/.test(calledAs)) return args;
-  const { TOOL_NAMES } = await import("../tools/mod.ts");
+  const { TOOL_NAMES } = await import("../legacy_commands/mod.ts");
   return TOOL_NAMES.includes(calledAs) ? ["tool", calledAs, ...args] : args;
 }
 
@@ -164,7 +164,7 @@ function spellOutName(args: readonly string[]): readonly string[] {
 }
 
 const overview = async (): Promise<readonly string[]> =>
-  helpOnAll(await allCommands(), (await import("../tools/mod.ts")).TOOL_NAMES);
+  helpOnAll(await allCommands(), (await import("../legacy_commands/mod.ts")).TOOL_NAMES);
 
 async function explain(name: string | undefined, world: World): Promise<number> {
   if (name === undefined) {

@@ -1,6 +1,6 @@
 /** `hb tool`: the commands of Pacemaker and Heartbeat, for resource agents and administrators. */
+import { type HbCommands, runTool, TOOL_NAMES, type ToolWorld } from "../legacy_commands/mod.ts";
 import { ok, refuse, type Result } from "../model/mod.ts";
-import { type HbCommands, runTool, TOOL_NAMES, type ToolWorld } from "../tools/mod.ts";
 import type { Command, Commands, Given } from "./command.ts";
 import { ask, askConfig, askStatus, type Failure } from "./daemon.ts";
 import { ExitCode, misused } from "./exit_code.ts";

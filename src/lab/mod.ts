@@ -8,7 +8,7 @@
  *
  * Each node has its own network, mounts and host name, with real interfaces, init scripts and a web
  * server. This changes nothing on the host, and needs no root if user namespaces are enabled.
- * `BootedLab` boots each node with systemd-nspawn instead, and needs root.
+ * `tests/lab/booted_lab.ts` boots each node with systemd-nspawn instead, and needs root.
  *
  * Invariants
  * - The lab finds a node's processes by their network namespace and kills them by PID.
@@ -18,8 +18,6 @@
  *
  * A failed set-up step throws `LabProblem`.
  */
-export { BootedHost, bootProblem } from "./booted_host.ts";
-export { BootedLab } from "./booted_lab.ts";
 export { clusterFile, type LabCluster, type LabGroup } from "./cluster_file.ts";
 export { type Ended, findProgram, LabProblem, run } from "./command.ts";
 export { Listener, sendDatagrams } from "./datagrams.ts";

@@ -1,6 +1,5 @@
 /** Whether a cluster.toml may be given to all nodes, and whether they are to take it. */
 import { LONGEST_FILE, parseConfig, problemOf } from "../config/mod.ts";
-import { applyFile, giveFile, givenDigest, verdictsOn } from "../coordinator/mod.ts";
 import {
   type ClusterConfig,
   type Keys,
@@ -10,7 +9,8 @@ import {
   type Result,
   type Settings,
 } from "../model/mod.ts";
-import { givenOf } from "./given_files.ts";
+import { givenOf } from "../reconfiguration/mod.ts";
+import { applyFile, giveFile, givenDigest, verdictsOn } from "../settings/mod.ts";
 import type { FileRequest } from "./input.ts";
 import type { GivenFileView, Snapshot } from "./snapshot.ts";
 

@@ -1,14 +1,6 @@
 /** Wishes that hold until they are taken back: start, stop, manage, restart, maintenance. */
 import { baseOf } from "../agent/mod.ts";
 import {
-  isInMaintenance,
-  limitWish,
-  maintenanceKey,
-  setWish,
-  type Wish,
-  wishesIn,
-} from "../coordinator/mod.ts";
-import {
   type ClusterConfig,
   metaOf,
   type NodeName,
@@ -21,6 +13,14 @@ import {
   type Result,
   type Settings,
 } from "../model/mod.ts";
+import {
+  isInMaintenance,
+  maintenanceKey,
+  type Override,
+  overridesIn,
+  setOverride,
+  setTimeLimit,
+} from "../settings/mod.ts";
 import type { WishRequest } from "./input.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -44,7 +44,7 @@ export function acceptWish(
     if (lasts !== null && (set[key]?.value ?? null) === null) {
       return refuse("a time limit has no effect because cluster.toml sets maintenance_mode = true");
     }
-    return ok(limitWish(set, key, lasts, view.self, seconds));
+    return ok(setTimeLimit(set, key, lasts, view.self, seconds));
   }
   const part = partsOf(view.config).get(request.name);
   if (part === undefined) return null;
@@ -52,17 +52,20 @@ export function acceptWish(
   return wishes.ok ? ok(write(wishes.value, view, seconds)) : wishes;
 }
 
-const write = (wishes: readonly Wish[], { settings, self }: WishView, seconds: number): Settings =>
-  wishes.reduce((all, wish) => setWish(all, wish, self, seconds), settings);
+const write = (
+  wishes: readonly Override[],
+  { settings, self }: WishView,
+  seconds: number,
+): Settings => wishes.reduce((all, wish) => setOverride(all, wish, self, seconds), settings);
 
 /** In maintenance nothing is restarted, so maintenance of the cluster ends all restarts. */
-function maintenance(node: NodeName | null, on: boolean, view: WishView): readonly Wish[] {
+function maintenance(node: NodeName | null, on: boolean, view: WishView): readonly Override[] {
   if (node !== null) return [{ kind: "nodeMaintenance", node, value: on ? true : null }];
-  const restarts = on ? wishesIn(view.settings).restarting : [];
+  const restarts = on ? overridesIn(view.settings).restarting : [];
   const configured = view.config.options.maintenanceMode;
   return [
     { kind: "maintenance", value: on === configured ? null : on },
-    ...restarts.map((name): Wish => ({ kind: "restart", name, value: null })),
+    ...restarts.map((name): Override => ({ kind: "restart", name, value: null })),
   ];
 }
 
@@ -70,7 +73,7 @@ function wishesFor(
   request: Exclude<WishRequest, { readonly kind: "maintenance" }>,
   part: Part,
   view: WishView,
-): Result<readonly Wish[], string> {
+): Result<readonly Override[], string> {
   const { name } = part;
   switch (request.kind) {
     case "target":
@@ -80,7 +83,7 @@ function wishesFor(
     case "manage":
       return request.on ? managed(part, view) : ok([
         { kind: "managed", name, value: false },
-        ...[part, ...part.around].map((one): Wish => ({
+        ...[part, ...part.around].map((one): Override => ({
           kind: "restart",
           name: one.name,
           value: null,
@@ -92,7 +95,7 @@ function wishesFor(
 }
 
 /** Takes back all stops of the part and of its members, and overrides the file where that says stopped. */
-function started(part: Part, view: WishView): Result<readonly Wish[], string> {
+function started(part: Part, view: WishView): Result<readonly Override[], string> {
   const stopped = part.around.findLast((outer) => metaIn(outer, view).targetRole === "stopped");
   if (stopped !== undefined) {
     return refuse(
@@ -100,7 +103,7 @@ function started(part: Part, view: WishView): Result<readonly Wish[], string> {
     );
   }
   return ok(
-    parts(part, view).map(({ name, configured }): Wish => ({
+    parts(part, view).map(({ name, configured }): Override => ({
       kind: "target",
       name,
       value: configured.targetRole === "stopped" ? "started" : null,
@@ -108,7 +111,7 @@ function started(part: Part, view: WishView): Result<readonly Wish[], string> {
   );
 }
 
-function managed(part: Part, view: WishView): Result<readonly Wish[], string> {
+function managed(part: Part, view: WishView): Result<readonly Override[], string> {
   const unmanaged = part.around.findLast((outer) => metaIn(outer, view).managed === false);
   if (unmanaged !== undefined) {
     return refuse(
@@ -116,7 +119,7 @@ function managed(part: Part, view: WishView): Result<readonly Wish[], string> {
     );
   }
   return ok(
-    parts(part, view).map(({ name, configured }): Wish => ({
+    parts(part, view).map(({ name, configured }): Override => ({
       kind: "managed",
       name,
       value: configured.managed === false ? true : null,
@@ -124,12 +127,12 @@ function managed(part: Part, view: WishView): Result<readonly Wish[], string> {
   );
 }
 
-function restart(part: Part, view: WishView): Result<readonly Wish[], string> {
+function restart(part: Part, view: WishView): Result<readonly Override[], string> {
   const { name } = part;
   const { targetRole, managed, maintenance } = metaIn(part, view);
   if (targetRole === "stopped") return refuse(`it is disabled; run: hb start ${name}`);
   if (managed === false) return refuse(`it is unmanaged; first run: hb manage ${name}`);
-  const all = wishesIn(view.settings).maintenance ?? view.config.options.maintenanceMode;
+  const all = overridesIn(view.settings).maintenance ?? view.config.options.maintenanceMode;
   if (all) return refuse("the cluster is in maintenance; first run: hb maintenance off");
   if (maintenance === true) return refuse("cluster.toml puts it in maintenance mode");
   const node = placesOf(part, view.snapshot()).find((one) => isInMaintenance(view.settings, one));
@@ -153,7 +156,7 @@ const placesOf = (part: Part, { units }: Snapshot): readonly NodeName[] =>
 const isIn = ({ resources }: Part, id: ResourceId): boolean => resources.includes(baseOf(id));
 
 const metaIn = (part: Part, { config, settings }: WishView): ResourceMeta =>
-  metaOf(part, config.defaults, wishesIn(settings));
+  metaOf(part, config.defaults, overridesIn(settings));
 
 /**
  * The part and its members, each with the meta attributes to override. Those are the part's own, with all

@@ -8,6 +8,7 @@
  * four votes; when one node fails, each of the other two needs three. A vote that is lent is not given
  * back before the others have stopped counting on it.
  */
+import type { Leadership } from "../coordinator/mod.ts";
 import { LENT_PART, type Membership, votesOf } from "../membership/mod.ts";
 import {
   type ClusterConfig,
@@ -18,7 +19,6 @@ import {
   type NodeName,
   since,
 } from "../model/mod.ts";
-import type { Leadership } from "./leadership.ts";
 
 /** The vote is asked for while this part of the lease is left, so that it comes before it is needed. */
 const MARGIN_PART = 1 / 3;

@@ -8,7 +8,7 @@
  * another node is repeated until that node's report contains it, and readers here see it at once. A node
  * never has more attributes than a report can carry.
  */
-import { problemOfAttribute, type Reports } from "../coordinator/mod.ts";
+import type { Reports } from "../coordinator/mod.ts";
 import {
   ATTRIBUTE_BYTES,
   type Event,
@@ -20,6 +20,7 @@ import {
   type NodeReport,
   own,
 } from "../model/mod.ts";
+import { problemOfAttribute } from "../settings/mod.ts";
 import type { AttributeWrite } from "../wire/mod.ts";
 import { OversizeLog } from "./limited_events.ts";
 

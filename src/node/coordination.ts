@@ -4,6 +4,16 @@
  *     reports, keepalives ─► seeNodes (their states) ─► picture ─► Coordinator.decide ─► orders
  */
 import {
+  Coordinator,
+  type CoordinatorFencingView,
+  type CoordinatorView,
+  type Decision,
+  NO_MEMORY,
+  pictureOf,
+  type SeenNode,
+  withOrders,
+} from "../coordinator/mod.ts";
+import {
   type ClusterConfig,
   type ClusterPicture,
   type Event,
@@ -16,13 +26,10 @@ import {
   Random,
   since,
 } from "../model/mod.ts";
-import type { CoordinatorFencingView } from "./coordinator_fencing.ts";
-import { Coordinator, type CoordinatorView, type Decision } from "./coordinator.ts";
-import type { ClusterView } from "./in_force.ts";
-import type { NodeParts } from "./node_parts.ts";
-import { NO_MEMORY, pictureOf, type SeenNode, withOrders } from "./picture.ts";
-import { seeNodes } from "./see_nodes.ts";
+import type { ClusterView } from "../reconfiguration/mod.ts";
 import type { Life } from "../wire/mod.ts";
+import type { NodeParts } from "./node_parts.ts";
+import { seeNodes } from "./see_nodes.ts";
 
 /** In deadtimes: every receiver refuses an order that was sent so long ago, however wrong its clock is. */
 const TOO_OLD = 1.5;

@@ -2,7 +2,8 @@
 import type { Operation } from "../agent/mod.ts";
 import type { ArbiterRequest } from "../arbiter/mod.ts";
 import type { FenceOperation } from "../fencing/mod.ts";
-import type { ClusterConfig, Event, LeaseLeft, NodeName } from "../model/mod.ts";
+import type { Event, LeaseLeft, NodeName } from "../model/mod.ts";
+import type { ConfigEffect } from "../reconfiguration/mod.ts";
 import type { SentMessage } from "../wire/mod.ts";
 import type { SavedState } from "./saved_state.ts";
 
@@ -28,28 +29,7 @@ export type Effect =
   | { readonly kind: "ping" }
   /** Ends this host at once, as `panic` in [fencing] says. */
   | { readonly kind: "panic"; readonly why: string }
-  /**
-   * Writes the configuration in force, and the next one where both count, for the next life; `configKept`
-   * follows. Links and arbiter are used as `working` says, which suits both.
-   */
-  | {
-    readonly kind: "config";
-    readonly serial: number;
-    readonly working: ClusterConfig;
-    readonly inForce: ClusterConfig;
-    readonly number: number;
-    readonly next: ClusterConfig | null;
-  }
-  /**
-   * A cluster.toml that was given to all nodes: `io` looks whether this host can go by it, and with `take`
-   * puts it in the place of its own, keeps that, and reads it. `fileAnswered` follows.
-   */
-  | {
-    readonly kind: "file";
-    readonly digest: string;
-    readonly text: string;
-    readonly take: boolean;
-  }
+  | ConfigEffect
   /** Writes the state to the disk; `persisted` follows. */
   | { readonly kind: "persist"; readonly state: SavedState }
   /**

@@ -3,9 +3,7 @@ import type { Agents, OperationEnd } from "../agent/mod.ts";
 import type { ArbiterAnswer } from "../arbiter/mod.ts";
 import type { FenceOutcome } from "../fencing/mod.ts";
 import type {
-  ClusterConfig,
   FenceAction,
-  Keys,
   LinkName,
   Millis,
   NodeName,
@@ -15,6 +13,7 @@ import type {
   WallTime,
   WatchdogReport,
 } from "../model/mod.ts";
+import type { ConfigInput } from "../reconfiguration/mod.ts";
 
 export interface Datagram {
   readonly link: LinkName;
@@ -65,25 +64,7 @@ export type Input =
     readonly by?: string;
     readonly wall: WallTime;
   }
-  /** A new configuration without problems (SIGHUP). It is taken now, or once all nodes have it. */
-  | {
-    readonly kind: "reconfigure";
-    readonly config: ClusterConfig;
-    readonly keys: Keys;
-    readonly agents: Agents;
-    /** That of cluster.toml. */
-    readonly text: string;
-  }
-  /** The answer to a `file` effect. */
-  | {
-    readonly kind: "fileAnswered";
-    readonly digest: string;
-    readonly take: boolean;
-    /** Null: it is good. */
-    readonly problem: string | null;
-  }
-  /** The answer to a `config` effect: null, or why the configuration could not be written. */
-  | { readonly kind: "configKept"; readonly serial: number; readonly problem: string | null }
+  | ConfigInput
   /** The agents' meta-data, where it was not known at the start. */
   | { readonly kind: "agents"; readonly agents: Agents }
   /** The answer to a `persist` effect: null, or why the state could not be written. */

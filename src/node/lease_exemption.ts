@@ -15,12 +15,6 @@
  *    operator's confirmation.
  */
 import type { Executor } from "../agent/mod.ts";
-import {
-  exemptionOf,
-  exemptionRevision,
-  publishExemption,
-  writeExemption,
-} from "../coordinator/mod.ts";
 import { hasQuorum, isPair, type Membership } from "../membership/mod.ts";
 import {
   type ClusterConfig,
@@ -30,6 +24,12 @@ import {
   type ResourceId,
   type Settings,
 } from "../model/mod.ts";
+import {
+  exemptionOf,
+  exemptionRevision,
+  publishExemption,
+  writeExemption,
+} from "../settings/mod.ts";
 import type { Wishes } from "./wishes.ts";
 
 /** The saved facts about the previous run of the daemon. */

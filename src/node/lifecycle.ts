@@ -5,6 +5,7 @@
  * nothing and starts nothing.
  */
 import { baseOf, type Executor, stopOrder, type StopStep } from "../agent/mod.ts";
+import type { Leadership } from "../coordinator/mod.ts";
 import { isPair, LEASE_PART, type Membership } from "../membership/mod.ts";
 import {
   type ClusterConfig,
@@ -18,7 +19,6 @@ import {
 } from "../model/mod.ts";
 import type { SenderPhase } from "../wire/mod.ts";
 import type { Effect } from "./effect.ts";
-import type { Leadership } from "./leadership.ts";
 import type { LeaseExemption } from "./lease_exemption.ts";
 import type { Wishes } from "./wishes.ts";
 

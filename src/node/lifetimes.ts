@@ -8,7 +8,7 @@
  * coordinator does it. It also does it once it has itself known of the wish for the whole time: the other
  * node may have an older hb again.
  */
-import { endWish, type LimitedWish, limitedWishes } from "../coordinator/mod.ts";
+import type { Leadership } from "../coordinator/mod.ts";
 import {
   earliest,
   type Instant,
@@ -19,11 +19,11 @@ import {
   since,
   type WallClock,
 } from "../model/mod.ts";
-import type { Leadership } from "./leadership.ts";
+import { expireOverride, type TimedOverride, timedOverrides } from "../settings/mod.ts";
 import type { LimitedView } from "./snapshot.ts";
 import type { Wishes } from "./wishes.ts";
 
-interface Lifetime extends LimitedWish {
+interface Lifetime extends TimedOverride {
   readonly end: Instant;
   /** Then it has surely lasted for as long as it was to. */
   readonly latest: Instant;
@@ -43,7 +43,7 @@ export class Lifetimes {
   /** The settings without what is over, as far as this node takes it back. */
   end(now: Instant): Settings {
     return this.#read(now).filter((one) => this.#endOf(one) <= now)
-      .reduce((all, { key }) => endWish(all, key, this.self, 0), this.wishes.settings);
+      .reduce((all, { key }) => expireOverride(all, key, this.self, 0), this.wishes.settings);
   }
 
   /** What was over before it fell to this node ends with the next step, whatever that is for. */
@@ -71,14 +71,14 @@ export class Lifetimes {
     if (settings === this.#settings) return this.#known;
     this.#settings = settings;
     const before = this.#known;
-    return this.#known = limitedWishes(settings).map((wish) =>
+    return this.#known = timedOverrides(settings).map((wish) =>
       before.find(({ key, counter, by, until }) =>
         key === wish.key && counter === wish.counter && by === wish.by && until === wish.until
       ) ?? this.#learn(wish, now)
     );
   }
 
-  #learn(wish: LimitedWish, now: Instant): Lifetime {
+  #learn(wish: TimedOverride, now: Instant): Lifetime {
     const left = Math.min(wish.length, Math.max(0, wish.until - this.wall.at(now)));
     return { ...wish, end: later(now, left), latest: later(now, wish.length) };
   }

@@ -16,7 +16,6 @@ import {
   stopOrder,
   type StopStep,
 } from "../agent/mod.ts";
-import { exemptionOf } from "../coordinator/mod.ts";
 import {
   type ClusterConfig,
   type Instant,
@@ -24,6 +23,7 @@ import {
   type NodeName,
   type ResourceId,
 } from "../model/mod.ts";
+import { exemptionOf } from "../settings/mod.ts";
 import type { SavedState } from "./saved_state.ts";
 import { Wishes } from "./wishes.ts";
 

@@ -1,5 +1,6 @@
 /** One node of the cluster: every input comes in here, and every effect goes out. */
 import { executorRules } from "../agent/mod.ts";
+import type { Coordinator } from "../coordinator/mod.ts";
 import { lastWord } from "../membership/mod.ts";
 import {
   type ClusterPicture,
@@ -12,14 +13,12 @@ import {
   type Settings,
   since,
 } from "../model/mod.ts";
+import { type ActiveConfig, type ClusterView, ConfigMismatches } from "../reconfiguration/mod.ts";
 import type { Keepalive, Received } from "../wire/mod.ts";
-import { ConfigMismatches } from "./config_agreement.ts";
 import { Coordination } from "./coordination.ts";
-import type { Coordinator } from "./coordinator.ts";
 import { Deadlines } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
 import { takeHostNews } from "./host_news.ts";
-import type { ClusterView, InForce } from "./in_force.ts";
 import type { Input } from "./input.ts";
 import { Instructions } from "./instructions.ts";
 import { type NodeInit, savedInThisBoot } from "./node_init.ts";
@@ -122,7 +121,7 @@ export class Node {
     return takeSnapshot({ ...this.#parts, ...view, generation: this.#generation, seen }, now);
   }
 
-  get #inForce(): InForce {
+  get #inForce(): ActiveConfig {
     return this.#parts.change.inForce;
   }
 
@@ -276,40 +275,75 @@ export class Node {
     safeguards.configure(config, now);
   }
 
-  /** Draws all consequences of what is known now. Done twice at one moment it changes nothing more. */
+  /** Runs every phase. A second run at the same instant changes nothing. */
   #settle(now: Instant): void {
-    const { self, change, executor, files, leadership, lifecycle } = this.#parts;
-    const { lifetimes, links, membership, pace, safeguards, wishes } = this.#parts;
+    this.#updateConfiguration(now);
+    this.#detectFailures(now);
+    this.#applySettings(now);
+    this.#updateRole(now);
+    this.#updateSafeguards(now);
+    this.#runResources(now);
+    // Last, so that peers and the next daemon see the result of the whole step.
+    this.#speak(now);
+    this.#save();
+  }
+
+  /** First, because all later phases read the configuration. A change needs the arbiter's current vote. */
+  #updateConfiguration(now: Instant): void {
+    const { change, safeguards } = this.#parts;
     safeguards.tick(now);
     this.#tell(...change.settle(this.#parts, now));
     if (change.hasChanged()) this.#configure(now);
     this.#out.push(...change.drain());
-    const { config, units } = this.#inForce;
+  }
+
+  /** Before any decision, so that none relies on an expired lease or on a dead peer's report. */
+  #detectFailures(now: Instant): void {
+    const { leadership, membership, wishes } = this.#parts;
     this.#tell(...this.#coordination.forgetPeers(membership.tick(now)));
     membership.assumeOff(leadership.confirmedOff(wishes.settings));
+  }
+
+  /** Before the role, because maintenance mode decides which resources survive a loss of quorum. */
+  #applySettings(now: Instant): void {
+    const { self, change, executor, files, lifetimes, wishes } = this.#parts;
     this.#adoptSettings(lifetimes.end(now));
-    wishes.carryOut(self, config, executor);
+    wishes.carryOut(self, this.#inForce.config, executor);
     const given = files.settle(change.keys, ...this.#signed(now));
     this.#adoptSettings(given.settings);
     this.#out.push(...given.effects);
+  }
+
+  /** The lifecycle precedes the election, because a node that stops all resources must not be DC. */
+  #updateRole(now: Instant): void {
+    const { leadership, lifecycle, links, membership } = this.#parts;
+    const { config, units } = this.#inForce;
     this.#tell(...lifecycle.settle(config, units, now));
-    const { phase } = lifecycle;
     this.#out.push(...lifecycle.drain());
-    this.#tell(...leadership.settle(phase, config, now));
+    this.#tell(...leadership.settle(lifecycle.phase, config, now));
     this.#instructions.settle(config, now);
     if (!membership.mayHold(now)) links.noteUnheard(now);
+  }
+
+  /** The watchdog and the arbiter depend on the role; the plan depends on fencing confirmations. */
+  #updateSafeguards(now: Instant): void {
+    const { executor, lifecycle, safeguards } = this.#parts;
+    const { config } = this.#inForce;
     const overdue = lifecycle.overdue(config, now);
     const runs = () => executor.active().length > 0;
-    safeguards.settle({ config, overdue, runs, leaves: phase === "left" }, now);
+    safeguards.settle({ config, overdue, runs, leaves: lifecycle.phase === "left" }, now);
     this.#out.push(...safeguards.drain());
-    executor.agentsAtOnce = pace.agentsAtOnce(phase, config, now);
+  }
+
+  /** Probes begin before the DC plans, so that the plan accounts for them. */
+  #runResources(now: Instant): void {
+    const { executor, lifecycle: { phase }, pace, safeguards } = this.#parts;
+    executor.agentsAtOnce = pace.agentsAtOnce(phase, this.#inForce.config, now);
     if (phase !== "releasing") {
       executor.tick(now);
       this.#coordinate(now);
     }
     this.#out.push(...executor.drain(now), ...safeguards.drain());
-    this.#speak(now);
-    this.#save();
   }
 
   /** What is done at rest. False: something is new, so all must be looked at. */

@@ -1,14 +1,12 @@
 /** The parts of one node, and how they are made. `Node` hands them the inputs, each in its turn. */
 import { Executor, executorRules } from "../agent/mod.ts";
-import { Reports } from "../coordinator/mod.ts";
+import { Leadership, Reports } from "../coordinator/mod.ts";
 import { Membership } from "../membership/mod.ts";
 import { WallClock } from "../model/mod.ts";
+import { ConfigChange, FileDistribution } from "../reconfiguration/mod.ts";
 import { MessageCodec } from "../wire/mod.ts";
 import { Attributes } from "./attributes.ts";
-import { ConfigChange } from "./config_change.ts";
-import { GivenFiles } from "./given_files.ts";
 import { Inbox } from "./inbox.ts";
-import { Leadership } from "./leadership.ts";
 import { LeaseExemption } from "./lease_exemption.ts";
 import { Lifecycle } from "./lifecycle.ts";
 import { Lifetimes } from "./lifetimes.ts";
@@ -55,7 +53,7 @@ export function makeParts(init: NodeInit) {
     codec,
     executor,
     exemption,
-    files: new GivenFiles(wishes),
+    files: new FileDistribution(wishes),
     inbox: new Inbox(self, codec, membership),
     leadership,
     lifetimes: new Lifetimes(self, wishes, leadership, wall),

@@ -1,4 +1,5 @@
 /** This node's own state, as its keepalives and reports tell it. */
+import type { Leadership } from "../coordinator/mod.ts";
 import {
   clip,
   type FencePending,
@@ -13,7 +14,6 @@ import {
   type UnitName,
 } from "../model/mod.ts";
 import type { Blocked, Keepalive } from "../wire/mod.ts";
-import type { Leadership } from "./leadership.ts";
 
 export interface OwnState
   extends Omit<Keepalive, "kind" | "report" | "hears" | "listening" | "isolated" | "release"> {

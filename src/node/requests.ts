@@ -1,19 +1,5 @@
 /** Requests of operators: each is refused with a reason, or written into the settings. */
 import {
-  askCleanup,
-  askFence,
-  askMove,
-  confirmOff,
-  describeSetting,
-  limitWish,
-  nodeFacts,
-  properties,
-  setNodeFact,
-  setProperty,
-  setStandby,
-  standbyKey,
-} from "../coordinator/mod.ts";
-import {
   type Event,
   explainExcess,
   type FenceAction,
@@ -32,10 +18,24 @@ import {
   type UnitName,
   type WallTime,
 } from "../model/mod.ts";
+import type { ClusterView } from "../reconfiguration/mod.ts";
+import {
+  askCleanup,
+  askFence,
+  askMove,
+  confirmOff,
+  describeSetting,
+  nodeFacts,
+  properties,
+  setNodeFact,
+  setProperty,
+  setStandby,
+  setTimeLimit,
+  standbyKey,
+} from "../settings/mod.ts";
 import type { Life } from "../wire/mod.ts";
 import { acceptFile } from "./accept_file.ts";
 import { acceptWish } from "./accept_wish.ts";
-import type { ClusterView } from "./in_force.ts";
 import type { Request } from "./input.ts";
 import type { NodeParts } from "./node_parts.ts";
 import type { Snapshot } from "./snapshot.ts";
@@ -107,7 +107,7 @@ function acceptOne(
       const problem = unknownNode(request.node, view);
       if (problem !== null) return problem;
       const set = setStandby(settings, request.node, request.on, self, seconds);
-      return ok(limitWish(set, standbyKey(request.node), request.lasts ?? null, self, seconds));
+      return ok(setTimeLimit(set, standbyKey(request.node), request.lasts ?? null, self, seconds));
     }
     case "move":
       return acceptMove(request.unit, request.to, view, seconds);

@@ -3,7 +3,7 @@
  * a class of its own; this one hands them their inputs and collects their effects.
  */
 import { ArbiterLease, type ArbiterView } from "../arbiter/mod.ts";
-import { Reach, type Reports } from "../coordinator/mod.ts";
+import { type EndedLife, type Leadership, Reach, type Reports } from "../coordinator/mod.ts";
 import { FenceExecutor, provesOff } from "../fencing/mod.ts";
 import { isPair, type Membership, PingNodes } from "../membership/mod.ts";
 import {
@@ -27,12 +27,10 @@ import {
 import { ArbiterNeed, type ArbiterNeedView } from "./arbiter_need.ts";
 import type { DeadlineOf } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
-import { WatchdogFeeding } from "./watchdog_feeding.ts";
 import type { Input } from "./input.ts";
-import type { EndedLife } from "./coordinator_fencing.ts";
-import type { Leadership } from "./leadership.ts";
-import { Proofs } from "./proofs.ts";
 import type { Reported } from "./own_state.ts";
+import { Proofs } from "./proofs.ts";
+import { WatchdogFeeding } from "./watchdog_feeding.ts";
 
 export type SafeguardInput = Extract<
   Input,

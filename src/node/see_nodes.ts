@@ -4,13 +4,7 @@
  * Invariant: only `departed` makes a node offline, and it requires evidence (`model/stop_evidence.ts`).
  */
 import { instancesOf } from "../agent/mod.ts";
-import {
-  currentExemptionOf,
-  exemptionOf,
-  isInMaintenance,
-  isStandby,
-  nodeFacts,
-} from "../coordinator/mod.ts";
+import { saysToFollow, type SeenNode } from "../coordinator/mod.ts";
 import {
   type Absence,
   type Alive,
@@ -36,11 +30,16 @@ import {
   type StopEvidence,
   type UncleanReason,
 } from "../model/mod.ts";
+import type { ClusterView } from "../reconfiguration/mod.ts";
+import {
+  currentExemptionOf,
+  exemptionOf,
+  isInMaintenance,
+  isStandby,
+  nodeFacts,
+} from "../settings/mod.ts";
 import type { Keepalive, SenderPhase } from "../wire/mod.ts";
-import type { ClusterView } from "./in_force.ts";
-import { saysToFollow } from "./leadership.ts";
 import type { NodeParts } from "./node_parts.ts";
-import type { SeenNode } from "./picture.ts";
 
 /** This node's parts, and all else that is known at the moment. */
 interface Sources extends NodeParts, ClusterView {

@@ -25,7 +25,7 @@ import type {
   UnitName,
   WatchdogReport,
 } from "../model/mod.ts";
-import type { Awaited } from "./config_agreement.ts";
+import type { ConfigView } from "../reconfiguration/mod.ts";
 
 export type { ArbiterView } from "../arbiter/mod.ts";
 
@@ -83,21 +83,6 @@ export interface LimitedView {
   /** Null: of the whole cluster. */
   readonly node: NodeName | null;
   readonly left: Millis;
-}
-
-/** This node's configuration, compared with the others'. */
-export interface ConfigView {
-  /** Other nodes have later terms, so this node has no majority. */
-  readonly outdated: boolean;
-  /** A configuration that was read, and is in force once all nodes have read it; null: there is none. */
-  readonly next: {
-    /** Keys of cluster.toml. */
-    readonly changes: readonly string[];
-    /** The obstacles, by the coordinator's knowledge. Other nodes know only whether there is one. */
-    readonly awaited: readonly Awaited[];
-  } | null;
-  /** Nodes that do not accept the new first key yet, so that the old one signs. */
-  readonly keyless: readonly NodeName[];
 }
 
 export interface GivenFileView {

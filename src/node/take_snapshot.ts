@@ -1,14 +1,6 @@
 /** Makes the snapshot from this node's own state and the others' reports. */
 import { baseOf } from "../agent/mod.ts";
-import { viewGiven } from "./accept_file.ts";
-import {
-  fenceWishes,
-  isInMaintenance,
-  isStandby,
-  nodeFacts,
-  properties,
-  wishesIn,
-} from "../coordinator/mod.ts";
+import type { SeenNode } from "../coordinator/mod.ts";
 import {
   type ClusterConfig,
   type FenceAgentRef,
@@ -22,10 +14,21 @@ import {
   sameDigest,
   since,
 } from "../model/mod.ts";
+import type { ClusterView } from "../reconfiguration/mod.ts";
+import {
+  fenceRequests,
+  isInMaintenance,
+  isStandby,
+  nodeFacts,
+  overridesIn,
+  properties,
+} from "../settings/mod.ts";
 import type { Blocked } from "../wire/mod.ts";
-import type { ClusterView } from "./in_force.ts";
+import { viewGiven } from "./accept_file.ts";
 import type { NodeParts } from "./node_parts.ts";
 import { toldBlocked } from "./own_state.ts";
+import { pairWarnings } from "./pair_warnings.ts";
+import { leftOn } from "./see_nodes.ts";
 import type {
   FencingView,
   NodeAttributes,
@@ -34,9 +37,6 @@ import type {
   Snapshot,
   Standing,
 } from "./snapshot.ts";
-import { pairWarnings } from "./pair_warnings.ts";
-import type { SeenNode } from "./picture.ts";
-import { leftOn } from "./see_nodes.ts";
 import { viewUnits } from "./view_unit.ts";
 
 export interface SnapshotSources extends NodeParts, ClusterView {
@@ -49,7 +49,7 @@ type NodeResources = Readonly<Record<ResourceId, ResourceReport>>;
 
 export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
   const { self, config, leadership } = sources;
-  const wishes = wishesIn(sources.settings);
+  const wishes = overridesIn(sources.settings);
   const maintenance = wishes.maintenance ?? config.options.maintenanceMode;
   const resources = new Map(
     config.nodes.map(({ name }) => [name, resourcesOn(name, sources, now)]),
@@ -284,7 +284,7 @@ function viewFencing(sources: SnapshotSources): FencingView {
     pending: [
       ...pending,
       // Requests that have not come to the coordinator yet.
-      ...fenceWishes(settings, () => true)
+      ...fenceRequests(settings, () => true)
         .filter(({ node }) => pending.every((each) => each.node !== node))
         .map(({ node, action }) => ({
           node,

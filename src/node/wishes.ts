@@ -1,6 +1,5 @@
 /** Operators' wishes: the settings as this node knows them, and those that it carries out itself. */
 import { baseOf, type Executor } from "../agent/mod.ts";
-import { describeSetting, dueCleanups, isInMaintenance, wishesIn } from "../coordinator/mod.ts";
 import {
   type ClusterConfig,
   type Event,
@@ -14,6 +13,7 @@ import {
   type ResourceId,
   type Settings,
 } from "../model/mod.ts";
+import { describeSetting, dueCleanups, isInMaintenance, overridesIn } from "../settings/mod.ts";
 import { OversizeLog } from "./limited_events.ts";
 
 /** A setting's key, and the counter of its stamp. */
@@ -104,7 +104,7 @@ class Unmanaged {
     if (config === this.#config && settings === this.#settings) return false;
     this.#config = config;
     this.#settings = settings;
-    const wishes = wishesIn(settings);
+    const wishes = overridesIn(settings);
     this.#isClusterInMaintenance = wishes.maintenance ?? config.options.maintenanceMode;
     this.#isNodeInMaintenance = isInMaintenance(settings, self);
     const parts = partsOf(config);

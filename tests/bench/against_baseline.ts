@@ -2,10 +2,12 @@
  * `deno task bench baseline EXECUTABLE [ROUNDS]`: the client's downtime with the README's two-node
  * nginx set-up on booted hosts. The executables alternate, so that load affects both equally.
  */
-import { type BootedHost, BootedLab, bootProblem, type HbCommand } from "../../src/lab/mod.ts";
+import type { HbCommand } from "../../src/lab/mod.ts";
 import { giveUp } from "../../tools/command.ts";
 import { ADDRESS, UNIT } from "../e2e/scenario.ts";
 import { bothSee, setUp } from "../hosts/stage.ts";
+import { type BootedHost, bootProblem } from "../lab/booted_host.ts";
+import { BootedLab } from "../lab/booted_lab.ts";
 import { gapOf, type Gaps, printGaps, server } from "./side_by_side.ts";
 
 async function measure(hb: HbCommand, executable: string): Promise<Gaps> {

@@ -1,5 +1,5 @@
 /** Reads mounts, processes and addresses from /proc. It starts no process and never queries hb. */
-import type { BootedHost } from "../../src/lab/mod.ts";
+import type { BootedHost } from "../lab/booted_host.ts";
 import { type Resource, RESOURCES } from "./plan.ts";
 import { MOUNT_POINT, PROCESS_NAME, VIRTUAL_IP } from "./workload.ts";
 

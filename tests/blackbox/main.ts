@@ -3,9 +3,10 @@
  * Runs one seed, or with `--for` begins consecutive seeds until the time is over.
  */
 import { parseArgs } from "node:util";
-import { bootProblem, labNow } from "../../src/lab/mod.ts";
+import { labNow } from "../../src/lab/mod.ts";
 import { giveUp } from "../../tools/command.ts";
 import { needBinary, ROOT } from "../../tools/suite.ts";
+import { bootProblem } from "../lab/booted_host.ts";
 import { ROUNDS } from "./plan.ts";
 import { runSeed, type SeedOptions } from "./run_seed.ts";
 

@@ -1,5 +1,6 @@
 /** Performs the drawn actions on the hosts, and repairs the faults afterwards. */
-import { type BootedHost, type Ended, labNow, pause } from "../../src/lab/mod.ts";
+import { type Ended, labNow, pause } from "../../src/lab/mod.ts";
+import type { BootedHost } from "../lab/booted_host.ts";
 import type { Action, Resource } from "./plan.ts";
 import { CONFIG_PATH } from "./workload.ts";
 

@@ -1,6 +1,7 @@
 /** Boots the cluster of one seed, plays its rounds, and saves the evidence of a failure. */
-import { type BootedHost, BootedLab } from "../../src/lab/mod.ts";
 import { installCluster } from "../hosts/install_cluster.ts";
+import type { BootedHost } from "../lab/booted_host.ts";
+import { BootedLab } from "../lab/booted_lab.ts";
 import { Nemesis } from "./nemesis.ts";
 import { drawPlan } from "./plan.ts";
 import { Trial } from "./trial.ts";

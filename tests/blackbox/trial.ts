@@ -1,6 +1,7 @@
 /** Plays rounds on a running cluster while it samples the kernels. A violation throws. */
-import { type BootedHost, labNow, pause, until } from "../../src/lab/mod.ts";
+import { labNow, pause, until } from "../../src/lab/mod.ts";
 import type { Snapshot } from "../../src/node/mod.ts";
+import type { BootedHost } from "../lab/booted_host.ts";
 import { SafetyChecker, statusMismatch } from "./checker.ts";
 import { type Exclusion, guaranteeOf } from "./guarantees.ts";
 import {

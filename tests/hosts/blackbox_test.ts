@@ -1,9 +1,9 @@
 /** One fixed seed of the black-box test; `deno task blackbox` runs others. */
 import { assert } from "@std/assert";
-import { bootProblem } from "../../src/lab/mod.ts";
 import { FIXED_SEED } from "../blackbox/plan.ts";
 import { runSeed } from "../blackbox/run_seed.ts";
 import { HB } from "../e2e/scenario.ts";
+import { bootProblem } from "../lab/booted_host.ts";
 
 const NAME = "the guarantees hold under administrator actions, partitions and kills";
 const problem = Deno.env.get("HB_NO_BINARY") ?? await bootProblem();

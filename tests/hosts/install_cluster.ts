@@ -1,5 +1,5 @@
 /** The README's installation steps on booted hosts. */
-import type { BootedHost } from "../../src/lab/mod.ts";
+import type { BootedHost } from "../lab/booted_host.ts";
 
 /** Installs `executable` with `file` as cluster.toml, and starts hb on all hosts. */
 export async function installCluster(

@@ -3,9 +3,9 @@
  * configuration come from the README itself; the lab replaces only names, addresses and scp.
  */
 import { assert, assertEquals } from "@std/assert";
-import type { BootedHost } from "../../src/lab/mod.ts";
 import { codeBlocks, readPage, section } from "../docs/markdown.ts";
 import { ADDRESS, HB } from "../e2e/scenario.ts";
+import type { BootedHost } from "../lab/booted_host.ts";
 import { bothSee, onBareHosts, serveHostName } from "./stage.ts";
 
 onBareHosts("the README's set-up serves a client through firewalld", async (lab) => {

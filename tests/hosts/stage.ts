@@ -1,8 +1,5 @@
 /** What every test on booted hosts stands on: two of them, set up as the README says, and a client. */
 import {
-  type BootedHost,
-  BootedLab,
-  bootProblem,
   clusterFile,
   type Holding,
   type LabCluster,
@@ -10,6 +7,8 @@ import {
   until,
 } from "../../src/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, HB, UNIT } from "../e2e/scenario.ts";
+import { type BootedHost, bootProblem } from "../lab/booted_host.ts";
+import { BootedLab } from "../lab/booted_lab.ts";
 import { installCluster } from "./install_cluster.ts";
 
 export interface Hosts {

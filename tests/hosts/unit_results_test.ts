@@ -1,7 +1,8 @@
 /** A cluster of units that stop slowly, cannot start or crash at their start. */
 import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
-import { type BootedHost, until } from "../../src/lab/mod.ts";
+import { until } from "../../src/lab/mod.ts";
 import { EVENTUALLY } from "../e2e/scenario.ts";
+import type { BootedHost } from "../lab/booted_host.ts";
 import { onHosts } from "./stage.ts";
 
 const SERVICES: Readonly<Record<string, string>> = {

@@ -1,11 +1,12 @@
 /** The scripts for systemd units against a real systemd, judged by the process table. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { invocationOf, type Meaning, meaningOf } from "../../src/agent/mod.ts";
-import { type BootedHost, BootedLab, bootProblem } from "../../src/lab/mod.ts";
 import type { AgentAction } from "../../src/model/mod.ts";
 import { HOST, operation } from "../agent/agents.ts";
 import { exited } from "../agent/executor_rig.ts";
 import { HB } from "../e2e/scenario.ts";
+import { type BootedHost, bootProblem } from "../lab/booted_host.ts";
+import { BootedLab } from "../lab/booted_lab.ts";
 
 const IGNORES_TERM = "SendSIGKILL=no\nTimeoutStopSec=100ms\nExecStart=/opt/stubborn";
 const FORKS = "Type=forking\nExecStart=/bin/sh -c 'sleep 4321 &'";

@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { type Asker, NOBODY } from "../../src/io/http/server.ts";
 import { withTools } from "../../src/io/http/tool_endpoint.ts";
-import { SCENE } from "../tools/desk.ts";
+import { SCENE } from "../legacy_commands/desk.ts";
 import { documentOf } from "../status/documents.ts";
 
 /** Who is said to have asked, where `asker` called attrd_updater for `instance`. */

@@ -2,9 +2,9 @@
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { instant, type NodeName, nodeName, type Settings } from "../../src/model/mod.ts";
-import { limitWish, setStandby, setWish, standbyKey } from "../../src/coordinator/mod.ts";
 import { Lifetimes } from "../../src/node/lifetimes.ts";
 import type { Request } from "../../src/node/mod.ts";
+import { setOverride, setStandby, setTimeLimit, standbyKey } from "../../src/settings/mod.ts";
 import { nodes } from "../cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
 
@@ -102,7 +102,7 @@ function follower(settings: Settings, ahead: number, members: readonly NodeName[
 
 Deno.test("clocks that differ matter only where the node that took the command is gone", () => {
   const key = standbyKey(N3);
-  const settings = limitWish(setStandby({}, N3, true, N1, 1000), key, MINUTE, N1, 1000);
+  const settings = setTimeLimit(setStandby({}, N3, true, N1, 1000), key, MINUTE, N1, 1000);
   const endOf = (ahead: number, members: readonly NodeName[]) => {
     const lifetimes = follower(settings, ahead, members);
     lifetimes.view(instant(0));
@@ -119,10 +119,10 @@ Deno.test("clocks that differ matter only where the node that took the command i
 });
 
 Deno.test("an end belongs to one wish: an older hb that writes a new one leaves no end", () => {
-  const timed = limitWish(setStandby({}, N3, true, N1, 1000), standbyKey(N3), MINUTE, N1, 1000);
+  const timed = setTimeLimit(setStandby({}, N3, true, N1, 1000), standbyKey(N3), MINUTE, N1, 1000);
   const anew = setStandby(setStandby(timed, N3, false, N2, 1010), N3, true, N2, 1020);
   assertEquals(follower(anew, 0, [N2]).view(instant(0)), []);
-  const other = setWish(
+  const other = setOverride(
     timed,
     { kind: "nodeMaintenance", node: nodeName("n3"), value: true },
     N1,

@@ -1,7 +1,7 @@
 /** Plans, carried out one after the other as a cluster without failures would. */
 import { assertEquals } from "@std/assert";
+import { LastActiveNodes } from "../../src/coordinator/active_nodes.ts";
 import type { NodePicture, OrderAction, ResourceReport } from "../../src/model/mod.ts";
-import { LastHolders } from "../../src/node/holders.ts";
 import {
   type Action,
   allBefore,
@@ -98,7 +98,7 @@ export function carryOut(
   picks: readonly number[],
   beside = NOTHING,
 ): ScheduleInput {
-  const holders = new LastHolders();
+  const holders = new LastActiveNodes();
   let input = first;
   let last: MadePlan | null = null;
   const told: string[] = [];

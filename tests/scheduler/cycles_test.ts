@@ -1,8 +1,8 @@
 /** Only hb's own successful actions form a cycle, and a paused plan is retried with back-off. */
 import "../pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
+import { Planner } from "../../src/coordinator/planner.ts";
 import { instant, later, NEVER, reasonText } from "../../src/model/mod.ts";
-import { Planner } from "../../src/node/planner.ts";
 import {
   isPaused,
   nextInput,

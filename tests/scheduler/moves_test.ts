@@ -5,13 +5,13 @@
 import "../pure.ts";
 import fc from "fast-check";
 import { assert, assertEquals } from "@std/assert";
-import { askMove, pendingMoves } from "../../src/coordinator/mod.ts";
-import { type NodeName, type NodePicture, type Settings, type Unit } from "../../src/model/mod.ts";
-import { endMoves, settleMoves } from "../../src/node/moves_and_restarts.ts";
+import { endMoves, settleMoves } from "../../src/coordinator/moves_and_restarts.ts";
+import type { NodeName, NodePicture, Settings, Unit } from "../../src/model/mod.ts";
 import type { ScheduleInput, Transition } from "../../src/scheduler/mod.ts";
+import { askMove, pendingMoves } from "../../src/settings/mod.ts";
 import { runs } from "../fuzz.ts";
-import { drawCluster } from "./drawn_cluster.ts";
 import { carryOut } from "./carry_out.ts";
+import { drawCluster } from "./drawn_cluster.ts";
 import { readStory } from "./story.ts";
 
 /** Where the unit runs whole, or is promoted. */

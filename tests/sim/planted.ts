@@ -117,7 +117,7 @@ export const PLANTED: readonly Planted[] = [
   },
   {
     bug: "a node takes its new file at once",
-    file: "src/node/config_change.ts",
+    file: "src/reconfiguration/config_change.ts",
     guards: [[
       "if (this.#number === 0 || this.#isInForce",
       "if (this.#number >= 0 || this.#isInForce",
@@ -127,7 +127,7 @@ export const PLANTED: readonly Planted[] = [
   },
   {
     bug: "the next configuration is in force without the joint stage",
-    file: "src/node/config_change.ts",
+    file: "src/reconfiguration/config_change.ts",
     guards: [[
       'if (isDue || joint.some(({ next }) => this.#isNext(next))) this.#enter("keeping");',
       "if (this.#next !== null) return this.#commit();",
@@ -138,7 +138,7 @@ export const PLANTED: readonly Planted[] = [
   {
     bug:
       "in the joint stage leases are of the longer deadtime, and silence is judged by the shorter",
-    file: "src/node/in_force.ts",
+    file: "src/reconfiguration/active_config.ts",
     guards: [
       [
         "({ ...of, digest: digestOfTerms(of) })",
@@ -154,7 +154,7 @@ export const PLANTED: readonly Planted[] = [
   },
   {
     bug: "a node that runs something becomes a witness",
-    file: "src/node/config_agreement.ts",
+    file: "src/reconfiguration/config_agreement.ts",
     guards: [[
       "(node === self ? null : obstacleOf(node, agreement)) ??\n      obstacleToWitness(node, agreement);",
       "node === self ? null : obstacleOf(node, agreement);",

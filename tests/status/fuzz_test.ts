@@ -4,8 +4,8 @@ import { assert } from "@std/assert";
 import fc from "fast-check";
 import { NOBODY } from "../../src/io/http/server.ts";
 import { withTools } from "../../src/io/http/tool_endpoint.ts";
+import { TOOL_NAMES } from "../../src/legacy_commands/mod.ts";
 import { controlApp, statusApp } from "../../src/status/mod.ts";
-import { TOOL_NAMES } from "../../src/tools/mod.ts";
 import { mutated, mutatedData, ODD, runs } from "../fuzz.ts";
 import { documentOf } from "./documents.ts";
 

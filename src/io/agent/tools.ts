@@ -6,7 +6,7 @@
  * 10 ms. Without perl, or without an answer, hb itself runs under the tool's name, which takes 100
  * ms.
  */
-import { AGENT_TOOLS } from "../../tools/mod.ts";
+import { AGENT_TOOLS } from "../../legacy_commands/mod.ts";
 import { makeDirectory, statOf } from "../file/stat.ts";
 import { readTextSync } from "../file/text_file.ts";
 

@@ -7,9 +7,9 @@
  *
  * The format is so simple that a few lines of perl can use it (`agent/tools.ts`).
  */
+import { runTool } from "../../legacy_commands/mod.ts";
 import { ok, printable } from "../../model/mod.ts";
 import type { StatusDocument } from "../../status/mod.ts";
-import { runTool } from "../../tools/mod.ts";
 import { type Asker, type Handler, NOBODY } from "./server.ts";
 
 const PATH = "/tool";

@@ -1,4 +1,5 @@
 /** Whether the nodes agree on a configuration: what a new one waits for, and whose file is another. */
+import type { Leadership } from "../coordinator/mod.ts";
 import { hasQuorum, isNew, isPair, lastWord, type Membership, votesOf } from "../membership/mod.ts";
 import {
   type ClusterConfig,
@@ -11,8 +12,7 @@ import {
   type NodeName,
   type SaidTerms,
 } from "../model/mod.ts";
-import type { SaidKeys } from "./key_change.ts";
-import type { Leadership } from "./leadership.ts";
+import type { SaidKeys } from "./key_rotation.ts";
 
 /** An obstacle to the next configuration. */
 export interface Awaited {

@@ -5,7 +5,6 @@
  * A node performs a cleanup in the step in which it receives the request, and sends its settings with the
  * next report. The request in those settings is therefore the acknowledgement.
  */
-import { dueCleanups } from "../coordinator/mod.ts";
 import {
   type Instant,
   isMember,
@@ -16,6 +15,7 @@ import {
   type NodePicture,
   type Settings,
 } from "../model/mod.ts";
+import { dueCleanups } from "../settings/mod.ts";
 
 export interface CleanupView {
   readonly settings: Settings;

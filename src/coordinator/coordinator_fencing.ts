@@ -1,11 +1,4 @@
 /** The coordinator's fencing: the nodes that are to be fenced, how far that is, and what it has proved. */
-import {
-  confirmations,
-  endConfirmation,
-  endFence,
-  fenceWishes,
-  type LivesOn,
-} from "../coordinator/mod.ts";
 import { Fencer, type FencerNeed, type FencerView, provesOff } from "../fencing/mod.ts";
 import {
   type ClusterConfig,
@@ -23,6 +16,13 @@ import {
   since,
 } from "../model/mod.ts";
 import type { FenceNeed } from "../scheduler/mod.ts";
+import {
+  confirmations,
+  endConfirmation,
+  endFence,
+  fenceRequests,
+  type LivesOn,
+} from "../settings/mod.ts";
 
 export interface CoordinatorFencingView extends Omit<FencerView, "fencing"> {
   readonly self: NodeName;
@@ -84,7 +84,7 @@ export class CoordinatorFencing {
       this.#unconfirmed.delete(node);
     }
     const failed = this.#fencer.progress.filter(({ problem }) => problem !== null);
-    for (const { node, action } of fenceWishes(settings, view.livesOn)) {
+    for (const { node, action } of fenceRequests(settings, view.livesOn)) {
       if (!failed.some((one) => one.node === node)) continue;
       settings = endFence(settings, node, view.self);
       this.#unconfirmed.set(node, { action, at: now });
@@ -161,7 +161,7 @@ function withoutDone(
   { livesOn, told, self, config }: CoordinatorFencingView,
 ): Settings {
   const attempts = told.flatMap(([, report]) => report.attempts);
-  return fenceWishes(settings, livesOn).reduce((all, { node, action, askedAt }) => {
+  return fenceRequests(settings, livesOn).reduce((all, { node, action, askedAt }) => {
     const isDone = attempts.some((attempt) =>
       attempt.target === node && attempt.action === action && attempt.wall >= askedAt * 1000 &&
       provesOff(config.fencing, attempt)
@@ -176,7 +176,7 @@ function needsFrom(
   view: CoordinatorFencingView,
 ): readonly FencerNeed[] {
   const mayFence = view.quorum || view.config.noQuorum === "ignore";
-  const wishes = fenceWishes(view.settings, view.livesOn);
+  const wishes = fenceRequests(view.settings, view.livesOn);
   const asked = new Set(wishes.map(({ node }) => node));
   return [
     ...wishes.map(({ node, action }) => ({

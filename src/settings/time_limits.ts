@@ -13,7 +13,7 @@ import type { Writer } from "./setting_kind.ts";
 import { KINDS } from "./setting_kinds.ts";
 
 /** A wish that is set and has an end. */
-export interface LimitedWish {
+export interface TimedOverride {
   readonly wish: "standby" | "maintenance";
   /** Null: of the whole cluster. */
   readonly node: NodeName | null;
@@ -33,7 +33,7 @@ export const maintenanceKey = (node: NodeName | null): string =>
   node === null ? KINDS.maintenance.keyOf([]) : KINDS.nodeMaintenance.keyOf([node]);
 
 /** Gives a wish that is set an end after `length`; null: it has none any more. */
-export const limitWish: Writer<[key: string, length: Millis | null]> = (
+export const setTimeLimit: Writer<[key: string, length: Millis | null]> = (
   settings,
   key,
   length,
@@ -52,17 +52,17 @@ export const limitWish: Writer<[key: string, length: Millis | null]> = (
 };
 
 /** An end that belongs to an earlier wish of that key counts for nothing. */
-export const limitedWishes = (settings: Settings): readonly LimitedWish[] =>
+export const timedOverrides = (settings: Settings): readonly TimedOverride[] =>
   KINDS.lifetime.entriesIn(settings).flatMap(({ names: [key], value, stamp: { by } }) => {
     const wish = settings[key];
     if (value === "over" || wish === undefined || wish.value === null) return [];
     const { stamp } = wish;
     if (stamp.counter !== value.of || stamp.by !== by) return [];
     const { until, length } = value;
-    const [kind, node = null] = key.split("/") as [LimitedWish["wish"], NodeName?];
+    const [kind, node = null] = key.split("/") as [TimedOverride["wish"], NodeName?];
     return [{ wish: kind, node, key, until, length, by, counter: stamp.counter }];
   });
 
 /** Its time is over. */
-export const endWish: Writer<[key: string]> = (settings, key, ...now) =>
+export const expireOverride: Writer<[key: string]> = (settings, key, ...now) =>
   KINDS.lifetime.write(writeSetting(settings, key, null, ...now), [key], "over", ...now);

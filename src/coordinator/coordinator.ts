@@ -5,7 +5,6 @@
  *
  * Invariant: without a quorum it gives orders only where `no_quorum` permits that.
  */
-import { exemptionOf, wishesIn } from "../coordinator/mod.ts";
 import {
   assert,
   type ClusterConfig,
@@ -34,24 +33,25 @@ import {
   nextInput,
   type Placement,
 } from "../scheduler/mod.ts";
+import { exemptionOf, overridesIn } from "../settings/mod.ts";
 import { type Limits, Notices, Orders } from "../transition/mod.ts";
 import type { Order } from "../wire/mod.ts";
+import { LastActiveNodes, Places, SplitBrainResolver } from "./active_nodes.ts";
 import { type CleanupView, CleanupWait } from "./cleanup_wait.ts";
-import {
-  CoordinatorFencing,
-  type CoordinatorFencingView,
-  type EndedLife,
-} from "./coordinator_fencing.ts";
-import { LastHolders, Places, SeveralHolders } from "./holders.ts";
-import { endMoves, endRestarts, settleMoves } from "./moves_and_restarts.ts";
-import { type Basis, type Planned, Planner } from "./planner.ts";
 import {
   type CoordinatorMemory,
   pictureOf,
   type PictureSources,
   type SeenNode,
   withOrders,
-} from "./picture.ts";
+} from "./cluster_state.ts";
+import {
+  CoordinatorFencing,
+  type CoordinatorFencingView,
+  type EndedLife,
+} from "./coordinator_fencing.ts";
+import { endMoves, endRestarts, settleMoves } from "./moves_and_restarts.ts";
+import { type Basis, type Planned, Planner } from "./planner.ts";
 import { SeenResources } from "./seen_resources.ts";
 
 export interface CoordinatorView
@@ -76,8 +76,8 @@ export interface Decision {
 export class Coordinator {
   readonly #orders: Orders;
   readonly #notices = new Notices();
-  readonly #severalHolders = new SeveralHolders();
-  readonly #lastHolders = new LastHolders();
+  readonly #severalHolders = new SplitBrainResolver();
+  readonly #lastHolders = new LastActiveNodes();
   readonly #places = new Places();
   #blocked: readonly Blocked[] = [];
   /** Since when each unit has been blocked. */
@@ -248,7 +248,7 @@ export class Coordinator {
     }));
     this.#lastHolders.see(nodes, config, exempt);
     if (exempt.size > 0) {
-      this.#lastHolders.forgetMovedManually(exempt, nodes, config, wishesIn(settings));
+      this.#lastHolders.forgetMovedManually(exempt, nodes, config, overridesIn(settings));
     }
   }
 

@@ -34,6 +34,7 @@ import {
   votesBy,
 } from "../model/mod.ts";
 import type { Keepalive, Received } from "../wire/mod.ts";
+import { type ActiveConfig, inForce } from "./active_config.ts";
 import {
   type Awaited,
   awaitedBy,
@@ -43,13 +44,30 @@ import {
   saidBy,
   timeToQuicken,
 } from "./config_agreement.ts";
+import type { ConfigEffect, ConfigInput } from "./config_io.ts";
+import { KeyRotation } from "./key_rotation.ts";
+import type { ResumedConfig } from "./resume.ts";
 
-import type { Effect } from "./effect.ts";
-import { type InForce, inForce } from "./in_force.ts";
-import type { Input } from "./input.ts";
-import { KeyChange } from "./key_change.ts";
-import type { NodeInit } from "./node_init.ts";
-import type { ConfigView } from "./snapshot.ts";
+/** This node's configuration, compared with the others'. */
+export interface ConfigView {
+  /** Other nodes have later terms, so this node has no majority. */
+  readonly outdated: boolean;
+  /** A configuration that was read, and is in force once all nodes have read it; null: there is none. */
+  readonly next: {
+    /** Keys of cluster.toml. */
+    readonly changes: readonly string[];
+    /** The obstacles, by the coordinator's knowledge. Other nodes know only whether there is one. */
+    readonly awaited: readonly Awaited[];
+  } | null;
+  /** Nodes that do not accept the new first key yet, so that the old one signs. */
+  readonly keyless: readonly NodeName[];
+}
+
+interface ChangeInit extends ResumedConfig {
+  readonly self: NodeName;
+  readonly keys: Keys;
+  readonly agents: Agents | null;
+}
 
 /** A configuration that was read, with the agents' meta-data. */
 interface Loaded {
@@ -78,21 +96,21 @@ export class ConfigChange {
   #isBehind = false;
   /** When an unproven life of a cluster with other terms was last heard; null: never. */
   #metLaterAt: Instant | null = null;
-  readonly #keys: KeyChange;
-  #inForce: InForce;
+  readonly #keys: KeyRotation;
+  #inForce: ActiveConfig;
   #retryAt: Instant | null = null;
   /** Since when all nodes that count have read the next configuration; null: they have not. */
   #agreedAt: Instant | null = null;
   #awaited: readonly Awaited[] = [];
   /** The serial of the last `config` effect. */
   #serial = 0;
-  readonly #out: Effect[] = [];
+  readonly #out: ConfigEffect[] = [];
   #hasChanged = false;
 
-  constructor({ self, config, number, next, keys, agents }: NodeInit) {
+  constructor({ self, config, number, next, keys, agents }: ChangeInit) {
     this.#self = self;
     this.#loaded = { config, agents };
-    this.#keys = new KeyChange(keys);
+    this.#keys = new KeyRotation(keys);
     this.#number = number;
     this.#next = next === null ? null : { config: next.config, agents };
     this.#after = next?.after ? { config: next.after, agents } : null;
@@ -101,7 +119,7 @@ export class ConfigChange {
     this.#keep();
   }
 
-  get inForce(): InForce {
+  get inForce(): ActiveConfig {
     return this.#inForce;
   }
 
@@ -154,7 +172,7 @@ export class ConfigChange {
     return sameDigest(configDigest, this.#inForce.configDigest) ? "same" : "other";
   }
 
-  drain(): readonly Effect[] {
+  drain(): readonly ConfigEffect[] {
     return this.#out.splice(0);
   }
 
@@ -175,7 +193,7 @@ export class ConfigChange {
 
   /** Takes a file that was read and found good. */
   load(
-    { config, keys, agents }: Input & { kind: "reconfigure" },
+    { config, keys, agents }: ConfigInput & { kind: "reconfigure" },
     view: ChangeView,
     now: Instant,
   ): readonly Event[] {
@@ -207,7 +225,7 @@ export class ConfigChange {
   }
 
   /** Takes the disk's answer to a `config` effect. */
-  kept({ serial, problem }: Input & { kind: "configKept" }, now: Instant): readonly Event[] {
+  kept({ serial, problem }: ConfigInput & { kind: "configKept" }, now: Instant): readonly Event[] {
     // The answer to an earlier effect says nothing of this one.
     if (this.#stage !== "keeping" || serial !== this.#serial) return [];
     if (problem !== null) {
@@ -342,7 +360,7 @@ export class ConfigChange {
     this.#keep();
   }
 
-  #derive(): InForce {
+  #derive(): ActiveConfig {
     return inForce({
       config: this.#loaded.config,
       next: this.#next?.config ?? null,

@@ -1,12 +1,12 @@
 /** Hosts that boot, and a client on their network. */
+import { type Ended, run } from "../../src/lab/command.ts";
+import { Holding } from "../../src/lab/holding.ts";
+import type { Namespace } from "../../src/lab/namespace.ts";
+import type { HbCommand } from "../../src/lab/part.ts";
+import { type Outlet, PowerSwitch } from "../../src/lab/power_switch.ts";
+import { Probe } from "../../src/lab/probe.ts";
+import { addClient, Site } from "../../src/lab/site.ts";
 import { BootedHost, SHARED_MOUNT } from "./booted_host.ts";
-import { type Ended, run } from "./command.ts";
-import { Holding } from "./holding.ts";
-import type { Namespace } from "./namespace.ts";
-import type { HbCommand } from "./part.ts";
-import { type Outlet, PowerSwitch } from "./power_switch.ts";
-import { Probe } from "./probe.ts";
-import { addClient, Site } from "./site.ts";
 
 export class BootedLab {
   readonly #parts: { end(): Promise<void> }[] = [];

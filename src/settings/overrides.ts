@@ -72,7 +72,7 @@ export const dueCleanups = (
     }));
 
 /** One wish that lasts, of a resource, group or clone, of a node or of the cluster; null takes it back. */
-export type Wish =
+export type Override =
   | { readonly kind: "target"; readonly name: string; readonly value: "started" | "stopped" | null }
   | { readonly kind: "managed"; readonly name: string; readonly value: boolean | null }
   | { readonly kind: "restart"; readonly name: string; readonly value: NodeName | "*" | null }
@@ -80,7 +80,7 @@ export type Wish =
   | { readonly kind: "nodeMaintenance"; readonly node: NodeName; readonly value: true | null };
 
 /** What is so already is not written again. */
-export const setWish: Writer<[wish: Wish]> = (settings, wish, ...now) => {
+export const setOverride: Writer<[wish: Override]> = (settings, wish, ...now) => {
   switch (wish.kind) {
     case "target":
       return KINDS.target.change(settings, [wish.name], wish.value, ...now);
@@ -98,7 +98,7 @@ export const setWish: Writer<[wish: Wish]> = (settings, wish, ...now) => {
 export const isInMaintenance = (settings: Settings, node: NodeName): boolean =>
   KINDS.nodeMaintenance.valueIn(settings, node) === true;
 
-export const wishesIn = (settings: Settings): OperatorWishes => ({
+export const overridesIn = (settings: Settings): OperatorWishes => ({
   targetRoles: KINDS.target.valuesIn(settings),
   managed: KINDS.managed.valuesIn(settings),
   restarting: Object.keys(KINDS.restart.valuesIn(settings)).sort(),

@@ -3,7 +3,6 @@
  *
  * Invariants: a node that coordinates follows itself, in an epoch of its present life. Epochs only rise.
  */
-import { confirmations, elect, type ElectionResult, type Reports } from "../coordinator/mod.ts";
 import { Absences, aliveIn, hasQuorum, lastWord, type Membership } from "../membership/mod.ts";
 import {
   assert,
@@ -20,9 +19,12 @@ import {
   type Reason,
   type Settings,
 } from "../model/mod.ts";
+import { confirmations } from "../settings/mod.ts";
 import type { Keepalive, Leads, Life, SenderPhase } from "../wire/mod.ts";
 import { Coordinator } from "./coordinator.ts";
+import { elect, type ElectionResult } from "./election.ts";
 import { MissingReports } from "./missing_reports.ts";
+import type { Reports } from "./reports.ts";
 
 export interface Quorum {
   readonly held: boolean;

@@ -9,19 +9,19 @@ import { KINDS } from "./setting_kinds.ts";
 /** Whether the life of the node that took a request goes on. */
 export type LivesOn = (asker: Life) => boolean;
 
-export interface FenceWish {
+export interface FenceRequest {
   readonly node: NodeName;
   readonly action: FenceAction;
 }
 
-export interface AskedFence extends FenceWish {
+export interface AskedFence extends FenceRequest {
   /** When it was asked, in seconds since 1970; a little more where other wishes came before it. */
   readonly askedAt: number;
 }
 
 export const askFence = (
   settings: Settings,
-  { node, action }: FenceWish,
+  { node, action }: FenceRequest,
   by: Life,
   wallSeconds: number,
 ): Settings => KINDS.fence.write(settings, [node], [action, by.generation], by.node, wallSeconds);
@@ -35,7 +35,7 @@ export const confirmOff = (
 ): Settings =>
   KINDS.confirmed.write(settings, [node], [generation, by.generation], by.node, wallSeconds);
 
-export const fenceWishes = (settings: Settings, livesOn: LivesOn): readonly AskedFence[] =>
+export const fenceRequests = (settings: Settings, livesOn: LivesOn): readonly AskedFence[] =>
   KINDS.fence.entriesIn(settings)
     .filter(({ value: [, generation], stamp }) => livesOn({ node: stamp.by, generation }))
     .map(({ names: [node], value: [action], stamp }) => ({ node, action, askedAt: stamp.counter }));

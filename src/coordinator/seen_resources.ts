@@ -3,7 +3,7 @@
  * none: the plan that ordered it has counted on it.
  */
 import type { NodeName, OrderAction, ResourceId, ResourceReport } from "../model/mod.ts";
-import type { SeenNode } from "./picture.ts";
+import type { SeenNode } from "./cluster_state.ts";
 
 interface Known extends Pick<SeenNode, "version" | "resources"> {
   readonly revision: number;

@@ -5,10 +5,10 @@
  * resource while it lacks a report. Each node lists these peers in its keepalives, which still get through,
  * so that every node can warn and a node that has all reports can replace the DC.
  */
-import type { Reports } from "../coordinator/mod.ts";
 import { lastWord, type Membership } from "../membership/mod.ts";
 import { type Event, type Instant, type Millis, type NodeName, since } from "../model/mod.ts";
 import { PACKET_LIMIT } from "../wire/mod.ts";
+import type { Reports } from "./reports.ts";
 
 /** With a shorter deadtime, a large report may need longer than deadtime on a healthy network. */
 const MINIMUM_WAIT: Millis = 5000;

@@ -1,6 +1,7 @@
 /** What operators want, as it stands in the settings. */
 import "../pure.ts";
 import { assertEquals, assertStrictEquals } from "@std/assert";
+import { NO_WISHES, nodeName, resourceId, type Settings, unitName } from "../../src/model/mod.ts";
 import {
   askCleanup,
   askFence,
@@ -11,25 +12,24 @@ import {
   endMove,
   isInMaintenance,
   isStandby,
-  limitWish,
+  type Override,
+  overridesIn,
   pendingMoves,
   restartsAt,
   setNodeFact,
+  setOverride,
   setProperty,
   setStandby,
-  setWish,
+  setTimeLimit,
   standbyKey,
-  type Wish,
-  wishesIn,
-} from "../../src/coordinator/mod.ts";
-import { NO_WISHES, nodeName, resourceId, type Settings, unitName } from "../../src/model/mod.ts";
+} from "../../src/settings/mod.ts";
 
 const N1 = nodeName("n1");
 const N2 = nodeName("n2");
 const WEB = unitName("web");
 const VIP = resourceId("vip");
-const wishing = (settings: Settings, ...wishes: readonly Wish[]): Settings =>
-  wishes.reduce((all, wish) => setWish(all, wish, N1, 5), settings);
+const wishing = (settings: Settings, ...wishes: readonly Override[]): Settings =>
+  wishes.reduce((all, wish) => setOverride(all, wish, N1, 5), settings);
 
 Deno.test("standby, and online again", () => {
   const on = setStandby({}, N2, true, N1, 5);
@@ -86,7 +86,7 @@ Deno.test("each wish is read as it was written, and is gone once it is taken bac
     { kind: "maintenance", value: true },
     { kind: "nodeMaintenance", node: N2, value: true },
   );
-  assertEquals(wishesIn(all), {
+  assertEquals(overridesIn(all), {
     targetRoles: { web: "stopped", db: "started" },
     managed: { vip: false },
     restarting: ["app"],
@@ -103,7 +103,7 @@ Deno.test("each wish is read as it was written, and is gone once it is taken bac
     { kind: "maintenance", value: null },
     { kind: "nodeMaintenance", node: N2, value: null },
   );
-  assertEquals(wishesIn(none), NO_WISHES);
+  assertEquals(overridesIn(none), NO_WISHES);
   assertEquals(isInMaintenance(none, N2), false);
 });
 
@@ -117,7 +117,7 @@ Deno.test("what a later hb may write is not understood, and does no harm", () =>
   const stamp = { counter: 1, by: N1 };
   const strange = (value: string) => ({ value, stamp });
   assertEquals(
-    wishesIn({
+    overridesIn({
       "target/web": strange("promoted"),
       "managed/web": strange("perhaps"),
       maintenance: strange("soon"),
@@ -127,7 +127,7 @@ Deno.test("what a later hb may write is not understood, and does no harm", () =>
 });
 
 Deno.test("each wish that lasts can be said", () => {
-  const said = (wish: Wish) =>
+  const said = (wish: Override) =>
     Object.entries(wishing({}, wish)).map(([key, { value }]) => describeSetting(key, value));
   assertEquals(said({ kind: "target", name: "web", value: "stopped" }), [
     "web has target role stopped",
@@ -170,7 +170,7 @@ Deno.test("keys and values are written as every version of hb reads them", () =>
     wishing({}, { kind: "nodeMaintenance", node: N2, value: true }),
     askFence({}, { node: N2, action: "off" }, n1, 5),
     confirmOff({}, { node: N2, generation: 9 }, n1, 5),
-    limitWish(setStandby({}, N2, true, N1, 5), standbyKey(N2), 60_000, N1, 5),
+    setTimeLimit(setStandby({}, N2, true, N1, 5), standbyKey(N2), 60_000, N1, 5),
     ...facts,
   ];
   assertEquals(

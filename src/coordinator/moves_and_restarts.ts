@@ -5,14 +5,6 @@
  */
 import { baseOf } from "../agent/mod.ts";
 import {
-  askMove,
-  endMove,
-  pendingMoves,
-  restartsAt,
-  setWish,
-  wishesIn,
-} from "../coordinator/mod.ts";
-import {
   type ClusterConfig,
   isHeld,
   type NodeName,
@@ -23,6 +15,14 @@ import {
   type Unit,
 } from "../model/mod.ts";
 import { tiedTo, type Transition } from "../scheduler/mod.ts";
+import {
+  askMove,
+  endMove,
+  overridesIn,
+  pendingMoves,
+  restartsAt,
+  setOverride,
+} from "../settings/mod.ts";
 
 export interface OperatorWishView {
   readonly self: NodeName;
@@ -84,13 +84,13 @@ export function endRestarts(
   { self, config, units }: OperatorWishView,
   nodes: readonly NodePicture[],
 ): Settings {
-  const { restarting } = wishesIn(settings);
+  const { restarting } = overridesIn(settings);
   if (restarting.length === 0) return settings;
   const parts = partsOf(config);
   return restarting.reduce((all, name) => {
     const resources = new Set(parts.get(name)?.resources);
     if (nodes.some((node) => isActiveOn(node, resources))) return all;
-    const ended = setWish(all, { kind: "restart", name, value: null }, self, 0);
+    const ended = setOverride(all, { kind: "restart", name, value: null }, self, 0);
     const place = restartsAt(all, name);
     const unit = units.find(({ members }) => members.some(({ id }) => resources.has(id)));
     return place === null || !canReturn(unit, place, nodes)

@@ -26,7 +26,7 @@ import {
  */
 export type SaidKeys = readonly (readonly [NodeName, readonly string[] | null])[];
 
-export class KeyChange {
+export class KeyRotation {
   /** The keys of the file. */
   #keys: Keys;
   /** The keys of the former file that are still accepted. */

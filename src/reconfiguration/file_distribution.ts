@@ -1,46 +1,53 @@
 /**
- * This node's part in a cluster.toml that is given to all nodes (`coordinator/given_file.ts`): it looks
+ * This node's part in a cluster.toml that is given to all nodes (`settings/distributed_file.ts`): it looks
  * whether the file suits this host, and takes it once all nodes are to.
  *
  * A file that is changed by hand afterwards, and read by `systemctl reload hb`, ends that: nodes that come
  * back later do not take the given one any more.
  */
 import { digestOfSealed, openText, sealText } from "../config/mod.ts";
+import { clip, type Keys, LONGEST_REASON, type NodeName, type Settings } from "../model/mod.ts";
 import {
   appliedFile,
   applyFile,
-  type GivenFile,
+  type DistributedFile,
   givenFile,
   giveVerdict,
   type Verdict,
   verdictsOn,
-} from "../coordinator/mod.ts";
-import { clip, type Keys, LONGEST_REASON, type NodeName, type Settings } from "../model/mod.ts";
-import type { Effect } from "./effect.ts";
-import type { Input } from "./input.ts";
-import type { Wishes } from "./wishes.ts";
+} from "../settings/mod.ts";
+import type { ConfigEffect, ConfigInput } from "./config_io.ts";
+
+type Applied = { readonly key: string; readonly counter: number };
+
+/** This node's copy of the runtime settings, and the one-time requests that it has executed. */
+interface LocalSettings {
+  readonly settings: Settings;
+  hasCarriedOut(request: Applied): boolean;
+  noteCarriedOut(request: Applied): void;
+}
 
 /** When a setting is written: by this node, at this second since 1970. */
 type Now = readonly [by: NodeName, wallSeconds: number];
 
-export const givenOf = (text: string, keys: Keys): GivenFile => {
+export const givenOf = (text: string, keys: Keys): DistributedFile => {
   const sealed = sealText(text, keys);
   return { digest: digestOfSealed(sealed), sealed };
 };
 
-export class GivenFiles {
+export class FileDistribution {
   /** The settings that were looked at last. */
   #seen: Settings | null = null;
   /** The file that `io` looks at, or takes; null: none. */
   #underWay: string | null = null;
 
-  constructor(private readonly wishes: Wishes) {}
+  constructor(private readonly wishes: LocalSettings) {}
 
   /** @returns the settings with this node's verdict, and what `io` is to do. */
   settle(
     keys: Keys,
     ...now: Now
-  ): { readonly settings: Settings; readonly effects: readonly Effect[] } {
+  ): { readonly settings: Settings; readonly effects: readonly ConfigEffect[] } {
     const { settings } = this.wishes;
     const idle = { settings, effects: [] };
     if (settings === this.#seen) return idle;
@@ -64,13 +71,16 @@ export class GivenFiles {
   }
 
   /** The counter of the order to take this file, where it has not been carried out here. */
-  #due(digest: string): { readonly key: string; readonly counter: number } | null {
+  #due(digest: string): Applied | null {
     const applied = appliedFile(this.wishes.settings);
     return applied?.digest === digest && !this.wishes.hasCarriedOut(applied) ? applied : null;
   }
 
   /** Takes the answer to a `file` effect. @returns the settings with the verdict. */
-  answered({ digest, take, problem }: Input & { kind: "fileAnswered" }, ...now: Now): Settings {
+  answered(
+    { digest, take, problem }: ConfigInput & { kind: "fileAnswered" },
+    ...now: Now
+  ): Settings {
     const why = clip(problem ?? "", LONGEST_REASON);
     const word = problem !== null ? "cannot" : take ? "has" : "can";
     return this.#finish({ digest, word, why }, now);

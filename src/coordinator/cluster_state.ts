@@ -2,7 +2,6 @@
  * The picture of the cluster, as this node has it. A coordinator plans from it. On other nodes it lacks the
  * last holders and the orders under way, which only the coordinator remembers.
  */
-import { pendingMoves, wishesIn } from "../coordinator/mod.ts";
 import type {
   ClusterConfig,
   ClusterPicture,
@@ -13,6 +12,7 @@ import type {
   Settings,
   UnitName,
 } from "../model/mod.ts";
+import { overridesIn, pendingMoves } from "../settings/mod.ts";
 
 /** `version` changes whenever the node's resources change. */
 export type SeenNode = Omit<NodePicture, "ordered"> & { readonly version: string };
@@ -28,7 +28,7 @@ export interface PictureSources {
   readonly wallSeconds: number;
 }
 
-/** The holders that a coordinator remembers in its epoch; see `holders.ts`. */
+/** The holders that a coordinator remembers in its epoch; see `active_nodes.ts`. */
 export interface CoordinatorMemory {
   readonly kept: ReadonlyMap<UnitName, { readonly node: NodeName }>;
   readonly announce: ReadonlySet<UnitName>;
@@ -53,7 +53,7 @@ export const pictureOf = (
   hadQuorum,
   now: wallSeconds,
   definitions,
-  wishes: wishesIn(settings),
+  wishes: overridesIn(settings),
   moves: Object.fromEntries(pendingMoves(settings).map(({ unit, to }) => [unit, { to }])),
   kept: Object.fromEntries([...kept].map(([unit, { node }]) => [unit, node])),
   lastHolders: Object.fromEntries(lastHolders),

@@ -10,7 +10,7 @@ import { LONGEST_TEXT, type NodeName, type Settings } from "../model/mod.ts";
 import type { Writer } from "./setting_kind.ts";
 import { KINDS, type Verdict } from "./setting_kinds.ts";
 
-export interface GivenFile {
+export interface DistributedFile {
   /** Of the sealed text. */
   readonly digest: string;
   readonly sealed: string;
@@ -21,7 +21,7 @@ export const givenDigest = (settings: Settings): string | null =>
   KINDS.given.valueIn(settings)?.[0] ?? null;
 
 /** Null: there is none. Where only a part of it has come, the digest is another. */
-export function givenFile(settings: Settings): GivenFile | null {
+export function givenFile(settings: Settings): DistributedFile | null {
   const given = KINDS.given.valueIn(settings);
   if (given === null) return null;
   const [digest, count] = given;
@@ -33,7 +33,7 @@ export function givenFile(settings: Settings): GivenFile | null {
 }
 
 /** In place of the one before. */
-export const giveFile: Writer<[file: GivenFile]> = (settings, { digest, sealed }, ...now) => {
+export const giveFile: Writer<[file: DistributedFile]> = (settings, { digest, sealed }, ...now) => {
   const pieces = sealed.match(new RegExp(`.{1,${LONGEST_TEXT}}`, "g")) ?? [];
   const [, before] = KINDS.given.valueIn(settings) ?? [null, 0];
   const places = Array.from({ length: Math.max(before, pieces.length) }, (_, at) => at);

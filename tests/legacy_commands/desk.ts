@@ -1,7 +1,7 @@
 /** A tool called by an agent on n1, with a daemon that answers from a document. */
-import type { Snapshot } from "../../src/node/mod.ts";
+import { runTool } from "../../src/legacy_commands/mod.ts";
 import { ok, refuse, unitName } from "../../src/model/mod.ts";
-import { runTool } from "../../src/tools/mod.ts";
+import type { Snapshot } from "../../src/node/mod.ts";
 import { documentOf, on, ownView, peerView, resource, unit } from "../status/documents.ts";
 
 const N1 = ownView().name;

@@ -3,7 +3,6 @@
  * runs, and of several holders the one that keeps the unit.
  */
 import { baseOf } from "../agent/mod.ts";
-import { type Holder, keepOne, type Kept } from "../coordinator/mod.ts";
 import {
   type ClusterConfig,
   type Event,
@@ -27,9 +26,10 @@ import {
   instancesIn,
   isMultipleActive,
 } from "../scheduler/mod.ts";
+import { type Holder, keepOne, type Kept } from "./split_brain.ts";
 
 /** Of each resource that may be active once only: the node on which it was last seen or ordered. */
-export class LastHolders {
+export class LastActiveNodes {
   readonly #holders = new Map<ResourceId, NodeName>();
   #config: ClusterConfig | null = null;
   #instances: readonly Instance[] = [];
@@ -145,7 +145,7 @@ interface Resolution extends Kept {
   readonly foundAt: Instant;
 }
 
-export interface SeveralHoldersView {
+export interface SplitBrainView {
   readonly config: ClusterConfig;
   readonly quorum: boolean;
   readonly units: readonly Unit[];
@@ -154,7 +154,7 @@ export interface SeveralHoldersView {
 }
 
 /** Units that were found on several nodes: one node keeps each, and announces itself afterwards. */
-export class SeveralHolders {
+export class SplitBrainResolver {
   readonly #kept = new Map<UnitName, Resolution>();
   readonly #announce = new Set<UnitName>();
 
@@ -170,7 +170,7 @@ export class SeveralHolders {
 
   /** Chooses a node for each unit that several have, and notices when one holder is left. */
   resolve(
-    view: SeveralHoldersView,
+    view: SplitBrainView,
     nodes: readonly NodePicture[],
     now: Instant,
   ): readonly Event[] {
@@ -205,7 +205,7 @@ export class SeveralHolders {
 function holderOf(
   name: NodeName,
   nodes: readonly NodePicture[],
-  { cutOffFor }: SeveralHoldersView,
+  { cutOffFor }: SplitBrainView,
 ): Holder {
   const node = nodes.find((one) => one.name === name);
   const inStandby = node?.standing === "standby";

@@ -15,7 +15,7 @@ import {
   unitsOf,
 } from "../model/mod.ts";
 
-export interface InForce {
+export interface ActiveConfig {
   /** While the nodes change to the next one, this has the links of both and the shorter keepalive. */
   readonly config: ClusterConfig;
   readonly units: readonly Unit[];
@@ -31,13 +31,13 @@ export interface InForce {
 }
 
 /** The configuration in force, with the settings and this node's own connection. */
-export interface ClusterView extends InForce {
+export interface ClusterView extends ActiveConfig {
   readonly settings: Settings;
   /** How long ago this node was cut off from the others; null: never. */
   readonly cutOffFor: Millis | null;
 }
 
-interface InForceInit {
+interface ActiveConfigInit {
   readonly config: ClusterConfig;
   /** The configuration that the nodes change to; null: there is none. */
   readonly next: ClusterConfig | null;
@@ -49,7 +49,7 @@ interface InForceInit {
   readonly keys: Keys;
 }
 
-export function inForce(init: InForceInit): InForce {
+export function inForce(init: ActiveConfigInit): ActiveConfig {
   const { config, next, joint, outdated, self, keys } = init;
   const digests = new Digests(keys);
   const working = next === null ? config : joined(config, next, joint);

@@ -44,7 +44,7 @@ const LIFE: ValueForm<number> = {
   read: (text) => v.is(GENERATION, Number(text)) ? Number(text) : null,
 };
 
-/** With the life of the node that took the request: see `fence_wishes.ts`. */
+/** With the life of the node that took the request: see `fence_requests.ts`. */
 const askedIn = <Value>(first: ValueForm<Value>): ValueForm<readonly [Value, number]> => ({
   write: ([value, life]) => `${first.write(value)} ${LIFE.write(life)}`,
   read: (text) => {
@@ -141,7 +141,7 @@ export const KINDS = {
     FLAG,
     (text, node) => `${node} is ${text === "on" ? "" : "no longer "}in maintenance`,
   ),
-  /** Of one of the wishes above, by its key. See `lifetimes.ts`. */
+  /** Of one of the wishes above, by its key. See `time_limits.ts`. */
   lifetime: new SettingKind<[string], Lifetime>(
     "lifetime/WISH",
     LIFETIME,
@@ -180,7 +180,7 @@ export const KINDS = {
     TEXT,
     (text, node, name) => `utilization ${name} of ${node} ${isNow(text)}`,
   ),
-  /** See `given_file.ts` for the next four. The value: the file's digest, and its number of pieces. */
+  /** See `distributed_file.ts` for the next four. The value: the file's digest, and its number of pieces. */
   given: new SettingKind<[], readonly [string, number]>(
     "given",
     {

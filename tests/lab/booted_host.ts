@@ -2,11 +2,11 @@
  * A host that boots: systemd as PID 1, with its own journal, D-Bus, network and disk. Its programs are
  * this machine's, whose files it sees and cannot change (an overlay); its disk is in memory.
  */
-import { ClusterNode } from "./cluster_node.ts";
-import { type Ended, LabProblem, must, run } from "./command.ts";
-import { type Namespace, processesIn } from "./namespace.ts";
-import type { Ground, Site } from "./site.ts";
-import { labNow, until } from "./until.ts";
+import { ClusterNode } from "../../src/lab/cluster_node.ts";
+import { type Ended, LabProblem, must, run } from "../../src/lab/command.ts";
+import { type Namespace, processesIn } from "../../src/lab/namespace.ts";
+import type { Ground, Site } from "../../src/lab/site.ts";
+import { labNow, until } from "../../src/lab/until.ts";
 
 /** What a boot may take on a busy machine. */
 const BOOT_WITHIN = 120_000;

@@ -1,0 +1,63 @@
+/**
+ * Runtime settings: standby, moves, maintenance, fence requests and permanent node attributes.
+ *
+ * Every node stores them in a last-writer-wins map (`model/settings.ts`), which merges in any order,
+ * so they do not depend on a DC. `setting_kinds.ts` defines the keys and values. The other files read
+ * and write one family of settings each.
+ */
+export {
+  nodeFacts,
+  problemOfAttribute,
+  properties,
+  setNodeFact,
+  setProperty,
+} from "./attributes.ts";
+export {
+  appliedFile,
+  applyFile,
+  type DistributedFile,
+  giveFile,
+  givenDigest,
+  givenFile,
+  giveVerdict,
+  verdictsOn,
+} from "./distributed_file.ts";
+export {
+  currentExemptionOf,
+  exemptionOf,
+  exemptionRevision,
+  publishExemption,
+  writeExemption,
+} from "./exemptions.ts";
+export {
+  askFence,
+  confirmations,
+  confirmOff,
+  endConfirmation,
+  endFence,
+  fenceRequests,
+  type LivesOn,
+} from "./fence_requests.ts";
+export {
+  askCleanup,
+  askMove,
+  dueCleanups,
+  endMove,
+  isInMaintenance,
+  isStandby,
+  type Override,
+  overridesIn,
+  pendingMoves,
+  restartsAt,
+  setOverride,
+  setStandby,
+} from "./overrides.ts";
+export { describeSetting, type Verdict } from "./setting_kinds.ts";
+export {
+  expireOverride,
+  maintenanceKey,
+  setTimeLimit,
+  standbyKey,
+  type TimedOverride,
+  timedOverrides,
+} from "./time_limits.ts";
