@@ -191,7 +191,7 @@ arbitrated(
     const died = await n2.crash();
     await stage.held(null, DEADTIME + SLACK);
     console.log(`no etcd, no peer: released all after ${Math.round(labNow() - died)} ms`);
-    assertMatch(await n1.lastWords(), /arbiter/);
+    assertMatch(await n1.lastWords(), /arbiter/i);
     stage.etcd.start();
     await stage.held("n1", EVENTUALLY);
   },
