@@ -12,18 +12,20 @@ import { count, renderText } from "../status/mod.ts";
 import { askAgents } from "./ask_agents.ts";
 import { type Command, type Commands, CONFIG_FILE, type Given, passOn } from "./command.ts";
 import { blottedConfig, configLines } from "./config.ts";
+import { configInForce } from "./config_file.ts";
 import { askText, readStatus, SOCKET } from "./daemon.ts";
 import { formatMoment, readEvents, STATE_DIR } from "./event_file.ts";
 import { ExitCode } from "./exit_code.ts";
+import { withoutArguments } from "./report_config.ts";
 import { askBySsh, partOf } from "./report_part.ts";
 import { hostFiles, versionsOf } from "./report_host.ts";
-import { cleaned, knownSecrets } from "./report_secrets.ts";
+import { cleaned, knownSecrets, withoutQuotedLines } from "./report_secrets.ts";
 import { packed } from "./tar.ts";
 import type { World } from "./world.ts";
 
 const README = [
-  "hb report collected this data from the cluster nodes. Keys, passwords and tokens are replaced",
-  "with ****. Host names, IP addresses and failure details are not redacted.",
+  "hb report collected this data from the cluster nodes. Keys, passwords, tokens, command arguments",
+  "and URL paths are replaced with ****. Host names, IP addresses and failure details are not.",
   "",
   "  why.txt           timeline of the last failure or move; use hb why for earlier incidents",
   "  NODE/status.txt   cluster status reported by that node; read this first",
@@ -65,25 +67,34 @@ export const report: Command = {
     const file = given.values.get("config") ?? CONFIG_FILE;
     const text = await world.readFile(file);
     const config = text.ok ? parseConfig(text.value, file).config : null;
-    const agents = config === null
-      ? new Map()
-      : await askAgents(config, self, world.hostFacts(config.keysFile), world);
-    const secrets = config === null ? [] : await knownSecrets(config, agents, world);
+    const loaded = await configInForce(given, world);
+    const active = loaded.ok ? loaded.value : null;
     const socket = passOn(given, "socket");
     const said = (args: readonly string[]) => saidBy(args, world, commands);
     const files = new Map([
       ["README.txt", README.join("\n")],
       ["why.txt", await said(["why", ...passOn(given, "state")])],
       ["config/check.txt", await said(["check", file, "--verbose", ...socket])],
-      ["config/in_force.toml", await said(["config", ...socket])],
       ["host/versions.txt", `${await said(["version"])}${await versionsOf(world)}`],
     ]);
-    if (config !== null) {
-      files.set("config/cluster.toml", configLines(blottedConfig(config, agents)).join("\n"));
+    // Without an active configuration, hb config prints the reason.
+    if (active === null) files.set("config/in_force.toml", await said(["config", ...socket]));
+    const secrets: string[] = [];
+    for (const [name, each] of [["cluster", config], ["in_force", active]] as const) {
+      if (each === null) continue;
+      const agents = await askAgents(each, self, world.hostFacts(each.keysFile), world);
+      secrets.push(...await knownSecrets(each, agents, world));
+      const redacted = withoutArguments(blottedConfig(each, agents)).config;
+      files.set(`config/${name}.toml`, configLines(redacted).join("\n"));
     }
     for (const [name, facts] of await hostFiles(world)) files.set(`host/${name}`, facts);
     const isAll = !given.flags.has("here");
-    const nodes = await addNodes(files, self, isAll ? config : null, given, world);
+    const nodes = await addNodes(files, self, isAll ? config ?? active : null, given, world);
+    for (const [path, content] of files) {
+      // The secrets of a file that parses are known, so its errors stay readable.
+      const isSafe = path === "config/check.txt" && config !== null;
+      if (!isSafe) files.set(path, withoutQuotedLines(path, content));
+    }
     if (isAll) return await write(files, secrets, nodes, given, world);
     if (nodes.missing.length > 0) files.set("missing.txt", nodes.missing.join("\n"));
     world.print(partOf(files, secrets));
@@ -222,6 +233,10 @@ async function write(
   const whose = found.length === 0
     ? "without the status of any node"
     : `with the status of ${found.toSorted().join(", ")}`;
-  world.print(`${path}: ${count(clean.size, "file")}, ${whose}; secrets are redacted`);
+  world.print(
+    `${path}: ${
+      count(clean.size, "file")
+    }, ${whose}; known secrets are redacted, but review the archive before you share it`,
+  );
   return ExitCode.done;
 }

@@ -107,6 +107,56 @@ Deno.test("a report has all nodes' status, events, the configuration and the hos
   }
 });
 
+const COMMANDS = [
+  "mysqladmin -uroot -pHush1 ping",
+  "curl -u admin:Hush2 http://127.0.0.1/Hush3?key=Hush4",
+  "redis-cli -a Hush5 ping",
+  "MYSQL_PWD=Hush6 mysql",
+  "/opt/login admin Hush7",
+];
+const WITH_COMMANDS = TOML +
+  COMMANDS.map((command, at) =>
+    `[[resource]]\nname = "c${at}"\nagent = "ocf:hb:check"\nparams = { command = "${command}" }\n`
+  ).join("") + `[[fence]]
+name = "own"
+agent = "command"
+command = ["/bin/ipmitool", "-P", "Hush8"]
+[[run]]
+name = "tunnel"
+user = "root"
+command = ["/opt/tunnel", "Hush9"]
+[[alert]]
+name = "chat"
+command = "/bin/true"
+recipients = ["https://127.0.0.1/services/Hush10"]
+`;
+
+for (
+  const [state, file] of [["valid", WITH_COMMANDS], [
+    "broken",
+    `${WITH_COMMANDS}pin = "Hush11`,
+  ]] as const
+) {
+  Deno.test(`command arguments and URL paths stay out of the report of a ${state} file`, async () => {
+    const error =
+      '/etc/hb/cluster.toml:9:3: error: Cannot read pin = "Hush12: write pin = "Hush12"';
+    const log = [...COMMANDS, "wrong password Hush8", SECRETS.fence, error];
+    const history = log.map((text) => JSON.stringify({ at: 1, text, event: { kind: "left" } }));
+    const { files } = await report({
+      inForce: WITH_COMMANDS,
+      files: { "/etc/hb/cluster.toml": file, "/var/lib/hb/history.jsonl": history.join("\n") },
+      changes: { runTool: () => Promise.resolve({ status: 0, output: log.join("\n") }) },
+    });
+    for (const [path, text] of files) {
+      assertEquals(text.match(/.*(Hush|ipmi-secret).*/g), null, path);
+    }
+    assertStringIncludes(files.get("config/in_force.toml"), 'command = "redis-cli ****"');
+    assertStringIncludes(files.get("host/journal.txt"), "cluster.toml:9:3: error: ****");
+    assertEquals(files.get("n1/history.jsonl").split("\n").map(JSON.parse).length, log.length);
+    assert(files.has("n2/status.txt"));
+  });
+}
+
 Deno.test("another host's own part is fetched by ssh, and the daemon there may be dead", async () => {
   for (const documents of [[documentOf({}, { madeBy: n2 })], []]) {
     const asked: string[] = [];

@@ -210,6 +210,12 @@ Deno.test("messages quote the file without its secrets, and without what a termi
       'params = { password = ["hush hush"] }',
       'params = { user = "x", api_key = hush }',
       'params = { password = "hush',
+      '[resource.params]\npasswd = "hush',
+      "[resource.params]\npasswd = hush",
+      "[resource.params]\npasswd hush",
+      '[[alert]]\nwebhook = "https://chat/hush',
+      '[[run]]\ncommand = ["/bin/login", "hush]',
+      '[[run]]\ncommand = ["/bin/a"]\ncommand = ["/bin/a", "hush"]',
       '[resource.params]\npasswd = "hush" x',
       '[resource.params]\ntoken = "a"\ntoken = "hush: b"',
     ]

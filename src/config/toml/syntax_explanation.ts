@@ -1,4 +1,5 @@
 /** Messages for syntax errors, with the way to repair them. */
+import { isSecretName } from "../../model/mod.ts";
 import {
   growTree,
   locateIn,
@@ -14,13 +15,26 @@ import { isDuplicate, isLocal, parse, type SyntaxFault } from "./parser.ts";
 export function explainSyntax(fault: SyntaxFault, lines: readonly string[]): string {
   const line = (lines[fault.line - 1] ?? "").trimEnd();
   if (isDuplicate(fault)) return explainDuplicate(fault, lines);
-  const thing = line === "" ? "to the end" : shorten(line.trim());
-  const mistake = isLocal(fault, line) ? explainMistake(line.trim()) : null;
+  const thing = line === "" ? "to the end" : quoted(line);
+  const mistake = isLocal(fault, line) && !mayHaveSecret(line) ? explainMistake(line.trim()) : null;
   if (mistake !== null) return `Cannot read ${thing}: ${mistake}`;
   const reason = fault.reason.charAt(0).toLowerCase() + fault.reason.slice(1);
   const open = openedBefore(fault, lines);
   return `Cannot read ${thing}: ${reason}` +
     (open === null ? "" : `; the value that begins on line ${open} may be unterminated`);
+}
+
+/** The errors of a refused reload are logged, so they must not repeat a secret. */
+const mayHaveSecret = (line: string): boolean =>
+  line.includes("://") ||
+  [...line.matchAll(/(?:^|[{,.])\s*["']?([\w-]+)/g)].some(([, key = ""]) =>
+    isSecretName(key) || ["command", "headers", "recipients", "webhook"].includes(key)
+  );
+
+function quoted(line: string): string {
+  if (!mayHaveSecret(line)) return shorten(line.trim());
+  const key = /^\s*([\w.-]+)[\s=:]/.exec(line)?.[1];
+  return key === undefined ? "this line" : `${shorten(key)} = ****`;
 }
 
 function explainMistake(line: string): string | null {
@@ -114,7 +128,7 @@ function explainDuplicate(fault: SyntaxFault, lines: readonly string[]): string 
 
 /** @param first the line that has the key already; null: it cannot be told. */
 export const explainRepeatedKey = (line: string, first: number | null): string =>
-  `Cannot set ${shorten(line.trim())}: the key is ${whereOf(first)}; remove the duplicate`;
+  `Cannot set ${quoted(line)}: the key is ${whereOf(first)}; remove the duplicate`;
 
 const whereOf = (first: number | null): string =>
   first === null ? "already defined" : `already defined on line ${first}`;
