@@ -16,6 +16,7 @@ import {
   partsOf,
   type ResourceId,
   since,
+  stopEvidence,
   type Unit,
   type UnitName,
 } from "../model/mod.ts";
@@ -31,6 +32,8 @@ import { type Holder, keepOne, type Kept } from "./split_brain.ts";
 /** Of each resource that may be active once only: the node on which it was last seen or ordered. */
 export class LastActiveNodes {
   readonly #holders = new Map<ResourceId, NodeName>();
+  /** The nodes that reported each resource active, until there is evidence that it ended there. */
+  readonly #seenOn = new Map<ResourceId, Set<NodeName>>();
   #config: ClusterConfig | null = null;
   #instances: readonly Instance[] = [];
 
@@ -45,14 +48,27 @@ export class LastActiveNodes {
   /** Reads the members' reports. The holder of a promotable resource is the promoted instance. */
   see(nodes: readonly NodePicture[], config: ClusterConfig, exempt: ReadonlySet<ResourceId>): void {
     this.#use(config);
-    for (const { name, resources } of nodes.filter(isMember)) {
-      for (const { resource: { id }, limit } of this.#instances) {
-        const report = resources?.[id];
+    for (const { resource: { id }, limit } of this.#instances) {
+      const seenOn = this.#seenOn.get(id) ?? new Set();
+      this.#seenOn.set(id, seenOn);
+      const unconfirmed: NodeName[] = [];
+      for (const node of nodes) {
+        const report = node.resources?.[id];
         // A failed probe, or a failure after a manual move, does not show that the resource ran here.
-        const ranHere = report?.lastFailure?.action !== "probe" && !exempt.has(id);
-        const active = report?.state === "started" || (report?.state === "failed" && ranHere);
-        if (active && (limit.promoted === 0 || report.promoted)) this.#holders.set(id, name);
+        const active = (report?.state === "started" ||
+          (report?.state === "failed" && report.lastFailure?.action !== "probe" &&
+            !exempt.has(id))) &&
+          (limit.promoted === 0 || report.promoted);
+        if (active) seenOn.add(node.name);
+        if (active && isMember(node)) this.#holders.set(id, node.name);
+        else if (seenOn.has(node.name)) {
+          const isDemoted = isMember(node) && report?.state === "started";
+          if (isDemoted || stopEvidence(node, id) !== null) seenOn.delete(node.name);
+          else unconfirmed.push(node.name);
+        }
       }
+      // After a split brain, the last active node is not the only one that may run the resource.
+      if (unconfirmed.some((name) => name !== this.#holders.get(id))) this.#holders.delete(id);
     }
   }
 

@@ -190,6 +190,21 @@ Deno.test("a daemon that restarts in a partition does not trust a new managed = 
   assertEquals(hostsOf(rig), [N2]);
 });
 
+Deno.test("the node that kept a resource after a split brain is probed before another start", () => {
+  const rig = Rig.settled({ ...SHAPE, nodes: 2 });
+  isolate(rig, N1);
+  rig.run(5000);
+  command(rig, N1, maintenance(true));
+  rig.network.heal();
+  rig.run(2000);
+  stopDaemons(rig, N1);
+  command(rig, N2, maintenance(false), 2000);
+  rig.afterStep = () => assertEquals(hostsOf(rig), [N1]);
+  rig.host(N1).slowness = 100;
+  rig.start(N1);
+  rig.run(5000);
+});
+
 Deno.test("fencing ends the block after maintenance", () => {
   const rig = cluster({ more: POWER });
   command(rig, N2, maintenance(true));

@@ -38,6 +38,25 @@ Deno.test("a planned stop waits for the stop of a duplicate that depends on it",
   assertEquals(stop?.after.map(String).includes("stop db on n2"), true);
 });
 
+Deno.test("the stop of a duplicate waits for the planned stop of its dependent", () => {
+  for (const db of ["db", "db=busy stop"]) {
+    const input = readStory([
+      "resource disk",
+      "resource db",
+      "kept disk n1",
+      "n1: disk",
+      `n2: disk ${db}`,
+    ]);
+    const config = { ...input.config, orders: [order("disk", "db")] };
+    const wishes = { ...input.wishes, targetRoles: { db: "stopped" as const } };
+    const { actions } = schedule({ ...input, config, wishes });
+    assertEquals(actions.map(({ id, after }) => `${id} after ${after}`), [
+      "stop db on n2 after ",
+      "stop disk on n2 after stop db on n2",
+    ]);
+  }
+});
+
 Deno.test("after a split brain, a duplicate stops only after the duplicates that depend on it", () => {
   assertEquals(firstActions("disk db app"), ["stop app n2"]);
   assertEquals(firstActions("disk app"), ["stop app n2"]);

@@ -14,7 +14,7 @@ import {
   type Unit,
   wishedMeta,
 } from "../../model/mod.ts";
-import { type Action, type ActionId, actionId } from "../transition_plan.ts";
+import { type Action, type ActionId, actionId, allBefore } from "../transition_plan.ts";
 import { holdersOf, type ResourceStatus, statusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
@@ -78,17 +78,30 @@ type Conditions = Pick<Action, "after" | "waits">;
 interface DuplicateStops {
   readonly stops: readonly Action[];
   /** The stops of duplicates that each other stop or demotion on the node must wait for. */
-  readonly awaited: readonly (readonly [ActionId, Conditions])[];
+  readonly awaited: readonly (readonly [ActionId, readonly ActionId[]])[];
 }
 
 /** The stops follow groups and order constraints, like the stops without a DC. */
-function duplicateStopsOn(node: NodePicture, input: ScheduleInput): DuplicateStops {
+function duplicateStopsOn(
+  node: NodePicture,
+  planned: readonly Action[],
+  input: ScheduleInput,
+): DuplicateStops {
   const keepers = new Map(
     input.units.filter((unit) => isDuplicateOn(unit, node, input))
       .flatMap(({ name, members }) => members.map(({ id }) => [id, input.kept[name]] as const)),
   );
   if (keepers.size === 0) return { stops: [], awaited: [] };
   const stops: Action[] = [];
+  const awaited: [ActionId, readonly ActionId[]][] = [];
+  const byId = new Map(planned.map((action) => [action.id, action]));
+  const plannedFor = Map.groupBy(
+    planned,
+    ({ kind, resource, node }) => actionId(kind, baseOf(resource), node),
+  );
+  // A start may wait for a duplicate's stop, so that stop must not wait for anything after a start.
+  const followsStart = (action: Action): boolean =>
+    [...allBefore(action, byId)].some((id) => byId.get(id)?.kind === "start");
   /** What the successors of each step wait for. A step without a stop passes its conditions on. */
   const conditions = new Map<StopStep, Conditions>();
   for (const step of stopOrder(input.config)) {
@@ -99,7 +112,11 @@ function duplicateStopsOn(node: NodePicture, input: ScheduleInput): DuplicateSto
     const status = statusOn(node, { id: resource });
     const waits = earlier.some((each) => each.waits) || (keeper !== undefined && isOpen(status));
     if (keeper === undefined || (status.state !== "on" && status.state !== "failed")) {
-      conditions.set(step, { after, waits });
+      const own = plannedFor.get(actionId(action, resource, node.name)) ?? [];
+      const duplicates = stops.map(({ id }) => id).filter((id) => after.includes(id));
+      for (const { id } of own) awaited.push([id, duplicates]);
+      const more = own.filter((each) => !followsStart(each)).map(({ id }) => id);
+      conditions.set(step, { after: [...after, ...more], waits });
       continue;
     }
     const id = actionId("stop", resource, node.name);
@@ -107,9 +124,6 @@ function duplicateStopsOn(node: NodePicture, input: ScheduleInput): DuplicateSto
     stops.push({ id, kind: "stop", resource, node: node.name, after, waits, meta: {}, because });
     conditions.set(step, { after: [id], waits });
   }
-  const awaited = [...conditions].map(([{ action, resource }, each]) =>
-    [actionId(action, resource, node.name), each] as const
-  );
   return { stops, awaited };
 }
 
@@ -124,7 +138,9 @@ export function withDuplicateStops(
   actions: readonly Action[],
   input: ScheduleInput,
 ): readonly Action[] {
-  const onNodes = input.nodes.filter(isMember).map((node) => duplicateStopsOn(node, input));
+  const onNodes = input.nodes.filter(isMember).map((node) =>
+    duplicateStopsOn(node, actions, input)
+  );
   const stops = onNodes.flatMap((each) => each.stops);
   if (stops.length === 0) return actions;
   const ids = new Set(stops.map(({ id }) => id));
@@ -132,10 +148,21 @@ export function withDuplicateStops(
   const later = actions.filter(({ id }) => !ids.has(id)).map((action) => {
     const first = action.kind === "start"
       ? stops.flatMap(({ id, resource }) => resource === action.resource ? id : [])
-      : awaited.get(actionId(action.kind, baseOf(action.resource), action.node))?.after ?? [];
+      : awaited.get(action.id) ?? [];
     return { ...action, after: [...new Set([...action.after, ...first])] };
   });
-  return [...stops, ...later];
+  return inExecutionOrder([...stops, ...later]);
+}
+
+/** Lists every action after those that it waits for. */
+function inExecutionOrder(actions: readonly Action[]): readonly Action[] {
+  const open = new Map(actions.map((action) => [action.id, action]));
+  const take = (id: ActionId): readonly Action[] => {
+    const action = open.get(id);
+    open.delete(id);
+    return action === undefined ? [] : [...action.after.flatMap(take), action];
+  };
+  return actions.flatMap(({ id }) => take(id));
 }
 
 /** Two nodes have held an address: the one that keeps it tells the network again. */
