@@ -98,8 +98,8 @@ servedBy1("an nginx that cannot start again moves, and that is shown", {
 
 /** kill -9 for every nginx of n1. @returns when. */
 async function kill({ n1 }: Stage): Promise<number> {
-  const died = labNow();
   assert(n1.killAll("nginx") > 1, "there was no nginx to kill");
+  const died = labNow();
   await until("they are gone", SLACK, () => n1.processes("nginx").length === 0 || labNow() > died);
   return died;
 }

@@ -22,7 +22,8 @@ onBareHosts("the README's set-up serves a client through firewalld", async (lab)
   const curl = () => lab.runOnClient(`${request.trim()} --silent --noproxy '*' --max-time 10`);
 
   await Promise.all(lab.hosts.map(async (host) => {
-    await host.shell("systemctl start firewalld");
+    // The lab has removed the runlevel links that the nginx package installs.
+    await host.shell("update-rc.d nginx defaults && systemctl start firewalld");
     await serveHostName(host);
     await host.copy(HB[0], "/root/hb", 0o755);
     await follow(host, install);
