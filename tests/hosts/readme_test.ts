@@ -23,7 +23,9 @@ onBareHosts("the README's set-up serves a client through firewalld", async (lab)
 
   await Promise.all(lab.hosts.map(async (host) => {
     // The lab has removed the runlevel links that the nginx package installs.
-    await host.shell("update-rc.d nginx defaults && systemctl start firewalld");
+    await host.shell(
+      "update-rc.d -f nginx remove && update-rc.d nginx defaults && systemctl start firewalld",
+    );
     await serveHostName(host);
     await host.copy(HB[0], "/root/hb", 0o755);
     await follow(host, install);
