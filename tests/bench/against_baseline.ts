@@ -10,6 +10,9 @@ import { type BootedHost, bootProblem } from "../lab/booted_host.ts";
 import { BootedLab } from "../lab/booted_lab.ts";
 import { gapOf, type Gaps, printGaps, server } from "./side_by_side.ts";
 
+/** Single moves vary by more than two builds differ, so a round averages them. The last ends on n2. */
+const MOVES = 7;
+
 async function measure(hb: HbCommand, executable: string): Promise<Gaps> {
   const lab = await BootedLab.open(hb, 2);
   try {
@@ -18,7 +21,11 @@ async function measure(hb: HbCommand, executable: string): Promise<Gaps> {
     await bothSee({ n1, n2 }, "n1");
     const probe = lab.probe(ADDRESS);
     await server(probe);
-    const planned = await gapOf(probe, "n2", () => n1.shell(`hb move ${UNIT} n2`));
+    let planned = 0;
+    for (let move = 0; move < MOVES; move += 1) {
+      const to = move % 2 === 0 ? "n2" : "n1";
+      planned += await gapOf(probe, to, () => n1.shell(`hb move ${UNIT} ${to}`)) / MOVES;
+    }
     const crash = await gapOf(probe, "n1", () => n2.powerOff());
     return { planned, crash };
   } finally {
