@@ -125,5 +125,5 @@ Deno.test("a setting that only a later hb knows is kept, saved and passed on", (
   for (const name of rig.names) {
     assertEquals(rig.host(name).disk.saved?.settings["pinned/web"], setting);
   }
-  assert(rig.reports(N2).some((event) => event.kind === "setting" && /later hb/.test(event.what)));
+  assert(rig.reports(N2).some((event) => event.kind === "setting" && /newer hb/.test(event.what)));
 });
