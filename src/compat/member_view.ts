@@ -7,6 +7,7 @@ import {
   type Release,
   type ResourceReport,
   since,
+  STOPPED_REPORT,
 } from "../model/mod.ts";
 import { type NodeView, type OwnLinks, type Phase, type Snapshot, viewUnits } from "../node/mod.ts";
 import type { Executor } from "../agent/mod.ts";
@@ -86,21 +87,7 @@ export function viewMember(sources: MemberSources, now: Instant): Snapshot {
   };
 }
 
-const RUNS: ResourceReport = {
-  state: "started",
-  promoted: false,
-  migration: null,
-  busy: null,
-  instruction: null,
-  failcount: 0,
-  failures: [],
-  lastFailure: null,
-  history: [],
-  definition: null,
-  reloadsTo: null,
-  startedFor: null,
-  remark: null,
-};
+const RUNS: ResourceReport = { ...STOPPED_REPORT, state: "started" };
 
 function warningsOf({ authkeys, awaited }: MemberSources): readonly string[] {
   const isSigned = authkeys.keys.get(authkeys.signs)?.method !== "crc";

@@ -126,6 +126,23 @@ export const RESOURCE_REPORT = v.object({
 });
 export interface ResourceReport extends Read<typeof RESOURCE_REPORT> {}
 
+/** The report of a stopped resource without any history. */
+export const STOPPED_REPORT: ResourceReport = {
+  state: "stopped",
+  promoted: false,
+  migration: null,
+  busy: null,
+  instruction: null,
+  failcount: 0,
+  failures: [],
+  lastFailure: null,
+  history: [],
+  definition: null,
+  reloadsTo: null,
+  startedFor: null,
+  remark: null,
+};
+
 export const NODE_REPORT = v.object({
   node: named<NodeName>(),
   generation: GENERATION,

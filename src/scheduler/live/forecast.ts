@@ -5,7 +5,7 @@
  * supplies those results: fencing succeeds, and a resource that has no report is found stopped. All
  * resource actions and their order come from the daemon's planner.
  */
-import { isMember, type NodePicture, type ResourceReport } from "../../model/mod.ts";
+import { isMember, type NodePicture, STOPPED_REPORT } from "../../model/mod.ts";
 import type { SchedulerInput } from "../input.ts";
 import { drain, run } from "../run.ts";
 import type { WorkingSet } from "../state/working_set.ts";
@@ -55,22 +55,6 @@ export function forecast(input: ScheduleInput): Forecast {
 export const describedState = (input: ScheduleInput): SchedulerInput =>
   withMonitors({ ...liveInput({ ...input, kept: {} }), obstacles: [] }, input);
 
-const NOT_RUNNING: ResourceReport = {
-  state: "stopped",
-  promoted: false,
-  migration: null,
-  busy: null,
-  instruction: null,
-  failcount: 0,
-  failures: [],
-  lastFailure: null,
-  history: [],
-  definition: null,
-  reloadsTo: null,
-  startedFor: null,
-  remark: null,
-};
-
 /** Only hypothetical nodes and resources lack a report. A reported "unknown" stays unknown. */
 function afterProbes(input: ScheduleInput): ScheduleInput {
   const ids = instancesIn(input.config).map(({ resource }) => resource.id);
@@ -78,7 +62,7 @@ function afterProbes(input: ScheduleInput): ScheduleInput {
     isMember(node) && node.standing !== "witness" && node.sameConfig && node.resources !== null &&
     ids.some((id) => node.resources?.[id] === undefined);
   if (!input.nodes.some(isUnprobed)) return input;
-  const stopped = Object.fromEntries(ids.map((id) => [id, NOT_RUNNING]));
+  const stopped = Object.fromEntries(ids.map((id) => [id, STOPPED_REPORT]));
   const nodes = input.nodes.map((node) =>
     isUnprobed(node) ? { ...node, resources: { ...stopped, ...node.resources } } : node
   );
