@@ -1,5 +1,11 @@
 /** `hb tool`: the commands of Pacemaker and Heartbeat, for resource agents and administrators. */
-import { type HbCommands, runTool, TOOL_NAMES, type ToolWorld } from "../legacy_commands/mod.ts";
+import {
+  type EditRequest,
+  type HbCommands,
+  runTool,
+  TOOL_NAMES,
+  type ToolWorld,
+} from "../legacy_commands/mod.ts";
 import { ok, refuse, type Result } from "../model/mod.ts";
 import type { Command, Commands, Given } from "./command.ts";
 import { ask, askConfig, askStatus, type Failure } from "./daemon.ts";
@@ -32,7 +38,7 @@ export const tool: Command = {
     const [name, ...args] = given.operands;
     const outcome = await runTool(name ?? "", args, toolWorld(given, world));
     if (typeof outcome === "number") return outcome;
-    if (outcome !== null) return await runInstead(outcome, world, commands);
+    if (outcome !== null) return await runInstead(outcome, given, world, commands);
     return misused(
       "tool",
       name === undefined ? "missing command name" : `unknown command ${name}`,
@@ -42,14 +48,18 @@ export const tool: Command = {
 };
 
 async function runInstead(
-  { hb, failed }: HbCommands,
+  outcome: HbCommands | EditRequest,
+  given: Given,
   world: World,
   { run }: Commands,
 ): Promise<number> {
-  for (const words of hb) {
-    const status = await run(words, world);
+  const steps = "hb" in outcome
+    ? outcome.hb.map((words) => () => run(words, world))
+    : [async () => (await import("./change_config.ts")).changeConfig(outcome, given, world)];
+  for (const step of steps) {
+    const status = await step();
     if (status !== ExitCode.done) {
-      return failed ?? (status === ExitCode.noDaemon ? DISCONNECTED : status);
+      return outcome.failed ?? (status === ExitCode.noDaemon ? DISCONNECTED : status);
     }
   }
   return ExitCode.done;

@@ -30,6 +30,7 @@ export { checkHost, type HostFacts, type InterfaceFacts, type KeysFileFacts } fr
 export { explainAttributeName } from "./schema/constraint_values.ts";
 export { changesOf, type Difference, differenceOf, problemOf } from "./change/difference.ts";
 export { digestOfTerms, Digests, fingerprintOf } from "./change/digest.ts";
+export type { ConfigEdit } from "./change/config_edit.ts";
 export { editToml } from "./toml/edit.ts";
 export { digestOfSealed, LONGEST_FILE, openText, sealText } from "./change/sealed_text.ts";
 export { explainOpenSecret } from "./host/path_trust.ts";

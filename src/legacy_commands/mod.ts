@@ -13,4 +13,4 @@
  * - If a tool that makes a change exits with 0, the daemon has accepted the change.
  */
 export { AGENT_TOOLS, runTool, TOOL_NAMES } from "./run_tool.ts";
-export type { HbCommands, Outcome, ToolWorld } from "./tool.ts";
+export type { EditRequest, HbCommands, Outcome, ToolWorld } from "./tool.ts";

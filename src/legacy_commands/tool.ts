@@ -1,5 +1,5 @@
 /** The interface of a tool: its world, its call, its outcome. */
-import { parseConfig, type ParsedConfig } from "../config/mod.ts";
+import { type ConfigEdit, parseConfig, type ParsedConfig } from "../config/mod.ts";
 import type { ClusterConfig, Lines, Result } from "../model/mod.ts";
 import type { StatusDocument } from "../status/mod.ts";
 
@@ -29,6 +29,13 @@ export interface HbCommands {
   readonly failed?: number;
 }
 
+/** An edit of cluster.toml that hb applies to all nodes. */
+export interface EditRequest extends Pick<HbCommands, "failed"> {
+  /** Completes "Cannot …". It contains no secret. */
+  readonly what: string;
+  readonly edit: ConfigEdit;
+}
+
 export interface Call extends ToolWorld {
   /** The name that the tool was called by. */
   readonly name: string;
@@ -39,7 +46,7 @@ export interface Call extends ToolWorld {
 }
 
 /** The exit status; or commands of hb to run instead, before anything is printed or changed. */
-export type Outcome = number | HbCommands;
+export type Outcome = number | HbCommands | EditRequest;
 export type Tool = (call: Call) => Outcome | Promise<Outcome>;
 
 /** Pacemaker's: crm_exit_t, and OCF's 3. */

@@ -139,7 +139,9 @@ export async function call(typed: string, around: Circumstances = {}): Promise<A
     },
     watched: around.watched ?? false,
   });
-  const instead = typeof outcome === "object" && outcome !== null ? outcome.hb : [];
+  const instead = typeof outcome === "object" && outcome !== null && "hb" in outcome
+    ? outcome.hb
+    : [];
   return {
     status: typeof outcome === "number" ? outcome : null,
     hb: instead.map((words) => words.join(" ")),
