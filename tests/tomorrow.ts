@@ -27,8 +27,8 @@ const withMoreIn = (file: string): Patch => {
 export const PATCHES: readonly Patch[] = [
   {
     file: "src/wire/levels.ts",
-    find: "LEVELS: Levels = { lowest: 1, highest: 3 }",
-    put: "LEVELS: Levels = { lowest: 1, highest: 4 }",
+    find: "LEVELS: Levels = { lowest: 1, highest: 3,",
+    put: "LEVELS: Levels = { lowest: 1, highest: 4,",
   },
   withMoreIn("src/wire/addressed_message.ts"),
   {

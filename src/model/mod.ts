@@ -8,6 +8,7 @@
  *
  * This module has no I/O, clock or unseeded randomness, and imports no other module of hb.
  */
+export { FEATURE_SET, nodesLacking, supports } from "./features.ts";
 export * from "./agent_ref.ts";
 export * from "./bounds.ts";
 export * from "./bug.ts";

@@ -13,6 +13,8 @@ export const RELEASE = v.object({
   /** The levels that it reads. */
   lowest: LEVEL,
   highest: LEVEL,
+  /** See `features.ts`. Absent in releases before feature set 1. */
+  featureSet: v.optional(WHOLE),
 });
 export interface Release extends Read<typeof RELEASE> {}
 export type Levels = Omit<Release, "version">;

@@ -5,7 +5,7 @@
  * docs/protocol-versions.md lists the changes that need a new level.
  */
 import * as v from "valibot";
-import { type Levels, type NodeName, RELEASE, type Release } from "../model/mod.ts";
+import { FEATURE_SET, type Levels, type NodeName, RELEASE, type Release } from "../model/mod.ts";
 
 /**
  * What this hb reads. It writes none that another node does not read.
@@ -13,7 +13,7 @@ import { type Levels, type NodeName, RELEASE, type Release } from "../model/mod.
  * 2: `hears` of a keepalive in short form. It has all nodes, so with many its length is most of the traffic.
  * 3: a keepalive that says nothing new is a `beat`, which is a fifth as long.
  */
-export const LEVELS: Levels = { lowest: 1, highest: 3 };
+export const LEVELS: Levels = { lowest: 1, highest: 3, featureSet: FEATURE_SET };
 
 /** The release of an hb that does not say it. */
 const UNTOLD: Release = { version: null, lowest: 1, highest: 1 };

@@ -47,7 +47,7 @@ export function sayFirstWord(options: DaemonOptions, paths: DaemonPaths): FirstW
   const at = bootNow();
   const { cluster, self, generation } = left;
   // The readers are unknown, so it is written in the lowest level.
-  const release = { version: left.version, lowest: LEVELS.lowest, highest: LEVELS.lowest };
+  const release = { version: left.version, ...LEVELS, highest: LEVELS.lowest };
   const codec = new MessageCodec(
     cluster,
     self,

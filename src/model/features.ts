@@ -1,0 +1,19 @@
+/** Features that work only if the other nodes support them. See docs/protocol-versions.md. */
+import type { Release } from "./release.ts";
+
+/** The feature set of this hb. A node that reports none has feature set 0. */
+export const FEATURE_SET = 1;
+
+/** The feature set that introduced each feature. */
+const INTRODUCED = { bans: 1, transactions: 1 } as const;
+type Feature = keyof typeof INTRODUCED;
+
+export const supports = ({ featureSet = 0 }: Release, feature: Feature): boolean =>
+  featureSet >= INTRODUCED[feature];
+
+/** The nodes that are known to run an hb without the feature. `hb` is null if it is unknown. */
+export const nodesLacking = <Name>(
+  feature: Feature,
+  nodes: readonly { readonly name: Name; readonly hb: Release | null }[],
+): readonly Name[] =>
+  nodes.filter(({ hb }) => hb !== null && !supports(hb, feature)).map(({ name }) => name);
