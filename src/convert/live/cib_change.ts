@@ -1,0 +1,43 @@
+/** A configuration change in Pacemaker's terms. `crm` and `pcs` parse their syntax into these. */
+import type { Element } from "../../cib/mod.ts";
+
+/** Values by their Pacemaker names. Null removes a value. */
+export type Assignments = ReadonlyMap<string, string | null>;
+
+export type CibChange =
+  /**
+   * Adds a primitive (also of class stonith), group, clone, master, rsc_location, rsc_colocation,
+   * rsc_order or fencing-level. A group or clone contains new resources as elements, and existing
+   * ones as `<resource_ref id>`. An existing id is an error unless `replace` is set.
+   */
+  | { readonly kind: "add"; readonly element: Element; readonly replace?: boolean }
+  /** Deletes a resource, fence device or constraint. A group or clone takes its members with it. */
+  | { readonly kind: "delete"; readonly id: string }
+  /** Like `delete`, but keeps the members of a group or clone. */
+  | { readonly kind: "delete-only"; readonly id: string }
+  /** `params` also applies to fence devices. */
+  | { readonly kind: "params" | "meta"; readonly id: string; readonly values: Assignments }
+  /** Adds an `<op>`. `op-set` replaces the operation with the same name, role and depth. */
+  | { readonly kind: "op-add" | "op-set"; readonly id: string; readonly op: Element }
+  /** Removes the operations that match every attribute of the `<op>`. */
+  | { readonly kind: "op-remove"; readonly id: string; readonly op: Element }
+  /** Creates the group if necessary, and moves the members out of other groups. */
+  | {
+    readonly kind: "group-add";
+    readonly id: string;
+    readonly members: readonly string[];
+    readonly before?: string;
+    readonly after?: string;
+  }
+  /** An empty list removes all members. A group without members is deleted. */
+  | { readonly kind: "group-remove"; readonly id: string; readonly members: readonly string[] }
+  /** `id` names the clone or the cloned resource. */
+  | { readonly kind: "unclone"; readonly id: string }
+  /** Removes the fencing levels that match every given field. */
+  | {
+    readonly kind: "level-remove";
+    readonly index?: number;
+    readonly target?: string;
+    readonly devices?: readonly string[];
+  }
+  | { readonly kind: "rsc_defaults" | "op_defaults" | "property"; readonly values: Assignments };
