@@ -27,18 +27,20 @@ export interface Change {
   readonly edit: ConfigEdit;
   /** The file name for error messages. The default is cluster.toml. */
   readonly file?: string;
+  /** Runs after the preview. False cancels the change. */
+  readonly approve?: () => boolean;
 }
 
 /** Edits the active configuration, then validates, previews and applies the result. */
 export async function changeConfig(
-  { what, edit, file = "cluster.toml" }: Change,
+  { what, edit, file = "cluster.toml", approve = () => true }: Change,
   given: Given,
   world: World,
 ): Promise<number> {
   const before = await askConfig(given, world);
   if (!before.ok) return fail(before.problem, world);
   const edited = edit(before.value);
-  if (edited.ok) return await give(edited.value, file, before.value, given, world);
+  if (edited.ok) return await give(edited.value, file, before.value, approve, given, world);
   world.complain(`Cannot ${what}: ${edited.problem}`);
   return ExitCode.couldNot;
 }
@@ -48,6 +50,7 @@ async function give(
   text: string,
   file: string,
   before: string,
+  approve: () => boolean,
   given: Given,
   world: World,
 ): Promise<number> {
@@ -69,6 +72,7 @@ async function give(
   const compared = await checkAgainst(config, RUNNING, given, world);
   if (given.flags.has("check")) return WOULD_CHANGE;
   if (compared !== ExitCode.done || given.flags.has("dry-run")) return compared;
+  if (!approve()) return ExitCode.couldNot;
   return await replace(text, file, config, given, world);
 }
 

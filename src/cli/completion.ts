@@ -44,18 +44,23 @@ const idOf = ({ id }: { readonly id: string }): string => id;
 
 /** A script for bash: all commands and options; nodes and resources are asked of the daemon. */
 export function bashCompletion(commands: readonly Command[]): string {
-  const cases = commands.map(({ name, operands, options }) =>
-    `    ${name}) words="${
-      [...wordsFor(operands), ...options.map(spelled), "--help"].join(" ")
-    }" ;;`
-  );
+  const firstWords = [...new Set(commands.map(({ name }) => name.replace(/ .*/, "")))];
+  const caseOf = (typed: string): string => {
+    const words = commands.flatMap(({ name, operands, options }) => {
+      if (name === typed) return [...wordsFor(operands), ...options.map(spelled)];
+      return name.startsWith(`${typed} `) ? [name.slice(typed.length + 1)] : [];
+    });
+    return `    "${typed} "*) words="${[...words, "--help"].join(" ")}" ;;`;
+  };
+  const subcommands = commands.map(({ name }) => name).filter((name) => name.includes(" "));
+  const cases = [...subcommands, ...firstWords].map(caseOf);
   return `# bash completion for hb
 _hb() {
   local current=\${COMP_WORDS[COMP_CWORD]} words=""
   if [ "$COMP_CWORD" = 1 ]; then
-    words="${commands.map(({ name }) => name).join(" ")}"
+    words="${firstWords.join(" ")}"
   else
-    case \${COMP_WORDS[1]} in
+    case "\${COMP_WORDS[*]:1:COMP_CWORD-1} " in
 ${cases.join("\n")}
     esac
   fi

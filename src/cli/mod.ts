@@ -36,6 +36,7 @@ const help: Command = {
   ],
   options: [],
   run: async ({ operands: [name, key] }, world) => {
+    if (Object.hasOwn(COMMANDS, `${name} ${key}`)) return await explain(`${name} ${key}`, world);
     if (name !== "config") {
       return key === undefined
         ? await explain(name, world)
@@ -130,7 +131,7 @@ async function withCalledName(
 
 /** One of hb's own. @returns the exit status. */
 async function runCommand(args: readonly string[], world: World): Promise<number> {
-  const [name, ...rest] = spellOutName(args);
+  const [name, ...rest] = joinSubcommand(spellOutName(args));
   if (name === undefined) {
     world.complain(await overview());
     return ExitCode.usage;
@@ -143,6 +144,12 @@ async function runCommand(args: readonly string[], world: World): Promise<number
   // The daemon has its own way to end.
   if (name !== "run") world.onStray((error) => tellBug(error, args, world));
   return await command.run(given.value, world, { all: allCommands, run: runCommand });
+}
+
+/** The name of a command may have two words, as in `hb config edit`. */
+function joinSubcommand(args: readonly string[]): readonly string[] {
+  const name = args.slice(0, 2).join(" ");
+  return Object.hasOwn(COMMANDS, name) ? [name, ...args.slice(2)] : args;
 }
 
 const isForOthers = ({ verbatim }: Command, [first = "-"]: readonly string[]): boolean =>

@@ -7,6 +7,7 @@ import {
   answersOn,
   askFenceAgent,
   COMMAND_PATH,
+  createDraft,
   execProblem,
   fenceHost,
   getText,
@@ -64,6 +65,7 @@ export const realWorld: Outside = {
     return writeDurably(directory || "/", name, bytes).then(() => null, whyNotWritten);
   },
   runTool: (argv, keptBytes) => runTool(argv, undefined, keptBytes),
+  createDraft,
   getText: (url) => getText(url, 5000),
   // A first packet that was lost is sent again after a second: that is another try.
   answersOn: (address, port) => answersOn(address, port, 500),

@@ -5,6 +5,7 @@ import type { FenceOperation, FenceOutcome } from "../fencing/mod.ts";
 import type {
   Answer,
   DaemonOptions,
+  Draft,
   InPlace,
   InstalledFile,
   NewFile,
@@ -84,6 +85,8 @@ export interface Outside {
     argv: readonly [string, ...string[]],
     keptBytes?: number,
   ) => Promise<ToolEnd>;
+  /** Creates a private temporary file for editing. The problem is the reason alone. */
+  readonly createDraft: (name: string, text: string) => Promise<Result<Draft, string>>;
   /** The text at a URL, if it comes within a few seconds. The problem is a clause. */
   readonly getText: (url: string) => Promise<Result<string, string>>;
   /** Whether a TCP port takes a connection at once. */

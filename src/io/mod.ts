@@ -53,5 +53,6 @@ export {
 } from "./file/installed_file.ts";
 export { namesIn, readOldText, readPackedText, whyUnread } from "./file/text_file.ts";
 export { answersOn, getText } from "./net/client.ts";
+export { createDraft, type Draft } from "./process/editor.ts";
 export { execProblem } from "./process/exec_problem.ts";
 export type { ToolEnd } from "./process/run_tool.ts";

@@ -21,7 +21,9 @@ const referenceOf = (commands: readonly Command[]): string =>
     "",
     "| Command | Purpose |",
     "| --- | --- |",
-    ...commands.map(({ name, summary }) => `| [\`hb ${name}\`](#hb-${name}) | ${summary} |`),
+    ...commands.map(({ name, summary }) =>
+      `| [\`hb ${name}\`](#hb-${name.replace(" ", "-")}) | ${summary} |`
+    ),
     "",
     ...EXIT_STATUS,
     "",

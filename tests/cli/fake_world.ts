@@ -107,6 +107,7 @@ export function fakeWorld(scene: Scene = {}): FakeWorld {
       archives.set(path, bytes);
       return Promise.resolve(null);
     },
+    createDraft: () => Promise.resolve(refuse("read-only file system")),
     answersOn: () => Promise.resolve(false),
     confirm: () => null,
     onInterrupt: () => () => {},
