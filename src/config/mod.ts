@@ -60,3 +60,4 @@ export { CLUSTER_TIMES, LOG_FACILITIES } from "./schema/cluster_schema.ts";
 export { KEEPALIVES, timesOf } from "./build/times.ts";
 export { parseTime, writeScore } from "./schema/values.ts";
 export { capacityName, paramName } from "./schema/cluster_values.ts";
+export { type Span, spansOf } from "./toml/spans.ts";
