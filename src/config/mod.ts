@@ -51,7 +51,7 @@ export {
 export { printConfig } from "./print.ts";
 export { configReference, type KeyReference, type TableReference } from "./reference.ts";
 export { printRule } from "./rule/print_rule.ts";
-export { tomlKey, type TomlValue, tomlValue } from "./toml/toml_text.ts";
+export { tomlKey, type TomlTable, type TomlValue, tomlValue } from "./toml/toml_text.ts";
 export { VIP_PARAMS } from "./schema/vip_params.ts";
 export type { PathFacts } from "./host/path_trust.ts";
 export { formatProblem, type Position, type Problem } from "./toml/problem.ts";
@@ -61,3 +61,8 @@ export { KEEPALIVES, timesOf } from "./build/times.ts";
 export { parseTime, writeScore } from "./schema/values.ts";
 export { capacityName, paramName } from "./schema/cluster_values.ts";
 export { type Span, spansOf } from "./toml/spans.ts";
+export { readTables, readValue } from "./toml/document.ts";
+export { inSequence, insertItem, removeItems, setValue, unsetValue } from "./toml/edits.ts";
+export { addObject, listObjects } from "./change/objects.ts";
+export { dissolve, removeObject } from "./change/remove_object.ts";
+export { addToGroup, removeFromGroup } from "./change/group_members.ts";

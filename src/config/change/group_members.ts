@@ -1,0 +1,61 @@
+/** Changes the members of a group in cluster.toml. */
+import { refuse } from "../../model/mod.ts";
+import { inSequence, removeItems, setValue } from "../toml/edits.ts";
+import type { ConfigEdit } from "./config_edit.ts";
+import { addObject, childrenOf, findObject, listObjects } from "./objects.ts";
+import { dissolve } from "./remove_object.ts";
+
+/** The member next to which new members go. The default is the end of the group. */
+interface Position {
+  readonly before?: string | undefined;
+  readonly after?: string | undefined;
+}
+
+/** Creates the group if necessary. Resources leave their previous group or position. */
+export const addToGroup =
+  (group: string, members: readonly string[], { before, after }: Position = {}): ConfigEdit =>
+  (text) => {
+    const objects = listObjects(text);
+    const unknown = members.map((name) => findObject(objects, name, ["resource"])).find((found) =>
+      !found.ok
+    );
+    if (unknown !== undefined) return unknown;
+    const groups = objects.filter(({ kind }) => kind === "group");
+    const target = groups.find(({ name }) => name === group);
+    const others = (target ? childrenOf(target) : []).filter((name) => !members.includes(name));
+    const neighbour = before ?? after;
+    if (neighbour !== undefined && !others.includes(neighbour)) {
+      return refuse(`${neighbour} is not another member of group ${group}`);
+    }
+    const index = neighbour === undefined
+      ? others.length
+      : others.indexOf(neighbour) + (before === undefined ? 1 : 0);
+    return inSequence([
+      ...groups.filter((each) => each !== target).flatMap((each) => {
+        const leaving = childrenOf(each).filter((name) => members.includes(name));
+        return leaving.length === 0 ? [] : [removeFromGroup(each.name, leaving)];
+      }),
+      ...target === undefined ? [addObject("group", { name: group, members })] : [
+        // Removing first keeps the comments of the members that a moved member passes.
+        ...childrenOf(target).join() === others.toSpliced(index, 0, ...members).join()
+          ? []
+          : [dropMembers(group, members)],
+        setValue(["group", group, "members"], others.toSpliced(index, 0, ...members)),
+      ],
+    ])(text);
+  };
+
+const dropMembers = (group: string, members: readonly string[]): ConfigEdit =>
+  removeItems(["group", group, "members"], (name) => members.includes(String(name)));
+
+/** The resources stay in the configuration. A group without members is removed. */
+export const removeFromGroup =
+  (group: string, members: readonly string[]): ConfigEdit => (text) => {
+    const found = findObject(listObjects(text), group, ["group"]);
+    if (!found.ok) return found;
+    const present = childrenOf(found.value);
+    const stranger = members.find((name) => !present.includes(name));
+    if (stranger !== undefined) return refuse(`${stranger} is not a member of group ${group}`);
+    const isEmptied = present.every((name) => members.includes(name));
+    return (isEmptied ? dissolve(group) : dropMembers(group, members))(text);
+  };

@@ -1,0 +1,87 @@
+/** The named objects of cluster.toml: resources, groups, clones, constraints and fence devices. */
+import { ok, refuse, type Result, suggestion } from "../../model/mod.ts";
+import { readConstraints } from "../build/constraints.ts";
+import { Directory, KINDS } from "../build/directory.ts";
+import { readFile } from "../schema/cluster_schema.ts";
+import { isTable, itemsOf, readValue } from "../toml/document.ts";
+import { insertItem } from "../toml/edits.ts";
+import { ProblemList } from "../toml/problem.ts";
+import { readToml } from "../toml/syntax.ts";
+import type { TomlTable } from "../toml/toml_text.ts";
+import type { ConfigEdit } from "./config_edit.ts";
+
+export const CONSTRAINT_KINDS = ["location", "colocation", "order"] as const;
+export const OBJECT_KINDS = [...KINDS, ...CONSTRAINT_KINDS, "fence"] as const;
+
+export type ObjectKind = typeof OBJECT_KINDS[number];
+
+export interface ConfigObject {
+  readonly kind: ObjectKind;
+  /** For a constraint without a name, this is the generated name that hb uses in messages. */
+  readonly name: string;
+  readonly path: readonly [ObjectKind, number];
+  readonly table: TomlTable;
+}
+
+/** Also works on a file with errors, such as the intermediate result of several edits. */
+export function listObjects(text: string): readonly ConfigObject[] {
+  const root = readValue(text, []);
+  if (!isTable(root)) return [];
+  let generated: ReadonlyMap<string, string> | undefined;
+  return OBJECT_KINDS.flatMap((kind) =>
+    itemsOf(root[kind]).flatMap((table, index): readonly ConfigObject[] => {
+      if (!isTable(table)) return [];
+      const path = [kind, index] as const;
+      const name = table.name ?? (generated ??= constraintNames(text)).get(path.join());
+      return [{ kind, name: String(name ?? `${kind}-${index + 1}`), path, table }];
+    })
+  );
+}
+
+/** Maps each table's path to the name of the first constraint that it produces. */
+function constraintNames(text: string): ReadonlyMap<string, string> {
+  const problems = new ProblemList("");
+  const tree = readToml(text, problems);
+  const draft = tree && readFile(tree, { what: "", problems });
+  if (!draft) return new Map();
+  const constraints = Object.values({ ...readConstraints(draft, new Directory(draft)) }).flat();
+  return new Map(constraints.reverse().map(({ it, path }) => [path.join(), it.id]));
+}
+
+export const isConstraint = ({ kind }: ConfigObject): boolean =>
+  CONSTRAINT_KINDS.some((each) => each === kind);
+
+/** Constraints and fence devices may share a name with a resource; `kinds` then selects one. */
+export function findObject(
+  objects: readonly ConfigObject[],
+  name: string,
+  kinds: readonly ObjectKind[] = OBJECT_KINDS,
+): Result<ConfigObject, string> {
+  const candidates = objects.filter(({ kind }) => kinds.includes(kind));
+  const [found, second] = candidates.filter((each) => each.name === name);
+  if (found !== undefined) {
+    return second === undefined ? ok(found) : refuse(
+      `the name ${name} is ambiguous: it is used in [[${found.kind}]] and [[${second.kind}]]`,
+    );
+  }
+  const noun = kinds === OBJECT_KINDS ? "object" : kinds.join(" or ");
+  const other = objects.find((each) => each.name === name);
+  const hint = other === undefined
+    ? suggestion(name, candidates.map((each) => each.name))
+    : `; the name belongs to ${other.kind} ${name}`;
+  return refuse(`there is no ${noun} ${name}${hint}`);
+}
+
+/** Appends a table after the others of its kind. */
+export const addObject = (kind: ObjectKind, table: TomlTable): ConfigEdit => (text) => {
+  const taken = listObjects(text).find(({ name }) => name === table.name);
+  return taken === undefined
+    ? insertItem([kind], table)(text)
+    : refuse(`${taken.kind} ${taken.name} already exists`);
+};
+
+/** The members of a group, or the resource or group of a clone. */
+export function childrenOf({ kind, table }: ConfigObject): readonly string[] {
+  if (kind === "clone") return [String(table.of)];
+  return kind === "group" ? itemsOf(table.members).map(String) : [];
+}

@@ -1,0 +1,106 @@
+/** Removes an object from cluster.toml, together with the references to it, as pcs does. */
+import { ok, refuse } from "../../model/mod.ts";
+import { isArray, isTable, itemsOf } from "../toml/document.ts";
+import { inSequence, removeItems, setValue, unsetValue } from "../toml/edits.ts";
+import type { TomlValue } from "../toml/toml_text.ts";
+import type { ConfigEdit } from "./config_edit.ts";
+import {
+  childrenOf,
+  type ConfigObject,
+  findObject,
+  isConstraint,
+  listObjects,
+  type ObjectKind,
+} from "./objects.ts";
+
+/** The keys of constraints whose value is NAME, NAME:ROLE or NAME:ACTION. */
+const REFERENCE_KEYS: readonly string[] = ["resource", "with", "first", "then"];
+
+/** A group or clone is removed with its resources. Emptied groups, clones and tags are removed too. */
+export const removeObject = (name: string, kinds?: readonly ObjectKind[]): ConfigEdit => (text) => {
+  const objects = listObjects(text);
+  const found = findObject(objects, name, kinds);
+  if (!found.ok) return found;
+  const object = found.value;
+  if (object.kind === "fence") return unsetValue(object.path)(text);
+  if (isConstraint(object)) {
+    return inSequence([
+      unsetValue(object.path),
+      keepNames(objects.filter((each) => each !== object)),
+    ])(text);
+  }
+  const users = objects.filter(({ table }) => table.template === name).map((each) => each.name);
+  if (users.length > 0) return refuse(`template ${name} is used by ${users.join(", ")}`);
+  const names = new Set([name]);
+  for (const parent of names) {
+    objects.filter((each) => each.name === parent).flatMap(childrenOf).forEach((child) =>
+      names.add(child)
+    );
+  }
+  return removeNames(objects, names)(text);
+};
+
+/** Removes a group or a clone and its constraints, but keeps its resources. */
+export const dissolve = (name: string): ConfigEdit => (text) => {
+  const objects = listObjects(text);
+  const found = findObject(objects, name, ["group", "clone"]);
+  if (!found.ok) return found;
+  const clone = objects.find(({ table }) => table.of === name);
+  return clone === undefined
+    ? removeNames(objects, new Set([name]))(text)
+    : refuse(`group ${name} is cloned; remove the clone ${clone.name} first`);
+};
+
+/** Similar constraints get numbered names. This writes down each name that a removal would shift. */
+const keepNames = (before: readonly ConfigObject[]): ConfigEdit => (text) =>
+  inSequence(
+    listObjects(text).map(({ name, path }, index) => {
+      const old = before[index]?.name ?? name;
+      return old === name ? ok : setValue([...path, "name"], old);
+    }),
+  )(text);
+
+function removeNames(objects: readonly ConfigObject[], names: ReadonlySet<string>): ConfigEdit {
+  const isRemoved = (value: TomlValue | undefined): boolean =>
+    typeof value === "string" && names.has(value.replace(/:.*/, ""));
+  const emptied = objects.filter(({ name, table: { of, members } }) =>
+    !names.has(name) &&
+    (isRemoved(of) || (isArray(members) && members.length > 0 && members.every(isRemoved)))
+  );
+  if (emptied.length > 0) {
+    return removeNames(objects, new Set([...names, ...emptied.map(({ name }) => name)]));
+  }
+  // Editing from the end keeps the indices of the remaining objects valid.
+  return inSequence(
+    objects.toReversed().map((object) => {
+      const { kind, name, path, table } = object;
+      if (isConstraint(object)) return pruneConstraint(object, isRemoved);
+      if (kind !== "fence" && names.has(name)) return unsetValue(path);
+      return itemsOf(table.members).some(isRemoved)
+        ? removeItems([...path, "members"], isRemoved)
+        : ok;
+    }),
+  );
+}
+
+function pruneConstraint(
+  { name, path, table }: ConfigObject,
+  isRemoved: (value: TomlValue | undefined) => boolean,
+): ConfigEdit {
+  if (REFERENCE_KEYS.some((key) => isRemoved(table[key]))) return unsetValue(path);
+  const sets = itemsOf(table.sets).map((set, index) =>
+    isTable(set)
+      ? { members: itemsOf(set.resources), at: [...path, "sets", index], key: ["resources"] }
+      : { members: itemsOf(set), at: [...path, "sets", index], key: [] }
+  );
+  const all = sets.flatMap(({ members }) => members);
+  if (!all.some(isRemoved)) return ok;
+  if (all.filter((member) => !isRemoved(member)).length < 2) return unsetValue(path);
+  return inSequence([
+    // The generated name depends on the members.
+    setValue([...path, "name"], name),
+    ...sets.toReversed().map(({ members, at, key }) =>
+      members.every(isRemoved) ? unsetValue(at) : removeItems([...at, ...key], isRemoved)
+    ),
+  ]);
+}

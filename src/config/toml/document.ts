@@ -1,0 +1,111 @@
+/** A TOML text as plain values, together with the syntax nodes that define each value. */
+import type { AST } from "toml-eslint-parser";
+import { ok, own, refuse, type Result } from "../../model/mod.ts";
+import { parse } from "./parser.ts";
+import type { TomlTable, TomlValue } from "./toml_text.ts";
+import { growTree, namesOf, type Path, type TableTree, type Tree } from "./tree.ts";
+
+/** A table with a header, a key with its value, or an array element. */
+export interface Definition {
+  readonly path: Path;
+  readonly node: AST.TOMLTable | AST.TOMLKeyValue | AST.TOMLContentNode;
+  /** The length of the path of the section, inline table or array that contains the node. */
+  readonly depth: number;
+}
+
+export interface TomlDocument {
+  /** The text without a byte order mark. The ranges of all nodes refer to it. */
+  readonly text: string;
+  readonly root: TomlTable;
+  /** In the order of the text. */
+  readonly definitions: readonly Definition[];
+}
+
+export function parseDocument(source: string): Result<TomlDocument, string> {
+  const text = source.replace(/^\uFEFF/, "");
+  const parsed = parse(text);
+  if ("fault" in parsed) {
+    const { line, column, reason } = parsed.fault;
+    return refuse(`the file is not valid TOML at line ${line}, column ${column}: ${reason}`);
+  }
+  const definitions = parsed.program.body[0].body.flatMap((node) =>
+    node.type === "TOMLKeyValue" ? inPair([], node) : [
+      { path: node.resolvedKey, node, depth: 0 },
+      ...node.body.flatMap((pair) => inPair(node.resolvedKey, pair)),
+    ]
+  );
+  return ok({ text, root: plainTable(growTree(parsed.program, text, new Set())), definitions });
+}
+
+function inPair(parent: Path, node: AST.TOMLKeyValue): readonly Definition[] {
+  const path = [...parent, ...namesOf(node.key)];
+  return [{ path, node, depth: parent.length }, ...inValue(path, node.value)];
+}
+
+function inValue(parent: Path, value: AST.TOMLContentNode): readonly Definition[] {
+  if (value.type === "TOMLValue") return [];
+  if (value.type === "TOMLInlineTable") return value.body.flatMap((pair) => inPair(parent, pair));
+  return value.elements.flatMap((node, index) => [
+    { path: [...parent, index], node, depth: parent.length },
+    ...inValue([...parent, index], node),
+  ]);
+}
+
+const plainTable = ({ entries }: TableTree): TomlTable =>
+  Object.fromEntries([...entries].map(([key, { value }]) => [key, plainValue(value)]));
+
+function plainValue(tree: Tree): TomlValue {
+  if (tree.kind === "table") return plainTable(tree);
+  if (tree.kind === "array") return tree.items.map(plainValue);
+  return "value" in tree ? tree.value : tree.text;
+}
+
+export const isArray = (value: TomlValue | undefined): value is readonly TomlValue[] =>
+  Array.isArray(value);
+
+export const isTable = (value: TomlValue | undefined): value is TomlTable =>
+  typeof value === "object" && !isArray(value);
+
+/** The longest part of a path that exists. */
+export interface Resolved {
+  /** That part, with an index for each step into an array. */
+  readonly path: Path;
+  readonly value: TomlValue;
+  readonly missing: Path;
+}
+
+/** A string step into an array selects the first table with that `name`. */
+export function resolve(root: TomlTable, wanted: Path): Resolved {
+  const path: (string | number)[] = [];
+  let value: TomlValue = root;
+  for (const step of wanted) {
+    const key: string | number = isArray(value) && typeof step === "string"
+      ? value.findIndex((item) => isTable(item) && item.name === step)
+      : step;
+    const child: TomlValue | undefined = typeof key === "number"
+      ? (isArray(value) ? value[key] : undefined)
+      : (isTable(value) ? own(value, key) : undefined);
+    if (child === undefined) break;
+    path.push(key);
+    value = child;
+  }
+  return { path, value, missing: wanted.slice(path.length) };
+}
+
+/** The definitions of the value at a resolved path and of everything inside it. */
+export const definitionsUnder = (document: TomlDocument, path: Path): readonly Definition[] =>
+  document.definitions.filter((each) => path.every((step, index) => each.path[index] === step));
+
+/** Returns undefined if the value is absent or the text is not TOML. */
+export function readValue(text: string, path: Path): TomlValue | undefined {
+  const document = parseDocument(text);
+  if (!document.ok) return undefined;
+  const { value, missing } = resolve(document.value.root, path);
+  return missing.length === 0 ? value : undefined;
+}
+
+export const itemsOf = (value: TomlValue | undefined): readonly TomlValue[] =>
+  isArray(value) ? value : [];
+
+export const readTables = (text: string, path: Path): readonly TomlTable[] =>
+  itemsOf(readValue(text, path)).filter(isTable);

@@ -1,0 +1,132 @@
+/**
+ * Edits of a TOML text that preserve its comments, order and spelling. Values are JavaScript values,
+ * so their content never becomes TOML syntax.
+ *
+ *     ["defaults", "stickiness"]              a key of [defaults]
+ *     ["resource", "web", "params", "port"]   a key of the [[resource]] with the name web
+ *     ["link", 0]                             the first [[link]]
+ */
+import { nearest, ok, refuse, type Result } from "../../model/mod.ts";
+import {
+  definitionsUnder,
+  isArray,
+  isTable,
+  itemsOf,
+  parseDocument,
+  readValue,
+  resolve,
+  type Resolved,
+  type TomlDocument,
+} from "./document.ts";
+import { splice } from "./layout.ts";
+import { addItem, addKey, nodeAt, removeDefinition } from "./structure.ts";
+import { type TomlTable, type TomlValue, tomlValue } from "./toml_text.ts";
+import type { Path } from "./tree.ts";
+
+type Edited = Result<string, string>;
+type Edit = (text: string) => Edited;
+
+/** Applies the edits in order, and stops at the first refusal. */
+export const inSequence = (edits: readonly Edit[]): Edit => (text) =>
+  edits.reduce<Edited>((result, edit) => result.ok ? edit(result.value) : result, ok(text));
+
+const editAt =
+  (path: Path, edit: (document: TomlDocument, found: Resolved) => Edited): Edit => (text) => {
+    const document = parseDocument(text);
+    if (!document.ok) return document;
+    const edited = edit(document.value, resolve(document.value.root, path));
+    return edited.ok && text.startsWith("\uFEFF") ? ok(`\uFEFF${edited.value}`) : edited;
+  };
+
+const isEqual = (one: TomlValue | undefined, other: TomlValue): boolean =>
+  one !== undefined && tomlValue(one) === tomlValue(other);
+
+/** Sets a value and creates missing parent tables. In a table or array, only differences change. */
+export const setValue = (wanted: Path, value: TomlValue): Edit =>
+  editAt(wanted, (document, found) => {
+    const { path, value: old, missing } = found;
+    const { text } = document;
+    if (missing.length > 0) return create(document, wanted, found, value);
+    if (isEqual(old, value)) return ok(text);
+    if (isTable(old) && isTable(value)) return updateTable(path, old, value)(text);
+    if (isArray(old) && isArray(value)) return updateArray(path, old, value)(text);
+    const node = nodeAt(document, path);
+    return node === undefined || node.type === "TOMLTable"
+      ? refuse(`${wanted.join(".")} is a table, not a value`)
+      : ok(splice(text, ...node.range, tomlValue(value)));
+  });
+
+function create(document: TomlDocument, wanted: Path, found: Resolved, value: TomlValue): Edited {
+  const parent = wanted.slice(0, found.path.length).join(".");
+  const [key = "", ...rest] = found.missing.map(String);
+  if (isArray(found.value)) {
+    const names = found.value.filter(isTable).flatMap(({ name }) =>
+      typeof name === "string" ? name : []
+    );
+    const meant = nearest(key, names);
+    const known = names.length === 0 ? "" : `; the file defines ${names.join(", ")}`;
+    return refuse(
+      `there is no ${parent} ${key}${meant === null ? known : `; did you mean ${meant}?`}`,
+    );
+  }
+  if (!isTable(found.value)) return refuse(`${parent} is a value, not a table`);
+  if (found.missing.some((step) => typeof step === "number")) {
+    return refuse(`there is no ${wanted.join(".")}`);
+  }
+  const nested = rest.reduceRight<TomlValue>((inner, name) => ({ [name]: inner }), value);
+  return ok(addKey(document, found.path, key, nested));
+}
+
+const updateTable = (path: Path, old: TomlTable, table: TomlTable): Edit =>
+  inSequence([
+    ...Object.entries(table).map(([key, value]) => setValue([...path, key], value)),
+    ...Object.keys(old).filter((key) => !Object.hasOwn(table, key)).map((key) =>
+      unsetValue([...path, key])
+    ),
+  ]);
+
+/** Items that stay keep their comments. Tables correspond if they have the same name or none. */
+function updateArray(path: Path, old: readonly TomlValue[], items: readonly TomlValue[]): Edit {
+  const edits: Edit[] = [];
+  let rest = old;
+  for (const [index, item] of items.entries()) {
+    const equal = rest.findIndex((each) => isEqual(each, item));
+    const kept = equal >= 0
+      ? equal
+      : rest.findIndex((each) =>
+        isTable(each) && isTable(item) && each.name === item.name &&
+        !items.some((other) => isEqual(other, each))
+      );
+    for (let count = 0; count < kept; count++) edits.push(unsetValue([...path, index]));
+    if (kept < 0) edits.push(insertItem(path, item, index));
+    else if (equal < 0) edits.push(setValue([...path, index], item));
+    rest = rest.slice(kept + 1);
+  }
+  return inSequence([...edits, ...rest.map(() => unsetValue([...path, items.length]))]);
+}
+
+/** Removes a key, a table or an array element, if it exists. */
+export const unsetValue = (wanted: Path): Edit =>
+  editAt(wanted, (document, { path, missing }) => {
+    const outermost = definitionsUnder(document, path).filter(({ depth }) => depth < path.length);
+    const last = outermost.at(-1);
+    if (missing.length > 0 || last === undefined) return ok(document.text);
+    // A table's header goes last, so that its sub-tables never attach to the preceding table.
+    const text = removeDefinition(document.text, last);
+    return outermost.length > 1 ? unsetValue(path)(text) : ok(text);
+  });
+
+/** Inserts a table or an element, by default at the end. Creates the array if necessary. */
+export const insertItem = (wanted: Path, item: TomlValue, index: number = Infinity): Edit =>
+  editAt(wanted, (document, found) => {
+    if (found.missing.length > 0) return create(document, wanted, found, [item]);
+    if (!isArray(found.value)) return refuse(`${wanted.join(".")} is not a list`);
+    const text = addItem(document, found.path, item, index);
+    return text === null ? refuse(`${wanted.join(".")} can contain only tables`) : ok(text);
+  });
+
+export const removeItems = (path: Path, matches: (item: TomlValue) => boolean): Edit => (text) =>
+  inSequence(
+    itemsOf(readValue(text, path))
+      .flatMap((item, index) => matches(item) ? [unsetValue([...path, index])] : []).reverse(),
+  )(text);

@@ -1,0 +1,121 @@
+/**
+ * Adds and removes TOML definitions. TOML has several spellings for a table (a header, braces,
+ * dotted keys) and forbids mixing them, so an addition follows the spelling of its parent.
+ * All paths are resolved paths.
+ */
+import type { AST } from "toml-eslint-parser";
+import { assert } from "../../model/mod.ts";
+import {
+  type Definition,
+  definitionsUnder,
+  isArray,
+  isTable,
+  type TomlDocument,
+} from "./document.ts";
+import {
+  insertLineAfter,
+  insertLines,
+  insertMember,
+  insertSection,
+  removeLines,
+  removeMember,
+  removeSection,
+  sectionRange,
+} from "./layout.ts";
+import { tomlKey, type TomlTable, type TomlValue, tomlValue } from "./toml_text.ts";
+import type { Path } from "./tree.ts";
+
+/** Returns undefined if no single node defines the value. */
+export function nodeAt(
+  document: TomlDocument,
+  path: Path,
+): AST.TOMLTable | AST.TOMLContentNode | undefined {
+  const node = definitionsUnder(document, path).find((each) => each.path.length === path.length)
+    ?.node;
+  return node?.type === "TOMLKeyValue" ? node.value : node;
+}
+
+const dotted = (path: Path): string =>
+  path.filter((step) => typeof step === "string").map(tomlKey).join(".");
+
+const pairText = (path: Path, value: TomlValue): string => `${dotted(path)} = ${tomlValue(value)}`;
+
+const isTableArray = (value: TomlValue): value is readonly TomlTable[] =>
+  isArray(value) && value.length > 0 && value.every(isTable);
+
+function sectionText(path: Path, value: TomlTable | readonly TomlTable[]): string {
+  if (!isTable(value)) return value.map((item) => sectionText([...path, 0], item)).join("\n\n");
+  const entries = Object.entries(value);
+  return [
+    typeof path.at(-1) === "number" ? `[[${dotted(path)}]]` : `[${dotted(path)}]`,
+    ...entries.flatMap(([key, item]) => isTableArray(item) ? [] : pairText([key], item)),
+    ...entries.flatMap(([key, item]) =>
+      isTableArray(item) ? `\n${sectionText([...path, key], item)}` : []
+    ),
+  ].join("\n");
+}
+
+/** Inserts lines before the first or after the last header table under a path. */
+function beside(
+  document: TomlDocument,
+  side: "before" | "after",
+  path: Path,
+  lines: string,
+): string {
+  const section = definitionsUnder(document, path).map(({ node }) => node)
+    .filter((node) => node.type === "TOMLTable").at(side === "before" ? 0 : -1);
+  assert(section !== undefined, "a value that no key defines has a table header");
+  const [start, end] = sectionRange(document.text, section);
+  return insertSection(document.text, side === "before" ? start : end, lines);
+}
+
+/** Adds a key that the table at `path` does not have. */
+export function addKey(document: TomlDocument, path: Path, key: string, value: TomlValue): string {
+  const { text } = document;
+  const pair = pairText([key], value);
+  if (path.length === 0) {
+    return isTable(value) || isTableArray(value)
+      ? insertSection(text, text.length, sectionText([key], value))
+      : insertLines(text, 0, pair);
+  }
+  const node = nodeAt(document, path);
+  if (node?.type === "TOMLInlineTable") return insertMember(text, node, pair);
+  if (node?.type === "TOMLTable") {
+    return isTableArray(value)
+      ? beside(document, "after", path, sectionText([...path, key], value))
+      : insertLineAfter(text, node.body.at(-1) ?? node.key, pair);
+  }
+  const sibling = definitionsUnder(document, path)
+    .findLast(({ node, depth }) => node.type === "TOMLKeyValue" && depth < path.length);
+  if (sibling === undefined) {
+    return beside(document, "before", path, sectionText(path, { [key]: value }));
+  }
+  const dottedPair = pairText([...path.slice(sibling.depth), key], value);
+  return sibling.node.parent.type === "TOMLInlineTable"
+    ? insertMember(text, sibling.node.parent, dottedPair)
+    : insertLineAfter(text, sibling.node, dottedPair);
+}
+
+/** Returns null if the array is written with headers and the item is not a table. */
+export function addItem(
+  document: TomlDocument,
+  path: Path,
+  item: TomlValue,
+  index: number,
+): string | null {
+  const node = nodeAt(document, path);
+  if (node?.type === "TOMLArray") return insertMember(document.text, node, tomlValue(item), index);
+  if (!isTable(item)) return null;
+  const lines = sectionText(path, [item]);
+  return nodeAt(document, [...path, index]) === undefined
+    ? beside(document, "after", path, lines)
+    : beside(document, "before", [...path, index], lines);
+}
+
+export function removeDefinition(text: string, { node }: Definition): string {
+  if (node.type === "TOMLTable") return removeSection(text, node);
+  const { parent } = node;
+  return parent.type === "TOMLArray" || parent.type === "TOMLInlineTable"
+    ? removeMember(text, parent, node)
+    : removeLines(text, node);
+}
