@@ -44,6 +44,7 @@ export * from "./report.ts";
 export * from "./resource_config.ts";
 export * from "./resource_options.ts";
 export * from "./result.ts";
+export * from "./revision.ts";
 export * from "./rule.ts";
 export * from "./schema.ts";
 export * from "./score.ts";
