@@ -1,0 +1,186 @@
+/**
+ * `deno task upgrade [EXECUTABLE]`: the procedure of docs/upgrade.md on booted hosts, from the last
+ * release and back. CI does not run it, because building the release needs the git history.
+ */
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { editToml } from "../../src/config/mod.ts";
+import { must } from "../../src/lab/command.ts";
+import { until } from "../../src/lab/mod.ts";
+import { giveUp } from "../../tools/command.ts";
+import { needBinary } from "../../tools/suite.ts";
+import { CONFIG_PATH } from "../blackbox/workload.ts";
+import { ADDRESS, EVENTUALLY, HB, holdsAlone, UNIT } from "../e2e/scenario.ts";
+import { setUp } from "../hosts/stage.ts";
+import { type BootedHost, bootProblem } from "../lab/booted_host.ts";
+import { BootedLab } from "../lab/booted_lab.ts";
+import { ChangeLedger, pathOfMarker } from "../lab/change_ledger.ts";
+import { buildRelease, RELEASE } from "./release.ts";
+
+const problem = await bootProblem();
+if (problem !== null) giveUp(`Cannot boot hosts: ${problem}`);
+await needBinary();
+const [NEW] = HB;
+const OLD = Deno.args[0] ?? await buildRelease();
+assertStringIncludes(await must([OLD, "version"]), RELEASE);
+
+const fileOf = (host: BootedHost): Promise<string> => host.shell(`cat ${CONFIG_PATH}`);
+const nginxPid = (host: BootedHost): Promise<string> =>
+  host.shell("systemctl show -p MainPID nginx");
+
+async function eventually(what: string, obstacle: () => Promise<string | null>): Promise<void> {
+  let last: string | null = null;
+  await until(
+    what,
+    EVENTUALLY,
+    async () => (last = await obstacle()) === null,
+    () => `${last}`,
+    200,
+  );
+}
+
+async function install(host: BootedHost, executable: string): Promise<void> {
+  await host.copy(executable, "/root/hb", 0o755);
+  await host.shell("/root/hb check && /root/hb install && rm /root/hb");
+}
+
+/** The administrator's actions. Each one ends with a check that the cluster has kept its state. */
+class Administrator {
+  readonly ledger = new ChangeLedger();
+
+  constructor(private online: readonly BootedHost[]) {}
+
+  async replace(executable: string, ...hosts: readonly BootedHost[]): Promise<void> {
+    for (const host of hosts) {
+      await install(host, executable);
+      await host.shell("systemctl reload hb");
+      const compare = "cmp /usr/local/bin/hb /proc/$(systemctl show -p MainPID --value hb)/exe";
+      await eventually(`${host.name} runs ${executable}`, async () => {
+        const { code, output } = await host.run("sh", "-c", compare);
+        return code === 0 ? null : output;
+      });
+      await this.verify();
+    }
+  }
+
+  async apply(host: BootedHost): Promise<void> {
+    const marker = this.ledger.begin();
+    const edited = editToml(await fileOf(host), pathOfMarker(marker), '"yes"');
+    assert(edited.ok);
+    await host.write("/root/new.toml", edited.value, 0o600);
+    await host.shell("hb apply /root/new.toml");
+    this.ledger.finish(marker, "acknowledged");
+    await this.verify();
+  }
+
+  async stop(host: BootedHost): Promise<void> {
+    await host.shell("systemctl stop hb");
+    this.online = this.online.filter((other) => other !== host);
+    await this.verify();
+  }
+
+  async start(host: BootedHost): Promise<void> {
+    await host.shell("systemctl start hb");
+    this.online = [...this.online, host];
+    await this.verify();
+  }
+
+  async verify(): Promise<void> {
+    for (const host of this.online) {
+      await eventually(`${host.name} has the runtime settings`, () => this.#lostState(host));
+      await host.sees(UNIT, "n1", EVENTUALLY);
+    }
+    await eventually("the files converge", () => this.ledger.divergence(this.online, fileOf));
+  }
+
+  async #lostState(host: BootedHost): Promise<string | null> {
+    const nodes = (await host.status())?.snapshot.nodes ?? [];
+    const [, n2, n3] = nodes;
+    const online = nodes.filter(({ because }) => because === "self" || because === "heard");
+    const isKept = online.length === this.online.length &&
+      n2?.attributes.permanent["site"] === "north" && n3?.standby === true;
+    return isKept ? null : JSON.stringify(nodes);
+  }
+}
+
+type Hosts = readonly [BootedHost, BootedHost, BootedHost];
+
+/** `play` begins with the release on three hosts, and must not disturb the service on n1. */
+function fromRelease(
+  name: string,
+  play: (admin: Administrator, hosts: Hosts) => Promise<void>,
+): void {
+  Deno.test(name, async () => {
+    const lab = await BootedLab.open(HB, 3);
+    const hosts = lab.hosts as Hosts;
+    const [n1] = hosts;
+    try {
+      const holding = lab.watchHolding();
+      await setUp(hosts, { deadtime: "10s", initdead: "20s", defaults: 'monitor = "5s"' }, OLD);
+      await n1.sees(UNIT, "n1", EVENTUALLY);
+      await n1.shell("hb attribute n2 site north && hb standby n3");
+      const admin = new Administrator(hosts);
+      await admin.verify();
+      const pid = await nginxPid(n1);
+      await play(admin, hosts);
+      assertEquals(await nginxPid(n1), pid, "nginx was restarted");
+      await holdsAlone(holding, "n1", EVENTUALLY);
+      assertEquals(holding.overlaps(ADDRESS), []);
+    } catch (cause) {
+      for (const host of hosts) console.error(await host.lastWords());
+      throw cause;
+    } finally {
+      await lab.close();
+    }
+  });
+}
+
+fromRelease(
+  "an upgrade, a downgrade and a second upgrade keep every change",
+  async (admin, hosts) => {
+    const [n1, n2, n3] = hosts;
+    await admin.apply(n2);
+    await admin.replace(NEW, n1, n2, n3);
+    await admin.apply(n3);
+    await admin.replace(OLD, n2, n1, n3);
+    await admin.apply(n1);
+    await admin.replace(NEW, n3, n2, n1);
+    await admin.apply(n2);
+  },
+);
+
+for (const [version, executable] of [["old", OLD], ["new", NEW]] as const) {
+  fromRelease(
+    `a node that missed hb apply returns with the ${version} version`,
+    async (admin, hosts) => {
+      const [n1, n2, n3] = hosts;
+      await admin.stop(n3);
+      await admin.apply(n1);
+      await admin.replace(NEW, n2, n1);
+      await install(n3, executable);
+      await admin.start(n3);
+      await admin.replace(NEW, n3);
+      await admin.apply(n3);
+    },
+  );
+}
+
+fromRelease("with mixed versions, a command works or names the old node", async (admin, hosts) => {
+  const [n1, n2, n3] = hosts;
+  const namesOldNode = /\bn3\b.*older|upgrade.*\bn3\b/is;
+  await admin.replace(NEW, n1, n2);
+
+  const ban = await n1.hb("ban", UNIT, "n2");
+  assert(ban.code !== 0, ban.output);
+  assertMatch(ban.output, namesOldNode);
+  const change = await admin.ledger.set(n2);
+  if (change.code !== 0) assertMatch(change.output, namesOldNode);
+  await admin.verify();
+  await admin.ledger.set(n3, "--timeout", "10s");
+  await admin.verify();
+  assertEquals(admin.ledger.markers("unknown"), []);
+
+  await admin.replace(NEW, n3);
+  await admin.apply(n2);
+  await n1.shell(`hb ban ${UNIT} n2`);
+  assertStringIncludes(await n3.shell("hb status"), `hb clear ${UNIT}`);
+});
