@@ -147,3 +147,23 @@ Deno.test("a line that is not there is told, and its link waits for it", () => {
   assertEquals(link.counters.entries().find(([name]) => name === "sendErrors.ENODEV")?.[1], 1);
   link.close();
 });
+
+Deno.test({
+  name: "a delayed daemon reads queued serial data before it sends its next heartbeat",
+  sanitizeOps: false,
+  sanitizeResources: false,
+  fn: () =>
+    onCable(9600, (one, _other, modem) => {
+      for (const bytes of frame(new TextEncoder().encode("heartbeat"))) {
+        modem.disturb(Uint8Array.from(bytes));
+      }
+      // The loop blocks the event loop, so the asynchronous reader cannot deliver the frame.
+      const queued = [];
+      const deadline = performance.now() + 5000;
+      while (queued.length === 0 && performance.now() < deadline) {
+        queued.push(...one.link.waiting());
+      }
+      assertEquals([queued.map(text), one.heard], [["heartbeat"], []]);
+      return Promise.resolve();
+    }),
+});

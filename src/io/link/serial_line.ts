@@ -71,6 +71,13 @@ export class SerialLine {
     return this.#isOpen && libc().write(this.fd, lent, BigInt(lent.length)) === BigInt(lent.length);
   }
 
+  /** Reads the bytes that the kernel has queued, without waiting. */
+  queued(): Uint8Array {
+    const buffer = new Uint8Array(CHUNK);
+    const length = this.#isOpen ? Number(libc().read(this.fd, buffer, BigInt(CHUNK))) : 0;
+    return buffer.slice(0, Math.max(0, length));
+  }
+
   close(): void {
     if (!this.#isOpen) return;
     this.#isOpen = false;

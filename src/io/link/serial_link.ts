@@ -28,6 +28,7 @@ const SHORTEST_PIECE = 48;
 export class SerialLink implements Medium {
   readonly counters = new LinkCounters();
   #line: SerialLine | null = null;
+  #reader = new FrameReader();
   #why: string | null = null;
   #keepalive: Uint8Array | null = null;
   /** It refers to a keepalive that goes before it. */
@@ -61,12 +62,9 @@ export class SerialLink implements Medium {
     if (this.#line !== null) return "";
     const { name, devices, baud } = this.config;
     const device = devices[this.self] ?? "";
-    const reader = new FrameReader();
+    this.#reader = new FrameReader();
     const opened = SerialLine.open(device, baud, (bytes) => {
-      for (const datagram of reader.take(bytes)) {
-        this.counters.received(datagram.length);
-        this.events.onDatagram(name, datagram);
-      }
+      for (const datagram of this.#datagramsIn(bytes)) this.events.onDatagram(name, datagram);
     }, () => {
       this.#line = null;
       this.review();
@@ -129,9 +127,15 @@ export class SerialLink implements Medium {
     return this.#isLeftOut;
   }
 
-  /** All that has come is delivered at once. */
+  /** After a delay, a heartbeat that ignored these would look like a one-way link to the peer. */
   waiting(): readonly Uint8Array[] {
-    return [];
+    return this.#line === null ? [] : this.#datagramsIn(this.#line.queued());
+  }
+
+  #datagramsIn(bytes: Uint8Array): readonly Uint8Array[] {
+    const datagrams = this.#reader.take(bytes);
+    for (const { length } of datagrams) this.counters.received(length);
+    return datagrams;
   }
 
   countDrops(): void {}
