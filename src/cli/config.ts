@@ -10,10 +10,12 @@ import {
   secretsAmong,
 } from "../model/mod.ts";
 import { askAgents } from "./ask_agents.ts";
-import type { Command } from "./command.ts";
+import type { Command, Option } from "./command.ts";
 import { configInForce } from "./config_file.ts";
 import { fail, SOCKET } from "./daemon.ts";
 import { ExitCode } from "./exit_code.ts";
+
+export const SECRETS: Option = { name: "secrets", help: "Print secrets instead of redacting them" };
 
 export const config: Command = {
   name: "config",
@@ -24,10 +26,11 @@ export const config: Command = {
     "****.\n\n" +
     "A changed file becomes active only after all nodes have loaded it. hb status shows which\n" +
     "nodes have not. To print a file that is not active, run hb check FILE --print.\n\n" +
+    "See also hb config edit, hb config history, hb config diff and hb config rollback.\n\n" +
     "hb help config KEY describes one key. hb help config and man cluster.toml describe all\n" +
     "keys.",
   examples: [{ args: "", purpose: "Print the configuration with secrets redacted" }],
-  options: [{ name: "secrets", help: "Print secrets instead of redacting them" }, SOCKET],
+  options: [SECRETS, SOCKET],
   run: async (given, world) => {
     const inForce = await configInForce(given, world);
     if (!inForce.ok) return fail(inForce.problem, world);

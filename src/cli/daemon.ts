@@ -87,6 +87,25 @@ export async function askText(
   return refuse({ code: ExitCode.couldNot, text });
 }
 
+/** The JSON body of a GET that an older daemon may not support. @param what completes "Cannot …". */
+export async function askJson<Body>(
+  what: string,
+  path: string,
+  given: Given,
+  world: World,
+): Promise<Result<Body, Failure>> {
+  const answer = await world.request(socketOf(given, world), "GET", path);
+  if (!answer.ok) return refuse(failureOf(answer.problem));
+  const { status } = answer.value;
+  const body = read(answer.value.body) as (Body & { readonly problem?: string }) | null | undefined;
+  if (status === 200 && body) return ok(body);
+  const problem = body?.problem ??
+    (status === 404
+      ? "the daemon runs an older hb; upgrade it with: systemctl reload hb"
+      : `unexpected response with HTTP status ${status}`);
+  return refuse({ code: ExitCode.couldNot, text: `Cannot ${what}: ${problem}` });
+}
+
 /** Asks the daemon to do something. @param what for the refusal: `move web` */
 export async function ask(
   what: string,

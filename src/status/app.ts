@@ -176,7 +176,7 @@ const answerText = (
 export const answerJson = (
   context: Context,
   answer: unknown,
-  status: 200 | 400 | 403 | 409 = 200,
+  status: 200 | 400 | 403 | 404 | 409 = 200,
 ): Response => context.body(printableJson(answer), status, { "content-type": "application/json" });
 
 interface Made {

@@ -30,6 +30,10 @@ export interface Inside {
   readonly uid: number | null;
 }
 
+/** True for root and for the daemon's own user. An unknown caller is not privileged. */
+export const isPrivileged = (caller: number | null, owner: number | null): boolean =>
+  caller !== null && (caller === 0 || caller === owner);
+
 /** How a JSON body becomes a request. The engine checks whether the names in it exist. */
 interface Order {
   readonly form: string;
@@ -141,7 +145,7 @@ export function controlApp(source: Source, submit: Submit, inside: Inside): Stat
   for (const [path, { form, isOwn = false, read }] of Object.entries(ORDERS)) {
     app.post(path, async (context) => {
       const { by = null, uid = null } = context.env ?? {};
-      if (isOwn && (uid === null || (uid !== 0 && uid !== inside.uid))) {
+      if (isOwn && !isPrivileged(uid, inside.uid)) {
         const problem =
           "only root may change the configuration, because it specifies commands that run as root";
         return answerJson(context, { problem }, 403);

@@ -55,3 +55,10 @@ export { type Gap, storiesOf, type Story } from "./story.ts";
 export { warningsOf, whyNotStopped } from "./warnings.ts";
 export { count, formatAge, formatTask, formatWall, listOf } from "./format.ts";
 export { isMixed } from "./versions.ts";
+export {
+  addHistoryRoutes,
+  type HistoryEntry,
+  type HistoryListing,
+  type HistorySource,
+  REVISIONS_PATH,
+} from "./history_routes.ts";

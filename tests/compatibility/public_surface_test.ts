@@ -5,9 +5,15 @@
 import { assertEquals } from "@std/assert";
 import { ExitCode } from "../../src/cli/exit_code.ts";
 import { allCommands } from "../../src/cli/mod.ts";
+import { ConfigHistory } from "../../src/io/state/config_history.ts";
 import { configReference } from "../../src/config/mod.ts";
 import { TOOL_NAMES } from "../../src/legacy_commands/mod.ts";
-import { controlApp, statusApp, type StatusDocument } from "../../src/status/mod.ts";
+import {
+  addHistoryRoutes,
+  controlApp,
+  statusApp,
+  type StatusDocument,
+} from "../../src/status/mod.ts";
 import { CLONES } from "../status/clones.ts";
 import { ALL_SAFEGUARDS } from "../status/guarded.ts";
 import { jsonFields } from "./json_fields.ts";
@@ -36,7 +42,9 @@ const keys = () =>
 
 function routes() {
   const inside = { config: () => "", picture: () => null, uid: 0 };
-  return controlApp(document, () => Promise.resolve(null), inside).routes
+  const app = controlApp(document, () => Promise.resolve(null), inside);
+  addHistoryRoutes(app, new ConfigHistory("", "", () => {}), 0);
+  return app.routes
     .flatMap(({ method, path }) => method === "ALL" ? [] : `route ${method} ${path}`);
 }
 

@@ -11,14 +11,20 @@ import type { Agents } from "../../agent/mod.ts";
 import { type FaultPromise, promisesOf } from "../../config/mod.ts";
 import { type ClusterConfig, describeBug, type LogConfig, type NodeName } from "../../model/mod.ts";
 import { type Effect, type Event, type ExitCode, resumeConfig } from "../../node/mod.ts";
-import { controlApp, liveUpdate, statusApp, type StatusDocument } from "../../status/mod.ts";
+import {
+  addHistoryRoutes,
+  controlApp,
+  liveUpdate,
+  statusApp,
+  type StatusDocument,
+} from "../../status/mod.ts";
 import { AgentCatalog } from "../agent/metadata.ts";
 import { onUncaught } from "../host/own_process.ts";
 import type { Signals } from "../host/signals.ts";
 import { bootId, bootNow, wallNow } from "../host/clock.ts";
 import { type ClusterFiles, useFile } from "./cluster_files.ts";
 import { type ControlServer, openControl } from "../http/control_server.ts";
-import { agentHost, type DaemonOptions, type DaemonPaths, fenceHost } from "./paths.ts";
+import { agentHost, type DaemonOptions, type DaemonPaths, fenceHost, fromRoot } from "./paths.ts";
 import { Chronicle } from "./chronicle.ts";
 import { Driver } from "./driver.ts";
 import { LiveFeed } from "../http/live_feed.ts";
@@ -26,6 +32,7 @@ import { type Logger, openLogger } from "../log/log.ts";
 import type { FirstWord } from "./first_word.ts";
 import type { HeartbeatLife } from "../state/heartbeat_files.ts";
 import { ConfigTexts, NOT_RESUMED } from "../state/kept_config.ts";
+import { ConfigHistory } from "../state/config_history.ts";
 import { LeaseFile } from "../state/lease_file.ts";
 import { Links } from "../link/links.ts";
 import { makeEngine } from "./make_engine.ts";
@@ -57,6 +64,7 @@ export class Daemon {
   readonly #succession: Succession;
   readonly #endpoint: StatusEndpoint;
   readonly #chronicle: Chronicle;
+  readonly #history: ConfigHistory;
   readonly #reloader: Reloader;
   readonly #texts = new ConfigTexts();
   readonly #end = Promise.withResolvers<number>();
@@ -95,6 +103,11 @@ export class Daemon {
       self,
       config,
       () => this.#document(),
+      (warning) => this.#logger.warning(warning),
+    );
+    this.#history = new ConfigHistory(
+      paths.state,
+      fromRoot(options.config),
       (warning) => this.#logger.warning(warning),
     );
     if (kept !== null && before === null) this.#logger.warning(NOT_RESUMED);
@@ -194,6 +207,7 @@ export class Daemon {
         uid: Deno.uid(),
       },
     );
+    addHistoryRoutes(app, this.#history, Deno.uid());
     const handler = withTools(app.fetch, () => this.#document());
     const control = await openControl(this.paths.socket, handler);
     if (!control.ok) return control.problem;
@@ -277,7 +291,12 @@ export class Daemon {
   #prepareRestart(): Promise<string | null> {
     this.#report({ kind: "restarting" });
     this.lives.forget();
-    return awaitWrites([this.#store.idle(), this.#chronicle.idle(), this.#logger.idle()]);
+    return awaitWrites([
+      this.#store.idle(),
+      this.#chronicle.idle(),
+      this.#history.idle(),
+      this.#logger.idle(),
+    ]);
   }
 
   async #upgrade(beforeExec: () => void): Promise<string | null> {
@@ -352,6 +371,7 @@ export class Daemon {
       this.#endpoint.close(),
       this.#catalog.close(),
       this.#store.close(code !== "again"),
+      awaitWrites([this.#history.idle()]),
       this.#around.leave(),
     ]);
     this.#links.close();

@@ -1,0 +1,61 @@
+/** Prints the differences between two texts of cluster.toml in the format of `diff -u`. */
+import { structuredPatch } from "diff";
+import { ok, type Result } from "../model/mod.ts";
+import type { Given } from "./command.ts";
+import { SECRETS } from "./config.ts";
+import { ExitCode } from "./exit_code.ts";
+import { redactToml } from "./redacted_toml.ts";
+import type { World } from "./world.ts";
+
+export interface NamedText {
+  readonly name: string;
+  readonly text: string;
+}
+
+/** Compares the real lines and prints the redacted ones, so a changed password still shows. */
+export async function printDiff(
+  before: NamedText,
+  after: NamedText,
+  { flags }: Given,
+  world: World,
+): Promise<ExitCode> {
+  if (before.text === after.text) {
+    world.print(`No differences between ${before.name} and ${after.name}`);
+    return ExitCode.done;
+  }
+  const visible: string[][] = [];
+  for (const { name, text } of [before, after]) {
+    const shown: Result<string, string> = flags.has(SECRETS.name)
+      ? ok(text)
+      : await redactToml(text, name, world);
+    if (!shown.ok) {
+      world.complain(
+        `Cannot redact secrets: ${shown.problem}. Use --secrets to print the differences unredacted`,
+      );
+      return ExitCode.badConfig;
+    }
+    visible.push(shown.value.split("\n"));
+  }
+  const [oldText = [], newText = []] = visible;
+  const { hunks } = structuredPatch("", "", before.text, after.text, "", "", { context: 3 });
+  const body = hunks.flatMap(({ oldStart, oldLines, newStart, newLines, lines }) => {
+    let [oldIndex, newIndex] = [oldStart - 1, newStart - 1];
+    return [
+      `@@ -${rangeOf(oldStart, oldLines)} +${rangeOf(newStart, newLines)} @@`,
+      ...lines.map((line) => {
+        if (line.startsWith("\\")) return line;
+        if (line.startsWith("-")) return `-${oldText[oldIndex++]}`;
+        if (line.startsWith("+")) return `+${newText[newIndex++]}`;
+        // An unchanged line may contain a value that only one side identifies as a secret.
+        const [old, current] = [oldText[oldIndex++], newText[newIndex++]];
+        return ` ${current === line.slice(1) ? old : current}`;
+      }),
+    ];
+  });
+  world.tabulate([`--- ${before.name}`, `+++ ${after.name}`, ...body]);
+  return ExitCode.done;
+}
+
+/** An empty range names the line before it. */
+const rangeOf = (start: number, count: number): string =>
+  `${count === 0 ? start - 1 : start},${count}`;
