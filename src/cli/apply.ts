@@ -1,5 +1,5 @@
 /** `hb apply` and `hb set`: one cluster.toml for all nodes, which take it together or not at all. */
-import { type ConfigEdit, editToml, parseConfig, tomlValue } from "../config/mod.ts";
+import { type ConfigEdit, editToml } from "../config/mod.ts";
 import { ok } from "../model/mod.ts";
 import { CHANGE_OPTIONS, changeConfig } from "./change_config.ts";
 import type { Command } from "./command.ts";
@@ -40,6 +40,7 @@ export const apply: Command = {
 export const set: Command = {
   name: "set",
   operands: "PATH [VALUE]",
+  takesScores: true,
   summary: "Change one value in cluster.toml on all nodes",
   details: "PATH is TABLE.KEY, such as defaults.stickiness, or TABLE.NAME.KEY, such as\n" +
     "resource.nginx.monitor or resource.vip.params.address. hb preserves the file's comments\n" +
@@ -59,14 +60,7 @@ export const set: Command = {
       world.complain(`Cannot set ${path}: specify either a value or --unset`);
       return ExitCode.usage;
     }
-    const edit: ConfigEdit = (text) =>
-      formsOf(typed).map((value) => editToml(text, path, value))
-        .find((one) => one.ok && parseConfig(one.value, path).config !== null) ??
-        editToml(text, path, typed ?? null);
+    const edit: ConfigEdit = (text) => editToml(text, path, typed ?? null);
     return await changeConfig({ what: `set ${path}`, edit }, given, world);
   },
 };
-
-/** As TOML reads it, and as a text: `10` may be a number, and `10s` can only be a text. */
-const formsOf = (typed: string | undefined): readonly (string | null)[] =>
-  typed === undefined ? [null] : [typed, tomlValue(typed)];

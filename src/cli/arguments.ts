@@ -12,7 +12,7 @@ export function parseArguments(
   typed: readonly string[],
 ): Result<Given, string> {
   const options = [...command.options, HELP];
-  const words = inLongForm(typed, options);
+  const words = inLongForm(typed, options, command.takesScores === true);
   if (!words.ok) return words;
   const names = options.map(({ name }) => name);
   const parsed = parseArgs(words.value, { string: ["_", ...names], collect: names });
@@ -39,11 +39,13 @@ const isFlag = ({ value }: Option): boolean => value === undefined;
 function inLongForm(
   typed: readonly string[],
   options: readonly Option[],
+  takesScores: boolean,
 ): Result<string[], string> {
   const rest = [...typed];
   const words: string[] = [];
+  const operands: string[] = [];
   for (let word = rest.shift(); word !== undefined && word !== "--"; word = rest.shift()) {
-    if (!looksLikeOption(word)) words.push(word);
+    if (!looksLikeOption(word, takesScores)) operands.push(word);
     else {
       for (const [spelling, attached] of splitOptions(word, options)) {
         const option = optionOf(spelling, options);
@@ -53,7 +55,7 @@ function inLongForm(
           return refuse(`--${name} takes no value, but ${JSON.stringify(attached)} was given`);
         }
         const value = isFlag(option) ? "true" : attached ?? rest.shift();
-        if (value === undefined || looksLikeOption(value)) {
+        if (value === undefined || looksLikeOption(value, takesScores)) {
           return refuse(`--${name} needs a value: --${name} ${option.value}`);
         }
         // parseArgs would drop the "no-" of --no-wait=true.
@@ -61,10 +63,11 @@ function inLongForm(
       }
     }
   }
-  return ok([...words, "--", ...rest]);
+  return ok([...words, "--", ...operands, ...rest]);
 }
 
-const looksLikeOption = (word: string): boolean => /^-./s.test(word);
+const looksLikeOption = (word: string, takesScores: boolean): boolean =>
+  /^-./s.test(word) && !(takesScores && /^-(\d+|INFINITY)$/.test(word));
 
 const optionOf = (spelling: string, options: readonly Option[]): Option | undefined =>
   options.find(({ name, letter }) => [name, letter].includes(spelling.replace(/^--?/, "")));

@@ -37,6 +37,8 @@ export interface Command {
   readonly options: readonly Option[];
   /** What follows its first operand belongs to somebody else, and is handed on as it was typed. */
   readonly verbatim?: true;
+  /** Words such as -100 and -INFINITY are values and not options. */
+  readonly takesScores?: true;
   /** @returns the exit status, one of `ExitCode` but for `hb status --nagios`. */
   readonly run: (given: Given, world: World, commands: Commands) => number | Promise<number>;
 }

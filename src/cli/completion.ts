@@ -1,16 +1,19 @@
 /** `hb completion`: what a shell offers after `hb` and a tab. */
+import { CONSTRAINT_KINDS, isConstraint, listObjects } from "../config/mod.ts";
 import type { Command, Option } from "./command.ts";
-import { askStatus, SOCKET } from "./daemon.ts";
+import { askConfig, askStatus, fail, SOCKET } from "./daemon.ts";
 import { ExitCode, misused } from "./exit_code.ts";
 
 export const completion: Command = {
   name: "completion",
   operands: "WHAT",
-  summary: "Print the bash completion script, or node or resource names",
+  summary: "Print the bash completion script, or the names that it completes",
   details: "WHAT is one of:\n" +
-    "  bash       Print the completion script. hb install installs it for all users.\n" +
-    "  nodes      Query the daemon for the node names and print one per line.\n" +
-    "  resources  Query the daemon for the resource names and print one per line.\n\n" +
+    "  bash         Print the completion script. hb install installs it for all users.\n" +
+    "  nodes        Query the daemon for the node names and print one per line.\n" +
+    "  resources    Query the daemon for the resource names and print one per line.\n" +
+    "  constraints  Print the constraint names in the same way.\n" +
+    "  devices      Print the fence device names in the same way.\n\n" +
     "To enable completion in the current shell only, run:\n" +
     "  . <(hb completion bash)",
   examples: [{ args: "resources", purpose: "List the resource names" }],
@@ -21,8 +24,21 @@ export const completion: Command = {
       world.print(bashCompletion(await commands.all()).trimEnd().split("\n"));
       return ExitCode.done;
     }
+    if (what === "constraints" || what === "devices") {
+      const text = await askConfig(given, world);
+      if (!text.ok) return fail(text.problem, world);
+      const objects = listObjects(text.value).filter((each) =>
+        what === "devices" ? each.kind === "fence" : isConstraint(each)
+      );
+      world.print(objects.map(({ name }) => name).filter((name) => HARMLESS.test(name)));
+      return ExitCode.done;
+    }
     if (what !== "nodes" && what !== "resources") {
-      return misused("completion", `expected bash, nodes or resources, not ${what}`, world);
+      return misused(
+        "completion",
+        `expected bash, nodes, resources, constraints or devices, not ${what}`,
+        world,
+      );
     }
     const status = await askStatus(given, world);
     if (!status.ok) {
@@ -70,15 +86,24 @@ complete -o default -F _hb hb
 `;
 }
 
+/** The names that complete each operand. */
+const NAMES_FOR: Readonly<Record<string, string>> = {
+  RESOURCE: "resources",
+  GROUP: "resources",
+  NODE: "nodes",
+  CONSTRAINT: "constraints",
+  DEVICE: "devices",
+};
+
 const spelled = ({ name }: Option): string => `--${name}`;
 
 /** `RESOURCE [NODE]`: the daemon's names. `on|off [NODE]`: the words themselves. */
 function wordsFor(operands: string): readonly string[] {
   return operands.split(/[\s[\]|]+/).flatMap((word) => {
-    if (/^(RESOURCE|GROUP|NODE)…?$/.test(word)) {
-      const what = word === "NODE" ? "nodes" : "resources";
-      return [`$(hb completion ${what} 2>/dev/null)`];
-    }
+    if (word === "KIND") return CONSTRAINT_KINDS;
+    if (word === "TARGET…") return wordsFor("RESOURCE NODE");
+    const what = NAMES_FOR[word.replace("…", "")];
+    if (what !== undefined) return [`$(hb completion ${what} 2>/dev/null)`];
     return /^[a-z]+$/.test(word) ? [word] : [];
   });
 }

@@ -19,7 +19,8 @@ export const fence: Command = {
     "hb fence confirm NODE declares that the node is powered off or isolated from all shared\n" +
     "storage and networks. Its resources start on other nodes immediately. Check the node\n" +
     "first: if it is still running, two nodes can write to the same disks and corrupt data.\n\n" +
-    "hb fence list [NODE] shows the fence devices, pending actions and fencing history.\n\n" +
+    "hb fence list [NODE] shows the fence devices, pending actions and fencing history.\n" +
+    "hb fence add and hb fence remove configure the devices.\n\n" +
     "hb fence test DEVICE checks from this host that a device in cluster.toml works, and\n" +
     "queries the power state of its nodes. hb calls the device with monitor, then with status\n" +
     "and each node name. This fences no node, unless the device is a custom command that\n" +
@@ -54,9 +55,11 @@ export const fence: Command = {
           ? misused("fence", "test needs the device's name", world)
           : await tryDevice(second, given.values.get("config") ?? CONFIG_FILE, world);
     }
-    return second === undefined
-      ? await order(first as NodeName, given, world)
-      : misused("fence", `unknown subcommand ${first}; expected confirm, list or test`, world);
+    return second === undefined ? await order(first as NodeName, given, world) : misused(
+      "fence",
+      `unknown subcommand ${first}; expected add, confirm, list, remove or test`,
+      world,
+    );
   },
 };
 

@@ -70,6 +70,15 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   move: async () => (await import("./move.ts")).move,
   apply: async () => (await import("./apply.ts")).apply,
   set: async () => (await import("./apply.ts")).set,
+  "resource add": async () => (await import("./edit_resources.ts")).resourceAdd,
+  "resource remove": async () => (await import("./edit_resources.ts")).resourceRemove,
+  "group add": async () => (await import("./edit_resources.ts")).groupAdd,
+  "group remove": async () => (await import("./edit_resources.ts")).groupRemove,
+  "clone add": async () => (await import("./edit_resources.ts")).cloneAdd,
+  "clone remove": async () => (await import("./edit_resources.ts")).cloneRemove,
+  "constraint add": async () => (await import("./constraint.ts")).constraintAdd,
+  "constraint remove": async () => (await import("./constraint.ts")).constraintRemove,
+  "constraint list": async () => (await import("./constraint.ts")).constraintList,
   takeover: async () => (await import("./takeover.ts")).takeover,
   drill: async () => (await import("./drill.ts")).drill,
   cleanup: async () => (await import("./cleanup.ts")).cleanup,
@@ -78,6 +87,8 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   manage: async () => (await import("./manage.ts")).manage,
   maintenance: async () => (await import("./manage.ts")).maintenance,
   fence: async () => (await import("./fence.ts")).fence,
+  "fence add": async () => (await import("./edit_fence_devices.ts")).fenceAdd,
+  "fence remove": async () => (await import("./edit_fence_devices.ts")).fenceRemove,
   attribute: async () => (await import("./attribute.ts")).attribute,
   check: async () => (await import("./check.ts")).check,
   report: async () => (await import("./report.ts")).report,
@@ -141,7 +152,12 @@ async function runCommand(args: readonly string[], world: World): Promise<number
     return ExitCode.usage;
   }
   const command = await commandOf(name);
-  if (command === undefined) return refuseName(name, world);
+  if (command === undefined) {
+    const verbs = subcommandsOf(name).map((each) => each.slice(name.length + 1));
+    if (verbs.length === 0) return refuseName(name, world);
+    if (rest[0] === "--help" || rest[0] === "-h") return await explain(name, world);
+    return misused(name, `expected one of these subcommands: ${verbs.join(", ")}`, world);
+  }
   const given = isForOthers(command, rest) ? ok(untouched(rest)) : parseArguments(command, rest);
   if (!given.ok) return misused(name, given.problem, world);
   if (given.value.flags.has("help")) return await explain(name, world);
@@ -155,6 +171,9 @@ function joinSubcommand(args: readonly string[]): readonly string[] {
   const name = args.slice(0, 2).join(" ");
   return Object.hasOwn(COMMANDS, name) ? [name, ...args.slice(2)] : args;
 }
+
+const subcommandsOf = (word: string): readonly string[] =>
+  Object.keys(COMMANDS).filter((name) => name.startsWith(`${word} `));
 
 const isForOthers = ({ verbatim }: Command, [first = "-"]: readonly string[]): boolean =>
   verbatim === true && !first.startsWith("-");
@@ -182,9 +201,10 @@ async function explain(name: string | undefined, world: World): Promise<number> 
     world.print(await overview());
     return ExitCode.done;
   }
-  const command = await commandOf(name);
-  if (command === undefined) return refuseName(name, world);
-  world.print(helpOn(command));
+  const names = Object.hasOwn(COMMANDS, name) ? [name] : subcommandsOf(name);
+  if (names.length === 0) return refuseName(name, world);
+  const commands = await Promise.all(names.flatMap((each) => commandOf(each) ?? []));
+  world.print(commands.flatMap((command) => ["", ...helpOn(command)]).slice(1));
   return ExitCode.done;
 }
 

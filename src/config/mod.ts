@@ -12,7 +12,7 @@
  * - `promises/`: the split-brain guarantees of a configuration, for each kind of fault.
  * - `check/`: conflicts between keys, and the risks of a valid file.
  * - `host/`: checks a configuration against the local host.
- * - `change/`: compares two valid configurations.
+ * - `change/`: edits the file, and compares two valid configurations.
  *
  * Invariants
  * - Any error rejects the whole file. The parser guesses no value and ignores no key.
@@ -31,7 +31,7 @@ export { explainAttributeName } from "./schema/constraint_values.ts";
 export { changesOf, type Difference, differenceOf, problemOf } from "./change/difference.ts";
 export { digestOfTerms, Digests, fingerprintOf } from "./change/digest.ts";
 export type { ConfigEdit } from "./change/config_edit.ts";
-export { editToml } from "./toml/edit.ts";
+export { editToml, setTyped } from "./change/set_typed.ts";
 export { digestOfSealed, LONGEST_FILE, openText, sealText } from "./change/sealed_text.ts";
 export { explainOpenSecret } from "./host/path_trust.ts";
 export { foreignWord, keyHere } from "./schema/foreign_names.ts";
@@ -63,6 +63,13 @@ export { capacityName, paramName } from "./schema/cluster_values.ts";
 export { type Span, spansOf } from "./toml/spans.ts";
 export { readTables, readValue } from "./toml/document.ts";
 export { inSequence, insertItem, removeItems, setValue, unsetValue } from "./toml/edits.ts";
-export { addObject, listObjects } from "./change/objects.ts";
-export { dissolve, removeObject } from "./change/remove_object.ts";
+export {
+  addObject,
+  CONSTRAINT_KINDS,
+  findObject,
+  isConstraint,
+  listObjects,
+  type ObjectKind,
+} from "./change/objects.ts";
+export { dissolve, removeObject, removeObjects } from "./change/remove_object.ts";
 export { addToGroup, removeFromGroup } from "./change/group_members.ts";

@@ -206,7 +206,7 @@ Deno.test("hb fence refuses what it does not know", async () => {
       ["fence n2 --action away", "--action must be reboot, off or on, not away"],
       ["fence confirm", "confirm needs the node's name"],
       ["fence test", "test needs the device's name"],
-      ["fence n1 n2", "unknown subcommand n1; expected confirm, list or test"],
+      ["fence n1 n2", "unknown subcommand n1; expected add, confirm, list, remove or test"],
     ] as const
   ) {
     const { code, complaints } = await type(typed, { documents: [before] });

@@ -1,7 +1,7 @@
 /** `hb set` changes one value of a file, and nothing else of it. */
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
-import { editToml } from "../../src/config/toml/edit.ts";
+import { editToml } from "../../src/config/mod.ts";
 
 const FILE = `# The shop.
 [cluster]

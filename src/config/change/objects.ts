@@ -11,7 +11,7 @@ import type { TomlTable } from "../toml/toml_text.ts";
 import type { ConfigEdit } from "./config_edit.ts";
 
 export const CONSTRAINT_KINDS = ["location", "colocation", "order"] as const;
-export const OBJECT_KINDS = [...KINDS, ...CONSTRAINT_KINDS, "fence"] as const;
+const OBJECT_KINDS = [...KINDS, ...CONSTRAINT_KINDS, "fence"] as const;
 
 export type ObjectKind = typeof OBJECT_KINDS[number];
 
@@ -64,7 +64,7 @@ export function findObject(
       `the name ${name} is ambiguous: it is used in [[${found.kind}]] and [[${second.kind}]]`,
     );
   }
-  const noun = kinds === OBJECT_KINDS ? "object" : kinds.join(" or ");
+  const noun = kinds === OBJECT_KINDS ? "object" : kinds.join(", ").replace(/, (?=\w+$)/, " or ");
   const other = objects.find((each) => each.name === name);
   const hint = other === undefined
     ? suggestion(name, candidates.map((each) => each.name))

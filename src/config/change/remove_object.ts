@@ -40,16 +40,30 @@ export const removeObject = (name: string, kinds?: readonly ObjectKind[]): Confi
   return removeNames(objects, names)(text);
 };
 
+/** All names must exist at the start. One removal may imply another. */
+export const removeObjects =
+  (names: readonly string[], kinds?: readonly ObjectKind[]): ConfigEdit => (text) => {
+    const objects = listObjects(text);
+    return names.map((name) => findObject(objects, name, kinds)).find((found) => !found.ok) ??
+      inSequence(
+        names.map((name) => (rest) =>
+          findObject(listObjects(rest), name, kinds).ok ? removeObject(name, kinds)(rest) : ok(rest)
+        ),
+      )(text);
+  };
+
 /** Removes a group or a clone and its constraints, but keeps its resources. */
-export const dissolve = (name: string): ConfigEdit => (text) => {
-  const objects = listObjects(text);
-  const found = findObject(objects, name, ["group", "clone"]);
-  if (!found.ok) return found;
-  const clone = objects.find(({ table }) => table.of === name);
-  return clone === undefined
-    ? removeNames(objects, new Set([name]))(text)
-    : refuse(`group ${name} is cloned; remove the clone ${clone.name} first`);
-};
+export const dissolve =
+  (name: string, kinds: readonly ("group" | "clone")[] = ["group", "clone"]): ConfigEdit =>
+  (text) => {
+    const objects = listObjects(text);
+    const found = findObject(objects, name, kinds);
+    if (!found.ok) return found;
+    const clone = objects.find(({ table }) => table.of === name);
+    return clone === undefined
+      ? removeNames(objects, new Set([name]))(text)
+      : refuse(`group ${name} is cloned; remove the clone ${clone.name} first`);
+  };
 
 /** Similar constraints get numbered names. This writes down each name that a removal would shift. */
 const keepNames = (before: readonly ConfigObject[]): ConfigEdit => (text) =>

@@ -1,6 +1,7 @@
 /** A TOML text as plain values, together with the syntax nodes that define each value. */
 import type { AST } from "toml-eslint-parser";
 import { ok, own, refuse, type Result } from "../../model/mod.ts";
+import { outline } from "./outline.ts";
 import { parse } from "./parser.ts";
 import type { TomlTable, TomlValue } from "./toml_text.ts";
 import { growTree, namesOf, type Path, type TableTree, type Tree } from "./tree.ts";
@@ -23,6 +24,10 @@ export interface TomlDocument {
 
 export function parseDocument(source: string): Result<TomlDocument, string> {
   const text = source.replace(/^\uFEFF/, "");
+  const { excess } = outline(text.replaceAll("\r\n", "\n"));
+  if (excess !== null) {
+    return refuse(`the file is too large at line ${excess.at.line}: ${excess.reason}`);
+  }
   const parsed = parse(text);
   if ("fault" in parsed) {
     const { line, column, reason } = parsed.fault;
@@ -57,6 +62,11 @@ const plainTable = ({ entries }: TableTree): TomlTable =>
 function plainValue(tree: Tree): TomlValue {
   if (tree.kind === "table") return plainTable(tree);
   if (tree.kind === "array") return tree.items.map(plainValue);
+  if (tree.kind === "number" && !/^0[xob]/.test(tree.text)) {
+    // An agent receives a number as it is written, so 1.10 must not become 1.1.
+    const written = tree.text.replaceAll("_", "");
+    if (written.replace(/^\+/, "") !== String(tree.value)) return written;
+  }
   return "value" in tree ? tree.value : tree.text;
 }
 

@@ -63,11 +63,7 @@ function create(document: TomlDocument, wanted: Path, found: Resolved, value: To
     const names = found.value.filter(isTable).flatMap(({ name }) =>
       typeof name === "string" ? name : []
     );
-    const meant = nearest(key, names);
-    const known = names.length === 0 ? "" : `; the file defines ${names.join(", ")}`;
-    return refuse(
-      `there is no ${parent} ${key}${meant === null ? known : `; did you mean ${meant}?`}`,
-    );
+    return refuse(explainUnknownName(parent, key, names));
   }
   if (!isTable(found.value)) return refuse(`${parent} is a value, not a table`);
   if (found.missing.some((step) => typeof step === "number")) {
@@ -75,6 +71,12 @@ function create(document: TomlDocument, wanted: Path, found: Resolved, value: To
   }
   const nested = rest.reduceRight<TomlValue>((inner, name) => ({ [name]: inner }), value);
   return ok(addKey(document, found.path, key, nested));
+}
+
+export function explainUnknownName(kind: string, name: string, names: readonly string[]): string {
+  const meant = nearest(name, names);
+  const known = names.length === 0 ? "" : `; the file defines ${names.join(", ")}`;
+  return `there is no ${kind} ${name}${meant === null ? known : `; did you mean ${meant}?`}`;
 }
 
 const updateTable = (path: Path, old: TomlTable, table: TomlTable): Edit =>

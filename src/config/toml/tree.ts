@@ -118,7 +118,7 @@ class Grower {
     return here;
   }
 
-  plant(into: TableTree, pair: AST.TOMLKeyValue, depth = 0): void {
+  plant(into: TableTree, pair: AST.TOMLKeyValue): void {
     const names = namesOf(pair.key);
     const keyAt = positionOf(pair.key);
     let here = into;
@@ -128,17 +128,17 @@ class Grower {
       here.entries.set(name, { keyAt, value: next });
       here = next;
     }
-    here.entries.set(names.at(-1) ?? "", { keyAt, value: this.#value(pair.value, depth) });
+    here.entries.set(names.at(-1) ?? "", { keyAt, value: this.#value(pair.value) });
   }
 
-  #value(node: AST.TOMLContentNode, depth: number): Tree {
+  #value(node: AST.TOMLContentNode): Tree {
     const at = positionOf(node);
     const text = this.#source.slice(...node.range);
     if (this.#unreadable.has(at.line)) return { kind: "unreadable", at, text };
     switch (node.type) {
       case "TOMLInlineTable": {
         const inline = table(at, text);
-        for (const pair of node.body) this.plant(inline, pair, depth + 1);
+        for (const pair of node.body) this.plant(inline, pair);
         return inline;
       }
       case "TOMLArray":
@@ -146,8 +146,7 @@ class Grower {
           kind: "array",
           at,
           text,
-          // No key has lists in lists, so what is in them is not looked at, however deep it goes.
-          items: depth > 2 ? [] : node.elements.map((item) => this.#value(item, depth + 1)),
+          items: node.elements.map((item) => this.#value(item)),
         };
       case "TOMLValue":
         return scalar(node, at, text);

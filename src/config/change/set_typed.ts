@@ -1,0 +1,112 @@
+/**
+ * Sets one value of cluster.toml from a path and a value that an administrator typed.
+ *
+ *     defaults.failure_timeout   a key of [defaults]
+ *     resource.web.params.port   a key of the [[resource]] with the name web
+ *     link.2.port                a key of the second [[link]]
+ *
+ * The schema decides where a name with dots ends, and which type the value has.
+ */
+import { ok, own, refuse, type Result, TIMED_ACTIONS } from "../../model/mod.ts";
+import { FILE_FORM } from "../schema/cluster_schema.ts";
+import type { Reader, Schema } from "../schema/decode.ts";
+import { parseDocument, readTables, readValue } from "../toml/document.ts";
+import { explainUnknownName, inSequence, insertItem, setValue, unsetValue } from "../toml/edits.ts";
+import { ProblemList } from "../toml/problem.ts";
+import { readToml } from "../toml/syntax.ts";
+import { type TomlValue, tomlValue } from "../toml/toml_text.ts";
+import type { Path } from "../toml/tree.ts";
+import type { ConfigEdit } from "./config_edit.ts";
+import { listObjects } from "./objects.ts";
+
+interface Target {
+  readonly path: Path;
+  readonly accepts: (value: TomlValue) => boolean;
+  /** Creates the table that contains the key. */
+  readonly prepare?: ConfigEdit;
+}
+
+/** @param typed null removes the key. */
+export const setTyped = (words: readonly string[], typed: string | null): ConfigEdit => (text) => {
+  if (words.length < 2 || words.includes("")) return refuse(PATH_FORM);
+  const target = locate(text, FILE_FORM.keys ?? {}, [], words);
+  if (!target.ok) return target;
+  const { path, accepts, prepare = ok } = target.value;
+  if (typed === null) {
+    return readValue(text, path) === undefined
+      ? refuse("it is not in the file")
+      : unsetValue(path)(text);
+  }
+  const literal = literalOf(typed) ?? typed;
+  // A parameter such as 1_000 or +1 must reach the agent as it was typed.
+  const exact = typeof literal === "number" && String(literal) !== typed ? typed : literal;
+  const value = [exact, literal, typed, typed.split(",")].find(accepts) ?? literal;
+  return inSequence([prepare, setValue(path, value)])(text);
+};
+
+export const editToml = (
+  text: string,
+  path: string,
+  typed: string | null,
+): Result<string, string> => setTyped(path.split("."), typed)(text);
+
+const PATH_FORM = "the path must be TABLE.KEY or TABLE.NAME.KEY, e.g. resource.web.monitor";
+
+function locate(
+  text: string,
+  schema: Schema,
+  parent: Path,
+  [key, ...rest]: readonly string[],
+): Result<Target, string> {
+  if (key === undefined) return refuse(PATH_FORM);
+  const path = [...parent, key];
+  const read = own(schema, key)?.read;
+  // Validation reports an unknown key, with a suggestion.
+  if (read === undefined) return ok({ path: [...path, ...rest], accepts: () => true });
+  if (rest.length === 0) return ok({ path, accepts: (value) => isValid(read, value) });
+  const { keys, isMany } = read.form ?? {};
+  if (keys === undefined) {
+    const name = rest.join(".");
+    return ok({ path: [...path, name], accepts: (value) => isValid(read, { [name]: value }) });
+  }
+  return isMany ? locateItem(text, keys, path, rest) : locate(text, keys, path, rest);
+}
+
+function locateItem(
+  text: string,
+  schema: Schema,
+  path: Path,
+  words: readonly string[],
+): Result<Target, string> {
+  const objects = listObjects(text).filter(({ kind }) => kind === path.join());
+  const names = readTables(text, path).map(({ name }, index) =>
+    String(name ?? objects[index]?.name ?? index + 1)
+  );
+  for (let length = Math.max(1, words.length - 1); length > 0; length--) {
+    const index = names.indexOf(words.slice(0, length).join("."));
+    if (index >= 0) return locate(text, schema, [...path, index], words.slice(length));
+  }
+  const [name = "", ...rest] = words;
+  if (Number(name) - 1 in names) return locate(text, schema, [...path, Number(name) - 1], rest);
+  if (path.at(-1) !== "operation" || !TIMED_ACTIONS.some((action) => action === name)) {
+    return refuse(explainUnknownName(String(path.at(-1)), name, names));
+  }
+  const target = locate(text, schema, [...path, names.length], rest);
+  return target.ok ? ok({ ...target.value, prepare: insertItem(path, { name }) }) : target;
+}
+
+/** Returns undefined unless the whole text is one TOML value, without a comment or further keys. */
+function literalOf(typed: string): TomlValue | undefined {
+  const source = `value=${typed}`;
+  const document = parseDocument(source);
+  if (!document.ok || typed !== typed.trim()) return undefined;
+  const { definitions: [first], root } = document.value;
+  return first?.node.range[1] === source.length ? root.value : undefined;
+}
+
+function isValid(read: Reader<unknown>, value: TomlValue): boolean {
+  const problems = new ProblemList("");
+  const tree = readToml(`value=${tomlValue(value)}`, problems)?.entries.get("value")?.value;
+  return tree !== undefined && read(tree, { what: "", problems }) !== undefined &&
+    !problems.hasErrors;
+}
