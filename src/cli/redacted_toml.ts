@@ -64,7 +64,9 @@ function secretsIn(spans: readonly Span[], privateNames: readonly string[]): rea
   );
   const secrets = [...byKey.values()].flatMap((words) => {
     const key = String(words[0]?.path?.at(-1));
-    return secretsAmong({ [key]: words.map(({ value }) => value).join(" ") }, privateNames);
+    // The arguments of a Heartbeat script follow its name, separated by "::".
+    const line = words.flatMap(({ value }) => key === "agent" ? value.split("::") : value);
+    return secretsAmong({ [key]: line.join(" ") }, privateNames);
   });
   return [...new Set(secrets)].toSorted((one, other) => other.length - one.length);
 }
@@ -82,6 +84,6 @@ function mask(
   if (path[0] === "alert" && path[2] === "headers") return MASK;
   if (path[0] === "alert" && path[2] === "webhook") return `${new URL(value).origin}/${MASK}`;
   // Masking a name that happens to equal a password would reveal that password.
-  const isCommand = ["agent", "args", "command", "panic"].some((name) => path.includes(name));
+  const isCommand = ["agent", "command", "panic"].some((name) => path.includes(name));
   return isCommand ? blotted(value, secrets) : value;
 }

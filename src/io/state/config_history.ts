@@ -25,8 +25,8 @@ interface Limits {
 export class ConfigHistory implements HistorySource {
   readonly #directory: string;
   #writes: Promise<void> = Promise.resolve();
-  /** The latest revision, if it is not on disk. */
-  #unsaved: { readonly id: number; readonly stored: Stored } | null = null;
+  #latest: { readonly id: number; readonly stored: Stored } | null = null;
+  #isSaved = true;
 
   constructor(
     stateDirectory: string,
@@ -40,6 +40,8 @@ export class ConfigHistory implements HistorySource {
   /** Returns immediately. Repeating the latest revision only updates its metadata. */
   record(revision: Revision, text: string): void {
     this.#writes = this.#writes.then(async () => {
+      // The previous revision is about to leave memory. Its first failure is already logged.
+      if (this.#latest !== null && !this.#isSaved) await this.#save(this.#latest.stored);
       const problem = await this.#save({ format: 1, revision, text });
       if (problem === null) return await this.#prune();
       this.warn(
@@ -59,12 +61,9 @@ export class ConfigHistory implements HistorySource {
     const saved = await this.#savedIds();
     const problems: string[] = saved.ok ? [] : [saved.problem];
     const entries: HistoryEntry[] = [];
-    for (
-      const id of new Set([
-        ...saved.ok ? saved.value : [],
-        ...this.#unsaved ? [this.#unsaved.id] : [],
-      ])
-    ) {
+    const ids = new Set<number>(saved.ok ? saved.value : []);
+    if (this.#latest !== null) ids.add(this.#latest.id);
+    for (const id of ids) {
       const stored = await this.#read(id);
       if (stored.ok) entries.push({ id, revision: stored.value.revision });
       else problems.push(stored.problem);
@@ -80,20 +79,24 @@ export class ConfigHistory implements HistorySource {
   /** Returns the reason for a failure, or null. */
   async #save(stored: Stored): Promise<string | null> {
     const saved = await this.#savedIds();
-    const lastId = Math.max(this.#unsaved?.id ?? 0, ...saved.ok ? saved.value : []);
+    if (!saved.ok) {
+      // A new id could collide with an existing file. No file has the id 0.
+      [this.#latest, this.#isSaved] = [{ id: 0, stored }, false];
+      return saved.problem;
+    }
+    const lastId = Math.max(this.#latest?.id ?? 0, ...saved.value);
     const last = await this.#read(lastId);
     const json = JSON.stringify(stored);
-    if (this.#unsaved === null && last.ok && JSON.stringify(last.value) === json) return null;
-    const isRepeat = last.ok && last.value.text === stored.text &&
+    const isRepeat = lastId > 0 && last.ok && last.value.text === stored.text &&
       last.value.revision.number === stored.revision.number;
     const id = isRepeat ? lastId : lastId + 1;
-    this.#unsaved = { id, stored };
-    // Without a listing, the write could replace an older entry.
-    if (!saved.ok) return saved.problem;
+    this.#latest = { id, stored };
+    this.#isSaved &&= last.ok && JSON.stringify(last.value) === json;
+    if (this.#isSaved) return null;
     try {
       await Deno.mkdir(this.#directory, { recursive: true, mode: 0o700 });
       await writeDurably(this.#directory, `${id}.json`, `${json}\n`);
-      this.#unsaved = null;
+      this.#isSaved = true;
       return null;
     } catch (error) {
       await Deno.remove(`${this.#pathOf(id)}.new`).catch(() => {});
@@ -126,7 +129,7 @@ export class ConfigHistory implements HistorySource {
   }
 
   async #read(id: number): Promise<Result<Stored, string>> {
-    if (this.#unsaved?.id === id) return ok(this.#unsaved.stored);
+    if (this.#latest?.id === id) return ok(this.#latest.stored);
     const path = this.#pathOf(id);
     const json = await readText(path, MAX_MIB);
     if (!json.ok) return refuse(`${path}: ${json.problem}`);
