@@ -17,3 +17,4 @@ export { type Conversion, convert, convertible } from "./convert.ts";
 export type { Remark } from "./statement.ts";
 export type { Host, OldFile } from "./task.ts";
 export type { Assignments, CibChange } from "./live/cib_change.ts";
+export { applyCibChanges, cibEdit } from "./live/apply_changes.ts";

@@ -16,7 +16,11 @@ export type CibChange =
   /** Like `delete`, but keeps the members of a group or clone. */
   | { readonly kind: "delete-only"; readonly id: string }
   /** `params` also applies to fence devices. */
-  | { readonly kind: "params" | "meta"; readonly id: string; readonly values: Assignments }
+  | {
+    readonly kind: "params" | "meta" | "utilization";
+    readonly id: string;
+    readonly values: Assignments;
+  }
   /** Adds an `<op>`. `op-set` replaces the operation with the same name, role and depth. */
   | { readonly kind: "op-add" | "op-set"; readonly id: string; readonly op: Element }
   /** Removes the operations that match every attribute of the `<op>`. */

@@ -1,6 +1,6 @@
 /** Which agent a primitive has in cluster.toml, and with which parameters. */
 import type { Element } from "../../cib/mod.ts";
-import { paramName, tomlKey, VIP_PARAMS } from "../../config/mod.ts";
+import { paramName, tomlKey, type TomlTable, VIP_PARAMS } from "../../config/mod.ts";
 import { formatAgentRef, own, parseAgentRef } from "../../model/mod.ts";
 import { type Table, widthOf } from "../draft.ts";
 import type { Configuration, Pair } from "./configuration.ts";
@@ -22,6 +22,18 @@ const OF_VIP: Readonly<Record<string, string>> = {
   nic: "interface",
   iflabel: "label",
 };
+
+/** The parameters of an hb:vip under IPaddr2's names, or null unless it has exactly one address. */
+export function ipaddrParams(params: TomlTable): ReadonlyMap<string, string> | null {
+  const [, ip, netmask] = /^([^\s,/]+)(?:\/(\d+))?$/.exec(String(params["address"] ?? "")) ?? [];
+  if (ip === undefined) return null;
+  return new Map(
+    Object.entries(OF_VIP).flatMap(([name, key]) => {
+      const value = key !== "address" ? params[key] : name === "ip" ? ip : netmask;
+      return value === undefined ? [] : [[name, String(value)]];
+    }),
+  );
+}
 
 /** Writes `agent` and `params`. @param alone it is no template's, no clone's, and has no deep monitors. */
 export function setAgent(

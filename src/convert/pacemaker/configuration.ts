@@ -29,7 +29,7 @@ type Attributes = ReadonlyMap<string, Statement>;
 export interface Entry {
   readonly file: string;
   readonly cib: Element;
-  readonly textOf: (element: Element) => string;
+  readonly textOf: (element: Element, attribute?: string) => string;
 }
 
 export class Configuration {
@@ -42,7 +42,11 @@ export class Configuration {
   readonly #waiting = new Set<Statement>();
 
   /** @param root in the words of now; its elements keep the places of those in `entries`. */
-  constructor(readonly task: Task, readonly root: Element, entries: readonly Entry[]) {
+  constructor(
+    readonly task: Pick<Task, "draft" | "account">,
+    readonly root: Element,
+    entries: readonly Entry[],
+  ) {
     const statements = new Map<Place, Attributes>();
     for (const entry of entries) {
       const read = childOf(entry.cib, "configuration");
@@ -194,10 +198,9 @@ function attributesOf(
   { file, textOf }: Entry,
   place: Place,
 ): Attributes {
-  const text = textOf(element);
-  const statement = (): Statement => ({ file, ...place, text });
+  const statement = (name?: string): Statement => ({ file, ...place, text: textOf(element, name) });
   const whole = element.name === "nvpair" ? statement() : null;
-  return new Map(Object.keys(element.attributes).map((name) => [name, whole ?? statement()]));
+  return new Map(Object.keys(element.attributes).map((name) => [name, whole ?? statement(name)]));
 }
 
 /** Without the secrets in them, which stay out of comments and messages. */

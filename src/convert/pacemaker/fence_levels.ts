@@ -63,7 +63,7 @@ export function levelsOf(
   };
 }
 
-function placesOf(element: Element, nodes: readonly OldNode[]): readonly Place[] {
+export function placesOf(element: Element, nodes: readonly OldNode[]): readonly Place[] {
   const { index, devices = "" } = element.attributes;
   const level = readInteger(index) ?? 1;
   return nodes.filter((node) => isMeant(element, node)).flatMap(({ name }) =>

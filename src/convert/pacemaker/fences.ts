@@ -138,7 +138,7 @@ function around({ root }: Configuration, { attributes: { id } }: Element): reado
 }
 
 /** Parameters by which agents are told the plug; where one is set it is meant for every node. */
-const PLUG = ["port", "plug", "nodename"];
+export const PLUG = ["port", "plug", "nodename"];
 
 function plugsOf(
   values: ReadonlyMap<string, string>,
@@ -181,6 +181,8 @@ const KEYS: Readonly<
   pcmk_off_retries: ["retries", readInteger],
   pcmk_reboot_action: ["action", actionOf],
 };
+
+export const fenceKeyOf = (param: string): string | undefined => own(KEYS, param)?.[0];
 
 /** One for all, or `node1:5s;node2:0`. */
 function delayOf(value: string): TomlValue | null {

@@ -76,6 +76,17 @@ function readOne(name: string, value: string): ResourceMeta {
     : readMeta(new Map([[name.replaceAll("_", "-"), value]]), NO_HEALTH);
 }
 
+/** Every meta attribute accepts one of these values. */
+const readSample = (name: string): ResourceMeta =>
+  Object.assign({}, ...["quorum", "stopped", "1"].map((value) => readOne(name, value)));
+
+export const isMetaAttribute = (name: string): boolean =>
+  Object.keys(readSample(name)).length > 0 || Object.hasOwn(KNOWN, name);
+
+/** The key of a meta attribute in cluster.toml, if it has one. */
+export const metaKeyOf = (name: string): string | undefined =>
+  Object.keys(writeMeta(readSample(name)))[0];
+
 const NO_HEALTH = { red: 0, yellow: 0, green: 0 };
 
 /** Why it gets no key. */

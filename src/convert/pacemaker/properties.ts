@@ -61,6 +61,13 @@ function keyOf(name: string): readonly [header: "[cluster]" | "[fencing]", key: 
   return [table === "fencing" ? "[fencing]" : "[cluster]", key];
 }
 
+/** The path of a property's key in cluster.toml, or null if it has no optional key. */
+export function propertyPath(name: string): readonly string[] | null {
+  if (!Object.hasOwn(CARRIED, name)) return null;
+  const [header, key] = keyOf(name);
+  return [header.slice(1, -1), ...key.split(".")];
+}
+
 /** Properties that hb does not need. */
 const NEEDLESS: ReadonlySet<string> = new Set(
   ("dc-version cluster-infrastructure last-lrm-refresh have-watchdog cluster-delay " +

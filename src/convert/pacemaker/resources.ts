@@ -108,9 +108,8 @@ export class Resources {
       return this.#leave(original, "the template of this resource does not exist");
     }
     if (isFence(element)) return null;
-    const { type, provider } = element.attributes;
-    if (provider === "pacemaker" && type === "remote") return this.#leave(original, REMOTE);
-    if (agentText(element) === null) return this.#leave(original, noAgent(element));
+    const unsupported = whyUnsupported(element);
+    if (unsupported !== null) return this.#leave(original, unsupported);
     const promotable = around.some((one) => this.#isPromotable(one));
     const table = this.#table("resource", original, promotable);
     const template = this.names.find(original.attributes["template"]);
@@ -227,13 +226,20 @@ const noAgent = ({ attributes: { class: standard, type } }: Element): string =>
   `hb does not support the agent class ${standard}; use an ` +
   `ocf, systemd or lsb agent for ${type}`;
 
+/** Returns null if hb can run the agent of this primitive. */
+export function whyUnsupported(element: Element): string | null {
+  const { type, provider } = element.attributes;
+  if (provider === "pacemaker" && type === "remote") return REMOTE;
+  return agentText(element) === null ? noAgent(element) : null;
+}
+
 /** Fence devices are no resources in cluster.toml. */
 export const isFence = ({ attributes }: Element): boolean => attributes["class"] === "stonith";
 
 const isClone = ({ name }: Element): boolean => name === "clone" || name === "master";
 
 /** Without numbers of copies that cannot be: Pacemaker takes as many as there may be. */
-function fittingPairs(
+export function fittingPairs(
   configuration: Configuration,
   pairs: readonly Pair[],
   promotable: boolean,
@@ -260,7 +266,7 @@ const operationNames = (element: Element): readonly string[] =>
     children.flatMap(({ attributes }) => attributes["name"] ?? [])
   );
 
-const hasDepth = (element: Element): boolean =>
+export const hasDepth = (element: Element): boolean =>
   [...descendantsOf(element)].some(({ attributes }) => attributes["name"] === "OCF_CHECK_LEVEL");
 
 function withInherited(own: readonly Pair[], inherited: readonly Pair[]): readonly Pair[] {

@@ -1,0 +1,84 @@
+/** Changes fencing levels. Unlike Pacemaker, hb gives every device of a node exactly one level. */
+import type { Element } from "../../cib/mod.ts";
+import { placesOf } from "../pacemaker/fence_levels.ts";
+import type { CibChange } from "./cib_change.ts";
+import type { EditedFile } from "./edited_file.ts";
+import { readDevice, readDevices, writeDevice } from "./fence_devices.ts";
+import { Refusal } from "./refusal.ts";
+
+/** The devices of a node by level, in ascending order. */
+function topologyOf(file: EditedFile, node: string): ReadonlyMap<number, readonly string[]> {
+  const devices = readDevices(file).filter(({ levels }) => levels.has(node));
+  return new Map(
+    [...Map.groupBy(devices, ({ levels }) => levels.get(node) ?? 1)]
+      .toSorted(([one], [other]) => one - other)
+      .map(([level, members]) => [level, members.map(({ id }) => id)]),
+  );
+}
+
+function setLevel(file: EditedFile, id: string, node: string, level: number): void {
+  const device = readDevice(file, id);
+  if (!device.plugs.has(node)) {
+    throw new Refusal(`${id} cannot fence ${node}; add the node to its pcmk_host_list`);
+  }
+  writeDevice(file, { ...device, levels: new Map(device.levels).set(node, level) });
+}
+
+function noteTopology(file: EditedFile, node: string): void {
+  const levels = [...topologyOf(file, node)].map(([level, ids]) => `${level}: ${ids.join(",")}`);
+  file.note(`Fencing levels of ${node}: ${levels.join("; ")}`);
+}
+
+export function addLevel(file: EditedFile, element: Element): void {
+  const { index = "", target } = element.attributes;
+  if (!/^[1-9]$/.test(index)) throw new Refusal(`invalid fencing level ${index}: expected 1 to 9`);
+  if (target !== undefined) file.node(target);
+  const places = placesOf(element, file.nodes);
+  if (places.length === 0) throw new Refusal("the fencing level matches no node or has no device");
+  const level = Number(index);
+  for (const [node, members] of Map.groupBy(places, ({ node }) => node)) {
+    const ids = members.map(({ device }) => device);
+    const before = topologyOf(file, node);
+    for (const [other, devices] of before) {
+      const moved = devices.filter((id) => ids.includes(id));
+      // The rest of that level would count as successful fencing, with one power supply still on.
+      if (moved.length > 0 && moved.length < devices.length) {
+        throw new Refusal(
+          `${moved[0]} is already part of level ${other} of ${node} (${devices.join(",")}); hb ` +
+            "supports one level per device and node, so create a second device",
+        );
+      }
+    }
+    for (const id of ids) setLevel(file, id, node, level);
+    const last = Math.max(...topologyOf(file, node).keys());
+    for (const id of before.get(level) ?? []) {
+      if (!ids.includes(id)) setLevel(file, id, node, last + 1);
+    }
+    noteTopology(file, node);
+  }
+}
+
+/** Without a topology any one device suffices, so each device gets its own level. */
+export function removeLevels(
+  file: EditedFile,
+  { index, target, devices }: Extract<CibChange, { kind: "level-remove" }>,
+): void {
+  const nodes = target === undefined ? file.nodes.map(({ name }) => name) : [file.node(target)];
+  const matches = ([level, ids]: readonly [number, readonly string[]]): boolean =>
+    (index ?? level) === level && (devices ?? ids).toSorted().join() === ids.toSorted().join();
+  const affected = nodes.filter((node) => [...topologyOf(file, node)].some(matches));
+  if (affected.length === 0 && (index ?? devices) !== undefined) {
+    throw new Refusal("no fencing level matches");
+  }
+  for (const node of affected) {
+    const levels = [...topologyOf(file, node)];
+    if (!levels.every(matches)) {
+      throw new Refusal(
+        `hb uses every device that can fence ${node}, so it cannot remove only some levels; ` +
+          "delete the device, or remove the node from its pcmk_host_list",
+      );
+    }
+    levels.flatMap(([, ids]) => ids).forEach((id, at) => setLevel(file, id, node, at + 1));
+    noteTopology(file, node);
+  }
+}
