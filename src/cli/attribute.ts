@@ -1,9 +1,10 @@
 /** `hb attribute`: what rules and agents go by of a node, looked at and changed. */
-import { own } from "../model/mod.ts";
+import { ok, own, refuse, type Result } from "../model/mod.ts";
 import type { NodeView } from "../node/mod.ts";
-import type { StatusDocument } from "../status/mod.ts";
+import { namesUp, type StatusDocument } from "../status/mod.ts";
+import { confirm } from "./await_effect.ts";
 import type { Command, Given } from "./command.ts";
-import { ask, askStatus, fail, SOCKET } from "./daemon.ts";
+import { ask, askStatus, fail, type Failure, SOCKET } from "./daemon.ts";
 import { ExitCode, misused } from "./exit_code.ts";
 import { inColumns } from "./help.ts";
 import type { World } from "./world.ts";
@@ -47,10 +48,31 @@ export const attribute: Command = {
     const scope = { permanent: "forever", transient: "reboot", utilization: "utilization" };
     const body = { node, name, value: value ?? null, scope: scope[kindOf(given)] };
     const what = value === undefined ? `delete ${name} of ${node}` : `set ${name} of ${node}`;
+    if (kindOf(given) === "transient") {
+      const reachable = await checkReachable(what, node, given, world);
+      if (!reachable.ok) return fail(reachable.problem, world);
+    }
     const taken = await ask(what, "/control/attribute", body, given, world);
     return taken.ok ? ExitCode.done : fail(taken.problem, world);
   },
 };
+
+/** A node stores its own transient attributes, and a write to an unreachable node is discarded. */
+async function checkReachable(
+  what: string,
+  node: string,
+  given: Given,
+  world: World,
+): Promise<Result<null, Failure>> {
+  const document = await askStatus(given, world);
+  if (!document.ok) return document;
+  const { snapshot } = document.value;
+  const name = nodeOf(node, document.value)?.name;
+  if (name === undefined || name === snapshot.node) return ok(null);
+  return namesUp(snapshot).has(name)
+    ? await confirm({ what }, document.value, given, world)
+    : refuse({ code: ExitCode.couldNot, text: `Cannot ${what}: ${node} is unreachable` });
+}
 
 function kindOf({ flags }: Given): Kind {
   if (flags.has("utilization")) return "utilization";

@@ -1,8 +1,14 @@
 /** Waiting for what a command has asked for, and saying what came of it. */
 import { parseTime } from "../config/mod.ts";
-import type { Millis } from "../model/mod.ts";
-import type { StatusDocument } from "../status/mod.ts";
-import { ask, askStatus, fail, SOCKET } from "./daemon.ts";
+import { type Millis, type NodeName, nodesLacking, ok, type Result } from "../model/mod.ts";
+import type { ResourceView } from "../node/mod.ts";
+import {
+  possibleSplitBrain,
+  type StatusDocument,
+  unconfirmedNodes,
+  withoutQuorum,
+} from "../status/mod.ts";
+import { ask, askStatus, fail, type Failure, SOCKET } from "./daemon.ts";
 import type { Given, Option } from "./command.ts";
 import { ExitCode } from "./exit_code.ts";
 import { inSeconds } from "./format.ts";
@@ -35,6 +41,52 @@ export type Progress =
 export const SPREADING: Progress = { kind: "waiting", what: "the request has not propagated yet" };
 export const GONE: Progress = { kind: "failed", text: "it is no longer in the configuration" };
 
+/** Waits while the resources may run unreported on `node`, or by default on any node. */
+export function awaitingReports(
+  resources: readonly ResourceView[],
+  { snapshot }: StatusDocument,
+  node?: NodeName,
+): Progress | null {
+  const unknown = unconfirmedNodes(resources, snapshot).filter((one) => one === (node ?? one));
+  return unknown.length === 0
+    ? null
+    : { kind: "waiting", what: `the resource state on ${unknown.join(", ")} is unknown` };
+}
+
+/** The result of a command that has nothing to wait for, according to this node's status. */
+interface Conclusion
+  extends Pick<AwaitedOrder, "what">, Partial<Pick<AwaitedOrder, "path" | "body">> {
+  readonly code: ExitCode;
+  readonly text: string;
+}
+
+/** Succeeds if a quorum responds. An older daemon and a Heartbeat 3 member cannot check that. */
+export async function confirm(
+  { what, path = "/control/check-quorum", body = {} }: Omit<Conclusion, "code" | "text">,
+  { snapshot }: StatusDocument,
+  given: Given,
+  world: World,
+): Promise<Result<null, Failure>> {
+  const canConfirm = snapshot.properties["cluster-infrastructure"] === "hb" &&
+    !nodesLacking("confirmedCommands", snapshot.nodes).includes(snapshot.node);
+  return canConfirm ? await ask(what, path, body, given, world) : ok(null);
+}
+
+/** Prints a conclusion only after confirmation, because an isolated node's status is stale. */
+export async function conclude(
+  conclusion: Conclusion,
+  document: StatusDocument,
+  given: Given,
+  world: World,
+): Promise<ExitCode> {
+  const { code, text } = conclusion;
+  const confirmed = await confirm(conclusion, document, given, world);
+  if (!confirmed.ok) return fail(confirmed.problem, world);
+  if (code !== ExitCode.done) return fail({ code, text }, world);
+  world.print(text);
+  return code;
+}
+
 export interface AwaitedOrder {
   /** For messages: `move web`. */
   readonly what: string;
@@ -42,6 +94,8 @@ export interface AwaitedOrder {
   readonly body: unknown;
   /** Said under `--no-wait`. */
   readonly asked: string;
+  /** This node can observe the effect even without quorum. */
+  readonly isLocal?: boolean;
   /** Called for each new status, in the order of time. */
   readonly judge: (document: StatusDocument) => Progress;
 }
@@ -58,13 +112,20 @@ export const orderOn = (name: string, verb: string) => ({
  * `orderOf` says so itself, and returns the exit status.
  */
 export const ordering = (
-  orderOf: (given: Given, before: StatusDocument, world: World) => AwaitedOrder | ExitCode,
+  orderOf: (
+    given: Given,
+    before: StatusDocument,
+    world: World,
+  ) => AwaitedOrder | Conclusion | ExitCode,
 ): (given: Given, world: World) => Promise<number> =>
 async (given, world) => {
   const before = await askStatus(given, world);
   if (!before.ok) return fail(before.problem, world);
   const order = orderOf(given, before.value, world);
-  return typeof order === "number" ? order : await orderAndWait(order, given, world);
+  if (typeof order === "number") return order;
+  return "code" in order
+    ? await conclude(order, before.value, given, world)
+    : await orderAndWait(order, given, world);
 };
 
 /** Gives an order to the daemon and waits until it has been carried out. */
@@ -99,7 +160,7 @@ async function awaitEffect(
   for (;;) {
     const document = await askStatus(given, world);
     if (!document.ok) return fail(document.problem, world);
-    const progress = order.judge(document.value);
+    const progress = progressOf(order, document.value);
     const passed = world.now() - start;
     if (progress.kind === "done") {
       const text = `${progress.text} after ${inSeconds(passed)}`;
@@ -119,4 +180,15 @@ async function awaitEffect(
     }
     await world.pause(POLL);
   }
+}
+
+/** Without quorum, the status shows neither the success nor the failure of a cluster-wide command. */
+function progressOf({ judge, isLocal }: AwaitedOrder, document: StatusDocument): Progress {
+  const isolated = withoutQuorum(document.snapshot);
+  if (isolated !== null && !isLocal) return { kind: "waiting", what: isolated };
+  const progress = judge(document);
+  const unknown = isolated ?? possibleSplitBrain(document.snapshot);
+  return progress.kind === "done" && unknown !== null
+    ? { ...progress, more: [...progress.more ?? [], unknown] }
+    : progress;
 }

@@ -26,6 +26,7 @@ export const cleanup: Command = {
       what: `clean up ${resource ?? "all resources"}`,
       path: "/control/cleanup",
       body: { resource, node },
+      isLocal: node === before.madeBy,
       asked: `cleanup requested for ${resource ?? "all resources"}`,
       judge: (document) => judgeCleanup(resource, node, forgotten, document),
     };
@@ -38,9 +39,14 @@ function judgeCleanup(
   forgotten: string,
   document: StatusDocument,
 ): Progress {
+  const up = namesUp(document.snapshot);
+  const more = document.snapshot.nodes.filter(({ name }) =>
+    !up.has(name) && name === (node ?? name)
+  )
+    .map(({ name }) => `${name} is unreachable and clears its failures when it rejoins`);
   const left = failuresOf(resource, node, document);
   return left.length === 0
-    ? { kind: "done", text: forgotten }
+    ? { kind: "done", text: forgotten, more }
     : { kind: "waiting", what: `failures remain for ${left.map(inWords).join(", ")}` };
 }
 

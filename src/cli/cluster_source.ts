@@ -83,6 +83,7 @@ export function pictureFrom(
     now,
     definitions: {},
     wishes: snapshot?.wishes ?? NO_WISHES,
+    bans: snapshot?.bans ?? [],
     moves: {},
     kept: {},
     lastHolders: {},

@@ -103,6 +103,7 @@ async function order(node: NodeName, given: Given, world: World): Promise<number
       path: "/control/fence",
       body: { node, action },
       asked: `fencing requested for ${node} (${action})`,
+      isLocal: true,
       judge: judgeFenced(node, action, before),
     };
   })(given, world);
@@ -119,6 +120,7 @@ const confirm = (node: NodeName) =>
       path: "/control/fence-confirm",
       body: { node },
       asked: `submitted the confirmation that ${node} is off`,
+      isLocal: true,
       judge: judgeConfirmed(node),
     };
   });

@@ -68,6 +68,8 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   restart: async () => (await import("./start_stop.ts")).restart,
   reload: async () => (await import("./reload.ts")).reload,
   move: async () => (await import("./move.ts")).move,
+  ban: async () => (await import("./ban.ts")).ban,
+  clear: async () => (await import("./ban.ts")).clear,
   apply: async () => (await import("./apply.ts")).apply,
   set: async () => (await import("./apply.ts")).set,
   "resource add": async () => (await import("./edit_resources.ts")).resourceAdd,

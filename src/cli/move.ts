@@ -18,12 +18,12 @@ export const move: Command = {
     "constraint, so later events can move the resource again.",
   examples: [{ args: "web node2", purpose: "Move the group web to node2" }],
   options: WAITING,
-  run: ordering(({ operands: [resource = "", node] }, before, world) => {
+  run: ordering(({ operands: [resource = "", node] }, before) => {
     const unit = unitOf(resource, before);
     const from = unit === undefined ? null : holderOf(unit, before.snapshot);
     if (unit !== undefined && from !== null && from === node) {
-      world.print(`${unit.name} already runs on ${node}${membersOf(unit)}`);
-      return ExitCode.done;
+      const text = `${unit.name} already runs on ${node}${membersOf(unit)}`;
+      return { what: `move ${unit.name}`, code: ExitCode.done, text };
     }
     const name = unit?.name ?? resource;
     return {

@@ -2,10 +2,10 @@
 import type { NodeName, UnitName } from "../model/mod.ts";
 import type { UnitView } from "../node/mod.ts";
 import type { StatusDocument } from "../status/mod.ts";
-import { holderOf, partlyActiveOn, promotedOn, upkeepOf } from "../status/mod.ts";
+import { holderOf, partlyActiveOn, promotedOn, upkeepOf, withoutQuorum } from "../status/mod.ts";
 import type { Command, Given } from "./command.ts";
 import { misused } from "./exit_code.ts";
-import { ordering, type Progress, SPREADING, WAITING } from "./await_effect.ts";
+import { awaitingReports, ordering, type Progress, SPREADING, WAITING } from "./await_effect.ts";
 import { FOR, lastsOf, limited, withEnd } from "./limited.ts";
 import { membersOf, nowOn } from "./format.ts";
 
@@ -32,6 +32,7 @@ export const standby: Command = {
       what: `set ${node} to standby`,
       path: "/control/standby",
       body: { node, ...limited(lasts.value) },
+      isLocal: node === before.madeBy,
       asked: `standby requested for ${node}`,
       judge: (document) => withEnd(judgeStandby(node, names, document), lasts.value),
     };
@@ -53,6 +54,7 @@ export const online: Command = {
       what: `set ${node} online`,
       path: "/control/online",
       body: { node },
+      isLocal: node === before.madeBy,
       asked: `end of standby requested for ${node}`,
       judge: (document) => judgeOnline(node, document),
     };
@@ -87,17 +89,23 @@ function judgeStandby(
     const names = left.map((unit) => `${unit.name}${membersOf(unit)}`).join(", ");
     return { kind: "waiting", what: `${names} still on ${node}${stuck ? `: ${stuck}` : ""}` };
   }
-  const moved = snapshot.units.filter((unit) => moving.has(unit.name) && !alone.includes(unit))
+  const visible = withoutQuorum(snapshot) === null ? snapshot.units : [];
+  const moved = visible.filter((unit) => moving.has(unit.name) && !alone.includes(unit))
     .map((unit) => ({ unit, holder: holderOf(unit, snapshot) }));
   const late = moved.find(({ unit, holder }) => holder === null && unit.blocked === null);
   if (late !== undefined) {
     return { kind: "waiting", what: `${late.unit.name} has not started on another node yet` };
   }
+  const unknown = awaitingReports(snapshot.units.flatMap((unit) => unit.resources), document, node);
   const more = moved.map(({ unit, holder }) =>
     holder === null ? `${unit.name} is not running: ${unit.blocked}` : nowOn(unit, holder)
   );
   const staying = alone.map(({ name }) => `${name} stays on ${node} because it is not managed`);
-  return { kind: "done", text: `${node} is in standby`, more: [...more, ...staying] };
+  return {
+    kind: "done",
+    text: `${node} is in standby`,
+    more: [...more, ...staying, ...unknown?.kind === "waiting" ? [unknown.what] : []],
+  };
 }
 
 const isLeftAlone = (unit: UnitView, node: NodeName, { snapshot }: StatusDocument): boolean =>
@@ -106,6 +114,9 @@ const isLeftAlone = (unit: UnitView, node: NodeName, { snapshot }: StatusDocumen
 function judgeOnline(node: NodeName, { snapshot }: StatusDocument): Progress {
   const view = snapshot.nodes.find(({ name }) => name === node);
   if (view === undefined || view.standby || view.standing === "standby") return SPREADING;
+  if (withoutQuorum(snapshot) !== null || view.standing === "unclean") {
+    return { kind: "done", text: `${node} is no longer in standby` };
+  }
   return view.standing === "offline"
     ? { kind: "done", text: `${node} is no longer in standby`, more: ["the node is still OFFLINE"] }
     : { kind: "done", text: `${node} is online and may run resources again` };

@@ -1,7 +1,15 @@
 /** `hb start`, `hb stop` and `hb restart`: of a resource, group or clone. */
 import { promotedOn, type StatusDocument } from "../status/mod.ts";
 import type { Command } from "./command.ts";
-import { GONE, ordering, orderOn, type Progress, SPREADING, WAITING } from "./await_effect.ts";
+import {
+  awaitingReports,
+  GONE,
+  ordering,
+  orderOn,
+  type Progress,
+  SPREADING,
+  WAITING,
+} from "./await_effect.ts";
 import { ExitCode } from "./exit_code.ts";
 import {
   membersOf,
@@ -38,11 +46,12 @@ export const start: Command = {
     'setting target_role = "stopped" in cluster.toml.',
   examples: [{ args: "web", purpose: "Start all members of the group web" }],
   options: WAITING,
-  run: ordering(({ operands: [name = ""] }, before, world) => {
+  run: ordering(({ operands: [name = ""] }, before) => {
     const target = targetOf(name, before);
     if (target !== null && !isToStop(target) && runsOn(target, before).length > 0) {
-      world.print(`${tellRunning(target, before)} already`);
-      return ExitCode.done;
+      // The request still overrides an earlier stop that an unreachable node may have stored.
+      const text = `${tellRunning(target, before)} already`;
+      return { ...orderOn(name, "start"), code: ExitCode.done, text };
     }
     return {
       ...orderOn(name, "start"),
@@ -59,12 +68,12 @@ export const restart: Command = {
   details: "hb stops dependent resources first and starts them again afterwards.",
   examples: [{ args: "nginx", purpose: "Restart nginx on its current node" }],
   options: WAITING,
-  run: ordering(({ operands: [name = ""] }, before, world) => {
+  run: ordering(({ operands: [name = ""] }, before) => {
     const target = targetOf(name, before);
     if (target !== null && !isToStop(target) && runsOn(target, before).length === 0) {
       const why = target.unit.blocked === null ? "" : ` (${target.unit.blocked})`;
-      world.complain(`Cannot restart ${name}: it is not running${why}`);
-      return ExitCode.couldNot;
+      const text = `Cannot restart ${name}: it is not running${why}`;
+      return { what: `restart ${name}`, code: ExitCode.couldNot, text };
     }
     return {
       ...orderOn(name, "restart"),
@@ -85,7 +94,7 @@ function judgeStop(name: string, before: StatusDocument, document: StatusDocumen
   const places = placesOf(target, document);
   if (places.length === 0) {
     const besides = stoppedBesides(target, before, document);
-    return {
+    return awaitingReports(target.resources, document) ?? {
       kind: "done",
       text: `${name} is stopped${membersOf(target)}`,
       more: besides.length === 0 ? [] : [`also stopped: ${besides.join(", ")}`],

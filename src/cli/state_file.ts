@@ -1,6 +1,12 @@
 /** A file with what `hb status --json` has said: what is simulated from must have its form. */
 import * as v from "valibot";
-import { HISTORY_ENTRY, OPERATOR_WISHES, RESOURCE_REPORT, WHOLE } from "../model/mod.ts";
+import {
+  HISTORY_ENTRY,
+  OPERATOR_WISHES,
+  RESOURCE_BAN,
+  RESOURCE_REPORT,
+  WHOLE,
+} from "../model/mod.ts";
 import type { StatusDocument } from "../status/mod.ts";
 import { readStatus } from "./daemon.ts";
 
@@ -54,5 +60,6 @@ const STATE = v.object({
       v.object({ resources: v.array(v.object({ id: v.string(), on: v.array(onNode) })) }),
     ),
     wishes: OPERATOR_WISHES,
+    bans: v.optional(v.array(RESOURCE_BAN)),
   }),
 });

@@ -1,6 +1,6 @@
 /** `hb takeover`: hb_takeover's way to say `hb move`. */
 import { holderOf } from "../status/mod.ts";
-import { WAITING } from "./await_effect.ts";
+import { conclude, WAITING } from "./await_effect.ts";
 import type { Command } from "./command.ts";
 import { askStatus, fail } from "./daemon.ts";
 import { ExitCode } from "./exit_code.ts";
@@ -21,7 +21,11 @@ export const takeover: Command = {
       return unit.clone === null && holder !== null && holder !== madeBy;
     });
     const names = given.operands.length > 0 ? given.operands : elsewhere.map(({ name }) => name);
-    if (names.length === 0) world.print(`No resources on other nodes can move to ${madeBy}`);
+    if (names.length === 0) {
+      const text = `No resources on other nodes can move to ${madeBy}`;
+      const result = { what: "take over resources", code: ExitCode.done, text };
+      return await conclude(result, status.value, given, world);
+    }
     const options = [
       ...[...given.flags].map((flag) => `--${flag}`),
       ...[...given.values].map(([name, value]) => `--${name}=${value}`),

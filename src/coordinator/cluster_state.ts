@@ -12,7 +12,7 @@ import type {
   Settings,
   UnitName,
 } from "../model/mod.ts";
-import { overridesIn, pendingMoves } from "../settings/mod.ts";
+import { bansIn, overridesIn, pendingMoves } from "../settings/mod.ts";
 
 /** `version` changes whenever the node's resources change. */
 export type SeenNode = Omit<NodePicture, "ordered"> & { readonly version: string };
@@ -54,6 +54,7 @@ export const pictureOf = (
   now: wallSeconds,
   definitions,
   wishes: overridesIn(settings),
+  bans: bansIn(settings),
   moves: Object.fromEntries(pendingMoves(settings).map(({ unit, to }) => [unit, { to }])),
   kept: Object.fromEntries([...kept].map(([unit, { node }]) => [unit, node])),
   lastHolders: Object.fromEntries(lastHolders),

@@ -2,6 +2,7 @@
 import type { ClusterConfig } from "../model/mod.ts";
 import type { NodeView } from "../node/mod.ts";
 import { isMember, type StatusDocument } from "../status/mod.ts";
+import { banConstraint } from "./ban_xml.ts";
 import { has, readOptions, type Spellings, valueOf } from "./options.ts";
 import { resourceElement, resourceElements } from "./cib_resources.ts";
 import {
@@ -118,7 +119,7 @@ function tellFound(found: readonly XmlElement[], call: Call): number {
   return Exit.ok;
 }
 
-/** Constraints are left out: cluster.toml has other forms for rules and sets. */
+/** The only constraints are bans: cluster.toml has other forms for rules and sets. */
 function cib({ snapshot }: StatusDocument, config: ClusterConfig): XmlElement {
   const { nodes, properties, quorum } = snapshot;
   const options = "cib-bootstrap-options";
@@ -135,7 +136,7 @@ function cib({ snapshot }: StatusDocument, config: ClusterConfig): XmlElement {
       ),
     ),
     element("resources", {}, resourceElements(config)),
-    element("constraints"),
+    element("constraints", {}, (snapshot.bans ?? []).map(banConstraint)),
   ]);
   const about = { "validate-with": "none", "have-quorum": quorum.held ? 1 : 0 };
   return element("cib", about, [configuration, element("status", {}, nodes.map(stateOf))]);

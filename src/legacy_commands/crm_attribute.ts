@@ -123,7 +123,7 @@ async function writeProperty(name: string, value: string | null, call: Call): Pr
   }
   return name.includes("-") && foreignWord(name) !== null
     ? await tellOfFile(call, [{ name, value, of: { table: "cluster" } }])
-    : await change(call, "/control/property", { name, value });
+    : await change(call, "/control/property", { name, value, ...origin(call) });
 }
 
 /** Standby and maintenance are node attributes in Pacemaker; in hb they are operators' settings. */
@@ -140,8 +140,18 @@ async function writeOf(
       : await change(call, `/control/${isOn(value) ? "standby" : "online"}`, { node });
   }
   const kept = utilization ? "utilization" : scope === "status" ? "reboot" : "forever";
-  return await change(call, "/control/attribute", { node, name, value, scope: kept });
+  return await change(call, "/control/attribute", {
+    node,
+    name,
+    value,
+    scope: kept,
+    ...kept === "reboot" ? {} : origin(call),
+  });
 }
+
+/** A resource agent may store permanent values without quorum. */
+const origin = (call: Call): { readonly fromAgent?: true } =>
+  call.environment("OCF_RESOURCE_INSTANCE") === undefined ? {} : { fromAgent: true };
 
 function query(
   target: Target,

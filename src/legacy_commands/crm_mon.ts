@@ -38,7 +38,7 @@ const SPELLINGS: Spellings = {
   // Without effect: the screen has these details anyway, or hb has no such thing.
   form: "text-fancy R show-detail b brief c tickets N disable-ncurses Q quiet V verbose",
   "form=": "html-title html-stylesheet",
-  "form?": "L neg-locations",
+  "bans?": "L neg-locations",
   // For a daemon that sends mail or traps, or calls programs.
   daemon: "d daemonize W watch-fencing",
   "daemon=": "p pid-file E external-agent e external-recipient S snmp-traps T mail-to",
@@ -93,7 +93,9 @@ function formatOf(options: Options): Format | null {
 
 /** `hb status` has an option for each one given. */
 const isPlain = (options: Options): boolean =>
-  !["no headers", "include", "exclude", "node", "resource"].some((each) => has(options, each));
+  !["no headers", "include", "exclude", "node", "resource", "bans"].some((each) =>
+    has(options, each)
+  );
 
 /** A string: the problem. */
 function flagsOf(options: Options): ScreenFlags | string {
@@ -106,6 +108,7 @@ function flagsOf(options: Options): ScreenFlags | string {
     attributes: wants("attributes"),
     failcounts: wants("failcounts"),
     operations: wants("operations"),
+    bans: wants("bans"),
     timing: has(options, "timing"),
     fencing: showsHistory(options) || shown.has("fencing"),
     without: new Set(SCREEN_PARTS.filter((part) => !shown.has(part))),
@@ -168,7 +171,7 @@ function show(document: StatusDocument, format: Format, flags: ScreenFlags, call
 }
 
 /** Sections that are shown only on request. */
-const MORE = ["attributes", "failcounts", "operations", "fencing"] as const;
+const MORE = ["attributes", "failcounts", "operations", "fencing", "bans"] as const;
 
 type Section = ScreenPart | typeof MORE[number];
 
@@ -191,7 +194,7 @@ const SECTIONS: Readonly<Record<string, Section | null>> = {
   attributes: "attributes",
   failcounts: "failcounts",
   operations: "operations",
-  bans: null,
+  bans: "bans",
   tickets: null,
 };
 

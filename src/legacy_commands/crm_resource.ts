@@ -5,9 +5,11 @@ import {
   partlyActiveOn,
   placesOf,
   renderText,
+  resourceNames,
   SCREEN_PARTS,
   type StatusDocument,
 } from "../status/mod.ts";
+import { banResource, clearResource } from "./ban.ts";
 import { resourceElement } from "./cib_resources.ts";
 import { tellOfFile } from "./file_setting.ts";
 import { operationLines } from "./operation_lines.ts";
@@ -74,7 +76,6 @@ const INSTEAD: Readonly<Record<string, string>> = {
   "--delete": "cluster.toml, and systemctl reload hb on all nodes",
   "--force-…": "hb agent test, or run hb unmanage and then call the agent manually",
   "--list-agents": "ls /usr/lib/ocf/resource.d/*, and the agents' own meta-data",
-  ban: 'hb move, or a [[location]] with score = "-INFINITY" for a permanent ban',
 };
 
 const COMMANDS = [
@@ -90,6 +91,7 @@ const COMMANDS = [
   "unset",
   "cleanup",
   "move",
+  "ban",
   "clear",
   "restart",
 ] as const;
@@ -113,6 +115,21 @@ export const crmResource = withOptions(SPELLINGS, async (options, call): Promise
         return lacks(call, "a lifetime for a move", "hb move, which leaves no constraint behind");
       }
       return await change(call, "/control/move", { resource, node });
+    case "ban":
+    case "clear":
+      // hb removes expired bans automatically.
+      if (command === "clear" && has(options, "expired")) return Exit.ok;
+      if (resource === null) return fail(call, Exit.usage, "Must supply a resource id with -r");
+      return await withStatus(call, (document) => {
+        const { snapshot } = document;
+        const unit = snapshot.units.find((one) =>
+          resourceNames({ units: [one] }).includes(stripNumber(resource))
+        );
+        if (unit === undefined) return notFound(resource, call);
+        return command === "ban"
+          ? banResource(resource, unit, snapshot, options, call)
+          : clearResource(resource, options, call);
+      });
     case "restart":
       return { hb: [["restart", resource ?? ""]] };
     case "get":
@@ -133,7 +150,7 @@ export const crmResource = withOptions(SPELLINGS, async (options, call): Promise
 
 /** Commands that need the status only. */
 function tell(
-  command: "locate" | "list raw" | "list" | "operations" | "all operations" | "why" | "clear",
+  command: "locate" | "list raw" | "list" | "operations" | "all operations" | "why",
   resource: string | null,
   options: Options,
   document: StatusDocument,
@@ -161,9 +178,6 @@ function tell(
     case "why":
       snapshot.units.filter((unit) => resource === null || find(resource, document)?.unit === unit)
         .forEach((unit) => call.print(whyLine(unit, document)));
-      return Exit.ok;
-    case "clear":
-      // A move leaves no constraint behind, so there is none to clear.
       return Exit.ok;
   }
 }

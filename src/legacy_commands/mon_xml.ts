@@ -13,6 +13,7 @@ import {
   rowsOf,
   type StatusDocument,
 } from "../status/mod.ts";
+import { bansXml } from "./ban_xml.ts";
 import { operationKey } from "./operation_lines.ts";
 import { element, listUnlessEmpty, type XmlElement } from "./xml.ts";
 
@@ -56,6 +57,7 @@ export function monXml(document: StatusDocument, byNode: boolean): readonly XmlE
     element("node_attributes", {}, snapshot.nodes.flatMap(attributesXml)),
     ...historyXml(document),
     ...fenceHistory(snapshot.fencing),
+    ...bansXml(snapshot),
   ];
 }
 

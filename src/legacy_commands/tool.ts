@@ -1,7 +1,7 @@
 /** The interface of a tool: its world, its call, its outcome. */
 import { type ConfigEdit, parseConfig, type ParsedConfig } from "../config/mod.ts";
 import type { ClusterConfig, Lines, Result } from "../model/mod.ts";
-import type { StatusDocument } from "../status/mod.ts";
+import { type StatusDocument, withoutQuorum } from "../status/mod.ts";
 
 export interface ToolWorld {
   /** One line to standard output, a line end added. */
@@ -94,9 +94,20 @@ export async function withConfig(
 /** Asks for a change. @returns the exit status. */
 export async function change(call: Call, path: string, body: unknown): Promise<number> {
   const problem = await call.ask(path, body);
-  return problem === null ? Exit.ok : fail(call, Exit.error, problem);
+  if (problem !== null) return fail(call, Exit.error, problem);
+  const status = ALLOWED_WITHOUT_QUORUM.includes(path) ? await call.status() : null;
+  const unknown = status?.ok ? withoutQuorum(status.value.snapshot) : null;
+  if (unknown !== null) call.complain(`${call.name}: warning: ${unknown}`);
+  return Exit.ok;
 }
 
-/** Refuses, with an alternative: `hb has no ban; use hb move`. */
+/** An isolated node accepts these requests for itself. */
+const ALLOWED_WITHOUT_QUORUM: readonly string[] = [
+  "/control/standby",
+  "/control/online",
+  "/control/cleanup",
+];
+
+/** Refuses, with an alternative. */
 export const lacks = (call: Call, what: string, instead: string, status?: number): number =>
   fail(call, status ?? Exit.unimplemented, `hb does not support ${what}; use ${instead}`);

@@ -5,7 +5,7 @@ import type { Release } from "./release.ts";
 export const FEATURE_SET = 1;
 
 /** The feature set that introduced each feature. */
-const INTRODUCED = { bans: 1, transactions: 1 } as const;
+const INTRODUCED = { bans: 1, confirmedCommands: 1, transactions: 1 } as const;
 type Feature = keyof typeof INTRODUCED;
 
 export const supports = ({ featureSet = 0 }: Release, feature: Feature): boolean =>

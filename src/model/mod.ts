@@ -10,6 +10,7 @@
  */
 export { FEATURE_SET, nodesLacking, supports } from "./features.ts";
 export * from "./agent_ref.ts";
+export * from "./ban.ts";
 export * from "./bounds.ts";
 export * from "./bug.ts";
 export * from "./cluster.ts";

@@ -2,6 +2,7 @@
  * All that is known of a cluster at one moment, as plain data. Plans are made from it, also by `hb explain`
  * and `hb simulate`. It can be written as JSON and read back.
  */
+import type { ResourceBan } from "./ban.ts";
 import type { ClusterConfig } from "./cluster.ts";
 import type { NodeName, ResourceId, UnitName } from "./names.ts";
 import type { NodeState } from "./node_state.ts";
@@ -24,6 +25,8 @@ export interface ClusterPicture {
   /** The digest of each resource's definition as configured now. */
   readonly definitions: Readonly<Record<ResourceId, string>>;
   readonly wishes: OperatorWishes;
+  /** Absent: none. */
+  readonly bans?: readonly ResourceBan[];
   readonly moves: Readonly<Record<UnitName, Move>>;
   /** By unit that several nodes hold the node that keeps it. */
   readonly kept: Readonly<Record<UnitName, NodeName>>;

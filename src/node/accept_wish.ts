@@ -2,6 +2,7 @@
 import { baseOf } from "../agent/mod.ts";
 import {
   type ClusterConfig,
+  mergeSettings,
   metaOf,
   type NodeName,
   ok,
@@ -52,11 +53,13 @@ export function acceptWish(
   return wishes.ok ? ok(write(wishes.value, view, seconds)) : wishes;
 }
 
+/** The settings of one command share a stamp, so that stamps do not run ahead of the clock. */
 const write = (
   wishes: readonly Override[],
   { settings, self }: WishView,
   seconds: number,
-): Settings => wishes.reduce((all, wish) => setOverride(all, wish, self, seconds), settings);
+): Settings =>
+  wishes.map((wish) => setOverride(settings, wish, self, seconds)).reduce(mergeSettings, settings);
 
 /** In maintenance nothing is restarted, so maintenance of the cluster ends all restarts. */
 function maintenance(node: NodeName | null, on: boolean, view: WishView): readonly Override[] {

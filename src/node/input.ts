@@ -3,6 +3,7 @@ import type { Agents, OperationEnd } from "../agent/mod.ts";
 import type { ArbiterAnswer } from "../arbiter/mod.ts";
 import type { FenceOutcome } from "../fencing/mod.ts";
 import type {
+  BanScope,
   FenceAction,
   LinkName,
   Millis,
@@ -62,6 +63,8 @@ export type Input =
     readonly request: Request;
     /** The user who asks, e.g. `alice (uid 1001)`; absent: not known. */
     readonly by?: string;
+    /** The reply waits for the other nodes' confirmation; see `command_queue.ts`. */
+    readonly confirm?: true;
     readonly wall: WallTime;
   }
   | ConfigInput
@@ -91,15 +94,19 @@ export type Request =
     readonly value: string | null;
     /** reboot: transient, as long as the node is up. forever: permanent. */
     readonly scope: "reboot" | "forever" | "utilization";
-  }
+  } & FromAgent
   | WishRequest
+  | BanRequest
+  | ClearRequest
+  /** Changes nothing, and succeeds if a quorum is reachable. */
+  | { readonly kind: "checkQuorum" }
   /** Fences a node, whatever its state. */
   | { readonly kind: "fence"; readonly node: NodeName; readonly action: FenceAction }
   /** An operator confirms that the node is off. */
   | { readonly kind: "fenceConfirm"; readonly node: NodeName }
   | FileRequest
   /** A property that agents keep for the whole cluster. */
-  | { readonly kind: "property"; readonly name: string; readonly value: string | null };
+  | { readonly kind: "property"; readonly name: string; readonly value: string | null } & FromAgent;
 
 /** `text`: of a cluster.toml. */
 export type FileRequest =
@@ -122,4 +129,28 @@ export type WishRequest =
 interface Limited {
   /** After so long it ends by itself; absent: it holds until it is taken back. */
   readonly lasts?: Millis | undefined;
+}
+
+interface FromAgent {
+  /** A resource agent records its state. Such a request needs no quorum. */
+  readonly fromAgent?: boolean | undefined;
+}
+
+export interface BanRequest extends BanScope, Limited {
+  readonly kind: "ban";
+  readonly name: string;
+  /** Null selects the default ID, which requires exactly one node. */
+  readonly id: string | null;
+}
+
+/** Lifts bans and cancels a pending move. */
+export interface ClearRequest {
+  readonly kind: "clear";
+  readonly name: string;
+  /** Null selects all nodes. */
+  readonly node: NodeName | null;
+  /** If true, only bans of the promoted role are lifted. */
+  readonly promoted: boolean;
+  /** Null selects the bans that have a default ID. */
+  readonly id: string | null;
 }

@@ -13,6 +13,7 @@ import {
   earliest,
   type Instant,
   later,
+  type Millis,
   NEVER,
   type NodeName,
   type Settings,
@@ -52,11 +53,15 @@ export class Lifetimes {
   }
 
   view(now: Instant): readonly LimitedView[] {
-    return this.#read(now).map(({ wish, node, end }) => ({
-      wish,
-      node,
-      left: Math.max(0, since(now, end)),
-    }));
+    return this.#read(now).flatMap(({ wish, node, key }) =>
+      wish === "ban" ? [] : { wish, node, left: this.timeLeft(key, now) ?? 0 }
+    );
+  }
+
+  /** Returns null if the setting has no time limit. */
+  timeLeft(key: string, now: Instant): Millis | null {
+    const end = this.#read(now).find((one) => one.key === key)?.end;
+    return end === undefined ? null : Math.max(0, since(now, end));
   }
 
   /** When this node takes it back; never: another one does. */

@@ -15,6 +15,7 @@ import {
 } from "../model/mod.ts";
 import { type ActiveConfig, type ClusterView, ConfigMismatches } from "../reconfiguration/mod.ts";
 import type { Keepalive, Received } from "../wire/mod.ts";
+import { CommandQueue } from "./command_queue.ts";
 import { Coordination } from "./coordination.ts";
 import { Deadlines } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
@@ -36,6 +37,7 @@ export class Node {
   /** The generation of the last life in this boot, which this one continues; null: there was none. */
   #succeeds: number | null;
   readonly #parts: NodeParts;
+  readonly #commands: CommandQueue;
   readonly #coordination: Coordination;
   readonly #instructions: Instructions;
   readonly #mismatches = new ConfigMismatches();
@@ -51,6 +53,7 @@ export class Node {
     this.#generation = generation;
     this.#succeeds = lease?.generation ?? savedInThisBoot(init)?.generation ?? null;
     this.#parts = makeParts(init);
+    this.#commands = new CommandQueue(this.#parts, (command, at) => this.#store(command, at));
     this.#coordination = new Coordination(this.#parts);
     this.#instructions = new Instructions(this.#parts);
     this.#rest = new Rest(this.#parts);
@@ -61,6 +64,7 @@ export class Node {
       keepalive: () => outbox.deadline,
       report: () => outbox.reportDeadline,
       configuration: () => change.deadline,
+      commands: () => this.#commands.deadline,
       membership: () => membership.deadline(),
       lifetimes: () => lifetimes.deadline(this.#now),
       ...safeguards.deadlines,
@@ -84,7 +88,8 @@ export class Node {
     this.#noticeOwnPause(now);
     this.#take(input, now);
     if (this.#rest.isPart && this.#out.isEmpty && now < this.#expected) return [];
-    const rests = this.#out.isEmpty && this.#rest.lasts(now) && this.#beat(now);
+    const rests = this.#commands.isEmpty && this.#out.isEmpty && this.#rest.lasts(now) &&
+      this.#beat(now);
     if (!rests) this.#settle(now);
     const effects = this.#out.drain();
     this.#expected = this.#rest.end(rests ? null : effects, this.#deadlines, now);
@@ -167,7 +172,7 @@ export class Node {
         return this.#tell(...links.set(input.link, input.state === "up", input.why, now));
       case "request":
         wall.note(input.wall, now);
-        return this.#answer(input, now);
+        return void this.#out.push(...this.#commands.submit(input, now));
       case "reconfigure":
         this.#adoptSettings(files.noteRead(input.text, change.keys, ...this.#signed(now)));
         return this.#tell(...change.load(input, this.#parts, now));
@@ -254,13 +259,14 @@ export class Node {
     this.#out.push(...outbox.missReport(from, this.#inForce.config.keepalive, now));
   }
 
-  #answer({ id, request, by, wall }: Input & { kind: "request" }, now: Instant): void {
+  /** Returns null, or the reason for the refusal. */
+  #store({ request, by, wall }: Input & { kind: "request" }, now: Instant): string | null {
     let made: Snapshot | undefined;
     const snapshot = () => made ??= this.snapshot(now);
     const view = { ...this.#parts, ...this.#view(now), generation: this.#generation, snapshot };
     const accepted = acceptFrom(by, request, view, wall);
     if (accepted.ok) this.#adoptSettings(accepted.value.settings, accepted.value.events);
-    this.#out.push({ kind: "reply", id, problem: accepted.ok ? null : accepted.problem });
+    return accepted.ok ? null : accepted.problem;
   }
 
   #configure(now: Instant): void {
@@ -307,6 +313,7 @@ export class Node {
   /** Before the role, because maintenance mode decides which resources survive a loss of quorum. */
   #applySettings(now: Instant): void {
     const { self, change, executor, files, lifetimes, wishes } = this.#parts;
+    this.#out.push(...this.#commands.settle(now));
     this.#adoptSettings(lifetimes.end(now));
     wishes.carryOut(self, this.#inForce.config, executor);
     const given = files.settle(change.keys, ...this.#signed(now));

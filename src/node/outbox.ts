@@ -280,7 +280,16 @@ export class Outbox {
    * Sends datagrams once more, or the whole report where they are not kept. At a cold start of many all ask
    * for it: then it goes to all, and soon only those ask again that have not taken it.
    */
-  answer({ lost }: Want, ownState: OwnState, from: NodeName, now: Instant): readonly Effect[] {
+  answer(
+    { lost, heartbeat }: Want,
+    ownState: OwnState,
+    from: NodeName,
+    now: Instant,
+  ): readonly Effect[] {
+    if (heartbeat) {
+      this.#lastKeepalive = null;
+      return [];
+    }
     const to = this.#straightTo(from);
     const again = this.codec.again(lost);
     if (again !== null) return again.map((datagram) => this.#sending(datagram, to, "report"));
@@ -288,6 +297,12 @@ export class Outbox {
     if (since(this.#answeredAllAt, now) < ANSWERS_TOGETHER) return [];
     this.#answeredAllAt = now;
     return this.reportAll(ownState, null, now);
+  }
+
+  /** Requests a heartbeat from every peer, and sends one at the end of this step. */
+  exchangeHeartbeats(now: Instant): readonly Effect[] {
+    this.#lastKeepalive = null;
+    return this.send({ kind: "want", lost: [], heartbeat: true }, null, now);
   }
 
   /** A node tells of a report that has not come. Asks for it, unless it may still be under way. */

@@ -21,6 +21,9 @@ export class Persistence {
   #lease: LeaseLeft | null | undefined;
   /** Why the state could not be saved last; null: it was saved. */
   problem: string | null = null;
+  /** Writes end in the order in which they began. */
+  writesBegun = 0;
+  writesEnded = 0;
 
   constructor(private readonly boot: string, private generation: number) {}
 
@@ -57,6 +60,7 @@ export class Persistence {
       fencing,
       unacknowledged,
     };
+    this.writesBegun += 1;
     return [{ kind: "persist", state: this.#saved }];
   }
 
@@ -69,6 +73,7 @@ export class Persistence {
   }
 
   note(problem: string | null): readonly Event[] {
+    this.writesEnded += 1;
     const before = this.problem;
     this.problem = problem;
     if (problem !== null && before === null) return [{ kind: "stateNotSaved", problem }];

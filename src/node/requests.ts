@@ -1,5 +1,8 @@
 /** Requests of operators: each is refused with a reason, or written into the settings. */
 import {
+  bansNode,
+  clearCommand,
+  describeBan,
   type Event,
   explainExcess,
   type FenceAction,
@@ -23,6 +26,7 @@ import {
   askCleanup,
   askFence,
   askMove,
+  bansIn,
   confirmOff,
   describeSetting,
   nodeFacts,
@@ -34,6 +38,7 @@ import {
   standbyKey,
 } from "../settings/mod.ts";
 import type { Life } from "../wire/mod.ts";
+import { acceptBan, acceptClear } from "./accept_ban.ts";
 import { acceptFile } from "./accept_file.ts";
 import { acceptWish } from "./accept_wish.ts";
 import type { Request } from "./input.ts";
@@ -111,6 +116,14 @@ function acceptOne(
     }
     case "move":
       return acceptMove(request.unit, request.to, view, seconds);
+    case "ban":
+      return request.nodes.map((node) => unknownNode(node, view)).find((one) => one !== null) ??
+        acceptBan(request, view, seconds) ?? refuse(unknownName(request.name, view));
+    case "clear":
+      return (request.node === null ? null : unknownNode(request.node, view)) ??
+        acceptClear(request, view, seconds) ?? refuse(unknownName(request.name, view));
+    case "checkQuorum":
+      return ok(settings);
     case "cleanup":
       return acceptCleanup(request.resource, request.node, view, seconds);
     case "attribute":
@@ -136,10 +149,18 @@ function acceptOne(
       return acceptFile(request, view, seconds);
     case "property": {
       const value = expanded(request.value, own(properties(view.settings), request.name));
+      if (isRepeatedByAgent(request, value, properties(settings))) return ok(settings);
       return setProperty(settings, request.name, value, self, seconds);
     }
   }
 }
+
+/** Agents repeat a value in every monitor. Only an administrator's repetition gets a new stamp. */
+const isRepeatedByAgent = (
+  { name, fromAgent }: Request & { readonly kind: "attribute" | "property" },
+  value: string | null,
+  stored: Readonly<Record<string, string>>,
+): boolean => fromAgent === true && (own(stored, name) ?? null) === value;
 
 type AttributeRequest = Request & { readonly kind: "attribute" };
 
@@ -154,6 +175,7 @@ function acceptAttribute(
   const value = expanded(request.value, currentOf(request, view));
   if (scope !== "reboot") {
     const kind = scope === "forever" ? "attribute" : "utilization";
+    if (isRepeatedByAgent(request, value, nodeFacts(settings, kind, node, {}))) return ok(settings);
     return setNodeFact(settings, { kind, node, name, value }, self, seconds);
   }
   const isUp = node === self || view.membership.peer(node).kind === "alive";
@@ -223,7 +245,20 @@ function badTarget(
     return `${to} is in maintenance; first run: hb maintenance off ${to}`;
   }
   if (node.standing !== "online") return `${to} is ${node.standing}`;
-  return failedTooOften(unit, to, view) ?? movesBackAtOnce(unit, to, view);
+  return whyBanned(unit, to, view) ?? failedTooOften(unit, to, view) ??
+    movesBackAtOnce(unit, to, view);
+}
+
+function whyBanned(
+  { name, members }: Unit,
+  to: NodeName,
+  { settings }: RequestView,
+): string | null {
+  const names: readonly string[] = [name, ...members.map(({ id }) => id)];
+  const ban = bansIn(settings).find((one) => names.includes(one.resource) && bansNode(one, to));
+  return ban === undefined
+    ? null
+    : `${describeBan(ban.resource, ban)}; first run: ${clearCommand(ban)}`;
 }
 
 /** Why failures keep the unit off the node; null: they do not. */
@@ -249,7 +284,9 @@ function movesBackAtOnce(unit: Unit, to: NodeName, view: RequestView): string | 
   if (!view.config.autoFailback) return null;
   const online = (name: NodeName) =>
     view.snapshot().nodes.some((node) => node.name === name && node.standing === "online");
-  const preferred = unit.prefer.find(online);
+  const preferred = unit.prefer.find((name) =>
+    online(name) && whyBanned(unit, name, view) === null
+  );
   if (preferred === undefined || preferred === to) return null;
   return "auto_failback = true would immediately move it back to its preferred node, " +
     `${preferred}; set auto_failback = false, or run: hb standby ${preferred}`;
@@ -261,7 +298,8 @@ function nowhereElse(unit: Unit, holder: NodeName | null, view: RequestView): st
   );
   if (others.length === 0) return "no other node is online";
   const problems = others.map(({ name }) =>
-    failedTooOften(unit, name, view) ?? movesBackAtOnce(unit, name, view)
+    whyBanned(unit, name, view) ?? failedTooOften(unit, name, view) ??
+      movesBackAtOnce(unit, name, view)
   );
   return problems.every((problem) => problem !== null) ? problems[0] ?? null : null;
 }

@@ -18,6 +18,7 @@ import type {
   OperatorWishes,
   PingName,
   Release,
+  ResourceBan,
   ResourceId,
   ResourceState,
   Role,
@@ -63,6 +64,8 @@ export interface Snapshot {
   readonly wishes: OperatorWishes;
   /** Standby and maintenance that end by themselves. */
   readonly limited: readonly LimitedView[];
+  /** Absent: none. */
+  readonly bans?: readonly BanView[];
   /** Unmanaged resources that this node must still stop if it loses quorum. Absent: none. */
   readonly unacknowledged?: readonly ResourceId[];
   readonly links: readonly LinkView[];
@@ -76,6 +79,11 @@ export interface Snapshot {
   readonly warnings: readonly string[];
   /** Counters by name, e.g. `sent`, `received`, `junk.badSignature`. */
   readonly counters: Readonly<Record<string, number>>;
+}
+
+export interface BanView extends ResourceBan {
+  /** The time until the ban expires; null if it has no time limit. */
+  readonly left: Millis | null;
 }
 
 export interface LimitedView {

@@ -16,6 +16,8 @@ import {
 } from "../model/mod.ts";
 import type { ClusterView } from "../reconfiguration/mod.ts";
 import {
+  banKey,
+  bansIn,
   fenceRequests,
   isInMaintenance,
   isStandby,
@@ -57,6 +59,8 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
   const nodes = sources.seen.map((seen) =>
     seen.name === self ? viewSelf(seen, sources) : viewPeer(seen, sources, now)
   );
+  const bans = bansIn(sources.settings)
+    .map((ban) => ({ ...ban, left: sources.lifetimes.timeLeft(banKey(ban), now) }));
   const unacknowledged = sources.exemption.unacknowledged.filter(sources.wishes.unmanaged.here);
   return {
     cluster: config.name,
@@ -86,6 +90,7 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
     maintenance,
     wishes,
     limited: sources.lifetimes.view(now),
+    ...bans.length === 0 ? {} : { bans },
     ...unacknowledged.length === 0 ? {} : { unacknowledged },
     links: sources.links.all(),
     pace: sources.pace.view(sources.lifecycle.phase, config, now),

@@ -62,6 +62,7 @@ export class Wishes {
       ([key, { value, stamp, user = null }]): readonly Event[] => {
         const before = known[key];
         if (before?.value === value && before.stamp.counter === stamp.counter) return [];
+        if (value === null && (before?.value ?? null) === null) return [];
         const what = describeSetting(key, value);
         return what === null ? [] : [{ kind: "setting", what, by: stamp.by, user }];
       },

@@ -67,8 +67,8 @@ function setFact<Names extends readonly [...string[], string]>(
   if (key.length > LONGEST_NAME) return refuse(`The name is too long: ${key}`);
   const problem = problemOfAttribute(names.at(-1) ?? "", value);
   if (problem !== null) return refuse(problem);
-  const changed = kind.change(settings, names, value, ...now);
-  if (changed === settings || value === null) return ok(changed);
+  const changed = kind.write(settings, names, value, ...now);
+  if (value === null && key in settings) return ok(changed);
   const bytes = jsonBytes(
     Object.entries(changed).filter(([key]) => FACTS.some((fact) => fact.namesIn(key) !== null)),
   );

@@ -1,5 +1,5 @@
 /**
- * Runtime settings: standby, moves, maintenance, fence requests and permanent node attributes.
+ * Runtime settings: standby, moves, bans, maintenance, fence requests and permanent node attributes.
  *
  * Every node stores them in a last-writer-wins map (`model/settings.ts`), which merges in any order,
  * so they do not depend on a DC. `setting_kinds.ts` defines the keys and values. The other files read
@@ -12,6 +12,7 @@ export {
   setNodeFact,
   setProperty,
 } from "./attributes.ts";
+export { banKey, bansIn, setBan } from "./bans.ts";
 export {
   appliedFile,
   applyFile,

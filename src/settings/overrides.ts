@@ -1,11 +1,12 @@
 /** What operators want, read from and written to the settings that all nodes share. */
-import type {
-  NodeName,
-  OperatorWishes,
-  ResourceId,
-  Settings,
-  Stamp,
-  UnitName,
+import {
+  mergeSettings,
+  type NodeName,
+  type OperatorWishes,
+  type ResourceId,
+  type Settings,
+  type Stamp,
+  type UnitName,
 } from "../model/mod.ts";
 import type { Writer } from "./setting_kind.ts";
 import { ANY, KINDS } from "./setting_kinds.ts";
@@ -44,7 +45,8 @@ export const endMove: Writer<[unit: UnitName]> = (settings, unit, ...now) =>
 export const askCleanup: Writer<[resources: readonly ResourceId[] | null, node: NodeName | null]> =
   (settings, resources, node, ...now) =>
     (resources ?? [ANY]).reduce(
-      (all, resource) => KINDS.cleanup.write(all, [resource, node ?? ANY], "asked", ...now),
+      (all, resource) =>
+        mergeSettings(all, KINDS.cleanup.write(settings, [resource, node ?? ANY], "asked", ...now)),
       settings,
     );
 
@@ -79,19 +81,20 @@ export type Override =
   | { readonly kind: "maintenance"; readonly value: boolean | null }
   | { readonly kind: "nodeMaintenance"; readonly node: NodeName; readonly value: true | null };
 
-/** What is so already is not written again. */
+/** Always writes a new stamp, which overrides an earlier command that has not arrived yet. */
 export const setOverride: Writer<[wish: Override]> = (settings, wish, ...now) => {
   switch (wish.kind) {
     case "target":
-      return KINDS.target.change(settings, [wish.name], wish.value, ...now);
+      return KINDS.target.write(settings, [wish.name], wish.value, ...now);
     case "managed":
-      return KINDS.managed.change(settings, [wish.name], wish.value, ...now);
+      return KINDS.managed.write(settings, [wish.name], wish.value, ...now);
     case "restart":
+      // A restart ends by itself, so it leaves nothing to override.
       return KINDS.restart.change(settings, [wish.name], wish.value, ...now);
     case "maintenance":
-      return KINDS.maintenance.change(settings, [], wish.value, ...now);
+      return KINDS.maintenance.write(settings, [], wish.value, ...now);
     case "nodeMaintenance":
-      return KINDS.nodeMaintenance.change(settings, [wish.node], wish.value, ...now);
+      return KINDS.nodeMaintenance.write(settings, [wish.node], wish.value, ...now);
   }
 };
 

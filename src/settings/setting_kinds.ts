@@ -8,6 +8,8 @@
  */
 import * as v from "valibot";
 import {
+  type BanScope,
+  describeBan,
   FENCE_ACTION,
   type FenceAction,
   formatMillis,
@@ -74,6 +76,18 @@ const LIFETIME: ValueForm<Lifetime> = {
   },
 };
 
+/** `any on n1`, `promoted except n1 n2` */
+const BAN: ValueForm<BanScope> = {
+  write: ({ promoted, except, nodes }) =>
+    [promoted ? "promoted" : "any", except ? "except" : "on", ...nodes].join(" "),
+  read: (text) => {
+    const [, role, where, names] = /^(any|promoted) (on|except) (.+)$/.exec(text) ?? [];
+    if (names === undefined) return null;
+    const nodes = names.split(" ") as NodeName[];
+    return { nodes, except: where === "except", promoted: role === "promoted" };
+  },
+};
+
 /** `standby/n2`: `standby of n2` */
 const wishInWords = (key: string): string => {
   const [wish, node = "the cluster"] = key.split("/");
@@ -103,6 +117,14 @@ export const KINDS = {
     PLACE,
     (text, unit) =>
       text === null ? null : `move ${unit} ${text === ANY ? "elsewhere" : `to ${text}`}`,
+  ),
+  ban: new SettingKind<[string, string], BanScope>(
+    "ban/RESOURCE/ID",
+    BAN,
+    (text, resource, id) => {
+      const scope = BAN.read(text ?? "");
+      return scope === null ? `ban ${id} is lifted` : describeBan(resource, scope);
+    },
   ),
   cleanup: new SettingKind<[ResourceId | Any, NodeName | Any], string>(
     "cleanup/RESOURCE/NODE",

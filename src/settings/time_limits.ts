@@ -1,5 +1,5 @@
 /**
- * Standby and maintenance that end by themselves. Their end is a setting of its own beside the wish, so
+ * Standby, maintenance and bans that end by themselves. Their end is a setting of its own beside the wish, so
  * that an older hb, which passes it on unread, still knows the wish.
  */
 import {
@@ -14,8 +14,8 @@ import { KINDS } from "./setting_kinds.ts";
 
 /** A wish that is set and has an end. */
 export interface TimedOverride {
-  readonly wish: "standby" | "maintenance";
-  /** Null: of the whole cluster. */
+  readonly wish: "standby" | "maintenance" | "ban";
+  /** Null for the whole cluster, and for a ban. */
   readonly node: NodeName | null;
   /** Its key in the settings. */
   readonly key: string;
@@ -60,7 +60,15 @@ export const timedOverrides = (settings: Settings): readonly TimedOverride[] =>
     if (stamp.counter !== value.of || stamp.by !== by) return [];
     const { until, length } = value;
     const [kind, node = null] = key.split("/") as [TimedOverride["wish"], NodeName?];
-    return [{ wish: kind, node, key, until, length, by, counter: stamp.counter }];
+    return [{
+      wish: kind,
+      node: kind === "ban" ? null : node,
+      key,
+      until,
+      length,
+      by,
+      counter: stamp.counter,
+    }];
   });
 
 /** Its time is over. */

@@ -59,6 +59,9 @@ const Node = v.pipe(v.string(), v.transform(nodeName));
 const AnyNode = v.optional(v.nullable(Node), null);
 const AnyResource = v.optional(v.nullable(v.pipe(v.string(), v.transform(resourceId))), null);
 const Value = v.nullable(v.string());
+const Flag = v.optional(v.boolean(), false);
+const BanId = v.optional(Value, null);
+const FromAgent = v.optional(v.boolean());
 /** At most a year. */
 const Lasts = v.optional(
   v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(366 * 86_400_000)),
@@ -91,6 +94,25 @@ const ORDERS: Readonly<Record<string, Order>> = {
     { resource: v.pipe(v.string(), v.transform(unitName)), node: AnyNode },
     ({ resource: unit, node: to }) => ({ kind: "move", unit, to }),
   ),
+  "/control/ban": order(
+    '{"resource": "RESOURCE", "nodes": ["NODE"], and optionally "except": true, ' +
+      '"promoted": true, "id": "ID", "lasts": MILLISECONDS (at most a year)}',
+    {
+      resource: v.string(),
+      nodes: v.pipe(v.array(Node), v.minLength(1)),
+      except: Flag,
+      promoted: Flag,
+      id: BanId,
+      lasts: Lasts,
+    },
+    ({ resource: name, ...asked }) => ({ kind: "ban", name, ...asked }),
+  ),
+  "/control/clear": order(
+    '{"resource": "RESOURCE", and optionally "node": "NODE", "promoted": true, "id": "ID"}',
+    { resource: v.string(), node: AnyNode, promoted: Flag, id: BanId },
+    ({ resource: name, ...asked }) => ({ kind: "clear", name, ...asked }),
+  ),
+  "/control/check-quorum": order("{}", {}, () => ({ kind: "checkQuorum" })),
   "/control/start": ofNamed((name) => ({ kind: "target", name, role: "started" })),
   "/control/stop": ofNamed((name) => ({ kind: "target", name, role: "stopped" })),
   "/control/restart": ofNamed((name) => ({ kind: "restart", name })),
@@ -114,6 +136,7 @@ const ORDERS: Readonly<Record<string, Order>> = {
       name: v.string(),
       value: Value,
       scope: v.picklist(["reboot", "forever", "utilization"]),
+      fromAgent: FromAgent,
     },
     (asked) => ({ kind: "attribute", ...asked }),
   ),
@@ -127,7 +150,7 @@ const ORDERS: Readonly<Record<string, Order>> = {
   "/control/apply-file": ofFile("applyFile"),
   "/control/property": order(
     '{"name": "NAME", "value": "VALUE" or null}',
-    { name: v.string(), value: Value },
+    { name: v.string(), value: Value, fromAgent: FromAgent },
     (asked) => ({ kind: "property", ...asked }),
   ),
 };

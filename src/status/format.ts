@@ -57,3 +57,12 @@ export function formatTime(wall: WallTime, now: WallTime, zone?: string): string
   const isToday = day === today && month === thisMonth && year === thisYear;
   return isToday ? time : `${month} ${day} ${time.slice(0, 5)}`;
 }
+
+/** Describes the time limit of a runtime setting, as the end of a sentence. */
+export function formatTimeLeft(left: Millis | null): string {
+  if (left === null) return "";
+  // Only the DC or the node that accepted the command ends it, and both may be unreachable.
+  return left < 1
+    ? ", time limit expired, waiting for the cluster to end it"
+    : ` for another ${formatAge(left)}`;
+}

@@ -62,3 +62,5 @@ export {
   type HistorySource,
   REVISIONS_PATH,
 } from "./history_routes.ts";
+export { bansByNode, bansOf, banText, nodeToBan, noNodeLeft } from "./bans.ts";
+export { possibleSplitBrain, unconfirmedNodes, withoutQuorum } from "./unknown_state.ts";

@@ -1,4 +1,5 @@
 /** The status as text: crm_mon's screen, with warnings on top, links and safeguards. */
+import { negativeLocations } from "./bans.ts";
 import type { StatusDocument } from "./document.ts";
 import {
   disabled,
@@ -52,6 +53,7 @@ export function sectionsFor(flags: ScreenFlags): readonly Draw[] {
     [has("fences") && !fencing, failedFencing],
     [has("fences") || fencing, pendingFencing],
     [fencing, fencingHistory],
+    [flags.bans, negativeLocations],
     [has("events") && inactive, events],
   ];
   return sections.flatMap(([shown, draw]) => shown ? [draw] : []);

@@ -72,6 +72,8 @@ export interface ScreenFlags {
   readonly timing?: boolean;
   /** -m: fence devices, and all attempts. */
   readonly fencing?: boolean;
+  /** -L */
+  readonly bans?: boolean;
   /** crm_mon's --exclude and -D. */
   readonly without?: ReadonlySet<ScreenPart>;
 }

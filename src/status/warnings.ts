@@ -5,6 +5,7 @@
  */
 import type { NodeName } from "../model/mod.ts";
 import type { LimitedView, NodeView, ResourceOnNode, Snapshot } from "../node/mod.ts";
+import { warnOfBans } from "./bans.ts";
 import { OTHER_TERMS } from "./describe.ts";
 import { uncleanBecause } from "./fence_state.ts";
 import { warnOfPrograms } from "./programs.ts";
@@ -15,7 +16,7 @@ import { warnOfVersions } from "./versions.ts";
 import { warnOfExemptions } from "./warn_of_exemptions.ts";
 import { warnOfSafeguards } from "./warn_of_safeguards.ts";
 import { critical, notice, type StatusDocument, type Warning, warning } from "./document.ts";
-import { formatAge, listOf, votesWord } from "./format.ts";
+import { formatAge, formatTimeLeft, listOf, votesWord } from "./format.ts";
 
 export function warningsOf(document: StatusDocument): readonly Warning[] {
   const { snapshot } = document;
@@ -33,6 +34,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfVersions(snapshot),
     ...warnOfLinks(snapshot),
     ...warnOfPrograms(document),
+    ...warnOfBans(snapshot),
     ...leftByOperators(snapshot),
   ];
   const seen = new Set<string>();
@@ -246,11 +248,7 @@ function leftByOperators(snapshot: Snapshot): readonly Warning[] {
   const limited = snapshot.limited ?? [];
   const stillFor = (wish: LimitedView["wish"], node: NodeName | null): string => {
     const one = limited.find((each) => each.wish === wish && each.node === node);
-    if (one === undefined) return "";
-    // Only the DC or the node that accepted the command ends it, and both may be unreachable.
-    return one.left < 1
-      ? ", time limit expired, waiting for the cluster to end it"
-      : ` for another ${formatAge(one.left)}`;
+    return formatTimeLeft(one?.left ?? null);
   };
   const known = new Set(resourceNames({ units }));
   const mine = (names: readonly string[]) => names.filter((name) => known.has(name));

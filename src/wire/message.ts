@@ -220,6 +220,8 @@ const WANT = v.object({
   kind: v.literal("want"),
   /** Their sequence numbers. None: all is wanted. */
   lost: v.optional(v.pipe(v.array(WHOLE), v.maxLength(MOST_ASKED)), []),
+  /** Requests an immediate heartbeat instead. An older node sends its report. */
+  heartbeat: v.optional(v.boolean()),
 });
 
 export interface Want extends Read<typeof WANT> {}

@@ -130,7 +130,7 @@ export class Driver {
     return new Promise((resolve) => {
       this.#waiting.set(id, resolve);
       const who = by === null ? {} : { by };
-      this.turn({ kind: "request", id, request, ...who, wall: this.world.wall() });
+      this.turn({ kind: "request", id, request, ...who, confirm: true, wall: this.world.wall() });
     });
   }
 

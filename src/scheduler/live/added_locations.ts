@@ -4,7 +4,9 @@
  * cable, where it has been.
  */
 import {
+  bansNode,
   cableAttribute,
+  clearCommand,
   INFINITY,
   type NodeName,
   type NodePicture,
@@ -30,7 +32,17 @@ export const addedLocations = (
 ): readonly AimedLocation[] => [
   ...input.units.flatMap((unit) => locationsOf(unit, input, marked)),
   ...bansOfUnknown(input),
+  ...runtimeBans(input),
 ];
+
+/** The name of each constraint appears in explanations, so it includes the command that lifts it. */
+const runtimeBans = ({ bans = [], nodes }: ScheduleInput): readonly AimedLocation[] =>
+  bans.flatMap((ban) =>
+    nodes.filter(({ name }) => bansNode(ban, name)).map(({ name }) => ({
+      ...atNode(`${ban.id} (${clearCommand(ban)})`, ban.resource, name, -INFINITY),
+      role: ban.promoted ? "promoted" : null,
+    }))
+  );
 
 function locationsOf(
   unit: Unit,

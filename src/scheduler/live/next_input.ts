@@ -60,6 +60,7 @@ export const hasChangedOutside = (before: ScheduleInput, now: ScheduleInput): bo
   before.nodes.length !== now.nodes.length ||
   Object.keys({ ...before.kept, ...now.kept }).length > 0 ||
   textOf(before.wishes) !== textOf(now.wishes) ||
+  textOf(before.bans) !== textOf(now.bans) ||
   textOf(before.moves) !== textOf(now.moves) ||
   now.nodes.some((node, index) => hasNodeChanged(before.nodes[index] as NodePicture, node));
 

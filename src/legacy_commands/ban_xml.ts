@@ -1,0 +1,42 @@
+/** Bans in the XML formats of cibadmin and crm_mon. */
+import type { ResourceBan } from "../model/mod.ts";
+import type { Snapshot } from "../node/mod.ts";
+import { bansByNode } from "../status/mod.ts";
+import { element, listUnlessEmpty, type XmlElement } from "./xml.ts";
+
+const score = "-INFINITY";
+
+export function banConstraint(ban: ResourceBan): XmlElement {
+  const { id, resource: rsc, nodes, except, promoted } = ban;
+  const role = promoted ? "Promoted" : "Started";
+  if (!except && nodes.length === 1) {
+    return element("rsc_location", { id, rsc, role, node: nodes.join(), score });
+  }
+  const operation = except ? "ne" : "eq";
+  const expressions = nodes.map((value, index) =>
+    element("expression", { id: `${id}-expr-${index}`, attribute: "#uname", operation, value })
+  );
+  const rule = {
+    id: `${id}-rule`,
+    ...promoted ? { role } : {},
+    score,
+    "boolean-op": except ? "and" : "or",
+  };
+  return element("rsc_location", { id, rsc }, [element("rule", rule, expressions)]);
+}
+
+export const bansXml = (snapshot: Snapshot): readonly XmlElement[] =>
+  listUnlessEmpty(
+    "bans",
+    {},
+    bansByNode(snapshot).map(({ id, resource, node, promoted }) =>
+      element("ban", {
+        id,
+        resource,
+        node,
+        weight: -1_000_000,
+        "promoted-only": promoted,
+        master_only: promoted,
+      })
+    ),
+  );

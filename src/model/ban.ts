@@ -1,0 +1,38 @@
+/** A ban is a location constraint with the score -INFINITY that a command adds at runtime. */
+import * as v from "valibot";
+import type { NodeName } from "./names.ts";
+import { named, type Read } from "./schema.ts";
+
+const BAN_SCOPE = v.object({
+  nodes: v.array(named<NodeName>()),
+  /** If true, the ban applies to all nodes except `nodes`, including nodes that are added later. */
+  except: v.boolean(),
+  /** If true, only the promoted role is banned. */
+  promoted: v.boolean(),
+});
+export interface BanScope extends Read<typeof BAN_SCOPE> {}
+
+export const RESOURCE_BAN = v.object({
+  id: v.string(),
+  /** A resource, group or clone. */
+  resource: v.string(),
+  ...BAN_SCOPE.entries,
+});
+export interface ResourceBan extends Read<typeof RESOURCE_BAN> {}
+
+/** The constraint ID that Pacemaker's `crm_resource --ban` uses. */
+export const defaultBanId = (resource: string, node: string): string =>
+  `cli-ban-${resource}-on-${node}`;
+
+export const hasDefaultId = ({ id, resource, nodes }: ResourceBan): boolean =>
+  id === defaultBanId(resource, nodes.join());
+
+export const bansNode = ({ nodes, except }: BanScope, node: NodeName): boolean =>
+  nodes.includes(node) !== except;
+
+export const clearCommand = (ban: ResourceBan): string =>
+  `hb clear ${ban.resource} ${hasDefaultId(ban) ? ban.nodes.join() : `--id ${ban.id}`}`;
+
+export const describeBan = (resource: string, { nodes, except, promoted }: BanScope): string =>
+  `${resource} is banned from ${promoted ? "the promoted role on " : ""}` +
+  `${except ? "all nodes except " : ""}${nodes.join(", ")}`;

@@ -1,0 +1,210 @@
+/**
+ * Confirms an administrator's command with the other nodes, before and after it is stored.
+ *
+ * Runtime settings merge when a network partition heals, so a command that a minority stores takes
+ * effect at an unexpected time. Checking the quorum flag is not enough, because the flag stays set
+ * until the partition is detected.
+ *
+ * 1. The node requests a heartbeat from its peers, and waits until a quorum has echoed a message
+ *    that it sent after the command arrived. Otherwise it refuses the command and stores nothing.
+ * 2. It stores the command. It has that quorum's current settings, so the new stamp exceeds the
+ *    stamp of every command that was confirmed before, regardless of the clocks.
+ * 3. It replies when a quorum has sent the setting back. If the network fails between steps 1 and
+ *    3, the reply states that the result is unknown.
+ *
+ * No step waits for a resource action, so an agent can issue a command during a transition.
+ */
+import { hasQuorum } from "../membership/mod.ts";
+import {
+  earliest,
+  type Instant,
+  later,
+  mergeSettings,
+  type Millis,
+  NEVER,
+  type NodeName,
+  type Settings,
+} from "../model/mod.ts";
+import type { Effect } from "./effect.ts";
+import type { Input, Request } from "./input.ts";
+import type { NodeParts } from "./node_parts.ts";
+
+type Command = Input & { readonly kind: "request" };
+
+/** Both limits count from the command's arrival. A client waits 10 s for the reply. */
+const CONTACT_WITHIN: Millis = 6000;
+const REPLY_WITHIN: Millis = 9000;
+const RETRY_AFTER: Millis = 250;
+
+/** The parties that must confirm a command. */
+interface Needs {
+  readonly quorum?: true;
+  readonly dc?: true;
+  readonly disk?: true;
+}
+
+interface Waiting {
+  readonly command: Command;
+  readonly needs: Needs;
+  readonly arrived: Instant;
+}
+
+interface Stored extends Waiting {
+  readonly changes: Settings;
+  /** The number of the first write of the state file that contains the changes. */
+  readonly write: number;
+}
+
+/** Returns null for a request that must also work on an isolated node, or has its own protocol. */
+function needsOf(request: Request, { self, leadership }: NodeParts): Needs | null {
+  switch (request.kind) {
+    case "ban":
+      return { quorum: true, dc: true, disk: true };
+    case "fence":
+      // Without a DC, validation refuses the request.
+      return leadership.coordinator === null ? null : { dc: true };
+    case "standby":
+    case "cleanup":
+      return request.node === self ? null : { quorum: true };
+    // Agents record their state during a stop or demotion, which a refusal would delay or fail.
+    case "attribute":
+      return request.fromAgent || request.scope === "reboot" ? null : { quorum: true };
+    case "property":
+      return request.fromAgent ? null : { quorum: true };
+    case "checkQuorum":
+    case "clear":
+    case "maintenance":
+    case "manage":
+    case "move":
+    case "restart":
+    case "target":
+      return { quorum: true };
+    default:
+      return null;
+  }
+}
+
+export class CommandQueue {
+  readonly #waiting = new Set<Waiting>();
+  readonly #stored = new Set<Stored>();
+  #retryAt: Instant = NEVER;
+
+  /** @param store validates and stores a command; returns null, or the reason for its refusal. */
+  constructor(
+    private readonly parts: NodeParts,
+    private readonly store: (command: Command, now: Instant) => string | null,
+  ) {}
+
+  get isEmpty(): boolean {
+    return this.#waiting.size === 0 && this.#stored.size === 0;
+  }
+
+  get deadline(): Instant {
+    return this.isEmpty ? NEVER : earliest(
+      this.#retryAt,
+      ...[...this.#waiting].map(({ arrived }) => later(arrived, CONTACT_WITHIN)),
+      ...[...this.#stored].map(({ arrived }) => later(arrived, REPLY_WITHIN)),
+    );
+  }
+
+  submit(command: Command, now: Instant): readonly Effect[] {
+    const needs = command.confirm ? needsOf(command.request, this.parts) : null;
+    if (needs === null) return [reply(command, this.store(command, now))];
+    this.#waiting.add({ command, needs, arrived: now });
+    this.#retryAt = now;
+    return [];
+  }
+
+  settle(now: Instant): readonly Effect[] {
+    return this.isEmpty ? [] : [
+      ...[...this.#waiting].flatMap((one) => this.#admit(one, now)),
+      ...[...this.#stored].flatMap((one) => this.#finish(one, now)),
+      ...this.#requestHeartbeats(now),
+    ];
+  }
+
+  #admit(waiting: Waiting, now: Instant): readonly Effect[] {
+    const { command, needs, arrived } = waiting;
+    const { self, persistence, wishes } = this.parts;
+    const missing = this.#missing(needs, (peer) => this.#hasEchoed(peer, arrived), now);
+    const isLate = now >= later(arrived, CONTACT_WITHIN);
+    const lacksQuorum = missing !== null && this.#lacksQuorum(now);
+    if (missing !== null && !isLate && !lacksQuorum) return [];
+    this.#waiting.delete(waiting);
+    if (lacksQuorum || isLate) {
+      const why = lacksQuorum ? "has no quorum" : `cannot reach ${missing ?? "its peers in time"}`;
+      const local = command.request.kind === "cleanup" ? `, or add --node ${self}` : "";
+      const remedy = `Check hb status, and repeat the command on a node that has quorum${local}`;
+      return [reply(command, `${self} ${why}; nothing was changed. ${remedy}`)];
+    }
+    const before = wishes.settings;
+    const problem = this.store(command, now);
+    const changed = Object.entries(wishes.settings).filter(([key, one]) => one !== before[key]);
+    if (problem !== null || changed.length === 0) return [reply(command, problem)];
+    const write = persistence.writesBegun + 1;
+    this.#stored.add({ ...waiting, changes: Object.fromEntries(changed), write });
+    return [];
+  }
+
+  #finish(stored: Stored, now: Instant): readonly Effect[] {
+    const { command, needs, arrived, changes, write } = stored;
+    const { self, persistence, reports } = this.parts;
+    const hasChanges = (peer: NodeName): boolean => {
+      const theirs = reports.settingsOf(peer);
+      return mergeSettings(theirs, changes) === theirs;
+    };
+    const missing = this.#missing(needs, hasChanges, now);
+    const isSaving = needs.disk && persistence.writesEnded < write;
+    if ((missing !== null || isSaving) && now < later(arrived, REPLY_WITHIN)) return [];
+    this.#stored.delete(stored);
+    if (missing !== null) {
+      const problem = `the result is unknown: ${self} stored the request, but ${missing} did not ` +
+        "acknowledge it. It can still take effect; check hb status on a node that has quorum";
+      return [reply(command, problem)];
+    }
+    const unsaved = isSaving ? "the write timed out" : needs.disk ? persistence.problem : null;
+    return [reply(command, unsaved && `it is in effect, but ${self} cannot save it: ${unsaved}`)];
+  }
+
+  /** Names the party that has not confirmed yet, or returns null. */
+  #missing(needs: Needs, confirms: (peer: NodeName) => boolean, now: Instant): string | null {
+    const { self, leadership: { coordinator, quorum }, membership } = this.parts;
+    const alive = membership.names.filter((peer) => membership.peer(peer).kind === "alive");
+    const peers = alive.filter(confirms);
+    // This node cannot count the arbiter's vote if the DC has it.
+    const isWholePartition = peers.length === alive.length && (quorum.held || this.#ignoresQuorum);
+    if (needs.quorum && !isWholePartition && !hasQuorum(membership.votes(peers, now))) {
+      return "a quorum of nodes";
+    }
+    return needs.dc && ![self, ...peers].some((node) => node === coordinator) ? "the DC" : null;
+  }
+
+  get #ignoresQuorum(): boolean {
+    return this.parts.change.inForce.config.noQuorum === "ignore";
+  }
+
+  /** A command waits for an election or for the daemon's start, but not for a partition to heal. */
+  #lacksQuorum(now: Instant): boolean {
+    const { leadership, lifecycle, membership } = this.parts;
+    const reachable = membership.names.filter((peer) => !membership.off(peer));
+    return !leadership.quorum.held && !this.#ignoresQuorum && lifecycle.phase !== "starting" &&
+      !hasQuorum(membership.votes(reachable, now));
+  }
+
+  #hasEchoed(name: NodeName, since: Instant): boolean {
+    const peer = this.parts.membership.peer(name);
+    return peer.kind === "alive" && peer.keepalive !== null &&
+      peer.heardUsAt !== null && peer.heardUsAt >= since &&
+      this.parts.reports.current(name, peer.generation, peer.keepalive.report) !== null;
+  }
+
+  /** A heartbeat names its sender's report version, so the exchange also recovers lost reports. */
+  #requestHeartbeats(now: Instant): readonly Effect[] {
+    if (this.isEmpty || now < this.#retryAt) return [];
+    const { lifecycle, membership: { links, names }, outbox } = this.parts;
+    this.#retryAt = later(now, Math.max(RETRY_AFTER, ...names.map((peer) => links.delay(peer))));
+    return lifecycle.mute ? [] : outbox.exchangeHeartbeats(now);
+  }
+}
+
+const reply = ({ id }: Command, problem: string | null): Effect => ({ kind: "reply", id, problem });
