@@ -30,7 +30,8 @@ export async function printDiff(
       : await redactToml(text, name, world);
     if (!shown.ok) {
       world.complain(
-        `Cannot redact secrets: ${shown.problem}. Use --secrets to print the differences unredacted`,
+        `Cannot redact secrets: ${shown.problem}. hb check explains errors in a file. ` +
+          "Use --secrets to print the differences unredacted",
       );
       return ExitCode.badConfig;
     }
