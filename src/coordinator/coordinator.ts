@@ -52,6 +52,7 @@ import {
 } from "./coordinator_fencing.ts";
 import { endMoves, endRestarts, settleMoves } from "./moves_and_restarts.ts";
 import { type Basis, type Planned, Planner } from "./planner.ts";
+import { RemovedResources } from "./removed_resources.ts";
 import { SeenResources } from "./seen_resources.ts";
 
 export interface CoordinatorView
@@ -84,6 +85,7 @@ export class Coordinator {
   readonly #waitingSince = new Map<UnitName, Instant>();
   readonly #planner = new Planner();
   readonly #cleanups = new CleanupWait();
+  readonly #removed = new RemovedResources();
   readonly #seen = new SeenResources();
   readonly fencing: CoordinatorFencing;
 
@@ -157,7 +159,9 @@ export class Coordinator {
       ...this.#severalHolders.resolve(view, nodes, now),
       ...this.#places.see(view.units, nodes),
     ];
-    const asked = endRestarts(endMoves(view.settings, view, nodes), view, nodes);
+    this.#removed.configure(view.config);
+    const current = this.#removed.clearSettings(view, nodes);
+    const asked = endRestarts(endMoves(current, view, nodes), view, nodes);
     const { settings, ended } = this.fencing.conclude({ ...view, settings: asked }, now);
     const known = { ...view, settings };
     const basis = this.#basisOf(known);
@@ -177,7 +181,8 @@ export class Coordinator {
       (name) => reportsOf(nodes.find((node) => node.name === name)),
       (resource, name) => this.#orders.underWay(name).has(resource),
     );
-    const begun = this.#orders.release(prepared, limitsOf(view.config));
+    const ordered = this.#removed.orderStops(prepared, nodes);
+    const begun = this.#orders.release(ordered, limitsOf(view.config));
     this.#notices.begin(begun, transition);
     this.#lastHolders.begin(begun);
     const members = new Set(nodes.filter(isMember).map(({ name }) => name));

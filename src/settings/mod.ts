@@ -53,6 +53,7 @@ export {
   setOverride,
   setStandby,
 } from "./overrides.ts";
+export { clearResourceSettings } from "./resource_settings.ts";
 export { describeSetting, type Verdict } from "./setting_kinds.ts";
 export {
   expireOverride,

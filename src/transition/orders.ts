@@ -72,7 +72,13 @@ export class Orders {
     for (const [key, given] of this.#given) {
       if (given.node !== node) continue;
       const seen = resources[given.order.resource]?.instruction ?? null;
-      if (seen === null) continue;
+      if (seen === null) {
+        // A node forgets a removed resource as soon as it has stopped, so no report shows the result.
+        const isGone = resources[given.order.resource] === undefined;
+        const isStop = given.order.action === "stop";
+        if (isStop ? isGone || given.acknowledged : isGone && given.acknowledged) this.#end(key);
+        continue;
+      }
       const epochs = compareEpochs(seen.epoch, this.epoch);
       if (epochs > 0 || (epochs === 0 && seen.serial > given.order.serial)) this.#end(key);
       if (epochs !== 0 || seen.serial !== given.order.serial) continue;

@@ -134,17 +134,24 @@ function byMove(
   return nodes.flatMap((node) => from.includes(node) ? [] : [toNode(node.name)]);
 }
 
-/** A node with another configuration runs only the resources that it knows. */
-const bansOfUnknown = ({ config, nodes }: ScheduleInput): readonly AimedLocation[] =>
-  nodes.flatMap(({ name, sameConfig, resources }) =>
-    sameConfig || resources === null
-      ? []
-      : config.resources.flatMap(({ id }) =>
-        resources[id as ResourceId] === undefined
-          ? [atNode(`${name} has a different configuration`, id, name, -INFINITY)]
-          : []
-      )
-  );
+/**
+ * A node with another configuration runs only the resources that it knows. A new resource gets no
+ * ban, because that would move its group and its colocated resources away while the nodes load the
+ * file. `obstacles.ts` prevents its start on such a node.
+ */
+const bansOfUnknown = ({ units, nodes, lastHolders }: ScheduleInput): readonly AimedLocation[] =>
+  nodes.flatMap((node) => {
+    const { name, sameConfig, resources } = node;
+    if (sameConfig || resources === null) return [];
+    return units.flatMap(({ members }) => {
+      const runsHere = members.some((member) => isActive(statusOn(node, member)));
+      const isEstablished = (id: ResourceId): boolean =>
+        id in lastHolders ||
+        (!runsHere && nodes.some((other) => isActive(statusOn(other, { id }))));
+      return members.filter(({ id }) => resources[id] === undefined && isEstablished(id))
+        .map(({ id }) => atNode(`${name} has a different configuration`, id, name, -INFINITY));
+    });
+  });
 
 /**
  * Units are to run where more ping nodes are reached (Heartbeat: ipfail). Nodes that reach more get a
