@@ -40,6 +40,9 @@ export interface AdvisedAction {
   readonly timeout: Millis | null;
   readonly interval: Millis | null;
   readonly depth: number;
+  /** As the agent spells it, for example Promoted or Master. */
+  readonly role?: string;
+  readonly startDelay?: Millis;
   /** Of a fence agent's `on`: to be called at each start of a node (Pacemaker: unfencing). */
   readonly automatic: boolean;
 }
@@ -83,13 +86,19 @@ function readParameter(element: Element): AgentParameter {
 
 const isTrue = (word: string): boolean => ["1", "true", "yes"].includes(word.toLowerCase());
 
-const readAction = (element: Element): AdvisedAction => ({
-  name: attribute(element, "name"),
-  timeout: readTime(attribute(element, "timeout")),
-  interval: readTime(attribute(element, "interval")),
-  depth: Number(attribute(element, "depth")) || 0,
-  automatic: isTrue(attribute(element, "automatic")),
-});
+function readAction(element: Element): AdvisedAction {
+  const role = attribute(element, "role");
+  const startDelay = readTime(attribute(element, "start-delay"));
+  return {
+    name: attribute(element, "name"),
+    timeout: readTime(attribute(element, "timeout")),
+    interval: readTime(attribute(element, "interval")),
+    depth: Number(attribute(element, "depth")) || 0,
+    automatic: isTrue(attribute(element, "automatic")),
+    ...role ? { role } : {},
+    ...startDelay ? { startDelay } : {},
+  };
+}
 
 /** `20`, `20s`, `20000ms`, `1m`, `2min`, `1h`; a number alone is seconds. */
 function readTime(words: string): Millis | null {

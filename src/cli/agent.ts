@@ -102,29 +102,40 @@ function readTrial(given: Given, world: World): Result<Trial, string> {
   if (odd !== undefined) return refuse(`${JSON.stringify(odd)} is not of the form NAME=VALUE`);
   const timeout = parseTime(given.values.get("timeout") ?? DEFAULT_TIMEOUT);
   if (timeout === null) return refuse("--timeout requires a duration with a unit, e.g. 20s");
-  const resource: ResourceConfig = {
-    id: resourceId("test"),
-    agent: ref.value,
-    params: Object.fromEntries(params.map((param) => {
-      const at = param.indexOf("=");
-      return [param.slice(0, at), param.slice(at + 1)];
-    })),
-    prefer: [],
-    monitors: [],
-    timeouts: {},
-    onFail: {},
-    meta: {},
-    utilization: {},
-    migrationThreshold: INFINITY,
-    failureTimeout: 0,
-    stickiness: 0,
-  };
+  const values = Object.fromEntries(params.map((param) => {
+    const at = param.indexOf("=");
+    return [param.slice(0, at), param.slice(at + 1)];
+  }));
   const host = world.agentHost(nodeName(world.hostname()));
-  return ok({ resource, host, timeout });
+  return ok({ resource: trialResource(ref.value, values), host, timeout });
+}
+
+/** A resource for running an agent outside the cluster. */
+export const trialResource = (
+  agent: ResourceConfig["agent"],
+  params: ResourceConfig["params"],
+): ResourceConfig => ({
+  id: resourceId("test"),
+  agent,
+  params,
+  prefer: [],
+  monitors: [],
+  timeouts: {},
+  onFail: {},
+  meta: {},
+  utilization: {},
+  migrationThreshold: INFINITY,
+  failureTimeout: 0,
+  stickiness: 0,
+});
+
+async function list(world: World): Promise<ExitCode> {
+  world.print(await installedAgents(world));
+  return ExitCode.done;
 }
 
 /** As cluster.toml names them. */
-async function list(world: World): Promise<ExitCode> {
+export async function installedAgents(world: World): Promise<readonly string[]> {
   const { ocfRoot, initDir, heartbeatDir } = world.agentHost(nodeName(world.hostname()));
   const namesIn = async (directory: string) => {
     const names = await world.namesIn(directory);
@@ -138,8 +149,7 @@ async function list(world: World): Promise<ExitCode> {
   }
   agents.push(...(await namesIn(initDir)).map((name) => `lsb:${name}`));
   agents.push(...(await namesIn(heartbeatDir)).map((name) => `heartbeat:${name}`));
-  world.print(agents);
-  return ExitCode.done;
+  return agents;
 }
 
 async function showMetadata({ resource, host, timeout }: Trial, world: World): Promise<ExitCode> {

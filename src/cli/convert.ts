@@ -1,5 +1,6 @@
 /** `hb convert` */
 import {
+  agentsInScripts,
   type Conversion,
   convert,
   convertible,
@@ -9,6 +10,7 @@ import {
 import { ok, refuse, type Result } from "../model/mod.ts";
 import type { Command } from "./command.ts";
 import { ExitCode } from "./exit_code.ts";
+import { findAgents } from "./pcs_agents.ts";
 import { LARGEST_CIB } from "./simulation_source.ts";
 import type { World } from "./world.ts";
 
@@ -38,7 +40,8 @@ export const convertFiles: Command = {
       world.complain(files.problem);
       return ExitCode.couldNot;
     }
-    const made = convert(files.value, world.randomBytes, world.hostFacts(""));
+    const agents = await findAgents(agentsInScripts(files.value), world);
+    const made = convert(files.value, world.randomBytes, world.hostFacts(""), agents);
     const directory = given.values.get("output");
     if (made.config === "") {
       world.complain(made.open);

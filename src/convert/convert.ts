@@ -5,6 +5,8 @@ import { keepOldSecrets } from "./heartbeat/authkeys.ts";
 import { convertHeartbeat } from "./heartbeat/heartbeat.ts";
 import { convertKeepalived } from "./keepalived/keepalived.ts";
 import { convertPacemaker } from "./pacemaker/pacemaker.ts";
+import type { PcsAgents } from "./pcs/agents.ts";
+import { convertPcsScripts, isPcsListing, isPcsScript } from "./pcs/script.ts";
 import { Account, type Fate, type Remark } from "./statement.ts";
 import type { Host, OldFile, Task } from "./task.ts";
 
@@ -38,10 +40,17 @@ export function convert(
   files: readonly OldFile[],
   randomBytes: Task["randomBytes"],
   host: Host | null,
+  agents: PcsAgents = new Map(),
 ): Conversion {
   const account = new Account();
   const draft = new Draft(account);
-  const task = { files, draft, account, randomBytes };
+  const scripts = files.filter(isPcsScript);
+  const task = {
+    files: files.filter((file) => !scripts.includes(file)),
+    draft,
+    account,
+    randomBytes,
+  };
   draft.table("[cluster]").set(
     "name",
     CLUSTER_NAME,
@@ -51,6 +60,7 @@ export function convert(
   convertPacemaker(task);
   convertKeepalived(task, host);
   const keys = generateKeys(randomBytes) + keepOldSecrets(task);
+  const lines = convertPcsScripts(task, scripts, agents);
   for (const statement of account.forgotten) {
     account.left(statement, "hb convert does not recognize this setting");
   }
@@ -67,10 +77,10 @@ export function convert(
     ),
     "",
     ...remarksAsComments(remarks, ["refused", "left"], account),
-    ...draft.lines,
+    ...lines,
     ...remarksAsComments(remarks, ["needless"], account),
   ].join("\n").trimEnd();
-  const idle = draft.tables("[[resource]]").length === 0 ? [NOTHING_TO_RUN] : [];
+  const idle = lines.some((line) => line.startsWith("[[resource]]")) ? [] : [NOTHING_TO_RUN];
   return {
     config,
     keys,
@@ -98,7 +108,10 @@ const unread = (files: readonly OldFile[], account: Account): readonly string[] 
   const read = new Set(account.statements.map(({ file }) => file));
   return files.flatMap(({ name, text }) =>
     read.has(name) || !/^[ \t]*[^\s#]/m.test(text) ? [] : [
-      `Cannot convert ${name}: unknown file type; hb convert recognizes files by name`,
+      isPcsListing({ name, text })
+        ? `Cannot convert ${name}: hb cannot read the output of pcs config. On the old cluster, ` +
+          "run pcs cluster cib cib.xml, then convert cib.xml"
+        : `Cannot convert ${name}: unknown file type; hb convert recognizes files by name`,
     ]
   );
 };

@@ -18,3 +18,27 @@ export type { Remark } from "./statement.ts";
 export type { Host, OldFile } from "./task.ts";
 export type { Assignments, CibChange } from "./live/cib_change.ts";
 export { applyCibChanges, cibEdit } from "./live/apply_changes.ts";
+export { configuredProperties } from "./pacemaker/properties.ts";
+export type { PcsAgent, PcsAgents } from "./pcs/agents.ts";
+export {
+  checkUsage,
+  type CommandLine,
+  findSubcommand,
+  parseCommandLine,
+  PcsError,
+  readPairs,
+  reject,
+  type Subcommand,
+  type Syntax,
+} from "./pcs/command_line.ts";
+export { agentOf } from "./pcs/resources.ts";
+export { agentsInScripts, summaryOf } from "./pcs/script.ts";
+export {
+  applyPcs,
+  findListing,
+  PCS_EDITS,
+  PCS_LISTINGS,
+  type PcsEdit,
+  type PcsListing,
+  rejectUnsupported,
+} from "./pcs/subcommands.ts";

@@ -1,6 +1,6 @@
 /** Cluster properties → [cluster] and [fencing]. Names and defaults: Pacemaker 1.0 to 3.0. */
 import { isTrue, readBoolean, readInteger } from "../../cib/mod.ts";
-import { keyHere, type TomlValue } from "../../config/mod.ts";
+import { keyHere, readValue, type TomlValue } from "../../config/mod.ts";
 import { own } from "../../model/mod.ts";
 import type { Configuration, Pair } from "./configuration.ts";
 import { scoreOf, timeOf } from "./toml_values.ts";
@@ -67,6 +67,15 @@ export function propertyPath(name: string): readonly string[] | null {
   const [header, key] = keyOf(name);
   return [header.slice(1, -1), ...key.split(".")];
 }
+
+/** The properties that a cluster.toml sets, by their names in Pacemaker 2. */
+export const configuredProperties = (text: string): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    Object.keys(CARRIED).flatMap((name) => {
+      const value = readValue(text, propertyPath(name) ?? []);
+      return value === undefined || name.startsWith("fencing-") ? [] : [[name, String(value)]];
+    }),
+  );
 
 /** Properties that hb does not need. */
 const NEEDLESS: ReadonlySet<string> = new Set(

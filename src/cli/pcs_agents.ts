@@ -1,0 +1,39 @@
+/** Resolves the agent names in pcs commands, and queries the agents' meta-data. */
+import { METADATA_TIMEOUT, metadataFrom } from "../agent/mod.ts";
+import type { PcsAgent, PcsAgents } from "../convert/mod.ts";
+import { nodeName, parseAgentRef } from "../model/mod.ts";
+import { installedAgents, trialResource } from "./agent.ts";
+import type { World } from "./world.ts";
+
+export async function findAgents(names: readonly string[], world: World): Promise<PcsAgents> {
+  const agents = new Map<string, readonly PcsAgent[]>();
+  for (const typed of new Set(names)) {
+    const matches = typed.includes(":")
+      ? [typed]
+      : (await installedAgents(world)).filter((name) =>
+        name.startsWith("ocf:") && name.toLowerCase().endsWith(`:${typed.toLowerCase()}`)
+      );
+    agents.set(
+      typed,
+      await Promise.all(
+        matches.map(async (name) => ({ name, metadata: await metadataOf(name, world) })),
+      ),
+    );
+  }
+  return agents;
+}
+
+async function metadataOf(name: string, world: World): Promise<PcsAgent["metadata"]> {
+  const fenceAgent = /^stonith:(fence_[\w-]+)$/.exec(name)?.[1];
+  if (fenceAgent !== undefined) return await world.askFenceAgent(fenceAgent, METADATA_TIMEOUT);
+  const agent = parseAgentRef(name);
+  if (!agent.ok || agent.value.class !== "ocf") return null;
+  const host = world.agentHost(nodeName(world.hostname()));
+  const outcome = await world.runInquiry(
+    trialResource(agent.value, {}),
+    "meta-data",
+    host,
+    METADATA_TIMEOUT,
+  );
+  return outcome && metadataFrom(agent.value, outcome);
+}

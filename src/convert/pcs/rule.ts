@@ -1,0 +1,79 @@
+/** Reads pcs's rule expressions. As in pcs, `and` and `or` have equal precedence. */
+import type { Element } from "../../cib/mod.ts";
+import { readPairs, reject } from "./command_line.ts";
+import { element } from "./context.ts";
+
+const MOST_TOKENS = 400;
+
+/** @param words one word per token, or the whole expression in one word. */
+export function readRuleExpression(words: readonly string[]): Element {
+  const tokens = words.length === 1
+    ? [...words.join("").matchAll(/"([^"]*)"|'([^']*)'|[()]|[^\s()]+/g)]
+      .map(([token, double, single]) => double ?? single ?? token)
+    : words.flatMap((word) => word.split(/([()])/)).filter((token) => token !== "");
+  if (tokens.length > MOST_TOKENS) reject(`the rule has more than ${MOST_TOKENS} words`);
+  const rule = expression(tokens);
+  if (tokens.length > 0) reject(`invalid rule: unexpected '${tokens[0]}'`);
+  return rule.name === "rule" ? rule : element("rule", {}, [rule]);
+}
+
+function take(tokens: string[], expected: string, pattern: RegExp = /^[^()]/): string {
+  return accept(tokens, pattern) ?? reject(`invalid rule: expected ${expected}`);
+}
+
+const accept = (tokens: string[], pattern: RegExp): string | undefined =>
+  pattern.test(tokens[0] ?? "") ? tokens.shift() : undefined;
+
+function expression(tokens: string[]): Element {
+  let left = term(tokens);
+  for (let operator; (operator = accept(tokens, /^(?:and|or)$/));) {
+    const before = left.attributes["boolean-op"] === operator ? left.children : [left];
+    left = element("rule", { "boolean-op": operator }, [...before, term(tokens)]);
+  }
+  return left;
+}
+
+function term(tokens: string[]): Element {
+  if (accept(tokens, /^\($/)) {
+    const inner = expression(tokens);
+    take(tokens, "')'", /^\)$/);
+    return inner;
+  }
+  const first = take(tokens, "an expression");
+  if (first === "defined" || first === "not_defined") {
+    return element("expression", { operation: first, attribute: take(tokens, "an attribute") });
+  }
+  if (first === "date-spec") {
+    return element("date_expression", { operation: "date_spec" }, [dateParts("date_spec", tokens)]);
+  }
+  if (first === "date") return dateExpression(tokens);
+  const operation = take(tokens, `a comparison after '${first}'`, /^(?:lte?|gte?|eq|ne)$/);
+  const type = accept(tokens, /^(?:string|integer|number|version)$/);
+  const value = take(tokens, "a value");
+  return element("expression", { attribute: first, operation, ...type ? { type } : {}, value });
+}
+
+function dateExpression(tokens: string[]): Element {
+  const date = (): string => take(tokens, "a date", /^\d{4}/);
+  const operation = take(tokens, "gt, lt or in_range", /^(?:gt|lt|in_range)$/);
+  if (operation !== "in_range") {
+    return element("date_expression", {
+      operation,
+      [operation === "gt" ? "start" : "end"]: date(),
+    });
+  }
+  const range = { operation, ...tokens[0] === "to" ? {} : { start: date() } };
+  take(tokens, "'to'", /^to$/);
+  return accept(tokens, /^duration$/)
+    ? element("date_expression", range, [dateParts("duration", tokens)])
+    : element("date_expression", { ...range, end: date() });
+}
+
+const DATE_PARTS =
+  "seconds minutes hours days monthdays weekdays yeardays months weeks years weekyears".split(" ");
+
+function dateParts(name: string, tokens: string[]): Element {
+  const words = [take(tokens, "a value such as hours=9-16", /=/)];
+  for (let word; (word = accept(tokens, /=/));) words.push(word);
+  return element(name, Object.fromEntries(readPairs(words, DATE_PARTS)));
+}

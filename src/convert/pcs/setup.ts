@@ -1,0 +1,82 @@
+/** Converts `pcs cluster setup` by way of the corosync settings that it stands for. */
+import { compareNames } from "../../model/mod.ts";
+import type { Corosync } from "../pacemaker/corosync.ts";
+import { convertLinks, nodesOf } from "../pacemaker/links.ts";
+import { Names } from "../pacemaker/names.ts";
+import type { Statement } from "../statement.ts";
+import type { Task } from "../task.ts";
+import {
+  checkUsage,
+  type CommandLine,
+  readPairs,
+  reject,
+  splitClauses,
+  wordsAfter,
+} from "./command_line.ts";
+
+const SETUP = {
+  usage: "CLUSTER NODE… [addr=ADDRESS…] [--name] [--start] [--enable] [--wait] [--force]",
+};
+
+/** @param line without the words "cluster setup". */
+export function convertSetup(task: Task, line: CommandLine, statement: Statement): void {
+  const words = [line.options.get("--name") ?? [], line.words].flat();
+  checkUsage({ ...line, words, name: "cluster setup", entry: SETUP });
+  const clauses = splitClauses(words, (word) => /^(?:transport|totem|quorum)$/.test(word));
+  const [name = "", ...members] = wordsAfter(clauses, "");
+  const [stray, ...nodes] = splitClauses(members, (word) => !word.includes("="));
+  if (stray?.words.length || nodes.length === 0) {
+    reject("expected a node name after the cluster name");
+  }
+  const section = (
+    name: string,
+    values: Iterable<readonly [string, string]>,
+    inner: readonly Corosync["root"][] = [],
+  ): Corosync["root"] => ({
+    name,
+    values: new Map([...values].map(([key, value]) => [key, { value, statement }])),
+    inner,
+  });
+  // Pacemaker breaks ties between nodes by name, and hb by their order in the file.
+  const nodelist = nodes.toSorted((one, other) => compareNames(one.keyword, other.keyword))
+    .map(({ keyword, words }) =>
+      section("node", [
+        ["name", keyword],
+        ...words.map((word, ring) =>
+          [`ring${ring}_addr`, readPairs([word], ["addr"]).get("addr") ?? ""] as const
+        ),
+      ])
+    );
+  const quorum = readPairs(wordsAfter(clauses, "quorum"));
+  const root = section("", [], [section("nodelist", [], nodelist), section("quorum", quorum)]);
+  const corosync = { root, statements: [] };
+  task.draft.table("[cluster]")
+    .set("name", new Names().make(name), statement)
+    .set("auto_failback", true, "as in Pacemaker, only scores such as stickiness control failback");
+  convertLinks(task, corosync, nodesOf(task, corosync), statement);
+  if (
+    clauses.slice(1).some(({ words }) => words.some((word) => !word.startsWith("wait_for_all=")))
+  ) {
+    task.account.left(
+      statement,
+      "hb does not use corosync's options; see [cluster] and [[link]] in hb help config",
+    );
+  }
+}
+
+/** The nodes that a script without `pcs cluster setup` mentions, or placeholders for two nodes. */
+export function guessNodes(lines: readonly CommandLine[]): readonly string[] {
+  const names = new Set(lines.flatMap(({ words }) => {
+    if (words[1] === "auth") return words.slice(2).filter((word) => !word.includes("="));
+    if (/^(?:prefers|avoids)$/.test(words[3] ?? "")) {
+      return words.slice(4).map((word) => word.replace(/=.*/s, ""));
+    }
+    return words.flatMap((word) =>
+      /^pcmk_host_(?:list|map)=(.*)/s.exec(word)?.[1]?.replaceAll(/[:=][^;\s]*/g, "").match(
+        /[^\s,;]+/g,
+      ) ?? []
+    );
+  }));
+  for (let number = 1; names.size < 2; number++) names.add(`node${number}`);
+  return [...names];
+}
