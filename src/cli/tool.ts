@@ -53,9 +53,12 @@ async function runInstead(
   world: World,
   { run }: Commands,
 ): Promise<number> {
-  const steps = "hb" in outcome
-    ? outcome.hb.map((words) => () => run(words, world))
-    : [async () => (await import("./change_config.ts")).changeConfig(outcome, given, world)];
+  const commands = "hb" in outcome ? outcome.hb : outcome.afterwards ?? [];
+  const steps = commands.map((words) => () => run(words, world));
+  if ("edit" in outcome) {
+    const { changeConfig } = await import("./change_config.ts");
+    steps.unshift(() => changeConfig(outcome, given, world));
+  }
   for (const step of steps) {
     const status = await step();
     if (status !== ExitCode.done) {

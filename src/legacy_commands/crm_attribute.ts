@@ -6,7 +6,6 @@ import { foreignWord } from "../config/mod.ts";
 import { formatScore, INFINITY, own } from "../model/mod.ts";
 import type { ResourceOnNode } from "../node/mod.ts";
 import type { StatusDocument } from "../status/mod.ts";
-import { tellOfFile } from "./file_setting.ts";
 import {
   has,
   isOn,
@@ -17,6 +16,7 @@ import {
   valueOf,
   withOptions,
 } from "./options.ts";
+import { requestChanges } from "./request_changes.ts";
 import { type Call, change, Exit, fail, lacks, noSuch, type Outcome, withStatus } from "./tool.ts";
 
 const COMMON: Spellings = {
@@ -121,8 +121,11 @@ async function writeProperty(name: string, value: string | null, call: Call): Pr
   if (name === "maintenance-mode") {
     return await change(call, "/control/maintenance", { on: isOn(value), node: null });
   }
-  return name.includes("-") && foreignWord(name) !== null
-    ? await tellOfFile(call, [{ name, value, of: { table: "cluster" } }])
+  return name.includes("-") && foreignWord(name.replace(/^fencing-/, "stonith-")) !== null
+    ? await requestChanges(call, `change the property ${name}`, [{
+      kind: "property",
+      values: new Map([[name, value]]),
+    }])
     : await change(call, "/control/property", { name, value, ...origin(call) });
 }
 

@@ -28,15 +28,10 @@ interface CrmObject {
 }
 
 export function crmObjects(config: ClusterConfig, { properties }: Snapshot): readonly CrmObject[] {
-  const { nodes, defaults, fencing, locations, colocations, orders } = config;
+  const { defaults, fencing, locations, colocations, orders } = config;
   const others = [...config.colocationSets, ...config.orderSets];
   return [
-    ...nodes.map(({ name, attributes, utilization }, index) =>
-      object(name, `node ${index + 1}: ${name}`, [
-        ["attributes", Object.entries(attributes)],
-        ["utilization", amounts(utilization)],
-      ])
-    ),
+    ...nodeObjects(config),
     ...treesOf(config).flatMap(treeObjects),
     ...fencing.devices.map(deviceObject),
     ...locations.map(location),
@@ -60,6 +55,14 @@ export function crmObjects(config: ClusterConfig, { properties }: Snapshot): rea
       : [object("rsc-options", "rsc_defaults rsc-options:", [["", metaPairs(defaults)]])],
   ];
 }
+
+export const nodeObjects = ({ nodes }: ClusterConfig): readonly CrmObject[] =>
+  nodes.map(({ name, attributes, utilization }, index) =>
+    object(name, `node ${index + 1}: ${name}`, [
+      ["attributes", Object.entries(attributes)],
+      ["utilization", amounts(utilization)],
+    ])
+  );
 
 type Part = readonly [word: string, values: Pairs];
 

@@ -11,10 +11,10 @@ import {
 } from "../status/mod.ts";
 import { banResource, clearResource } from "./ban.ts";
 import { resourceElement } from "./cib_resources.ts";
-import { tellOfFile } from "./file_setting.ts";
 import { operationLines } from "./operation_lines.ts";
 import { has, lastOf, type Options, type Spellings, valueOf, withOptions } from "./options.ts";
 import { amounts, capital, metaOfResource, metaPairs } from "./pacemaker_terms.ts";
+import { requestChanges } from "./request_changes.ts";
 import {
   type Call,
   change,
@@ -73,7 +73,7 @@ const INSTEAD: Readonly<Record<string, string>> = {
   "--wait": "hb move, hb start, hb stop or hb restart, which wait for completion",
   "--constraints": "hb explain, which lists each constraint with its score",
   "--fail": "hb simulate --fail, or hb restart",
-  "--delete": "cluster.toml, and systemctl reload hb on all nodes",
+  "--delete": "crm configure delete, or hb resource remove",
   "--force-…": "hb agent test, or run hb unmanage and then call the agent manually",
   "--list-agents": "ls /usr/lib/ocf/resource.d/*, and the agents' own meta-data",
 };
@@ -188,7 +188,7 @@ function whyLine(unit: UnitView, { snapshot }: StatusDocument): string {
   return `Resource ${unit.name} is not running${why === null ? "" : `: ${why}`}`;
 }
 
-/** Role and management are set at once. All else the user must change in cluster.toml. */
+/** Starting, stopping and managing are runtime settings. Other values change cluster.toml. */
 async function set(
   resource: string,
   command: "set" | "unset",
@@ -203,10 +203,16 @@ async function set(
   const asked = has(options, "meta") ? wishOf(name, value) : null;
   if (asked !== null) return await change(call, asked, { resource });
   if (has(options, "utilization")) {
-    return lacks(call, "setting utilization with this command", "utilization in cluster.toml");
+    return lacks(
+      call,
+      "setting utilization with this command",
+      "hb set resource.NAME.utilization.KEY VALUE",
+    );
   }
-  const of = { named: resource, params: !has(options, "meta") };
-  return await tellOfFile(call, [{ name, value, of }]);
+  const kind = has(options, "meta") ? "meta" : "params";
+  return await requestChanges(call, `${command} ${name} of ${resource}`, [
+    { kind, id: stripNumber(resource), values: new Map([[name, value]]) },
+  ]);
 }
 
 /** The request that sets a meta attribute; null: there is none. `value` null: the default again. */

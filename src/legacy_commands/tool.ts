@@ -34,6 +34,8 @@ export interface EditRequest extends Pick<HbCommands, "failed"> {
   /** Completes "Cannot …". It contains no secret. */
   readonly what: string;
   readonly edit: ConfigEdit;
+  /** Commands of hb to run once the edit is active. */
+  readonly afterwards?: HbCommands["hb"];
 }
 
 export interface Call extends ToolWorld {

@@ -52,10 +52,8 @@ servedBy1(
     assertMatch(await types(n1, "crm node online"), /^n1 is online .*\n\[0\]/);
 
     const asked = await types(n1, "crm configure rsc_defaults migration-threshold=1");
-    assertMatch(
-      asked,
-      /nothing was changed.*\n.*migration_threshold = 1\n.*systemctl reload hb\n\[1\]/,
-    );
+    assertMatch(asked, /\n\[0\]\n$/);
+    assertMatch(await types(n2, "crm configure show web-service"), /migration-threshold=1\b/);
     assertMatch(await types(n1, "crm configure show"), /^group web web-vip web-service/m);
     const planned = await types(n1, "crm_simulate -SL --node-down n2");
     assertStringIncludes(planned, "Transition Summary:");

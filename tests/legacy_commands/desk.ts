@@ -101,6 +101,8 @@ export interface Answer {
   readonly status: number | null;
   /** The commands of hb that answer instead. */
   readonly hb: readonly string[];
+  /** cluster.toml after the requested edit, or null if there is none. */
+  readonly edited: string | null;
   readonly said: readonly string[];
   readonly complaints: readonly string[];
   /** What the daemon was asked: path and body. */
@@ -139,12 +141,13 @@ export async function call(typed: string, around: Circumstances = {}): Promise<A
     },
     watched: around.watched ?? false,
   });
-  const instead = typeof outcome === "object" && outcome !== null && "hb" in outcome
-    ? outcome.hb
-    : [];
+  const request = typeof outcome === "object" && outcome !== null ? outcome : { hb: [] };
+  const instead = "hb" in request ? request.hb : request.afterwards ?? [];
+  const edited = "edit" in request ? request.edit(CONFIG) : null;
   return {
     status: typeof outcome === "number" ? outcome : null,
     hb: instead.map((words) => words.join(" ")),
+    edited: edited?.ok ? edited.value : null,
     said,
     complaints,
     asked,

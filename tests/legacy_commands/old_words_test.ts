@@ -122,46 +122,6 @@ Deno.test("crm's phrases are hb's commands", async () => {
   assertEquals(await told("pcs cluster unstandby n2"), "hb online n2");
 });
 
-Deno.test("what is cluster.toml's is said by line and value, and is no success", async () => {
-  for (
-    const [typed, status, line] of [
-      [
-        "crm configure rsc_defaults migration-threshold=1",
-        1,
-        /^ {2}line 13: migration_threshold = 1$/m,
-      ],
-      [
-        "crm configure rsc_defaults rsc-options: failure-timeout=10",
-        1,
-        /below line 12, .*failure_timeout = "10s"/,
-      ],
-      [
-        "crm configure property no-quorum-policy=ignore",
-        1,
-        /below line 2, .*: no_quorum = "ignore"/,
-      ],
-      [
-        "crm configure property stonith-enabled=false",
-        1,
-        /below a new \[fencing\]: enabled = false/,
-      ],
-      ["crm configure property no-quorum-policy=suicide", 1, /in hb this is "fence"/],
-      ["crm configure property zork=1", 1, /there is no such key/],
-      ["crm resource param vip set address 10.0.0.5/24", 1, /line 19: address = "10.0.0.5\/24"/],
-      ["crm resource param pg set password Neu2", 1, /line 23: password = "…"/],
-      ["crm_resource -r gone -m -p priority -v 5", 3, /below line 32, .*: priority = 5/],
-      ["crm_attribute -n no-quorum-policy -v ignore", 3, /no_quorum = "ignore"/],
-      ["crm_resource -r none -p x -v 5", 64, /there is no resource, group or clone none/],
-    ] as const
-  ) {
-    const answer = await call(typed);
-    assertEquals([answer.status, answer.asked], [status, []], typed);
-    assertMatch(answer.complaints.join("\n"), line, typed);
-  }
-  const same = await call("crm configure rsc_defaults migration-threshold=3");
-  assertEquals([same.status, same.complaints], [0, []], "the file says so already");
-});
-
 Deno.test("crm configure show is crm's syntax, without secrets", async () => {
   const { said } = await call("crm configure show");
   const text = said.join("\n");

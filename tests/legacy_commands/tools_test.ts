@@ -137,8 +137,6 @@ Deno.test("crm_resource finds where something runs", async () => {
     const { asked, status } = await call(`crm_resource -r pg ${typed}`);
     assertEquals([status, asked], [0, [[path, { resource: "pg" }]]], typed);
   }
-  assertEquals((await call("crm_resource -r pg -m -p priority -v 5")).status, 3);
-  assertEquals((await call("crm_resource -r pg -p target-role -v Stopped")).status, 3);
   assertEquals((await call("crm_resource --cleanup -r pg -N n2")).asked, [
     ["/control/cleanup", { resource: "pg", node: "n2" }],
   ]);

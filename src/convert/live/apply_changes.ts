@@ -19,8 +19,8 @@ import { MEMBER } from "../pacemaker/crm_commands.ts";
 import { isFence } from "../pacemaker/resources.ts";
 import type { CibChange } from "./cib_change.ts";
 import { putConstraint } from "./constraints.ts";
-import { adaptToClone, containerKeys, unclone } from "./containers.ts";
-import { EditedFile } from "./edited_file.ts";
+import { adaptToClone, containerKeys, redirectConstraints, unclone } from "./containers.ts";
+import { EditedFile, namesIn } from "./edited_file.ts";
 import { putDevice, updateDevice } from "./fence_devices.ts";
 import { addLevel, removeLevels } from "./fence_topology.ts";
 import { removeOperations, setOperation } from "./operations.ts";
@@ -61,8 +61,7 @@ function applyChange(file: EditedFile, change: CibChange): void {
     case "delete":
       return remove(file, change.id);
     case "delete-only":
-      if (kind === "clone") return unclone(file, change.id);
-      return kind === "group" ? file.apply(dissolve(change.id)) : remove(file, change.id);
+      return removeOnly(file, change.ids);
     case "params":
     case "utilization":
       return kind === "fence" && change.kind === "params"
@@ -102,6 +101,21 @@ function remove(file: EditedFile, id: string): void {
   const kind = file.find(id)?.kind;
   file.apply(removeObject(id));
   if (kind === "fence" || kind === "location") file.putParts(kind, id, []);
+}
+
+/** Proceeds from the outside in, so that no deletion removes another object of the list first. */
+function removeOnly(file: EditedFile, ids: readonly string[]): void {
+  const depth = (id: string): number =>
+    ["clone", "group", "resource"].indexOf(file.find(id)?.kind ?? "");
+  for (const id of ids.toSorted((one, other) => depth(one) - depth(other))) {
+    const { kind, table = {} } = file.find(id) ?? {};
+    if (kind !== "clone" && kind !== "group") remove(file, id);
+    else {
+      redirectConstraints(file, [id], String(table["of"] ?? namesIn(table["members"])[0]));
+      if (kind === "clone") unclone(file, id);
+      else file.apply(dissolve(id));
+    }
+  }
 }
 
 const KINDS = {

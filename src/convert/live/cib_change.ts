@@ -13,8 +13,11 @@ export type CibChange =
   | { readonly kind: "add"; readonly element: Element; readonly replace?: boolean }
   /** Deletes a resource, fence device or constraint. A group or clone takes its members with it. */
   | { readonly kind: "delete"; readonly id: string }
-  /** Like `delete`, but keeps the members of a group or clone. */
-  | { readonly kind: "delete-only"; readonly id: string }
+  /**
+   * crm's delete: the members of a group or clone remain, and the first inherits its constraints.
+   * The caller refuses to delete a running resource unless `force` is set.
+   */
+  | { readonly kind: "delete-only"; readonly ids: readonly string[]; readonly force: boolean }
   /** `params` also applies to fence devices. */
   | {
     readonly kind: "params" | "meta" | "utilization";

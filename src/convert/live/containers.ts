@@ -44,7 +44,11 @@ export function adaptToClone(file: EditedFile, id: string): void {
 
 const REFERENCE_KEYS = ["resource", "with", "first", "then", "sets", "resources"];
 
-function redirectConstraints(file: EditedFile, names: readonly string[], target: string): void {
+export function redirectConstraints(
+  file: EditedFile,
+  names: readonly string[],
+  target: string,
+): void {
   const inTable = (table: TomlTable): TomlTable =>
     Object.fromEntries(
       Object.entries(table).map((
@@ -67,7 +71,10 @@ export function unclone(file: EditedFile, id: string): void {
   const clone = file.cloneAround(id) ?? file.resourceLike(id);
   if (clone.kind !== "clone") throw new Refusal(`${id} is not cloned`);
   file.apply(dissolve(clone.name));
-  for (const name of primitivesOf(file, String(clone.table["of"]))) {
+  const { of, prefer } = clone.table;
+  const child = file.resourceLike(String(of));
+  if (prefer !== undefined) file.update(child, { ...child.table, prefer });
+  for (const name of primitivesOf(file, child.name)) {
     removeRoleOperations(file, file.primitive(name));
   }
 }

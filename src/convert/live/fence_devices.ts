@@ -85,9 +85,9 @@ function writeWithLevels(file: EditedFile, device: Device): void {
 function convertDevice(file: EditedFile, element: Element): Device {
   const pairs = childrenOf(element, "instance_attributes").flatMap(({ children }) => children);
   // The converter skips unknown nodes, and a device without any known node would fence all.
-  for (const { attributes: { name, value = "" } } of pairs) {
+  for (const { attributes: { name = "", value = "" } } of pairs) {
     const isMap = name === "pcmk_host_map" || (name === "pcmk_delay_base" && value.includes(":"));
-    if (!isMap && name !== "pcmk_host_list") continue;
+    if (!isMap && !HOST_LISTS.includes(name)) continue;
     for (const word of value.split(isMap ? /[\s;]+/ : /[\s,;]+/).filter(Boolean)) {
       const [node = "", plug, ...more] = isMap ? word.split(/[:=]/) : [word, word];
       if (!plug || more.length > 0) throw new Refusal(`${word} in ${name} must be NODE:VALUE`);
@@ -140,7 +140,7 @@ export function updateDevice(
   writeWithLevels(file, { ...changed, keys, plugs });
 }
 
-const HOST_LISTS = ["pcmk_host_list", "hostlist"];
+const HOST_LISTS = ["pcmk_host_list", "hostlist", "hostname"];
 
 /** The current targets as a parameter, unless `values` names new targets. */
 function targetParams({ plugs, fencesAll }: Device, values: Assignments): Assignments {

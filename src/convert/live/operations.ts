@@ -10,12 +10,30 @@ import { translate, xml } from "./translate.ts";
 /** Agents advertise these actions, but no cluster schedules them from an `<op>`. */
 const UNSCHEDULED = ["status", "meta-data", "validate-all", "reload-agent", "methods"];
 
-/** Converts `<op>` elements to the keys `monitor` and `operation`. */
-export function operationKeys(file: EditedFile, operations: readonly Element[]): TomlTable {
-  for (const { attributes: { name = "" } } of operations) {
-    if ([...TIMED_ACTIONS, ...UNSCHEDULED].includes(name)) continue;
+const OPTIONS = ("id name description interval timeout role on-fail start-delay enabled " +
+  "record-pending OCF_CHECK_LEVEL").split(" ");
+
+/** The attributes of an `<op>` and the pairs in its sets. */
+const optionsOf = (op: Element): ReadonlyMap<string, string> =>
+  new Map([
+    ...[...descendantsOf(op)].filter(({ name }) => name === "nvpair")
+      .map(({ attributes: { name = "", value = "" } }) => [name, value] as const),
+    ...Object.entries(op.attributes),
+  ]);
+
+/** The converter skips an operation that has no known option, which would hide a typing error. */
+function checkNames(op: Element): void {
+  const { name = "" } = op.attributes;
+  if (![...TIMED_ACTIONS, ...UNSCHEDULED].includes(name)) {
     throw new Refusal(`hb does not support the operation ${name}; use ${TIMED_ACTIONS.join(", ")}`);
   }
+  const unknown = [...optionsOf(op).keys()].find((option) => !OPTIONS.includes(option));
+  if (unknown !== undefined) throw new Refusal(`hb does not support ${unknown} in op ${name}`);
+}
+
+/** Converts `<op>` elements to the keys `monitor` and `operation`. */
+export function operationKeys(file: EditedFile, operations: readonly Element[]): TomlTable {
+  operations.forEach(checkNames);
   const all = xml("operations", {}, operations);
   const tables = translate(file, "resources", all, (configuration, copy) => {
     // A later change may add the promotable clone, so roles are kept for the final validation.
@@ -25,12 +43,12 @@ export function operationKeys(file: EditedFile, operations: readonly Element[]):
   return tablesIn(tables["resource"])[0] ?? {};
 }
 
+const detectsFailures = ({ interval, depth, role }: TomlTable): boolean =>
+  interval !== undefined && !depth && role !== "promoted";
+
 /** Pacemaker runs only the monitors that a resource defines, whereas hb adds one by default. */
 export function withoutImplicitMonitor(file: EditedFile, resource: TomlTable): TomlTable {
-  const isMonitored = operationsIn(resource).some(({ interval, depth, role }) =>
-    interval !== undefined && !depth && role !== "promoted"
-  );
-  if (isMonitored) return resource;
+  if (operationsIn(resource).some(detectsFailures)) return resource;
   file.note(`${resource["name"]} has no monitor operation, so hb will not detect its failures`);
   const isOff = tableIn(file.root["defaults"])["monitor"] === "off";
   return isOff ? resource : { ...resource, monitor: "off" };
@@ -40,10 +58,8 @@ const identity = ({ name, depth = 0, role = "" }: TomlTable): string => `${name}
 const BASIC_MONITOR = identity({ name: "monitor" });
 
 function identityOf(op: Element): string {
-  const { name = "", role, OCF_CHECK_LEVEL: level } = op.attributes;
-  const pair = [...descendantsOf(op)].find((one) => one.attributes["name"] === "OCF_CHECK_LEVEL");
+  const { name = "", role, OCF_CHECK_LEVEL: depth = 0 } = Object.fromEntries(optionsOf(op));
   const word = readRole(role) ?? "started";
-  const depth = level ?? pair?.attributes["value"] ?? 0;
   return identity({ name, depth, role: word === "started" ? "" : word });
 }
 
@@ -94,16 +110,12 @@ export function removeOperations(file: EditedFile, id: string, op: Element): voi
     throw new Refusal(`${id} has no matching ${op.attributes["name"]} operation`);
   }
   const updated = found.map(identity).reduce(withoutOperation, entry.table);
-  const wasBasic = found.some(({ interval, depth, role }) =>
-    interval !== undefined && !depth && role !== "promoted"
-  );
+  const wasBasic = found.some(detectsFailures);
   file.update(entry, wasBasic ? withoutImplicitMonitor(file, updated) : updated);
 }
 
 function matches(table: TomlTable, op: Element): boolean {
-  const pairs = [...descendantsOf(op)].filter(({ name }) => name === "nvpair")
-    .map(({ attributes: { name = "", value = "" } }) => [name, value] as const);
-  return [...Object.entries(op.attributes), ...pairs].every(([name, value]) => {
+  return [...optionsOf(op)].every(([name, value]) => {
     const current = table[name.replaceAll("-", "_")];
     if (name === "OCF_CHECK_LEVEL") return Number(value) === (table["depth"] ?? 0);
     if (name === "role") return readRole(value) === (current ?? "started");

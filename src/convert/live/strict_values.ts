@@ -2,7 +2,14 @@
  * Rejects mistyped values. The CIB readers are as lenient as Pacemaker's scheduler, which reads
  * `is-managed=ture` as false; a command must fail instead.
  */
-import { type Element, readAction, readBoolean, readOnFail, readRole } from "../../cib/mod.ts";
+import {
+  type Element,
+  readAction,
+  readBoolean,
+  readOnFail,
+  readRole,
+  readTime,
+} from "../../cib/mod.ts";
 import { Refusal } from "./refusal.ts";
 
 type Format = readonly [names: string, expected: string, accepts: (value: string) => boolean];
@@ -62,6 +69,7 @@ const FORMATS: readonly Format[] = [
     "start, stop, promote or demote",
     (value) => readAction(value) !== null,
   ],
+  ["start end", "an ISO 8601 date", (value) => readTime(value) !== null],
   ["on-fail", "a recovery such as restart", (value) => readOnFail(value) !== null],
   ["resource-discovery", "always, never or exclusive", matching(/^(always|never|exclusive)$/)],
   oneOf("kind", "mandatory", "optional", "serialize"),
@@ -78,6 +86,14 @@ export function checkValue(name: string, value: string): void {
 
 export function checkValues(element: Element): void {
   for (const [name, value] of Object.entries(element.attributes)) checkValue(name, value);
+  for (
+    const [name, value] of element.name === "duration" ? Object.entries(element.attributes) : []
+  ) {
+    if (
+      /^(id=.*|(year|month|week|day|hour|minute|second)s=\d+)$/.test(`${name}=${value}`)
+    ) continue;
+    throw new Refusal(`invalid duration ${name}=${value}: expected a count such as days=2`);
+  }
   const isUserDefined = ["instance_attributes", "utilization"].includes(element.name);
   for (const child of element.children) {
     const { name = child.attributes["id-ref"] ?? "", value } = child.attributes;

@@ -86,6 +86,9 @@ export function rulesIn(words: Words): readonly Element[] {
     const parts = [expression(words)];
     let joint: string | undefined;
     for (let next = words.match(/^(and|or)$/i); next; next = words.match(/^(and|or)$/i)) {
+      if (joint !== undefined && joint !== next[1]?.toLowerCase()) {
+        throw new CrmFault('syntax error: a rule cannot mix "and" with "or"');
+      }
       joint = next[1]?.toLowerCase();
       parts.push(expression(words));
     }

@@ -4,6 +4,8 @@ import type { Element, Place } from "../../cib/mod.ts";
 export interface Word {
   readonly text: string;
   readonly at: Place;
+  /** The line ends before the closing quote. */
+  readonly isUnclosed?: boolean;
 }
 
 export interface CrmCommand {
@@ -58,7 +60,7 @@ function splitWords(source: string, begun: number, firstLine: number): readonly 
       word.text += source[++at] ?? "";
     } else word.text += character;
   }
-  return word === null ? words : [...words, word];
+  return word === null ? words : [...words, { ...word, isUnclosed: quote !== null }];
 }
 
 const escapes = (next: string | undefined, quote: string | null): boolean =>
