@@ -16,12 +16,19 @@ export const apply: Command = {
   operands: "FILE",
   summary: "Apply a cluster.toml to all nodes, or to none if one rejects it",
   details: `${HOW}\n\n` +
-    "If the file is already active, hb reports that and changes nothing.",
+    "If the file is already active, hb reports that and changes nothing.\n\n" +
+    "If most nodes are lost permanently, power them off and run hb fence confirm for each.\n" +
+    "Then apply a file that lists only the remaining nodes, with --without-quorum. If the\n" +
+    "lost nodes are still running, or start again, this causes a split brain.",
   examples: [
     { args: "new.toml --dry-run", purpose: "Preview the changes" },
     { args: "new.toml", purpose: "Apply the file to all nodes" },
   ],
-  options: CHANGE_OPTIONS,
+  options: [
+    { name: "force", help: "Overwrite manual edits on the online nodes, keeping a backup of each" },
+    { name: "without-quorum", help: "Remove a majority of nodes that is lost permanently" },
+    ...CHANGE_OPTIONS,
+  ],
   run: async (given, world) => {
     const file = given.operands[0] ?? "";
     const text = await world.readFile(file);
@@ -30,7 +37,13 @@ export const apply: Command = {
       return ExitCode.badConfig;
     }
     return await changeConfig(
-      { what: `apply ${file}`, edit: () => ok(text.value), file },
+      {
+        what: `apply ${file}`,
+        edit: () => ok(text.value),
+        file,
+        force: given.flags.has("force"),
+        withoutQuorum: given.flags.has("without-quorum"),
+      },
       given,
       world,
     );

@@ -128,18 +128,24 @@ async (given, world) => {
     : await orderAndWait(order, given, world);
 };
 
+/** The value of --timeout. Prints an error and returns null if it is invalid. */
+export function timeoutOf(given: Given, world: World): Millis | null {
+  const typed = given.values.get("timeout") ?? DEFAULT_BOUND;
+  const bound = parseTime(typed);
+  if (bound === null) {
+    world.complain(`Invalid timeout ${typed}: specify a number with a unit, e.g. 30s, 2m`);
+  }
+  return bound;
+}
+
 /** Gives an order to the daemon and waits until it has been carried out. */
 export async function orderAndWait(
   order: AwaitedOrder,
   given: Given,
   world: World,
 ): Promise<ExitCode> {
-  const typed = given.values.get("timeout") ?? DEFAULT_BOUND;
-  const bound = parseTime(typed);
-  if (bound === null) {
-    world.complain(`Invalid timeout ${typed}: specify a number with a unit, e.g. 30s, 2m`);
-    return ExitCode.usage;
-  }
+  const bound = timeoutOf(given, world);
+  if (bound === null) return ExitCode.usage;
   const start = world.now();
   const taken = await ask(order.what, order.path, order.body, given, world);
   if (!taken.ok) return fail(taken.problem, world);

@@ -1,12 +1,14 @@
 /** Changes cluster.toml on all nodes. Every command that edits the configuration ends here. */
-import { type ConfigEdit, formatProblem, parseConfig } from "../config/mod.ts";
-import type { ClusterConfig, NodeName } from "../model/mod.ts";
-import { listOf, type StatusDocument } from "../status/mod.ts";
-import { orderAndWait, type Progress, WAITING } from "./await_effect.ts";
+import { type ConfigEdit, formatProblem, hashOfText, parseConfig } from "../config/mod.ts";
+import type { Snapshot } from "../node/mod.ts";
+import { listOf } from "../status/mod.ts";
+import { timeoutOf, WAITING } from "./await_effect.ts";
 import { checkAgainst, RUNNING } from "./check_against.ts";
 import type { Given, Option } from "./command.ts";
+import { commitChange, type CommitResult } from "./commit_change.ts";
 import { askConfig, askStatus, fail } from "./daemon.ts";
 import { ExitCode } from "./exit_code.ts";
+import { inSeconds } from "./format.ts";
 import type { World } from "./world.ts";
 
 /** Of `hb apply --check`: something would change. */
@@ -25,35 +27,70 @@ export interface Change {
   /** Completes "Cannot …", for example "set defaults.stickiness". It contains no secret. */
   readonly what: string;
   readonly edit: ConfigEdit;
-  /** The file name for error messages. The default is cluster.toml. */
+  /** Names the source if the edit replaces the whole text. Such an edit is not repeated. */
   readonly file?: string;
   /** Runs after the preview. False cancels the change. */
   readonly approve?: () => boolean;
+  /** Overwrites files that differ between the nodes. */
+  readonly force?: boolean;
+  /** Removes a majority that is lost permanently. */
+  readonly withoutQuorum?: boolean;
 }
 
-/** Edits the active configuration, then validates, previews and applies the result. */
-export async function changeConfig(
-  { what, edit, file = "cluster.toml", approve = () => true }: Change,
-  given: Given,
-  world: World,
-): Promise<number> {
-  const before = await askConfig(given, world);
-  if (!before.ok) return fail(before.problem, world);
-  const edited = edit(before.value);
-  if (edited.ok) return await give(edited.value, file, before.value, approve, given, world);
-  world.complain(`Cannot ${what}: ${edited.problem}`);
-  return ExitCode.couldNot;
+/**
+ * Edits the loaded configuration, then validates, previews and commits the result. If another change
+ * commits first, the edit is repeated on the new text.
+ */
+export async function changeConfig(change: Change, given: Given, world: World): Promise<number> {
+  const { what, force = false, withoutQuorum = false } = change;
+  const timeout = timeoutOf(given, world);
+  if (timeout === null) return ExitCode.usage;
+  const id = hashOfText(world.randomBytes(16).join());
+  const login = world.environment("SUDO_USER") || null;
+  let edited: { readonly base: string; readonly text: string } | undefined;
+  let start: number | undefined;
+  for (;;) {
+    const before = await askConfig(given, world, "loaded");
+    if (!before.ok) return fail(before.problem, world);
+    const base = hashOfText(before.value);
+    if (edited?.base !== base) {
+      if (edited !== undefined) {
+        // A whole file would undo the other change, which its author has not seen.
+        if (change.file !== undefined && before.value !== edited.text) {
+          const why = "the configuration changed in the meantime; see hb config history";
+          return report(what, { kind: "conflict", why }, 0, world);
+        }
+        world.print("The configuration changed in the meantime; repeating the edit");
+      }
+      const text = await prepare(change, before.value, given, world);
+      if (typeof text === "number") return text;
+      edited = { base, text };
+    }
+    start ??= world.now();
+    const request = { ...edited, id, what, login, force, withoutQuorum };
+    const result = await commitChange(request, start + timeout, given, world);
+    const elapsed = world.now() - start;
+    if (result.kind !== "conflict" || elapsed >= timeout) {
+      return report(what, result, elapsed, world);
+    }
+    // A random pause keeps two clients from colliding again.
+    await world.pause(50 + (world.randomBytes(1)[0] ?? 0));
+  }
 }
 
-/** @param before the text in force. */
-async function give(
-  text: string,
-  file: string,
+/** Returns the text to commit, or the exit status if there is nothing to commit. */
+async function prepare(
+  { what, edit, file = "cluster.toml", approve = () => true, force, withoutQuorum }: Change,
   before: string,
-  approve: () => boolean,
   given: Given,
   world: World,
-): Promise<number> {
+): Promise<string | number> {
+  const edited = edit(before);
+  if (!edited.ok) {
+    world.complain(`Cannot ${what}: ${edited.problem}`);
+    return ExitCode.couldNot;
+  }
+  const text = edited.value;
   const { config, problems } = parseConfig(text, file);
   const known = parseConfig(before, file).problems.map(({ message }) => message);
   const news = problems.filter(({ message }) => !known.includes(message));
@@ -64,86 +101,45 @@ async function give(
   }
   const status = await askStatus(given, world);
   if (!status.ok) return fail(status.problem, world);
-  const { nodes } = status.value.snapshot;
-  if (before === text && nodes.every(({ sameConfig }) => sameConfig !== false)) {
+  const overwrites = force && !given.flags.has("check");
+  if (before === text && !overwrites && isConverged(status.value.snapshot)) {
     world.print("No changes: this configuration is already active on all online nodes");
     return ExitCode.done;
   }
   const compared = await checkAgainst(config, RUNNING, given, world);
   if (given.flags.has("check")) return WOULD_CHANGE;
-  if (compared !== ExitCode.done || given.flags.has("dry-run")) return compared;
-  if (!approve()) return ExitCode.couldNot;
-  return await replace(text, file, config, given, world);
+  const isSafe = compared === ExitCode.done || (withoutQuorum && compared === ExitCode.otherOrder);
+  if (!isSafe || given.flags.has("dry-run")) return compared;
+  return approve() ? text : ExitCode.couldNot;
 }
 
-async function replace(
-  text: string,
-  file: string,
-  config: ClusterConfig,
-  given: Given,
-  world: World,
-): Promise<number> {
-  const looked = await orderAndWait(
-    {
-      what: `apply ${file}`,
-      path: "/control/give-file",
-      body: { text },
-      asked: "",
-      judge: (document) => judge(document, "can"),
-    },
-    given,
-    world,
-  );
-  if (looked !== ExitCode.done) {
-    world.complain("Nothing was changed");
-    return looked;
-  }
-  return await orderAndWait(
-    {
-      what: `apply ${file}`,
-      path: "/control/apply-file",
-      body: { text },
-      asked: "",
-      judge: (document) => judge(document, "has", config),
-    },
-    given,
-    world,
-  );
-}
+/** A node without quorum cannot know whether the others have a later revision. */
+const isConverged = ({ nodes, config, quorum }: Snapshot): boolean =>
+  quorum.held && config.next === null && nodes.every(({ sameConfig }) => sameConfig !== false);
 
-/** How far the nodes that are there have come with the file. */
-function judge(
-  { snapshot: { given, nodes, config: { next } } }: StatusDocument,
-  wanted: "can" | "has",
-  config: ClusterConfig | null = null,
-): Progress {
-  const isHere = (name: NodeName) =>
-    nodes.some((node) => node.name === name && ["heard", "self"].includes(node.because));
-  const here = nodes.map(({ name }) => name).filter(isHere);
-  const saying = (...words: readonly string[]) =>
-    given?.verdicts.filter(({ node, word }) => isHere(node) && words.includes(word)) ?? [];
-  const refusals = saying("cannot").map(({ node, why }) =>
-    `${node} rejected the configuration: ${why}`
-  );
-  const said = saying("cannot", wanted, "has").map(({ node }) => node);
-  const late = here.filter((name) => !said.includes(name));
-  if (late.length > 0) {
-    const silent = `${listOf(late)} ${late.length === 1 ? "has" : "have"} not responded`;
-    return { kind: "waiting", what: [...refusals, silent].join("; ") };
+function report(what: string, result: CommitResult, elapsed: number, world: World): ExitCode {
+  switch (result.kind) {
+    case "active":
+      world.print([
+        `The configuration is active on ${listOf(result.online)} after ${inSeconds(elapsed)} ` +
+        `(revision ${result.number})`,
+        ...result.offline.map((name) => `${name} is offline and will receive it after rejoining`),
+      ].join("; "));
+      return ExitCode.done;
+    case "committed":
+      world.complain([
+        `Revision ${result.number} is committed, but is not active on all online nodes: ${result.why}`,
+        "hb keeps trying; check its progress with hb status",
+      ]);
+      break;
+    case "unknown":
+      world.complain([
+        `Outcome unknown (${what}): ${result.why}`,
+        "The change may still take effect; check with hb config history on a node with quorum",
+      ]);
+      break;
+    default:
+      world.complain([`Cannot ${what}: ${result.why}`, "Nothing was changed"]);
   }
-  if (refusals.length > 0) return { kind: "failed", text: refusals.join("; ") };
-  if (wanted === "can") return { kind: "done", text: `${listOf(here)} accepted the configuration` };
-  if (next !== null) {
-    const why = next.awaited.map((one) => one.node === null ? one.why : `${one.node}: ${one.why}`);
-    return {
-      kind: "waiting",
-      what: why.join("; ") || "the nodes have not yet agreed on the configuration",
-    };
-  }
-  const away = (config?.nodes ?? []).map(({ name }) => name).filter((name) => !isHere(name));
-  return {
-    kind: "done",
-    text: `The configuration is active on ${listOf(here)}`,
-    more: away.map((name) => `${name} is offline and will receive it after rejoining`),
-  };
+  return ExitCode.couldNot;
 }

@@ -30,7 +30,7 @@ export const configEdit: Command = {
     ...CHANGE_OPTIONS,
   ],
   run: async (given, world) => {
-    const active = await askConfig(given, world);
+    const active = await askConfig(given, world, "loaded");
     if (!active.ok) return fail(active.problem, world);
     const created = await world.createDraft("cluster.toml", active.value);
     if (!created.ok) {

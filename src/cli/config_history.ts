@@ -139,7 +139,7 @@ export const configRollback: Command = {
     if (typed !== undefined && !isRevisionLabel(typed)) {
       return misused("config rollback", `expected a revision number, not "${typed}"`, world);
     }
-    const original = await askConfig(given, world);
+    const original = await askConfig(given, world, "loaded");
     if (!original.ok) return fail(original.problem, world);
     const history = await askHistory(given, world);
     if (!history.ok) return fail(history.problem, world);

@@ -37,12 +37,17 @@ export async function askStatus(
     : ok(document);
 }
 
-/** The text of the configuration in force. */
-export async function askConfig(given: Given, world: World): Promise<Result<string, Failure>> {
+/** The text of the active configuration, or of the loaded revision, which a change builds on. */
+export async function askConfig(
+  given: Given,
+  world: World,
+  which: "inForce" | "loaded" = "inForce",
+): Promise<Result<string, Failure>> {
   const body = await askText(CONFIG_PATH, given, world);
   if (!body.ok) return body;
-  const { inForce } = (read(body.value) ?? {}) as { readonly inForce?: unknown };
-  return typeof inForce === "string" ? ok(inForce) : refuse({
+  const texts = (read(body.value) ?? {}) as Readonly<Record<string, unknown>>;
+  const text = texts[which] ?? texts.inForce;
+  return typeof text === "string" ? ok(text) : refuse({
     code: ExitCode.couldNot,
     text: `Cannot read the active configuration: unexpected response from ${
       socketOf(given, world)
@@ -118,10 +123,14 @@ export async function ask(
   const answer = await world.request(socket, "POST", path, body);
   if (!answer.ok) return refuse(failureOf(answer.problem));
   if (answer.value.status === 200) return ok(null);
-  const problem = (read(answer.value.body) as { problem?: string } | undefined)?.problem ??
-    `the daemon returned HTTP status ${answer.value.status}`;
+  const problem = problemIn(answer.value);
   return refuse({ code: ExitCode.couldNot, text: sentence(what, problem) });
 }
+
+/** The reason in an error response. */
+export const problemIn = ({ status, body }: { status: number; body: string }): string =>
+  (read(body) as { problem?: string } | undefined)?.problem ??
+    `the daemon returned HTTP status ${status}`;
 
 /** Some refusals name what was asked themselves. */
 const sentence = (what: string, problem: string): string =>

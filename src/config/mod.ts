@@ -32,7 +32,13 @@ export { changesOf, type Difference, differenceOf, problemOf } from "./change/di
 export { digestOfTerms, Digests, fingerprintOf } from "./change/digest.ts";
 export type { ConfigEdit } from "./change/config_edit.ts";
 export { editToml, setTyped } from "./change/set_typed.ts";
-export { digestOfSealed, LONGEST_FILE, openText, sealText } from "./change/sealed_text.ts";
+export {
+  digestOfSealed,
+  hashOfText,
+  LONGEST_FILE,
+  openText,
+  sealText,
+} from "./change/sealed_text.ts";
 export { explainOpenSecret } from "./host/path_trust.ts";
 export { foreignWord, keyHere } from "./schema/foreign_names.ts";
 export { generateKeys, type ParsedKeys, parseKeys, printKey, printKeys } from "./keys_file.ts";

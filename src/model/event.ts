@@ -128,6 +128,11 @@ interface Events {
   configJoint: null;
   configNotKept: { problem: string };
   configRefused: { why: string };
+  revisionInstalled: { number: number; what: string; by: NodeName; user: string | null };
+  revisionNotInstalled: { number: number; why: string };
+  /** Another partition's revision has replaced this one. `backup` is the suffix of the saved file. */
+  revisionDiscarded: { number: number; backup: string };
+  legacyFileInstalled: { backup: string };
   /** All nodes that are heard accept the new first key, so this one signs with it. */
   keysTurned: { key: string };
   /** All nodes sign with new keys, so the old ones are not accepted any more. */

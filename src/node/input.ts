@@ -14,7 +14,7 @@ import type {
   WallTime,
   WatchdogReport,
 } from "../model/mod.ts";
-import type { ConfigInput } from "../reconfiguration/mod.ts";
+import type { ConfigInput, FileRequest } from "../reconfiguration/mod.ts";
 
 export interface Datagram {
   readonly link: LinkName;
@@ -107,13 +107,6 @@ export type Request =
   | FileRequest
   /** A property that agents keep for the whole cluster. */
   | { readonly kind: "property"; readonly name: string; readonly value: string | null } & FromAgent;
-
-/** `text`: of a cluster.toml. */
-export type FileRequest =
-  /** It is given to all nodes, which say whether they can take it. */
-  | { readonly kind: "giveFile"; readonly text: string }
-  /** They are to take it. */
-  | { readonly kind: "applyFile"; readonly text: string };
 
 /** A wish that holds until it is taken back. `name`: of a resource, group or clone. */
 export type WishRequest =

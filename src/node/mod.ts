@@ -38,7 +38,14 @@ export { JunkLog } from "./limited_events.ts";
 export { LocalStop } from "./local_stop.ts";
 export { Node } from "./node.ts";
 export type { NodeInit } from "./node_init.ts";
-export { type ConfigView, type KeptConfig, resumeConfig } from "../reconfiguration/mod.ts";
+export {
+  type ChangeRequest,
+  type ConfigView,
+  type FileResult,
+  type FileTask,
+  type KeptConfig,
+  resumeConfig,
+} from "../reconfiguration/mod.ts";
 export { OwnLinks } from "./own_links.ts";
 export * from "./saved_state.ts";
 export * from "./snapshot.ts";

@@ -13,7 +13,12 @@ import {
   type Settings,
   since,
 } from "../model/mod.ts";
-import { type ActiveConfig, type ClusterView, ConfigMismatches } from "../reconfiguration/mod.ts";
+import {
+  type ActiveConfig,
+  type ClusterView,
+  ConfigMismatches,
+  isFileRequest,
+} from "../reconfiguration/mod.ts";
 import type { Keepalive, Received } from "../wire/mod.ts";
 import { CommandQueue } from "./command_queue.ts";
 import { Coordination } from "./coordination.ts";
@@ -147,7 +152,7 @@ export class Node {
   }
 
   #take(input: Input, now: Instant): void {
-    const { change, executor, files, lifecycle, links } = this.#parts;
+    const { change, executor, lifecycle, links, transactions } = this.#parts;
     const { persistence, safeguards, wall } = this.#parts;
     switch (input.kind) {
       case "wake":
@@ -174,10 +179,9 @@ export class Node {
         wall.note(input.wall, now);
         return void this.#out.push(...this.#commands.submit(input, now));
       case "reconfigure":
-        this.#adoptSettings(files.noteRead(input.text, change.keys, ...this.#signed(now)));
-        return this.#tell(...change.load(input, this.#parts, now));
+        return this.#load(input, now);
       case "fileAnswered":
-        return this.#adoptSettings(files.answered(input, ...this.#signed(now)));
+        return transactions.finishTask(input, now);
       case "configKept":
         return this.#tell(...change.kept(input, now));
       case "agents":
@@ -186,6 +190,15 @@ export class Node {
         return this.#tell(...persistence.note(input.problem));
       case "leave":
         return this.#tell(...lifecycle.leave());
+    }
+  }
+
+  #load(input: Input & { kind: "reconfigure" }, now: Instant): void {
+    const { change, transactions } = this.#parts;
+    const events = change.load(input, this.#parts, now);
+    this.#tell(...events);
+    if (events.every(({ kind }) => kind !== "configRefused")) {
+      transactions.noteLoaded(input.text, now);
     }
   }
 
@@ -261,6 +274,7 @@ export class Node {
 
   /** Returns null, or the reason for the refusal. */
   #store({ request, by, wall }: Input & { kind: "request" }, now: Instant): string | null {
+    if (isFileRequest(request)) return this.#parts.transactions.request(request, by ?? null, now);
     let made: Snapshot | undefined;
     const snapshot = () => made ??= this.snapshot(now);
     const view = { ...this.#parts, ...this.#view(now), generation: this.#generation, snapshot };
@@ -287,6 +301,7 @@ export class Node {
     this.#detectFailures(now);
     this.#applySettings(now);
     this.#updateRole(now);
+    this.#runTransactions(now);
     this.#updateSafeguards(now);
     this.#runResources(now);
     // Last, so that peers and the next daemon see the result of the whole step.
@@ -296,8 +311,9 @@ export class Node {
 
   /** First, because all later phases read the configuration. A change needs the arbiter's current vote. */
   #updateConfiguration(now: Instant): void {
-    const { change, safeguards } = this.#parts;
+    const { change, safeguards, transactions } = this.#parts;
     safeguards.tick(now);
+    if (transactions.overridesQuorum) this.#tell(...change.overrideQuorum());
     this.#tell(...change.settle(this.#parts, now));
     if (change.hasChanged()) this.#configure(now);
     this.#out.push(...change.drain());
@@ -312,13 +328,10 @@ export class Node {
 
   /** Before the role, because maintenance mode decides which resources survive a loss of quorum. */
   #applySettings(now: Instant): void {
-    const { self, change, executor, files, lifetimes, wishes } = this.#parts;
+    const { self, executor, lifetimes, wishes } = this.#parts;
     this.#out.push(...this.#commands.settle(now));
     this.#adoptSettings(lifetimes.end(now));
     wishes.carryOut(self, this.#inForce.config, executor);
-    const given = files.settle(change.keys, ...this.#signed(now));
-    this.#adoptSettings(given.settings);
-    this.#out.push(...given.effects);
   }
 
   /** The lifecycle precedes the election, because a node that stops all resources must not be DC. */
@@ -330,6 +343,12 @@ export class Node {
     this.#tell(...leadership.settle(lifecycle.phase, config, now));
     this.#instructions.settle(config, now);
     if (!membership.mayHold(now)) links.noteUnheard(now);
+  }
+
+  /** After the role, because a transaction needs the current quorum. */
+  #runTransactions(now: Instant): void {
+    const { persistence, transactions } = this.#parts;
+    this.#out.push(...transactions.settle(persistence.written, now));
   }
 
   /** The watchdog and the arbiter depend on the role; the plan depends on fencing confirmations. */
@@ -431,17 +450,13 @@ export class Node {
         attributes.own,
         attempts,
         unacknowledged,
+        this.#parts.transactions.saved,
       ),
       ...persistence.saveLease(
         hasLeft ? null : membership.leaseLeft,
         this.#inForce.config.keepalive,
       ),
     );
-  }
-
-  /** The stamp of a setting that this node writes now. */
-  #signed(now: Instant): readonly [by: NodeName, wallSeconds: number] {
-    return [this.#parts.self, this.#parts.wall.at(now) / 1000];
   }
 
   #adoptSettings(settings: Settings, why: readonly Event[] = []): void {

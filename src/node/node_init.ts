@@ -17,6 +17,8 @@ export interface NodeInit extends ResumedConfig {
   /** Higher than in any earlier life of this node. */
   readonly generation: number;
   readonly keys: Keys;
+  /** The text of the cluster.toml that the daemon loaded. */
+  readonly text: string;
   /** The version of hb, and the levels that it reads. */
   readonly release: Release;
   /** When `io/daemon/first_word.ts` sent this life's first datagram; absent: it sent none. */

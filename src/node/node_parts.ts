@@ -3,7 +3,7 @@ import { Executor, executorRules } from "../agent/mod.ts";
 import { Leadership, Reports } from "../coordinator/mod.ts";
 import { Membership } from "../membership/mod.ts";
 import { WallClock } from "../model/mod.ts";
-import { ConfigChange, FileDistribution } from "../reconfiguration/mod.ts";
+import { ConfigChange, Transactions } from "../reconfiguration/mod.ts";
 import { MessageCodec } from "../wire/mod.ts";
 import { Attributes } from "./attributes.ts";
 import { Inbox } from "./inbox.ts";
@@ -53,7 +53,6 @@ export function makeParts(init: NodeInit) {
     codec,
     executor,
     exemption,
-    files: new FileDistribution(wishes),
     inbox: new Inbox(self, codec, membership),
     leadership,
     lifetimes: new Lifetimes(self, wishes, leadership, wall),
@@ -65,6 +64,12 @@ export function makeParts(init: NodeInit) {
     persistence: new Persistence(boot, generation),
     reports,
     safeguards: new Safeguards(config, watched, saved?.fencing ?? [], random.fork(), now),
+    transactions: new Transactions(
+      { ...watched, generation, change, wall, wishes },
+      init.text,
+      saved?.revision ?? null,
+      now,
+    ),
     wall,
     wishes,
   };

@@ -8,6 +8,7 @@ import type {
   Millis,
   NodeName,
   ResourceId,
+  Settings,
 } from "../model/mod.ts";
 import type { AttributeValues } from "./attributes.ts";
 import type { Effect } from "./effect.ts";
@@ -24,6 +25,10 @@ export class Persistence {
   /** Writes end in the order in which they began. */
   writesBegun = 0;
   writesEnded = 0;
+  /** The settings of the writes in progress, oldest first. */
+  readonly #writing: Settings[] = [];
+  /** The last write that has ended. */
+  written: { readonly settings: Settings; readonly problem: string | null } | null = null;
 
   constructor(private readonly boot: string, private generation: number) {}
 
@@ -40,11 +45,13 @@ export class Persistence {
     attributes: AttributeValues,
     fencing: readonly FenceAttempt[],
     unacknowledged: readonly ResourceId[],
+    revision: SavedState["revision"],
   ): readonly Effect[] {
     const saved = this.#saved;
     const same = saved?.epoch === epoch && saved.settings === settings &&
       saved.cleaned === carriedOut && saved.attributes === attributes &&
       saved.fencing === fencing && saved.unacknowledged === unacknowledged &&
+      saved.revision === revision &&
       this.#executorVersion === executor.savedVersion;
     if (same) return [];
     const { boot, generation } = this;
@@ -59,7 +66,9 @@ export class Persistence {
       attributes,
       fencing,
       unacknowledged,
+      revision,
     };
+    this.#writing.push(settings);
     this.writesBegun += 1;
     return [{ kind: "persist", state: this.#saved }];
   }
@@ -74,6 +83,7 @@ export class Persistence {
 
   note(problem: string | null): readonly Event[] {
     this.writesEnded += 1;
+    this.written = { settings: this.#writing.shift() ?? {}, problem };
     const before = this.problem;
     this.problem = problem;
     if (problem !== null && before === null) return [{ kind: "stateNotSaved", problem }];

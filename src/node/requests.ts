@@ -21,7 +21,7 @@ import {
   type UnitName,
   type WallTime,
 } from "../model/mod.ts";
-import type { ClusterView } from "../reconfiguration/mod.ts";
+import type { ClusterView, FileRequest } from "../reconfiguration/mod.ts";
 import {
   askCleanup,
   askFence,
@@ -39,7 +39,6 @@ import {
 } from "../settings/mod.ts";
 import type { Life } from "../wire/mod.ts";
 import { acceptBan, acceptClear } from "./accept_ban.ts";
-import { acceptFile } from "./accept_file.ts";
 import { acceptWish } from "./accept_wish.ts";
 import type { Request } from "./input.ts";
 import type { NodeParts } from "./node_parts.ts";
@@ -51,6 +50,8 @@ export interface RequestView extends NodeParts, ClusterView {
   readonly snapshot: () => Snapshot;
 }
 
+type SettingRequest = Exclude<Request, FileRequest>;
+
 export interface Accepted {
   /** The settings with the request in them. */
   readonly settings: Settings;
@@ -61,7 +62,7 @@ export interface Accepted {
 /** The changes of a request, signed with the user's name; or why it is refused. */
 export function acceptFrom(
   by: string | undefined,
-  request: Request,
+  request: SettingRequest,
   view: RequestView,
   wall: WallTime,
 ): Result<Accepted, string> {
@@ -90,7 +91,7 @@ function attributeSet(
 }
 
 function accept(
-  request: Request,
+  request: SettingRequest,
   view: RequestView,
   wall: WallTime,
 ): Result<Settings, string> {
@@ -101,7 +102,7 @@ function accept(
 }
 
 function acceptOne(
-  request: Request,
+  request: SettingRequest,
   view: RequestView,
   wall: WallTime,
 ): Result<Settings, string> {
@@ -144,9 +145,6 @@ function acceptOne(
     }
     case "fenceConfirm":
       return unknownNode(request.node, view) ?? acceptConfirmation(request.node, view, seconds);
-    case "giveFile":
-    case "applyFile":
-      return acceptFile(request, view, seconds);
     case "property": {
       const value = expanded(request.value, own(properties(view.settings), request.name));
       if (isRepeatedByAgent(request, value, properties(settings))) return ok(settings);

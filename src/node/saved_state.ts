@@ -14,6 +14,7 @@ import {
   setting,
   upTo,
 } from "../model/mod.ts";
+import { SAVED_REVISION } from "../reconfiguration/mod.ts";
 
 const stamp = upTo(MOST_SAVED_STAMP);
 
@@ -37,5 +38,7 @@ export const SAVED_STATE = v.object({
   resources: SAVED_RESOURCES,
   /** See `LeaseExemption`. Absent if a version without lease exemptions saved the state. */
   unacknowledged: v.optional(v.array(named<ResourceId>())),
+  /** Absent if a version without transactions saved the state. */
+  revision: v.optional(SAVED_REVISION),
 });
 export interface SavedState extends Read<typeof SAVED_STATE> {}

@@ -26,7 +26,7 @@ import type {
   UnitName,
   WatchdogReport,
 } from "../model/mod.ts";
-import type { ConfigView } from "../reconfiguration/mod.ts";
+import type { ConfigView, GivenFileView, RevisionsView } from "../reconfiguration/mod.ts";
 
 export type { ArbiterView } from "../arbiter/mod.ts";
 
@@ -56,6 +56,8 @@ export interface Snapshot {
   readonly config: ConfigView;
   /** The cluster.toml that `hb apply` has given to the nodes last; null: there is none. */
   readonly given: GivenFileView | null;
+  /** Absent in Heartbeat 3 mode and from an older daemon. */
+  readonly revisions?: RevisionsView;
   readonly nodes: readonly NodeView[];
   readonly units: readonly UnitView[];
   /** The whole cluster is in maintenance: nothing is started, stopped or monitored. */
@@ -91,17 +93,6 @@ export interface LimitedView {
   /** Null: of the whole cluster. */
   readonly node: NodeName | null;
   readonly left: Millis;
-}
-
-export interface GivenFileView {
-  readonly digest: string;
-  /** can: the node may take it. has: it has. Who is not here has not looked at it. */
-  readonly verdicts: readonly {
-    readonly node: NodeName;
-    readonly word: "can" | "cannot" | "has";
-    /** Why it cannot; else empty. */
-    readonly why: string;
-  }[];
 }
 
 /**

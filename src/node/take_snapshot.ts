@@ -26,7 +26,6 @@ import {
   properties,
 } from "../settings/mod.ts";
 import type { Blocked } from "../wire/mod.ts";
-import { viewGiven } from "./accept_file.ts";
 import type { NodeParts } from "./node_parts.ts";
 import { toldBlocked } from "./own_state.ts";
 import { pairWarnings } from "./pair_warnings.ts";
@@ -76,7 +75,8 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
     configDigest: sources.configDigest,
     level: sources.inbox.own.level,
     config: sources.change.view,
-    given: viewGiven(sources.settings),
+    given: sources.transactions.given(now),
+    revisions: sources.transactions.view,
     nodes,
     units: viewUnits({
       config,

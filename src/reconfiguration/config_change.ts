@@ -255,6 +255,7 @@ export class ConfigChange {
     if (this.#retryAt !== null && now >= this.#retryAt) this.#retryAt = null;
     const later = said.find((one) => one.number > this.#number && this.#isRead(one.inForce));
     if (later !== undefined) return this.#catchUp(later);
+    if (this.#isLastToChange(said, view)) return this.#commit();
     const joint = said.filter(({ inForce, joint }) => joint && this.#isInForce(inForce));
     if (!this.#isJoint && joint.some(({ next }) => this.#isFormer(next))) this.#returnToFormer();
     if (this.#next === null || this.#retryAt !== null) return [];
@@ -274,6 +275,22 @@ export class ConfigChange {
     const isDue = this.#agreedAt !== null && since(this.#agreedAt, now) >= patience;
     if (isDue || joint.some(({ next }) => this.#isNext(next))) this.#enter("keeping");
     return [];
+  }
+
+  /** Activates the next configuration without agreement, after the permanent loss of a majority. */
+  overrideQuorum(): readonly Event[] {
+    return this.#commit();
+  }
+
+  /**
+   * Whether every other node already uses the next configuration. After a two-node partition with
+   * changes on both sides, the numbers do not show that.
+   */
+  #isLastToChange(said: readonly SaidTerms[], { membership }: ChangeView): boolean {
+    return said.length > 0 && said.length === membership.names.length &&
+      said.every(({ inForce, number, next }) =>
+        number > 0 && next === null && this.#isNext(inForce)
+      );
   }
 
   /** The others have taken a configuration that this node has read too, so it takes it as well. */

@@ -1,6 +1,27 @@
 /** The engine's inputs and effects that concern configuration files. */
 import type { Agents } from "../agent/mod.ts";
-import type { ClusterConfig, Keys } from "../model/mod.ts";
+import type { ClusterConfig, Keys, Revision } from "../model/mod.ts";
+
+interface FileChange {
+  readonly text: string;
+  /** The task fails unless cluster.toml has one of these hashes. Null allows any file. */
+  readonly replaces: readonly string[] | null;
+}
+
+export type FileTask =
+  /** Validates the text for this host, and writes it durably beside cluster.toml. */
+  | { readonly action: "stage" } & FileChange
+  /** Also saves cluster.toml under the suffix `backup`, replaces it and reloads. */
+  | { readonly action: "install"; readonly backup: string } & FileChange
+  /** Removes the staged file. */
+  | { readonly action: "discard" };
+
+export interface FileResult {
+  /** Null on success. */
+  readonly problem: string | null;
+  /** The hash of cluster.toml before the task, or null if it was not read. */
+  readonly found: string | null;
+}
 
 export type ConfigInput =
   /** A reload found a valid file. It becomes active now, or after all nodes have loaded it. */
@@ -11,13 +32,8 @@ export type ConfigInput =
     readonly agents: Agents;
     readonly text: string;
   }
-  /** The result of a `file` effect. `problem` is null on success. */
-  | {
-    readonly kind: "fileAnswered";
-    readonly digest: string;
-    readonly take: boolean;
-    readonly problem: string | null;
-  }
+  /** The result of a `file` effect. */
+  | { readonly kind: "fileAnswered" } & FileResult
   /** The result of a `config` effect. `problem` is null on success. */
   | { readonly kind: "configKept"; readonly serial: number; readonly problem: string | null };
 
@@ -34,10 +50,7 @@ export type ConfigEffect =
     readonly number: number;
     readonly next: ClusterConfig | null;
   }
-  /** Validates a distributed cluster.toml. With `take`, backs up the local file, replaces it and reloads. */
-  | {
-    readonly kind: "file";
-    readonly digest: string;
-    readonly text: string;
-    readonly take: boolean;
-  };
+  /** The engine waits for `fileAnswered` before it starts another task. */
+  | { readonly kind: "file" } & FileTask
+  /** Reports the loaded revision at the start and after each change. */
+  | { readonly kind: "revision"; readonly revision: Revision; readonly text: string };

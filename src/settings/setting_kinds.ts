@@ -202,6 +202,8 @@ export const KINDS = {
     TEXT,
     (text, node, name) => `utilization ${name} of ${node} ${isNow(text)}`,
   ),
+  /** See `reconfiguration/records.ts`. */
+  revision: new SettingKind<[string], string>("revision/RECORD", TEXT, () => null),
   /** See `distributed_file.ts` for the next four. The value: the file's digest, and its number of pieces. */
   given: new SettingKind<[], readonly [string, number]>(
     "given",

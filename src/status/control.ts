@@ -3,6 +3,7 @@ import * as v from "valibot";
 import {
   type ClusterPicture,
   FENCE_ACTION,
+  NAME,
   type NodeName,
   nodeName,
   resourceId,
@@ -18,12 +19,15 @@ import { answerJson, type Source, type StatusApp, statusApp } from "./app.ts";
 export type Submit = (request: Request, by: string | null) => Promise<string | null>;
 
 export const CONFIG_PATH = "/control/config";
+export const CHANGE_PATH = "/control/change-config";
 export const PICTURE_PATH = "/control/picture";
 
 /** What is told over the control socket only, for secrets are in it. */
 export interface Inside {
   /** The text of the configuration in force. */
   readonly config: () => string;
+  /** The text of the loaded revision. It differs from `config` while a quorum change is pending. */
+  readonly loaded?: () => string;
   /** What plans are made from; null: none are made on this node. */
   readonly picture: () => ClusterPicture | null;
   /** The daemon's own user, which is root but in tests. */
@@ -146,6 +150,22 @@ const ORDERS: Readonly<Record<string, Order>> = {
     (asked) => ({ kind: "fence", ...asked }),
   ),
   "/control/fence-confirm": ofNode((node) => ({ kind: "fenceConfirm", node })),
+  [CHANGE_PATH]: {
+    ...order(
+      '{"id": "UNIQUE ID", "text": "CONTENTS OF cluster.toml", "base": "HASH", "what": "SUMMARY"}',
+      {
+        id: NAME,
+        text: v.string(),
+        base: NAME,
+        what: v.string(),
+        login: v.optional(Value, null),
+        force: v.optional(v.boolean(), false),
+        withoutQuorum: v.optional(v.boolean(), false),
+      },
+      (asked) => ({ kind: "changeConfig", ...asked }),
+    ),
+    isOwn: true,
+  },
   "/control/give-file": ofFile("giveFile"),
   "/control/apply-file": ofFile("applyFile"),
   "/control/property": order(
@@ -163,7 +183,10 @@ const ORDERS: Readonly<Record<string, Order>> = {
  */
 export function controlApp(source: Source, submit: Submit, inside: Inside): StatusApp {
   const app = statusApp(source, Object.keys(ORDERS));
-  app.get(CONFIG_PATH, (context) => answerJson(context, { inForce: inside.config() }));
+  app.get(
+    CONFIG_PATH,
+    (context) => answerJson(context, { inForce: inside.config(), loaded: inside.loaded?.() }),
+  );
   app.get(PICTURE_PATH, (context) => answerJson(context, { picture: inside.picture() }));
   for (const [path, { form, isOwn = false, read }] of Object.entries(ORDERS)) {
     app.post(path, async (context) => {

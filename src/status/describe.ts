@@ -3,6 +3,7 @@ import { formatMillis, formatScore, own } from "../model/mod.ts";
 import type { Event } from "../node/mod.ts";
 import { count, formatAge, listOf } from "./format.ts";
 import { levelsWord, versionOf } from "./versions.ts";
+import { describeFork } from "./warn_of_revisions.ts";
 
 /** What is said of an event, and how loudly. */
 export interface Description {
@@ -87,6 +88,20 @@ const SENTENCES: Sentences = {
   configJoint: () => debug("Configuration loaded on all nodes: it is about to take effect"),
   configNotKept: ({ problem }) => error(`Configuration change delayed: cannot save it: ${problem}`),
   configRefused: ({ why }) => error(`Configuration refused, keeping the active one: ${why}`),
+  revisionInstalled: ({ number, what, user, by }) =>
+    info(
+      `Configuration revision ${number} installed: ${what}, by ${
+        user ?? "an unknown user"
+      } on ${by}`,
+    ),
+  revisionNotInstalled: ({ number, why }) =>
+    error(`Configuration revision ${number} not installed: ${why}`),
+  revisionDiscarded: ({ number, backup }) => error(describeFork(number, backup)),
+  legacyFileInstalled: ({ backup }) =>
+    warning(
+      "Configuration replaced: an older hb applied a file while this node was offline. " +
+        `The previous file is saved as cluster.toml${backup}`,
+    ),
   configDiffers: ({ node }) =>
     error(
       `Configuration mismatch: cluster.toml on ${node} differs from this node's. Make the ` +

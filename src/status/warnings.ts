@@ -14,6 +14,7 @@ import { adviceOnDeadtime } from "./screen_links.ts";
 import { everywhere, heldTwice, isUp, resourceNames, selfOf } from "./standing.ts";
 import { warnOfVersions } from "./versions.ts";
 import { warnOfExemptions } from "./warn_of_exemptions.ts";
+import { warnOfRevisions } from "./warn_of_revisions.ts";
 import { warnOfSafeguards } from "./warn_of_safeguards.ts";
 import { critical, notice, type StatusDocument, type Warning, warning } from "./document.ts";
 import { formatAge, formatTimeLeft, listOf, votesWord } from "./format.ts";
@@ -25,6 +26,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfTwoHolders(snapshot),
     ...warnOfPartition(snapshot),
     ...warnOfConfig(snapshot),
+    ...warnOfRevisions(snapshot),
     ...warnOfRejectedFiles(document),
     ...warnOfSafeguards(snapshot),
     ...warnOfUnits(snapshot),

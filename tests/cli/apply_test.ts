@@ -40,7 +40,7 @@ Deno.test("the file in force changes nothing, and --check tells scripts so", asy
 Deno.test("hb set gives the file with one value changed, a number or a text as the key wants it", async () => {
   const given = async (...args: readonly string[]) => {
     const { requests } = await hb(["set", ...args, "--timeout=1ms"]);
-    return requests.map((one) => one.kind === "giveFile" ? one.text : one.kind);
+    return requests.map((one) => one.kind === "changeConfig" ? one.text : one.kind);
   };
   assertEquals(await given("cluster.deadtime", "20s"), [BEFORE.replace("10s", "20s")]);
   assertEquals(await given("defaults.stickiness", "100"), [

@@ -17,6 +17,7 @@ const GENERATION = 8;
 /** n1 as its next life, and what it says when it hears n2 answer datagram `seq` of it. */
 function answered(seq: number) {
   const node = new Node({
+    text: "",
     config: CONFIG,
     number: 0,
     next: null,

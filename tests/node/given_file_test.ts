@@ -43,7 +43,7 @@ Deno.test("a node that cannot take it keeps it from all, and is named with its r
     ...cast.config,
     nodes: cast.config.nodes.filter(({ name }) => name !== gone),
   });
-  assertStringIncludes(apply(cast, cast.holder, file) ?? "", `${gone} rejected the file`);
+  assertStringIncludes(apply(cast, cast.holder, file) ?? "", `${gone} rejected the configuration`);
   cast.rig.run(4000);
   assertEquals(goBy(cast, file), []);
 });

@@ -39,6 +39,7 @@ Deno.test("the same inputs give the same effects, byte by byte", () => {
   rig.run(1000);
   for (const self of rig.names) {
     const node = new Node({
+      text: "",
       config: rig.config,
       number: 0,
       next: null,

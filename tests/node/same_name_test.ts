@@ -15,6 +15,7 @@ const started = () => Lossy.started(clusterConfig({ nodes: 3, groups: ["web: vip
 
 const life = (rig: Lossy, name: NodeName, generation: number, boot: string) =>
   new Node({
+    text: "",
     config: rig.config,
     number: 0,
     next: null,

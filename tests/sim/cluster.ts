@@ -286,6 +286,8 @@ export class Cluster {
         return this.#keepConfig(name, daemon, effect);
       case "file":
         return lookAtFile(this, name, daemon, effect);
+      case "revision":
+        return;
       case "lease":
         this.host(name).runtime.lease = effect.left;
         return;

@@ -10,6 +10,7 @@ import {
   Random,
 } from "../../src/model/mod.ts";
 import { type Input, Node, resumeConfig } from "../../src/node/mod.ts";
+import { textOf } from "./given_file.ts";
 import { type Pace, PROMPT } from "./outside.ts";
 import { releaseOf } from "./versions.ts";
 import type { Host } from "./world.ts";
@@ -74,6 +75,7 @@ export function begin(
       self,
       generation,
       keys: KEYS,
+      text: textOf(file ?? config),
       release: releaseOf(versions, self, generation),
       saved: left,
       lease,

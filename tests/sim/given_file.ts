@@ -1,5 +1,5 @@
 /** `hb apply` in the simulator: an operator gives a file to all nodes, and hosts look at it and take it. */
-import { parseConfig, printConfig } from "../../src/config/mod.ts";
+import { hashOfText, parseConfig, printConfig } from "../../src/config/mod.ts";
 import { type ClusterConfig, later, type Millis, type NodeName } from "../../src/model/mod.ts";
 import type { Effect } from "../../src/node/mod.ts";
 import type { Cluster, Daemon } from "./cluster.ts";
@@ -48,15 +48,20 @@ export function lookAtFile(
   cluster: Cluster,
   name: NodeName,
   daemon: Daemon,
-  { digest, text, take }: Effect & { kind: "file" },
+  task: Effect & { kind: "file" },
 ): void {
   cluster.onHost(name, 10, () => {
     if (cluster.daemons.get(name) !== daemon) return;
-    const file = cluster.files.find((one) => textOf(one) === text) ??
-      parseConfig(text, "given").config;
-    const fits = file !== null && has(file, cluster.selfOf(name));
-    if (take && fits) cluster.reload(name, file);
-    const problem = fits ? null : `${name} is not in it`;
-    cluster.give(name, daemon, { kind: "fileAnswered", digest, take, problem });
+    const found = hashOfText(textOf(cluster.host(name).file ?? cluster.config));
+    const answer = (problem: string | null) =>
+      cluster.give(name, daemon, { kind: "fileAnswered", problem, found });
+    if (task.action === "discard") return answer(null);
+    if (task.replaces?.includes(found) === false) return answer("cluster.toml has a manual edit");
+    const file = cluster.files.find((one) => textOf(one) === task.text) ??
+      parseConfig(task.text, "given").config;
+    if (file === null || !has(file, cluster.selfOf(name))) return answer(`${name} is not in it`);
+    TEXTS.set(file, task.text);
+    if (task.action === "install") cluster.reload(name, file);
+    answer(null);
   });
 }

@@ -71,3 +71,7 @@ function unpack(packed: Buffer): Result<string, string> {
 /** What the nodes call the text by; it tells nothing of what is in it. */
 export const digestOfSealed = (sealed: string): string =>
   createHash("sha256").update(sealed).digest("hex").slice(0, 16);
+
+/** Identifies a text across key rotations. It has no key, so it is as secret as the text. */
+export const hashOfText = (text: string): string =>
+  createHash("sha256").update(text).digest("hex").slice(0, 32);

@@ -17,8 +17,6 @@ import {
   refuse,
   type Result,
 } from "../../model/mod.ts";
-import type { Effect } from "../../node/mod.ts";
-import { replaceFile } from "../file/replaced_file.ts";
 import { readPreviousRun } from "../state/state.ts";
 import { type DaemonOptions, mayHaveResources, pathsOf } from "./paths.ts";
 import { type FileMark, markOf } from "../file/stat.ts";
@@ -122,17 +120,11 @@ async function clusterFilesOf(
 const errorsOf = (problems: readonly Problem[]): readonly string[] =>
   problems.filter(({ severity }) => severity === "error").map(formatProblem);
 
-/**
- * Looks whether this host can go by a cluster.toml that was given to all nodes; with `take` puts it into the
- * place of its own. Null: it is good, else the problem.
- * @param reload reads the file in its place, with the same answer.
- */
-export async function useFile(
-  { text, take }: Effect & { kind: "file" },
+/** Returns null if this host could reload the text as its cluster.toml, else the problem. */
+export async function validateText(
+  text: string,
   { config: path, node }: DaemonOptions,
-  reload: () => Promise<string | null>,
 ): Promise<string | null> {
-  if (take) return await replaceFile(path, text, reload);
   const files = await clusterFilesOf(text, null, path, node, "reload");
   return files.ok ? null : files.problem.join("; ");
 }

@@ -22,11 +22,12 @@ import { AgentCatalog } from "../agent/metadata.ts";
 import { onUncaught } from "../host/own_process.ts";
 import type { Signals } from "../host/signals.ts";
 import { bootId, bootNow, wallNow } from "../host/clock.ts";
-import { type ClusterFiles, useFile } from "./cluster_files.ts";
+import { type ClusterFiles, validateText } from "./cluster_files.ts";
 import { type ControlServer, openControl } from "../http/control_server.ts";
 import { agentHost, type DaemonOptions, type DaemonPaths, fenceHost, fromRoot } from "./paths.ts";
 import { Chronicle } from "./chronicle.ts";
 import { Driver } from "./driver.ts";
+import { runFileTask } from "./file_task.ts";
 import { LiveFeed } from "../http/live_feed.ts";
 import { type Logger, openLogger } from "../log/log.ts";
 import type { FirstWord } from "./first_word.ts";
@@ -145,6 +146,7 @@ export class Daemon {
     });
     const engine = makeEngine({
       resumed,
+      text,
       self,
       generation,
       keys,
@@ -168,7 +170,12 @@ export class Daemon {
       panic: (why) => this.#panic(why),
       persist: (state) => store.save(state),
       config: (effect) => this.#takeOver(effect),
-      file: (effect) => useFile(effect, this.options, () => this.#reloader.apply()),
+      file: (task) =>
+        runFileTask(task, options.config, {
+          validate: (text) => validateText(text, options),
+          reload: () => this.#reloader.apply(),
+        }),
+      revision: (revision, text) => this.#history.record(revision, text),
       lease: (left) => this.#lease.write(left),
       report: (event) => this.#report(event),
       exit: (code) => void this.#finish(code),
@@ -203,6 +210,7 @@ export class Daemon {
       (request, by) => this.#driver.request(request, by),
       {
         config: () => this.#texts.of(this.#config),
+        loaded: () => this.files.text,
         picture: () => this.#driver.picture(),
         uid: Deno.uid(),
       },

@@ -23,6 +23,7 @@ import {
   type LeaseLeft,
   type Millis,
   type NodeName,
+  type Revision,
   since,
 } from "../../model/mod.ts";
 import type {
@@ -30,6 +31,8 @@ import type {
   Effect,
   Event,
   ExitCode,
+  FileResult,
+  FileTask,
   Input,
   Request,
   SavedState,
@@ -69,8 +72,9 @@ export interface World {
   persist(state: SavedState): Promise<string | null>;
   /** Takes a configuration in force. Null once it is on the disk, else the problem. */
   config(effect: Effect & { kind: "config" }): Promise<string | null>;
-  /** Looks at a given cluster.toml, or takes it. Null: it is good, else the problem. */
-  file(effect: Effect & { kind: "file" }): Promise<string | null>;
+  file(task: FileTask): Promise<FileResult>;
+  /** Receives the loaded revision at the start and after each change. */
+  revision(revision: Revision, text: string): void;
   /** Keeps the lease for the next life of the daemon in this boot. */
   lease(left: LeaseLeft | null): void;
   report(event: Event): void;
@@ -221,12 +225,11 @@ export class Driver {
         this.world.config(effect)
           .then((problem) => this.turn({ kind: "configKept", serial: effect.serial, problem }));
         return;
-      case "file": {
-        const { digest, take } = effect;
-        this.world.file(effect)
-          .then((problem) => this.turn({ kind: "fileAnswered", digest, take, problem }));
+      case "file":
+        this.world.file(effect).then((result) => this.turn({ kind: "fileAnswered", ...result }));
         return;
-      }
+      case "revision":
+        return this.world.revision(effect.revision, effect.text);
       case "lease":
         return this.world.lease(effect.left);
       case "report":
@@ -272,6 +275,8 @@ export class Driver {
         case "panic":
         case "persist":
         case "config":
+        case "file":
+        case "revision":
         case "lease":
         case "report":
         case "reply":

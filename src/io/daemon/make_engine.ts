@@ -9,6 +9,7 @@ import type { HeartbeatLife } from "../state/heartbeat_files.ts";
 
 export interface EngineNeeds {
   readonly resumed: ReturnType<typeof resumeConfig>;
+  readonly text: string;
   readonly self: NodeName;
   readonly generation: number;
   readonly keys: Keys;

@@ -91,7 +91,7 @@ export async function writeAll(
 }
 
 /** A rename is durable only once the directory is. */
-async function syncDirectory(path: string): Promise<void> {
+export async function syncDirectory(path: string): Promise<void> {
   const directory = await Deno.open(path, { read: true });
   try {
     await directory.sync();

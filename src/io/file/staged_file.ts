@@ -1,0 +1,54 @@
+/** Replaces a file that administrators also edit. The owner, the mode and a symbolic link are kept. */
+import { syncDirectory, writeDurably } from "./durable_file.ts";
+
+const STAGED = ".staged";
+
+/** All methods except `discard` throw the file system's errors. */
+export class StagedFile {
+  constructor(private readonly path: string) {}
+
+  /** Writes the text durably beside the file, unless it is already there. */
+  async stage(text: string): Promise<void> {
+    const real = await Deno.realPath(this.path);
+    if (await Deno.readTextFile(real + STAGED).catch(() => null) !== text) {
+      await writeBeside(real, STAGED, text);
+    }
+    const { mode, uid, gid } = await Deno.stat(real);
+    await Deno.chown(real + STAGED, uid, gid);
+    // Setting the same mode fails if the file is immutable or is a read-only mount.
+    for (const file of [real, real + STAGED]) await Deno.chmod(file, permissionsOf(mode));
+  }
+
+  /** Keeps the current text as FILE + `suffix`. */
+  async backUp(suffix: string, text: string): Promise<void> {
+    await writeBeside(await Deno.realPath(this.path), suffix, text);
+  }
+
+  /** Moves the staged text into place. */
+  async commit(): Promise<void> {
+    const real = await Deno.realPath(this.path);
+    await Deno.rename(real + STAGED, real);
+    await syncDirectory(split(real).directory);
+  }
+
+  async discard(): Promise<void> {
+    const real = await Deno.realPath(this.path).catch(() => this.path);
+    for (const suffix of [STAGED, `${STAGED}.new`]) {
+      await Deno.remove(real + suffix).catch(() => {});
+    }
+  }
+}
+
+const permissionsOf = (mode: number | null): number => (mode ?? 0o600) % 0o10000;
+
+function split(path: string): { readonly directory: string; readonly name: string } {
+  const at = path.lastIndexOf("/");
+  return { directory: path.slice(0, at) || "/", name: path.slice(at + 1) };
+}
+
+async function writeBeside(real: string, suffix: string, text: string): Promise<void> {
+  const { mode, uid, gid } = await Deno.stat(real);
+  const { directory, name } = split(real);
+  await writeDurably(directory, name + suffix, text, permissionsOf(mode));
+  await Deno.chown(real + suffix, uid, gid);
+}

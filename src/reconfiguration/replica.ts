@@ -1,0 +1,89 @@
+/** This node's copy of the transaction records, and the cluster state that all roles read. */
+import type { Leadership } from "../coordinator/mod.ts";
+import { lastWord, type Membership } from "../membership/mod.ts";
+import {
+  Effects,
+  type Event,
+  type Instant,
+  MOST_STAMP,
+  type NodeName,
+  nodesLacking,
+  type Settings,
+  type Stamp,
+  type WallClock,
+} from "../model/mod.ts";
+import type { ConfigChange } from "./config_change.ts";
+import type { ConfigEffect } from "./config_io.ts";
+import { type Content, type Entry, openContent, stampOf } from "./records.ts";
+import type { Register } from "./register.ts";
+
+type OneTimeRequest = { readonly key: string; readonly counter: number };
+
+export interface ReplicaParts {
+  readonly self: NodeName;
+  readonly generation: number;
+  readonly change: ConfigChange;
+  readonly leadership: Leadership;
+  readonly membership: Membership;
+  readonly wall: WallClock;
+  readonly wishes: {
+    readonly settings: Settings;
+    adopt(settings: Settings): readonly Event[];
+    hasCarriedOut(request: OneTimeRequest): boolean;
+    noteCarriedOut(request: OneTimeRequest): void;
+  };
+}
+
+export type TransactionEffect = ConfigEffect | { readonly kind: "report"; readonly event: Event };
+
+export class Replica {
+  readonly out = new Effects<TransactionEffect>();
+
+  constructor(readonly parts: ReplicaParts) {}
+
+  get settings(): Settings {
+    return this.parts.wishes.settings;
+  }
+
+  update(settings: Settings): void {
+    this.out.tell(...this.parts.wishes.adopt(settings));
+  }
+
+  get onlinePeers(): readonly NodeName[] {
+    const { membership } = this.parts;
+    return membership.names.filter((name) => membership.peer(name).kind === "alive");
+  }
+
+  /** The reason why the online nodes cannot run a transaction, or null if they all support it. */
+  get upgradeProblem(): string | null {
+    const peers = this.onlinePeers.map((name) => ({
+      name,
+      hb: lastWord(this.parts.membership.peer(name))?.release ?? null,
+    }));
+    const old = nodesLacking("transactions", peers);
+    return old.length === 0
+      ? null
+      : `this needs all nodes upgraded; an older hb runs on ${old.join(", ")}. Until then, ` +
+        "edit cluster.toml on each host and run: systemctl reload hb";
+  }
+
+  /** Returns null if there is no entry or this node cannot decrypt it. */
+  contentOf(entry: Entry | null): Content | null {
+    const content = entry === null ? null : openContent(entry, this.parts.change.keys);
+    return content?.ok ? content.value : null;
+  }
+
+  /** A stamp above the register's. The generation keeps it unique if a crash loses a write. */
+  nextStamp(register: Register<unknown>, now: Instant): Stamp {
+    const { self, generation, wall } = this.parts;
+    const above = (register.stamp(this.settings)?.counter ?? 0) + 1;
+    const counter = Math.min(MOST_STAMP, Math.max(above, Math.floor(wall.at(now) / 1000)));
+    return stampOf(counter, `${self} ${generation}`);
+  }
+
+  /** Writes one of this node's own registers if the value differs. */
+  publish<Value>(register: Register<Value>, value: Value, now: Instant): void {
+    if (JSON.stringify(register.read(this.settings)) === JSON.stringify(value)) return;
+    this.update(register.write(this.settings, value, this.nextStamp(register, now)));
+  }
+}

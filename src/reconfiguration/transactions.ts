@@ -1,0 +1,126 @@
+/** This node's roles in configuration transactions. See docs/configuration-protocol.md. */
+import type { Instant, NodeName, Revision } from "../model/mod.ts";
+import { Acceptor, type Written } from "./acceptor.ts";
+import { type ChangeRequest, ChangeRequests, type Outcome } from "./change_requests.ts";
+import type { FileResult } from "./config_io.ts";
+import { FileTasks } from "./file_tasks.ts";
+import { Installer } from "./installer.ts";
+import { LegacyFile } from "./legacy_file.ts";
+import { LoadedRevision, type SavedRevision } from "./loaded_revision.ts";
+import { Proposer } from "./proposer.ts";
+import { COMMITTED, type Install, installOf } from "./records.ts";
+import { Replica, type ReplicaParts, type TransactionEffect } from "./replica.ts";
+import { type GivenFileView, TwoStepRequests } from "./two_step_requests.ts";
+
+export type FileRequest =
+  | { readonly kind: "changeConfig" } & ChangeRequest
+  /** See `two_step_requests.ts`. */
+  | { readonly kind: "giveFile"; readonly text: string }
+  | { readonly kind: "applyFile"; readonly text: string };
+
+export const isFileRequest = (request: { readonly kind: string }): request is FileRequest =>
+  ["changeConfig", "giveFile", "applyFile"].includes(request.kind);
+
+export interface RevisionsView {
+  readonly loaded: Revision;
+  /** The last committed revision that each node has tried to install. */
+  readonly installs: readonly (Omit<Install, "id"> & { readonly node: NodeName })[];
+  /** The latest requests on this node. `number` is the proposed revision. */
+  readonly changes: readonly (Pick<Outcome, "state" | "why"> & {
+    readonly id: string;
+    readonly number: number | null;
+  })[];
+  readonly discarded: SavedRevision["discarded"];
+}
+
+export class Transactions {
+  readonly #replica: Replica;
+  readonly #loaded: LoadedRevision;
+  readonly #tasks: FileTasks;
+  readonly #installer: Installer;
+  readonly #acceptor: Acceptor;
+  readonly #proposer: Proposer;
+  readonly #requests: ChangeRequests;
+  readonly #twoStep: TwoStepRequests;
+  readonly #legacy: LegacyFile;
+
+  constructor(parts: ReplicaParts, text: string, saved: SavedRevision | null, now: Instant) {
+    const replica = this.#replica = new Replica(parts);
+    const loaded = this.#loaded = new LoadedRevision(replica, text, saved, now);
+    const tasks = this.#tasks = new FileTasks(replica);
+    this.#installer = new Installer(replica, loaded, tasks);
+    this.#acceptor = new Acceptor(replica, loaded, tasks);
+    this.#proposer = new Proposer(replica);
+    this.#requests = new ChangeRequests(replica, loaded, this.#installer, this.#proposer);
+    this.#twoStep = new TwoStepRequests(replica, loaded, this.#requests);
+    this.#legacy = new LegacyFile(replica, loaded, tasks);
+  }
+
+  get saved(): SavedRevision {
+    return this.#loaded.saved;
+  }
+
+  /** Whether the loaded revision removes a lost majority, whose agreement cannot be awaited. */
+  get overridesQuorum(): boolean {
+    const head = COMMITTED.read(this.#replica.settings);
+    const { passed, revision } = this.saved;
+    return head !== null && head.id === passed?.id && head.revision.number === revision.number &&
+      this.#replica.contentOf(head)?.withoutQuorum === true;
+  }
+
+  /** Returns the reason for an immediate refusal, or null. */
+  request(request: FileRequest, by: string | null, now: Instant): string | null {
+    switch (request.kind) {
+      case "changeConfig":
+        return this.#requests.submit(request, by, false, now);
+      case "giveFile":
+        return this.#twoStep.give(request.text, by, now);
+      case "applyFile":
+        return this.#twoStep.apply(request.text, by, now);
+    }
+  }
+
+  noteLoaded(text: string, now: Instant): void {
+    if (!this.#installer.recognize(text)) this.#loaded.load(text, "reload", now);
+  }
+
+  finishTask(result: FileResult, now: Instant): void {
+    this.#tasks.finish(result, now);
+  }
+
+  /** Repeats until nothing changes, because each role reads the records that the others write. */
+  settle(written: Written | null, now: Instant): readonly TransactionEffect[] {
+    for (let before = null; before !== this.#replica.settings;) {
+      before = this.#replica.settings;
+      this.#loaded.settle();
+      // A node installs the committed revision before it checks a proposal that builds on it.
+      this.#installer.settle(now);
+      this.#legacy.settle(now);
+      this.#acceptor.settle(written, now);
+      this.#proposer.settle(now);
+    }
+    this.#requests.settle();
+    return this.#replica.out.drain();
+  }
+
+  given(now: Instant): GivenFileView | null {
+    return this.#twoStep.view(now);
+  }
+
+  get view(): RevisionsView {
+    const { settings, parts: { change } } = this.#replica;
+    const installs = change.inForce.order.flatMap((node) => {
+      const install = installOf(node).read(settings);
+      if (install === null) return [];
+      return [{ node, number: install.number, state: install.state, why: install.why }];
+    });
+    const changes = [...this.#requests.outcomes]
+      .map(([id, { state, why, entry }]) => ({
+        id,
+        state,
+        why,
+        number: entry?.revision.number ?? null,
+      }));
+    return { loaded: this.saved.revision, installs, changes, discarded: this.saved.discarded };
+  }
+}
