@@ -2,6 +2,7 @@
 import * as v from "valibot";
 import type { NodeName } from "./names.ts";
 import { named, type Read } from "./schema.ts";
+import type { Unit } from "./unit.ts";
 
 const BAN_SCOPE = v.object({
   nodes: v.array(named<NodeName>()),
@@ -29,6 +30,16 @@ export const hasDefaultId = ({ id, resource, nodes }: ResourceBan): boolean =>
 
 export const bansNode = ({ nodes, except }: BanScope, node: NodeName): boolean =>
   nodes.includes(node) !== except;
+
+/** The bans that keep a unit, or one of its members, off a node. */
+export const bansAgainst = (
+  bans: readonly ResourceBan[],
+  { name, members }: Unit,
+  node: NodeName,
+): readonly ResourceBan[] =>
+  bans.filter((ban) =>
+    bansNode(ban, node) && (ban.resource === name || members.some(({ id }) => id === ban.resource))
+  );
 
 export const clearCommand = (ban: ResourceBan): string =>
   `hb clear ${ban.resource} ${hasDefaultId(ban) ? ban.nodes.join() : `--id ${ban.id}`}`;

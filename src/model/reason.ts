@@ -2,6 +2,7 @@
  * Reasons as data: why a node is fenced, a unit is blocked, an action is in a plan, a node is apart. Decisions
  * read the kind and its fields. Only `reasonText` makes words of them.
  */
+import type { ResourceBan } from "./ban.ts";
 import type { NoQuorumPolicy } from "./cluster.ts";
 import type { NodeName, ResourceId, UnitName } from "./names.ts";
 import type { Millis } from "./time.ts";
@@ -105,6 +106,7 @@ export type ActionReason = OneOf<ActionReasons>;
 interface ActionReasons {
   noQuorum: { policy: NoQuorumPolicy };
   bestToPromote: { of: string };
+  runtimeBan: { ban: ResourceBan };
   otherPromoted: { of: string };
   notice: { when: string; operation: string; of: string };
   reload: { resource: string };

@@ -1,4 +1,5 @@
 /** The words for every reason: a clause that can stand after "because" or a colon. */
+import { clearCommand, describeBan } from "./ban.ts";
 import type { Reason } from "./reason.ts";
 import { formatMillis } from "./time.ts";
 
@@ -65,6 +66,7 @@ const WORDS: {
   constraint: ({ resource, node, name }) => `${resource} is banned from ${node} (${name})`,
   noQuorum: ({ policy }) => `this partition has no quorum (no_quorum = ${policy})`,
   bestToPromote: ({ of }) => `it is the best promotion candidate of ${of}`,
+  runtimeBan: ({ ban }) => `${describeBan(ban.resource, ban)} (${clearCommand(ban)})`,
   otherPromoted: ({ of }) => `another instance of ${of} will be promoted`,
   notice: ({ when, operation, of }) => `${when}-${operation} of ${of}`,
   reload: ({ resource }) => `reloadable parameters of ${resource} have changed`,

@@ -171,12 +171,14 @@ export class CommandQueue {
     const { self, leadership: { coordinator, quorum }, membership } = this.parts;
     const alive = membership.names.filter((peer) => membership.peer(peer).kind === "alive");
     const peers = alive.filter(confirms);
+    const hasDc = [self, ...peers].some((node) => node === coordinator);
     // This node cannot count the arbiter's vote if the DC has it.
-    const isWholePartition = peers.length === alive.length && (quorum.held || this.#ignoresQuorum);
+    const isQuorate = hasDc && quorum.held && membership.mayHold(now);
+    const isWholePartition = peers.length === alive.length && (isQuorate || this.#ignoresQuorum);
     if (needs.quorum && !isWholePartition && !hasQuorum(membership.votes(peers, now))) {
       return "a quorum of nodes";
     }
-    return needs.dc && ![self, ...peers].some((node) => node === coordinator) ? "the DC" : null;
+    return needs.dc && !hasDc ? "the DC" : null;
   }
 
   get #ignoresQuorum(): boolean {

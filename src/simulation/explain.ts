@@ -62,7 +62,7 @@ function explainOne(plan: WorkingSet, resource: Primitive): Explanation {
     nextRole,
     node: assignedTo?.name ?? null,
     ...changeOf(resource),
-    remarks: remarksOn(resource),
+    remarks: [...remarksOn(resource), ...promotionBans(resource)],
     places: plan.nodes.map((node) => placeOf(plan, resource, node))
       .sort((one, other) => Number(other.chosen) - Number(one.chosen) || other.score - one.score),
     blocked: resource.actions.flatMap(({ optional, runnable, key, node, reason }) =>
@@ -87,6 +87,15 @@ function remarksOn(resource: Primitive): readonly string[] {
       ? []
       : [nextRoleBecause]),
   ];
+}
+
+/** Constraints on the promoted role do not appear in the placement scores. */
+function promotionBans({ parent, assignedTo }: Primitive): readonly string[] {
+  const clone = parent?.parent ?? parent;
+  if (clone === null || assignedTo === null) return [];
+  return clone.locations
+    .filter(({ role, scores }) => role === "promoted" && scores.get(assignedTo.index) === -INFINITY)
+    .map(({ name }) => `banned from the promoted role on ${assignedTo.name}: ${name}`);
 }
 
 /** Reasons that other fields show already. */

@@ -246,6 +246,12 @@ Deno.test("every node tells whose command it was, once, and keeps it over a new 
       by: N1,
       user: "alice (uid 1001)",
     },
+    {
+      kind: "setting" as const,
+      what: "web has target role stopped",
+      by: N1,
+      user: "bob (uid 1002)",
+    },
     { kind: "setting" as const, what: "n2 is in maintenance", by: N2, user: "bob (uid 1002)" },
   ];
   for (const name of [N1, N2]) assertEquals(told(name), expected);

@@ -107,10 +107,11 @@ Deno.test("each wish is read as it was written, and is gone once it is taken bac
   assertEquals(isInMaintenance(none, N2), false);
 });
 
-Deno.test("what is so already is not written again", () => {
-  assertStrictEquals(wishing({}, { kind: "maintenance", value: null })["maintenance"], undefined);
+Deno.test("a repeated command gets a new stamp", () => {
+  assertStrictEquals(wishing({}, { kind: "maintenance", value: null })["maintenance"]?.value, null);
   const once = wishing({}, { kind: "target", name: "web", value: "stopped" });
-  assertStrictEquals(wishing(once, { kind: "target", name: "web", value: "stopped" }), once);
+  const twice = wishing(once, { kind: "target", name: "web", value: "stopped" });
+  assertEquals([once, twice].map((one) => one["target/web"]?.stamp.counter), [5, 6]);
 });
 
 Deno.test("what a later hb may write is not understood, and does no harm", () => {

@@ -1,9 +1,10 @@
 /**
  * Draws ordinary administration: a running service is added to cluster.toml, daemons are stopped
- * during start-up, and maintenance begins and ends across network partitions and shutdowns.
+ * during start-up, and maintenance and bans begin and end across partitions and shutdowns.
  */
 import { type NodeName, nodeName, Random, resourceId } from "../../src/model/mod.ts";
 import type { Request } from "../../src/node/mod.ts";
+import { drawBans } from "./bans.ts";
 import { PLAIN } from "./cluster.ts";
 import { drawGroups, readConfig } from "./draw_config.ts";
 import type { Fault, Struck } from "./fault.ts";
@@ -46,7 +47,11 @@ export function drawAdministration(seed: number): Story {
     temper: { slowestStart: 50, slowestStop: 30, startFails: 0 },
     make: { ...PLAIN, boot: DEADTIME, slowestDevice: 100, slowestWrite: random.pick([0, 20]) },
     starts: {},
-    faults: [...adoption(random, names, DEADTIME * 4), ...episodes.flat()]
+    faults: [
+      ...adoption(random, names, DEADTIME * 4),
+      ...episodes.flat(),
+      ...drawBans(random, names, episodes.flat()),
+    ]
       .toSorted((one, other) => one.at - other.at),
   };
 }

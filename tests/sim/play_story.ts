@@ -1,5 +1,6 @@
 /** Plays a story to its end: its faults, then the mending of all, then whether all comes right. */
 import { later, type NodeName, Random } from "../../src/model/mod.ts";
+import { BanWatch } from "./bans.ts";
 import { Watch } from "./checks.ts";
 import { Cluster } from "./cluster.ts";
 import { comeRight } from "./come_right.ts";
@@ -36,12 +37,16 @@ export function playStory(
   const stage: Stage = { load: "world", config, last, cluster, strict: isPromised(story) };
   const watch = new Watch(stage);
   const lookout = coverage === undefined ? null : new Lookout(cluster, coverage);
+  const bans = new BanWatch(cluster);
   cluster.afterStep = (name, daemon) => {
     watch.afterStep(name, daemon);
     lookout?.afterStep(name);
   };
   cluster.onAgent = (name, operation, outcome) => {
     watch.onAgent(name, operation, outcome);
+    if (operation.action === "start" && outcome === null) {
+      bans.checkStart(name, operation.resource.id);
+    }
     lookout?.onAgent(name, operation, outcome === null);
   };
   const violation = attempt(() => {
@@ -54,13 +59,14 @@ export function playStory(
     }
     for (const { at, fault } of faults) {
       cluster.run(begin + at - cluster.now);
-      strike(cluster, fault);
+      if (!bans.submit(fault)) strike(cluster, fault);
     }
     cluster.run(begin + endOf(faults) + config.deadtime * 2 - cluster.now);
     // Where there may be two clusters, nobody but their operators makes them one again.
     if (short || !isKept(story)) return;
     if (lasting === undefined) comeRight(stage, watch);
     else stayRight(stage, watch, lasting, new Random(seed));
+    bans.checkOutcome();
   });
   return {
     summary: summarize(story),

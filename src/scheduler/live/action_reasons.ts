@@ -1,6 +1,7 @@
 /** Why each action is in the plan, as an administrator would ask: "because n1 is in standby". */
 import {
   type ActionReason,
+  bansAgainst,
   lackingIn,
   type NodeName,
   type Reason,
@@ -72,7 +73,8 @@ export class ActionReasons {
     if (target === node && resource.nextRole !== "stopped") {
       return this.#whyRestart(resource, node, action);
     }
-    return this.#operatorReason(resource) ?? this.#objection(resource, node) ??
+    return this.#operatorReason(resource) ?? this.#ban(resource, node, false) ??
+      this.#objection(resource, node) ??
       whyNowhere(resource) ?? this.#moreReach(target) ?? { kind: "placed", node: target };
   }
 
@@ -113,7 +115,8 @@ export class ActionReasons {
     const fault = this.#faultOf(resource.baseId, node);
     if (fault?.kind === "failed") return fault;
     if (resource.nextRole === "stopped") return this.#whyStop(resource, node, action);
-    return this.#objection(resource, node) ?? { kind: "otherPromoted", of: topOf(resource).id };
+    return this.#ban(resource, node, true) ?? this.#objection(resource, node) ??
+      { kind: "otherPromoted", of: topOf(resource).id };
   }
 
   /** An operator stops or restarts the resource, its group or clone, or something that it needs. */
@@ -134,6 +137,13 @@ export class ActionReasons {
     }
     const lack = this.#lacking(topOf(resource).baseId as UnitName);
     return lack === null ? null : { kind: "needs", what: lack };
+  }
+
+  #ban({ baseId }: Primitive, node: NodeName, promoted: boolean): Reason | null {
+    const unit = this.#unitOf.get(baseId);
+    const ban = unit &&
+      bansAgainst(this.input.bans ?? [], unit, node).find((one) => one.promoted === promoted);
+    return ban === undefined ? null : { kind: "runtimeBan", ban };
   }
 
   #kept({ baseId }: Primitive): NodeName | null {
