@@ -1,5 +1,13 @@
 /** `hb ban` and `hb clear`. */
-import { describeBan, type NodeName, nodeName, ok, refuse, stripNumber } from "../model/mod.ts";
+import {
+  describeBan,
+  type NodeName,
+  nodeName,
+  ok,
+  refuse,
+  stripNumber,
+  whyBansUnsupported,
+} from "../model/mod.ts";
 import {
   bansOf,
   banText,
@@ -18,6 +26,7 @@ import {
   WAITING,
 } from "./await_effect.ts";
 import type { Command } from "./command.ts";
+import { fail } from "./daemon.ts";
 import { ExitCode, misused } from "./exit_code.ts";
 import { nowOn } from "./format.ts";
 import { FOR, lastsOf, limited, withEnd } from "./limited.ts";
@@ -41,15 +50,17 @@ export const ban: Command = {
     const name = stripNumber(typed);
     const lasts = lastsOf(given);
     if (!lasts.ok) return misused("ban", lasts.problem, world);
+    const cannot = (why: string): ExitCode =>
+      fail({ code: ExitCode.couldNot, text: `Cannot ban ${name}: ${why}` }, world);
+    // The local daemon may be too old to explain its refusal.
+    const unsupported = whyBansUnsupported(before.snapshot.nodes);
+    if (unsupported !== null) return cannot(unsupported);
     const unit = targetOf(name, before)?.unit;
     const current = unit === undefined
       ? refuse(`there is no resource, group or clone ${name}`)
       : nodeToBan(unit, before.snapshot);
     const chosen = named === undefined ? current : ok(nodeName(named));
-    if (!chosen.ok) {
-      world.complain(`Cannot ban ${name}: ${chosen.problem}`);
-      return ExitCode.couldNot;
-    }
+    if (!chosen.ok) return cannot(chosen.problem);
     const node = chosen.value;
     const promoted = given.flags.has("promoted");
     const moves = unit !== undefined && unit.clone?.promotable !== false &&

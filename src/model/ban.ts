@@ -1,5 +1,6 @@
 /** A ban is a location constraint with the score -INFINITY that a command adds at runtime. */
 import * as v from "valibot";
+import { nodesLacking } from "./features.ts";
 import type { NodeName } from "./names.ts";
 import { named, type Read } from "./schema.ts";
 import type { Unit } from "./unit.ts";
@@ -47,3 +48,13 @@ export const clearCommand = (ban: ResourceBan): string =>
 export const describeBan = (resource: string, { nodes, except, promoted }: BanScope): string =>
   `${resource} is banned from ${promoted ? "the promoted role on " : ""}` +
   `${except ? "all nodes except " : ""}${nodes.join(", ")}`;
+
+/** An older DC would ignore a ban. Returns null if no node is known to run an older hb. */
+export function whyBansUnsupported(
+  nodes: Parameters<typeof nodesLacking<NodeName>>[1],
+): string | null {
+  const older = nodesLacking("bans", nodes);
+  return older.length === 0
+    ? null
+    : `a ban needs all nodes upgraded; an older hb runs on ${older.join(", ")}`;
+}

@@ -4,7 +4,6 @@ import {
   hasDefaultId,
   LONGEST_NAME,
   mergeSettings,
-  nodesLacking,
   ok,
   type Part,
   partsOf,
@@ -13,6 +12,7 @@ import {
   type Result,
   type Settings,
   stripNumber,
+  whyBansUnsupported,
 } from "../model/mod.ts";
 import { banKey, bansIn, endMove, pendingMoves, setBan, setTimeLimit } from "../settings/mod.ts";
 import type { WishView } from "./accept_wish.ts";
@@ -39,10 +39,8 @@ export function acceptBan(
   const { config, self, settings } = view;
   const resource = partNamed(name, view)?.name;
   if (resource === undefined) return null;
-  const older = nodesLacking("bans", view.snapshot().nodes);
-  if (older.length > 0) {
-    return refuse(`a ban needs all nodes upgraded; an older hb runs on ${older.join(", ")}`);
-  }
+  const unsupported = whyBansUnsupported(view.snapshot().nodes);
+  if (unsupported !== null) return refuse(unsupported);
   if (promoted && !config.clones.some((one) => one.name === resource && one.meta.promotable)) {
     return refuse(`${resource} is not a promotable clone, so it has no promoted role`);
   }

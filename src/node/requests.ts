@@ -1,6 +1,6 @@
 /** Requests of operators: each is refused with a reason, or written into the settings. */
 import {
-  bansNode,
+  bansAgainst,
   clearCommand,
   describeBan,
   type Event,
@@ -120,9 +120,13 @@ function acceptOne(
     case "ban":
       return request.nodes.map((node) => unknownNode(node, view)).find((one) => one !== null) ??
         acceptBan(request, view, seconds) ?? refuse(unknownName(request.name, view));
-    case "clear":
-      return (request.node === null ? null : unknownNode(request.node, view)) ??
+    case "clear": {
+      // A ban may name a node that was removed from the configuration.
+      const { node } = request;
+      const isKnown = node === null || bansIn(settings).some(({ nodes }) => nodes.includes(node));
+      return (isKnown ? null : unknownNode(node, view)) ??
         acceptClear(request, view, seconds) ?? refuse(unknownName(request.name, view));
+    }
     case "checkQuorum":
       return ok(settings);
     case "cleanup":
@@ -247,13 +251,8 @@ function badTarget(
     movesBackAtOnce(unit, to, view);
 }
 
-function whyBanned(
-  { name, members }: Unit,
-  to: NodeName,
-  { settings }: RequestView,
-): string | null {
-  const names: readonly string[] = [name, ...members.map(({ id }) => id)];
-  const ban = bansIn(settings).find((one) => names.includes(one.resource) && bansNode(one, to));
+function whyBanned(unit: Unit, to: NodeName, { settings }: RequestView): string | null {
+  const [ban] = bansAgainst(bansIn(settings), unit, to);
   return ban === undefined
     ? null
     : `${describeBan(ban.resource, ban)}; first run: ${clearCommand(ban)}`;

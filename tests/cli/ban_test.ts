@@ -48,7 +48,7 @@ Deno.test("a ban of a group or any member moves the group and blocks a move back
       /^\[0\] \w+ is banned from n1 .*web now runs on n2/,
     );
     assertEquals(rig.runsOn(N2), ["vip", "nginx"]);
-    for (const line of ["move web n1", "status", "explain web"]) {
+    for (const line of ["move web n1", "status", "tool crm_mon --output-as=html", "explain web"]) {
       assertStringIncludes(await hb(rig, N2, line), `hb clear ${name} n1`);
     }
     assertMatch(await hb(rig, N2, "clear web"), /^\[0\] cleared web/);

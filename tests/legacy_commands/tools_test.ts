@@ -43,7 +43,13 @@ Deno.test("crm_attribute tells of nodes, of the cluster, and of what is not ther
 
 Deno.test("crm_attribute sets and deletes, and returns when the daemon has it", async () => {
   const attribute = (name: string, value: string | null, scope: string, node = "n1") =>
-    [["/control/attribute", { node, name, value, scope }]] as const;
+    [["/control/attribute", {
+      node,
+      name,
+      value,
+      scope,
+      ...scope === "reboot" ? {} : { fromAgent: true },
+    }]] as const;
   const env = { OCF_RESOURCE_INSTANCE: "pg" };
   for (
     const [typed, asked] of [
@@ -55,7 +61,11 @@ Deno.test("crm_attribute sets and deletes, and returns when the daemon has it", 
       ["--promotion -D", attribute("master-pg", null, "reboot")],
       ["-p -l forever -v 3", attribute("master-pg", "3", "forever")],
       ["-t nodes --node n1 -z -n cpu -v 8", attribute("cpu", "8", "utilization")],
-      ["-n stopped -v yes", [["/control/property", { name: "stopped", value: "yes" }]]],
+      ["-n stopped -v yes", [["/control/property", {
+        name: "stopped",
+        value: "yes",
+        fromAgent: true,
+      }]]],
     ] as const
   ) {
     const answer = await call(`crm_attribute ${typed}`, { env });
@@ -69,7 +79,7 @@ Deno.test("crm_master means the score for good, unless told until a reboot", asy
   const env = { OCF_RESOURCE_INSTANCE: "pg" };
   const scope = async (typed: string) => (await call(typed, { env })).asked[0]?.[1];
   const score = { node: "n1", name: "master-pg", value: "5" };
-  assertEquals(await scope("crm_master -v 5"), { ...score, scope: "forever" });
+  assertEquals(await scope("crm_master -v 5"), { ...score, scope: "forever", fromAgent: true });
   assertEquals(await scope("crm_master -Q -l reboot -v 5"), { ...score, scope: "reboot" });
   assertEquals(await scope("crm_master -N n2 -l reboot -D -r db"), {
     node: "n2",
@@ -124,7 +134,7 @@ Deno.test("crm_resource finds where something runs", async () => {
   assertEquals(await told("crm_resource -W -r none"), "[105]");
   assertEquals(await told("crm_resource -r pg --meta -g promotable"), "true [0]");
   assertEquals(await told("crm_resource -r vip -g ip"), "[0]");
-  assertEquals((await call("crm_resource -B -r pg -N n1 -Q")).status, 3);
+  assertEquals((await call("crm_resource -B -r pg -N n1 -Q")).status, 0);
   for (
     const [typed, path] of [
       ["-m -p target-role -v Stopped", "/control/stop"],
