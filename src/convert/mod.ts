@@ -42,3 +42,5 @@ export {
   type PcsListing,
   rejectUnsupported,
 } from "./pcs/subcommands.ts";
+export { readCrmArguments, readCrmScript } from "./live/crm_changes.ts";
+export { ipaddrParams } from "./pacemaker/agent.ts";
