@@ -2,6 +2,7 @@
 import { type ConfigEdit, formatProblem, hashOfText, parseConfig } from "../config/mod.ts";
 import type { Snapshot } from "../node/mod.ts";
 import { listOf } from "../status/mod.ts";
+import { newAgentWarnings } from "./agent_warnings.ts";
 import { timeoutOf, WAITING } from "./await_effect.ts";
 import { checkAgainst, RUNNING } from "./check_against.ts";
 import type { Given, Option } from "./command.ts";
@@ -91,8 +92,9 @@ async function prepare(
     return ExitCode.couldNot;
   }
   const text = edited.value;
-  const { config, problems } = parseConfig(text, file);
-  const known = parseConfig(before, file).problems.map(({ message }) => message);
+  const [previous, parsed] = [parseConfig(before, file), parseConfig(text, file)];
+  const { config, problems } = parsed;
+  const known = previous.problems.map(({ message }) => message);
   const news = problems.filter(({ message }) => !known.includes(message));
   news.forEach((problem) => world.complain(formatProblem(problem)));
   if (config === null) {
@@ -106,6 +108,14 @@ async function prepare(
     world.print("No changes: this configuration is already active on all online nodes");
     return ExitCode.done;
   }
+  const warnings = await newAgentWarnings(
+    previous,
+    parsed,
+    file,
+    status.value.snapshot.node,
+    world,
+  );
+  warnings.forEach((problem) => world.complain(formatProblem(problem)));
   const compared = await checkAgainst(config, RUNNING, given, world);
   if (given.flags.has("check")) return WOULD_CHANGE;
   const isSafe = compared === ExitCode.done || (withoutQuorum && compared === ExitCode.otherOrder);

@@ -1,13 +1,11 @@
 /** `hb resource`, `hb group` and `hb clone`: add and remove these objects in cluster.toml. */
 import {
-  addObject,
+  addClone,
   addToGroup,
   type ConfigEdit,
   dissolve,
-  findObject,
   inSequence,
-  listObjects,
-  readTables,
+  removeClone,
   removeFromGroup,
   removeObjects,
 } from "../config/mod.ts";
@@ -35,11 +33,8 @@ function joinGroup(group: string, members: readonly string[], { values }: Given)
     : ok(addToGroup(group, members, { before, after }));
 }
 
-const cloneOf = (of: string, name: string, { flags }: Given): ConfigEdit => (text) => {
-  const found = findObject(listObjects(text), of, ["resource", "group"]);
-  if (!found.ok) return found;
-  return addObject("clone", { name, of, ...flags.has("promotable") && { promotable: true } })(text);
-};
+const cloneOf = (of: string, name: string, { flags }: Given): ConfigEdit =>
+  addClone(name, of, flags.has("promotable") ? { promotable: true } : {});
 
 /** Puts a new resource into the group or clone that the options request. */
 function addToParent(name: string, given: Given): Prepared {
@@ -137,7 +132,7 @@ export const cloneAdd: Command = editCommand({
   name: "clone add",
   operands: "RESOURCE [NAME]",
   summary: "Run a resource or a group on several nodes",
-  details: "The default NAME is RESOURCE-clone. Constraints on the resource apply to its clone.",
+  details: "The default NAME is RESOURCE-clone. The resource's constraints move to the clone.",
   examples: [
     { args: "nginx", purpose: "Run nginx on all nodes" },
     { args: "db --promotable --set notify=true", purpose: "Create a promotable clone" },
@@ -154,13 +149,9 @@ export const cloneRemove: Command = editCommand({
   operands: "RESOURCE",
   summary: "Remove a clone and run its resource on one node",
   details:
-    "Name the clone, or the resource or group in it. hb also removes the constraints that name\n" +
-    "the clone.",
+    "Name the clone, or the resource or group in it. The clone's constraints move to that\n" +
+    "resource or group. hb removes those that depend on promotion.",
   examples: [{ args: "nginx-clone", purpose: "Run nginx on one node again" }],
   options: [],
-  prepare: ({ operands: [name = ""] }) =>
-    ok((text) => {
-      const clone = readTables(text, ["clone"]).find(({ of }) => of === name);
-      return dissolve(String(clone?.name ?? name), ["clone"])(text);
-    }),
+  prepare: ({ operands: [name = ""] }) => ok(removeClone(name)),
 });

@@ -72,10 +72,10 @@ export { inSequence, insertItem, removeItems, setValue, unsetValue } from "./tom
 export {
   addObject,
   CONSTRAINT_KINDS,
-  findObject,
   isConstraint,
   listObjects,
   type ObjectKind,
 } from "./change/objects.ts";
 export { dissolve, removeObject, removeObjects } from "./change/remove_object.ts";
 export { addToGroup, removeFromGroup } from "./change/group_members.ts";
+export { addClone, removeClone, withTarget } from "./change/clones.ts";

@@ -159,6 +159,8 @@ export class Places {
 
 interface Resolution extends Kept {
   readonly foundAt: Instant;
+  /** The copies are the instances of a removed clone, so they are not reported as a split brain. */
+  readonly wasCloned: boolean;
 }
 
 export interface SplitBrainView {
@@ -173,6 +175,7 @@ export interface SplitBrainView {
 export class SplitBrainResolver {
   readonly #kept = new Map<UnitName, Resolution>();
   readonly #announce = new Set<UnitName>();
+  #units: readonly Unit[] = [];
 
   /** The node that keeps each unit, until the others have released it. */
   get kept(): ReadonlyMap<UnitName, { readonly node: NodeName }> {
@@ -190,19 +193,24 @@ export class SplitBrainResolver {
     nodes: readonly NodePicture[],
     now: Instant,
   ): readonly Event[] {
+    const previousUnits = this.#units;
+    this.#units = view.units;
     return view.units.flatMap((unit): readonly Event[] => {
       const known = this.#kept.get(unit.name);
       const holders = isMultipleActive(unit, nodes, view) ? holdersOf(unit, nodes) : [];
       if (known === undefined && holders.length < 2) return [];
       if (known === undefined) {
         const kept = keepOne(unit, holders.map((name) => holderOf(name, nodes, view)));
-        this.#kept.set(unit.name, { ...kept, foundAt: now });
+        const wasCloned = previousUnits.some(({ clone }) => String(clone?.of ?? "") === unit.name);
+        this.#kept.set(unit.name, { ...kept, foundAt: now, wasCloned });
         this.#announce.add(unit.name);
+        if (wasCloned) return [];
         const { node, rule } = kept;
         return [{ kind: "severalHolders", unit: unit.name, holders, kept: node, rule }];
       }
       if (holders.length > 1 && holders.includes(known.node)) return [];
       this.#kept.delete(unit.name);
+      if (known.wasCloned) return [];
       const together = known.together + since(known.foundAt, now);
       return [{ kind: "oneHolder", unit: unit.name, kept: known.node, together }];
     });

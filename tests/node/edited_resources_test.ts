@@ -58,6 +58,8 @@ Deno.test("a new resource does not inherit the runtime settings of a removed one
   for (const online of [[N1, N2], [N1]]) {
     const rig = Rig.settled(DB);
     assertEquals(rig.ask(N1, { kind: "target", name: "db", role: "stopped" }), null);
+    const scope = { nodes: [N1, N2], except: false, promoted: false };
+    assertEquals(rig.ask(N1, { kind: "ban", name: "db", id: "both", ...scope }), null);
     rig.run(1000);
     if (!online.includes(N2)) rig.kill(N2);
     rig.run(4000);
@@ -91,6 +93,8 @@ Deno.test("grouping, extending a group and cloning restart nothing", () => {
       const cloned: Shape = { ...group, more: ['[[clone]]\nname = "all"\nof = "g"'] };
       assertEquals(load(rig, cloned, names), ["start a", "done", "start c", "done"]);
       assertEquals(load(rig, group, names), ["stop c", "done", "stop a", "done"]);
+      const events = names.flatMap((name) => rig.reports(name)).map(({ kind }) => kind);
+      assertEquals([events.includes("action"), events.includes("severalHolders")], [true, false]);
       assertEquals(load(rig, { nodes: 2, alone: ["a", "c"] }, names), []);
     }
   }

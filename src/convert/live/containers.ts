@@ -1,7 +1,7 @@
 /** Adds and dissolves groups and clones. */
 import type { Element } from "../../cib/mod.ts";
-import { dissolve, type TomlTable, type TomlValue } from "../../config/mod.ts";
-import { type EditedFile, isTable, namesIn, without } from "./edited_file.ts";
+import { dissolve, type TomlTable, withTarget } from "../../config/mod.ts";
+import { type EditedFile, namesIn, without } from "./edited_file.ts";
 import { removeRoleOperations } from "./operations.ts";
 import { makeCloneable } from "./primitives.ts";
 import { Refusal } from "./refusal.ts";
@@ -42,25 +42,13 @@ export function adaptToClone(file: EditedFile, id: string): void {
   redirectConstraints(file, [child.name, ...primitives], clone.name);
 }
 
-const REFERENCE_KEYS = ["resource", "with", "first", "then", "sets", "resources"];
-
 export function redirectConstraints(
   file: EditedFile,
   names: readonly string[],
   target: string,
 ): void {
-  const inTable = (table: TomlTable): TomlTable =>
-    Object.fromEntries(
-      Object.entries(table).map((
-        [key, value],
-      ) => [key, REFERENCE_KEYS.includes(key) ? inValue(value) : value]),
-    );
-  const inValue = (value: TomlValue): TomlValue => {
-    if (typeof value === "object") return isTable(value) ? inTable(value) : value.map(inValue);
-    return String(value).replace(/^[^:]+/, (name) => names.includes(name) ? target : name);
-  };
   for (const entry of file.entries("location", "colocation", "order")) {
-    const table = inTable(entry.table);
+    const table = withTarget(entry.table, names, target);
     if (JSON.stringify(table) === JSON.stringify(entry.table)) continue;
     file.update(entry, table);
     file.note(`Constraint ${entry.name} now refers to ${target}`);
