@@ -18,7 +18,7 @@ const MODULES: Readonly<Record<string, readonly string[]>> = {
   scheduler: ["model", "agent"],
   cib: ["model", "xml", "scheduler"],
   simulation: ["model", "crm_mon", "scheduler"],
-  convert: ["model", "config", "cib"],
+  convert: ["model", "config", "agent", "cib"],
   settings: ["model", "wire"],
   transition: ["model", "wire", "scheduler"],
   coordinator: [

@@ -10,10 +10,12 @@
  * --oracle        crm_simulate, asked now, in place of the .summary files
  * --diff NAME     what differs in one case
  * --fuzz SEEDS    random clusters in place of a directory: `100` or `500-600`; --keep DIR keeps what differs
+ * --pcs [SCRIPT]  the scripts of tests/conformance/pcs, compared with the real pcs and crm_simulate
  */
 import { parseArgs } from "node:util";
 import { type Contender, modules, oracle, program } from "../tests/conformance/contenders.ts";
 import { frequencies, fuzz } from "../tests/conformance/fuzz.ts";
+import { compareWithPcs, PCS_SCRIPTS } from "../tests/conformance/pcs_oracle.ts";
 import {
   compare,
   differences,
@@ -38,14 +40,16 @@ const { values: given, positionals: [directory] } = parseArgs({
     fuzz: { type: "string" },
     keep: { type: "string" },
     oracle: { type: "boolean" },
+    pcs: { type: "boolean" },
     whole: { type: "boolean" },
   },
 });
 const text = (name: "binary" | "diff" | "fuzz" | "keep"): string | null => given[name] || null;
 
 if (text("fuzz") !== null) Deno.exit(await fuzzAll(text("fuzz") as string));
+if (given.pcs) Deno.exit(await comparePcs(directory === undefined ? PCS_SCRIPTS : [directory]));
 if (directory === undefined) {
-  giveUp("Cannot compare: specify a directory (deno task conformance DIR) or --fuzz SEEDS");
+  giveUp("Cannot compare: specify a directory (deno task conformance DIR), --pcs or --fuzz SEEDS");
 }
 const binary = text("binary");
 const ours: Contender = binary === null
@@ -151,4 +155,14 @@ async function fuzzAll(range: string): Promise<number> {
     console.log(`  ${count} ${feature}`);
   }
   return odd.length === 0 ? 0 : 1;
+}
+
+async function comparePcs(scripts: readonly string[]): Promise<number> {
+  let status = 0;
+  for (const script of scripts) {
+    const problem = await compareWithPcs(script).then(() => null, ({ message }: Error) => message);
+    console.log(`${script}: ${problem ?? "same settings and plans"}`);
+    if (problem !== null) status = 1;
+  }
+  return status;
 }

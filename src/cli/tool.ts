@@ -36,7 +36,7 @@ export const tool: Command = {
       return ExitCode.done;
     }
     const [name, ...args] = given.operands;
-    const outcome = await runTool(name ?? "", args, toolWorld(given, world));
+    const outcome = await runTool(name ?? "", args, toolWorld(given, world, commands));
     if (typeof outcome === "number") return outcome;
     if (outcome !== null) return await runInstead(outcome, given, world, commands);
     return misused(
@@ -72,7 +72,7 @@ async function runInstead(
 const DISCONNECTED = 102;
 
 /** The daemon is found by $HB_SOCKET, which agents have. */
-const toolWorld = (given: Given, world: World): ToolWorld => ({
+const toolWorld = (given: Given, world: World, commands: Commands): ToolWorld => ({
   print: world.print,
   complain: world.complain,
   environment: world.environment,
@@ -84,6 +84,14 @@ const toolWorld = (given: Given, world: World): ToolWorld => ({
   },
   // A terminal. Who wants no colours has what is printed once.
   watched: world.colour,
+  host: {
+    readFile: world.readFile,
+    writeFile: (path, text) => world.writeBytes(path, new TextEncoder().encode(text)),
+    findAgents: async (names) => (await import("./pcs_agents.ts")).findAgents(names, world),
+    run: (request) => runInstead(request, given, world, commands),
+    awaitIdle: async (timeout, started) =>
+      (await import("./await_idle.ts")).awaitIdle(timeout, started, given, world),
+  },
 });
 
 const reasonOnly = <Value>(answer: Result<Value, Failure>): Result<Value, string> =>

@@ -36,7 +36,9 @@ export function metaOfResource(resource: ResourceConfig): Pairs {
 }
 
 export const metaPairs = (meta: ResourceMeta): Pairs =>
-  Object.entries(meta).map(([name, value]) => [NAMES[name] ?? dashed(name), valueOf(name, value)]);
+  Object.entries(meta).map(([name, value]) => [pacemakerName(name), valueOf(name, value)]);
+
+export const pacemakerName = (name: string): string => NAMES[name] ?? dashed(name);
 
 /** Names that are not just hb's name with dashes. */
 const NAMES: Readonly<Record<string, string>> = {

@@ -31,7 +31,7 @@ export const requestChanges = (
  * Runtime settings such as `hb stop` override the file. These commands make them agree with the
  * new values of maintenance-mode, and of target-role and is-managed of `remaining` resources.
  */
-function runtimeCommands(
+export function runtimeCommands(
   changes: readonly CibChange[],
   remaining: readonly string[],
   overrides: Snapshot["wishes"],

@@ -11,7 +11,6 @@ import { crmResource } from "./crm_resource.ts";
 import { crmSimulate, crmVerify } from "./crm_simulate.ts";
 import { crmadmin } from "./crmadmin.ts";
 import { haresources2cib, hbStandby, hbTakeover, heartbeat } from "./heartbeat.ts";
-import { pcs } from "./pcs.ts";
 import { stonithAdmin } from "./stonith_admin.ts";
 import { type Call, Exit, type Outcome, type Tool, type ToolWorld } from "./tool.ts";
 
@@ -42,7 +41,8 @@ const TOOLS: Readonly<Record<string, Tool>> = {
   hb_standby: hbStandby,
   hb_takeover: hbTakeover,
   heartbeat,
-  pcs,
+  // The daemon loads this table, and does not need the converter that pcs imports.
+  pcs: async (call) => (await import("./pcs/pcs.ts")).pcs(call),
 };
 
 export const AGENT_TOOLS: readonly string[] = Object.keys(FOR_AGENTS);

@@ -1,5 +1,6 @@
 /** The interface of a tool: its world, its call, its outcome. */
 import { type ConfigEdit, parseConfig, type ParsedConfig } from "../config/mod.ts";
+import type { PcsAgents } from "../convert/mod.ts";
 import type { ClusterConfig, Lines, Result } from "../model/mod.ts";
 import { type StatusDocument, withoutQuorum } from "../status/mod.ts";
 
@@ -20,6 +21,20 @@ export interface ToolWorld {
   readonly ask: (path: string, body: unknown) => Promise<string | null>;
   /** The output is a terminal, and may be updated in place. */
   readonly watched: boolean;
+  /** Absent inside the daemon. */
+  readonly host?: PcsHost;
+}
+
+/** The facilities that `pcs` needs beyond those of the other tools. */
+export interface PcsHost {
+  readonly readFile: (path: string) => Promise<Result<string, string>>;
+  /** Replaces the file atomically, with mode 0600. Returns the reason for a failure. */
+  readonly writeFile: (path: string, text: string) => Promise<string | null>;
+  readonly findAgents: (names: readonly string[]) => Promise<PcsAgents>;
+  /** Returns the exit status. */
+  readonly run: (request: HbCommands | EditRequest) => Promise<number>;
+  /** Waits until no action is pending, then checks that `started` runs. Returns the problem. */
+  readonly awaitIdle: (timeout: number, started?: string) => Promise<string | null>;
 }
 
 /** Commands of hb to run instead, one after the other, until one fails. */

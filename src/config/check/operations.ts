@@ -36,14 +36,21 @@ function checkEach(checking: Checking, path: Path, owner: Owner): void {
   const lines = new Map<string, number>();
   for (const { index, value: operation } of numbered(owner.operation)) {
     const here = [...path, index];
-    const reason = explainOperation(operation, owner) ?? explainRole(checking, operation, owner) ??
+    const reason = explainOperation(operation, owner) ??
       explainRepetition(operation, lines) ?? explainInterval(operation, owner, lines);
     if (reason !== null) {
       checking.error(
         here,
         `Cannot use operation "${operation.name}" of ${owner.name ?? "this resource"}: ${reason}`,
       );
-    } else rememberLine(checking, operation, here, lines);
+      continue;
+    }
+    rememberLine(checking, operation, here, lines);
+    // pcs and crmsh create the resource with one command, and its clone with the next.
+    const unused = explainRole(checking, operation, owner);
+    if (unused !== null) {
+      checking.warning(here, `Operation "${operation.name}" has no effect: ${unused}`);
+    }
   }
 }
 

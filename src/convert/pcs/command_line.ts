@@ -81,7 +81,7 @@ export function checkUsage(command: Subcommand<Syntax>): readonly string[] {
   const fewest = count(operands.replaceAll(/\[[^\]]*\]/g, ""));
   const known = ["-f", ...usage.match(/--[\w-]+/g) ?? []];
   const warnings = [...options.keys()].filter((option) => !known.includes(option)).map((option) =>
-    ["--force", "--full", "--wait"].includes(option)
+    ["--all", "--force", "--full", "--wait"].includes(option)
       ? `${option} has no effect on pcs ${name}`
       : reject(`hb does not support ${option} here; ${usageOf(command)}`)
   );

@@ -1,0 +1,12 @@
+/** The real pcs is slow, so this runs two scripts. `deno task conformance --pcs` runs all. */
+import { existsSync } from "node:fs";
+import { HAS_CRM_SIMULATE } from "./installed.ts";
+import { compareWithPcs } from "./pcs_oracle.ts";
+
+for (const script of ["web.sh", "promotable.sh"]) {
+  Deno.test({
+    name: `${script} gives the same settings and plans as pcs and crm_simulate`,
+    ignore: !HAS_CRM_SIMULATE || !existsSync("/usr/sbin/pcs"),
+    fn: () => compareWithPcs(script),
+  });
+}

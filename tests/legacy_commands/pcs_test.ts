@@ -1,0 +1,242 @@
+/** The pcs tool, against a configuration and batch files in memory. */
+import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { parseMetadata } from "../../src/agent/mod.ts";
+import { parseConfig } from "../../src/config/mod.ts";
+import { type EditRequest, type HbCommands, runTool } from "../../src/legacy_commands/mod.ts";
+import { type ClusterConfig, NO_WISHES, ok, refuse } from "../../src/model/mod.ts";
+import { documentOf } from "../status/documents.ts";
+import { CONFIG, SCENE } from "./desk.ts";
+
+const APP = {
+  name: "ocf:test:App",
+  metadata: parseMetadata(`<resource-agent><parameters><parameter name="text" required="1"/>
+    </parameters><actions><action name="monitor" interval="7" timeout="9"/></actions></resource-agent>`),
+};
+
+class Cluster {
+  text = CONFIG;
+  scene = SCENE;
+  readonly files = new Map<string, string>();
+  /** The edits, hb commands and waits of the last pcs command. */
+  effects: string[] = [];
+  queries = 0;
+
+  get config(): ClusterConfig {
+    const { config } = parseConfig(this.text, "cluster.toml");
+    assert(config !== null);
+    return config;
+  }
+
+  pcs(line: string, ...more: readonly string[]): Promise<string> {
+    return this.#run([...line.split(" "), ...more], 0);
+  }
+
+  async refuses(line: string, message: RegExp): Promise<void> {
+    const files = new Map(this.files);
+    assertMatch(await this.#run(line.split(" "), 1), message);
+    assertEquals([this.effects, this.files], [[], files], line);
+  }
+
+  async #run(args: readonly string[], expected: number): Promise<string> {
+    const output: string[] = [];
+    this.effects = [];
+    const run = (request: HbCommands | EditRequest): Promise<number> => {
+      if ("hb" in request) this.effects.push(...request.hb.map((words) => words.join(" ")));
+      else {
+        const edited = request.edit(this.text);
+        if (!edited.ok) return Promise.resolve(output.push(edited.problem));
+        this.text = edited.value;
+        this.effects.push(
+          request.what,
+          ...(request.afterwards ?? []).map((words) => words.join(" ")),
+        );
+      }
+      return Promise.resolve(0);
+    };
+    const query = <Value>(value: Value) => (this.queries++, Promise.resolve(ok(value)));
+    const outcome = await runTool("pcs", args, {
+      print: (line) => void output.push(line),
+      complain: (line) => void output.push(line),
+      environment: () => undefined,
+      status: () => query(documentOf(this.scene)),
+      config: () => query(this.text),
+      ask: () => Promise.reject(new Error("unexpected request")),
+      watched: false,
+      host: {
+        readFile: (path) => {
+          const text = this.files.get(path);
+          return Promise.resolve(text === undefined ? refuse("no such file") : ok(text));
+        },
+        run,
+        writeFile: (path, text) => (this.files.set(path, text), Promise.resolve(null)),
+        findAgents: () =>
+          Promise.resolve(
+            new Map([["App", [APP]], ["Twin", [APP, APP]], ["stonith:fence_x", [{
+              name: "stonith:fence_x",
+              metadata: null,
+            }]]]),
+          ),
+        awaitIdle: (timeout) => (this.effects.push(`idle ${timeout}`), Promise.resolve(null)),
+      },
+    });
+    assert(outcome !== null);
+    assertEquals(
+      typeof outcome === "number" ? outcome : await run(outcome),
+      expected,
+      `${args.join(" ")}: ${output}`,
+    );
+    return output.join("\n");
+  }
+}
+
+Deno.test("pcs passes runtime commands and their options to hb", async () => {
+  const cluster = new Cluster();
+  for (
+    const [line = "", ...effects] of [
+      ["node standby --all", "standby n1 --no-wait", "standby n2"],
+      ["node maintenance", "maintenance on n1"],
+      ["node attribute n1 a=-1 b=", "attribute -- n1 a -1", "attribute --delete -- n1 b"],
+      ["resource disable vip --wait=5", "stop vip --timeout 5000ms", "idle 5000"],
+      [
+        "resource ban pg-clone n1 --master lifetime=PT1H30M",
+        "ban pg-clone n1 --for 5400s --promoted",
+      ],
+      ["resource clear vip n1", "clear vip n1"],
+      ["resource move vip n2", "move vip n2"],
+      ["resource cleanup vip node=n2", "cleanup vip --node n2"],
+      ["resource cleanup vip n2", "cleanup vip --node n2"],
+      ["stonith fence n2 --off", "fence n2 --action off"],
+      ["property set maintenance-mode=true", "maintenance on"],
+      ["property unset maintenance-mode", "maintenance off"],
+    ]
+  ) {
+    await cluster.pcs(line);
+    assertEquals(cluster.effects, effects, line);
+  }
+  assertMatch(await cluster.pcs("resource enable vip --force"), /--force has no effect/);
+  assertMatch(await cluster.pcs("resource cleanup --all"), /--all has no effect/);
+  assertMatch(await cluster.pcs("resource vip"), /running on: n1/);
+});
+
+Deno.test("a refused pcs command names the cause and changes nothing", async () => {
+  const cluster = new Cluster();
+  for (
+    const [line, message] of [
+      ["resource bundle create b", /pcs resource bundle; use .*podman/],
+      ["resource frobnicate vip", /does not support pcs resource frobnicate/],
+      ["resource disable vip --simulate", /does not support --simulate/],
+      ["resource disable vip nothing", /'nothing' does not exist/],
+      ["resource disable vip --wait=soon", /invalid --wait/],
+      ["resource create a", /usage: pcs resource create/],
+      ["resource create a Nope", /no installed agent/],
+      ["resource create a Twin", /several agents/],
+      ["resource create a App", /requires the parameter 'text'/],
+      ["resource create a App txet=1", /no parameter 'txet'/],
+      ["resource create a App text=1 --before vip", /require --group/],
+      ["resource create a App text=1 op monitor intervall=1", /invalid option 'intervall'/],
+      ["resource create vip App text=1", /already exists/],
+      ["resource delete gone near", /'near' does not exist/],
+      ["stonith delete vip", /'vip' does not exist/],
+      ["constraint remove vip", /'vip' does not exist/],
+      ["constraint order vip then gone", /duplicate constraint: first-vip/],
+      ["constraint location vip prefers n1=high", /invalid score/],
+      ["constraint location vip prefers n1 n9", /n9/],
+      ["constraint location vip rule ( a eq 1", /expected '\)'/],
+      ["property set maintenance-mode=maybe", /true or false/],
+      ["property set maintenance-mode=true nonsense=1", /nonsense/],
+      ["-f absent resource delete vip", /pcs cluster cib absent/],
+    ] as const
+  ) await cluster.refuses(line, message);
+});
+
+Deno.test("parameter values stay text, and stay out of the history", async () => {
+  for (
+    const text of [`a "b" 'c' \\`, '"\n[[node]]\nname = "n3"', "true", "007", "{ a = 1 } # $&"]
+  ) {
+    const cluster = new Cluster();
+    await cluster.pcs("resource create a App", `text=${text}`);
+    assertEquals(cluster.effects, ["run pcs resource create a App"]);
+    assertEquals(cluster.config.resources.at(-1)?.params, { text });
+    assertEquals(cluster.config.nodes.length, 2);
+  }
+});
+
+Deno.test("a meta attribute ends the runtime setting that would hide it", async () => {
+  const cluster = new Cluster();
+  cluster.scene = { ...SCENE, wishes: { ...NO_WISHES, targetRoles: { vip: "stopped" } } };
+  await cluster.pcs("resource meta vip target-role=Started");
+  assertMatch(cluster.effects.join("; "), /^run pcs resource meta vip; start vip/);
+});
+
+Deno.test("-f never contacts the cluster, and a push is one change", async () => {
+  const cluster = new Cluster();
+  await cluster.pcs("cluster cib f");
+  cluster.queries = 0;
+  for (
+    const line of [
+      "resource create a App text=1",
+      "resource disable vip",
+      "resource ban a n1",
+      "property set maintenance-mode=true",
+      "resource status",
+      "constraint",
+    ]
+  ) {
+    await cluster.pcs(`${line} -f f`);
+    assertEquals(cluster.effects, []);
+  }
+  for (
+    const line of ["node standby", "stonith fence n2", "resource cleanup", "cluster cib-push f"]
+  ) {
+    await cluster.refuses(`-f f ${line}`, /without -f/);
+  }
+  assertEquals(cluster.queries, 0);
+  await cluster.pcs("cluster cib-push f --config");
+  assertEquals(cluster.effects, ["push f"]);
+  await cluster.pcs("-f f constraint remove near");
+  await cluster.pcs("cluster cib-push f");
+  assertEquals(cluster.config.locations.map(({ id }) => id), ["cli-ban-a-on-n1"]);
+  await cluster.pcs("resource clear a");
+  assertEquals(cluster.config.locations, []);
+});
+
+Deno.test("a push never undoes a change that was made meanwhile", async () => {
+  const cluster = new Cluster();
+  const saved = `${await cluster.pcs("cluster cib")}\n`;
+  cluster.files.set("old", saved).set("new", saved);
+  await cluster.pcs("-f new resource delete gone");
+  await cluster.pcs("resource defaults update migration-threshold=1");
+  await cluster.refuses("cluster cib-push new", /has changed since new/);
+  await cluster.refuses("cluster cib-push new diff-against=old", /has changed since old/);
+  cluster.text = CONFIG;
+  await cluster.pcs("cluster cib-push new diff-against=old");
+  assertNotMatch(cluster.text, /gone/);
+});
+
+Deno.test("listings show the ids that other commands accept, and no secrets", async () => {
+  const cluster = new Cluster();
+  await cluster.pcs("resource create a App text=1 --group g");
+  await cluster.pcs("constraint colocation add g with master pg-clone -5");
+  await cluster.pcs("stonith create pdu fence_x password=Geheim2 pcmk_host_list=n1,n2");
+  await cluster.pcs("stonith level add 2 n1 pdu");
+  await cluster.pcs("resource op defaults timeout=40");
+  await cluster.pcs("property set batch-limit=3");
+  for (
+    const [line, expected] of [
+      ["resource config g", /Group: g[^]*monitor interval=7s timeout=9s \(a-monitor-interval-7s\)/],
+      ["constraint list --full", /\(with-rsc-role:Promoted\) \(id:colocation-g-pg-clone--5\)/],
+      ["constraint order", /start vip then start gone/],
+      ["resource group list", /^g: a$/],
+      ["resource defaults", /^migration-threshold=3$/],
+      ["resource op defaults", /^timeout=40s$/],
+      ["property show batch-limit", /batch-limit: 3/],
+      ["stonith level", /Target: n1\n {2}Level 2 - pdu/],
+      ["node attribute", /n1: site=north/],
+    ] as const
+  ) assertMatch(await cluster.pcs(line), expected);
+  assertNotMatch(await cluster.pcs("config"), /Geheim/);
+  await cluster.pcs("stonith level remove 2 target n1");
+  await cluster.pcs("resource op remove a-monitor-interval-7s");
+  await cluster.pcs("constraint delete colocation-g-pg-clone--5");
+  assertNotMatch(await cluster.pcs("config"), /Level 2|interval=7s|g with/);
+});
