@@ -174,6 +174,8 @@ export class ChangeRequests {
       text,
       expects: force ? null : expects,
       ancestors: ancestors.slice(-ANCESTORS_KEPT),
+      completeFrom: ancestors.at(-ANCESTORS_KEPT)?.number ?? before?.completeFrom ??
+        parent?.number ?? 0,
       reloaded: [...before?.reloaded ?? [], ...fromDisk].slice(-ANCESTORS_KEPT),
       withoutQuorum,
     };

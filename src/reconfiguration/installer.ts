@@ -2,7 +2,7 @@
 import { hashOfText } from "../config/mod.ts";
 import { clip, type Instant, later, LONGEST_REASON, type Millis } from "../model/mod.ts";
 import type { FileTasks } from "./file_tasks.ts";
-import { ANCESTORS_KEPT, type LoadedRevision, type SavedRevision } from "./loaded_revision.ts";
+import type { LoadedRevision, SavedRevision } from "./loaded_revision.ts";
 import { COMMITTED, type Content, type Entry, installOf, openContent } from "./records.ts";
 import type { Replica } from "./replica.ts";
 
@@ -71,12 +71,11 @@ export class Installer {
       !nodesThat("installed").some((node) => node !== self && leadership.isHeard(node));
   }
 
-  #install(entry: Entry, { text, ancestors, reloaded }: Content): void {
+  #install(entry: Entry, { text, ancestors, completeFrom, reloaded }: Content): void {
     const { passed, staged } = this.loaded.saved;
     const known = [hashOfText(text), ...ancestors.map(({ hash }) => hash), ...reloaded];
     const agreed = staged?.id === entry.id ? [staged.over] : [];
-    const oldest = ancestors.length < ANCESTORS_KEPT ? 0 : ancestors[0]?.number ?? 0;
-    const isFork = passed !== null && passed.number >= oldest &&
+    const isFork = passed !== null && passed.number >= completeFrom &&
       !ancestors.some(({ id }) => id === passed.id);
     const isUnique = isFork || agreed.some((hash) => !known.includes(hash));
     const backup = isUnique ? `.before-${entry.revision.number}` : ".old";

@@ -7,11 +7,11 @@ import { lastWord } from "../membership/mod.ts";
 import { clip, type Instant, later, LONGEST_REASON, sameDigest } from "../model/mod.ts";
 import {
   appliedFile,
-  applyFile,
   givenDigest,
   givenFile,
   giveVerdict,
   verdictsOn,
+  withdrawFile,
 } from "../settings/mod.ts";
 import type { FileTasks } from "./file_tasks.ts";
 import { RETRY_INSTALL } from "./installer.ts";
@@ -45,7 +45,7 @@ export class LegacyFile {
       if (verdictsOn(digest, settings).get(self)?.word !== "has") this.#answer(digest, null, now);
     } else if (wishes.hasCarriedOut(applied) || loaded.saved.passed !== null) {
       // This node has loaded a later file, so no node of either version may install this one.
-      replica.update(applyFile(settings, null, self, wall.at(now) / 1000));
+      replica.update(withdrawFile(settings, self, wall.at(now) / 1000));
     } else if (text !== null && loaded.saved.earlier.length === 0 && this.#isUsed(configDigest)) {
       this.#install(digest, text, now);
     }

@@ -38,6 +38,8 @@ const CONTENT = v.object({
   expects: v.nullable(v.array(NAME)),
   /** The latest committed ancestors, oldest first. */
   ancestors: v.array(ANCESTOR),
+  /** `ancestors` has every committed ancestor from this revision number on. */
+  completeFrom: WHOLE,
   /** Hashes of the latest ancestors that were loaded from disk. */
   reloaded: v.array(NAME),
   withoutQuorum: v.boolean(),

@@ -9,6 +9,7 @@ import { LegacyFile } from "./legacy_file.ts";
 import { LoadedRevision, type SavedRevision } from "./loaded_revision.ts";
 import { Proposer } from "./proposer.ts";
 import { COMMITTED, type Install, installOf } from "./records.ts";
+import { Reencryption } from "./reencryption.ts";
 import { Replica, type ReplicaParts, type TransactionEffect } from "./replica.ts";
 import { type GivenFileView, TwoStepRequests } from "./two_step_requests.ts";
 
@@ -43,6 +44,7 @@ export class Transactions {
   readonly #requests: ChangeRequests;
   readonly #twoStep: TwoStepRequests;
   readonly #legacy: LegacyFile;
+  readonly #reencryption: Reencryption;
 
   constructor(parts: ReplicaParts, text: string, saved: SavedRevision | null, now: Instant) {
     const replica = this.#replica = new Replica(parts);
@@ -53,6 +55,7 @@ export class Transactions {
     this.#proposer = new Proposer(replica);
     this.#requests = new ChangeRequests(replica, loaded, this.#installer, this.#proposer);
     this.#twoStep = new TwoStepRequests(replica, loaded, this.#requests);
+    this.#reencryption = new Reencryption(replica, loaded);
     this.#legacy = new LegacyFile(replica, loaded, tasks);
   }
 
@@ -93,6 +96,7 @@ export class Transactions {
     for (let before = null; before !== this.#replica.settings;) {
       before = this.#replica.settings;
       this.#loaded.settle();
+      this.#reencryption.settle();
       // A node installs the committed revision before it checks a proposal that builds on it.
       this.#installer.settle(now);
       this.#legacy.settle(now);

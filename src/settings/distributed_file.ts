@@ -1,12 +1,12 @@
 /**
- * A cluster.toml that an operator gives to all nodes (`hb apply`). It goes with the settings, so it reaches
- * each node, also one that was away.
+ * A cluster.toml that an hb without transactions distributed with `hb apply`. This version reads it for
+ * a rolling upgrade, and never writes a new one.
  *
  *     given ─► each node: can | cannot ─► all can: applied ─► each node takes it once: has | cannot
  *
  * The text is sealed: see `config/change/sealed_text.ts`.
  */
-import { LONGEST_TEXT, type NodeName, type Settings } from "../model/mod.ts";
+import type { NodeName, Settings } from "../model/mod.ts";
 import type { Writer } from "./setting_kind.ts";
 import { KINDS, type Verdict } from "./setting_kinds.ts";
 
@@ -31,24 +31,6 @@ export function givenFile(settings: Settings): DistributedFile | null {
   );
   return { digest, sealed: pieces.join("") };
 }
-
-/** In place of the one before. */
-export const giveFile: Writer<[file: DistributedFile]> = (settings, { digest, sealed }, ...now) => {
-  const pieces = sealed.match(new RegExp(`.{1,${LONGEST_TEXT}}`, "g")) ?? [];
-  const [, before] = KINDS.given.valueIn(settings) ?? [null, 0];
-  const places = Array.from({ length: Math.max(before, pieces.length) }, (_, at) => at);
-  const said = KINDS.verdict.entriesIn(settings);
-  // A host may have been mended since it said that it cannot take this very file.
-  const unsaid = said.reduce(
-    (all, { names }) => KINDS.verdict.write(all, names, null, ...now),
-    settings,
-  );
-  const written = places.reduce(
-    (all, at) => KINDS.givenText.change(all, [String(at)], pieces[at] ?? null, ...now),
-    unsaid,
-  );
-  return KINDS.given.change(written, [], [digest, pieces.length], ...now);
-};
 
 export const giveVerdict: Writer<[node: NodeName, verdict: Verdict]> = (
   settings,
@@ -79,6 +61,6 @@ export function appliedFile(settings: Settings): AppliedFile | null {
   return digest === null || counter === undefined ? null : { key, counter, digest };
 }
 
-/** Null: nodes that come back do not take it any more. */
-export const applyFile: Writer<[digest: string | null]> = (settings, digest, ...now) =>
-  KINDS.applied.write(settings, [], digest, ...now);
+/** Returning nodes no longer install the file. */
+export const withdrawFile: Writer<[]> = (settings, ...now) =>
+  KINDS.applied.write(settings, [], null, ...now);

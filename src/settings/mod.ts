@@ -15,13 +15,11 @@ export {
 export { banKey, bansIn, setBan } from "./bans.ts";
 export {
   appliedFile,
-  applyFile,
-  type DistributedFile,
-  giveFile,
   givenDigest,
   givenFile,
   giveVerdict,
   verdictsOn,
+  withdrawFile,
 } from "./distributed_file.ts";
 export {
   currentExemptionOf,
@@ -54,7 +52,7 @@ export {
   setStandby,
 } from "./overrides.ts";
 export { clearResourceSettings } from "./resource_settings.ts";
-export { describeSetting, type Verdict } from "./setting_kinds.ts";
+export { describeSetting } from "./setting_kinds.ts";
 export {
   expireOverride,
   maintenanceKey,

@@ -1,10 +1,10 @@
 /** Configuration transactions between real engines, with simulated disks and network. */
 import "../pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { hashOfText } from "../../src/config/mod.ts";
+import { hashOfText, openText } from "../../src/config/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName } from "../../src/model/mod.ts";
 import type { ChangeRequest, Snapshot } from "../../src/node/mod.ts";
-import { ACCEPTED, PROPOSAL } from "../../src/reconfiguration/records.ts";
+import { ACCEPTED, COMMITTED, PROPOSAL } from "../../src/reconfiguration/records.ts";
 import { textOf } from "../sim/given_file.ts";
 import { Rig, WEB } from "./rig.ts";
 
@@ -208,6 +208,25 @@ Deno.test("two nodes resolve a fork, and the loser keeps its file", () => {
   assertEquals([loser.configDigest, loser.quorum.votes], [winner.configDigest, 2]);
   assertEquals(loser.revisions!.discarded, { number: 2, backup: ".before-2" });
   assertEquals(winner.revisions!.discarded, null);
+});
+
+Deno.test("the committed revision stays readable after a key rotation", () => {
+  const story = new Story(2);
+  story.change(n1, 1);
+  const config = story.file(1);
+  const keys = [{ id: "new", secret: new Uint8Array(32).fill(9) }] as const;
+  for (const name of story.rig.names) {
+    story.rig.tell(name, {
+      kind: "reconfigure",
+      config,
+      keys,
+      agents: new Map(),
+      text: textOf(config),
+    });
+  }
+  story.rig.run(6000);
+  const entry = COMMITTED.read(story.rig.host(n2).disk.saved!.settings)!;
+  assertEquals([openText(entry.sealed, keys).ok, story.numbers], [true, [2, 2]]);
 });
 
 for (const [nodes, left] of [[3, 1], [5, 2]] as const) {

@@ -1,0 +1,70 @@
+/** How a command reports each outcome of a configuration transaction. */
+import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { main } from "../../src/cli/mod.ts";
+import { hashOfText } from "../../src/config/mod.ts";
+import type { ChangeRequest } from "../../src/node/mod.ts";
+import type { RevisionsView } from "../../src/reconfiguration/mod.ts";
+import { TWO_NODES } from "../cluster_config.ts";
+import { documentOf } from "../status/documents.ts";
+import { fakeWorld } from "./fake_world.ts";
+
+const BEFORE = `[cluster]\nname = "shop"\ndeadtime = "10s"\n${TWO_NODES}`;
+const CONCURRENT = `# Another change.\n${BEFORE}`;
+const SET = ["set", "cluster.deadtime", "20s", "--timeout=1s"];
+
+/** The daemon answers each attempt with the next state, and has `CONCURRENT` after the first. */
+async function run(
+  args: readonly string[],
+  states: readonly RevisionsView["changes"][number]["state"][],
+  install: "installed" | "failed" = "installed",
+) {
+  const document = documentOf();
+  const files = { "/new.toml": BEFORE.replace("10s", "20s") };
+  const scene = { documents: [document], inForce: BEFORE, files };
+  const world = fakeWorld(scene);
+  const sent: ChangeRequest[] = [];
+  const request: typeof world.request = (socket, method, path, body) => {
+    if (method === "POST") {
+      const change = body as ChangeRequest;
+      const result = { number: 2, why: "the reason" };
+      const revisions = {
+        changes: [{ ...result, id: change.id, state: states[sent.length] }],
+        installs: document.snapshot.nodes.map(({ name }) => ({
+          ...result,
+          node: name,
+          state: install,
+        })),
+        discarded: null,
+      };
+      Object.assign(document, { snapshot: { ...document.snapshot, revisions } });
+      scene.inForce = CONCURRENT;
+      sent.push(change);
+    }
+    return world.request(socket, method, path, body);
+  };
+  const code = await main(args, { ...world, request });
+  return { code, sent, errors: world.complaints.join("\n") };
+}
+
+Deno.test("after a conflict, an edit is repeated on the new text", async () => {
+  const { code, sent } = await run(SET, ["conflict", "committed"]);
+  assertEquals(code, 0);
+  assertEquals(sent.map(({ base }) => base), [BEFORE, CONCURRENT].map(hashOfText));
+  assertEquals(sent[1]?.text, CONCURRENT.replace("10s", "20s"));
+});
+
+Deno.test("a whole file does not undo a concurrent change", async () => {
+  const { code, sent, errors } = await run(["apply", "/new.toml"], ["conflict"]);
+  assertEquals([code, sent.length], [1, 1]);
+  assertMatch(errors, /changed in the meantime.*Nothing was changed/s);
+});
+
+Deno.test("only a refusal reports that nothing was changed", async () => {
+  assertMatch((await run(SET, ["refused"])).errors, /the reason\nNothing was changed/);
+  for (const state of ["pending", "unknown", "committed"] as const) {
+    const { code, errors } = await run(SET, [state], "failed");
+    assertEquals(code, 1);
+    assertMatch(errors, state === "committed" ? /Revision 2 is committed, but/ : /Outcome unknown/);
+    assertNotMatch(errors, /nothing was changed/i);
+  }
+});
