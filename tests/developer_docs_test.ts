@@ -9,6 +9,7 @@ const DOCUMENTS: readonly string[] = [
   "src/README.md",
   "docs/safety.md",
   "docs/protocol-versions.md",
+  "docs/configuration-protocol.md",
   "docs/dependencies.md",
 ];
 
