@@ -1,12 +1,11 @@
 /** crm, the shell of Pacemaker's administrators: each phrase runs a command of hb or a tool. */
-import { own } from "../model/mod.ts";
+import { formatMillis, own } from "../model/mod.ts";
 import { crmAttribute, crmFailcount } from "./crm_attribute.ts";
 import { crmObjects } from "./crm_configure.ts";
+import { configure, load } from "./crm_edit.ts";
 import { crmMon } from "./crm_mon.ts";
 import { crmResource } from "./crm_resource.ts";
 import { crmSimulate } from "./crm_simulate.ts";
-import { type Setting, tellOfFile } from "./file_setting.ts";
-import { isOn } from "./options.ts";
 import {
   type Call,
   Exit,
@@ -60,12 +59,19 @@ const cleanup = byHb("[RESOURCE] [NODE]", (words) => {
 type Ways = (name: string, value: string) => Readonly<Record<string, readonly string[]>>;
 
 const attribute = (of: string, tool: Tool, options: readonly string[], ways: Ways): Phrase =>
-  phrase(`${of} set|delete|show NAME [VALUE]`, ([name = "", how = "", key = "", value], call) => {
-    const way = own(ways(key, value ?? ""), how);
-    return way === undefined
-      ? fail(call, Exit.usage, `Unknown action ${how}: expected set, delete or show`)
-      : tool({ ...call, args: [...options, name, ...way] });
-  });
+  phrase(
+    `${of} set|delete|show NAME [VALUE]`,
+    ([name = "", how = "", key = "", ...values], call) => {
+      const [value] = values;
+      if (values.length !== (how === "set" ? 1 : 0)) {
+        return fail(call, Exit.usage, "set needs exactly one value; delete and show need none");
+      }
+      const way = own(ways(key, value ?? ""), how);
+      return way === undefined
+        ? fail(call, Exit.usage, `Unknown action ${how}: expected set, delete or show`)
+        : tool({ ...call, args: [...options, name, ...way] });
+    },
+  );
 
 const ofResource = (...kind: readonly string[]): Phrase =>
   attribute("RESOURCE", crmResource, [...kind, "-r"], (name, value) => ({
@@ -81,8 +87,27 @@ const ofNodeItself = (...kind: readonly string[]): Phrase =>
     show: ["-n", name, "-G"],
   }));
 
-const settings = (table: "cluster" | "defaults"): Phrase =>
-  phrase("NAME=VALUE…", (words, call) => configure(table, words, call));
+const configuring = (usages: Readonly<Record<string, string>>): Readonly<Record<string, Phrase>> =>
+  Object.fromEntries(
+    Object.entries(usages).map(([command, usage]) => [
+      `configure ${command}`,
+      phrase(usage, (words, call) => configure([command, ...words], call)),
+    ]),
+  );
+
+const BAN: Phrase = phrase("RESOURCE [NODE] [LIFETIME]", async (words, call) => {
+  const [name = "", ...rest] = words.filter((word) => word !== "force");
+  const lifetime = /^PT?\d/.test(rest.at(-1) ?? "") ? rest.pop() : undefined;
+  const millis = (await import("../cib/mod.ts")).readInterval(lifetime);
+  if (rest.length > 1 || (lifetime !== undefined && millis === 0)) {
+    return fail(
+      call,
+      Exit.usage,
+      `Invalid lifetime ${rest[1] ?? lifetime}: use ISO 8601, such as PT5M`,
+    );
+  }
+  return { hb: [["ban", name, ...rest, ...millis === 0 ? [] : ["--for", formatMillis(millis)]]] };
+});
 
 const without = (what: string, instead: string): Phrase => ({
   usage: null,
@@ -124,11 +149,8 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
     }
     return { hb: [["move", name, ...node === undefined ? [] : [node]]] };
   }),
-  "resource clear": phrase("RESOURCE", ([name = ""], call) => {
-    call.print(`There is nothing to clear: moving ${name} leaves no constraint in hb`);
-    return Exit.ok;
-  }),
-  "resource ban": byTool("RESOURCE", crmResource, ([name = ""]) => ["-B", "-r", name]),
+  "resource clear": byHb("RESOURCE [NODE]", (words) => ["clear", ...words]),
+  "resource ban": BAN,
   "resource cleanup": cleanup,
   "resource refresh": cleanup,
   "resource failcount": FAILCOUNT,
@@ -192,8 +214,21 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
           return Exit.ok;
         })),
   ),
-  "configure property": settings("cluster"),
-  "configure rsc_defaults": settings("defaults"),
+  ...configuring({
+    property: "NAME=VALUE…",
+    rsc_defaults: "NAME=VALUE…",
+    op_defaults: "NAME=VALUE…",
+    primitive: "NAME AGENT [params…] [meta…] [op…]",
+    group: "NAME RESOURCE… [meta…]",
+    clone: "NAME RESOURCE [meta…]",
+    ms: "NAME RESOURCE [meta…]",
+    location: "NAME RESOURCE SCORE:|rule NODE|RULE",
+    colocation: "NAME SCORE: RESOURCE RESOURCE…",
+    order: "NAME [KIND:] RESOURCE RESOURCE…",
+    delete: "[--force] NAME…",
+  }),
+  "configure load": phrase("update FILE", load),
+  "configure edit": byHb("", () => ["config", "edit"]),
   "configure verify": byHb("", () => ["check"]),
   "configure upgrade": phrase("", (_, call) => {
     call.print("There is nothing to upgrade: hb has no CIB");
@@ -242,7 +277,7 @@ const MON: Readonly<Record<string, readonly string[]>> = {
   full: ["-nrft"],
 };
 
-/** crm's options before the first word. hb needs none: it waits by itself and asks no questions. */
+/** crm's options before the first word. Only `configure delete` reads one of them, --force. */
 const NEEDLESS = ["-w", "--wait", "-F", "--force", "-d", "--debug", "-R", "--regression-tests"];
 
 /** As with crm, the exit status of every failure is 1. */
@@ -267,13 +302,7 @@ function speak(words: readonly string[], call: Call): Outcome | Promise<Outcome>
     if (rest.length >= found.fewest) return found.run(rest, call);
     return fail(call, Exit.usage, `usage: crm ${said} ${found.usage}`);
   }
-  if (first === "configure") {
-    return lacks(
-      call,
-      `crm configure ${second}`,
-      "cluster.toml, which hb convert can generate from a crm configuration",
-    );
-  }
+  if (first === "configure") return configure(words.slice(1), call);
   const near = usages((name) => name.startsWith(`${first} `));
   call.complain([
     `crm: hb does not support crm ${words.join(" ")}. Supported commands:`,
@@ -296,26 +325,4 @@ function ofNode(command: (node: string) => readonly string[]): Phrase {
         ? withStatus(call, ({ snapshot }) => ({ hb: [command(snapshot.node)] }))
         : { hb: [command(node)] },
   );
-}
-
-/** Maintenance is set at once. All else the user must change in cluster.toml. */
-function configure(
-  table: "cluster" | "defaults",
-  words: readonly string[],
-  call: Call,
-): Outcome | Promise<Outcome> {
-  // An id of the set may stand before: `rsc-options: migration-threshold=1`.
-  const pairs = words.filter((word) => !word.endsWith(":") && !word.startsWith("$id="));
-  const wanted = pairs.map((word): Setting => {
-    const [, name = word, value = null] = /^([^=]+)=(.*)$/s.exec(word) ?? [];
-    return { name, value, of: { table } };
-  });
-  const [first] = wanted;
-  if (wanted.some(({ value }) => value === null) || first === undefined) {
-    return fail(call, Exit.usage, "settings must have the form NAME=VALUE");
-  }
-  if (wanted.length === 1 && first.name === "maintenance-mode") {
-    return { hb: [["maintenance", isOn(first.value) ? "on" : "off"]] };
-  }
-  return tellOfFile(call, wanted);
 }

@@ -261,8 +261,8 @@ async function get(name: string | null, options: Options, call: Call): Promise<O
       call.print(now);
       return Exit.ok;
     }
-    return withConfig(call, (config) => {
-      const value = own(configuredOf(name ?? "", options, config), attribute);
+    return withConfig(call, async (config) => {
+      const value = own(await configuredOf(name ?? "", options, config), attribute);
       if (value === undefined) call.complain(`Attribute '${attribute}' not found for '${name}'`);
       else call.print(value);
       return Exit.ok;
@@ -270,11 +270,11 @@ async function get(name: string | null, options: Options, call: Call): Promise<O
   });
 }
 
-function configuredOf(
+async function configuredOf(
   name: string,
   options: Options,
   { resources, groups, clones }: ClusterConfig,
-): Readonly<Record<string, string>> {
+): Promise<Readonly<Record<string, string>>> {
   const resource = resources.find(({ id }) => id === stripNumber(name));
   if (has(options, "meta")) {
     const collective = [...groups, ...clones].find((each) => each.name as string === name);
@@ -282,9 +282,10 @@ function configuredOf(
       resource === undefined ? metaPairs(collective?.meta ?? {}) : metaOfResource(resource),
     );
   }
-  return has(options, "utilization")
-    ? Object.fromEntries(amounts(resource?.utilization ?? {}))
-    : resource?.params ?? {};
+  if (has(options, "utilization")) return Object.fromEntries(amounts(resource?.utilization ?? {}));
+  if (resource?.agent.class !== "hb") return resource?.params ?? {};
+  const { ipaddrParams } = await import("../convert/mod.ts");
+  return { ...Object.fromEntries(ipaddrParams(resource.params) ?? []), ...resource.params };
 }
 
 interface Found {
