@@ -19,7 +19,8 @@ export const convertFiles: Command = {
   operands: "DIR|FILE…",
   summary: "Convert a Heartbeat, Pacemaker or keepalived configuration",
   details: "DIR is a configuration directory such as /etc/ha.d. FILE is ha.cf, haresources,\n" +
-    "authkeys, cib.xml, keepalived.conf, or the output of crm configure show.\n\n" +
+    "authkeys, cib.xml, keepalived.conf, the output of crm configure show, or a shell script\n" +
+    "of pcs commands.\n\n" +
     "hb prints the new cluster.toml to standard output. With -o, it writes cluster.toml and a\n" +
     "new keys file to a directory. Use the same two files on all nodes. Run the command on an\n" +
     "existing cluster node so that hb can detect addresses that ha.cf omits. Settings that hb\n" +
