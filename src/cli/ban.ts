@@ -52,8 +52,9 @@ export const ban: Command = {
     if (!lasts.ok) return misused("ban", lasts.problem, world);
     const cannot = (why: string): ExitCode =>
       fail({ code: ExitCode.couldNot, text: `Cannot ban ${name}: ${why}` }, world);
-    // The local daemon may be too old to explain its refusal.
-    const unsupported = whyBansUnsupported(before.snapshot.nodes);
+    // An older local daemon cannot explain its refusal, or report the features of its peers.
+    const local = before.snapshot.nodes.filter((node) => node.name === before.madeBy);
+    const unsupported = whyBansUnsupported(local);
     if (unsupported !== null) return cannot(unsupported);
     const unit = targetOf(name, before)?.unit;
     const current = unit === undefined
