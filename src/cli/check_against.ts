@@ -129,11 +129,15 @@ function resourceLines(
     firstInput(pictureFrom(after, document, now)),
     (resource) => isRedefined(resource) ? changeOf(resource, before, after) : null,
   );
-  const { resources } = simulationDocument(simulateLive(changed));
+  const { resources, actions } = simulationDocument(simulateLive(changed));
+  // Clone instances may be renumbered in the resulting state, so only the action has the right node.
+  const starts = new Map(
+    actions.filter(({ task }) => task === "start").map(({ resource, node }) => [resource, node]),
+  );
   return resources.flatMap(({ id, change, because, before, after }) => {
     if (change === null) return [];
-    const places = [before.nodes, after.nodes].map((nodes) => nodes.join(" "));
-    const [from = "", to = ""] = places;
+    const from = before.nodes.join(" ");
+    const to = starts.get(id) ?? after.nodes.join(" ");
     const where = from === to || to === "" ? from : from === "" ? to : `${from} -> ${to}`;
     const reload = change === "Restart" && isRedefined(id)
       ? ", or reload if the agent supports it"

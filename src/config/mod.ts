@@ -67,8 +67,8 @@ export { KEEPALIVES, timesOf } from "./build/times.ts";
 export { parseTime, writeScore } from "./schema/values.ts";
 export { capacityName, paramName } from "./schema/cluster_values.ts";
 export { type Span, spansOf } from "./toml/spans.ts";
-export { readTables, readValue } from "./toml/document.ts";
-export { inSequence, insertItem, removeItems, setValue, unsetValue } from "./toml/edits.ts";
+export { readValue } from "./toml/document.ts";
+export { inSequence, insertItem, setValue, unsetValue } from "./toml/edits.ts";
 export {
   addObject,
   CONSTRAINT_KINDS,

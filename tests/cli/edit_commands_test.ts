@@ -222,3 +222,11 @@ Deno.test("a new parameter that the agent does not know causes a warning", async
   ]);
   assertMatch(output, /warning: .*colour/);
 });
+
+Deno.test("the preview of a new clone names the node that gets an instance", async () => {
+  const before = `${EMPTY}${resource("a")}prefer = ["n2"]\n`;
+  const files = { "/old.toml": before, "/new.toml": await after(before, "clone add a") };
+  const world = fakeWorld({ files });
+  await main(["check", "/new.toml", "--against", "/old.toml"], world);
+  assertMatch(world.printed.join("\n"), /a:\d: start n1/);
+});
