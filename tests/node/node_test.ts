@@ -5,6 +5,7 @@ import { instant, type NodeName, nodeName, resourceId, unitName } from "../../sr
 import { Node } from "../../src/node/mod.ts";
 import { clusterConfig, nodes } from "../cluster_config.ts";
 import { KEYS, randomOf, RELEASE } from "../sim/cluster.ts";
+import { textOf } from "../sim/given_file.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];
@@ -39,7 +40,7 @@ Deno.test("the same inputs give the same effects, byte by byte", () => {
   rig.run(1000);
   for (const self of rig.names) {
     const node = new Node({
-      text: "",
+      text: textOf(rig.config),
       config: rig.config,
       number: 0,
       next: null,
