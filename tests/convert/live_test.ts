@@ -259,7 +259,12 @@ Deno.test("a setting with no effect or another effect in hb produces a note", ()
     return applied.value.notes.join("\n");
   };
   assertEquals(notes(`${VIP} op start interval=0 timeout=20\n${PDUS}`), "");
-  assertStringIncludes(notes("property cluster-recheck-interval=1m"), "Ignoring cluster-recheck");
+  assertEquals(notes("primitive x Dummy op monitor interval=5 OCF_CHECK_LEVEL=10"), "");
+  assertEquals(notes("primitive x Dummy op monitor interval=5 depth=0"), "");
+  assertStringIncludes(
+    notes("property dc-deadtime=9 cluster-recheck-interval=1m"),
+    "Ignoring cluster-recheck",
+  );
   assertStringIncludes(notes("rsc_defaults resource-stickiness=0"), "auto_failback");
   assertStringIncludes(notes("primitive x Dummy"), "no monitor operation");
 });

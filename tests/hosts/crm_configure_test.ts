@@ -38,6 +38,13 @@ onBareHosts("crm configure makes a failed nginx move, and its failure expire", a
   assertMatch(file, /^migration_threshold = 1\b/m);
   assertMatch(file, /^failure_timeout = "10s"/m);
 
+  // Standard input is one transaction.
+  const script = "op_defaults timeout=90\nrsc_defaults priority=7";
+  const refused = await n2.run("sh", "-c", `echo '${script} zork=1' | /root/bin/crm configure`);
+  assertEquals([refused.code, await n2.shell("cat /etc/hb/cluster.toml")], [1, file]);
+  await n2.shell(`echo '${script}' | /root/bin/crm configure`);
+  assertMatch(await n1.shell("cat /etc/hb/cluster.toml"), /^priority = 7\b/m);
+
   const showsFailure = async (): Promise<boolean> =>
     /nginx: migration-threshold=1 fail-count=1/.test(
       await n2.shell("/root/bin/crm_mon -1 --failcounts"),

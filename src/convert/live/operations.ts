@@ -11,7 +11,7 @@ import { translate, xml } from "./translate.ts";
 const UNSCHEDULED = ["status", "meta-data", "validate-all", "reload-agent", "methods"];
 
 const OPTIONS = ("id name description interval timeout role on-fail start-delay enabled " +
-  "record-pending OCF_CHECK_LEVEL").split(" ");
+  "record-pending depth OCF_CHECK_LEVEL").split(" ");
 
 /** The attributes of an `<op>` and the pairs in its sets. */
 const optionsOf = (op: Element): ReadonlyMap<string, string> =>
@@ -43,13 +43,15 @@ export function operationKeys(file: EditedFile, operations: readonly Element[]):
   return tablesIn(tables["resource"])[0] ?? {};
 }
 
-const detectsFailures = ({ interval, depth, role }: TomlTable): boolean =>
+const replacesDefaultMonitor = ({ interval, depth, role }: TomlTable): boolean =>
   interval !== undefined && !depth && role !== "promoted";
 
 /** Pacemaker runs only the monitors that a resource defines, whereas hb adds one by default. */
 export function withoutImplicitMonitor(file: EditedFile, resource: TomlTable): TomlTable {
-  if (operationsIn(resource).some(detectsFailures)) return resource;
-  file.note(`${resource["name"]} has no monitor operation, so hb will not detect its failures`);
+  if (operationsIn(resource).some(replacesDefaultMonitor)) return resource;
+  if (operationsIn(resource).every(({ interval }) => interval === undefined)) {
+    file.note(`${resource["name"]} has no monitor operation, so hb will not detect its failures`);
+  }
   const isOff = tableIn(file.root["defaults"])["monitor"] === "off";
   return isOff ? resource : { ...resource, monitor: "off" };
 }
@@ -110,7 +112,7 @@ export function removeOperations(file: EditedFile, id: string, op: Element): voi
     throw new Refusal(`${id} has no matching ${op.attributes["name"]} operation`);
   }
   const updated = found.map(identity).reduce(withoutOperation, entry.table);
-  const wasBasic = found.some(detectsFailures);
+  const wasBasic = found.some(replacesDefaultMonitor);
   file.update(entry, wasBasic ? withoutImplicitMonitor(file, updated) : updated);
 }
 

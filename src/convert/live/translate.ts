@@ -51,9 +51,7 @@ export function translate(
     [{ file: "command", cib, textOf: label }],
   );
   for (const copy of configuration.section(section)?.children ?? []) rules(configuration, copy);
-  // An id needs no note.
-  configuration.usual(configuration.root, "id");
-  configuration.tellNeedless();
+  configuration.listNeedless();
   const problems = [
     ...account.remarks.filter(({ fate }) => refuseNotes || fate === "left" || fate === "refused")
       .map(describe),

@@ -145,6 +145,17 @@ export class Configuration {
     }
   }
 
+  /** Like `tellNeedless`, but names every statement except the ids. */
+  listNeedless(): void {
+    const { account } = this.task;
+    for (const id of this.#ids) account.carried(id);
+    for (const [text, statements] of this.#needless) {
+      for (const one of statements) {
+        if (account.fatesOf(one).size === 0) account.needless(one, text);
+      }
+    }
+  }
+
   /** What an `id-ref` stands for. */
   resolve(element: Element): Element | null {
     const found = this.reading.resolve(element);

@@ -177,6 +177,7 @@ function isUsual(key: string, value: string): boolean {
   switch (key) {
     case "interval":
     case "start-delay":
+    case "depth":
     case "OCF_CHECK_LEVEL":
       return (readMillis(value) ?? 1) === 0;
     case "role":
