@@ -24,7 +24,7 @@ onBareHosts("crm configure makes a failed nginx move, and its failure expire", a
   for (const [name, text] of Object.entries(HEARTBEAT)) {
     await n1.write(`/root/ha.d/${name}`, text, 0o600);
   }
-  await n1.shell("hb convert /root/ha.d -o /etc/hb");
+  await n1.shell("hb convert /root/ha.d -o /etc/hb --force");
   for (const path of ["/etc/hb/keys", "/etc/hb/cluster.toml"]) {
     await n2.write(path, await n1.shell(`cat ${path}`), 0o600);
   }
