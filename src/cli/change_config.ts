@@ -135,6 +135,12 @@ function report(what: string, result: CommitResult, elapsed: number, world: Worl
         `(revision ${result.number})`,
         ...result.offline.map((name) => `${name} is offline and will receive it after rejoining`),
       ].join("; "));
+      if (result.rival !== null) {
+        world.complain(
+          `Warning: ${result.rival} is unreachable and may still be running. A configuration ` +
+            "change made there before the nodes rejoin can supersede this one",
+        );
+      }
       return ExitCode.done;
     case "committed":
       world.complain([

@@ -65,9 +65,12 @@ export async function checkAgainst(
     ["Weaker guarantees:", difference.weaker.flatMap(weakerLines)],
     ["NOT safe to apply with a reload alone:", needsOrder],
   ];
+  const same = against === RUNNING
+    ? "All active settings keep their values; only comments or formatting can differ."
+    : `No difference from ${name}.`;
   const filled = sections.filter(([, lines]) => lines.length > 0);
   world.print([
-    filled.length === 0 ? `No difference from ${name}.` : `Compared with ${name}:`,
+    filled.length === 0 ? same : `Compared with ${name}:`,
     ...filled.flatMap(([title, lines]) => [`  ${title}`, ...lines.map((line) => `    ${line}`)]),
   ]);
   return needsOrder.length === 0 ? ExitCode.done : ExitCode.otherOrder;

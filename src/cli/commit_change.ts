@@ -1,5 +1,5 @@
 /** Submits one configuration transaction to the daemon and waits for its outcome. */
-import type { Millis, NodeName } from "../model/mod.ts";
+import { jsonBytes, type Millis, type NodeName, REQUEST_BYTES } from "../model/mod.ts";
 import type { ChangeRequest, Snapshot } from "../node/mod.ts";
 import { CHANGE_PATH, listOf } from "../status/mod.ts";
 import type { Given } from "./command.ts";
@@ -14,6 +14,8 @@ export type CommitResult =
     readonly number: number;
     readonly online: readonly NodeName[];
     readonly offline: readonly NodeName[];
+    /** The other node of two, if it may be running with a quorum of its own. */
+    readonly rival: NodeName | null;
   }
   /** The revision is durable, but it is not active on every online node. */
   | { readonly kind: "committed"; readonly number: number; readonly why: string }
@@ -28,6 +30,11 @@ export async function commitChange(
   given: Given,
   world: World,
 ): Promise<CommitResult> {
+  if (jsonBytes(request) > REQUEST_BYTES) {
+    const why = "the file is too large for a command (about 64 KiB). Copy it to each host and " +
+      "run: systemctl reload hb";
+    return { kind: "refused", why };
+  }
   const answer = await world.request(socketOf(given, world), "POST", CHANGE_PATH, request);
   if (!answer.ok) return { kind: "unknown", why: answer.problem.why };
   const { status } = answer.value;
@@ -69,7 +76,8 @@ function decisionOn(id: string, snapshot: Snapshot): Progress {
   return { kind: "unknown", why: why || "not all nodes have responded", isFinal: false };
 }
 
-function activationOf(number: number, { revisions, nodes, config: { next } }: Snapshot): Progress {
+function activationOf(number: number, snapshot: Snapshot): Progress {
+  const { revisions, nodes, config: { next } } = snapshot;
   const online = nodes.filter(({ because }) => because === "self" || because === "heard")
     .map(({ name }) => name);
   const installs = (revisions?.installs ?? [])
@@ -87,5 +95,12 @@ function activationOf(number: number, { revisions, nodes, config: { next } }: Sn
     return { kind: "committed", number, why: obstacles.join("; "), isFinal: failures.length > 0 };
   }
   const offline = nodes.map(({ name }) => name).filter((name) => !online.includes(name));
-  return { kind: "active", number, online, offline, isFinal: true };
+  return { kind: "active", number, online, offline, rival: rivalIn(snapshot), isFinal: true };
+}
+
+function rivalIn({ nodes, quorum, fencing }: Snapshot): NodeName | null {
+  if (nodes.length !== 2 || quorum.votes * 2 > quorum.of) return null;
+  return nodes.find(({ because, standing }) =>
+    (because === "silent" || because === "unseen") && !(fencing.enabled && standing === "offline")
+  )?.name ?? null;
 }

@@ -27,6 +27,9 @@ export const FACT_BYTES = 64 * 1024;
 /** All settings together, in bytes on the wire. After a division there may be those of both halves. */
 export const SETTINGS_BYTES = 4 * 1024 * 1024;
 
+/** The body of an HTTP request: a cluster.toml of 64 KiB, and the other fields of a change. */
+export const REQUEST_BYTES = 66 * 1024;
+
 /** Characters of a reason that other nodes are told. The log of the node that found it has the whole text. */
 export const LONGEST_REASON = 1000;
 

@@ -17,8 +17,8 @@ async function run(
   args: readonly string[],
   states: readonly RevisionsView["changes"][number]["state"][],
   install: "installed" | "failed" = "installed",
+  document = documentOf(),
 ) {
-  const document = documentOf();
   const files = { "/new.toml": BEFORE.replace("10s", "20s") };
   const scene = { documents: [document], inForce: BEFORE, files };
   const world = fakeWorld(scene);
@@ -66,5 +66,15 @@ Deno.test("only a refusal reports that nothing was changed", async () => {
     assertEquals(code, 1);
     assertMatch(errors, state === "committed" ? /Revision 2 is committed, but/ : /Outcome unknown/);
     assertNotMatch(errors, /nothing was changed/i);
+  }
+});
+
+Deno.test("one node of two warns unless its peer has stopped cleanly", async () => {
+  for (const because of ["silent", "left"] as const) {
+    const { snapshot: before, ...rest } = documentOf();
+    const nodes = [before.nodes[0]!, { ...before.nodes[1]!, because }];
+    const snapshot = { ...before, nodes, quorum: { ...before.quorum, votes: 1, of: 2 } };
+    const { code, errors } = await run(SET, ["committed"], "installed", { ...rest, snapshot });
+    assertEquals([code, errors.includes("can supersede")], [0, because === "silent"]);
   }
 });

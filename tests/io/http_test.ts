@@ -90,7 +90,7 @@ Deno.test("what is no request is refused with a reason, and the connection ends"
       ["POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\nContent-Length: 5\r\n\r\n", "400"],
       ["POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\nshort", "400"],
       ["POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n", "411"],
-      ["POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 65537\r\n\r\n", "413"],
+      ["POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 67585\r\n\r\n", "413"],
       [`GET / HTTP/1.1\r\nHost: a\r\nX: ${"x".repeat(9000)}\r\n\r\n`, "431"],
     ];
     for (const [request, status] of cases) {

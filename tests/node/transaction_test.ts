@@ -2,7 +2,7 @@
 import "../pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { hashOfText, openText } from "../../src/config/mod.ts";
-import { type ClusterConfig, type NodeName, nodeName } from "../../src/model/mod.ts";
+import { type ClusterConfig, type NodeName, nodeName, REQUEST_BYTES } from "../../src/model/mod.ts";
 import type { ChangeRequest, Snapshot } from "../../src/node/mod.ts";
 import { ACCEPTED, COMMITTED, PROPOSAL } from "../../src/reconfiguration/records.ts";
 import { textOf } from "../sim/given_file.ts";
@@ -227,6 +227,19 @@ Deno.test("the committed revision stays readable after a key rotation", () => {
   story.rig.run(6000);
   const entry = COMMITTED.read(story.rig.host(n2).disk.saved!.settings)!;
   assertEquals([openText(entry.sealed, keys).ok, story.numbers], [true, [2, 2]]);
+});
+
+Deno.test("the largest file that a request can carry commits twice", () => {
+  const story = new Story(2);
+  for (const version of [1, 2]) {
+    const noise = Array.from(
+      { length: REQUEST_BYTES / 32 },
+      (_, at) => `# ${hashOfText(`${at}`)}\n`,
+    );
+    const text = textOf(story.file(version)) + noise.join("");
+    assertEquals(story.change(n1, version, { text }), "committed");
+  }
+  assertEquals(story.versions, [2, 2]);
 });
 
 for (const [nodes, left] of [[3, 1], [5, 2]] as const) {

@@ -2,13 +2,10 @@
  * Reads HTTP/1.1 requests, as far as the status port and the control socket need them. Each part of
  * a request is bounded. Source: RFC 9112.
  */
-import { ok, refuse, type Result } from "../../model/mod.ts";
+import { ok, refuse, REQUEST_BYTES, type Result } from "../../model/mod.ts";
 
 /** The request line and all header fields; browsers with many cookies send a few KiB. */
 const LARGEST_HEAD = 8 * 1024;
-
-/** No command needs more. */
-const LARGEST_BODY = 64 * 1024;
 
 export interface ReadRequest {
   readonly request: Request;
@@ -36,7 +33,7 @@ interface Head {
 }
 
 export class RequestReader {
-  readonly #buffer = new Uint8Array(LARGEST_HEAD + LARGEST_BODY);
+  readonly #buffer = new Uint8Array(LARGEST_HEAD + REQUEST_BYTES);
   /** Bytes that were not read yet: the next request may arrive before the answer is sent. */
   #length = 0;
 
@@ -146,8 +143,8 @@ function bodyLength(headers: Headers): Result<number, Refused> {
   }
   const length = headers.get("content-length") ?? "0";
   if (!/^\d{1,15}$/.test(length)) return refused(400, "Content-Length is not a number");
-  return Number(length) > LARGEST_BODY
-    ? refused(413, `the body is larger than ${LARGEST_BODY} bytes`)
+  return Number(length) > REQUEST_BYTES
+    ? refused(413, `the body is larger than ${REQUEST_BYTES} bytes`)
     : ok(Number(length));
 }
 
