@@ -31,6 +31,7 @@ export {
   type Subcommand,
   type Syntax,
 } from "./pcs/command_line.ts";
+export { readIntermediate } from "./pcs/intermediate.ts";
 export { agentOf } from "./pcs/resources.ts";
 export { agentsInScripts, summaryOf } from "./pcs/script.ts";
 export {

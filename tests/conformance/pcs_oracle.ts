@@ -51,7 +51,24 @@ function settingsOf(toml: string): unknown {
     ...resource,
     monitors: resource.monitors.toSorted((one, other) => one.interval - other.interval),
   }]);
-  return { ...config, resources: Object.fromEntries(resources) };
+  // Only the sequence of devices for each node matters, not the numbers of the levels.
+  const devices = config.nodes.map(({ name: node }) => {
+    const usable = config.fencing.devices.filter(({ targets }) => node in targets).toSorted((
+      one,
+      other,
+    ) => one.level - other.level);
+    return usable.map(({ name: _, targets, from, level, ...rest }) => ({
+      ...rest,
+      plug: targets[node],
+      from: from.filter((other) => other !== node),
+      rank: usable.findIndex((device) => device.level === level),
+    }));
+  });
+  return {
+    ...config,
+    fencing: { ...config.fencing, devices },
+    resources: Object.fromEntries(resources),
+  };
 }
 
 /** Throws if the settings differ, or the plans for a cold start and for the loss of n1. */

@@ -31,7 +31,7 @@ onBareHosts("pcs commands build a web cluster that survives a power loss", async
   );
   // Status 1 asks for a review of the interface name.
   const file = await n1.shell("/root/hb convert /root/setup.sh 2>/dev/null || [ $? = 1 ]");
-  await installCluster(lab.hosts, HB[0], file);
+  await installCluster(lab.hosts, HB[0], file.replace("[cluster]\n", '$&deadtime = "3s"\n'));
   for (const host of lab.hosts) {
     await serveHostName(host);
     await host.shell("ln -s /usr/local/bin/hb /usr/local/sbin/pcs");

@@ -240,3 +240,18 @@ Deno.test("listings show the ids that other commands accept, and no secrets", as
   await cluster.pcs("constraint delete colocation-g-pg-clone--5");
   assertNotMatch(await cluster.pcs("config"), /Level 2|interval=7s|g with/);
 });
+
+Deno.test("a batch file may be incomplete between commands, but the cluster may not", async () => {
+  const cluster = new Cluster();
+  const create = (node: string): string =>
+    `stonith create ipmi-${node} fence_x ip=${node} pcmk_host_list=${node}`;
+  await cluster.refuses(create("n1"), /n2.*use pcs cluster cib FILE/);
+  await cluster.pcs("cluster cib f");
+  assertMatch(await cluster.pcs(`-f f ${create("n1")}`), /cannot be pushed yet/);
+  assertEquals((await cluster.pcs("-f f stonith")).match(/Resource: \S+/g), ["Resource: ipmi-n1"]);
+  await cluster.pcs(`-f f ${create("n2")}`);
+  await cluster.pcs("cluster cib-push f");
+  assertEquals(cluster.config.fencing.devices.length, 2);
+  cluster.files.set("f", cluster.files.get("f")?.replace("[cluster]", "[cluster") ?? "");
+  await cluster.refuses("-f f resource delete vip", /f:3:\d+: error/);
+});

@@ -1,6 +1,5 @@
 /** All pcs subcommands, for the `pcs` tool and for `hb convert`. */
-import { parseConfig } from "../../config/mod.ts";
-import type { ClusterConfig } from "../../model/mod.ts";
+import type { Result } from "../../model/mod.ts";
 import { applyCibChanges } from "../live/apply_changes.ts";
 import type { PcsAgents } from "./agents.ts";
 import {
@@ -25,6 +24,7 @@ import {
 } from "./constraints.ts";
 import type { Reader } from "./context.ts";
 import { addLevel, clearLevels, removeLevel } from "./fencing_levels.ts";
+import { type Intermediate, readIntermediate } from "./intermediate.ts";
 import {
   addOperation,
   clearMeta,
@@ -155,30 +155,23 @@ export function findListing(line: CommandLine): Subcommand<PcsListing> | null {
     : null;
 }
 
-/** Returns a valid configuration, with notes on settings that behave differently in hb. */
-export function applyPcs(
+interface Applied extends Pick<Intermediate, "incomplete"> {
+  readonly text: string;
+  /** Settings that behave differently in hb. */
+  readonly notes: readonly string[];
+}
+
+export const applyPcs = (
   command: Subcommand<PcsEdit>,
   agents: PcsAgents,
   text: string,
-): ReturnType<typeof applyCibChanges> {
-  return attempt(() => {
-    const applied = applyCibChanges(
-      text,
-      command.entry.read(command, { config: validConfig(text), agents }),
-    );
+): Result<Applied, string> =>
+  attempt(() => {
+    const { config } = readIntermediate(text);
+    const applied = applyCibChanges(text, command.entry.read(command, { config, agents }));
     if (!applied.ok) reject(applied.problem);
-    validConfig(applied.value.text);
-    return applied.value;
+    return { ...applied.value, incomplete: readIntermediate(applied.value.text).incomplete };
   });
-}
-
-function validConfig(text: string): ClusterConfig {
-  const { config, problems } = parseConfig(text, "cluster.toml");
-  return config ??
-    reject(
-      problems.flatMap(({ severity, message }) => severity === "error" ? message : []).join("; "),
-    );
-}
 
 const ALTERNATIVES: Readonly<Record<string, string>> = {
   "acl": "the haclient group, whose members can control hb",

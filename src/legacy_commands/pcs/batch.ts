@@ -6,8 +6,8 @@
  * that was made meanwhile.
  */
 import { createHash } from "node:crypto";
-import { type CommandLine, readPairs, reject } from "../../convert/mod.ts";
-import { ok, printable, refuse } from "../../model/mod.ts";
+import { type CommandLine, readIntermediate, readPairs, reject } from "../../convert/mod.ts";
+import { type ClusterConfig, ok, printable, refuse } from "../../model/mod.ts";
 import { type Call, Exit, type Outcome, withConfig } from "../tool.ts";
 import { hostOf } from "./host.ts";
 
@@ -37,6 +37,9 @@ export async function readBatch(file: string, call: Call): Promise<Batch> {
       : `${file}:1:1: this is not a batch file; use hb apply, or ${remedy}`,
   );
 }
+
+export const configIn = (batch: Batch, file: string): ClusterConfig =>
+  readIntermediate(format(batch), file).config;
 
 export async function writeBatch(file: string, batch: Batch, call: Call): Promise<void> {
   // The file is replaced by renaming, which would destroy a device such as /dev/null.

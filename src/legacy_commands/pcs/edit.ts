@@ -9,24 +9,28 @@ import {
   type Subcommand,
   summaryOf,
 } from "../../convert/mod.ts";
-import { type ClusterConfig, ok } from "../../model/mod.ts";
+import { type ClusterConfig, ok, refuse } from "../../model/mod.ts";
 import type { Snapshot } from "../../node/mod.ts";
 import { runtimeCommands } from "../request_changes.ts";
 import { type Call, Exit } from "../tool.ts";
-import { readBatch, writeBatch } from "./batch.ts";
-import { configIn, hostOf, valueOf } from "./host.ts";
+import { configIn, readBatch, writeBatch } from "./batch.ts";
+import { hostOf, valueOf } from "./host.ts";
 
 type Command = Subcommand<PcsEdit>;
+
+const USE_BATCH = "To make several changes together, use pcs cluster cib FILE, pcs -f FILE … and " +
+  "pcs cluster cib-push FILE";
 
 const agentsFor = (command: Command, config: ClusterConfig, call: Call): Promise<PcsAgents> =>
   hostOf(call).findAgents([agentOf(command, config) ?? []].flat());
 
 export async function editBatch(command: Command, file: string, call: Call): Promise<number> {
   const batch = await readBatch(file, call);
-  const agents = await agentsFor(command, configIn(`\n${batch.text}`, file), call);
-  const { text, notes } = valueOf(applyPcs(command, agents, batch.text));
+  const agents = await agentsFor(command, configIn(batch, file), call);
+  const { text, notes, incomplete } = valueOf(applyPcs(command, agents, batch.text));
   await writeBatch(file, { ...batch, text }, call);
   call.complain(notes.map((note) => `Note: ${note}`));
+  if (incomplete !== null) call.complain(`Note: ${file} cannot be pushed yet: ${incomplete}`);
   return Exit.ok;
 }
 
@@ -45,6 +49,9 @@ export async function editCluster(
     edit: (text) => {
       const applied = applyPcs(command, agents, text);
       if (!applied.ok) return applied;
+      if (applied.value.incomplete !== null) {
+        return refuse(`${applied.value.incomplete}. ${USE_BATCH}`);
+      }
       notes = applied.value.notes;
       return ok(applied.value.text);
     },

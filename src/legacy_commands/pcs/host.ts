@@ -1,7 +1,6 @@
 /** Accessors that turn a failure into the error of a pcs command. */
-import { formatProblem, parseConfig } from "../../config/mod.ts";
 import { reject } from "../../convert/mod.ts";
-import type { ClusterConfig, Result } from "../../model/mod.ts";
+import type { Result } from "../../model/mod.ts";
 import type { Call, PcsHost } from "../tool.ts";
 
 export const hostOf = ({ host }: Call): PcsHost =>
@@ -9,9 +8,3 @@ export const hostOf = ({ host }: Call): PcsHost =>
 
 export const valueOf = <Value>(result: Result<Value, string>): Value =>
   result.ok ? result.value : reject(result.problem);
-
-export function configIn(text: string, file: string): ClusterConfig {
-  const { config, problems } = parseConfig(text, file);
-  return config ??
-    reject(problems.filter(({ severity }) => severity === "error").map(formatProblem).join("; "));
-}

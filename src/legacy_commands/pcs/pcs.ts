@@ -19,9 +19,9 @@ import {
 import type { Millis } from "../../model/mod.ts";
 import { resourceNames } from "../../status/mod.ts";
 import { type Call, Exit, fail, type Outcome, withConfig, withStatus } from "../tool.ts";
-import { readBatch } from "./batch.ts";
+import { configIn, readBatch } from "./batch.ts";
 import { editBatch, editCluster, splitRuntimePart } from "./edit.ts";
-import { configIn, hostOf, valueOf } from "./host.ts";
+import { hostOf, valueOf } from "./host.ts";
 import { LISTINGS } from "./listings.ts";
 import { RUNTIME_COMMANDS } from "./runtime.ts";
 
@@ -117,9 +117,9 @@ async function list(listing: Subcommand<PcsListing>, call: Call): Promise<Outcom
   }
   const file = options.get("-f");
   if (file !== undefined) {
-    const { text } = await readBatch(file, call);
+    const batch = await readBatch(file, call);
     call.print(
-      LISTINGS[entry]({ config: configIn(`\n${text}`, file), text, snapshot: null }, words),
+      LISTINGS[entry]({ config: configIn(batch, file), text: batch.text, snapshot: null }, words),
     );
     return Exit.ok;
   }
