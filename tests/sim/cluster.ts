@@ -12,6 +12,7 @@ import type { Operation, Outcome } from "../../src/agent/mod.ts";
 import type { Effect, Input } from "../../src/node/mod.ts";
 import { AgentRuns } from "./agent_runs.ts";
 import { HostClock } from "./clock.ts";
+import { ConfigAdmin } from "./config_admin.ts";
 import { begin, type Daemon, KEYS, type Make, PLAIN } from "./daemon.ts";
 import { lookAtFile, textOf } from "./given_file.ts";
 import { Mail } from "./mail.ts";
@@ -42,6 +43,7 @@ export class Cluster {
   readonly network: Network;
   readonly mail: Mail;
   readonly outside: Outside;
+  readonly admin: ConfigAdmin = new ConfigAdmin(this);
   /** What happened; only as long as `telling`. */
   readonly log: Told[] = [];
   telling = true;
@@ -287,7 +289,7 @@ export class Cluster {
       case "file":
         return lookAtFile(this, name, daemon, effect);
       case "revision":
-        return;
+        return this.admin.onLoad(name, effect.text);
       case "lease":
         this.host(name).runtime.lease = effect.left;
         return;

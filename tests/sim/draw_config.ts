@@ -22,6 +22,7 @@ export type Load = OldLoad | StoryLoad;
  * changes: other configurations while a cluster runs (`draw_changes.ts`).
  * orders: stops that fail while a dependent resource runs (`draw_orders.ts`).
  * administration: maintenance, quick restarts and adopted services (`draw_administration.ts`).
+ * transactions: concurrent changes, manual edits and reinstalled nodes (`draw_transactions.ts`).
  * mtu: paths that drop large packets (`draw_mtu.ts`).
  * recoveries: short network partitions and cleanups (`draw_recoveries.ts`).
  * overlaps: resources that may run on two nodes while they move (`stories.ts`).
@@ -50,6 +51,7 @@ export const STORY_LOADS = [
   "orders",
   "mtu",
   "administration",
+  "transactions",
 ] as const;
 export type StoryLoad = typeof STORY_LOADS[number];
 

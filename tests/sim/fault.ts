@@ -14,7 +14,33 @@ import type { MailKind } from "./mail.ts";
 import type { Behaviour } from "./power.ts";
 import type { Mishap } from "./world.ts";
 
+/** The actions of `config_admin.ts`. */
+export type ChangeFault =
+  /** `hb set` adds a value. */
+  | { readonly kind: "set"; readonly node: NodeName }
+  /** A manual edit of cluster.toml. Edits with the same number add the same value. */
+  | {
+    readonly kind: "edit";
+    readonly node: NodeName;
+    readonly edit: number;
+    readonly then: "nothing" | "reload" | "restart";
+  }
+  /** `hb apply --force` resolves conflicting manual edits, if there are any. */
+  | { readonly kind: "merge"; readonly node: NodeName }
+  /** The host loses its state. If `stale` is set, it also returns with the first cluster.toml. */
+  | {
+    readonly kind: "reinstall";
+    readonly node: NodeName;
+    readonly stale: boolean;
+    readonly for: Millis;
+  };
+
 export type Fault =
+  | ChangeFault
+  /** The directory of cluster.toml is read-only. */
+  | { readonly kind: "readOnlyConfig"; readonly node: NodeName; readonly for: Millis }
+  /** No write completes during this time. */
+  | { readonly kind: "slowDisk"; readonly node: NodeName; readonly for: Millis }
   /** The host stops at once, and is started again. */
   | { readonly kind: "crash"; readonly node: NodeName; readonly for: Millis }
   /** kill -9 of the daemon; what it runs goes on. */
@@ -147,6 +173,7 @@ export function promisedFaults(
 ): readonly (PromisedFault | "unpromised")[] {
   switch (fault.kind) {
     case "crash":
+    case "reinstall":
       return ["crash"];
     case "kill":
     case "wipe":
@@ -178,6 +205,11 @@ export function promisedFaults(
     case "manualStart":
     case "die":
     case "disk":
+    case "slowDisk":
+    case "readOnlyConfig":
+    case "set":
+    case "edit":
+    case "merge":
     case "reload":
     case "apply":
     case "leave":
@@ -239,6 +271,20 @@ export function describeFault(fault: Fault): string {
       return `${fault.action} of ${fault.resource} on ${fault.node} ${fault.how}${until}`;
     case "disk":
       return `the disk of ${fault.node} is full${until}`;
+    case "slowDisk":
+      return `the disk of ${fault.node} stalls${until}`;
+    case "readOnlyConfig":
+      return `cluster.toml on ${fault.node} is read-only${until}`;
+    case "set":
+      return `hb set on ${fault.node}`;
+    case "edit":
+      return `manual edit ${fault.edit} on ${fault.node}, then ${fault.then}`;
+    case "merge":
+      return `conflicting files, if any, are merged on ${fault.node}`;
+    case "reinstall":
+      return `${fault.node} is reinstalled with ${
+        fault.stale ? "a stale" : "its"
+      } file, down${until}`;
     case "reload":
       return `${fault.node} reads file ${fault.file}`;
     case "apply":

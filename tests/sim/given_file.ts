@@ -43,6 +43,8 @@ export function apply(cluster: Cluster, name: NodeName, file: ClusterConfig): vo
   cluster.onHost(name, POLL, goOn);
 }
 
+const WRITE: Millis = 10;
+
 /** The `io` of a `file` effect. */
 export function lookAtFile(
   cluster: Cluster,
@@ -50,18 +52,33 @@ export function lookAtFile(
   daemon: Daemon,
   task: Effect & { kind: "file" },
 ): void {
-  cluster.onHost(name, 10, () => {
-    if (cluster.daemons.get(name) !== daemon) return;
-    const found = hashOfText(textOf(cluster.host(name).file ?? cluster.config));
+  const host = cluster.host(name);
+  const afterWrite = (run: () => void): void =>
+    cluster.onHost(name, Math.max(WRITE, host.disk.stalledUntil - cluster.now), () => {
+      if (cluster.daemons.get(name) === daemon) run();
+    });
+  afterWrite(() => {
+    const found = hashOfText(textOf(host.file ?? cluster.config));
     const answer = (problem: string | null) =>
       cluster.give(name, daemon, { kind: "fileAnswered", problem, found });
-    if (task.action === "discard") return answer(null);
+    if (task.action === "discard") {
+      host.hasStagedFile = false;
+      return answer(null);
+    }
     if (task.replaces?.includes(found) === false) return answer("cluster.toml has a manual edit");
     const file = cluster.files.find((one) => textOf(one) === task.text) ??
       parseConfig(task.text, "given").config;
     if (file === null || !has(file, cluster.selfOf(name))) return answer(`${name} is not in it`);
+    if (host.isConfigReadOnly) return answer("Read-only file system");
     TEXTS.set(file, task.text);
-    if (task.action === "install") cluster.reload(name, file);
-    answer(null);
+    host.hasStagedFile = task.action === "stage";
+    if (task.action === "stage") return answer(null);
+    cluster.admin.onInstall(name, task.text);
+    host.file = file;
+    // A crash or a manual edit can come between the rename and the reload.
+    afterWrite(() => {
+      cluster.reload(name, host.file ?? file);
+      answer(null);
+    });
   });
 }

@@ -44,6 +44,7 @@ const LOADS: readonly Load[] = [
   "orders",
   "mtu",
   "administration",
+  "transactions",
 ];
 
 /** A smaller failure is worth so many seconds. */

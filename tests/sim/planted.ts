@@ -171,12 +171,13 @@ const COPIED = [
   "tests/sim",
   "tests/scheduler/verify.ts",
   "tests/cluster_config.ts",
+  "tests/lab/change_ledger.ts",
   "tests/with_more.ts",
   "deno.json",
   "deno.lock",
 ];
 
-/** The first seed from `from` on in which the bug leads to two holders; null: none of so many. */
+/** The first seed from `from` on in which the bug violates safety; null: none of so many. */
 export async function hunt(
   planted: Planted,
   from: number,

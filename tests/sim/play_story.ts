@@ -1,7 +1,7 @@
 /** Plays a story to its end: its faults, then the mending of all, then whether all comes right. */
 import { later, type NodeName, Random } from "../../src/model/mod.ts";
 import { BanWatch } from "./bans.ts";
-import { Watch } from "./checks.ts";
+import { mend, Watch } from "./checks.ts";
 import { Cluster } from "./cluster.ts";
 import { comeRight } from "./come_right.ts";
 import { isKept } from "./files.ts";
@@ -62,6 +62,10 @@ export function playStory(
       if (!bans.submit(fault)) strike(cluster, fault);
     }
     cluster.run(begin + endOf(faults) + config.deadtime * 2 - cluster.now);
+    if (story.load === "transactions") {
+      mend(stage);
+      cluster.admin.verify();
+    }
     // Where there may be two clusters, nobody but their operators makes them one again.
     if (short || !isKept(story)) return;
     if (lasting === undefined) comeRight(stage, watch);

@@ -20,6 +20,7 @@ const SPREAD = [
   ["mtu", 1],
   ["administration", 1],
   ["recoveries", 1],
+  ["transactions", 1],
 ] as const;
 
 for (const [load, first] of SPREAD) {

@@ -11,6 +11,7 @@ import { withOverlaps } from "./draw_mixture.ts";
 import { drawMtu } from "./draw_mtu.ts";
 import { drawOrders } from "./draw_orders.ts";
 import { drawRecoveries } from "./draw_recoveries.ts";
+import { drawTransactions } from "./draw_transactions.ts";
 import { drawFocused } from "./focus.ts";
 import { drawStory, type Story } from "./story.ts";
 
@@ -46,6 +47,8 @@ export function drawStoryOf(load: StoryLoad, seed: number): Story {
       return drawOrders(seed);
     case "administration":
       return drawAdministration(seed);
+    case "transactions":
+      return drawTransactions(seed);
     case "mtu":
       return drawMtu(seed);
     case "versions":

@@ -71,6 +71,22 @@ export function strike(cluster: Cluster, fault: Fault): void {
       disk.refuses = "No space left on device";
       return after(cluster, fault.for, () => disk.refuses = null);
     }
+    case "slowDisk": {
+      const { disk } = cluster.host(fault.node);
+      disk.stalledUntil = later(cluster.now, fault.for);
+      disk.busyUntil = Math.max(disk.busyUntil, disk.stalledUntil) as Instant;
+      return;
+    }
+    case "readOnlyConfig": {
+      const host = cluster.host(fault.node);
+      host.isConfigReadOnly = true;
+      return after(cluster, fault.for, () => host.isConfigReadOnly = false);
+    }
+    case "set":
+    case "edit":
+    case "merge":
+    case "reinstall":
+      return cluster.admin.perform(fault);
     case "reload": {
       const { node, file } = fault;
       return cluster.onHost(node, 0, () => cluster.reload(node, fileOf(cluster, file)));

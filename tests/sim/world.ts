@@ -24,6 +24,8 @@ export interface Disk {
   refuses: string | null;
   /** When it is done with what is being written. */
   busyUntil: Instant;
+  /** Operations on cluster.toml wait until then. */
+  stalledUntil: Instant;
 }
 
 export function write(disk: Disk, state: SavedState): void {
@@ -78,11 +80,14 @@ export class Host {
     before: null,
     refuses: null,
     busyUntil: 0 as Instant,
+    stalledUntil: 0 as Instant,
   };
   /** When the agent that runs for a resource, be it for a daemon long dead, is done. */
   readonly busyUntil = new Map<ResourceId, Instant>();
   /** What cluster.toml has here; null: what the cluster began with. */
   file: ClusterConfig | null = null;
+  isConfigReadOnly = false;
+  hasStagedFile = false;
   readonly runtime: Runtime = { lease: null, saved: null };
   /** What goes wrong here at present: `stop r1`. */
   readonly mishaps = new Map<string, Mishap>();

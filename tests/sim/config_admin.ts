@@ -1,0 +1,183 @@
+/**
+ * Changes the configuration as an administrator does, by command and by editing files. Every change
+ * adds a marker and none removes one, so a file that loses a marker has lost a change.
+ */
+import { hashOfText } from "../../src/config/mod.ts";
+import { type ClusterConfig, later, type Millis, type NodeName } from "../../src/model/mod.ts";
+import { ChangeLedger, markersIn } from "../lab/change_ledger.ts";
+import type { Cluster } from "./cluster.ts";
+import type { ChangeFault } from "./fault.ts";
+import { textOf } from "./given_file.ts";
+import { wipe } from "./other_lives.ts";
+import { Violation } from "./violation.ts";
+
+const POLL: Millis = 25;
+const COMMAND_TIMEOUT: Millis = 4000;
+const CONVERGENCE_LIMIT: Millis = 40_000;
+
+export class ConfigAdmin {
+  readonly #ledger = new ChangeLedger();
+  /** The text that each host's daemon loaded last. */
+  readonly #loaded = new Map<NodeName, string>();
+  /** The marker of each manual edit, by the edit's number. */
+  readonly #edits = new Map<number, string>();
+  /** A manual edit may have made the files differ in a way that hb must not resolve. */
+  #mayConflict = false;
+
+  constructor(private readonly cluster: Cluster) {}
+
+  perform(fault: ChangeFault): void {
+    if (this.#divergence() === null) this.#mayConflict = false;
+    switch (fault.kind) {
+      case "set":
+        return void this.#change(fault.node, null);
+      case "edit":
+        return this.#edit(fault);
+      case "merge":
+        return this.#merge(fault.node);
+      case "reinstall":
+        return this.#reinstall(fault);
+    }
+  }
+
+  onLoad(name: NodeName, text: string): void {
+    this.#loaded.set(name, text);
+    failOn(this.#ledger.refusedIn(name, text));
+  }
+
+  /** hb is about to replace the host's cluster.toml. */
+  onInstall(name: NodeName, text: string): void {
+    const kept = markersIn(text);
+    const lost = markersIn(this.#fileOf(name)).find((marker) => !kept.includes(marker));
+    if (lost === undefined) return;
+    const isManual = [...this.#edits.values()].includes(lost);
+    failOn(`${isManual ? "Manual edit" : "Newer revision"} overwritten: ${name} loses ${lost}`);
+  }
+
+  /** After all faults are repaired, the nodes must converge and accept another change. */
+  verify(): void {
+    const [first] = this.cluster.names as [NodeName];
+    this.#waitUntil(() => this.#divergence() === null, 2 * COMMAND_TIMEOUT);
+    this.#merge(first);
+    this.#converge();
+    const marker = this.#change(first, null);
+    const isAccepted = (): boolean => this.#ledger.markers("acknowledged").includes(marker);
+    this.#waitUntil(isAccepted, COMMAND_TIMEOUT);
+    if (!isAccepted()) failOn("Change not accepted by a healthy cluster");
+    this.#converge();
+  }
+
+  #converge(): void {
+    this.#waitUntil(() => this.#divergence() === null, CONVERGENCE_LIMIT);
+    failOn(this.#divergence());
+  }
+
+  #waitUntil(isMet: () => boolean, limit: Millis): void {
+    const until = later(this.cluster.now, limit);
+    while (!isMet() && this.cluster.now < until) this.cluster.run(10 * POLL);
+  }
+
+  #divergence(): string | null {
+    const { names } = this.cluster;
+    for (const name of names) {
+      const text = this.#fileOf(name);
+      const mismatch = this.#ledger.mismatch(name, text);
+      if (mismatch !== null) return mismatch;
+      if (names.some((other) => this.#loaded.get(other) !== text)) {
+        return `No convergence: not all nodes have loaded the file of ${name}`;
+      }
+      if (this.cluster.host(name).hasStagedFile) return `Staged file left on ${name}`;
+    }
+    return null;
+  }
+
+  /** Runs `hb set`, or `hb apply --force` with the markers in `forced`. Returns the new marker. */
+  #change(name: NodeName, forced: readonly string[] | null): string {
+    const { cluster } = this;
+    const id = this.#ledger.begin();
+    const daemon = cluster.daemons.get(name);
+    if (daemon === undefined || daemon.paused) return id;
+    const until = later(cluster.now, COMMAND_TIMEOUT);
+    const next = (step: () => void): void =>
+      cluster.onHost(name, POLL, () => {
+        if (cluster.daemons.get(name) !== daemon || cluster.now >= until) return;
+        if (daemon.paused) next(step);
+        else step();
+      });
+    const submit = (): void => {
+      const before = this.#loaded.get(name) ?? "";
+      const text = textOf(this.#configWith([...forced ?? markersIn(before), id]));
+      const options = { what: id, login: null, force: forced !== null, withoutQuorum: false };
+      const request = {
+        kind: "changeConfig" as const,
+        id,
+        text,
+        base: hashOfText(before),
+        ...options,
+      };
+      next(() => {
+        this.#ledger.finish(id, "unknown");
+        cluster.give(name, daemon, { kind: "request", id: 0, request, wall: cluster.now });
+        next(poll);
+      });
+    };
+    const poll = (): void => {
+      const { revisions } = daemon.node.snapshot(cluster.host(name).clock.at(cluster.now));
+      const { state = "refused", why = "" } = revisions?.changes.find((one) => one.id === id) ?? {};
+      const isRefused = state === "refused" || state === "conflict";
+      const isActive = state === "committed" && markersIn(this.#fileOf(name)).includes(id);
+      if (!isRefused && !isActive) return next(poll);
+      this.#ledger.finish(id, isActive ? "acknowledged" : "refused");
+      if (state === "conflict") submit();
+      else cluster.note(name, `${id} is ${state} ${why}`);
+    };
+    submit();
+    return id;
+  }
+
+  #edit({ node, edit, then }: ChangeFault & { kind: "edit" }): void {
+    const { cluster } = this;
+    const marker = this.#edits.get(edit) ?? this.#ledger.begin();
+    this.#edits.set(edit, marker);
+    this.#mayConflict = true;
+    const file = this.#configWith([...markersIn(this.#fileOf(node)), marker]);
+    cluster.host(node).file = file;
+    if (then === "reload") cluster.reload(node, file);
+    if (then === "restart" && cluster.daemons.has(node)) {
+      cluster.kill(node);
+      cluster.onHost(node, POLL, () => cluster.start(node));
+    }
+  }
+
+  /** Resolves conflicting manual edits by applying the union of all files. */
+  #merge(name: NodeName): void {
+    if (!this.#mayConflict || this.#divergence() === null) return;
+    this.#change(name, this.cluster.names.flatMap((each) => markersIn(this.#fileOf(each))));
+  }
+
+  #reinstall({ node, stale, for: downtime }: ChangeFault & { kind: "reinstall" }): void {
+    const { cluster } = this;
+    wipe(cluster, node, "disk");
+    const host = cluster.host(node);
+    host.hasStagedFile = false;
+    if (stale) host.file = cluster.config;
+    // hb does not distribute a file that was loaded from disk.
+    if (stale && this.#edits.size > 0) this.#mayConflict = true;
+    cluster.onHost(node, downtime, () => cluster.start(node));
+  }
+
+  #fileOf(name: NodeName): string {
+    return textOf(this.cluster.host(name).file ?? this.cluster.config);
+  }
+
+  #configWith(markers: readonly string[]): ClusterConfig {
+    const { config } = this.cluster;
+    const attributes = Object.fromEntries(markers.toSorted().map((marker) => [marker, "yes"]));
+    const nodes = config.nodes.map((node, index) => index === 0 ? { ...node, attributes } : node);
+    return { ...config, nodes };
+  }
+}
+
+function failOn(problem: string | null): void {
+  if (problem !== null) throw new Violation(problem);
+}

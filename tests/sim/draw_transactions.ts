@@ -1,0 +1,127 @@
+/** Draws concurrent configuration changes, and the faults and manual edits that interrupt them. */
+import { type Millis, type NodeName, nodeName, Random } from "../../src/model/mod.ts";
+import { PLAIN } from "./cluster.ts";
+import { drawGroups, readConfig } from "./draw_config.ts";
+import type { Fault, Struck } from "./fault.ts";
+import { cutOff, SAFEGUARD } from "./focus.ts";
+import type { Story } from "./story.ts";
+
+const DEADTIME = 1000;
+const EPISODES = 2;
+/** Long enough for an episode's faults and commands to end. */
+const EPISODE: Millis = 12_000;
+const MERGE_AT: Millis = 10_000;
+const SHAPES = [
+  [3, []],
+  [3, []],
+  [3, []],
+  [3, []],
+  [3, []],
+  [4, []],
+  [5, []],
+  [3, SAFEGUARD.fencing],
+  [2, SAFEGUARD.arbiter],
+  [2, SAFEGUARD.fencing],
+] as const;
+
+interface Draw {
+  readonly random: Random;
+  readonly names: readonly NodeName[];
+  readonly episode: number;
+  /** Draws a moment within the transactions that begin the episode. */
+  readonly midChange: () => Millis;
+}
+
+export function drawTransactions(seed: number): Story {
+  const random = new Random(seed);
+  const [nodes, safeguard] = random.pick(SHAPES);
+  const names = Array.from({ length: nodes }, (_, index) => nodeName(`n${index + 1}`));
+  const shape = { nodes, units: 1, keepalive: 200, deadtime: DEADTIME, failback: false };
+  const [slowest, slowestWrite] = [random.pick([1, 25]), random.pick([0, 20, 100])];
+  const midChange = (): Millis => random.between(25, 60 + 4 * (slowest + slowestWrite));
+  const faults = Array.from({ length: EPISODES }, (_, episode) => {
+    const draw = random.pick([interruption, interruption, manualEdit, rollout, reinstallation]);
+    const merge: Struck = { at: MERGE_AT, fault: { kind: "merge", node: random.pick(names) } };
+    return [...draw({ random, names, episode, midChange }), merge]
+      .map(({ at, fault }) => ({ at: 2 * DEADTIME + episode * EPISODE + at, fault }));
+  });
+  return {
+    load: "transactions",
+    seed,
+    config: readConfig([...drawGroups(random, shape, names), ...safeguard]),
+    weather: { loss: random.pick([0, 0.03]), doubling: 0.02, slowest },
+    temper: { slowestStart: 50, slowestStop: 30, startFails: 0 },
+    make: { ...PLAIN, boot: DEADTIME, slowestDevice: 100, slowestWrite },
+    starts: {},
+    faults: faults.flat().toSorted((one, other) => one.at - other.at),
+  };
+}
+
+/** Commands before a fault, while it lasts, and as the nodes rejoin. */
+function commands({ random, names }: Draw): Struck[] {
+  return [0, random.between(1000, 3000), random.between(3000, 5000)].flatMap((at) =>
+    Array.from({ length: random.between(1, 2) }, (): Struck => ({
+      at: at + random.pick([0, 0, 5, 40]),
+      fault: { kind: "set", node: random.pick(names) },
+    }))
+  );
+}
+
+function drawFault({ random, names }: Draw, node: NodeName): Fault {
+  const duration = random.pick([100, random.between(500, 4000), 4000]);
+  return random.pick<Fault>([
+    cutOff(node, names, false, duration),
+    cutOff(node, names, random.chance(0.5), duration),
+    { kind: "crash", node, for: duration },
+    { kind: "kill", node, for: random.pick([20, duration]) },
+    { kind: "leave", node, for: DEADTIME + duration },
+    { kind: "disk", node, for: duration },
+    { kind: "readOnlyConfig", node, for: duration },
+    { kind: "slowDisk", node, for: duration },
+  ]);
+}
+
+/** Two nodes get one fault: if each runs alone in turn, their revisions may fork. */
+function interruption(draw: Draw): Struck[] {
+  const { random, names, midChange } = draw;
+  const at = midChange();
+  const faults = names.length > 2 && random.chance(0.25)
+    ? names.map((node): Struck => (
+      { at, fault: { kind: "crash", node, for: random.pick([200, 200, 4000]) } }
+    ))
+    : Array.from({ length: names.length > 2 ? random.between(1, 3) : 1 }, (): Struck => ({
+      at: random.pick([at, at, midChange(), random.between(0, 3000)]),
+      fault: drawFault(draw, random.pick(names)),
+    }));
+  return [...commands(draw), ...faults];
+}
+
+/** One host's file is edited around the commands, possibly while that host has a fault. */
+function manualEdit(draw: Draw): Struck[] {
+  const { random, names, episode: edit, midChange } = draw;
+  const node = random.pick(names);
+  const then = random.pick(["nothing", "reload", "restart"] as const);
+  return [
+    ...commands(draw),
+    ...random.chance(0.5) ? [{ at: midChange(), fault: drawFault(draw, node) }] : [],
+    { at: random.pick([0, midChange(), 900]), fault: { kind: "edit", node, edit, then } },
+  ];
+}
+
+/** Configuration management makes the same edit on every host. */
+function rollout(draw: Draw): Struck[] {
+  const { random, names, episode: edit } = draw;
+  const then = random.pick(["reload", "restart"] as const);
+  const edits = names.map((node): Struck => (
+    { at: random.between(0, 2000), fault: { kind: "edit", node, edit, then } }
+  ));
+  return [...edits, ...random.chance(0.5) ? commands(draw) : []];
+}
+
+/** The only fault of its episode, because the lost disk may be one of a bare majority's. */
+function reinstallation(draw: Draw): Struck[] {
+  const { random, names, midChange } = draw;
+  const [node, stale] = [random.pick(names), random.chance(0.5)];
+  const fault: Fault = { kind: "reinstall", node, stale, for: random.between(200, 4000) };
+  return [{ at: midChange(), fault }, ...random.chance(0.7) ? commands(draw) : []];
+}
