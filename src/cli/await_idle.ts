@@ -21,10 +21,13 @@ export async function awaitIdle(
     const status = await askStatus(given, world);
     if (!status.ok) return status.problem.text;
     const document = status.value;
+    // Each node schedules and cancels its own monitors, so the plan never completes those.
     const planned = picture.value === null
       ? ["a plan"]
       : knownBy(picture.value).simulate([], false).order
-        .filter(({ pseudo }) => !pseudo).map(({ key }) => key);
+        .filter(({ pseudo, task }) => !pseudo && task !== "monitor" && task !== "cancel").map((
+          { key },
+        ) => key);
     const [pending] = [
       ...underWay(document.snapshot.units.flatMap((unit) => unit.resources), document),
       ...planned,

@@ -49,6 +49,7 @@ Deno.test("shell features that cannot be evaluated are errors with line and colu
       [`${CREATE} x=$UNSET`, 29],
       [`${CREATE} x={1,2}`, 29],
       [`${CREATE} x='open`, 29],
+      [`${CREATE} x=1\u00A0y=2`, 30],
       [`pcs status || ${CREATE}`, 12],
       [`  if false; then\n${CREATE}\nfi`, 3],
       [`f() {\n${CREATE}\n}`, 2],

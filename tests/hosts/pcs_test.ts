@@ -47,6 +47,8 @@ onBareHosts("pcs commands build a web cluster that survives a power loss", async
     pcs resource defaults update resource-stickiness=100
     pcs resource create VirtualIP IPaddr2 ip=${ADDRESS} cidr_netmask=24 --group web --wait=60
     ip address | grep -F ${ADDRESS}/24
+    pcs property set maintenance-mode=true --wait=60
+    pcs property set maintenance-mode=false --wait=60
     pcs cluster cib stale.xml
     pcs cluster cib web.xml
     pcs -f web.xml resource create WebSite systemd:nginx op monitor interval=5s

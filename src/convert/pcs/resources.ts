@@ -85,6 +85,9 @@ export function agentOf(
   return resource && formatAgentRef(resource.agent);
 }
 
+/** hb warns about a notify operation that never runs, so that default is added only if needed. */
+const notifies = (words: readonly string[]): boolean => words.includes("notify=true");
+
 export const createResource: Reader = (command, { config, agents }) => {
   const { words: [id = "", , ...rest], options } = command;
   if (rest.includes("bundle")) reject("hb does not support bundles; use ocf:heartbeat:podman");
@@ -110,7 +113,8 @@ export const createResource: Reader = (command, { config, agents }) => {
   const wanted: readonly string[] = onlyMonitors ? ["monitor"] : TIMED_ACTIONS;
   const isPromotable = parent?.keyword === "promotable" || rest.includes("promotable=true");
   const defaults = defaultOperations(agent, isPromotable).filter(({ name = "" }) =>
-    wanted.includes(name) && given.every((operation) => operation["name"] !== name)
+    wanted.includes(name) && (name !== "notify" || notifies(rest)) &&
+    given.every((operation) => operation["name"] !== name)
   );
   const primitive = element("primitive", { id: validId(id), ...agentAttributes(agent.name) }, [
     ...attributeSet("instance_attributes", params),
@@ -190,7 +194,10 @@ export const cloneResource: Reader = (command, context) => {
   // `create` omitted these operations, because the resource was not promotable yet.
   const missing = (agent === undefined ? [] : defaultOperations(agent, true)).filter((
     { name = "" },
-  ) => ["promote", "demote"].includes(name) && !(name in timeouts || name in onFail));
+  ) =>
+    ["promote", "demote", ...notifies(words) ? ["notify"] : []].includes(name) &&
+    !(name in timeouts || name in onFail)
+  );
   return [
     add(cloneElement(element("resource_ref", { id }), clause, config)),
     ...missing.map((op): CibChange => ({ kind: "op-set", id, op: newOperation(op) })),

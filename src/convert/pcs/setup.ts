@@ -53,7 +53,10 @@ export function convertSetup(task: Task, line: CommandLine, statement: Statement
   task.draft.table("[cluster]")
     .set("name", new Names().make(name), statement)
     .set("auto_failback", true, "as in Pacemaker, only scores such as stickiness control failback");
-  convertLinks(task, corosync, nodesOf(task, corosync), statement);
+  convertLinks(task, corosync, nodesOf(task, corosync), undefined);
+  if (task.draft.tables("[[link]]")[0]?.get("kind") === "bcast") {
+    task.account.left(statement, "the nodes have no IPv4 addr=; edit the [[link]]");
+  }
   if (
     clauses.slice(1).some(({ words }) => words.some((word) => !word.startsWith("wait_for_all=")))
   ) {

@@ -102,7 +102,7 @@ class Scanner {
       if (this.#continues()) continue;
       const at = this.#place;
       const next = this.text[this.#offset];
-      const literal = this.#take(/'([^']*)'|\\([^])|([^ \t\n;&|<>(){`$'"\\]+)/y);
+      const literal = this.#take(/'([^']*)'|\\([^])|([^ \t\n\u00A0;&|<>(){`$'"\\]+)/y);
       if (literal !== null) append(literal[1] ?? literal[2] ?? literal[0]);
       else if (next === '"') append(this.#doubleQuoted());
       else if (next === "$") {
@@ -112,7 +112,9 @@ class Scanner {
           if (part !== "") append(part);
         });
       } else if (next === "'") throw new ShellError(at, "the quote is not closed");
-      else if (next === ">" && this.#offset > start) break;
+      else if (next === "\u00A0") {
+        throw new ShellError(at, "replace the no-break space with a space");
+      } else if (next === ">" && this.#offset > start) break;
       else throw unsupported(at, `the shell operator "${next}"`);
     }
     return words.filter((word) => word !== null);
