@@ -14,7 +14,7 @@ export interface Tally {
 export const UNIT = [
   "--parallel",
   "tests",
-  "--ignore=tests/e2e,tests/hosts,tests/bench,tests/browser",
+  "--ignore=tests/e2e,tests/hosts,tests/vms,tests/bench,tests/browser",
 ] as const;
 /** What needs chromium. */
 export const BROWSER = ["tests/browser"] as const;

@@ -1,0 +1,24 @@
+/** The web server examples survive the power failure of their active node. */
+import { assertEquals } from "@std/assert";
+import {
+  example,
+  installHb,
+  nameWebPages,
+  scenario,
+  servedBy,
+  startHb,
+  VIP,
+} from "./lab/scenario.ts";
+
+for (const name of ["minimal", "cluster", "fencing", "nginx-on-both"]) {
+  scenario(`${name}.toml survives a power failure`, {}, async (lab) => {
+    await nameWebPages(lab.guests);
+    await installHb(lab.guests, await example(name));
+    await startHb(lab.guests);
+    const active = await servedBy(lab, lab.guests);
+    const standby = lab.guest(3 - active.number);
+    assertEquals(await standby.hasAddress(VIP), false);
+    await active.powerOff();
+    await servedBy(lab, [standby]);
+  });
+}
