@@ -1,6 +1,7 @@
 /** Performs the drawn actions on the hosts, and repairs the faults afterwards. */
 import { type Ended, labNow, pause } from "../../src/lab/mod.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
+import type { ConfigChanges } from "./config_changes.ts";
 import type { Action, Resource } from "./plan.ts";
 import { CONFIG_PATH } from "./workload.ts";
 
@@ -24,6 +25,7 @@ export class Nemesis {
   constructor(
     private readonly hosts: readonly BootedHost[],
     private readonly configuration: (megabytes: number) => string,
+    private readonly changes: ConfigChanges,
     private readonly record: (line: string) => void,
   ) {}
 
@@ -61,6 +63,8 @@ export class Nemesis {
         return await this.#hb(host, "move disk");
       case "apply":
         return await this.#apply(host, action.megabytes, action.typo);
+      default:
+        return await this.changes.perform(action, host);
     }
   }
 
@@ -72,7 +76,7 @@ export class Nemesis {
 
   /** Waits for commands that still run; they end with their hosts. */
   async finished(): Promise<void> {
-    await Promise.all(this.#commands);
+    await Promise.all([...this.#commands, this.changes.finished()]);
   }
 
   async #repairHost(host: BootedHost): Promise<string | null> {

@@ -15,7 +15,14 @@ export interface Shape {
 
 type Verb = "start" | "stop" | "restart" | "reload";
 
+export type ChangeAction =
+  | { readonly kind: "concurrentSet" }
+  | { readonly kind: "writeFailure"; readonly directory: string }
+  | { readonly kind: "copyFile"; readonly verb: "reload" | "restart" }
+  | { readonly kind: "reinstall"; readonly stale: boolean };
+
 export type Action =
+  | ChangeAction
   /** Runs the verbs without a pause, if `typo` is set after breaking cluster.toml. */
   | { readonly kind: "systemctl"; readonly verbs: readonly Verb[]; readonly typo: boolean }
   | { readonly kind: "killDaemon"; readonly typo: boolean }
@@ -42,7 +49,7 @@ export interface Plan {
   readonly rounds: readonly Round[];
 }
 
-export const ROUNDS = 6;
+export const ROUNDS = 7;
 
 /** The seed that CI runs. plan_test.ts checks which cases it covers. */
 export const FIXED_SEED = 496117;
@@ -58,7 +65,29 @@ export function drawPlan(seed: number): Plan {
     grouped: random.chance(0.5),
     monitorSeconds: random.pick([0, 0.2, 1]),
   };
-  return { shape, rounds: Array.from({ length: ROUNDS }, () => drawRound(random.fork(), shape)) };
+  const rounds = Array.from({ length: ROUNDS - 1 }, () => drawRound(random.fork(), shape));
+  // This round is last because `apply` replaces the whole file, including the recorded changes.
+  return { shape, rounds: [...rounds, drawChangeRound(random.fork(), shape)] };
+}
+
+/** Every kind of change in random order, then a fault during concurrent changes. */
+function drawChangeRound(random: Random, { nodes, fencing }: Shape): Round {
+  const step = (action: Action, delay: number = 0): Step => (
+    { ...action, target: random.between(0, nodes - 1), delay }
+  );
+  const changes: readonly ChangeAction[] = [
+    { kind: "concurrentSet" },
+    { kind: "writeFailure", directory: random.pick(["/etc/hb", "/var/lib/hb"]) },
+    { kind: "copyFile", verb: random.pick(["reload", "restart"]) },
+    { kind: "reinstall", stale: random.chance(0.5) },
+  ];
+  const steps: Step[] = [];
+  for (const change of changes) steps.splice(random.between(0, steps.length), 0, step(change));
+  const faults: Action[] = [{ kind: "killDaemon", typo: false }, { kind: "powerLoss" }];
+  // In a split brain both nodes have quorum, so their changes can conflict.
+  if (nodes > 2 || fencing) faults.push({ kind: "partition", drops: "all" });
+  const fault = step(random.pick(faults), random.between(100, 1000));
+  return [...steps, step({ kind: "concurrentSet" }), fault];
 }
 
 function drawRound(random: Random, { nodes }: Shape): Round {
@@ -85,7 +114,7 @@ function drawRound(random: Random, { nodes }: Shape): Round {
     }
   }
   if (random.chance(0.2)) {
-    // Always the first step: this test does not cover faults during a configuration change.
+    // Always the first step: only a healthy cluster must accept the file.
     const megabytes = random.between(2, 64);
     steps.unshift(step({ kind: "apply", megabytes, typo: random.chance(0.3) }, anyNode()));
   }

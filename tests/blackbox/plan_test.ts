@@ -16,3 +16,9 @@ Deno.test("the fixed seed covers a stop during probes, a partition, and one in m
   assertMatch(text, /^drop-all@0$/m);
   assertMatch(text, /^suspend@\d drop-all@0 resume@[12]$/m);
 });
+
+Deno.test("the fixed seed covers concurrent changes, write failures and a reinstalled node", () => {
+  const kinds: readonly string[] = drawPlan(FIXED_SEED).rounds.flat().map(({ kind }) => kind);
+  const wanted = ["concurrentSet", "writeFailure", "copyFile", "reinstall"];
+  assertEquals(wanted.filter((kind) => !kinds.includes(kind)), []);
+});

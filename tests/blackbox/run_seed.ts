@@ -2,6 +2,7 @@
 import { installCluster } from "../hosts/install_cluster.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 import { BootedLab } from "../lab/booted_lab.ts";
+import { ConfigChanges } from "./config_changes.ts";
 import { Nemesis } from "./nemesis.ts";
 import { drawPlan } from "./plan.ts";
 import { Trial } from "./trial.ts";
@@ -42,11 +43,12 @@ export async function runSeed(options: SeedOptions): Promise<string | null> {
     powerOn: () => Promise.resolve(host.switchOn()),
   })));
   const file = (megabytes: number): string => configuration(shape, command, megabytes);
-  const nemesis = new Nemesis(lab.hosts, file, record);
+  const changes = new ConfigChanges(lab.hosts, record);
+  const nemesis = new Nemesis(lab.hosts, file, changes, record);
   let current = 1;
   try {
     await Promise.all(lab.hosts.map((host) => installWorkload(host, shape)));
-    using trial = new Trial(lab.hosts, shape, nemesis, record);
+    using trial = new Trial(lab.hosts, shape, nemesis, changes, record);
     await installCluster(lab.hosts, executable, file(1));
     for (const [index, round] of rounds.entries()) {
       current = index + 1;

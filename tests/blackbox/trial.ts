@@ -3,6 +3,7 @@ import { labNow, pause, until } from "../../src/lab/mod.ts";
 import type { Snapshot } from "../../src/node/mod.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 import { SafetyChecker, statusMismatch } from "./checker.ts";
+import type { ConfigChanges } from "./config_changes.ts";
 import { type Exclusion, guaranteeOf } from "./guarantees.ts";
 import {
   duplicated,
@@ -36,6 +37,7 @@ export class Trial implements Disposable {
     private readonly hosts: readonly BootedHost[],
     private readonly shape: Shape,
     private readonly nemesis: Nemesis,
+    private readonly changes: ConfigChanges,
     private readonly record: (line: string) => void,
   ) {}
 
@@ -65,6 +67,7 @@ export class Trial implements Disposable {
     this.record("repairing all faults");
     await this.#eventually("the faults are repaired", () => this.nemesis.repair());
     await this.#eventually("the cluster recovers", () => this.#unhealthy(round));
+    await this.#eventually("the files converge", () => this.changes.divergence());
     this.#exclusion = "strict";
   }
 
