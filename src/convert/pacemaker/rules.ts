@@ -44,7 +44,11 @@ function plain(rule: Rule, nodes: readonly OldNode[]): Rule | null {
       return rule.value === undefined && !rule.operation.endsWith("defined") ? null : rule;
     case "date": {
       const { operation, start, end } = rule;
-      if (operation === "date_spec") return rule.spec === undefined ? null : rule;
+      if (operation === "date_spec") {
+        if (rule.spec === undefined) return null;
+        const { id: _, ...spec } = rule.spec;
+        return { ...rule, spec };
+      }
       if (operation === "lt") return end === undefined ? null : rule;
       if (operation === "gt") return start === undefined ? null : rule;
       if (start === undefined && end === undefined) return null;

@@ -1,3 +1,5 @@
+# Without stickiness, Pacemaker moves a running resource to an equally good node, and hb does not.
+pcs resource defaults update resource-stickiness=1
 pcs resource create one ocf:heartbeat:Dummy
 pcs resource create two ocf:heartbeat:Dummy
 pcs resource create three ocf:heartbeat:Dummy
