@@ -8,7 +8,7 @@ export const FEATURE_SET = 1;
 const INTRODUCED = { bans: 1, confirmedCommands: 1, transactions: 1 } as const;
 type Feature = keyof typeof INTRODUCED;
 
-export const supports = ({ featureSet = 0 }: Release, feature: Feature): boolean =>
+const supports = ({ featureSet = 0 }: Release, feature: Feature): boolean =>
   featureSet >= INTRODUCED[feature];
 
 /** The nodes that are known to run an hb without the feature. `hb` is null if it is unknown. */

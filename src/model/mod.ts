@@ -8,7 +8,7 @@
  *
  * This module has no I/O, clock or unseeded randomness, and imports no other module of hb.
  */
-export { FEATURE_SET, nodesLacking, supports } from "./features.ts";
+export { FEATURE_SET, nodesLacking } from "./features.ts";
 export * from "./agent_ref.ts";
 export * from "./ban.ts";
 export * from "./bounds.ts";

@@ -133,7 +133,7 @@ Deno.test("crm_resource finds where something runs", async () => {
   assertEquals(await told("crm_resource -W -r gone"), "[0]");
   assertEquals(await told("crm_resource -W -r none"), "[105]");
   assertEquals(await told("crm_resource -r pg --meta -g promotable"), "true [0]");
-  assertEquals(await told("crm_resource -r vip -g ip"), "[0]");
+  assertEquals(await told("crm_resource -r vip -g ip"), "10.0.0.100 [0]");
   assertEquals((await call("crm_resource -B -r pg -N n1 -Q")).status, 0);
   for (
     const [typed, path] of [

@@ -26,7 +26,8 @@ mmdebstrap --variant=apt --dpkgopt=force-unsafe-io --include="${packages[*]}" \
   "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)" "$root" "$out/sources.list"
 
 yes | ssh-keygen -q -t ed25519 -N '' -f "$out/key" || test -s "$out/key"
-install -D -m 600 "$out/key.pub" "$root/root/.ssh/authorized_keys"
+home=$root/root
+install -D -m 600 "$out/key.pub" "$home/.ssh/authorized_keys"
 
 cd "$root"
 # Each guest creates its own identity at its first boot.
