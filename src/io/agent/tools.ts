@@ -5,10 +5,33 @@
  * 100 ms. With perl, which each Debian has, a tool is one request to the control socket and takes
  * 10 ms. Without perl, or without an answer, hb itself runs under the tool's name, which takes 100
  * ms.
+ *
+ * Each tool is a symbolic link to one client script. The kernel applies `noexec` to the target of a
+ * link, so only that script has to move if /run is mounted `noexec`.
  */
+import { createHash } from "node:crypto";
 import { AGENT_TOOLS } from "../../legacy_commands/mod.ts";
+import { ok, refuse, type Result } from "../../model/mod.ts";
 import { makeDirectory, statOf } from "../file/stat.ts";
 import { readTextSync } from "../file/text_file.ts";
+import { cString, libc } from "../host/libc.ts";
+
+/** Holds the client if the runtime directory cannot. Hardened hosts mount /var `noexec` too. */
+const FALLBACK_DIRECTORY = "/usr/local/libexec/hb";
+
+/** The agents nfsnotify and clvm expect these programs in HA_SBIN_DIR, next to Pacemaker's tools. */
+const SYSTEM_PROGRAMS: readonly string[] = [
+  "sm-notify",
+  "clvmd",
+  "cmirrord",
+  "lvmconf",
+  "vgchange",
+  "vgdisplay",
+  "vgscan",
+];
+
+/** Source: access(2). */
+const X_OK = 1;
 
 const PERL = "/usr/bin/perl";
 
@@ -20,37 +43,92 @@ export interface AgentPlaces {
   readonly socket: string;
 }
 
-/** Writes the tools into `directory`, for the hb that runs now. @throws the file system's error. */
-export function makeAgentTools(directory: string, socket: string): void {
+/**
+ * Installs the tools in `directory`, for the running executable.
+ * @returns warnings.
+ * @throws the file system's error.
+ */
+export function makeAgentTools(
+  directory: string,
+  socket: string,
+  fallback: string = FALLBACK_DIRECTORY,
+): readonly string[] {
   // Also for agents that go on as another user.
   makeDirectory(directory, 0o755, true);
   const script = statOf(PERL)?.isFile ? inPerl(socket) : inShell();
-  for (const tool of AGENT_TOOLS) {
-    const path = `${directory}/${tool}`;
-    // Skipping an unchanged tool lets the daemon restart while /run is full.
-    const installed = readTextSync(path);
-    const isExecutable = ((statOf(path)?.mode ?? 0) & 0o777) === 0o755;
-    if (installed.ok && installed.value === script && isExecutable) continue;
-    // Replaced by a rename, because an agent may be about to run the old one.
-    Deno.writeTextFileSync(`${path}.new`, script);
-    Deno.chmodSync(`${path}.new`, 0o755);
-    Deno.renameSync(`${path}.new`, path);
+  const client = installClient(script, [directory, fallback]);
+  const target = client.ok ? client.value : Deno.execPath();
+  for (const tool of AGENT_TOOLS) link(target, `${directory}/${tool}`);
+  for (const name of SYSTEM_PROGRAMS) link(`/usr/sbin/${name}`, `${directory}/${name}`);
+  return client.ok ? [] : [
+    `Cannot install the tool client for resource agents: ${client.problem}. Agents run ${target} ` +
+    "for each call instead, which is slower. Make one of these directories writable and " +
+    "executable, then restart hb",
+  ];
+}
+
+/** Writes the script to the first directory in which it can be executed, and returns its path. */
+function installClient(script: string, directories: readonly string[]): Result<string, string> {
+  // The clusters of one host share the fallback directory, and their scripts differ.
+  const name = `client-${createHash("sha256").update(script).digest("hex").slice(0, 16)}`;
+  const problems: string[] = [];
+  for (const directory of directories) {
+    const path = `${directory}/${name}`;
+    try {
+      makeDirectory(directory.replace(/[^/]*$/, ""), 0o755);
+      makeDirectory(directory, 0o755);
+      writeScript(path, script);
+      if (libc().access(cString(path), X_OK) === 0) return ok(path);
+      problems.push(`a noexec mount or a security policy forbids programs in ${directory}`);
+    } catch (error) {
+      problems.push((error as Error).message);
+    }
+  }
+  return refuse(problems.join("; "));
+}
+
+function writeScript(path: string, script: string): void {
+  // Skipping an unchanged script lets the daemon restart while the file system is full.
+  const installed = readTextSync(path);
+  const isExecutable = ((statOf(path)?.mode ?? 0) & 0o777) === 0o755;
+  if (installed.ok && installed.value === script && isExecutable) return;
+  replaceAtomically(path, (temporary) => {
+    Deno.writeTextFileSync(temporary, script);
+    Deno.chmodSync(temporary, 0o755);
+  });
+}
+
+function link(target: string, path: string): void {
+  try {
+    if (Deno.readLinkSync(path) === target) return;
+  } catch {
+    // The path is missing, or is a script that an older version wrote.
+  }
+  replaceAtomically(path, (temporary) => Deno.symlinkSync(target, temporary));
+}
+
+/** Uses a rename, because an agent may be about to run the old file. */
+function replaceAtomically(path: string, create: (temporary: string) => void): void {
+  const temporary = `${path}.${crypto.randomUUID()}`;
+  try {
+    create(temporary);
+    Deno.renameSync(temporary, path);
+  } finally {
+    if (statOf(temporary) !== null) Deno.removeSync(temporary);
   }
 }
 
-/** Null: the directories and tools are ready. */
+/** @returns warnings if the directories and tools are ready. */
 export function makeAgentDirectories(
   { runtime, agents, tools, socket }: AgentPlaces,
-): string | null {
+): Result<readonly string[], string> {
   try {
     makeDirectory(runtime, 0o755);
     makeDirectory(agents, 0o755, true);
-    makeAgentTools(tools, socket);
-    return null;
+    return ok(makeAgentTools(tools, socket));
   } catch (error) {
-    return `Cannot create the resource agent directories in ${runtime}: ${
-      (error as Error).message
-    }`;
+    const { message } = error as Error;
+    return refuse(`Cannot create the resource agent directories in ${runtime}: ${message}`);
   }
 }
 

@@ -75,8 +75,8 @@ async function launch(
   state: StateOpened,
 ): Promise<Result<Daemon, StartFailure>> {
   const fail = (problem: string, status: number) => refuse({ problems: [problem], status });
-  const unmade = makeAgentDirectories({ ...paths, socket: fromRoot(paths.socket) });
-  if (unmade !== null) return fail(unmade, COULD_NOT);
+  const tools = makeAgentDirectories({ ...paths, socket: fromRoot(paths.socket) });
+  if (!tools.ok) return fail(tools.problem, COULD_NOT);
   const { heartbeat: config } = files.config;
   const heartbeat = config && await beginHeartbeatLife(config, paths.state, wallNow());
   if (heartbeat?.ok === false) return fail(heartbeat.problem, BAD_CONFIGURATION);
@@ -92,7 +92,8 @@ async function launch(
       BUG,
     );
   }
-  const problem = await daemon.start([...files.warnings, ...state.problems, ...refusals]);
+  const warnings = [...files.warnings, ...state.problems, ...refusals, ...tools.value];
+  const problem = await daemon.start(warnings);
   return problem === null ? ok(daemon) : fail(problem, COULD_NOT);
 }
 

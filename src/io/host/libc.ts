@@ -103,6 +103,7 @@ const open = () =>
         result: "i32",
         nonblocking: true,
       },
+      access: { parameters: ["buffer", "i32"], result: "i32" },
       ioctl: { parameters: ["i32", "u64", "buffer"], result: "i32" },
       fcntl: { parameters: ["i32", "i32", "i32"], result: "i32" },
       memfd_create: { parameters: ["buffer", "u32"], result: "i32" },
