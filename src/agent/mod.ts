@@ -13,6 +13,7 @@
  *
  * The rest of the engine does not depend on the agent class (OCF, LSB, systemd and others).
  */
+export { AgentLog, type AgentMessage } from "./agent_log.ts";
 export * from "./agent_traits.ts";
 export { baseOf, type CloneTraits, instancesOf } from "./clone_traits.ts";
 export * from "./invocation.ts";

@@ -81,7 +81,7 @@ export function readHeartbeatStatus(output: string): boolean {
 }
 
 /** The prefix of the line that is meant for people. Source: ocf-shellfuncs, ocf_exit_reason. */
-const EXIT_REASON = "ocf-exit-reason:";
+export const EXIT_REASON = "ocf-exit-reason:";
 
 const LONGEST = 200;
 

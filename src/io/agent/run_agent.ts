@@ -1,6 +1,8 @@
 /** Runs the operations of agents of all classes, and reports their results. */
 import {
   type AgentHost,
+  AgentLog,
+  type AgentMessage,
   type Inquiry,
   inquiryOf,
   invocationOf,
@@ -33,15 +35,18 @@ export class AgentRunner {
   /** The marks of runs that have timed out, by resource: their children may be the service. */
   readonly #spared = new Map<ResourceId, readonly string[]>();
   readonly #services: ServiceDeaths;
+  readonly #output = new AgentLog();
 
   /**
    * @param finished called once for each operation, but never within `run`.
    * @param died called when a process that a resource needs has ended.
+   * @param log receives the agent's output, before `finished` is called.
    */
   constructor(
     private readonly host: AgentHost,
     private readonly finished: (id: number, outcome: Outcome, took: Millis) => void,
     died: (id: ResourceId) => void = () => {},
+    private readonly log: (message: AgentMessage) => void = () => {},
   ) {
     this.#leftovers = new LeftoverAgents(host.stateDir);
     this.#services = new ServiceDeaths(died);
@@ -53,6 +58,7 @@ export class AgentRunner {
     const start = bootNow();
     this.#runAlone(operation, controller.signal).then((outcome) => {
       this.#running.delete(operation.id);
+      for (const message of this.#output.messages(operation, outcome, bootNow())) this.log(message);
       // All nodes keep it in each report, so it is short.
       this.finished(operation.id, outcome, Math.round(10 * (bootNow() - start)) / 10);
     });

@@ -131,6 +131,7 @@ export class Daemon {
       (operation, outcome, took) =>
         this.#driver.turn({ kind: "agentFinished", operation, outcome, wall: wallNow(), took }),
       (resource) => this.#driver.turn({ kind: "processEnded", resource }),
+      ({ level, text }) => this.#logger[level](text),
     );
     const fencer = new FenceRunner(
       fenceHost(config.name, self),

@@ -93,10 +93,15 @@ async function runStops(
 ): Promise<void> {
   const host = agentHost(config.name, self, paths);
   const done = Promise.withResolvers<void>();
-  const runner = new AgentRunner(host, (operation, outcome, took) => {
-    stop.finished({ operation, outcome, wall: wallNow(), took }, bootNow());
-    step();
-  });
+  const runner = new AgentRunner(
+    host,
+    (operation, outcome, took) => {
+      stop.finished({ operation, outcome, wall: wallNow(), took }, bootNow());
+      step();
+    },
+    undefined,
+    ({ level, text }) => logger[level](text),
+  );
   const step = (): void => {
     const { effects, isDone } = stop.step(bootNow());
     for (const effect of effects) {
