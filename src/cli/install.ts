@@ -3,6 +3,8 @@ import type { InstalledFile } from "../io/mod.ts";
 import { BUILD } from "./build_info.ts";
 import { type Command, type Commands, CONFIG_FILE } from "./command.ts";
 import { ExitCode } from "./exit_code.ts";
+import { type Job, type Problem, report } from "./install_job.ts";
+import { createLinks, removeLinks } from "./install_links.ts";
 import { exampleAt, EXECUTABLE, supportFiles } from "./installed_files.ts";
 import type { World } from "./world.ts";
 
@@ -17,6 +19,8 @@ export const install: Command = {
     "hb writes and lists the files that are missing or out of date. It first backs up a text\n" +
     `file with different contents as FILE.old. It creates ${CONFIG_FILE} only if that file\n` +
     "does not exist. It does not start the daemon.\n\n" +
+    "hb links itself and the emulated Pacemaker commands into /usr/sbin, except for names that\n" +
+    "another program has. If firewalld runs, hb opens the port of each link in its zone.\n\n" +
     "To use one host as the witness of several clusters, run one hb@NAME service per cluster.\n" +
     "Each service reads /etc/hb/NAME.toml.",
   examples: [
@@ -42,24 +46,16 @@ export const install: Command = {
   },
 };
 
-interface Job {
-  readonly world: World;
-  /** Nothing is to be changed. */
-  readonly isTrial: boolean;
-  /** Paths of what was written or removed. */
-  readonly changed: string[];
-}
-
-/** A sentence that says why it could not go on; null: done. */
-type Problem = string | null;
-
 async function putIn(job: Job, commands: Commands): Promise<Problem> {
   const { world, isTrial, changed } = job;
   const example = exampleAt(CONFIG_FILE);
   const problem = await putFiles(job, [EXECUTABLE, ...await filesOf(job, commands)]) ??
     (await isFree(example, world) ? await putFiles(job, [example]) : null) ??
-    await makeGroup(job) ?? await readUnits(job) ?? await openFirewall(job);
-  if (problem !== null || isTrial) return problem;
+    await makeGroup(job) ?? await readUnits(job);
+  if (problem !== null) return problem;
+  await createLinks(job);
+  const blocked = await openFirewall(job);
+  if (blocked !== null || isTrial) return blocked;
   world.print(["", ...await nextSteps(job, changed.includes(CONFIG_FILE))]);
   return null;
 }
@@ -71,7 +67,7 @@ async function takeOut(job: Job, commands: Commands): Promise<Problem> {
     return "Cannot uninstall hb while it is running; first run: systemctl disable --now hb";
   }
   // First: firewalld refuses a zone that names a service without a file.
-  const closed = await closeFirewall(job);
+  const closed = await closeFirewall(job) ?? await removeLinks(job);
   if (closed !== null) return closed;
   for (const file of [...await filesOf(job, commands), EXECUTABLE]) {
     const found = await world.whatIsInPlace(file);
@@ -187,10 +183,6 @@ async function tellFirewall(world: World, change: string): Promise<Problem> {
     if (status !== 0) return `Cannot change the firewall: firewall-cmd ${option}: ${output}`;
   }
   return null;
-}
-
-function report({ world, isTrial }: Job, done: string, what: string): void {
-  world.print(`${isTrial ? `would be ${done}` : done}: ${what}`);
 }
 
 /** What is left for the administrator, in its order. */

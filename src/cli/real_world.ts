@@ -1,6 +1,6 @@
 /** The world as it is. */
 import { writeSync } from "node:fs";
-import { unlink } from "node:fs/promises";
+import { readlink, symlink, unlink } from "node:fs/promises";
 import process from "node:process";
 import {
   agentHost,
@@ -60,6 +60,8 @@ export const realWorld: Outside = {
   whatIsInPlace: (file) => whatIsInPlace(file).then(ok, (error) => refuse(whyUnread(error))),
   putInPlace: (file) => putInPlace(file).then(() => null, whyNotWritten),
   removeFile: (path) => unlink(path).then(() => null, whyNotWritten),
+  readLink: (path) => readlink(path).catch(() => null),
+  createLink: (target, path) => symlink(target, path).then(() => null, whyNotWritten),
   writeBytes: (path, bytes) => {
     const [, directory = ".", name = path] = /^(.*)\/([^/]*)$/s.exec(path) ?? [];
     return writeDurably(directory || "/", name, bytes).then(() => null, whyNotWritten);

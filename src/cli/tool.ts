@@ -21,8 +21,8 @@ export const tool: Command = {
   details:
     "Options, output and exit statuses match Pacemaker 2.1, Heartbeat 3 and crmsh 4 for the\n" +
     "features that hb supports. Resource agents that the daemon runs find these commands on\n" +
-    "their PATH. To use them in your shell, create a symlink to hb for one command or for\n" +
-    "all:\n\n" +
+    "their PATH. hb install links Pacemaker's commands into /usr/sbin if the originals are not\n" +
+    "installed. You can also create a symlink to hb for one command or for all:\n\n" +
     "  ln -s /usr/local/bin/hb /usr/local/sbin/crm_mon\n" +
     "  for name in $(hb tool --names); do ln -s /usr/local/bin/hb /usr/local/sbin/$name; done\n\n" +
     "NAME is one of:\n" +

@@ -75,6 +75,10 @@ export interface Outside {
   readonly putInPlace: (file: InstalledFile) => Promise<string | null>;
   /** The same. */
   readonly removeFile: (path: string) => Promise<string | null>;
+  /** The target of a symlink, or null if the path is not a symlink. */
+  readonly readLink: (path: string) => Promise<string | null>;
+  /** Creates a symlink, but never replaces a file. @returns the reason for a failure, or null. */
+  readonly createLink: (target: string, path: string) => Promise<string | null>;
   /** Only the user may read the file, which replaces one of that name. @returns why it could not; null: done. */
   readonly writeBytes: (path: string, bytes: Uint8Array) => Promise<string | null>;
   /**

@@ -103,6 +103,8 @@ export function fakeWorld(scene: Scene = {}): FakeWorld {
       return Promise.resolve(null);
     },
     removeFile: (path) => Promise.resolve(written.delete(path) ? null : "there is no such file"),
+    readLink: () => Promise.resolve(null),
+    createLink: () => Promise.resolve("read-only file system"),
     writeBytes: (path, bytes) => {
       archives.set(path, bytes);
       return Promise.resolve(null);
