@@ -18,10 +18,10 @@ const RUNS: Readonly<Record<string, readonly [string, string]>> = {
   "arbiter.toml": WEB,
   "cluster.toml": WEB,
   "constraints.toml": [
-    "web-shop node1, db-address node1, postgresql node1, web-admin node2, backup node3, connected, " +
-    "Started [node1 node2 node3]",
-    "web-shop node2, db-address node2, postgresql node2, web-admin node3, backup node3, connected, " +
-    "Started [node2 node3]",
+    "web-shop node1, db-files node1, db-address node1, postgresql node1, web-admin node2, " +
+    "backup node3, connected, Started [node1 node2 node3]",
+    "web-shop node2, db-files node2, db-address node2, postgresql node2, web-admin node3, " +
+    "backup node3, connected, Started [node2 node3]",
   ],
   "fencing.toml": WEB,
   "haproxy.toml": [
@@ -47,8 +47,8 @@ const RUNS: Readonly<Record<string, readonly [string, string]>> = {
     "db-address node2, db-cluster, Promoted [node2], Unpromoted [node3]",
   ],
   "three-nodes.toml": [
-    "web-address node1, nginx node1, database-address node2, postgresql node2",
-    "web-address node3, nginx node3, database-address node2, postgresql node2",
+    "web-address node1, nginx node1, database-files node2, database-address node2, postgresql node2",
+    "web-address node3, nginx node3, database-files node2, database-address node2, postgresql node2",
   ],
   "witness.toml": WEB,
 };

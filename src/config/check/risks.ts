@@ -8,6 +8,7 @@ import {
   unitsOf,
 } from "../../model/mod.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
+import { checkNfsScope } from "./nfs.ts";
 import type { GroupDraft } from "../schema/resource_schema.ts";
 
 /** Each warning says what can happen, for only the administrator can accept a risk. */
@@ -16,6 +17,7 @@ export function checkRisks(checking: Checking, config: ClusterConfig): void {
   failuresForEver(checking, config);
   overlapInVain(checking, config);
   slowLines(checking, config);
+  checkNfsScope(checking, config);
 }
 
 const nothingToRun: Check = (checking) => {
