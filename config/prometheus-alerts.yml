@@ -86,6 +86,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The arbiter is unreachable from {{ $labels.instance }}"
+      - alert: HbArbiterNotWritable
+        expr: hb_arbiter_writable == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The arbiter refuses writes from {{ $labels.instance }}"
       - alert: HbProgramDown
         expr: hb_program_up == 0
         for: 15m

@@ -25,6 +25,13 @@ export interface StatusDocument {
   readonly programs?: readonly ProgramView[];
   /** Installed files that the daemon on `madeBy` refused to load. Absent in older versions. */
   readonly rejected?: readonly RejectedFile[];
+  /** Null or absent: there is no arbiter, or `madeBy` could not check it. */
+  readonly arbiterWriteCheck?: ArbiterWriteCheck | null;
+}
+
+export interface ArbiterWriteCheck {
+  /** Why etcd refused a lease or a write; null: it accepted both. */
+  readonly problem: string | null;
 }
 
 export type RejectedFile = "configuration" | "executable";

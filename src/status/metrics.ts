@@ -55,6 +55,7 @@ const HELP = {
   hb_arbiter_held: "1 if this node has the arbiter's vote.",
   hb_arbiter_lease_seconds: "Time left on this node's lease of the arbiter's vote.",
   hb_arbiter_reachable: "1 if this node can reach the arbiter.",
+  hb_arbiter_writable: "1 if the arbiter accepts leases and writes; absent if that is unknown.",
   hb_watchdog_armed: "1 if the node is up and its watchdog is armed.",
   hb_ping_reached: "1 if the online node can reach the ping node.",
   hb_program_up: "1 if the [[run]] program is running on this node.",
@@ -70,7 +71,7 @@ export const renderMetrics = (document: StatusDocument): string =>
 function figuresOf(
   document: StatusDocument,
 ): Readonly<Record<Metric, Figure | readonly Sample[]>> {
-  const { snapshot, madeAt, version } = document;
+  const { snapshot, madeAt, version, arbiterWriteCheck } = document;
   const { node, cluster, nodes, links, units, quorum, pace, config, arbiter, fencing } = snapshot;
   const { devices, history } = fencing;
   const up = nodes.filter(isUp);
@@ -144,6 +145,7 @@ function figuresOf(
     hb_arbiter_held: arbiter === null ? [] : arbiter.held,
     hb_arbiter_lease_seconds: arbiter === null ? [] : (arbiter.leaseFor ?? 0) / 1000,
     hb_arbiter_reachable: arbiter === null ? [] : arbiter.problem === null,
+    hb_arbiter_writable: arbiterWriteCheck ? arbiterWriteCheck.problem === null : [],
     hb_watchdog_armed: up.flatMap(({ name, watchdog }): readonly Sample[] =>
       watchdog === null ? [] : [[{ node: name }, watchdog.armed]]
     ),

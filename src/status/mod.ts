@@ -23,6 +23,7 @@ export { describe, type Description, type Level } from "./describe.ts";
 export { type Alert, alertOf } from "./alert.ts";
 export { mailOf, webhookBody } from "./alert_message.ts";
 export type {
+  ArbiterWriteCheck,
   ProgramView,
   RecordedEvent,
   RejectedFile,
@@ -64,3 +65,4 @@ export {
 } from "./history_routes.ts";
 export { bansByNode, bansOf, banText, nodeToBan, noNodeLeft } from "./bans.ts";
 export { possibleSplitBrain, unconfirmedNodes, withoutQuorum } from "./unknown_state.ts";
+export { describeUnwritableArbiter } from "./arbiter_writes.ts";

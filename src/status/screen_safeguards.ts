@@ -16,7 +16,7 @@ export function safeguards({ document, paint }: Pick<Screen, "document" | "paint
   const lines = [
     ...promises.length === 0 ? [] : [`Split-brain protection: ${promised}`],
     ...fencingLine(snapshot, paint),
-    ...arbiterLine(snapshot, paint),
+    ...arbiterLine(document, paint),
     ...watchdogLine(snapshot, paint),
     ...pingLine(snapshot, paint),
   ];
@@ -37,13 +37,17 @@ function fencingLine({ fencing }: Snapshot, paint: Paint): readonly string[] {
 }
 
 /** `Arbiter (etcd /hb/shop): n2 has its vote`. A warning has the reason of a failure. */
-function arbiterLine({ arbiter, node }: Snapshot, paint: Paint): readonly string[] {
+function arbiterLine(
+  { snapshot: { arbiter, node }, arbiterWriteCheck }: StatusDocument,
+  paint: Paint,
+): readonly string[] {
   if (arbiter === null) return [];
   const { kind, key, held, holder, problem } = arbiter;
   const has = held || holder === node ? "this node has its vote" : `${holder} has its vote`;
   const said = [
     ...holder === null && !held ? [] : [has],
     ...problem === null ? [] : [paint("UNREACHABLE", "red")],
+    ...arbiterWriteCheck?.problem ? [paint("NOT WRITABLE", "red")] : [],
   ];
   const words = said.length === 0 ? "no node needs its vote now" : said.join(", ");
   return [`Arbiter (${kind} ${key}): ${words}`];

@@ -5,6 +5,7 @@
  */
 import type { NodeName } from "../model/mod.ts";
 import type { LimitedView, NodeView, ResourceOnNode, Snapshot } from "../node/mod.ts";
+import { warnOfUnwritableArbiter } from "./arbiter_writes.ts";
 import { warnOfBans } from "./bans.ts";
 import { OTHER_TERMS } from "./describe.ts";
 import { uncleanBecause } from "./fence_state.ts";
@@ -29,6 +30,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfRevisions(snapshot),
     ...warnOfRejectedFiles(document),
     ...warnOfSafeguards(snapshot),
+    ...warnOfUnwritableArbiter(document),
     ...warnOfUnits(snapshot),
     ...warnOfExemptions(snapshot),
     ...snapshot.warnings.map(warning),

@@ -23,14 +23,23 @@ export class EtcdMembers implements AsyncDisposable {
   readonly #members: readonly Member[];
   readonly #tls: Tls | null;
 
-  private constructor(room: string, members: readonly Member[], tls: Tls | null) {
+  private constructor(
+    room: string,
+    members: readonly Member[],
+    tls: Tls | null,
+    private readonly flags: readonly string[],
+  ) {
     this.#room = room;
     this.#members = members;
     this.#tls = tls;
   }
 
   /** Members that answer. With `tls`: https, and only for clients with a certificate of that CA. */
-  static async start(count: number, tls: Tls | null = null): Promise<EtcdMembers> {
+  static async start(
+    count: number,
+    tls: Tls | null = null,
+    flags: readonly string[] = [],
+  ): Promise<EtcdMembers> {
     const room = await Deno.makeTempDir();
     const members = Array.from({ length: count }, (_, index): Member => ({
       name: `m${index + 1}`,
@@ -38,7 +47,7 @@ export class EtcdMembers implements AsyncDisposable {
       peer: `http://127.0.0.1:${freePort()}`,
       process: null,
     }));
-    const all = new EtcdMembers(room, members, tls);
+    const all = new EtcdMembers(room, members, tls, flags);
     members.forEach((_, index) => all.revive(index));
     await eventually("etcd answers", () => all.isHealthy());
     return all;
@@ -70,6 +79,7 @@ export class EtcdMembers implements AsyncDisposable {
       "--unsafe-no-fsync",
       "--log-level=error",
       ...tls,
+      ...this.flags,
     ];
     const io = { stdin: "null", stdout: "null", stderr: "null" } as const;
     this.#members[index]!.process = new Deno.Command("etcd", { args, ...io }).spawn();

@@ -2,6 +2,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { ArbiterAnswer, ArbiterRequest } from "../../src/arbiter/mod.ts";
 import { EtcdStore } from "../../src/io/arbiter/etcd.ts";
+import { WriteChecker } from "../../src/io/arbiter/write_check.ts";
 import { type ArbiterConfig, nodeName } from "../../src/model/mod.ts";
 import { arbiterConfig, EtcdMembers, eventually, HAS_ETCD, type Tls } from "./etcd_members.ts";
 
@@ -50,6 +51,19 @@ function heldOf(answer: ArbiterAnswer): { readonly lease: string; readonly revis
 function whyOf(answer: ArbiterAnswer): string {
   assert(answer.kind === "failed", JSON.stringify(answer));
   return answer.why;
+}
+
+/** No request times out and no lease expires during a test. */
+const PATIENT: Partial<ArbiterConfig> = { timeout: 30_000, ttl: 600_000 };
+
+const ENABLE_AUTH = ["user add root:rootword", "user grant-role root root", "auth enable"];
+
+async function administer(etcd: EtcdMembers, ...commands: readonly string[]): Promise<string> {
+  let output = "";
+  for (const command of commands) {
+    output = await etcd.ctl(["--command-timeout=30s", "--dial-timeout=30s", ...command.split(" ")]);
+  }
+  return output;
 }
 
 const etcdTest = (name: string, fn: () => Promise<void>): void =>
@@ -247,11 +261,88 @@ etcdTest(
       const missing = await ask({ caFile: `${room}/none.crt` });
       assertMatch(whyOf(missing), /none\.crt: there is no such file/);
       heldOf(await ask({ caFile: server.ca, ...own }));
+      const patient = arbiterConfig(etcd.endpoints, { ...own, ...PATIENT });
+      const bySystem = new EtcdStore(patient, [`${room}/none.crt`, server.ca]);
+      assertEquals((await bySystem.ask(LOOK)).kind, "found");
+      await administer(etcd, ...ENABLE_AUTH);
+      assertMatch(whyOf(await bySystem.ask(LOOK)), /CommonName .*certificate without a CN/);
+      await bySystem.close();
     } finally {
       await Deno.remove(room, { recursive: true });
     }
   },
 );
+
+etcdTest(
+  "the write check and a lost race leave no revision and no lease",
+  () =>
+    withStore(async (store, etcd) => {
+      const request = { ...acquire(), keep: 600_000 };
+      heldOf(await store.ask(request));
+      const content = async (): Promise<readonly string[]> => [
+        await administer(etcd, "get --prefix / --write-out=json"),
+        await administer(etcd, "lease list"),
+      ];
+      const before = await content();
+      assertMatch(before.join(), /"revision":\d+.*found 1 leases/s);
+      assertEquals((await store.ask(request)).kind, "found");
+      assertEquals(await content(), before);
+      assertEquals(await store.checkWrite(), { problem: null });
+      assertEquals(await content(), before);
+    }, { config: PATIENT }),
+);
+
+etcdTest("a full etcd is reported as not writable until its alarm is cleared", async () => {
+  await using etcd = await EtcdMembers.start(1, null, ["--quota-backend-bytes=120000"]);
+  const lines: string[] = [];
+  const checker = new WriteChecker((level, text) => lines.push(`${level}: ${text}`), 50);
+  try {
+    checker.configure(arbiterConfig(etcd.endpoints, PATIENT));
+    await eventually("the first check", () => checker.result?.problem === null);
+    await administer(etcd, `put /large ${"x".repeat(125_000)}`);
+    await eventually("the warning", () => lines.length === 1);
+    assertMatch(lines.join(), /^warning: Arbiter not writable: .*database space exceeded/);
+    await administer(etcd, "alarm disarm");
+    await eventually("the recovery", () => checker.result?.problem === null);
+    await etcd.kill(0);
+    await eventually("an unknown result", () => checker.result === null);
+    assertEquals(lines.slice(1), ["info: Arbiter writable again"]);
+  } finally {
+    await checker.close();
+  }
+});
+
+etcdTest("the write check requires permission to write both keys", async () => {
+  await using etcd = await EtcdMembers.start(1, null, ["--bcrypt-cost=4"]);
+  const passwordFile = await Deno.makeTempFile();
+  await Deno.writeTextFile(passwordFile, "secret");
+  await administer(
+    etcd,
+    "user add hb:secret",
+    "role add hb",
+    "role grant-permission --prefix hb read /",
+    ...["/a", "/b/turn", "/c", "/c/turn"].map((key) => `role grant-permission hb write ${key}`),
+    "user grant-role hb hb",
+    ...ENABLE_AUTH,
+  );
+  for (const key of ["/a", "/b", "/c"]) {
+    const user = { username: "hb", passwordFile };
+    const store = new EtcdStore(arbiterConfig(etcd.endpoints, { ...PATIENT, ...user, key }));
+    const problem = key === "/c" ? null : `${etcd.endpoints[0]}: etcdserver: permission denied`;
+    assertEquals(await store.checkWrite(), { problem });
+    if (problem !== null) assertEquals(whyOf(await store.ask(acquire())), problem);
+    await store.close();
+  }
+  assertEquals(await administer(etcd, "--user=root:rootword lease list"), "found 0 leases\n");
+  await Deno.remove(passwordFile);
+});
+
+etcdTest("a disabled gRPC gateway is named as the cause", async () => {
+  await using etcd = await EtcdMembers.start(1, null, ["--enable-grpc-gateway=false"]);
+  const store = new EtcdStore(arbiterConfig(etcd.endpoints, PATIENT));
+  assertMatch(whyOf(await store.ask(LOOK)), /404 page not found.*enable-grpc-gateway/);
+  await store.close();
+});
 
 Deno.test("what is not etcd is said to be so, and an answer without an end is ended", async () => {
   let reply = (): Response => new Response("<html>It works!</html>");

@@ -3,15 +3,13 @@ import { type AlertConfig, blotted, type Instant, type Millis, since } from "../
 import { readText } from "../file/text_file.ts";
 import { bootNow } from "../host/clock.ts";
 import { within } from "../host/time_limit.ts";
+import { CA_BUNDLES } from "../net/ca_bundles.ts";
 
 /** Between two tries. A takeover may cut this host off for a while. */
 const PAUSES: readonly Millis[] = [1000, 4000, 15_000, 60_000, 60_000, 60_000];
 
 /** News that have waited for longer get one try, or a webhook that is gone would hold up all others. */
 const OLD_AFTER: Millis = 300_000;
-
-/** The certificates that this host trusts, as curl does: of RHEL, of Debian. */
-const AUTHORITIES = ["/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/certs/ca-certificates.crt"];
 
 export interface WebhookOptions {
   readonly pauses?: readonly Millis[];
@@ -46,7 +44,7 @@ export class Webhooks {
     const { webhook, headers, timeout } = alert;
     const signal = AbortSignal.any([this.#end.signal, AbortSignal.timeout(timeout)]);
     try {
-      this.#client ??= openClient(this.options.authorities ?? AUTHORITIES);
+      this.#client ??= openClient(this.options.authorities ?? CA_BUNDLES);
       const answer = await fetch(webhook ?? "", {
         method: "POST",
         body,

@@ -16,6 +16,8 @@ import type {
   ArbiterStore,
 } from "../../arbiter/mod.ts";
 import type { ArbiterConfig, Millis } from "../../model/mod.ts";
+import type { ArbiterWriteCheck } from "../../status/mod.ts";
+import { CA_BUNDLES } from "../net/ca_bundles.ts";
 import { type Call, EtcdGateway, type Fields, isFields } from "./etcd_gateway.ts";
 
 export class EtcdStore implements ArbiterStore {
@@ -23,8 +25,8 @@ export class EtcdStore implements ArbiterStore {
   readonly #key: string;
   readonly #turn: string;
 
-  constructor(config: ArbiterConfig) {
-    this.#gateway = new EtcdGateway(config);
+  constructor(private readonly config: ArbiterConfig, caBundles: readonly string[] = CA_BUNDLES) {
+    this.#gateway = new EtcdGateway(config, caBundles);
     this.#key = encode(config.key);
     this.#turn = encode(`${config.key}/turn`);
   }
@@ -32,6 +34,25 @@ export class EtcdStore implements ArbiterStore {
   async ask(request: ArbiterRequest): Promise<ArbiterAnswer> {
     const answer = await this.#gateway.within((call) => this.#answer(request, call));
     return answer.ok ? answer.value : { kind: "failed", why: answer.problem };
+  }
+
+  /**
+   * Tests the requests of an acquire. Null: etcd is not readable either.
+   *
+   * The puts are in the branch that never runs, so they add no revision that would need compaction.
+   * etcd still commits the transaction through Raft, and checks permissions and quota for both
+   * branches.
+   */
+  async checkWrite(): Promise<ArbiterWriteCheck | null> {
+    let isReadable = false;
+    const result = await this.#gateway.within(async (call) => {
+      await this.#look(call);
+      isReadable = true;
+      const lease = await grantLease(this.config.ttl, call);
+      const failure = [{ request_put: { key: this.#key, lease } }, this.#putTurn(null)];
+      await call("kv/txn", { compare: [], failure }).finally(() => revokeLease(lease, call));
+    });
+    return isReadable ? { problem: result.ok ? null : result.problem } : null;
   }
 
   /** What is under way has until its timeout; then nothing of it is left. */
@@ -67,13 +88,18 @@ export class EtcdStore implements ArbiterStore {
     { by, keep, ttl, after }: Extract<ArbiterRequest, { readonly kind: "acquire" }>,
     call: Call,
   ): Promise<ArbiterAnswer> {
-    const granted = await call("lease/grant", { TTL: String(Math.ceil(keep / 1000)) });
-    const lease = text(granted.ID);
+    const lease = await grantLease(keep, call);
     const { revision, record } = await this.#writeAfter(after, [
       { request_put: { key: this.#key, value: encode(by), lease } },
       this.#putTurn({ by, ttl }),
-    ], call);
-    return record === null ? { kind: "held", lease, revision } : { kind: "found", record };
+    ], call).catch(async (error: unknown) => {
+      // This is safe even if the write took effect: other nodes wait `ttl` after a lease ends.
+      await revokeLease(lease, call);
+      throw error;
+    });
+    if (record === null) return { kind: "held", lease, revision };
+    await revokeLease(lease, call);
+    return { kind: "found", record };
   }
 
   async #look(call: Call): Promise<ArbiterRecord> {
@@ -105,6 +131,13 @@ export class EtcdStore implements ArbiterStore {
     return { request_put: { key: this.#turn, value: encode(JSON.stringify(turn)) } };
   }
 }
+
+const grantLease = async (duration: Millis, call: Call): Promise<string> =>
+  text((await call("lease/grant", { TTL: String(Math.ceil(duration / 1000)) })).ID);
+
+/** Ignores a failure, because the lease then expires. */
+const revokeLease = (lease: string, call: Call): Promise<unknown> =>
+  call("lease/revoke", { ID: lease }).catch(() => null);
 
 /** The store of the arbiter that the configuration names, if it names one. */
 export class ArbiterClient {

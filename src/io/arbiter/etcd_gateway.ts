@@ -2,7 +2,7 @@
  * etcd's HTTP/JSON gateway: several endpoints, TLS, a user's token, all within one timeout.
  * Source: etcd.io, "gRPC gateway" (`/v3/…`: etcd 3.4 and later).
  */
-import type { ArbiterConfig, Millis, Result } from "../../model/mod.ts";
+import { type ArbiterConfig, clip, type Millis, type Result } from "../../model/mod.ts";
 import { readText, readTextSync } from "../file/text_file.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -13,6 +13,7 @@ export type Call = (method: string, body: unknown) => Promise<Fields>;
 /** etcd's answers here are some hundred bytes. */
 const LONGEST_ANSWER = 64 * 1024;
 const LONGEST_PROBLEM = 300;
+const LONGEST_QUOTE = 110;
 
 export class EtcdGateway {
   #client: Deno.HttpClient | null = null;
@@ -21,7 +22,10 @@ export class EtcdGateway {
   #first = 0;
   readonly #underWay = new Set<Promise<unknown>>();
 
-  constructor(private readonly config: ArbiterConfig) {}
+  constructor(
+    private readonly config: ArbiterConfig,
+    private readonly caBundles: readonly string[],
+  ) {}
 
   /** The result of `work` with the first endpoint that succeeds; else all problems. */
   async within<Value>(work: (call: Call) => Promise<Value>): Promise<Result<Value, string>> {
@@ -118,7 +122,7 @@ export class EtcdGateway {
     body: unknown,
     signal: AbortSignal,
   ): Promise<Fields> {
-    this.#client ??= openClient(this.config);
+    this.#client ??= openClient(this.config, this.caBundles);
     const response = await fetch(`${endpoint}/v3/${method}`, {
       method: "POST",
       body: JSON.stringify(body),
@@ -145,8 +149,14 @@ function reasonOf(error: Error): string {
 }
 
 /** HTTP/1: a request that hangs is ended with its connection, so that the next one has a new one. */
-function openClient({ caFile, certFile, keyFile }: ArbiterConfig): Deno.HttpClient {
-  const caCerts = caFile === null ? [] : [readPem(caFile)];
+function openClient(
+  { endpoints, caFile, certFile, keyFile }: ArbiterConfig,
+  caBundles: readonly string[],
+): Deno.HttpClient {
+  const bundles = endpoints.some((url) => url.startsWith("https:")) ? caBundles : [];
+  const caCerts = caFile === null
+    ? bundles.map((path) => readTextSync(path)).flatMap((text) => text.ok ? [text.value] : [])
+    : [readPem(caFile)];
   const own = certFile === null || keyFile === null
     ? {}
     : { cert: readPem(certFile), key: readPem(keyFile) };
@@ -178,7 +188,16 @@ function readFields(text: string, status: number): Fields {
   } catch {
     // Said below.
   }
-  throw new Error(`invalid etcd response (HTTP status ${status})`);
+  const body = JSON.stringify(clip(text.trim(), LONGEST_QUOTE));
+  throw new Error(
+    `invalid etcd response (HTTP status ${status}): ${body}${adviceOn(status, text)}`,
+  );
+}
+
+/** etcd sends these two refusals as plain text. */
+function adviceOn(status: number, body: string): string {
+  if (status === 404) return "; check the URL, and set enable-grpc-gateway: true in etcd";
+  return body.includes("CommonName") ? "; use username and a client certificate without a CN" : "";
 }
 
 export const isFields = (value: unknown): value is Fields =>

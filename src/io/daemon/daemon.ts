@@ -274,6 +274,7 @@ export class Daemon {
       promises: this.#promises,
       programs: this.#around.programs,
       rejected: this.#reloader.rejected,
+      arbiterWriteCheck: this.#around.arbiterWrites.result,
     };
   }
 

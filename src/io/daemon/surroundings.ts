@@ -12,6 +12,7 @@ import { UnitOverrides } from "../agent/unit_overrides.ts";
 import { Alerts } from "../alert/alerts.ts";
 import { wallNow } from "../host/clock.ts";
 import { ArbiterClient } from "../arbiter/etcd.ts";
+import { WriteChecker } from "../arbiter/write_check.ts";
 import { Watchdog } from "../fence/watchdog.ts";
 import { Pings } from "../ping/pings.ts";
 import type { Interfaces } from "../net/interfaces.ts";
@@ -30,6 +31,7 @@ const cableOf = (node: NodeName, resource: ResourceId, isIn: boolean): Request =
 
 export class Surroundings {
   readonly arbiter: ArbiterClient;
+  readonly arbiterWrites: WriteChecker;
   readonly watchdog: Watchdog;
   readonly pings: Pings;
   readonly #alerts: Alerts;
@@ -54,6 +56,7 @@ export class Surroundings {
       config.arbiter,
       (request, answer) => turn({ kind: "arbiterAnswered", request, answer }),
     );
+    this.arbiterWrites = new WriteChecker(say);
     this.watchdog = new Watchdog({
       onState: (state) => turn({ kind: "watchdog", state }),
       onWarning: complain,
@@ -77,6 +80,7 @@ export class Surroundings {
   /** Begins what the engine may already be told of. The watchdog is armed before that. */
   start(): void {
     this.pings.configure(this.config.pings);
+    this.arbiterWrites.configure(this.config.arbiter);
     void this.#units.configure(this.config.resources);
     this.#programs.start(this.config.runs);
   }
@@ -90,6 +94,7 @@ export class Surroundings {
   configure(config: ClusterConfig): void {
     this.config = config;
     this.pings.configure(config.pings);
+    this.arbiterWrites.configure(config.arbiter);
     this.watchdog.configure(config.watchdog);
     void this.#units.configure(config.resources);
     this.#programs.configure(config.runs);
@@ -116,6 +121,7 @@ export class Surroundings {
   /** @param isIdle false: a resource could not be stopped, and nobody monitors it from now on. */
   close(isIdle: boolean): void {
     this.pings.close();
+    void this.arbiterWrites.close();
     this.#units.close();
     this.#addresses.close();
     void this.#alerts.close();
