@@ -5,7 +5,11 @@ import { documentOf } from "./documents.ts";
 import { ALL_SAFEGUARDS } from "./guarded.ts";
 
 const program = { name: "watch", user: "root", for: 1, ends: 0, why: null } as const;
-const full: StatusDocument = { ...ALL_SAFEGUARDS, programs: [{ ...program, state: "runs" }] };
+const full: StatusDocument = {
+  ...ALL_SAFEGUARDS,
+  arbiterWriteCheck: { problem: null },
+  programs: [{ ...program, state: "runs" }],
+};
 
 async function metrics(document: StatusDocument, query = ""): Promise<string> {
   return await (await statusApp(() => document).request(`/metrics${query}`)).text();
