@@ -10,7 +10,8 @@
  *   arbiter vote, which tests/node and tests/membership test individually;
  * - in a configuration change: votes under another quorum configuration, the wait for unreachable
  *   nodes, saving the joint state before announcing it, a new node's unconfirmed file, and the
- *   removal of a running node.
+ *   removal of a running node;
+ * - in a transaction: the wait until a quorum has saved the accepted entry.
  */
 import type { StoryLoad } from "./draw_config.ts";
 
@@ -161,6 +162,37 @@ export const PLANTED: readonly Planted[] = [
     ]],
     focus: "changes",
     seed: 15,
+  },
+  {
+    bug: "a change is accepted although its base is outdated",
+    file: "src/reconfiguration/change_requests.ts",
+    guards: [["base !== this.loaded.saved.hash || ", ""], [
+      ": [base, hash];",
+      ": [this.loaded.saved.hash, hash];",
+    ]],
+    focus: "transactions",
+    seed: 3,
+  },
+  {
+    bug: "every change is forced over manual edits",
+    file: "src/reconfiguration/change_requests.ts",
+    guards: [["expects: force ? null : expects,", "expects: null,"]],
+    focus: "transactions",
+    seed: 1,
+  },
+  {
+    bug: "a committed revision replaces any file",
+    file: "src/reconfiguration/installer.ts",
+    guards: [['"install", text, replaces, backup', '"install", text, replaces: null, backup']],
+    focus: "transactions",
+    seed: 11,
+  },
+  {
+    bug: "a change is reported as refused after it was accepted",
+    file: "src/reconfiguration/proposer.ts",
+    guards: [['round.accepted === null ? state : "unknown"', "state"]],
+    focus: "transactions",
+    seed: 73,
   },
 ];
 

@@ -1,4 +1,4 @@
-/** The simulator finds bugs: each planted one leads to two holders, and where it does the product has one. */
+/** Each planted bug must violate safety with a seed that the unmodified sources pass. */
 import { assert, assertEquals } from "@std/assert";
 import { hunt, PLANTED } from "./planted.ts";
 import { playStory } from "./play_story.ts";
