@@ -5,12 +5,14 @@ import type { NodeName } from "./names.ts";
 import { named, type Read } from "./schema.ts";
 import type { Unit } from "./unit.ts";
 
-const BAN_SCOPE = v.object({
+export const BAN_SCOPE = v.object({
   nodes: v.array(named<NodeName>()),
   /** If true, the ban applies to all nodes except `nodes`, including nodes that are added later. */
   except: v.boolean(),
   /** If true, only the promoted role is banned. */
   promoted: v.boolean(),
+  /** The CIB spells the promoted role "Master". DRBD's handlers compare their constraint as text. */
+  legacyRole: v.optional(v.boolean()),
 });
 export interface BanScope extends Read<typeof BAN_SCOPE> {}
 
@@ -31,6 +33,11 @@ export const hasDefaultId = ({ id, resource, nodes }: ResourceBan): boolean =>
 
 export const bansNode = ({ nodes, except }: BanScope, node: NodeName): boolean =>
   nodes.includes(node) !== except;
+
+/** Null stands for a ban that does not exist. */
+export const sameBanScope = (one: BanScope | null, other: BanScope | null): boolean =>
+  one?.except === other?.except && one?.promoted === other?.promoted &&
+  new Set(one?.nodes).symmetricDifference(new Set(other?.nodes)).size === 0;
 
 /** The bans that keep a unit, or one of its members, off a node. */
 export const bansAgainst = (

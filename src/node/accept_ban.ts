@@ -10,6 +10,7 @@ import {
   refuse,
   type ResourceBan,
   type Result,
+  sameBanScope,
   type Settings,
   stripNumber,
   whyBansUnsupported,
@@ -32,7 +33,7 @@ function partNamed(name: string, { config }: WishView): Part | undefined {
 
 /** Returns null if the resource is not configured. */
 export function acceptBan(
-  { name, id, nodes, except, promoted, lasts }: BanRequest,
+  { name, id, nodes, except, promoted, legacyRole, lasts, replaces, validateOnly }: BanRequest,
   view: WishView,
   seconds: number,
 ): Result<Settings, string> | null {
@@ -52,7 +53,13 @@ export function acceptBan(
   }
   const ban = { resource, id: id ?? defaultBanId(resource, nodes.join()) };
   if (!isStorable(ban)) return refuse(`the constraint ID is too long: ${ban.id}`);
-  const scope = { nodes: [...new Set(nodes)], except, promoted };
+  const scope = { nodes: [...new Set(nodes)], except, promoted, legacyRole };
+  if (validateOnly) return ok(settings);
+  const current = bansIn(settings).find((one) => banKey(one) === banKey(ban)) ?? null;
+  // A client repeats a request whose result is unknown, so the ban may have the new scope already.
+  if (replaces !== undefined && !sameBanScope(current, replaces) && !sameBanScope(current, scope)) {
+    return refuse(`another request has created or changed the ban ${ban.id}`);
+  }
   const banned = setBan(settings, ban, scope, self, seconds);
   return ok(setTimeLimit(banned, banKey(ban), lasts ?? null, self, seconds));
 }

@@ -12,6 +12,11 @@
  * 3. It replies when a quorum has sent the setting back. If the network fails between steps 1 and
  *    3, the reply states that the result is unknown.
  *
+ * A conditional ban is a compare-and-set. It waits for all members, and passes steps 2 and 3 twice.
+ * The first write is tentative and has the lowest possible stamp. If two members race, both have
+ * merged both writes after step 3, so the loser's condition fails at its second write. The winner's
+ * second write also outranks a tentative write that an isolated node delivers later.
+ *
  * No step waits for a resource action, so an agent can issue a command during a transition.
  */
 import { hasQuorum } from "../membership/mod.ts";
@@ -19,12 +24,12 @@ import {
   earliest,
   type Instant,
   later,
-  mergeSettings,
   type Millis,
   NEVER,
   type NodeName,
   type Settings,
 } from "../model/mod.ts";
+import { hasReceived, ignoresQuorum, missingParty, type Needs } from "./confirmation.ts";
 import type { Effect } from "./effect.ts";
 import type { Input, Request } from "./input.ts";
 import type { NodeParts } from "./node_parts.ts";
@@ -36,13 +41,6 @@ const CONTACT_WITHIN: Millis = 6000;
 const REPLY_WITHIN: Millis = 9000;
 const RETRY_AFTER: Millis = 250;
 
-/** The parties that must confirm a command. */
-interface Needs {
-  readonly quorum?: true;
-  readonly dc?: true;
-  readonly disk?: true;
-}
-
 interface Waiting {
   readonly command: Command;
   readonly needs: Needs;
@@ -53,13 +51,20 @@ interface Stored extends Waiting {
   readonly changes: Settings;
   /** The number of the first write of the state file that contains the changes. */
   readonly write: number;
+  readonly isTentative: boolean;
 }
 
 /** Returns null for a request that must also work on an isolated node, or has its own protocol. */
 function needsOf(request: Request, { self, leadership }: NodeParts): Needs | null {
   switch (request.kind) {
     case "ban":
-      return { quorum: true, dc: true, disk: true };
+      if (request.validateOnly) return null;
+      return {
+        quorum: true,
+        dc: true,
+        disk: true,
+        ...request.replaces === undefined ? {} : { allMembers: true },
+      };
     case "fence":
       // Without a DC, validation refuses the request.
       return leadership.coordinator === null ? null : { dc: true };
@@ -125,8 +130,8 @@ export class CommandQueue {
 
   #admit(waiting: Waiting, now: Instant): readonly Effect[] {
     const { command, needs, arrived } = waiting;
-    const { self, persistence, wishes } = this.parts;
-    const missing = this.#missing(needs, (peer) => this.#hasEchoed(peer, arrived), now);
+    const { self } = this.parts;
+    const missing = missingParty(this.parts, needs, (peer) => this.#hasEchoed(peer, arrived), now);
     const isLate = now >= later(arrived, CONTACT_WITHIN);
     const lacksQuorum = missing !== null && this.#lacksQuorum(now);
     if (missing !== null && !isLate && !lacksQuorum) return [];
@@ -137,23 +142,26 @@ export class CommandQueue {
       const remedy = `Check hb status, and repeat the command on a node that has quorum${local}`;
       return [reply(command, `${self} ${why}; nothing was changed. ${remedy}`)];
     }
+    return this.#write(waiting, needs.allMembers === true, now);
+  }
+
+  #write(waiting: Waiting, isTentative: boolean, now: Instant): readonly Effect[] {
+    const { command } = waiting;
+    const { persistence, wishes } = this.parts;
     const before = wishes.settings;
-    const problem = this.store(command, now);
+    const problem = this.store(isTentative ? { ...command, wall: 0 } : command, now);
     const changed = Object.entries(wishes.settings).filter(([key, one]) => one !== before[key]);
     if (problem !== null || changed.length === 0) return [reply(command, problem)];
     const write = persistence.writesBegun + 1;
-    this.#stored.add({ ...waiting, changes: Object.fromEntries(changed), write });
+    this.#stored.add({ ...waiting, changes: Object.fromEntries(changed), write, isTentative });
     return [];
   }
 
   #finish(stored: Stored, now: Instant): readonly Effect[] {
     const { command, needs, arrived, changes, write } = stored;
-    const { self, persistence, reports } = this.parts;
-    const hasChanges = (peer: NodeName): boolean => {
-      const theirs = reports.settingsOf(peer);
-      return mergeSettings(theirs, changes) === theirs;
-    };
-    const missing = this.#missing(needs, hasChanges, now);
+    const { self, persistence } = this.parts;
+    const hasChanges = (peer: NodeName): boolean => hasReceived(this.parts, peer, changes);
+    const missing = missingParty(this.parts, needs, hasChanges, now);
     const isSaving = needs.disk && persistence.writesEnded < write;
     if ((missing !== null || isSaving) && now < later(arrived, REPLY_WITHIN)) return [];
     this.#stored.delete(stored);
@@ -162,34 +170,17 @@ export class CommandQueue {
         "acknowledge it. It can still take effect; check hb status on a node that has quorum";
       return [reply(command, problem)];
     }
+    if (stored.isTentative) return this.#write(stored, false, now);
     const unsaved = isSaving ? "the write timed out" : needs.disk ? persistence.problem : null;
     return [reply(command, unsaved && `it is in effect, but ${self} cannot save it: ${unsaved}`)];
-  }
-
-  /** Names the party that has not confirmed yet, or returns null. */
-  #missing(needs: Needs, confirms: (peer: NodeName) => boolean, now: Instant): string | null {
-    const { self, leadership: { coordinator, quorum }, membership } = this.parts;
-    const alive = membership.names.filter((peer) => membership.peer(peer).kind === "alive");
-    const peers = alive.filter(confirms);
-    const hasDc = [self, ...peers].some((node) => node === coordinator);
-    // This node cannot count the arbiter's vote if the DC has it.
-    const isQuorate = hasDc && quorum.held && membership.mayHold(now);
-    const isWholePartition = peers.length === alive.length && (isQuorate || this.#ignoresQuorum);
-    if (needs.quorum && !isWholePartition && !hasQuorum(membership.votes(peers, now))) {
-      return "a quorum of nodes";
-    }
-    return needs.dc && !hasDc ? "the DC" : null;
-  }
-
-  get #ignoresQuorum(): boolean {
-    return this.parts.change.inForce.config.noQuorum === "ignore";
   }
 
   /** A command waits for an election or for the daemon's start, but not for a partition to heal. */
   #lacksQuorum(now: Instant): boolean {
     const { leadership, lifecycle, membership } = this.parts;
     const reachable = membership.names.filter((peer) => !membership.off(peer));
-    return !leadership.quorum.held && !this.#ignoresQuorum && lifecycle.phase !== "starting" &&
+    return !leadership.quorum.held && !ignoresQuorum(this.parts) &&
+      lifecycle.phase !== "starting" &&
       !hasQuorum(membership.votes(reachable, now));
   }
 

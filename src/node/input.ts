@@ -134,6 +134,10 @@ export interface BanRequest extends BanScope, Limited {
   readonly name: string;
   /** Null selects the default ID, which requires exactly one node. */
   readonly id: string | null;
+  /** Makes the ban conditional: its ID must have this scope now, or be unused if this is null. */
+  readonly replaces?: BanScope | null | undefined;
+  /** Checks the request locally and stores nothing. */
+  readonly validateOnly?: boolean | undefined;
 }
 
 /** Lifts bans and cancels a pending move. */

@@ -50,6 +50,8 @@ export interface RequestView extends NodeParts, ClusterView {
   readonly snapshot: () => Snapshot;
 }
 
+const HOST_NAME = /^[\w.-]{1,253}$/;
+
 type SettingRequest = Exclude<Request, FileRequest>;
 
 export interface Accepted {
@@ -117,9 +119,14 @@ function acceptOne(
     }
     case "move":
       return acceptMove(request.unit, request.to, view, seconds);
-    case "ban":
-      return request.nodes.map((node) => unknownNode(node, view)).find((one) => one !== null) ??
+    case "ban": {
+      // DRBD also exempts its replicas on hosts outside the cluster.
+      const exemptsNode = request.except &&
+        request.nodes.some((node) => unknownNode(node, view) === null);
+      const checked = request.nodes.filter((node) => !exemptsNode || !HOST_NAME.test(node));
+      return checked.map((node) => unknownNode(node, view)).find((one) => one !== null) ??
         acceptBan(request, view, seconds) ?? refuse(unknownName(request.name, view));
+    }
     case "clear": {
       // A ban may name a node that was removed from the configuration.
       const { node } = request;

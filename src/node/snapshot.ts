@@ -23,6 +23,7 @@ import type {
   ResourceState,
   Role,
   Score,
+  StopEvidence,
   UnitName,
   WatchdogReport,
 } from "../model/mod.ts";
@@ -86,6 +87,8 @@ export interface Snapshot {
 export interface BanView extends ResourceBan {
   /** The time until the ban expires; null if it has no time limit. */
   readonly left: Millis | null;
+  /** This node stored the ban, but no reachable quorum has it. */
+  readonly unconfirmed?: true;
 }
 
 export interface LimitedView {
@@ -117,6 +120,8 @@ export interface NodeView {
   readonly standing: Standing;
   /** The state that plans are made by, which is more exact. */
   readonly state: NodeState;
+  /** The evidence that an offline node has stopped its resources, except for `mayRun`. */
+  readonly stopEvidence?: StopEvidence;
   /** Resources that may still run on the node although it is offline. Absent: none. */
   readonly mayRun?: readonly ResourceId[];
   /** An operator has set standby, whatever the standing. */

@@ -26,6 +26,7 @@ import {
   properties,
 } from "../settings/mod.ts";
 import type { Blocked } from "../wire/mod.ts";
+import { isUnconfirmed } from "./confirmation.ts";
 import type { NodeParts } from "./node_parts.ts";
 import { toldBlocked } from "./own_state.ts";
 import { pairWarnings } from "./pair_warnings.ts";
@@ -59,7 +60,11 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
     seen.name === self ? viewSelf(seen, sources) : viewPeer(seen, sources, now)
   );
   const bans = bansIn(sources.settings)
-    .map((ban) => ({ ...ban, left: sources.lifetimes.timeLeft(banKey(ban), now) }));
+    .map((ban) => ({
+      ...ban,
+      left: sources.lifetimes.timeLeft(banKey(ban), now),
+      ...isUnconfirmed(sources, banKey(ban), now) ? { unconfirmed: true as const } : {},
+    }));
   const unacknowledged = sources.exemption.unacknowledged.filter(sources.wishes.unmanaged.here);
   return {
     cluster: config.name,
@@ -247,6 +252,7 @@ function stateOf({ name, standing, unclean, departure }: SeenNode, { settings }:
     name,
     standing: standing === "silent" && unclean !== null ? "unclean" : SHOWN[standing],
     state: standing,
+    ...departure === undefined ? {} : { stopEvidence: departure.evidence },
     ...departure?.except.length ? { mayRun: departure.except } : {},
     standby: isStandby(settings, name),
     maintenance: isInMaintenance(settings, name),

@@ -78,13 +78,15 @@ const LIFETIME: ValueForm<Lifetime> = {
 
 /** `any on n1`, `promoted except n1 n2` */
 const BAN: ValueForm<BanScope> = {
-  write: ({ promoted, except, nodes }) =>
-    [promoted ? "promoted" : "any", except ? "except" : "on", ...nodes].join(" "),
+  write: ({ promoted, legacyRole, except, nodes }) =>
+    [!promoted ? "any" : legacyRole ? "master" : "promoted", except ? "except" : "on", ...nodes]
+      .join(" "),
   read: (text) => {
-    const [, role, where, names] = /^(any|promoted) (on|except) (.+)$/.exec(text) ?? [];
+    const [, role, where, names] = /^(any|promoted|master) (on|except) (.+)$/.exec(text) ?? [];
     if (names === undefined) return null;
     const nodes = names.split(" ") as NodeName[];
-    return { nodes, except: where === "except", promoted: role === "promoted" };
+    const scope = { nodes, except: where === "except", promoted: role !== "any" };
+    return role === "master" ? { ...scope, legacyRole: true } : scope;
   },
 };
 

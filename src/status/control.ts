@@ -1,6 +1,7 @@
 /** Operators' requests. They come only over the unix socket, whose mode says who may connect. */
 import * as v from "valibot";
 import {
+  BAN_SCOPE,
   type ClusterPicture,
   FENCE_ACTION,
   NAME,
@@ -106,8 +107,11 @@ const ORDERS: Readonly<Record<string, Order>> = {
       nodes: v.pipe(v.array(Node), v.minLength(1)),
       except: Flag,
       promoted: Flag,
+      legacyRole: BAN_SCOPE.entries.legacyRole,
       id: BanId,
       lasts: Lasts,
+      replaces: v.optional(v.nullable(BAN_SCOPE)),
+      validateOnly: v.optional(v.boolean()),
     },
     ({ resource: name, ...asked }) => ({ kind: "ban", name, ...asked }),
   ),
