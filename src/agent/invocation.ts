@@ -80,7 +80,9 @@ export function inquiryOf(
   host: AgentHost,
 ): Invocation | null {
   const { agent } = resource;
-  if (agent.class === "ocf") return ocf(resource, agent, inquiry, host, {});
+  // Meta-data describes the agent. Given parameters, exportfs fails unless its disk is mounted.
+  const params = inquiry === "meta-data" ? {} : resource.params;
+  if (agent.class === "ocf") return ocf({ ...resource, params }, agent, inquiry, host, {});
   if (agent.class !== "systemd" || inquiry !== "meta-data") return null;
   const properties = "--property=Type,TimeoutStartUSec,TimeoutStopUSec,TimeoutUSec";
   return {

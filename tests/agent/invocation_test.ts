@@ -127,3 +127,10 @@ Deno.test("only OCF agents can be asked about themselves", () => {
   assertEquals([...programs, ...args], ["/usr/lib/ocf/resource.d/heartbeat/Dummy", "meta-data"]);
   assertEquals(inquiryOf(resource("lsb:nginx"), "meta-data", HOST), null);
 });
+
+Deno.test("validate-all receives the resource's parameters, but meta-data does not", () => {
+  const exported = resource("ocf:heartbeat:exportfs", { directory: "/srv/files/data" });
+  const directories = (["validate-all", "meta-data"] as const)
+    .map((inquiry) => inquiryOf(exported, inquiry, HOST)?.env["OCF_RESKEY_directory"]);
+  assertEquals(directories, ["/srv/files/data", undefined]);
+});
