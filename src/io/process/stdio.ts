@@ -1,11 +1,20 @@
 /**
- * A program's standard input and output: files in memory.
+ * A program's standard input and output: a pipe and a file in memory.
  *
  * The output is not a pipe: a daemon that the agent has started would keep it open, and die of
  * SIGPIPE once this end is closed. It is not a file on a disk, which may be full. After the agent's
  * end the file is emptied and sealed. So a talkative daemon gets EPERM, and cannot fill the memory.
  */
-import { type Bytes, cString, isScarcity, lastRefusal, libc, MFD_CLOEXEC } from "../host/libc.ts";
+import {
+  type Bytes,
+  cString,
+  isScarcity,
+  lastRefusal,
+  libc,
+  MFD_CLOEXEC,
+  O_CLOEXEC,
+  O_NONBLOCK,
+} from "../host/libc.ts";
 
 /** How much of the output is kept. */
 export const KEPT_BYTES = 4096;
@@ -15,6 +24,7 @@ const LARGEST_BYTES = 1024 * 1024;
 
 /** Sources: memfd_create(2), fcntl(2). */
 const MFD_ALLOW_SEALING = 2;
+const F_SETPIPE_SZ = 1031;
 const F_ADD_SEALS = 1033;
 const F_SEAL_ALL = 0xf;
 
@@ -83,19 +93,26 @@ function reopen(fd: number): Deno.FsFile | null {
   }
 }
 
-/** A file with the program's input, so that nobody has to feed a pipe. */
-
+/**
+ * A pipe that already holds the program's whole input. SELinux lets a confined program, such as
+ * sendmail, read an inherited pipe, but replaces an inherited memory file with /dev/null.
+ */
 export class ProgramInput {
-  /** Opened for reading, the file begins at its start. */
   readonly path: string;
-  /** The file could not be made. The program must not run without its whole input. */
+  /** The pipe could not be filled. The program must not run without its whole input. */
   readonly isLacking: boolean;
   readonly #fd: number;
 
   constructor(text: string) {
-    this.#fd = libc().memfd_create(cString("hb-input"), MFD_CLOEXEC);
     const bytes: Bytes = new Uint8Array(new TextEncoder().encode(text));
-    const written = this.#fd < 0 ? -1n : libc().write(this.#fd, bytes, BigInt(bytes.length));
+    const ends = new Int32Array([-1, -1]);
+    libc().pipe2(new Uint8Array(ends.buffer), O_NONBLOCK | O_CLOEXEC);
+    const [reader = -1, writer = -1] = ends;
+    this.#fd = reader;
+    // If pipe2 failed, these calls fail with EBADF.
+    libc().fcntl(writer, F_SETPIPE_SZ, bytes.length);
+    const written = libc().write(writer, bytes, BigInt(bytes.length));
+    libc().close(writer);
     this.isLacking = written !== BigInt(bytes.length);
     this.path = this.isLacking ? "/dev/null" : `/proc/${Deno.pid}/fd/${this.#fd}`;
   }
