@@ -19,6 +19,7 @@ import { keeperOf, readEvents } from "./event_file.ts";
 import { failoverLines } from "./failover_time.ts";
 import { configLines } from "./config.ts";
 import { checkAgainst, RUNNING } from "./check_against.ts";
+import { firewallProblems } from "./check_firewall.ts";
 import { type Command, CONFIG_FILE, type Given } from "./command.ts";
 import { SOCKET } from "./daemon.ts";
 import { ExitCode } from "./exit_code.ts";
@@ -124,6 +125,7 @@ async function lookAtHost(
   const problems = [
     ...checkHost(parsed, node, { ...facts, agents }, file),
     ...await keyProblems(config.keysFile, world),
+    ...await firewallProblems(parsed, node, file, world),
   ];
   return { problems, agents };
 }

@@ -1,8 +1,9 @@
 /** `hb install`: this executable and all that a host needs beside it, in their places. */
-import type { InstalledFile } from "../io/mod.ts";
+import { type InstalledFile, TOOL_CLIENT_DIRECTORY } from "../io/mod.ts";
 import { BUILD } from "./build_info.ts";
 import { type Command, type Commands, CONFIG_FILE } from "./command.ts";
 import { ExitCode } from "./exit_code.ts";
+import { closeFirewall, openFirewall } from "./install_firewall.ts";
 import { type Job, type Problem, report } from "./install_job.ts";
 import { createLinks, removeLinks } from "./install_links.ts";
 import { exampleAt, EXECUTABLE, supportFiles } from "./installed_files.ts";
@@ -56,7 +57,11 @@ async function putIn(job: Job, commands: Commands): Promise<Problem> {
   await createLinks(job);
   const blocked = await openFirewall(job);
   if (blocked !== null || isTrial) return blocked;
-  world.print(["", ...await nextSteps(job, changed.includes(CONFIG_FILE))]);
+  world.print([
+    "",
+    ...await fapolicydAdvice(world),
+    ...await nextSteps(job, changed.includes(CONFIG_FILE)),
+  ]);
   return null;
 }
 
@@ -67,7 +72,7 @@ async function takeOut(job: Job, commands: Commands): Promise<Problem> {
     return "Cannot uninstall hb while it is running; first run: systemctl disable --now hb";
   }
   // First: firewalld refuses a zone that names a service without a file.
-  const closed = await closeFirewall(job) ?? await removeLinks(job);
+  const closed = await closeFirewall(job) ?? await removeLinks(job) ?? await removeToolClients(job);
   if (closed !== null) return closed;
   for (const file of [...await filesOf(job, commands), EXECUTABLE]) {
     const found = await world.whatIsInPlace(file);
@@ -147,42 +152,27 @@ async function readUnits({ world, isTrial, changed }: Job): Promise<Problem> {
   return status === 0 ? null : `Cannot reload the systemd units: ${output}`;
 }
 
-/** In the zone that is the default one: the port of the example, 694/udp. */
-async function openFirewall(job: Job): Promise<Problem> {
-  const { world, isTrial } = job;
-  if (!await isFirewalled(world)) return null;
-  const isOpen = await knowsService(world);
-  if (!isOpen && !isTrial) {
-    const problem = await tellFirewall(world, "--add-service=hb");
-    if (problem !== null) return problem;
+/** The daemon writes these scripts if /run is mounted `noexec`. */
+async function removeToolClients(job: Job): Promise<Problem> {
+  const names = await job.world.namesIn(TOOL_CLIENT_DIRECTORY);
+  for (const name of names.ok ? names.value.filter((name) => name.startsWith("client-")) : []) {
+    const path = `${TOOL_CLIENT_DIRECTORY}/${name}`;
+    const problem = job.isTrial ? null : await job.world.removeFile(path);
+    if (problem !== null) return `Cannot remove ${path}: ${problem}`;
+    report(job, "removed", path);
   }
-  const port = "firewalld: 694/udp (service hb)";
-  if (isOpen) world.print(`already open: ${port}`);
-  else report(job, "opened", port);
   return null;
 }
 
-async function closeFirewall(job: Job): Promise<Problem> {
-  const { world, isTrial } = job;
-  if (!await isFirewalled(world) || !await knowsService(world)) return null;
-  const problem = isTrial ? null : await tellFirewall(world, "--remove-service=hb");
-  if (problem === null) report(job, "closed", "firewalld: service hb");
-  return problem;
-}
-
-const isFirewalled = async (world: World): Promise<boolean> =>
-  (await world.runTool(["firewall-cmd", "--state"])).status === 0;
-
-const knowsService = async (world: World): Promise<boolean> =>
-  (await world.runTool(["firewall-cmd", "--permanent", "--query-service=hb"])).status === 0;
-
-/** Before it, firewalld reads the service's file; after it, the change is in force. */
-async function tellFirewall(world: World, change: string): Promise<Problem> {
-  for (const option of ["--reload", `--permanent ${change}`, "--reload"]) {
-    const { status, output } = await world.runTool(["firewall-cmd", ...option.split(" ")]);
-    if (status !== 0) return `Cannot change the firewall: firewall-cmd ${option}: ${output}`;
-  }
-  return null;
+/** fapolicyd identifies a trusted file by its size and hash, so each upgrade needs an update. */
+async function fapolicydAdvice(world: World): Promise<readonly string[]> {
+  if ((await world.runTool(["systemctl", "is-active", "fapolicyd"])).status !== 0) return [];
+  const { path } = EXECUTABLE;
+  return [
+    "fapolicyd is running. Mark this executable as trusted before you start or reload hb:",
+    `  fapolicyd-cli --file add ${path}; fapolicyd-cli --file update ${path}`,
+    "  fapolicyd-cli --update",
+  ];
 }
 
 /** What is left for the administrator, in its order. */

@@ -40,7 +40,7 @@
  * (`daemon/run_daemon.ts`), and rarely used functions load on their first call (`on_demand.ts`).
  */
 export { type Answer, type NoAnswer, request } from "./http/control_client.ts";
-export { agentHost, type DaemonOptions, fenceHost } from "./daemon/paths.ts";
+export { agentHost, type DaemonOptions, fenceHost, TOOL_CLIENT_DIRECTORY } from "./daemon/paths.ts";
 export { COMMAND_PATH, hostFacts, hostname, type Terminal, terminal } from "./facts/host.ts";
 export { askFenceAgent, runFence, runInquiry, runOperation, runTool } from "./on_demand.ts";
 export { runDaemon } from "./daemon/run_daemon.ts";

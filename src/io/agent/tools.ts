@@ -12,12 +12,10 @@
 import { createHash } from "node:crypto";
 import { AGENT_TOOLS } from "../../legacy_commands/mod.ts";
 import { ok, refuse, type Result } from "../../model/mod.ts";
+import { TOOL_CLIENT_DIRECTORY } from "../daemon/paths.ts";
 import { makeDirectory, statOf } from "../file/stat.ts";
 import { readTextSync } from "../file/text_file.ts";
 import { cString, libc } from "../host/libc.ts";
-
-/** Holds the client if the runtime directory cannot. Hardened hosts mount /var `noexec` too. */
-const FALLBACK_DIRECTORY = "/usr/local/libexec/hb";
 
 /** The agents nfsnotify and clvm expect these programs in HA_SBIN_DIR, next to Pacemaker's tools. */
 const SYSTEM_PROGRAMS: readonly string[] = [
@@ -51,7 +49,7 @@ export interface AgentPlaces {
 export function makeAgentTools(
   directory: string,
   socket: string,
-  fallback: string = FALLBACK_DIRECTORY,
+  fallback: string = TOOL_CLIENT_DIRECTORY,
 ): readonly string[] {
   // Also for agents that go on as another user.
   makeDirectory(directory, 0o755, true);

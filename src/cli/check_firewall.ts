@@ -1,0 +1,33 @@
+/** The firewalld warnings of `hb check`. */
+import type { ParsedConfig, Problem } from "../config/mod.ts";
+import type { NodeName } from "../model/mod.ts";
+import { closedScopes, commandLine, linkPorts, portOptions, readFirewall } from "./firewalld.ts";
+import type { World } from "./world.ts";
+
+export async function firewallProblems(
+  { config, locate }: ParsedConfig,
+  node: NodeName,
+  file: string,
+  world: World,
+): Promise<readonly Problem[]> {
+  const firewall = await readFirewall(world);
+  if (config === null || firewall === null) return [];
+  const warning = (link: number, message: string): Problem => ({
+    severity: "warning",
+    file,
+    ...locate(["link", link]),
+    message,
+  });
+  if (!firewall.ok) return [warning(0, `Cannot check the firewall: ${firewall.problem}`)];
+  return linkPorts(firewall.value, config, node, world).flatMap((needed) => {
+    const closed = closedScopes(firewall.value, needed);
+    if (closed.length === 0) return [];
+    const when = closed.includes("runtime") ? "" : " after the next reload or reboot";
+    const commands = closed.map((scope) => commandLine(scope, ...portOptions("add", needed)));
+    return warning(
+      needed.link,
+      `Firewall blocks heartbeats${when}: ${needed.port}/udp is closed in firewalld zone ` +
+        `${needed.zone}; run: ${commands.map((argv) => argv.join(" ")).join("; ")}`,
+    );
+  });
+}
