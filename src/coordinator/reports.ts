@@ -36,7 +36,8 @@ export class Reports {
         .filter((entry): entry is [string, string] => entry[1] !== null),
     );
     const fencing = report.fencing ?? known?.fencing ?? NO_FENCING_REPORT;
-    const whole = { ...report, attributes, fencing, resources };
+    const delays = report.delays ?? before?.delays;
+    const whole = { ...report, ...delays && { delays }, attributes, fencing, resources };
     // A partial report carries the settings only if they have changed.
     const isUnchanged = base > 0 && Object.keys(message.settings).length === 0;
     const settings = isUnchanged ? this.settingsOf(from) : message.settings;

@@ -210,46 +210,47 @@ export async function crmMaster(call: Call): Promise<Outcome> {
   });
 }
 
-export async function crmStandby(call: Call): Promise<number> {
-  const read = readOptions(call.args, OF_RESOURCES);
-  if (!read.ok) return fail(call, Exit.error, read.problem);
-  const command = lastOf(read.value, ["query", "update", "delete"]) ?? "query";
+export const crmStandby = withOptions(OF_RESOURCES, async (options, call): Promise<number> => {
+  const command = lastOf(options, ["query", "update", "delete"]) ?? "query";
   return await withStatus(call, async ({ snapshot }) => {
-    const node = valueOf(read.value, "node") ?? snapshot.node;
+    const node = valueOf(options, "node") ?? snapshot.node;
     const seen = snapshot.nodes.find(({ name }) => (name as string) === node);
     if (seen === undefined) return fail(call, Exit.noSuch, `Unknown node ${node}`);
     if (command !== "query") {
-      const on = command === "update" && isOn(valueOf(read.value, "update"));
+      const on = command === "update" && isOn(valueOf(options, "update"));
       return await change(call, `/control/${on ? "standby" : "online"}`, { node });
     }
     const value = seen.standby ? "on" : "off";
-    call.print(has(read.value, "quiet") ? value : `scope=nodes  name=standby value=${value}`);
+    call.print(has(options, "quiet") ? value : `scope=nodes  name=standby value=${value}`);
     return Exit.ok;
   });
-}
+}, Exit.error);
 
-export async function crmFailcount(call: Call): Promise<number> {
-  const known = { ...OF_RESOURCES, "operation=": "n operation", "interval=": "I interval" };
-  const read = readOptions(call.args, known);
-  if (!read.ok) return fail(call, Exit.usage, read.problem);
-  const resource = valueOf(read.value, "resource");
+const OF_FAILURES: Spellings = {
+  ...OF_RESOURCES,
+  "operation=": "n operation",
+  "interval=": "I interval",
+};
+
+export const crmFailcount = withOptions(OF_FAILURES, async (options, call): Promise<number> => {
+  const resource = valueOf(options, "resource");
   if (resource === undefined) return fail(call, Exit.usage, "No resource name specified");
-  const node = valueOf(read.value, "node");
-  if (lastOf(read.value, ["query", "delete"]) === "delete") {
+  const node = valueOf(options, "node");
+  if (lastOf(options, ["query", "delete"]) === "delete") {
     return await withStatus(
       call,
       ({ snapshot }) => change(call, "/control/cleanup", { resource, node: node ?? snapshot.node }),
     );
   }
   return await withStatus(call, (document) => {
-    const count = countFailures(resource, node, read.value, document);
-    const operation = valueOf(read.value, "operation");
-    const suffix = operation === undefined ? "" : `#${operation}_${intervalOf(read.value)}`;
+    const count = countFailures(resource, node, options, document);
+    const operation = valueOf(options, "operation");
+    const suffix = operation === undefined ? "" : `#${operation}_${intervalOf(options)}`;
     const name = `fail-count-${resource}${suffix}`;
-    call.print(has(read.value, "quiet") ? count : `scope=status  name=${name} value=${count}`);
+    call.print(has(options, "quiet") ? count : `scope=status  name=${name} value=${count}`);
     return Exit.ok;
   });
-}
+});
 
 function countFailures(
   resource: string,

@@ -273,14 +273,20 @@ async function get(name: string | null, options: Options, call: Call): Promise<O
 async function configuredOf(
   name: string,
   options: Options,
-  { resources, groups, clones }: ClusterConfig,
+  { resources, groups, clones, defaults }: ClusterConfig,
 ): Promise<Readonly<Record<string, string>>> {
   const resource = resources.find(({ id }) => id === stripNumber(name));
   if (has(options, "meta")) {
-    const collective = [...groups, ...clones].find((each) => each.name as string === name);
-    return Object.fromEntries(
-      resource === undefined ? metaPairs(collective?.meta ?? {}) : metaOfResource(resource),
+    const group = groups.find((each) =>
+      each.name as string === name || each.members.some((id) => id === resource?.id)
     );
+    const clone = clones.find((each) =>
+      each.name as string === name || each.of === (group?.name ?? resource?.id)
+    );
+    return Object.fromEntries([
+      ...resource === undefined ? [] : metaOfResource(resource),
+      ...metaPairs({ ...defaults, ...clone?.meta, ...group?.meta, ...resource?.meta }),
+    ]);
   }
   if (has(options, "utilization")) return Object.fromEntries(amounts(resource?.utilization ?? {}));
   if (resource?.agent.class !== "hb") return resource?.params ?? {};
@@ -312,6 +318,7 @@ function metaOf({ unit, resources: [resource] }: Found, name: string): string | 
     "target-role": targetRole === null ? undefined : capital(targetRole),
     "is-managed": String(managed),
     "migration-threshold": String(migrationThreshold),
+    notify: unit.clone?.notify ? "true" : undefined,
     promotable: unit.clone === null ? undefined : String(unit.clone.promotable),
     "globally-unique": unit.clone === null ? undefined : String(unit.clone.unique),
   };

@@ -41,11 +41,29 @@ export function readOptions(
 export const withOptions = <End extends Outcome>(
   spellings: Spellings,
   run: (options: Options, call: Call) => End | Promise<End>,
+  usageStatus: number = Exit.usage,
 ) =>
 async (call: Call): Promise<End | number> => {
   const read = readOptions(call.args, spellings);
-  return read.ok ? await run(read.value, call) : fail(call, Exit.usage, read.problem);
+  if (!read.ok) return fail(call, usageStatus, read.problem);
+  const node = valueOf(read.value, "node");
+  if (node === undefined) return await run(read.value, call);
+  const name = await configuredNodeName(node, call);
+  const given = read.value.given.map((option) =>
+    option[0] === "node" ? ["node", name] as const : option
+  );
+  return await run({ ...read.value, given }, call);
 };
+
+/** Pacemaker ignores the case of node names. An unknown name is returned unchanged. */
+async function configuredNodeName(typed: string, call: Call): Promise<string> {
+  const matches = (name: string): boolean => name.toLowerCase() === typed.toLowerCase();
+  const local = call.environment("HB_NODE");
+  if (local !== undefined && matches(local)) return local;
+  const status = await call.status();
+  const names = status.ok ? status.value.snapshot.nodes.map(({ name }) => name) : [];
+  return names.find(matches) ?? typed;
+}
 
 /** The last value of an option; undefined: it was not given, or has none. */
 export const valueOf = ({ given }: Options, meaning: string): string | undefined =>

@@ -155,6 +155,8 @@ export const NODE_REPORT = v.object({
   cutOffFor: v.nullable(v.number()),
   /** This node's transient attributes: what agents said of it since it last joined. */
   attributes: byName(SENTENCE),
+  /** The dampening of `attributes` in milliseconds. Absent if unchanged, or if there is none. */
+  delays: v.optional(byName(WHOLE)),
   /** Of each node that wrote to `attributes`: its life then, and the last of its writes that was taken. */
   written: byName(v.object({ generation: GENERATION, serial: WHOLE }), named<NodeName>()),
   fencing: FENCING_REPORT,

@@ -15,6 +15,7 @@ import {
   type Instant,
   jsonBytes,
   type LastWrite,
+  type Millis,
   MOST_ATTRIBUTES,
   type NodeName,
   type NodeReport,
@@ -22,12 +23,15 @@ import {
 } from "../model/mod.ts";
 import { problemOfAttribute } from "../settings/mod.ts";
 import type { AttributeWrite } from "../wire/mod.ts";
+import { Dampening, type Delays } from "./dampening.ts";
 import { OversizeLog } from "./limited_events.ts";
 
 export type AttributeValues = Readonly<Record<string, string>>;
 
 export class Attributes {
   #own: AttributeValues = {};
+  #delays: Delays | undefined;
+  readonly #dampening = new Dampening();
   #written: NodeReport["written"] = {};
   readonly #pending = new Map<NodeName, readonly AttributeWrite[]>();
   #serial = 0;
@@ -56,6 +60,11 @@ export class Attributes {
     return this.#own;
   }
 
+  /** The dampening of this node's attributes; the same object until it changes. */
+  get delays(): Delays | undefined {
+    return this.#delays;
+  }
+
   /** The last write taken from each other node. */
   get written(): NodeReport["written"] {
     return this.#written;
@@ -68,18 +77,51 @@ export class Attributes {
     return (this.#pending.get(node) ?? []).reduce(changed, reported);
   }
 
+  /** The node's attributes for the scheduler. */
+  dampenedOf(node: NodeName): AttributeValues {
+    return { ...this.of(node), ...this.#dampening.published(node) };
+  }
+
+  /** Updates the result of `dampenedOf`. */
+  dampen(nodes: readonly { readonly name: NodeName }[], now: Instant): void {
+    for (const { name } of nodes) {
+      this.#dampening.observe(name, this.of(name), this.#delaysOf(name), now);
+    }
+    this.#dampening.publish(now);
+  }
+
+  /** When `dampen` must run next. */
+  get deadline(): Instant {
+    return this.#dampening.deadline;
+  }
+
+  #delaysOf(node: NodeName): Delays {
+    const reported = node === this.self ? this.#delays : this.reports.of(node)?.delays;
+    return this.pendingFor(node).reduce(changedDelays, reported) ?? {};
+  }
+
   /**
    * Writes an attribute of any node. Null: it is accepted; else the reason why not.
    *
    * @param there the node is up. A write for a node that is down is forgotten at once.
    */
-  write(node: NodeName, name: string, value: string | null, there: boolean): string | null {
+  write(
+    node: NodeName,
+    name: string,
+    value: string | null,
+    there: boolean,
+    newDelay?: Millis,
+  ): string | null {
     const problem = problemOfAttribute(name, value);
     if (problem !== null) return problem;
     if (!there) return null;
     const known = this.of(node);
-    if ((own(known, name) ?? null) === value) return null;
-    const write = { serial: this.#serial + 1, name, value };
+    const oldDelay = own(this.#delaysOf(node), name) ?? 0;
+    const keepsDelay = value === null || (newDelay ?? oldDelay) === oldDelay;
+    if ((own(known, name) ?? null) === value && keepsDelay) return null;
+    // This write replaces a pending one, whose delay must not be lost.
+    const delay = newDelay ?? this.pendingFor(node).find((one) => one.name === name)?.delay;
+    const write = { serial: this.#serial + 1, name, value, delay };
     const excess = excessOf(known, write);
     if (excess !== null) return `Cannot store attribute ${name} of ${node}: ${excess}`;
     const others = this.pendingFor(node).filter((pending) => pending.name !== name);
@@ -91,7 +133,7 @@ export class Attributes {
         "try again";
     }
     this.#serial += 1;
-    if (node === this.self) this.#own = changed(known, write);
+    if (node === this.self) this.#apply(write);
     else this.#pending.set(node, pending);
     return null;
   }
@@ -116,13 +158,18 @@ export class Attributes {
   #keep(writes: readonly AttributeWrite[]): string | null {
     const left = writes.flatMap((write) => {
       const why = problemOfAttribute(write.name, write.value) ?? excessOf(this.#own, write);
-      if (why === null) this.#own = changed(this.#own, write);
+      if (why === null) this.#apply(write);
       return why === null ? [] : [{ name: write.name, why }];
     });
     const [first, ...others] = left;
     if (first === undefined) return null;
     const more = others.length === 0 ? "" : `, and ${others.length} more`;
     return `${first.name}${more}: ${first.why}`;
+  }
+
+  #apply(write: AttributeWrite): void {
+    this.#own = changed(this.#own, write);
+    this.#delays = changedDelays(this.#delays, write);
   }
 
   /** Drops the pending writes that a node's report contains. */
@@ -138,6 +185,7 @@ export class Attributes {
   /** Forgets the writes for a node that is gone. */
   drop(node: NodeName): void {
     this.#pending.delete(node);
+    this.#dampening.drop(node);
   }
 
   /** Forgets this node's own attributes, for it leaves. */
@@ -159,6 +207,17 @@ function changed(values: AttributeValues, { name, value }: AttributeWrite): Attr
   if (value !== null) return { ...values, [name]: value };
   const { [name]: _, ...rest } = values;
   return rest;
+}
+
+function changedDelays(
+  delays: Delays | undefined,
+  { name, value, delay }: AttributeWrite,
+): Delays | undefined {
+  const before = own(delays ?? {}, name) ?? 0;
+  const after = value === null ? 0 : delay ?? before;
+  if (after === before) return delays;
+  const { [name]: _, ...rest } = delays ?? {};
+  return after === 0 ? rest : { ...rest, [name]: after };
 }
 
 /** Why `write` would be too much; null: it would not be. A write that makes them shorter always fits. */

@@ -94,6 +94,8 @@ export type Request =
     readonly value: string | null;
     /** reboot: transient, as long as the node is up. forever: permanent. */
     readonly scope: "reboot" | "forever" | "utilization";
+    /** The dampening of a transient attribute. Absent if unchanged. */
+    readonly delay?: Millis | undefined;
   } & FromAgent
   | WishRequest
   | BanRequest

@@ -69,6 +69,7 @@ export class Node {
       keepalive: () => outbox.deadline,
       report: () => outbox.reportDeadline,
       configuration: () => change.deadline,
+      dampening: () => attributes.deadline,
       commands: () => this.#commands.deadline,
       membership: () => membership.deadline(),
       lifetimes: () => lifetimes.deadline(this.#now),
@@ -303,6 +304,7 @@ export class Node {
     this.#updateRole(now);
     this.#runTransactions(now);
     this.#updateSafeguards(now);
+    this.#parts.attributes.dampen(this.#inForce.config.nodes, now);
     this.#runResources(now);
     // Last, so that peers and the next daemon see the result of the whole step.
     this.#speak(now);
@@ -415,6 +417,7 @@ export class Node {
       cutOffFor: links.cutOffFor(now),
       reported: {
         attributes: attributes.own,
+        delays: attributes.delays,
         written: attributes.written,
         ...safeguards.reported,
       },

@@ -149,13 +149,14 @@ export class Outbox {
     this.#begunAt = null;
     if (!areOthersSame) this.#otherChanges += 1;
     this.#lastReport = { settings, reported, others, executor, version: this.version };
-    const { attributes, fencing } = reported;
+    const { attributes, delays, fencing } = reported;
     const changes: Told = {
       base: last?.version ?? 0,
       executor: last?.executor ?? 0,
       // All settings or none: a node with only some of them would act on half of the wishes.
       settings: last?.settings === settings ? {} : settings,
       attributes: changesOf(last?.reported.attributes ?? {}, attributes),
+      delays: last?.reported.delays === delays ? undefined : delays,
       fencing: last?.reported.fencing === fencing ? null : fencing,
     };
     return this.#sendReport(ownState, changes, null, now);
@@ -175,8 +176,8 @@ export class Outbox {
 
   /** The whole report, to a node that has asked for it; null: to all. */
   reportAll(ownState: OwnState, to: NodeName | null, now: Instant): readonly Effect[] {
-    const { settings, reported: { attributes, fencing } } = ownState;
-    const all: Told = { base: 0, executor: 0, settings, attributes, fencing };
+    const { settings, reported: { attributes, delays, fencing } } = ownState;
+    const all: Told = { base: 0, executor: 0, settings, attributes, delays, fencing };
     return this.#sendReport(ownState, all, to, now);
   }
 

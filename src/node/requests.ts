@@ -188,7 +188,7 @@ function acceptAttribute(
     return setNodeFact(settings, { kind, node, name, value }, self, seconds);
   }
   const isUp = node === self || view.membership.peer(node).kind === "alive";
-  const problem = attributes.write(node, name, value, isUp);
+  const problem = attributes.write(node, name, value, isUp, request.delay);
   return problem === null ? ok(settings) : refuse(problem);
 }
 

@@ -78,7 +78,7 @@ function attributesOf(
   { config, settings, attributes }: Sources,
 ): Readonly<Record<string, string>> {
   const configured = config.nodes.find((node) => node.name === name)?.attributes ?? {};
-  return { ...nodeFacts(settings, "attribute", name, configured), ...attributes.of(name) };
+  return { ...nodeFacts(settings, "attribute", name, configured), ...attributes.dampenedOf(name) };
 }
 
 function seePeer(name: NodeName, sources: Sources): SeenNode {

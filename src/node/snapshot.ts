@@ -253,6 +253,8 @@ export interface CloneView {
   readonly max: number;
   /** How many instances may be promoted; 0: the clone is not promotable. */
   readonly promotedMax: number;
+  /** Absent in the status of an older hb. */
+  readonly notify?: boolean;
 }
 
 export interface ResourceView extends Wanted {

@@ -111,13 +111,14 @@ function holdersOf(
 
 function viewClone({ clone }: Unit, traits: CloneTraits | null): CloneView | null {
   if (clone === null || traits === null) return null;
-  const { unique, max, promoted } = traits;
+  const { unique, max, notify, promoted } = traits;
   return {
     of: clone.of,
     promotable: promoted !== null,
     unique,
     max,
     promotedMax: promoted?.max ?? 0,
+    notify,
   };
 }
 

@@ -138,12 +138,13 @@ const ORDERS: Readonly<Record<string, Order>> = {
   ),
   "/control/attribute": order(
     '{"node": "NODE", "name": "NAME", "value": "VALUE" or null, ' +
-      '"scope": "reboot", "forever" or "utilization"}',
+      '"scope": "reboot", "forever" or "utilization", "delay": MILLISECONDS (optional)}',
     {
       node: Node,
       name: v.string(),
       value: Value,
       scope: v.picklist(["reboot", "forever", "utilization"]),
+      delay: v.optional(v.pipe(v.number(), v.safeInteger(), v.minValue(0))),
       fromAgent: FromAgent,
     },
     (asked) => ({ kind: "attribute", ...asked }),

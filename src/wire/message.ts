@@ -200,6 +200,8 @@ const ATTRIBUTE_WRITE = v.object({
   name: NAME,
   /** Null: it is removed. */
   value: v.nullable(SENTENCE),
+  /** The new dampening in milliseconds. Absent if unchanged. */
+  delay: v.optional(WHOLE),
 });
 export interface AttributeWrite extends Read<typeof ATTRIBUTE_WRITE> {}
 

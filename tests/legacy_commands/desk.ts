@@ -111,6 +111,8 @@ export interface Answer {
 
 export interface Circumstances {
   readonly env?: Readonly<Record<string, string>>;
+  /** Replaces `CONFIG` in queries. */
+  readonly config?: string;
   readonly refusal?: string;
   readonly noDaemon?: boolean;
   readonly watched?: boolean;
@@ -134,7 +136,10 @@ export async function call(typed: string, around: Circumstances = {}): Promise<A
           ? refuse("there is no such socket")
           : ok(documentOf({ ...SCENE, ...around.scene })),
       ),
-    config: () => Promise.resolve(around.noDaemon ? refuse("there is no such socket") : ok(CONFIG)),
+    config: () =>
+      Promise.resolve(
+        around.noDaemon ? refuse("there is no such socket") : ok(around.config ?? CONFIG),
+      ),
     ask: (path, body) => {
       asked.push([path, body]);
       return Promise.resolve(around.refusal ?? null);

@@ -94,8 +94,8 @@ Deno.test("crm_master means the score for good, unless told until a reboot", asy
 Deno.test("attrd_updater sets transient attributes, and tells them in a line each", async () => {
   const asked = async (typed: string) => (await call(`attrd_updater ${typed}`)).asked[0]?.[1];
   const pingd = { node: "n1", name: "pingd", scope: "reboot" };
-  assertEquals(await asked("-n pingd -B 100 -d 5s -q"), { ...pingd, value: "100" });
-  assertEquals(await asked("-n pingd -v 0 -d 5s"), { ...pingd, value: "0" });
+  assertEquals(await asked("-n pingd -B 100 -d 5s -q"), { ...pingd, value: "100", delay: 5000 });
+  assertEquals(await asked("-n pingd -v 0 -d 5s"), { ...pingd, value: "0", delay: 5000 });
   assertEquals(await asked("-S status -n pingd -D"), { ...pingd, value: null });
   const other = await asked("-p --name pingd --node n2 --update 3");
   assertEquals(other, { ...pingd, node: "n2", value: "3" });

@@ -176,6 +176,7 @@ Deno.test("a snapshot says what is wanted of each unit and resource, with all th
     unique: false,
     max: 2,
     promotedMax: 0,
+    notify: false,
   });
 });
 

@@ -75,7 +75,7 @@ function change(cluster: Cluster, random: Random, config: ClusterConfig): void {
     asked,
     random.pick<Request>([
       { kind: "attribute", node, name: "site", value, scope: "forever" },
-      { kind: "attribute", node: asked, name: "site", value, scope: "reboot" },
+      { kind: "attribute", node: asked, name: "site", value, scope: "reboot", delay: on ? 500 : 0 },
       { kind: "target", name, role: on ? "started" : "stopped" },
       { kind: "restart", name },
       { kind: "manage", name, on },
