@@ -151,7 +151,7 @@ export const PLANTED: readonly Planted[] = [
       ],
     ],
     focus: "changes",
-    seed: 711,
+    seed: 179,
   },
   {
     bug: "a node that runs something becomes a witness",
