@@ -47,7 +47,7 @@ const MODULES: Readonly<Record<string, readonly string[]>> = {
   ],
   compat: ["model", "wire", "agent", "heartbeat", "node"],
   status: ["model", "config", "crm_mon", "node"],
-  legacy_commands: ["cib", "model", "config", "convert", "crm_mon", "node", "status"],
+  legacy_commands: ["cib", "model", "config", "convert", "crm_mon", "node", "status", "xml"],
   cli: [
     "model",
     "config",

@@ -84,6 +84,7 @@ const toolWorld = (given: Given, world: World, commands: Commands): ToolWorld =>
   },
   // A terminal. Who wants no colours has what is printed once.
   watched: world.colour,
+  clock: world,
   host: {
     readFile: world.readFile,
     writeFile: (path, text) => world.writeBytes(path, new TextEncoder().encode(text)),

@@ -1,14 +1,18 @@
 /** Bans in the XML formats of cibadmin and crm_mon. */
-import type { ResourceBan } from "../model/mod.ts";
+import { hasDefaultId, type ResourceBan } from "../model/mod.ts";
 import type { Snapshot } from "../node/mod.ts";
 import { bansByNode } from "../status/mod.ts";
 import { element, listUnlessEmpty, type XmlElement } from "./xml.ts";
 
 const score = "-INFINITY";
 
+/** DRBD resumes writing if it finds its constraint, so an unconfirmed one must not appear. */
+export const bansInCib = ({ bans = [] }: Snapshot): readonly ResourceBan[] =>
+  bans.filter((ban) => !ban.unconfirmed || hasDefaultId(ban));
+
 export function banConstraint(ban: ResourceBan): XmlElement {
-  const { id, resource: rsc, nodes, except, promoted } = ban;
-  const role = promoted ? "Promoted" : "Started";
+  const { id, resource: rsc, nodes, except, promoted, legacyRole } = ban;
+  const role = !promoted ? "Started" : legacyRole ? "Master" : "Promoted";
   if (!except && nodes.length === 1) {
     return element("rsc_location", { id, rsc, role, node: nodes.join(), score });
   }
@@ -16,12 +20,7 @@ export function banConstraint(ban: ResourceBan): XmlElement {
   const expressions = nodes.map((value, index) =>
     element("expression", { id: `${id}-expr-${index}`, attribute: "#uname", operation, value })
   );
-  const rule = {
-    id: `${id}-rule`,
-    ...promoted ? { role } : {},
-    score,
-    "boolean-op": except ? "and" : "or",
-  };
+  const rule = { id: `${id}-rule`, role, score, ...except ? {} : { "boolean-op": "or" } };
   return element("rsc_location", { id, rsc }, [element("rule", rule, expressions)]);
 }
 

@@ -1,10 +1,11 @@
-/** cibadmin: configuration and status in the form of Pacemaker's CIB. It reads only. */
+/** cibadmin: configuration and status in the form of Pacemaker's CIB. */
 import type { ClusterConfig } from "../model/mod.ts";
 import type { NodeView } from "../node/mod.ts";
 import { isMember, type StatusDocument } from "../status/mod.ts";
-import { banConstraint } from "./ban_xml.ts";
-import { has, readOptions, type Spellings, valueOf } from "./options.ts";
+import { banConstraint, bansInCib } from "./ban_xml.ts";
+import { has, lastOf, type Options, readOptions, type Spellings, valueOf } from "./options.ts";
 import { resourceElement, resourceElements } from "./cib_resources.ts";
+import { retry } from "./retry.ts";
 import {
   type Call,
   Exit,
@@ -19,6 +20,16 @@ import { element, nvpairs, printXml, type XmlElement } from "./xml.ts";
 
 const SPELLINGS: Spellings = {
   query: "Q query",
+  create: "C create",
+  modify: "M modify",
+  replace: "R replace",
+  delete: "D delete",
+  patch: "P patch",
+  "may create": "c allow-create",
+  "text=": "X xml-text",
+  "file=": "x xml-file",
+  pipe: "p xml-pipe",
+  "timeout=": "t timeout",
   "xpath=": "A xpath",
   "section=": "o scope obj_type",
   upgrade: "u upgrade",
@@ -28,25 +39,47 @@ const SPELLINGS: Spellings = {
   verbose: "V verbose",
 };
 
+const COMMANDS = ["query", "create", "modify", "replace", "delete", "patch"] as const;
 const UNSAFE = 107;
 
 export async function cibadmin(call: Call): Promise<Outcome> {
   const read = readOptions(call.args, SPELLINGS);
   if (!read.ok) {
-    const why = `hb supports only --query; use cluster.toml for changes (${read.problem})`;
+    const why =
+      `hb supports only queries and bans; use cluster.toml for other changes (${read.problem})`;
     return fail(call, Exit.unimplemented, why);
   }
   const options = read.value;
   if (has(options, "upgrade")) return upgrade(call, has(options, "force"));
-  if (!has(options, "query")) return lacks(call, "this cibadmin command", "cibadmin --query");
+  const command = lastOf(options, COMMANDS);
+  if (command === undefined) return lacks(call, "this cibadmin command", "cibadmin --query");
+  if (command !== "query") {
+    return await (await import("./cib_changes/change_cib.ts")).changeCib(command, options, call);
+  }
+  if (has(options, "local") || !has(options, "timeout")) return await query(options, call);
+  // DRBD's handlers use a query with a timeout to wait for the election of a DC.
+  return await retry(options, call, async () => {
+    const status = await call.status();
+    return status.ok && status.value.snapshot.coordinator === null
+      ? "there is no DC; add --local to query this node"
+      : await query(options, { ...call, status: () => Promise.resolve(status) });
+  });
+}
+
+async function query(options: Options, call: Call): Promise<Outcome> {
+  const section = valueOf(options, "section") ?? "all";
   const path = valueOf(options, "xpath") ?? null;
+  const file = call.environment("CIB_file");
+  if (file && path === null) {
+    const { withXml } = await import("./cib_changes/cib_file.ts");
+    return await withXml({ file }, call, (saved) => tellSection(saved, section, call));
+  }
   const sought = path === null ? null : readPath(path);
   if (sought !== null) {
     return await withStatus(call, (document) => tellFound(find(sought, document), call));
   }
   return await withConfig(call, (config) => {
     if (path === null) {
-      const section = valueOf(options, "section") ?? "all";
       return withStatus(call, (document) => tellSection(cib(document, config), section, call));
     }
     const named = /^\/\/(?:primitive|group|clone)\[@id=(["'])(.+)\1\]$/.exec(path)?.[2];
@@ -83,8 +116,7 @@ function tellSection(whole: XmlElement, name: string, call: Call): number {
 
 /** Which transient attributes are meant, and on which nodes. */
 interface Sought {
-  readonly node: string | null;
-  readonly online: boolean;
+  readonly selects: (state: XmlElement) => boolean;
   readonly fits: (name: string) => boolean;
 }
 
@@ -95,19 +127,15 @@ function readPath(path: string): Sought | null {
       .exec(path);
   if (found === null) return null;
   const [, key, value = "", name, start = ""] = found;
-  if (key !== undefined && key !== "crmd" && key !== "uname") return null;
   return {
-    node: key === "uname" ? value : null,
-    online: key === "crmd" && value === "online",
+    selects: ({ attributes }) => key === undefined || String(attributes[key]) === value,
     fits: (each) => name === undefined ? each.startsWith(start) : each === name,
   };
 }
 
-function find({ node, online, fits }: Sought, document: StatusDocument): readonly XmlElement[] {
+function find({ selects, fits }: Sought, document: StatusDocument): readonly XmlElement[] {
   return document.snapshot.nodes
-    .filter((each) =>
-      (node === null || (each.name as string) === node) && (!online || isMember(each))
-    )
+    .filter((node, index) => selects(stateOf(node, index)))
     .flatMap(({ name, attributes }) => pairs(`status-${name}`, attributes.transient, fits));
 }
 
@@ -136,11 +164,16 @@ function cib({ snapshot }: StatusDocument, config: ClusterConfig): XmlElement {
       ),
     ),
     element("resources", {}, resourceElements(config)),
-    element("constraints", {}, (snapshot.bans ?? []).map(banConstraint)),
+    element("constraints", {}, bansInCib(snapshot).map(banConstraint)),
   ]);
   const about = { "validate-with": "none", "have-quorum": quorum.held ? 1 : 0 };
   return element("cib", about, [configuration, element("status", {}, nodes.map(stateOf))]);
 }
+
+/** DRBD treats `expected="down"` as proof that the peer cannot write, so a timeout is not enough. */
+const isCleanlyDown = ({ state, stopEvidence, because, witness }: NodeView): boolean =>
+  state === "offline" &&
+  (stopEvidence === "fenced" || stopEvidence === "reported" || (witness && because === "left"));
 
 function stateOf(node: NodeView, index: number): XmlElement {
   const here = isMember(node);
@@ -150,7 +183,7 @@ function stateOf(node: NodeView, index: number): XmlElement {
     in_ccm: here,
     crmd: here ? "online" : "offline",
     join: here ? "member" : "down",
-    expected: node.because === "left" ? "down" : "member",
+    expected: isCleanlyDown(node) ? "down" : "member",
   };
   return element("node_state", attributes, [
     element("transient_attributes", { id: index + 1 }, [

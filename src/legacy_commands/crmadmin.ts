@@ -1,7 +1,8 @@
 /** crmadmin: the coordinator, the nodes, and whether they answer. */
 import { isMember } from "../status/mod.ts";
-import { has, lastOf, type Spellings, valueOf, withOptions } from "./options.ts";
-import { Exit, fail, lacks, type Outcome, withStatus } from "./tool.ts";
+import { has, lastOf, type Options, type Spellings, valueOf, withOptions } from "./options.ts";
+import { retry } from "./retry.ts";
+import { type Call, Exit, fail, lacks, type Outcome, withStatus } from "./tool.ts";
 
 const SPELLINGS: Spellings = {
   dc: "D dc_lookup",
@@ -23,6 +24,7 @@ export const crmadmin = withOptions(SPELLINGS, async (options, call): Promise<Ou
   if (command === undefined) return fail(call, Exit.usage, "Must specify a command option");
   if (command === "election") return lacks(call, "forcing a DC election", "hb move or hb standby");
   if (command === "stop") return lacks(call, "crmadmin --kill", "systemctl stop hb on that node");
+  if (command === "status") return await ping(options, call);
   return await withStatus(call, ({ snapshot }) => {
     const say = (quiet: string, full: string) => call.print(has(options, "quiet") ? quiet : full);
     const { coordinator, nodes } = snapshot;
@@ -39,15 +41,23 @@ export const crmadmin = withOptions(SPELLINGS, async (options, call): Promise<Ou
       case "daemon":
         say("running", "Status of hb: 'hb is running'");
         return Exit.ok;
-      case "status": {
-        const name = valueOf(options, "status") ?? "";
-        const node = nodes.find((each) => each.name as string === name);
-        if (node === undefined) return fail(call, Exit.noSuch, `Unknown node ${name}`);
-        if (!isMember(node)) return fail(call, Exit.error, `${name} is ${node.standing}`);
-        const state = node.name === coordinator ? "S_IDLE" : "S_NOT_DC";
-        say(state, `Controller on ${name} in state ${state}: ok`);
-        return Exit.ok;
-      }
     }
   });
 });
+
+/** A crashed node remains a member for deadtime, so only a new heartbeat shows that it is alive. */
+function ping(options: Options, call: Call): Promise<Outcome> {
+  const name = valueOf(options, "status") ?? "";
+  return retry(options, call, async (elapsed) => {
+    const status = await call.status();
+    if (!status.ok) return fail(call, Exit.disconnected, status.problem);
+    const { nodes, coordinator } = status.value.snapshot;
+    const node = nodes.find((each) => each.name as string === name);
+    if (node === undefined) return fail(call, Exit.noSuch, `Unknown node ${name}`);
+    if (!isMember(node)) return fail(call, Exit.error, `${name} is ${node.standing}`);
+    if (node.heardAgo !== null && node.heardAgo >= elapsed) return `no heartbeat from ${name}`;
+    const state = node.name === coordinator ? "S_IDLE" : "S_NOT_DC";
+    call.print(has(options, "quiet") ? state : `Controller on ${name} in state ${state}: ok`);
+    return Exit.ok;
+  });
+}

@@ -19,6 +19,7 @@ const FOR_AGENTS: Readonly<Record<string, Tool>> = {
   attrd_updater: attrdUpdater,
   cibadmin,
   crm_attribute: crmAttribute,
+  crm_diff: async (call) => (await import("./cib_changes/patch.ts")).crmDiff(call),
   crm_failcount: crmFailcount,
   crm_master: crmMaster,
   crm_mon: crmMon,
@@ -64,7 +65,9 @@ export async function runTool(
     print: (lines) => printableLines(lines).forEach((line) => print(line)),
     complain: (lines) => printableLines(lines).forEach((line) => complain(line)),
   };
-  const asksVersion = args.length === 1 && ["--version", "-$"].includes(args[0] ?? "");
+  // DRBD's handlers run `crmadmin -t 100ms --version` to detect the unit of the timeout.
+  const asksVersion = (args.length === 1 || name === "crmadmin") &&
+    ["--version", "-$"].includes(args.at(-1) ?? "");
   return asksVersion ? tellVersion(call) : await tool(call);
 }
 

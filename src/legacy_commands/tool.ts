@@ -1,7 +1,7 @@
 /** The interface of a tool: its world, its call, its outcome. */
 import { type ConfigEdit, parseConfig, type ParsedConfig } from "../config/mod.ts";
 import type { PcsAgents } from "../convert/mod.ts";
-import type { ClusterConfig, Lines, Result } from "../model/mod.ts";
+import type { ClusterConfig, Lines, Millis, Result } from "../model/mod.ts";
 import { type StatusDocument, withoutQuorum } from "../status/mod.ts";
 
 export interface ToolWorld {
@@ -23,6 +23,11 @@ export interface ToolWorld {
   readonly watched: boolean;
   /** Absent inside the daemon. */
   readonly host?: PcsHost;
+  /** Absent inside the daemon. */
+  readonly clock?: {
+    readonly now: () => Millis;
+    readonly pause: (length: Millis) => Promise<void>;
+  };
 }
 
 /** The facilities that `pcs` needs beyond those of the other tools. */
@@ -72,8 +77,12 @@ export const Exit = {
   error: 1,
   unimplemented: 3,
   usage: 64,
+  badInput: 65,
   disconnected: 102,
+  outdated: 103,
   noSuch: 105,
+  exists: 108,
+  timeout: 124,
 } as const;
 
 /** Prints `NAME: WHY` as an error. @returns `status`. */
@@ -94,12 +103,17 @@ export async function withStatus<End extends Outcome>(
   return document.ok ? await goOn(document.value) : fail(call, Exit.disconnected, document.problem);
 }
 
+/** Repeats the call outside the daemon. */
+export const inOwnProcess = ({ name, args }: Call): HbCommands => ({
+  hb: [["tool", name, ...args]],
+});
+
 /** Continues with the configuration in force; from inside the daemon in a process of its own. */
 export async function withConfig(
   call: Call,
   goOn: (config: ClusterConfig, text: string, parsed: ParsedConfig) => Outcome | Promise<Outcome>,
 ): Promise<Outcome> {
-  if (call.config === null) return { hb: [["tool", call.name, ...call.args]] };
+  if (call.config === null) return inOwnProcess(call);
   const text = await call.config();
   if (!text.ok) return fail(call, Exit.disconnected, text.problem);
   const parsed = parseConfig(text.value, "cluster.toml");

@@ -1,0 +1,86 @@
+/** A conditional ban is a compare-and-set across the cluster. */
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import type { NodeName } from "../../src/model/mod.ts";
+import type { Request } from "../../src/node/mod.ts";
+import { engineOf, hb, isolate, submit } from "../cli/simulated_cluster.ts";
+import { nodes } from "../cluster_config.ts";
+import { Rig, WEB } from "./rig.ts";
+
+const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];
+
+const onlyOn = (node: NodeName): Request => ({
+  kind: "ban",
+  name: "web",
+  id: "fence",
+  nodes: [node],
+  except: true,
+  promoted: false,
+  replaces: null,
+});
+
+const send = (rig: Rig, node: NodeName): void =>
+  void rig.tell(node, {
+    kind: "request",
+    id: 9,
+    request: onlyOn(node),
+    confirm: true,
+    wall: rig.now,
+  });
+
+const allowed = (rig: Rig, node: NodeName): readonly NodeName[] | undefined =>
+  engineOf(rig, node).snapshot(rig.now).bans?.[0]?.nodes;
+
+Deno.test("exactly one of two racing nodes creates a ban, and its ban remains", () => {
+  for (const [first, second] of [[N1, N2], [N2, N1], [N2, N3]] as const) {
+    for (const gap of [0, 2]) {
+      const rig = Rig.settled({ nodes: 3, ...WEB });
+      const winners: NodeName[] = [];
+      rig.onEffect = (node, effect) => {
+        if (effect.kind === "reply" && effect.problem === null) winners.push(node);
+      };
+      send(rig, first);
+      if (gap > 0) rig.run(gap);
+      send(rig, second);
+      rig.run(1500);
+      for (const node of rig.names) assertEquals(allowed(rig, node), winners, `gap ${gap}`);
+    }
+  }
+});
+
+Deno.test("the unconfirmed ban of an isolated node does not overwrite a confirmed ban", () => {
+  const rig = Rig.settled({ nodes: 3, ...WEB });
+  const winners: NodeName[] = [];
+  rig.onEffect = (node, effect) => {
+    if (effect.kind === "reply" && effect.problem === null) winners.push(node);
+  };
+  storeAndIsolate(rig, N3);
+  send(rig, N2);
+  rig.run(200);
+  assertEquals(winners, []);
+  rig.run(5000);
+  assertEquals(winners, [N2]);
+  rig.network.heal();
+  rig.run(5000);
+  assertEquals(winners, [N2]);
+  for (const node of rig.names) assertEquals(allowed(rig, node), [N2]);
+});
+
+Deno.test("the CIB omits a ban that only this node has stored", async () => {
+  const rig = Rig.settled({ nodes: 3, ...WEB });
+  storeAndIsolate(rig, N3);
+  assertEquals(await hb(rig, N3, "tool cibadmin -Ql -o constraints"), "[0] <constraints/>");
+});
+
+Deno.test("a conditional ban can be repeated, but not overwritten", () => {
+  const rig = Rig.settled({ nodes: 3, ...WEB });
+  assertEquals([submit(rig, N2, onlyOn(N2)), submit(rig, N2, onlyOn(N2))], [null, null]);
+  assertMatch(submit(rig, N3, onlyOn(N3)) ?? "", /another request/);
+});
+
+/** The node receives the replies to its first heartbeat, but its later messages are lost. */
+function storeAndIsolate(rig: Rig, node: NodeName): void {
+  send(rig, node);
+  for (const peer of rig.names) rig.network.cut(node, peer);
+  assert(rig.until(() => allowed(rig, node) !== undefined, 200) !== null);
+  isolate(rig, node);
+}
