@@ -20,6 +20,7 @@ import { failoverLines } from "./failover_time.ts";
 import { configLines } from "./config.ts";
 import { checkAgainst, RUNNING } from "./check_against.ts";
 import { firewallProblems } from "./check_firewall.ts";
+import { checkDrbd } from "./check_drbd.ts";
 import { type Command, CONFIG_FILE, type Given } from "./command.ts";
 import { SOCKET } from "./daemon.ts";
 import { ExitCode } from "./exit_code.ts";
@@ -124,6 +125,7 @@ async function lookAtHost(
   const agents = await askAgents(config, node, facts, world);
   const problems = [
     ...checkHost(parsed, node, { ...facts, agents }, file),
+    ...await checkDrbd(parsed, node, file, world),
     ...await keyProblems(config.keysFile, world),
     ...await firewallProblems(parsed, node, file, world),
   ];
