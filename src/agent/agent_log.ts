@@ -10,6 +10,7 @@ import {
 import { meaningOf } from "./meaning.ts";
 import type { Operation, Outcome } from "./operation.ts";
 import { EXIT_REASON } from "./output.ts";
+import { describeRefusal, type RefusedCall } from "./refused_call.ts";
 
 type Level = "debug" | "info" | "warning" | "error";
 
@@ -25,6 +26,14 @@ export class AgentLog {
   /** The limits are separate, so that a noisy monitor cannot hide the output of a failure. */
   readonly #monitors = new RateLimit({ lines: 20, minutes: 60, dropsRepeats: true });
   readonly #others = new RateLimit({ lines: 200, minutes: 5, dropsRepeats: false });
+  readonly #refusals = new RateLimit({ lines: 20, minutes: 60, dropsRepeats: true });
+
+  /** Returns the messages for a refused tool call, without the resource's `secrets`. */
+  refusal(call: RefusedCall, secrets: readonly string[], now: Instant): readonly AgentMessage[] {
+    const text = clip(describeRefusal(call, secrets), LONGEST_LINE);
+    return this.#refusals.apply(call.resource, { level: "warning", text }, now)
+      .map((line) => ({ ...line, text: `Agent call refused (${call.resource}): ${line.text}` }));
+  }
 
   /** Returns the messages of a finished operation. The caller has redacted its output. */
   messages(operation: Operation, outcome: Outcome, now: Instant): readonly AgentMessage[] {

@@ -1,7 +1,10 @@
 /** `hb tool`: the commands of Pacemaker and Heartbeat, for resource agents and administrators. */
 import {
+  AGENT_QUERY,
   type EditRequest,
   type HbCommands,
+  isRefusal,
+  REFUSAL_PATH,
   runTool,
   TOOL_NAMES,
   type ToolWorld,
@@ -35,17 +38,44 @@ export const tool: Command = {
       world.print(TOOL_NAMES);
       return ExitCode.done;
     }
-    const [name, ...args] = given.operands;
-    const outcome = await runTool(name ?? "", args, toolWorld(given, world, commands));
-    if (typeof outcome === "number") return outcome;
-    if (outcome !== null) return await runInstead(outcome, given, world, commands);
-    return misused(
-      "tool",
-      name === undefined ? "missing command name" : `unknown command ${name}`,
-      world,
-    );
+    const resource = world.environment("OCF_RESOURCE_INSTANCE");
+    return resource
+      ? await emulateForAgent(resource, given, world, commands)
+      : await emulate(given, world, commands);
   },
 };
+
+/** Reports a refusal to the daemon's log. */
+async function emulateForAgent(
+  resource: string,
+  given: Given,
+  world: World,
+  commands: Commands,
+): Promise<number> {
+  const errors: string[] = [];
+  const complain: World["complain"] = (lines) => {
+    errors.push(...[lines].flat());
+    world.complain(lines);
+  };
+  const status = await emulate(given, { ...world, complain }, commands);
+  if (status !== DISCONNECTED && isRefusal(status, errors)) {
+    const call = { resource, command: given.operands, status, errors };
+    await ask("log the refusal", REFUSAL_PATH, call, given, world);
+  }
+  return status;
+}
+
+async function emulate(given: Given, world: World, commands: Commands): Promise<number> {
+  const [name, ...args] = given.operands;
+  const outcome = await runTool(name ?? "", args, toolWorld(given, world, commands));
+  if (typeof outcome === "number") return outcome;
+  if (outcome !== null) return await runInstead(outcome, given, world, commands);
+  return misused(
+    "tool",
+    name === undefined ? "missing command name" : `unknown command ${name}`,
+    world,
+  );
+}
 
 async function runInstead(
   outcome: HbCommands | EditRequest,
@@ -79,7 +109,8 @@ const toolWorld = (given: Given, world: World, commands: Commands): ToolWorld =>
   status: async () => reasonOnly(await askStatus(given, world)),
   config: async () => reasonOnly(await askConfig(given, world)),
   ask: async (path, body) => {
-    const taken = await ask("apply the change", path, body, given, world);
+    const query = world.environment("OCF_RESOURCE_INSTANCE") ? AGENT_QUERY : "";
+    const taken = await ask("apply the change", path + query, body, given, world);
     return taken.ok ? null : taken.problem.text;
   },
   // A terminal. Who wants no colours has what is printed once.

@@ -12,5 +12,6 @@
  * - An unsupported request fails and names the command to use instead.
  * - If a tool that makes a change exits with 0, the daemon has accepted the change.
  */
+export { AGENT_QUERY, isRefusal, REFUSAL_PATH } from "./agent_calls.ts";
 export { AGENT_TOOLS, runTool, TOOL_NAMES } from "./run_tool.ts";
 export type { EditRequest, HbCommands, Outcome, ToolWorld } from "./tool.ts";

@@ -1,6 +1,6 @@
 /** The agents' tools directory on file systems that are mounted noexec. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { makeAgentTools } from "../../src/io/agent/tools.ts";
+import { makeAgentTools, testAgentTools } from "../../src/io/agent/tools.ts";
 
 const MODULE: string = new URL("../../src/io/agent/tools.ts", import.meta.url).href;
 
@@ -43,6 +43,20 @@ Deno.test("hb warns if no directory can hold the agent tools", async () => {
   assertStringIncludes(output, "Cannot install the tool client for resource agents");
   assertStringIncludes(output, "noexec");
   assertStringIncludes(output, "Read-only file system");
+});
+
+Deno.test("the test at the daemon's start reports a tool that fails", async () => {
+  const root = await Deno.makeTempDir();
+  const write = (script: string): Promise<void> =>
+    Deno.writeTextFile(`${root}/crm_attribute`, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  try {
+    await write("echo Socket.pm is missing >&2; exit 2");
+    assertStringIncludes(await testAgentTools(root) ?? "", "exited with 2 (Socket.pm is missing)");
+    await write("exit 0");
+    assertEquals(await testAgentTools(root), null);
+  } finally {
+    await Deno.remove(root, { recursive: true });
+  }
 });
 
 Deno.test("HA_SBIN_DIR has the system programs that agents expect there", async () => {

@@ -11,6 +11,7 @@ import {
   meaningOf,
   type Operation,
   type Outcome,
+  type RefusedCall,
 } from "../../agent/mod.ts";
 import {
   type AgentAction,
@@ -36,6 +37,7 @@ export class AgentRunner {
   readonly #spared = new Map<ResourceId, readonly string[]>();
   readonly #services: ServiceDeaths;
   readonly #output = new AgentLog();
+  readonly #lastOperations = new Map<ResourceId, Operation>();
 
   /**
    * @param finished called once for each operation, but never within `run`.
@@ -52,7 +54,16 @@ export class AgentRunner {
     this.#services = new ServiceDeaths(died);
   }
 
+  /** Ignores a call for a resource whose agent this daemon has never run. */
+  logRefusal(call: RefusedCall): void {
+    const operation = this.#lastOperations.get(call.resource);
+    if (operation === undefined) return;
+    const secrets = secretsOf(operation.resource, operation.secrets);
+    for (const message of this.#output.refusal(call, secrets, bootNow())) this.log(message);
+  }
+
   run(operation: Operation): void {
+    this.#lastOperations.set(operation.resource.id, operation);
     const controller = new AbortController();
     this.#running.set(operation.id, controller);
     const start = bootNow();

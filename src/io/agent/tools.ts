@@ -16,6 +16,7 @@ import { TOOL_CLIENT_DIRECTORY } from "../daemon/paths.ts";
 import { makeDirectory, statOf } from "../file/stat.ts";
 import { readTextSync } from "../file/text_file.ts";
 import { cString, libc } from "../host/libc.ts";
+import { runTool } from "../process/run_tool.ts";
 
 /** The agents nfsnotify and clvm expect these programs in HA_SBIN_DIR, next to Pacemaker's tools. */
 const SYSTEM_PROGRAMS: readonly string[] = [
@@ -128,6 +129,15 @@ export function makeAgentDirectories(
     const { message } = error as Error;
     return refuse(`Cannot create the resource agent directories in ${runtime}: ${message}`);
   }
+}
+
+/** Runs one tool, to detect a broken Perl or a security policy. @returns a warning, or null. */
+export async function testAgentTools(directory: string): Promise<string | null> {
+  const command = [`${directory}/crm_attribute`, "--version"] as const;
+  const { status, output } = await runTool(command);
+  if (status === 0) return null;
+  return `Resource agents cannot run hb's tools: ${command.join(" ")} exited with ${status} ` +
+    `(${output}). Agents cannot set node attributes or promotion scores until you fix this`;
 }
 
 const inShell = (): string =>

@@ -42,6 +42,7 @@ import { awaitWrites, restartOf, updateOf } from "./restart.ts";
 import { feedSystemdWatchdog, notify } from "../log/systemd.ts";
 import { hostPower, panic } from "../fence/panic.ts";
 import { endStart, readWholeProgram } from "../host/realtime.ts";
+import { testAgentTools } from "../agent/tools.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
 import { FenceRunner } from "../fence/run_fence.ts";
 import { ShortLives } from "../state/short_lives.ts";
@@ -59,6 +60,7 @@ export class Daemon {
   readonly #store: StateStore;
   readonly #driver: Driver;
   readonly #catalog: AgentCatalog;
+  readonly #runner: AgentRunner;
   readonly #links: Links;
   readonly #around: Surroundings;
   readonly #lease: LeaseFile;
@@ -126,7 +128,7 @@ export class Daemon {
       (agents) => this.#driver.turn({ kind: "agents", agents }),
       (warning) => this.#logger.warning(warning),
     );
-    const runner = new AgentRunner(
+    this.#runner = new AgentRunner(
       agentHost(config.name, self, paths),
       (operation, outcome, took) =>
         this.#driver.turn({ kind: "agentFinished", operation, outcome, wall: wallNow(), took }),
@@ -162,8 +164,8 @@ export class Daemon {
       wall: wallNow,
       send: (datagram, to, says) => this.#links.send(datagram, to, says),
       waiting: () => this.#links.waiting(),
-      runAgent: (operation) => runner.run(operation),
-      cancelAgent: (operation) => runner.cancel(operation),
+      runAgent: (operation) => this.#runner.run(operation),
+      cancelAgent: (operation) => this.#runner.cancel(operation),
       runFence: (operation) => fencer.run(operation),
       askArbiter: (request) => this.#around.arbiter.ask(request),
       feedWatchdog: () => this.#around.watchdog.feed(),
@@ -217,7 +219,11 @@ export class Daemon {
       },
     );
     addHistoryRoutes(app, this.#history, Deno.uid());
-    const handler = withTools(app.fetch, () => this.#document());
+    const handler = withTools(
+      app.fetch,
+      () => this.#document(),
+      (call) => this.#runner.logRefusal(call),
+    );
     const control = await openControl(this.paths.socket, handler);
     if (!control.ok) return control.problem;
     this.#control = control.value;
@@ -236,6 +242,7 @@ export class Daemon {
     void this.signals.shutdown.then(() => this.#leave());
     this.signals.onReload(() => void this.#reloader.reload());
     void this.#succession.prepare(this.#config, this.files);
+    void this.#testTools();
     return null;
   }
 
@@ -247,6 +254,12 @@ export class Daemon {
     const resources = [...this.#config.resources, ...this.files.config.resources];
     const agents = await this.#askAgents({ ...this.#config, resources });
     this.#driver.turn({ kind: "agents", agents });
+  }
+
+  async #testTools(): Promise<void> {
+    if (!this.#config.resources.some(({ agent }) => agent.class === "ocf")) return;
+    const problem = await testAgentTools(this.paths.tools);
+    if (problem !== null) this.#logger.warning(problem);
   }
 
   #askAgents({ name, resources }: ClusterConfig): Promise<Agents> {

@@ -7,30 +7,51 @@
  *
  * The format is so simple that a few lines of perl can use it (`agent/tools.ts`).
  */
-import { runTool } from "../../legacy_commands/mod.ts";
-import { ok, printable } from "../../model/mod.ts";
+import * as v from "valibot";
+import { REFUSED_CALL, type RefusedCall } from "../../agent/mod.ts";
+import { AGENT_QUERY, isRefusal, REFUSAL_PATH, runTool } from "../../legacy_commands/mod.ts";
+import { ok, printable, resourceId } from "../../model/mod.ts";
 import type { StatusDocument } from "../../status/mod.ts";
 import { type Asker, type Handler, NOBODY } from "./server.ts";
 
 const PATH = "/tool";
 
 /** `handler`, which answers requests for tools as well. */
-export const withTools =
-  (handler: Handler, document: () => StatusDocument): Handler => (request, asker) =>
-    request.method === "POST" && new URL(request.url).pathname === PATH
-      ? answerTool(request, asker, handler, document)
-      : handler(request, asker);
+export const withTools = (
+  handler: Handler,
+  document: () => StatusDocument,
+  refused: (call: RefusedCall) => void = () => {},
+): Handler =>
+(request, asker) => {
+  if (request.method !== "POST") return handler(request, asker);
+  const { pathname, search } = new URL(request.url);
+  if (pathname === PATH) return answerTool(request, asker, handler, document, refused);
+  if (pathname === REFUSAL_PATH) return acceptRefusal(request, refused);
+  return handler(request, search === AGENT_QUERY ? asAgent(asker) : asker);
+};
+
+/** An agent's change is not logged as an administrator's command. Only root can be an agent. */
+const asAgent = (asker: Asker): Asker => asker.uid === 0 ? NOBODY : asker;
+
+async function acceptRefusal(
+  request: Request,
+  refused: (call: RefusedCall) => void,
+): Promise<Response> {
+  const call = v.safeParse(REFUSED_CALL, await request.json().catch(() => null));
+  if (!call.success) return Response.json({ problem: "the report is malformed" }, { status: 400 });
+  refused(call.output);
+  return Response.json({ problem: null });
+}
 
 async function answerTool(
   request: Request,
   asker: Asker,
   handler: Handler,
   document: () => StatusDocument,
+  refused: (call: RefusedCall) => void,
 ): Promise<Response> {
   const [name = "", node = "", instance = "", ...args] = (await request.text()).split("\0");
-  // An agent's change to its own node is not an operator's command. Only root is believed to be an
-  // agent.
-  const by = instance !== "" && asker.uid === 0 ? NOBODY : asker;
+  const by = instance === "" ? asker : asAgent(asker);
   const environment = new Map([["HB_NODE", node], ["OCF_RESOURCE_INSTANCE", instance]]);
   const said: string[] = [];
   const say = (to: "1" | "2") => (line: string) => void said.push(`${to}${line}\n`);
@@ -43,6 +64,10 @@ async function answerTool(
     ask: (path, body) => ask(path, body, by, handler),
     watched: false,
   });
+  const errors = said.filter((line) => line.startsWith("2")).map((line) => line.slice(1, -1));
+  if (instance !== "" && typeof outcome === "number" && isRefusal(outcome, errors)) {
+    refused({ resource: resourceId(instance), command: [name, ...args], status: outcome, errors });
+  }
   // Tools that need a command of hb run where they were called: see `agent/tools.ts`.
   return typeof outcome === "number"
     ? new Response(`${outcome}\n${said.join("")}`)

@@ -36,7 +36,7 @@ export function chooseRoles(a: Assignment, clone: Clone): void {
     showPromotion(a, instance, placeOf(instance, "next"), instance.sortIndex);
     const node = promotionPlace(a, clone, instance, promoted, count);
     if (node === null) {
-      leaveUnpromoted(instance);
+      leaveUnpromoted(instance, whyUnpromoted(a, instance));
       continue;
     }
     promoted[node.index] = (promoted[node.index] as number) + 1;
@@ -185,11 +185,18 @@ function eligiblePlace(
   return full && resource.managed ? null : place;
 }
 
-function leaveUnpromoted(resource: Resource): void {
+function whyUnpromoted({ working }: Assignment, instance: Instance): string {
+  const place = placeOf(instance, "next");
+  return place !== null && promotionScore(working, instance, place) === null
+    ? `no promotion score has been set on ${place.name}; check the agent's messages in the log`
+    : "is not chosen for promotion";
+}
+
+function leaveUnpromoted(resource: Resource, reason: string): void {
   const active = hasPlace(resource);
   resource.nextRole = active ? "unpromoted" : "stopped";
-  resource.nextRoleBecause ??= active ? "is not chosen for promotion" : "no node can run it";
-  for (const child of childrenOf(resource)) leaveUnpromoted(child);
+  resource.nextRoleBecause ??= active ? reason : "no node can run it";
+  for (const child of childrenOf(resource)) leaveUnpromoted(child, reason);
 }
 
 const hasPlace = (resource: Resource): boolean =>
