@@ -142,14 +142,15 @@ function advisedTimeouts(metadata: AgentMetadata): AgentTraits["timeouts"] {
  * An agent of OCF 1.1 names the parameters that it can reload. With an older agent that has the
  * action `reload`, these are all parameters that need not be unique, as with Pacemaker.
  */
-function reloadOf({ actions, parameters }: AgentMetadata): Reload | null {
+function reloadOf({ actions, parameters, ocfVersion = "" }: AgentMetadata): Reload | null {
   const knows = (name: string) => actions.some((action) => action.name === name);
   const named = (fit: typeof parameters) => new Set(fit.map(({ name }) => name));
   if (knows("reload-agent")) {
     const reloadable = parameters.filter((parameter) => parameter.reloadable);
     return { action: "reload-agent", parameters: named(reloadable) };
   }
-  if (!knows("reload")) return null;
+  // Since OCF 1.1, `reload` reloads the service's own configuration and not the parameters.
+  if (!knows("reload") || parseFloat(ocfVersion) >= 1.1) return null;
   return {
     action: "reload",
     parameters: named(parameters.filter(({ unique }) => !unique)),

@@ -11,7 +11,7 @@ import {
   type WallTime,
 } from "../model/mod.ts";
 import { failcountOf, failureAsks, noteFailure } from "./failures.ts";
-import { isFinal, type Meaning, meaningOf } from "./meaning.ts";
+import { isFinal, type Meaning, meaningOf, ocfStatusesOf } from "./meaning.ts";
 import { clearMonitors, keyOf, rescheduleMonitor, scheduleMonitors } from "./monitors.ts";
 import type { Operation, Outcome } from "./operation.ts";
 import { crashedAtStart, reasonIn } from "./output.ts";
@@ -91,13 +91,15 @@ export function conclude(
   if (!repeated && action !== "notify") remember(record, entry);
   const before = failcountOf(record);
   const state = stateOf(record);
-  const changes = apply(record, { operation, meaning, entry, ended, notBegun }, repeated);
+  const result: Result = { operation, meaning, entry, ended, notBegun };
+  const events = repeated ? [] : eventsOf(record, result);
+  const changes = apply(record, result, repeated);
   const failcount = failcountOf(record);
   const answers = noteAnswers(record, outcome);
   return {
     events: [
       ...answers,
-      ...repeated ? [] : eventsOf(record, meaning, entry),
+      ...events,
       ...changes,
       ...failcount > before && action !== "probe" ? [failuresOf(record, failcount)] : [],
     ],
@@ -317,13 +319,15 @@ function applyFailure(record: ResourceRecord, { meaning, entry, ended }: Result)
 }
 
 /** Successful probes and monitors are not logged. */
-function eventsOf(record: ResourceRecord, meaning: Meaning, entry: HistoryEntry): readonly Event[] {
-  const { action, reason, took } = entry;
+function eventsOf(record: ResourceRecord, { operation, meaning, entry }: Result): readonly Event[] {
+  const { action, reason, took, interval } = entry;
   const good = meaning.verdict === "done" || meaning.verdict === "running";
   const quiet = action === "probe" || (good && (action === "monitor" || action === "notify"));
   if (quiet) return [];
   const told = { resource: record.id, action, good, meaning: meaning.text, reason, took };
-  return [{ kind: "operation", ...told }];
+  if (good) return [{ kind: "operation", ...told }];
+  const failure = { ...ocfStatusesOf(operation, meaning, record.promoted), interval };
+  return [{ kind: "operation", ...told, failure }];
 }
 
 function failuresOf(record: ResourceRecord, count: number): Event {

@@ -119,6 +119,19 @@ function judgeCheck(
   }
 }
 
+/** The actual and the expected OCF exit status of a failed operation, for any class of agent. */
+export function ocfStatusesOf(
+  { resource: { agent }, action }: Operation,
+  { verdict, status }: Meaning,
+  isPromoted: boolean,
+): { readonly rc: number; readonly targetRc: number } {
+  const isOcf = agent.class === "ocf" || agent.class === "hb";
+  const targetRc = action === "monitor" && isPromoted ? RUNNING_PROMOTED : OK;
+  if (verdict === "stopped") return { rc: NOT_RUNNING, targetRc };
+  const isUsable = (isOcf || !isQuestion(action)) && status !== null && status !== targetRc;
+  return { rc: isUsable ? status : GENERIC, targetRc };
+}
+
 /** Many scripts fail to stop a service that is stopped already. Then `status` is asked. */
 export const isDoubtfulStop = (
   { resource: { agent }, action }: Operation,
@@ -196,6 +209,7 @@ const INVALID_PARAMETER = 2;
 const INSUFFICIENT_PRIVILEGES = 4;
 const NOT_INSTALLED = 5;
 const NOT_RUNNING = 7;
+const RUNNING_PROMOTED = 8;
 
 /** From here on the status is the shell's, not the script's: not found, a signal. */
 const CANNOT_RUN = 126;

@@ -5,6 +5,8 @@ import { childOf, childrenOf, type Element, parseLooseXml } from "../xml/mod.ts"
 export interface AgentMetadata {
   readonly name: string;
   readonly version: string;
+  /** The version of the OCF standard that the agent declares. */
+  readonly ocfVersion?: string;
   readonly shortdesc: string;
   readonly longdesc: string;
   readonly parameters: readonly AgentParameter[];
@@ -58,6 +60,7 @@ export function parseMetadata(xml: string): Result<AgentMetadata, string> {
   return ok({
     name: attribute(agent, "name"),
     version: attribute(agent, "version") || text(agent, "version"),
+    ocfVersion: text(agent, "version"),
     shortdesc: text(agent, "shortdesc"),
     longdesc: text(agent, "longdesc"),
     parameters: childrenOf(childOf(agent, "parameters"), "parameter").map(readParameter),

@@ -18,6 +18,7 @@ import {
   type Random,
   type Reason,
   type Settings,
+  since,
 } from "../model/mod.ts";
 import { confirmations } from "../settings/mod.ts";
 import type { Keepalive, Leads, Life, SenderPhase } from "../wire/mod.ts";
@@ -44,6 +45,8 @@ export class Leadership {
   /** This node's partition has had quorum since the daemon's start. */
   hadQuorum = false;
   coordinating: Coordinator | null = null;
+  /** The last DC under which this node had quorum, and when; null: the loss has been reported. */
+  #lastQuorum: { readonly dc: NodeName; readonly at: Instant } | null = null;
   /** It has had a quorum since before another host with this node's name was heard. */
   #isEstablished = false;
   /** The result of the last election. */
@@ -128,7 +131,7 @@ export class Leadership {
       : verdict.kind !== "follow";
     this.lacksVote = mayLead && !enough && config.arbiter !== null &&
       hasQuorum(this.membership.votes(counting, now, true));
-    const events = [...overdue, ...this.#apply(verdict, now), ...this.#countVotes(now)];
+    const events = [...overdue, ...this.#apply(verdict, now), ...this.#countVotes(enough, now)];
     this.#check(phase);
     return events;
   }
@@ -198,12 +201,23 @@ export class Leadership {
     return [{ kind: "coordinator", node, epoch: this.accepted?.counter ?? 0 }];
   }
 
-  #countVotes(now: Instant): readonly Event[] {
-    const before = this.quorum;
+  #countVotes(hasEnoughVotes: boolean, now: Instant): readonly Event[] {
     this.quorum = this.#votes(now);
     this.hadQuorum ||= this.quorum.held;
-    if (before.held === this.quorum.held) return [];
-    return [{ kind: "quorum", ...this.quorum }];
+    const { held } = this.quorum;
+    if (!held && hasEnoughVotes && this.#isPlannedElection(now)) return [];
+    const wasHeld = this.#lastQuorum !== null;
+    this.#lastQuorum = held && this.coordinator !== null ? { dc: this.coordinator, at: now } : null;
+    return wasHeld === held ? [] : [{ kind: "quorum", ...this.quorum }];
+  }
+
+  /** The election after the DC's shutdown is not reported as a loss of quorum, unless it stalls. */
+  #isPlannedElection(now: Instant): boolean {
+    const last = this.#lastQuorum;
+    if (last === null || last.dc === this.self) return false;
+    const dc = this.membership.peer(last.dc);
+    return (dc.kind === "silent" ? dc.cause === "left" : lastWord(dc)?.phase === "leaving") &&
+      since(last.at, now) < this.membership.deadtime;
   }
 
   #votes(now: Instant): Quorum {

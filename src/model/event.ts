@@ -60,6 +60,8 @@ interface Events {
     meaning: string;
     reason: string;
     took: Millis;
+    /** Only after a failure: the OCF exit status, the expected one, and the monitor's interval. */
+    failure?: { rc: number; targetRc: number; interval: Millis };
   };
   /** A monitor could not be made, for the host lacks what it needs. So nothing new is known. */
   notLooked: { resource: ResourceId; action: AgentAction; why: string };

@@ -22,7 +22,10 @@ export function alertOf(event: Event, snapshot: Snapshot): Alert | null {
   const found = factsOf(event, snapshot);
   if (found === null) return null;
   const text = `[${snapshot.cluster}] ${snapshot.node}: ${describe(event).text}`;
-  return { ...found, text: printable(text) };
+  // As in the output of crm_node, a node's ID is its position in the configuration.
+  const id = snapshot.nodes.findIndex(({ name }) => name === found.facts["node"]) + 1;
+  const facts = id === 0 ? found.facts : { ...found.facts, nodeid: String(id) };
+  return { kind: found.kind, facts, text: printable(text) };
 }
 
 function factsOf(event: Event, snapshot: Snapshot): Facts | null {
@@ -34,14 +37,16 @@ function factsOf(event: Event, snapshot: Snapshot): Facts | null {
     case "peerLeft":
       return ofNode(event.node, "lost", snapshot);
     case "operation": {
-      const { resource, action, good, meaning, reason, took } = event;
+      const { resource, action, good, meaning, reason, took, failure } = event;
       if (action === "probe" || (action === "monitor" && good)) return null;
       const facts = {
         node: self,
         rsc: resource,
         task: action,
         desc: reason === "" ? meaning : `${meaning} (${reason})`,
-        rc: good ? "0" : "1",
+        rc: good ? "0" : String(failure?.rc ?? 1),
+        target_rc: String(failure?.targetRc ?? 0),
+        interval: String(failure?.interval ?? 0),
         status: good ? "0" : "4",
         exec_time: String(Math.round(took)),
       };

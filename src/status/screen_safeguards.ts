@@ -1,6 +1,7 @@
 /** The section on safeguards against two holders: a line for each that is configured. */
 import { formatMillis, type Paint } from "../model/mod.ts";
 import type { NodeView, Snapshot } from "../node/mod.ts";
+import type { StatusDocument } from "./document.ts";
 import { failuresOf } from "./fence_state.ts";
 import type { Screen, Section } from "./section.ts";
 import { isUp } from "./standing.ts";

@@ -51,6 +51,7 @@ Deno.test("an agent's names, texts and parameters are read", () => {
   assertEquals(agent, {
     name: "nginx",
     version: "1.0",
+    ocfVersion: "1.0",
     shortdesc: "Manages an Nginx web/proxy server instance",
     parameters: [
       {
@@ -171,4 +172,14 @@ Deno.test("an init script says where its service notes its process", () => {
   assertEquals(said("pidfile=${PIDFILE-/var/run/httpd/httpd.pid}"), ["/var/run/httpd/httpd.pid"]);
   assertEquals(said('SSHD_PIDFILE="/run/sshd.pid"'), ["/run/sshd.pid"]);
   assertEquals(said("PIDFILE=/run/$NAME.pid", "# no pidfile"), []);
+});
+
+Deno.test("since OCF 1.1, the reload action does not apply parameters", () => {
+  const reloadOf = (ocf: string, action: string): string | undefined =>
+    traitsOf(metadata(`<resource-agent name="x" version="2.0"><version>${ocf}</version>
+      <actions><action name="${action}"/></actions></resource-agent>`)).reload?.action;
+  assertEquals(reloadOf("", "reload"), "reload");
+  assertEquals(reloadOf("1.0", "reload"), "reload");
+  assertEquals(reloadOf("1.1", "reload"), undefined);
+  assertEquals(reloadOf("1.1", "reload-agent"), "reload-agent");
 });

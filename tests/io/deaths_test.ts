@@ -48,3 +48,18 @@ Deno.test({
     libc().close(held);
   },
 });
+
+Deno.test(
+  "an exit is detected on a kernel without pidfd_open",
+  { sanitizeOps: false },
+  async () => {
+    const process = new Deno.Command("sleep", { args: ["60"] }).spawn();
+    const others = watched();
+    let hasEnded = false;
+    new Deaths(() => -1).watch(process.pid, () => hasEnded = true);
+    assertEquals([watched(), hasEnded], [others, false]);
+    process.kill("SIGKILL");
+    await process.status;
+    await until("the exit is reported", 30_000, () => hasEnded);
+  },
+);

@@ -1,6 +1,7 @@
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import type { Interface } from "../../src/io/net/interfaces.ts";
 import { formatIpv4, formatIpv6, parseIpv4, parseIpv6 } from "../../src/io/net/ip.ts";
+import { vipAddress } from "../../src/io/vip/address.ts";
 import { findPlace, type Ipv4Vip, newAddress, readVipParams } from "../../src/io/vip/params.ts";
 
 function host(...interfaces: readonly [string, ...string[]][]): Map<string, Interface> {
@@ -95,4 +96,14 @@ Deno.test("its interface is found by the networks around it, as for IPv4", () =>
   };
   const found = ["fd00:0:0:3::99", "fd00:0:0:8::99", "fd01::99"].map(at);
   assertEquals(found, ["eth1", "eth0", undefined]);
+});
+
+Deno.test("the lack of gratuitous ARP is reported on InfiniBand, but not on a tunnel", () => {
+  const params = readVipParams({ address: "10.0.0.5/24" });
+  assert(params.ok);
+  const place = host(["if0", "10.0.0.1/24"]).get("if0")!;
+  const announce = (isInfiniBand: boolean) =>
+    vipAddress(params.value[0]!, { ...place, isInfiniBand }, new Set()).tellEveryone(true);
+  assertEquals(announce(false), "nothing");
+  assertStringIncludes(JSON.stringify(announce(true)), "InfiniBand");
 });

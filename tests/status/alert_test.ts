@@ -3,6 +3,8 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { nodeName, resourceId } from "../../src/model/mod.ts";
 import type { Event } from "../../src/node/mod.ts";
 import { type Alert, alertOf, mailOf, webhookBody } from "../../src/status/mod.ts";
+import { dummy, ExecutorRig, exited } from "../agent/executor_rig.ts";
+import { resource } from "../agent/agents.ts";
 import { documentOf, n1, n2, ownView, peerView } from "./documents.ts";
 
 const { snapshot } = documentOf({ nodes: [ownView(), peerView()] });
@@ -40,10 +42,13 @@ Deno.test("operations by the node itself; of monitors only those that fail", () 
     kind: "resource",
     facts: {
       node: "n2",
+      nodeid: "2",
       rsc: "web",
       task: "start",
       desc: "ok",
       rc: "0",
+      target_rc: "0",
+      interval: "0",
       status: "0",
       exec_time: "12",
     },
@@ -52,6 +57,25 @@ Deno.test("operations by the node itself; of monitors only those that fail", () 
   assertEquals(alertOf(operation("monitor", true), snapshot), null);
   assertEquals(alertOf(operation("monitor", false), snapshot)?.facts["desc"], "not running");
   assertEquals(alertOf({ kind: "left" }, snapshot), null);
+});
+
+Deno.test("a failed monitor's alert has its interval and OCF exit status", () => {
+  const cases = [["ocf:test:db", 7, "7"], ["ocf:test:db", 6, "6"], ["lsb:db", 3, "7"], [
+    "lsb:db",
+    4,
+    "1",
+  ]] as const;
+  const monitors = [{ interval: 5000, depth: 0, role: null }];
+  for (const [name, status, rc] of cases) {
+    const rig = new ExecutorRig([dummy("db", { agent: resource(name).agent, monitors })]);
+    rig.tick().end(exited(0)).tick(10_000).end(exited(status));
+    const alerts = rig.events.flatMap((event) => alertOf(event, snapshot) ?? []);
+    assertEquals(alerts.map(({ facts }) => [facts.rc, facts.target_rc, facts.interval]), [[
+      rc,
+      "0",
+      "5000",
+    ]]);
+  }
 });
 
 Deno.test("fencing, whatever became of it", () => {

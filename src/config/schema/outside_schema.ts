@@ -60,7 +60,7 @@ export const ARBITER = {
   username: optional(
     word,
     null,
-    "An etcd user with read and write access to the key. Requires password_file.",
+    "An etcd user with read and write access to KEY and KEY/turn. Requires password_file.",
   ),
   password_file: optional(path, null, "A file that contains only the etcd user's password."),
   ca_file: optional(

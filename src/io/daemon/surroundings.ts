@@ -11,6 +11,7 @@ import { alertOf, type ProgramView } from "../../status/mod.ts";
 import { UnitOverrides } from "../agent/unit_overrides.ts";
 import { Alerts } from "../alert/alerts.ts";
 import { wallNow } from "../host/clock.ts";
+import { swapWarning } from "./swap.ts";
 import { ArbiterClient } from "../arbiter/etcd.ts";
 import { WriteChecker } from "../arbiter/write_check.ts";
 import { Watchdog } from "../fence/watchdog.ts";
@@ -83,6 +84,8 @@ export class Surroundings {
     this.arbiterWrites.configure(this.config.arbiter);
     void this.#units.configure(this.config.resources);
     this.#programs.start(this.config.runs);
+    const swap = swapWarning();
+    if (swap !== null) this.say("warning", swap);
   }
 
   /** The programs of [[run]] on this node. */

@@ -41,7 +41,8 @@ export function becomeRealtime(): string | null {
   isRealtime = libc().sched_setscheduler(0, SCHED_RR, cInt(PRIORITY)) === 0;
   if (isRealtime) return null;
   return `Cannot set real-time priority: ${lastRefusal().text}; high CPU load may delay heartbeats ` +
-    "(needs root, CAP_SYS_NICE or LimitRTPRIO=1 in the systemd unit)";
+    `(needs root, CAP_SYS_NICE or LimitRTPRIO=${PRIORITY} in the systemd unit). On RHEL 8, root is ` +
+    "refused too if any unit enables the CPU controller with CPUAccounting=, CPUQuota= or CPUShares=";
 }
 
 /** Locks memory, and protects from the OOM killer. Each refusal gives a sentence; none is fatal. */

@@ -21,6 +21,7 @@ export interface Interface {
   readonly carrier: boolean;
   /** Null where the hardware has none of six bytes, or does not speak ARP. */
   readonly mac: Bytes | null;
+  readonly isInfiniBand?: boolean;
   /** IPv4, in the kernel's order: the first is what packets are sent from. */
   readonly addresses: readonly Address[];
   readonly ipv6Addresses: readonly Address<Bytes>[];
@@ -42,6 +43,7 @@ export interface Address<Ip extends IpAddress = number> {
 /** By name. */
 export type Interfaces = ReadonlyMap<string, Interface>;
 
+const ARPHRD_INFINIBAND = 32;
 const RTM_NEWLINK = 16;
 const RTM_GETLINK = 18;
 const RTM_NEWADDR = 20;
@@ -125,6 +127,7 @@ function readInterface(
     up: (flags & IFF_UP) !== 0,
     carrier: (flags & IFF_LOWER_UP) !== 0,
     mac: mac?.length === 6 && (flags & IFF_NOARP) === 0 && mac.some(Boolean) ? mac : null,
+    isInfiniBand: body.getUint16(2, true) === ARPHRD_INFINIBAND,
     addresses: readAddresses(addresses.get(index), AF_INET, ipv4FromBytes),
     ipv6Addresses: readAddresses(addresses.get(index), AF_INET6, (bytes) => bytes),
   };

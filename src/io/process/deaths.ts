@@ -1,8 +1,10 @@
 /**
  * Tells at once when a process has ended that is no child of this one: pidfd_open(2), epoll(7). One thread
- * waits for all of them. A kernel before 5.3 cannot tell, and then nobody is told.
+ * waits for all of them. Without pidfd_open (before Linux 5.3), it polls /proc.
  */
+import type { Millis } from "../../model/mod.ts";
 import { type Bytes, libc } from "../host/libc.ts";
+import { startTimeOf } from "./start_time.ts";
 
 /** Of x86_64, as of all newer calls everywhere. */
 const SYS_PIDFD_OPEN = 434n;
@@ -13,14 +15,20 @@ const EPOLLIN = 1;
 /** struct epoll_event: events in 4 bytes, then 8 of the caller's own. */
 const SIZE_OF_EVENT = 12;
 
+const POLL_EVERY: Millis = 250;
+
+const pidfdOpen = (pid: number): number => Number(libc().syscall(SYS_PIDFD_OPEN, pid, 0));
+
 export class Deaths {
   readonly #watched = new Map<number, () => void>();
   #epoll = -1;
 
-  /** Calls `ended` once. Where the process is gone already, or cannot be watched, never. */
+  constructor(private readonly open: (pid: number) => number = pidfdOpen) {}
+
+  /** Calls `ended` once, or never if the process has already exited. */
   watch(pid: number, ended: () => void): void {
-    const process = Number(libc().syscall(SYS_PIDFD_OPEN, pid, 0));
-    if (process < 0) return;
+    const process = this.open(pid);
+    if (process < 0) return poll(pid, ended);
     if (this.#epoll < 0) {
       this.#epoll = libc().epoll_create1(EPOLL_CLOEXEC);
       void this.#listen();
@@ -47,4 +55,13 @@ export class Deaths {
       ended();
     }
   }
+}
+
+function poll(pid: number, ended: () => void): void {
+  const startTime = startTimeOf(pid);
+  const check = (): void => {
+    if (startTimeOf(pid) === startTime) setTimeout(check, POLL_EVERY);
+    else ended();
+  };
+  if (startTime !== null) setTimeout(check, POLL_EVERY);
 }

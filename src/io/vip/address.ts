@@ -100,7 +100,13 @@ function announceIfHeld(address: IpAddress, at: string): Telling {
   return isHeld ? announce(address, found) : "nothing";
 }
 
-function announce(address: IpAddress, { index, mac }: Interface): Telling {
+const INFINIBAND: Refusal = {
+  name: "EOPNOTSUPP",
+  text: "hb:vip cannot send it on InfiniBand (use ocf:heartbeat:IPaddr2)",
+};
+
+function announce(address: IpAddress, { index, mac, isInfiniBand }: Interface): Telling {
+  if (isInfiniBand) return INFINIBAND;
   if (mac === null) return "nothing";
   const [protocol, frames]: [number, readonly Bytes[]] = typeof address === "number"
     ? [ETH_P_ARP, arpAnnouncement(address, mac)]
