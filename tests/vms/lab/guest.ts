@@ -33,7 +33,8 @@ export class Guest {
       ..."-accel tcg -cpu Nehalem -m 1G -nodefaults -display none".split(" "),
       ...["-kernel", `${image}/kernel`, "-initrd", `${image}/initrd`, "-append"],
       `root=/dev/vda rw console=ttyS0 quiet net.ifnames=0 mitigations=off no_timer_check ` +
-      `cryptomgr.notests systemd.hostname=${this.name} ${kernelOptions}`,
+      // With fixed addresses, QEMU translates a program once instead of at every start.
+      `norandmaps cryptomgr.notests systemd.hostname=${this.name} ${kernelOptions}`,
       ...disk(`file=${directory}/root.qcow2`),
       ...disk(`format=raw,file=${directory}/data.raw`),
       ...disk(`format=raw,file.locking=off,file=${room}/shared.raw`),

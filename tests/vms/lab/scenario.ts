@@ -30,7 +30,11 @@ export function scenario(
         const { disk, memory } = savedGuest(guest.number);
         await guest.create(disk, kernelOptions);
         await guest.powerOn(kernelOptions === "" ? memory : undefined);
-        await guest.sh(`hostname ${guest.name}; date -s @${Date.now() / 1000}`);
+        await guest.sh(
+          `sysctl kernel.randomize_va_space=0; hostname ${guest.name}; date -s @${
+            Date.now() / 1000
+          }`,
+        );
         await startBmc(lab, guest);
       }));
       console.log(
