@@ -5,6 +5,7 @@ import type {
   FencingConfig,
   Millis,
   NodeName,
+  SbdReport,
 } from "../model/mod.ts";
 
 /** A node is to be fenced, for as long as this need is repeated. */
@@ -33,6 +34,8 @@ export interface FencerView {
    * was not armed, or the node goes on without quorum.
    */
   readonly watchdogOf: (target: NodeName) => Millis | null;
+  /** The state of the node's sbd daemon, by its last report. */
+  readonly sbdOf: (target: NodeName) => readonly SbdReport[];
 }
 
 /** Confirmed by all devices of one level. */

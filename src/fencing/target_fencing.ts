@@ -12,6 +12,7 @@ import {
   NEVER,
   type NodeName,
   type Random,
+  sbdProblem,
 } from "../model/mod.ts";
 import type { CallResult, FenceCalls } from "./fence_call.ts";
 import { type FenceStep, levelsOf } from "./fence_level.ts";
@@ -187,6 +188,11 @@ export class TargetFencing {
 
   /** Begins a step. @returns false: something must happen before. */
   #take(round: FenceRound, step: FenceStep, scene: Scene): boolean {
+    const problem = sbdProblem(step.device, this.target, scene.view.sbdOf(this.target));
+    if (problem !== null && step.action !== "on") {
+      this.#move(refused(round, `SBD not ready on ${this.target}: ${problem}`));
+      return true;
+    }
     switch (step.device.agent.kind) {
       case "manual":
         this.#move(refused(round, "waiting for manual confirmation"));

@@ -111,6 +111,10 @@ interface Events {
   };
   /** A device has failed its monitor, or works again. */
   fenceDevice: { device: FenceDeviceName; works: boolean; why: string };
+  /** The state of this node's sbd daemon has changed. `problem` is null if it works. */
+  sbd: { device: FenceDeviceName; problem: string | null };
+  /** A watchdog caused this host's last boot. */
+  watchdogReset: { device: string };
   /** An operator or agent has changed a setting. `user` null: not known, or no user's command. */
   setting: { what: string; by: NodeName; user: string | null };
   /** Attributes or settings from `by` are too much to be kept, or this node's report is too long to be sent. */

@@ -47,6 +47,7 @@ export * from "./resource_options.ts";
 export * from "./result.ts";
 export * from "./revision.ts";
 export * from "./rule.ts";
+export * from "./sbd.ts";
 export * from "./schema.ts";
 export * from "./score.ts";
 export * from "./secret.ts";

@@ -15,6 +15,7 @@ import {
   WALL_TIME,
   WHOLE,
 } from "./schema.ts";
+import { SBD_REPORT } from "./sbd.ts";
 import { WATCHDOG_REPORT } from "./watchdog.ts";
 
 /**
@@ -164,6 +165,8 @@ export const NODE_REPORT = v.object({
   fenced: byName(GENERATION, named<NodeName>()),
   /** Null: none is configured. */
   watchdog: v.nullable(WATCHDOG_REPORT),
+  /** One entry for each SBD device that can fence the node. */
+  sbd: v.optional(v.array(SBD_REPORT)),
   /** Which ping nodes it reaches; absent: it does not know yet. */
   pings: byName(v.boolean(), named<PingName>()),
   resources: byName(RESOURCE_REPORT, named<ResourceId>()),

@@ -12,10 +12,18 @@ export interface WatchdogConfig {
   readonly requireQuorum: boolean;
 }
 
+/**
+ * The longest time from the last feeding to the reset. If a hung daemon is killed just before the
+ * timeout, the kernel feeds the device once more (watchdog_release in watchdog_dev.c).
+ */
+export const latestReset = (timeout: Millis): Millis => 2 * timeout;
+
 export const WATCHDOG_REPORT = v.object({
   armed: v.boolean(),
   /** As the device has it. */
   timeout: v.number(),
+  /** The configured timeout, if the driver has set a longer one. */
+  requested: v.optional(v.number()),
   /** Why it is not armed; null: it is. */
   problem: v.nullable(SENTENCE),
 });

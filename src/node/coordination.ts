@@ -133,6 +133,7 @@ export class Coordination {
       usable: [self, ...others],
       generationOf: (name: NodeName) => leadership.generationOf(name),
       silentFor: (name: NodeName) => leadership.absences.sureFor(name, now),
+      sbdOf: (name: NodeName) => safeguards.sbdOf(name),
       watchdogOf: (name: NodeName) => safeguards.watchdogOf(name, config),
       livesOn: (asker: Life) => leadership.livesOn(asker),
       isHeard: (name: NodeName) => name === self || membership.peer(name).kind === "alive",

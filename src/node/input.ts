@@ -10,6 +10,7 @@ import type {
   NodeName,
   PingName,
   ResourceId,
+  SbdReport,
   UnitName,
   WallTime,
   WatchdogReport,
@@ -49,6 +50,8 @@ export type Input =
   | { readonly kind: "pingAnswered"; readonly ping: PingName }
   /** The state of the watchdog device, whenever it changes. */
   | { readonly kind: "watchdog"; readonly state: WatchdogReport }
+  /** The result of each check of this host's sbd daemon. */
+  | { readonly kind: "sbd"; readonly reports: readonly SbdReport[] }
   /** This host's side of a link: whether it can send there. */
   | {
     readonly kind: "linkState";

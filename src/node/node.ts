@@ -172,6 +172,7 @@ export class Node {
       case "fenceFinished":
       case "arbiterAnswered":
       case "pingAnswered":
+      case "sbd":
       case "watchdog":
         return safeguards.take(input, now);
       case "linkState":

@@ -30,7 +30,7 @@ export interface OwnState
 /** The parts of a report besides the resources. Each is the same object until it changes. */
 export type Reported = Pick<
   NodeReport,
-  "attributes" | "delays" | "written" | "fencing" | "fenced" | "watchdog" | "pings"
+  "attributes" | "delays" | "written" | "fencing" | "fenced" | "watchdog" | "sbd" | "pings"
 >;
 
 type Led =

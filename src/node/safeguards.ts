@@ -16,11 +16,13 @@ import {
   type FencingReport,
   type Instant,
   isQuorumBound,
+  latestReset,
   LONGEST_REASON,
   type Millis,
   NEVER,
   type NodeName,
   type Random,
+  type SbdReport,
   type WallTime,
   type WatchdogReport,
 } from "../model/mod.ts";
@@ -34,7 +36,7 @@ import { WatchdogFeeding } from "./watchdog_feeding.ts";
 
 export type SafeguardInput = Extract<
   Input,
-  { readonly kind: "fenceFinished" | "arbiterAnswered" | "pingAnswered" | "watchdog" }
+  { readonly kind: "fenceFinished" | "arbiterAnswered" | "pingAnswered" | "watchdog" | "sbd" }
 >;
 
 export interface SafeguardsView extends ArbiterNeedView {
@@ -61,6 +63,7 @@ export class Safeguards {
   #seen: readonly FenceAttempt[];
   /** The last generation of each node that this node saw a device or an operator confirm off. */
   readonly #confirmedOff = new Map<NodeName, number>();
+  #sbd: readonly SbdReport[] = [];
   #events: Event[] = [];
   readonly deadlines: DeadlineOf = {
     "fence executor": () => this.#fenceExecutor.deadline(),
@@ -116,9 +119,22 @@ export class Safeguards {
       case "pingAnswered":
         this.parts.membership.isolation.noteReply(input.ping, now);
         return this.#pings.answered(input.ping, now);
+      case "sbd":
+        return this.#noteSbd(input.reports);
       case "watchdog":
         this.#watchdog.report = clipped(input.state);
     }
+  }
+
+  #noteSbd(reports: readonly SbdReport[]): void {
+    if (JSON.stringify(reports) === JSON.stringify(this.#sbd)) return;
+    this.#sbd = reports;
+    for (const { device, problem } of reports) this.#tell({ kind: "sbd", device, problem });
+  }
+
+  /** The state of a node's sbd daemon, by its last report. */
+  sbdOf(node: NodeName): readonly SbdReport[] {
+    return node === this.parts.self ? this.#sbd : this.parts.reports.lastOf(node)?.sbd ?? [];
   }
 
   /** A coordinator's orders, be it another node or this one. */
@@ -233,7 +249,7 @@ export class Safeguards {
   watchdogOf(node: NodeName, config: ClusterConfig): Millis | null {
     const watchdog = this.parts.reports.lastOf(node)?.watchdog;
     const goesOn = !isQuorumBound(config) || isPair(config);
-    return goesOn || watchdog?.armed !== true ? null : watchdog.timeout;
+    return goesOn || watchdog?.armed !== true ? null : latestReset(watchdog.timeout);
   }
 
   reachOf(node: NodeName): number | null {
@@ -244,11 +260,12 @@ export class Safeguards {
     return this.#fenceExecutor.report;
   }
 
-  get reported(): Pick<Reported, "fencing" | "fenced" | "watchdog" | "pings"> {
+  get reported(): Pick<Reported, "fencing" | "fenced" | "watchdog" | "sbd" | "pings"> {
     return {
       fencing: this.#fenceExecutor.report,
       fenced: this.#proofs.reported,
       watchdog: this.#watchdog.report,
+      ...this.#sbd.length > 0 && { sbd: this.#sbd },
       pings: this.#pings.states,
     };
   }

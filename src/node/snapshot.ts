@@ -152,6 +152,8 @@ export interface NodeView {
   readonly unclean: string | null;
   /** Null: no watchdog is configured, or its state is not known. */
   readonly watchdog: WatchdogReport | null;
+  /** The SBD devices that cannot fence the node; absent if there are none. */
+  readonly sbdProblems?: readonly { readonly device: string; readonly problem: string }[];
   readonly pings: Readonly<Record<PingName, boolean>>;
   readonly attributes: NodeAttributes;
   readonly links: readonly {

@@ -12,6 +12,8 @@ import {
   type ResourceId,
   type ResourceReport,
   sameDigest,
+  sbdDevicesFor,
+  sbdProblem,
   since,
 } from "../model/mod.ts";
 import type { ClusterView } from "../reconfiguration/mod.ts";
@@ -244,7 +246,17 @@ function ownWords(name: NodeName, sources: SnapshotSources) {
   const node = config.nodes.find((each) => each.name === name);
   const { votes = 1, witness = false } = node ?? {};
   const told = name === self ? safeguards.reported : reports.of(name);
-  return { votes, witness, watchdog: told?.watchdog ?? null, pings: told?.pings ?? {} };
+  const sbdProblems = sbdDevicesFor(config.fencing, name).flatMap((device) => {
+    const problem = sbdProblem(device, name, safeguards.sbdOf(name));
+    return problem === null ? [] : [{ device: device.name, problem }];
+  });
+  return {
+    votes,
+    witness,
+    watchdog: told?.watchdog ?? null,
+    pings: told?.pings ?? {},
+    ...sbdProblems.length > 0 && { sbdProblems },
+  };
 }
 
 function stateOf({ name, standing, unclean, departure }: SeenNode, { settings }: SnapshotSources) {

@@ -47,4 +47,4 @@ export const isSame = (one: Reported, other: Reported): boolean =>
   one.attributes === other.attributes && one.delays === other.delays &&
   one.written === other.written &&
   one.fencing === other.fencing && one.fenced === other.fenced &&
-  one.watchdog === other.watchdog && one.pings === other.pings;
+  one.watchdog === other.watchdog && one.sbd === other.sbd && one.pings === other.pings;

@@ -282,6 +282,15 @@ const SENTENCES: Sentences = {
       ? info(`Fence action succeeded: ${call} after ${formatAge(took)}`)
       : error(`Fence action failed: ${call} after ${formatAge(took)}: ${why}`);
   },
+  sbd: ({ device, problem }) =>
+    problem === null
+      ? info(`SBD ready: ${device} can fence this node`)
+      : warning(`SBD not ready: ${device} cannot fence this node: ${problem}`),
+  watchdogReset: ({ device }) =>
+    warning(
+      `Watchdog reset: ${device} rebooted this host because it was not fed in time. For the ` +
+        "cause, see: journalctl -b -1",
+    ),
   fenceDevice: ({ works, device, why }) =>
     works
       ? info(`Fence device recovered: ${device}`)

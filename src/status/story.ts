@@ -68,6 +68,8 @@ function patienceAfter({ kind }: Event): Millis {
 
 /** Another node needs so long for an order at most, and says nothing meanwhile. */
 const SILENT_WORK: Millis = 30_000;
+/** The rejoin and failback within this time belong to the incident of a watchdog reset. */
+const REJOIN: Millis = 120_000;
 
 /** All in which something failed or moved, the oldest first. @param self whose events these are. */
 export function storiesOf(events: readonly RecordedEvent[], self: NodeName): readonly Story[] {
@@ -95,14 +97,16 @@ function chaptersOf(events: readonly RecordedEvent[]): readonly (readonly Record
   const chapters: RecordedEvent[][] = [];
   const ordered = new Map<ResourceId, WallTime>();
   let end = -Infinity;
+  let rejoinEnd = -Infinity;
   for (const one of events) {
     const { wall, event } = one;
-    if (beginOf(one) > Math.max(end, ...ordered.values())) {
+    if (beginOf(one) > Math.max(end, rejoinEnd, ...ordered.values())) {
       chapters.push([]);
       ordered.clear();
     }
     chapters.at(-1)?.push(one);
     end = wall + patienceAfter(event);
+    if (event.kind === "watchdogReset") rejoinEnd = wall + REJOIN;
     if (event.kind === "action") ordered.set(event.resource, wall + SILENT_WORK);
     if (event.kind === "operation") ordered.delete(event.resource);
     if (event.kind === "serves") event.resources.forEach((id) => ordered.delete(id));
@@ -148,7 +152,7 @@ function isSignificant(event: Event): boolean {
 
 const SIGNIFICANT: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
   ...["peerDead", "serves", "releasing", "severalHolders", "fencingFailed", "paused"] as const,
-  ...["putBack", "blocked", "operation"] as const,
+  ...["putBack", "watchdogReset", "blocked", "operation"] as const,
 ]);
 
 function tell(

@@ -13,6 +13,8 @@ export function warnOfSafeguards(snapshot: Snapshot): readonly Warning[] {
     ...warnOfDevices(snapshot),
     ...warnOfArbiter(snapshot),
     ...warnOfWatchdogs(up),
+    ...up.flatMap(warnOfLongTimeout),
+    ...up.flatMap(warnOfSbd),
     ...warnOfPings(up),
   ];
 }
@@ -47,6 +49,19 @@ function warnOfArbiter({ arbiter }: Snapshot): readonly Warning[] {
 
 const warnOfWatchdogs = (up: readonly NodeView[]): readonly Warning[] =>
   unarmedIn(up).map(({ nodes, why }) => warning(`Watchdog not armed on ${nodes}${why}`));
+
+const warnOfLongTimeout = ({ name, watchdog }: NodeView): readonly Warning[] =>
+  watchdog?.requested === undefined ? [] : [warning(
+    `Watchdog timeout too long: the driver on ${name} set ${
+      watchdog.timeout / 1000
+    } s instead of ` +
+      `${watchdog.requested / 1000} s. Set that timeout in [watchdog] and run hb check`,
+  )];
+
+const warnOfSbd = ({ name, sbdProblems = [] }: NodeView): readonly Warning[] =>
+  sbdProblems.map(({ device, problem }) =>
+    warning(`SBD not ready: ${device} cannot fence ${name}: ${problem}`)
+  );
 
 /** A node that reaches no ping node has lost its connection; else the ping node may be at fault. */
 function warnOfPings(up: readonly NodeView[]): readonly Warning[] {

@@ -134,6 +134,7 @@ export class Plant {
         usable: this.members,
         generationOf: (node) => this.lives.get(node) ?? 0,
         silentFor: () => this.silentSince === null ? null : this.now - this.silentSince,
+        sbdOf: () => [],
         watchdogOf: () => this.watchdogOf,
       }, this.now);
       this.results.push(...this.fencer.drain());

@@ -183,6 +183,13 @@ Deno.test("after a standstill nobody is fenced, and the watchdog is not told tha
     ]);
   }));
 
+Deno.test("a stall does not fail the monitor of a fence device", () =>
+  onStage((stage) => {
+    const monitor: FenceOperation = { ...operation(1) as FenceOperation, action: "monitor" };
+    stopping(stage, [{ kind: "runFence", operation: monitor }], []);
+    assertEquals(stage.log, ["0 datagram", "60000 wake", "fence 1"]);
+  }));
+
 Deno.test("a standstill between two effects is found out before the second", () =>
   onStage((stage) => {
     stage.answers = (input) =>

@@ -10,6 +10,7 @@ class Kennel {
   time = 0;
   problem: string | null = null;
   limit = 65535;
+  shortest = 1;
   own = 60;
   broken = false;
   traits = { identity: "Dog", survivesClose: true, nowayout: false };
@@ -41,8 +42,8 @@ class Kennel {
       ...this.traits,
       setTimeout: (seconds) => {
         if (seconds > this.limit) return refuse(refusalOf(22));
-        this.own = seconds;
-        return ok(seconds);
+        this.own = Math.max(seconds, this.shortest);
+        return ok(this.own);
       },
       timeout: () => ok(this.own),
       feed: () => {
@@ -256,3 +257,20 @@ softdogTest(
     );
   },
 );
+
+Deno.test("a watchdog without magic close counts as armed only with nowayout", () => {
+  for (const nowayout of [false, true]) {
+    const kennel = new Kennel().configure();
+    Object.assign(kennel.traits, { survivesClose: false, nowayout });
+    kennel.watchdog.feed();
+    const [action, state] = kennel.look().slice(-2);
+    assertEquals([action, (state as typeof ARMED).armed], ["fed", nowayout]);
+  }
+});
+
+Deno.test("a timeout that the driver lengthens is reported with the requested one", () => {
+  const kennel = new Kennel().configure();
+  kennel.shortest = 30;
+  kennel.watchdog.feed();
+  assertEquals(kennel.look().at(-1), { ...ARMED, timeout: 30_000, requested: 10_000 });
+});

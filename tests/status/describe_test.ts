@@ -106,6 +106,20 @@ const TABLE: Told = {
       "Fence action failed: ipmi for n2 (off) after 1.2s: login failed",
     ],
   ],
+  sbd: [
+    [{ device: ipmi, problem: null }, "info", "SBD ready: ipmi can fence this node"],
+    [
+      { device: ipmi, problem: "sbd is not running" },
+      "warning",
+      "SBD not ready: ipmi cannot fence this node: sbd is not running",
+    ],
+  ],
+  watchdogReset: [[
+    { device: "/dev/watchdog0" },
+    "warning",
+    "Watchdog reset: /dev/watchdog0 rebooted this host because it was not fed in time. For the " +
+    "cause, see: journalctl -b -1",
+  ]],
   fenceDevice: [
     [
       { device: ipmi, works: false, why: "no route to host" },

@@ -45,6 +45,7 @@ import { endStart, readWholeProgram } from "../host/realtime.ts";
 import { testAgentTools } from "../agent/tools.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
 import { FenceRunner } from "../fence/run_fence.ts";
+import { takeWatchdogReset } from "../fence/watchdog_reset.ts";
 import { ShortLives } from "../state/short_lives.ts";
 import type { StateOpened, StateStore } from "../state/state.ts";
 import { StatusEndpoint } from "../http/status_endpoint.ts";
@@ -232,6 +233,8 @@ export class Daemon {
     this.#store.saveAccepted(this.files.text);
     this.#driver.start();
     endStart();
+    const reset = takeWatchdogReset(this.paths.runtime);
+    if (reset !== null) this.#report(reset);
     void readWholeProgram();
     this.#reloader.start(this.files, this.#learnAgents());
     this.#around.start();

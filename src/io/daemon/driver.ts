@@ -264,6 +264,7 @@ export class Driver {
         case "feedWatchdog":
           return false;
         case "runFence":
+          if (effect.operation.action === "monitor") return true;
           this.#queue.push(this.#notFenced(effect.operation));
           return false;
         case "runAgent":

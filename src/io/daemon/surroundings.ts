@@ -14,6 +14,7 @@ import { wallNow } from "../host/clock.ts";
 import { swapWarning } from "./swap.ts";
 import { ArbiterClient } from "../arbiter/etcd.ts";
 import { WriteChecker } from "../arbiter/write_check.ts";
+import { SbdMonitor } from "../fence/sbd_monitor.ts";
 import { Watchdog } from "../fence/watchdog.ts";
 import { Pings } from "../ping/pings.ts";
 import type { Interfaces } from "../net/interfaces.ts";
@@ -35,6 +36,7 @@ export class Surroundings {
   readonly arbiterWrites: WriteChecker;
   readonly watchdog: Watchdog;
   readonly pings: Pings;
+  readonly #sbd: SbdMonitor;
   readonly #alerts: Alerts;
   readonly #units: UnitOverrides;
   readonly #programs: KeptPrograms;
@@ -63,6 +65,7 @@ export class Surroundings {
       onWarning: complain,
     });
     this.watchdog.configure(config.watchdog);
+    this.#sbd = new SbdMonitor(self, (reports) => turn({ kind: "sbd", reports }));
     this.pings = new Pings({
       onAnswer: (ping) => turn({ kind: "pingAnswered", ping }),
       onProblem: complain,
@@ -81,6 +84,7 @@ export class Surroundings {
   /** Begins what the engine may already be told of. The watchdog is armed before that. */
   start(): void {
     this.pings.configure(this.config.pings);
+    this.#sbd.configure(this.config.fencing);
     this.arbiterWrites.configure(this.config.arbiter);
     void this.#units.configure(this.config.resources);
     this.#programs.start(this.config.runs);
@@ -97,6 +101,7 @@ export class Surroundings {
   configure(config: ClusterConfig): void {
     this.config = config;
     this.pings.configure(config.pings);
+    this.#sbd.configure(config.fencing);
     this.arbiterWrites.configure(config.arbiter);
     this.watchdog.configure(config.watchdog);
     void this.#units.configure(config.resources);
@@ -124,6 +129,7 @@ export class Surroundings {
   /** @param isIdle false: a resource could not be stopped, and nobody monitors it from now on. */
   close(isIdle: boolean): void {
     this.pings.close();
+    this.#sbd.close();
     void this.arbiterWrites.close();
     this.#units.close();
     this.#addresses.close();

@@ -24,6 +24,12 @@ export interface WatchdogEvents {
 /** The pause after a device could not be used. Each try lets it run for a moment. */
 const RETRY_AFTER: Millis = 10_000;
 
+const stopsWithDaemon = (device: WatchdogDevice | null): boolean =>
+  device !== null && !device.survivesClose && !device.nowayout;
+
+const NO_MAGIC_CLOSE = "the driver lacks magic close, so the watchdog stops if hb crashes; load " +
+  "the driver with nowayout=1, or use another watchdog";
+
 export class Watchdog {
   #config: WatchdogConfig | null = null;
   #device: WatchdogDevice | null = null;
@@ -58,7 +64,7 @@ export class Watchdog {
     if (this.#config === null) return;
     if (this.#device === null && !this.#arm(this.#config)) return;
     const refusal = this.#device?.feed() ?? null;
-    if (refusal === null) return this.#tell(null);
+    if (refusal === null) return this.#tell(stopsWithDaemon(this.#device) ? NO_MAGIC_CLOSE : null);
     this.#tell(
       `Cannot feed watchdog ${this.#config.device}: ${refusal.text}; it may reset this host`,
     );
@@ -115,7 +121,7 @@ export class Watchdog {
 
   #warn(device: WatchdogDevice, { timeout }: WatchdogConfig): void {
     const warnings = [
-      device.survivesClose
+      !stopsWithDaemon(device)
         ? null
         : "it is disarmed when hb exits, so it resets this host if hb hangs but not if hb crashes",
       device.nowayout
@@ -132,8 +138,14 @@ export class Watchdog {
   }
 
   #tell(problem: string | null): void {
-    const timeout = this.#device === null ? this.#config?.timeout ?? 0 : this.#timeout;
-    const state: WatchdogReport = { armed: problem === null, timeout, problem };
+    const requested = this.#config?.timeout ?? 0;
+    const timeout = this.#device === null ? requested : this.#timeout;
+    const state: WatchdogReport = {
+      armed: problem === null,
+      timeout,
+      problem,
+      ...timeout > requested && { requested },
+    };
     const told = JSON.stringify(state);
     if (told === this.#told) return;
     this.#told = told;

@@ -1,0 +1,77 @@
+/**
+ * Reports the state of this host's sbd daemon.
+ *
+ * A daemon that has passed the check stays trusted while it has the watchdog open, even if its disks
+ * fail. sbd then resets the host, and the peers must still be able to fence it and take over.
+ */
+import {
+  clip,
+  type FenceDeviceConfig,
+  type FencingConfig,
+  LONGEST_REASON,
+  type Millis,
+  type NodeName,
+  sbdDevicesFor,
+  sbdDisks,
+  type SbdReport,
+} from "../../model/mod.ts";
+import { checkSbd } from "./sbd_check.ts";
+import type { SbdProcess } from "./sbd_process.ts";
+
+const INTERVAL: Millis = 1000;
+/** A failed check is repeated less often, because it reads all of /proc. */
+const RETRY_INTERVAL: Millis = 5000;
+
+export class SbdMonitor {
+  #devices: readonly FenceDeviceConfig[] = [];
+  readonly #verified = new WeakMap<FenceDeviceConfig, SbdProcess>();
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(
+    private readonly self: NodeName,
+    private readonly onState: (reports: readonly SbdReport[]) => void,
+    private readonly root = "",
+  ) {}
+
+  configure(fencing: FencingConfig): void {
+    const devices = sbdDevicesFor(fencing, this.self);
+    if (JSON.stringify(devices) === JSON.stringify(this.#devices)) return;
+    this.#devices = devices;
+    void this.#poll();
+  }
+
+  /** Checks now, and schedules the next check. */
+  async #poll(): Promise<void> {
+    const devices = this.#devices;
+    const reports = await Promise.all(devices.map((device) => this.#report(device)));
+    if (devices !== this.#devices) return;
+    clearTimeout(this.#timer);
+    const interval = reports.some(({ problem }) => problem === null) ? INTERVAL : RETRY_INTERVAL;
+    if (devices.length > 0) this.#timer = setTimeout(() => void this.#poll(), interval);
+    this.onState(reports);
+  }
+
+  close(): void {
+    this.#devices = [];
+    clearTimeout(this.#timer);
+  }
+
+  async #report(device: FenceDeviceConfig): Promise<SbdReport> {
+    const bounded = (text: string): string => clip(text, LONGEST_REASON);
+    const problem = await this.#problem(device);
+    return {
+      device: device.name,
+      disks: sbdDisks(device).map(bounded),
+      slot: bounded(device.targets[this.self] ?? this.self),
+      problem: problem === null ? null : bounded(problem),
+    };
+  }
+
+  async #problem(device: FenceDeviceConfig): Promise<string | null> {
+    if (await this.#verified.get(device)?.isArmed()) return null;
+    const daemon = await checkSbd(device, this.self, this.root);
+    if (!daemon.ok) return daemon.problem;
+    this.#verified.set(device, daemon.value);
+    return null;
+  }
+}

@@ -1,0 +1,54 @@
+/**
+ * SBD (storage-based death). The fence agent writes a poison pill to a shared disk, waits, and reports
+ * success whether or not anything reads the pill. The result therefore counts only if the target
+ * had reported that its sbd daemon watches those disks.
+ */
+import * as v from "valibot";
+import type { FenceDeviceConfig, FencingConfig } from "./fencing.ts";
+import type { FenceDeviceName, NodeName } from "./names.ts";
+import { named, type Read, SENTENCE } from "./schema.ts";
+
+/** A node's check of its own sbd daemon against one fence device. */
+export const SBD_REPORT = v.object({
+  device: named<FenceDeviceName>(),
+  /** The node's definition of the device, which can differ from the DC's during a reload. */
+  disks: v.array(SENTENCE),
+  slot: SENTENCE,
+  /** Null: a poison pill would reset the node. */
+  problem: v.nullable(SENTENCE),
+});
+export interface SbdReport extends Read<typeof SBD_REPORT> {}
+
+export const isSbdAgent = (name: string): boolean =>
+  name === "fence_sbd" || name === "external/sbd";
+
+export const isSbd = ({ agent }: FenceDeviceConfig): boolean =>
+  "name" in agent && isSbdAgent(agent.name);
+
+export const sbdDevicesFor = (
+  { devices }: FencingConfig,
+  node: NodeName,
+): readonly FenceDeviceConfig[] =>
+  devices.filter((device) => isSbd(device) && Object.hasOwn(device.targets, node));
+
+/** The disks that the device's parameters name. */
+export function sbdDisks({ agent, params }: FenceDeviceConfig): readonly string[] {
+  const disks = agent.kind === "fence"
+    ? params["devices"]?.split(",")
+    : params["sbd_device"]?.split(";");
+  return (disks ?? []).map((disk) => disk.trim()).filter((disk) => disk !== "");
+}
+
+/** Why a poison pill might not reset the node; null if it would, or if the device is not SBD. */
+export function sbdProblem(
+  device: FenceDeviceConfig,
+  node: NodeName,
+  reports: readonly SbdReport[] = [],
+): string | null {
+  if (!isSbd(device)) return null;
+  const report = reports.find((each) => each.device === device.name);
+  if (report === undefined) return "the node has not reported the state of its sbd daemon";
+  const isSame = report.slot === device.targets[node] &&
+    report.disks.join() === sbdDisks(device).join();
+  return report.problem ?? (isSame ? null : "the node has another definition of this device");
+}
