@@ -55,7 +55,7 @@ Deno.test("cibadmin waits for a new DC, and retries until its timeout", async ()
   assertEquals(allowed(rig), [N2]);
 });
 
-Deno.test("a silent node is neither reachable nor reported as down after its lease expires", async () => {
+Deno.test("a silent node is neither reachable nor reported as down until it is fenced", async () => {
   const rig = cluster();
   assertMatch(await hb(rig, N2, "tool crmadmin -t 3600ms -S n3"), /^\[0\].*: ok$/);
   isolate(rig, N3);
@@ -63,6 +63,9 @@ Deno.test("a silent node is neither reachable nor reported as down after its lea
   assertMatch(await hb(rig, N2, "tool crmadmin -t 200ms -S n3"), /^\[124\]/);
   rig.run(5000);
   assertMatch(await hb(rig, N2, "tool cibadmin -Q"), /"n3" in_ccm="false".*expected="member"/);
+  assertMatch(await hb(rig, N2, "fence confirm n3 --yes"), /^\[0\]/);
+  rig.run(1000);
+  assertMatch(await hb(rig, N2, "tool cibadmin -Q"), /"n3" in_ccm="false".*expected="down"/);
 });
 
 Deno.test("cibadmin immediately refuses XML that is not a valid ban", async () => {
