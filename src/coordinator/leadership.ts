@@ -131,7 +131,11 @@ export class Leadership {
       : verdict.kind !== "follow";
     this.lacksVote = mayLead && !enough && config.arbiter !== null &&
       hasQuorum(this.membership.votes(counting, now, true));
-    const events = [...overdue, ...this.#apply(verdict, now), ...this.#countVotes(enough, now)];
+    const events = [
+      ...overdue,
+      ...this.#apply(verdict, now),
+      ...this.#countVotes(hasQuorum(votes), now),
+    ];
     this.#check(phase);
     return events;
   }
