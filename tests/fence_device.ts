@@ -16,6 +16,7 @@ export const fenceDevice = (
   action: null,
   delay: {},
   randomDelay: 0,
+  unfencing: false,
   timeout: 20_000,
   retries: 0,
   verify: false,

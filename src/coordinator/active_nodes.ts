@@ -233,5 +233,12 @@ function holderOf(
 ): Holder {
   const node = nodes.find((one) => one.name === name);
   const inStandby = node?.standing === "standby";
-  return { node: name, inStandby, resources: node?.resources ?? {}, cutOffFor: cutOffFor(name) };
+  const lacksStorage = node?.unfencing !== undefined;
+  return {
+    node: name,
+    lacksStorage,
+    inStandby,
+    resources: node?.resources ?? {},
+    cutOffFor: cutOffFor(name),
+  };
 }

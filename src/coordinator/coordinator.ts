@@ -224,6 +224,7 @@ export class Coordinator {
         node.unclean?.kind,
         node.fenceProblem,
         node.reach,
+        node.unfencing,
         node.sameConfig,
         node.resources === null,
         JSON.stringify(node.attributes),

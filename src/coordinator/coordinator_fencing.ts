@@ -8,9 +8,12 @@ import {
   type FenceOrder,
   type FencingReport,
   type Instant,
+  isStorageFencing,
   NEVER,
   type NodeName,
+  powerDevicesOf,
   type Random,
+  type Reason,
   reasonText,
   type Settings,
   since,
@@ -41,8 +44,8 @@ export interface CoordinatorFencingView extends Omit<FencerView, "fencing"> {
 export interface EndedLife {
   readonly node: NodeName;
   readonly generation: number;
-  /** Only the node's watchdog proves it. The watchdog does not end resources in maintenance mode. */
-  readonly byWatchdog?: boolean;
+  /** Only a watchdog or storage fencing proves it. Neither ends resources in maintenance mode. */
+  readonly mayBeRunning?: boolean;
 }
 
 export interface FencingDecision {
@@ -78,7 +81,11 @@ export class CoordinatorFencing {
     for (const result of this.#fencer.drain()) {
       const { target: node } = result;
       if (result.kind === "fenced") {
-        over.push({ node, generation: result.generation, byWatchdog: result.by.length === 0 });
+        const mayBeRunning = result.by.length === 0 ||
+          !powerDevicesOf(view.config.fencing, node).some(({ name }) =>
+            result.devices.includes(name)
+          );
+        over.push({ node, generation: result.generation, mayBeRunning });
       }
       settings = endFence(settings, node, view.self);
       this.#unconfirmed.delete(node);
@@ -163,12 +170,16 @@ function withoutDone(
   const attempts = told.flatMap(([, report]) => report.attempts);
   return fenceRequests(settings, livesOn).reduce((all, { node, action, askedAt }) => {
     const isDone = attempts.some((attempt) =>
-      attempt.target === node && attempt.action === action && attempt.wall >= askedAt * 1000 &&
+      attempt.target === node && attempt.wall >= askedAt * 1000 &&
+      (attempt.action === action ||
+        (action === "reboot" && isStorageFencing(config.fencing, attempt))) &&
       provesOff(config.fencing, attempt)
     );
     return isDone ? endFence(all, node, self) : all;
   }, settings);
 }
+
+const FAILURES: readonly Reason["kind"][] = ["notStoppedThere", "failedThere"];
 
 /** Without a quorum a node is fenced only on an operator's request, or with `no_quorum = "ignore"`. */
 function needsFrom(
@@ -187,6 +198,11 @@ function needsFrom(
       byOperator: true,
     })),
     ...fences.filter(({ node, waits }) => mayFence && !waits && !asked.has(node))
-      .map((need) => ({ ...need, because: reasonText(need.because), byOperator: false })),
+      .map((need) => ({
+        ...need,
+        because: reasonText(need.because),
+        byOperator: false,
+        needsPowerOff: FAILURES.includes(need.because.kind),
+      })),
   ];
 }

@@ -9,6 +9,8 @@ import {
 
 export interface Holder {
   readonly node: NodeName;
+  /** The node is not unfenced. */
+  readonly lacksStorage?: boolean;
   /** It is to run nothing. */
   readonly inStandby: boolean;
   readonly resources: Readonly<Record<string, ResourceReport>>;
@@ -26,7 +28,7 @@ export interface Kept {
 
 /**
  * The rules, in this order:
- * 1. a node that is not in standby: the unit would have to move at once;
+ * 1. a node that is unfenced and not in standby: otherwise the unit would have to move at once;
  * 2. the node on which more of the unit runs;
  * 3. the one that had not been cut off: its clients had not lost it, and another took over by right;
  * 4. the one that has held it longer: it has the sessions and the data;
@@ -37,19 +39,23 @@ export function keepOne(unit: Unit, holders: readonly Holder[]): Kept {
   const together = togetherFor(unit, holders);
   const judged = holders.map((holder) => ({
     node: holder.node,
+    lacksStorage: holder.lacksStorage === true,
     inStandby: holder.inStandby,
     started: unit.members.filter(({ id }) => holder.resources[id]?.state === "started").length,
     cutOff: holder.cutOffFor !== null && holder.cutOffFor <= together,
     heldFor: heldFor(unit, holder),
   }));
   const ranked = [...judged].sort((one, other) =>
+    Number(one.lacksStorage) - Number(other.lacksStorage) ||
     Number(one.inStandby) - Number(other.inStandby) || other.started - one.started ||
     Number(one.cutOff) - Number(other.cutOff) ||
     other.heldFor - one.heldFor
   );
   const [first, second] = ranked;
   assert(first !== undefined && second !== undefined, "one of several holders is to be chosen");
-  const rule = first.inStandby !== second.inStandby
+  const rule = first.lacksStorage !== second.lacksStorage
+    ? `${second.node} is not unfenced`
+    : first.inStandby !== second.inStandby
     ? `${second.node} is in standby`
     : first.started !== second.started
     ? "it runs more of the group's resources"

@@ -14,7 +14,7 @@ import {
 import type { FenceOperation, Judgement } from "./fence_operation.ts";
 
 /** `io` ends a call at its timeout. After this time more its answer counts as lost. */
-const ANSWER_GRACE: Millis = 5000;
+export const ANSWER_GRACE: Millis = 5000;
 /** The first monitor of each device runs within this time. */
 const FIRST_MONITOR: Millis = 10_000;
 /** A failed device is monitored at least this often, so that its repair is noticed. */
@@ -55,8 +55,15 @@ export const newQueue = (device: FenceDeviceConfig, random: Random, now: Instant
 });
 
 /** At a random time: all nodes start with all devices, and some devices accept one login. */
-const firstMonitor = ({ monitor }: FenceDeviceConfig, random: Random, now: Instant): Instant =>
-  monitor === 0 ? NEVER : later(now, random.between(0, Math.min(monitor, FIRST_MONITOR)));
+const firstMonitor = (
+  { monitor, unfencing }: FenceDeviceConfig,
+  random: Random,
+  now: Instant,
+): Instant =>
+  // `Unfencer` monitors the devices with unfencing.
+  monitor === 0 || unfencing
+    ? NEVER
+    : later(now, random.between(0, Math.min(monitor, FIRST_MONITOR)));
 
 /** The state is kept unless the device's definition has changed. */
 export function reconfigureQueue(

@@ -14,7 +14,6 @@ import {
   MOST_NODES,
   type NodeName,
   type Random,
-  type ReportEffect,
   type WallTime,
 } from "../model/mod.ts";
 import { Attempts, isSameOrder } from "./attempts.ts";
@@ -29,15 +28,12 @@ import {
 } from "./device_queue.ts";
 import { isCallable } from "./fence_level.ts";
 import {
-  type FenceOperation,
+  type FenceExecutorEffect,
   type FenceOutcome,
   judge,
   type Judgement,
 } from "./fence_operation.ts";
-
-export type FenceExecutorEffect =
-  | { readonly kind: "runFence"; readonly operation: FenceOperation }
-  | ReportEffect;
+import { Unfencer, type UnfencingObstacle } from "./unfencer.ts";
 
 /** Calls that may wait for one device. */
 const MOST_WAITING = MOST_NODES;
@@ -46,6 +42,9 @@ export class FenceExecutor {
   readonly #queues = new Map<FenceDeviceName, DeviceQueue>();
   readonly #attempts: Attempts;
   readonly #effects = new Effects<FenceExecutorEffect>();
+  readonly unfencer: Unfencer;
+  /** Results of storage fencing that wait for a check of this node's own access. */
+  readonly #unchecked: { id: InstructionId; judgement: Judgement; took: Millis }[] = [];
   #operations = 0;
   /** The time of day minus this host's clock. */
   #wallAhead = 0;
@@ -58,14 +57,17 @@ export class FenceExecutor {
     saved: readonly FenceAttempt[],
     private readonly random: Random,
     now: Instant,
+    unfenced: readonly string[] = [],
   ) {
+    this.unfencer = new Unfencer(self, unfenced, this.#effects, () => ++this.#operations);
     this.#attempts = new Attempts(saved);
     this.configure(fencing, now);
   }
 
   /** Calls that are under way go on with the old definition. */
-  configure({ devices }: FencingConfig, now: Instant): void {
-    const usable = devices.filter((device) =>
+  configure(fencing: FencingConfig, now: Instant): void {
+    this.unfencer.configure(fencing, now);
+    const usable = fencing.devices.filter((device) =>
       isCallable(device) && device.from.includes(this.self)
     );
     const names = new Set(usable.map(({ name }) => name));
@@ -88,11 +90,35 @@ export class FenceExecutor {
 
   /** For the other nodes; the same object until something changes. */
   get report(): FencingReport {
-    return this.#report ??= {
+    return this.#report ??= this.#newReport();
+  }
+
+  #newReport(): FencingReport {
+    return {
       attempts: this.#attempts.all,
       devices: [...this.#queues.values()].filter(({ isRemoved }) => !isRemoved)
-        .map(({ device, state, why }) => ({ device: device.name, state, why })),
+        .map(({ device, state, why }) =>
+          this.unfencer.healthOf(device.name) ?? { device: device.name, state, why }
+        ),
+      ...this.unfencer.isConfigured ? { unfencing: this.unfencer.report } : {},
     };
+  }
+
+  /**
+   * Advances this node's unfencing, and the calls that depend on it. The agents report success for a
+   * missing key even if the caller is fenced too, or the disk has no reservation. Storage fencing
+   * therefore counts only if the caller still has access afterwards.
+   */
+  unfence(obstacle: UnfencingObstacle | null, now: Instant): void {
+    const { unfencer } = this;
+    unfencer.advance(obstacle, now);
+    for (const { id, judgement, took } of unfencer.isChecking ? [] : this.#unchecked.splice(0)) {
+      const hasAccess = unfencer.isConfigured && unfencer.isConfirmed;
+      this.#end(id, judgement.good && !hasAccess ? WITHOUT_ACCESS : judgement, took);
+    }
+    if (!unfencer.isConfigured) return;
+    for (const line of this.#queues.values()) this.#startNext(line, now);
+    if (JSON.stringify(this.#report) !== JSON.stringify(this.#newReport())) this.#report = null;
   }
 
   /** Carries out an order once, however often it arrives, as soon as its device is free. */
@@ -148,6 +174,7 @@ export class FenceExecutor {
     now: Instant,
   ): void {
     this.#wallAhead = wall - now;
+    this.unfencer.finished(operation, outcome, now);
     const line = [...this.#queues.values()].find(({ call }) => call?.operation.id === operation);
     if (!line?.call) return;
     this.#ended(line, judge(line.call.operation.action, outcome), took, now);
@@ -156,7 +183,10 @@ export class FenceExecutor {
   #ended(line: DeviceQueue, judgement: Judgement, took: Millis, now: Instant): void {
     const task = line.call?.task ?? null;
     line.call = null;
-    if (task !== null) this.#end(task.id, judgement, took);
+    if (task !== null && line.device.unfencing) {
+      this.#unchecked.push({ id: task.id, judgement, took });
+      this.unfencer.check(now);
+    } else if (task !== null) this.#end(task.id, judgement, took);
     if (line.isRemoved) return this.#remove(line);
     const event = noteAnswer(line, task === null, judgement, now);
     if (event !== null) this.#effects.tell(event);
@@ -174,7 +204,7 @@ export class FenceExecutor {
   }
 
   deadline(): Instant {
-    return earliest(...[...this.#queues.values()].map(queueDueAt));
+    return earliest(this.unfencer.deadline(), ...[...this.#queues.values()].map(queueDueAt));
   }
 
   /** What `io` is to do now. */
@@ -186,6 +216,13 @@ export class FenceExecutor {
     if (line.call !== null) return;
     const [task = null, ...waiting] = line.waiting;
     if (task === null && now < line.monitorDueAt) return;
+    const { isConfigured, isGranted, isRunning } = this.unfencer;
+    if (line.device.unfencing && !(isConfigured && isGranted)) {
+      if (isRunning) return;
+      for (const each of line.waiting) this.#refuse(each, WITHOUT_ACCESS.why, now);
+      line.waiting = [];
+      return;
+    }
     line.waiting = waiting;
     line.call = callFor(line, task, ++this.#operations, now);
     if (task !== null) this.#begin(task, now);
@@ -217,4 +254,5 @@ export class FenceExecutor {
   }
 }
 
+const WITHOUT_ACCESS: Judgement = { good: false, why: "the calling node has no storage access" };
 const UNANSWERED: Judgement = { good: false, why: "timed out" };

@@ -2,12 +2,13 @@
  * The levels of a target's devices, and the action of each device. Source: Pacemaker Explained,
  * "Fencing Topologies" and "Remapping Reboots".
  */
-import type {
-  FenceAction,
-  FenceAttempt,
-  FenceDeviceConfig,
-  FencingConfig,
-  NodeName,
+import {
+  type FenceAction,
+  type FenceAttempt,
+  type FenceDeviceConfig,
+  type FencingConfig,
+  type NodeName,
+  powerDevicesOf,
 } from "../model/mod.ts";
 
 export interface FenceStep {
@@ -32,9 +33,15 @@ export function levelsOf(
   action: FenceAction,
 ): readonly FenceLevel[] {
   const own = devices.filter(({ targets }) => Object.hasOwn(targets, target));
-  const usable = action === "on" ? own.filter(isCallable) : own;
+  const usable = action === "on" ? own.filter((one) => isCallable(one) && !one.unfencing) : own;
   const numbers = [...new Set(usable.map(({ level }) => level))].sort((one, other) => one - other);
   return numbers.map((number) => levelOf(usable.filter(({ level }) => level === number), action));
+}
+
+/** Removes the levels that would leave the target running. */
+export function withPowerLevels(fencing: FencingConfig, target: NodeName): FencingConfig {
+  const levels = powerDevicesOf(fencing, target).map(({ level }) => level);
+  return { ...fencing, devices: fencing.devices.filter(({ level }) => levels.includes(level)) };
 }
 
 /**
@@ -54,7 +61,7 @@ function levelOf(devices: readonly FenceDeviceConfig[], action: FenceAction): Fe
 }
 
 const actionOf = (device: FenceDeviceConfig, action: FenceAction): FenceAction =>
-  action === "on" ? action : device.action ?? action;
+  action === "on" ? action : device.unfencing ? "off" : device.action ?? action;
 
 const stepOf = ({ device, action }: Omit<FenceStep, "verify">): FenceStep => ({
   device,

@@ -1,5 +1,11 @@
 /** One call of a fence device's agent, and its result. */
-import type { FenceAction, FenceDeviceConfig, Millis, NodeName } from "../model/mod.ts";
+import type {
+  FenceAction,
+  FenceDeviceConfig,
+  Millis,
+  NodeName,
+  ReportEffect,
+} from "../model/mod.ts";
 
 export interface FenceOperation {
   /** Unique in this life of the node. */
@@ -10,6 +16,10 @@ export interface FenceOperation {
   readonly target: NodeName | null;
   readonly timeout: Millis;
 }
+
+export type FenceExecutorEffect =
+  | { readonly kind: "runFence"; readonly operation: FenceOperation }
+  | ReportEffect;
 
 /** `why`: one line of the agent's output, bounded. */
 export type FenceOutcome =

@@ -18,6 +18,8 @@ export interface FencerNeed {
   readonly delay: Millis;
   /** Asked for by an operator: without delay, and by the target itself if it is the only node. */
   readonly byOperator: boolean;
+  /** A failed resource must end, so levels that revoke only storage access are skipped. */
+  readonly needsPowerOff?: boolean;
 }
 
 export interface FencerView {

@@ -27,8 +27,9 @@
  * retried in each round. A `watchdog` device is never called: it succeeds once the target's own
  * watchdog must have reset the target.
  */
-export { FenceExecutor, type FenceExecutorEffect } from "./fence_executor.ts";
-export type { FenceOperation, FenceOutcome } from "./fence_operation.ts";
+export { FenceExecutor } from "./fence_executor.ts";
+export type { Unfencer, UnfencingObstacle } from "./unfencer.ts";
+export type { FenceExecutorEffect, FenceOperation, FenceOutcome } from "./fence_operation.ts";
 export { Fencer } from "./fencer.ts";
 export type { FenceResult, FencerNeed, FencerView } from "./fencer_view.ts";
 export { provesOff } from "./fence_level.ts";

@@ -15,7 +15,7 @@ import {
   sbdProblem,
 } from "../model/mod.ts";
 import type { CallResult, FenceCalls } from "./fence_call.ts";
-import { type FenceStep, levelsOf } from "./fence_level.ts";
+import { type FenceStep, levelsOf, withPowerLevels } from "./fence_level.ts";
 import {
   beginRound,
   failed,
@@ -135,7 +135,9 @@ export class TargetFencing {
     if (before?.passed === true || !round.passed) return;
     this.#problem = null;
     const { target } = this;
-    const { action, generation, devices, by, levels, level } = round;
+    const { generation, devices, by, levels, level } = round;
+    const isStorageOnly = levels[level]?.proving.every(({ device }) => device.unfencing);
+    const action = isStorageOnly ? "off" : round.action;
     assert(generation !== null, "a node is fenced in the life that was known at the first call");
     assert(devices.length === levels[level]?.proving.length, "each device of a level confirms it");
     this.#results.push(
@@ -152,7 +154,10 @@ export class TargetFencing {
     while (calls.of(this.target) === null && this.#mayGoOn()) {
       if (this.#round === null) {
         if (now < this.#restsUntil) return;
-        this.#round = beginRound(view.fencing, this.target, this.#need.action);
+        const fencing = this.#need.needsPowerOff
+          ? withPowerLevels(view.fencing, this.target)
+          : view.fencing;
+        this.#round = beginRound(fencing, this.target, this.#need.action);
       }
       this.#resetAt = NEVER;
       const step = stepOf(this.#round);

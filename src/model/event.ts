@@ -111,6 +111,9 @@ interface Events {
   };
   /** A device has failed its monitor, or works again. */
   fenceDevice: { device: FenceDeviceName; works: boolean; why: string };
+  /** This node has obtained or lost its access to shared storage. */
+  unfenced: { device: FenceDeviceName };
+  storageAccessLost: { device: FenceDeviceName };
   /** The state of this node's sbd daemon has changed. `problem` is null if it works. */
   sbd: { device: FenceDeviceName; problem: string | null };
   /** A watchdog caused this host's last boot. */

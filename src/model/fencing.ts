@@ -58,6 +58,8 @@ export interface FenceDeviceConfig {
   readonly verify: boolean;
   /** How often it is asked whether it works; 0: never. */
   readonly monitor: Millis;
+  /** The device revokes storage access, and each target restores its own access with `on`. */
+  readonly unfencing: boolean;
 }
 
 /** Source of names and meanings: Pacemaker Explained, stonith-…; `panic`: PCMK_panic_action. */
@@ -143,11 +145,20 @@ export const FENCE_PENDING = v.object({
 });
 export interface FencePending extends Read<typeof FENCE_PENDING> {}
 
+/** A node's access to shared storage. `blocked` may need an administrator; `pending` ends soon. */
+const UNFENCING_REPORT = v.object({
+  state: v.picklist(["done", "pending", "blocked"]),
+  why: SENTENCE,
+});
+export interface UnfencingReport extends Read<typeof UNFENCING_REPORT> {}
+
 /** What a node tells of the fencing that it did; only that node ever writes it. */
 export const FENCING_REPORT = v.object({
   /** Oldest first, bounded. */
   attempts: v.array(fenceAttempt(ON_WIRE)),
   devices: v.array(FENCE_DEVICE_REPORT),
+  /** Absent if no device with unfencing targets the node. */
+  unfencing: v.optional(UNFENCING_REPORT),
 });
 export interface FencingReport extends Read<typeof FENCING_REPORT> {}
 

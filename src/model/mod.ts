@@ -22,6 +22,7 @@ export * from "./effects.ts";
 export * from "./epoch.ts";
 export * from "./event.ts";
 export * from "./fencing.ts";
+export * from "./unfencing.ts";
 export * from "./keys.ts";
 export * from "./lease_left.ts";
 export * from "./link_config.ts";

@@ -58,6 +58,8 @@ export interface NodePicture {
   readonly unclean: UncleanReason | null;
   /** Why fencing it has failed so far; null: it has not. */
   readonly fenceProblem: string | null;
+  /** The node is reachable but not unfenced, so it must not start resources. */
+  readonly unfencing?: "pending" | "blocked";
   /** How many ping nodes it reaches; null: there are none, or the nodes' numbers cannot be compared now. */
   readonly reach: number | null;
   /** Permanent and transient attributes. */

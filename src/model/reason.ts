@@ -47,6 +47,7 @@ interface WaitingReasons {
   unknown: { resource: ResourceId; node: NodeName };
   /** The node's configuration lacks the resource, so the node has not probed it. */
   notConfigured: { resource: ResourceId; node: NodeName };
+  notUnfenced: { node: NodeName };
   /** The node must be fenced before. */
   unclean: {
     node: NodeName;

@@ -55,6 +55,7 @@ const WORDS: {
     `unsafe action withheld: ${action} conflicts with a possible instance on ${node}. ` +
     "This is a bug in hb; collect the details with: hb report",
   standing: ({ node, standing }) => `${node} ${STANDINGS[standing]}`,
+  notUnfenced: ({ node }) => `${node} is not unfenced yet`,
   otherConfig: ({ node }) => `${node} has a different configuration`,
   failures: ({ resource, node, count, threshold }) =>
     `${resource} reached its migration threshold on ${node} (fail count ${count}, ` +

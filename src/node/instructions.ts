@@ -10,6 +10,8 @@ import type { Fence, Instruct, Order, Received } from "../wire/mod.ts";
 import type { Effect } from "./effect.ts";
 import type { NodeParts } from "./node_parts.ts";
 
+const NEEDS_STORAGE: readonly Order["action"][] = ["start", "promote", "migrate_from"];
+
 type Sender = Pick<Received, "from" | "seq">;
 
 /** The coordinator, and the number of its keepalive since which its orders count. */
@@ -79,6 +81,8 @@ export class Instructions {
 
   #carryOut(orders: readonly Order[], { epoch }: Pick<Instruct, "epoch">): void {
     for (const { serial, resource, action, meta } of orders) {
+      // The DC repeats the order, because it remains unacknowledged.
+      if (NEEDS_STORAGE.includes(action) && !this.parts.safeguards.unfencer.isGranted) continue;
       this.parts.executor.order(resource, action, { epoch, serial }, meta);
     }
   }

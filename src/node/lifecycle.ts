@@ -29,6 +29,8 @@ interface Releasing {
   readonly mute: boolean;
   /** Resources that are not stopped. */
   readonly keeps: Which;
+  /** The stops precede unfencing. They have no deadline while the node has a lease. */
+  readonly beforeUnfencing?: boolean;
 }
 
 type Which = (id: ResourceId) => boolean;
@@ -64,6 +66,7 @@ export class Lifecycle {
 
   /** The release takes longer than the others wait, or a resource that must stop here does not. */
   overdue(config: ClusterConfig, now: Instant): boolean {
+    if (this.#releasing?.beforeUnfencing && this.isCountedOn(config, now)) return false;
     if (this.#releasing !== null) {
       return since(this.#releasing.since, now) > config.deadtime * (1 - LEASE_PART);
     }
@@ -89,6 +92,16 @@ export class Lifecycle {
     return this.#releasable().length > 0
       ? [...events, ...this.#release(why, true, this.exemption.covers, now)]
       : events;
+  }
+
+  /** Resources from before a fencing must not regain access to the storage. */
+  stopBeforeUnfencing(now: Instant): readonly Event[] {
+    const isReady = this.#releasing === null && !this.executor.isProbing;
+    if (!isReady || this.#releasable().length === 0) return [];
+    const keeps = this.exemption.covers;
+    const events = this.#release("this node is not unfenced", false, keeps, now);
+    this.#releasing = { since: now, mute: false, keeps, beforeUnfencing: true };
+    return events;
   }
 
   settle(config: ClusterConfig, units: readonly Unit[], now: Instant): readonly Event[] {

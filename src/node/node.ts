@@ -35,6 +35,7 @@ import { acceptFrom } from "./requests.ts";
 import { Rest } from "./rest.ts";
 import { seeNodes } from "./see_nodes.ts";
 import type { Snapshot } from "./snapshot.ts";
+import { StorageAccess } from "./storage_access.ts";
 import { takeSnapshot } from "./take_snapshot.ts";
 
 export class Node {
@@ -48,6 +49,7 @@ export class Node {
   readonly #mismatches = new ConfigMismatches();
   readonly #deadlines: Deadlines;
   readonly #rest: Rest;
+  readonly #storage: StorageAccess;
   /** When the next step is due. By it a late wake is noticed. */
   #expected: Instant;
   #now: Instant = NEVER;
@@ -62,6 +64,7 @@ export class Node {
     this.#coordination = new Coordination(this.#parts);
     this.#instructions = new Instructions(this.#parts);
     this.#rest = new Rest(this.#parts);
+    this.#storage = new StorageAccess(this.#parts);
     this.#expected = now;
     const { attributes, change, executor, leadership, lifecycle } = this.#parts;
     const { lifetimes, membership, outbox, safeguards, wishes } = this.#parts;
@@ -228,16 +231,22 @@ export class Node {
 
   /** Another copy of this host speaks, or has spoken, as this life. So this node begins a new one. */
   #beginNewLife(now: Instant): void {
-    const generation = this.#generation += 1 + Math.floor(now * 1000) % 1000;
-    this.#succeeds = null;
-    const { codec, membership, attributes, persistence, leadership } = this.#parts;
-    for (const part of [codec, membership, attributes, persistence, leadership]) {
-      part.begin(generation);
-    }
+    this.#beginGeneration(null, now);
     this.#tell(
       { kind: "putBack" },
       ...startOver("a snapshot rollback or cloned VM was detected", this.#parts, now),
     );
+  }
+
+  #beginGeneration(succeeds: number | null, now: Instant): void {
+    const generation = this.#generation += 1 + Math.floor(now * 1000) % 1000;
+    this.#succeeds = succeeds;
+    const { codec, membership, attributes, persistence, leadership } = this.#parts;
+    if (succeeds === null) codec.begin(generation);
+    else codec.continueAs(generation);
+    for (const part of [membership, attributes, persistence, leadership]) {
+      part.begin(generation);
+    }
   }
 
   #read(received: Received, now: Instant): void {
@@ -302,6 +311,7 @@ export class Node {
     this.#updateConfiguration(now);
     this.#detectFailures(now);
     this.#applySettings(now);
+    this.#checkStorageAccess(now);
     this.#updateRole(now);
     this.#runTransactions(now);
     this.#updateSafeguards(now);
@@ -337,6 +347,17 @@ export class Node {
     wishes.carryOut(self, this.#inForce.config, executor);
   }
 
+  /** Before the role, because a generation that was fenced must not remain DC. */
+  #checkStorageAccess(now: Instant): void {
+    const { leadership, lifecycle, safeguards } = this.#parts;
+    if (this.#storage.detectFencing(this.#generation, now)) {
+      this.#tell(...leadership.stepDown(now));
+      this.#beginGeneration(this.#generation, now);
+      safeguards.forgetConfirmations();
+    }
+    if (safeguards.unfencer.isMissing) this.#tell(...lifecycle.stopBeforeUnfencing(now));
+  }
+
   /** The lifecycle precedes the election, because a node that stops all resources must not be DC. */
   #updateRole(now: Instant): void {
     const { leadership, lifecycle, links, membership } = this.#parts;
@@ -360,6 +381,7 @@ export class Node {
     const { config } = this.#inForce;
     const overdue = lifecycle.overdue(config, now);
     const runs = () => executor.active().length > 0;
+    safeguards.unfence(this.#storage.obstacle(config, now), now);
     safeguards.settle({ config, overdue, runs, leaves: lifecycle.phase === "left" }, now);
     this.#out.push(...safeguards.drain());
   }
@@ -455,6 +477,7 @@ export class Node {
         attempts,
         unacknowledged,
         this.#parts.transactions.saved,
+        safeguards.unfencer.saved,
       ),
       ...persistence.saveLease(
         hasLeft ? null : membership.leaseLeft,

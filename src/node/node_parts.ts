@@ -22,7 +22,7 @@ export type NodeParts = Readonly<ReturnType<typeof makeParts>>;
 
 export function makeParts(init: NodeInit) {
   const { self, generation, saved, lease, boot, random, now } = init;
-  const { resources = {}, attributes: kept = {} } = savedInThisBoot(init) ?? {};
+  const { resources = {}, attributes: kept = {}, unfenced = [] } = savedInThisBoot(init) ?? {};
   const change = new ConfigChange(init);
   const { config, members, peers } = change.inForce;
   const { name, encrypt } = config;
@@ -63,7 +63,7 @@ export function makeParts(init: NodeInit) {
     pace: new Pace(init.processors),
     persistence: new Persistence(boot, generation),
     reports,
-    safeguards: new Safeguards(config, watched, saved?.fencing ?? [], random.fork(), now),
+    safeguards: new Safeguards(config, watched, saved?.fencing ?? [], unfenced, random.fork(), now),
     transactions: new Transactions(
       { ...watched, generation, change, wall, wishes },
       init.text,

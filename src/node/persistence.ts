@@ -46,12 +46,14 @@ export class Persistence {
     fencing: readonly FenceAttempt[],
     unacknowledged: readonly ResourceId[],
     revision: SavedState["revision"],
+    unfenced: readonly string[],
   ): readonly Effect[] {
     const saved = this.#saved;
     const same = saved?.epoch === epoch && saved.settings === settings &&
       saved.cleaned === carriedOut && saved.attributes === attributes &&
       saved.fencing === fencing && saved.unacknowledged === unacknowledged &&
-      saved.revision === revision &&
+      saved.revision === revision && saved.unfenced === unfenced &&
+      saved.generation === this.generation &&
       this.#executorVersion === executor.savedVersion;
     if (same) return [];
     const { boot, generation } = this;
@@ -67,6 +69,7 @@ export class Persistence {
       fencing,
       unacknowledged,
       revision,
+      unfenced,
     };
     this.#writing.push(settings);
     this.writesBegun += 1;

@@ -7,12 +7,14 @@
 import type { Membership } from "../membership/mod.ts";
 import {
   type Event,
+  type FencingConfig,
   type Instant,
   later,
   type Millis,
   type NodeName,
   type NodeReport,
   since,
+  survivesFencing,
 } from "../model/mod.ts";
 
 interface Proof {
@@ -28,6 +30,7 @@ export interface ProofsView {
   /** Of the other members. */
   readonly reports: readonly NodeReport[];
   readonly deadtime: Millis;
+  readonly fencing: FencingConfig;
 }
 
 /** Messages that a node had sent before it was switched off arrive within this part of deadtime. */
@@ -75,6 +78,10 @@ export class Proofs {
     return events;
   }
 
+  has(node: NodeName, generation: number): boolean {
+    return generation <= (this.#latest.get(node)?.generation ?? -1);
+  }
+
   #isNews(): boolean {
     const latest = [...this.#latest];
     return latest.length !== Object.keys(this.#reported).length ||
@@ -93,6 +100,8 @@ export class Proofs {
       this.#latest.delete(node);
       return [];
     }
+    // The node finds this confirmation in the report, and begins a new generation.
+    if (survivesFencing(view.fencing, node)) return [];
     const peer = this.membership.peer(node);
     const grace = view.deadtime * GRACE_PART;
     if (peer.kind !== "alive" || peer.heardAt <= later(notedAt, grace)) return [];

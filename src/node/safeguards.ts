@@ -4,7 +4,7 @@
  */
 import { ArbiterLease, type ArbiterView } from "../arbiter/mod.ts";
 import { type EndedLife, type Leadership, Reach, type Reports } from "../coordinator/mod.ts";
-import { FenceExecutor, provesOff } from "../fencing/mod.ts";
+import { FenceExecutor, provesOff, type Unfencer, type UnfencingObstacle } from "../fencing/mod.ts";
 import { isPair, type Membership, PingNodes } from "../membership/mod.ts";
 import {
   clip,
@@ -16,6 +16,7 @@ import {
   type FencingReport,
   type Instant,
   isQuorumBound,
+  isStorageFencing,
   latestReset,
   LONGEST_REASON,
   type Millis,
@@ -78,10 +79,18 @@ export class Safeguards {
     private config: ClusterConfig,
     private readonly parts: Parts,
     attempts: readonly FenceAttempt[],
+    unfenced: readonly string[],
     random: Random,
     now: Instant,
   ) {
-    this.#fenceExecutor = new FenceExecutor(parts.self, config.fencing, attempts, random, now);
+    this.#fenceExecutor = new FenceExecutor(
+      parts.self,
+      config.fencing,
+      attempts,
+      random,
+      now,
+      unfenced,
+    );
     this.#seen = this.#fenceExecutor.report.attempts;
     this.#proofs = new Proofs(parts.membership);
     this.#pings = new PingNodes(config.pings, now);
@@ -142,6 +151,24 @@ export class Safeguards {
     for (const order of orders) {
       this.#fenceExecutor.order(order, { epoch, serial: order.serial }, wall, now);
     }
+  }
+
+  get unfencer(): Unfencer {
+    return this.#fenceExecutor.unfencer;
+  }
+
+  unfence(obstacle: UnfencingObstacle | null, now: Instant): void {
+    this.#fenceExecutor.unfence(obstacle, now);
+  }
+
+  /** This node was fenced, possibly by a node that it considers off. */
+  forgetConfirmations(): void {
+    this.#proofs.clear();
+  }
+
+  /** Whether that generation was fenced, even if it still sends heartbeats. */
+  wasFenced(node: NodeName, generation: number): boolean {
+    return this.#proofs.has(node, generation);
   }
 
   /** This node was paused for `length` and could not listen. */
@@ -205,7 +232,8 @@ export class Safeguards {
     for (const attempt of attempts) {
       const isNews = this.#seen.every(({ id, state }) => id !== attempt.id || state === "underWay");
       if (isNews && provesOff(fencing, attempt)) {
-        this.note([{ node: attempt.target, generation: attempt.generation }], now);
+        const mayBeRunning = isStorageFencing(fencing, attempt);
+        this.note([{ node: attempt.target, generation: attempt.generation, mayBeRunning }], now);
       }
     }
     this.#seen = attempts;
@@ -224,13 +252,13 @@ export class Safeguards {
 
   /** Takes the proofs of the coordinator's fencing. */
   note(over: readonly EndedLife[], now: Instant): void {
-    for (const { node, generation, byWatchdog } of over) {
+    for (const { node, generation, mayBeRunning } of over) {
       this.#proofs.note(node, generation, now);
-      if (!byWatchdog) this.#confirmedOff.set(node, generation);
+      if (!mayBeRunning) this.#confirmedOff.set(node, generation);
     }
   }
 
-  /** Like `isOff`, but a watchdog timeout is not enough. */
+  /** Like `isOff`, but a watchdog timeout or storage fencing is not enough. */
   isConfirmedOff(node: NodeName, config: ClusterConfig, now: Instant): boolean {
     return (this.#confirmedOff.get(node) ?? -1) >= this.parts.leadership.generationOf(node) &&
       this.isOff(node, config, now);

@@ -21,6 +21,8 @@ const stamp = upTo(MOST_SAVED_STAMP);
 export const SAVED_STATE = v.object({
   /** The calls of fence devices that this node has made. */
   fencing: v.optional(v.array(fenceAttempt(SAVED)), []),
+  /** Digests of the fence devices with which this node was unfenced in the same boot. */
+  unfenced: v.optional(v.array(v.string())),
   /** This node's transient attributes, of the same boot. */
   attributes: v.optional(byName(v.string()), {}),
   /** The kernel's boot id: instants of another boot mean nothing. */

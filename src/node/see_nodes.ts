@@ -16,6 +16,7 @@ import {
 import {
   compareEpochs,
   fencesNodes,
+  type FencingReport,
   type Following,
   type Instant,
   isQuorumBound,
@@ -29,6 +30,7 @@ import {
   since,
   type StopEvidence,
   type UncleanReason,
+  unfencingDevicesOf,
 } from "../model/mod.ts";
 import type { ClusterView } from "../reconfiguration/mod.ts";
 import {
@@ -69,7 +71,20 @@ function seeSelf(sources: Sources): SeenNode {
     unclean: null,
     fenceProblem: null,
     reach: safeguards.reachOf(self),
+    ...seeUnfencing(self, safeguards.fencing, false, sources),
   };
+}
+
+/** A node that has not learned of its fencing still reports that it is unfenced. */
+function seeUnfencing(
+  name: NodeName,
+  { unfencing }: FencingReport,
+  wasFenced: boolean,
+  { config }: Sources,
+): Pick<SeenNode, "unfencing"> {
+  if (unfencing === undefined && unfencingDevicesOf(config.fencing, name).length === 0) return {};
+  const state = wasFenced ? "blocked" : unfencing?.state ?? "blocked";
+  return state === "done" ? {} : { unfencing: state };
 }
 
 /** Attributes of the configuration; over them those that operators have set; over those the transient ones. */
@@ -87,6 +102,13 @@ function seePeer(name: NodeName, sources: Sources): SeenNode {
     unclean: null,
     fenceProblem: null,
     ...seeResources(name, sources),
+    ...report &&
+      seeUnfencing(
+        name,
+        report.fencing,
+        sources.safeguards.wasFenced(name, report.generation),
+        sources,
+      ),
     reach: sources.safeguards.reachOf(name),
     attributes: attributesOf(name, sources),
     version: `${report?.generation} ${report?.version}`,

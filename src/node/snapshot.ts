@@ -178,6 +178,8 @@ export interface FencingView {
   readonly history: readonly FenceAttempt[];
   /** Nodes that are to be fenced. */
   readonly pending: readonly FencePending[];
+  /** Nodes that cannot start resources because they are not unfenced. Absent if there are none. */
+  readonly notUnfenced?: readonly { readonly node: NodeName; readonly why: string }[];
 }
 
 export interface FenceDeviceView {

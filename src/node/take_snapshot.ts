@@ -290,7 +290,11 @@ const SHOWN: Readonly<Record<NodeState, Standing>> = {
 function viewFencing(sources: SnapshotSources): FencingView {
   const { config: { fencing }, settings, leadership: { pendingFences: pending } } = sources;
   const reports = fencingReports(sources);
+  const notUnfenced = reports.flatMap(([node, { unfencing }]) =>
+    unfencing === undefined || unfencing.state === "done" ? [] : [{ node, why: unfencing.why }]
+  );
   return {
+    ...notUnfenced.length > 0 ? { notUnfenced } : {},
     enabled: fencesNodes(fencing),
     devices: fencing.devices.map(({ name, agent, level, targets }) => ({
       name,

@@ -291,6 +291,12 @@ const SENTENCES: Sentences = {
       `Watchdog reset: ${device} rebooted this host because it was not fed in time. For the ` +
         "cause, see: journalctl -b -1",
     ),
+  unfenced: ({ device }) => info(`Node unfenced: this node has storage access through ${device}`),
+  storageAccessLost: ({ device }) =>
+    error(
+      `Storage access lost: this node was fenced (${device}). It stops all resources, and ` +
+        "unfences itself after it has rejoined the cluster",
+    ),
   fenceDevice: ({ works, device, why }) =>
     works
       ? info(`Fence device recovered: ${device}`)

@@ -10,6 +10,7 @@ export function warnOfSafeguards(snapshot: Snapshot): readonly Warning[] {
   const up = snapshot.nodes.filter(isUp);
   return [
     ...snapshot.nodes.flatMap((node) => warnOfUnclean(node, snapshot)),
+    ...warnOfUnfencing(snapshot, up),
     ...warnOfDevices(snapshot),
     ...warnOfArbiter(snapshot),
     ...warnOfWatchdogs(up),
@@ -31,6 +32,12 @@ function warnOfUnclean(node: NodeView, snapshot: Snapshot): readonly Warning[] {
     : `. If you are sure that the node is powered off, run: hb fence confirm ${name}`;
   return [critical(`Node UNCLEAN: ${name} must be fenced because ${because}${trouble}${remedy}`)];
 }
+
+const warnOfUnfencing = ({ fencing }: Snapshot, up: readonly NodeView[]): readonly Warning[] =>
+  (fencing.notUnfenced ?? []).filter(({ node }) => up.some(({ name }) => name === node))
+    .map(({ node, why }) =>
+      warning(`Node not unfenced: ${node} cannot start resources because ${why}`)
+    );
 
 /** One warning for each reason, with all nodes that have it. */
 const warnOfDevices = ({ fencing }: Snapshot): readonly Warning[] =>

@@ -115,9 +115,14 @@ export class MessageCodec {
 
   /** This node begins a new life. Messages to the last one are not for it. */
   begin(generation: number): void {
-    this.generation = generation;
     this.#senders.clear();
     this.#strangers.clear();
+    this.continueAs(generation);
+  }
+
+  /** Like `begin`, but the peers remain verified. */
+  continueAs(generation: number): void {
+    this.generation = generation;
     this.#long = new LongMessages();
     this.#whole = null;
   }

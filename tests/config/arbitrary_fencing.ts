@@ -57,8 +57,12 @@ const device = (index: number, nodes: readonly NodeName[]): fc.Arbitrary<FenceDe
     timeout: seconds(1, 600),
     retries: fc.integer({ min: 0, max: 10 }),
     verify: fc.constant(false),
+    unfencing: fc.boolean(),
     monitor: fc.constantFrom(0, 60_000),
-  }).map((each) =>
+  }).map((each) => ({
+    ...each,
+    unfencing: each.unfencing && each.agent.kind === "fence" && each.action !== "reboot",
+  })).map((each) =>
     // Nobody can be asked how a person is.
     each.agent.kind === "manual" ? { ...each, monitor: 0, params: {} } : each
   );

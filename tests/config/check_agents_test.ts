@@ -106,6 +106,6 @@ Deno.test("a fence agent must be able to fence, and is given what it knows", () 
   ]);
   assertEquals(fence(FENCE('name="off"', 'name="on" automatic="1"'), 'ip = "10.0.0.1"'), [
     "warning: Manual unfencing required: hb does not restore a node's access after d has " +
-    "fenced it; when the node is healthy, run: hb fence NODE --action on",
+    "fenced it; set unfencing = true, or run: hb fence NODE --action on",
   ]);
 });

@@ -46,6 +46,10 @@ const RUNS: Readonly<Record<string, readonly [string, string]>> = {
     "db-address node1, db-cluster, Promoted [node1], Unpromoted [node2 node3]",
     "db-address node2, db-cluster, Promoted [node2], Unpromoted [node3]",
   ],
+  "shared-disk.toml": [
+    "files node1, vip node1, nginx node1",
+    "files node2, vip node2, nginx node2",
+  ],
   "three-nodes.toml": [
     "web-address node1, nginx node1, database-files node2, database-address node2, postgresql node2",
     "web-address node3, nginx node3, database-files node2, database-address node2, postgresql node2",

@@ -6,6 +6,7 @@ import type { Effect } from "../../src/node/mod.ts";
 import { ArbiterStore } from "./arbiter_store.ts";
 import type { Cluster, Daemon } from "./cluster.ts";
 import { Devices } from "./power.ts";
+import { SharedDisk } from "./shared_disk.ts";
 
 /** How quick it all is. */
 export interface Pace {
@@ -26,6 +27,7 @@ export const PROMPT: Pace = { slowestDevice: 0, slowestArbiter: 0, arbiterRate: 
 
 export class Outside {
   readonly devices: Devices;
+  readonly disk = new SharedDisk();
   readonly arbiter: ArbiterStore;
   /** Ping nodes that do not answer a host: `10.0.0.1<n1`. */
   readonly silentPings = new Set<string>();
@@ -114,7 +116,9 @@ export class Outside {
     let outcome: FenceOutcome = { kind: "failed", why: "the device did not act" };
     if (actsAfter !== null) {
       this.cluster.onHost(name, actsAfter, () => {
-        outcome = this.#act(operation, `${device.name}, called by ${name}`);
+        outcome = device.unfencing
+          ? this.disk.act(operation, name)
+          : this.#act(operation, `${device.name}, called by ${name}`);
       });
     }
     this.cluster.onHost(name, endsAfter, () => {

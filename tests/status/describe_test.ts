@@ -120,6 +120,17 @@ const TABLE: Told = {
     "Watchdog reset: /dev/watchdog0 rebooted this host because it was not fed in time. For the " +
     "cause, see: journalctl -b -1",
   ]],
+  unfenced: [[
+    { device: ipmi },
+    "info",
+    "Node unfenced: this node has storage access through ipmi",
+  ]],
+  storageAccessLost: [[
+    { device: ipmi },
+    "error",
+    "Storage access lost: this node was fenced (ipmi). It stops all resources, and " +
+    "unfences itself after it has rejoined the cluster",
+  ]],
   fenceDevice: [
     [
       { device: ipmi, works: false, why: "no route to host" },

@@ -29,7 +29,7 @@ export function buildConfig(
   const nodes = file.node.map((node) => ({ ...inModel(NODE, node), name: nodeName(node.name) }));
   const arbiter = buildArbiter(file.arbiter, cluster.name, times.deadtime);
   const voters = { nodes, hasArbiter: arbiter !== null };
-  const fencing = buildFencing(file.fencing, file.fence, nodes.map(({ name }) => name), {
+  const fencing = buildFencing(file.fencing, file.fence, nodes, {
     priorityDelay: usualPriorityDelay(voters, times),
   });
   return {

@@ -8,6 +8,7 @@ import {
   type Millis,
   type NodeName,
   nodeName,
+  usesReservations,
   type WatchdogConfig,
 } from "../../model/mod.ts";
 import { type Accepted, inModel } from "./accepted.ts";
@@ -21,11 +22,13 @@ import {
 } from "../schema/fence_schema.ts";
 import type { Times } from "./times.ts";
 
+type Nodes = readonly { readonly name: NodeName; readonly witness: boolean }[];
+
 /** @param nodes all nodes of the cluster: the default of a device's `nodes` and `from`. */
 export function buildFencing(
   draft: Accepted<FencingDraft>,
   devices: readonly Accepted<FenceDraft>[],
-  nodes: readonly NodeName[],
+  nodes: Nodes,
   usual: Pick<FencingConfig, "priorityDelay">,
 ): FencingConfig {
   return {
@@ -35,7 +38,10 @@ export function buildFencing(
   };
 }
 
-function buildDevice(draft: Accepted<FenceDraft>, nodes: readonly NodeName[]): FenceDeviceConfig {
+function buildDevice(draft: Accepted<FenceDraft>, all: Nodes): FenceDeviceConfig {
+  const unfencing = draft.unfencing ?? usesReservations(draft.agent);
+  // A witness usually has no connection to the storage.
+  const nodes = all.filter(({ witness }) => !(unfencing && witness)).map(({ name }) => name);
   const { command, ...device } = inModel(FENCE, draft);
   const targets = targetsOf(draft, nodes);
   return {
@@ -45,9 +51,11 @@ function buildDevice(draft: Accepted<FenceDraft>, nodes: readonly NodeName[]): F
       ? { ...draft.agent, command: command ?? [] }
       : draft.agent,
     targets,
+    unfencing,
     from: draft.from?.map(nodeName) ?? nodes,
     delay: delaysOf(draft, Object.keys(targets)),
-    verify: draft.verify ?? canVerify(draft.agent),
+    // fence_scsi and fence_mpath read the keys back themselves.
+    verify: draft.verify ?? (canVerify(draft.agent) && !usesReservations(draft.agent)),
     monitor: draft.monitor ?? usualMonitor(draft.agent),
   };
 }

@@ -120,6 +120,7 @@ const LATER: ReadonlySet<string> = new Set([
   "pings",
   "role",
   "runs",
+  "unfencing",
   "utilization",
   "votes",
   "waitForAll",

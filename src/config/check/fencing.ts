@@ -5,6 +5,7 @@ import { type Check, type Checking, numbered } from "./checking.ts";
 import { type FenceDraft, OWN_PARAMS } from "../schema/fence_schema.ts";
 import { foreignWord } from "../schema/foreign_names.ts";
 import type { Path } from "../toml/tree.ts";
+import { checkUnfencing } from "./unfencing.ts";
 
 export const checkFencing: Check = (checking) => {
   for (const { index, value: device } of numbered(checking.draft.fence)) {
@@ -14,6 +15,7 @@ export const checkFencing: Check = (checking) => {
     checkDelays(checking, path, device);
     checkAgent(checking, path, device);
     checkParams(checking, path, device);
+    checkUnfencing(checking, path, device);
   }
   checkPlugs(checking);
   checkCoverage(checking);
@@ -128,21 +130,11 @@ function checkAgent(checking: Checking, path: Path, device: FenceDraft): void {
         "monitored; remove monitor",
     );
   }
-  if (agent.kind === "fence" && NEEDS_REGISTRATION.has(agent.name)) {
-    checking.error(
-      [...path, "agent"],
-      `Cannot use agent = "${agent.name}": it requires unfencing (each node registers with ` +
-        "the disk at startup), which hb does not support; use a power fencing agent",
-    );
-  }
   const reason = agent.kind === "watchdog" ? explainWatchdog(checking) : null;
   if (reason !== null) {
     checking.error([...path, "agent"], `Cannot use agent = "watchdog": ${reason}`);
   }
 }
-
-/** Agents whose `on` runs on the node itself (meta-data: on_target). */
-const NEEDS_REGISTRATION: ReadonlySet<string> = new Set(["fence_scsi", "fence_mpath"]);
 
 /** A watchdog fences only where a node that is cut off stops feeding it. */
 function explainWatchdog({ draft: { watchdog, node, arbiter, cluster } }: Checking): string | null {

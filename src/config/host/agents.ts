@@ -69,18 +69,20 @@ export function fitOfAgents(
         ...checkPromotion(promotableAt.get(resource.id), resource, said.value),
       ];
     }),
-    ...fencing.devices.flatMap(({ name, agent, from, params }, index): readonly HostProblem[] => {
-      const path = ["fence", index];
-      const said = agent.kind === "fence" && from.includes(node)
-        ? agents.get(agent.name)
-        : undefined;
-      if (said === undefined) return [];
-      if (!said.ok) return [warning([...path, "agent"], `${name}: ${said.problem}`)];
-      return [
-        ...checkParameters(path, name, params, said.value, (param) => OWN_PARAMS.includes(param)),
-        ...checkFencing(path, name, said.value),
-      ];
-    }),
+    ...fencing.devices.flatMap(
+      ({ name, agent, from, params, unfencing }, index): readonly HostProblem[] => {
+        const path = ["fence", index];
+        const said = agent.kind === "fence" && from.includes(node)
+          ? agents.get(agent.name)
+          : undefined;
+        if (said === undefined) return [];
+        if (!said.ok) return [warning([...path, "agent"], `${name}: ${said.problem}`)];
+        return [
+          ...checkParameters(path, name, params, said.value, (param) => OWN_PARAMS.includes(param)),
+          ...checkFencing(path, name, said.value, unfencing),
+        ];
+      },
+    ),
   ];
 }
 
@@ -203,6 +205,7 @@ function checkFencing(
   path: Path,
   device: string,
   { actions }: AgentDescription,
+  unfencing: boolean,
 ): readonly HostProblem[] {
   const here = [...path, "agent"];
   const names = actions.map(({ name }) => name);
@@ -214,11 +217,11 @@ function checkFencing(
       message: `Cannot fence with ${device}: ${why}`,
     }];
   }
-  return actions.some(({ name, automatic }) => name === "on" && automatic)
+  return !unfencing && actions.some(({ name, automatic }) => name === "on" && automatic)
     ? [warning(
       here,
       `Manual unfencing required: hb does not restore a node's access after ${device} has ` +
-        "fenced it; when the node is healthy, run: hb fence NODE --action on",
+        "fenced it; set unfencing = true, or run: hb fence NODE --action on",
     )]
     : [];
 }

@@ -163,13 +163,21 @@ export const FENCE = {
     null,
     "If true, hb queries the power state to confirm that the node is off. If false, it " +
       "trusts the agent's exit status.",
-    "true for fence_NAME agents, otherwise false",
+    "true for fence_NAME agents except fence_scsi and fence_mpath, otherwise false",
   ),
   monitor: optional(
     time("1s", "24h", { off: 0 }),
     null,
     'The interval between health checks of the device. "off" disables them.',
     '"1m"; "off" for command, manual and watchdog',
+  ),
+  unfencing: optional(
+    boolean,
+    null,
+    "If true, the device revokes a node's access to shared storage and leaves the node " +
+      "running. Each target runs the agent's on action itself before it starts resources, like " +
+      "provides=unfencing. Witnesses are then omitted from the defaults of nodes and from.",
+    "true for fence_scsi and fence_mpath, otherwise false",
   ),
 };
 

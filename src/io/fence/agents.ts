@@ -5,6 +5,7 @@
  * Sources: FenceAgentAPI.md of ClusterLabs' fence-agents, and the meta-data of fence_* (4.12). If
  * an agent lacks an action, another one is used as in Pacemaker (fenced, "Remapping").
  */
+import { createHash } from "node:crypto";
 import type { FenceOperation } from "../../fencing/mod.ts";
 import { type AgentMetadata, parseMetadata } from "../../agent/mod.ts";
 import { type Millis, ok, refuse, type Result } from "../../model/mod.ts";
@@ -19,10 +20,15 @@ interface FenceTraits {
   readonly plug: readonly string[];
   /** The agent's actions; null: unknown, so none is refused beforehand. */
   readonly actions: readonly string[] | null;
+  readonly canDisableTimeouts: boolean;
 }
 
 /** For an agent without meta-data. Unknown options do no harm. */
-const UNKNOWN_TRAITS: FenceTraits = { plug: ["plug", "port"], actions: null };
+const UNKNOWN_TRAITS: FenceTraits = {
+  plug: ["plug", "port"],
+  actions: null,
+  canDisableTimeouts: false,
+};
 
 /** Reads the meta-data of each agent once. */
 export class FenceAgents {
@@ -72,7 +78,11 @@ export async function askFenceAgent(
 function traitsIn({ parameters, actions }: AgentMetadata): FenceTraits {
   const names = parameters.map(({ name }) => name);
   const plug = ["plug", "port"].filter((name) => names.includes(name)).slice(0, 1);
-  return { plug, actions: actions.length === 0 ? null : actions.map(({ name }) => name) };
+  return {
+    plug,
+    actions: actions.length === 0 ? null : actions.map(({ name }) => name),
+    canDisableTimeouts: names.includes("disable_timeout"),
+  };
 }
 
 /** The problem is why the agent cannot do the action. */
@@ -87,11 +97,35 @@ export function fenceAgentCall(
   if (!action.ok) return action;
   const plugs = traits.plug.map((option) => [option, plugOf(operation)]);
   const ofTarget = target === null ? {} : { nodename: target, ...Object.fromEntries(plugs) };
-  const options = Object.entries<string>({ ...ofTarget, ...device.params, action: action.value });
+  const options = Object.entries<string>({
+    ...ofTarget,
+    ...name === "fence_scsi" && target !== null
+      ? { key: reservationKey(host.cluster, target) }
+      : {},
+    ...traits.canDisableTimeouts && !Object.keys(device.params).some(isTimeoutParam)
+      ? { disable_timeout: "true" }
+      : {},
+    ...device.params,
+    action: action.value,
+  });
   const broken = options.find(([, value]) => value.includes("\n"));
   if (broken !== undefined) return refuse(`the value of ${broken[0]} has more than one line`);
   return ok({ ...agentQuestion(name, host), input: linesOf(options) });
 }
+
+/**
+ * The agents' own timeouts would end a call before the device's `timeout`, so hb disables them as
+ * Pacemaker does. That would also override the values of these parameters.
+ */
+const isTimeoutParam = (name: string): boolean =>
+  /^(disable|power|shell|login)[_-]timeout$/.test(name);
+
+/**
+ * Without a key, fence_scsi queries Corosync. This formula must never change, because a node would
+ * consider a peer with another key already fenced.
+ */
+const reservationKey = (cluster: string, node: string): string =>
+  `1${createHash("sha256").update(`${cluster}\n${node}`).digest("hex").slice(0, 15)}`;
 
 const agentQuestion = (name: string, host: FenceHost) => ({
   programs: programsOf(name, host),

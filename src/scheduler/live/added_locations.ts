@@ -19,6 +19,7 @@ import type { AimedLocation } from "../input.ts";
 import { atNode, stickinessOf } from "./configured_input.ts";
 import { isActive, statusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
+import { unfencingBans } from "./unfencing.ts";
 
 /** Resources whose start has an obstacle on every node, and resources that may leave their nodes. */
 interface Marked {
@@ -33,6 +34,7 @@ export const addedLocations = (
   ...input.units.flatMap((unit) => locationsOf(unit, input, marked)),
   ...bansOfUnknown(input),
   ...runtimeBans(input),
+  ...unfencingBans(input),
 ];
 
 /** The name of each constraint appears in explanations, so it includes the command that lifts it. */

@@ -65,8 +65,8 @@ export function continuedHistory(
   return withState({ ...history, pending }, input);
 }
 
-const conditionsOf = ({ standing, sameConfig, reach }: NodePicture): string =>
-  `${standing} ${sameConfig} ${reach}`;
+const conditionsOf = ({ standing, sameConfig, reach, unfencing }: NodePicture): string =>
+  `${standing} ${sameConfig} ${reach} ${unfencing}`;
 
 /** The actions whose success would explain the change; null if nothing has changed. */
 function causesOf(

@@ -11,6 +11,7 @@ import {
   type NodeName,
   type NodePicture,
   partsOf,
+  powerDevicesOf,
   type Reason,
   type ResourceId,
   type ResourceMeta,
@@ -68,8 +69,9 @@ export function fencingIn(input: ScheduleInput): Fencing {
   };
 }
 
+/** Storage fencing does not end a failed resource. */
 const isFenceable = ({ config: { fencing } }: ScheduleInput, name: NodeName): boolean =>
-  fencesNodes(fencing) && fencing.devices.some(({ targets }) => Object.hasOwn(targets, name));
+  fencesNodes(fencing) && powerDevicesOf(fencing, name).length > 0;
 
 /**
  * With `no_quorum = "fence"` a partition that loses quorum fences its own members, the coordinator last.

@@ -71,7 +71,8 @@ function hasNodeChanged(before: NodePicture, now: NodePicture): boolean {
   if (before.name !== now.name) return true;
   if (isPending(before) || isPending(now)) return isGone(before) || isGone(now);
   return before.standing !== now.standing || before.sameConfig !== now.sameConfig ||
-    before.reach !== now.reach || hasOtherAttributes(before, now) ||
+    before.reach !== now.reach || before.unfencing !== now.unfencing ||
+    hasOtherAttributes(before, now) ||
     hasNews(before.resources ?? {}, now.resources ?? {});
 }
 

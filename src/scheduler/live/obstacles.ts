@@ -17,6 +17,7 @@ import type { Instance } from "./configured_input.ts";
 import { type Fencing, uncleanOn } from "./fencing.ts";
 import { lastHolderOf, type ResourceStatus, statusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
+import { unfencingObstacles } from "./unfencing.ts";
 
 export const obstaclesIn = (
   input: ScheduleInput,
@@ -29,6 +30,7 @@ export const obstaclesIn = (
     ...own,
     ...input.units.flatMap((unit) => behindUnknown(unit, input)),
     ...input.units.flatMap((unit) => withAll(unit, own)),
+    ...unfencingObstacles(input, instances),
     ...input.shortLived,
   ];
 };

@@ -1,0 +1,30 @@
+/** Fence devices that revoke a node's access to shared storage and leave the node running. */
+import type { FenceAgentRef, FenceAttempt, FenceDeviceConfig, FencingConfig } from "./fencing.ts";
+import type { NodeName } from "./names.ts";
+
+/** Agents for SCSI persistent reservations, which work only after each node has registered a key. */
+export const usesReservations = (agent: FenceAgentRef): boolean =>
+  agent.kind === "fence" && (agent.name === "fence_scsi" || agent.name === "fence_mpath");
+
+/** The devices with which the node must unfence itself. */
+export const unfencingDevicesOf = (
+  { devices }: FencingConfig,
+  node: NodeName,
+): readonly FenceDeviceConfig[] =>
+  devices.filter(({ unfencing, targets }) => unfencing && Object.hasOwn(targets, node));
+
+export const isStorageFencing = ({ devices }: FencingConfig, attempt: FenceAttempt): boolean =>
+  devices.some(({ name, unfencing }) => unfencing && name === attempt.device);
+
+/** The devices that end the node's processes, or confirm that they have ended. */
+export const powerDevicesOf = (
+  { devices }: FencingConfig,
+  node: NodeName,
+): readonly FenceDeviceConfig[] =>
+  devices.filter(({ unfencing, targets }) => !unfencing && Object.hasOwn(targets, node));
+
+/** Whether one of the node's fencing levels revokes only its storage access. */
+export const survivesFencing = (fencing: FencingConfig, node: NodeName): boolean =>
+  unfencingDevicesOf(fencing, node).some(({ level }) =>
+    powerDevicesOf(fencing, node).every((device) => device.level !== level)
+  );
