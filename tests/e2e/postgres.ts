@@ -6,7 +6,7 @@ import { ADDRESS } from "./scenario.ts";
 const AGENT = "/usr/lib/ocf/resource.d/heartbeat/pgsql";
 const VERSIONS = "/usr/lib/postgresql";
 /** The programs of the newest version that is installed here. */
-const BIN = `${VERSIONS}/${newestVersion()}/bin`;
+export const BIN = `${VERSIONS}/${newestVersion()}/bin`;
 
 /** What the tests with it need on this machine. */
 export const POSTGRES = {
@@ -16,8 +16,8 @@ export const POSTGRES = {
 };
 
 /** Of each node's own: a file system in memory. */
-const HOME = "/var/lib/postgresql";
-const DATA = `${HOME}/data`;
+export const HOME = "/var/lib/postgresql";
+export const DATA = `${HOME}/data`;
 export const CLONE = "db-clone";
 
 /** `monitor` is that of the promoted one; the agent learns by it who follows how closely. */
