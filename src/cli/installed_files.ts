@@ -50,11 +50,25 @@ const oneOfMany = (text: string): string =>
     .replaceAll("/etc/hb/cluster.toml", "/etc/hb/%i.toml")
     .replaceAll("hb-cleanup.service", "hb-cleanup@%i.service")
     .replace("/run/hb/reload", "/run/hb-%i/reload")
+    .replaceAll(/^(ExecStop\w*)=(.*)$/gm, "$1=/usr/bin/env sh -c 'exec $2'")
+    .replaceAll(`exec ${EXECUTABLE.path}`, (exec) => `${INSTANCE_DIRECTORIES}; ${exec}`)
     .replace(/^(Description=.*)$/m, "$1: %i")
     .replaceAll(/^(SyslogIdentifier|StateDirectory|RuntimeDirectory)=hb$/gm, "$1=hb-%i");
 
+/** systemd sets these variables itself, except on RHEL before 8.7. */
+const INSTANCE_DIRECTORIES = 'export STATE_DIRECTORY="$${STATE_DIRECTORY:-/var/lib/hb-%i}" ' +
+  'RUNTIME_DIRECTORY="$${RUNTIME_DIRECTORY:-/run/hb-%i}"';
+
+/**
+ * All of hb's services stop before this target, so they share its dependencies. The target stays
+ * active, so a pending job of a dependency cannot delay the restart of a killed daemon.
+ */
 const TARGET = `[Unit]
 Description=Shutdown ordering for services managed by hb
+# Agents and administrators add iSCSI, multipath, libvirt and similar units to this target.
+Wants=resource-agents-deps.target
+After=resource-agents-deps.target
+After=dbus.service remote-fs.target rsyslog.service
 `;
 
 /**
