@@ -17,8 +17,7 @@ onBareHosts("crm configure makes a failed nginx move, and its failure expire", a
     await serveHostName(host);
     await host.copy(HB[0], "/root/hb", 0o755);
     await host.shell(
-      "set -e; /root/hb install; mkdir /root/ha.d /root/bin\n" +
-        "for name in crm crm_mon; do ln -s /usr/local/bin/hb /root/bin/$name; done",
+      "set -e; /root/hb install; mkdir /root/ha.d",
     );
   }));
   for (const [name, text] of Object.entries(HEARTBEAT)) {
@@ -32,22 +31,22 @@ onBareHosts("crm configure makes a failed nginx move, and its failure expire", a
   await Promise.all(lab.hosts.map((host) => host.shell("systemctl enable --now hb")));
   await until("n1 serves", EVENTUALLY, () => probe.last?.from === "n1");
 
-  await n1.shell("/root/bin/crm configure rsc_defaults migration-threshold=1");
-  await n1.shell("/root/bin/crm configure rsc_defaults failure-timeout=10s");
+  await n1.shell("crm configure rsc_defaults migration-threshold=1");
+  await n1.shell("crm configure rsc_defaults failure-timeout=10s");
   const file = await n2.shell("cat /etc/hb/cluster.toml");
   assertMatch(file, /^migration_threshold = 1\b/m);
   assertMatch(file, /^failure_timeout = "10s"/m);
 
   // Standard input is one transaction.
   const script = "op_defaults timeout=90\nrsc_defaults priority=7";
-  const refused = await n2.run("sh", "-c", `echo '${script} zork=1' | /root/bin/crm configure`);
+  const refused = await n2.run("sh", "-c", `echo '${script} zork=1' | crm configure`);
   assertEquals([refused.code, await n2.shell("cat /etc/hb/cluster.toml")], [1, file]);
-  await n2.shell(`echo '${script}' | /root/bin/crm configure`);
+  await n2.shell(`echo '${script}' | crm configure`);
   assertMatch(await n1.shell("cat /etc/hb/cluster.toml"), /^priority = 7\b/m);
 
   const showsFailure = async (): Promise<boolean> =>
     /nginx: migration-threshold=1 fail-count=1/.test(
-      await n2.shell("/root/bin/crm_mon -1 --failcounts"),
+      await n2.shell("crm_mon -1 --failcounts"),
     );
   await n1.shell("systemctl stop nginx");
   await until("crm_mon shows the failure", EVENTUALLY, showsFailure);

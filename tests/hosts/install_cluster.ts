@@ -1,4 +1,5 @@
 /** The README's installation steps on booted hosts. */
+import { must } from "../../src/lab/command.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 
 /** Installs `executable` with `file` as cluster.toml, and starts hb on all hosts. */
@@ -7,14 +8,13 @@ export async function installCluster(
   executable: string,
   file: string,
 ): Promise<void> {
-  let keys = "";
-  for (const host of hosts) {
+  const keys = await must([executable, "keygen"]);
+  await Promise.all(hosts.map(async (host) => {
     await host.copy(executable, "/root/hb", 0o755);
     await host.shell("/root/hb install && rm /root/hb");
-    if (keys === "") keys = await host.shell("hb keygen");
     await host.write("/etc/hb/keys", keys, 0o600);
     await host.write("/etc/hb/cluster.toml", file, 0o640);
-    await host.shell("hb check /etc/hb/cluster.toml");
-  }
+  }));
+  await hosts[0]?.shell("hb check /etc/hb/cluster.toml");
   await Promise.all(hosts.map((host) => host.shell("systemctl enable --now hb")));
 }

@@ -8,8 +8,14 @@ onHosts(
   async ({ n1 }) => {
     const again = await n1.hb("install");
     assertEquals(again.code, 0);
-    assertNotMatch(again.output, /written|created/);
+    assertNotMatch(again.output, /written|created|linked|opened/);
     assertMatch(again.output, /hb is running\./);
+
+    assertMatch(await n1.shell("PATH=/usr/sbin:/usr/bin; hb version && crm_mon -1"), /Summary/);
+    assertMatch(await n1.shell("findmnt -no OPTIONS /run"), /noexec/);
+    assertEquals(await n1.shell("systemctl show -P OOMPolicy hb"), "continue\n");
+    assertEquals(await n1.shell(SECOND_CLUSTER), "/run/hb-two/hb.sock\n");
+    assertMatch(await n1.shell("ls /var/lib/hb-two"), /\S/);
 
     const offered = await n1.run("bash", "-c", COMPLETE);
     assertEquals(offered.output, "status standby start stop\nn1 n2\nweb web-vip web-service\n");
@@ -32,27 +38,53 @@ onHosts("what an administrator had changed is kept, and what is his stays", {}, 
 
   await n2.shell("systemctl disable --now hb && hb install --uninstall");
   assertEquals(
-    await n2.shell("ls /etc/hb /usr/local/bin/hb 2>/dev/null || true"),
+    await n2.shell("ls /etc/hb /usr/local/bin/hb /usr/local/libexec/hb/* 2>/dev/null || true"),
     "/etc/hb:\ncluster.toml\nkeys\n",
   );
+  assertEquals(await n2.shell("find /usr/sbin -lname /usr/local/bin/hb"), "");
 });
 
 onHosts(
-  "hb install opens a firewall that is there, and closes it when it goes",
+  "hb install opens the link's firewalld zone and keeps runtime rules; uninstall closes it",
   {},
   async (hosts) => {
     const { n1 } = hosts;
-    await n1.shell("systemctl start firewalld");
-    const services = () => n1.shell("firewall-cmd --list-services");
-    assertNotMatch(await services(), /\bhb\b/);
-    assertMatch((await n1.hb("install")).output, /^opened: firewalld: 694\/udp/m);
-    assertMatch(await services(), /\bhb\b/);
+    const ports = () =>
+      n1.shell("for p in '' --permanent; do firewall-cmd $p --zone=internal --list-ports; done");
+    await n1.shell(`set -e; systemctl stop hb
+      firewall-cmd --zone=internal --add-port=8080/tcp
+      firewall-cmd --zone=internal --change-interface=eth0`);
+    assertMatch((await n1.hb("check")).output, /Firewall blocks heartbeats: .* zone internal;/);
+    assertMatch((await n1.hb("install")).output, /^opened: firewalld: 694\/udp in zone internal/m);
+    assertEquals(await ports(), "8080/tcp 694/udp\n694/udp\n");
     assertMatch((await n1.hb("install")).output, /^already open: firewalld/m);
-    await bothSee(hosts, "n1");
+    assertNotMatch((await n1.hb("check")).output, /firewall/i);
+    await n1.shell("systemctl start hb");
+    await bothSee(hosts, "n2");
     await n1.shell("systemctl disable --now hb && hb install --uninstall");
-    assertNotMatch(await services(), /\bhb\b/);
+    assertEquals(await ports(), "8080/tcp\n\n");
+
+    // The previous release opened the service instead of the port.
+    await hosts.n2.shell(`set -e; firewall-cmd --reload; firewall-cmd --permanent --add-service=hb
+      systemctl disable --now hb; hb install --uninstall`);
+    assertNotMatch(await hosts.n2.shell("cat /etc/firewalld/zones/public.xml"), /"hb"|694/);
   },
 );
+
+/** Starts and stops hb@two without the variables that systemd omits before RHEL 8.7. */
+const SECOND_CLUSTER = `set -e
+sed -e '/^.defaults/,$d' -e 's/^name = "lab"/name = "two"\\nudpport = 695/' \\
+  /etc/hb/cluster.toml >/etc/hb/two.toml
+printf '[status]\\nlisten = "off"\\n' >>/etc/hb/two.toml
+for unit in hb@two hb-cleanup@two; do
+  printf '[Service]\\nUnsetEnvironment=STATE_DIRECTORY RUNTIME_DIRECTORY\\n' |
+    install -D -m 644 /dev/stdin /etc/systemd/system/$unit.service.d/old.conf
+done
+systemctl daemon-reload
+systemctl start hb@two
+ls /run/hb-two/hb.sock
+systemctl stop hb@two hb-cleanup@two
+! systemctl --quiet is-failed hb-cleanup@two`;
 
 /** What bash offers after `hb st`, `hb standby ` and `hb restart `. */
 const COMPLETE = `. /usr/local/share/bash-completion/completions/hb

@@ -7,9 +7,7 @@ import type { BootedHost } from "../lab/booted_host.ts";
 import { installCluster } from "./install_cluster.ts";
 import { bothSee, onBareHosts, serveHostName } from "./stage.ts";
 
-/** The full path keeps the test from running the real pcs, which the hosts also have. */
-const script = (commands: string): string =>
-  `set -e; cd /root; pcs() { /usr/local/sbin/pcs "$@"; }\n${commands}`;
+const script = (commands: string): string => `set -e; cd /root\n${commands}`;
 
 onBareHosts("pcs commands build a web cluster that survives a power loss", async (lab) => {
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
@@ -34,7 +32,6 @@ onBareHosts("pcs commands build a web cluster that survives a power loss", async
   await installCluster(lab.hosts, HB[0], file.replace("[cluster]\n", '$&deadtime = "3s"\n'));
   for (const host of lab.hosts) {
     await serveHostName(host);
-    await host.shell("ln -s /usr/local/bin/hb /usr/local/sbin/pcs");
     await until(`${host.name} has joined`, EVENTUALLY, async () => {
       const snapshot = (await host.status())?.snapshot;
       return snapshot?.phase === "joined" && snapshot.quorum.held &&

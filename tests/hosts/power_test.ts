@@ -4,8 +4,16 @@ import { labNow } from "../../src/lab/mod.ts";
 import { ADDRESS } from "../e2e/scenario.ts";
 import { bothSee, onHosts, tellGap } from "./stage.ts";
 
+const STORAGE = `[Unit]
+Before=resource-agents-deps.target
+[Service]
+ExecStart=/bin/sleep infinity
+`;
+
 onHosts("systemctl reboot hands over first, and the host joins again", {}, async (hosts) => {
   const { n1, n2, probe, holding } = hosts;
+  await n1.write("/run/systemd/system/san.service", STORAGE);
+  await n1.shell("systemctl start san");
   const began = labNow();
   await n1.run("systemctl", "reboot");
   await n2.sees("web", "n2", 60_000);
@@ -15,6 +23,8 @@ onHosts("systemctl reboot hands over first, and the host joins again", {}, async
   assertEquals(probe.last?.from, "n2");
   const journal = await n1.shell("journalctl --boot=-1 --identifier=systemd --output=cat");
   assertMatch(journal, /Stopping hb\.service[^]*Stopping nginx\.service/);
+  assertMatch(journal, /Stopped hb-cleanup\.service[^]*Stopping san\.service/);
+  assertMatch(journal, /Stopped hb-cleanup\.service[^]*Stopping dbus\.service/);
   assertMatch(
     (await n1.hb("history")).output,
     /hb left the cluster: handover complete[^]*hb started/,

@@ -24,8 +24,10 @@ onBareHosts("the README's set-up serves a client through firewalld", async (lab)
   await Promise.all(lab.hosts.map(async (host) => {
     // The lab has removed the runlevel links that the nginx package installs.
     await host.shell(
-      "update-rc.d -f nginx remove && update-rc.d nginx defaults && systemctl start firewalld",
+      "update-rc.d -f nginx remove && update-rc.d nginx defaults",
     );
+    // The lab has opened the port that the README's steps must open.
+    await host.shell("firewall-cmd --permanent --remove-service=http && firewall-cmd --reload");
     await serveHostName(host);
     await host.copy(HB[0], "/root/hb", 0o755);
     await follow(host, install);

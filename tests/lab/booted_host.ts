@@ -7,6 +7,7 @@ import { type Ended, LabProblem, must, run } from "../../src/lab/command.ts";
 import { type Namespace, processesIn } from "../../src/lab/namespace.ts";
 import type { Ground, Site } from "../../src/lab/site.ts";
 import { labNow, until } from "../../src/lab/until.ts";
+import { REAL_HOST } from "./real_host.ts";
 
 /** What a boot may take on a busy machine. */
 const BOOT_WITHIN = 120_000;
@@ -27,7 +28,7 @@ mkdir $root/var/log/journal
 tr -d - </proc/sys/kernel/random/uuid >$root/etc/machine-id
 hostname >$root/etc/hostname
 echo "127.0.0.1 localhost $(hostname)" >$root/etc/hosts
-`;
+${REAL_HOST}`;
 
 /**
  * Runs "$@" in a new cgroup for the host whose directory is $0, and records it for the site's cleanup.
