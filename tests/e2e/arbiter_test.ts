@@ -104,6 +104,11 @@ async function took(stage: Stage, by: string, from: number, bound: number): Prom
 arbitrated(
   "in peace nobody has the vote; after a crash of the holder the other one has it at once",
   async (stage) => {
+    await until(
+      "etcd is reported as writable",
+      EVENTUALLY,
+      async () => (await stage.n1.status())?.arbiterWriteCheck?.problem === null,
+    );
     assertEquals(await stage.voter(), "");
     const died = await stage.n1.crash();
     const after = await took(stage, "n2", died, DEADTIME + SLACK);
