@@ -12,7 +12,7 @@ import {
   type Problem,
   promisesOf,
 } from "../config/mod.ts";
-import { type ClusterConfig, type NodeName, nodeName } from "../model/mod.ts";
+import { type ClusterConfig, type NodeName, nodeName, sbdDevicesFor } from "../model/mod.ts";
 import { type AgentsAnswer, askAgents } from "./ask_agents.ts";
 import { traitsOf } from "../agent/mod.ts";
 import { keeperOf, readEvents } from "./event_file.ts";
@@ -127,9 +127,28 @@ async function lookAtHost(
     ...checkHost(parsed, node, { ...facts, agents }, file),
     ...await checkDrbd(parsed, node, file, world),
     ...await keyProblems(config.keysFile, world),
+    ...await sbdProblems(parsed, config, node, world, file),
     ...await firewallProblems(parsed, node, file, world),
   ];
   return { problems, agents };
+}
+
+async function sbdProblems(
+  { locate }: ParsedConfig,
+  { fencing }: ClusterConfig,
+  node: NodeName,
+  world: World,
+  file: string,
+): Promise<readonly Problem[]> {
+  const problems: Problem[] = [];
+  for (const device of sbdDevicesFor(fencing, node)) {
+    const checked = await world.checkSbd(device, node);
+    if (checked.ok) continue;
+    const position = locate(["fence", fencing.devices.indexOf(device), "agent"]);
+    const message = `SBD not ready: ${device.name} cannot fence ${node}: ${checked.problem}`;
+    problems.push({ severity: "warning", file, ...position, message });
+  }
+  return problems;
 }
 
 /** What was measured here is known where this node has kept its events. */

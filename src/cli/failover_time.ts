@@ -8,6 +8,7 @@ import {
   type ClusterConfig,
   fencesNodes,
   isWitness,
+  latestReset,
   type Millis,
   type NodeName,
   type ResourceId,
@@ -110,7 +111,7 @@ function fenceStep(config: ClusterConfig, last: Millis | null): Step {
       isByHand ||= agent.kind === "manual";
       sum += (delay[name] ?? 0) + randomDelay;
       sum += agent.kind === "watchdog"
-        ? watchdog?.timeout ?? 0
+        ? latestReset(watchdog?.timeout ?? 0)
         : timeout * (retries + 1) * (verify ? 2 : 1);
     }
     most = Math.max(most, sum);

@@ -6,6 +6,7 @@ import {
   agentHost,
   answersOn,
   askFenceAgent,
+  checkSbd,
   COMMAND_PATH,
   createDraft,
   execProblem,
@@ -85,6 +86,7 @@ export const realWorld: Outside = {
   whyNotRun: async (file) => (await execProblem(file, COMMAND_PATH.join(":")))?.why ?? null,
   askFenceAgent: (name, timeout) =>
     askFenceAgent(name, fenceHost("test", nodeName(hostname())), timeout),
+  checkSbd,
   runFence: (operation, cluster) => runFence(operation, fenceHost(cluster, nodeName(hostname()))),
 };
 

@@ -13,6 +13,7 @@ import type {
   ToolEnd,
 } from "../io/mod.ts";
 import {
+  type FenceDeviceConfig,
   type Lines,
   type Millis,
   type NodeName,
@@ -127,6 +128,11 @@ export interface Outside {
   ) => Promise<Result<AgentMetadata, string>>;
   /** By the real agent on this host. */
   readonly runFence: (operation: FenceOperation, cluster: string) => Promise<FenceOutcome>;
+  /** Checks that a poison pill from the device would reset this host. */
+  readonly checkSbd: (
+    device: FenceDeviceConfig,
+    node: NodeName,
+  ) => Promise<Result<unknown, string>>;
 }
 
 /** ECMA-48: to the upper left corner, and erase what is below. */

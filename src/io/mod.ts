@@ -42,7 +42,14 @@
 export { type Answer, type NoAnswer, request } from "./http/control_client.ts";
 export { agentHost, type DaemonOptions, fenceHost, TOOL_CLIENT_DIRECTORY } from "./daemon/paths.ts";
 export { COMMAND_PATH, hostFacts, hostname, type Terminal, terminal } from "./facts/host.ts";
-export { askFenceAgent, runFence, runInquiry, runOperation, runTool } from "./on_demand.ts";
+export {
+  askFenceAgent,
+  checkSbd,
+  runFence,
+  runInquiry,
+  runOperation,
+  runTool,
+} from "./on_demand.ts";
 export { runDaemon } from "./daemon/run_daemon.ts";
 export { type NewFile, writeDurably, writeTogether } from "./file/durable_file.ts";
 export {

@@ -2,6 +2,7 @@
 import type * as fenceAgents from "./fence/agents.ts";
 import type * as agents from "./agent/run_agent.ts";
 import type * as fences from "./fence/run_fence.ts";
+import type * as sbd from "./fence/sbd_check.ts";
 import type * as tools from "./process/run_tool.ts";
 
 export const runOperation: typeof agents.runOperation = async (...given) =>
@@ -18,3 +19,6 @@ export const askFenceAgent: typeof fenceAgents.askFenceAgent = async (...given) 
 
 export const runTool: typeof tools.runTool = async (...given) =>
   await (await import("./process/run_tool.ts")).runTool(...given);
+
+export const checkSbd: typeof sbd.checkSbd = async (...given) =>
+  await (await import("./fence/sbd_check.ts")).checkSbd(...given);

@@ -150,6 +150,7 @@ export function fakeWorld(scene: Scene = {}): FakeWorld {
     runInquiry: () => Promise.resolve(null),
     whyNotRun: () => Promise.resolve(null),
     askFenceAgent: () => Promise.resolve(parseMetadata("<resource-agent/>")),
+    checkSbd: () => Promise.resolve({ ok: false, problem: "sbd is not running" }),
     runFence: () => Promise.resolve({ kind: "done" }),
     ...scene.changes,
   };

@@ -1,5 +1,11 @@
 /** Warnings about quorum, fencing, watchdog and arbiter of a file that works. */
-import { type ClusterConfig, fencesNodes, formatMillis } from "../../model/mod.ts";
+import {
+  type ClusterConfig,
+  fencesNodes,
+  formatMillis,
+  isSbd,
+  latestReset,
+} from "../../model/mod.ts";
 import type { Checking } from "./checking.ts";
 import { type Grounds, groundsOf } from "../promises/promise_grounds.ts";
 import { slowStops, timeToStop } from "../promises/slow_stops.ts";
@@ -17,6 +23,7 @@ export function checkSafety(checking: Checking, config: ClusterConfig): void {
     fencingAsked,
     sameMoment,
     watchdogLate,
+    sbdConflicts,
     arbiterInVain,
     arbiterWithin,
     arbiterOverheard,
@@ -131,11 +138,13 @@ const watchdogLate: SafetyCheck = (checking, { watchdog, deadtime, fencing }, gr
   const timeout = formatMillis(watchdog.timeout);
   if (fencing.devices.some(({ agent }) => agent.kind === "watchdog")) {
     if (watchdog.timeout <= deadtime) return;
-    const silence = formatMillis(Math.ceil((deadtime + 1.25 * watchdog.timeout) / 1000) * 1000);
+    const silence = formatMillis(
+      Math.ceil((deadtime + 1.25 * latestReset(watchdog.timeout)) / 1000) * 1000,
+    );
     checking.warning(
       path,
       `Slow watchdog fencing: failover begins after ${silence} without heartbeats, which ` +
-        `is deadtime plus 1.25 times the watchdog timeout (${timeout}); lower the timeout ` +
+        `is deadtime plus 2.5 times the watchdog timeout (${timeout}); lower the timeout ` +
         "for a faster failover",
     );
   } else if (!grounds.watchdogInTime && grounds.fencing.kind === "none") {
@@ -146,6 +155,24 @@ const watchdogLate: SafetyCheck = (checking, { watchdog, deadtime, fencing }, gr
         `must be less than ${formatMillis(grounds.latestWatchdog)}`,
     );
   }
+};
+
+const sbdConflicts: SafetyCheck = (checking, { watchdog, fencing: { devices } }) => {
+  if (devices.some(isSbd) && /^\/dev\/watchdog0?$/.test(watchdog?.device ?? "")) {
+    checking.warning(
+      checking.written("watchdog", "device"),
+      "Watchdog conflict: sbd uses /dev/watchdog by default, and only one program can open it; " +
+        "remove [watchdog], or give it a second device",
+    );
+  }
+  devices.forEach((device, index) => {
+    if (!isSbd(device) || device.params["method"]?.toLowerCase() !== "onoff") return;
+    checking.warning(
+      ["fence", index, "params", "method"],
+      'Unsafe SBD method: with "onoff", a retry can erase a poison pill before the target reads ' +
+        "it; remove method",
+    );
+  });
 };
 
 const arbiterInVain: SafetyCheck = (checking, { arbiter }, { votes }) => {

@@ -5,6 +5,8 @@ import {
   type FenceDeviceConfig,
   isPair,
   isQuorumBound,
+  isSbd,
+  latestReset,
   metaOf,
   type Millis,
   NO_WISHES,
@@ -38,6 +40,8 @@ export interface Grounds {
   readonly fencing: FencingGrounds;
   /** The watchdog resets a node that hangs before the others take over. */
   readonly watchdogInTime: boolean;
+  /** The reset is in time even if the hung daemon is killed. */
+  readonly watchdogInTimeAfterKill: boolean;
   /** Its timeout has to be shorter: the last keepalive may be as old as one interval. */
   readonly latestWatchdog: Millis;
   readonly waitForAll: boolean;
@@ -58,7 +62,7 @@ export type FencingGrounds =
   | { readonly kind: "none"; readonly why: string; readonly remedy: string };
 
 /** What confirms it, the weakest way that there is for any node. */
-export type FenceProof = "device" | "operator" | "watchdog";
+export type FenceProof = "device" | "operator" | "sbd" | "watchdog";
 
 export function groundsOf(config: ClusterConfig): Grounds {
   const { nodes, arbiter, noQuorum, fencing, watchdog, deadtime, keepalive } = config;
@@ -82,6 +86,7 @@ export function groundsOf(config: ClusterConfig): Grounds {
     halvable: bound && isHalvable(config, votes),
     fencing: fencingOf(config),
     watchdogInTime: watchdog !== null && watchdog.timeout < latestWatchdog,
+    watchdogInTimeAfterKill: watchdog !== null && latestReset(watchdog.timeout) < latestWatchdog,
     latestWatchdog,
     waitForAll: config.waitForAll && nodes.length > 1,
     deadtime,
@@ -148,6 +153,7 @@ const lapses = (config: ClusterConfig): boolean => !isPair(config) && isQuorumBo
 
 function weakest(proofs: readonly FenceProof[]): FenceProof {
   if (proofs.includes("watchdog")) return "watchdog";
+  if (proofs.includes("sbd")) return "sbd";
   return proofs.includes("operator") ? "operator" : "device";
 }
 
@@ -171,6 +177,8 @@ function proofsOf(node: NodeName, devices: readonly FenceDeviceConfig[]): readon
   return [...levels.values()].map((level): FenceProof => {
     const kinds = level.map(({ agent }) => agent.kind);
     if (kinds.includes("manual")) return "operator";
-    return kinds.every((kind) => kind === "watchdog") ? "watchdog" : "device";
+    const called = level.filter(({ agent }) => agent.kind !== "watchdog");
+    if (called.length === 0) return "watchdog";
+    return called.every(isSbd) ? "sbd" : "device";
   });
 }

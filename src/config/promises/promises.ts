@@ -116,7 +116,11 @@ function hang(grounds: Grounds): PromisedHolders {
   if (watchdogInTime && fencing.kind === "none" && grounds.runners.length > 1) {
     const gone = crash(grounds);
     const because = "the watchdog resets the node before its peers take over";
-    return { ...gone, provided: both(gone.provided, "the node's watchdog is armed"), because };
+    const armed = both(
+      "the node's watchdog is armed",
+      grounds.watchdogInTimeAfterKill ? null : "the hung daemon is not killed before the reset",
+    );
+    return { ...gone, provided: both(gone.provided, armed), because };
   }
   const longest = Math.ceil(latestWatchdog / 1000) - 1;
   const watchdog = longest < 1
@@ -129,6 +133,15 @@ function hang(grounds: Grounds): PromisedHolders {
 function vmPause(grounds: Grounds): PromisedHolders {
   const { fencing } = grounds;
   const isAsleep = fencing.kind === "covers" && fencing.proof === "watchdog";
+  if (reliesOnSbd(grounds) && grounds.runners.length > 1) {
+    return {
+      ...crash(grounds),
+      atMostOne: false,
+      because: "sbd pauses with the virtual machine, and reads its poison pill only after the " +
+        "resources have resumed",
+      strengthen: ["on virtual machines, the hypervisor's fence agent instead of SBD"],
+    };
+  }
   const blind: Grounds = isAsleep
     ? {
       ...grounds,
@@ -141,6 +154,9 @@ function vmPause(grounds: Grounds): PromisedHolders {
     : grounds;
   return asleep(blind, fencingFor(blind));
 }
+
+const reliesOnSbd = ({ fencing }: Grounds): boolean =>
+  fencing.kind === "covers" && fencing.proof === "sbd";
 
 function asleep(grounds: Grounds, strengthen: readonly string[]): PromisedHolders {
   const gone = crash(grounds);
@@ -339,7 +355,11 @@ function powerUp(grounds: Grounds): PromisedHolders {
     );
   }
   if (runners.length === 1) return alone(grounds);
-  if (fencing.kind === "covers" && fencing.startup) return fenceRace(grounds);
+  if (fencing.kind === "covers" && fencing.startup) {
+    return reliesOnSbd(grounds)
+      ? none("SBD cannot fence a node that has not reported the state of its sbd daemon")
+      : fenceRace(grounds);
+  }
   if (twoNodes || ignoresQuorum) {
     const apart = several(
       "each partition starts all resources after initdead",
@@ -415,5 +435,6 @@ const confirmed = ({ fencing }: Grounds): string | null =>
 const CONFIRMED: Readonly<Record<FenceProof, string>> = {
   device: "the fence device confirms the fencing",
   operator: "a device or an administrator (hb fence confirm) confirms the fencing",
+  sbd: "the lost node reported a working sbd daemon that nobody has stopped since",
   watchdog: "the lost node's watchdog was armed",
 };
