@@ -1,6 +1,7 @@
 /** What `hb install` puts where. */
 import exampleConfig from "../../config/cluster.toml" with { type: "text" };
 import cleanupUnit from "../../config/hb-cleanup.service" with { type: "text" };
+import sbdUnit from "../../config/hb-sbd.service" with { type: "text" };
 import unit from "../../config/hb.service" with { type: "text" };
 import type { InstalledFile } from "../io/mod.ts";
 import type { Command } from "./command.ts";
@@ -31,6 +32,7 @@ export async function supportFiles(
     "/etc/systemd/system/hb@.service": oneOfMany(unit),
     "/etc/systemd/system/hb-cleanup.service": cleanupUnit,
     "/etc/systemd/system/hb-cleanup@.service": oneOfMany(cleanupUnit),
+    "/etc/systemd/system/hb-sbd.service": sbdUnit,
     "/etc/systemd/system/hb-resources.target": TARGET,
     "/usr/local/share/bash-completion/completions/hb": bashCompletion(commands),
     "/usr/local/share/man/man8/hb.8": manPage(commands, version),

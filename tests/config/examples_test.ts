@@ -50,6 +50,7 @@ const RUNS: Readonly<Record<string, readonly [string, string]>> = {
     "files node1, vip node1, nginx node1",
     "files node2, vip node2, nginx node2",
   ],
+  "sbd.toml": WEB,
   "three-nodes.toml": [
     "web-address node1, nginx node1, database-files node2, database-address node2, postgresql node2",
     "web-address node3, nginx node3, database-files node2, database-address node2, postgresql node2",

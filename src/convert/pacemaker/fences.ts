@@ -10,7 +10,7 @@ import {
   readScore,
 } from "../../cib/mod.ts";
 import type { TomlValue } from "../../config/mod.ts";
-import { INFINITY, own } from "../../model/mod.ts";
+import { INFINITY, isSbdAgent, own } from "../../model/mod.ts";
 import type { Table } from "../draft.ts";
 import type { Statement } from "../statement.ts";
 import { setParams } from "./agent.ts";
@@ -60,7 +60,11 @@ export function convertFences(
     // Level 1 is each device's without being said.
     configuration.carried(element);
   }
-  convertWatchdog(configuration, names, properties, { nodes, levels });
+  const sbd = devices.filter(({ element }) => isSbdAgent(fenceAgentOf(element)));
+  for (const statement of sbd.flatMap(({ element }) => configuration.of(element, "type"))) {
+    configuration.task.account.changed(statement, SBD_SERVICE);
+  }
+  convertWatchdog(configuration, names, properties, { nodes, levels, hasSbd: sbd.length > 0 });
   if (configuration.task.draft.tables("[[fence]]").length === 0) tellUnfenced(configuration);
   const ids = devices.flatMap(({ id, element }) => [id, ...around(configuration, element)]);
   return new Set(ids);
@@ -300,7 +304,11 @@ function convertWatchdog(
   configuration: Configuration,
   names: Names,
   properties: readonly Pair[],
-  { nodes, levels }: { readonly nodes: readonly OldNode[]; readonly levels: Levels },
+  { nodes, levels, hasSbd }: {
+    readonly nodes: readonly OldNode[];
+    readonly levels: Levels;
+    readonly hasSbd: boolean;
+  },
 ): void {
   for (const { name, value, element } of properties) {
     if (!name.endsWith("watchdog-timeout")) {
@@ -310,6 +318,12 @@ function convertWatchdog(
         "needless",
         element,
         "the watchdog is disabled unless [watchdog] is configured",
+      );
+    } else if (hasSbd) {
+      configuration.tell(
+        "left",
+        element,
+        "sbd uses the watchdog, so hb fences only by poison pill",
       );
     } else if (nodes.length < 3) {
       configuration.tell("left", element, TWO_NODES);
@@ -326,3 +340,6 @@ function convertWatchdog(
 
 const TWO_NODES = "watchdog fencing does not reset an isolated node in a two-node cluster; add a " +
   "witness and a [watchdog] as in config/witness.toml";
+
+const SBD_SERVICE = "sbd.service stops with Corosync, and hb cannot fence a node without sbd; " +
+  "after you stop Corosync, run on each node: systemctl enable --now hb-sbd";

@@ -25,6 +25,8 @@ export function fencePluginCall(
   }
   const common = commonEnv(host);
   const env = {
+    // external/sbd fails if it cannot query Pacemaker's timeout. sbd_check.ts checks hb's instead.
+    ...name === "external/sbd" && { timeout_bypass: "yes" },
     ...device.params,
     ...LOGGING,
     ...common,

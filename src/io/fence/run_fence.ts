@@ -9,6 +9,7 @@ import type { FenceOperation, FenceOutcome } from "../../fencing/mod.ts";
 import {
   type FenceDeviceConfig,
   type FenceDeviceName,
+  isSbd,
   type Millis,
   ok,
   refuse,
@@ -94,6 +95,12 @@ export async function runFence(
     input: call.value.input,
     signal,
   });
+  if (isSbd(operation.device) && outcome.kind === "exited" && /Already OFF/.test(outcome.output)) {
+    // fence_sbd found the pill of an interrupted call and skipped msgwait, which the timeout covers.
+    await new Promise((resolve) =>
+      setTimeout(resolve, Math.max(0, operation.timeout - since(start, bootNow())))
+    );
+  }
   return fenceOutcomeOf(operation, outcome);
 }
 

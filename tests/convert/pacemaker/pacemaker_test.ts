@@ -207,3 +207,19 @@ Deno.test("an order that Pacemaker ignores is told, for it was meant otherwise",
     [],
   );
 });
+
+for (const type of ["fence_sbd", "external/sbd"]) {
+  Deno.test(`${type} needs hb-sbd.service, and keeps the watchdog for sbd`, () => {
+    const file = cib(
+      '<crm_config><cluster_property_set id="o"><nvpair id="w" name="stonith-watchdog-timeout" ' +
+        'value="10s"/></cluster_property_set></crm_config>' +
+        `<resources><primitive id="pill" class="stonith" type="${type}"/></resources>`,
+    );
+    assertEquals(configOf(file).fencing.devices.map(({ agent }) => "name" in agent && agent.name), [
+      type,
+    ]);
+    const remarks = toldOf(file).join("\n");
+    assertMatch(remarks, /systemctl enable --now hb-sbd/);
+    assertMatch(remarks, /left: sbd uses the watchdog/);
+  });
+}
