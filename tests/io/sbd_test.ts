@@ -1,9 +1,11 @@
 /** The checks of sbd, on a directory that imitates /proc and the sbd command. */
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertGreater, assertStringIncludes } from "@std/assert";
+import { runFence } from "../../src/io/fence/run_fence.ts";
 import { checkSbd } from "../../src/io/fence/sbd_check.ts";
 import { SbdMonitor } from "../../src/io/fence/sbd_monitor.ts";
 import { type FencingConfig, nodeName } from "../../src/model/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
+import { hostIn, operationOf } from "./fence_devices.ts";
 
 const N1 = nodeName("n1");
 const DEVICE = 'agent = "fence_sbd"\nparams.devices = "/disk/a"';
@@ -81,4 +83,11 @@ Deno.test("sbd stays trusted when its disk fails, but not when it closes the wat
     } finally {
       monitor.close();
     }
+  }));
+
+Deno.test("a poison pill that is already on the disk does not end the call early", () =>
+  onHost({ "bin/fence_sbd": "#!/bin/sh\necho Success: Already OFF\n" }, async (root) => {
+    const start = performance.now();
+    await runFence(operationOf(fencing(DEVICE).devices[0]!, "off", 1000), hostIn(root));
+    assertGreater(performance.now() - start, 500);
   }));

@@ -83,3 +83,19 @@ Deno.test("and waits where it came before that was known", () => {
   cutFromN2(rig, [N1, N4]);
   assertEquals(doubledIn(rig, 10_000), []);
 });
+
+Deno.test("watchdog fencing allows for the kernel's last feeding when a hung daemon is killed", () => {
+  const rig = Rig.settled({
+    nodes: 3,
+    ...WEB,
+    groups: ["web: vip nginx prefer n2"],
+    more: ['[watchdog]\ntimeout = "8s"', '[[fence]]\nname = "dog"\nagent = "watchdog"'],
+  });
+  const daemon = rig.daemons.get(N2)!;
+  rig.daemons.delete(N2);
+  rig.run(rig.host(N2).resetAt! - rig.now - 100);
+  rig.outside.feed(N2, daemon);
+  cutFromN2(rig, [N1, N3]);
+  assertEquals(doubledIn(rig, 20_000), []);
+  assertEquals([...rig.runsOn(N1), ...rig.runsOn(N3)], ["vip", "nginx"]);
+});

@@ -33,6 +33,13 @@ scenario(
       await guest.sh(`echo SBD_DEVICE=${DISK} >>/etc/default/sbd; systemctl enable --now hb-sbd`);
     }
     assertNotMatch(await lab.guest(1).sh("hb check"), /SBD not ready/);
+    assertNotMatch(
+      await lab.guest(1).sh(
+        `sed '/devices =/d; s,"fence_sbd","external/sbd",' /etc/hb/cluster.toml >plugin.toml
+      hb fence test sbd --config plugin.toml; hb check plugin.toml`,
+      ),
+      /SBD not ready/,
+    );
     await startHb(lab.guests);
     const first = await servedBy(lab, lab.guests);
     const second = lab.guest(3 - first.number);
