@@ -58,13 +58,15 @@ export function scenario(
 /** Reads config/NAME.toml. Replacements apply only to lines marked (*), and each must match. */
 export async function example(name: string, changes: Record<string, string> = {}): Promise<string> {
   const text = await Deno.readTextFile(new URL(`../../../config/${name}.toml`, import.meta.url));
+  // An emulated guest can stall for several seconds.
+  const slowed = text.replace(/^deadtime = "3s"/m, 'deadtime = "10s"');
   const replace = (before: string, from: string, to: string) =>
     before.replace(/^[^#\n].*\(\*\).*$/gm, (line) => line.replaceAll(from, () => to));
   return Object.entries(changes).reduce((before, [from, to]) => {
     const after = replace(before, from, to);
     assert(after !== before, `${name}.toml has no marked line with ${from}`);
     return after;
-  }, replace(text, "lanplus = true", "lanplus = true, cipher = 3"));
+  }, replace(slowed, "lanplus = true", "lanplus = true, cipher = 3"));
 }
 
 /** Installs hb with this configuration and a common key, but does not start it. */

@@ -1,0 +1,40 @@
+/** Examples whose service runs on both hosts, so that only virtual IPs move. */
+import { assertEquals } from "@std/assert";
+import {
+  example,
+  installHb,
+  nameWebPages,
+  scenario,
+  servedBy,
+  startHb,
+  VIP,
+} from "./lab/scenario.ts";
+
+scenario("address.toml survives a power failure", {}, async (lab) => {
+  await nameWebPages(lab.guests);
+  await Promise.all(lab.guests.map((guest) => guest.sh("systemctl start nginx")));
+  await installHb(lab.guests, await example("address"));
+  await startHb(lab.guests);
+  const active = await servedBy(lab, lab.guests);
+  const standby = lab.guest(3 - active.number);
+  assertEquals(await standby.hasAddress(VIP), false);
+  await active.powerOff();
+  await servedBy(lab, [standby]);
+});
+
+scenario("haproxy.toml survives a power failure", {}, async (lab) => {
+  const [node1, node2] = [lab.guest(1), lab.guest(2)];
+  for (const guest of lab.guests) {
+    await guest.sh(
+      "cat >>/etc/haproxy/haproxy.cfg",
+      `frontend web\n bind :80\n http-request return content-type text/plain string ${guest.name}\n`,
+    );
+  }
+  await installHb(lab.guests, await example("haproxy"));
+  await startHb(lab.guests);
+  await servedBy(lab, [node1], "192.168.1.101");
+  await servedBy(lab, [node2], "192.168.1.102");
+  await node1.powerOff();
+  await servedBy(lab, [node2], "192.168.1.101");
+  await servedBy(lab, [node2], "192.168.1.102");
+});
