@@ -5,6 +5,7 @@
  * - nothing is started or promoted while another node may have it;
  * - no node gets more instances of a clone than it may have;
  * - nothing is stopped while a later member of its group runs there;
+ * - nothing healthy is stopped while a resource that it depends on is being probed;
  * - nothing is promoted that does not run;
  * - a unit that must run with another one does not start without it, nor one that must run apart from
  *   another beside that.
@@ -31,6 +32,7 @@ import type { Limit } from "./configured_input.ts";
 import { type Fencing, uncleanOn } from "./fencing.ts";
 import type { LiveInput } from "./live_input.ts";
 import { operationOn, unknownOn } from "./obstacles.ts";
+import { probeAwaitedIn } from "./pending_probes.ts";
 import { followersIn } from "./read_plan.ts";
 import { isActive, lastHolderOf, type ResourceStatus, statusOn } from "./resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "./schedule_input.ts";
@@ -57,12 +59,13 @@ export function filterActions(
 ): Filtered {
   const byId = new Map(actions.map((action) => [action.id, action]));
   const unitOf = unitsByMember(input);
+  const awaitedProbe = probeAwaitedIn(input);
   const refused: ActionId[] = [];
   const blocked: Blocked[] = [];
   for (const action of actions) {
     const why = otherHolder(action, byId, limitOf(action.resource), fencing, input) ??
       oneTooMany(action, byId, unitOf.get(baseOf(action.resource)), input) ??
-      stillNeeded(action, byId, unitOf.get(action.resource), input);
+      stillNeeded(action, byId, unitOf.get(action.resource), input) ?? awaitedProbe(action);
     if (why === null) continue;
     refused.push(action.id);
     const unit = unitOf.get(baseOf(action.resource));
