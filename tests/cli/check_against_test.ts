@@ -208,3 +208,9 @@ Deno.test("a change that waits already is told", async () => {
   const { compared } = await check(toml(), toml(), running(waiting));
   assertMatch(compared, /Pending change, .*\n {4}nodes\n {4}deadtime$/);
 });
+
+Deno.test("the comparison names a stopped resource that is added or removed", async () => {
+  const more = '[[resource]]\nname = "spare"\nagent = "systemd:spare"\ntarget_role = "stopped"';
+  assertStringIncludes((await check(toml(), toml({ more }))).compared, "resource spare is added");
+  assertStringIncludes((await check(toml({ more }), toml())).compared, "resource spare is removed");
+});

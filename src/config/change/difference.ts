@@ -119,12 +119,16 @@ function atOnce(before: ClusterConfig, after: ClusterConfig): readonly string[] 
       const keys = was === undefined ? [] : differing(was, node, OF_NODES);
       return keys.length === 0 ? [] : [`node ${node.name}: ${keys.join(", ")}`];
     }),
+    ...namedLines("resource", resourceNames(before), resourceNames(after)),
     ...inBoth(before, after).flatMap(([was, resource]) => {
       const keys = differing(was, resource, ["agent", "params"]);
       return keys.length === 0 ? [] : [`resource ${resource.id}: ${keys.join(", ")}`];
     }),
   ];
 }
+
+const resourceNames = ({ resources }: ClusterConfig): readonly Named[] =>
+  resources.map(({ id }) => ({ name: id }));
 
 const NAMED = {
   groups: "group",
