@@ -63,7 +63,12 @@ async function installPrograms(directory: string): Promise<void> {
   }
 }
 
-async function runHandler(lab: Lab, node: LabNode, script: string): Promise<number> {
+async function runHandler(
+  lab: Lab,
+  node: LabNode,
+  script: string,
+  more: readonly string[] = [],
+): Promise<number> {
   const id = lab.nodes.indexOf(node);
   const inSync = script.includes("unfence");
   const environment = Object.entries({
@@ -77,7 +82,9 @@ async function runHandler(lab: Lab, node: LabNode, script: string): Promise<numb
     DRBD_NODE_ID_1: "n2",
     UP_TO_DATE_NODES: `0x${inSync ? 3 : 1 << id}`,
   }).map(([name, value]) => `${name}=${value}`);
-  return (await run(node.space.enter(["env", "-i", ...environment, `${HANDLERS}/${script}`]))).code;
+  return (await run(
+    node.space.enter(["env", "-i", ...environment, ...more, `${HANDLERS}/${script}`]),
+  )).code;
 }
 
 scenario(
@@ -85,9 +92,9 @@ scenario(
   { nodes: 3, needs: { [`${HANDLERS}/crm-fence-peer.9.sh`]: "drbd-utils" }, rootOnly: true },
   async (lab) => {
     const [n1, n2] = [lab.node(1), lab.node(2)];
-    const expect = async (node: LabNode, script: string, status: number) =>
+    const expect = async (node: LabNode, script: string, status: number, ...more: string[]) =>
       assertEquals(
-        await runHandler(lab, node, script),
+        await runHandler(lab, node, script, more),
         status,
         await node.shell("cat /run/handler.log || true"),
       );
@@ -127,8 +134,12 @@ scenario(
       await allows("");
     }
 
+    // With three replicas, the second failure narrows the existing ban.
+    const third = "DRBD_NODE_ID_2=n3";
+    await expect(n2, "crm-fence-peer.9.sh", PEER_OUTDATED, third, "UP_TO_DATE_NODES=0x3");
+    await allows("n1,n2");
     await n1.crash();
-    await expect(n2, "crm-fence-peer.9.sh", PEER_FENCED);
+    await expect(n2, "crm-fence-peer.9.sh", PEER_FENCED, third);
     assertEquals((await n2.status())?.snapshot.bans?.[0]?.nodes.join(), "n2");
   },
 );
