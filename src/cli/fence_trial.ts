@@ -63,7 +63,8 @@ function operationsOf(device: FenceDeviceConfig): readonly FenceOperation[] {
   if (device.agent.kind === "stonith") return [monitor];
   const targets = Object.keys(device.targets) as NodeName[];
   return [
-    monitor,
+    // fence_scsi's monitor fails until the node is unfenced, and the daemon does not use it.
+    ...device.unfencing ? [] : [monitor],
     ...targets.map((target, index): FenceOperation => ({
       ...{ id: index + 1, device, target, timeout },
       action: "status",
@@ -78,17 +79,18 @@ async function take(operation: FenceOperation, cluster: string, world: World): P
   return {
     step: target === null ? action : `${action} of ${target}`,
     took: world.now() - start,
-    said: answerOf(action, outcome),
+    said: answerOf(operation, outcome),
     wrong: outcome.kind === "failed",
   };
 }
 
-function answerOf(action: FenceOperation["action"], outcome: FenceOutcome): string {
+function answerOf({ action, device }: FenceOperation, outcome: FenceOutcome): string {
   switch (outcome.kind) {
     case "done":
+      if (device.unfencing) return "has storage access";
       return action === "status" ? "powered on" : "ok";
     case "isOff":
-      return "powered off";
+      return device.unfencing ? "no storage access" : "powered off";
     case "failed":
       return `failed: ${outcome.why}`;
   }

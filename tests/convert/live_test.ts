@@ -225,7 +225,6 @@ Deno.test("a setting that hb would lose is refused by name", () => {
     ["primitive x Dummy op monitor interval=5 interval-origin=02:00", "interval-origin"],
     ["primitive x stonith:fence_apc pcmk_host_list=n3", "no node n3"],
     ["primitive x stonith:external/ipmi hostname=n3", "no node n3"],
-    ["primitive x stonith:fence_apc meta provides=unfencing", "unfencing"],
     [`${PDUS}\nfencing_topology a,b a,c`, "a is already part of level 1"],
     ["group g web meta ordered=false", "ordered=false"],
     ["group g web params a=1", "parameter a"],
@@ -267,4 +266,26 @@ Deno.test("a setting with no effect or another effect in hb produces a note", ()
   );
   assertStringIncludes(notes("rsc_defaults resource-stickiness=0"), "auto_failback");
   assertStringIncludes(notes("primitive x Dummy"), "no monitor operation");
+});
+
+Deno.test("storage fence devices keep their unfencing and their multipath keys", () => {
+  const meta = "meta provides=unfencing";
+  const text = after(
+    `primitive scsi stonith:fence_scsi devices=/dev/sda key_value=hash pcmk_reboot_action=off ${meta}`,
+    `primitive both stonith:fence_mpath devices=/dev/dm-0 pcmk_host_map="n1:1;n2:2" ${meta}`,
+    `primitive one stonith:fence_mpath devices=/dev/dm-1 key=a pcmk_host_list=n1 ${meta}`,
+    `primitive san stonith:fence_brocade ${meta}`,
+    set("meta", "web", { requires: "unfencing" }),
+  );
+  const { fencing, resources } = parseConfig(text, "cluster.toml").config!;
+  assertEquals<unknown>(
+    fencing.devices.map(({ unfencing, params, targets }) => [unfencing, params, targets]),
+    [
+      [true, { devices: "/dev/sda" }, { n1: "n1", n2: "n2" }],
+      [true, { devices: "/dev/dm-0" }, { n1: "1", n2: "2" }],
+      [true, { devices: "/dev/dm-1" }, { n1: "a" }],
+      [true, {}, { n1: "n1", n2: "n2" }],
+    ],
+  );
+  assertEquals(resources[0]?.meta.requires, "fencing");
 });

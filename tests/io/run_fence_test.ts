@@ -227,3 +227,25 @@ async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
   }
   throw new Error("not within 10 s");
 }
+
+Deno.test("an agent's own timeouts are disabled unless the parameters set one", () =>
+  inDirectory(async (dir, host) => {
+    const device = await agent(dir, metadata(["plug", "disable_timeout"], ALL));
+    for (const name of ["ip", "power_timeout", "disable_timeout"]) {
+      await runFence(operationOf({ ...device, params: { [name]: "0" } }, "off"), host);
+    }
+    assertEquals((await calls(dir)).filter((line) => line.includes("timeout")), [
+      "disable_timeout=true",
+      "power_timeout=0",
+      "disable_timeout=0",
+    ]);
+  }));
+
+Deno.test("fence_scsi receives a key that stays the same across versions", () =>
+  inDirectory(async (dir, host) => {
+    await agent(dir, metadata(["plug", "key"], ALL));
+    await Deno.rename(`${dir}/bin/fence_test`, `${dir}/bin/fence_scsi`);
+    const device = deviceOf({ kind: "fence", name: "fence_scsi" });
+    await runFence(operationOf(device, "off"), { ...host, cluster: "shop" });
+    assert((await calls(dir)).includes("key=1c7dad3a58f299d9"));
+  }));

@@ -181,6 +181,41 @@ Deno.test("hb fence makes a reachable node stop its resources and unfence itself
   assertEquals([keys(rig), writers(rig).length, stops(rig, N1)], [[N1, N2], 1, 2]);
 });
 
+Deno.test("adding a device restarts the resources once, after unfencing", () => {
+  const rig = Rig.settled({ nodes: 2, ...WEB, more: [POWER] });
+  const config = clusterConfig({ nodes: 2, ...WEB, more: [POWER, DISK] });
+  for (const name of rig.names) rig.reload(name, config);
+  rig.run(5000);
+  assertEquals([keys(rig), writers(rig).length, stops(rig, N1)], [[N1, N2], 1, 2]);
+});
+
+Deno.test("storage fencing does not take over resources in maintenance mode", () => {
+  const rig = settled(3);
+  assertEquals(rig.ask(N1, { kind: "maintenance", node: null, on: true }), null);
+  rig.run(1000);
+  isolate(rig, N1);
+  rig.run(4000);
+  assertEquals(rig.ask(N2, { kind: "maintenance", node: null, on: false }), null);
+  rig.run(5000);
+  assertEquals([keys(rig), rig.runsOn(N1), writers(rig)], [[N2, N3], ALL, []]);
+  rig.crash(N1);
+  assertEquals(rig.ask(N2, { kind: "fenceConfirm", node: N1 }), null);
+  rig.run(2000);
+  assertEquals(writers(rig), [N2]);
+});
+
+Deno.test("an administrator can unfence a node whose peer has shut down", () => {
+  const rig = settled(2, [`${DISK}\nmonitor = "1s"`]);
+  rig.tell(N2, { kind: "leave" });
+  rig.run(3000);
+  rig.outside.disk.keys.clear();
+  rig.run(3000);
+  assertEquals([keys(rig), rig.runsOn(N1)], [[], []]);
+  assertEquals(rig.ask(N1, { kind: "fenceConfirm", node: N2 }), null);
+  rig.run(3000);
+  assertEquals(writers(rig), [N1]);
+});
+
 const FAULTS: readonly ((rig: Rig, name: NodeName, random: Random) => void)[] = [
   isolate,
   (rig, name, random) => rig.network.cut(name, random.pick(rig.names)),

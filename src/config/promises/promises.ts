@@ -4,6 +4,8 @@ import {
   formatMillis,
   type Millis,
   MIN_ISOLATION_DEADTIME,
+  powerDevicesOf,
+  survivesFencing,
 } from "../../model/mod.ts";
 import { type FenceProof, type Grounds, groundsOf } from "./promise_grounds.ts";
 import { timelyStopCondition } from "./slow_stops.ts";
@@ -51,12 +53,36 @@ export function promisesOf(config: ClusterConfig): readonly FaultPromise[] {
   const hasArbiter = grounds.arbiter && config.heartbeat === null;
   const ofHeartbeat = config.heartbeat && promisesOfHeartbeat(config.deadtime);
   return FAULTS.filter((fault) => fault !== "arbiterLost" || hasArbiter)
-    .map((fault) => ({ fault, ...ofHeartbeat?.[fault] ?? JUDGES[fault](grounds) }))
+    .map((fault) => ({ fault, ...ofHeartbeat?.[fault] ?? judge(fault, grounds, config) }))
     .map((row) =>
       row.atMostOne && (row.fault === "cut" || row.fault === "oneWayCut")
         ? { ...row, provided: both(row.provided, timelyStopCondition(config, grounds)) }
         : row
     );
+}
+
+/** Storage fencing protects the disks. For running processes, the guarantee without fencing applies. */
+function judge(fault: Fault, grounds: Grounds, { fencing }: ClusterConfig): PromisedHolders {
+  const fenced = JUDGES[fault](grounds);
+  const survivors = grounds.runners.filter((node) => survivesFencing(fencing, node));
+  if (grounds.fencing.kind === "none" || survivors.length === 0) return fenced;
+  const why = "storage fencing leaves the node running";
+  const remedy = "a power fence device on each fencing level";
+  const unfenced = JUDGES[fault]({ ...grounds, fencing: { kind: "none", why, remedy } });
+  if (fault === "stopFails") {
+    return survivors.every((node) => powerDevicesOf(fencing, node).length > 0) ? fenced : unfenced;
+  }
+  if (fault === "powerUp" && grounds.twoNodes && survivors.length === 2) {
+    return none("a node does not unfence itself while its peer is unreachable", THIRD_VOTE);
+  }
+  if (unfenced.atMostOne || !fenced.atMostOne) return fenced;
+  return {
+    ...fenced,
+    atMostOne: false,
+    because: `${why}: only one node can write to the fenced disks, but the fenced node keeps ` +
+      "its virtual IPs and services until its daemon stops them",
+    strengthen: unfenced.strengthen,
+  };
 }
 
 /** How many holders there are, in words. */

@@ -90,7 +90,11 @@ function devicesIn(configuration: Configuration, nodes: readonly OldNode[]): rea
   return all.filter(({ name }) => name === "primitive").flatMap((element): readonly Device[] => {
     const whole = expandTemplate(configuration.reading, element, resources);
     if (whole === null || !isFence(whole)) return [];
-    const pairs = configuration.pairsIn(whole, "instance_attributes");
+    const isMultipath = fenceAgentOf(whole) === "fence_mpath";
+    // `key` is fence_mpath's old name for `plug`.
+    const pairs = configuration.pairsIn(whole, "instance_attributes").map((pair) =>
+      isMultipath && pair.name === "key" ? { ...pair, name: "plug" } : pair
+    );
     const values = new Map(pairs.map(({ name, value }) => [name, value]));
     const { id = "" } = element.attributes;
     const users = usersOf(configuration, id, nodes);
@@ -113,13 +117,7 @@ function devicesIn(configuration: Configuration, nodes: readonly OldNode[]): rea
 /** Of what a device says as a resource only little has an effect here. */
 function tellRest(configuration: Configuration, { element }: Device): void {
   for (const { name, value, element: pair } of configuration.pairsIn(element, "meta_attributes")) {
-    if (name === "provides" && value === "unfencing") {
-      configuration.tell(
-        "left",
-        pair,
-        "hb does not support unfencing; restore the node's storage access before hb starts there",
-      );
-    } else if (name === "target-role" && value.toLowerCase() === "stopped") {
+    if (name === "target-role" && value.toLowerCase() === "stopped") {
       configuration.tell(
         "left",
         pair,
@@ -229,12 +227,20 @@ function writeDevice(
   if (monitor !== undefined && interval !== null) {
     configuration.set(table, "monitor", interval, monitor, "interval");
   }
+  for (const meta of configuration.pairsIn(element, "meta_attributes")) {
+    if (meta.name === "provides" && meta.value === "unfencing") {
+      configuration.set(table, "unfencing", true, meta.element);
+    }
+  }
   const params: Pair[] = [];
   for (const { name, value, element: pair } of pairs) {
     const rule = own(KEYS, name);
     const read = rule === undefined ? null : ofTargets(rule[1](value), targets);
     if (rule !== undefined && read !== null) configuration.set(table, rule[0], read, pair);
-    else if (rule !== undefined || NEEDLESS.test(name)) {
+    else if (
+      rule !== undefined || NEEDLESS.test(name) ||
+      (agent === "fence_scsi" && /^key(_value)?$/.test(name))
+    ) {
       configuration.tell("needless", pair, "hb handles this automatically");
     } else if (/^pcmk_/.test(name) && !OF_NODES.includes(name)) {
       configuration.tell("left", pair, `hb does not support ${name}`);

@@ -61,6 +61,8 @@ export function setMeta(
       ? { targetRole: "stopped" }
       : meta.migrationThreshold === 0
       ? { migrationThreshold: INFINITY }
+      : meta.requires === "unfencing" // Every resource waits for unfencing.
+      ? { requires: "fencing" }
       : meta;
     for (const [key, value] of Object.entries(writeMeta(said))) {
       configuration.set(table, key, value, element);
@@ -102,11 +104,6 @@ function explain(name: string, meta: ResourceMeta, { kind, promotable }: MetaSpe
           "determines whether dependent resources restart",
       )
       : needless("this is the default");
-  }
-  if (meta.requires === "unfencing") {
-    return left(
-      "hb does not support unfencing; restore the node's storage access before hb starts there",
-    );
   }
   if (field === "colocated") {
     return meta.colocated ? needless("group members are always colocated") : left(
