@@ -152,7 +152,12 @@ export const FENCE = {
     0,
     "The maximum random delay added to each fencing action. It breaks ties in a fence race.",
   ),
-  timeout: optional(time("1s", "10m"), 60_000, "The timeout for each call of the fence agent."),
+  timeout: optional(
+    time("1s", "10m"),
+    60_000,
+    "The timeout for each call of the fence agent. It replaces the agent's own power, shell and " +
+      "login timeouts, unless params sets one of them or disable_timeout.",
+  ),
   retries: optional(
     whole(0, 10),
     2,
