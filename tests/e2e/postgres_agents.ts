@@ -1,5 +1,5 @@
 /**
- * PostgreSQL agents that are too slow for CI: `deno task e2e tests/e2e/postgres_agents.ts`.
+ * PostgreSQL agents that are too slow for CI: `deno task postgres-agents`.
  * The PAF package depends on Pacemaker's daemons, so the test unpacks it without installing it.
  */
 import { assertEquals, assertNotMatch } from "@std/assert";
