@@ -40,7 +40,8 @@
  * (`daemon/run_daemon.ts`), and rarely used functions load on their first call (`on_demand.ts`).
  */
 export { type Answer, type NoAnswer, request } from "./http/control_client.ts";
-export { agentHost, type DaemonOptions, fenceHost, TOOL_CLIENT_DIRECTORY } from "./daemon/paths.ts";
+export { agentHost, type DaemonOptions, fenceHost } from "./daemon/paths.ts";
+export { TOOL_CLIENT_DIRECTORY } from "./agent/client_directory.ts";
 export { COMMAND_PATH, hostFacts, hostname, type Terminal, terminal } from "./facts/host.ts";
 export {
   askFenceAgent,

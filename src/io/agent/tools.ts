@@ -12,7 +12,7 @@
 import { createHash } from "node:crypto";
 import { AGENT_TOOLS } from "../../legacy_commands/mod.ts";
 import { ok, refuse, type Result } from "../../model/mod.ts";
-import { TOOL_CLIENT_DIRECTORY } from "../daemon/paths.ts";
+import { TOOL_CLIENT_DIRECTORY } from "./client_directory.ts";
 import { makeDirectory, statOf } from "../file/stat.ts";
 import { readTextSync } from "../file/text_file.ts";
 import { cString, libc } from "../host/libc.ts";

@@ -35,9 +35,6 @@ export interface DaemonPaths {
   readonly tools: string;
 }
 
-/** Holds the agents' tool client if /run is `noexec`. Hardened hosts mount /var `noexec` too. */
-export const TOOL_CLIENT_DIRECTORY = "/usr/local/libexec/hb";
-
 export function pathsOf(options: DaemonOptions): DaemonPaths {
   const socket = options.socket ?? (Deno.env.get("HB_SOCKET") ||
     `${ofSystemd("RUNTIME_DIRECTORY") ?? "/run/hb"}/hb.sock`);

@@ -1,0 +1,4 @@
+/** Separate from `tools.ts`, so that commands can import the path without loading the tools. */
+
+/** Holds the agents' tool client if /run is `noexec`. Hardened hosts mount /var `noexec` too. */
+export const TOOL_CLIENT_DIRECTORY = "/usr/local/libexec/hb";
