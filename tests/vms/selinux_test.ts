@@ -1,0 +1,35 @@
+/** The web example and a mail alert under Debian's SELinux policy, in enforcing mode. */
+import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { example, installHb, nameWebPages, scenario, servedBy, startHb } from "./lab/scenario.ts";
+
+const ALERT = '\n[[alert]]\nname = "ops"\nmail = ["root@localhost"]\ntimeout = "2m"\n';
+
+/** The guests boot in permissive mode, because their first boot created unlabelled files. */
+const ENFORCE = `
+find /etc /root /var /tmp -xdev -context '*:unlabeled_t:*' -print0 | restorecon -0 -f -
+setsebool allow_execmem on
+systemctl start postfix
+setenforce 1
+systemctl start auditd`;
+
+scenario("cluster.toml fails over and sends mail with SELinux enforcing", {
+  kernelOptions: "security=selinux noautorelabel",
+}, async (lab) => {
+  await Promise.all(lab.guests.map((guest) => guest.sh(ENFORCE)));
+  await nameWebPages(lab.guests);
+  await installHb(lab.guests, await example("cluster") + ALERT);
+  await startHb(lab.guests);
+  const active = await servedBy(lab, lab.guests);
+  const standby = lab.guest(3 - active.number);
+  await active.powerOff();
+  await servedBy(lab, [standby]);
+  await standby.until(`grep -E '^Subject: .*Node declared dead: ${active.name}' /var/mail/root`);
+
+  assertEquals(await standby.sh("getenforce"), "Enforcing");
+  assertMatch(await standby.sh("ps -o label= -C hb"), /:initrc_t:/);
+  assertMatch(await standby.sh("ps -o label= -C nginx"), /:httpd_t:/);
+  assertNotMatch(
+    await standby.sh("cat /var/log/audit/audit.log"),
+    /denied .*scontext=\S+:initrc_t:/,
+  );
+});
