@@ -1,0 +1,71 @@
+/** postgresql.toml with streaming replication, set up as its comments describe. */
+import { assert } from "@std/assert";
+import { withLongerTimeouts } from "./lab/longer_timeouts.ts";
+import { CLIENT_ACCESS, PostgresqlClient } from "./lab/postgresql_client.ts";
+import { example, installHb, scenario, startHb, VIP } from "./lab/scenario.ts";
+
+const PGDATA = "/var/lib/postgresql/15/main";
+
+const CONFIGURE = `cd /etc/postgresql/15/main
+cat >>postgresql.conf <<END
+listen_addresses = '*'
+password_encryption = scram-sha-256
+wal_keep_size = 1GB
+restart_after_crash = off
+END
+cat >>pg_hba.conf <<END
+host replication replication 192.168.1.0/24 scram-sha-256
+${CLIENT_ACCESS}
+END
+echo '*:*:replication:replication:secret' | install -o postgres -m 600 /dev/stdin ~postgres/.pgpass`;
+
+const copyFrom = (host: string): string =>
+  `cd /; mv ${PGDATA} $(mktemp -d)
+  runuser -u postgres -- pg_basebackup -h ${host} -U replication -c fast -D ${PGDATA}`;
+
+scenario("postgresql.toml keeps acknowledged commits in a power failure", {
+  guests: ["node1", "node2", "node3"],
+}, async (lab) => {
+  const primary = lab.guest(1);
+  await Promise.all(lab.guests.map((guest) => guest.sh(CONFIGURE)));
+  await primary.sh(`cd /; systemctl start postgresql@15-main
+    runuser -u postgres -- psql -c "create user replication replication password 'secret'"`);
+  await Promise.all(lab.guests.slice(1).map((guest) => guest.sh(copyFrom("node1"))));
+  await primary.sh("systemctl stop postgresql@15-main");
+  await installHb(lab.guests, withLongerTimeouts(await example("postgresql")));
+  await startHb(lab.guests);
+
+  const client = new PostgresqlClient(lab, VIP);
+  const awaitStandby = async (mode: "sync" | "async") => {
+    const [name] = await client.awaitRows(`select application_name from pg_stat_replication
+      where state = 'streaming' and sync_state = '${mode}'`);
+    const standby = lab.guests.find((guest) => guest.name === name);
+    assert(standby !== undefined);
+    return standby;
+  };
+  await client.startWriting();
+  assert(await primary.hasAddress(VIP));
+  const [synchronous, lagging] = [await awaitStandby("sync"), await awaitStandby("async")];
+  await synchronous.until("curl -s localhost:7694/api/v1/status | grep -q HS:sync");
+
+  // The other standby misses some commits, so promoting it would lose them.
+  await lagging.sh(`nft add table lag
+    nft 'add chain lag incoming { type filter hook input priority 0; }'
+    nft add rule lag incoming ip saddr ${VIP} drop`);
+  await client.awaitCommits();
+  // The agent does not sync its lock file, and the promotion was only seconds ago.
+  await primary.sh("sync /var/lib/pgsql/tmp/PGSQL.lock");
+  await primary.powerOff();
+  await lagging.sh("nft delete table lag");
+  await client.awaitCommits();
+  assert(await synchronous.hasAddress(VIP));
+  await client.assertNothingLost();
+  assert(await awaitStandby("sync") === lagging);
+
+  await primary.powerOn();
+  await primary.until("journalctl -b -u hb | grep -q 'My data may be inconsistent'");
+  await primary.sh(`${copyFrom(VIP)}
+    rm /var/lib/pgsql/tmp/PGSQL.lock; hb cleanup postgresql`);
+  assert(await awaitStandby("async") === primary);
+  await client.assertNothingLost();
+});

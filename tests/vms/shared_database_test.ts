@@ -1,0 +1,76 @@
+/** The three-node examples with nginx, and with PostgreSQL on a shared disk. */
+import { assert, assertEquals } from "@std/assert";
+import type { Guest } from "./lab/guest.ts";
+import { withLongerTimeouts } from "./lab/longer_timeouts.ts";
+import { CLIENT_ACCESS, PostgresqlClient } from "./lab/postgresql_client.ts";
+import { example, installHb, nameWebPages, scenario, servedBy, startHb } from "./lab/scenario.ts";
+import type { VmLab } from "./lab/vm_lab.ts";
+
+const BIN = "/usr/lib/postgresql/15/bin";
+const DATABASE = "192.168.1.101";
+const THREE_NODES = { guests: ["node1", "node2", "node3"] };
+
+/** Follows the set-up in three-nodes.toml, and returns a client that is writing. */
+async function startExample(lab: VmLab, name: string): Promise<PostgresqlClient> {
+  await nameWebPages(lab.guests);
+  await Promise.all(lab.guests.map((guest) => guest.sh("mkdir -p /srv/postgresql")));
+  await lab.guest(1).sh(`mkfs.xfs /dev/vdc
+    mount /dev/vdc /srv/postgresql; cd /srv/postgresql; chown postgres: .
+    runuser -u postgres -- ${BIN}/initdb --auth-local=peer --auth-host=scram-sha-256 data
+    printf '%s\\n' "listen_addresses = '*'" 'logging_collector = on' >>data/postgresql.conf
+    echo ${CLIENT_ACCESS} >>data/pg_hba.conf
+    cd /; umount /srv/postgresql`);
+  const config = await example(name, { "/dev/mapper/database": "/dev/vdc", "/usr/bin": BIN });
+  await installHb(lab.guests, withLongerTimeouts(config));
+  await startHb(lab.guests);
+  const client = new PostgresqlClient(lab, DATABASE);
+  await client.startWriting();
+  return client;
+}
+
+async function powerOffDatabase(active: Guest, client: PostgresqlClient): Promise<void> {
+  assert(await active.hasAddress(DATABASE));
+  await active.powerOff();
+  await client.awaitCommits();
+  await client.assertNothingLost();
+}
+
+scenario("three-nodes.toml survives a power failure", THREE_NODES, async (lab) => {
+  const client = await startExample(lab, "three-nodes");
+  await servedBy(lab, [lab.guest(1)]);
+  await powerOffDatabase(lab.guest(2), client);
+  assert(await lab.guest(3).hasAddress(DATABASE));
+  await servedBy(lab, [lab.guest(1)]);
+});
+
+const PORTS = { shop: 80, admin: 81 };
+
+async function addServices(guest: Guest): Promise<void> {
+  for (const [site, port] of Object.entries(PORTS)) {
+    const server = `server { listen ${port}; root /var/www/html; }`;
+    const config = `pid /run/nginx-${site}.pid;\nevents {}\nhttp { ${server} }\n`;
+    await guest.write(`/etc/nginx/${site}.conf`, config);
+  }
+  await guest.write("/etc/systemd/system/backup.service", "[Service]\nExecStart=sleep infinity\n");
+}
+
+/** Waits until exactly one node serves each site. */
+async function awaitSites(guests: readonly [Guest, ...Guest[]]): Promise<void> {
+  for (const port of Object.values(PORTS)) {
+    const urls = guests.map(({ name }) => `http://${name}:${port}/`).join(" ");
+    await guests[0].until(`curl -s -m 10 ${urls} | grep -x 'node.'`);
+  }
+}
+
+scenario("constraints.toml survives a power failure", THREE_NODES, async (lab) => {
+  const survivors = [lab.guest(2), lab.guest(3)] as const;
+  await Promise.all(lab.guests.map(addServices));
+  const client = await startExample(lab, "constraints");
+  await awaitSites([lab.guest(1), ...survivors]);
+  await powerOffDatabase(lab.guest(1), client);
+  await awaitSites(survivors);
+
+  const database = await lab.guest(2).hasAddress(DATABASE) ? lab.guest(2) : lab.guest(3);
+  await lab.guest(5 - database.number).until("systemctl is-active backup");
+  assertEquals(await database.sh("systemctl show -P ActiveState backup"), "inactive");
+});
