@@ -48,7 +48,7 @@ function secretsWithin(value: string): readonly string[] {
   return [...inAddress === undefined ? [] : [inAddress], ...options];
 }
 
-/** The secret itself, each of its lines, and both as they are written in an address and in JSON. */
+/** The secret itself, each of its lines, and both as escaped in a URL, in JSON and in a shell trace. */
 const writtenWays = (secret: string): readonly string[] => {
   const lines = secret.split(/[\r\n]+/);
   const whole = lines.length > 1 ? [...lines, secret] : lines;
@@ -56,6 +56,7 @@ const writtenWays = (secret: string): readonly string[] => {
     text,
     encodeURIComponent(text.toWellFormed()),
     JSON.stringify(text).slice(1, -1),
+    text.replaceAll("'", "'\\''"),
   ]);
 };
 

@@ -69,3 +69,8 @@ Deno.test("whatever is said around it, and wherever it was cut, no secret is lef
   assertEquals(blotted("\uFFFDcret is wrong", ["s3cret"], true), "**** is wrong");
   assertEquals(blotted("log in with s3c", ["s3cret"], true), "log in with ****");
 });
+
+Deno.test("a secret with a single quote is redacted from a shell trace", () => {
+  const secrets = secretsAmong({ password: "it's-secret" });
+  assertEquals(blotted("+ login 'it'\\''s-secret'", secrets), "+ login '****'");
+});
