@@ -3,6 +3,7 @@ import {
   defaultBanId,
   hasDefaultId,
   LONGEST_NAME,
+  LONGEST_TEXT,
   mergeSettings,
   ok,
   type Part,
@@ -54,13 +55,17 @@ export function acceptBan(
   const ban = { resource, id: id ?? defaultBanId(resource, nodes.join()) };
   if (!isStorable(ban)) return refuse(`the constraint ID is too long: ${ban.id}`);
   const scope = { nodes: [...new Set(nodes)], except, promoted, legacyRole };
+  const banned = setBan(settings, ban, scope, self, seconds);
+  // Peers would reject every report that contains a longer setting.
+  if ((banned[banKey(ban)]?.value ?? "").length > LONGEST_TEXT) {
+    return refuse(`the list of nodes is too long; a ban is limited to ${LONGEST_TEXT} characters`);
+  }
   if (validateOnly) return ok(settings);
   const current = bansIn(settings).find((one) => banKey(one) === banKey(ban)) ?? null;
   // A client repeats a request whose result is unknown, so the ban may have the new scope already.
   if (replaces !== undefined && !sameBanScope(current, replaces) && !sameBanScope(current, scope)) {
     return refuse(`another request has created or changed the ban ${ban.id}`);
   }
-  const banned = setBan(settings, ban, scope, self, seconds);
   return ok(setTimeLimit(banned, banKey(ban), lasts ?? null, self, seconds));
 }
 

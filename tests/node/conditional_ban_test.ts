@@ -3,12 +3,12 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { NodeName } from "../../src/model/mod.ts";
 import type { Request } from "../../src/node/mod.ts";
 import { engineOf, hb, isolate, submit } from "../cli/simulated_cluster.ts";
-import { nodes } from "../cluster_config.ts";
+import { clusterConfig, nodes, type Shape } from "../cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];
 
-const onlyOn = (node: NodeName): Request => ({
+const onlyOn = (node: NodeName): Request & { kind: "ban" } => ({
   kind: "ban",
   name: "web",
   id: "fence",
@@ -75,6 +75,32 @@ Deno.test("a conditional ban can be repeated, but not overwritten", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   assertEquals([submit(rig, N2, onlyOn(N2)), submit(rig, N2, onlyOn(N2))], [null, null]);
   assertMatch(submit(rig, N3, onlyOn(N3)) ?? "", /another request/);
+});
+
+Deno.test("a ban that exceeds the size of a setting is refused, and later commands work", () => {
+  const rig = Rig.settled({ nodes: 2, ...WEB });
+  const hosts = nodes(31).map((name) => name.padEnd(200, "x") as NodeName);
+  assertMatch(submit(rig, N2, { ...onlyOn(N2), nodes: [N2, ...hosts] }) ?? "", /too long/);
+  assertEquals(submit(rig, N2, onlyOn(N2)), null);
+});
+
+Deno.test("a handler's promotion ban survives the removal and rollback of its clone", () => {
+  const plain = { nodes: 2, alone: ["drbd"] };
+  const cloned = { ...plain, more: ['[[clone]]\nname = "disk"\nof = "drbd"\npromotable = true'] };
+  const rig = Rig.settled(cloned);
+  const load = (shape: Shape): void => {
+    for (const node of rig.names) rig.reload(node, clusterConfig(shape));
+    rig.run(1500);
+  };
+  assertEquals(submit(rig, N2, { ...onlyOn(N2), name: "disk", promoted: true }), null);
+  load(plain);
+  load(cloned);
+  for (const node of rig.names) assertEquals(allowed(rig, node), [N2]);
+  load({ nodes: 2, groups: ["disk: other prefer n1"] });
+  assertEquals(rig.runsOn(N1), ["other"], "the ban affects only the promoted role");
+  load(plain);
+  const clear = { kind: "clear", name: "disk", id: "fence", node: null, promoted: false } as const;
+  assertEquals([submit(rig, N1, clear), allowed(rig, N2)], [null, undefined]);
 });
 
 /** The node receives the replies to its first heartbeat, but its later messages are lost. */
