@@ -1,5 +1,5 @@
 /** The checks of sbd, on a directory that imitates /proc and the sbd command. */
-import { assertEquals, assertGreater, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import { runFence } from "../../src/io/fence/run_fence.ts";
 import { checkSbd } from "../../src/io/fence/sbd_check.ts";
 import { SbdMonitor } from "../../src/io/fence/sbd_monitor.ts";
@@ -89,5 +89,5 @@ Deno.test("a poison pill that is already on the disk does not end the call early
   onHost({ "bin/fence_sbd": "#!/bin/sh\necho Success: Already OFF\n" }, async (root) => {
     const start = performance.now();
     await runFence(operationOf(fencing(DEVICE).devices[0]!, "off", 1000), hostIn(root));
-    assertGreater(performance.now() - start, 500);
+    assertLess(500, performance.now() - start);
   }));

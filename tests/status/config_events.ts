@@ -24,6 +24,29 @@ export const CONFIG_EVENTS = {
     "info",
     "Configuration mismatch resolved: n2 has the same cluster.toml as this node",
   ]],
+  revisionInstalled: [[
+    { number: 3, what: "set defaults.stickiness", by: n2, user: "root" },
+    "info",
+    "Configuration revision 3 installed: set defaults.stickiness, by root on n2",
+  ]],
+  revisionNotInstalled: [[
+    { number: 3, why: "the disk is full" },
+    "error",
+    "Configuration revision 3 not installed: the disk is full",
+  ]],
+  revisionDiscarded: [[
+    { number: 3, backup: ".before-4" },
+    "error",
+    "Configuration change discarded: revision 3 conflicts with a change that was made in " +
+    "another partition. This node saved it as cluster.toml.before-4. Compare the files and " +
+    "repeat the change if you need it",
+  ]],
+  legacyFileInstalled: [[
+    { backup: ".before-upgrade" },
+    "warning",
+    "Configuration replaced: an older hb applied a file while this node was offline. " +
+    "The previous file is saved as cluster.toml.before-upgrade",
+  ]],
   reconfigured: [[{}, "info", "Configuration applied"]],
   configProposed: [[
     { changes: ["nodes", "wait_for_all"] },
