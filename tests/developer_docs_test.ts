@@ -59,7 +59,7 @@ Deno.test("the architecture map lists every module below the modules that it imp
 
 Deno.test("the tasks and simulator loads in the developer documents exist", () => {
   const text = DOCUMENTS.map(textOf).join("\n");
-  assertEquals(captures(text, /deno task (\w+)/g).filter((task) => !(task in tasks)), []);
+  assertEquals(captures(text, /deno task ([\w-]+)/g).filter((task) => !(task in tasks)), []);
   const loads = captures(captures(text, /\bloads?((?:,?\s+`\w+`)+)/g).join(), /(\w+)/g);
   assert(loads.length > 0);
   assertEquals(new Set(loads).difference(new Set(STORY_LOADS)), new Set());
