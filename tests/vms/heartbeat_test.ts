@@ -13,7 +13,7 @@ import {
 const FILES = {
   "ha.cf":
     "keepalive 1\ndeadtime 10\ninitdead 20\nbcast eth0\nauto_failback off\nnode node1 node2\ncrm off\n",
-  haresources: `node1 IPaddr::${VIP}/24/eth0 nginx\n`,
+  haresources: `node1 IPaddr2::${VIP}/24/eth0 nginx\n`,
   authkeys: "auth 1\n1 sha1 secret-of-the-lab\n",
 };
 
