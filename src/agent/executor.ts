@@ -144,6 +144,14 @@ export class Executor {
     this.#begin(record, { action, meta });
   }
 
+  /** Reports an order as finished without executing it, so that the DC plans again. */
+  decline(id: ResourceId, instruction: InstructionId): void {
+    const record = this.#records.get(id);
+    if (record === undefined || isStale(record, instruction)) return;
+    record.instruction = { ...instruction, finished: true };
+    this.#changes.note(record);
+  }
+
   /** Continues to stop all resources but the spared ones. @returns true once none is left to stop. */
   release(order: readonly StopStep[], spared: ResourceFilter): boolean {
     const records = [...this.#records.values()].filter(({ id }) => !spared(id));

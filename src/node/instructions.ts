@@ -80,10 +80,12 @@ export class Instructions {
   }
 
   #carryOut(orders: readonly Order[], { epoch }: Pick<Instruct, "epoch">): void {
+    const { executor, safeguards: { unfencer } } = this.parts;
     for (const { serial, resource, action, meta } of orders) {
-      // The DC repeats the order, because it remains unacknowledged.
-      if (NEEDS_STORAGE.includes(action) && !this.parts.safeguards.unfencer.isGranted) continue;
-      this.parts.executor.order(resource, action, { epoch, serial }, meta);
+      // During a pending unfencing the order remains unacknowledged, so the DC repeats it.
+      const unfencing = NEEDS_STORAGE.includes(action) ? unfencer.report.state : "done";
+      if (unfencing === "done") executor.order(resource, action, { epoch, serial }, meta);
+      if (unfencing === "blocked") executor.decline(resource, { epoch, serial });
     }
   }
 }

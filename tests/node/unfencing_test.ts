@@ -216,6 +216,23 @@ Deno.test("an administrator can unfence a node whose peer has shut down", () => 
   assertEquals(writers(rig), [N1]);
 });
 
+Deno.test("a start that reaches a node whose unfencing fails moves to another node", () => {
+  const rig = Rig.settled({ nodes: 2, ...WEB, more: [POWER] });
+  const dc = rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
+  const member = dc === N1 ? N2 : N1;
+  for (const node of rig.names) rig.ask(dc, { kind: "standby", node, on: true });
+  rig.run(2000);
+  rig.steps.length = 0;
+  rig.ask(dc, { kind: "standby", node: member, on: false });
+  assert(rig.reports(dc).some((event) => event.kind === "action" && event.node === member));
+  rig.outside.devices.unreached.add(`disk<${member}`);
+  const config = clusterConfig({ nodes: 2, ...WEB, more: [POWER, DISK] });
+  for (const name of rig.names) rig.reload(name, config);
+  rig.ask(dc, { kind: "standby", node: dc, on: false });
+  rig.run(8000);
+  assertEquals([rig.runsOn(member), rig.runsOn(dc)], [[], ALL]);
+});
+
 const FAULTS: readonly ((rig: Rig, name: NodeName, random: Random) => void)[] = [
   isolate,
   (rig, name, random) => rig.network.cut(name, random.pick(rig.names)),
