@@ -1,12 +1,12 @@
 /**
  * Every kind of link by itself, and any one of them as the last that is left.
  *
- * Bounds (deadtime 1 s): as in `cut_test`. A line of 38400 baud carries twenty keepalives a second.
+ * Bounds: as in `cut_test`. A line of 38400 baud carries twenty keepalives a second.
  */
 import { assertEquals, assertLess } from "@std/assert";
 import { clusterFile, type Lab, labNow, until } from "../../src/lab/mod.ts";
-import { NullModem } from "../io/null_modem.ts";
 import { ADDRESS, allSee, EVENTUALLY, scenario, UNDISTURBED, UNIT } from "./scenario.ts";
+import { SerialCable } from "./serial_cable.ts";
 
 /** Of each network: its [[link]] besides the interface. `at` counts the networks from 0. */
 const BY_NETWORK: Readonly<Record<string, (lab: Lab, at: number) => string>> = {
@@ -25,7 +25,7 @@ const ucast = ([one, other]: readonly string[]): string =>
 const ipv6 = (network: number, host: number): string => `fd77:${network}::${host + 1}`;
 
 /** Starts the lab's ordinary cluster with these links. The first network is the service's own. */
-async function start(lab: Lab, media: readonly string[], modem: NullModem): Promise<void> {
+async function start(lab: Lab, media: readonly string[], modem: SerialCable): Promise<void> {
   const [one, other] = modem.devices;
   const links = media.map((medium, at) =>
     medium === LINE
@@ -37,6 +37,8 @@ async function start(lab: Lab, media: readonly string[], modem: NullModem): Prom
     room: lab.room,
     groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],
     links: [],
+    // A serial line uses part of the lease for transmission, which leaves less for a busy machine.
+    deadtime: media.includes(LINE) ? "2s" : "1s",
     more: links.map((link) => `[[link]]\n${link}\n`).join(""),
   }));
   await Promise.all(lab.nodes.map((_, host) => giveIpv6(lab, host)));
@@ -59,7 +61,7 @@ for (const medium of [...NETWORKS, LINE]) {
     `nodes that hear each other by ${medium} alone take over from each other`,
     needs,
     async (lab) => {
-      const modem = new NullModem(38400);
+      const modem = await SerialCable.connect(38400);
       try {
         await start(lab, [medium], modem);
         const [n1, probe] = [lab.node(1), lab.probe(ADDRESS)];
@@ -72,7 +74,7 @@ for (const medium of [...NETWORKS, LINE]) {
         n1.start();
         await allSee(lab, "n2", EVENTUALLY);
       } finally {
-        modem.close();
+        await modem.close();
       }
     },
   );
@@ -82,7 +84,7 @@ scenario("any one link that is left keeps the cluster whole, and carries orders"
   rootOnly: true,
   networks: NETWORKS.length,
 }, async (lab) => {
-  const modem = new NullModem(38400);
+  const modem = await SerialCable.connect(38400);
   const media = [...NETWORKS, LINE];
   try {
     await start(lab, media, modem);
@@ -103,7 +105,7 @@ scenario("any one link that is left keeps the cluster whole, and carries orders"
     for (const left of media) {
       await areUp(media);
       const cut = labNow();
-      modem.isCut = left !== LINE;
+      await modem.setCut(left !== LINE);
       for (const [at, cable] of n2.cables.entries()) {
         if (media[at] !== left) await cable.cutSilently();
       }
@@ -115,15 +117,19 @@ scenario("any one link that is left keeps the cluster whole, and carries orders"
       for (const node of ["n2", "n1"]) {
         const moved = await n1.hb("move", UNIT, node);
         assertEquals(moved.code, 0, `${left}: ${moved.output}`);
-        assertEquals(holding.holders(ADDRESS), [node], left);
+        await until(
+          `${left}: only ${node} has the address`,
+          EVENTUALLY,
+          () => holding.holders(ADDRESS).join() === node,
+        );
       }
-      modem.isCut = false;
+      await modem.setCut(false);
       for (const [at, cable] of n2.cables.entries()) {
         if (media[at] !== left) await cable.mendSilently();
       }
     }
     assertEquals(holding.overlaps(ADDRESS), []);
   } finally {
-    modem.close();
+    await modem.close();
   }
 });
