@@ -1,6 +1,6 @@
 /** Warns if DRBD cannot report an outdated replica to hb, which could then promote that replica. */
 import type { ParsedConfig, Problem } from "../config/mod.ts";
-import type { NodeName } from "../model/mod.ts";
+import { type ClusterConfig, fencesNodes, isPair, type NodeName } from "../model/mod.ts";
 import type { World } from "./world.ts";
 
 type Host = Pick<World, "runTool">;
@@ -26,11 +26,40 @@ export async function checkDrbd(
     const { drbd_resource: name, drbdconf = "/etc/drbd.conf" } = params;
     if (agent.class !== "ocf" || agent.type !== "drbd" || name === undefined) continue;
     const { line, column } = locate(["resource", index, "params", "drbd_resource"]);
-    for (const message of await warningsFor(name, drbdconf, host)) {
+    for (
+      const message of [...await warningsFor(name, drbdconf, host), ...quorumWarnings(name, config)]
+    ) {
       problems.push({ severity: "warning", file, line, column, message });
     }
   }
   return problems;
+}
+
+/** Only nodes store a ban, so it can be missed if two quorums need not have a node in common. */
+function quorumWarnings(name: string, config: ClusterConfig): readonly string[] {
+  const warning = (cause: string, remedy: string): string =>
+    `DRBD ban can be missed for ${name}: ${cause} while the primary is down, so ${DATA_LOSS}. ${remedy}`;
+  if (config.noQuorum === "ignore") {
+    return [warning("a secondary can run without quorum", 'Set no_quorum = "stop" in [cluster]')];
+  }
+  const votes = config.nodes.reduce((sum, node) => sum + node.votes, 0);
+  const isHalfQuorate = isPair(config) || (config.arbiter !== null && votes % 2 === 0);
+  if (!isHalfQuorate) return [];
+  const warnings: string[] = [];
+  if (!config.waitForAll) {
+    warnings.push(
+      warning(
+        "a secondary that was offline can gain quorum",
+        "Set wait_for_all = true in [cluster], or add a witness",
+      ),
+    );
+  }
+  if (!fencesNodes(config.fencing)) {
+    warnings.push(
+      warning("an isolated secondary can gain quorum", "Configure node fencing, or add a witness"),
+    );
+  }
+  return warnings;
 }
 
 async function warningsFor(name: string, conf: string, host: Host): Promise<readonly string[]> {

@@ -54,7 +54,7 @@ export const pictureOf = (
   now: wallSeconds,
   definitions,
   wishes: overridesIn(settings),
-  bans: bansIn(settings),
+  bans: bansIn(settings, config),
   moves: Object.fromEntries(pendingMoves(settings).map(({ unit, to }) => [unit, { to }])),
   kept: Object.fromEntries([...kept].map(([unit, { node }]) => [unit, node])),
   lastHolders: Object.fromEntries(lastHolders),

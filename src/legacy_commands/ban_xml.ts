@@ -1,14 +1,14 @@
 /** Bans in the XML formats of cibadmin and crm_mon. */
-import { hasDefaultId, type ResourceBan } from "../model/mod.ts";
+import { hasDefaultId, isLiftedFor, type ResourceBan } from "../model/mod.ts";
 import type { Snapshot } from "../node/mod.ts";
 import { bansByNode } from "../status/mod.ts";
 import { element, listUnlessEmpty, type XmlElement } from "./xml.ts";
 
 const score = "-INFINITY";
 
-/** DRBD resumes writing if it finds its constraint, so an unconfirmed one must not appear. */
-export const bansInCib = ({ bans = [] }: Snapshot): readonly ResourceBan[] =>
-  bans.filter((ban) => !ban.unconfirmed || hasDefaultId(ban));
+/** DRBD resumes writing if it finds its constraint, so one that may not last must not appear. */
+export const bansInCib = ({ bans = [], node }: Snapshot): readonly ResourceBan[] =>
+  bans.filter((ban) => (!ban.unconfirmed || hasDefaultId(ban)) && !isLiftedFor(ban, node));
 
 export function banConstraint(ban: ResourceBan): XmlElement {
   const { id, resource: rsc, nodes, except, promoted, legacyRole } = ban;

@@ -13,6 +13,8 @@ export const BAN_SCOPE = v.object({
   promoted: v.boolean(),
   /** The CIB spells the promoted role "Master". DRBD's handlers compare their constraint as text. */
   legacyRole: v.optional(v.boolean()),
+  /** A node has announced that it will lift the ban. The ban is still in effect. */
+  lifting: v.optional(v.boolean()),
 });
 export interface BanScope extends Read<typeof BAN_SCOPE> {}
 
@@ -20,6 +22,8 @@ export const RESOURCE_BAN = v.object({
   id: v.string(),
   /** A resource, group or clone. */
   resource: v.string(),
+  /** The names in the runtime settings, if the clone was renamed since. */
+  storedAs: v.optional(v.object({ id: v.string(), resource: v.string() })),
   ...BAN_SCOPE.entries,
 });
 export interface ResourceBan extends Read<typeof RESOURCE_BAN> {}
@@ -33,6 +37,10 @@ export const hasDefaultId = ({ id, resource, nodes }: ResourceBan): boolean =>
 
 export const bansNode = ({ nodes, except }: BanScope, node: NodeName): boolean =>
   nodes.includes(node) !== except;
+
+/** A node that a ban exempts must not rely on that ban after its lift is announced. */
+export const isLiftedFor = (ban: BanScope, node: NodeName): boolean =>
+  ban.lifting === true && !bansNode(ban, node);
 
 /** Null stands for a ban that does not exist. */
 export const sameBanScope = (one: BanScope | null, other: BanScope | null): boolean =>

@@ -2,6 +2,7 @@
 import {
   defaultBanId,
   hasDefaultId,
+  isLiftedFor,
   LONGEST_NAME,
   LONGEST_TEXT,
   mergeSettings,
@@ -16,7 +17,15 @@ import {
   stripNumber,
   whyBansUnsupported,
 } from "../model/mod.ts";
-import { banKey, bansIn, endMove, pendingMoves, setBan, setTimeLimit } from "../settings/mod.ts";
+import {
+  amendBan,
+  banKey,
+  bansIn,
+  endMove,
+  pendingMoves,
+  setBan,
+  setTimeLimit,
+} from "../settings/mod.ts";
 import type { WishView } from "./accept_wish.ts";
 import type { BanRequest, ClearRequest } from "./input.ts";
 
@@ -52,16 +61,22 @@ export function acceptBan(
   if (id !== null && (!CONSTRAINT_ID.test(id) || id.startsWith("cli-ban-"))) {
     return refuse("a constraint ID must be an XML name that does not start with cli-ban-");
   }
-  const ban = { resource, id: id ?? defaultBanId(resource, nodes.join()) };
+  const banId = id ?? defaultBanId(resource, nodes.join());
+  const existing = bansIn(settings, config).find((one) =>
+    one.resource === resource && one.id === banId
+  );
+  const ban = existing ?? { resource, id: banId };
   if (!isStorable(ban)) return refuse(`the constraint ID is too long: ${ban.id}`);
   const scope = { nodes: [...new Set(nodes)], except, promoted, legacyRole };
-  const banned = setBan(settings, ban, scope, self, seconds);
+  // The new stamp must exceed that of a lift which another node has committed meanwhile.
+  const base = existing?.lifting ? amendBan(settings, ban, null, self) : settings;
+  const banned = setBan(base, ban, scope, self, seconds);
   // Peers would reject every report that contains a longer setting.
   if ((banned[banKey(ban)]?.value ?? "").length > LONGEST_TEXT) {
     return refuse(`the list of nodes is too long; a ban is limited to ${LONGEST_TEXT} characters`);
   }
   if (validateOnly) return ok(settings);
-  const current = bansIn(settings).find((one) => banKey(one) === banKey(ban)) ?? null;
+  const current = existing === undefined || isLiftedFor(existing, self) ? null : existing;
   // A client repeats a request whose result is unknown, so the ban may have the new scope already.
   if (replaces !== undefined && !sameBanScope(current, replaces) && !sameBanScope(current, scope)) {
     return refuse(`another request has created or changed the ban ${ban.id}`);
@@ -82,7 +97,7 @@ export function acceptClear(
   const part = partNamed(name, view);
   const resource = part?.name ?? name;
   const names = [resource, ...part?.within ?? []];
-  const bans = bansIn(settings).filter((ban) => names.includes(ban.resource));
+  const bans = bansIn(settings, config).filter((ban) => names.includes(ban.resource));
   if (part === undefined && bans.length === 0) return null;
   const lifted = bans.filter((ban) =>
     (id === null ? hasDefaultId(ban) : ban.id === id) &&

@@ -76,8 +76,9 @@ function needsOf(request: Request, { self, leadership }: NodeParts): Needs | nul
       return request.fromAgent || request.scope === "reboot" ? null : { quorum: true };
     case "property":
       return request.fromAgent ? null : { quorum: true };
-    case "checkQuorum":
     case "clear":
+      return request.stage === undefined ? { quorum: true } : null;
+    case "checkQuorum":
     case "maintenance":
     case "manage":
     case "move":

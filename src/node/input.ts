@@ -155,4 +155,6 @@ export interface ClearRequest {
   readonly promoted: boolean;
   /** Null selects the bans that have a default ID. */
   readonly id: string | null;
+  /** One stage of the lift of a ban with `except`; see lift_ban.ts. */
+  readonly stage?: "announce" | "commit" | undefined;
 }

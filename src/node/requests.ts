@@ -41,6 +41,7 @@ import type { Life } from "../wire/mod.ts";
 import { acceptBan, acceptClear } from "./accept_ban.ts";
 import { acceptWish } from "./accept_wish.ts";
 import type { Request } from "./input.ts";
+import { acceptLiftStage } from "./lift_ban.ts";
 import type { NodeParts } from "./node_parts.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -108,7 +109,7 @@ function acceptOne(
   view: RequestView,
   wall: WallTime,
 ): Result<Settings, string> {
-  const { self, settings } = view;
+  const { config, self, settings } = view;
   const seconds = wall / 1000;
   switch (request.kind) {
     case "standby": {
@@ -128,9 +129,11 @@ function acceptOne(
         acceptBan(request, view, seconds) ?? refuse(unknownName(request.name, view));
     }
     case "clear": {
+      if (request.stage !== undefined) return acceptLiftStage(request, view);
       // A ban may name a node that was removed from the configuration.
       const { node } = request;
-      const isKnown = node === null || bansIn(settings).some(({ nodes }) => nodes.includes(node));
+      const isKnown = node === null ||
+        bansIn(settings, config).some(({ nodes }) => nodes.includes(node));
       return (isKnown ? null : unknownNode(node, view)) ??
         acceptClear(request, view, seconds) ?? refuse(unknownName(request.name, view));
     }
@@ -258,8 +261,8 @@ function badTarget(
     movesBackAtOnce(unit, to, view);
 }
 
-function whyBanned(unit: Unit, to: NodeName, { settings }: RequestView): string | null {
-  const [ban] = bansAgainst(bansIn(settings), unit, to);
+function whyBanned(unit: Unit, to: NodeName, { config, settings }: RequestView): string | null {
+  const [ban] = bansAgainst(bansIn(settings, config), unit, to);
   return ban === undefined
     ? null
     : `${describeBan(ban.resource, ban)}; first run: ${clearCommand(ban)}`;

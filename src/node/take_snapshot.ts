@@ -61,7 +61,7 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
   const nodes = sources.seen.map((seen) =>
     seen.name === self ? viewSelf(seen, sources) : viewPeer(seen, sources, now)
   );
-  const bans = bansIn(sources.settings)
+  const bans = bansIn(sources.settings, config)
     .map((ban) => ({
       ...ban,
       left: sources.lifetimes.timeLeft(banKey(ban), now),

@@ -12,7 +12,7 @@ export {
   setNodeFact,
   setProperty,
 } from "./attributes.ts";
-export { banKey, bansIn, setBan } from "./bans.ts";
+export { amendBan, banKey, bansIn, setBan } from "./bans.ts";
 export {
   appliedFile,
   givenDigest,

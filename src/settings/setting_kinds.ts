@@ -77,15 +77,26 @@ const LIFETIME: ValueForm<Lifetime> = {
 };
 
 /** `any on n1`, `promoted except n1 n2` */
+/** "ending" replaces "except" during a lift. It has the same length, so the value still fits. */
 const BAN: ValueForm<BanScope> = {
-  write: ({ promoted, legacyRole, except, nodes }) =>
-    [!promoted ? "any" : legacyRole ? "master" : "promoted", except ? "except" : "on", ...nodes]
+  write: ({ promoted, legacyRole, except, nodes, lifting }) =>
+    [
+      !promoted ? "any" : legacyRole ? "master" : "promoted",
+      !except ? "on" : lifting ? "ending" : "except",
+      ...nodes,
+    ]
       .join(" "),
   read: (text) => {
-    const [, role, where, names] = /^(any|promoted|master) (on|except) (.+)$/.exec(text) ?? [];
+    const [, role, where, names] = /^(any|promoted|master) (on|except|ending) (.+)$/.exec(text) ??
+      [];
     if (names === undefined) return null;
     const nodes = names.split(" ") as NodeName[];
-    const scope = { nodes, except: where === "except", promoted: role !== "any" };
+    const scope = {
+      nodes,
+      except: where !== "on",
+      promoted: role !== "any",
+      ...where === "ending" ? { lifting: true } : {},
+    };
     return role === "master" ? { ...scope, legacyRole: true } : scope;
   },
 };
@@ -125,6 +136,7 @@ export const KINDS = {
     BAN,
     (text, resource, id) => {
       const scope = BAN.read(text ?? "");
+      if (scope?.lifting) return `lift of ban ${id} is requested`;
       return scope === null ? `ban ${id} is lifted` : describeBan(resource, scope);
     },
   ),

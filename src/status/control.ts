@@ -117,7 +117,13 @@ const ORDERS: Readonly<Record<string, Order>> = {
   ),
   "/control/clear": order(
     '{"resource": "RESOURCE", and optionally "node": "NODE", "promoted": true, "id": "ID"}',
-    { resource: v.string(), node: AnyNode, promoted: Flag, id: BanId },
+    {
+      resource: v.string(),
+      node: AnyNode,
+      promoted: Flag,
+      id: BanId,
+      stage: v.optional(v.picklist(["announce", "commit"])),
+    },
     ({ resource: name, ...asked }) => ({ kind: "clear", name, ...asked }),
   ),
   "/control/check-quorum": order("{}", {}, () => ({ kind: "checkQuorum" })),

@@ -97,7 +97,7 @@ Deno.test("a ban of the promoted role demotes, and an agent's ban stops the inst
 Deno.test("a ban with its own ID is saved and known to the DC, and only the ID lifts it", async () => {
   const rig = database();
   assertEquals(submit(rig, N2, FENCE_PEER), null);
-  assertEquals(bansIn(rig.host(N2).disk.saved?.settings ?? {}).length, 1);
+  assertEquals(bansIn(rig.host(N2).disk.saved?.settings ?? {}, rig.config).length, 1);
   assertEquals(engineOf(rig, dcOf(rig)).lastPlan?.input.bans?.length, 1);
   assertStringIncludes(
     await hb(rig, N1, "tool cibadmin -Q"),

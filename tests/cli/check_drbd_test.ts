@@ -4,6 +4,7 @@ import { checkDrbd } from "../../src/cli/check_drbd.ts";
 import { realWorld } from "../../src/cli/real_world.ts";
 import { parseConfig } from "../../src/config/mod.ts";
 import { nodeName } from "../../src/model/mod.ts";
+import { TWO_NODES } from "../cluster_config.ts";
 
 const EXAMPLE = await Deno.readTextFile(new URL("../../config/mariadb-drbd.toml", import.meta.url));
 
@@ -55,5 +56,35 @@ Deno.test("hb check warns unless DRBD can report an outdated replica to hb", asy
     assertEquals(await warnings("", complete), ["DRBD handlers cannot find hb's tools"]);
   } finally {
     await Deno.remove(directory, { recursive: true });
+  }
+});
+
+Deno.test("hb check names the settings that keep a secondary from missing its ban", async () => {
+  const drbd = '[[resource]]\nname = "drbd"\nagent = "ocf:linbit:drbd"\n' +
+    'params = { drbd_resource = "r0", drbdconf = "/dev/null" }\n';
+  const fence = '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/bin/false"]\n';
+  const arbiter = '[arbiter]\nkind = "etcd"\nendpoints = ["http://127.0.0.1:2379"]\n';
+  const witness = '[[node]]\nname = "n3"\nwitness = true\n';
+  for (
+    const [cluster, more, ...expected] of [
+      ["", fence],
+      ["", fence + witness],
+      ["wait_for_all = true", fence + arbiter],
+      ["", fence + arbiter, "Set wait_for_all = true in [cluster], or add a witness"],
+      ["wait_for_all = false", fence, "Set wait_for_all = true in [cluster], or add a witness"],
+      ["wait_for_all = true", arbiter, "Configure node fencing, or add a witness"],
+      ['no_quorum = "ignore"', fence + witness, 'Set no_quorum = "stop" in [cluster]'],
+    ] as const
+  ) {
+    const parsed = parseConfig(
+      `[cluster]\nname = "db"\n${cluster}\n${TWO_NODES}${more}${drbd}`,
+      "c.toml",
+    );
+    assertEquals(parsed.problems.filter(({ severity }) => severity === "error"), []);
+    const problems = await checkDrbd(parsed, nodeName("n1"), "c.toml", realWorld);
+    const remedies = problems.flatMap(({ message }) =>
+      /^DRBD ban can be missed.*\. (.*)/.exec(message)?.[1] ?? []
+    );
+    assertEquals(remedies, expected, cluster + more);
   }
 });
