@@ -51,14 +51,15 @@ const oneOfMany = (text: string): string =>
   text
     .replaceAll("/etc/hb/cluster.toml", "/etc/hb/%i.toml")
     .replaceAll("hb-cleanup.service", "hb-cleanup@%i.service")
-    .replace("/run/hb/reload", "/run/hb-%i/reload")
+    .replace(/request=\/run\/hb(\S+)/, "request=/run/hb-%i$1 [ -d /run/hb-%i/reload ] || $&")
     .replaceAll(/^(ExecStop\w*)=(.*)$/gm, "$1=/usr/bin/env sh -c 'exec $2'")
     .replaceAll(`exec ${EXECUTABLE.path}`, (exec) => `${INSTANCE_DIRECTORIES}; ${exec}`)
     .replace(/^(Description=.*)$/m, "$1: %i")
     .replaceAll(/^(SyslogIdentifier|StateDirectory|RuntimeDirectory)=hb$/gm, "$1=hb-%i");
 
-/** systemd sets these variables itself, except on RHEL before 8.7. */
-const INSTANCE_DIRECTORIES = 'export STATE_DIRECTORY="$${STATE_DIRECTORY:-/var/lib/hb-%i}" ' +
+/** systemd sets these variables itself, except on RHEL before 8.7; see `legacy_instance.ts`. */
+const INSTANCE_DIRECTORIES = '[ -n "$$STATE_DIRECTORY" ] || export HB_OLD_SYSTEMD=1; ' +
+  'export STATE_DIRECTORY="$${STATE_DIRECTORY:-/var/lib/hb-%i}" ' +
   'RUNTIME_DIRECTORY="$${RUNTIME_DIRECTORY:-/run/hb-%i}"';
 
 /**

@@ -4,15 +4,21 @@
  */
 import { type DaemonOptions, mayHaveResources, pathsOf } from "./paths.ts";
 import { sayFirstWord } from "./first_word.ts";
+import { withLegacyDirectories } from "./legacy_instance.ts";
 import { becomeRealtime, stayInMemory } from "../host/realtime.ts";
 import { Signals } from "../host/signals.ts";
 import { ShortLives } from "../state/short_lives.ts";
 
+const printLater = (text: string): void =>
+  void import("../log/log.ts").then(({ printError }) => printError(text));
+
 /** Runs the daemon. @returns its exit status. */
-export async function runDaemon(options: DaemonOptions): Promise<number> {
+export async function runDaemon(given: DaemonOptions): Promise<number> {
   // First of all: a life that succeeds a killed one must be heard in time.
   const refusal = becomeRealtime();
   const signals = new Signals();
+  const isOldSystemd = Deno.env.has("HB_OLD_SYSTEMD");
+  const options = await withLegacyDirectories(given, pathsOf(given), isOldSystemd, printLater);
   const paths = pathsOf(options);
   if (options.cleanup !== undefined && !mayHaveResources(paths)) return 0;
   if (options.cleanup === "local") {
