@@ -116,10 +116,9 @@ async function prepare(
     world,
   );
   warnings.forEach((problem) => world.complain(formatProblem(problem)));
-  const compared = await checkAgainst(config, RUNNING, given, world);
+  const compared = await checkAgainst(config, RUNNING, given, world, withoutQuorum);
   if (given.flags.has("check")) return WOULD_CHANGE;
-  const isSafe = compared === ExitCode.done || (withoutQuorum && compared === ExitCode.otherOrder);
-  if (!isSafe || given.flags.has("dry-run")) return compared;
+  if (compared !== ExitCode.done || given.flags.has("dry-run")) return compared;
   return approve() ? text : ExitCode.couldNot;
 }
 
@@ -145,7 +144,7 @@ function report(what: string, result: CommitResult, elapsed: number, world: Worl
     case "committed":
       world.complain([
         `Revision ${result.number} is committed, but is not active on all online nodes: ${result.why}`,
-        "hb keeps trying; check its progress with hb status",
+        "Check the nodes with hb status and hb config history",
       ]);
       break;
     case "unknown":

@@ -37,12 +37,14 @@ export async function checkAgainst(
   against: string,
   given: Given,
   world: World,
+  withoutQuorum = false,
 ): Promise<ExitCode> {
   const other = await readOther(against, given, world);
   if (!other.ok) return fail(other.problem, world);
   const { name, config: before, document } = other.value;
   const difference = differenceOf(before, config);
-  const needsOrder = orderLines(difference, document);
+  const notStopped = difference.removed.filter((node) => !isStopped(node, document));
+  const needsOrder = orderLines(difference.problem, withoutQuorum ? [] : notStopped);
   const sections: readonly (readonly [string, readonly string[]])[] = [
     [
       "Pending change, which this file replaces unless all nodes load that change first:",
@@ -55,6 +57,12 @@ export async function checkAgainst(
       ),
       ...difference.together,
     ]],
+    [
+      "Applied without quorum:",
+      (withoutQuorum ? notStopped : []).map((node) =>
+        `${node} is removed: it must stay powered off and requires hb fence confirm ${node}`
+      ),
+    ],
     ["Applied on each node as soon as it reloads:", difference.atOnce],
     [
       document === null
@@ -104,13 +112,10 @@ const addedLine = (node: NodeName): string =>
   `${node} is added: start hb on it at any time; it joins after the other nodes have reloaded`;
 
 /** What cannot be done by a reload of one node after the other. */
-function orderLines(
-  { problem, removed }: Difference,
-  document: StatusDocument | null,
-): readonly string[] {
+function orderLines(problem: string | null, notStopped: readonly NodeName[]): readonly string[] {
   return [
     ...problem === null ? [] : [problem],
-    ...removed.filter((node) => !isStopped(node, document)).map((node) =>
+    ...notStopped.map((node) =>
       `${node} is removed: run systemctl stop hb on ${node} first, then reload the other nodes`
     ),
   ];

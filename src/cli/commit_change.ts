@@ -83,8 +83,12 @@ function activationOf(number: number, snapshot: Snapshot): Progress {
   const installs = (revisions?.installs ?? [])
     .filter((install) => install.number >= number && online.includes(install.node));
   const late = online.filter((name) => !installs.some(({ node }) => node === name));
-  const failures = installs.filter(({ state }) => state === "failed")
-    .map(({ node, why }) => `${node} cannot install it: ${why}`);
+  const failures = installs.filter(({ state }) => state !== "installed")
+    .map(({ node, state, why }) =>
+      state === "failed"
+        ? `${node} cannot install it: ${why} (hb keeps trying)`
+        : `${node} has loaded a different cluster.toml in the meantime`
+    );
   const obstacles = [
     ...failures,
     ...late.length === 0 ? [] : [`${listOf(late)} did not confirm the installation`],

@@ -1,5 +1,6 @@
 /** How a command reports each outcome of a configuration transaction. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { ExitCode } from "../../src/cli/exit_code.ts";
 import { main } from "../../src/cli/mod.ts";
 import { hashOfText } from "../../src/config/mod.ts";
 import type { ChangeRequest } from "../../src/node/mod.ts";
@@ -16,7 +17,7 @@ const SET = ["set", "cluster.deadtime", "20s", "--timeout=1s"];
 async function run(
   args: readonly string[],
   states: readonly RevisionsView["changes"][number]["state"][],
-  install: "installed" | "failed" = "installed",
+  install: RevisionsView["installs"][number]["state"] = "installed",
   document = documentOf(),
 ) {
   const files = { "/new.toml": BEFORE.replace("10s", "20s") };
@@ -77,4 +78,25 @@ Deno.test("one node of two warns unless its peer has stopped cleanly", async () 
     const { code, errors } = await run(SET, ["committed"], "installed", { ...rest, snapshot });
     assertEquals([code, errors.includes("can supersede")], [0, because === "silent"]);
   }
+});
+
+Deno.test("a revision that a reload has replaced is not reported as active", async () => {
+  const { code, errors } = await run(SET, ["committed"], "replaced");
+  assertEquals(code, 1);
+  assertMatch(errors, /Revision 2 is committed, but.*n1 has loaded a different cluster.toml/);
+  assertNotMatch(errors, /keeps trying/);
+});
+
+Deno.test("the --without-quorum preview accepts the removal of lost nodes, but no rename", async () => {
+  const preview = async (text: string, ...flags: readonly string[]): Promise<[number, boolean]> => {
+    const inForce = `${BEFORE}[[node]]\nname = "n3"\n[[node]]\nname = "n4"\n`;
+    const world = fakeWorld({ documents: [documentOf()], inForce, files: { "/new.toml": text } });
+    const code = await main(["apply", "/new.toml", "--dry-run", ...flags], world);
+    assertMatch(world.printed.join(), /n3 is removed/);
+    return [code, world.printed.join().includes("NOT safe")];
+  };
+  const unsafe = [ExitCode.otherOrder, true];
+  assertEquals(await preview(BEFORE, "--without-quorum"), [0, false]);
+  assertEquals<unknown>(await preview(BEFORE), unsafe);
+  assertEquals<unknown>(await preview(BEFORE.replace("shop", "mall"), "--without-quorum"), unsafe);
 });
