@@ -92,3 +92,28 @@ Deno.test("on one of two nodes the addresses of a ucast line are found", async (
   // Else it is left to be filled in.
   assertEquals(await links("node a b\nucast eth0 10.0.0.2\n", away), [78, "ucast", undefined]);
 });
+
+for (const [agent, unfencing] of [["fence_scsi", true], ["fence_sbd", false]] as const) {
+  Deno.test(`a CIB with ${agent} converts to a file that passes hb check`, async () => {
+    const meta = '<meta_attributes id="m"><nvpair id="p" name="provides" value="unfencing"/>' +
+      "</meta_attributes>";
+    const cib = `<cib validate-with="pacemaker-3.2"><configuration><crm_config/>
+      <nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes>
+      <resources>
+        <primitive id="disk" class="stonith" type="${agent}">
+          <instance_attributes id="i">
+            <nvpair id="d" name="devices" value="/dev/sdb"/>
+            <nvpair id="h" name="pcmk_host_list" value="n1 n2"/>
+          </instance_attributes>${unfencing ? meta : ""}
+        </primitive>
+        <primitive id="app" class="ocf" provider="heartbeat" type="Dummy"/>
+      </resources><constraints/></configuration><status/></cib>`;
+    const text = (await run("/cib.xml", { "/cib.xml": cib })).world.printed.join("\n");
+    const devices = parseConfig(text, "c.toml").config?.fencing.devices;
+    assertEquals<unknown>(devices?.map((each) => [each.unfencing, each.params, each.targets]), [
+      [unfencing, { devices: "/dev/sdb" }, { n1: "n1", n2: "n2" }],
+    ]);
+    const world = fakeWorld({ files: { "/c.toml": text } });
+    assertEquals(await main(["check", "/c.toml"], world), 0, world.printed.join("\n"));
+  });
+}

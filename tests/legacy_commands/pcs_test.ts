@@ -2,6 +2,7 @@
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { parseMetadata } from "../../src/agent/mod.ts";
 import { parseConfig } from "../../src/config/mod.ts";
+import type { PcsAgent } from "../../src/convert/pcs/agents.ts";
 import { type EditRequest, type HbCommands, runTool } from "../../src/legacy_commands/mod.ts";
 import { type ClusterConfig, NO_WISHES, ok, refuse } from "../../src/model/mod.ts";
 import { documentOf } from "../status/documents.ts";
@@ -12,6 +13,10 @@ const APP = {
   metadata: parseMetadata(`<resource-agent><parameters><parameter name="text" required="1"/>
     </parameters><actions><action name="monitor" interval="7" timeout="9"/></actions></resource-agent>`),
 };
+
+const FENCE_AGENTS = ["stonith:fence_x", "stonith:fence_scsi"].map((name) =>
+  [name, [{ name, metadata: null }]] as const
+);
 
 class Cluster {
   text = CONFIG;
@@ -71,10 +76,11 @@ class Cluster {
         writeFile: (path, text) => (this.files.set(path, text), Promise.resolve(null)),
         findAgents: () =>
           Promise.resolve(
-            new Map([["App", [APP]], ["Twin", [APP, APP]], ["stonith:fence_x", [{
-              name: "stonith:fence_x",
-              metadata: null,
-            }]]]),
+            new Map<string, readonly PcsAgent[]>([
+              ["App", [APP]],
+              ["Twin", [APP, APP]],
+              ...FENCE_AGENTS,
+            ]),
           ),
         awaitIdle: (timeout) => (this.effects.push(`idle ${timeout}`), Promise.resolve(null)),
       },
@@ -254,4 +260,17 @@ Deno.test("a batch file may be incomplete between commands, but the cluster may 
   assertEquals(cluster.config.fencing.devices.length, 2);
   cluster.files.set("f", cluster.files.get("f")?.replace("[cluster]", "[cluster") ?? "");
   await cluster.refuses("-f f resource delete vip", /f:3:\d+: error/);
+});
+
+Deno.test("stonith create accepts meta provides=unfencing", async () => {
+  for (const agent of ["fence_scsi", "fence_x"]) {
+    const cluster = new Cluster();
+    await cluster.pcs(
+      `stonith create disk ${agent} devices=/dev/sdb pcmk_host_list=n1,n2 ` +
+        "pcmk_monitor_action=metadata pcmk_reboot_action=off meta provides=unfencing",
+    );
+    assertEquals(cluster.config.fencing.devices.map((each) => [each.unfencing, each.params]), [
+      [true, { devices: "/dev/sdb" }],
+    ]);
+  }
 });
