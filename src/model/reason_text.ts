@@ -74,7 +74,7 @@ const WORDS: {
   migration: ({ to }) => `it live-migrates to ${to}`,
   removed: () => "it is no longer in the configuration",
   tooMany: ({ of }) => `${of} has more instances than allowed`,
-  kept: ({ by }) => `${by} keeps it after a split brain`,
+  kept: ({ by }) => `${by} also runs it and keeps it`,
   wasDoubled: () => "the virtual IP was also active on another node",
   failed: ({ resource, node, meaning }) => `${resource} failed on ${node} (${meaning})`,
   notRunning: ({ resource, node }) => `${resource} is not running on ${node}`,

@@ -53,7 +53,7 @@ function locationsOf(
 ): readonly AimedLocation[] {
   const kept = input.kept[unit.name];
   if (kept !== undefined) {
-    return [atNode("kept here after a split brain", unit.name, kept, INFINITY)];
+    return [atNode("kept here while duplicates stop", unit.name, kept, INFINITY)];
   }
   const holders = input.nodes.filter((node) =>
     unit.members.some((member) => isActive(statusOn(node, member)))
