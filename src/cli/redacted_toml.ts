@@ -84,6 +84,6 @@ function mask(
   if (path[0] === "alert" && path[2] === "headers") return MASK;
   if (path[0] === "alert" && path[2] === "webhook") return `${new URL(value).origin}/${MASK}`;
   // Masking a name that happens to equal a password would reveal that password.
-  const isCommand = ["agent", "command", "panic"].some((name) => path.includes(name));
+  const isCommand = ["agent", "command", "panic", "preflight"].some((name) => path.includes(name));
   return isCommand ? blotted(value, secrets) : value;
 }

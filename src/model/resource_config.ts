@@ -65,5 +65,7 @@ export const RESOURCE_CONFIG = v.object({
   stickiness: number,
   /** It may run on two nodes while it moves; absent: not. */
   overlap: v.optional(v.boolean()),
+  /** A command that tests whether a node could start the resource. Never empty. */
+  preflight: v.optional(v.array(v.string())),
 });
 export interface ResourceConfig extends Read<typeof RESOURCE_CONFIG> {}

@@ -148,7 +148,7 @@ function resource(
       failureTimeout: fc.oneof(fc.constant(0), millis(1000, 31_622_400_000)),
       stickiness: fc.integer({ min: -1_000_000, max: 1_000_000 }),
     }),
-    fc.constantFrom({}, { overlap: true }),
+    fc.constantFrom({}, { overlap: true }, { preflight: ["nginx", "-t"] }),
   ).map(([one, other, more]) => ({ ...one, ...other, ...more }));
 }
 

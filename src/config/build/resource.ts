@@ -44,6 +44,7 @@ export function buildResource(
     // Pacemaker: an instance that could as well run elsewhere does not move for nothing.
     stickiness: inherited("stickiness") ?? (clone === undefined ? 0 : 1),
     ...resource.overlap === true ? { overlap: true } : {},
+    ...resource.preflight?.length ? { preflight: resource.preflight } : {},
   };
 }
 

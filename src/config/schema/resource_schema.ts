@@ -18,6 +18,7 @@ import { boolean, choice, score, time, whole } from "./values.ts";
 import {
   agent,
   capacityName,
+  commandWord,
   name,
   nodeNamed,
   param,
@@ -335,6 +336,12 @@ const SETTINGS = {
     null,
     'The interval between health checks of the resource. "off" disables them.',
     "monitor in [defaults]",
+  ),
+  preflight: optional(
+    formed(list(commandWord), { example: ["nginx", "-t"] }),
+    null,
+    "A command that tests whether a node could start the resource. Each node runs it as root " +
+      "every minute. If it fails, hb warns and refuses planned moves to that node.",
   ),
   overlap: optional(
     boolean,

@@ -151,7 +151,9 @@ function add(file: EditedFile, element: Element, replace: boolean): void {
 
 /** Pacemaker cannot express these keys, so a replacement keeps them. */
 const nativeKeys = (table: TomlTable): TomlTable =>
-  Object.fromEntries(Object.entries(table).filter(([key]) => ["prefer", "overlap"].includes(key)));
+  Object.fromEntries(
+    Object.entries(table).filter(([key]) => ["prefer", "overlap", "preflight"].includes(key)),
+  );
 
 /** Returns the ids of the new and the referenced members. */
 function addMembers(file: EditedFile, parent: Element, replace: boolean): readonly string[] {
