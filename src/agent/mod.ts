@@ -26,3 +26,4 @@ export * from "./metadata_answer.ts";
 export * from "./operation.ts";
 export { type ResourceSaved, SAVED_RESOURCES, type SavedResources } from "./resource_report.ts";
 export { stopOrder, type StopStep } from "./stop_order.ts";
+export { reasonIn } from "./output.ts";

@@ -23,6 +23,7 @@ export * from "./epoch.ts";
 export * from "./event.ts";
 export * from "./fencing.ts";
 export * from "./unfencing.ts";
+export * from "./health_check.ts";
 export * from "./keys.ts";
 export * from "./lease_left.ts";
 export * from "./link_config.ts";

@@ -4,6 +4,7 @@
  */
 import * as v from "valibot";
 import { AGENT_REF } from "./agent_ref.ts";
+import { HEALTH_CHECK } from "./health_check.ts";
 import type { NodeName, ResourceId } from "./names.ts";
 import { OPERATION_ROLE, TIMED_ACTIONS, type TimedAction } from "./report.ts";
 import type { OnFail, ResourceMeta } from "./resource_options.ts";
@@ -65,6 +66,7 @@ export const RESOURCE_CONFIG = v.object({
   stickiness: number,
   /** It may run on two nodes while it moves; absent: not. */
   overlap: v.optional(v.boolean()),
+  check: v.optional(HEALTH_CHECK),
   /** A command that tests whether a node could start the resource. Never empty. */
   preflight: v.optional(v.array(v.string())),
 });

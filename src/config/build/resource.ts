@@ -10,6 +10,7 @@ import {
 } from "../../model/mod.ts";
 import type { Directory } from "./directory.ts";
 import { type Accepted, setInModel } from "./accepted.ts";
+import { buildHealthCheck } from "./health_check.ts";
 import { allowsOnFail, monitorsOf } from "./monitors.ts";
 import { type DefaultsDraft, META } from "../schema/resource_schema.ts";
 import type { WholeResource } from "./templates.ts";
@@ -26,15 +27,16 @@ export function buildResource(
   const inherited = <Key extends "migration_threshold" | "failure_timeout" | "stickiness">(
     key: Key,
   ) => resource[key] ?? group?.[key] ?? clone?.[key] ?? defaults[key];
+  const monitors = monitorsOf(resource, directory.isPromotable(name), {
+    interval: defaults.monitor,
+    onFail: defaults.operation.on_fail,
+  });
   return {
     id: resourceId(name),
     agent,
     params,
     prefer: prefer.map(nodeName),
-    monitors: monitorsOf(resource, directory.isPromotable(name), {
-      interval: defaults.monitor,
-      onFail: defaults.operation.on_fail,
-    }),
+    monitors,
     timeouts: buildTimeouts(resource, defaults, asked),
     onFail: buildOnFail(resource, defaults, asked),
     meta: setInModel(META, resource),
@@ -43,6 +45,7 @@ export function buildResource(
     failureTimeout: inherited("failure_timeout") ?? 0,
     // Pacemaker: an instance that could as well run elsewhere does not move for nothing.
     stickiness: inherited("stickiness") ?? (clone === undefined ? 0 : 1),
+    ...resource.check === null ? {} : { check: buildHealthCheck(resource.check, monitors) },
     ...resource.overlap === true ? { overlap: true } : {},
     ...resource.preflight?.length ? { preflight: resource.preflight } : {},
   };

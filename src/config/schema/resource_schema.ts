@@ -13,6 +13,7 @@ import {
   writeTable,
 } from "./decode.ts";
 import type { TomlTable } from "../toml/toml_text.ts";
+import { healthCheck } from "./check_schema.ts";
 import { UNSUPPORTED_VALUES } from "./not_supported.ts";
 import { boolean, choice, score, time, whole } from "./values.ts";
 import {
@@ -170,7 +171,7 @@ export const DEFAULTS = {
   monitor: optional(
     MONITOR,
     USUAL_MONITOR,
-    'The interval between health checks of each resource. "off" disables them.',
+    'The interval between monitors of each resource. "off" disables them.',
   ),
   timeouts: withDefaults(TIMEOUTS, "[defaults.timeouts]", "Default timeouts for each action."),
   operation: withDefaults(
@@ -334,7 +335,7 @@ const SETTINGS = {
   monitor: optional(
     MONITOR,
     null,
-    'The interval between health checks of the resource. "off" disables them.',
+    'The interval between monitors of the resource. "off" disables them.',
     "monitor in [defaults]",
   ),
   preflight: optional(
@@ -342,6 +343,12 @@ const SETTINGS = {
     null,
     "A command that tests whether a node could start the resource. Each node runs it as root " +
       "every minute. If it fails, hb warns and refuses planned moves to that node.",
+  ),
+  check: optional(
+    healthCheck,
+    null,
+    'A health check, e.g. check = { http = "http://127.0.0.1/" }. A start is complete when ' +
+      "the check passes, and a failed check counts as a failed monitor.",
   ),
   overlap: optional(
     boolean,

@@ -152,7 +152,9 @@ function add(file: EditedFile, element: Element, replace: boolean): void {
 /** Pacemaker cannot express these keys, so a replacement keeps them. */
 const nativeKeys = (table: TomlTable): TomlTable =>
   Object.fromEntries(
-    Object.entries(table).filter(([key]) => ["prefer", "overlap", "preflight"].includes(key)),
+    Object.entries(table).filter(([key]) =>
+      ["prefer", "overlap", "check", "preflight"].includes(key)
+    ),
   );
 
 /** Returns the ids of the new and the referenced members. */

@@ -22,6 +22,7 @@ import { within } from "../host/time_limit.ts";
 import { type Child, startChild } from "../process/child.ts";
 import { execProblem } from "../process/exec_problem.ts";
 import { killEscaped, killGroup, MARK } from "../process/kill.ts";
+import { EXEC_AS_USER, NO_USER } from "../process/as_user.ts";
 import { runTool } from "../process/run_tool.ts";
 import { startTimeOf } from "../process/start_time.ts";
 import { LinePipe } from "./line_pipe.ts";
@@ -41,20 +42,12 @@ const READ_EVERY: Millis = 250;
 /** By this a program says that it is not to be started again. Source: ha.cf(5), respawn. */
 const NOT_WANTED = 100;
 
-/** EX_NOUSER of sysexits(3). */
-const NO_USER = 67;
-
 /** As the user with all its groups; not protected from the OOM killer as the daemon is. */
 const AS_USER = `umask 022
 cd /
 read -r score </proc/self/oom_score_adj
 case $score in -*) echo 0 >/proc/self/oom_score_adj ;; esac
-uid=$(id -u -- "$USER") || exit ${NO_USER}
-gid=$(id -g -- "$USER")
-HOME=$(getent passwd "$uid" | cut -d: -f6)
-export HOME
-[ "$uid" != "$(id -u)" ] || exec "$@"
-exec setpriv --reuid "$uid" --regid "$gid" --groups "$(id -G -- "$USER" | tr ' ' ,)" -- "$@"`;
+${EXEC_AS_USER}`;
 
 export type Say = (level: "info" | "warning", text: string) => void;
 

@@ -1,0 +1,149 @@
+/** The keys of a resource's health check. */
+import { checkEndpoint } from "../../model/mod.ts";
+import { locateIn } from "../toml/tree.ts";
+import { commandWord, hostName, path } from "./cluster_values.ts";
+import {
+  type Decoded,
+  formed,
+  list,
+  optional,
+  type Reader,
+  record,
+  table,
+  writeTable,
+  writtenBy,
+} from "./decode.ts";
+import { explainHeaderName, headerValue, userName, webhook } from "./outside_values.ts";
+import { choice, text, time, whole } from "./values.ts";
+
+const hostAndPort = text(
+  (tcp) =>
+    /^([\w.-]+|\[[\da-f:.]+\]):[1-9]\d*$/i.test(tcp) && checkEndpoint({ tcp }) !== null
+      ? null
+      : 'it must be HOST:PORT, e.g. "127.0.0.1:5432" or "[::1]:5432"',
+  "HOST:PORT",
+  "127.0.0.1:5432",
+);
+
+const statusCode = whole(200, 599);
+const statusCodes: Reader<readonly (number | undefined)[]> = formed(
+  (tree, reading) =>
+    tree.kind === "array" ? list(statusCode)(tree, reading) : [statusCode(tree, reading)],
+  { is: "HTTP status code, or a list of them", example: 200 },
+);
+
+const bodyText = text(
+  ({ length }) => length >= 1 && length <= 1024 ? null : "it must have 1 to 1024 characters",
+  "text",
+  "ok",
+);
+
+export const CHECK = {
+  http: optional(
+    formed(webhook, { example: "http://127.0.0.1/" }),
+    null,
+    "The URL for a GET request. hb uses no proxy and does not follow redirects.",
+  ),
+  tcp: optional(hostAndPort, null, "The check passes if this port accepts a connection."),
+  command: optional(
+    list(formed(commandWord, { example: "/usr/bin/pg_isready" })),
+    null,
+    "A program and its arguments, run without a shell. The check passes on exit status 0.",
+  ),
+  user: optional(userName, null, "The command runs as this user.", "root"),
+  status: optional(statusCodes, null, "The expected HTTP status.", "200 to 399"),
+  body: optional(bodyText, null, "Text that must occur in the first 64 KiB of the response."),
+  host: optional(
+    hostName,
+    null,
+    "The name for the Host header and for verifying the server's certificate.",
+    "the URL's host",
+  ),
+  headers: optional(
+    record(
+      headerValue,
+      (key) => /^host$/i.test(key) ? 'use the check\'s key host = "NAME"' : explainHeaderName(key),
+    ),
+    null,
+    "Additional HTTP request headers. hb treats their values as secrets.",
+  ),
+  ca_file: optional(
+    path,
+    null,
+    "The PEM file with the CA certificate that verifies an HTTPS server.",
+    "the system's trusted CAs",
+  ),
+  role: optional(
+    choice(["promoted", "unpromoted"]),
+    null,
+    "Checks only the instances of a promotable clone that have this role.",
+    "both",
+  ),
+  interval: optional(
+    time("100ms", "24h"),
+    null,
+    "The interval between attempts.",
+    "the resource's monitor interval, or 10s without a monitor",
+  ),
+  timeout: optional(
+    time("50ms", "1h"),
+    null,
+    "An attempt fails if it takes longer than this.",
+    "the interval, but from 1s to 5s",
+  ),
+  rise: optional(
+    whole(1, 100),
+    1,
+    "The number of consecutive passes that complete a start or end a failure.",
+  ),
+  fall: optional(
+    whole(1, 100),
+    2,
+    "The number of consecutive failed attempts after which the resource has failed.",
+  ),
+};
+
+export type CheckDraft = Decoded<typeof CHECK>;
+
+const readKeys = table(CHECK, "check");
+const EXAMPLE = 'check = { http = "http://127.0.0.1/" }';
+
+export const healthCheck: Reader<CheckDraft> = writtenBy(
+  (check) => writeTable(CHECK, check),
+  (tree, reading) => {
+    if (tree.kind === "unreadable") return undefined;
+    if (tree.kind !== "table") {
+      reading.problems.error(tree.at, `Cannot use check: it must be a table, e.g. ${EXAMPLE}`);
+      return undefined;
+    }
+    const check = readKeys(tree, reading);
+    for (const [key, reason] of check === undefined ? [] : conflicts(check)) {
+      reading.problems.error(locateIn(tree, [key]), `Cannot use check: ${reason}`);
+    }
+    return check;
+  },
+  { keys: CHECK },
+);
+
+function* conflicts(check: CheckDraft): Iterable<readonly [key: string, reason: string]> {
+  const [kind, second] = (["http", "tcp", "command"] as const).filter((key) => check[key] !== null);
+  if (kind === undefined) return yield ["http", `it needs http, tcp or command, e.g. ${EXAMPLE}`];
+  if (second !== undefined) return yield [second, `it has both ${kind} and ${second}; remove one`];
+  for (const key of ["status", "body", "host", "headers", "ca_file", "user"] as const) {
+    const owner = key === "user" ? "command" : "http";
+    if (check[key] && kind !== owner) yield [key, `${key} applies only to ${owner}; remove it`];
+  }
+  for (const key of ["status", "command"] as const) {
+    if (check[key]?.length === 0) yield [key, `${key} must not be an empty list`];
+  }
+  if (check.ca_file && /^http:/i.test(check.http ?? "")) {
+    yield ["ca_file", "ca_file needs a URL that begins with https://"];
+  }
+  if (/^(?!\/).*[\s/]/.test(check.command?.[0] ?? "")) {
+    yield [
+      "command",
+      "command must begin with a program name or an absolute path, followed by separate " +
+      'arguments, e.g. ["pg_isready", "-q"]',
+    ];
+  }
+}

@@ -1,0 +1,12 @@
+/** Shell code that executes a program as another user. */
+
+/** EX_NOUSER of sysexits(3). */
+export const NO_USER = 67;
+
+/** Executes "$@" as $USER, with the user's groups and home directory, and without a PAM session. */
+export const EXEC_AS_USER = `uid=$(id -u -- "$USER") || exit ${NO_USER}
+gid=$(id -g -- "$USER")
+HOME=$(getent passwd "$uid" | cut -d: -f6)
+export HOME
+[ "$uid" != "$(id -u)" ] || exec "$@"
+exec setpriv --reuid "$uid" --regid "$gid" --groups "$(id -G -- "$USER" | tr ' ' ,)" -- "$@"`;
