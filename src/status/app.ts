@@ -85,7 +85,7 @@ export function statusApp(
 }
 
 function addViews(app: StatusApp, isLive: boolean): void {
-  app.get("/", (context) => {
+  app.on("GET", ["/", "/status"], (context) => {
     const { document } = context.var;
     const html = context.req.header("accept")?.includes("text/html") === true;
     if (html) return context.html(renderHtml(document, undefined, isLive));

@@ -159,18 +159,21 @@ const probe = (when: string, ofGroup = false): Schema => ({
 const HOLDS = "if this node runs the named group, or any group if none is named";
 const STANDS_BY = "if this node is healthy, passive and able to take over";
 
-const PATHS: Readonly<Record<string, Schema>> = {
-  "/": {
-    get: {
-      summary: "Human-readable cluster status",
-      responses: {
-        200: {
-          description: "The status page for browsers, otherwise the output of hb status",
-          content: { "text/plain": {}, "text/html": {} },
-        },
+const PAGE: Schema = {
+  get: {
+    summary: "Human-readable cluster status",
+    responses: {
+      200: {
+        description: "The status page for browsers, otherwise the output of hb status",
+        content: { "text/plain": {}, "text/html": {} },
       },
     },
   },
+};
+
+const PATHS: Readonly<Record<string, Schema>> = {
+  "/": PAGE,
+  "/status": PAGE,
   "/api/v1/status": json("Full cluster status, as printed by hb status --json", STATUS),
   "/api/v1/events": json("Recent events", EVENTS),
   "/api/v1/version": json(

@@ -45,6 +45,14 @@ Deno.test("curl reads the text of hb status -1Afr at /", async () => {
   }
 });
 
+Deno.test("/status answers like /", async () => {
+  for (const accept of ["*/*", "text/html"]) {
+    const init = { headers: { accept } };
+    const [root, alias] = [await ask(well, "/", init), await ask(well, "/status", init)];
+    assertEquals([alias.status, await alias.text()], [200, await root.text()]);
+  }
+});
+
 Deno.test("a browser gets a page at /", async () => {
   const response = await ask(well, "/", { headers: { accept: "text/html,*/*;q=0.8" } });
   assertMatch(response.headers.get("content-type") ?? "", /^text\/html/);
