@@ -1,7 +1,14 @@
 /** The firewalld warnings of `hb check`. */
-import type { ParsedConfig, Problem } from "../config/mod.ts";
+import {
+  closedScopes,
+  commandLine,
+  linkPorts,
+  type ParsedConfig,
+  portOptions,
+  type Problem,
+} from "../config/mod.ts";
+import { readFirewall } from "../io/mod.ts";
 import type { NodeName } from "../model/mod.ts";
-import { closedScopes, commandLine, linkPorts, portOptions, readFirewall } from "./firewalld.ts";
 import type { World } from "./world.ts";
 
 export async function firewallProblems(
@@ -10,7 +17,7 @@ export async function firewallProblems(
   file: string,
   world: World,
 ): Promise<readonly Problem[]> {
-  const firewall = await readFirewall(world);
+  const firewall = await readFirewall(world, "udp");
   if (config === null || firewall === null) return [];
   const warning = (link: number, message: string): Problem => ({
     severity: "warning",
@@ -19,7 +26,8 @@ export async function firewallProblems(
     message,
   });
   if (!firewall.ok) return [warning(0, `Cannot check the firewall: ${firewall.problem}`)];
-  return linkPorts(firewall.value, config, node, world).flatMap((needed) => {
+  const host = world.hostFacts(config.keysFile);
+  return linkPorts(firewall.value, config, node, host).flatMap((needed) => {
     const closed = closedScopes(firewall.value, needed);
     if (closed.length === 0) return [];
     const when = closed.includes("runtime") ? "" : " after the next reload or reboot";

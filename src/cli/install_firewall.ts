@@ -2,20 +2,19 @@
  * Opens and closes the heartbeat ports in firewalld. A reload would discard the administrator's
  * runtime rules, and firewalld loads a new service only at a reload, so hb opens plain ports.
  */
-import { parseConfig } from "../config/mod.ts";
-import { nodeName } from "../model/mod.ts";
-import { CONFIG_FILE } from "./command.ts";
 import {
   closedScopes,
   type Firewall,
-  firewallCmd,
   linkPorts,
+  parseConfig,
   portOptions,
-  readFirewall,
   type Scope,
   SCOPES,
   type ZonePort,
-} from "./firewalld.ts";
+} from "../config/mod.ts";
+import { firewallCmd, readFirewall } from "../io/mod.ts";
+import { nodeName } from "../model/mod.ts";
+import { CONFIG_FILE } from "./command.ts";
 import { type Job, type Problem, report } from "./install_job.ts";
 import type { World } from "./world.ts";
 
@@ -27,7 +26,7 @@ const RECORD = "/etc/hb/firewall-ports";
 const describe = ({ zone, port }: ZonePort): string => `${port}/udp in zone ${zone}`;
 
 export async function openFirewall(job: Job): Promise<Problem> {
-  const firewall = await readFirewall(job.world);
+  const firewall = await readFirewall(job.world, "udp");
   if (firewall === null) return null;
   if (!firewall.ok) return `Cannot read the firewall: ${firewall.problem}`;
   const ports = await neededPorts(firewall.value, job);
@@ -51,13 +50,13 @@ async function neededPorts(
   const config = text?.ok ? parseConfig(text.value, CONFIG_FILE).config : null;
   const node = nodeName(world.hostname());
   return config?.nodes.some(({ name }) => name === node)
-    ? linkPorts(firewall, config, node, world)
+    ? linkPorts(firewall, config, node, world.hostFacts(config.keysFile))
     : [{ zone: firewall.defaultZone, port: DEFAULT_PORT }];
 }
 
 export async function closeFirewall(job: Job): Promise<Problem> {
   const { world, isTrial } = job;
-  const [firewall, opened] = [await readFirewall(world), await recordedPorts(world)];
+  const [firewall, opened] = [await readFirewall(world, "udp"), await recordedPorts(world)];
   if (firewall === null) {
     for (const port of opened) world.print(`kept (firewalld is not running): ${describe(port)}`);
     return null;

@@ -79,3 +79,17 @@ export {
 export { dissolve, removeObject, removeObjects } from "./change/remove_object.ts";
 export { addToGroup, removeFromGroup } from "./change/group_members.ts";
 export { addClone, removeClone, withTarget } from "./change/clones.ts";
+export { addressesOf } from "./check/addresses.ts";
+export {
+  closedScopes,
+  commandLine,
+  type Firewall,
+  linkPorts,
+  portOptions,
+  type Protocol,
+  type Scope,
+  SCOPES,
+  type Zone,
+  zoneOf,
+  type ZonePort,
+} from "./host/firewall_zones.ts";

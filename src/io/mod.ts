@@ -46,6 +46,8 @@ export { COMMAND_PATH, hostFacts, hostname, type Terminal, terminal } from "./fa
 export {
   askFenceAgent,
   checkSbd,
+  firewallCmd,
+  readFirewall,
   runFence,
   runInquiry,
   runOperation,

@@ -2,6 +2,7 @@
 import type * as fenceAgents from "./fence/agents.ts";
 import type * as agents from "./agent/run_agent.ts";
 import type * as fences from "./fence/run_fence.ts";
+import type * as firewalld from "./facts/firewalld.ts";
 import type * as sbd from "./fence/sbd_check.ts";
 import type * as tools from "./process/run_tool.ts";
 
@@ -19,6 +20,12 @@ export const askFenceAgent: typeof fenceAgents.askFenceAgent = async (...given) 
 
 export const runTool: typeof tools.runTool = async (...given) =>
   await (await import("./process/run_tool.ts")).runTool(...given);
+
+export const firewallCmd: typeof firewalld.firewallCmd = async (...given) =>
+  await (await import("./facts/firewalld.ts")).firewallCmd(...given);
+
+export const readFirewall: typeof firewalld.readFirewall = async (...given) =>
+  await (await import("./facts/firewalld.ts")).readFirewall(...given);
 
 export const checkSbd: typeof sbd.checkSbd = async (...given) =>
   await (await import("./fence/sbd_check.ts")).checkSbd(...given);

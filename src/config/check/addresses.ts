@@ -63,7 +63,10 @@ interface Brought {
 }
 
 /** The addresses that a resource brings up; none where its agent is not known to bring up any. */
-function addressesOf({ agent, params }: WholeResource, index: number): readonly Brought[] {
+export function addressesOf(
+  { agent, params }: Pick<WholeResource, "agent" | "params">,
+  index: number,
+): readonly Brought[] {
   const found = (text: string | undefined, path: Path, card?: string) =>
     addressWords(text ?? "").flatMap((word): readonly Brought[] => {
       const [given = ""] = word.split("/");

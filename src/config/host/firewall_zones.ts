@@ -1,0 +1,95 @@
+/** firewalld's zones, and the ports that they accept for one protocol. */
+import type { ClusterConfig, NodeName } from "../../model/mod.ts";
+import { isInNetwork, parseNetwork } from "../schema/address.ts";
+import type { HostFacts } from "./host.ts";
+
+export type Protocol = "tcp" | "udp";
+
+/** A reload or a reboot replaces the runtime rules with the permanent rules. */
+export const SCOPES = ["runtime", "permanent"] as const;
+export type Scope = typeof SCOPES[number];
+
+export interface Zone {
+  readonly name: string;
+  readonly interfaces: readonly string[];
+  readonly sources: readonly string[];
+  readonly services: readonly string[];
+  readonly acceptsAll: boolean;
+  /** Ports and ranges (`690-699`), including those of services and rich rules. */
+  readonly ports: readonly string[];
+}
+
+export interface Firewall extends Readonly<Record<Scope, readonly Zone[]>> {
+  readonly defaultZone: string;
+}
+
+export interface ZonePort {
+  readonly zone: string;
+  readonly port: number;
+}
+
+export const commandLine = (scope: Scope, ...options: readonly string[]): readonly string[] => [
+  "firewall-cmd",
+  ...scope === "permanent" ? ["--permanent"] : [],
+  ...options,
+];
+
+export const portOptions = (
+  verb: "add" | "remove",
+  { zone, port }: ZonePort,
+  protocol: Protocol = "udp",
+): readonly string[] => [`--zone=${zone}`, `--${verb}-port=${port}/${protocol}`];
+
+const accepts = ({ acceptsAll, ports }: Zone, port: number): boolean =>
+  acceptsAll || ports.some((range) => {
+    const [first = 0, last = first] = range.split("-").map(Number);
+    return first <= port && port <= last;
+  });
+
+export const closedScopes = (firewall: Firewall, { zone, port }: ZonePort): readonly Scope[] =>
+  SCOPES.filter((scope) => !firewall[scope].some((one) => one.name === zone && accepts(one, port)));
+
+/** The zones and ports on which this node receives heartbeats, with the index of each link. */
+export function linkPorts(
+  firewall: Firewall,
+  config: ClusterConfig,
+  node: NodeName,
+  { interfaces }: HostFacts,
+): readonly (ZonePort & { readonly link: number })[] {
+  return config.links.flatMap((link, index) => {
+    if (link.kind === "serial") return [];
+    const subnets = interfaces.find(({ name }) => name === link.interface)?.addresses;
+    if (subnets === undefined) return [];
+    const senders = link.kind === "ucast"
+      ? Object.entries(link.addresses).flatMap(([peer, address]) =>
+        peer === node ? [] : [[address]]
+      )
+      : [subnets];
+    const zones = new Set(senders.map((networks) => zoneOf(firewall, link, networks)));
+    return [...zones].map((zone) => ({ zone, port: link.port, link: index }));
+  });
+}
+
+/**
+ * firewalld selects a zone by the source address, then by the interface. A source that only may
+ * match the sender (an ipset, or part of a broadcast subnet) counts if its zone accepts the port.
+ */
+export function zoneOf(
+  { runtime, defaultZone }: Firewall,
+  link: { readonly interface: string; readonly port: number },
+  senders: readonly string[],
+): string {
+  const matches = (source: string): boolean => senders.some((sender) => contains(source, sender));
+  const mayMatch = (source: string): boolean =>
+    parseNetwork(source) === null || senders.some((sender) => contains(sender, source));
+  const zone = runtime.find(({ sources }) => sources.some(matches)) ??
+    runtime.find((one) => one.sources.some(mayMatch) && accepts(one, link.port)) ??
+    runtime.find(({ interfaces }) => interfaces.includes(link.interface));
+  return zone?.name ?? defaultZone;
+}
+
+function contains(outer: string, inner: string): boolean {
+  const [network, part] = [parseNetwork(outer), parseNetwork(inner)];
+  return network !== null && part !== null && network.prefix <= part.prefix &&
+    isInNetwork(inner.replace(/\/.*/, ""), network);
+}
