@@ -58,7 +58,7 @@ export { printConfig } from "./print.ts";
 export { configReference, type KeyReference, type TableReference } from "./reference.ts";
 export { printRule } from "./rule/print_rule.ts";
 export { tomlKey, type TomlTable, type TomlValue, tomlValue } from "./toml/toml_text.ts";
-export { VIP_PARAMS } from "./schema/vip_params.ts";
+export { parseGarpRefresh, parseLifetime, VIP_PARAMS, vipInterface } from "./schema/vip_params.ts";
 export type { PathFacts } from "./host/path_trust.ts";
 export { formatProblem, type Position, type Problem } from "./toml/problem.ts";
 export { parseRule } from "./rule/rule_text.ts";

@@ -1,10 +1,17 @@
 /** A link: a way between the nodes. */
 import * as v from "valibot";
 import type { LinkName, NodeName } from "./names.ts";
+import { own } from "./own.ts";
 import { byName, NAME, named, type Read, upTo, WHOLE } from "./schema.ts";
 import type { Millis } from "./time.ts";
 
-const NETWORK_LINK = { name: named<LinkName>(), interface: NAME, port: upTo(65535) };
+const NETWORK_LINK = {
+  name: named<LinkName>(),
+  /** The default for nodes that `interfaces` does not list; see `linkInterface`. */
+  interface: NAME,
+  interfaces: v.optional(byName(NAME, named<NodeName>())),
+  port: upTo(65535),
+};
 
 export const LINK_CONFIG = v.variant("kind", [
   v.object({ kind: v.literal("bcast"), ...NETWORK_LINK }),
@@ -39,6 +46,9 @@ export const isAtLink = (link: LinkConfig, node: NodeName): boolean =>
 export type UcastLinkConfig = LinkOf<"ucast">;
 export type SerialLinkConfig = LinkOf<"serial">;
 export type NetworkLinkConfig = Exclude<LinkConfig, SerialLinkConfig>;
+
+export const linkInterface = (link: NetworkLinkConfig, node: NodeName): string =>
+  own(link.interfaces ?? {}, node) ?? link.interface;
 
 /** Start bit, eight bits, stop bit. */
 const BITS_OF_BYTE = 10;

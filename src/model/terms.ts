@@ -81,9 +81,12 @@ export function joinLinks(
 ): readonly LinkConfig[] {
   const known = one.map((link) => {
     const same = other.find(({ name }) => name === link.name);
-    return link.kind === "ucast" && same?.kind === "ucast"
-      ? { ...link, addresses: { ...same.addresses, ...link.addresses } }
-      : link;
+    if (same === undefined || link.kind === "serial" || same.kind === "serial") return link;
+    const interfaces = same.interfaces &&
+      { interfaces: { ...same.interfaces, ...link.interfaces } };
+    return link.kind === "ucast" && same.kind === "ucast"
+      ? { ...link, ...interfaces, addresses: { ...same.addresses, ...link.addresses } }
+      : { ...link, ...interfaces };
   });
   return [...known, ...other.filter(({ name }) => !one.some((link) => link.name === name))];
 }

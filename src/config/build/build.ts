@@ -95,11 +95,15 @@ function buildLink(
     return { kind, name, devices, baud: link.baud ?? USUAL_BAUD };
   }
   const port = link.port ?? udpport;
-  const alike = links.filter((other) => other.kind === kind && other.interface === link.interface);
-  const short = `${kind}:${link.interface}`;
+  const defaultInterface = (each: Accepted<LinkDraft>): string =>
+    each.interface ?? nodes.map(({ name }) => each.interfaces?.[name])[0] ?? "";
+  const name = defaultInterface(link);
+  const alike = links.filter((other) => other.kind === kind && defaultInterface(other) === name);
+  const short = `${kind}:${name}`;
   const base = {
     name: linkName(alike.length > 1 ? `${short}:${port}` : short),
-    interface: link.interface ?? "",
+    interface: name,
+    ...link.interfaces === null ? {} : { interfaces: link.interfaces },
     port,
   };
   switch (kind) {

@@ -5,7 +5,7 @@ import { type Check, numbered } from "./checking.ts";
 import type { WholeResource } from "../build/templates.ts";
 import type { Path } from "../toml/tree.ts";
 import { foreignWord } from "../schema/foreign_names.ts";
-import { addressWords, VIP_PARAMS } from "../schema/vip_params.ts";
+import { addressWords, nodeInterfaces, VIP_PARAMS } from "../schema/vip_params.ts";
 
 /** hb knows the parameters of hb:vip, so they are checked like keys. */
 export const checkVips: Check = (checking) => {
@@ -25,6 +25,11 @@ export const checkVips: Check = (checking) => {
       } else if (reason) {
         checking.error([...path, name], `Cannot use ${name} = "${text}": ${reason}`);
       }
+    }
+    for (const node of nodeInterfaces(params["interfaces"] ?? "").keys()) {
+      const why = checking.directory.whyNoNode(node);
+      if (why === null) continue;
+      checking.error([...path, "interfaces"], `Cannot use the interface of ${node}: ${why}`);
     }
     if (!Object.hasOwn(params, "address")) {
       checking.error(
@@ -79,7 +84,11 @@ export function addressesOf(
     });
   switch (agent?.class) {
     case "hb":
-      return found(params?.["address"], ["params", "address"], params?.["interface"]);
+      return found(
+        params?.["address"],
+        ["params", "address"],
+        params?.["interface"] ?? params?.["interfaces"],
+      );
     case "ocf":
       return /^IPaddr2?$/.test(agent.type)
         ? found(params?.["ip"], ["params", "ip"], params?.["nic"])

@@ -1,4 +1,5 @@
 /** Nodes, and the links between them. */
+import { own } from "../../model/mod.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
 import { tomlValue } from "../toml/toml_text.ts";
 import type { LinkDraft } from "../schema/cluster_schema.ts";
@@ -28,6 +29,7 @@ export const checkLinks: Check = (checking) => {
 /** The keys that belong to some kinds only. */
 const OWN_KEYS: Readonly<Record<string, readonly string[]>> = {
   interface: ["ucast", "bcast", "mcast"],
+  interfaces: ["ucast", "bcast", "mcast"],
   port: ["ucast", "bcast", "mcast"],
   addresses: ["ucast"],
   group: ["mcast"],
@@ -42,6 +44,7 @@ function checkAddresses(checking: Checking, index: number, link: LinkDraft): voi
   const path = ["link", index];
   if (kind === undefined) return;
   if (kind === "serial") checkLine(checking, index, link);
+  else if (link.interfaces !== null) checkInterfaces(checking, index, link);
   else if (link.interface === null) {
     checking.error(path, 'Cannot use this [[link]]: interface is missing; add interface = "eth0"');
   }
@@ -54,7 +57,7 @@ function checkAddresses(checking: Checking, index: number, link: LinkDraft): voi
     );
   }
   if (kind !== "ucast" || addresses === undefined) return;
-  const nodes = numbered(checking.draft.node).flatMap(({ value: { name } }) => name ?? []);
+  const nodes = nodeNames(checking);
   const absent = nodes.filter((node) => !Object.hasOwn(addresses ?? {}, node));
   // If a node's name was refused, the missing address may be its.
   if (absent.length > 0 && nodes.length === checking.draft.node?.length) {
@@ -67,10 +70,29 @@ function checkAddresses(checking: Checking, index: number, link: LinkDraft): voi
   checkEachAddress(checking, index, addresses ?? {});
 }
 
+function checkInterfaces(checking: Checking, index: number, link: LinkDraft): void {
+  const { interfaces } = link;
+  const path = ["link", index, "interfaces"];
+  if (!interfaces) return;
+  for (const node of Object.keys(interfaces)) {
+    const why = checking.directory.whyNoNode(node);
+    if (why !== null) {
+      checking.error([...path, node], `Cannot use the interface of ${node}: ${why}`);
+    }
+  }
+  const absent = nodeNames(checking).filter((node) => !Object.hasOwn(interfaces, node));
+  if (link.interface !== null || absent.length === 0) return;
+  checking.error(
+    path,
+    `Cannot use this [[link]]: it has no interface for ${absent.join(", ")}; ` +
+      "list every node in interfaces, or set interface as the default",
+  );
+}
+
 /** A line has two ends. */
 function checkLine(checking: Checking, index: number, { device, devices }: LinkDraft): void {
   const path = ["link", index];
-  const nodes = numbered(checking.draft.node).flatMap(({ value: { name } }) => name ?? []);
+  const nodes = nodeNames(checking);
   if (device === undefined || devices === undefined) return;
   if ((device === null) === (devices === null)) {
     checking.error(
@@ -127,15 +149,26 @@ function checkSocket(
   lines: Map<string, number>,
 ): void {
   const port = link.port === null ? checking.draft.cluster?.udpport : link.port;
-  if (port === undefined || !link.interface) return;
+  if (port === undefined) return;
   const path = ["link", index];
-  const first = lines.get(`${link.interface}:${port}`);
-  if (first !== undefined) {
-    checking.error(
-      [...path, "interface"],
-      `Cannot use interface ${link.interface} with port ${port}: the link on line ${first} ` +
-        "already uses both; choose another interface or port",
-    );
+  // The empty name stands for the default interface, which also names the link.
+  const nodes = nodeNames(checking);
+  const fallback = link.interface ?? own(link.interfaces ?? {}, nodes[0] ?? "");
+  for (const node of ["", ...nodes]) {
+    const name = own(link.interfaces ?? {}, node) ?? fallback;
+    if (!name) continue;
+    const socket = `${node}:${name}:${port}`;
+    const first = lines.get(socket);
+    if (first !== undefined) {
+      return checking.error(
+        [...path, link.interfaces ? "interfaces" : "interface"],
+        `Cannot use interface ${name} with port ${port}: the link on line ${first} ` +
+          "already uses both; choose another interface or port",
+      );
+    }
+    lines.set(socket, checking.line(path));
   }
-  lines.set(`${link.interface}:${port}`, first ?? checking.line(path));
 }
+
+const nodeNames = ({ draft }: Checking): readonly string[] =>
+  numbered(draft.node).flatMap(({ value: { name } }) => name ?? []);

@@ -1,5 +1,5 @@
 /** firewalld's zones, and the ports that they accept for one protocol. */
-import type { ClusterConfig, NodeName } from "../../model/mod.ts";
+import { type ClusterConfig, linkInterface, type NodeName } from "../../model/mod.ts";
 import { isInNetwork, parseNetwork } from "../schema/address.ts";
 import type { HostFacts } from "./host.ts";
 
@@ -58,14 +58,15 @@ export function linkPorts(
 ): readonly (ZonePort & { readonly link: number })[] {
   return config.links.flatMap((link, index) => {
     if (link.kind === "serial") return [];
-    const subnets = interfaces.find(({ name }) => name === link.interface)?.addresses;
+    const local = { ...link, interface: linkInterface(link, node) };
+    const subnets = interfaces.find(({ name }) => name === local.interface)?.addresses;
     if (subnets === undefined) return [];
     const senders = link.kind === "ucast"
       ? Object.entries(link.addresses).flatMap(([peer, address]) =>
         peer === node ? [] : [[address]]
       )
       : [subnets];
-    const zones = new Set(senders.map((networks) => zoneOf(firewall, link, networks)));
+    const zones = new Set(senders.map((networks) => zoneOf(firewall, local, networks)));
     return [...zones].map((zone) => ({ zone, port: link.port, link: index }));
   });
 }

@@ -1,12 +1,13 @@
 /** Whether the configuration fits the host that it is on. */
 import {
   type LinkConfig,
+  linkInterface,
   type NodeName,
   type ResourceConfig,
   suggestion,
 } from "../../model/mod.ts";
 import { isIpv6, isWithin, parseAddress, shortIpv6 } from "../schema/address.ts";
-import { addressWords } from "../schema/vip_params.ts";
+import { addressWords, vipInterface } from "../schema/vip_params.ts";
 import { explainAgent } from "./agent_files.ts";
 import { type AgentsSay, fitOfAgents } from "./agents.ts";
 import { explainOpenSecret } from "./path_trust.ts";
@@ -72,7 +73,7 @@ export function checkHost(
   config.links.forEach((link, index) => checkLink(link, index, node, parsed, facts, problems));
   resources.forEach((resource, index) => {
     const path = ["resource", index];
-    const unreachable = explainVip(resource, facts.interfaces);
+    const unreachable = explainVip(resource, node, facts.interfaces);
     if (unreachable !== null) {
       problems.error(
         locate([...path, "params", unreachable.param]),
@@ -123,10 +124,10 @@ function checkLink(
     const where = locate(["link", index]);
     return problems.error(where, `Cannot use link ${link.name}: this host has no ${device}`);
   }
-  const at = locate(["link", index, "interface"]);
-  const found = interfaces.find(({ name }) => name === link.interface);
+  const at = locate(["link", index, link.interfaces ? "interfaces" : "interface"]);
+  const found = interfaces.find(({ name }) => name === linkInterface(link, node));
   if (found === undefined) {
-    const absent = explainAbsent(link.interface, interfaces);
+    const absent = explainAbsent(linkInterface(link, node), interfaces);
     return problems.error(at, `Cannot use link ${link.name}: ${absent}`);
   }
   if (!found.up) problems.warning(at, `${link.name} is down: interface ${found.name} is not up`);
@@ -159,14 +160,17 @@ function explainAbsent(name: string, interfaces: readonly InterfaceFacts[]): str
 /** An address needs an interface: the one that is named, or one whose network it is in. */
 function explainVip(
   { agent, params }: ResourceConfig,
+  node: NodeName,
   interfaces: readonly InterfaceFacts[],
 ): { readonly param: string; readonly reason: string } | null {
   if (agent.class !== "hb") return null;
-  const { interface: name, address: text = "" } = params;
+  const { address: text = "" } = params;
+  const name = vipInterface(params, node);
   if (name !== undefined) {
-    return interfaces.some((found) => found.name === name)
-      ? null
-      : { param: "interface", reason: explainAbsent(name, interfaces) };
+    return interfaces.some((found) => found.name === name) ? null : {
+      param: name === params["interface"] ? "interface" : "interfaces",
+      reason: explainAbsent(name, interfaces),
+    };
   }
   const networks = interfaces.flatMap((found) =>
     found.addresses.flatMap((held) => parseAddress(held) ?? [])

@@ -227,7 +227,12 @@ const LINK = {
   interface: optional(
     interfaceName,
     null,
-    "The network interface, which must exist on every node. Required except for serial links.",
+    "The network interface. Required, unless the link is serial or interfaces lists every node.",
+  ),
+  interfaces: optional(
+    formed(record(interfaceName, () => null), { example: { node1: "eth0", node2: "ens192" } }),
+    null,
+    "The interface on each node, if the names differ. A node that is not listed uses interface.",
   ),
   addresses: optional(
     formed(record(linkAddress, () => null), {

@@ -1,5 +1,6 @@
 /** The parameters of the built-in agent `hb:vip`. */
-import { suggestion } from "../../model/mod.ts";
+import { parseTime } from "./values.ts";
+import { type Millis, suggestion } from "../../model/mod.ts";
 import { explainUnusable, isIpv6, parseAddress } from "./address.ts";
 
 export interface VipParam {
@@ -16,9 +17,9 @@ export const VIP_PARAMS = {
     help: 'The virtual IP with its prefix length, e.g. "10.0.0.100/24" or "2001:db8::100/64", ' +
       "or a list of addresses. The prefix length defaults to that of the interface. " +
       "Changing the list does not interrupt the addresses that remain in it.",
-    explain: (text, { interface: card }) => {
+    explain: (text, { interface: name, interfaces }) => {
       const words = addressWords(text);
-      const wrong = words.map((word) => explainVip(word, card !== undefined));
+      const wrong = words.map((word) => explainVip(word, (name ?? interfaces) !== undefined));
       const at = wrong.findIndex((reason) => reason !== null);
       if (words.length === 0) return EXAMPLES;
       return at < 0 || words.length === 1 ? wrong[0] ?? null : `${words[at]}: ${wrong[at]}`;
@@ -28,6 +29,33 @@ export const VIP_PARAMS = {
     help: "The network interface for the address. Default: the interface in the same subnet.",
     explain: () => null,
   },
+  interfaces: {
+    help: 'The interface on each node, if the names differ: ["node1=eth0", "node2=ens192"]. ' +
+      "A node that is not listed uses the interface parameter or its default.",
+    explain: (text) => {
+      const words = addressWords(text);
+      if (words.length === 0 || !words.every((word) => /^[^=]+=[^=/:]{1,15}$/.test(word))) {
+        return 'it must be a list of NODE=INTERFACE, e.g. ["node1=eth0", "node2=ens192"]';
+      }
+      return nodeInterfaces(text).size < words.length ? "it lists a node twice" : null;
+    },
+  },
+  garp_refresh: {
+    help: "The interval between periodic gratuitous ARPs (IPv6: unsolicited neighbor " +
+      'advertisements), or "off". Default: "60s".',
+    explain: (text) =>
+      parseGarpRefresh(text) === null ? 'it must be "off" or a duration from "1s" to "24h"' : null,
+  },
+  preferred_lft: {
+    help: "The preferred lifetime of an IPv6 address in seconds. With 0, the host does not " +
+      'select the virtual IP as the source of its own connections. Default: "forever".',
+    explain: (text, { address = "" }) =>
+      parseLifetime(text) === null
+        ? 'it must be a number of seconds or "forever"'
+        : String(address).includes(":")
+        ? null
+        : "it requires an IPv6 address",
+  },
   conflict: {
     help: 'The response if another host already uses the address. "warn" adds the address anyway ' +
       'and reports the conflict. "refuse" fails the start. Default: "warn".',
@@ -35,11 +63,12 @@ export const VIP_PARAMS = {
   },
   label: {
     help: 'An address label for tools such as ifconfig: "web" appears as eth0:web. IPv4 only.',
-    explain: (text, { interface: card = "" }) => {
+    explain: (text, { interface: name = "", interfaces = "" }) => {
       if (!/^[\w.-]+$/.test(text)) {
         return 'it must be only the part after the colon, e.g. "web" for eth0:web';
       }
-      const { length } = `${card}:${text}`;
+      const names = [name, ...nodeInterfaces(String(interfaces)).values()];
+      const length = Math.max(...names.map((each) => `${each}:${text}`.length));
       return length > LONGEST_LABEL
         ? `the full label (INTERFACE:LABEL) has ${length} characters, but Linux allows 15`
         : null;
@@ -60,6 +89,33 @@ export const VIP_PARAMS = {
 
 /** A list in the file is a text with spaces. */
 export const addressWords = (text: string): readonly string[] => text.split(/\s+/).filter(Boolean);
+
+/** Parses the `interfaces` parameter into interface names by node. */
+export const nodeInterfaces = (text: string): ReadonlyMap<string, string> =>
+  new Map(
+    addressWords(text).flatMap((word) => {
+      const [node = "", name] = word.split("=");
+      return name === undefined ? [] : [[node, name]];
+    }),
+  );
+
+/** The configured interface of a virtual IP on a node. If undefined, the subnet selects it. */
+export const vipInterface = (
+  params: Readonly<Record<string, string>>,
+  node: string,
+): string | undefined =>
+  nodeInterfaces(params["interfaces"] ?? "").get(node) ?? params["interface"];
+
+/** Returns Infinity for "off", and null for an invalid value. */
+export function parseGarpRefresh(text = "60s"): Millis | null {
+  if (text === "off") return Infinity;
+  const interval = parseTime(text);
+  return interval !== null && interval >= 1000 && interval <= 86_400_000 ? interval : null;
+}
+
+/** Returns seconds, Infinity for "forever", and null for an invalid value. */
+export const parseLifetime = (text = "forever"): number | null =>
+  text === "forever" ? Infinity : /^\d{1,9}$/.test(text) ? Number(text) : null;
 
 function oneOf(...words: readonly string[]): (text: string) => string | null {
   const allowed = words.map((word) => `"${word}"`).join(" or ");

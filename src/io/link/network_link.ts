@@ -1,5 +1,5 @@
 /** A link over an interface, by UDP: its socket, its targets, its state. */
-import type { NetworkLinkConfig, NodeName } from "../../model/mod.ts";
+import { linkInterface, type NetworkLinkConfig, type NodeName } from "../../model/mod.ts";
 import type { Interface, Interfaces } from "../net/interfaces.ts";
 import {
   broadcastOf,
@@ -50,7 +50,7 @@ export class NetworkLink implements Medium {
   }
 
   review(interfaces: Interfaces): void {
-    const at = interfaces.get(this.config.interface);
+    const at = interfaces.get(linkInterface(this.config, this.self));
     const why = this.#open(at) ?? this.#whyUseless(at);
     if (why === this.#why) return;
     this.#why = why;
@@ -131,7 +131,7 @@ export class NetworkLink implements Medium {
     if (this.#socket !== null && this.#socket.index === at?.index) return null;
     this.close();
     const { config } = this;
-    if (at === undefined) return `interface ${config.interface} does not exist`;
+    if (at === undefined) return `interface ${linkInterface(config, this.self)} does not exist`;
     const opened = LinkSocket.open(
       at,
       config.port,
@@ -149,7 +149,7 @@ export class NetworkLink implements Medium {
 
   /** Why no peer would hear this host on the interface; empty: peers can. */
   #whyUseless(at: Interface | undefined): string {
-    if (!at?.up) return `interface ${this.config.interface} is down`;
+    if (!at?.up) return `interface ${linkInterface(this.config, this.self)} is down`;
     if (!at.carrier) return `no carrier on ${at.name}`;
     const [first] = at.addresses;
     if (this.#isIpv6 && at.ipv6Addresses.length === 0) return `${at.name} has no IPv6 address`;
