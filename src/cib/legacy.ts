@@ -48,7 +48,6 @@ const RENAMED: Readonly<Record<string, string>> = {
 /** Gone, or known by no name with hyphens. */
 const DROPPED: ReadonlySet<string> = new Set([
   "default-migration-threshold",
-  "expected-quorum-votes",
   "notification-agent",
   "notification-recipient",
 ]);

@@ -62,6 +62,7 @@ export { parseGarpRefresh, parseLifetime, VIP_PARAMS, vipInterface } from "./sch
 export type { PathFacts } from "./host/path_trust.ts";
 export { formatProblem, type Position, type Problem } from "./toml/problem.ts";
 export { parseRule } from "./rule/rule_text.ts";
+export { explainCorosyncAgent } from "./check/corosync_agents.ts";
 export { CLUSTER_TIMES, LOG_FACILITIES } from "./schema/cluster_schema.ts";
 export { KEEPALIVES, timesOf } from "./build/times.ts";
 export { parseTime, writeScore } from "./schema/values.ts";

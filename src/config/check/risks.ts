@@ -8,6 +8,7 @@ import {
   unitsOf,
 } from "../../model/mod.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
+import { checkCorosyncAgents } from "./corosync_agents.ts";
 import { checkNfsScope } from "./nfs.ts";
 import type { GroupDraft } from "../schema/resource_schema.ts";
 
@@ -17,6 +18,7 @@ export function checkRisks(checking: Checking, config: ClusterConfig): void {
   failuresForEver(checking, config);
   overlapInVain(checking, config);
   slowLines(checking, config);
+  checkCorosyncAgents(checking, config);
   checkNfsScope(checking, config);
 }
 

@@ -1,6 +1,12 @@
 /** Which agent a primitive has in cluster.toml, and with which parameters. */
 import type { Element } from "../../cib/mod.ts";
-import { paramName, tomlKey, type TomlTable, VIP_PARAMS } from "../../config/mod.ts";
+import {
+  explainCorosyncAgent,
+  paramName,
+  tomlKey,
+  type TomlTable,
+  VIP_PARAMS,
+} from "../../config/mod.ts";
 import { formatAgentRef, own, parseAgentRef } from "../../model/mod.ts";
 import { type Table, widthOf } from "../draft.ts";
 import type { Configuration, Pair } from "./configuration.ts";
@@ -46,6 +52,11 @@ export function setAgent(
   const agent = agentText(element);
   const said = ["class", "provider", "type"];
   if (agent === null) return;
+  // The resource stays in the file, so that its dependents cannot start without it.
+  const unsupported = explainCorosyncAgent(agent);
+  if (unsupported !== null) {
+    configuration.task.account.gathered("left", configuration.of(element, "type"), unsupported);
+  }
   const address = alone && /^ocf:heartbeat:IPaddr2?$/.test(agent) ? addressOf(params) : null;
   if (address !== null) {
     configuration.set(table, "agent", "hb:vip", element, ...said);

@@ -1,7 +1,8 @@
 /** Links between the nodes. A CIB has none; corosync.conf has some of them. */
+import { parseNetwork } from "../../config/mod.ts";
 import type { Statement } from "../statement.ts";
 import type { Task } from "../task.ts";
-import { type Corosync, sectionsOf } from "./corosync.ts";
+import { type Corosync, memberOf, sectionsOf } from "./corosync.ts";
 import type { OldNode } from "./nodes.ts";
 
 /** Corosync has eight at most. */
@@ -9,10 +10,6 @@ const RINGS = [0, 1, 2, 3, 4, 5, 6, 7];
 
 const UNNAMED = "corosync.conf does not specify the network interface; set interface in [[link]]";
 const UNKNOWN = "a CIB does not describe the cluster network; edit the [[link]]";
-const QDEVICE = "hb does not support a corosync quorum device; add a [[node]] " +
-  "with witness = true, or an [arbiter]";
-const OWN_WAYS =
-  "hb does not use corosync; see keepalive, deadtime and the other keys in [cluster]";
 
 /** @param named where the old files name a node, for the remark that nothing names its links. */
 export function convertLinks(
@@ -23,12 +20,7 @@ export function convertLinks(
 ): void {
   const { draft, account } = task;
   const isOpen = draft.tables("[[link]]").length === 0 && nodes.length > 1;
-  if (corosync !== null) {
-    if (isOpen) writeRings(task, corosync, nodes);
-    convertQuorum(task, corosync);
-    const rest = corosync.statements.filter((one) => account.fatesOf(one).size === 0);
-    account.gathered("needless", rest, OWN_WAYS);
-  }
+  if (corosync !== null && isOpen) writeRings(task, corosync, nodes);
   if (!isOpen || draft.tables("[[link]]").length > 0) return;
   draft.table("[[link]]")
     .note("(*) The input does not describe the cluster network. Two links are recommended.")
@@ -50,20 +42,27 @@ export function nodesOf({ draft }: Task, { root }: Corosync): readonly OldNode[]
 }
 
 /** A ring in which each node has an address is a link. */
-function writeRings({ draft, account }: Task, { root }: Corosync, nodes: readonly OldNode[]): void {
-  const members = sectionsOf(root, "nodelist", "node").map(({ values }) => ({
-    values,
-    names: ["name", "ring0_addr", "nodeid"].map((key) => values.get(key)?.value),
-  }));
+function writeRings({ draft, account }: Task, corosync: Corosync, nodes: readonly OldNode[]): void {
   for (const ring of RINGS) {
-    const found = nodes.flatMap(({ name, id }) => {
-      const member = members.find(({ names }) => names.includes(name) || names[2] === id);
-      const address = member?.values.get(`ring${ring}_addr`);
-      const isAddress = /^\d+\.\d+\.\d+\.\d+$/.test(address?.value ?? "");
-      return address !== undefined && isAddress ? [{ name, ...address }] : [];
+    const found = nodes.flatMap((node) => {
+      const address = memberOf(corosync, node)?.get(`ring${ring}_addr`);
+      return address === undefined ? [] : [{ name: node.name, ...address }];
     });
     const [first] = found;
     if (first === undefined || found.length < nodes.length) continue;
+    const hostNames = found.flatMap(({ value }) => parseNetwork(value) ? [] : [value]).join(", ");
+    if (hostNames !== "") {
+      draft.table("[[link]]")
+        .set("kind", "bcast", `(*) or ucast, with the IP addresses of ${hostNames}`)
+        .set("interface", `eth${ring}`, "(*) the network interface of this ring");
+      account.gathered(
+        "left",
+        found.map(({ statement }) => statement),
+        "links need IP addresses instead of host names, so this [[link]] uses broadcast; to keep " +
+          `unicast, set kind = "ucast" and set addresses to the IP addresses of ${hostNames}`,
+      );
+      continue;
+    }
     const addresses = Object.fromEntries(found.map(({ name, value }) => [name, value]));
     draft.table("[[link]]")
       .set("kind", "ucast", "corosync uses unicast")
@@ -75,15 +74,4 @@ function writeRings({ draft, account }: Task, { root }: Corosync, nodes: readonl
       .set("addresses", addresses, found.map(({ statement }) => statement));
     account.left(first.statement, UNNAMED);
   }
-}
-
-function convertQuorum({ draft, account }: Task, { root }: Corosync): void {
-  const wait = sectionsOf(root, "quorum")[0]?.values.get("wait_for_all");
-  if (wait !== undefined) {
-    draft.table("[cluster]").set("wait_for_all", wait.value === "1", wait.statement);
-  }
-  const device = sectionsOf(root, "quorum", "device")
-    .flatMap(({ values, inner }) => [values, ...inner.map((section) => section.values)])
-    .flatMap((values) => [...values.values()].map(({ statement }) => statement));
-  account.gathered("left", device, QDEVICE);
 }

@@ -12,7 +12,9 @@ import { Configuration, type Entry, safeText } from "./configuration.ts";
 import { convertConstraint } from "./constraints.ts";
 import { convertDefaults } from "./meta.ts";
 import { convertFences } from "./fences.ts";
-import { type Corosync, isCorosync, readCorosync, sectionsOf } from "./corosync.ts";
+import { type Corosync, isCorosync, readCorosync, settingOf } from "./corosync.ts";
+import { reportOmissions } from "./corosync_omissions.ts";
+import { convertSettings } from "./corosync_settings.ts";
 import { crmTextOf, isCrmText, readCrmText } from "./crm_text.ts";
 import { convertLinks, nodesOf } from "./links.ts";
 import { Names } from "./names.ts";
@@ -47,6 +49,9 @@ export function convertPacemaker(task: Task): void {
   leaveRest(configuration);
   const [named] = nodes.flatMap(({ element }) => configuration.of(element, "uname", "id"));
   convertLinks(task, corosync, nodes, named);
+  if (corosync === null) return;
+  convertSettings(task, corosync, nodes);
+  reportOmissions(task, corosync);
 }
 
 /** What constraints may name. */
@@ -63,7 +68,7 @@ const RESOURCES: ReadonlySet<string> = new Set([
 /** A CIB's property of that name counts before corosync's. */
 function nameCluster({ draft }: Task, corosync: Corosync | null): void {
   const cluster = draft.table("[cluster]");
-  const said = corosync && sectionsOf(corosync.root, "totem")[0]?.values.get("cluster_name");
+  const said = corosync && settingOf(corosync, "totem", "cluster_name");
   if (said) cluster.set("name", new Names().make(said.value), said.statement);
   cluster.set(
     "auto_failback",

@@ -1,6 +1,7 @@
 /** Converts `pcs cluster setup` by way of the corosync settings that it stands for. */
 import { compareNames } from "../../model/mod.ts";
 import type { Corosync } from "../pacemaker/corosync.ts";
+import { convertSettings } from "../pacemaker/corosync_settings.ts";
 import { convertLinks, nodesOf } from "../pacemaker/links.ts";
 import { Names } from "../pacemaker/names.ts";
 import type { Statement } from "../statement.ts";
@@ -49,13 +50,15 @@ export function convertSetup(task: Task, line: CommandLine, statement: Statement
     );
   const quorum = readPairs(wordsAfter(clauses, "quorum"));
   const root = section("", [], [section("nodelist", [], nodelist), section("quorum", quorum)]);
-  const corosync = { root, statements: [] };
+  const corosync = { root };
   task.draft.table("[cluster]")
     .set("name", new Names().make(name), statement)
     .set("auto_failback", true, "as in Pacemaker, only scores such as stickiness control failback");
-  convertLinks(task, corosync, nodesOf(task, corosync), undefined);
+  const converted = nodesOf(task, corosync);
+  convertLinks(task, corosync, converted, undefined);
+  convertSettings(task, corosync, converted);
   if (task.draft.tables("[[link]]")[0]?.get("kind") === "bcast") {
-    task.account.left(statement, "the nodes have no IPv4 addr=; edit the [[link]]");
+    task.account.left(statement, "the nodes have no IP address in addr=; edit the [[link]]");
   }
   if (
     clauses.slice(1).some(({ words }) => words.some((word) => !word.startsWith("wait_for_all=")))
