@@ -4,9 +4,11 @@
  * same scenarios; asserts nothing. `deno task bench side-by-side [ROUNDS]` runs the peers, too, and
  * `deno task bench overload [MINUTES]` tries short deadtimes on a host that is busy.
  * `deno task bench baseline EXECUTABLE [ROUNDS]` compares with another hb on booted hosts.
+ * `deno task bench checks [ROUNDS]` compares health checks and virtual IP repair with keepalived.
  */
 import { type HbCommand, labProblem } from "../../src/lab/mod.ts";
 import { againstBaseline } from "./against_baseline.ts";
+import { CHECK_BENCHMARKS, compareChecks } from "./health_checks.ts";
 import { idle } from "./idle.ts";
 import { CASES } from "./cases.ts";
 import { longestStages, scheduling, simulating } from "./scheduler.ts";
@@ -34,6 +36,11 @@ if (first === "side-by-side") {
   await sideBySide(HB, Number(second ?? ROUNDS), note);
   Deno.exit(0);
 }
+const checks = CHECK_BENCHMARKS.filter((name) => first === "checks" || first === name);
+if (checks.length > 0 && Number(second ?? ROUNDS) >= 1) {
+  await compareChecks(HB, checks, Number(second ?? ROUNDS), note);
+  Deno.exit(0);
+}
 if (first === "overload") {
   await overload(HB, second === undefined ? null : Number(second));
   Deno.exit(0);
@@ -42,7 +49,7 @@ const rounds = Number(first ?? ROUNDS);
 if (!(rounds >= 1)) {
   console.error(
     "Usage: deno task bench [ROUNDS | side-by-side [ROUNDS] | overload [MINUTES] | " +
-      "baseline EXECUTABLE [ROUNDS]]",
+      `baseline EXECUTABLE [ROUNDS] | {checks|${CHECK_BENCHMARKS.join("|")}} [ROUNDS]]`,
   );
   Deno.exit(2);
 }

@@ -1,0 +1,205 @@
+/**
+ * Compares hb with keepalived at equal timers and check settings: the CPU time of an HTTP check,
+ * and the downtime after a removed virtual IP and a frozen service. See docs/benchmarks.md.
+ */
+import {
+  clusterFile,
+  type HbCommand,
+  Lab,
+  type LabNode,
+  labNow,
+  pause,
+  type Probe,
+  until,
+} from "../../src/lab/mod.ts";
+import { ADDRESS } from "./contenders.ts";
+import { server } from "./side_by_side.ts";
+import { spread } from "./table.ts";
+
+/** In the order in which they run. A frozen service does not recover, so it comes last. */
+export const CHECK_BENCHMARKS = ["check-cpu", "removed-address", "frozen-service"] as const;
+type Benchmark = typeof CHECK_BENCHMARKS[number];
+
+const CHECK_URL = "http://127.0.0.1/";
+const DEADLINE = 60_000;
+const WARM_UP = 3000;
+const CPU_WINDOW = 15_000;
+
+const HB_RESOURCES = `
+[[resource]]
+name = "nginx"
+agent = "lsb:nginx"
+check = { http = "${CHECK_URL}", interval = "1s", timeout = "1s", rise = 1, fall = 2 }
+[[clone]]
+name = "servers"
+of = "nginx"
+[[colocation]]
+resource = "web"
+with = "servers"
+`;
+
+const keepalivedFile = (priority: number): string => `
+global_defs {
+  script_user root
+}
+vrrp_script http {
+  script "/usr/bin/curl -fs --noproxy 127.0.0.1 -o /dev/null ${CHECK_URL}"
+  interval 1
+  timeout 1
+  rise 1
+  fall 2
+}
+vrrp_instance web {
+  state BACKUP
+  nopreempt
+  interface eth0
+  virtual_router_id 51
+  priority ${priority}
+  advert_int 1
+  virtual_ipaddress {
+    ${ADDRESS}/24
+  }
+  track_script {
+    http
+  }
+}
+`;
+
+async function startHb(lab: Lab): Promise<void> {
+  await lab.configure(clusterFile({
+    nodes: lab.names,
+    room: lab.room,
+    keepalive: "1s",
+    deadtime: "4s",
+    initdead: "12s",
+    defaults: "migration_threshold = 1",
+    more: HB_RESOURCES,
+    groups: [{ name: "web", address: ADDRESS, prefer: ["n1"] }],
+  }));
+  for (const node of lab.nodes) node.start();
+}
+
+async function startKeepalived({ nodes }: Lab): Promise<void> {
+  for (const [index, node] of nodes.entries()) {
+    const file = `${node.room}/keepalived.conf`;
+    await Deno.writeTextFile(file, keepalivedFile(101 - index));
+    await node.shell(`/etc/init.d/nginx start && keepalived --vrrp --use-file=${file}`);
+  }
+}
+
+const activeNode = ({ nodes }: Lab): Promise<LabNode> =>
+  until(
+    "a node has the virtual IP",
+    DEADLINE,
+    async () => {
+      for (const node of nodes) {
+        if ((await node.shell("ip -o address")).includes(` ${ADDRESS}/`)) return node;
+      }
+      return null;
+    },
+    () => nodes[0]?.lastWords() ?? "",
+    200,
+  );
+
+/** Milliseconds of CPU time of the node's processes except nginx, with their finished children. */
+function cpuTime(node: LabNode): number {
+  const service = node.processes("nginx");
+  let ticks = 0;
+  for (const pid of node.processes().filter((pid) => !service.includes(pid))) {
+    try {
+      const fields = Deno.readTextFileSync(`/proc/${pid}/stat`).split(") ")[1]?.split(" ") ?? [];
+      // utime, stime, cutime and cstime, in ticks of 10 ms: proc(5).
+      for (const field of fields.slice(11, 15)) ticks += Number(field);
+    } catch {
+      // The process has just exited, and its time has moved to its parent.
+      return cpuTime(node);
+    }
+  }
+  return ticks * 10;
+}
+
+async function cpuPerMinute(lab: Lab): Promise<number> {
+  const node = await activeNode(lab);
+  await pause(WARM_UP);
+  const [before, began] = [cpuTime(node), labNow()];
+  await pause(CPU_WINDOW);
+  return (cpuTime(node) - before) / (labNow() - began) * 60_000;
+}
+
+const FAULTS = {
+  "removed-address": (node: LabNode) => node.shell(`ip address del ${ADDRESS}/24 dev eth0`),
+  "frozen-service": (node: LabNode) =>
+    node.shell(`kill -STOP ${node.processes("nginx").join(" ")}`),
+} as const;
+
+async function downtime(lab: Lab, probe: Probe, fault: keyof typeof FAULTS): Promise<number> {
+  await server(probe);
+  const node = await activeNode(lab);
+  // The fault must not have a fixed phase relative to the checks.
+  await pause(Math.random() * 1000);
+  const began = labNow();
+  await FAULTS[fault](node);
+  const drained = labNow() + 500;
+  await until("the client is served again", DEADLINE, () => (probe.last?.at ?? 0) > drained);
+  return probe.longestGap(began);
+}
+
+interface Candidate {
+  readonly start: (lab: Lab) => Promise<void>;
+  readonly results: { benchmark: Benchmark; value: number }[];
+}
+
+async function runRound(
+  hb: HbCommand,
+  candidates: readonly Candidate[],
+  selected: readonly Benchmark[],
+  note: (text: string) => void,
+): Promise<void> {
+  const running: (Candidate & { lab: Lab })[] = [];
+  const record = ({ results }: Candidate, benchmark: Benchmark, measuring: Promise<number>) =>
+    measuring.then(
+      (value) => results.push({ benchmark, value }),
+      (cause: Error) => note(`${benchmark}: ${cause.message}\n`),
+    );
+  try {
+    for (const candidate of candidates) {
+      const lab = await Lab.open({ hb, nodes: 2 });
+      running.push({ ...candidate, lab });
+      await candidate.start(lab);
+    }
+    if (selected.includes("check-cpu")) {
+      await Promise.all(running.map((each) => record(each, "check-cpu", cpuPerMinute(each.lab))));
+    }
+    for (const each of [...running]) {
+      const probe = each.lab.probe(ADDRESS);
+      for (const fault of selected.filter((name) => name !== "check-cpu")) {
+        await record(each, fault, downtime(each.lab, probe, fault));
+      }
+      await running.shift()?.lab.close();
+    }
+  } finally {
+    for (const { lab } of running) await lab.close();
+  }
+}
+
+export async function compareChecks(
+  hb: HbCommand,
+  selected: readonly Benchmark[],
+  rounds: number,
+  note: (text: string) => void,
+): Promise<void> {
+  const candidates = [startHb, startKeepalived].map((start): Candidate => ({ start, results: [] }));
+  for (let round = 1; round <= rounds; round += 1) {
+    note(`round ${round} of ${rounds}`);
+    await runRound(hb, round % 2 === 1 ? candidates : candidates.toReversed(), selected, note);
+  }
+  note("");
+  console.log("| Median (range) | hb | keepalived |\n| --- | --- | --- |");
+  for (const name of selected) {
+    const cells = candidates.map(({ results }) =>
+      spread(results.flatMap(({ benchmark, value }) => benchmark === name ? [value] : []), rounds)
+    );
+    const unit = name === "check-cpu" ? "CPU time per minute" : "downtime";
+    console.log(`| ${name}, ${unit} | ${cells.join(" | ")} |`);
+  }
+}
