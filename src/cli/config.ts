@@ -59,6 +59,10 @@ export function blottedConfig(config: ClusterConfig, agents: AgentsSay): Cluster
   return {
     ...config,
     alerts: config.alerts.map(withoutAddress),
+    notifyScripts: config.notifyScripts.map((each) => ({
+      ...each,
+      command: blotWords(each.command),
+    })),
     runs: config.runs.map((run) => ({ ...run, command: blotWords(run.command) })),
     resources: config.resources.map((resource) => {
       const { agent, params } = resource;

@@ -38,11 +38,15 @@ export function withoutArguments(config: ClusterConfig): WithoutArguments {
     params: ofParams(params),
   }));
   const runs = config.runs.map((run) => ({ ...run, command: ofList(run.command) }));
+  const notifyScripts = config.notifyScripts.map((each) => ({
+    ...each,
+    command: ofList(each.command),
+  }));
   const { panic } = config.fencing;
   const fencing = {
     ...config.fencing,
     devices,
     panic: typeof panic === "string" ? panic : ofList(panic),
   };
-  return { config: { ...config, resources, runs, fencing }, commands };
+  return { config: { ...config, resources, runs, notifyScripts, fencing }, commands };
 }

@@ -3,6 +3,7 @@ import type { ClusterConfig } from "../model/mod.ts";
 import { buildConfig } from "./build/build.ts";
 import { checkAlerts } from "./check/alerts.ts";
 import { checkAddressesOnce, checkVips } from "./check/addresses.ts";
+import { checkNotify } from "./check/notify.ts";
 import { checkCompat } from "./check/compat.ts";
 import { checkClones } from "./check/clones.ts";
 import { checkColocations, checkLocations, checkOrders } from "./check/constraints.ts";
@@ -53,6 +54,7 @@ const CHECKS: readonly Check[] = [
   checkArbiter,
   checkPings,
   checkAlerts,
+  checkNotify,
   checkRuns,
   checkCompat,
 ];

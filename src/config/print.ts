@@ -40,6 +40,7 @@ export const printConfig = (config: ClusterConfig): string =>
       ping.name as string === ping.addresses[0] ? { ...ping, name: null } : ping
     ),
     alert: config.alerts,
+    notify: config.notifyScripts.map((script) => ({ ...script, targets: script.nodes })),
     run: config.runs,
     compat: config.heartbeat && { heartbeat3: true, ...config.heartbeat },
     log: config.log,

@@ -1,4 +1,5 @@
 /** The contents of cluster.toml, read and without problems. The file is the same on every node. */
+import type { NotifyScript } from "./notify.ts";
 import type {
   ColocationConstraint,
   ColocationSets,
@@ -57,6 +58,7 @@ export interface ClusterConfig {
   readonly arbiter: ArbiterConfig | null;
   readonly pings: readonly PingConfig[];
   readonly alerts: readonly AlertConfig[];
+  readonly notifyScripts: readonly NotifyScript[];
   readonly runs: readonly RunConfig[];
   /** The Heartbeat 3 cluster whose protocol the nodes speak; null: they speak hb's own. */
   readonly heartbeat: HeartbeatConfig | null;

@@ -48,6 +48,7 @@ export * from "./resource_config.ts";
 export * from "./resource_options.ts";
 export * from "./result.ts";
 export * from "./revision.ts";
+export * from "./notify.ts";
 export * from "./rule.ts";
 export * from "./sbd.ts";
 export * from "./schema.ts";

@@ -50,3 +50,4 @@ export { OwnLinks } from "./own_links.ts";
 export * from "./saved_state.ts";
 export * from "./snapshot.ts";
 export { viewUnits } from "./view_unit.ts";
+export { notifyObserver, type NotifyProgress, notifyTransitions } from "./notify_state.ts";

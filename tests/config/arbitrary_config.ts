@@ -332,6 +332,8 @@ const whole = (
       arbiter: fc.option(ARBITER),
       pings: PINGS,
       alerts: ALERTS,
+      // notify_test.ts prints and parses these.
+      notifyScripts: fc.constant([]),
       runs: RUNS,
       // It takes two nodes and no clones: see compat_test.ts.
       heartbeat: fc.constant(null),

@@ -61,6 +61,10 @@ export function buildConfig(
     arbiter,
     pings: file.ping.map((each) => buildPing(each, times)),
     alerts: file.alert,
+    notifyScripts: file.notify.map(({ append_state: appendState, ...rest }) => ({
+      ...rest,
+      appendState,
+    })),
     runs: file.run.map((run) => ({ ...run, name: runName(run) })),
     heartbeat: buildHeartbeat(file.compat),
     log: {

@@ -155,6 +155,7 @@ const TABLES: Readonly<Record<string, string>> = {
   heartbeat: "[compat]",
   options: "",
   resources: "",
+  notifyScripts: "[[notify]]",
   locations: "[[location]]",
   colocations: "[[colocation]]",
   colocationSets: "[[colocation]] with sets",

@@ -112,6 +112,7 @@ const LATER: ReadonlySet<string> = new Set([
   "locations",
   "mail",
   "meta",
+  "notifyScripts",
   "onFail",
   "options",
   "orderSets",

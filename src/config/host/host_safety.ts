@@ -52,6 +52,13 @@ export function safetyOfHost(
       const message = `${name} cannot run on this host: ${absent}`;
       return absent === null ? [] : [warning(["run", index, "command"], message)];
     }),
+    ...config.notifyScripts.flatMap(({ command: [program = ""], nodes }, index) => {
+      const absent = nodes.length === 0 || nodes.includes(node)
+        ? explainProgram(program, host)
+        : null;
+      const message = `Notify script cannot run on this host: ${absent}`;
+      return absent === null ? [] : [warning(["notify", index, "command"], message)];
+    }),
     ...config.alerts.flatMap(({ name, mail }, index) =>
       mail === null || host.fileExists(SENDMAIL) ? [] : [warning(
         ["alert", index, "mail"],

@@ -44,6 +44,16 @@ export function trustOfHost(
     ...config.alerts.flatMap(({ name, command }, index) =>
       distrust(["alert", index, "command"], `the command of alert ${name}`, command, host)
     ),
+    ...config.notifyScripts.flatMap(({ command: [program = ""], user }, index) =>
+      (user ?? "root") === "root"
+        ? distrust(
+          ["notify", index, "command"],
+          "a notify script",
+          programPath(program, host),
+          host,
+        )
+        : []
+    ),
     ...config.runs.flatMap(({ name, command: [program = ""], user }, index) =>
       user === "root"
         ? distrust(["run", index, "command"], `the command of [[run]] ${name}`, program, host)

@@ -18,6 +18,7 @@ import {
 } from "./decode.ts";
 import { FENCE, FENCING, WATCHDOG } from "./fence_schema.ts";
 import { baud, DEFAULT_GROUP, linkAddress, multicastGroup } from "./link_values.ts";
+import { NOTIFY } from "./notify_schema.ts";
 import { ALERT, ARBITER, COMPAT, PING, RUN } from "./outside_schema.ts";
 import { CLONE, DEFAULTS, GROUP, RESOURCE, TAG, TEMPLATE, UTILIZATION } from "./resource_schema.ts";
 import { boolean, choice, score, time, whole } from "./values.ts";
@@ -428,6 +429,12 @@ const FILE = {
     tables(table(ALERT, "[[alert]]")),
     [],
     "A destination for event notifications. Set exactly one of command, webhook and mail.",
+  ),
+  notify: optional(
+    tables(table(NOTIFY, "[[notify]]")),
+    [],
+    "A script that runs when a node gains or loses a resource, like keepalived's notify " +
+      "scripts. The scripts of a resource run in order. A failure is logged and has no other effect.",
   ),
   run: optional(
     tables(table(RUN, "[[run]]")),

@@ -36,6 +36,7 @@ import { ConfigTexts, NOT_RESUMED } from "../state/kept_config.ts";
 import { ConfigHistory } from "../state/config_history.ts";
 import { LeaseFile } from "../state/lease_file.ts";
 import { Links } from "../link/links.ts";
+import { Notifier } from "../notify/notifier.ts";
 import { makeEngine } from "./make_engine.ts";
 import { Reloader } from "./reloader.ts";
 import { awaitWrites, restartOf, updateOf } from "./restart.ts";
@@ -64,6 +65,7 @@ export class Daemon {
   readonly #runner: AgentRunner;
   readonly #links: Links;
   readonly #around: Surroundings;
+  readonly #notifier: Notifier;
   readonly #lease: LeaseFile;
   readonly #succession: Succession;
   readonly #endpoint: StatusEndpoint;
@@ -122,6 +124,12 @@ export class Daemon {
       (input) => this.#driver.turn(input),
       (level, text) => this.#logger[level](text),
       paths.runtime,
+    );
+    this.#notifier = new Notifier(
+      self,
+      `${paths.runtime}/notify-states`,
+      () => this.#driver.snapshot(),
+      (level, text) => this.#logger[level](text),
     );
     this.#links.watchInterfaces((interfaces) => this.#around.review(interfaces));
     this.#catalog = new AgentCatalog(
@@ -238,6 +246,7 @@ export class Daemon {
     void readWholeProgram();
     this.#reloader.start(this.files, this.#learnAgents());
     this.#around.start();
+    this.#notifier.configure(this.#config);
     this.#chronicle.follow(() => this.#driver.snapshot());
     feedSystemdWatchdog(() => this.#driver.turnedAgo() < this.#config.deadtime);
     await this.#configureStatus(this.#config);
@@ -299,6 +308,7 @@ export class Daemon {
     const { level, text } = this.#chronicle.add(event);
     this.#around.tell(event, () => this.#driver.snapshot());
     this.#logger[level](text);
+    if (level !== "debug") this.#notifier.refresh();
     if (level !== "debug") notify("STATUS", text);
   }
 
@@ -364,6 +374,7 @@ export class Daemon {
     this.#promises = promisesOf(config);
     this.#succession.note(this.#config, this.files);
     this.#around.configure(config);
+    this.#notifier.configure(config);
     this.#chronicle.configure(config);
     this.#configured = this.#configured.then(() => this.#configureStatus(config));
   }
@@ -403,6 +414,8 @@ export class Daemon {
     this.#links.close();
     this.#lease.close();
     this.#around.close(code !== 1);
+    // The watchdog is disarmed by now, so a slow script cannot reset the host.
+    await this.#notifier.close();
     this.lives.forget();
     if (code !== "again") return this.#end.resolve(code);
     this.#logger.error(`Cannot re-execute the daemon: ${await this.signals.reexec()}`);

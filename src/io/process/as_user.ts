@@ -3,10 +3,13 @@
 /** EX_NOUSER of sysexits(3). */
 export const NO_USER = 67;
 
-/** Executes "$@" as $USER, with the user's groups and home directory, and without a PAM session. */
+/**
+ * Executes "$@" as $USER, with the user's groups and home directory, and without a PAM session.
+ * $GROUP, if set, replaces the primary group.
+ */
 export const EXEC_AS_USER = `uid=$(id -u -- "$USER") || exit ${NO_USER}
-gid=$(id -g -- "$USER")
+gid=\${GROUP:-$(id -g -- "$USER")}
 HOME=$(getent passwd "$uid" | cut -d: -f6)
 export HOME
-[ "$uid" != "$(id -u)" ] || exec "$@"
+[ "$uid" != "$(id -u)" ] || [ -n "$GROUP" ] || exec "$@"
 exec setpriv --reuid "$uid" --regid "$gid" --groups "$(id -G -- "$USER" | tr ' ' ,)" -- "$@"`;

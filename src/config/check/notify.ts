@@ -1,0 +1,30 @@
+/** Each [[notify]] names a program, an uncloned resource or group, and existing nodes. */
+import { suggestion } from "../../model/mod.ts";
+import { type Check, numbered } from "./checking.ts";
+
+export const checkNotify: Check = (checking) => {
+  const { directory } = checking;
+  for (const { index, value } of numbered(checking.draft.notify)) {
+    const { resource, command, on, nodes, priority } = value;
+    const reject = (key: string, why: string): void =>
+      checking.error(["notify", index, key], `Cannot use ${key} in [[notify]]: ${why}`);
+    if (command?.length === 0 || /^(?!\/).*[\s/]/.test(command?.[0] ?? "")) {
+      reject("command", "it must begin with a program name or an absolute path");
+    }
+    if (on?.length === 0) reject("on", "it must list at least one state");
+    for (const [key, names] of Object.entries({ nodes, priority: Object.keys(priority ?? {}) })) {
+      for (const { value: node } of numbered(names)) {
+        const why = directory.whyNoNode(node);
+        if (why !== null) reject(key, `${node}: ${why}`);
+      }
+    }
+    if (resource === undefined || !directory.knowsAllNames) continue;
+    const kind = directory.kindOf(resource);
+    if (kind === "clone" || directory.cloneAround(resource) !== undefined) {
+      reject("resource", `${resource} is cloned; use an [[alert]] for its events`);
+    } else if (kind !== "resource" && kind !== "group") {
+      const hint = suggestion(resource, directory.namesOf("resource", "group"));
+      reject("resource", `there is no resource or group named ${resource}${hint}`);
+    }
+  }
+};

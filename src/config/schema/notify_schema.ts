@@ -1,0 +1,55 @@
+/** The keys of [[notify]]. */
+import { NOTIFY_STATES } from "../../model/mod.ts";
+import { commandWord, explainName, name, nodeNamed } from "./cluster_values.ts";
+import { formed, list, optional, record, required } from "./decode.ts";
+import { userName } from "./outside_values.ts";
+import { boolean, choice, time, whole } from "./values.ts";
+
+export const NOTIFY = {
+  resource: required(
+    formed(name, { is: "name of a resource or group" }),
+    'resource = "vip"',
+    "The resource or group whose state on the local node triggers the script.",
+  ),
+  on: optional(
+    list(choice([...NOTIFY_STATES])),
+    [...NOTIFY_STATES],
+    'The states that trigger the script. "MASTER": the node runs the resource. "BACKUP": it ' +
+      'does not. "FAULT": a failure or a location rule prevents it. "STOP": hb is shutting down.',
+  ),
+  command: required(
+    list(commandWord),
+    'command = ["/usr/local/bin/on-failover"]',
+    "The program and its arguments. hb does not pass them through a shell.",
+  ),
+  append_state: optional(
+    boolean,
+    false,
+    "If true, hb appends two arguments: the state and the node's priority.",
+  ),
+  priority: optional(
+    formed(record(whole(1, 10_000), explainName), { example: { node1: 150 } }),
+    {},
+    "Each node's priority for append_state. hb adds a tenth of the finite scores of the " +
+      "resource's matching location rules. A node that is not listed passes 0. This key does " +
+      "not affect placement.",
+  ),
+  nodes: optional(list(nodeNamed), [], "The nodes that run the script.", "all nodes"),
+  user: optional(
+    userName,
+    null,
+    "The user that runs the script.",
+    "keepalived_script if that user exists, otherwise root",
+  ),
+  group: optional(
+    formed(userName, { is: "group name", example: "haclient" }),
+    null,
+    "The group that runs the script.",
+    "the user's primary group",
+  ),
+  timeout: optional(
+    time("1s", "1h"),
+    60_000,
+    "hb kills the script after this time and continues with the next one.",
+  ),
+};
