@@ -12,7 +12,7 @@ import {
 } from "../model/mod.ts";
 import { failcountOf, failureAsks, noteFailure } from "./failures.ts";
 import { isFinal, type Meaning, meaningOf, ocfStatusesOf } from "./meaning.ts";
-import { clearMonitors, keyOf, rescheduleMonitor, scheduleMonitors } from "./monitors.ts";
+import { clearMonitors, isWatched, keyOf, monitorsOf, rescheduleMonitor, roleOf, scheduleMonitors } from "./monitors.ts";
 import type { Operation, Outcome } from "./operation.ts";
 import { crashedAtStart, reasonIn } from "./output.ts";
 import {
@@ -106,6 +106,37 @@ export function conclude(
     news: !repeated || wasUnwatched || answers.length > 0 || failcount !== before ||
       stateOf(record) !== state,
   };
+}
+
+/** Records a failed health check as a failure of the role's first monitor, whose `on_fail` applies. */
+export function concludeCheckFailure(
+  record: ResourceRecord,
+  check: Pick<HistoryEntry, "reason" | "interval" | "wall" | "took">,
+  now: Instant,
+): readonly Event[] {
+  record.failedByCheck = true;
+  if (record.state !== "started") return [];
+  record.state = "failed";
+  const interval = monitorsOf(record)[0]?.interval ?? check.interval;
+  const reason = clip(check.reason, LONGEST_REASON);
+  const result = { action: "monitor", meaning: "error", reason, took: check.took } as const;
+  const entry = { ...result, interval, role: roleOf(record), status: 1, wall: check.wall };
+  const before = failcountOf(record);
+  remember(record, entry);
+  noteFailure(record, entry, false, now);
+  const failure = { rc: 1, targetRc: record.promoted ? 8 : 0, interval };
+  return [
+    { kind: "operation", resource: record.id, good: false, ...result, failure },
+    ...failcountOf(record) > before ? [failuresOf(record, failcountOf(record))] : [],
+  ];
+}
+
+/** Like a monitor, a passing check ends only a failure that needs no recovery. */
+export function concludeCheckRecovery(record: ResourceRecord): void {
+  if (!isWatched(record)) return;
+  record.failedByCheck = false;
+  const monitorsPass = record.monitorSaid.values().every((key) => key.startsWith("running "));
+  if (monitorsPass) record.state = "started";
 }
 
 /**
@@ -243,7 +274,7 @@ function applyMonitor(record: ResourceRecord, result: Result, repeated: boolean)
   rescheduleMonitor(record, operation, now);
   record.monitorSaid.set(keyOf(operation), saidBy(meaning));
   if (meaning.verdict === "running") {
-    record.state = "started";
+    if (!record.failedByCheck) record.state = "started";
     return;
   }
   record.state = "failed";

@@ -5,6 +5,7 @@ import {
   Effects,
   type ForgottenWhy,
   formatAgentRef,
+  type HealthCheck,
   type Instant,
   type InstructionId,
   type MonitorConfig,
@@ -27,6 +28,8 @@ import {
   takesMeta,
 } from "./requested_action.ts";
 import { failuresExpireAt, forgetFailures } from "./failures.ts";
+import { HealthChecks } from "./health_checks.ts";
+import { meaningOf } from "./meaning.ts";
 import {
   clearMonitors,
   dueMonitor,
@@ -35,7 +38,7 @@ import {
   roleOf,
   scheduleMonitors,
 } from "./monitors.ts";
-import type { ExecutorEffect, Operation, OperationEnd } from "./operation.ts";
+import { type ExecutorEffect, type Operation, type OperationEnd, trial } from "./operation.ts";
 import {
   busyWith,
   definitionOf,
@@ -72,6 +75,17 @@ export class Executor {
   /** How many agents may work at a time. */
   agentsAtOnce = Infinity;
   readonly #effects = new Effects<ExecutorEffect>();
+  readonly #checks: HealthChecks = new HealthChecks({
+    run: (record, check) => this.#runCheck(record, check),
+    cancel: (operation) => this.#effects.push({ kind: "cancelAgent", operation }),
+    isPaused: (record) => this.#paused.isPaused(record),
+    changed: (record, events) => {
+      this.#effects.tell(...events);
+      this.#changes.note(record);
+      if (events.length > 0) this.#saved += 1;
+    },
+    finish: (record, end, now) => this.#conclude(record, end, now),
+  });
   #operations = 0;
   #saved = 0;
   #rules: ExecutorRules;
@@ -86,6 +100,7 @@ export class Executor {
       this.#records.set(config.id, newRecord(config, clone));
     }
     for (const [id, memory] of Object.entries(saved)) this.#restore(id as ResourceId, memory);
+    this.#checks.configure(this.#records.values());
   }
 
   #restore(id: ResourceId, memory: ResourceSaved): void {
@@ -118,6 +133,7 @@ export class Executor {
       this.#changes.note(record);
     }
     this.#dropRemoved();
+    this.#checks.configure(this.#records.values());
   }
 
   /** Rises with each change that the other nodes need. */
@@ -249,7 +265,8 @@ export class Executor {
     if (record.running === null || record.running.cancelled) return;
     record.running.cancelled = true;
     const { id, action } = record.running.operation;
-    if (this.#workload.withdraw(id)) this.#end(record, action, concludeCancelled(record, action));
+    const hasNoProcess = this.#checks.isWithholding(record) || this.#workload.withdraw(id);
+    if (hasNoProcess) this.#end(record, action, concludeCancelled(record, action));
     else this.#effects.push({ kind: "cancelAgent", operation: id });
   }
 
@@ -265,7 +282,10 @@ export class Executor {
       this.#saved += 1;
     }
     record.migration = migrationOf(requested) ?? record.migration;
-    if (action !== "notify" && action !== "announce") clearMonitors(record);
+    if (action !== "notify" && action !== "announce") {
+      clearMonitors(record);
+      this.#checks.reset(record);
+    }
     this.#run(record, { action, resource, ...before, depth: 0, interval: 0, role: null, meta });
     this.#changes.note(record);
   }
@@ -288,8 +308,11 @@ export class Executor {
     const told = record.clone === null ? {} : metaOfClone(record.id, record.clone);
     const traits = this.#rules.agents.get(formatAgentRef(begun.resource.agent));
     const reload = begun.action === "reload" ? traits?.reload ?? null : null;
+    const mayBeFrozen = record.state === "failed" && record.config?.check !== undefined &&
+      (begun.action === "stop" || begun.action === "demote");
     const operation: Operation = {
       ...begun,
+      ...mayBeFrozen ? { resumesService: true } : {},
       ...reload === null ? {} : { reloadAs: reload.action },
       id: this.#operations,
       meta: { ...told, ...record.meta, ...begun.meta },
@@ -302,13 +325,41 @@ export class Executor {
     this.#workload.submit(operation);
   }
 
-  finished({ operation, outcome, wall, took }: OperationEnd, now: Instant): void {
+  #runCheck(record: ResourceRecord, check: HealthCheck): number {
+    const operation: Operation = {
+      ...trial(definitionOf(record, "monitor"), "monitor", check.timeout),
+      id: this.#operations += 1,
+      attempt: { check, virtualIps: this.#rules.virtualIps ?? new Set() },
+    };
+    this.#effects.push({ kind: "runAgent", operation });
+    return operation.id;
+  }
+
+  finished(end: OperationEnd, now: Instant): void {
+    if (this.#checks.finished(end, now)) return;
+    const { operation, outcome } = end;
     const record = [...this.#records.values()].find((each) =>
       each.running?.operation.id === operation
     );
     if (record === undefined || record.running === null) return;
     const { operation: done, cancelled } = record.running;
     this.#workload.end(operation);
+    if (cancelled || record.config?.check === undefined) return this.#conclude(record, end, now);
+    const succeeded = meaningOf(done.resource.agent, done.action, outcome).verdict === "done";
+    if (succeeded && this.#checks.withhold(record, done, end, now)) return;
+    // A daemon restart may have interrupted the start. A demotion or reload may restart the service.
+    const mayBeStarting = done.action === "probe"
+      ? record.runningAs !== null && record.startedAt === null
+      : done.action === "demote" || done.action === "reload";
+    this.#conclude(record, end, now);
+    if (mayBeStarting && record.state === "started" && record.running === null) {
+      this.#checks.awaitStartup(record, timeoutOf(done.resource, "start", this.#rules.agents), now);
+    }
+  }
+
+  #conclude(record: ResourceRecord, { outcome, wall, took }: OperationEnd, now: Instant): void {
+    assert(record.running !== null, "only a running operation can finish");
+    const { operation: done, cancelled } = record.running;
     const { startFailureIsFatal } = this.#rules;
     const conclusion = cancelled
       ? concludeCancelled(record, done.action)
@@ -349,6 +400,7 @@ export class Executor {
       if (this.#rules.areAgentsKnown) this.#monitorIfDue(record, now);
       if (failuresExpireAt(record) <= now) this.#forget(record, "expired");
     }
+    this.#checks.tick(now);
   }
 
   #monitorIfDue(record: ResourceRecord, now: Instant): void {
@@ -368,7 +420,7 @@ export class Executor {
       const isNext = due < earliest && !this.#paused.isPaused(record);
       earliest = Math.min(earliest, failuresExpireAt(record), isNext ? due : NEVER) as Instant;
     }
-    return Math.min(earliest, this.#workload.deadline) as Instant;
+    return Math.min(earliest, this.#workload.deadline, this.#checks.deadline()) as Instant;
   }
 
   /** The changes since version `base`; 0: all there is. */

@@ -1,4 +1,5 @@
 /** What the executor needs from the configuration and from the agents' meta-data. */
+import { addressesOf } from "../config/mod.ts";
 import {
   type ClusterConfig,
   formatAgentRef,
@@ -15,6 +16,7 @@ export interface ExecutorRules {
   /** No probe runs before the agents' meta-data is known: it has the timeouts. */
   readonly areAgentsKnown: boolean;
   readonly startFailureIsFatal: boolean;
+  readonly virtualIps?: ReadonlySet<string>;
 }
 
 /** A witness runs nothing. @param agents null: their meta-data is not known yet. */
@@ -28,6 +30,7 @@ export const executorRules = (
     new Map(config.resources.map(({ agent }) => [formatAgentRef(agent), PROVISIONAL_TRAITS])),
   areAgentsKnown: agents !== null,
   startFailureIsFatal: config.options.startFailureIsFatal,
+  virtualIps: new Set(config.resources.flatMap(addressesOf).map(({ address }) => address)),
 });
 
 const isWitness = ({ nodes }: ClusterConfig, self: NodeName): boolean =>

@@ -26,4 +26,5 @@ export * from "./metadata_answer.ts";
 export * from "./operation.ts";
 export { type ResourceSaved, SAVED_RESOURCES, type SavedResources } from "./resource_report.ts";
 export { stopOrder, type StopStep } from "./stop_order.ts";
+export type { CheckAttempt } from "./operation.ts";
 export { reasonIn } from "./output.ts";

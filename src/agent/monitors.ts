@@ -21,7 +21,7 @@ export const roleOf = (record: ResourceRecord): OperationRole =>
   !isPromotable(record) ? null : record.promoted ? "promoted" : "unpromoted";
 
 /** The monitors for the present role. Those without a role are for unpromoted instances. */
-const monitorsOf = (record: ResourceRecord): readonly MonitorConfig[] =>
+export const monitorsOf = (record: ResourceRecord): readonly MonitorConfig[] =>
   ((record.config ?? record.runningAs)?.monitors ?? []).filter(({ role, enabled }) =>
     enabled !== false && (role === "promoted") === record.promoted
   );
@@ -70,7 +70,7 @@ export const monitorsDueAt = (record: ResourceRecord): Instant =>
     : NEVER;
 
 /** A failed resource is monitored only if its failure does not lead to a restart. */
-function isWatched(record: ResourceRecord): boolean {
+export function isWatched(record: ResourceRecord): boolean {
   if (record.state === "started") return true;
   if (record.state !== "failed" || record.lastFailure?.action !== "monitor") return false;
   const asks: OnFail | null = failureAsks(record, record.lastFailure);

@@ -1,6 +1,8 @@
 /** What a resource agent is asked to do, and how its run ends. */
 import type {
   AgentAction,
+  CheckRequest,
+  CheckResult,
   Millis,
   OperationRole,
   ReportEffect,
@@ -32,8 +34,18 @@ export interface Operation {
   readonly pidFiles?: readonly string[];
   /** See `AgentTraits`. */
   readonly signalsReadiness?: boolean;
+  /** If set, this health check runs instead of the agent. */
+  readonly attempt?: CheckAttempt;
+  /** The service may be frozen, so it receives SIGCONT. */
+  readonly resumesService?: true;
   /** After this time the agent's process group is killed. */
   readonly timeout: Millis;
+}
+
+export interface CheckAttempt {
+  readonly check: CheckRequest;
+  /** All virtual IPs of the cluster. */
+  readonly virtualIps: ReadonlySet<string>;
 }
 
 /** `reload-agent`: OCF 1.1. `reload`: older agents, as with Pacemaker. */
@@ -55,6 +67,8 @@ export type Outcome =
     readonly output: string;
     /** What the agent has noticed for the administrator. */
     readonly notes: readonly AgentNote[];
+    /** The result of an operation's `attempt`. */
+    readonly checkResult?: CheckResult;
   }
   | { readonly kind: "timedOut"; readonly after: Millis; readonly output: string }
   /**

@@ -2,6 +2,7 @@
 import {
   type AgentAction,
   assert,
+  type CheckStatus,
   compareEpochs,
   type HistoryEntry,
   type Instant,
@@ -44,6 +45,9 @@ export interface ResourceRecord {
   readonly rivals: Map<string, string>;
   /** Why the last probe or monitor has no result; null: it has one. */
   monitorProblem: string | null;
+  check: CheckStatus | null;
+  /** The health check is failing, so a successful monitor does not end the failure. */
+  failedByCheck: boolean;
   /** When each monitor runs next. The key is `keyOf` the monitor. */
   readonly monitorDueAt: Map<string, Instant>;
   /** The last result of each monitor, under the same key. */
@@ -75,6 +79,8 @@ export function newRecord(config: ResourceConfig, clone: CloneTraits | null): Re
     history: [],
     rivals: new Map(),
     monitorProblem: null,
+    check: null,
+    failedByCheck: false,
     monitorDueAt: new Map(),
     monitorSaid: new Map(),
     changedIn: 0,
@@ -148,6 +154,7 @@ export function noteStopped(record: ResourceRecord): void {
   record.promoted = false;
   record.migration = null;
   record.runningAs = null;
+  record.check = null;
   record.startedAt = null;
 }
 

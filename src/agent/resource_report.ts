@@ -48,6 +48,7 @@ export function reportOf(
     definition: runningAs === null ? null : digest(runningAs),
     reloadsTo: reloads ? digest(config) : null,
     startedFor: startedAt === null ? null : since(startedAt, now),
+    ...record.check === null ? {} : { check: record.check },
     remark: monitorProblem === null
       ? remarkOn(rivals) ?? metadataRemark(runningAs, agents)
       : `cannot be monitored: ${monitorProblem}`,

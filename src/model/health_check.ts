@@ -1,6 +1,6 @@
 /** A health check tests a service the way that a client uses it. */
 import * as v from "valibot";
-import { byName, type Read, SAVED } from "./schema.ts";
+import { byName, type Read, SAVED, SENTENCE } from "./schema.ts";
 
 /** Exactly one of `http`, `tcp` and `command` is set. */
 export const HEALTH_CHECK = v.object({
@@ -54,6 +54,14 @@ export type CheckResult =
     readonly cause: "exhausted" | "setup" | "dns" | "cancelled";
     readonly detail: string;
   };
+
+/** A check's status in a node's report. `unknown` means that the check cannot run. */
+export const CHECK_STATUS = v.object({
+  name: SENTENCE,
+  state: v.picklist(["pending", "passing", "failing", "unknown"]),
+  detail: SENTENCE,
+});
+export interface CheckStatus extends Read<typeof CHECK_STATUS> {}
 
 export interface CheckEndpoint {
   /** A host name, or an address in canonical form without brackets. */

@@ -2,6 +2,7 @@
 import * as v from "valibot";
 import { EPOCH, instructionId } from "./epoch.ts";
 import { FENCING_REPORT } from "./fencing.ts";
+import { CHECK_STATUS } from "./health_check.ts";
 import type { NodeName, PingName, ResourceId } from "./names.ts";
 import {
   byName,
@@ -124,6 +125,8 @@ export const RESOURCE_REPORT = v.object({
   startedFor: v.nullable(v.number()),
   /** What people should know of it though it runs, e.g. that another host answers for its address. */
   remark: v.nullable(SENTENCE),
+  /** Absent unless a health check is active. */
+  check: v.optional(CHECK_STATUS),
 });
 export interface ResourceReport extends Read<typeof RESOURCE_REPORT> {}
 

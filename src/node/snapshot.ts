@@ -3,6 +3,7 @@ import type { ArbiterView } from "../arbiter/mod.ts";
 import type {
   AgentAction,
   AgentRef,
+  CheckStatus,
   Epoch,
   FenceAgentRef,
   FenceAttempt,
@@ -285,6 +286,8 @@ export interface ResourceOnNode {
   readonly failcount: Score;
   readonly lastFailure: HistoryEntry | null;
   readonly failures: readonly OperationFailures[];
+  /** Absent unless a health check is active. */
+  readonly check?: CheckStatus;
   /** Recent operations, oldest first. */
   readonly history: readonly HistoryEntry[];
 }

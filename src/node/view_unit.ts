@@ -148,7 +148,8 @@ function viewResource(
     const report = reports[id] ?? left.get(node)?.[id];
     if (report === undefined) return [];
     const { state, promoted, busy, failcount, lastFailure, failures, history } = report;
-    return [{ node, state, promoted, busy, failcount, lastFailure, failures, history }];
+    const check = report.check === undefined ? {} : { check: report.check };
+    return [{ node, state, promoted, busy, failcount, lastFailure, failures, history, ...check }];
   });
   const limits = { migrationThreshold, failureTimeout };
   const unmonitored = monitors.length === 0 ? { unmonitored: true } as const : {};

@@ -2,6 +2,7 @@
 import { formatMillis, formatScore, own } from "../model/mod.ts";
 import type { Event } from "../node/mod.ts";
 import { count, formatAge, listOf } from "./format.ts";
+import { CHECK_PHRASES } from "./health_checks.ts";
 import { levelsWord, versionOf } from "./versions.ts";
 import { describeFork } from "./warn_of_revisions.ts";
 
@@ -217,6 +218,8 @@ const SENTENCES: Sentences = {
     error(
       `Cannot monitor ${resource}: ${why}; assuming that its state is unchanged`,
     ),
+  healthCheck: ({ resource, check, state, detail }) =>
+    (state === "passing" ? info : warning)(`${CHECK_PHRASES[state]}: ${check} of ${resource}: ${detail}`),
   adopted: ({ resource }) => info(`Resource adopted: ${resource} is already running on this node`),
   failures: ({ resource, count, threshold }) =>
     warning(

@@ -23,6 +23,8 @@ import {
   since,
 } from "../../model/mod.ts";
 import { type ProcessOptions, runProgram, untilBegun } from "../process/program.ts";
+import { runLocalCheck } from "../check/local_check.ts";
+import { resumeService } from "./resume_service.ts";
 import { bootNow } from "../host/clock.ts";
 import { LeftoverAgents } from "./leftovers.ts";
 import { killEscaped, newMark } from "../process/kill.ts";
@@ -35,6 +37,7 @@ export class AgentRunner {
   readonly #leftovers: LeftoverAgents;
   /** The marks of runs that have timed out, by resource: their children may be the service. */
   readonly #spared = new Map<ResourceId, readonly string[]>();
+  readonly #startMarks = new Map<ResourceId, string>();
   readonly #services: ServiceDeaths;
   readonly #output = new AgentLog();
   readonly #lastOperations = new Map<ResourceId, Operation>();
@@ -63,16 +66,31 @@ export class AgentRunner {
   }
 
   run(operation: Operation): void {
-    this.#lastOperations.set(operation.resource.id, operation);
     const controller = new AbortController();
     this.#running.set(operation.id, controller);
     const start = bootNow();
-    this.#runAlone(operation, controller.signal).then((outcome) => {
+    this.#execute(operation, controller.signal).then((outcome) => {
       this.#running.delete(operation.id);
-      for (const message of this.#output.messages(operation, outcome, bootNow())) this.log(message);
       // All nodes keep it in each report, so it is short.
       this.finished(operation.id, outcome, Math.round(10 * (bootNow() - start)) / 10);
     });
+  }
+
+  async #execute(operation: Operation, signal: AbortSignal): Promise<Outcome> {
+    const { attempt, resource: { id } } = operation;
+    if (attempt !== undefined) {
+      const checkResult = await runLocalCheck(attempt, signal);
+      return { kind: "exited", status: 0, output: "", notes: [], checkResult };
+    }
+    this.#lastOperations.set(id, operation);
+    if (operation.resumesService) {
+      resumeService(operation, this.#startMarks.get(id)).catch((error) =>
+        this.log({ level: "warning", text: `Cannot send SIGCONT to ${id}: ${error}` })
+      );
+    }
+    const outcome = await this.#runAlone(operation, signal);
+    for (const message of this.#output.messages(operation, outcome, bootNow())) this.log(message);
+    return outcome;
   }
 
   /** After the end of an agent that an earlier life of the daemon has left running. */
@@ -86,6 +104,7 @@ export class AgentRunner {
     const outcome = await runOperation(operation, this.host, { signal, spawned, ...spared });
     if (changes) this.#leftovers.forget(id);
     const { sparedMark: mark } = spared;
+    if (action === "start" && mark !== undefined) this.#startMarks.set(id, mark);
     if (outcome.kind === "timedOut" && mark !== undefined) {
       this.#spared.set(id, [...this.#spared.get(id) ?? [], mark]);
     }

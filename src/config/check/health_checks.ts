@@ -1,0 +1,35 @@
+/** Finds health checks that can never pass or never run. */
+import { checkEndpoint, type ClusterConfig, isAddress, unitsOf } from "../../model/mod.ts";
+import { addressesOf } from "./addresses.ts";
+import type { Checking } from "./checking.ts";
+
+export function checkHealthChecks(checking: Checking, config: ClusterConfig): void {
+  for (const { name, members, clone } of unitsOf(config)) {
+    for (const [position, resource] of members.entries()) {
+      const { id, agent, check } = resource;
+      if (check === undefined) continue;
+      const index = config.resources.indexOf(resource);
+      const path = ["resource", index, "check"];
+      if (check.role !== undefined && clone?.meta.promotable !== true) {
+        checking.error(
+          [...path, "role"],
+          `Cannot use role in the check of ${id}: ${id} is not in a promotable clone`,
+        );
+      }
+      if (!isAddress(agent)) continue;
+      const service = members.slice(position + 1).find((each) => !isAddress(each.agent))?.id ??
+        config.orders.find(({ first }) => first === id || first === name)?.then;
+      if (service === undefined) continue;
+      const host = checkEndpoint(check)?.host ?? "";
+      const testsThisNode = /^(127\.|localhost$|::1$)/.test(host) ||
+        addressesOf(resource, index).some(({ address }) => address === host);
+      if (!testsThisNode) continue;
+      const advice = `${service} starts only after this check has passed; move the check to the ` +
+        "resource that serves the port";
+      const mayBeServed = members.slice(0, position).some((each) => !isAddress(each.agent)) ||
+        !members.some((each) => each.id === service);
+      if (mayBeServed) checking.warning(path, `The check of ${id} may never pass: ${advice}`);
+      else checking.error(path, `Cannot use the check of virtual IP ${id}: ${advice}`);
+    }
+  }
+}
