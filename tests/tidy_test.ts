@@ -11,7 +11,7 @@ const MODULES: Readonly<Record<string, readonly string[]>> = {
   wire: ["model"],
   heartbeat: ["model"],
   crm_mon: ["model"],
-  agent: ["model", "xml"],
+  agent: ["model", "xml", "config"],
   fencing: ["model"],
   arbiter: ["model"],
   membership: ["model", "wire"],

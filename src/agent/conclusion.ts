@@ -12,7 +12,15 @@ import {
 } from "../model/mod.ts";
 import { failcountOf, failureAsks, noteFailure } from "./failures.ts";
 import { isFinal, type Meaning, meaningOf, ocfStatusesOf } from "./meaning.ts";
-import { clearMonitors, isWatched, keyOf, monitorsOf, rescheduleMonitor, roleOf, scheduleMonitors } from "./monitors.ts";
+import {
+  clearMonitors,
+  isWatched,
+  keyOf,
+  monitorsOf,
+  rescheduleMonitor,
+  roleOf,
+  scheduleMonitors,
+} from "./monitors.ts";
 import type { Operation, Outcome } from "./operation.ts";
 import { crashedAtStart, reasonIn } from "./output.ts";
 import {

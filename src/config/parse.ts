@@ -8,6 +8,7 @@ import { checkCompat } from "./check/compat.ts";
 import { checkClones } from "./check/clones.ts";
 import { checkColocations, checkLocations, checkOrders } from "./check/constraints.ts";
 import { checkFencing } from "./check/fencing.ts";
+import { checkHealthChecks } from "./check/health_checks.ts";
 import { checkLinks, checkNodes } from "./check/links.ts";
 import { checkOperations } from "./check/operations.ts";
 import { checkOrderLoops } from "./check/order_loops.ts";
@@ -82,9 +83,11 @@ export function parseConfig(text: string, file: string): ParsedConfig {
   }
   const checking = new Checking(draft, root, list);
   for (const check of CHECKS) check(checking);
-  const config = !list.hasErrors
+  const built = !list.hasErrors
     ? buildConfig(draft, checking.directory, checking.constraints)
     : null;
+  if (built !== null) checkHealthChecks(checking, built);
+  const config = list.hasErrors ? null : built;
   // Risks are reported for a file without errors only: a mistyped key may be the remedy.
   if (config !== null) {
     checkRisks(checking, config);

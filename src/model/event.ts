@@ -66,7 +66,12 @@ interface Events {
   /** A monitor could not be made, for the host lacks what it needs. So nothing new is known. */
   notLooked: { resource: ResourceId; action: AgentAction; why: string };
   /** A problem with a health check began or ended. A resulting failure is an `operation` instead. */
-  healthCheck: { resource: ResourceId; check: string; state: "passing" | "failing" | "unknown"; detail: string };
+  healthCheck: {
+    resource: ResourceId;
+    check: string;
+    state: "passing" | "failing" | "unknown";
+    detail: string;
+  };
   adopted: { resource: ResourceId };
   failures: { resource: ResourceId; count: number; threshold: number };
   failuresForgotten: { resource: ResourceId; why: ForgottenWhy };

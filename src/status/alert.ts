@@ -52,6 +52,15 @@ function factsOf(event: Event, snapshot: Snapshot): Facts | null {
       };
       return { kind: "resource", facts };
     }
+    case "healthCheck": {
+      const [rc, status] = event.state === "passing" ? ["0", "0"] : ["1", "4"];
+      const monitor = { task: "monitor", target_rc: "0", interval: "0", exec_time: "0" };
+      const desc = describe(event).text;
+      return {
+        kind: "resource",
+        facts: { node: self, rsc: event.resource, desc, rc, status, ...monitor },
+      };
+    }
     case "fenced":
       return ofFencing(event.node, `Operation ${event.action} of ${event.node}`, "OK");
     case "fencingFailed":

@@ -219,7 +219,9 @@ const SENTENCES: Sentences = {
       `Cannot monitor ${resource}: ${why}; assuming that its state is unchanged`,
     ),
   healthCheck: ({ resource, check, state, detail }) =>
-    (state === "passing" ? info : warning)(`${CHECK_PHRASES[state]}: ${check} of ${resource}: ${detail}`),
+    (state === "passing" ? info : warning)(
+      `${CHECK_PHRASES[state]}: ${check} of ${resource}: ${detail}`,
+    ),
   adopted: ({ resource }) => info(`Resource adopted: ${resource} is already running on this node`),
   failures: ({ resource, count, threshold }) =>
     warning(

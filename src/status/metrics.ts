@@ -2,6 +2,7 @@
 import type { NodeView } from "../node/mod.ts";
 import type { StatusDocument } from "./document.ts";
 import { uncleanBecause } from "./fence_state.ts";
+import { activeChecks } from "./health_checks.ts";
 import { everywhere, heldTwice, isDisabled, isUp, namesUp, type Place } from "./standing.ts";
 import { isMixed } from "./versions.ts";
 import { warningsOf } from "./warnings.ts";
@@ -42,6 +43,7 @@ const HELP = {
   hb_resource_disabled: "1 if the resource is disabled (its target role is stopped).",
   hb_resource_managed: "1 if the resource is managed, 0 if it is unmanaged.",
   hb_resource_failcount: "Fail count of the resource on the node.",
+  hb_health_check_passing: "1 if the health check passes; 0 if it fails, is pending or cannot run.",
   hb_unit_blocked: "1 if the resource, group or clone is blocked.",
   hb_units_held_twice:
     "Number of resources, groups and clones that are active on too many nodes (split brain).",
@@ -122,6 +124,9 @@ function figuresOf(
     hb_resource_disabled: resources.map((one) => [{ resource: one.id }, isDisabled(one)]),
     hb_resource_managed: resources.map(({ id, managed }) => [{ resource: id }, managed]),
     hb_resource_failcount: byPlace(places, ({ here }) => here.failcount),
+    hb_health_check_passing: activeChecks(snapshot).map((
+      { resource, node, name, state },
+    ) => [{ resource, node, check: name }, state === "passing"]),
     hb_unit_blocked: units.map(({ name, blocked }) => [{ unit: name }, blocked !== null]),
     hb_units_held_twice: heldTwice(snapshot).length,
     hb_node_votes: byNode(nodes, ({ votes }) => votes),

@@ -12,6 +12,7 @@ import {
 import { failedFencing, fenceDevices, fencingHistory, pendingFencing } from "./screen_fencing.ts";
 import { attributes, events, failedActions, migrations, operations } from "./screen_history.ts";
 import { links } from "./screen_links.ts";
+import { healthChecks } from "./health_checks.ts";
 import { programs } from "./programs.ts";
 import { safeguards } from "./screen_safeguards.ts";
 import {
@@ -45,6 +46,7 @@ export function sectionsFor(flags: ScreenFlags): readonly Draw[] {
     [has("links"), programs],
     [has("resources") && !byNode, resourceList],
     [byNode && inactive, inactiveResources],
+    [has("resources"), healthChecks],
     [flags.attributes, attributes],
     [history, operations],
     [failcounts && !history, migrations],

@@ -9,6 +9,7 @@ import { warnOfUnwritableArbiter } from "./arbiter_writes.ts";
 import { warnOfBans } from "./bans.ts";
 import { OTHER_TERMS } from "./describe.ts";
 import { uncleanBecause } from "./fence_state.ts";
+import { warnOfHealthChecks } from "./health_checks.ts";
 import { warnOfPrograms } from "./programs.ts";
 import { warnOfRejectedFiles } from "./rejected_files.ts";
 import { adviceOnDeadtime } from "./screen_links.ts";
@@ -32,6 +33,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfSafeguards(snapshot),
     ...warnOfUnwritableArbiter(document),
     ...warnOfUnits(snapshot),
+    ...warnOfHealthChecks(snapshot),
     ...warnOfExemptions(snapshot),
     ...snapshot.warnings.map(warning),
     ...snapshot.nodes.flatMap((node) => warnOfNode(node, document)),

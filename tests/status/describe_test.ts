@@ -260,6 +260,18 @@ const TABLE: Told = {
       "Result of stop of vip: timed out after 20s",
     ],
   ],
+  healthCheck: [
+    [
+      { resource: vip, check: "/bin/a", state: "unknown", detail: "/bin/a does not exist" },
+      "warning",
+      "Cannot run health check: /bin/a of vip: /bin/a does not exist",
+    ],
+    [
+      { resource: vip, check: "/bin/a", state: "passing", detail: "exit status 0" },
+      "info",
+      "Health check passed: /bin/a of vip: exit status 0",
+    ],
+  ],
   notLooked: [
     [
       { resource: vip, action: "monitor", why: "Cannot start /bin/a: Too many open files" },

@@ -31,6 +31,7 @@ export function trustOfHost(
     ...distrust([], "this file", file, host),
     ...distrust(["cluster", "keys"], "the directory of the keys file", folderOf(keysFile), host),
     ...checkAgents(resources, host),
+    ...resources.flatMap((resource, index) => trustOfCheck(resource, index, host, file)),
     ...devices.flatMap(({ name, agent, from }, index) =>
       from.includes(node)
         ? distrust(
@@ -94,6 +95,26 @@ function checkAgents(
     seen.add(name);
     return distrust(["resource", index, "agent"], name, agentPath(agent, host), host);
   });
+}
+
+function trustOfCheck(
+  { id, check }: ResourceConfig,
+  index: number,
+  host: Guarded,
+  file: string,
+): readonly HostProblem[] {
+  if (check === undefined) return [];
+  const { command = [], user = "root", http = "", headers = {} } = check;
+  const path = ["resource", index, "check"];
+  const program = command[0] && user === "root" ? programPath(command[0], host) : null;
+  const hasSecrets = Object.keys(headers).length > 0 ||
+    secretsAmong({ http, words: command.join(" ") }).length > 0;
+  return [
+    ...distrust([...path, "command"], `the check command of ${id}`, program, host),
+    ...hasSecrets && isOpen(host.wayTo(file), host.self)
+      ? [warning(path, `Non-root users can read secrets in the check of ${id}: chmod 600 ${file}`)]
+      : [],
+  ];
 }
 
 function distrust(

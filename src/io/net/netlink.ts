@@ -44,6 +44,12 @@ export function change(type: number, flags: number, body: Bytes): Result<null, R
   return answer.ok ? ok(null) : answer;
 }
 
+/** Requests a single object, e.g. the route to an address. */
+export function query(type: number, body: Bytes): Result<readonly NetlinkMessage[], Refusal> {
+  const answer = exchange(type, NLM_F_REQUEST | NLM_F_ACK, body);
+  return answer.ok ? ok(answer.value.messages) : answer;
+}
+
 /** All objects of a kind, e.g. all links for RTM_GETLINK. */
 export function dump(type: number, body: Bytes): Result<readonly NetlinkMessage[], Refusal> {
   for (let left = DUMP_TRIES;; left--) {
