@@ -53,21 +53,26 @@ export const convertFiles: Command = {
       ? null
       : await write(made, directory, given.flags.has("force"), world);
     const told = made.remarks.filter(({ fate }) => fate !== "needless");
-    const said = [...told.map(formatRemark), ...made.open];
+    const unwritten = directory === undefined ? made.attachments : [];
+    const open = [
+      ...made.open,
+      ...unwritten.map(({ path }) => `The cluster also needs ${path}; add -o DIR to generate it`),
+    ];
+    const said = [...told.map(formatRemark), ...open];
     if (said.length > 0) world.complain(said);
     if (problem !== null) {
       world.complain(problem);
       return ExitCode.couldNot;
     }
     if (made.remarks.some(({ fate }) => fate === "refused")) return ExitCode.badConfig;
-    const isOpen = made.open.length > 0 || made.remarks.some(({ fate }) => fate === "left");
+    const isOpen = open.length > 0 || made.remarks.some(({ fate }) => fate === "left");
     return isOpen ? ExitCode.couldNot : ExitCode.done;
   },
 };
 
 /** @returns why it could not. */
 async function write(
-  { config, keys }: Conversion,
+  { config, keys, attachments }: Conversion,
   directory: string,
   replace: boolean,
   world: World,
@@ -76,18 +81,24 @@ async function write(
     // Fence devices have passwords.
     { name: "cluster.toml", text: `${config}\n`, mode: 0o640 },
     { name: "keys", text: keys, mode: 0o600 },
+    ...attachments.map(({ path, text, mode }) => ({ name: baseName(path), text, mode })),
   ], replace);
   if (problem === null) {
     world.print([
       `Wrote ${directory}/cluster.toml and ${directory}/keys. Next steps:`,
       `  hb check ${directory}/cluster.toml`,
       "  copy both files to /etc/hb on each node; the keys file must have mode 0600",
+      ...attachments.map(({ path }) =>
+        `  copy ${directory}/${baseName(path)} to ${path} on each node`
+      ),
     ]);
     return null;
   }
   return `Cannot write cluster.toml and keys to ${directory}: ${problem.why}` +
     (problem.exists ? "; choose another directory, or add --force" : "");
 }
+
+const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
 const WORDS = { changed: "changed", left: "to be decided", refused: "error" } as const;
 

@@ -1,6 +1,6 @@
 /** Runs the readers of all systems, and writes the new file with its remarks. */
 import { generateKeys, parseConfig } from "../config/mod.ts";
-import { comment, Draft, paragraph } from "./draft.ts";
+import { type Attachment, comment, Draft, paragraph } from "./draft.ts";
 import { keepOldSecrets } from "./heartbeat/authkeys.ts";
 import { convertHeartbeat } from "./heartbeat/heartbeat.ts";
 import { convertKeepalived } from "./keepalived/keepalived.ts";
@@ -15,6 +15,7 @@ export interface Conversion {
   readonly config: string;
   /** The keys file's: a new key, for all nodes. */
   readonly keys: string;
+  readonly attachments: readonly Attachment[];
   /** In the order of the old files. */
   readonly remarks: readonly Remark[];
   /** Problems that are left in the new file: sentences. */
@@ -66,7 +67,7 @@ export function convert(
   }
   const strange = unread(files, account);
   if (account.statements.length === 0 && strange.length > 0) {
-    return { config: "", keys, remarks: [], open: strange };
+    return { config: "", keys, attachments: [], remarks: [], open: strange };
   }
   const remarks = inOrder(account.remarks, files);
   const names = files.map(({ name }) => account.nameOf(name));
@@ -84,6 +85,7 @@ export function convert(
   return {
     config,
     keys,
+    attachments: draft.attachments,
     remarks,
     open: [...strange, ...idle, ...problemsOf(config)],
   };

@@ -31,6 +31,7 @@ const ORDER = [
   "[watchdog]",
   "[arbiter]",
   "[[ping]]",
+  "[[notify]]",
   "[[run]]",
   "[log]",
   "[status]",
@@ -53,7 +54,16 @@ const LONGEST_NAME = 58;
 /** The longest line with a comment behind it. */
 const WIDEST = 100;
 
+/** Another file that the converted cluster needs. */
+export interface Attachment {
+  /** The path at which the administrator installs it on each node. */
+  readonly path: string;
+  readonly text: string;
+  readonly mode: number;
+}
+
 export class Draft {
+  readonly attachments: Attachment[] = [];
   readonly #tables: Table[] = [];
 
   constructor(readonly account: Account) {}

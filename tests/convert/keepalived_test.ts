@@ -190,8 +190,10 @@ Deno.test("a card that only one host has counts against that host alone", () => 
   for (const rule of ["#uname eq a and eth0b-up eq 0", "#uname eq b and ens3b-up eq 0"]) {
     assertStringIncludes(toml, `rule = "${rule}"`);
   }
-  // It is on the card whose network it is in.
-  assertEquals(config?.resources[0]?.params, { address: "10.0.0.9/24" });
+  assertEquals(config?.resources[0]?.params, {
+    address: "10.0.0.9/24",
+    interfaces: "a=eth0 b=ens3",
+  });
 });
 
 Deno.test("nopreempt is no way back, but not beside state MASTER, where keepalived passes over it", () => {

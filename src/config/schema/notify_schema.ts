@@ -28,7 +28,7 @@ export const NOTIFY = {
     "If true, hb appends two arguments: the state and the node's priority.",
   ),
   priority: optional(
-    formed(record(whole(1, 10_000), explainName), { example: { node1: 150 } }),
+    formed(record(whole(1, 255), explainName), { example: { node1: 150 } }),
     {},
     "Each node's priority for append_state. hb adds a tenth of the finite scores of the " +
       "resource's matching location rules. A node that is not listed passes 0. This key does " +

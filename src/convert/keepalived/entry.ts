@@ -8,6 +8,8 @@ export interface Entry {
   /** Quotes taken off. */
   readonly args: readonly string[];
   readonly statement: Statement;
+  /** The text with its block, without comments and with definitions expanded. May hold secrets. */
+  readonly source: string;
   /** Null: it has none, or one that is judged as a whole. */
   readonly block: readonly Entry[] | null;
 }
@@ -56,6 +58,7 @@ export class EntryReader {
   /** Lines that no host has had so far, by their numbers. */
   readonly #elsewhere = new Map<number, SourceLine>();
   readonly #read = new Set<number>();
+  #words: readonly Word[] = [];
 
   constructor(readonly file: OldFile, readonly account: Account) {}
 
@@ -64,11 +67,12 @@ export class EntryReader {
     for (const { line } of lines) this.#read.add(line);
     for (const each of elsewhere) this.#elsewhere.set(each.line, each);
     const words = lines.flatMap(wordsOf);
+    this.#words = words;
     const open: Open[] = [{ header: null, entries: [], isWhole: false }];
     for (let at = 0; at < words.length;) at = this.#take(words, at, open);
     const unclosed = open.slice(1);
     for (const { header } of unclosed) this.#unclosed(header, "the end of the file");
-    while (open.length > 1) this.#close(open);
+    while (open.length > 1) this.#close(open, words.length);
     return open[0]?.entries ?? [];
   }
 
@@ -90,7 +94,7 @@ export class EntryReader {
     const first = words[at];
     if (first === undefined || first.kind === "end") return at + 1;
     if (first.kind === "}") {
-      if (open.length > 1) this.#close(open);
+      if (open.length > 1) this.#close(open, at + 1);
       else this.#refuse(first, "}", "unmatched closing brace; keepalived ignores it");
       return at + 1;
     }
@@ -100,30 +104,30 @@ export class EntryReader {
     let next = end;
     while (words[next]?.kind === "end") next += 1;
     const hasBlock = words[next]?.kind === "{";
-    const header = { first, words: words.slice(at, end) };
+    const header = { first, start: at, words: words.slice(at, end) };
     if (first.kind === "{") {
       this.#refuse(first, "{", "a keyword is missing before this brace");
       open.push({ header, entries: [], isWhole: true });
       return at + 1;
     }
     if (hasBlock) {
-      this.#closeForgotten(first, open);
+      this.#closeForgotten(header, open);
       const isWhole = open.at(-1)?.isWhole === true || !READ_BLOCKS.has(first.text);
       open.push({ header, entries: [], isWhole });
       return next + 1;
     }
     const around = open.at(-1);
     if (around !== undefined && !around.isWhole) {
-      around.entries.push(this.#entry(header, textOf(header), null));
+      around.entries.push(this.#entry(header, end, textOf(header), null));
     }
     return end;
   }
 
-  #closeForgotten(first: Word, open: Open[]): void {
+  #closeForgotten({ first, start }: Header, open: Open[]): void {
     if (!OUTERMOST.has(first.text)) return;
     while (open.length > 1) {
       this.#unclosed(open.at(-1)?.header ?? null, `line ${first.at.line}`);
-      this.#close(open);
+      this.#close(open, start);
     }
   }
 
@@ -132,7 +136,7 @@ export class EntryReader {
     this.#refuse(header.first, textOf(header), `the closing } is missing before ${before}`);
   }
 
-  #close(open: Open[]): void {
+  #close(open: Open[], end: number): void {
     const closed = open.pop();
     const around = open.at(-1);
     if (closed?.header === null || closed === undefined || around === undefined) return;
@@ -140,12 +144,17 @@ export class EntryReader {
     const text = textOf(closed.header);
     around.entries.push(
       closed.isWhole
-        ? this.#entry(closed.header, `${text} { … }`, null)
-        : this.#entry(closed.header, text, closed.entries),
+        ? this.#entry(closed.header, end, `${text} { … }`, null)
+        : this.#entry(closed.header, end, text, closed.entries),
     );
   }
 
-  #entry({ first, words }: Header, text: string, block: readonly Entry[] | null): Entry {
+  #entry(
+    { first, start, words }: Header,
+    end: number,
+    text: string,
+    block: readonly Entry[] | null,
+  ): Entry {
     // A block's name alone says nothing that its lines do not say.
     const isSilent = block !== null && block.length > 0 && words.length === 1;
     const statement = isSilent
@@ -155,6 +164,7 @@ export class EntryReader {
       keyword: first.text,
       args: words.slice(1).map((word) => word.text),
       statement,
+      source: sourceOf(this.#words.slice(start, end)),
       block,
     };
   }
@@ -180,6 +190,8 @@ export class EntryReader {
 
 interface Header {
   readonly first: Word;
+  /** The index of `first` among the words of the file. */
+  readonly start: number;
   readonly words: readonly Word[];
 }
 
@@ -200,6 +212,13 @@ interface Word {
 }
 
 const placeOf = ({ at, index }: Word) => ({ line: at.line, column: at.columnOf(index) });
+
+const sourceOf = (words: readonly Word[]): string =>
+  [...Map.groupBy(words, ({ at }) => at)].map(([{ text }, onLine], index) => {
+    const last = onLine.at(-1);
+    const start = index === 0 ? onLine[0]?.index : 0;
+    return text.slice(start, last && last.index + last.raw.length).trimEnd();
+  }).join("\n");
 
 const textOf = ({ first, words }: Header): string =>
   SECRET.has(first.text) ? `${first.text} …` : words.map(({ raw }) => raw).join(" ");

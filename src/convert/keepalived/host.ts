@@ -96,6 +96,11 @@ const nameWithin = (part: string): string | null =>
 export const blocksOf = ({ entries }: Host, keyword: string): readonly Entry[] =>
   (entries ?? []).filter((entry) => entry.keyword === keyword);
 
+/** The last line with this keyword in the host's `global_defs`. */
+export const globalOf = (host: Host, keyword: string): Entry | undefined =>
+  blocksOf(host, "global_defs").flatMap(({ block }) => block ?? [])
+    .findLast((entry) => entry.keyword === keyword);
+
 /** What stands where the old files do not say it: no name, no address, so that `hb check` stops there. */
 export const gap = (what: string): string => `<${what}>`;
 

@@ -1,9 +1,10 @@
 /** A `vrrp_instance` of one host: what it says, each with the line that says it. */
 import type { Statement } from "../statement.ts";
 import type { Entry } from "./entry.ts";
-import type { Host } from "./host.ts";
+import { globalOf, type Host } from "./host.ts";
 import type { Judge } from "./judge.ts";
 import { type Tracked, trackedIn } from "./tracked.ts";
+import { NOTIFY_KEYWORDS } from "./notify_scripts.ts";
 import { INSTANCE } from "./omissions.ts";
 import { readAddress, type VirtualAddress } from "./virtual_address.ts";
 
@@ -31,7 +32,11 @@ const VALUES = [
   "advert_int",
   "down_timer_adverts",
   "unicast_src_ip",
+  "garp_master_refresh",
 ] as const;
+
+/** `global_defs` sets their defaults, with the prefix `vrrp_`. */
+const INHERITED = ["garp_master_refresh", "down_timer_adverts"];
 
 const BLOCKS = [
   "virtual_ipaddress",
@@ -55,7 +60,7 @@ export function readInstance(host: Host, entry: Entry, judge: Judge): Instance {
   const blocks = new Map<string, readonly Entry[]>();
   const notices: Entry[] = [];
   for (const each of entry.block ?? []) {
-    const { keyword } = each;
+    const keyword = each.keyword === "mcast_src_ip" ? "unicast_src_ip" : each.keyword;
     if (BLOCKS.includes(keyword)) {
       blocks.set(keyword, [...blocks.get(keyword) ?? [], ...each.block ?? []]);
       judge.nameless(each);
@@ -67,9 +72,27 @@ export function readInstance(host: Host, entry: Entry, judge: Judge): Instance {
           `overridden by line ${each.statement.line}`,
         );
       }
+      if (each.args.length === 0 && keyword !== "nopreempt") {
+        judge.refused(each, `${each.keyword} needs a value`);
+      }
+      const extra = each.args.slice(keyword === "nopreempt" ? 0 : 1);
+      if (extra.length > 0) {
+        judge.refused(each, `unexpected words after ${each.keyword}: ${extra.join(" ")}`);
+      }
       said.set(keyword, each);
-    } else if (/^notify_(master|backup|fault|stop)$/.test(keyword)) notices.push(each);
-    else judge.byTable(each, INSTANCE, [...VALUES, ...BLOCKS]);
+    } else if (keyword === "preempt") {
+      const earlier = said.get("nopreempt");
+      if (earlier !== undefined) {
+        judge.refused(earlier, `overridden by line ${each.statement.line}`);
+      }
+      said.delete("nopreempt");
+      judge.byTable(each, INSTANCE);
+    } else if (NOTIFY_KEYWORDS.includes(keyword)) notices.push(each);
+    else judge.byTable(each, INSTANCE, [...VALUES, ...BLOCKS, ...NOTIFY_KEYWORDS]);
+  }
+  for (const keyword of INHERITED) {
+    const fallback = globalOf(host, `vrrp_${keyword}`);
+    if (fallback !== undefined && !said.has(keyword)) said.set(keyword, fallback);
   }
   for (
     const each of [...blocks.get("virtual_routes") ?? [], ...blocks.get("virtual_rules") ?? []]
@@ -98,10 +121,7 @@ export function readInstance(host: Host, entry: Entry, judge: Judge): Instance {
 
 function versionOf(host: Host, entry: Entry, addresses: readonly VirtualAddress[]): 2 | 3 {
   if (addresses[0]?.address.includes(":")) return 3;
-  const globals = (host.entries ?? []).flatMap(({ keyword, block }) =>
-    keyword === "global_defs" ? block ?? [] : []
-  );
   const said = entry.block?.findLast(({ keyword }) => keyword === "version") ??
-    globals.findLast(({ keyword }) => keyword === "vrrp_version");
+    globalOf(host, "vrrp_version");
   return said?.args[0] === "3" ? 3 : 2;
 }

@@ -4,7 +4,7 @@ import type { Draft } from "../draft.ts";
 import type { Statement } from "../statement.ts";
 import type { Entry } from "./entry.ts";
 import type { Reason } from "../reason.ts";
-import { POSITIVE } from "./omissions.ts";
+import { isDisabled } from "./omissions.ts";
 
 /** Tells each thing of a line once, for however many hosts it was read. */
 export class Judge {
@@ -42,20 +42,18 @@ export class Judge {
     else if (!block?.length) this.refused(entry, `the ${keyword} block is empty and has no effect`);
   }
 
-  /** By the table of its block; what is not in it keepalived does not know either. */
+  /** Applies the table of the entry's block. An unlisted keyword is an error. */
   byTable(entry: Entry, table: ReadonlyMap<string, Reason>, known: Iterable<string> = []): void {
     const verdict = table.get(entry.keyword);
-    const [number = ""] = entry.args;
-    if (verdict !== undefined && POSITIVE.has(entry.keyword) && !(Number(number) > 0)) {
-      const why = `${number || "an empty value"} is not a valid duration; keepalived ignores it`;
-      return this.refused(entry, `${why}; ${verdict.text}`);
+    if (verdict !== undefined && isDisabled(entry)) {
+      return this.needless(entry, "this setting is turned off");
     }
     if (verdict !== undefined) return this[verdict.fate](entry, verdict.text);
     const near = nearest(entry.keyword, [...table.keys(), ...known]);
     const meant = near === null ? "" : `; did you mean ${near}?`;
     this.refused(
       entry,
-      `keepalived does not recognize ${entry.keyword} here and ignores it${meant}`,
+      `hb convert does not recognize ${entry.keyword} here${meant}`,
     );
   }
 

@@ -5,7 +5,7 @@
  *     ─ instance, unit (what several hosts' files say of one virtual router) ─► cluster, links,
  *       services (addresses), place (priorities), checks (what is tracked)
  *
- * Every line ends as a key, or in `verdicts.ts` with the reason why it is none.
+ * Every line ends as a key, or in `omissions.ts` with the reason why it is none.
  */
 import type { Account } from "../statement.ts";
 import type { Host as HostFacts, OldFile, Task } from "../task.ts";
@@ -19,6 +19,7 @@ import { placeOf, writeFailback } from "./place.ts";
 import { writeUnit } from "./services.ts";
 import { unitsOf } from "./unit.ts";
 import { GLOBAL, OUTSIDE } from "./omissions.ts";
+import { writeVirtualServers } from "./virtual_servers.ts";
 
 /**
  * Reads those of the files that are keepalived's; without any it does nothing.
@@ -53,6 +54,8 @@ export function convertKeepalived(
     );
     const tables = placed.map(({ unit, place }) => writeUnit(unit, place, cards, scene));
     writeFailback(placed.map(({ place }) => place), tables, judge);
+    const names = tables.flatMap((table) => table === null ? [] : [String(table.get("name"))]);
+    writeVirtualServers(hosts, names, judge);
   }
   for (const host of hosts) judgeOthers(host, account, judge);
 }
@@ -73,14 +76,17 @@ function judgeOthers({ entries }: Host, account: Account, judge: Judge): void {
     const lines = block ?? [];
     if (keyword === "global_defs") {
       judge.nameless(entry);
-      for (const each of lines) judge.byTable(each, GLOBAL);
+      for (const each of lines.filter(isOpen)) judge.byTable(each, GLOBAL);
     } else if (isOpen(entry) && (lines.length === 0 || args.length > 0)) {
       if (NAMED.includes(keyword)) judge.refused(entry, "the { … } block is missing");
       else judge.byTable(entry, OUTSIDE, [...NAMED, ...GLOBAL.keys()]);
     }
-    // What belongs to nothing that was carried over, as the lines of a check that nothing tracks.
+    // Only the lines of a block without effect, such as an untracked check, may be dropped.
+    const isUnused = OUTSIDE.get(keyword)?.fate === "needless";
+    const title = [keyword, ...args].join(" ");
     for (const each of lines.flatMap(linesWithin).filter(isOpen)) {
-      judge.needless(each, `not used by ${[keyword, ...entry.args].join(" ")}`);
+      if (isUnused) judge.needless(each, `not used by ${title}`);
+      else judge.left(each, `hb convert cannot use this line in ${title}`);
     }
   }
 }

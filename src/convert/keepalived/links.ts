@@ -19,12 +19,18 @@ export function writeNodes(
     ...Array.from({ length: unseen }, (_, index) => unseenHost(index + 1, unseen === 1)),
   ];
   for (const { name, nameFrom } of all) judge.draft.table("[[node]]").set("name", name, nameFrom);
+  if (all.length > 2) {
+    judge.draft.table("[cluster]").set("no_quorum", "ignore", NO_QUORUM);
+  }
   const linked = new Set<string>();
   for (const [index, router] of routers.entries()) {
     writeLink(router, unicasts[index] ?? null, all, linked, judge);
   }
   return all;
 }
+
+const NO_QUORUM = "(*) As in VRRP, the last surviving node runs the virtual IPs, and a network " +
+  "partition causes a split brain. Remove this key to require a majority of the nodes.";
 
 /** By which address each host speaks. */
 interface Unicast {
@@ -39,19 +45,16 @@ function unicastOf(router: Router): Unicast | null {
   const peers = router.flatMap((instance) => instance.peers);
   if (peers.length === 0) return null;
   const sources = router.flatMap(({ said }) => said.get("unicast_src_ip") ?? []);
-  const all = new Set([
-    ...sources.map(({ args }) => args[0] ?? ""),
-    ...peers.map(({ keyword }) => keyword),
-  ]);
+  const all = new Set([...sources, ...peers].map(addressIn));
   const addresses = new Map<Host, string>();
   for (const { host, said } of router) {
-    const source = said.get("unicast_src_ip")?.args[0];
-    if (source !== undefined) addresses.set(host, source);
+    const source = said.get("unicast_src_ip");
+    if (source !== undefined) addresses.set(host, addressIn(source));
   }
   // Who does not say its own is the one that the others speak to and it does not.
   for (const { host, peers } of router) {
     if (addresses.has(host)) continue;
-    const others = new Set([...addresses.values(), ...peers.map(({ keyword }) => keyword)]);
+    const others = new Set([...addresses.values(), ...peers.map(addressIn)]);
     const [own, ...more] = [...all].filter((address) => !others.has(address));
     if (own !== undefined && more.length === 0) addresses.set(host, own);
   }
@@ -68,42 +71,40 @@ function writeLink(
   judge: Judge,
 ): void {
   const places = router.flatMap(({ said }) => said.get("interface") ?? []);
-  const card = places[0]?.args[0] ?? gap("its interface");
-  for (const { args, statement } of places) {
-    if (args[0] === card) continue;
-    judge.left(
-      { statement },
-      "hb requires the same interface name on all hosts, and the first file uses " +
-        `${card}; rename the interface with a systemd.link(5) file`,
+  const fallback = places[0]?.args[0] ?? gap("its interface");
+  const names = hosts.map((host) =>
+    router.find((each) => each.host === host)?.said.get("interface")?.args[0] ?? fallback
+  );
+  const cited = judge.cite(places);
+  for (const { said, peers } of router) {
+    const source = said.get("unicast_src_ip");
+    if (source && unicast === null) {
+      judge.needless(source, "a broadcast link needs no source address");
+    }
+    for (const peer of peers.filter(({ args }) => !PEER_OPTIONS.test(args.join(" ")))) {
+      judge.refused(peer, "expected one address, optionally with min_ttl and max_ttl");
+    }
+  }
+  if (linked.has(names.join())) {
+    for (const entry of unicast?.entries ?? []) {
+      judge.needless(entry, `a link on ${fallback} is already defined`);
+    }
+    return;
+  }
+  linked.add(names.join());
+  const table = judge.draft.table("[[link]]");
+  table.set("kind", unicast === null ? "bcast" : "ucast", kindFrom(unicast));
+  if (new Set(names).size > 1) {
+    const perNode = hosts.map(({ name }, index) => [name, names[index]]);
+    table.set("interfaces", Object.fromEntries(perNode), cited);
+  } else {
+    table.set(
+      "interface",
+      fallback,
+      cited.length > 0 ? cited : "(*) the network interface that connects the nodes",
     );
   }
-  const cited = judge.cite(places.filter(({ args }) => args[0] === card));
-  if (linked.has(card)) {
-    for (const entry of unicast?.entries ?? []) {
-      judge.needless(entry, `a link on ${card} is already defined`);
-    }
-    return;
-  }
-  linked.add(card);
-  const table = judge.draft.table("[[link]]");
-  const isIpv6 = unicast !== null &&
-    unicast.entries.some((entry) => addressIn(entry).includes(":"));
-  table.set("kind", unicast === null || isIpv6 ? "bcast" : "ucast", kindFrom(unicast));
-  table.set(
-    "interface",
-    card,
-    cited.length > 0 ? cited : "(*) the network interface that connects the nodes",
-  );
   if (unicast === null) return;
-  if (isIpv6) {
-    for (const entry of unicast.entries) {
-      judge.left(
-        entry,
-        "hb convert supports only IPv4 unicast peers; this link uses broadcast instead",
-      );
-    }
-    return;
-  }
   const strangers = [...unicast.strangers];
   const addresses = hosts.map((host) => [
     host.name,
@@ -113,8 +114,14 @@ function writeLink(
   table.set("addresses", Object.fromEntries(addresses), judge.cite(unicast.entries));
 }
 
-const addressIn = ({ keyword, args }: Entry): string =>
-  keyword === "unicast_src_ip" ? args[0] ?? "" : keyword;
+/** The TTL limits protect against forged advertisements. hb signs its messages instead. */
+const PEER_OPTIONS = /^((min|max)_ttl \d+ ?)*$/;
+
+/** keepalived ignores a prefix length. IPv6 is normalized, so that the hosts' files match. */
+function addressIn({ keyword, args }: Entry): string {
+  const address = (keyword.endsWith("_src_ip") ? args[0] ?? "" : keyword).replace(/\/\d+$/, "");
+  return URL.parse(`http://[${address}]`)?.hostname.slice(1, -1) ?? address;
+}
 
 const kindFrom = (unicast: Unicast | null): string =>
   unicast === null ? "broadcast on UDP port 694 replaces VRRP multicast" : "UDP port 694";

@@ -1,8 +1,6 @@
 /** `notify_master` and the like: services that they start and stop are hb's to start and stop. */
 import type { Entry } from "./entry.ts";
 import type { Instance } from "./instance.ts";
-import type { Judge } from "./judge.ts";
-import { INSTANCE } from "./omissions.ts";
 
 export interface Service {
   readonly name: string;
@@ -12,21 +10,19 @@ export interface Service {
 }
 
 /** Services that run where the address is: started by the master, stopped elsewhere. */
-export function servicesOf(instances: readonly Instance[], judge: Judge): readonly Service[] {
+export function servicesOf(instances: readonly Instance[]): readonly Service[] {
   const orders = instances.flatMap(({ notices }) => notices).map((line) => ({
     line,
     isMaster: line.keyword === "notify_master",
-    order: orderIn(line.args.join(" ")),
+    order: line.keyword === "notify" ? null : orderIn(line.args.join(" ")),
   }));
   const services = Map.groupBy(
     orders.filter(({ isMaster, order }) => order !== null && order.isStart === isMaster),
     ({ order }) => order?.agent ?? "",
   );
   const whole = [...services].filter(([, own]) =>
-    own.some(({ isMaster }) => isMaster) && own.some(({ isMaster }) => !isMaster)
+    own.some(({ isMaster }) => isMaster) && own.some(({ line }) => line.keyword === "notify_backup")
   );
-  const carried = new Set(whole.flatMap(([, own]) => own.map(({ line }) => line)));
-  for (const { line } of orders) if (!carried.has(line)) judge.byTable(line, INSTANCE);
   return whole.map(([agent, own]) => ({
     name: agent.slice(agent.indexOf(":") + 1),
     agent,

@@ -1,12 +1,12 @@
 /** The addresses: each instance a resource, or a group where it has several; with what they follow. */
-import { VIP_PARAMS } from "../../config/mod.ts";
 import type { Table } from "../draft.ts";
+import { addressParams, type HostAddress, interfaceOf } from "./address_params.ts";
 import type { Checks } from "./checks.ts";
 import type { Entry } from "./entry.ts";
-import { gap, type Host } from "./host.ts";
-import type { Instance } from "./instance.ts";
+import type { Host } from "./host.ts";
 import type { Judge } from "./judge.ts";
 import { type Service, servicesOf } from "./notices.ts";
+import { writeNotifyScripts } from "./notify_scripts.ts";
 import { type Place, writePlace } from "./place.ts";
 import type { Tracked } from "./tracked.ts";
 import type { Router, Unit } from "./unit.ts";
@@ -31,7 +31,7 @@ export function writeUnit(
   const addresses = unit.routers.flatMap((router) => addressesOf(router, scene));
   const instances = unit.routers.flat();
   const sources = [...instances, ...unit.groups.map(({ shared }) => shared)];
-  const services = servicesOf(sources, judge);
+  const services = servicesOf(sources);
   judge.cite(sources);
   for (const each of instances.filter((instance) => instance.addresses.length === 0)) {
     const isCalling = sources.some(({ notices }) => notices.length > 0);
@@ -56,6 +56,16 @@ export function writeUnit(
     for (const { entry } of tracked) judge.left(entry, STAYS);
   }
   checks.writeEffects(name, effects);
+  writeNotifyScripts(
+    unit,
+    {
+      resource: name,
+      replaced: new Set(services.flatMap(({ lines }) => lines)),
+      priorityOf: ({ said }) => Number(said.get("priority")?.args[0]) || 100,
+    },
+    hosts,
+    judge,
+  );
   return table;
 }
 
@@ -69,11 +79,8 @@ const STAYS = "with nopreempt, a weight never causes a failover, in keepalived o
 /** An address as all hosts have it. */
 interface Shared {
   readonly address: string;
-  /** Null: the card whose network it is in. */
-  readonly card: string | null;
-  readonly label: string | null;
   readonly lines: readonly Entry[];
-  readonly instances: readonly Instance[];
+  readonly definitions: readonly HostAddress[];
 }
 
 function addressesOf(router: Router, { taken, judge }: Scene): readonly Shared[] {
@@ -87,8 +94,7 @@ function addressesOf(router: Router, { taken, judge }: Scene): readonly Shared[]
     for (const { address } of own.flatMap((each) => each.slice(1))) {
       judge.needless(address.entry, "this address is already listed");
     }
-    const cards = new Set(same.map(({ address, instance }) => cardOf(address, instance)));
-    const [card = null] = cards;
+    const [card = null] = same.map(interfaceOf);
     // A link-local address may be on every card.
     const key = /^fe[89ab]/.test(alone) ? `${alone}%${card}` : alone;
     const owner = taken.get(key);
@@ -105,39 +111,21 @@ function addressesOf(router: Router, { taken, judge }: Scene): readonly Shared[]
           "virtual router; the new file defines it for all nodes",
       );
     }
-    const address = same[0]?.address.address ?? alone;
-    const isFound = cards.size > 1 && !address.includes(":");
-    const labels = new Set(same.map((each) => each.address.label));
-    return [{
-      address,
-      card: isFound ? null : card,
-      label: labels.size === 1 ? same[0]?.address.label ?? null : null,
-      lines,
-      instances: same.map((each) => each.instance),
-    }];
+    for (const repeated of own.filter((each) => new Set(each.map(interfaceOf)).size > 1).flat()) {
+      judge.left(repeated.address.entry, "hb adds an address to only one interface of a node");
+    }
+    return [{ address: alone, lines, definitions: own.flatMap((each) => each.slice(0, 1)) }];
   });
 }
 
 const addressAlone = ({ address }: VirtualAddress): string =>
   address.split("/")[0]?.toLowerCase() ?? "";
 
-/** keepalived too takes an address of IPv6 for that of the instance's card. */
-const cardOf = ({ address, interface: own }: VirtualAddress, { said }: Instance): string | null =>
-  own ?? said.get("interface")?.args[0] ?? (address.includes(":") ? gap("its interface") : null);
-
-function writeAddress(name: string, shared: Shared, { judge }: Scene): Table {
-  const { address, card, label, lines, instances } = shared;
-  const params = { address, ...card === null ? {} : { interface: card } };
-  const isLabelled = label !== null && VIP_PARAMS.label.explain(label, params) === null;
-  if (label !== null && !isLabelled) {
-    for (const line of lines) {
-      judge.left(line, `the label ${label} is too long when combined with the interface name`);
-    }
-  }
+function writeAddress(name: string, { lines, definitions }: Shared, { judge }: Scene): Table {
   return judge.draft.table("[[resource]]")
-    .set("name", name, judge.cite(instances))
+    .set("name", name, judge.cite(definitions.map(({ instance }) => instance)))
     .set("agent", "hb:vip", "")
-    .set("params", isLabelled ? { ...params, label } : params, judge.cite(lines));
+    .set("params", addressParams(definitions, judge), judge.cite(lines));
 }
 
 function writeGroup(
@@ -153,7 +141,7 @@ function writeGroup(
   const group = draft.table("[[group]]").set("name", name, judge.cite(headers));
   const members = [
     ...addresses.map((shared) => {
-      const own = draft.freeName(`ip-${shared.address.split("/")[0]}`);
+      const own = draft.freeName(`ip-${shared.address}`);
       return writeAddress(own, shared, scene);
     }),
     ...services.map(({ name, agent, lines }) =>

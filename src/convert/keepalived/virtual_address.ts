@@ -10,13 +10,14 @@ export interface VirtualAddress {
   readonly interface: string | null;
   /** What stands behind the interface and a colon; null: there is none. */
   readonly label: string | null;
+  /** Seconds or "forever"; null selects the default of `hb:vip`. */
+  readonly preferredLifetime: string | null;
   readonly entry: Entry;
 }
 
 const WITH_VALUE = ["dev", "label", "brd", "broadcast", "scope", "peer", "preferred_lft"];
 
-/** What the kernel, or hb, does without being told. */
-const NEEDLESS = ["no_track", "home", "-nodad", "autojoin", "noprefixroute", "mngtmpaddr"];
+const UNSUPPORTED_FLAGS = ["home", "-nodad", "autojoin", "noprefixroute", "mngtmpaddr"];
 
 /** Null: it is none. */
 export function readAddress(entry: Entry, judge: Judge): VirtualAddress | null {
@@ -33,24 +34,42 @@ export function readAddress(entry: Entry, judge: Judge): VirtualAddress | null {
     const word = args[at] ?? "";
     if (WITH_VALUE.includes(word)) options.set(word, args[at += 1] ?? "");
     else if (word === "use_vmac") options.set(word, "");
-    else if (!NEEDLESS.includes(word)) {
-      judge.refused(
-        entry,
-        `keepalived does not recognize the address option ${word} and ignores it`,
-      );
-    }
+    else if (word === "no_track") {
+      judge.left(entry, "hb restores a removed address despite no_track");
+    } else if (UNSUPPORTED_FLAGS.includes(word)) {
+      judge.left(entry, `hb:vip does not support the address flag ${word}`);
+    } else judge.refused(entry, `hb convert does not recognize the address option ${word}`);
+  }
+  for (const word of WITH_VALUE.filter((each) => options.get(each) === "")) {
+    judge.refused(entry, `the address option ${word} needs a value`);
+    options.delete(word);
   }
   const label = /^[^:]+:([\w.-]+)$/.exec(options.get("label") ?? "")?.[1] ?? null;
   judgeOptions(entry, options, label, judge);
   // Without a mask keepalived takes the address alone.
-  const isWhole = prefix !== undefined || plain.includes(":") || !isAddress;
+  const isIpv6 = plain.includes(":");
+  const length = prefix ?? (isIpv6 ? "128" : "32");
+  if (!isIpv6 && options.delete("preferred_lft")) {
+    judge.refused(entry, "preferred_lft requires an IPv6 address");
+  }
+  const broadcast = options.get("brd") ?? options.get("broadcast") ?? "+";
+  if (broadcast !== "+" && broadcast !== subnetBroadcast(plain, Number(length))) {
+    judge.left(entry, `hb:vip uses the subnet's broadcast address, not ${broadcast}`);
+  }
   return {
-    address: isWhole ? keyword : `${keyword}/32`,
+    address: isAddress ? `${plain.toLowerCase()}/${length}` : keyword,
+    // keepalived deprecates a /128 address by default.
+    preferredLifetime: options.get("preferred_lft") ?? (length === "128" ? "0" : null),
     interface: options.get("dev") ?? null,
     label,
     entry,
   };
 }
+
+const subnetBroadcast = (address: string, length: number): string =>
+  address.split(".")
+    .map((octet, index) => Number(octet) | 255 >> Math.min(8, Math.max(0, length - 8 * index)))
+    .join(".");
 
 function judgeOptions(
   entry: Entry,

@@ -1,0 +1,110 @@
+/** Converts `notify`, `notify_master` and their siblings to [[notify]] tables. */
+import type { Entry } from "./entry.ts";
+import { globalOf, type Host } from "./host.ts";
+import type { Instance } from "./instance.ts";
+import type { Judge } from "./judge.ts";
+import type { Unit } from "./unit.ts";
+
+/** keepalived starts the script of a state before the generic one. */
+export const NOTIFY_KEYWORDS: readonly string[] = [
+  "notify_master",
+  "notify_backup",
+  "notify_fault",
+  "notify_stop",
+  "notify",
+];
+
+interface Script {
+  readonly source: Instance;
+  readonly entry: Entry;
+  readonly isGroup: boolean;
+  readonly command: readonly string[];
+  /** The user and the group, as far as they are specified. */
+  readonly owner: readonly string[];
+}
+
+interface Target {
+  readonly resource: string;
+  /** Lines that start or stop a service which hb now manages. */
+  readonly replaced: ReadonlySet<Entry>;
+  /** An instance's priority while no location rule matches. */
+  readonly priorityOf: (instance: Instance) => number;
+}
+
+export function writeNotifyScripts(
+  unit: Unit,
+  { resource, replaced, priorityOf }: Target,
+  hosts: readonly Host[],
+  judge: Judge,
+): void {
+  const groups = unit.groups.map(({ shared }) => shared);
+  const known = hosts.filter(({ entries }) => entries !== null).length;
+  for (const sources of [...unit.routers, groups]) {
+    const scripts = NOTIFY_KEYWORDS.flatMap((keyword) =>
+      sources.flatMap((source) => {
+        const [entry, ...repeated] = source.notices.filter((each) => each.keyword === keyword);
+        for (const each of repeated) {
+          judge.refused(each, `keepalived uses only the first ${keyword}`);
+        }
+        if (entry === undefined || replaced.has(entry)) return [];
+        return readScript(source, entry, sources === groups, judge) ?? [];
+      })
+    );
+    const identical = Map.groupBy(
+      scripts,
+      ({ entry, command, owner }) => JSON.stringify([entry.keyword, command, owner]),
+    );
+    for (const same of identical.values()) {
+      if (same[0] === undefined) continue;
+      const { entry: { keyword }, command, owner: [user, group], isGroup } = same[0];
+      const origin = judge.cite(same.map(({ entry }) => entry));
+      const table = judge.draft.table("[[notify]]").set("resource", resource, origin)
+        .set("command", command, origin);
+      if (keyword === "notify") table.set("append_state", true, origin);
+      else table.set("on", [keyword.replace("notify_", "").toUpperCase()], origin);
+      if (keyword === "notify" && !isGroup) {
+        const priorities = same.map(({ source }) => [source.host.name, priorityOf(source)]);
+        table.set("priority", Object.fromEntries(priorities), origin);
+      }
+      if (same.length < known) {
+        table.set(
+          "nodes",
+          same.map(({ source }) => source.host.name),
+          origin,
+        );
+      }
+      if (user !== undefined) table.set("user", user, origin);
+      if (group !== undefined) table.set("group", group, origin);
+      table.set("timeout", "60s", "keepalived has no limit; raise this for a slow script");
+    }
+  }
+}
+
+const WORD = /(?:"[^"]*"|'[^']*'|\S)+/g;
+const QUOTED = /"([^"]*)"|'([^']*)'/g;
+
+function readScript(source: Instance, entry: Entry, isGroup: boolean, judge: Judge): Script | null {
+  const [text = "", ...owner] = entry.args;
+  const words = (text.match(WORD) ?? []).map((word) => word.replaceAll(QUOTED, "$1$2"));
+  if (words.length === 0 || owner.length > 2) {
+    judge.refused(entry, `expected ${entry.keyword} "SCRIPT ARGUMENTS" [USER [GROUP]]`);
+    return null;
+  }
+  if (/[|&;<>`$\\]/.test(text.replaceAll(QUOTED, ""))) {
+    judge.left(
+      entry,
+      "hb passes shell syntax and backslashes to the script unchanged; if the command needs " +
+        'a shell, write command = ["/bin/sh", "-c", "…"] in its [[notify]]',
+    );
+  }
+  const fallback = owner.length === 0 ? globalOf(source.host, "script_user") : undefined;
+  if (fallback !== undefined) judge.cite([fallback]);
+  const identity = entry.keyword === "notify" ? [isGroup ? "GROUP" : "INSTANCE", source.name] : [];
+  return {
+    source,
+    entry,
+    isGroup,
+    command: [...words, ...identity],
+    owner: fallback?.args ?? owner,
+  };
+}
