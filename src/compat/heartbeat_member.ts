@@ -207,6 +207,7 @@ export class HeartbeatMember {
       case "fenceFinished":
       case "arbiterAnswered":
       case "pingAnswered":
+      case "externalChecks":
       case "sbd":
       case "watchdog":
       case "configKept":

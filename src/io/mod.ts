@@ -17,6 +17,7 @@
  *     facts/     host facts for the configuration checks
  *     process/   child processes: start, input, output, timeout, exit
  *     link/      cluster links
+ *     external_check/  health checks from standby nodes
  *     ping/      ICMP echo
  *     arbiter/   the etcd client
  *     alert/     alert delivery

@@ -1,4 +1,5 @@
 /** Events that an administrator may want to know. `status` makes words of them, `io` adds the time. */
+import type { UnreachableService } from "./external_check.ts";
 import type { FenceAction, FenceAttempt } from "./fencing.ts";
 import type {
   FenceDeviceName,
@@ -123,6 +124,9 @@ interface Events {
   storageAccessLost: { device: FenceDeviceName };
   /** The state of this node's sbd daemon has changed. `problem` is null if it works. */
   sbd: { device: FenceDeviceName; problem: string | null };
+  /** A health check passes on the active `node`, but fails from a standby node. */
+  externalCheckFailed: UnreachableService & { node: NodeName };
+  externalCheckCleared: { node: NodeName; resource: ResourceId };
   /** A watchdog caused this host's last boot. */
   watchdogReset: { device: string };
   /** An operator or agent has changed a setting. `user` null: not known, or no user's command. */

@@ -21,6 +21,7 @@ export * from "./digest.ts";
 export * from "./effects.ts";
 export * from "./epoch.ts";
 export * from "./event.ts";
+export * from "./external_check.ts";
 export * from "./fencing.ts";
 export * from "./unfencing.ts";
 export * from "./health_check.ts";

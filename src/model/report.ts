@@ -1,6 +1,7 @@
 /** What a node tells the others of the resources on it. Only that node ever writes it. */
 import * as v from "valibot";
 import { EPOCH, instructionId } from "./epoch.ts";
+import { EXTERNAL_CHECK_REPORT } from "./external_check.ts";
 import { FENCING_REPORT } from "./fencing.ts";
 import { CHECK_STATUS } from "./health_check.ts";
 import type { NodeName, PingName, ResourceId } from "./names.ts";
@@ -170,6 +171,8 @@ export const NODE_REPORT = v.object({
   watchdog: v.nullable(WATCHDOG_REPORT),
   /** One entry for each SBD device that can fence the node. */
   sbd: v.optional(v.array(SBD_REPORT)),
+  /** Absent if no external health check fails. */
+  externalChecks: v.optional(EXTERNAL_CHECK_REPORT),
   /** Which ping nodes it reaches; absent: it does not know yet. */
   pings: byName(v.boolean(), named<PingName>()),
   resources: byName(RESOURCE_REPORT, named<ResourceId>()),

@@ -4,6 +4,7 @@ import type { ArbiterAnswer } from "../arbiter/mod.ts";
 import type { FenceOutcome } from "../fencing/mod.ts";
 import type {
   BanScope,
+  ExternalCheckReport,
   FenceAction,
   LinkName,
   Millis,
@@ -52,6 +53,8 @@ export type Input =
   | { readonly kind: "watchdog"; readonly state: WatchdogReport }
   /** The result of each check of this host's sbd daemon. */
   | { readonly kind: "sbd"; readonly reports: readonly SbdReport[] }
+  /** This node's external health checks have new results. */
+  | { readonly kind: "externalChecks"; readonly report: ExternalCheckReport }
   /** This host's side of a link: whether it can send there. */
   | {
     readonly kind: "linkState";

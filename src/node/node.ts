@@ -178,6 +178,8 @@ export class Node {
       case "sbd":
       case "watchdog":
         return safeguards.take(input, now);
+      case "externalChecks":
+        return this.#tell(...this.#parts.external.update(input.report));
       case "linkState":
         return this.#tell(...links.set(input.link, input.state === "up", input.why, now));
       case "request":
@@ -442,6 +444,7 @@ export class Node {
         attributes: attributes.own,
         delays: attributes.delays,
         written: attributes.written,
+        externalChecks: this.#parts.external.report,
         ...safeguards.reported,
       },
     });

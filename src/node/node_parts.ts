@@ -6,6 +6,7 @@ import { WallClock } from "../model/mod.ts";
 import { ConfigChange, Transactions } from "../reconfiguration/mod.ts";
 import { MessageCodec } from "../wire/mod.ts";
 import { Attributes } from "./attributes.ts";
+import { ExternalResults } from "./external_results.ts";
 import { Inbox } from "./inbox.ts";
 import { LeaseExemption } from "./lease_exemption.ts";
 import { Lifecycle } from "./lifecycle.ts";
@@ -53,6 +54,7 @@ export function makeParts(init: NodeInit) {
     codec,
     executor,
     exemption,
+    external: new ExternalResults(self),
     inbox: new Inbox(self, codec, membership),
     leadership,
     lifetimes: new Lifetimes(self, wishes, leadership, wall),

@@ -30,7 +30,15 @@ export interface OwnState
 /** The parts of a report besides the resources. Each is the same object until it changes. */
 export type Reported = Pick<
   NodeReport,
-  "attributes" | "delays" | "written" | "fencing" | "fenced" | "watchdog" | "sbd" | "pings"
+  | "attributes"
+  | "delays"
+  | "written"
+  | "externalChecks"
+  | "fencing"
+  | "fenced"
+  | "watchdog"
+  | "sbd"
+  | "pings"
 >;
 
 type Led =

@@ -5,6 +5,7 @@ import type {
   AgentRef,
   CheckStatus,
   Epoch,
+  ExternalCheckReport,
   FenceAgentRef,
   FenceAttempt,
   FenceDeviceName,
@@ -155,6 +156,8 @@ export interface NodeView {
   readonly watchdog: WatchdogReport | null;
   /** The SBD devices that cannot fence the node; absent if there are none. */
   readonly sbdProblems?: readonly { readonly device: string; readonly problem: string }[];
+  /** Absent if no external health check fails. */
+  readonly externalChecks?: ExternalCheckReport;
   readonly pings: Readonly<Record<PingName, boolean>>;
   readonly attributes: NodeAttributes;
   readonly links: readonly {

@@ -246,6 +246,7 @@ function ownWords(name: NodeName, sources: SnapshotSources) {
   const node = config.nodes.find((each) => each.name === name);
   const { votes = 1, witness = false } = node ?? {};
   const told = name === self ? safeguards.reported : reports.of(name);
+  const externalChecks = name === self ? sources.external.report : reports.of(name)?.externalChecks;
   const sbdProblems = sbdDevicesFor(config.fencing, name).flatMap((device) => {
     const problem = sbdProblem(device, name, safeguards.sbdOf(name));
     return problem === null ? [] : [{ device: device.name, problem }];
@@ -255,6 +256,7 @@ function ownWords(name: NodeName, sources: SnapshotSources) {
     witness,
     watchdog: told?.watchdog ?? null,
     pings: told?.pings ?? {},
+    ...externalChecks && { externalChecks },
     ...sbdProblems.length > 0 && { sbdProblems },
   };
 }

@@ -45,6 +45,6 @@ export const withoutHistories = (report: SentReport): SentReport => ({
 /** Each part is the same object until it changes. */
 export const isSame = (one: Reported, other: Reported): boolean =>
   one.attributes === other.attributes && one.delays === other.delays &&
-  one.written === other.written &&
+  one.written === other.written && one.externalChecks === other.externalChecks &&
   one.fencing === other.fencing && one.fenced === other.fenced &&
   one.watchdog === other.watchdog && one.sbd === other.sbd && one.pings === other.pings;

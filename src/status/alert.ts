@@ -61,6 +61,21 @@ function factsOf(event: Event, snapshot: Snapshot): Facts | null {
         facts: { node: self, rsc: event.resource, desc, rc, status, ...monitor },
       };
     }
+    case "externalCheckFailed":
+    case "externalCheckCleared": {
+      const rc = event.kind === "externalCheckFailed" ? "1" : "0";
+      const facts = {
+        node: self,
+        rsc: event.resource,
+        task: "external-check",
+        desc: describe(event).text,
+        rc,
+        target_rc: "0",
+        interval: "0",
+        status: "0",
+      };
+      return { kind: "resource", facts };
+    }
     case "fenced":
       return ofFencing(event.node, `Operation ${event.action} of ${event.node}`, "OK");
     case "fencingFailed":

@@ -1,6 +1,7 @@
 /** Every event as one plain sentence: for the log, the status and the page alike. */
 import { formatMillis, formatScore, own } from "../model/mod.ts";
 import type { Event } from "../node/mod.ts";
+import { describeUnreachable } from "./external_checks.ts";
 import { count, formatAge, listOf } from "./format.ts";
 import { CHECK_PHRASES } from "./health_checks.ts";
 import { levelsWord, versionOf } from "./versions.ts";
@@ -291,6 +292,9 @@ const SENTENCES: Sentences = {
     problem === null
       ? info(`SBD ready: ${device} can fence this node`)
       : warning(`SBD not ready: ${device} cannot fence this node: ${problem}`),
+  externalCheckFailed: (service) => warning(describeUnreachable(service)),
+  externalCheckCleared: ({ resource, node }) =>
+    info(`External health check warning cleared: ${resource} on ${node}`),
   watchdogReset: ({ device }) =>
     warning(
       `Watchdog reset: ${device} rebooted this host because it was not fed in time. For the ` +

@@ -1,6 +1,7 @@
 /** hb's own metrics for Prometheus. `HELP` is the one list of their names. */
 import type { NodeView } from "../node/mod.ts";
 import type { StatusDocument } from "./document.ts";
+import { unreachableServices } from "./external_checks.ts";
 import { uncleanBecause } from "./fence_state.ts";
 import { activeChecks } from "./health_checks.ts";
 import { everywhere, heldTwice, isDisabled, isUp, namesUp, type Place } from "./standing.ts";
@@ -44,6 +45,8 @@ const HELP = {
   hb_resource_managed: "1 if the resource is managed, 0 if it is unmanaged.",
   hb_resource_failcount: "Fail count of the resource on the node.",
   hb_health_check_passing: "1 if the health check passes; 0 if it fails, is pending or cannot run.",
+  hb_external_check_failed:
+    "1 if the health check passes on the node but fails from a standby node; otherwise absent.",
   hb_unit_blocked: "1 if the resource, group or clone is blocked.",
   hb_units_held_twice:
     "Number of resources, groups and clones that are active on too many nodes (split brain).",
@@ -127,6 +130,9 @@ function figuresOf(
     hb_health_check_passing: activeChecks(snapshot).map((
       { resource, node, name, state },
     ) => [{ resource, node, check: name }, state === "passing"]),
+    hb_external_check_failed: unreachableServices(snapshot).map((
+      { resource, node },
+    ) => [{ resource, node }, 1]),
     hb_unit_blocked: units.map(({ name, blocked }) => [{ unit: name }, blocked !== null]),
     hb_units_held_twice: heldTwice(snapshot).length,
     hb_node_votes: byNode(nodes, ({ votes }) => votes),

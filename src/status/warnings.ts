@@ -8,6 +8,7 @@ import type { LimitedView, NodeView, ResourceOnNode, Snapshot } from "../node/mo
 import { warnOfUnwritableArbiter } from "./arbiter_writes.ts";
 import { warnOfBans } from "./bans.ts";
 import { OTHER_TERMS } from "./describe.ts";
+import { warnOfExternalChecks } from "./external_checks.ts";
 import { uncleanBecause } from "./fence_state.ts";
 import { warnOfHealthChecks } from "./health_checks.ts";
 import { warnOfPrograms } from "./programs.ts";
@@ -34,6 +35,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfUnwritableArbiter(document),
     ...warnOfUnits(snapshot),
     ...warnOfHealthChecks(snapshot),
+    ...warnOfExternalChecks(snapshot),
     ...warnOfExemptions(snapshot),
     ...snapshot.warnings.map(warning),
     ...snapshot.nodes.flatMap((node) => warnOfNode(node, document)),

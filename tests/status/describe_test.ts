@@ -114,6 +114,24 @@ const TABLE: Told = {
       "SBD not ready: ipmi cannot fence this node: sbd is not running",
     ],
   ],
+  externalCheckFailed: [[
+    {
+      node: n1,
+      from: n2,
+      resource: resourceId("nginx"),
+      check: "tcp://10.0.0.9:80",
+      detail: "refused",
+      advice: "Open it",
+    },
+    "warning",
+    "External health check failed: nginx (tcp://10.0.0.9:80) passes on n1 but fails from n2 " +
+    "(refused), so clients may be unable to reach it. Open it",
+  ]],
+  externalCheckCleared: [[
+    { node: n1, resource: resourceId("nginx") },
+    "info",
+    "External health check warning cleared: nginx on n1",
+  ]],
   watchdogReset: [[
     { device: "/dev/watchdog0" },
     "warning",

@@ -19,6 +19,7 @@ import {
   type StatusDocument,
 } from "../../status/mod.ts";
 import { AgentCatalog } from "../agent/metadata.ts";
+import { ExternalMonitor } from "../external_check/monitor.ts";
 import { onUncaught } from "../host/own_process.ts";
 import type { Signals } from "../host/signals.ts";
 import { bootId, bootNow, wallNow } from "../host/clock.ts";
@@ -66,6 +67,7 @@ export class Daemon {
   readonly #links: Links;
   readonly #around: Surroundings;
   readonly #notifier: Notifier;
+  readonly #external: ExternalMonitor | null;
   readonly #lease: LeaseFile;
   readonly #succession: Succession;
   readonly #endpoint: StatusEndpoint;
@@ -132,6 +134,10 @@ export class Daemon {
       (level, text) => this.#logger[level](text),
     );
     this.#links.watchInterfaces((interfaces) => this.#around.review(interfaces));
+    this.#external = heartbeat !== null ? null : new ExternalMonitor(self, config, {
+      snapshot: () => this.#driver.snapshot(),
+      report: (report) => this.#driver.turn({ kind: "externalChecks", report }),
+    });
     this.#catalog = new AgentCatalog(
       paths.state,
       (agents) => this.#driver.turn({ kind: "agents", agents }),
@@ -247,6 +253,7 @@ export class Daemon {
     this.#reloader.start(this.files, this.#learnAgents());
     this.#around.start();
     this.#notifier.configure(this.#config);
+    this.#external?.configure(this.#config);
     this.#chronicle.follow(() => this.#driver.snapshot());
     feedSystemdWatchdog(() => this.#driver.turnedAgo() < this.#config.deadtime);
     await this.#configureStatus(this.#config);
@@ -375,6 +382,7 @@ export class Daemon {
     this.#succession.note(this.#config, this.files);
     this.#around.configure(config);
     this.#notifier.configure(config);
+    this.#external?.configure(config);
     this.#chronicle.configure(config);
     this.#configured = this.#configured.then(() => this.#configureStatus(config));
   }
@@ -401,6 +409,7 @@ export class Daemon {
 
   /** The links close last, after the good-bye was sent. */
   async #finish(code: ExitCode): Promise<void> {
+    this.#external?.close();
     this.#chronicle.close();
     await this.#configured;
     await Promise.all([

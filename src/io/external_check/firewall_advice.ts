@@ -1,0 +1,38 @@
+/** Explains why other hosts may be unable to reach a TCP port of this host. */
+import {
+  closedScopes,
+  commandLine,
+  type Firewall,
+  type InterfaceFacts,
+  portOptions,
+  zoneOf,
+} from "../../config/mod.ts";
+import type { CheckEndpoint, NodeName, Result } from "../../model/mod.ts";
+
+/** @param firewall the TCP rules; null if firewalld is not running. */
+export function firewallAdvice(
+  node: NodeName,
+  { host, port }: CheckEndpoint,
+  firewall: Result<Firewall, string> | null,
+  interfaces: readonly InterfaceFacts[],
+): string {
+  const otherCauses = "Check other packet filters, the service's access rules and the network";
+  const place = interfaces.find(({ addresses }) =>
+    addresses.some((one) => one.startsWith(`${host}/`))
+  );
+  if (place === undefined) {
+    return `No interface of ${node} has ${host}. Check for an address conflict`;
+  }
+  if (firewall === null) return `firewalld is not running on ${node}. ${otherCauses}`;
+  if (!firewall.ok) return `Cannot check the firewall on ${node}: ${firewall.problem}`;
+  const zone = zoneOf(firewall.value, { interface: place.name, port }, place.addresses);
+  const where = `in firewalld zone ${zone}`;
+  const closed = closedScopes(firewall.value, { zone, port });
+  if (!closed.includes("runtime")) {
+    return `Port ${port}/tcp has an accept rule ${where} on ${node}. ${otherCauses}`;
+  }
+  const commands = closed.map((scope) =>
+    commandLine(scope, ...portOptions("add", { zone, port }, "tcp")).join(" ")
+  );
+  return `Port ${port}/tcp is closed ${where}. On ${node}, run: ${commands.join(" && ")}`;
+}
