@@ -50,6 +50,8 @@ export function notifyObserver(
       .flatMap(({ where }) => {
         if (where.kind !== "rule" || !holds(where.rule, { now, attributes })) return [];
         const { rule, score } = where;
+        // A finite score for all nodes is an offset, and not a part of any node's priority.
+        if (matchesAllNodes(rule) && score !== -INFINITY) return [];
         const value = typeof score === "number" ? score : Number(attributes.get(score.attribute));
         return [{ rule, score: value || 0 }];
       });
@@ -70,6 +72,9 @@ export function notifyObserver(
     };
   };
 }
+
+const matchesAllNodes = (rule: Rule): boolean =>
+  rule.kind === "attribute" && rule.operation === "defined" && rule.attribute === "#uname";
 
 function hasValues(rule: Rule, attributes: ReadonlyMap<string, string>): boolean {
   if ("of" in rule) return rule.of.every((part) => hasValues(part, attributes));
