@@ -1,79 +1,52 @@
 /**
- * `ocf:hb:check`, an agent that hb brings itself: runs a command again and again, and keeps its answer
- * as an attribute of the node, for [[location]] rules. Cloned it is what keepalived calls a
- * `vrrp_script`: it starts and stops nothing, and its failure is no failure of the resource.
- *
- * The first answer counts at once, another one after `fall` failures or `rise` successes in a row, as
- * with keepalived. Its parameters, names and exit statuses are OCF's (Resource Agent API 1.1).
+ * The parameters of the built-in agent `ocf:hb:check`. It stores the result of a health check in a
+ * node attribute for location rules. A failed check is not a resource failure.
  */
-export const CHECK_AGENT = `kept="$HA_RSCTMP/check-$OCF_RESOURCE_INSTANCE"
-name=\${OCF_RESKEY_name:-\${OCF_RESOURCE_INSTANCE%%:*}}
+import { type AgentRef, isBroughtAlong, type Millis, type ResourceConfig } from "../model/mod.ts";
+import { baseOf } from "./clone_traits.ts";
+import type { Operation } from "./operation.ts";
 
-# Never longer than until the next look, nor than this run may take.
-look() {
-  longest=$((\${OCF_RESKEY_CRM_meta_timeout:-20000} / 1000 - 1))
-  limit=\${OCF_RESKEY_timeout:-$((\${OCF_RESKEY_CRM_meta_interval:-0} / 1000))}
-  if [ "$limit" -lt 1 ] || [ "$limit" -gt "$longest" ]; then limit=$longest; fi
-  if [ "$limit" -lt 1 ]; then limit=1; fi
-  set -- timeout "$limit" /bin/sh -c "$OCF_RESKEY_command"
-  if [ -n "$OCF_RESKEY_user" ]; then set -- runuser -u "$OCF_RESKEY_user" -- "$@"; fi
-  if "$@" </dev/null >/dev/null 2>&1; then now=1; else now=0; fi
+type Params = ResourceConfig["params"];
+
+export const isCheckAgent = (agent: AgentRef): boolean =>
+  agent.class === "ocf" && isBroughtAlong(agent);
+
+export const checkAttribute = ({ id, params }: ResourceConfig): string =>
+  params["name"] || baseOf(id);
+
+/** If this is not 0, the attribute holds a score instead of 1 or 0. */
+export const fileWeight = (params: Params): number =>
+  params["file"] ? Number(params["weight"] ?? 0) : 0;
+
+/** Returns null if the parameters are valid. */
+export function checkParamsProblem(params: Params): string | null {
+  if (!params["command"] && !params["file"]) return "command is missing";
+  if (params["command"] && params["file"]) return "specify either command or file, not both";
+  for (const [names, pattern, requirement] of FORMATS) {
+    const wrong = names.map((name) => params[name]).find((text) => text && !pattern.test(text));
+    if (wrong !== undefined) return `${requirement}, not ${wrong}`;
+  }
+  return null;
 }
 
-keep() {
-  echo "$answer $others" >"$kept" || exit 1
-  if command -v attrd_updater >/dev/null; then attrd_updater -n "$name" -U "$answer" || exit 1; fi
-  exit 0
+const FORMATS: readonly (readonly [readonly string[], RegExp, string])[] = [
+  [["fall", "rise", "timeout"], /^0*[1-9]\d*$/, "fall, rise and timeout must be positive integers"],
+  [["weight", "init_file"], /^[+-]?\d{1,10}$/, "weight and init_file must be integers"],
+  [
+    ["init_fail", "overwrite", "warn"],
+    /^(true|false)$/,
+    "init_fail, overwrite and warn must be true or false",
+  ],
+];
+
+/** The check ends before its operation times out, because that would fail the resource. */
+export function checkTimeout({ resource: { params }, interval, timeout }: Operation): Millis {
+  const wanted = params["timeout"] ? Number(params["timeout"]) * 1000 : interval;
+  const longest = Math.max(1000, timeout - 1000);
+  return wanted < 1000 ? longest : Math.min(wanted, longest);
 }
 
-valid() {
-  if [ -z "$OCF_RESKEY_command" ]; then
-    echo "ocf-exit-reason:command is missing" >&2
-    exit 6
-  fi
-  for number in "\${OCF_RESKEY_fall:-1}" "\${OCF_RESKEY_rise:-1}" "\${OCF_RESKEY_timeout:-1}"; do
-    case $number in
-    '' | *[!0-9]* | 0)
-      echo "ocf-exit-reason:fall, rise and timeout must be positive integers, not $number" >&2
-      exit 6
-      ;;
-    esac
-  done
-  if [ -n "$OCF_RESKEY_user" ] && ! id "$OCF_RESKEY_user" >/dev/null 2>&1; then
-    echo "ocf-exit-reason:user $OCF_RESKEY_user does not exist" >&2
-    exit 5
-  fi
-}
-
-case $1 in
-start)
-  valid
-  look
-  answer=$now others=0
-  keep
-  ;;
-monitor)
-  [ -e "$kept" ] || exit 7
-  read -r answer others <"$kept"
-  # A probe asks only whether it runs.
-  if [ "\${OCF_RESKEY_CRM_meta_interval:-0}" -eq 0 ]; then exit 0; fi
-  look
-  if [ "$now" = "$answer" ]; then others=0; else others=$((others + 1)); fi
-  if [ "$now" = 1 ]; then needed=\${OCF_RESKEY_rise:-1}; else needed=\${OCF_RESKEY_fall:-1}; fi
-  if [ "$others" -ge "$needed" ]; then answer=$now others=0; fi
-  keep
-  ;;
-stop)
-  rm -f "$kept"
-  if command -v attrd_updater >/dev/null; then attrd_updater -n "$name" -D || exit 1; fi
-  exit 0
-  ;;
-validate-all)
-  valid
-  ;;
-meta-data)
-  cat <<'END'
-<?xml version="1.0"?>
+export const CHECK_METADATA = `<?xml version="1.0"?>
 <resource-agent name="check" version="1.0">
 <version>1.1</version>
 <longdesc lang="en">
@@ -82,8 +55,8 @@ status 0, otherwise 0. Clone the resource and test the attribute in a location r
 </longdesc>
 <shortdesc lang="en">Stores a health check's result in a node attribute</shortdesc>
 <parameters>
-<parameter name="command" required="1">
-<longdesc lang="en">The command to run with /bin/sh. Exit status 0 means success.</longdesc>
+<parameter name="command">
+<longdesc lang="en">The command to run with /bin/sh. Exit status 0 means success. Specify either command or file.</longdesc>
 <shortdesc lang="en">Command</shortdesc>
 <content type="string"/>
 </parameter>
@@ -112,6 +85,36 @@ status 0, otherwise 0. Clone the resource and test the attribute in a location r
 <shortdesc lang="en">User</shortdesc>
 <content type="string"/>
 </parameter>
+<parameter name="init_fail">
+<longdesc lang="en">If true, the check starts as failed and needs rise successes.</longdesc>
+<shortdesc lang="en">Start as failed</shortdesc>
+<content type="boolean" default="false"/>
+</parameter>
+<parameter name="warn">
+<longdesc lang="en">If false, a failure is expected and causes no warning.</longdesc>
+<shortdesc lang="en">Warn of failures</shortdesc>
+<content type="boolean" default="true"/>
+</parameter>
+<parameter name="file">
+<longdesc lang="en">A file that contains a number. The check passes if it is 0 or the file is missing.</longdesc>
+<shortdesc lang="en">Tracked file</shortdesc>
+<content type="string"/>
+</parameter>
+<parameter name="weight">
+<longdesc lang="en">With file: the attribute is the score 10 * number * weight. The check fails below -2530.</longdesc>
+<shortdesc lang="en">Weight</shortdesc>
+<content type="integer" default="0"/>
+</parameter>
+<parameter name="init_file">
+<longdesc lang="en">With file: the number to write at the start if the file is missing.</longdesc>
+<shortdesc lang="en">Initial number</shortdesc>
+<content type="integer"/>
+</parameter>
+<parameter name="overwrite">
+<longdesc lang="en">If true, init_file also replaces an existing file.</longdesc>
+<shortdesc lang="en">Overwrite the file</shortdesc>
+<content type="boolean" default="false"/>
+</parameter>
 </parameters>
 <actions>
 <action name="start" timeout="20s"/>
@@ -121,10 +124,4 @@ status 0, otherwise 0. Clone the resource and test the attribute in a location r
 <action name="meta-data" timeout="5s"/>
 </actions>
 </resource-agent>
-END
-  ;;
-*)
-  exit 3
-  ;;
-esac
 `;

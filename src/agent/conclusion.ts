@@ -10,6 +10,7 @@ import {
   type Millis,
   type WallTime,
 } from "../model/mod.ts";
+import { noteCheckStatus } from "./check_status.ts";
 import { failcountOf, failureAsks, noteFailure } from "./failures.ts";
 import { isFinal, type Meaning, meaningOf, ocfStatusesOf } from "./meaning.ts";
 import {
@@ -104,15 +105,20 @@ export function conclude(
   const changes = apply(record, result, repeated);
   const failcount = failcountOf(record);
   const answers = noteAnswers(record, outcome);
+  const { check } = record;
+  const checked = outcome.kind === "exited" && outcome.checkStatus !== undefined
+    ? noteCheckStatus(record, outcome.checkStatus)
+    : [];
   return {
     events: [
       ...answers,
+      ...checked,
       ...events,
       ...changes,
       ...failcount > before && action !== "probe" ? [failuresOf(record, failcount)] : [],
     ],
     news: !repeated || wasUnwatched || answers.length > 0 || failcount !== before ||
-      stateOf(record) !== state,
+      stateOf(record) !== state || record.check?.detail !== check?.detail,
   };
 }
 

@@ -2,12 +2,10 @@
 import {
   type AgentAction,
   type AgentRef,
-  isBroughtAlong,
   type NodeName,
   type ResourceConfig,
   wholeUnit,
 } from "../model/mod.ts";
-import { CHECK_AGENT } from "./check_agent.ts";
 import type { Operation } from "./operation.ts";
 import { systemdScript } from "./systemd_scripts.ts";
 
@@ -134,10 +132,9 @@ function ocf(
 ): Invocation {
   const params = Object.entries(resource.params)
     .map(([name, value]) => [name === CHECK_LEVEL ? name : `OCF_RESKEY_${name}`, value] as const);
-  const isOwn = isBroughtAlong(agent);
   return {
-    programs: [isOwn ? "/bin/sh" : `${host.ocfRoot}/resource.d/${agent.provider}/${agent.type}`],
-    args: isOwn ? ["-c", CHECK_AGENT, "ocf:hb:check", action] : [action],
+    programs: [`${host.ocfRoot}/resource.d/${agent.provider}/${agent.type}`],
+    args: [action],
     env: {
       ...commonEnv(host),
       ...toolsEnv(host),

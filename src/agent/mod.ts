@@ -16,6 +16,7 @@
 export { AgentLog, type AgentMessage } from "./agent_log.ts";
 export * from "./agent_traits.ts";
 export { REFUSED_CALL, type RefusedCall } from "./refused_call.ts";
+export * from "./check_agent.ts";
 export { baseOf, type CloneTraits, instancesOf } from "./clone_traits.ts";
 export * from "./invocation.ts";
 export { Executor } from "./executor.ts";

@@ -3,6 +3,7 @@ import type {
   AgentAction,
   CheckRequest,
   CheckResult,
+  CheckStatus,
   Millis,
   OperationRole,
   ReportEffect,
@@ -67,6 +68,10 @@ export type Outcome =
     readonly output: string;
     /** What the agent has noticed for the administrator. */
     readonly notes: readonly AgentNote[];
+    /** The status of `ocf:hb:check`; absent if it is unchanged or not reported. */
+    readonly checkStatus?: CheckStatus;
+    /** The node attribute that `ocf:hb:check` sets; null deletes it. */
+    readonly attribute?: { readonly name: string; readonly value: string | null };
     /** The result of an operation's `attempt`. */
     readonly checkResult?: CheckResult;
   }

@@ -29,6 +29,7 @@ import type { Input } from "./input.ts";
 import { Instructions } from "./instructions.ts";
 import { type NodeInit, savedInThisBoot } from "./node_init.ts";
 import { makeParts, type NodeParts } from "./node_parts.ts";
+import { storeAttribute } from "./operation_attribute.ts";
 import { noticePause, startOver } from "./own_pause.ts";
 import { type OwnState, ownStateOf } from "./own_state.ts";
 import { acceptFrom } from "./requests.ts";
@@ -165,7 +166,7 @@ export class Node {
         return this.#receive(input.bytes, input.link, now);
       case "agentFinished":
         wall.note(input.wall, now);
-        executor.finished(input, now);
+        executor.finished(storeAttribute(input, this.#parts.attributes, this.#parts.self), now);
         // The result is told before its consequences.
         this.#out.push(...executor.drain(now));
         return;

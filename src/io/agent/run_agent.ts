@@ -3,9 +3,11 @@ import {
   type AgentHost,
   AgentLog,
   type AgentMessage,
+  CHECK_METADATA,
   type Inquiry,
   inquiryOf,
   invocationOf,
+  isCheckAgent,
   isDoubtfulStop,
   judgeStopByStatus,
   meaningOf,
@@ -26,6 +28,7 @@ import { type ProcessOptions, runProgram, untilBegun } from "../process/program.
 import { runLocalCheck } from "../check/local_check.ts";
 import { resumeService } from "./resume_service.ts";
 import { bootNow } from "../host/clock.ts";
+import { runAttributeCheck, validateAttributeCheck } from "./attribute_check.ts";
 import { LeftoverAgents } from "./leftovers.ts";
 import { killEscaped, newMark } from "../process/kill.ts";
 import { ServiceDeaths } from "./service_deaths.ts";
@@ -159,7 +162,16 @@ async function runOnce(
   host: AgentHost,
   options: RunOptions,
 ): Promise<Outcome> {
-  if (operation.resource.agent.class === "hb") return await runBuiltIn(operation, options.signal);
+  if (operation.resource.agent.class === "hb") {
+    return await runBuiltIn(operation, runVip, options.signal);
+  }
+  if (isCheckAgent(operation.resource.agent)) {
+    return await runBuiltIn(
+      operation,
+      (one, signal) => runAttributeCheck(one, host, signal),
+      options.signal,
+    );
+  }
   const invocation = invocationOf(operation, host);
   if (invocation === null) return DONE;
   const { timeout, resource, secrets: named } = operation;
@@ -186,6 +198,11 @@ export async function runInquiry(
   host: AgentHost,
   timeout: Millis,
 ): Promise<Outcome | null> {
+  if (isCheckAgent(resource.agent)) {
+    return inquiry === "meta-data"
+      ? { kind: "exited", status: 0, output: CHECK_METADATA, notes: [] }
+      : await validateAttributeCheck(resource);
+  }
   const invocation = inquiryOf(resource, inquiry, host);
   if (invocation === null) return null;
   if (inquiry !== "meta-data") {
@@ -202,10 +219,14 @@ const secretsOf = ({ agent, params }: ResourceConfig, named: readonly string[] =
 
 const DONE: Outcome = { kind: "exited", status: 0, output: "", notes: [] };
 
-async function runBuiltIn(operation: Operation, signal?: AbortSignal): Promise<Outcome> {
+async function runBuiltIn(
+  operation: Operation,
+  run: (operation: Operation, signal: AbortSignal) => Promise<Outcome>,
+  signal?: AbortSignal,
+): Promise<Outcome> {
   const controller = new AbortController();
   const start = bootNow();
-  const running = runVip(operation, controller.signal)
+  const running = run(operation, controller.signal)
     .catch((error): Outcome => ({ kind: "exited", status: 1, output: String(error), notes: [] }));
   const outcome = await within(operation.timeout, running, signal);
   if (outcome !== null) return outcome;
