@@ -6,6 +6,7 @@
  * - no node gets more instances of a clone than it may have;
  * - nothing is stopped while a later member of its group runs there;
  * - nothing healthy is stopped while a resource that it depends on is being probed;
+ * - nothing moves before a check that its location rules use has a result;
  * - nothing is promoted that does not run;
  * - a unit that must run with another one does not start without it, nor one that must run apart from
  *   another beside that.
@@ -32,6 +33,7 @@ import type { Limit } from "./configured_input.ts";
 import { type Fencing, uncleanOn } from "./fencing.ts";
 import type { LiveInput } from "./live_input.ts";
 import { operationOn, unknownOn } from "./obstacles.ts";
+import { waitsForChecks } from "./pending_checks.ts";
 import { probeAwaitedIn } from "./pending_probes.ts";
 import { followersIn } from "./read_plan.ts";
 import { isActive, lastHolderOf, type ResourceStatus, statusOn } from "./resource_status.ts";
@@ -71,7 +73,18 @@ export function filterActions(
     const unit = unitOf.get(baseOf(action.resource));
     if (unit !== undefined) blocked.push({ unit: unit.name, ...why });
   }
-  const { left, separated } = withoutRefused(actions, refused, unitOf, input);
+  let { left, separated } = withoutRefused(actions, refused, unitOf, input);
+  const waits = waitsForChecks(left, input);
+  if (waits.length > 0) {
+    const delayed = withoutRefused(left, waits.map(({ action }) => action.id), unitOf, input);
+    const remaining = new Set(delayed.left.map(({ id }) => id));
+    // If a check depends on a delayed action, waiting for it would deadlock.
+    if (waits.every(({ start }) => start === undefined || remaining.has(start))) {
+      left = delayed.left;
+      separated = [...separated, ...delayed.separated];
+      blocked.push(...waits.map(({ why }) => why));
+    }
+  }
   return {
     actions: withoutNeedlessNotices(left, left.length < actions.length),
     blocked,

@@ -14,6 +14,7 @@ import { unpack } from "../unpack/mod.ts";
 import { carriedOut } from "./carried_out.ts";
 import { instancesIn } from "./configured_input.ts";
 import { type LiveInput, liveInput, withMonitors } from "./live_input.ts";
+import { withPassedChecks } from "./pending_checks.ts";
 import { conformToPlan, prependFencing } from "./plan_graph.ts";
 import { checkedPlan } from "./schedule.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
@@ -37,6 +38,11 @@ export function forecast(input: ScheduleInput): Forecast {
     }
     const nodes = state.nodes.map((node) => fenced.has(node.name) ? poweredOff(node) : node);
     state = { ...state, nodes };
+    plan = drain(checkedPlan(state));
+  }
+  const checked = withPassedChecks(plan.actions, state);
+  if (checked !== null) {
+    state = checked;
     plan = drain(checkedPlan(state));
   }
   const graph = run(withMonitors(withProbes(plan.schedulerInput, input), input), true);
