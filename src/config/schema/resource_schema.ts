@@ -347,7 +347,7 @@ const SETTINGS = {
   check: optional(
     healthCheck,
     null,
-    'A health check, e.g. check = { http = "http://127.0.0.1/" }. A start is complete when ' +
+    "An HTTP, TCP or command health check. A start is complete when " +
       "the check passes, and a failed check counts as a failed monitor.",
   ),
   overlap: optional(
