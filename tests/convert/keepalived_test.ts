@@ -143,14 +143,20 @@ Deno.test("a check without a weight takes the address away, one with a weight ta
   }`;
   const locations = (weight: string) =>
     pair("track_script { chk }", script(weight)).config?.locations
+      .filter(({ id }) => id !== "VI_1-requires-carrier")
       .map(({ where }) => where.kind === "node" ? `${where.node} ${where.score}` : where.score);
   assertEquals(locations(""), [-1_000_000]);
   assertEquals(locations("weight -20"), ["lb1 1010", "lb2 900", -200]);
-  assertEquals(locations("weight 20"), ["lb1 1010", "lb2 900", -200]);
+  assertEquals(locations("weight 20"), ["lb1 1010", "lb2 900", 200]);
   const check = pair("track_script { chk }", script("")).config?.resources
     .find(({ id }) => id as string === "chk");
   assertEquals(check?.params, { command: "killall -0 haproxy", fall: "3" });
   assertEquals(check?.monitors.map(({ interval }) => interval), [2000]);
+});
+
+Deno.test("a node without carrier is banned, unless dont_track_primary is set", () => {
+  assertStringIncludes(pair("").toml, 'rule = "defined cable-VI_1"');
+  assertEquals(pair("dont_track_primary").config?.locations, []);
 });
 
 Deno.test("a check may take as long as keepalived let it", () => {
@@ -169,11 +175,14 @@ Deno.test("processes, files and cards are checked by commands of the host", () =
     track_file flag { file "/etc/down here"
       weight 0 }`,
   );
-  assertEquals(config?.resources.flatMap(({ params }) => params["command"] ?? []), [
-    "grep -qx 1 /sys/class/net/eth1/carrier",
-    'test "$(pgrep -cx nginx)" -ge 2',
-    `test "$(head -n 1 '/etc/down here')" -eq 0`,
-  ]);
+  assertEquals(
+    config?.resources.flatMap(({ params }) => params["command"] ?? params["file"] ?? []),
+    [
+      "grep -qx 1 /sys/class/net/eth1/carrier",
+      'test "$(pgrep -cx nginx)" -ge 2',
+      "/etc/down here",
+    ],
+  );
 });
 
 Deno.test("a card that only one host has counts against that host alone", () => {
@@ -186,8 +195,8 @@ Deno.test("a card that only one host has counts against that host alone", () => 
   }`;
   const { config, errors, toml } = converted({ a: host("eth0", 9), b: host("ens3", 8) });
   assertEquals(errors, []);
-  assertEquals(config?.locations.length, 4);
-  for (const rule of ["#uname eq a and eth0b-up eq 0", "#uname eq b and ens3b-up eq 0"]) {
+  assertEquals(config?.locations.filter(({ resource }) => resource === "V").length, 4);
+  for (const rule of ["#uname eq a and (eth0b-up ne 1)", "#uname eq b and (ens3b-up ne 1)"]) {
     assertStringIncludes(toml, `rule = "${rule}"`);
   }
   assertEquals(config?.resources[0]?.params, {

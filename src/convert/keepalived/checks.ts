@@ -1,115 +1,175 @@
 /**
- * What keepalived tracks, as hb does it: a check that runs on every node and keeps its answer as an
- * attribute of that node, and what the address makes of it. That is VRRP's own arithmetic: a failure
- * without a weight takes the address away from a node, one with a weight takes it off its score.
+ * Converts keepalived's tracking to clones of `ocf:hb:check` and location rules. A failure without
+ * a weight bans the node, and a weight changes its score. A missing result counts against the node.
  */
 import { type Definition, definitionOf } from "./definition.ts";
 import type { Entry } from "./entry.ts";
-import { type Host, nameOrNull } from "./host.ts";
+import type { Host } from "./host.ts";
 import type { Judge } from "./judge.ts";
-import { scaled } from "./place.ts";
-import type { Tracked } from "./tracked.ts";
+import { type Place, scaled } from "./place.ts";
+import {
+  type CheckEffect,
+  hostRule,
+  limitPriorities,
+  namedLocation,
+  reportUselessWeights,
+} from "./priorities.ts";
+import type { Tracked, Weight } from "./tracked.ts";
 
-/** What one check does to one unit. */
-export interface CheckEffect {
-  /** When it counts against a node: `eth1-up eq 0`. */
-  readonly rule: string;
-  /** Null: the node cannot have it at all. */
-  readonly score: number | null;
-  readonly tracked: readonly Tracked[];
-  /** Where the weight is said apart. */
-  readonly weighedBy: readonly Entry[];
+/** One reference to a check, with the weight that keepalived applies. */
+interface Use {
+  readonly tracked: Tracked;
+  readonly definition: Definition;
+  readonly weight: Weight;
+  readonly params: Definition["params"];
 }
 
-export class Checks {
-  /** By kind and name of what is tracked. */
-  readonly #known = new Map<string, { check: string; definition: Definition } | null>();
+type Uses = readonly [Use, ...Use[]];
 
-  constructor(readonly hosts: readonly Host[], readonly judge: Judge) {}
+export class Checks {
+  /** Resource names by definition and hosts. */
+  readonly #names = new Map<string, string>();
+
+  constructor(readonly judge: Judge) {}
 
   /** @param tracked by all instances of one unit, which are on these hosts. */
   effectsOf(tracked: readonly Tracked[], hosts: ReadonlySet<Host>): readonly CheckEffect[] {
-    const groups = Map.groupBy(tracked, keyOf);
-    return [...groups.values()].flatMap((same): readonly CheckEffect[] => {
-      const [first] = same;
-      const known = first && this.#checkOf(first);
-      if (!known) return [];
-      const { value, isReversed } = first.weight ?? known.definition.weight;
-      // All nodes make the check, so what a success adds everywhere else a failure takes away here.
-      const score = Math.abs(scaled(value)) * (isReversed ? 1 : -1);
-      const answer = value === 0 && isReversed ? 1 : 0;
-      const own = new Set(same.map(({ host }) => host));
-      return [{
-        rule: `${own.size < hosts.size ? `${isOneOf(own)} and ` : ""}${known.check} eq ${answer}`,
-        score: value === 0 ? null : score,
-        tracked: same,
-        weighedBy: first.weight === null ? known.definition.lines.weight : [],
-      }];
+    const onlyOn = (uses: Uses): readonly Host[] | null => {
+      const own = [...hosts].filter((host) => uses.some(({ tracked }) => tracked.host === host));
+      return own.length < hosts.size ? own : null;
+    };
+    const uses = tracked.flatMap((one) => this.#useOf(one) ?? []);
+    return grouped(uses, identityOf).flatMap((sameCheck) => {
+      const check = this.#resourceFor(sameCheck, onlyOn(sameCheck));
+      return grouped(sameCheck, ({ weight }) => weight).flatMap((same) =>
+        conditionsOf(check, same[0]).map((condition): CheckEffect => ({
+          ...condition,
+          hosts: onlyOn(same),
+          tracked: same.map(({ tracked }) => tracked),
+          weighedBy: same.flatMap(({ tracked, definition }) =>
+            tracked.weight === null ? definition.lines.weight : []
+          ),
+        }))
+      );
     });
   }
 
-  writeEffects(resource: string, effects: readonly CheckEffect[]): void {
-    for (const { rule, score, tracked, weighedBy } of effects) {
+  writeEffects(resource: string, effects: readonly CheckEffect[], place: Place): void {
+    const { judge } = this;
+    for (const { check, rule, score, hosts, tracked, weighedBy } of effects) {
       const lines = [...tracked.map(({ entry }) => entry), ...weighedBy];
-      this.judge.draft.table("[[location]]")
-        .set("resource", resource, this.judge.cite(lines))
-        .set("rule", rule, "0 means that the check failed")
-        .set(
-          "score",
-          score ?? "-INFINITY",
-          score === null ? "" : "ten times the weight",
-        );
+      const verb = score === null ? "requires" : "tracks";
+      const table = namedLocation(judge.draft, `${resource}-${verb}-${check}`)
+        .set("resource", resource, judge.cite(lines))
+        .set("rule", hosts === null ? rule : `${hostRule(hosts)} and (${rule})`, "");
+      if (score === "attribute") table.set("score_attribute", check, "");
+      else table.set("score", score ?? "-INFINITY", score === null ? "" : "ten times the weight");
     }
+    limitPriorities(resource, effects, place, judge);
+    reportUselessWeights(effects, place, judge);
   }
 
-  #checkOf(tracked: Tracked): { check: string; definition: Definition } | null {
-    const key = keyOf(tracked);
-    const known = this.#known.get(key);
+  #useOf(tracked: Tracked): Use | null {
+    const definition = definitionOf(tracked, this.judge);
+    if (definition === null) return null;
+    const { kind, weightsDisabledBy, entry } = tracked;
+    let weight = tracked.weight ?? definition.weight;
+    if (weightsDisabledBy !== undefined && weight.value !== 0 && kind !== "track_process") {
+      if (
+        kind === "track_script" ||
+        (kind === "track_interface" && weightsDisabledBy === "priority 255")
+      ) {
+        this.judge.refused(
+          entry,
+          `keepalived ignores a weighted check of an instance with ${weightsDisabledBy}; to ` +
+            "fail over when the check fails, set weight 0 and convert again",
+        );
+        return null;
+      }
+      weight = { ...weight, value: 0 };
+    }
+    const params = { ...definition.params };
+    if (kind === "track_file" && weight.value !== 0) {
+      params["weight"] = weight.isReversed ? -weight.value : weight.value;
+    } else if (weight.isReversed) params["warn"] = "false";
+    return { tracked, definition, weight, params };
+  }
+
+  #resourceFor(uses: Uses, hosts: readonly Host[] | null): string {
+    const { draft } = this.judge;
+    const [{ tracked, params, definition: { interval } }] = uses;
+    const key = JSON.stringify([identityOf(uses[0]), hosts && hostRule(hosts)]);
+    const known = this.#names.get(key);
     if (known !== undefined) return known;
-    const definition = definitionOf(tracked, this.hosts, this.judge);
-    const check = definition && { check: this.#write(tracked, definition), definition };
-    this.#known.set(key, check);
-    return check;
-  }
-
-  #write({ kind, name: tracked }: Tracked, definition: Definition): string {
-    const { command, params, interval, lines } = definition;
-    const name = this.judge.draft.freeName(kind === "track_interface" ? `${tracked}-up` : tracked);
-    const origin = (entries: readonly Entry[]) =>
-      entries.length > 0 ? this.judge.cite(entries) : "";
-    const table = this.judge.draft.table("[[resource]]");
-    if (kind === "track_script" && this.#known.size === 0) table.note(EXIT_STATUS);
+    const name = draft.freeName(tracked.name + (tracked.kind === "track_interface" ? "-up" : ""));
+    const origin = (part: keyof Definition["lines"]) => {
+      const entries: readonly Entry[] = uses.flatMap(({ definition }) => definition.lines[part]);
+      return entries.length > 0 ? this.judge.cite(entries) : "";
+    };
+    const value = "weight" in params ? "10 * value * weight" : "1 (passed) or 0 (failed)";
+    const table = draft.table("[[resource]]");
+    if (tracked.kind === "track_script") table.note(EXIT_STATUS);
     table
-      .set("name", name, origin(lines.block))
-      .set("agent", "ocf:hb:check", `sets the node attribute ${name} to 1 (passed) or 0 (failed)`)
-      .set("params", { command, ...params }, origin(lines.command))
-      .set("monitor", `${interval}s`, origin(lines.interval));
-    // Else it would be ended after 20 s, for the agent advises that.
+      .set("name", name, origin("block"))
+      .set("agent", "ocf:hb:check", `sets the node attribute ${name} to ${value}`)
+      .set("params", params, origin("params"))
+      .set("monitor", `${interval}s`, origin("interval"));
+    // The agent's default timeout of 20 s would end the command too early.
     const longest = Number(params["timeout"] ?? interval);
-    if (longest > 15) {
-      table.inner("operation").set("name", "monitor", "")
+    for (const action of longest > 15 ? ["start", "monitor"] : []) {
+      table.inner("operation").set("name", action, "")
         .set(
           "timeout",
           `${Math.min(longest + 5, 86_400)}s`,
           "longer than the time allowed for the command",
         );
     }
-    const clone = this.judge.draft.freeName(`${name}-everywhere`);
-    this.judge.draft.table("[[clone]]").set("name", clone, "").set("of", name, "");
+    this.#writeClone(name, hosts);
+    this.#names.set(key, name);
     return name;
+  }
+
+  #writeClone(check: string, hosts: readonly Host[] | null): void {
+    const { draft } = this.judge;
+    const name = draft.freeName(`${check}-${hosts === null ? "everywhere" : "clone"}`);
+    const clone = draft.table("[[clone]]").set("name", name, "").set("of", check, "");
+    if (hosts === null) return;
+    clone.set("max", hosts.length, "");
+    draft.table("[[location]]").set("resource", name, "")
+      .set("rule", hostRule(hosts, "ne"), "the other hosts do not use this check")
+      .set("score", "-INFINITY", "");
   }
 }
 
-/** Many scripts of the field do that, for want of another way to get rid of the address. */
 const EXIT_STATUS = "(*) The check must report failure through its exit status. If your script " +
-  "stops keepalived, change it to exit 1 instead.";
+  "stops keepalived, change it to exit 1, remove its weight and convert again.";
 
-/** For a check that not all hosts go by, as where their cards are named differently. */
-function isOneOf(hosts: ReadonlySet<Host>): string {
-  const names = [...hosts].map(({ name }) =>
-    `#uname eq ${nameOrNull(name) === name ? name : `"${name}"`}`
-  );
-  return names.length === 1 ? names.join() : `(${names.join(" or ")})`;
+const identityOf = (
+  { tracked, params, definition }: Use,
+): unknown => [tracked.kind, tracked.name, params, definition.interval];
+
+const grouped = (uses: readonly Use[], keyOf: (use: Use) => unknown): readonly Uses[] =>
+  [...Map.groupBy(uses, (use) => JSON.stringify(keyOf(use))).values()]
+    .flatMap(([first, ...rest]): readonly Uses[] => first ? [[first, ...rest]] : []);
+
+/** `ne` also matches a node that has no result. */
+function conditionsOf(
+  check: string,
+  { weight: { value, isReversed }, params }: Use,
+): readonly Pick<CheckEffect, "check" | "rule" | "otherwise" | "score">[] {
+  if ("weight" in params) {
+    return [
+      { check, rule: `defined ${check}`, score: "attribute" },
+      { check, rule: `not_defined ${check} or ${check} lt ${scaled(-253)}`, score: null },
+    ];
+  }
+  const wanted = isReversed ? 0 : 1;
+  const [good, bad] = [`${check} eq ${wanted}`, `${check} ne ${wanted}`];
+  const score = scaled(isReversed ? -value : value);
+  if (value === 0) return [{ check, rule: bad, score: null }];
+  return [{
+    check,
+    score,
+    ...score > 0 ? { rule: good, otherwise: bad } : { rule: bad, otherwise: good },
+  }];
 }
-
-const keyOf = ({ kind, name }: Tracked): string => `${kind} ${name}`;

@@ -1,32 +1,28 @@
-/** `vrrp_script`, `vrrp_track_process`, `track_file`: what is looked at, as a command that says yes or no. */
+/** Converts `vrrp_script`, `vrrp_track_process` and `track_file` to parameters of `ocf:hb:check`. */
 import type { Entry } from "./entry.ts";
-import { blocksOf, type Host } from "./host.ts";
+import { blocksOf, globalOf } from "./host.ts";
 import type { Judge } from "./judge.ts";
+import { processCommand, shellWord } from "./process_check.ts";
 import { numberOf, readWeight, type Tracked, type Weight } from "./tracked.ts";
 
+type Params = Readonly<Record<string, string | number>>;
+type Directives = ReadonlyMap<string, Entry>;
+
 export interface Definition {
-  /** For `sh -c`; its exit status is the answer. */
-  readonly command: string;
-  /** Further parameters of `ocf:hb:check`. */
-  readonly params: Readonly<Record<string, string | number>>;
-  /** Seconds between two looks. */
+  readonly params: Params;
+  /** In seconds. */
   readonly interval: number;
   readonly weight: Weight;
-  /** The lines that say so; an interface has none. */
-  readonly lines: {
-    readonly block: readonly Entry[];
-    readonly command: readonly Entry[];
-    readonly interval: readonly Entry[];
-    readonly weight: readonly Entry[];
-  };
+  /** The source lines; an interface has none. */
+  readonly lines: Readonly<Record<"block" | "params" | "interval" | "weight", readonly Entry[]>>;
 }
 
 interface Kind {
   readonly blocks: readonly string[];
   readonly words: readonly string[];
-  readonly usualWeight: number;
-  /** Null: it is no yes or no. */
-  readonly commandOf: (said: ReadonlyMap<string, Entry>) => string | null;
+  readonly defaultWeight: number;
+  /** Returns null if the block does not specify what to check. */
+  readonly paramsOf: (directives: Directives, judge: Judge) => Params | null;
 }
 
 /** Sources: keepalived.conf(5), "VRRP script(s)", "VRRP track processes", "Track files". */
@@ -34,8 +30,8 @@ const KINDS: Readonly<Record<Exclude<Tracked["kind"], "track_interface">, Kind>>
   track_script: {
     blocks: ["vrrp_script"],
     words: ["script", "interval", "timeout", "weight", "rise", "fall", "user", "init_fail"],
-    usualWeight: 0,
-    commandOf: (said) => said.get("script")?.args.join(" ") || null,
+    defaultWeight: 0,
+    paramsOf: scriptParams,
   },
   track_process: {
     blocks: ["vrrp_track_process"],
@@ -50,115 +46,130 @@ const KINDS: Readonly<Record<Exclude<Tracked["kind"], "track_interface">, Kind>>
       "terminate_delay",
       "full_command",
     ],
-    usualWeight: 1,
-    commandOf: processCommand,
+    // The manual gives 1, but keepalived uses 0.
+    defaultWeight: 0,
+    paramsOf: processParams,
   },
   track_file: {
     blocks: ["track_file", "vrrp_track_file"],
     words: ["file", "weight", "init_file"],
-    usualWeight: 1,
-    commandOf: (said) => {
-      const file = said.get("file")?.args[0];
-      return file === undefined ? null : `test "$(head -n 1 ${shellWord(file)})" -eq 0`;
-    },
+    defaultWeight: 1,
+    paramsOf: fileParams,
   },
 };
 
-/** Null: there is none that could be carried over, which has been told. */
+/** Reads the definition in the tracking host's file. Reports an unusable one and returns null. */
 export function definitionOf(
-  { kind, name, entry }: Tracked,
-  hosts: readonly Host[],
+  { host, kind, name, entry }: Tracked,
   judge: Judge,
 ): Definition | null {
   if (kind === "track_interface") return interfaceUp(name);
-  const { blocks, words, usualWeight, commandOf } = KINDS[kind];
-  const [first, ...others] = hosts.flatMap((host) =>
-    blocks.flatMap((block) => blocksOf(host, block)).filter(({ args }) => args[0] === name)
-      .slice(0, 1)
-  );
-  if (first === undefined) {
+  const { blocks, words, defaultWeight, paramsOf } = KINDS[kind];
+  const block = blocks.flatMap((one) => blocksOf(host, one)).find(({ args }) => args[0] === name);
+  if (block === undefined) {
     judge.refused(entry, `${blocks[0]} ${name} is not defined; keepalived ignored this reference`);
     return null;
   }
-  for (const other of others) compare(first, other, judge);
-  const said = new Map((first.block ?? []).map((line) => [line.keyword, line]));
-  for (const line of first.block ?? []) {
-    if (!words.includes(line.keyword)) judge.byTable(line, new Map(), words);
+  const directives = new Map<string, Entry>();
+  for (const line of block.block ?? []) {
+    if (words.includes(line.keyword)) directives.set(line.keyword, line);
+    else judge.byTable(line, new Map(), words);
   }
-  const command = commandOf(said);
-  if (command === null) {
-    judge.refused(first, `this block does not specify what to check; keepalived ignored ${name}`);
+  const user = kind === "track_script"
+    ? directives.get("user") ?? globalOf(host, "script_user")
+    : undefined;
+  if (user !== undefined) directives.set("user", user);
+  const params = paramsOf(directives, judge);
+  if (params === null) {
+    judge.refused(block, `this block does not specify what to check; keepalived ignored ${name}`);
     return null;
   }
-  const number = (word: string, most: number) => numberOf(said, word, [1, most], judge);
-  const user = said.get("user")?.args[0];
-  const weight = said.get("weight");
+  const weight = directives.get("weight");
   return {
-    command,
-    params: {
-      ...defined("fall", number("fall", 1000)),
-      ...defined("rise", number("rise", 1000)),
-      ...defined("timeout", number("timeout", 86_400)),
-      ...defined("user", user ?? null),
-    },
-    interval: number("interval", 86_400) ?? 1,
+    params,
+    interval: numberOf(directives, "interval", [1, 86_400], judge) ?? 1,
     weight: (weight && readWeight(weight, weight.args, judge)) ??
-      { value: usualWeight, isReversed: false },
+      { value: defaultWeight, isReversed: false },
     lines: {
-      block: [first],
-      command: [...said].flatMap(([word, line]) => /^(interval|weight)$/.test(word) ? [] : [line]),
-      interval: [said.get("interval") ?? []].flat(),
+      block: [block],
+      params: [...directives].flatMap(([word, line]) =>
+        /^(interval|weight)$/.test(word) ? [] : [line]
+      ),
+      interval: [directives.get("interval") ?? []].flat(),
       weight: [weight ?? []].flat(),
     },
   };
 }
 
-const defined = <Value extends string | number>(name: string, value: Value | null) =>
-  value === null ? {} : { [name]: value };
-
-/** All nodes make the same check. */
-function compare(first: Entry, other: Entry, judge: Judge): void {
-  judge.cite([other]);
-  for (const line of other.block ?? []) {
-    const isSame = first.block?.some(({ statement }) => statement.text === line.statement.text);
-    if (isSame) judge.cite([line]);
-    else {judge.left(
-        line,
-        `hb runs the same check on all nodes; using the definition in ${first.statement.file}`,
-      );}
+function scriptParams(directives: Directives, judge: Judge): Params | null {
+  const script = directives.get("script");
+  const command = script?.args.join(" ");
+  if (!script || !command) return null;
+  if (
+    /\b(stop|killall|pkill)( -(?!0)\w+)* keepalived(\.service)?(?![\w-])|\bkeepalived stop\b/.test(
+      command,
+    )
+  ) {
+    judge.left(script, "this check stops keepalived, which does not affect hb; make it exit 1");
+  } else if (/[|&;]/.test(command.replaceAll(/\\.|"[^"]*"|'[^']*'|>&\d/g, ""))) {
+    judge.left(
+      script,
+      "hb runs this command in a shell, but keepalived 2 passes |, & and ; to the program as " +
+        "arguments; quote them unless you want shell operators",
+    );
   }
+  const account = directives.get("user");
+  const [user, group = user] = account?.args ?? [];
+  if (account !== undefined && group !== user) {
+    judge.left(
+      account,
+      `hb runs checks with the groups of ${user}; verify that they include ${group}`,
+    );
+  }
+  const integer = (word: string, most: number): Params => {
+    const value = numberOf(directives, word, [1, most], judge);
+    return value === null ? {} : { [word]: Math.ceil(value) };
+  };
+  return {
+    command,
+    ...integer("fall", 1000),
+    ...integer("rise", 1000),
+    ...integer("timeout", 86_400),
+    ...user === undefined ? {} : { user },
+    ...directives.has("init_fail") ? { init_fail: "true" } : {},
+  };
+}
+
+/** hb polls every second, so a delay of N seconds spans N + 1 results. */
+function processParams(directives: Directives, judge: Judge): Params | null {
+  const command = processCommand(directives, judge);
+  const delay = (param: string, word: string): Params => {
+    const seconds = numberOf(directives, directives.has(word) ? word : "delay", [0, 3600], judge);
+    return seconds ? { [param]: Math.ceil(seconds) + 1 } : {};
+  };
+  return command === null
+    ? null
+    : { command, ...delay("fall", "terminate_delay"), ...delay("rise", "fork_delay") };
+}
+
+function fileParams(directives: Directives, judge: Judge): Params | null {
+  const file = directives.get("file")?.args[0];
+  if (!file) return null;
+  const init = directives.get("init_file");
+  if (init === undefined) return { file };
+  const value = init.args.find((word) => word !== "overwrite") ?? "0";
+  const isInteger = /^[+-]?\d{1,10}$/.test(value);
+  if (!isInteger) judge.refused(init, `${value} is not an integer; using 0`);
+  return {
+    file,
+    init_file: isInteger ? Number(value) : 0,
+    ...init.args.includes("overwrite") ? { overwrite: "true" } : {},
+  };
 }
 
 const interfaceUp = (name: string): Definition => ({
-  command: `grep -qx 1 /sys/class/net/${shellWord(name)}/carrier`,
-  params: {},
+  params: { command: `grep -qx 1 /sys/class/net/${shellWord(name)}/carrier` },
   interval: 1,
   weight: { value: 0, isReversed: false },
-  lines: { block: [], command: [], interval: [], weight: [] },
+  lines: { block: [], params: [], interval: [], weight: [] },
 });
-
-/** The kernel keeps 15 characters of a process's name. */
-const COMM = 15;
-
-function processCommand(said: ReadonlyMap<string, Entry>): string | null {
-  const words = said.get("process")?.args ?? [];
-  const [program = ""] = words;
-  if (program === "") return null;
-  const isWhole = words.length > 1 || said.has("full_command");
-  const name = program.split("/").at(-1) ?? "";
-  const pattern = shellWord(literally(isWhole ? words.join(" ") : name.slice(0, COMM)));
-  const option = isWhole ? "-fx" : "-x";
-  const [least, most] = ["quorum", "quorum_max"].map((word) => said.get(word)?.args[0]);
-  if (least === undefined && most === undefined) return `pgrep ${option} ${pattern}`;
-  const count = `"$(pgrep -c${option.slice(1)} ${pattern})"`;
-  return [
-    ...least === undefined ? [] : [`test ${count} -ge ${shellWord(least)}`],
-    ...most === undefined ? [] : [`test ${count} -le ${shellWord(most)}`],
-  ].join(" && ");
-}
-
-/** As a regular expression that means nothing but itself. */
-const literally = (text: string): string => text.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&");
-
-const shellWord = (text: string): string =>
-  /^[\w./:@%+=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;

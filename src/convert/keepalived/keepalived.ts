@@ -41,7 +41,7 @@ export function convertKeepalived(
     const all = writeNodes(hosts, routers, judge);
     const scene = {
       hosts: all,
-      checks: new Checks(all, judge),
+      checks: new Checks(judge),
       judge,
       taken: new Map<string, Entry>(),
     };

@@ -77,8 +77,11 @@ export function writePlace(
 ): void {
   const absent = hosts.filter((host) => host.entries === null);
   if (!isWeighted && absent.length > 0) return writeByState(ranks, unit, absent, judge);
-  if (isWeighted) writeScores(ranks, unit, absent, judge);
-  else writeOrder(ranks, unit, judge);
+  // An order of preference cannot express that only some hosts have equal priorities.
+  const distinct = new Set(ranks.map(({ priority }) => priority)).size;
+  if (isWeighted || (distinct > 1 && distinct < ranks.length)) {
+    writeScores(ranks, unit, absent, judge);
+  } else writeOrder(ranks, unit, judge);
   for (const { instance: { said } } of ranks) {
     const state = said.get("state");
     if (state) judge.needless(state, "the node preference determines the initial active node");

@@ -8,8 +8,8 @@ import type { Judge } from "./judge.ts";
 import { type Service, servicesOf } from "./notices.ts";
 import { writeNotifyScripts } from "./notify_scripts.ts";
 import { type Place, writePlace } from "./place.ts";
-import type { Tracked } from "./tracked.ts";
 import type { Router, Unit } from "./unit.ts";
+import { requireCarrier, trackedBy } from "./unit_tracking.ts";
 import type { VirtualAddress } from "./virtual_address.ts";
 
 export interface Scene {
@@ -55,7 +55,8 @@ export function writeUnit(
     if (score === null) continue;
     for (const { entry } of tracked) judge.left(entry, STAYS);
   }
-  checks.writeEffects(name, effects);
+  checks.writeEffects(name, effects, place);
+  if (first !== undefined && cards.size === 1) requireCarrier(unit, table, judge);
   writeNotifyScripts(
     unit,
     {
@@ -74,7 +75,7 @@ const SCRIPTS_ALONE =
   "[[resource]]; for a cloud address, use an agent such as ocf:heartbeat:awseip";
 
 const STAYS = "with nopreempt, a weight never causes a failover, in keepalived or in hb; to " +
-  'fail over when the check fails, set score = "-INFINITY"';
+  "fail over when the check fails, set weight 0 and convert again";
 
 /** An address as all hosts have it. */
 interface Shared {
@@ -153,30 +154,3 @@ function writeGroup(
   const names = members.flatMap((member) => member.get("name") ?? []);
   return group.set("members", names, lines.length > 0 ? judge.cite(lines) : "");
 }
-
-/**
- * A host leaves VRRP when the card of an instance, or of one of its addresses, is down. Where there is
- * one card for all, hb's links say so.
- */
-function trackedBy({ routers, groups }: Unit, cards: ReadonlySet<string>): readonly Tracked[] {
-  const instances = routers.flat();
-  const own = instances.flatMap(({ host, said, addresses }) => [
-    ...[said.get("interface") ?? []].flat().map((entry) => ({ host, card: entry.args[0], entry })),
-    ...addresses.map((address) => ({ host, card: address.interface, entry: address.entry })),
-  ]);
-  const primary = own.flatMap(({ host, card, entry }): readonly Tracked[] =>
-    card ? [{ host, kind: "track_interface", name: card, weight: UNWEIGHTED, entry }] : []
-  );
-  const isOfGroup = groups.length > 0;
-  // Source: keepalived.conf(5): weights of a sync group's instances are set to zero.
-  const single = instances.flatMap(({ tracked }) =>
-    tracked.map((each) => isOfGroup ? { ...each, weight: UNWEIGHTED } : each)
-  );
-  return [
-    ...cards.size > 1 ? primary : [],
-    ...single,
-    ...groups.flatMap(({ shared }) => shared.tracked),
-  ];
-}
-
-const UNWEIGHTED = { value: 0, isReversed: false };

@@ -13,6 +13,8 @@ export interface Tracked {
   readonly name: string;
   /** Null: what the script or process says for itself. */
   readonly weight: Weight | null;
+  /** The reason why keepalived does not apply a weight here. */
+  readonly weightsDisabledBy?: "a sync group" | "priority 255";
   readonly entry: Entry;
 }
 

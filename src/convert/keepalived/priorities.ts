@@ -1,0 +1,138 @@
+/** The effective priorities that result from the weights of checks. */
+import type { Draft, Table } from "../draft.ts";
+import type { Entry } from "./entry.ts";
+import { type Host, nameOrNull } from "./host.ts";
+import type { Judge } from "./judge.ts";
+import { type Place, scaled } from "./place.ts";
+import type { Tracked } from "./tracked.ts";
+
+/** The effect of one check on one unit. */
+export interface CheckEffect {
+  readonly check: string;
+  readonly rule: string;
+  /** The negation of the rule, if the score is a number. */
+  readonly otherwise?: string;
+  /** Null bans the node. "attribute" means that the check's attribute holds the score. */
+  readonly score: number | "attribute" | null;
+  /** Null means all hosts. */
+  readonly hosts: readonly Host[] | null;
+  readonly tracked: readonly Tracked[];
+  /** The weight lines of the check's definition. */
+  readonly weighedBy: readonly Entry[];
+}
+
+/** A rule that matches these hosts, or with "ne" all others. */
+export function hostRule(hosts: readonly Host[], operator: "eq" | "ne" = "eq"): string {
+  const tests = hosts.map(({ name }) =>
+    `#uname ${operator} ${nameOrNull(name) === name ? name : `"${name}"`}`
+  );
+  return tests.length === 1
+    ? tests.join()
+    : `(${tests.join(operator === "eq" ? " or " : " and ")})`;
+}
+
+/** The log and `hb explain` show the name as the reason for a move. */
+export function namedLocation(draft: Draft, wanted: string): Table {
+  const taken = new Set(draft.tables("[[location]]").map((table) => table.get("name")));
+  const base = draft.freeName(wanted);
+  let name = base;
+  for (let number = 2; taken.has(name); number += 1) name = `${base}-${number}`;
+  return draft.table("[[location]]").set("name", name, "");
+}
+
+const limited = (score: number): number => Math.min(Math.max(score, scaled(1)), scaled(254));
+
+interface Range {
+  readonly host: Host;
+  readonly base: number;
+  readonly weights: readonly CheckEffect[];
+  readonly lowest: number;
+  readonly highest: number;
+}
+
+function rangesOf(effects: readonly CheckEffect[], { ranks }: Place): readonly Range[] {
+  return ranks.map(({ instance: { host }, priority }) => {
+    const base = scaled(priority);
+    const weights = effects.filter(({ score, hosts }) =>
+      score !== null && (hosts?.includes(host) ?? true)
+    );
+    const extreme = (pick: (...scores: number[]) => number): number =>
+      weights.reduce(
+        (sum, { score }) =>
+          sum + (typeof score === "number" ? pick(score, 0) : scaled(pick(-253, 253))),
+        base,
+      );
+    return { host, base, weights, lowest: extreme(Math.min), highest: extreme(Math.max) };
+  });
+}
+
+/** The number of combinations doubles with each weight. */
+const MOST_COMBINED = 4;
+
+/**
+ * keepalived keeps a priority between 1 and 254, whereas a negative score bans a node in hb. Each
+ * combination of results that leaves the range therefore gets a rule that restores the limit.
+ */
+export function limitPriorities(
+  resource: string,
+  effects: readonly CheckEffect[],
+  place: Place,
+  { draft }: Judge,
+): void {
+  const ranges = rangesOf(effects, place).filter(({ weights }) => weights.length > 0);
+  const write = (suffix: string, rule: string, score: number, comment: string): void => {
+    namedLocation(draft, `${resource}-${suffix}`).set("resource", resource, "").set(
+      "rule",
+      rule,
+      "",
+    ).set("score", score, comment);
+  };
+  const canEnumerate = ranges.every(({ weights }) =>
+    weights.length <= MOST_COMBINED && weights.every(({ score }) => score !== "attribute")
+  );
+  if (!canEnumerate) {
+    const offset = scaled(1) - Math.min(...ranges.map(({ lowest }) => lowest));
+    if (offset > 0) write("score-offset", "defined #uname", offset, OFFSET);
+    return;
+  }
+  for (const { host, base, weights } of ranges) {
+    const combinations = weights.reduce(
+      (all, { rule, otherwise, score }) =>
+        all.flatMap(({ when, total }) => [
+          { when: `${when} and ${rule}`, total: total + Number(score) },
+          { when: `${when} and ${otherwise}`, total },
+        ]),
+      [{ when: hostRule([host]), total: base }],
+    );
+    for (const { when, total } of combinations) {
+      if (total === base || total === limited(total)) continue;
+      write("priority-limit", when, limited(total) - total, "priorities range from 1 to 254");
+    }
+  }
+}
+
+const OFFSET =
+  "(*) keeps totals positive; unlike keepalived, hb also ranks priorities outside 1 to 254";
+
+/** Such a script usually stops keepalived to cause a failover, which does not work with hb. */
+export function reportUselessWeights(
+  effects: readonly CheckEffect[],
+  place: Place,
+  judge: Judge,
+): void {
+  const ranges = rangesOf(effects, place);
+  const canOvertake = ranges.some((one, index) =>
+    ranges.slice(index + 1).some(({ highest }) => limited(highest) > limited(one.lowest))
+  );
+  if (ranges.length < 2 || place.staysBy !== null || canOvertake) return;
+  for (
+    const { entry } of ranges.flatMap(({ weights }) => weights).flatMap(({ tracked }) => tracked)
+  ) {
+    judge.left(
+      entry,
+      "this check can never cause a failover, because the weights do not exceed the difference " +
+        "between the priorities; remove or increase the weight and convert again; if the script " +
+        "stops keepalived, also change it to exit 1",
+    );
+  }
+}
