@@ -28,6 +28,7 @@ import {
 import type { Command } from "./command.ts";
 import { fail } from "./daemon.ts";
 import { ExitCode, misused } from "./exit_code.ts";
+import { FORCE_MOVE, forced } from "./force_move.ts";
 import { nowOn } from "./format.ts";
 import { FOR, lastsOf, limited, withEnd } from "./limited.ts";
 import { placesOf, targetOf, underWay, whyLeftAlone, whyStuck } from "./target.ts";
@@ -44,7 +45,7 @@ export const ban: Command = {
     { args: "web node1 --for 2h", purpose: "Keep web off node1 for two hours" },
     { args: "db --promoted", purpose: "Demote db, and promote it on another node" },
   ],
-  options: [FOR, { name: "promoted", help: "Ban only the promoted role" }, ...WAITING],
+  options: [FOR, { name: "promoted", help: "Ban only the promoted role" }, FORCE_MOVE, ...WAITING],
   run: ordering((given, before, world) => {
     const [typed = "", named] = given.operands;
     const name = stripNumber(typed);
@@ -70,7 +71,13 @@ export const ban: Command = {
     return {
       what: `ban ${name} from ${node}`,
       path: "/control/ban",
-      body: { resource: name, nodes: [node], promoted, ...limited(lasts.value) },
+      body: {
+        resource: name,
+        nodes: [node],
+        promoted,
+        ...limited(lasts.value),
+        ...forced(given, before),
+      },
       asked: `ban from ${node} requested for ${name}`,
       judge: (document) => withEnd(judgeBan(awaited, document), lasts.value),
     };

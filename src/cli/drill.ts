@@ -1,13 +1,14 @@
 /** `hb drill`: a failover on purpose, while all is well, with a client that measures it. */
-import { type Millis, type NodeName, unitsOf } from "../model/mod.ts";
+import { type Millis, type NodeName, type Result, unitsOf } from "../model/mod.ts";
 import type { UnitView } from "../node/mod.ts";
 import { holderOf, nagios, type StatusDocument } from "../status/mod.ts";
 import { WAITING } from "./await_effect.ts";
 import { ClientWatch, type Service, serviceOf, unitNamed } from "./client_watch.ts";
 import { type Command, type Commands, type Given, passOn } from "./command.ts";
 import { configInForce } from "./config_file.ts";
-import { askStatus, fail } from "./daemon.ts";
+import { ask, askStatus, fail, type Failure } from "./daemon.ts";
 import { ExitCode, misused } from "./exit_code.ts";
+import { verifiesReadiness } from "./force_move.ts";
 import { inSeconds } from "./format.ts";
 import type { World } from "./world.ts";
 
@@ -39,7 +40,7 @@ export const drill: Command = {
     if (port !== undefined && !/^[1-9]\d{0,4}$/.test(port)) {
       return misused("drill", `${port} is not a valid port`, world);
     }
-    const status = await askStatus(given, world);
+    const status = await verifiedStatus(given, world);
     if (!status.ok) return fail(status.problem, world);
     const chosen = choose(given.operands[0], status.value);
     if (typeof chosen === "string") return refused(chosen, world);
@@ -62,6 +63,17 @@ export const drill: Command = {
     return await rehearse({ unit: chosen, home, service }, given, world, commands);
   },
 };
+
+/** The status after all nodes have verified their readiness again. */
+async function verifiedStatus(
+  given: Given,
+  world: World,
+): Promise<Result<StatusDocument, Failure>> {
+  const status = await askStatus(given, world);
+  if (!status.ok || !verifiesReadiness(status.value)) return status;
+  const verified = await ask("verify readiness", "/control/verify-readiness", {}, given, world);
+  return verified.ok ? await askStatus(given, world) : verified;
+}
 
 function refused(why: string, world: World): ExitCode {
   world.complain(`Cannot complete the failover drill: ${why}`);

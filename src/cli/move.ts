@@ -5,6 +5,7 @@ import { holderOf, partlyActiveOn, promotedOn, type StatusDocument } from "../st
 import type { Command } from "./command.ts";
 import { GONE, ordering, type Progress, WAITING } from "./await_effect.ts";
 import { ExitCode } from "./exit_code.ts";
+import { FORCE_MOVE, forced } from "./force_move.ts";
 import { membersOf, nowOn } from "./format.ts";
 import { whyStuck } from "./target.ts";
 
@@ -17,8 +18,9 @@ export const move: Command = {
     "moves. If you omit NODE, hb chooses the best other node. The move leaves no location\n" +
     "constraint, so later events can move the resource again.",
   examples: [{ args: "web node2", purpose: "Move the group web to node2" }],
-  options: WAITING,
-  run: ordering(({ operands: [resource = "", node] }, before) => {
+  options: [FORCE_MOVE, ...WAITING],
+  run: ordering((given, before) => {
+    const [resource = "", node] = given.operands;
     const unit = unitOf(resource, before);
     const from = unit === undefined ? null : holderOf(unit, before.snapshot);
     if (unit !== undefined && from !== null && from === node) {
@@ -29,7 +31,7 @@ export const move: Command = {
     return {
       what: `move ${name}${node === undefined ? "" : ` to ${node}`}`,
       path: "/control/move",
-      body: { resource: name, node: node ?? null },
+      body: { resource: name, node: node ?? null, ...forced(given, before) },
       asked: `move requested for ${name}`,
       judge: judgeMove(before, name as UnitName, from, node as NodeName | undefined),
     };

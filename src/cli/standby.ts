@@ -5,6 +5,7 @@ import type { StatusDocument } from "../status/mod.ts";
 import { holderOf, partlyActiveOn, promotedOn, upkeepOf, withoutQuorum } from "../status/mod.ts";
 import type { Command, Given } from "./command.ts";
 import { misused } from "./exit_code.ts";
+import { FORCE_MOVE, forced } from "./force_move.ts";
 import { awaitingReports, ordering, type Progress, SPREADING, WAITING } from "./await_effect.ts";
 import { FOR, lastsOf, limited, withEnd } from "./limited.ts";
 import { membersOf, nowOn } from "./format.ts";
@@ -21,7 +22,7 @@ export const standby: Command = {
     { args: "", purpose: "Put this node in standby" },
     { args: "node2 --for 30m", purpose: "Put node2 in standby for 30 minutes" },
   ],
-  options: [FOR, ...WAITING],
+  options: [FOR, FORCE_MOVE, ...WAITING],
   run: ordering((given, before, world) => {
     const node = nodeOf(given, before);
     const lasts = lastsOf(given);
@@ -31,7 +32,7 @@ export const standby: Command = {
     return {
       what: `set ${node} to standby`,
       path: "/control/standby",
-      body: { node, ...limited(lasts.value) },
+      body: { node, ...limited(lasts.value), ...forced(given, before) },
       isLocal: node === before.madeBy,
       asked: `standby requested for ${node}`,
       judge: (document) => withEnd(judgeStandby(node, names, document), lasts.value),

@@ -4,6 +4,7 @@ import { conclude, WAITING } from "./await_effect.ts";
 import type { Command } from "./command.ts";
 import { askStatus, fail } from "./daemon.ts";
 import { ExitCode } from "./exit_code.ts";
+import { FORCE_MOVE } from "./force_move.ts";
 
 export const takeover: Command = {
   name: "takeover",
@@ -11,7 +12,7 @@ export const takeover: Command = {
   summary: "Move the named groups, or all groups, to this node",
   details: "hb moves the groups one at a time. Like hb move, this leaves no location constraint.",
   examples: [{ args: "web", purpose: "Move the group web to this node" }],
-  options: WAITING,
+  options: [FORCE_MOVE, ...WAITING],
   run: async (given, world, { run }) => {
     const status = await askStatus(given, world);
     if (!status.ok) return fail(status.problem, world);

@@ -208,6 +208,8 @@ export class HeartbeatMember {
       case "arbiterAnswered":
       case "pingAnswered":
       case "externalChecks":
+      case "readinessDue":
+      case "readinessVerified":
       case "sbd":
       case "watchdog":
       case "configKept":

@@ -26,7 +26,13 @@
 export { agentPath, explainAgent } from "./host/agent_files.ts";
 export { pingTimes } from "./build/outside.ts";
 export type { AgentsSay } from "./host/agents.ts";
-export { checkHost, type HostFacts, type InterfaceFacts, type KeysFileFacts } from "./host/host.ts";
+export {
+  checkHost,
+  explainVip,
+  type HostFacts,
+  type InterfaceFacts,
+  type KeysFileFacts,
+} from "./host/host.ts";
 export { explainAttributeName } from "./schema/constraint_values.ts";
 export { changesOf, type Difference, differenceOf, problemOf } from "./change/difference.ts";
 export { digestOfTerms, Digests, fingerprintOf } from "./change/digest.ts";
@@ -43,7 +49,7 @@ export { explainOpenSecret } from "./host/path_trust.ts";
 export { foreignWord, keyHere } from "./schema/foreign_names.ts";
 export { generateKeys, type ParsedKeys, parseKeys, printKey, printKeys } from "./keys_file.ts";
 export { isOfClones, writeMeta } from "./schema/resource_schema.ts";
-export { isInNetwork, type Network, parseNetwork } from "./schema/address.ts";
+export { isInNetwork, type Network, parseNetwork, shortIpv6 } from "./schema/address.ts";
 export { allowsOnFail } from "./build/monitors.ts";
 export { parseConfig, type ParsedConfig } from "./parse.ts";
 export {
@@ -58,7 +64,13 @@ export { printConfig } from "./print.ts";
 export { configReference, type KeyReference, type TableReference } from "./reference.ts";
 export { printRule } from "./rule/print_rule.ts";
 export { tomlKey, type TomlTable, type TomlValue, tomlValue } from "./toml/toml_text.ts";
-export { parseGarpRefresh, parseLifetime, VIP_PARAMS, vipInterface } from "./schema/vip_params.ts";
+export {
+  addressWords,
+  parseGarpRefresh,
+  parseLifetime,
+  VIP_PARAMS,
+  vipInterface,
+} from "./schema/vip_params.ts";
 export type { PathFacts } from "./host/path_trust.ts";
 export { formatProblem, type Position, type Problem } from "./toml/problem.ts";
 export { parseRule } from "./rule/rule_text.ts";

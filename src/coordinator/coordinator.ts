@@ -32,6 +32,7 @@ import {
   instancesIn,
   nextInput,
   type Placement,
+  readinessKey,
 } from "../scheduler/mod.ts";
 import { exemptionOf, overridesIn } from "../settings/mod.ts";
 import { type Limits, Notices, Orders } from "../transition/mod.ts";
@@ -225,6 +226,7 @@ export class Coordinator {
         node.fenceProblem,
         node.reach,
         node.unfencing,
+        readinessKey(node),
         node.sameConfig,
         node.resources === null,
         JSON.stringify(node.attributes),

@@ -37,7 +37,15 @@ export class Reports {
     );
     const fencing = report.fencing ?? known?.fencing ?? NO_FENCING_REPORT;
     const delays = report.delays ?? before?.delays;
-    const whole = { ...report, ...delays && { delays }, attributes, fencing, resources };
+    const readiness = report.readiness ?? before?.readiness;
+    const whole = {
+      ...report,
+      ...delays && { delays },
+      ...readiness && { readiness },
+      attributes,
+      fencing,
+      resources,
+    };
     // A partial report carries the settings only if they have changed.
     const isUnchanged = base > 0 && Object.keys(message.settings).length === 0;
     const settings = isUnchanged ? this.settingsOf(from) : message.settings;

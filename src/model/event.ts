@@ -127,6 +127,8 @@ interface Events {
   /** A health check passes on the active `node`, but fails from a standby node. */
   externalCheckFailed: UnreachableService & { node: NodeName };
   externalCheckCleared: { node: NodeName; resource: ResourceId };
+  /** This node's readiness for a resource has changed. `problem` is null if it is ready again. */
+  readiness: { node: NodeName; resource: ResourceId; problem: string | null };
   /** A watchdog caused this host's last boot. */
   watchdogReset: { device: string };
   /** An operator or agent has changed a setting. `user` null: not known, or no user's command. */

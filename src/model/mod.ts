@@ -44,6 +44,7 @@ export * from "./reason.ts";
 export { reasonText } from "./reason_text.ts";
 export * from "./recent_worst.ts";
 export * from "./release.ts";
+export * from "./readiness.ts";
 export * from "./report.ts";
 export * from "./resource_config.ts";
 export * from "./resource_options.ts";

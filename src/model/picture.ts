@@ -7,6 +7,7 @@ import type { ClusterConfig } from "./cluster.ts";
 import type { NodeName, ResourceId, UnitName } from "./names.ts";
 import type { NodeState } from "./node_state.ts";
 import type { OperatorWishes } from "./operator_wishes.ts";
+import type { ReadinessReport } from "./readiness.ts";
 import type { UncleanReason } from "./reason.ts";
 import type { OrderAction, ResourceReport } from "./report.ts";
 import type { Departure } from "./stop_evidence.ts";
@@ -60,6 +61,8 @@ export interface NodePicture {
   readonly fenceProblem: string | null;
   /** The node is reachable but not unfenced, so it must not start resources. */
   readonly unfencing?: "pending" | "blocked";
+  /** Absent if it is unknown. */
+  readonly readiness?: ReadinessReport;
   /** How many ping nodes it reaches; null: there are none, or the nodes' numbers cannot be compared now. */
   readonly reach: number | null;
   /** Permanent and transient attributes. */

@@ -17,6 +17,7 @@ import {
   WALL_TIME,
   WHOLE,
 } from "./schema.ts";
+import { READINESS_REPORT } from "./readiness.ts";
 import { SBD_REPORT } from "./sbd.ts";
 import { WATCHDOG_REPORT } from "./watchdog.ts";
 
@@ -171,6 +172,8 @@ export const NODE_REPORT = v.object({
   watchdog: v.nullable(WATCHDOG_REPORT),
   /** One entry for each SBD device that can fence the node. */
   sbd: v.optional(v.array(SBD_REPORT)),
+  /** Absent if unchanged, or if the node runs an older hb. */
+  readiness: v.optional(READINESS_REPORT),
   /** Absent if no external health check fails. */
   externalChecks: v.optional(EXTERNAL_CHECK_REPORT),
   /** Which ping nodes it reaches; absent: it does not know yet. */

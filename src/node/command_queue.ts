@@ -33,6 +33,7 @@ import { hasReceived, ignoresQuorum, missingParty, type Needs } from "./confirma
 import type { Effect } from "./effect.ts";
 import type { Input, Request } from "./input.ts";
 import type { NodeParts } from "./node_parts.ts";
+import { needsFreshReadiness } from "./readiness/planned_move.ts";
 
 type Command = Input & { readonly kind: "request" };
 
@@ -40,11 +41,15 @@ type Command = Input & { readonly kind: "request" };
 const CONTACT_WITHIN: Millis = 6000;
 const REPLY_WITHIN: Millis = 9000;
 const RETRY_AFTER: Millis = 250;
+/** After this time, a command uses the previous result of a node that is still verifying. */
+const READINESS_WITHIN: Millis = 3000;
 
 interface Waiting {
   readonly command: Command;
   readonly needs: Needs;
   readonly arrived: Instant;
+  /** The readiness verification that the command waits for. */
+  readonly verification: number | null;
 }
 
 interface Stored extends Waiting {
@@ -115,8 +120,11 @@ export class CommandQueue {
 
   submit(command: Command, now: Instant): readonly Effect[] {
     const needs = command.confirm ? needsOf(command.request, this.parts) : null;
-    if (needs === null) return [reply(command, this.store(command, now))];
-    this.#waiting.add({ command, needs, arrived: now });
+    const verification = command.confirm && needsFreshReadiness(command.request)
+      ? this.parts.readiness.requestAll()
+      : null;
+    if (needs === null && verification === null) return [reply(command, this.store(command, now))];
+    this.#waiting.add({ command, needs: needs ?? {}, arrived: now, verification });
     this.#retryAt = now;
     return [];
   }
@@ -130,12 +138,14 @@ export class CommandQueue {
   }
 
   #admit(waiting: Waiting, now: Instant): readonly Effect[] {
-    const { command, needs, arrived } = waiting;
-    const { self } = this.parts;
+    const { command, needs, arrived, verification } = waiting;
+    const { self, readiness } = this.parts;
     const missing = missingParty(this.parts, needs, (peer) => this.#hasEchoed(peer, arrived), now);
     const isLate = now >= later(arrived, CONTACT_WITHIN);
     const lacksQuorum = missing !== null && this.#lacksQuorum(now);
     if (missing !== null && !isLate && !lacksQuorum) return [];
+    const isVerifying = verification !== null && !readiness.isAnswered(verification);
+    if (isVerifying && !lacksQuorum && now < later(arrived, READINESS_WITHIN)) return [];
     this.#waiting.delete(waiting);
     if (lacksQuorum || isLate) {
       const why = lacksQuorum ? "has no quorum" : `cannot reach ${missing ?? "its peers in time"}`;

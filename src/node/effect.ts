@@ -2,7 +2,7 @@
 import type { Operation } from "../agent/mod.ts";
 import type { ArbiterRequest } from "../arbiter/mod.ts";
 import type { FenceOperation } from "../fencing/mod.ts";
-import type { Event, LeaseLeft, NodeName } from "../model/mod.ts";
+import type { Event, LeaseLeft, NodeName, ResourceConfig } from "../model/mod.ts";
 import type { ConfigEffect } from "../reconfiguration/mod.ts";
 import type { SentMessage } from "../wire/mod.ts";
 import type { SavedState } from "./saved_state.ts";
@@ -27,6 +27,8 @@ export type Effect =
   | { readonly kind: "feedWatchdog" }
   /** Pings all ping nodes now, in addition to their interval; `pingAnswered` may follow. */
   | { readonly kind: "ping" }
+  /** Verifies that this host could start the resources; `readinessVerified` follows. */
+  | { readonly kind: "verifyReadiness"; readonly resources: readonly ResourceConfig[] }
   /** Ends this host at once, as `panic` in [fencing] says. */
   | { readonly kind: "panic"; readonly why: string }
   | ConfigEffect

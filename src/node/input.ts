@@ -17,6 +17,7 @@ import type {
   WatchdogReport,
 } from "../model/mod.ts";
 import type { ConfigInput, FileRequest } from "../reconfiguration/mod.ts";
+import type { ReadinessFinding } from "./readiness/findings.ts";
 
 export interface Datagram {
   readonly link: LinkName;
@@ -55,6 +56,9 @@ export type Input =
   | { readonly kind: "sbd"; readonly reports: readonly SbdReport[] }
   /** This node's external health checks have new results. */
   | { readonly kind: "externalChecks"; readonly report: ExternalCheckReport }
+  /** This host's readiness must be verified. The engine verifies nothing before the first such input. */
+  | { readonly kind: "readinessDue" }
+  | { readonly kind: "readinessVerified"; readonly findings: readonly ReadinessFinding[] }
   /** This host's side of a link: whether it can send there. */
   | {
     readonly kind: "linkState";
@@ -83,9 +87,9 @@ export type Input =
 
 /** A request of an operator or an agent. */
 export type Request =
-  | { readonly kind: "standby"; readonly node: NodeName; readonly on: boolean } & Limited
+  | { readonly kind: "standby"; readonly node: NodeName; readonly on: boolean } & Limited & Forced
   /** Moves a unit once, and leaves no constraint behind. `to` null: to the best other node. */
-  | { readonly kind: "move"; readonly unit: UnitName; readonly to: NodeName | null }
+  | { readonly kind: "move"; readonly unit: UnitName; readonly to: NodeName | null } & Forced
   /** Forgets failures. Null: of all resources, on all nodes. */
   | {
     readonly kind: "cleanup";
@@ -108,6 +112,8 @@ export type Request =
   | ClearRequest
   /** Changes nothing, and succeeds if a quorum is reachable. */
   | { readonly kind: "checkQuorum" }
+  /** Changes nothing, and waits for the nodes to verify their readiness again. */
+  | { readonly kind: "verifyReadiness" }
   /** Fences a node, whatever its state. */
   | { readonly kind: "fence"; readonly node: NodeName; readonly action: FenceAction }
   /** An operator confirms that the node is off. */
@@ -132,12 +138,17 @@ interface Limited {
   readonly lasts?: Millis | undefined;
 }
 
+interface Forced {
+  /** Allows a move to a node that is not ready. */
+  readonly force?: boolean | undefined;
+}
+
 interface FromAgent {
   /** A resource agent records its state. Such a request needs no quorum. */
   readonly fromAgent?: boolean | undefined;
 }
 
-export interface BanRequest extends BanScope, Limited {
+export interface BanRequest extends BanScope, Limited, Forced {
   readonly kind: "ban";
   readonly name: string;
   /** Null selects the default ID, which requires exactly one node. */

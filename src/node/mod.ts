@@ -38,6 +38,8 @@ export { JunkLog } from "./limited_events.ts";
 export { LocalStop } from "./local_stop.ts";
 export { Node } from "./node.ts";
 export type { NodeInit } from "./node_init.ts";
+export type { ReadinessFinding, ReadinessProblem } from "./readiness/findings.ts";
+export type { ReadinessEntry } from "./readiness/view.ts";
 export {
   type ChangeRequest,
   type ConfigView,

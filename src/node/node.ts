@@ -32,6 +32,9 @@ import { makeParts, type NodeParts } from "./node_parts.ts";
 import { storeAttribute } from "./operation_attribute.ts";
 import { noticePause, startOver } from "./own_pause.ts";
 import { type OwnState, ownStateOf } from "./own_state.ts";
+import { excludedResources } from "./readiness/exclusions.ts";
+import type { ReadinessFinding } from "./readiness/findings.ts";
+import { isPlannedMove, whyTargetUnready } from "./readiness/planned_move.ts";
 import { acceptFrom } from "./requests.ts";
 import { Rest } from "./rest.ts";
 import { seeNodes } from "./see_nodes.ts";
@@ -181,6 +184,10 @@ export class Node {
         return safeguards.take(input, now);
       case "externalChecks":
         return this.#tell(...this.#parts.external.update(input.report));
+      case "readinessDue":
+        return this.#parts.readiness.schedule();
+      case "readinessVerified":
+        return this.#noteReadiness(input.findings, now);
       case "linkState":
         return this.#tell(...links.set(input.link, input.state === "up", input.why, now));
       case "request":
@@ -199,6 +206,15 @@ export class Node {
       case "leave":
         return this.#tell(...lifecycle.leave());
     }
+  }
+
+  #noteReadiness(findings: readonly ReadinessFinding[], now: Instant): void {
+    const { self, readiness } = this.#parts;
+    this.#tell(...readiness.finish(findings, () => {
+      const picture = this.picture(now);
+      const attributes = picture.nodes.find(({ name }) => name === self)?.attributes ?? {};
+      return excludedResources({ name: self, attributes }, this.#view(now), picture.now);
+    }, now));
   }
 
   #load(input: Input & { kind: "reconfigure" }, now: Instant): void {
@@ -244,10 +260,10 @@ export class Node {
   #beginGeneration(succeeds: number | null, now: Instant): void {
     const generation = this.#generation += 1 + Math.floor(now * 1000) % 1000;
     this.#succeeds = succeeds;
-    const { codec, membership, attributes, persistence, leadership } = this.#parts;
+    const { codec, membership, attributes, persistence, leadership, readiness } = this.#parts;
     if (succeeds === null) codec.begin(generation);
     else codec.continueAs(generation);
-    for (const part of [membership, attributes, persistence, leadership]) {
+    for (const part of [membership, attributes, persistence, leadership, readiness]) {
       part.begin(generation);
     }
   }
@@ -264,6 +280,7 @@ export class Node {
         if (reports.take(from, generation, message)) outbox.noteReport(from);
         else this.#out.push(...outbox.askForReport(from, this.#inForce.config.keepalive, now));
         attributes.confirm(message.report);
+        this.#parts.readiness.notePeer(reports.of(from));
         this.#parts.exemption.noteSettingsOf(from, message.settings);
         return this.#tell(...wishes.take(from, message.settings, now));
       case "want":
@@ -293,8 +310,15 @@ export class Node {
     const snapshot = () => made ??= this.snapshot(now);
     const view = { ...this.#parts, ...this.#view(now), generation: this.#generation, snapshot };
     const accepted = acceptFrom(by, request, view, wall);
-    if (accepted.ok) this.#adoptSettings(accepted.value.settings, accepted.value.events);
-    return accepted.ok ? null : accepted.problem;
+    if (!accepted.ok) return accepted.problem;
+    const { settings, events } = accepted.value;
+    const after = (): ClusterPicture =>
+      this.#coordination.picture({ ...this.#view(now), settings }, now);
+    const unready = isPlannedMove(request)
+      ? whyTargetUnready(request, view, this.picture(now), after)
+      : null;
+    if (unready === null) this.#adoptSettings(settings, events);
+    return unready;
   }
 
   #configure(now: Instant): void {
@@ -320,6 +344,7 @@ export class Node {
     this.#updateSafeguards(now);
     this.#parts.attributes.dampen(this.#inForce.config.nodes, now);
     this.#runResources(now);
+    this.#out.push(...this.#parts.readiness.settle(this.#inForce.config, now));
     // Last, so that peers and the next daemon see the result of the whole step.
     this.#speak(now);
     this.#save();
@@ -445,6 +470,7 @@ export class Node {
         attributes: attributes.own,
         delays: attributes.delays,
         written: attributes.written,
+        readiness: this.#parts.readiness.of(self),
         externalChecks: this.#parts.external.report,
         ...safeguards.reported,
       },

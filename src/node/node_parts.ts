@@ -16,6 +16,7 @@ import { Outbox } from "./outbox.ts";
 import { OwnLinks } from "./own_links.ts";
 import { Pace } from "./pace.ts";
 import { Persistence } from "./persistence.ts";
+import { Readiness } from "./readiness/readiness.ts";
 import { Safeguards } from "./safeguards.ts";
 import { Wishes } from "./wishes.ts";
 
@@ -64,6 +65,7 @@ export function makeParts(init: NodeInit) {
     outbox: new Outbox(codec, membership, executor, init),
     pace: new Pace(init.processors),
     persistence: new Persistence(boot, generation),
+    readiness: new Readiness(self, generation, membership, reports, executor),
     reports,
     safeguards: new Safeguards(config, watched, saved?.fencing ?? [], unfenced, random.fork(), now),
     transactions: new Transactions(

@@ -149,7 +149,7 @@ export class Outbox {
     this.#begunAt = null;
     if (!areOthersSame) this.#otherChanges += 1;
     this.#lastReport = { settings, reported, others, executor, version: this.version };
-    const { attributes, delays, fencing } = reported;
+    const { attributes, delays, fencing, readiness } = reported;
     const changes: Told = {
       base: last?.version ?? 0,
       executor: last?.executor ?? 0,
@@ -158,6 +158,7 @@ export class Outbox {
       attributes: changesOf(last?.reported.attributes ?? {}, attributes),
       delays: last?.reported.delays === delays ? undefined : delays,
       fencing: last?.reported.fencing === fencing ? null : fencing,
+      readiness: last?.reported.readiness === readiness ? undefined : readiness,
     };
     return this.#sendReport(ownState, changes, null, now);
   }

@@ -39,6 +39,7 @@ export type Reported = Pick<
   | "watchdog"
   | "sbd"
   | "pings"
+  | "readiness"
 >;
 
 type Led =

@@ -138,6 +138,7 @@ function acceptOne(
         acceptClear(request, view, seconds) ?? refuse(unknownName(request.name, view));
     }
     case "checkQuorum":
+    case "verifyReadiness":
       return ok(settings);
     case "cleanup":
       return acceptCleanup(request.resource, request.node, view, seconds);
@@ -291,8 +292,10 @@ function movesBackAtOnce(unit: Unit, to: NodeName, view: RequestView): string | 
   if (!view.config.autoFailback) return null;
   const online = (name: NodeName) =>
     view.snapshot().nodes.some((node) => node.name === name && node.standing === "online");
+  const isUnready = (name: NodeName): boolean =>
+    unit.clone === null && unit.members.some(({ id }) => view.readiness.of(name)?.failed[id]);
   const preferred = unit.prefer.find((name) =>
-    online(name) && whyBanned(unit, name, view) === null
+    online(name) && whyBanned(unit, name, view) === null && (name === to || !isUnready(name))
   );
   if (preferred === undefined || preferred === to) return null;
   return "auto_failback = true would immediately move it back to its preferred node, " +

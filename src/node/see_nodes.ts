@@ -50,9 +50,11 @@ interface Sources extends NodeParts, ClusterView {
 
 export function seeNodes(parts: NodeParts, view: ClusterView, now: Instant): readonly SeenNode[] {
   const sources = { ...parts, ...view, now };
-  return view.config.nodes.map(({ name }) =>
-    name === parts.self ? seeSelf(sources) : seePeer(name, sources)
-  );
+  return view.config.nodes.map(({ name }) => {
+    const seen = name === parts.self ? seeSelf(sources) : seePeer(name, sources);
+    const readiness = parts.readiness.of(name);
+    return readiness === undefined ? seen : { ...seen, readiness };
+  });
 }
 
 function seeSelf(sources: Sources): SeenNode {

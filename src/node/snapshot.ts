@@ -30,6 +30,7 @@ import type {
   WatchdogReport,
 } from "../model/mod.ts";
 import type { ConfigView, GivenFileView, RevisionsView } from "../reconfiguration/mod.ts";
+import type { ReadinessView } from "./readiness/view.ts";
 
 export type { ArbiterView } from "../arbiter/mod.ts";
 
@@ -158,6 +159,8 @@ export interface NodeView {
   readonly sbdProblems?: readonly { readonly device: string; readonly problem: string }[];
   /** Absent if no external health check fails. */
   readonly externalChecks?: ExternalCheckReport;
+  /** Absent for a witness, an offline node and an older hb. */
+  readonly readiness?: ReadinessView;
   readonly pings: Readonly<Record<PingName, boolean>>;
   readonly attributes: NodeAttributes;
   readonly links: readonly {

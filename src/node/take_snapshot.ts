@@ -32,6 +32,7 @@ import { isUnconfirmed } from "./confirmation.ts";
 import type { NodeParts } from "./node_parts.ts";
 import { toldBlocked } from "./own_state.ts";
 import { pairWarnings } from "./pair_warnings.ts";
+import { viewReadiness } from "./readiness/view.ts";
 import { leftOn } from "./see_nodes.ts";
 import type {
   FencingView,
@@ -58,9 +59,10 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
   const resources = new Map(
     config.nodes.map(({ name }) => [name, resourcesOn(name, sources, now)]),
   );
-  const nodes = sources.seen.map((seen) =>
-    seen.name === self ? viewSelf(seen, sources) : viewPeer(seen, sources, now)
-  );
+  const nodes = sources.seen.map((seen) => ({
+    ...seen.name === self ? viewSelf(seen, sources) : viewPeer(seen, sources, now),
+    ...viewReadiness(seen, sources, sources.wall.at(now) / 1000),
+  }));
   const bans = bansIn(sources.settings, config)
     .map((ban) => ({
       ...ban,

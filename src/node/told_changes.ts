@@ -14,7 +14,9 @@ export interface LastReport extends Pick<OwnState, "settings"> {
 
 /** The parts of a report that tell only changes: those since version `base`. */
 export interface Told
-  extends Pick<SentReport, "attributes" | "delays" | "fencing">, Pick<ReportMessage, "settings"> {
+  extends
+    Pick<SentReport, "attributes" | "delays" | "fencing" | "readiness">,
+    Pick<ReportMessage, "settings"> {
   readonly base: number;
   /** The executor's version at `base`. */
   readonly executor: number;
@@ -45,6 +47,7 @@ export const withoutHistories = (report: SentReport): SentReport => ({
 /** Each part is the same object until it changes. */
 export const isSame = (one: Reported, other: Reported): boolean =>
   one.attributes === other.attributes && one.delays === other.delays &&
-  one.written === other.written && one.externalChecks === other.externalChecks &&
+  one.written === other.written && one.readiness === other.readiness &&
+  one.externalChecks === other.externalChecks &&
   one.fencing === other.fencing && one.fenced === other.fenced &&
   one.watchdog === other.watchdog && one.sbd === other.sbd && one.pings === other.pings;

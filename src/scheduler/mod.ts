@@ -53,6 +53,7 @@ export {
   isPaused,
   type MadePlan,
   nextInput,
+  readinessKey,
   retried,
   retryDelay,
   schedule,

@@ -76,6 +76,14 @@ function factsOf(event: Event, snapshot: Snapshot): Facts | null {
       };
       return { kind: "resource", facts };
     }
+    case "readiness": {
+      const { node, resource: rsc, problem } = event;
+      const result = problem === null
+        ? { desc: "ok", rc: "0", status: "0" }
+        : { desc: `not ready (${problem})`, rc: "1", status: "4" };
+      const facts = { node, rsc, task: "readiness", target_rc: "0", interval: "0", ...result };
+      return { kind: "resource", facts };
+    }
     case "fenced":
       return ofFencing(event.node, `Operation ${event.action} of ${event.node}`, "OK");
     case "fencingFailed":

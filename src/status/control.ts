@@ -66,6 +66,7 @@ const AnyResource = v.optional(v.nullable(v.pipe(v.string(), v.transform(resourc
 const Value = v.nullable(v.string());
 const Flag = v.optional(v.boolean(), false);
 const BanId = v.optional(Value, null);
+const Force = v.optional(v.boolean());
 const FromAgent = v.optional(v.boolean());
 /** At most a year. */
 const Lasts = v.optional(
@@ -90,14 +91,14 @@ const ofFile = (kind: "giveFile" | "applyFile"): Order => ({
 const ORDERS: Readonly<Record<string, Order>> = {
   "/control/standby": order(
     '{"node": "NODE", "lasts": MILLISECONDS (optional)}',
-    { node: Node, lasts: Lasts },
+    { node: Node, lasts: Lasts, force: Force },
     (asked) => ({ kind: "standby", on: true, ...asked }),
   ),
   "/control/online": ofNode((node) => ({ kind: "standby", node, on: false })),
   "/control/move": order(
     '{"resource": "RESOURCE", "node": "NODE" or null}',
-    { resource: v.pipe(v.string(), v.transform(unitName)), node: AnyNode },
-    ({ resource: unit, node: to }) => ({ kind: "move", unit, to }),
+    { resource: v.pipe(v.string(), v.transform(unitName)), node: AnyNode, force: Force },
+    ({ resource: unit, node: to, ...rest }) => ({ kind: "move", unit, to, ...rest }),
   ),
   "/control/ban": order(
     '{"resource": "RESOURCE", "nodes": ["NODE"], and optionally "except": true, ' +
@@ -111,6 +112,7 @@ const ORDERS: Readonly<Record<string, Order>> = {
       id: BanId,
       lasts: Lasts,
       replaces: v.optional(v.nullable(BAN_SCOPE)),
+      force: Force,
       validateOnly: v.optional(v.boolean()),
     },
     ({ resource: name, ...asked }) => ({ kind: "ban", name, ...asked }),
@@ -127,6 +129,7 @@ const ORDERS: Readonly<Record<string, Order>> = {
     ({ resource: name, ...asked }) => ({ kind: "clear", name, ...asked }),
   ),
   "/control/check-quorum": order("{}", {}, () => ({ kind: "checkQuorum" })),
+  "/control/verify-readiness": order("{}", {}, () => ({ kind: "verifyReadiness" })),
   "/control/start": ofNamed((name) => ({ kind: "target", name, role: "started" })),
   "/control/stop": ofNamed((name) => ({ kind: "target", name, role: "stopped" })),
   "/control/restart": ofNamed((name) => ({ kind: "restart", name })),

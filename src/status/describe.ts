@@ -295,6 +295,10 @@ const SENTENCES: Sentences = {
   externalCheckFailed: (service) => warning(describeUnreachable(service)),
   externalCheckCleared: ({ resource, node }) =>
     info(`External health check warning cleared: ${resource} on ${node}`),
+  readiness: ({ node, resource, problem }) =>
+    problem === null
+      ? info(`Node ready: ${node} passed the readiness verification of ${resource}`)
+      : warning(`Node not ready: ${node} would fail to start ${resource}: ${problem}`),
   watchdogReset: ({ device }) =>
     warning(
       `Watchdog reset: ${device} rebooted this host because it was not fed in time. For the ` +

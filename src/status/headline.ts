@@ -6,6 +6,7 @@ import type { StatusDocument } from "./document.ts";
 import { uncleanBecause } from "./fence_state.ts";
 import { count, listOf, votesWord } from "./format.ts";
 import { nagios } from "./nagios.ts";
+import { isReady } from "./readiness.ts";
 import { heldTwice, isBanned, isDisabled, isUp, placesOf } from "./standing.ts";
 
 export interface Headline {
@@ -111,13 +112,23 @@ function onSpares(places: readonly Held[], snapshot: Snapshot): readonly string[
     on?.length === 1 && (clone === null || clone.promotable)
   );
   if (held.length === 0 || !quorum.held || phase !== "joined" || maintenance) return [];
-  const able = nodes.filter((node) => {
-    const others = held.filter(({ on }) => on?.[0] !== node.name);
-    return others.length > 0 && others.every(({ unit }) => couldTake(unit, node));
-  }).map(({ name }) => name);
-  if (able.length === 0) return ["no node is ready to take over"];
-  const who: string = able.length > NAMED ? count(able.length, "node") : listOf(able);
-  return [`${who} ${able.length === 1 ? "is" : "are"} ready to take over`];
+  const spares = nodes.flatMap((node) => {
+    const excluded = new Set(node.readiness?.excluded);
+    const others = held.filter(({ on }) => on?.[0] !== node.name).map(({ unit }) => unit);
+    const names = new Set(others.map(({ name }) => name));
+    const isAble = others.length > 0 && names.isDisjointFrom(excluded) &&
+      others.every((unit) => couldTake(unit, node));
+    return isAble ? [{ name: node.name, ready: isReady(node, (unit) => names.has(unit)) }] : [];
+  });
+  if (spares.length === 0) return ["no node is ready to take over"];
+  return [false, true, null].flatMap((state) => {
+    const names = spares.filter(({ ready }) => ready === state).map(({ name }) => name);
+    if (names.length === 0) return [];
+    const who: string = names.length > NAMED ? count(names.length, "node") : listOf(names);
+    return state === null
+      ? `the readiness of ${who} is not verified`
+      : `${who} ${names.length === 1 ? "is" : "are"} ${state ? "" : "NOT "}ready to take over`;
+  });
 }
 
 /** Scores are known only where the plans are made. */

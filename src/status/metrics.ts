@@ -5,6 +5,7 @@ import { unreachableServices } from "./external_checks.ts";
 import { uncleanBecause } from "./fence_state.ts";
 import { activeChecks } from "./health_checks.ts";
 import { everywhere, heldTwice, isDisabled, isUp, namesUp, type Place } from "./standing.ts";
+import { isReady } from "./readiness.ts";
 import { isMixed } from "./versions.ts";
 import { warningsOf } from "./warnings.ts";
 import { expose, type Figure, type Sample } from "./exposition.ts";
@@ -27,6 +28,8 @@ const HELP = {
   hb_votes_configured: "Votes in the whole cluster.",
   hb_coordinator: "1 if the node is the DC.",
   hb_node_up: "1 if the node is up.",
+  hb_node_ready: "1 if the node passed its readiness verification; absent if that is unknown.",
+  hb_resource_unready: "1 if the node would fail to start the resource; absent otherwise.",
   hb_node_standby: "1 if the node is in standby.",
   hb_node_maintenance: "1 if the node is in maintenance mode.",
   hb_maintenance: "1 if the cluster is in maintenance mode.",
@@ -101,6 +104,13 @@ function figuresOf(
     hb_votes_configured: quorum.of,
     hb_coordinator: byNode(nodes, ({ name }) => name === snapshot.coordinator),
     hb_node_up: byNode(nodes, isUp),
+    hb_node_ready: nodes.flatMap((one): readonly Sample[] => {
+      const ready = isReady(one);
+      return ready === null ? [] : [[{ node: one.name }, ready]];
+    }),
+    hb_resource_unready: nodes.flatMap(({ name, readiness }) =>
+      readiness?.failed.map(({ resource }): Sample => [{ resource, node: name }, 1]) ?? []
+    ),
     hb_node_standby: byNode(nodes, ({ standby }) => standby),
     hb_node_maintenance: byNode(nodes, ({ maintenance }) => maintenance),
     hb_maintenance: snapshot.maintenance,

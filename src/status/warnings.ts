@@ -12,6 +12,7 @@ import { warnOfExternalChecks } from "./external_checks.ts";
 import { uncleanBecause } from "./fence_state.ts";
 import { warnOfHealthChecks } from "./health_checks.ts";
 import { warnOfPrograms } from "./programs.ts";
+import { warnOfReadiness } from "./readiness.ts";
 import { warnOfRejectedFiles } from "./rejected_files.ts";
 import { adviceOnDeadtime } from "./screen_links.ts";
 import { everywhere, heldTwice, isUp, resourceNames, selfOf } from "./standing.ts";
@@ -41,6 +42,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...snapshot.nodes.flatMap((node) => warnOfNode(node, document)),
     ...warnOfVersions(snapshot),
     ...warnOfLinks(snapshot),
+    ...warnOfReadiness(snapshot),
     ...warnOfPrograms(document),
     ...warnOfBans(snapshot),
     ...leftByOperators(snapshot),

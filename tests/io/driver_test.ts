@@ -44,6 +44,7 @@ class Stage {
       runFence: (operation) => void this.log.push(`fence ${operation.id}`),
       askArbiter: (request) => void this.log.push(`arbiter ${request.id}`),
       feedWatchdog: () => void this.log.push("feed"),
+      verifyReadiness: () => void this.log.push("verifyReadiness"),
       ping: () => void this.log.push("ping"),
       panic: (why) => void this.log.push(`panic ${why}`),
       persist: () => this.persisted,

@@ -19,6 +19,7 @@ import { Mail } from "./mail.ts";
 import { Network, type Weather } from "./network.ts";
 import { Outside } from "./outside.ts";
 import { Queue } from "./queue.ts";
+import { SimulatedReadiness } from "./readiness.ts";
 import type { Told } from "./told.ts";
 import { reworded } from "./versions.ts";
 import { Violation } from "./violation.ts";
@@ -44,6 +45,7 @@ export class Cluster {
   readonly mail: Mail;
   readonly outside: Outside;
   readonly admin: ConfigAdmin = new ConfigAdmin(this);
+  readonly readiness: SimulatedReadiness = new SimulatedReadiness(this);
   /** What happened; only as long as `telling`. */
   readonly log: Told[] = [];
   telling = true;
@@ -112,6 +114,7 @@ export class Cluster {
     this.note(name, `daemon starts, generation ${host.disk.generation}`);
     this.give(name, daemon, { kind: "wake" });
     this.outside.start(name, daemon);
+    this.readiness.start(name, daemon);
   }
 
   /** By the host's own cluster.toml: else hb refuses to start. */
@@ -280,6 +283,8 @@ export class Cluster {
       case "feedWatchdog":
       case "ping":
         return this.outside.carryOut(name, daemon, effect);
+      case "verifyReadiness":
+        return this.readiness.verify(name, daemon, effect.resources);
       case "panic":
         return this.#panic(name, effect.why);
       case "persist":

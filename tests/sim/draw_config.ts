@@ -24,6 +24,7 @@ export type Load = OldLoad | StoryLoad;
  * administration: maintenance, quick restarts and adopted services (`draw_administration.ts`).
  * transactions: concurrent changes, manual edits and reinstalled nodes (`draw_transactions.ts`).
  * mtu: paths that drop large packets (`draw_mtu.ts`).
+ * unready: failing readiness verifications (`draw_unready.ts`).
  * recoveries: short network partitions and cleanups (`draw_recoveries.ts`).
  * overlaps: resources that may run on two nodes while they move (`stories.ts`).
  */
@@ -52,6 +53,7 @@ export const STORY_LOADS = [
   "mtu",
   "administration",
   "transactions",
+  "unready",
 ] as const;
 export type StoryLoad = typeof STORY_LOADS[number];
 

@@ -67,6 +67,13 @@ export type Fault =
     readonly link?: LinkName;
     readonly for: Millis;
   }
+  /** The resource's preflight fails on the node. */
+  | {
+    readonly kind: "unready";
+    readonly node: NodeName;
+    readonly resource: ResourceId;
+    readonly for: Millis;
+  }
   /** The path silently drops larger packets. */
   | { readonly kind: "mtu"; readonly way: Way; readonly mtu: number; readonly for: Millis }
   /** The node receives no heartbeats, and during the first `pingsFor` no ping replies either. */
@@ -201,6 +208,7 @@ export function promisedFaults(
     case "replay":
     case "mail":
     case "mtu":
+    case "unready":
     case "twin":
     case "manualStart":
     case "die":
@@ -251,6 +259,8 @@ export function describeFault(fault: Fault): string {
       return `${fault.what} number ${fault.nth} comes to ${fault.node} once more`;
     case "mtu":
       return `${listWays([fault.way])} has an MTU of ${fault.mtu}${until}`;
+    case "unready":
+      return `${fault.node} is not ready for ${fault.resource}${until}`;
     case "mail": {
       const fate = fault.by === null ? "lost" : `late by ${Math.round(fault.by)} ms`;
       return `the next ${fault.count} ${fault.what} on ${listWays([fault.way])} are ${fate}`;

@@ -45,6 +45,7 @@ const LOADS: readonly Load[] = [
   "mtu",
   "administration",
   "transactions",
+  "unready",
 ];
 
 /** A smaller failure is worth so many seconds. */

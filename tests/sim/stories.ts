@@ -12,6 +12,7 @@ import { drawMtu } from "./draw_mtu.ts";
 import { drawOrders } from "./draw_orders.ts";
 import { drawRecoveries } from "./draw_recoveries.ts";
 import { drawTransactions } from "./draw_transactions.ts";
+import { withUnreadyNodes } from "./draw_unready.ts";
 import { drawFocused } from "./focus.ts";
 import { drawStory, type Story } from "./story.ts";
 
@@ -49,6 +50,8 @@ export function drawStoryOf(load: StoryLoad, seed: number): Story {
       return drawAdministration(seed);
     case "transactions":
       return drawTransactions(seed);
+    case "unready":
+      return withUnreadyNodes(drawStoryOf(seed % 2 === 0 ? "world" : "late", seed));
     case "mtu":
       return drawMtu(seed);
     case "versions":

@@ -43,6 +43,14 @@ export function strike(cluster: Cluster, fault: Fault): void {
       if (addressed !== null) cluster.note("fault", `it was said by ${addressed.from}`);
       return;
     }
+    case "unready": {
+      const repair = cluster.readiness.breakOn(fault.node, fault.resource);
+      cluster.readiness.enable();
+      return after(cluster, fault.for, () => {
+        repair();
+        cluster.readiness.enable();
+      });
+    }
     case "mtu": {
       const { from, to } = fault.way;
       return after(cluster, fault.for, cluster.network.limitMtu(from, to, fault.mtu));

@@ -132,6 +132,18 @@ const TABLE: Told = {
     "info",
     "External health check warning cleared: nginx on n1",
   ]],
+  readiness: [
+    [
+      { node: n2, resource: vip, problem: null },
+      "info",
+      "Node ready: n2 passed the readiness verification of vip",
+    ],
+    [
+      { node: n2, resource: vip, problem: "eth1 is missing" },
+      "warning",
+      "Node not ready: n2 would fail to start vip: eth1 is missing",
+    ],
+  ],
   watchdogReset: [[
     { device: "/dev/watchdog0" },
     "warning",

@@ -1,9 +1,10 @@
 /** The first sentence of the page, and the state that it shows by word, shape and colour. */
 import "../pure.ts";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { NO_WISHES } from "../../src/model/mod.ts";
+import { NO_WISHES, resourceId } from "../../src/model/mod.ts";
+import type { NodeView, Snapshot } from "../../src/node/mod.ts";
 import { renderHtml, type StatusDocument } from "../../src/status/mod.ts";
-import { documentOf, n1, n2, on, ownView, peerView, unit, webOn } from "./documents.ts";
+import { documentOf, n1, n2, on, ownView, peerView, unit, web, webOn } from "./documents.ts";
 
 const silent = peerView({
   standing: "offline",
@@ -12,8 +13,35 @@ const silent = peerView({
   heardAgo: 99_000,
 });
 
+const READY = { verified: true, failed: [], inconclusive: [], excluded: [] };
+const PROBLEMS = [{ unit: web, resource: resourceId("vip"), reason: "eth1 is missing" }];
+const withStandby = (changes: Partial<NodeView["readiness"]> = {}): Pick<Snapshot, "nodes"> => ({
+  nodes: [ownView(), peerView({ readiness: { ...READY, ...changes } })],
+});
+const UNVERIFIED = "web runs on n1; the readiness of n2 is not verified";
+
 const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
-  ["all is well", documentOf(), "ok", "web runs on n1; n2 is ready to take over"],
+  ["a standby with an older hb", documentOf(), "ok", UNVERIFIED],
+  ["a pending verification", documentOf(withStandby({ verified: false })), "ok", UNVERIFIED],
+  [
+    "an inconclusive verification",
+    documentOf(withStandby({ inconclusive: PROBLEMS })),
+    "ok",
+    UNVERIFIED,
+  ],
+  [
+    "a failed verification",
+    documentOf(withStandby({ failed: PROBLEMS })),
+    "warning",
+    "web runs on n1; n2 is NOT ready to take over",
+  ],
+  [
+    "a banned standby",
+    documentOf(withStandby({ excluded: [web] })),
+    "ok",
+    "web runs on n1; no node is ready to take over",
+  ],
+  ["all is well", documentOf(withStandby()), "ok", "web runs on n1; n2 is ready to take over"],
   [
     "degraded: the spare is gone",
     documentOf({
@@ -31,7 +59,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
   ],
   [
     "a healed split",
-    documentOf({}, {
+    documentOf(withStandby(), {
       events: [{
         wall: 0,
         event: { kind: "oneHolder", unit: unit([]).name, kept: n1, together: 2100 },

@@ -158,7 +158,7 @@ function explainAbsent(name: string, interfaces: readonly InterfaceFacts[]): str
 }
 
 /** An address needs an interface: the one that is named, or one whose network it is in. */
-function explainVip(
+export function explainVip(
   { agent, params }: ResourceConfig,
   node: NodeName,
   interfaces: readonly InterfaceFacts[],

@@ -15,11 +15,13 @@ export interface CommandOptions {
   readonly signal?: AbortSignal;
   /** Additional environment variables. */
   readonly env?: Invocation["env"];
+  /** Reduces the output of a failed command to one line. The default is its last line. */
+  readonly summarize?: (output: string) => string;
 }
 
 export async function runCommandCheck(
   { command = [], user, timeout }: CheckRequest,
-  { signal, env = {} }: CommandOptions,
+  { signal, env = {}, summarize = reasonIn }: CommandOptions,
 ): Promise<CheckResult> {
   const secrets = secretsAmong({ ...env, words: command.join(" ") });
   const outcome = await runProgram(invocationOf(command, user, env), { timeout, signal, secrets });
@@ -33,7 +35,7 @@ export async function runCommandCheck(
   }
   const { status } = outcome;
   if (status === 0) return { verdict: "passed", cause: null, detail: "exit status 0" };
-  const line = reasonIn(outcome.output);
+  const line = summarize(outcome.output);
   const wrapperFailed = user !== undefined && [NO_USER, 126, 127].includes(status) &&
     /^(id|setpriv|hb-check): /.test(line);
   return wrapperFailed

@@ -185,6 +185,7 @@ export class Daemon {
       askArbiter: (request) => this.#around.arbiter.ask(request),
       feedWatchdog: () => this.#around.watchdog.feed(),
       ping: () => this.#around.pings.askAll(),
+      verifyReadiness: (resources) => void this.#around.readiness.verify(resources),
       panic: (why) => this.#panic(why),
       persist: (state) => store.save(state),
       config: (effect) => this.#takeOver(effect),

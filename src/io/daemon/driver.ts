@@ -23,6 +23,7 @@ import {
   type LeaseLeft,
   type Millis,
   type NodeName,
+  type ResourceConfig,
   type Revision,
   since,
 } from "../../model/mod.ts";
@@ -66,6 +67,7 @@ export interface World {
   askArbiter(request: ArbiterRequest): void;
   feedWatchdog(): void;
   ping(): void;
+  verifyReadiness(resources: readonly ResourceConfig[]): void;
   /** Ends this host. Returns only if that fails. */
   panic(why: string): void;
   /** Null once the state is on the disk, else the problem. */
@@ -215,6 +217,8 @@ export class Driver {
         return this.world.feedWatchdog();
       case "ping":
         return this.world.ping();
+      case "verifyReadiness":
+        return this.world.verifyReadiness(effect.resources);
       case "panic":
         return this.world.panic(effect.why);
       case "persist":

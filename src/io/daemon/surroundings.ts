@@ -18,6 +18,8 @@ import { SbdMonitor } from "../fence/sbd_monitor.ts";
 import { Watchdog } from "../fence/watchdog.ts";
 import { Pings } from "../ping/pings.ts";
 import type { Interfaces } from "../net/interfaces.ts";
+import { hostFacts } from "../facts/host.ts";
+import { ReadinessVerifier } from "../readiness/verifier.ts";
 import { KeptPrograms } from "../run/kept_programs.ts";
 import { AddressInterfaces } from "../vip/address_interfaces.ts";
 import { reviewAddresses } from "../vip/vip.ts";
@@ -36,6 +38,7 @@ export class Surroundings {
   readonly arbiterWrites: WriteChecker;
   readonly watchdog: Watchdog;
   readonly pings: Pings;
+  readonly readiness: ReadinessVerifier;
   readonly #sbd: SbdMonitor;
   readonly #alerts: Alerts;
   readonly #units: UnitOverrides;
@@ -70,6 +73,7 @@ export class Surroundings {
       onAnswer: (ping) => turn({ kind: "pingAnswered", ping }),
       onProblem: complain,
     });
+    this.readiness = new ReadinessVerifier(self, () => hostFacts(this.config.keysFile), turn);
     this.#alerts = new Alerts(complain);
     this.#units = new UnitOverrides(complain);
     this.#programs = new KeptPrograms(`${runtime}/run`, say);
@@ -88,6 +92,7 @@ export class Surroundings {
     this.arbiterWrites.configure(this.config.arbiter);
     void this.#units.configure(this.config.resources);
     this.#programs.start(this.config.runs);
+    this.readiness.start();
     const swap = swapWarning();
     if (swap !== null) this.say("warning", swap);
   }
@@ -118,11 +123,13 @@ export class Surroundings {
   /** To be called when this host's interfaces may have changed. */
   review(interfaces: Interfaces): void {
     reviewAddresses(interfaces);
+    this.readiness.noteInterfaceChange();
     this.#addresses.review(interfaces, this.config);
   }
 
   /** What takes its time: the arbiter's vote is given back, and programs end. */
   async leave(): Promise<void> {
+    this.readiness.close();
     await Promise.all([this.arbiter.close(), this.#programs.close()]);
   }
 

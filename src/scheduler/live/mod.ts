@@ -16,6 +16,7 @@
  *    - `fencing`: the failures that require fencing, and the starts that wait for it;
  *    - `multiple_active`: hides the duplicates that must stop after a split brain.
  * 3. The scheduler runs. `corrected_input` detects two known flaws in a plan and reruns it.
+ *    Before that, `unready_nodes` reruns it if the plan uses a node that is not ready.
  * 4. `read_plan` extracts the operations for the nodes. `multiple_active` adds its stops.
  * 5. `action_filter` removes actions that must not run, such as a start without its dependency.
  *    `hand_over` moves the starts of `overlap` resources before all stops.
@@ -40,3 +41,4 @@ export { holdersOf, isActive, lastHolderOf, statusOn } from "./resource_status.t
 export { schedule, scheduleInStages } from "./schedule.ts";
 export { firstInput, type ScheduleInput } from "./schedule_input.ts";
 export { suppose } from "./suppose.ts";
+export { readinessKey } from "./unready_nodes.ts";

@@ -15,6 +15,7 @@ import type { Transition } from "../transition_plan.ts";
 import { carriedOut, isAtRest, placesOf } from "./carried_out.ts";
 import { continuedHistory, isPaused, newHistory } from "./cycles.ts";
 import { firstInput, type ScheduleInput, type Target } from "./schedule_input.ts";
+import { readinessKey } from "./unready_nodes.ts";
 
 /** A plan, and the input that it was made from. */
 export interface MadePlan {
@@ -72,6 +73,7 @@ function hasNodeChanged(before: NodePicture, now: NodePicture): boolean {
   if (isPending(before) || isPending(now)) return isGone(before) || isGone(now);
   return before.standing !== now.standing || before.sameConfig !== now.sameConfig ||
     before.reach !== now.reach || before.unfencing !== now.unfencing ||
+    readinessKey(before) !== readinessKey(now) ||
     hasOtherAttributes(before, now) ||
     hasNews(before.resources ?? {}, now.resources ?? {});
 }

@@ -21,6 +21,7 @@ import { placementsOf } from "./placements.ts";
 import { readPlan } from "./read_plan.ts";
 import { statusOn } from "./resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "./schedule_input.ts";
+import { runAvoidingUnready } from "./unready_nodes.ts";
 
 /** The actions that bring the cluster to where it should be; none if it is there. */
 export const schedule = (input: ScheduleInput): Transition => drain(scheduleInStages(input));
@@ -73,9 +74,9 @@ function* planInStages(known: ScheduleInput): Generator<void, Plan> {
   const overlapping = overlappingUnits(known);
   const copies = copiesIn(known, overlapping);
   const input = withoutCopies(known, copies);
-  const live = liveInput(input);
+  const unrestricted = liveInput(input);
   yield;
-  const first = yield* runInStages(live, true);
+  const [live, first] = yield* runAvoidingUnready(unrestricted, input);
   let [told, working] = [live, first];
   for (const withoutFlaw of [withoutWaitingInstances, withoutCircularMigrations]) {
     yield;

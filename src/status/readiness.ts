@@ -1,0 +1,35 @@
+/** Standby readiness in warnings, metrics and the headline. */
+import type { UnitName } from "../model/mod.ts";
+import type { NodeView, ReadinessEntry, Snapshot } from "../node/mod.ts";
+import { notice, type Warning, warning } from "./document.ts";
+import { count } from "./format.ts";
+
+/** A node's further problems are only counted. */
+const LISTED = 5;
+
+/** Returns null if the node's readiness for the selected resources is unknown. */
+export function isReady(
+  { readiness }: NodeView,
+  selects: (unit: UnitName) => boolean = () => true,
+): boolean | null {
+  if (readiness?.failed.some(({ unit }) => selects(unit))) return false;
+  return readiness?.verified && !readiness.inconclusive.some(({ unit }) => selects(unit))
+    ? true
+    : null;
+}
+
+export const warnOfReadiness = ({ nodes, units }: Snapshot): readonly Warning[] =>
+  nodes.flatMap(({ name, readiness }) => {
+    if (readiness === undefined) return [];
+    const active = new Set(units.flatMap((unit) => unit.holders.includes(name) ? unit.name : []));
+    const inconclusive = readiness.inconclusive.filter(({ unit }) => !active.has(unit));
+    return [
+      ...listed(`Node not ready: ${name} would fail to start`, readiness.failed).map(warning),
+      ...listed(`Readiness unknown: ${name} cannot verify`, inconclusive).map(notice),
+    ];
+  });
+
+const listed = (lead: string, entries: readonly ReadinessEntry[]): readonly string[] => [
+  ...entries.slice(0, LISTED).map(({ resource, reason }) => `${lead} ${resource}: ${reason}`),
+  ...entries.length > LISTED ? [`${lead} ${count(entries.length - LISTED, "more resource")}`] : [],
+];
