@@ -316,7 +316,7 @@ export class Daemon {
     const { level, text } = this.#chronicle.add(event);
     this.#around.tell(event, () => this.#driver.snapshot());
     this.#logger[level](text);
-    if (level !== "debug") this.#notifier.refresh();
+    if (level !== "debug") this.#notifier.onEvent(event);
     if (level !== "debug") notify("STATUS", text);
   }
 

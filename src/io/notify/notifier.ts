@@ -6,6 +6,7 @@
  */
 import {
   type ClusterConfig,
+  type Event,
   type Millis,
   type NodeName,
   NOTIFY_STATES,
@@ -68,6 +69,16 @@ export class Notifier {
     this.#parts = partsOf(config);
     this.#locations = config.locations;
     this.#poll = setInterval(() => this.refresh(), POLL_INTERVAL);
+  }
+
+  onEvent(event: Event): void {
+    // A fast first start can finish before any snapshot has shown the resource as stopped.
+    const isStart = event.kind === "operation" && event.action === "start";
+    const part = isStart ? this.#parts.get(event.resource) : undefined;
+    for (const { name } of part === undefined ? [] : [part, ...part.around]) {
+      if (this.#scripts.has(name) && !this.#states.has(name)) this.#states.set(name, "INIT");
+    }
+    this.refresh();
   }
 
   /** Schedules a comparison of the states, outside the engine's current step. */
