@@ -104,6 +104,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A peer of {{ $labels.instance }} was almost declared dead. For a recommended deadtime, run: hb status"
+      - alert: HbNodeNotReady
+        expr: hb_node_ready == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} could not take over all resources. For the reason, run: hb status"
       - alert: HbConfigWaits
         expr: hb_config_waits == 1 or hb_config_outdated == 1
         for: 1h

@@ -4,7 +4,7 @@
  */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import type { Page } from "playwright-core";
-import { BAD_DAY, GOOD_DAY } from "./scenes.ts";
+import { BAD_DAY, BROKEN_STANDBY, GOOD_DAY } from "./scenes.ts";
 import { eventually } from "../io/etcd_members.ts";
 import { CHROMIUM, Stage } from "./stage.ts";
 import { lowContrasts, namelessControls } from "./legibility.ts";
@@ -56,6 +56,11 @@ browserTest(
       ),
       [true, "SUMMARY", scrolled, "critical"],
     );
+    stage.document = BROKEN_STANDBY;
+    await until(page, "document.title.startsWith('WARNING: ')");
+    assertStringIncludes(await page.textContent("h1") ?? "", "n2 is NOT ready to take over");
+    assertStringIncludes(await page.textContent("body") ?? "", 'unknown directive "<b>"');
+    assertStringIncludes(await page.textContent("#node-n2") ?? "", "not ready");
     stage.document = GOOD_DAY;
     await until(page, "document.title.startsWith('OK: ')");
     assertEquals(await page.locator("#warnings").count(), 0);

@@ -77,6 +77,7 @@ export const GOOD_DAY: StatusDocument = documentOf({
     ownView(),
     peerView({
       worstSilence: 5900,
+      readiness: { verified: true, failed: [], inconclusive: [], excluded: [] },
       links: [
         { link: eth0, up: true, heardAgo: 120, gaps: silences([22, 2100], [41, 1600]) },
         { link: eth1, up: true, heardAgo: 121, gaps: silences([22, 3300]) },
@@ -179,3 +180,20 @@ export const BAD_DAY: StatusDocument = documentOf({
   ],
   deadtime: 12_000,
 });
+
+const BROKEN_NGINX = {
+  unit: unitName("web"),
+  resource: resourceId("nginx"),
+  reason: 'preflight nginx failed: exit status 1: [emerg] unknown directive "<b>" in ' +
+    "/etc/nginx/nginx.conf:12; nginx: configuration file /etc/nginx/nginx.conf test failed",
+};
+
+export const BROKEN_STANDBY: StatusDocument = {
+  ...GOOD_DAY,
+  snapshot: {
+    ...GOOD_DAY.snapshot,
+    nodes: GOOD_DAY.snapshot.nodes.map((node) =>
+      node.readiness ? { ...node, readiness: { ...node.readiness, failed: [BROKEN_NGINX] } } : node
+    ),
+  },
+};

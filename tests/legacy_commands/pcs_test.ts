@@ -99,7 +99,7 @@ Deno.test("pcs passes runtime commands and their options to hb", async () => {
   const cluster = new Cluster();
   for (
     const [line = "", ...effects] of [
-      ["node standby --all", "standby n1 --no-wait", "standby n2"],
+      ["node standby --all", "standby n1 --force --no-wait", "standby n2 --force"],
       ["node maintenance", "maintenance on n1"],
       ["node attribute n1 a=-1 b=", "attribute -- n1 a -1", "attribute --delete -- n1 b"],
       ["resource disable vip --wait=5", "stop vip --timeout 5000ms", "idle 5000"],

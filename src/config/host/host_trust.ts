@@ -31,6 +31,14 @@ export function trustOfHost(
     ...distrust([], "this file", file, host),
     ...distrust(["cluster", "keys"], "the directory of the keys file", folderOf(keysFile), host),
     ...checkAgents(resources, host),
+    ...resources.flatMap(({ id, preflight: [program] = [] }, index) =>
+      program === undefined ? [] : distrust(
+        ["resource", index, "preflight"],
+        `the preflight command of ${id}`,
+        programPath(program, host),
+        host,
+      )
+    ),
     ...resources.flatMap((resource, index) => trustOfCheck(resource, index, host, file)),
     ...devices.flatMap(({ name, agent, from }, index) =>
       from.includes(node)

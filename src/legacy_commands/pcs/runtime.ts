@@ -69,8 +69,13 @@ const forNodes = (...verb: readonly string[]): RuntimeCommand =>
       : words.length > 0
       ? words
       : [snapshot.node];
+    // With all nodes in standby, no node needs to be ready.
+    const force = verb[0] === "standby" && options.has("--all") ? ["--force"] : [];
     // Waiting for each node would move resources to a node that is next in the list.
-    return nodes.map((node, at) => [...verb, node, ...at < nodes.length - 1 ? ["--no-wait"] : []]);
+    return nodes.map((
+      node,
+      at,
+    ) => [...verb, node, ...force, ...at < nodes.length - 1 ? ["--no-wait"] : []]);
   });
 
 const nodeValues = (kind: "permanent" | "utilization"): RuntimeCommand => ({

@@ -60,7 +60,9 @@ const absentProviders = (
   ).map((resource) => {
     const tied = tiedTo(config, [resource.id]);
     const ordered = config.orders.filter(({ first }) => tied.has(first)).map(({ then }) => then);
-    return { resource, related: tiedTo(config, [...tied, ...ordered]) };
+    const inSets = config.orderSets.map(({ sets }) => sets.flatMap(({ resources }) => resources))
+      .filter((names) => names.some((name) => tied.has(name))).flat();
+    return { resource, related: tiedTo(config, [...tied, ...ordered, ...inSets]) };
   });
 
 function explains({ resource, related }: Provider, finding: ReadinessFinding): boolean {
