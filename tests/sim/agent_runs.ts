@@ -2,6 +2,7 @@
 import type { Operation, Outcome } from "../../src/agent/mod.ts";
 import { later, type NodeName } from "../../src/model/mod.ts";
 import type { Cluster, Daemon } from "./cluster.ts";
+import { attemptOn } from "./frozen_services.ts";
 
 export class AgentRuns {
   constructor(private readonly cluster: Cluster) {}
@@ -9,6 +10,15 @@ export class AgentRuns {
   run(name: NodeName, daemon: Daemon, operation: Operation): void {
     const { cluster } = this;
     const host = cluster.host(name);
+    if (operation.attempt !== undefined) {
+      const [checkResult, took] = attemptOn(host, operation);
+      const outcome: Outcome = { kind: "exited", status: 0, output: "", notes: [], checkResult };
+      return cluster.onHost(
+        name,
+        took,
+        () => this.#finish(name, daemon, operation.id, outcome, took),
+      );
+    }
     const { id } = operation.resource;
     const hangs = host.mishapOf(operation.action, id) === "hangs";
     // An agent left by an earlier life of the daemon is waited for.

@@ -51,6 +51,7 @@ export const STORY_LOADS = [
   "deaf",
   "orders",
   "mtu",
+  "frozen",
   "administration",
   "transactions",
   "unready",

@@ -115,6 +115,8 @@ export type Fault =
   | { readonly kind: "twin"; readonly node: NodeName; readonly for: Millis }
   /** An administrator starts a service that cluster.toml does not define yet. */
   | { readonly kind: "manualStart"; readonly node: NodeName; readonly resource: ResourceId }
+  /** The service stops responding until it is restarted. */
+  | { readonly kind: "freezeService"; readonly node: NodeName; readonly resource: ResourceId }
   /** Something that runs there dies. `nth`: of what runs by then. */
   | { readonly kind: "die"; readonly node: NodeName; readonly nth: number }
   | {
@@ -211,6 +213,7 @@ export function promisedFaults(
     case "unready":
     case "twin":
     case "manualStart":
+    case "freezeService":
     case "die":
     case "disk":
     case "slowDisk":
@@ -275,6 +278,8 @@ export function describeFault(fault: Fault): string {
       return `a second ${fault.node}${until}`;
     case "manualStart":
       return `${fault.resource} is started manually on ${fault.node}`;
+    case "freezeService":
+      return `${fault.resource} freezes on ${fault.node}`;
     case "die":
       return `resource number ${fault.nth} of ${fault.node} dies`;
     case "mishap":

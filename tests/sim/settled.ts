@@ -9,6 +9,7 @@ import {
 } from "../../src/model/mod.ts";
 import type { Node } from "../../src/node/mod.ts";
 import { describeFile } from "./files.ts";
+import { stillFrozen } from "./frozen_services.ts";
 import type { Stage } from "./scene.ts";
 import type { Host } from "./world.ts";
 
@@ -23,7 +24,7 @@ export function unsettled(scene: Stage): string | null {
   if (fences.length > 0) return `to fence: ${JSON.stringify(fences)}`;
   const lasting = load === "groups" ? blocked : blocked.filter(({ passing }) => passing);
   if (lasting.length !== 0) return JSON.stringify(lasting);
-  const behind = notInForce(scene) ?? soonForgotten(plan.input);
+  const behind = notInForce(scene) ?? soonForgotten(plan.input) ?? stillFrozen(scene);
   if (behind !== null) return behind;
   for (const unit of unitsOf(scene.config)) {
     const problem = load === "groups"

@@ -14,6 +14,7 @@ import { drawRecoveries } from "./draw_recoveries.ts";
 import { drawTransactions } from "./draw_transactions.ts";
 import { withUnreadyNodes } from "./draw_unready.ts";
 import { drawFocused } from "./focus.ts";
+import { drawFrozen } from "./frozen_services.ts";
 import { drawStory, type Story } from "./story.ts";
 
 /** Throws where hb refuses the drawn configuration. */
@@ -52,6 +53,8 @@ export function drawStoryOf(load: StoryLoad, seed: number): Story {
       return drawTransactions(seed);
     case "unready":
       return withUnreadyNodes(drawStoryOf(seed % 2 === 0 ? "world" : "late", seed));
+    case "frozen":
+      return drawFrozen(seed);
     case "mtu":
       return drawMtu(seed);
     case "versions":

@@ -11,6 +11,7 @@ import type { Input, Request } from "../../src/node/mod.ts";
 import type { Cluster } from "./cluster.ts";
 import { expectPeerToServe } from "./deaf_node.ts";
 import { describeFault, type Fault } from "./fault.ts";
+import { freezeService } from "./frozen_services.ts";
 import { apply } from "./given_file.ts";
 import { revert, twin, wipe } from "./other_lives.ts";
 
@@ -70,6 +71,8 @@ export function strike(cluster: Cluster, fault: Fault): void {
       return twin(cluster, fault.node, fault.for);
     case "manualStart":
       return void cluster.host(fault.node).running.add(fault.resource);
+    case "freezeService":
+      return freezeService(cluster.host(fault.node), fault.resource);
     case "die":
       return die(cluster, fault.node, fault.nth);
     case "mishap":

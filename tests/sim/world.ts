@@ -73,6 +73,8 @@ export class Host {
   readonly promoted = new Set<ResourceId>();
   /** What still runs although an agent has said that it does not. */
   readonly ghosts = new Set<ResourceId>();
+  /** Services that fail their health check until they are started again. */
+  readonly frozenServices = new Set<ResourceId>();
   readonly disk: Disk = {
     generation: 0,
     saved: null,
@@ -210,6 +212,7 @@ export class Host {
   }
 
   #carryOut({ action, resource }: Operation): Outcome {
+    if (!this.running.has(resource.id)) this.frozenServices.delete(resource.id);
     switch (action) {
       case "start":
         if (this.#fails()) return this.#failure(action, resource.id);

@@ -1,0 +1,56 @@
+/** Services that freeze: their agent's monitor succeeds, and only a health check fails. */
+import { baseOf, type Operation } from "../../src/agent/mod.ts";
+import { type CheckResult, type Millis, Random, type ResourceConfig } from "../../src/model/mod.ts";
+import type { Struck } from "./fault.ts";
+import type { Stage } from "./scene.ts";
+import { drawStory, type Story } from "./story.ts";
+import type { Host } from "./world.ts";
+
+/** Adds a check to every resource, and freezes services shortly before the other faults. */
+export function drawFrozen(seed: number): Story {
+  const random = new Random(seed).fork();
+  const story = drawStory(seed);
+  const resources = story.config.resources.map((resource) => {
+    const times = { interval: random.between(200, 1000), timeout: random.between(50, 1000) };
+    const counts = { rise: random.pick([1, 2]), fall: random.pick([1, 2, 3]) };
+    return { ...resource, check: { http: "http://127.0.0.1/", ...times, ...counts } };
+  });
+  const victims = resources.filter(isRestartedOnFailure);
+  const freezes = victims.length === 0 ? [] : story.faults.map(({ at }): Struck => ({
+    at: Math.max(0, at - random.between(0, 2000)),
+    fault: {
+      kind: "freezeService",
+      node: random.pick(story.config.nodes).name,
+      resource: random.pick(victims).id,
+    },
+  }));
+  const faults = [...story.faults, ...freezes].toSorted((one, other) => one.at - other.at);
+  return { ...story, load: "frozen", config: { ...story.config, resources }, faults };
+}
+
+const isRestartedOnFailure = ({ onFail, monitors }: ResourceConfig): boolean =>
+  [onFail.monitor, ...monitors.map((each) => each.onFail)].every((each = "restart") =>
+    each === "restart"
+  );
+
+export function freezeService(host: Host, resource: string): void {
+  for (const id of host.running) if (baseOf(id) === resource) host.frozenServices.add(id);
+}
+
+/** Returns the result of a health check attempt, and its duration. */
+export function attemptOn(
+  host: Host,
+  { resource: { id }, timeout }: Operation,
+): readonly [CheckResult, Millis] {
+  if (!host.running.has(id)) return [{ verdict: "failed", cause: "refused", detail: "refused" }, 1];
+  return host.frozenServices.has(id)
+    ? [{ verdict: "failed", cause: "timeout", detail: "no response" }, timeout]
+    : [{ verdict: "passed", cause: null, detail: "HTTP status 200" }, 2];
+}
+
+export function stillFrozen({ cluster }: Stage): string | null {
+  for (const [name, { frozenServices, running }] of cluster.hosts) {
+    for (const id of frozenServices) if (running.has(id)) return `${id} is still frozen on ${name}`;
+  }
+  return null;
+}
