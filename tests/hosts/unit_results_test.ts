@@ -48,7 +48,16 @@ onHosts(
     assertEquals(await n1.shell("systemctl show -p Restart slow@example.com"), "Restart=no\n");
 
     const slowMove = n1.hb("move", "slow", "n2");
-    assertNotEquals((await n1.hb("move", "missing", "n2")).code, 0);
+    await until(
+      "a readiness warning",
+      EVENTUALLY,
+      async () => /n2 would fail to start missing/.test((await n1.hb("status", "--nagios")).output),
+    );
+    assertMatch(
+      (await n1.hb("move", "missing", "n2")).output,
+      /not ready.*\/opt\/app does not exist/,
+    );
+    assertNotEquals((await n1.hb("move", "missing", "n2", "--force")).code, 0);
     await n1.hb("move", "crashes", "n2");
     for (const mark of [1002, 1003]) await until("back on n1", EVENTUALLY, () => runs(n1, mark));
     const { code, output } = await slowMove;
