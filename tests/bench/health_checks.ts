@@ -21,7 +21,7 @@ export const CHECK_BENCHMARKS = ["check-cpu", "removed-address", "frozen-service
 type Benchmark = typeof CHECK_BENCHMARKS[number];
 
 const CHECK_URL = "http://127.0.0.1/";
-const DEADLINE = 60_000;
+const DEADLINE = 30_000;
 const WARM_UP = 3000;
 const CPU_WINDOW = 15_000;
 
@@ -140,7 +140,12 @@ async function downtime(lab: Lab, probe: Probe, fault: keyof typeof FAULTS): Pro
   const began = labNow();
   await FAULTS[fault](node);
   const drained = labNow() + 500;
-  await until("the client is served again", DEADLINE, () => (probe.last?.at ?? 0) > drained);
+  await until(
+    "the client is served again",
+    DEADLINE,
+    () => (probe.last?.at ?? 0) > drained,
+    () => node.lastWords(),
+  );
   return probe.longestGap(began);
 }
 
