@@ -29,6 +29,7 @@ const HB_RESOURCES = `
 [[resource]]
 name = "nginx"
 agent = "lsb:nginx"
+migration_threshold = 1
 check = { http = "${CHECK_URL}", interval = "1s", timeout = "1s", rise = 1, fall = 2 }
 [[clone]]
 name = "servers"
@@ -72,7 +73,7 @@ async function startHb(lab: Lab): Promise<void> {
     keepalive: "1s",
     deadtime: "4s",
     initdead: "12s",
-    defaults: "migration_threshold = 1",
+    defaults: "",
     more: HB_RESOURCES,
     groups: [{ name: "web", address: ADDRESS, prefer: ["n1"] }],
   }));
