@@ -2,13 +2,8 @@
  * Notices changes of the interfaces and their addresses: cables, new or deleted interfaces.
  * The listener reads the new state itself, so lost or doubled messages of the kernel do no harm.
  */
-import { AF_NETLINK, libc, POLLIN, SOCK_RAW } from "../host/libc.ts";
-import { openSocket, takeArrived } from "../net/socket.ts";
-
-/** rtnetlink(7) */
-const RTMGRP_LINK = 1;
-const RTMGRP_IPV4_IFADDR = 0x10;
-const RTMGRP_IPV6_IFADDR = 0x100;
+import { libc, POLLIN } from "../host/libc.ts";
+import { interfaceCache } from "../net/interfaces.ts";
 
 const EFD_CLOEXEC = 0o2000000;
 
@@ -16,19 +11,24 @@ const EFD_CLOEXEC = 0o2000000;
 const PERIOD_MS = 10_000;
 /** Where it reports none. */
 const ALONE_MS = 2000;
+/** The shortest time between two calls during a burst of changes. */
+const BATCH_MS = 25;
 
 export class LinkMonitor {
   readonly #timer: ReturnType<typeof setInterval>;
   /** An eventfd that ends the waiting. */
   #ending = -1;
   #isOpen = true;
+  #pending: ReturnType<typeof setTimeout> | undefined;
+  #quietUntil = 0;
 
   /** Calls `changed` after each change, and now and then. */
   constructor(private readonly changed: () => void) {
-    const socket = openGroups();
+    const { socket } = interfaceCache;
     this.#timer = setInterval(changed, socket === null ? ALONE_MS : PERIOD_MS);
     if (socket === null) return;
     this.#ending = libc().eventfd(0, EFD_CLOEXEC);
+    interfaceCache.listeners.add(this.#schedule);
     this.#listen(socket);
   }
 
@@ -36,6 +36,8 @@ export class LinkMonitor {
     if (!this.#isOpen) return;
     this.#isOpen = false;
     clearInterval(this.#timer);
+    clearTimeout(this.#pending);
+    interfaceCache.listeners.delete(this.#schedule);
     libc().write(this.#ending, new Uint8Array(new BigUint64Array([1n]).buffer), 8n);
   }
 
@@ -43,25 +45,16 @@ export class LinkMonitor {
     const waited = new Uint8Array(new Int32Array([socket, POLLIN, this.#ending, POLLIN]).buffer);
     while (this.#isOpen) {
       await libc().pollBeside(waited, 2n, -1);
-      // What they say does not matter. Lost ones (ENOBUFS) end the waiting, too.
-      takeArrived(socket, 1);
-      if (this.#isOpen) this.changed();
+      interfaceCache.update();
     }
-    libc().close(socket);
     libc().close(this.#ending);
   }
-}
 
-/** Null: the kernel refuses it, and the regular check must do. */
-function openGroups(): number | null {
-  const opened = openSocket(AF_NETLINK, SOCK_RAW);
-  if (!opened.ok) return null;
-  // struct sockaddr_nl (netlink(7))
-  const address = new Uint8Array(12);
-  const view = new DataView(address.buffer);
-  view.setUint16(0, AF_NETLINK, true);
-  view.setUint32(8, RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR, true);
-  if (libc().bind(opened.value, address, address.length) === 0) return opened.value;
-  libc().close(opened.value);
-  return null;
+  readonly #schedule = (): void => {
+    this.#pending ??= setTimeout(() => {
+      this.#pending = undefined;
+      this.changed();
+      this.#quietUntil = performance.now() + BATCH_MS;
+    }, Math.max(0, this.#quietUntil - performance.now()));
+  };
 }

@@ -29,11 +29,21 @@ export const ipv4FromBytes = (bytes: Bytes): number =>
 
 /** Whether `address` lies in the network that `within`, an address of the same kind, with `prefix` names. */
 export function isInNetwork(address: IpAddress, within: IpAddress, prefix: number): boolean {
+  if (typeof address === "number" && typeof within === "number") {
+    return ((address ^ within) & maskOf(prefix)) === 0;
+  }
   const network = bytesOf(within);
   return bytesOf(address).every((byte, at) => {
     const bits = Math.min(8, Math.max(0, prefix - 8 * at));
     return (byte ^ (network[at] ?? 0)) >>> (8 - bits) === 0;
   });
+}
+
+export function isSameAddress(one: IpAddress, other: IpAddress): boolean {
+  if (typeof one === "number" || typeof other === "number") return one === other;
+  // Addresses of one subnet differ at the end.
+  for (let at = 15; at >= 0; at--) if (one[at] !== other[at]) return false;
+  return true;
 }
 
 const bytesOf = (address: IpAddress): Bytes =>

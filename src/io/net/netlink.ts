@@ -10,6 +10,7 @@ import {
   type Bytes,
   lastRefusal,
   libc,
+  MSG_DONTWAIT,
   type Refusal,
   refusalOf,
   SO_RCVTIMEO,
@@ -56,6 +57,35 @@ export function dump(type: number, body: Bytes): Result<readonly NetlinkMessage[
     const answer = exchange(type, NLM_F_REQUEST | NLM_F_DUMP, body);
     if (!answer.ok) return answer;
     if (!answer.value.isTorn || left === 1) return ok(answer.value.messages);
+  }
+}
+
+/** Opens a socket that receives the notifications of these groups. Null if the kernel refuses. */
+export function subscribe(groups: number): number | null {
+  const opened = openSocket(AF_NETLINK, SOCK_RAW);
+  if (!opened.ok) return null;
+  // struct sockaddr_nl (netlink(7))
+  const address = new Uint8Array(12);
+  const view = new DataView(address.buffer);
+  view.setUint16(0, AF_NETLINK, true);
+  view.setUint32(8, groups, true);
+  if (libc().bind(opened.value, address, address.length) === 0) return opened.value;
+  libc().close(opened.value);
+  return null;
+}
+
+/** Empties the queue of a subscription. Returns null if notifications were lost. */
+export function takeNotifications(socket: number): readonly NetlinkMessage[] | null {
+  let messages: NetlinkMessage[] | null = [];
+  for (;;) {
+    const length = Number(libc().recv(socket, ARRIVED, BigInt(ARRIVED.length), MSG_DONTWAIT));
+    if (length >= 0) {
+      messages?.push(...messagesIn(ARRIVED.slice(0, length)));
+      continue;
+    }
+    const { name } = lastRefusal();
+    if (name !== "ENOBUFS") return name === "EAGAIN" ? messages : null;
+    messages = null;
   }
 }
 

@@ -5,6 +5,7 @@ import { ipv4Bytes } from "./ip.ts";
 import { change, dump, NLM_F_CREATE, readAttributes, withAttributes } from "./netlink.ts";
 
 const RTM_NEWROUTE = 24;
+const RTM_DELROUTE = 25;
 const RTM_GETROUTE = 26;
 /** struct rtmsg */
 const RTMSG = 12;
@@ -15,6 +16,24 @@ const RTA_OIF = 4;
 const RTA_GATEWAY = 5;
 const RTA_PRIORITY = 6;
 const RTA_PREFSRC = 7;
+const RTA_METRICS = 8;
+const RTA_FLOW = 11;
+const RTA_VIA = 18;
+const RTA_ENCAP_TYPE = 21;
+const RTA_ENCAP = 22;
+const RTNH_F_ONLINK = 4;
+
+/** The attributes that the new route inherits. The metrics include the MTU. */
+const INHERITED = [
+  RTA_OIF,
+  RTA_GATEWAY,
+  RTA_PRIORITY,
+  RTA_METRICS,
+  RTA_FLOW,
+  RTA_VIA,
+  RTA_ENCAP_TYPE,
+  RTA_ENCAP,
+];
 
 interface DefaultRoute {
   readonly fixed: Bytes;
@@ -35,15 +54,22 @@ export function preferSource(index: number, source: number): Result<boolean, Ref
   if (first === undefined) return ok(false);
   const wanted = ipv4Bytes(source);
   if (String(first.attributes.get(RTA_PREFSRC)) === String(wanted)) return ok(true);
-  const kept = [RTA_OIF, RTA_GATEWAY, RTA_PRIORITY].flatMap((type): [number, Bytes][] => {
+  const kept = INHERITED.flatMap((type): [number, Bytes][] => {
     const value = first.attributes.get(type);
     return value === undefined ? [] : [[type, value]];
   });
   const fixed = first.fixed.slice();
   fixed[5] = RTPROT_STATIC;
-  // The state of the link, which only the kernel says.
-  fixed.fill(0, 8);
+  // The other flags report the state of the link, and the kernel rejects them in a request.
+  fixed.set([(fixed[8] ?? 0) & RTNH_F_ONLINK, 0, 0, 0], 8);
   const body = withAttributes(fixed, [...kept, [RTA_PREFSRC, wanted]]);
+  // Earlier copies may have an outdated gateway, and an identical one would cause EEXIST.
+  for (const { fixed, attributes } of routes.value) {
+    const isCopy = fixed[5] === RTPROT_STATIC &&
+      String(attributes.get(RTA_PREFSRC)) === String(wanted) &&
+      String(attributes.get(RTA_PRIORITY)) === String(first.attributes.get(RTA_PRIORITY));
+    if (isCopy) change(RTM_DELROUTE, 0, withAttributes(fixed, [...attributes]));
+  }
   const added = change(RTM_NEWROUTE, NLM_F_CREATE, body);
   return added.ok ? ok(true) : added;
 }
