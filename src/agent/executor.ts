@@ -213,6 +213,16 @@ export class Executor {
     return record !== undefined && isUnpromoted(record);
   }
 
+  /** Whether the resource is starting or healthy, and no stop or probe is pending. */
+  isMeantToRun(id: ResourceId): boolean {
+    const record = this.#records.get(id);
+    if (record === undefined || this.#paused.isPaused(record)) return false;
+    const busy = busyWith(record);
+    if (busy === "start") return record.next === null;
+    return record.state === "started" && record.running?.operation.action !== "stop" &&
+      (busy === null || busy === "announce" || busy === "notify" || busy === "reload");
+  }
+
   /** Resources that could not be stopped, and have no operation under way. */
   stuck(): readonly ResourceId[] {
     return [...this.#records.values()].filter(isStuck).map(({ id }) => id);

@@ -24,6 +24,7 @@ import {
   NEVER,
   type NodeName,
   type Release,
+  type ResourceId,
   WallClock,
   type WallTime,
 } from "../model/mod.ts";
@@ -86,6 +87,7 @@ export class HeartbeatMember {
   #knowsNodes = false;
   #askNodesAt: Instant;
   #beatAt: Instant;
+  #resumedAt = -Infinity;
   /** When this engine ends, after its good-bye. */
   #endsAt: Instant = NEVER;
   #isOver = false;
@@ -134,6 +136,7 @@ export class HeartbeatMember {
 
   step(input: Input, now: Instant): readonly Effect[] {
     this.#now = now;
+    if (this.#isLate(now)) this.#resumedAt = now;
     if (!this.#isOver) {
       this.#take(input, now);
       this.#settle(now);
@@ -147,6 +150,16 @@ export class HeartbeatMember {
 
   get nextPart(): string | null {
     return this.#deadlines.nextPart;
+  }
+
+  /** Heartbeat has no leases. After a pause, the peer gets `deadtime` to report a takeover. */
+  mayClaimAddress(id: ResourceId, now: Instant): boolean {
+    return this.#phase === "joined" && !this.#isLate(now) &&
+      now - this.#resumedAt > this.#config.deadtime && this.#executor.isMeantToRun(id);
+  }
+
+  #isLate(now: Instant): boolean {
+    return now - this.#beatAt > (this.#config.deadtime - this.#config.keepalive) / 2;
   }
 
   /** Heartbeat makes no plans. */

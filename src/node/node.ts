@@ -10,6 +10,7 @@ import {
   type LinkName,
   NEVER,
   type NodeName,
+  type ResourceId,
   type Settings,
   since,
 } from "../model/mod.ts";
@@ -20,6 +21,7 @@ import {
   isFileRequest,
 } from "../reconfiguration/mod.ts";
 import type { Keepalive, Received } from "../wire/mod.ts";
+import { mayClaimAddress } from "./address_claim.ts";
 import { CommandQueue } from "./command_queue.ts";
 import { Coordination } from "./coordination.ts";
 import { Deadlines } from "./deadlines.ts";
@@ -127,6 +129,10 @@ export class Node {
   /** All that plans are made from, as this node has it. */
   picture(now: Instant): ClusterPicture {
     return this.#coordination.picture(this.#view(now), now);
+  }
+
+  mayClaimAddress(id: ResourceId, now: Instant): boolean {
+    return mayClaimAddress(this.#parts, id, this.#expected, now);
   }
 
   get accepted(): number {

@@ -23,7 +23,7 @@ interface Woken extends Forgetful {
 export function noticePause(node: Woken, now: Instant): readonly Event[] {
   const { membership, safeguards } = node;
   const late = since(node.expected, now);
-  if (late <= node.config.keepalive / 2) return [];
+  if (!isLate(node, now)) return [];
   membership.discountPause(late, now);
   safeguards.discountPause(late, now);
   const length = silentFor(node, now);
@@ -31,6 +31,13 @@ export function noticePause(node: Woken, now: Instant): readonly Event[] {
   const why = `this node stalled for ${Math.round(length)} ms`;
   return [{ kind: "paused", length }, ...startOver(why, node, now)];
 }
+
+/** Whether `noticePause` would stop all resources now. */
+export const hasStalled = (node: Woken, now: Instant): boolean =>
+  isLate(node, now) && silentFor(node, now) !== null;
+
+const isLate = ({ expected, config }: Woken, now: Instant): boolean =>
+  since(expected, now) > config.keepalive / 2;
 
 /** Releases all resources, and goes on as after a start: nothing is known of the others. */
 export function startOver(

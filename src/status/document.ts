@@ -23,6 +23,8 @@ export interface StatusDocument {
   readonly promises: readonly FaultPromise[];
   /** The programs of [[run]] on `madeBy`. Absent: its hb has none yet. */
   readonly programs?: readonly ProgramView[];
+  /** The number of virtual IPs that `madeBy` has restored, by resource. Absent in older versions. */
+  readonly addressRepairs?: Readonly<Record<string, number>>;
   /** Installed files that the daemon on `madeBy` refused to load. Absent in older versions. */
   readonly rejected?: readonly RejectedFile[];
   /** Null or absent: there is no arbiter, or `madeBy` could not check it. */

@@ -67,6 +67,7 @@ const HELP = {
   hb_watchdog_armed: "1 if the node is up and its watchdog is armed.",
   hb_ping_reached: "1 if the online node can reach the ping node.",
   hb_program_up: "1 if the [[run]] program is running on this node.",
+  hb_vip_repairs_total: "Number of removed virtual IPs that this node has restored.",
   hb_warnings: "Number of warnings in hb status, excluding notices.",
   hb_events_total: "Number of events since the daemon started, by kind.",
 } as const;
@@ -177,6 +178,9 @@ function figuresOf(
       { program: name },
       state === "runs",
     ]),
+    hb_vip_repairs_total: Object.entries(document.addressRepairs ?? {}).map((
+      [resource, count],
+    ) => [{ resource }, count]),
     hb_warnings: warningsOf(document).filter(({ severity }) => severity !== "notice").length,
     hb_events_total: Object.entries(snapshot.counters).map(([kind, count]) => [{ kind }, count]),
   };

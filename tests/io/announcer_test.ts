@@ -29,11 +29,15 @@ function addressOf(tell: () => void): VipAddress {
   };
 }
 
-Deno.test("an address that is held is announced now and then, though nothing happens", async () => {
-  const announcer = new Announcer(5);
+Deno.test("periodic announcements are sent only while the engine allows them", async () => {
+  const announcer = new Announcer();
   let told = 0;
   const address = addressOf(() => told += 1);
-  announcer.found(address);
+  let [queries, isAllowed] = [0, false];
+  announcer.found(address, { interval: 5, isAllowed: () => ++queries > 0 && isAllowed });
+  await eventually(() => queries > 2);
+  assertEquals(told, 0);
+  isAllowed = true;
   await eventually(() => told > 2);
   announcer.stop(address);
 });
@@ -42,7 +46,7 @@ Deno.test("an address is announced again once its card is connected again, or ha
   const announcer = new Announcer();
   let told = 0;
   const address = addressOf(() => told += 1);
-  announcer.announce(address);
+  announcer.announce(address, { interval: Infinity, isAllowed: () => true });
   const after = (card: Partial<Interface>) => {
     told = 0;
     announcer.review(new Map([["eth0", { ...CARD, ...card }]]));

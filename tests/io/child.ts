@@ -3,7 +3,13 @@ import type { Operation } from "../../src/agent/mod.ts";
 import { Links } from "../../src/io/link/links.ts";
 import { Pings } from "../../src/io/ping/pings.ts";
 import { runVip } from "../../src/io/vip/vip.ts";
-import type { AgentAction, LinkConfig, NodeName, PingConfig } from "../../src/model/mod.ts";
+import {
+  type AgentAction,
+  type LinkConfig,
+  type NodeName,
+  nodeName,
+  type PingConfig,
+} from "../../src/model/mod.ts";
 import type { Namespaces } from "./namespaces.ts";
 
 /** What a test may ask for. */
@@ -95,7 +101,11 @@ async function carryOut(command: Command, links: Links, pings: Pings): Promise<u
     case "vip": {
       const { action, params, before } = command;
       const operation = { action, resource: { params }, before: { params: before } };
-      return await runVip(operation as unknown as Operation, new AbortController().signal);
+      return await runVip(
+        operation as unknown as Operation,
+        new AbortController().signal,
+        nodeName("n1"),
+      );
     }
     case "links":
       return links.configure(command.links, command.self);

@@ -28,6 +28,7 @@ class Stage {
       deadline: () => instant(this.deadline),
       snapshot: () => ({}) as Snapshot,
       picture: () => null,
+      mayClaimAddress: () => true,
       accepted: 0,
     };
     const world: World = {

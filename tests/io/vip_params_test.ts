@@ -24,7 +24,7 @@ function read<Ip>(text: string, parse: (text: string) => Ip | null) {
 }
 
 function vip(address: string, name?: string): Ipv4Vip {
-  const read = readVipParams({ address, ...(name === undefined ? {} : { interface: name }) });
+  const read = readVipParams({ address, ...(name === undefined ? {} : { interface: name }) }, "n1");
   const [first] = read.ok ? read.value : [];
   if (first?.version !== 4) throw new Error(`${address} is not of IPv4`);
   return first;
@@ -54,14 +54,14 @@ Deno.test("the prefix is the one given, else the network's, else that of a lone 
 });
 
 Deno.test("of several addresses the first of IPv4 is the source", () => {
-  const read = readVipParams({ address: "fd00::5/64 10.0.0.5  10.0.0.6/24", source: "true" });
+  const read = readVipParams({ address: "fd00::5/64 10.0.0.5  10.0.0.6/24", source: "true" }, "n1");
   const told = read.ok ? read.value.map((vip) => [vip.version, vip.prefix, vip.isSource]) : [];
   assertEquals(told, [[6, 64, false], [4, null, true], [4, 24, false]]);
 });
 
 Deno.test("an address that is none is refused with what was found", () => {
   for (const wrong of ["10.0.0.5/33", "10.0.0.5/", "10.0.0.5/24/1", "::1/129", "::1::2", "vip"]) {
-    const read = readVipParams({ address: wrong });
+    const read = readVipParams({ address: wrong }, "n1");
     assertEquals(read.ok, false, wrong);
     if (!read.ok) assertStringIncludes(read.problem, `got "${wrong}"`);
   }
@@ -69,7 +69,7 @@ Deno.test("an address that is none is refused with what was found", () => {
 
 Deno.test("what to do about another holder is one of two words, and a warning where none is said", () => {
   const conflict = (params: Record<string, string>) => {
-    const read = readVipParams({ address: "10.0.0.5", ...params });
+    const read = readVipParams({ address: "10.0.0.5", ...params }, "n1");
     return read.ok ? read.value[0]?.conflict : read.problem;
   };
   assertEquals(conflict({}), "warn");
@@ -79,7 +79,7 @@ Deno.test("what to do about another holder is one of two words, and a warning wh
 
 Deno.test("an IPv6 address is that of a lone host where nothing is said", () => {
   const read = (params: Record<string, string>) => {
-    const vip = readVipParams(params);
+    const vip = readVipParams(params, "n1");
     if (!vip.ok) return vip.problem;
     const [first] = vip.value;
     return first?.version === 6 ? [formatIpv6(first.address), first.prefix] : null;
@@ -91,7 +91,7 @@ Deno.test("an IPv6 address is that of a lone host where nothing is said", () => 
 Deno.test("its interface is found by the networks around it, as for IPv4", () => {
   const interfaces = host(["eth0", "fd00::1/48"], ["eth1", "10.0.0.1/8", "fd00:0:0:7::1/61"]);
   const at = (address: string) => {
-    const read = readVipParams({ address });
+    const read = readVipParams({ address }, "n1");
     return read.ok ? findPlace(read.value[0]!, interfaces)?.name : read.problem;
   };
   const found = ["fd00:0:0:3::99", "fd00:0:0:8::99", "fd01::99"].map(at);
@@ -99,11 +99,11 @@ Deno.test("its interface is found by the networks around it, as for IPv4", () =>
 });
 
 Deno.test("the lack of gratuitous ARP is reported on InfiniBand, but not on a tunnel", () => {
-  const params = readVipParams({ address: "10.0.0.5/24" });
+  const params = readVipParams({ address: "10.0.0.5/24" }, "n1");
   assert(params.ok);
   const place = host(["if0", "10.0.0.1/24"]).get("if0")!;
   const announce = (isInfiniBand: boolean) =>
-    vipAddress(params.value[0]!, { ...place, isInfiniBand }, new Set()).tellEveryone(true);
+    vipAddress(params.value[0]!, { ...place, isInfiniBand }, new Map()).tellEveryone(true);
   assertEquals(announce(false), "nothing");
   assertStringIncludes(JSON.stringify(announce(true)), "InfiniBand");
 });

@@ -374,3 +374,54 @@ namespaceTest(
     await eventually(async () => await believedHolder(spaces, "fd00:9::100") === second);
   },
 );
+
+namespaceTest(
+  "the source route inherits onlink and the MTU, and regains its precedence",
+  async () => {
+    await using spaces = await Namespaces.open(HOSTS, LAN);
+    await using host = new Child(spaces, "host1");
+    const params = { address: "10.9.0.100", interface: "eth0", source: "true" };
+    const route = "default via 10.8.0.1 dev eth0 onlink mtu 1300";
+    for (const [action, protocol] of [["start", "boot"], ["monitor", "dhcp"]] as const) {
+      await spaces.sh([`ip -n host1 route prepend ${route} proto ${protocol}`]);
+      assertEquals((await ask(host, action, params)).output, "");
+      const used = await spaces.sh(["ip -n host1 route get 192.0.2.1"]);
+      assertStringIncludes(used, "src 10.9.0.100");
+      assertStringIncludes(used, "mtu 1300");
+    }
+  },
+);
+
+namespaceTest("preferred_lft = 0 keeps the host's own IPv6 source address", async () => {
+  await using spaces = await Namespaces.open(HOSTS, IPV6);
+  await using host = new Child(spaces, "host1");
+  const params = { ...FLOATING, interface: "eth7", interfaces: "n1=eth0", preferred_lft: "0" };
+  assertEquals((await ask(host, "start", params)).status, 0);
+  assertStringIncludes(await spaces.sh(["ip -n host1 addr show deprecated"]), FLOATING.address);
+  assertStringIncludes(await spaces.sh(["ip -n host1 route get fd00:9::101"]), "src fd00:9::1 ");
+});
+
+namespaceTest(
+  "a probe finds addresses whose netlink notification is lost or never sent",
+  async () => {
+    await using spaces = await Namespaces.open(HOSTS, LAN);
+    await using host = new Child(spaces, "host1");
+    await spaces.sh([
+      "ip -n host1 link add idle type veth peer name off",
+      "ip -n host1 link set idle up",
+    ]);
+    const noCarrier = { ...FLOATING, interface: "idle" };
+    assertEquals((await ask(host, "probe", noCarrier)).status, 7);
+    await spaces.sh([`ip -n host1 addr add ${FLOATING.address} dev idle nodad`]);
+    assertEquals((await ask(host, "probe", noCarrier)).status, 0);
+
+    const addresses = Array.from({ length: 1000 }, (_, at) => `10.7.${at >> 7}.${1 + at % 128}/16`);
+    const many = { address: addresses.join(" "), interface: "eth0" };
+    host.signal("SIGSTOP");
+    await spaces.sh([`printf 'addr add %s dev eth0\\n' ${many.address} | ip -n host1 -batch -`])
+      .finally(() => host.signal("SIGCONT"));
+    assertEquals((await ask(host, "probe", many)).status, 0);
+    assertEquals((await ask(host, "stop", many)).status, 0);
+    assertEquals((await addressesOf(spaces, "host1")).includes("10.7."), false);
+  },
+);

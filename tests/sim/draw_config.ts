@@ -23,6 +23,7 @@ export type Load = OldLoad | StoryLoad;
  * orders: stops that fail while a dependent resource runs (`draw_orders.ts`).
  * administration: maintenance, quick restarts and adopted services (`draw_administration.ts`).
  * transactions: concurrent changes, manual edits and reinstalled nodes (`draw_transactions.ts`).
+ * removals: another program removes virtual IPs (`address_removals.ts`).
  * mtu: paths that drop large packets (`draw_mtu.ts`).
  * unready: failing readiness verifications (`draw_unready.ts`).
  * recoveries: short network partitions and cleanups (`draw_recoveries.ts`).
@@ -51,6 +52,7 @@ export const STORY_LOADS = [
   "deaf",
   "orders",
   "mtu",
+  "removals",
   "frozen",
   "administration",
   "transactions",

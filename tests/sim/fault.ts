@@ -119,6 +119,13 @@ export type Fault =
   | { readonly kind: "freezeService"; readonly node: NodeName; readonly resource: ResourceId }
   /** Something that runs there dies. `nth`: of what runs by then. */
   | { readonly kind: "die"; readonly node: NodeName; readonly nth: number }
+  /** The daemon attempts a repair after `delay`. */
+  | {
+    readonly kind: "removeAddress";
+    readonly node: NodeName;
+    readonly nth: number;
+    readonly delay: Millis;
+  }
   | {
     readonly kind: "mishap";
     readonly node: NodeName;
@@ -214,6 +221,7 @@ export function promisedFaults(
     case "twin":
     case "manualStart":
     case "freezeService":
+    case "removeAddress":
     case "die":
     case "disk":
     case "slowDisk":
@@ -280,6 +288,8 @@ export function describeFault(fault: Fault): string {
       return `${fault.resource} is started manually on ${fault.node}`;
     case "freezeService":
       return `${fault.resource} freezes on ${fault.node}`;
+    case "removeAddress":
+      return `address number ${fault.nth} of ${fault.node} is removed`;
     case "die":
       return `resource number ${fault.nth} of ${fault.node} dies`;
     case "mishap":

@@ -43,6 +43,7 @@ const LOADS: readonly Load[] = [
   "recoveries",
   "orders",
   "mtu",
+  "removals",
   "frozen",
   "administration",
   "transactions",

@@ -18,6 +18,7 @@ const SPREAD = [
   ["deaf", 1],
   ["orders", 1],
   ["mtu", 1],
+  ["removals", 1],
   ["administration", 1],
   ["recoveries", 1],
   ["transactions", 1],

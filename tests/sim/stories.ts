@@ -1,4 +1,5 @@
 /** All that draws a story from a seed, by name. */
+import { drawRemovals } from "./address_removals.ts";
 import { Random } from "../../src/model/mod.ts";
 import { drawDeaf } from "./deaf_node.ts";
 import { drawAdministration } from "./draw_administration.ts";
@@ -55,6 +56,8 @@ export function drawStoryOf(load: StoryLoad, seed: number): Story {
       return withUnreadyNodes(drawStoryOf(seed % 2 === 0 ? "world" : "late", seed));
     case "frozen":
       return drawFrozen(seed);
+    case "removals":
+      return drawRemovals(seed);
     case "mtu":
       return drawMtu(seed);
     case "versions":

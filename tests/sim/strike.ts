@@ -1,4 +1,5 @@
 /** Lets a fault happen to a cluster, and end by itself. */
+import { removeAddress } from "./address_removals.ts";
 import {
   type ClusterConfig,
   type Instant,
@@ -73,6 +74,8 @@ export function strike(cluster: Cluster, fault: Fault): void {
       return void cluster.host(fault.node).running.add(fault.resource);
     case "freezeService":
       return freezeService(cluster.host(fault.node), fault.resource);
+    case "removeAddress":
+      return removeAddress(cluster, fault.node, fault.nth, fault.delay);
     case "die":
       return die(cluster, fault.node, fault.nth);
     case "mishap":

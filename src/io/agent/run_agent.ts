@@ -163,7 +163,11 @@ async function runOnce(
   options: RunOptions,
 ): Promise<Outcome> {
   if (operation.resource.agent.class === "hb") {
-    return await runBuiltIn(operation, runVip, options.signal);
+    return await runBuiltIn(
+      operation,
+      (one, signal) => runVip(one, signal, host.node),
+      options.signal,
+    );
   }
   if (isCheckAgent(operation.resource.agent)) {
     return await runBuiltIn(

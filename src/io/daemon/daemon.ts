@@ -52,6 +52,7 @@ import { ShortLives } from "../state/short_lives.ts";
 import type { StateOpened, StateStore } from "../state/state.ts";
 import { StatusEndpoint } from "../http/status_endpoint.ts";
 import { withTools } from "../http/tool_endpoint.ts";
+import { repairs } from "../vip/vip.ts";
 import { Succession } from "./succession.ts";
 import { Surroundings } from "./surroundings.ts";
 
@@ -133,6 +134,13 @@ export class Daemon {
       () => this.#driver.snapshot(),
       (level, text) => this.#logger[level](text),
     );
+    repairs.supervisor = {
+      mayClaim: (resource) => this.#driver.mayClaimAddress(resource),
+      deadtime: () => this.#config.deadtime,
+      onLost: (resource) =>
+        this.#driver.turn({ kind: "addressInterface", resource, state: "down" }),
+      log: (text) => this.#logger.warning(text),
+    };
     this.#links.watchInterfaces((interfaces) => this.#around.review(interfaces));
     this.#external = heartbeat !== null ? null : new ExternalMonitor(self, config, {
       snapshot: () => this.#driver.snapshot(),
@@ -305,6 +313,7 @@ export class Daemon {
       loopTurnedAgo: this.#driver.turnedAgo(),
       deadtime: this.#config.deadtime,
       promises: this.#promises,
+      addressRepairs: Object.fromEntries(repairs.counts),
       programs: this.#around.programs,
       rejected: this.#reloader.rejected,
       arbiterWriteCheck: this.#around.arbiterWrites.result,

@@ -24,6 +24,7 @@ import {
   type Millis,
   type NodeName,
   type ResourceConfig,
+  type ResourceId,
   type Revision,
   since,
 } from "../../model/mod.ts";
@@ -48,6 +49,8 @@ export interface Engine {
   step(input: Input, now: Instant): readonly Effect[];
   deadline(): Instant;
   snapshot(now: Instant): Snapshot;
+  /** Whether this node may restore or announce the virtual IPs of a resource at this instant. */
+  mayClaimAddress(id: ResourceId, now: Instant): boolean;
   /** How many datagrams have come that were no junk. */
   readonly accepted: number;
   /** Null: there is none, for no plans are made here. */
@@ -142,6 +145,13 @@ export class Driver {
 
   picture(): ClusterPicture | null {
     return this.engine.picture(this.world.now());
+  }
+
+  /** An overdue engine is woken first, so that it decides with the queued heartbeats. */
+  mayClaimAddress(id: ResourceId): boolean {
+    if (this.#isTurning || this.#isOver) return false;
+    if (this.world.now() >= this.engine.deadline()) this.turn(this.#wake());
+    return !this.#isOver && this.engine.mayClaimAddress(id, this.world.now());
   }
 
   snapshot(): Snapshot {

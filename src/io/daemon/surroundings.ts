@@ -77,7 +77,7 @@ export class Surroundings {
     this.#alerts = new Alerts(complain);
     this.#units = new UnitOverrides(complain);
     this.#programs = new KeptPrograms(`${runtime}/run`, say);
-    this.#addresses = new AddressInterfaces({
+    this.#addresses = new AddressInterfaces(self, {
       onSwitch: (resource, isOn) =>
         turn({ kind: "addressInterface", resource, state: isOn ? "up" : "down" }),
       onCable: (resource, isIn) =>

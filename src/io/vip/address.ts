@@ -8,8 +8,8 @@
 import { ok, type Result } from "../../model/mod.ts";
 import {
   addAddress,
-  type Address,
   type Interface,
+  type Interfaces,
   readInterfaces,
   removeAddress,
 } from "../net/interfaces.ts";
@@ -17,8 +17,8 @@ import { formatIpv4, type IpAddress } from "../net/ip.ts";
 import type { Bytes, Refusal } from "../host/libc.ts";
 import { arpAnnouncement, arpQuestion, ETH_P_ARP } from "./arp.ts";
 import { ETH_P_IPV6, neighbourAnnouncement, neighbourQuestion } from "./neighbour_discovery.ts";
-import { askWhoHas, type Patience, sendFrames } from "./packet_socket.ts";
-import { nameOf, newAddress, type VipParams } from "./params.ts";
+import { askWhoHas, formatMac, type Patience, sendFrames } from "./packet_socket.ts";
+import { heldOn, nameOf, newAddress, type VipParams } from "./params.ts";
 
 export interface VipAddress {
   /** As text: `10.0.0.5`. */
@@ -52,8 +52,7 @@ export interface Held extends AddressChange {
   readonly refused: boolean;
 }
 
-/** @param own the MACs of this host. */
-export function vipAddress(vip: VipParams, place: Interface, own: ReadonlySet<string>): VipAddress {
+export function vipAddress(vip: VipParams, place: Interface, interfaces: Interfaces): VipAddress {
   const { address } = vip;
   const { index, mac } = place;
   const name = nameOf(vip);
@@ -62,6 +61,8 @@ export function vipAddress(vip: VipParams, place: Interface, own: ReadonlySet<st
   const more = [
     ...broadcast === null ? [] : ["brd", formatIpv4(broadcast)],
     ...label === null ? [] : ["label", label],
+    ...vip.version === 6 ? ["nodad"] : [],
+    ...vip.preferredLifetime === Infinity ? [] : ["preferred_lft", String(vip.preferredLifetime)],
   ];
   return {
     name,
@@ -72,7 +73,7 @@ export function vipAddress(vip: VipParams, place: Interface, own: ReadonlySet<st
       make: () => removeAddress(place, each),
     })),
     adding: {
-      words: [`${name}/${wanted.prefix}`, ...vip.version === 6 ? ["nodad"] : more],
+      words: [`${name}/${wanted.prefix}`, ...more],
       make: () => addAddress(index, wanted),
     },
     askWhoHas: async (patience, signal) => {
@@ -80,16 +81,13 @@ export function vipAddress(vip: VipParams, place: Interface, own: ReadonlySet<st
       const question = typeof address === "number"
         ? arpQuestion(address, index, mac)
         : neighbourQuestion(address, index, mac);
-      return await askWhoHas(question, own, patience, signal);
+      const own = [...interfaces.values()].flatMap(({ mac }) => mac === null ? [] : formatMac(mac));
+      return await askWhoHas(question, new Set(own), patience, signal);
     },
     tellEveryone: (isThere = false) =>
       isThere ? announce(address, place) : announceIfHeld(address, place.name),
   };
 }
-
-export const heldOn = (place: Interface, address: IpAddress): readonly Address<IpAddress>[] =>
-  [...place.addresses, ...place.ipv6Addresses]
-    .filter((each) => String(each.address) === String(address));
 
 /** The interface may have changed meanwhile, or lost the address. */
 function announceIfHeld(address: IpAddress, at: string): Telling {

@@ -3,10 +3,9 @@
  * off is a reason to look at once, and one that is on again to forget that the address could not start
  * here. Without a cable the address goes on here, but is better elsewhere.
  */
-import type { ClusterConfig, Millis, ResourceId } from "../../model/mod.ts";
+import type { ClusterConfig, Millis, NodeName, ResourceId } from "../../model/mod.ts";
 import type { Interfaces } from "../net/interfaces.ts";
-import { heldOn } from "./address.ts";
-import { findPlace, readVipParams } from "./params.ts";
+import { findPlace, heldOn, readVipParams } from "./params.ts";
 
 export interface InterfaceEvents {
   /** The interface was switched on or off. */
@@ -29,21 +28,22 @@ interface Watched {
 export class AddressInterfaces {
   readonly #watched = new Map<ResourceId, Watched>();
 
-  constructor(private readonly events: InterfaceEvents) {}
+  constructor(private readonly self: NodeName, private readonly events: InterfaceEvents) {}
 
   /** What is good counts once it has lasted for `deadtime`, so one that flickers counts as bad. */
   review(interfaces: Interfaces, { resources, deadtime }: ClusterConfig): void {
     for (const { id, agent, params } of resources) {
-      const vips = agent.class === "hb" ? readVipParams(params) : null;
+      const vips = agent.class === "hb" ? readVipParams(params, this.self) : null;
       if (!vips?.ok) continue;
       const places = vips.value.map((vip) => ({ vip, place: findPlace(vip, interfaces) }));
       const isOn = places.every(({ place }) => place?.up === true);
       const watched = this.#watched.get(id) ?? this.#watch(id, isOn);
       watched.isOn.see(isOn, isOn ? deadtime : 0);
       const isIn = !isOn || places.every(({ place }) => place?.carrier === true);
-      const isHere = places.some(({ vip, place }) =>
-        place !== undefined && heldOn(place, vip.address).length > 0
-      );
+      const isHere = !isIn &&
+        places.some(({ vip, place }) =>
+          place !== undefined && heldOn(place, vip.address).length > 0
+        );
       watched.isIn.see(isIn, isIn ? deadtime : isHere ? HOLDER_WAITS : 0);
     }
   }

@@ -3,7 +3,7 @@
  *
  * Once is not enough. A kernel that has just learned an address ignores further announcements for
  * about a second (locktime in arp(7)), and a switch may lose a frame while it learns the port. After that it
- * is announced once a minute: whoever has learnt another holder, from a host that was restored or cut off,
+ * is announced every `garp_refresh`: whoever has learnt another holder, from a host that was restored or cut off,
  * finds this one again though nothing happens here.
  */
 import type { AgentNote } from "../../agent/mod.ts";
@@ -23,7 +23,16 @@ const REPEATS: readonly Millis[] = [100, 300, 600, 1100, 2000];
  */
 const LATEST: Millis = 250;
 
+/** The periodic announcements of an address. */
+export interface Refresh {
+  /** Infinity disables them. */
+  readonly interval: Millis;
+  /** Queried immediately before each announcement. */
+  isAllowed(): boolean;
+}
+
 interface Known {
+  readonly refresh: Refresh;
   readonly address: VipAddress;
   readonly mac: string;
   /** Whether its interface was up and had a carrier. */
@@ -40,27 +49,24 @@ export class Announcer {
   /** What of them is still to be told. */
   readonly #notes = new Map<string, AgentNote>();
 
-  /** @param refresh between two announcements while nothing happens. */
-  constructor(private readonly refresh: Millis = 60_000) {}
-
   /**
    * Announces the address now, and again later. Null: the first announcement was sent.
    *
    * @param isThere see `VipAddress.tellEveryone`.
    */
-  announce(address: VipAddress, isThere = false): Refusal | null {
+  announce(address: VipAddress, refresh: Refresh, isThere = false): Refusal | null {
     this.#silence(address);
-    this.#held.set(keyOf(address), knownOf(address));
+    this.#held.set(keyOf(address), knownOf(address, refresh));
     const said = address.tellEveryone(isThere);
-    if (said === "sent") this.#repeat(address, 0, bootNow());
+    if (said === "sent") this.#repeat(address, refresh, 0, bootNow());
     return typeof said === "string" ? null : said;
   }
 
   /** The address was found here. `review` takes care of it from now on. */
-  found(address: VipAddress): void {
+  found(address: VipAddress, refresh: Refresh): void {
     const key = keyOf(address);
-    if (!this.#held.has(key)) this.#held.set(key, knownOf(address));
-    if (!this.#timers.has(key)) this.#repeat(address, REPEATS.length, bootNow());
+    if (!this.#held.has(key)) this.#held.set(key, knownOf(address, refresh));
+    if (!this.#timers.has(key)) this.#refresh(address, refresh);
   }
 
   /**
@@ -72,9 +78,9 @@ export class Announcer {
     for (const [key, before] of this.#held) {
       const place = interfaces.get(before.address.place.name);
       if (!place?.mac) continue;
-      const now = knownOf({ ...before.address, place });
+      const now = knownOf({ ...before.address, place }, before.refresh);
       const isNew = now.mac !== before.mac || (now.isConnected && !before.isConnected);
-      if (isNew) this.announce(now.address);
+      if (isNew) this.announce(now.address, now.refresh);
       else this.#held.set(key, now);
     }
   }
@@ -118,23 +124,35 @@ export class Announcer {
   }
 
   /** @param start of the rounds. */
-  #repeat(address: VipAddress, round: number, start: Instant): void {
+  #repeat(address: VipAddress, refresh: Refresh, round: number, start: Instant): void {
     const after = REPEATS[round];
-    const due = after === undefined ? bootNow() + this.refresh : start + after;
+    if (after === undefined) return this.#refresh(address, refresh);
+    const due = start + after;
     const timer = setTimeout(() => {
-      const isLate = bootNow() > due + LATEST;
-      if (isLate || address.tellEveryone() === "nothing") return this.#silence(address);
-      this.#repeat(address, round + 1, start);
+      if (bootNow() > due + LATEST) return this.#refresh(address, refresh);
+      if (address.tellEveryone() === "nothing") return this.#silence(address);
+      this.#repeat(address, refresh, round + 1, start);
     }, Math.max(0, due - bootNow()));
-    // A command that has tried an address is not to wait for this.
-    if (after === undefined) Deno.unrefTimer(timer);
+    this.#timers.set(keyOf(address), timer);
+  }
+
+  #refresh(address: VipAddress, refresh: Refresh): void {
+    if (refresh.interval === Infinity) return this.#silence(address);
+    // The jitter spreads the announcements of addresses that started together.
+    const timer = setTimeout(() => {
+      this.#refresh(address, refresh);
+      if (refresh.isAllowed() && address.tellEveryone() === "nothing") this.#silence(address);
+    }, refresh.interval * (1 - Math.random() / 10));
+    // A command that has tested an address must not wait for this timer.
+    Deno.unrefTimer(timer);
     this.#timers.set(keyOf(address), timer);
   }
 }
 
 const keyOf = ({ name, place }: VipAddress): string => `${place.name} ${name}`;
 
-const knownOf = (address: VipAddress): Known => ({
+const knownOf = (address: VipAddress, refresh: Refresh): Known => ({
+  refresh,
   address,
   mac: macOf(address.place),
   isConnected: address.place.up && address.place.carrier,

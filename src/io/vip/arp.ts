@@ -19,6 +19,8 @@ export const arpQuestion = (address: number, index: number, mac: Bytes): Questio
   protocol: ETH_P_ARP,
   filter: [],
   probe: arpFrame(REQUEST, mac, 0, NOBODY, address),
+  address: ipv4Bytes(address),
+  offset: 28,
   holderIn: (frame) => holderIn(frame, address),
 });
 

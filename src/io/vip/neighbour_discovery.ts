@@ -38,6 +38,8 @@ export const neighbourQuestion = (address: Bytes, index: number, mac: Bytes): Qu
     LEAVE,
   ],
   probe: frame(mac, UNSPECIFIED, solicitedNode(address), message(SOLICITATION, 0, address)),
+  address,
+  offset: ICMP + 8,
   holderIn: (received) => advertiserIn(received, address),
 });
 

@@ -1,5 +1,6 @@
 /** The parameters of `hb:vip`: its address, and the interface for it. */
-import { ok, refuse, type Result } from "../../model/mod.ts";
+import { parseGarpRefresh, parseLifetime, vipInterface } from "../../config/mod.ts";
+import { type Millis, ok, refuse, type Result } from "../../model/mod.ts";
 import type { Address, Interface, Interfaces } from "../net/interfaces.ts";
 import {
   broadcastOf,
@@ -7,6 +8,7 @@ import {
   formatIpv6,
   type IpAddress,
   isInNetwork,
+  isSameAddress,
   parseIpv4,
   parseIpv6,
 } from "../net/ip.ts";
@@ -21,6 +23,10 @@ interface VipBase {
   readonly isSource: boolean;
   /** What a start does if another host has the address: takes it all the same, or fails. */
   readonly conflict: "warn" | "refuse";
+  /** The interval of periodic gratuitous ARP. Infinity disables it. */
+  readonly refresh: Millis;
+  /** In seconds. Infinity for IPv4. */
+  readonly preferredLifetime: number;
 }
 
 export interface Ipv4Vip extends VipBase {
@@ -42,10 +48,22 @@ export interface Ipv6Vip extends VipBase {
 /** Reads a resource's `params`: one address, or several with spaces. The problem is a sentence. */
 export function readVipParams(
   params: Readonly<Record<string, string>>,
+  node: string,
 ): Result<readonly VipParams[], string> {
-  const { address = "", interface: at = null, conflict = "warn", label = null, source } = params;
+  const { address = "", conflict = "warn", label = null, source } = params;
   if (conflict !== "warn" && conflict !== "refuse") {
     return refuse(`Cannot use params.conflict: got "${conflict}"; expected "warn" or "refuse"`);
+  }
+  const at = vipInterface(params, node) ?? null;
+  const refresh = parseGarpRefresh(params["garp_refresh"]);
+  if (refresh === null) {
+    return refuse(
+      'Cannot use params.garp_refresh: expected "off" or a duration from "1s" to "24h"',
+    );
+  }
+  const lifetime = parseLifetime(params["preferred_lft"]);
+  if (lifetime === null) {
+    return refuse('Cannot use params.preferred_lft: expected seconds or "forever"');
   }
   const vips: VipParams[] = [];
   for (const text of address.trim().split(/\s+/)) {
@@ -58,7 +76,8 @@ export function readVipParams(
       );
     }
     const isSource = source === "true" && one.version === 4 && !vips.some((vip) => vip.isSource);
-    vips.push({ ...one, interface: at, conflict, label, isSource });
+    const preferredLifetime = one.version === 6 ? lifetime : Infinity;
+    vips.push({ ...one, interface: at, conflict, label, isSource, refresh, preferredLifetime });
   }
   return ok(vips);
 }
@@ -89,15 +108,13 @@ export function findPlace(params: VipParams, interfaces: Interfaces): Interface 
   });
   const narrowest = Math.max(...fitting.map(({ prefix }) => prefix));
   return fitting.find(({ prefix }) => prefix === narrowest)?.each ??
-    all.find((each) =>
-      addressesOf(params, each).some(({ address }) => isSame(address, params.address))
-    );
+    all.find((each) => heldOn(each, params.address).length > 0);
 }
 
 /** The address as it is to be added. */
 export function newAddress(params: VipParams, place: Interface): Address<IpAddress> {
   const { address } = params;
-  const rest = { scope: 0, refused: false };
+  const rest = { scope: 0, refused: false, preferredLifetime: params.preferredLifetime };
   if (params.version === 6) {
     return { address, prefix: params.prefix, broadcast: null, label: null, ...rest };
   }
@@ -120,18 +137,18 @@ export function whyNoPlace(params: VipParams): string {
 }
 
 /** The prefix of the narrowest network on the interface. The address itself does not count. */
-function networkPrefix(wanted: VipParams, place: Interface): number | null {
-  const prefixes = addressesOf(wanted, place)
-    .filter(({ address, prefix }) =>
-      !isSame(address, wanted.address) && isInNetwork(wanted.address, address, prefix)
-    )
-    .map(({ prefix }) => prefix);
-  return prefixes.length === 0 ? null : Math.max(...prefixes);
+export function networkPrefix({ address: wanted }: VipParams, place: Interface): number | null {
+  let longest = -1;
+  for (const { address, prefix } of sameFamily(place, wanted)) {
+    if (prefix <= longest || isSameAddress(address, wanted)) continue;
+    if (isInNetwork(wanted, address, prefix)) longest = prefix;
+  }
+  return longest < 0 ? null : longest;
 }
 
-const addressesOf = (
-  { version }: VipParams,
-  { addresses, ipv6Addresses }: Interface,
-): readonly Address<IpAddress>[] => version === 4 ? addresses : ipv6Addresses;
+/** The kernel's entries for an address, one for each prefix length. */
+export const heldOn = (place: Interface, address: IpAddress): readonly Address<IpAddress>[] =>
+  sameFamily(place, address).filter((each) => isSameAddress(each.address, address));
 
-const isSame = (one: IpAddress, other: IpAddress): boolean => String(one) === String(other);
+const sameFamily = (place: Interface, address: IpAddress): readonly Address<IpAddress>[] =>
+  typeof address === "number" ? place.addresses : place.ipv6Addresses;

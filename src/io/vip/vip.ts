@@ -1,21 +1,29 @@
 /**
  * The built-in agent `hb:vip`: a virtual IP address on an interface of this host.
  *
- * Each action reads the kernel's state first, and keeps none of its own. To start an address that
+ * Each action reads the kernel's state first. To start an address that
  * is there, or to stop one that is not, is a success. The exit codes are OCF's (Resource Agent API
  * 1.1, 4.3), so the engine treats it like any other agent.
  */
 import type { Operation, Outcome } from "../../agent/mod.ts";
-import { type AgentAction, type Millis, type Result, since } from "../../model/mod.ts";
-import { Announcer } from "./announcer.ts";
+import {
+  type AgentAction,
+  type Millis,
+  type NodeName,
+  type ResourceId,
+  type Result,
+  since,
+} from "../../model/mod.ts";
+import { Announcer, type Refresh } from "./announcer.ts";
 import { bootNow } from "../host/clock.ts";
-import { type Interfaces, readInterfaces } from "../net/interfaces.ts";
+import { interfaceCache, type Interfaces, readInterfaces } from "../net/interfaces.ts";
 import { preferSource } from "../net/routes.ts";
 import { runProgram } from "../process/program.ts";
 import { isScarcity, type Refusal } from "../host/libc.ts";
-import { formatMac, type Patience } from "./packet_socket.ts";
+import type { Patience } from "./packet_socket.ts";
+import { Repairs } from "./repairs.ts";
 import { type AddressChange, type VipAddress, vipAddress } from "./address.ts";
-import { findPlace, nameOf, readVipParams, type VipParams, whyNoPlace } from "./params.ts";
+import { findPlace, heldOn, nameOf, readVipParams, type VipParams, whyNoPlace } from "./params.ts";
 
 const OCF_SUCCESS = 0;
 const OCF_ERR_GENERIC = 1;
@@ -40,33 +48,64 @@ const LONGEST_QUESTION: Millis = 400;
 interface Scene {
   readonly address: VipAddress;
   readonly vip: VipParams;
-  readonly announcer: Announcer;
+  readonly resource: ResourceId;
   readonly signal: AbortSignal;
 }
 
 type Exited = Extract<Outcome, { kind: "exited" }>;
 
 /** One for the whole process: a stop must end the announcements of an earlier start. */
-const processAnnouncer = new Announcer();
+const announcer = new Announcer();
+
+/** A network manager adds its default route some time after it has removed the addresses. */
+const SOURCE_RETRIES: readonly Millis[] = [100, 300, 1000, 3000];
+
+export const repairs: Repairs = new Repairs({
+  async checkConflict(address) {
+    const other = await askOthersFreshly({ address, signal: new AbortController().signal });
+    if (!other.ok) return whyNotAsked(other.problem);
+    return other.value === null ? "" : inUse(other.value);
+  },
+  announce(resource, vip, address) {
+    for (const delay of vip.isSource ? SOURCE_RETRIES : []) {
+      Deno.unrefTimer(setTimeout(() => mayClaim(resource) && beSource(vip, address), delay));
+    }
+    const scene = { resource, vip, address, signal: new AbortController().signal };
+    const { output } = announceHeld(scene);
+    if (vip.conflict === "warn") void noteOthers(scene);
+    return output;
+  },
+});
+
+const mayClaim = (resource: ResourceId): boolean => repairs.supervisor?.mayClaim(resource) ?? false;
+
+const refreshOf = ({ resource, vip }: Scene): Refresh => ({
+  interval: vip.refresh,
+  isAllowed: () => mayClaim(resource),
+});
 
 /** To be called when the interfaces may have changed. */
-export const reviewAddresses = (interfaces: Interfaces): void =>
-  processAnnouncer.review(interfaces);
+export function reviewAddresses(interfaces: Interfaces): void {
+  announcer.review(interfaces);
+  repairs.review(interfaces);
+}
 
 /** Runs one action on all of a resource's addresses. After `signal` is aborted it changes nothing more. */
 export async function runVip(
   operation: Operation,
   signal: AbortSignal,
-  announcer: Announcer = processAnnouncer,
+  node: NodeName,
 ): Promise<Outcome> {
-  const { action, resource: { params }, before } = operation;
-  const vips = readVipParams(params);
+  const { action, resource: { id, params }, before } = operation;
+  const vips = readVipParams(params, node);
   if (!vips.ok) return exited(OCF_ERR_CONFIGURED, vips.problem);
   // Each looks at the interfaces as those before it have left them.
   const runAll = async (action: AgentAction, vips: readonly VipParams[]) =>
-    together(await Promise.all(vips.map((vip) => runOne(action, vip, signal, announcer))));
+    together(await Promise.all(vips.map((vip) => runOne(action, vip, signal, id))));
+  // Secondary addresses go first, because the kernel moves or drops them with their primary.
+  if (action === "stop") return await runAll(action, vips.value.toReversed());
   if (action !== "reload") return await runAll(action, vips.value);
-  const stopped = await runAll("stop", changedVips(before?.params ?? params, vips.value));
+  const stopped = await runAll("stop", changedVips(before?.params ?? params, vips.value, node));
   const isStopped = stopped.kind === "exited" && stopped.status === OCF_SUCCESS;
   return isStopped ? await runAll("start", vips.value) : stopped;
 }
@@ -75,9 +114,10 @@ export async function runVip(
 function changedVips(
   before: Readonly<Record<string, string>>,
   wanted: readonly VipParams[],
+  node: NodeName,
 ): readonly VipParams[] {
-  const had = readVipParams(before);
-  const asText = (vip: VipParams) => JSON.stringify({ ...vip, conflict: null });
+  const had = readVipParams(before, node);
+  const asText = (vip: VipParams) => JSON.stringify({ ...vip, conflict: null, refresh: null });
   const stay = new Set(wanted.map(asText));
   return had.ok ? had.value.filter((vip) => !stay.has(asText(vip))) : [];
 }
@@ -104,18 +144,35 @@ async function runOne(
   action: AgentAction,
   vip: VipParams,
   signal: AbortSignal,
-  announcer: Announcer,
+  resource: ResourceId,
 ): Promise<Outcome> {
-  const interfaces = readInterfaces();
+  if (action === "stop") repairs.forget(resource, vip);
+  const interfaces = readInterfacesFor(vip);
   if (!interfaces.ok) {
     const { text } = interfaces.problem;
     return refusedBy(interfaces.problem, `Cannot read this host's network interfaces: ${text}`);
   }
+  // A monitor that runs between a removal and its repair must not report a failure.
+  const repair = action === "monitor" ? repairs.repair(resource, vip, interfaces.value) : null;
+  if (repair !== null) {
+    await repair;
+    if (signal.aborted) return exited(OCF_ERR_GENERIC, "cancelled");
+    return await runOne(action, vip, signal, resource);
+  }
   const place = findPlace(vip, interfaces.value);
   if (place === undefined) return nowhere(action, vip);
-  const own = [...interfaces.value.values()].flatMap(({ mac }) => mac === null ? [] : [mac]);
-  const address = vipAddress(vip, place, new Set(own.map(formatMac)));
-  return await act(action, { address, vip, announcer, signal });
+  const address = vipAddress(vip, place, interfaces.value);
+  return await act(action, { address, vip, resource, signal });
+}
+
+/** Confirms the absence of an IPv6 address with the kernel, which does not report every addition. */
+function readInterfacesFor(vip: VipParams): Result<Interfaces, Refusal> {
+  const interfaces = readInterfaces();
+  if (!interfaces.ok || vip.version === 4) return interfaces;
+  const place = findPlace(vip, interfaces.value);
+  if (place !== undefined && heldOn(place, vip.address).length > 0) return interfaces;
+  interfaceCache.refreshIpv6(place?.index ?? 0, vip.address);
+  return readInterfaces();
 }
 
 async function act(action: AgentAction, scene: Scene): Promise<Outcome> {
@@ -155,7 +212,7 @@ function nowhere(action: AgentAction, vip: VipParams): Exited {
 }
 
 function monitor(scene: Scene): Exited {
-  const { address, vip, announcer } = scene;
+  const { address, vip, resource } = scene;
   const { name, place, held } = address;
   if (held.length === 0) return exited(OCF_NOT_RUNNING, `${name} is not assigned to ${place.name}`);
   if (held.every(({ refused }) => refused)) {
@@ -164,11 +221,12 @@ function monitor(scene: Scene): Exited {
   if (!place.up) {
     return exited(OCF_ERR_GENERIC, `interface ${place.name} with virtual IP ${name} is down`);
   }
-  announcer.found(address);
+  announcer.found(address, refreshOf(scene));
+  repairs.track(resource, vip, place);
   // Whoever changes the default route, such as NetworkManager, knows nothing of this.
-  beSource(vip, address);
+  const problems = beSource(vip, address);
   if (announcer.hasRival(address)) void noteOthers(scene);
-  return { ...exited(OCF_SUCCESS), notes: announcer.takeNotes(address) };
+  return { ...exited(OCF_SUCCESS, problems.join("; ")), notes: announcer.takeNotes(address) };
 }
 
 async function start(scene: Scene): Promise<Outcome> {
@@ -198,13 +256,14 @@ async function start(scene: Scene): Promise<Outcome> {
 /** Who else answers changes nothing here, so nobody waits for that: the next monitor tells of it. */
 function announceAndAsk(scene: Scene): Exited {
   const announced = announceHeld(scene);
-  scene.announcer.forgetRival(scene.address);
+  repairs.track(scene.resource, scene.vip, scene.address.place);
+  announcer.forgetRival(scene.address);
   if (scene.vip.conflict === "warn") void noteOthers(scene);
   return announced;
 }
 
 /** If nobody can be asked, no other host is known. */
-async function noteOthers({ address, announcer, signal }: Scene): Promise<void> {
+async function noteOthers({ address, signal }: Scene): Promise<void> {
   const other = await address.askWhoHas(PATIENCE, signal);
   if (other.ok) announcer.noteAnswer(address, other.value);
 }
@@ -213,7 +272,9 @@ async function noteOthers({ address, announcer, signal }: Scene): Promise<void> 
  * Whether another host has the address. If this process did not run during the question, it asks
  * again: by then the engine could cancel the start.
  */
-async function askOthersFreshly({ address, signal }: Scene): Promise<OtherHolder> {
+async function askOthersFreshly(
+  { address, signal }: Pick<Scene, "address" | "signal">,
+): Promise<OtherHolder> {
   for (;;) {
     const began = bootNow();
     const other = await address.askWhoHas(PATIENCE, signal);
@@ -230,7 +291,7 @@ const inUse = (mac: string): string =>
 const whyNotAsked = ({ text }: Refusal): string => `cannot check for a duplicate address: ${text}`;
 
 async function stop(scene: Scene): Promise<Outcome> {
-  const { address, announcer } = scene;
+  const { address } = scene;
   announcer.stop(address);
   for (const held of address.held) {
     const removed = held.make();
@@ -244,8 +305,9 @@ async function stop(scene: Scene): Promise<Outcome> {
 }
 
 /** An address that cannot be announced still works, so this is told, and is no failure. */
-function announceHeld({ address, vip, announcer }: Scene): Exited {
-  const refusal = announcer.announce(address, true);
+function announceHeld(scene: Scene): Exited {
+  const { address, vip } = scene;
+  const refusal = announcer.announce(address, refreshOf(scene), true);
   const effect = "neighbors may use the old MAC address until their cache entries expire";
   const what = `${address.name} on ${address.place.name}`;
   const unsaid = refusal === null ? [] : [

@@ -1,0 +1,44 @@
+/** Another program removes virtual IPs, and the daemon restores them if its engine agrees. */
+import { type NodeName, Random } from "../../src/model/mod.ts";
+import type { Cluster } from "./cluster.ts";
+import type { Struck } from "./fault.ts";
+import { drawFocused } from "./focus.ts";
+import type { Story } from "./story.ts";
+
+/** Removes addresses during network partitions, moves, pauses and daemon restarts. */
+export function drawRemovals(seed: number): Story {
+  const random = new Random(seed).fork();
+  const story = drawFocused(seed, random.pick(["cuts", "late", "busy", "fencing"] as const));
+  const { nodes, deadtime } = story.config;
+  const removals = story.faults.flatMap(({ at }) =>
+    nodes.map(({ name: node }): Struck => ({
+      at: at + random.between(0, deadtime),
+      fault: {
+        kind: "removeAddress",
+        node,
+        nth: random.between(0, 5),
+        delay: random.between(0, deadtime / 2),
+      },
+    }))
+  );
+  const faults = [...story.faults, ...removals].toSorted((one, other) => one.at - other.at);
+  return { ...story, load: "removals", faults };
+}
+
+/** Any resource stands for a virtual IP. Unlike in the daemon, a stop does not cancel the repair. */
+export function removeAddress(cluster: Cluster, node: NodeName, nth: number, delay: number): void {
+  const { running, clock } = cluster.host(node);
+  const resource = [...running][nth % Math.max(1, running.size)];
+  if (resource === undefined) return;
+  running.delete(resource);
+  const daemon = cluster.daemons.get(node);
+  const repair = (): void => {
+    if (daemon === undefined || cluster.daemons.get(node) !== daemon) return;
+    if (daemon.paused) return cluster.onHost(node, 5, repair);
+    const isAllowed = daemon.node.mayClaimAddress(resource, clock.at(cluster.now));
+    cluster.note(node, `${resource} is ${isAllowed ? "" : "not "}restored`);
+    if (isAllowed) running.add(resource);
+    else cluster.give(node, daemon, { kind: "addressInterface", resource, state: "down" });
+  };
+  cluster.onHost(node, delay, repair);
+}
