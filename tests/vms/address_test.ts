@@ -27,7 +27,8 @@ scenario("haproxy.toml survives a power failure", {}, async (lab) => {
   for (const guest of lab.guests) {
     await guest.sh(
       "cat >>/etc/haproxy/haproxy.cfg",
-      `frontend web\n bind :80\n http-request return content-type text/plain string ${guest.name}\n`,
+      `frontend web\n bind :80\n monitor-uri /healthz\n` +
+        ` http-request return content-type text/plain string ${guest.name}\n`,
     );
   }
   await installHb(lab.guests, await example("haproxy"));

@@ -59,7 +59,10 @@ export function scenario(
 export async function example(name: string, changes: Record<string, string> = {}): Promise<string> {
   const text = await Deno.readTextFile(new URL(`../../../config/${name}.toml`, import.meta.url));
   // An emulated guest can stall for several seconds.
-  const slowed = text.replace(/^deadtime = "3s"/m, 'deadtime = "10s"');
+  const slowed = text.replace(/^deadtime = "3s"/m, 'deadtime = "10s"')
+    .replace(/^(check = \{.*) \}/gm, '$1, interval = "20s", timeout = "1m" }')
+    // A virtual IP with a check waits for its service to start.
+    .replace(/^check = \{ tcp.*/gm, '$&\noperation = [{ name = "start", timeout = "5m" }]');
   const replace = (before: string, from: string, to: string) =>
     before.replace(/^[^#\n].*\(\*\).*$/gm, (line) => line.replaceAll(from, () => to));
   return Object.entries(changes).reduce((before, [from, to]) => {
