@@ -116,14 +116,14 @@ Deno.test("a process without a weight is required, and its delay is kept", () =>
 
 Deno.test("a process check matches arguments as keepalived does", async () => {
   const argument = `900.${Deno.pid}0`;
-  const child = new Deno.Command("/bin/sh", { args: ["-c", `exec sleep ${argument}1 60`] }).spawn();
+  const child = new Deno.Command("/bin/sleep", { args: [`${argument}1`, "60"] }).spawn();
   const passes = async (text: string): Promise<boolean> => {
     const [params] = converted("process", `vrrp_track_process c { process sleep ${text} }`).params;
     const args = ["-c", params?.["command"] ?? ""];
     return (await new Deno.Command("/bin/sh", { args }).output()).success;
   };
   try {
-    while (!(await Deno.readTextFile(`/proc/${child.pid}/cmdline`)).startsWith("sleep"));
+    while (!(await Deno.readTextFile(`/proc/${child.pid}/cmdline`)).includes(argument));
     for (
       const [text, expected] of [
         [`${argument}1 60`, true],

@@ -16,8 +16,10 @@ export function processCommand(directives: Directives, judge: Judge): string | n
   const usesCommandLine = words.length > 1 || directives.has("full_command") ||
     directives.has("param_match");
   const name = program.split("/").at(-1) ?? "";
+  const directory = name === program ? "([^ ]*/)?" : "";
+  const start = directory + escaped(words.join(" "));
   const selector = usesCommandLine
-    ? `fx ${shellWord(escaped(words.join(" ")) + suffix(directives, words.length > 1, judge))}`
+    ? `fx ${shellWord(start + suffix(directives, words.length > 1, judge))}`
     : `x ${shellWord(escaped(name.slice(0, COMM)))}`;
   const most = numberOf(directives, "quorum_max", [0, 65_535], judge);
   const least = numberOf(directives, "quorum", [1, 65_535], judge) ?? (most === 0 ? 0 : 1);
