@@ -5,7 +5,8 @@ import { nodeName, resourceId, STOPPED_REPORT } from "../../src/model/mod.ts";
 import { firstInput, forecast, schedule, type ScheduleInput } from "../../src/scheduler/mod.ts";
 import { DEFAULT_NODE, DEFAULT_PICTURE } from "./default_picture.ts";
 
-type Check = "unprobed" | "stopped" | "starting" | "0" | "1";
+/** "booting" means that the virtual IP is not probed either. */
+type Check = "booting" | "unprobed" | "stopped" | "starting" | "0" | "1";
 
 /** The virtual IP prefers n1, and `rule` bans it. */
 function cluster(
@@ -34,6 +35,7 @@ function cluster(
   assert(config !== null, JSON.stringify(problems));
   const started = { ...STOPPED_REPORT, state: "started" } as const;
   const reports = {
+    booting: { ...STOPPED_REPORT, state: "unknown" },
     unprobed: { ...STOPPED_REPORT, state: "unknown" },
     stopped: STOPPED_REPORT,
     starting: { ...STOPPED_REPORT, busy: "start" },
@@ -47,7 +49,11 @@ function cluster(
     attributes: Object.fromEntries(reports[check] === started ? [["chk", check]] : []),
     resources: {
       [resourceId("chk")]: reports[check],
-      [resourceId("vip")]: active === `n${index + 1}` ? started : STOPPED_REPORT,
+      [resourceId("vip")]: active === `n${index + 1}`
+        ? started
+        : check === "booting"
+        ? reports.booting
+        : STOPPED_REPORT,
     },
   }));
   return firstInput({ ...DEFAULT_PICTURE, config, nodes });
@@ -60,7 +66,7 @@ const vipActions = (...given: Parameters<typeof cluster>): readonly string[] =>
 
 for (const rule of ["chk eq 0", "chk ne 1"]) {
   Deno.test(`a virtual IP waits for the first check result: ${rule}`, () => {
-    for (const pending of ["unprobed", "stopped", "starting"] as const) {
+    for (const pending of ["booting", "unprobed", "stopped", "starting"] as const) {
       for (const active of ["n1", "n2", null]) {
         assertEquals(vipActions(rule, [pending, "1"], active), [], `${pending}, on ${active}`);
       }

@@ -41,12 +41,14 @@ export function waitsForChecks(plan: readonly Action[], input: ScheduleInput): r
     const used = pending.filter((one) => usesCheck(unit, one));
     const targets = new Set(actions.filter(isActivation).map(({ node }) => node));
     const isSingle = unit.clone === null;
+    // The plan lacks the start while the target node is still probing the resource.
+    const mayBeTarget = (node: NodeName): boolean => targets.size === 0 || targets.has(node);
     return actions.flatMap((action): readonly Wait[] => {
       const awaited = used.find(({ node }) =>
         isActivation(action)
           // The first placement compares all nodes. Otherwise the fastest check would win.
           ? node === action.node || (isSingle && lastHolderOf(action.resource, input) === undefined)
-          : (node === action.node || targets.has(node)) && interruptsService(action, input)
+          : (node === action.node || mayBeTarget(node)) && interruptsService(action, input)
       );
       if (awaited === undefined) return [];
       return [{
