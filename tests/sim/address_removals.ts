@@ -10,7 +10,8 @@ export function drawRemovals(seed: number): Story {
   const random = new Random(seed).fork();
   const story = drawFocused(seed, random.pick(["cuts", "late", "busy", "fencing"] as const));
   const { nodes, deadtime } = story.config;
-  const removals = story.faults.flatMap(({ at }) =>
+  const others = story.faults.filter(({ at }) => at < 24 * deadtime);
+  const removals = others.flatMap(({ at }) =>
     nodes.map(({ name: node }): Struck => ({
       at: at + random.between(0, deadtime),
       fault: {
@@ -21,7 +22,7 @@ export function drawRemovals(seed: number): Story {
       },
     }))
   );
-  const faults = [...story.faults, ...removals].toSorted((one, other) => one.at - other.at);
+  const faults = [...others, ...removals].toSorted((one, other) => one.at - other.at);
   return { ...story, load: "removals", faults };
 }
 
