@@ -1,6 +1,12 @@
 /** Standby readiness in a simulated cluster: warnings, planned moves, failover and failback. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { type NodeName, nodeName, unitName } from "../../src/model/mod.ts";
+import {
+  cableAttribute,
+  type NodeName,
+  nodeName,
+  resourceId,
+  unitName,
+} from "../../src/model/mod.ts";
 import type { Request } from "../../src/node/mod.ts";
 import { renderMetrics } from "../../src/status/metrics.ts";
 import { alertOf, nagios, type StatusDocument } from "../../src/status/mod.ts";
@@ -151,6 +157,20 @@ Deno.test("readiness: a failback waits until the rebooted node is ready", () => 
   repair();
   verify(rig).run(5000);
   assertEquals(rig.runsOn(n1), ALL);
+});
+
+function unplug(rig: Rig, node: NodeName): Rig {
+  const name = cableAttribute(resourceId("vip"));
+  command(rig, { kind: "attribute", node, name, value: "out", scope: "reboot" }, node);
+  return rig;
+}
+
+Deno.test("readiness: a standby without a carrier does not count as ready", () => {
+  assertMatch(nagios(status(unplug(cluster({}), n2))).line, /Readiness unknown: n2 .*no carrier/);
+});
+
+Deno.test("readiness: an active node without a carrier fails over to an unready node", () => {
+  assertEquals(unplug(cluster({}, n2), n1).runsOn(n2), ALL);
 });
 
 const banned = (name: string): string =>

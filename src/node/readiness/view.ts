@@ -1,6 +1,11 @@
 /** A node's readiness in the status. */
 import type { SeenNode } from "../../coordinator/mod.ts";
-import type { ReadinessReport, ResourceId, UnitName } from "../../model/mod.ts";
+import {
+  cableAttribute,
+  type ReadinessReport,
+  type ResourceId,
+  type UnitName,
+} from "../../model/mod.ts";
 import type { ClusterView } from "../../reconfiguration/mod.ts";
 import { excludedResources } from "./exclusions.ts";
 
@@ -34,11 +39,16 @@ export function viewReadiness(
         return reason === undefined || excluded.has(resource) ? [] : [{ unit, resource, reason }];
       })
     );
+  // A lost carrier already affects placement, and is not a failure.
+  const noCarrier = Object.fromEntries(
+    view.config.resources.filter(({ id }) => node.attributes[cableAttribute(id)] === "out")
+      .map(({ id }) => [id, "its network interface has no carrier"]),
+  );
   return {
     readiness: {
       verified: node.readiness.state === "current",
       failed: entries(node.readiness.failed),
-      inconclusive: entries(node.readiness.inconclusive),
+      inconclusive: entries({ ...noCarrier, ...node.readiness.inconclusive }),
       excluded: view.units.filter(({ members }) => members.every(({ id }) => excluded.has(id)))
         .map(({ name }) => name),
     },
