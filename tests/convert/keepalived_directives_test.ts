@@ -80,6 +80,29 @@ for (const section of Object.keys(KEYWORDS) as Section[]) {
   });
 }
 
+Deno.test("no keyword of a tracked check is dropped silently", () => {
+  const kinds = [
+    ["vrrp_script", "track_script", "script /x", "interval timeout weight rise fall user"],
+    [
+      "vrrp_track_process",
+      "track_process",
+      "process x",
+      "param_match weight quorum quorum_max fork_delay terminate_delay delay full_command",
+    ],
+    ["track_file", "track_file", "file /x\nweight 0", "weight init_file"],
+  ] as const;
+  const dropped = kinds.flatMap(([block, tracker, subject, keywords]) => {
+    const resultOf = (line: string): string =>
+      JSON.stringify(converted({
+        top: `${block} c {\n${subject}\n${line}\n}`,
+        vrrp_sync_group: `sync_group_tracking_weight\n${tracker} { c }`,
+      }));
+    return [...keywords.split(" "), "unknown_keyword"]
+      .filter((keyword) => resultOf(`${keyword} 7`) === resultOf(""));
+  });
+  assertEquals(dropped, []);
+});
+
 Deno.test("misplaced lines, extra words and differences between hosts are reported", () => {
   const cases: readonly Parameters<typeof converted>[] = [
     [{ top: "virtual_routes { 192.0.2.0/24 dev eth0 }" }],

@@ -4,7 +4,6 @@ import type { Entry } from "./entry.ts";
 import { globalOf, type Host } from "./host.ts";
 import type { Judge } from "./judge.ts";
 import { type Tracked, trackedIn } from "./tracked.ts";
-import { NOTIFY_KEYWORDS } from "./notify_scripts.ts";
 import { INSTANCE } from "./omissions.ts";
 import { readAddress, type VirtualAddress } from "./virtual_address.ts";
 
@@ -37,6 +36,15 @@ const VALUES = [
 
 /** `global_defs` sets their defaults, with the prefix `vrrp_`. */
 const INHERITED = ["garp_master_refresh", "down_timer_adverts"];
+
+/** keepalived starts the script of a state before the generic one. */
+export const NOTIFY_KEYWORDS: readonly string[] = [
+  "notify_master",
+  "notify_backup",
+  "notify_fault",
+  "notify_stop",
+  "notify",
+];
 
 const BLOCKS = [
   "virtual_ipaddress",

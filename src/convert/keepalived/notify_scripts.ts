@@ -1,18 +1,9 @@
 /** Converts `notify`, `notify_master` and their siblings to [[notify]] tables. */
 import type { Entry } from "./entry.ts";
 import { globalOf, type Host } from "./host.ts";
-import type { Instance } from "./instance.ts";
+import { type Instance, NOTIFY_KEYWORDS } from "./instance.ts";
 import type { Judge } from "./judge.ts";
 import type { Unit } from "./unit.ts";
-
-/** keepalived starts the script of a state before the generic one. */
-export const NOTIFY_KEYWORDS: readonly string[] = [
-  "notify_master",
-  "notify_backup",
-  "notify_fault",
-  "notify_stop",
-  "notify",
-];
 
 interface Script {
   readonly source: Instance;

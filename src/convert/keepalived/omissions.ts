@@ -109,7 +109,7 @@ export const INSTANCE = reasonsFor({
   "promote_secondaries":
     "hb restores secondary addresses that the kernel deletes with a primary address",
   "linkbeat_use_polling": "hb gets link state from the kernel",
-  "global_tracking sync_group_tracking_weight": "tracked checks always apply to the whole group",
+  "global_tracking sync_group_tracking_weight": "the group's location rules include the weights",
 }, {
   "use_vmac use_vmac_addr use_ipvlan": NO_VMAC,
   no_accept:
