@@ -106,6 +106,16 @@ Deno.test("checks that would not work are reported", () => {
   assertEquals(remarks(group("sync_group_tracking_weight")), "");
 });
 
+Deno.test("a sync group ignores a tracked file unless its weight is 0 or 1", () => {
+  for (const weight of [0, 1, 2, -1]) {
+    const text =
+      `track_file c { file /run/c, weight ${weight} }, vrrp_sync_group G { group { V } }`;
+    const { params, remarks } = converted("file", text);
+    const expected = weight === 0 || weight === 1 ? [1, false] : [0, true];
+    assertEquals([params.length, remarks.includes("ignores a weighted check")], expected, text);
+  }
+});
+
 Deno.test("a process without a weight is required, and its delay is kept", () => {
   const { activeAfter, params } = converted(
     "process",

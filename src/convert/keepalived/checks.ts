@@ -77,6 +77,8 @@ export class Checks {
     if (weightsDisabledBy !== undefined && weight.value !== 0 && kind !== "track_process") {
       if (
         kind === "track_script" ||
+        // keepalived treats a file with the default weight of 1 as unweighted.
+        (kind === "track_file" && weight.value !== 1) ||
         (kind === "track_interface" && weightsDisabledBy === "priority 255")
       ) {
         this.judge.refused(
