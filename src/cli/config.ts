@@ -7,6 +7,7 @@ import {
   formatAgentRef,
   isSecretName,
   nodeName,
+  type ResourceConfig,
   secretsAmong,
 } from "../model/mod.ts";
 import { askAgents } from "./ask_agents.ts";
@@ -64,7 +65,7 @@ export function blottedConfig(config: ClusterConfig, agents: AgentsSay): Cluster
       command: blotWords(each.command),
     })),
     runs: config.runs.map((run) => ({ ...run, command: blotWords(run.command) })),
-    resources: config.resources.map((resource) => {
+    resources: config.resources.map(redactChecks).map((resource) => {
       const { agent, params } = resource;
       if (agent.class !== "heartbeat") {
         return { ...resource, params: blotParams(params, formatAgentRef(agent), agents) };
@@ -89,7 +90,23 @@ export function blottedConfig(config: ClusterConfig, agents: AgentsSay): Cluster
 const withoutAddress = (alert: AlertConfig): AlertConfig => ({
   ...alert,
   webhook: alert.webhook && `${new URL(alert.webhook).origin}/****`,
-  headers: Object.fromEntries(Object.keys(alert.headers).map((name) => [name, "****"])),
+  headers: redactHeaders(alert.headers),
+});
+
+const redactHeaders = (headers: Params): Params =>
+  Object.fromEntries(Object.keys(headers).map((name) => [name, "****"]));
+
+const redactChecks = ({ check, preflight, ...rest }: ResourceConfig): ResourceConfig => ({
+  ...rest,
+  ...preflight && { preflight: blotWords(preflight) },
+  ...check && {
+    check: {
+      ...check,
+      http: check.http?.replace(/\?.*/, "?****"),
+      headers: check.headers && redactHeaders(check.headers),
+      command: check.command && blotWords(check.command),
+    },
+  },
 });
 
 type Params = Readonly<Record<string, string>>;

@@ -81,6 +81,8 @@ function mask(
   if (path.includes("params")) {
     return isSecretName(key) || privateNames.includes(key) ? MASK : blotted(value, secrets);
   }
+  if (path[2] === "check" && path[3] === "headers") return MASK;
+  if (path[2] === "check" && key === "http") return value.replace(/\?.*/, `?${MASK}`);
   if (path[0] === "alert" && path[2] === "headers") return MASK;
   if (path[0] === "alert" && path[2] === "webhook") return `${new URL(value).origin}/${MASK}`;
   // Masking a name that happens to equal a password would reveal that password.

@@ -30,6 +30,7 @@ export function withoutArguments(config: ClusterConfig): WithoutArguments {
     ...rest,
     agent: agent.class === "heartbeat" ? { ...agent, args: agent.args.map(ofText) } : agent,
     params: ofParams(params),
+    ...rest.check?.command && { check: { ...rest.check, command: ofList(rest.check.command) } },
     ...rest.preflight && { preflight: ofList(rest.preflight) },
   }));
   const devices = config.fencing.devices.map(({ agent, params, ...rest }) => ({

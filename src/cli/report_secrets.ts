@@ -42,6 +42,7 @@ export async function knownSecrets(
     ...words,
     ...commands.filter((line) => line.includes(" ")),
     ...passwords,
+    ...resources.flatMap(({ check }) => Object.values(check?.headers ?? {})),
     ...config.alerts.flatMap(({ headers }) => Object.values(headers)),
   ];
   const secrets = [

@@ -95,6 +95,7 @@ password = "${secret}5"
 [[resource]]
 name = "old"
 agent = "heartbeat:Mail::--password::${secret}6"
+check = { http = "http://h/?id=${secret}10", headers = { X-Id = "${secret}11" } }
 [[fence]]
 name = "power"
 agent = "command"

@@ -19,6 +19,15 @@ name = "power"
 agent = "command"
 command = ["/usr/bin/power", "--token=abcdef"]
 params = { api_key = "k1" }
+[[resource]]
+name = "site"
+agent = "lsb:site"
+check = { http = "http://h/up?id=sesame", headers = { X-Id = "sesame" } }
+[[resource]]
+name = "cache"
+agent = "lsb:cache"
+check = { command = ["ping-cache", "--password", "sesame"] }
+preflight = ["test-cache", "--password", "sesame"]
 [[alert]]
 name = "chat"
 webhook = "https://chat.example.org/hooks/sesame"
@@ -50,6 +59,8 @@ Deno.test("what is in force is printed with its defaults, and no secret", async 
   assertStringIncludes(text, 'agent = "heartbeat:Mail::--password ****"');
   assertStringIncludes(text, 'command = ["/usr/bin/power", "--token=****"]');
   assertStringIncludes(text, 'params = { api_key = "****" }');
+  assertEquals(text.split("\n").filter((line) => /^(check|preflight) .*sesame/.test(line)), []);
+  assertStringIncludes(text, 'http = "http://h/up?****"');
   assertStringIncludes(text, 'webhook = "https://chat.example.org/****"');
   assertStringIncludes(text, 'headers = { X-Token = "****" }');
 });

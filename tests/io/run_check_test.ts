@@ -119,8 +119,9 @@ Deno.test("SIGCONT reaches only the processes of the service", async () => {
 
 namespaceTest("a check of an absent virtual IP tests the local instance", async () => {
   await using namespaces = await Namespaces.open(["a"], "ip -n a addr add 192.0.2.1/32 dev lo");
+  const child = new URL("./local_check_child.ts", import.meta.url).pathname;
   const output = await namespaces.sh([
-    `ip netns exec a '${Deno.execPath()}' run -A --no-check --no-lock '${import.meta.dirname}/local_check_child.ts'`,
+    `ip netns exec a '${Deno.execPath()}' run -A --no-check --no-lock '${child}'`,
   ]);
   assertEquals(output.trim().split("\n"), [
     "passed: connected",

@@ -24,6 +24,12 @@ const SPREAD = [
   ["transactions", 1],
 ] as const;
 
+Deno.test("simulator: health checks recover frozen services", () => {
+  const { summary, violation, log } = simulate(2, "frozen", { telling: true });
+  assertEquals(violation, null, summary);
+  assertEquals(log.some((line) => line.includes("failed: no response")), true);
+});
+
 for (const [load, first] of SPREAD) {
   for (let seed = first; seed < first + 6; seed += 1) {
     Deno.test(`simulator: ${load} ${seed} keeps one holder and settles`, () => {

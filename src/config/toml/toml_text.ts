@@ -10,10 +10,12 @@ export interface TomlTable {
 
 /** A whole file. A table within a table, as `params`, stands on one line. */
 export function tomlFile(tables: TomlTable): string {
-  const text = stringify(tables).replaceAll(
-    /\n\n\[\w+\.(\w+)\]((?:\n[^\n]+)*)/g,
-    (_, key: string, pairs: string) => `\n${key} = {${pairs.slice(1).replaceAll("\n", ",")}}`,
-  );
+  const inline = (_: string, key: string, pairs: string): string =>
+    `\n${key} = {${pairs.slice(1).replaceAll("\n", ",")}}`;
+  // The inner tables go first: `headers` in `check` in `resource`.
+  const text = stringify(tables)
+    .replaceAll(/\n\n\[\w+\.\w+\.(\w+)\]((?:\n[^\n]+)*)/g, inline)
+    .replaceAll(/\n\n\[\w+\.(\w+)\]((?:\n[^\n]+)*)/g, inline);
   return `${spaced(text).trim()}\n`;
 }
 
