@@ -92,6 +92,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The arbiter refuses writes from {{ $labels.instance }}"
+      - alert: HbExternalCheckFailed
+        expr: hb_external_check_failed == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "A standby node cannot reach {{ $labels.resource }} on {{ $labels.node }}"
       - alert: HbProgramDown
         expr: hb_program_up == 0
         for: 15m

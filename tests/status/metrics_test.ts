@@ -1,12 +1,23 @@
 /** Metrics as Prometheus reads them, and that the rules and the board that come with hb go by them. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { resourceId } from "../../src/model/mod.ts";
 import { statusApp, type StatusDocument } from "../../src/status/mod.ts";
-import { documentOf } from "./documents.ts";
+import { documentOf, n2 } from "./documents.ts";
 import { ALL_SAFEGUARDS } from "./guarded.ts";
 
 const program = { name: "watch", user: "root", for: 1, ends: 0, why: null } as const;
+const { snapshot } = ALL_SAFEGUARDS;
+const externalChecks = {
+  failures: [],
+  unreachable: [{ resource: resourceId("vip"), check: "", from: n2, detail: "", advice: "" }],
+};
+const readiness = { verified: true, failed: [], inconclusive: [] };
 const full: StatusDocument = {
   ...ALL_SAFEGUARDS,
+  snapshot: {
+    ...snapshot,
+    nodes: snapshot.nodes.map((node) => ({ ...node, externalChecks, readiness })),
+  },
   arbiterWriteCheck: { problem: null },
   programs: [{ ...program, state: "runs" }],
 };
