@@ -98,6 +98,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A standby node cannot reach {{ $labels.resource }} on {{ $labels.node }}"
+      - alert: HbHealthCheckNotPassing
+        expr: hb_health_check_passing == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The health check of {{ $labels.resource }} does not pass on {{ $labels.node }}"
       - alert: HbProgramDown
         expr: hb_program_up == 0
         for: 15m

@@ -7,6 +7,14 @@ import { ALL_SAFEGUARDS } from "./guarded.ts";
 
 const program = { name: "watch", user: "root", for: 1, ends: 0, why: null } as const;
 const { snapshot } = ALL_SAFEGUARDS;
+const check = { name: "http://127.0.0.1/", state: "passing", detail: "HTTP status 200" } as const;
+const units = snapshot.units.map((unit) => ({
+  ...unit,
+  resources: unit.resources.map((each) => ({
+    ...each,
+    on: each.on.map((on) => ({ ...on, check })),
+  })),
+}));
 const externalChecks = {
   failures: [],
   unreachable: [{ resource: resourceId("vip"), check: "", from: n2, detail: "", advice: "" }],
@@ -16,6 +24,7 @@ const full: StatusDocument = {
   ...ALL_SAFEGUARDS,
   snapshot: {
     ...snapshot,
+    units,
     nodes: snapshot.nodes.map((node) => ({ ...node, externalChecks, readiness })),
   },
   arbiterWriteCheck: { problem: null },
