@@ -19,7 +19,7 @@ const externalChecks = {
   failures: [],
   unreachable: [{ resource: resourceId("vip"), check: "", from: n2, detail: "", advice: "" }],
 };
-const readiness = { verified: true, failed: [], inconclusive: [] };
+const readiness = { verified: true, failed: [], inconclusive: [], excluded: [] };
 const full: StatusDocument = {
   ...ALL_SAFEGUARDS,
   snapshot: {
