@@ -56,7 +56,8 @@ function cluster(
         : STOPPED_REPORT,
     },
   }));
-  return firstInput({ ...DEFAULT_PICTURE, config, nodes });
+  const lastHolders = Object.fromEntries(active === null ? [] : [["vip", nodeName(active)]]);
+  return firstInput({ ...DEFAULT_PICTURE, config, nodes, lastHolders });
 }
 
 const vipActions = (...given: Parameters<typeof cluster>): readonly string[] =>
