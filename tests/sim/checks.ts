@@ -110,6 +110,7 @@ export function mend({ cluster }: Stage): void {
   cluster.network.clearUp();
   cluster.mail.mishandlings.clear();
   cluster.outside.mend();
+  cluster.readiness.repairAll();
   for (const name of cluster.names) {
     const host = cluster.host(name);
     // One whose name another host had is shut out, as an earlier life: hb there is started anew.

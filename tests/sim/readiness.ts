@@ -23,6 +23,11 @@ export class SimulatedReadiness {
     return () => this.#broken.delete(`${node} ${resource}`);
   }
 
+  repairAll(): void {
+    this.#broken.clear();
+    if (this.#isEnabled) this.enable();
+  }
+
   start(name: NodeName, daemon: Daemon): void {
     if (this.#isEnabled) this.cluster.give(name, daemon, { kind: "readinessDue" });
   }
