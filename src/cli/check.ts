@@ -201,7 +201,7 @@ function verdict(
 }
 
 /** Lists the faults that can cause a split brain, with the preferred remedies. */
-function protectionLines(promises: readonly FaultPromise[]): readonly string[] {
+export function protectionLines(promises: readonly FaultPromise[]): readonly string[] {
   const risks = promises.filter(({ atMostOne }) => !atMostOne);
   if (risks.length === 0) {
     return [`Split-brain protection: covers all ${promises.length} types of fault.`];

@@ -57,6 +57,7 @@ const help: Command = {
 
 /** By name, in the order of the help; the code of each is read when it is asked for. */
 const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
+  setup: async () => (await import("./setup/setup.ts")).setup,
   run: async () => (await import("./run.ts")).run,
   status: async () => (await import("./status.ts")).status,
   history: async () => (await import("./history.ts")).history,
@@ -72,6 +73,8 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   clear: async () => (await import("./ban.ts")).clear,
   apply: async () => (await import("./apply.ts")).apply,
   set: async () => (await import("./apply.ts")).set,
+  "node add": async () => (await import("./setup/node_add.ts")).nodeAdd,
+  "node remove": async () => (await import("./setup/node_remove.ts")).nodeRemove,
   "resource add": async () => (await import("./edit_resources.ts")).resourceAdd,
   "resource remove": async () => (await import("./edit_resources.ts")).resourceRemove,
   "group add": async () => (await import("./edit_resources.ts")).groupAdd,

@@ -15,6 +15,7 @@ import {
   hostFacts,
   hostname,
   namesIn,
+  openRootShell,
   putInPlace,
   readOldText,
   readPackedText,
@@ -69,6 +70,7 @@ export const realWorld: Outside = {
   },
   runTool: (argv, keptBytes) => runTool(argv, undefined, keptBytes),
   createDraft,
+  openRootShell,
   getText: (url) => getText(url, 5000),
   // A first packet that was lost is sent again after a second: that is another try.
   answersOn: (address, port) => answersOn(address, port, 500),

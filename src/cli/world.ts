@@ -10,6 +10,7 @@ import type {
   InstalledFile,
   NewFile,
   NoAnswer,
+  RootShell,
   ToolEnd,
 } from "../io/mod.ts";
 import {
@@ -90,6 +91,8 @@ export interface Outside {
     argv: readonly [string, ...string[]],
     keptBytes?: number,
   ) => Promise<ToolEnd>;
+  /** Connects by SSH, or to this host if the destination is null. May prompt for passwords. */
+  readonly openRootShell: (destination: string | null) => Promise<Result<RootShell, string>>;
   /** Creates a private temporary file for editing. The problem is the reason alone. */
   readonly createDraft: (name: string, text: string) => Promise<Result<Draft, string>>;
   /** The text at a URL, if it comes within a few seconds. The problem is a clause. */

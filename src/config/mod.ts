@@ -106,3 +106,4 @@ export {
   zoneOf,
   type ZonePort,
 } from "./host/firewall_zones.ts";
+export { addNode, type LinkEnd, removeNode } from "./change/nodes.ts";

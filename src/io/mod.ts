@@ -48,6 +48,7 @@ export {
   askFenceAgent,
   checkSbd,
   firewallCmd,
+  openRootShell,
   readFirewall,
   runFence,
   runInquiry,
@@ -67,3 +68,4 @@ export { answersOn, getText } from "./net/client.ts";
 export { createDraft, type Draft } from "./process/editor.ts";
 export { execProblem } from "./process/exec_problem.ts";
 export type { ToolEnd } from "./process/run_tool.ts";
+export type { RootShell, ScriptInput, ScriptResult } from "./process/root_shell.ts";

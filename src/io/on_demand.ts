@@ -4,6 +4,7 @@ import type * as agents from "./agent/run_agent.ts";
 import type * as fences from "./fence/run_fence.ts";
 import type * as firewalld from "./facts/firewalld.ts";
 import type * as sbd from "./fence/sbd_check.ts";
+import type * as shells from "./process/root_shell.ts";
 import type * as tools from "./process/run_tool.ts";
 
 export const runOperation: typeof agents.runOperation = async (...given) =>
@@ -29,3 +30,6 @@ export const readFirewall: typeof firewalld.readFirewall = async (...given) =>
 
 export const checkSbd: typeof sbd.checkSbd = async (...given) =>
   await (await import("./fence/sbd_check.ts")).checkSbd(...given);
+
+export const openRootShell: typeof shells.openRootShell = async (...given) =>
+  await (await import("./process/root_shell.ts")).openRootShell(...given);

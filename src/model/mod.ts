@@ -57,6 +57,7 @@ export * from "./schema.ts";
 export * from "./score.ts";
 export * from "./secret.ts";
 export * from "./settings.ts";
+export * from "./shell_word.ts";
 export * from "./spelling.ts";
 export * from "./stop_evidence.ts";
 export * from "./terms.ts";

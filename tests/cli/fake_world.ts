@@ -103,6 +103,7 @@ export function fakeWorld(scene: Scene = {}): FakeWorld {
       return Promise.resolve(null);
     },
     removeFile: (path) => Promise.resolve(written.delete(path) ? null : "there is no such file"),
+    openRootShell: () => Promise.resolve(refuse("no route to host")),
     readLink: () => Promise.resolve(null),
     createLink: () => Promise.resolve("read-only file system"),
     writeBytes: (path, bytes) => {

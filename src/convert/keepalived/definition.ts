@@ -1,8 +1,9 @@
 /** Converts `vrrp_script`, `vrrp_track_process` and `track_file` to parameters of `ocf:hb:check`. */
+import { shellWord } from "../../model/mod.ts";
 import type { Entry } from "./entry.ts";
 import { blocksOf, globalOf } from "./host.ts";
 import type { Judge } from "./judge.ts";
-import { processCommand, shellWord } from "./process_check.ts";
+import { processCommand } from "./process_check.ts";
 import { numberOf, readWeight, type Tracked, type Weight } from "./tracked.ts";
 
 type Params = Readonly<Record<string, string | number>>;

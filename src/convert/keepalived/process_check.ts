@@ -1,4 +1,5 @@
 /** Converts `vrrp_track_process` to a pgrep command. */
+import { shellWord } from "../../model/mod.ts";
 import type { Entry } from "./entry.ts";
 import type { Judge } from "./judge.ts";
 import { numberOf } from "./tracked.ts";
@@ -42,6 +43,3 @@ function suffix(directives: Directives, hasArguments: boolean, judge: Judge): st
 }
 
 const escaped = (text: string): string => text.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&");
-
-export const shellWord = (text: string): string =>
-  /^[\w./:@%+=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;

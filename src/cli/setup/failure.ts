@@ -1,0 +1,37 @@
+/** How the steps of `hb setup` and `hb node` fail. */
+import { formatProblem, parseConfig } from "../../config/mod.ts";
+import type { ClusterConfig, Result } from "../../model/mod.ts";
+
+/** An expected failure. The message may have several lines. */
+export class SetupFailure extends Error {}
+
+export function abort(message: string): never {
+  throw new SetupFailure(message);
+}
+
+export const valueOf = <Value>(result: Result<Value, string>): Value =>
+  result.ok ? result.value : abort(result.problem);
+
+/** Runs all tasks concurrently and to their end, and reports all failures together. */
+export async function forAll<Item, Value>(
+  items: readonly Item[],
+  task: (item: Item) => Value | Promise<Value>,
+): Promise<readonly Value[]> {
+  const results = await Promise.allSettled(items.map(async (item) => await task(item)));
+  const errors: Error[] = results.flatMap((one) => one.status === "rejected" ? [one.reason] : []);
+  const bug = errors.find((error) => !(error instanceof SetupFailure));
+  if (bug !== undefined) throw bug;
+  if (errors.length > 0) abort(errors.map(({ message }) => message).join("\n"));
+  return results.flatMap((one) => one.status === "fulfilled" ? [one.value] : []);
+}
+
+export function validConfig(text: string): ClusterConfig {
+  const { config, problems } = parseConfig(text, "cluster.toml");
+  const errors = problems.filter(({ severity }) => severity === "error");
+  return config ??
+    abort(
+      ["The configuration would be invalid:", ...errors.map((one) => formatProblem(one))].join(
+        "\n",
+      ),
+    );
+}

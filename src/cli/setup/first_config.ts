@@ -1,0 +1,89 @@
+/** The cluster.toml that `hb setup` writes. */
+import { type LinkEnd, tomlValue } from "../../config/mod.ts";
+import type { SetupRequest } from "./request.ts";
+
+export interface Member extends LinkEnd {
+  readonly name: string;
+  readonly prefix: number;
+  readonly witness: boolean;
+}
+
+/** The site's content is unknown, so redirects, logins and a missing index page count as healthy. */
+const HEALTHY: readonly number[] = [200, 204, 301, 302, 303, 307, 308, 401, 403, 404];
+
+export function firstConfig(
+  request: SetupRequest,
+  members: readonly Member[],
+  pingNode: string | null,
+): string {
+  const { name, vip, prefix, service } = request;
+  const [first] = members as readonly [Member];
+  const byNode = (some: readonly Member[], key: keyof LinkEnd): string =>
+    tomlValue(Object.fromEntries(some.map((member) => [member.name, member[key]])));
+  const different = members.filter((member) => member.interface !== first.interface);
+  const id = service?.replaceAll(/[@:]/g, "-") ?? "";
+  const resource = [name, "vip"].includes(id) ? `${id}-service` : id;
+  return [
+    "# Change this file on all nodes with `hb config edit`. See `man cluster.toml`.",
+    "",
+    "[cluster]",
+    `name = ${tomlValue(name)}`,
+    '# deadtime = "10s" # a failover begins after this long without a heartbeat',
+    ...members.flatMap((member) => [
+      "",
+      "[[node]]",
+      `name = ${tomlValue(member.name)}`,
+      ...member.witness ? ["witness = true # votes, but runs no resources"] : [],
+    ]),
+    "",
+    "# Carries the heartbeats. Add a second link on another network for redundancy.",
+    "[[link]]",
+    'kind = "ucast"',
+    `interface = ${tomlValue(first.interface)}`,
+    ...different.length === 0 ? [] : [`interfaces = ${byNode(different, "interface")}`],
+    `addresses = ${byNode(members, "address")}`,
+    ...pingNode === null ? [] : [
+      "",
+      "# Resources move away from a node that cannot reach the gateway.",
+      "[[ping]]",
+      `address = ${tomlValue(pingNode)}`,
+    ],
+    "",
+    "# The members run on the same node and start in this order.",
+    "[[group]]",
+    `name = ${tomlValue(name)}`,
+    `prefer = ${tomlValue([first.name])}`,
+    `members = ${tomlValue(service === null ? ["vip"] : ["vip", resource])}`,
+    "",
+    "[[resource]]",
+    'name = "vip"',
+    'agent = "hb:vip"',
+    `params = ${tomlValue({ address: `${vip}/${prefix ?? first.prefix}` })}`,
+    ...service === null ? [] : [
+      "",
+      "[[resource]]",
+      `name = ${tomlValue(resource)}`,
+      `agent = ${tomlValue(`systemd:${service}`)}`,
+      ...service === "nginx"
+        ? ['preflight = ["nginx", "-t"] # finds a broken nginx.conf on a standby']
+        : [],
+      ...checkLines(request),
+    ],
+    "",
+  ].join("\n");
+}
+
+function checkLines({ vip, check }: SetupRequest): readonly string[] {
+  if (check === null) return [];
+  const endpoint = `${vip.includes(":") ? `[${vip}]` : vip}:${check.port}`;
+  return [
+    "",
+    "# hb restarts the service if this check fails.",
+    "[resource.check]",
+    ...check.kind === "tcp" ? [`tcp = ${tomlValue(endpoint)}`] : [
+      `http = ${tomlValue(new URL(`http://${endpoint}`).href)}`,
+      `status = ${tomlValue(HEALTHY)}`,
+    ],
+    'interval = "2s"',
+  ];
+}

@@ -1,0 +1,69 @@
+/** A host that hb administers through a root shell. */
+import type { RootShell, ScriptInput } from "../../io/mod.ts";
+import { type NodeName, shellWord } from "../../model/mod.ts";
+import { abort } from "./failure.ts";
+
+/** A template tag that quotes each value as one shell word. */
+export const sh = (parts: TemplateStringsArray, ...values: readonly (string | number)[]): string =>
+  String.raw(parts, ...values.map((value) => shellWord(String(value))));
+
+const SSH_FAILED = 255;
+
+export class Host {
+  constructor(readonly name: NodeName, readonly shell: RootShell) {}
+
+  fail(problem: string): never {
+    return abort(`${this.name}: ${problem}`);
+  }
+
+  /** Returns the output of a script that must succeed. */
+  async run(script: string, input?: ScriptInput): Promise<string> {
+    const { status, stdout, stderr } = await this.shell.run(script, input);
+    if (status === 0) return stdout;
+    // Standard output is omitted because it may contain the keys.
+    return this.fail(stderr.trim() || `exit status ${status} from: ${script}`);
+  }
+
+  /** A lost connection is a failure, not a negative result. */
+  async succeeds(script: string): Promise<boolean> {
+    const { status, stderr } = await this.shell.run(script);
+    if (status === SSH_FAILED) this.fail(`the connection failed: ${stderr.trim()}`);
+    return status === 0;
+  }
+
+  /** Returns null if the file is missing or empty. */
+  async read(path: string): Promise<string | null> {
+    return await this.run(sh`if [ -e ${path} ]; then cat ${path}; fi`) || null;
+  }
+
+  /** Writes the whole file or nothing. */
+  async write(path: string, content: ScriptInput, mode: "600" | "700"): Promise<void> {
+    await this.run(
+      sh`part=${path}.part; mkdir -p "$(dirname "$part")"; rm -f "$part"; trap 'rm -f "$part"' EXIT
+umask 077; cat >"$part"; [ "$(wc -c <"$part")" = "$input_bytes" ]
+chmod ${mode} "$part"; sync "$part"; mv -f "$part" ${path}`,
+      content,
+    );
+  }
+
+  async unit(name: string): Promise<Unit> {
+    const text = await this.run(
+      sh`systemctl show -p LoadState,ActiveState,UnitFileState -- ${name}`,
+    );
+    return {
+      name,
+      isLoaded: /^LoadState=loaded$/m.test(text),
+      isActive: !/^ActiveState=(inactive|failed)$/m.test(text),
+      isEnabled: /^UnitFileState=(enabled|generated)/m.test(text),
+    };
+  }
+}
+
+export interface Unit {
+  readonly name: string;
+  readonly isLoaded: boolean;
+  /** Includes a unit that is starting or stopping. */
+  readonly isActive: boolean;
+  /** Includes an init script, which may have runlevel links. */
+  readonly isEnabled: boolean;
+}

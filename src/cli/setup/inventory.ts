@@ -1,0 +1,63 @@
+/** Inspects a host without changing it. */
+import { CONFIG_FILE } from "../command.ts";
+import { exampleAt } from "../installed_files.ts";
+import { type Host, sh } from "./host.ts";
+
+export const STATE_DIRECTORY = "/var/lib/hb";
+
+export interface HostAddress {
+  readonly interface: string;
+  readonly address: string;
+  readonly prefix: number;
+  /** Assigned by DHCP or SLAAC. */
+  readonly isDynamic: boolean;
+}
+
+export interface Inventory {
+  readonly host: Host;
+  readonly addresses: readonly HostAddress[];
+  /** Null if there is no cluster.toml, or only the unedited example. */
+  readonly configText: string | null;
+  readonly hasState: boolean;
+  readonly isRunning: boolean;
+}
+
+const REQUIREMENTS = `refuse() { echo "$*" >&2; exit 1; }
+[ "$(uname -sm)" = "Linux x86_64" ] || refuse "hb requires Linux x86_64, not $(uname -sm)"
+libc=$(getconf GNU_LIBC_VERSION) || refuse "hb requires glibc"
+printf '%s\\n' "glibc 2.27" "$libc" | sort -CV || refuse "hb requires glibc 2.27, not $libc"
+[ -d /run/systemd/system ] || refuse "systemd is not running"
+for tool in ip ss ping bash; do
+  command -v $tool >/dev/null || refuse "the command $tool is missing; install it"
+done
+for unit in pacemaker corosync heartbeat 'hb@*'; do
+  if systemctl -q is-active "$unit"; then refuse "another cluster is running here ($unit)"; fi
+done`;
+
+export async function inspect(host: Host): Promise<Inventory> {
+  await host.run(REQUIREMENTS);
+  const text = await host.read(CONFIG_FILE);
+  return {
+    host,
+    addresses: parseAddresses(await host.run("ip -o address show up scope global")),
+    configText: text === exampleAt(CONFIG_FILE).text ? null : text,
+    hasState: await host.succeeds(sh`test -e ${STATE_DIRECTORY}/state.json`),
+    isRunning: (await host.unit("hb")).isActive,
+  };
+}
+
+/** Static addresses come first. */
+const parseAddresses = (listing: string): readonly HostAddress[] =>
+  [...listing.matchAll(/^\d+: (\S+) +inet6? ([\da-f.:]+)\/(\d+) (?!.* temporary )(.*)$/gm)]
+    .map(([, name = "", address = "", prefix, flags = ""]) => ({
+      interface: name,
+      address,
+      prefix: Number(prefix),
+      isDynamic: flags.includes(" dynamic "),
+    })).sort((one, other) => Number(one.isDynamic) - Number(other.isDynamic));
+
+export const refuseExisting = ({ host }: Inventory, reason: string): never =>
+  host.fail(
+    `existing cluster found: ${reason}. Change it with hb config edit or hb node add. To ` +
+      `discard it, stop hb on all its nodes and remove /etc/hb, ${STATE_DIRECTORY} and /run/hb`,
+  );

@@ -1,0 +1,80 @@
+/** The running cluster that `hb node` changes through this host's daemon. */
+import { differenceOf, parseConfig } from "../../config/mod.ts";
+import { ok, refuse } from "../../model/mod.ts";
+import type { Snapshot } from "../../node/mod.ts";
+import { changeConfig } from "../change_config.ts";
+import type { Given } from "../command.ts";
+import { askConfig, askStatus } from "../daemon.ts";
+import { ExitCode } from "../exit_code.ts";
+import type { World } from "../world.ts";
+import { abort, validConfig } from "./failure.ts";
+import type { Step } from "./procedure.ts";
+import type { ClusterFiles } from "./provision.ts";
+
+export interface LocalCluster extends ClusterFiles {
+  readonly snapshot: Snapshot;
+}
+
+export async function localSnapshot(given: Given, world: World): Promise<Snapshot> {
+  const status = await askStatus(given, world);
+  return status.ok
+    ? status.value.snapshot
+    : abort(`${status.problem.text}\nRun this command as root on a running cluster node`);
+}
+
+/** Refuses a cluster that could not commit a change now. */
+export async function readCluster(given: Given, world: World): Promise<LocalCluster> {
+  const snapshot = await localSnapshot(given, world);
+  if (!snapshot.quorum.held) abort("This node has no quorum");
+  if (snapshot.revisions === undefined) {
+    abort("This daemon does not support configuration transactions; upgrade all nodes first");
+  }
+  if (snapshot.config.next !== null) {
+    abort("Another configuration change is pending; see hb status");
+  }
+  const text = await askConfig(given, world, "loaded");
+  if (!text.ok) abort(text.problem.text);
+  const config = validConfig(text.value);
+  const keys = await world.readFile(config.keysFile);
+  if (!keys.ok) abort(`Cannot read ${config.keysFile}: ${keys.problem}`);
+  return { snapshot, text: text.value, config, keys: keys.value };
+}
+
+/** Previews the new text, and returns the step that commits it. */
+export function planCommit(
+  what: string,
+  cluster: LocalCluster,
+  text: string,
+  given: Given,
+  world: World,
+): Step {
+  const { problem, together, atOnce } = differenceOf(cluster.config, validConfig(text));
+  if (problem !== null) abort(problem);
+  const warningsOf = (one: string): ReadonlySet<string> =>
+    new Set(parseConfig(one, "").problems.map(({ message }) => message));
+  world.print([
+    "Configuration changes:",
+    ...[what, ...together, ...atOnce].map((line) => `  ${line}`),
+  ]);
+  warningsOf(text).difference(warningsOf(cluster.text)).forEach((one) =>
+    world.complain(`Warning: ${one}`)
+  );
+  return {
+    where: "cluster",
+    what,
+    run: async () => {
+      const status = await changeConfig(
+        {
+          what,
+          edit: (current) =>
+            current === cluster.text
+              ? ok(text)
+              : refuse("the configuration changed in the meantime"),
+        },
+        given,
+        world,
+      );
+      if (status !== ExitCode.done) abort("The configuration change did not complete");
+    },
+  };
+}

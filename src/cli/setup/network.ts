@@ -1,0 +1,96 @@
+/** Discovers and tests the network of the hosts. */
+import { isInNetwork, parseNetwork } from "../../config/mod.ts";
+import { ok, refuse, type Result } from "../../model/mod.ts";
+import { forAll } from "./failure.ts";
+import { type Host, sh } from "./host.ts";
+import type { HostAddress, Inventory } from "./inventory.ts";
+
+/** The host's own address in the subnet of `other`. */
+export const addressNear = ({ addresses }: Inventory, other: string): HostAddress | undefined =>
+  addresses.find(({ address, prefix }) => {
+    const network = parseNetwork(`${address}/${prefix}`);
+    return address !== other && network !== null && isInNetwork(other, network);
+  });
+
+export function requireSubnet(inventory: Inventory, other: string): HostAddress {
+  const found = inventory.addresses.map((one) =>
+    `${one.address}/${one.prefix} on ${one.interface}`
+  );
+  return addressNear(inventory, other) ??
+    inventory.host.fail(
+      `no interface is in the subnet of ${other}; found ${found.join(", ") || "no address"}`,
+    );
+}
+
+/** The address from which the host reaches `peer`, possibly through a router. */
+export async function addressTowards(inventory: Inventory, peer: string): Promise<HostAddress> {
+  const { host, addresses } = inventory;
+  const near = addressNear(inventory, peer);
+  if (near !== undefined) return near;
+  const source = / src (\S+)/.exec(await host.run(sh`ip -o route get ${peer} || true`))?.[1];
+  return addresses.find(({ address }) => address === source) ?? host.fail(`no route to ${peer}`);
+}
+
+export const answersPing = (from: Host, address: string): Promise<boolean> =>
+  from.succeeds(sh`ping -n -c 1 -w 2 ${address}`);
+
+/** A host that drops ICMP still answers the ARP request or neighbor solicitation. */
+export async function requireUnused(address: string, from: Host): Promise<void> {
+  const answers = await answersPing(from, address);
+  const neighbor = await from.run(
+    sh`for _ in $(seq ${answers ? 0 : 10}); do
+  ip neighbor show to ${address} | grep -Eq 'DELAY|PROBE' || break; sleep 1
+done; ip neighbor show to ${address}`,
+  );
+  if (!answers && !neighbor.includes("REACHABLE")) return;
+  const mac = /lladdr (\S+)/.exec(neighbor)?.[1];
+  from.fail(`the virtual IP ${address} is already in use${mac ? ` by MAC address ${mac}` : ""}`);
+}
+
+/** Returns the first host's default gateway, or the reason why it cannot be the ping node. */
+export async function findPingNode(
+  first: Inventory,
+  all: readonly Inventory[],
+  vip: string,
+): Promise<Result<string, string>> {
+  const device = requireSubnet(first, vip).interface;
+  const routes = await first.host.run(
+    sh`ip ${vip.includes(":") ? "-6" : "-4"} route show default dev ${device}`,
+  );
+  const gateway = /via ([\da-f.:]+)\s/.exec(routes)?.[1];
+  if (gateway === undefined) {
+    return refuse(`${first.host.name} has no default gateway on ${device}`);
+  }
+  if (gateway.startsWith("fe80:")) return refuse(`the gateway ${gateway} is link-local`);
+  if (all.some(({ addresses }) => addresses.some(({ address }) => address === gateway))) {
+    return refuse(`the gateway ${gateway} is a cluster node`);
+  }
+  const failed =
+    (await forAll(all, async ({ host }) => await answersPing(host, gateway) ? [] : [host.name]))
+      .flat();
+  return failed.length === 0
+    ? ok(gateway)
+    : refuse(`the gateway ${gateway} does not answer pings from ${failed.join(", ")}`);
+}
+
+/** The local addresses of the sockets that listen on a port. */
+export async function listenersOn(
+  host: Host,
+  protocol: "tcp" | "udp",
+  port: number,
+): Promise<readonly string[]> {
+  const listing = await host.run(sh`ss -Hln --${protocol} sport = :${port}`);
+  return [...listing.matchAll(/ \[?(\S+?)\]?(?:%\S+)?:\d+ /g)].map(([, address = ""]) => address);
+}
+
+export const dynamicWarnings = (
+  node: string,
+  ends: readonly (HostAddress | null)[],
+): readonly string[] =>
+  ends.flatMap((end) =>
+    end?.isDynamic
+      ? [
+        `Warning: dynamic address ${end.address} on ${node}: heartbeats stop if it changes. Reserve it or make it static`,
+      ]
+      : []
+  );

@@ -1,0 +1,167 @@
+/** `hb node remove`: stops hb on a node and removes the node from the running cluster. */
+import { parseConfig, promisesOf, removeNode } from "../../config/mod.ts";
+import { suggestion } from "../../model/mod.ts";
+import type { NodeView, Snapshot } from "../../node/mod.ts";
+import { partlyActiveOn, upkeepOf } from "../../status/mod.ts";
+import { awaitIdle } from "../await_idle.ts";
+import { protectionLines } from "../check.ts";
+import { type Command, CONFIG_FILE, type Given } from "../command.ts";
+import type { World } from "../world.ts";
+import { abort, validConfig, valueOf } from "./failure.ts";
+import { type Host, sh } from "./host.ts";
+import { STATE_DIRECTORY } from "./inventory.ts";
+import { type LocalCluster, localSnapshot, planCommit, readCluster } from "./local_cluster.ts";
+import {
+  type Plan,
+  PROCEDURE_OPTIONS,
+  runProcedure,
+  type Step,
+  waitUntilClear,
+} from "./procedure.ts";
+import { isMember } from "./verify.ts";
+
+export const nodeRemove: Command = {
+  name: "node remove",
+  operands: "NODE",
+  summary: "Stop hb on a node over SSH and remove it from the cluster",
+  details:
+    "Run this command as root on a node that stays. hb moves the node's resources, disables hb\n" +
+    "on it, deletes its key and saved state, and renames its cluster.toml. It then removes the\n" +
+    "node from the links, constraints and fence devices. hb stays installed on the host.",
+  examples: [
+    { args: "node3", purpose: "Remove node3" },
+    { args: "node3 --host admin@10.0.0.3", purpose: "Use a different SSH destination" },
+  ],
+  options: [
+    { name: "host", value: "HOST", help: "The node's SSH destination (default: NODE)" },
+    { name: "no-ssh", help: "Only change the configuration; the node must have shut down cleanly" },
+    ...PROCEDURE_OPTIONS,
+  ],
+  run: (given, world) => {
+    const [name = ""] = given.operands;
+    const destinations = given.flags.has("no-ssh") ? [] : [given.values.get("host") ?? name];
+    return runProcedure(
+      "node remove",
+      destinations,
+      (connect) => planRemoval(name, connect, given, world),
+      given,
+      world,
+    );
+  },
+};
+
+async function planRemoval(
+  name: string,
+  connect: () => Promise<readonly Host[]>,
+  given: Given,
+  world: World,
+): Promise<Plan> {
+  const cluster = await readCluster(given, world);
+  const node = requireRemovable(name, cluster.snapshot);
+  const text = valueOf(removeNode(name)(cluster.text));
+  const [host] = await connect();
+  if (host !== undefined) await requireIdentity(host, node, cluster);
+  else if (node.because !== "left") abort(`${name} is still running hb; omit --no-ssh`);
+  else {world.complain(
+      `Warning: ${name} keeps its configuration and key. Never start hb on it with those files`,
+    );}
+  const commit = planCommit(`remove node ${name}`, cluster, text, given, world);
+  const moving = cluster.snapshot.units.filter(({ clone, holders }) =>
+    clone === null && holders.includes(node.name)
+  );
+  return {
+    phases: [host === undefined ? [] : retire(host, cluster, given, world), [commit]],
+    finish: async (timeout) => {
+      for (const unit of moving) {
+        const problem = await awaitIdle(timeout, unit.name, given, world);
+        if (problem !== null) abort(`${name} was removed, but ${problem}`);
+      }
+      world.print([
+        `${name} was removed from the cluster.`,
+        "",
+        ...protectionLines(promisesOf(validConfig(text))),
+      ]);
+    },
+  };
+}
+
+function requireRemovable(name: string, snapshot: Snapshot): NodeView {
+  const { nodes, quorum, units } = snapshot;
+  const node = nodes.find((one) => one.name === name) ??
+    abort(`There is no node ${name}${suggestion(name, nodes.map((one) => one.name))}`);
+  if (name === snapshot.node) abort(`${name} is this node; run the command on a node that stays`);
+  if (node.mayRun?.length) abort(`${name} may still run ${node.mayRun.join(", ")}; see hb status`);
+  if (node.because === "left") return node;
+  if (!isMember(node)) {
+    abort(
+      `${name} is ${node.standing}, and no clean shutdown is known. Start hb on it first. If it is lost permanently, remove it from cluster.toml on each node and run: systemctl reload hb`,
+    );
+  }
+  const others = nodes.filter((one) => one !== node && isMember(one));
+  const differing = others.find(({ sameConfig }) => sameConfig === false);
+  if (differing) abort(`${differing.name} has a different configuration; see hb status`);
+  const votes = others.reduce((sum, one) => sum + one.votes, snapshot.arbiter === null ? 0 : 1);
+  const isPair = nodes.length === 2 && quorum.of === 2 && votes === 1;
+  if (!isPair && votes * 2 <= quorum.of) {
+    abort(`The cluster would lose quorum without ${name}; bring the other nodes online first`);
+  }
+  for (const unit of units.filter((one) => partlyActiveOn(one, snapshot).includes(node.name))) {
+    if ([unit, ...unit.resources].some((one) => upkeepOf(one, [node.name], snapshot) !== null)) {
+      abort(`${unit.name} is unmanaged or in maintenance, and would keep running on ${name}`);
+    }
+    const canTakeOver = ({ standing, witness, readiness }: NodeView): boolean =>
+      standing === "online" && !witness && !readiness?.excluded.includes(unit.name) &&
+      !readiness?.failed.some((entry) => entry.unit === unit.name);
+    if (!others.some(canTakeOver)) {
+      abort(
+        `No other node is ready to run ${unit.name}; see hb status, or run: hb stop ${unit.name}`,
+      );
+    }
+  }
+  return node;
+}
+
+/** An interrupted removal may already have deleted the files. */
+async function requireIdentity(
+  host: Host,
+  node: NodeView,
+  { config, keys }: LocalCluster,
+): Promise<void> {
+  if (host.name !== node.name) host.fail(`this host is not ${node.name}; correct --host`);
+  const [text, ownKeys] = [await host.read(CONFIG_FILE), await host.read(config.keysFile)];
+  const isOurs = text === null
+    ? node.because === "left" && (ownKeys ?? keys) === keys
+    : ownKeys === keys && parseConfig(text, CONFIG_FILE).config?.name === config.name;
+  if (!isOurs) {
+    host.fail(
+      `${CONFIG_FILE} or ${config.keysFile} does not match this cluster. Stop the node's daemon manually and use --no-ssh`,
+    );
+  }
+}
+
+/** The files go before the commit, so a removed node can never start with its old configuration. */
+function retire(host: Host, { config }: LocalCluster, given: Given, world: World): readonly Step[] {
+  const hasNotLeft = async (): Promise<string | null> => {
+    const node = (await localSnapshot(given, world)).nodes.find(({ name }) => name === host.name);
+    return node?.because === "left" && !node.mayRun?.length && node.unclean === null
+      ? null
+      : `${host.name} has not shut down cleanly; see hb status`;
+  };
+  return [{
+    where: host.name,
+    what: "stop and disable hb, which moves its resources",
+    run: async () => {
+      // The cluster may have changed while the confirmation prompt was open.
+      requireRemovable(host.name, await localSnapshot(given, world));
+      await host.run("systemctl disable hb; systemctl stop hb hb-cleanup");
+      await waitUntilClear(hasNotLeft, 2 * config.deadtime, world);
+    },
+  }, {
+    where: host.name,
+    what:
+      `rename cluster.toml to cluster.toml.removed; delete ${config.keysFile} and ${STATE_DIRECTORY}`,
+    run: () =>
+      host.run(sh`if [ -e ${CONFIG_FILE} ]; then mv ${CONFIG_FILE} ${CONFIG_FILE}.removed; fi
+rm -f ${config.keysFile}; rm -rf ${STATE_DIRECTORY} /run/hb`),
+  }];
+}

@@ -1,0 +1,124 @@
+/** The flow that `hb setup` and `hb node` share: connect, plan, confirm, execute. */
+import type { RootShell } from "../../io/mod.ts";
+import { formatMillis, type Millis, nodeName } from "../../model/mod.ts";
+import { timeoutOf, WAITING } from "../await_effect.ts";
+import type { Given, Option } from "../command.ts";
+import { ExitCode, misused } from "../exit_code.ts";
+import type { World } from "../world.ts";
+import { abort, forAll, SetupFailure } from "./failure.ts";
+import { Host } from "./host.ts";
+
+export const PROCEDURE_OPTIONS: readonly Option[] = [
+  { name: "yes", help: "Do not ask for confirmation" },
+  { name: "dry-run", help: "Check the hosts and show the plan without changing anything" },
+  ...WAITING.filter(({ name }) => name === "timeout"),
+];
+
+export interface Step {
+  /** A node's name, or "cluster". */
+  readonly where: string;
+  readonly what: string;
+  readonly run: () => Promise<unknown>;
+}
+
+export interface Plan {
+  /** Phases run in order. Within a phase, the hosts run their steps concurrently. */
+  readonly phases: readonly (readonly Step[])[];
+  /** Verifies and reports the result. */
+  readonly finish: (timeout: Millis) => void | Promise<void>;
+}
+
+/** ssh may pass a destination to a shell, as in a ProxyCommand. */
+const DESTINATION = /^(ssh:\/\/)?(\w[\w.@-]*@)?[\w:][\w.:%-]*$/;
+
+/** @param makePlan must not change any host. */
+export async function runProcedure(
+  command: string,
+  destinations: readonly string[],
+  makePlan: (connect: () => Promise<readonly Host[]>) => Promise<Plan>,
+  given: Given,
+  world: World,
+): Promise<ExitCode> {
+  const invalid = destinations.find((one) => !DESTINATION.test(one));
+  if (invalid !== undefined) {
+    return misused(command, `invalid host ${JSON.stringify(invalid)}; expected [USER@]HOST`, world);
+  }
+  const timeout = timeoutOf(given, world);
+  if (timeout === null) return ExitCode.usage;
+  const shells: RootShell[] = [];
+  let outcome = "Nothing was changed";
+  try {
+    const { phases, finish } = await makePlan(() => connect(destinations, shells, world));
+    const steps = phases.flat().map(({ where, what }) => `  ${where}: ${what}`);
+    world.print(steps.length === 0 ? "No changes are needed" : ["Plan:", ...steps]);
+    if (given.flags.has("dry-run")) return ExitCode.done;
+    if (steps.length > 0) {
+      const approved = given.flags.has("yes") || world.confirm("Continue?");
+      if (!approved) {
+        abort(approved === null ? "There is no terminal to confirm on; add --yes" : "Cancelled");
+      }
+      outcome =
+        "The completed steps remain in effect. Fix the problem and repeat the command to resume";
+      await execute(phases, world);
+    }
+    await finish(timeout);
+    return ExitCode.done;
+  } catch (error) {
+    if (!(error instanceof SetupFailure)) throw error;
+    const lines = error.message.split(/\r?\n/).map((line) => `  ${line}`);
+    world.complain([`Cannot complete hb ${command}:`, ...lines, outcome]);
+    return ExitCode.couldNot;
+  } finally {
+    await Promise.all(shells.map((shell) => shell.close()));
+  }
+}
+
+/** Connects to one host at a time, so that password prompts do not overlap. */
+async function connect(
+  destinations: readonly string[],
+  opened: RootShell[],
+  world: World,
+): Promise<readonly Host[]> {
+  const hosts: Host[] = [];
+  const ownNames = [world.hostname(), world.hostname().split(".")[0]];
+  for (const destination of destinations) {
+    const isLocal = ownNames.includes(destination);
+    world.print(`Checking ${destination}${isLocal ? " (this host)" : ""}`);
+    const shell = await world.openRootShell(isLocal ? null : destination);
+    if (!shell.ok) abort(`${destination}: ${shell.problem}`);
+    opened.push(shell.value);
+    const name = (await new Host(nodeName(destination), shell.value).run("uname -n")).trim();
+    if (/^localhost(\.|$)/.test(name) || hosts.some((host) => host.name === name)) {
+      abort(
+        `${destination}: the host name ${name} is not unique. List each host once, or run there: hostnamectl set-hostname NAME`,
+      );
+    }
+    hosts.push(new Host(nodeName(name), shell.value));
+  }
+  return hosts;
+}
+
+async function execute(phases: Plan["phases"], world: World): Promise<void> {
+  let started = 0;
+  for (const phase of phases) {
+    await forAll([...Map.groupBy(phase, ({ where }) => where).values()], async (steps) => {
+      for (const { where, what, run } of steps) {
+        world.print(`[${++started}/${phases.flat().length}] ${where}: ${what}`);
+        await run();
+      }
+    });
+  }
+}
+
+/** Polls until `obstacle` returns null. */
+export async function waitUntilClear(
+  obstacle: () => Promise<string | null>,
+  timeout: Millis,
+  world: World,
+): Promise<void> {
+  for (const end = world.now() + timeout;; await world.pause(500)) {
+    const problem = await obstacle();
+    if (problem === null) return;
+    if (world.now() >= end) abort(`Timed out after ${formatMillis(timeout)}: ${problem}`);
+  }
+}

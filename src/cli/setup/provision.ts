@@ -1,0 +1,102 @@
+/**
+ * The steps that turn a host into a node. Each step can be repeated, and hb starts last, so a host
+ * that runs hb is complete and any other host can start over.
+ */
+import { type ClusterConfig, linkInterface } from "../../model/mod.ts";
+import { BUILD } from "../build_info.ts";
+import { CONFIG_FILE } from "../command.ts";
+import { abort, forAll } from "./failure.ts";
+import { type Host, sh } from "./host.ts";
+import type { Inventory } from "./inventory.ts";
+import { listenersOn } from "./network.ts";
+import type { Step } from "./procedure.ts";
+import { openServicePorts, releaseUnits } from "./services.ts";
+
+export interface ClusterFiles {
+  readonly text: string;
+  readonly config: ClusterConfig;
+  readonly keys: string;
+}
+
+export interface Provision {
+  /** These steps disturb no service. */
+  readonly prepare: readonly Step[];
+  readonly release: readonly Step[];
+  readonly start: readonly Step[];
+}
+
+/** /tmp and home directories may be mounted noexec. */
+const UPLOAD = "/usr/local/bin/hb-setup";
+
+export async function provision(
+  inventory: Inventory,
+  { text, config, keys }: ClusterFiles,
+): Promise<Provision> {
+  const { host, isRunning, configText } = inventory;
+  if (isRunning) return { prepare: [], release: [], start: [] };
+  const step = (what: string, run: Step["run"]): Step => ({ where: host.name, what, run });
+  const isWitness = config.nodes.some(({ name, witness }) => name === host.name && witness);
+  const release = isWitness ? [] : await releaseUnits(host, config);
+  const ports = await checkLinks(inventory, config);
+  const firewall = (await host.unit("firewalld")).isActive
+    ? ` and open ${ports.join(", ")} in firewalld`
+    : "";
+  const prepare = [
+    ...await host.read(config.keysFile) === keys
+      ? []
+      : [step(`write ${config.keysFile}`, () => host.write(config.keysFile, keys, "600"))],
+    ...configText === text
+      ? []
+      : [step(`write ${CONFIG_FILE}`, () => host.write(CONFIG_FILE, text, "600"))],
+    // hb install reads the configuration to select the firewalld zones.
+    await needsExecutable(host)
+      ? step(`install hb ${BUILD.version}${firewall}`, async () => {
+        await host.write(UPLOAD, { executable: true }, "700");
+        await host.run(sh`trap 'rm -f ${UPLOAD}' EXIT; ${UPLOAD} install`);
+      })
+      : step(`use the installed hb${firewall}`, () => host.run("hb install")),
+    ...isWitness ? [] : await openServicePorts(inventory, config),
+    step("run hb check", () => host.run("hb check >&2")),
+  ];
+  return {
+    prepare,
+    release,
+    start: [step("enable and start hb", () => host.run("systemctl enable --now hb"))],
+  };
+}
+
+/** Returns a description of each heartbeat port. */
+const checkLinks = (
+  { host, addresses }: Inventory,
+  { links }: ClusterConfig,
+): Promise<readonly string[]> =>
+  forAll(links.filter((link) => link.kind !== "serial"), async (link) => {
+    const own = link.kind === "ucast" ? link.addresses[host.name] : undefined;
+    // The inventory omits link-local addresses.
+    if (own && !own.startsWith("fe80:") && !addresses.some(({ address }) => address === own)) {
+      host.fail(`cluster.toml gives this node the address ${own}, which the host does not have`);
+    }
+    if ((await listenersOn(host, "udp", link.port)).length > 0) {
+      host.fail(`another program uses the heartbeat port ${link.port}/udp`);
+    }
+    return `${link.port}/udp for ${linkInterface(link, host.name)}`;
+  });
+
+async function needsExecutable(host: Host): Promise<boolean> {
+  const installed = (await host.run("hb version || true")).trim();
+  const [, version, commit] = /^hb (\S+) \(commit ([^,]+),/.exec(installed) ?? [];
+  if (version === BUILD.version && commit === BUILD.commit) return false;
+  if (await host.succeeds('hb=$(realpath "$(command -v hb)"); rpm -qf "$hb" || dpkg -S "$hb"')) {
+    if (version === BUILD.version) return false;
+    host.fail(
+      `a package provides ${installed || "hb"}; install the package of hb ${BUILD.version}`,
+    );
+  }
+  if ((await host.unit("fapolicyd")).isActive) {
+    host.fail("fapolicyd would block the copied executable; install the hb package first");
+  }
+  if (BUILD.commit === "source") {
+    abort("Cannot copy hb from source: run deno task build and use dist/hb");
+  }
+  return true;
+}

@@ -1,0 +1,65 @@
+/** The options of `hb setup`. */
+import { parseNetwork, shortIpv6 } from "../../config/mod.ts";
+import { ok, refuse, type Result } from "../../model/mod.ts";
+import type { Given } from "../command.ts";
+
+export interface SetupRequest {
+  /** The name of the cluster and of its group. */
+  readonly name: string;
+  readonly vip: string;
+  /** Null selects the prefix length of the subnet. */
+  readonly prefix: number | null;
+  readonly service: string | null;
+  readonly check: { readonly kind: "http" | "tcp"; readonly port: number } | null;
+}
+
+const WEB_SERVERS: readonly string[] = ["nginx", "httpd", "apache2", "lighttpd", "caddy"];
+
+/** The problem is a usage error. */
+export function readRequest({ values, lists }: Given): Result<SetupRequest, string> {
+  const repeated = [...lists].find(([, all]) => all.length > 1);
+  if (repeated !== undefined) return refuse(`specify --${repeated[0]} only once`);
+  const typed = values.get("vip") ?? "";
+  if (parseNetwork(typed) === null || typed.includes("%")) {
+    return refuse("specify the virtual IP, as in --vip 192.168.1.100");
+  }
+  const [address = "", prefix] = typed.split("/");
+  const service = values.get("service")?.replace(/\.service$/, "") ?? null;
+  if (service !== null && !/^\w[\w.@:-]*$/.test(service)) {
+    return refuse(`invalid systemd unit ${JSON.stringify(service)}`);
+  }
+  const check = readCheck(service, values.get("check"), values.get("port"));
+  if (!check.ok) return check;
+  return ok({
+    name: values.get("name") ?? (check.value?.kind === "http" ? "web" : "main"),
+    vip: address.includes(":") ? shortIpv6(address) : address,
+    prefix: prefix === undefined ? null : Number(prefix),
+    service,
+    check: check.value,
+  });
+}
+
+function readCheck(
+  service: string | null,
+  typedKind: string | undefined,
+  typedPort: string | undefined,
+): Result<SetupRequest["check"], string> {
+  if (service === null) {
+    return (typedKind ?? typedPort) === undefined
+      ? ok(null)
+      : refuse("--check and --port require --service");
+  }
+  const kind = typedKind ??
+    (WEB_SERVERS.includes(service) && !typedPort?.endsWith("443") ? "http" : "tcp");
+  if (kind === "none") {
+    return typedPort === undefined ? ok(null) : refuse("--check none takes no --port");
+  }
+  if (kind !== "http" && kind !== "tcp") return refuse("--check must be http, tcp or none");
+  const port = typedPort ?? (kind === "http" ? "80" : null);
+  if (port === null) {
+    return refuse(`specify the TCP port of ${service} with --port, or use --check none`);
+  }
+  return /^[1-9]\d*$/.test(port) && Number(port) <= 65535
+    ? ok({ kind, port: Number(port) })
+    : refuse("--port must be a number from 1 to 65535");
+}

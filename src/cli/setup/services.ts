@@ -1,0 +1,113 @@
+/** Checks the services that a configuration needs on a host, and opens their ports. */
+import { addressesOf, closedScopes, commandLine, portOptions, zoneOf } from "../../config/mod.ts";
+import { readFirewall, type ScriptResult } from "../../io/mod.ts";
+import {
+  type CheckEndpoint,
+  checkEndpoint,
+  type ClusterConfig,
+  ok,
+  refuse,
+  type ResourceConfig,
+  shellWord,
+} from "../../model/mod.ts";
+import { forAll } from "./failure.ts";
+import { type Host, sh, type Unit } from "./host.ts";
+import type { Inventory } from "./inventory.ts";
+import { addressNear, listenersOn } from "./network.ts";
+import type { Step } from "./procedure.ts";
+
+const virtualIps = ({ resources }: ClusterConfig): readonly string[] =>
+  resources.flatMap(addressesOf).map(({ address }) => address);
+
+/** The target of the resource's health check, if that is a virtual IP. */
+function clientEndpoint(
+  { check }: ResourceConfig,
+  vips: readonly string[],
+): CheckEndpoint | null {
+  const endpoint = check && checkEndpoint(check);
+  return endpoint && vips.includes(endpoint.host) ? endpoint : null;
+}
+
+/** Returns the steps that hand the systemd units over to hb. */
+export async function releaseUnits(host: Host, config: ClusterConfig): Promise<readonly Step[]> {
+  const vips = virtualIps(config);
+  const managed = config.resources.filter(({ agent }) => agent.class === "systemd");
+  const units = await forAll(managed, async (resource) => {
+    const unit = await host.unit(resource.agent.type);
+    if (!unit.isLoaded) {
+      host.fail(`the systemd unit ${unit.name} is missing or masked; install the service first`);
+    }
+    const endpoint = clientEndpoint(resource, vips);
+    if (endpoint !== null) await checkPort(host, unit, endpoint);
+    return unit;
+  });
+  return units.filter(({ isActive, isEnabled }) => isActive || isEnabled).map((
+    { name, isActive },
+  ) => ({
+    where: host.name,
+    what: isActive
+      ? `stop and disable ${name} (interrupts its clients); hb will manage it`
+      : `disable ${name} at boot; hb will manage it`,
+    run: () => host.run(sh`systemctl disable -- ${name}; systemctl stop -- ${name}`),
+  }));
+}
+
+async function checkPort(
+  host: Host,
+  unit: Unit,
+  { host: vip, port }: CheckEndpoint,
+): Promise<void> {
+  const covering = ["*", vip, vip.includes(":") ? "::" : "0.0.0.0"];
+  const listens = (await listenersOn(host, "tcp", port)).some((one) => covering.includes(one));
+  if (listens === unit.isActive) return;
+  host.fail(
+    listens
+      ? `another program uses port ${port}/tcp, which ${unit.name} needs`
+      : `${unit.name} is running but would not accept connections to ${vip} port ${port}. Correct the port, or make the service listen on all addresses`,
+  );
+}
+
+/** `hb install` opens the heartbeat ports, so these steps open only the services' ports. */
+export async function openServicePorts(
+  inventory: Inventory,
+  config: ClusterConfig,
+): Promise<readonly Step[]> {
+  const { host } = inventory;
+  const vips = virtualIps(config);
+  const endpoints = config.resources.flatMap((resource) => clientEndpoint(resource, vips) ?? []);
+  const firewall = endpoints.length === 0 ? null : await firewallOf(host);
+  if (firewall === null) return [];
+  if (!firewall.ok) return host.fail(`cannot read the firewall: ${firewall.problem}`);
+  const steps = endpoints.flatMap(({ host: vip, port }): readonly Step[] => {
+    const own = addressNear(inventory, vip);
+    if (own === undefined) return [];
+    const zone = zoneOf(firewall.value, { interface: own.interface, port }, [
+      `${vip}/${own.prefix}`,
+    ]);
+    const commands = closedScopes(firewall.value, { zone, port }).map((scope) =>
+      commandLine(scope, ...portOptions("add", { zone, port }, "tcp")).map(shellWord).join(" ")
+    );
+    const what = `open ${port}/tcp in firewalld zone ${zone}`;
+    return commands.length === 0
+      ? []
+      : [{ where: host.name, what, run: () => host.run(commands.join("; ")) }];
+  });
+  return [...new Map(steps.map((step) => [step.what, step])).values()];
+}
+
+/** Many zones list the same services, so each definition is read once. */
+function firewallOf({ shell }: Host): ReturnType<typeof readFirewall> {
+  const files = new Map<string, Promise<ScriptResult>>();
+  return readFirewall({
+    runTool: async (argv) => {
+      const { status, stdout, stderr } = await shell.run(argv.map(shellWord).join(" "));
+      return { status, output: (status === 0 ? stdout : stderr).trim() };
+    },
+    readFile: async (path) => {
+      const reading = files.get(path) ?? shell.run(sh`cat ${path}`);
+      files.set(path, reading);
+      const { status, stdout, stderr } = await reading;
+      return status === 0 ? ok(stdout) : refuse(stderr);
+    },
+  }, "tcp");
+}

@@ -1,0 +1,226 @@
+/** `hb setup`: creates a cluster on hosts that it reaches by SSH. */
+import { addressesOf, generateKeys, parseConfig, parseKeys, promisesOf } from "../../config/mod.ts";
+import { checkEndpoint, type ClusterConfig, type ResourceConfig } from "../../model/mod.ts";
+import { protectionLines } from "../check.ts";
+import { type Command, CONFIG_FILE } from "../command.ts";
+import { misused } from "../exit_code.ts";
+import type { World } from "../world.ts";
+import { abort, forAll, validConfig } from "./failure.ts";
+import { firstConfig, type Member } from "./first_config.ts";
+import type { Host } from "./host.ts";
+import { inspect, type Inventory, refuseExisting, STATE_DIRECTORY } from "./inventory.ts";
+import {
+  addressTowards,
+  dynamicWarnings,
+  findPingNode,
+  requireSubnet,
+  requireUnused,
+} from "./network.ts";
+import { type Plan, PROCEDURE_OPTIONS, runProcedure } from "./procedure.ts";
+import { provision } from "./provision.ts";
+import { readRequest, type SetupRequest } from "./request.ts";
+import { awaitNodes, awaitService } from "./verify.ts";
+
+export const setup: Command = {
+  name: "setup",
+  operands: "HOST HOST…",
+  summary: "Create a cluster with a virtual IP and a service over SSH",
+  details:
+    "Each HOST is [USER@]HOST or an alias from your SSH configuration. A user other than root\n" +
+    "needs sudo. Run the command on a workstation or on one of the hosts.\n\n" +
+    "hb checks all hosts, shows its plan and asks for confirmation. It then installs itself,\n" +
+    "writes cluster.toml and a shared key, opens the ports in firewalld, starts the cluster and\n" +
+    "tests the service through the virtual IP. The service must already be installed.\n\n" +
+    "The command never overwrites an existing cluster. Repeat it to resume after a failure.",
+  examples: [
+    { args: "node1 node2 --vip 192.168.1.100 --service nginx", purpose: "Cluster nginx" },
+    {
+      args: "a b --witness c --vip 10.0.0.9 --service postfix --port 25",
+      purpose: "Use a witness",
+    },
+  ],
+  options: [
+    {
+      name: "vip",
+      value: "ADDRESS",
+      many: true,
+      help: "The virtual IP: an unused address in the nodes' subnet (required)",
+    },
+    {
+      name: "service",
+      value: "UNIT",
+      many: true,
+      help: "The systemd unit that runs with the virtual IP",
+    },
+    {
+      name: "port",
+      value: "PORT",
+      many: true,
+      help: "The service's TCP port, to open and check (default for http: 80)",
+    },
+    {
+      name: "check",
+      value: "KIND",
+      help: "http, tcp or none (default: http for web servers, otherwise tcp)",
+    },
+    { name: "witness", value: "HOST", many: true, help: "An additional host that only votes" },
+    {
+      name: "name",
+      value: "NAME",
+      help: "The cluster and group name (default: web for http, otherwise main)",
+    },
+    ...PROCEDURE_OPTIONS,
+  ],
+  run: (given, world) => {
+    const request = readRequest(given);
+    if (!request.ok) return misused("setup", request.problem, world);
+    const destinations = [...given.operands, ...given.lists.get("witness") ?? []];
+    return runProcedure(
+      "setup",
+      destinations,
+      async (connect) => {
+        const hosts = await connect();
+        return await planSetup(request.value, hosts, hosts[given.operands.length], world);
+      },
+      given,
+      world,
+    );
+  },
+};
+
+async function planSetup(
+  request: SetupRequest,
+  hosts: readonly Host[],
+  witness: Host | undefined,
+  world: World,
+): Promise<Plan> {
+  const all = await forAll(hosts, inspect);
+  const existing = await existingConfig(request, all, witness);
+  const text = existing ?? await discoverConfig(request, all, witness, world);
+  const config = validConfig(text);
+  const keys = await sharedKeys(hosts, config.keysFile, world);
+  const provisions = await forAll(all, async (inventory) => {
+    if (inventory === all[0] && !all.some(({ isRunning }) => isRunning)) {
+      await requireUnused(request.vip, inventory.host);
+    }
+    return await provision(inventory, { text, config, keys });
+  });
+  // An existing file may contain passwords.
+  world.print(
+    existing === null
+      ? ["", `${CONFIG_FILE}:`, ...text.split("\n").map((line) => `  ${line}`.trimEnd())]
+      : `Keeping the existing ${CONFIG_FILE}`,
+  );
+  return {
+    phases: (["prepare", "release", "start"] as const).map((phase) =>
+      provisions.flatMap((one) => one[phase])
+    ),
+    finish: async (timeout) => {
+      await awaitNodes(hosts.map(({ name }) => name), hosts[0] as Host, timeout, world);
+      await awaitService(
+        request.vip,
+        requestedResources(request, config) ?? [],
+        hosts,
+        timeout,
+        world,
+      );
+      const promises = promisesOf(config);
+      const needsVote = hosts.length === 2 &&
+        promises.some(({ fault, atMostOne }) => fault === "cut" && !atMostOne);
+      world.print([
+        `The cluster ${config.name} is running.`,
+        "",
+        ...protectionLines(promises),
+        ...needsVote
+          ? [
+            "A third vote prevents split brain in a network partition. On a node, run: hb node add HOST --witness",
+          ]
+          : [],
+      ]);
+    },
+  };
+}
+
+/** The virtual IP and the service; null if the configuration lacks one of them. */
+function requestedResources(
+  { vip, service, check }: SetupRequest,
+  { resources }: ClusterConfig,
+): readonly ResourceConfig[] | null {
+  const isService = ({ agent, check: actual }: ResourceConfig): boolean =>
+    agent.class === "systemd" && agent.type === service &&
+    (check === null ||
+      (actual?.[check.kind] !== undefined && checkEndpoint(actual)?.port === check.port));
+  const found = [
+    resources.find((one, at) => addressesOf(one, at).some(({ address }) => address === vip)),
+    ...service === null ? [] : [resources.find(isService)],
+  ];
+  return found.every((one) => one !== undefined) ? found : null;
+}
+
+/** Returns the configuration of an earlier run with these arguments, and refuses any other. */
+async function existingConfig(
+  request: SetupRequest,
+  all: readonly Inventory[],
+  witness: Host | undefined,
+): Promise<string | null> {
+  const source = all.find(({ configText }) => configText !== null);
+  const isRequested = (config: ClusterConfig | null): boolean =>
+    config?.name === request.name && requestedResources(request, config) !== null &&
+    config.nodes.length === all.length &&
+    all.every(({ host }) =>
+      config.nodes.some((node) => node.name === host.name && node.witness === (host === witness))
+    );
+  await forAll(all, (one) => {
+    if (one.configText === null) {
+      if (one.isRunning) refuseExisting(one, "hb is running");
+      if (one.hasState) refuseExisting(one, `${STATE_DIRECTORY} contains saved state`);
+    } else if (!isRequested(parseConfig(one.configText, CONFIG_FILE).config)) {
+      refuseExisting(one, `${CONFIG_FILE} does not match these arguments`);
+    } else if (one.configText !== source?.configText) {
+      refuseExisting(one, `${CONFIG_FILE} differs from the file on ${source?.host.name}`);
+    }
+  });
+  return source?.configText ?? null;
+}
+
+async function discoverConfig(
+  request: SetupRequest,
+  all: readonly Inventory[],
+  witness: Host | undefined,
+  world: World,
+): Promise<string> {
+  const { vip } = request;
+  const members = await forAll(all, async (inventory): Promise<Member> => {
+    const { host, addresses } = inventory;
+    if (addresses.some(({ address }) => address === vip)) {
+      host.fail(`the virtual IP ${vip} is already in use on this host`);
+    }
+    const end = host === witness
+      ? await addressTowards(inventory, vip)
+      : requireSubnet(inventory, vip);
+    dynamicWarnings(host.name, [end]).forEach((line) => world.complain(line));
+    return { ...end, name: host.name, witness: host === witness };
+  });
+  const pingNode = await findPingNode(all[0] as Inventory, all, vip);
+  if (!pingNode.ok) {
+    world.complain(`Warning: no ping node is configured, because ${pingNode.problem}`);
+  }
+  if (request.service !== null && request.check === null) {
+    world.complain(`Warning: ${request.service} has no health check, and you must open its ports`);
+  }
+  return firstConfig(request, members, pingNode.ok ? pingNode.value : null);
+}
+
+/** Reuses the keys of an interrupted run. */
+async function sharedKeys(hosts: readonly Host[], path: string, world: World): Promise<string> {
+  const found = await forAll(hosts, async (host) => {
+    const text = await host.read(path);
+    if (text !== null && parseKeys(text, path).keys === null) {
+      host.fail(`${path} is invalid; correct or remove it`);
+    }
+    return text ?? [];
+  });
+  const [keys, different] = new Set(found.flat());
+  if (different !== undefined) abort(`${path} differs between the hosts; remove the obsolete file`);
+  return keys ?? generateKeys(world.randomBytes);
+}

@@ -1,0 +1,118 @@
+/** Verifies a cluster after its nodes have started. */
+import {
+  checkEndpoint,
+  checkName,
+  type Millis,
+  ok,
+  refuse,
+  type ResourceConfig,
+  type Result,
+} from "../../model/mod.ts";
+import type { NodeView, Snapshot } from "../../node/mod.ts";
+import { readStatus } from "../daemon.ts";
+import type { World } from "../world.ts";
+import { type Host, sh } from "./host.ts";
+import { answersPing } from "./network.ts";
+import { waitUntilClear } from "./procedure.ts";
+
+export const isMember = ({ standing }: NodeView): boolean =>
+  standing === "online" || standing === "standby" || standing === "maintenance";
+
+async function snapshotOf(host: Host): Promise<Snapshot> {
+  return readStatus(await host.run("hb status --json"))?.snapshot ??
+    host.fail("hb status --json printed no status");
+}
+
+/** Waits until the nodes have joined, and warns about those that could not take over. */
+export async function awaitNodes(
+  names: readonly string[],
+  observer: Host,
+  timeout: Millis,
+  world: World,
+): Promise<void> {
+  world.print(`Waiting for ${names.join(", ")} to join`);
+  await waitUntilClear(
+    async () => {
+      const { nodes: all, quorum } = await snapshotOf(observer);
+      const nodes = all.filter(({ name }) => names.includes(name));
+      const missing = nodes.filter((node) => !isMember(node) || node.readiness?.verified === false);
+      if (missing.length > 0 || !quorum.held) {
+        const states = all.map(({ name, standing }) => `${name} is ${standing}`).join(", ");
+        return `${observer.name} reports that ${states}. Check that all firewalls admit the heartbeat port, and see journalctl -u hb`;
+      }
+      for (const { name, readiness } of nodes) {
+        for (const { resource, reason } of readiness?.failed ?? []) {
+          world.complain(`Warning: ${name} would fail to start ${resource}: ${reason}`);
+        }
+      }
+      return null;
+    },
+    timeout,
+    world,
+  );
+}
+
+/** Tests from a standby node, because a workstation may have no route to the virtual IP. */
+export async function awaitService(
+  vip: string,
+  resources: readonly ResourceConfig[],
+  hosts: readonly Host[],
+  timeout: Millis,
+  world: World,
+): Promise<void> {
+  const [observer] = hosts as readonly [Host];
+  world.print("Waiting for the resources to start");
+  await waitUntilClear(
+    async () => {
+      const views = (await snapshotOf(observer)).units.flatMap((unit) => unit.resources);
+      const places = resources.map(({ id }) =>
+        views.find((view) => view.id === id)?.on.find(({ state }) => state === "started")?.node
+      );
+      const down = resources[places.indexOf(undefined)];
+      if (down !== undefined) {
+        return `${down.id} is not running. On ${observer.name}, run hb status for the cause. Correct the service or its health check (hb config edit), then run hb cleanup`;
+      }
+      const client = hosts.find(({ name }) => name !== places[0]) ?? observer;
+      const result = await probe(client, vip, resources);
+      if (!result.ok) return `${client.name} ${result.problem}. Check the firewall on ${places[0]}`;
+      world.print(
+        `${resources.map(({ id }) => id).join(", ")} started on ${
+          places[0]
+        }; ${result.value} from ${client.name}`,
+      );
+      return null;
+    },
+    timeout,
+    world,
+  );
+}
+
+const CONNECT = 'exec 3<>"/dev/tcp/$0/$1"';
+
+async function probe(
+  client: Host,
+  vip: string,
+  resources: readonly ResourceConfig[],
+): Promise<Result<string, string>> {
+  const check = resources.find(({ check }) => check && checkEndpoint(check)?.host === vip)?.check;
+  const port = check && checkEndpoint(check)?.port;
+  if (check === undefined || port === undefined) {
+    return await answersPing(client, vip)
+      ? ok(`${vip} answers a ping`)
+      : refuse(`cannot ping ${vip}`);
+  }
+  if (!check.http?.startsWith("http:")) {
+    return await client.succeeds(sh`timeout 5 bash -c ${CONNECT} ${vip} ${port}`)
+      ? ok(`${vip} port ${port} accepts a connection`)
+      : refuse(`cannot connect to ${vip} port ${port}`);
+  }
+  const { pathname, host } = new URL(check.http);
+  const response = await client.run(
+    sh`timeout 5 bash -c ${`${CONNECT} && cat >&3 && head -n 1 <&3`} ${vip} ${port} || true`,
+    `GET ${pathname} HTTP/1.1\r\nHost: ${check.host ?? host}\r\nConnection: close\r\n\r\n`,
+  );
+  const status = /^HTTP\/\S+ ([1-4]\d\d)/.exec(response)?.[1];
+  return status === undefined
+    ? refuse(`cannot get ${checkName(check)}: ${response.trim() || "no response"}`)
+    : ok(`${checkName(check)} returns status ${status} to a request`);
+}

@@ -1,0 +1,114 @@
+/** Adds a node to cluster.toml, or removes it together with the references to it. */
+import { ok, own, refuse } from "../../model/mod.ts";
+import { nodeInterfaces } from "../schema/vip_params.ts";
+import { isTable, itemsOf, readTables, readValue } from "../toml/document.ts";
+import { inSequence, insertItem, removeItems, setValue, unsetValue } from "../toml/edits.ts";
+import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
+import type { Path } from "../toml/tree.ts";
+import type { ConfigEdit } from "./config_edit.ts";
+
+/** A node's end of a network link. */
+export interface LinkEnd {
+  readonly interface: string;
+  readonly address: string;
+}
+
+/** Editing from the end keeps the indices of the remaining tables valid. */
+const editTables =
+  (kind: string, edit: (table: TomlTable, path: readonly [string, number]) => ConfigEdit) =>
+  (text: string): ReturnType<ConfigEdit> =>
+    inSequence(readTables(text, [kind]).map((table, at) => edit(table, [kind, at])).reverse())(
+      text,
+    );
+
+const nodeNames = (text: string): readonly string[] =>
+  readTables(text, ["node"]).map(({ name }) => String(name));
+
+/** @param ends one for each link; null for a serial link. */
+export const addNode =
+  (name: string, witness: boolean, ends: readonly (LinkEnd | null)[]): ConfigEdit => (text) =>
+    inSequence([
+      insertItem(["node"], witness ? { name, witness } : { name }),
+      editTables("link", ({ kind, device, interface: usual }, path) => {
+        if (device !== undefined) {
+          // The short form is valid only in a two-node cluster.
+          const devices = Object.fromEntries(nodeNames(text).map((node) => [node, device]));
+          return inSequence([
+            setValue([...path, "devices"], devices),
+            unsetValue([...path, "device"]),
+          ]);
+        }
+        const end = ends[path[1]];
+        return !end ? ok : inSequence([
+          kind === "ucast" ? setValue([...path, "addresses", name], end.address) : ok,
+          usual === end.interface ? ok : setValue([...path, "interfaces", name], end.interface),
+        ]);
+      }),
+    ])(text);
+
+const namesIn = (value: TomlValue | undefined): readonly TomlValue[] =>
+  isTable(value) ? Object.keys(value) : itemsOf(value);
+
+export function removeNode(name: string): ConfigEdit {
+  const isAlone = (value: TomlValue | undefined): boolean => namesIn(value).join() === name;
+  const prune = (table: TomlTable, path: Path, ...keys: readonly string[]): ConfigEdit =>
+    inSequence(
+      keys.filter((key) => namesIn(table[key]).includes(name)).map((key) => {
+        if (isAlone(table[key])) return unsetValue([...path, key]);
+        return isTable(table[key])
+          ? unsetValue([...path, key, name])
+          : removeItems([...path, key], (item) => item === name);
+      }),
+    );
+  return inSequence([
+    editTables(
+      "link",
+      (link, path) =>
+        link.device !== undefined || namesIn(link.devices).includes(name)
+          ? unsetValue(path)
+          : inSequence([keepLinkName(link, path), prune(link, path, "addresses", "interfaces")]),
+    ),
+    editTables("location", ({ node }, path) => node === name ? unsetValue(path) : ok),
+    // Without `nodes` or `from`, a table would apply to all nodes.
+    editTables("fence", (device, path) => {
+      if (isAlone(device.nodes)) return unsetValue(path);
+      return isAlone(device.from)
+        ? () => refuse(`only ${name} may use the fence device ${device.name}; change its from key`)
+        : prune(device, path, "nodes", "from", "delay");
+    }),
+    editTables(
+      "notify",
+      (script, path) =>
+        isAlone(script.nodes) ? unsetValue(path) : prune(script, path, "nodes", "priority"),
+    ),
+    ...["resource", "template", "group", "clone"].map((kind) =>
+      editTables(
+        kind,
+        (table, path) =>
+          inSequence([
+            prune(table, path, "prefer"),
+            table.agent === "hb:vip" ? pruneVip(name, path) : ok,
+          ]),
+      )
+    ),
+    unsetValue(["node", name]),
+  ]);
+}
+
+/** A link without `interface` is named after the first node's interface. */
+const keepLinkName = (link: TomlTable, path: Path): ConfigEdit => (text) => {
+  const first = isTable(link.interfaces)
+    ? own(link.interfaces, nodeNames(text)[0] ?? "")
+    : undefined;
+  return link.interface !== undefined || first === undefined
+    ? ok(text)
+    : setValue([...path, "interface"], first)(text);
+};
+
+const pruneVip = (name: string, resource: Path): ConfigEdit => (text) => {
+  const path = [...resource, "params", "interfaces"];
+  const all = nodeInterfaces([readValue(text, path) ?? []].flat().join(" "));
+  if (!all.has(name)) return ok(text);
+  const rest = [...all].filter(([node]) => node !== name).map((pair) => pair.join("="));
+  return (rest.length === 0 ? unsetValue(path) : setValue(path, rest))(text);
+};
