@@ -36,13 +36,17 @@ export function onHosts(
   });
 }
 
-/** Registers a test on two booted hosts that do not have hb yet. */
-export function onBareHosts(name: string, play: (lab: BootedLab) => Promise<void>): void {
+/** Registers a test on booted hosts that do not have hb yet. */
+export function onBareHosts(
+  name: string,
+  play: (lab: BootedLab) => Promise<void>,
+  count = 2,
+): void {
   Deno.test({
     name: problem === null ? name : `${name} (because ${problem})`,
     ignore: problem !== null,
     fn: async () => {
-      const lab = await BootedLab.open(HB, 2);
+      const lab = await BootedLab.open(HB, count);
       try {
         await play(lab);
       } catch (cause) {
