@@ -1,14 +1,13 @@
 /** `hb drill`: a failover on purpose, while all is well, with a client that measures it. */
 import { type Millis, type NodeName, type Result, unitsOf } from "../model/mod.ts";
 import type { UnitView } from "../node/mod.ts";
-import { holderOf, nagios, type StatusDocument } from "../status/mod.ts";
+import { holderOf, nagios, type StatusDocument, verifiesReadiness } from "../status/mod.ts";
 import { WAITING } from "./await_effect.ts";
 import { ClientWatch, type Service, serviceOf, unitNamed } from "./client_watch.ts";
 import { type Command, type Commands, type Given, passOn } from "./command.ts";
 import { configInForce } from "./config_file.ts";
 import { ask, askStatus, fail, type Failure } from "./daemon.ts";
 import { ExitCode, misused } from "./exit_code.ts";
-import { verifiesReadiness } from "./force_move.ts";
 import { inSeconds } from "./format.ts";
 import type { World } from "./world.ts";
 
@@ -70,7 +69,7 @@ async function verifiedStatus(
   world: World,
 ): Promise<Result<StatusDocument, Failure>> {
   const status = await askStatus(given, world);
-  if (!status.ok || !verifiesReadiness(status.value)) return status;
+  if (!status.ok || !verifiesReadiness(status.value.snapshot)) return status;
   const verified = await ask("verify readiness", "/control/verify-readiness", {}, given, world);
   return verified.ok ? await askStatus(given, world) : verified;
 }

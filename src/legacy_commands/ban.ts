@@ -1,7 +1,7 @@
 /** `crm_resource --ban` and `--clear`. Neither waits for a transition, because agents call them. */
 import { ok } from "../model/mod.ts";
 import type { Snapshot, UnitView } from "../node/mod.ts";
-import { nodeToBan } from "../status/mod.ts";
+import { forceField, nodeToBan } from "../status/mod.ts";
 import { has, type Options, valueOf } from "./options.ts";
 import { type Call, change, Exit, fail } from "./tool.ts";
 
@@ -23,7 +23,8 @@ export async function banResource(
   const node = named === undefined ? nodeToBan(unit, snapshot) : ok(named);
   if (!node.ok) return fail(call, Exit.usage, node.problem);
   const body = { resource, nodes: [node.value], promoted: has(options, "promoted"), lasts };
-  const status = await change(call, "/control/ban", body);
+  const force = forceField(has(options, "force"), snapshot);
+  const status = await change(call, "/control/ban", { ...body, ...force });
   if (status === Exit.ok && !has(options, "quiet")) {
     call.print(
       `WARNING: The ban of ${resource} applies even if ${node.value} is the last node in the ` +

@@ -95,6 +95,10 @@ const configuring = (usages: Readonly<Record<string, string>>): Readonly<Record<
     ]),
   );
 
+/** crm accepts a global option, and for a move or ban also the word `force`. */
+const forceOption = ({ args }: Call, words: readonly string[] = []): readonly string[] =>
+  args.includes("-F") || args.includes("--force") || words.includes("force") ? ["--force"] : [];
+
 const BAN: Phrase = phrase("RESOURCE [NODE] [LIFETIME]", async (words, call) => {
   const [name = "", ...rest] = words.filter((word) => word !== "force");
   const lifetime = /^PT?\d/.test(rest.at(-1) ?? "") ? rest.pop() : undefined;
@@ -106,7 +110,8 @@ const BAN: Phrase = phrase("RESOURCE [NODE] [LIFETIME]", async (words, call) => 
       `Invalid lifetime ${rest[1] ?? lifetime}: use ISO 8601, such as PT5M`,
     );
   }
-  return { hb: [["ban", name, ...rest, ...millis === 0 ? [] : ["--for", formatMillis(millis)]]] };
+  const limit = millis === 0 ? [] : ["--for", formatMillis(millis)];
+  return { hb: [["ban", name, ...rest, ...limit, ...forceOption(call, words)]] };
 });
 
 const without = (what: string, instead: string): Phrase => ({
@@ -147,7 +152,9 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
     if (more.length > 0) {
       return lacks(call, "a lifetime for a move", "hb move, which leaves no constraint");
     }
-    return { hb: [["move", name, ...node === undefined ? [] : [node]]] };
+    return {
+      hb: [["move", name, ...node === undefined ? [] : [node], ...forceOption(call, words)]],
+    };
   }),
   "resource clear": byHb("RESOURCE [NODE]", (words) => ["clear", ...words]),
   "resource ban": BAN,
@@ -182,7 +189,7 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
     ([node, lifetime], call) =>
       lifetime === "reboot"
         ? lacks(call, "standby until a reboot", "hb standby, then hb online")
-        : { hb: [["standby", ...node === undefined ? [] : [node]]] },
+        : { hb: [["standby", ...node === undefined ? [] : [node], ...forceOption(call)]] },
   ),
   "node online": byHb("[NODE]", (words) => ["online", ...words]),
   "node maintenance": ofNode((node) => ["maintenance", "on", node]),
@@ -277,7 +284,7 @@ const MON: Readonly<Record<string, readonly string[]>> = {
   full: ["-nrft"],
 };
 
-/** crm's options before the first word. Only `configure delete` reads one of them, --force. */
+/** crm's options before the first word. Only --force has an effect. */
 const NEEDLESS = ["-w", "--wait", "-F", "--force", "-d", "--debug", "-R", "--regression-tests"];
 
 /** As with crm, the exit status of every failure is 1. */

@@ -2,6 +2,7 @@
 import { type ClusterConfig, own, stripNumber } from "../model/mod.ts";
 import type { ResourceView, UnitView } from "../node/mod.ts";
 import {
+  forceField,
   partlyActiveOn,
   placesOf,
   renderText,
@@ -114,7 +115,12 @@ export const crmResource = withOptions(SPELLINGS, async (options, call): Promise
       if (has(options, "lifetime")) {
         return lacks(call, "a lifetime for a move", "hb move, which leaves no constraint behind");
       }
-      return await change(call, "/control/move", { resource, node });
+      if (!has(options, "force")) return await change(call, "/control/move", { resource, node });
+      return await withStatus(
+        call,
+        ({ snapshot }) =>
+          change(call, "/control/move", { resource, node, ...forceField(true, snapshot) }),
+      );
     case "ban":
     case "clear":
       // hb removes expired bans automatically.

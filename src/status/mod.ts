@@ -66,3 +66,4 @@ export {
 export { bansByNode, bansOf, banText, nodeToBan, noNodeLeft } from "./bans.ts";
 export { possibleSplitBrain, unconfirmedNodes, withoutQuorum } from "./unknown_state.ts";
 export { describeUnwritableArbiter } from "./arbiter_writes.ts";
+export { forceField, verifiesReadiness } from "./readiness.ts";

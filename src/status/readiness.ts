@@ -33,3 +33,11 @@ const listed = (lead: string, entries: readonly ReadinessEntry[]): readonly stri
   ...entries.slice(0, LISTED).map(({ resource, reason }) => `${lead} ${resource}: ${reason}`),
   ...entries.length > LISTED ? [`${lead} ${count(entries.length - LISTED, "more resource")}`] : [],
 ];
+
+/** An older daemon does not verify readiness, and rejects requests that refer to it. */
+export const verifiesReadiness = (snapshot: Snapshot): boolean =>
+  snapshot.nodes.some(({ readiness }) => readiness !== undefined);
+
+/** The field of a request that allows a move to an unready node. */
+export const forceField = (isForced: boolean, snapshot: Snapshot): { readonly force?: true } =>
+  isForced && verifiesReadiness(snapshot) ? { force: true } : {};

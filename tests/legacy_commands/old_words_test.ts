@@ -1,7 +1,7 @@
 /** Administrators' old commands: what they say, how they end, and which command of hb does the same. */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { TOOL_NAMES } from "../../src/legacy_commands/mod.ts";
-import { n2 } from "../status/documents.ts";
+import { n2, ownView } from "../status/documents.ts";
 import { FENCING } from "../status/fencing.ts";
 import { call, type Circumstances } from "./desk.ts";
 
@@ -82,7 +82,7 @@ Deno.test("crm's phrases are hb's commands", async () => {
       ["crm resource stop vip pg", "hb stop vip | hb stop pg"],
       ["crm -w resource start vip", "hb start vip"],
       ["crm resource move pg n2", "hb move pg n2"],
-      ["crm resource migrate pg n2 force", "hb move pg n2"],
+      ["crm resource migrate pg n2 force", "hb move pg n2 --force"],
       ["crm resource move pg n2 PT5M", "[1]"],
       ["crm resource cleanup vip n2", "hb cleanup vip --node n2"],
       ["crm resource refresh force", "hb cleanup"],
@@ -223,5 +223,24 @@ Deno.test("every old word has an answer to anything, and none is left out of the
       const isTold = hb.length > 0 || status === 0 || said.length + complaints.length > 0;
       assertEquals(isTold, true, `${name}${args}`);
     }
+  }
+});
+
+Deno.test("the force options of crm and crm_resource override a readiness refusal", async () => {
+  await check([
+    ["crm -F resource move vip", "hb move vip --force"],
+    ["crm resource ban vip n1 force", "hb ban vip n1 --force"],
+    ["crm --force node standby n1", "hb standby n1 --force"],
+  ]);
+  const readiness = { verified: true, failed: [], inconclusive: [], excluded: [] };
+  const current = { scene: { nodes: [ownView({ readiness })] } };
+  for (const command of ["crm_resource -M -r vip", "crm_resource -B -r vip -N n1"]) {
+    const answers = [
+      await told(`${command} -f`, current),
+      await told(command, current),
+      // An older daemon would reject the field.
+      await told(`${command} -f`),
+    ];
+    assertEquals(answers.map((text) => text.includes('"force":true')), [true, false, false]);
   }
 });

@@ -100,6 +100,10 @@ Deno.test("pcs passes runtime commands and their options to hb", async () => {
   for (
     const [line = "", ...effects] of [
       ["node standby --all", "standby n1 --force --no-wait", "standby n2 --force"],
+      ["node standby n1 --force", "standby n1 --force"],
+      ["node unstandby n1 --force", "online n1"],
+      ["resource move vip n2 --force", "move vip n2 --force"],
+      ["resource ban vip n1 --force", "ban vip n1 --force"],
       ["node maintenance", "maintenance on n1"],
       ["node attribute n1 a=-1 b=", "attribute -- n1 a -1", "attribute --delete -- n1 b"],
       ["resource disable vip --wait=5", "stop vip --timeout 5000ms", "idle 5000"],

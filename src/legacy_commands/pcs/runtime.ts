@@ -61,22 +61,26 @@ function checkNodes(names: readonly string[], { nodes }: Snapshot): void {
 }
 
 const forNodes = (...verb: readonly string[]): RuntimeCommand =>
-  withSnapshot("[NODE…] [--all] [--wait]", ({ words, options }, snapshot) => {
-    if (options.has("--all") && words.length > 0) reject("specify either nodes or --all");
-    checkNodes(words, snapshot);
-    const nodes = options.has("--all")
-      ? snapshot.nodes.filter(({ witness }) => !witness).map(({ name }) => name)
-      : words.length > 0
-      ? words
-      : [snapshot.node];
-    // With all nodes in standby, no node needs to be ready.
-    const force = verb[0] === "standby" && options.has("--all") ? ["--force"] : [];
-    // Waiting for each node would move resources to a node that is next in the list.
-    return nodes.map((
-      node,
-      at,
-    ) => [...verb, node, ...force, ...at < nodes.length - 1 ? ["--no-wait"] : []]);
-  });
+  withSnapshot(
+    `[NODE…] [--all]${verb[0] === "standby" ? " [--force]" : ""} [--wait]`,
+    ({ words, options }, snapshot) => {
+      if (options.has("--all") && words.length > 0) reject("specify either nodes or --all");
+      checkNodes(words, snapshot);
+      const nodes = options.has("--all")
+        ? snapshot.nodes.filter(({ witness }) => !witness).map(({ name }) => name)
+        : words.length > 0
+        ? words
+        : [snapshot.node];
+      // With all nodes in standby, no node needs to be ready.
+      const isForced = options.has("--force") || options.has("--all");
+      const force = verb[0] === "standby" && isForced ? ["--force"] : [];
+      // Waiting for each node would move resources to a node that is next in the list.
+      return nodes.map((
+        node,
+        at,
+      ) => [...verb, node, ...force, ...at < nodes.length - 1 ? ["--no-wait"] : []]);
+    },
+  );
 
 const nodeValues = (kind: "permanent" | "utilization"): RuntimeCommand => ({
   usage: "[NODE] [NAME=VALUE…] [--name NAME]",
@@ -133,8 +137,10 @@ function lifetimeOf(duration: string): string {
     : reject("invalid lifetime; use a duration such as PT30M or P2D");
 }
 
-const promoted = ({ options }: CommandLine): readonly string[] =>
-  options.has("--promoted") ? ["--promoted"] : [];
+const passedOn = (
+  options: CommandLine["options"],
+  ...flags: readonly string[]
+): readonly string[] => flags.filter((flag) => options.has(flag));
 
 const RESOURCE_STATUS = byCrm("[RESOURCE]", "resource", "status");
 
@@ -154,7 +160,7 @@ export const RUNTIME_COMMANDS: Readonly<Record<string, RuntimeCommand>> = {
   "resource manage": forResources("manage"),
   "resource unmanage": forResources("unmanage"),
   "resource move": withSnapshot(
-    "RESOURCE [NODE…] [--promoted] [--autodelete] [--wait]",
+    "RESOURCE [NODE…] [--promoted] [--autodelete] [--force] [--wait]",
     ({ words, options }, snapshot) => {
       const [names, lifetime] = splitOperands(words, "lifetime");
       if (lifetime !== undefined) {
@@ -167,21 +173,24 @@ export const RUNTIME_COMMANDS: Readonly<Record<string, RuntimeCommand>> = {
           "--promoted requires a promotable clone",
         );
       }
-      return [["move", ...names]];
+      return [["move", ...names, ...passedOn(options, "--force")]];
     },
   ),
-  "resource ban": byHb("RESOURCE [NODE] [lifetime=DURATION] [--promoted] [--wait]", (line) => {
-    const [names, lifetime] = splitOperands(line.words, "lifetime");
-    return [[
-      "ban",
-      ...names,
-      ...lifetime === undefined ? [] : ["--for", lifetimeOf(lifetime)],
-      ...promoted(line),
-    ]];
-  }),
+  "resource ban": byHb(
+    "RESOURCE [NODE] [lifetime=DURATION] [--promoted] [--force] [--wait]",
+    (line) => {
+      const [names, lifetime] = splitOperands(line.words, "lifetime");
+      return [[
+        "ban",
+        ...names,
+        ...lifetime === undefined ? [] : ["--for", lifetimeOf(lifetime)],
+        ...passedOn(line.options, "--promoted", "--force"),
+      ]];
+    },
+  ),
   "resource clear": byHb(
     "RESOURCE [NODE] [--promoted] [--wait]",
-    (line) => [["clear", ...line.words, ...promoted(line)]],
+    (line) => [["clear", ...line.words, ...passedOn(line.options, "--promoted")]],
   ),
   "resource cleanup|refresh": onFailures("cleanup"),
   "resource failcount reset": onFailures("cleanup"),
