@@ -69,6 +69,7 @@ const PROBE: MonitorConfig = { interval: 0, depth: 0, role: null };
 
 export class Executor {
   readonly #records = new Map<ResourceId, ResourceRecord>();
+  readonly #byOperation = new Map<number, ResourceRecord>();
   readonly #changes = new Changes();
   readonly #paused = new PausedMonitors();
   readonly #workload = new Workload();
@@ -132,7 +133,7 @@ export class Executor {
       this.#changes.noteBack(id);
       this.#changes.note(record);
     }
-    this.#dropRemoved();
+    this.#dropRemoved(this.#records.values());
     this.#checks.configure(this.#records.values());
   }
 
@@ -230,8 +231,8 @@ export class Executor {
 
   /** Forgets failures, and probes what was not well. @param id null: all resources. */
   cleanUp(id: ResourceId | null, why: ForgottenWhy = "cleanup"): void {
-    for (const record of this.#records.values()) {
-      if (id === null || record.id === id) this.#cleanUp(record, why);
+    for (const record of id === null ? this.#records.values() : [this.#records.get(id)]) {
+      if (record !== undefined) this.#cleanUp(record, why);
     }
   }
 
@@ -332,6 +333,7 @@ export class Executor {
       timeout,
     };
     record.running = { operation, cancelled: false };
+    this.#byOperation.set(operation.id, record);
     this.#workload.submit(operation);
   }
 
@@ -348,9 +350,7 @@ export class Executor {
   finished(end: OperationEnd, now: Instant): void {
     if (this.#checks.finished(end, now)) return;
     const { operation, outcome } = end;
-    const record = [...this.#records.values()].find((each) =>
-      each.running?.operation.id === operation
-    );
+    const record = this.#byOperation.get(operation);
     if (record === undefined || record.running === null) return;
     const { operation: done, cancelled } = record.running;
     this.#workload.end(operation);
@@ -379,6 +379,7 @@ export class Executor {
 
   #end(record: ResourceRecord, done: AgentAction, { events, news }: Conclusion): void {
     keepDefinition(record, record.running?.operation.resource ?? null);
+    if (record.running !== null) this.#byOperation.delete(record.running.operation.id);
     record.running = null;
     if (done === "start" || done === "stop") this.#paused.noteProbe(record);
     this.#effects.tell(...events);
@@ -387,7 +388,7 @@ export class Executor {
       this.#saved += 1;
     }
     this.#goOn(record, done);
-    this.#dropRemoved();
+    this.#dropRemoved([record]);
   }
 
   /** Begins the waiting operation. Without one the order has been carried out. */
@@ -461,8 +462,8 @@ export class Executor {
   }
 
   /** Forgets resources that are not configured any more and do not run here. */
-  #dropRemoved(): void {
-    for (const record of this.#records.values()) {
+  #dropRemoved(records: Iterable<ResourceRecord>): void {
+    for (const record of records) {
       if (record.config !== null || record.state !== "stopped" || record.running !== null) continue;
       this.#records.delete(record.id);
       this.#changes.noteGone(record.id);

@@ -58,16 +58,18 @@ export function hastenMonitor(record: ResourceRecord, now: Instant): void {
 
 /** The monitor that is due and may run now. */
 export function dueMonitor(record: ResourceRecord, now: Instant): MonitorConfig | null {
-  if (!isWatched(record) || record.running !== null || record.next !== null) return null;
+  if (monitorsDueAt(record) > now || record.next !== null) return null;
   const due = (monitor: MonitorConfig) => (record.monitorDueAt.get(keyOf(monitor)) ?? NEVER) <= now;
   return monitorsOf(record).find(due) ?? null;
 }
 
 /** When the next monitor is due. */
-export const monitorsDueAt = (record: ResourceRecord): Instant =>
-  isWatched(record) && record.running === null
-    ? Math.min(NEVER, ...record.monitorDueAt.values()) as Instant
-    : NEVER;
+export function monitorsDueAt(record: ResourceRecord): Instant {
+  let first = NEVER;
+  if (!isWatched(record) || record.running !== null) return first;
+  for (const due of record.monitorDueAt.values()) if (due < first) first = due;
+  return first;
+}
 
 /** A failed resource is monitored only if its failure does not lead to a restart. */
 export function isWatched(record: ResourceRecord): boolean {

@@ -15,23 +15,21 @@ import type { Operation } from "./operation.ts";
 const AT_WORK: Millis = 2000;
 
 export class Workload {
-  readonly #orders: Operation[] = [];
-  readonly #monitors: Operation[] = [];
+  readonly #builtIn = new Map<number, Operation>();
+  readonly #orders = new Map<number, Operation>();
+  readonly #monitors = new Map<number, Operation>();
   /** When each running operation has begun. */
   readonly #begun = new Map<number, Instant>();
   #roomAt: Instant = NEVER;
 
   submit(operation: Operation): void {
-    (isMonitor(operation) ? this.#monitors : this.#orders).push(operation);
+    const limited = isMonitor(operation) ? this.#monitors : this.#orders;
+    (isBuiltIn(operation) ? this.#builtIn : limited).set(operation.id, operation);
   }
 
   /** @returns false: it has begun already. */
   withdraw(id: number): boolean {
-    return [this.#orders, this.#monitors].some((queue) => {
-      const at = queue.findIndex((operation) => operation.id === id);
-      if (at >= 0) queue.splice(at, 1);
-      return at >= 0;
-    });
+    return [this.#builtIn, this.#orders, this.#monitors].some((queue) => queue.delete(id));
   }
 
   end(id: number): void {
@@ -40,16 +38,18 @@ export class Workload {
 
   /** The operations that may begin now. @param limit how many may be at work. */
   begin(limit: number, now: Instant): readonly Operation[] {
-    const free = this.#take(isBuiltIn);
+    const free = take(this.#builtIn, Infinity).sort((one, other) =>
+      Number(isMonitor(one)) - Number(isMonitor(other))
+    );
     let room = limit - this.#atWork(now).length;
     const begun: Operation[] = [];
     for (const queue of [this.#orders, this.#monitors]) {
-      const next = queue.splice(0, Math.max(0, room));
+      const next = take(queue, Math.max(0, room));
       room -= next.length;
       begun.push(...next);
     }
     for (const { id } of begun) this.#begun.set(id, now);
-    this.#roomAt = this.#orders.length + this.#monitors.length === 0
+    this.#roomAt = this.#orders.size + this.#monitors.size === 0
       ? NEVER
       : later(earliest(...this.#atWork(now)), AT_WORK);
     return [...free, ...begun];
@@ -63,14 +63,13 @@ export class Workload {
   #atWork(now: Instant): readonly Instant[] {
     return [...this.#begun.values()].filter((at) => since(at, now) < AT_WORK);
   }
+}
 
-  #take(which: (operation: Operation) => boolean): readonly Operation[] {
-    return [this.#orders, this.#monitors].flatMap((queue) => {
-      const taken = queue.filter(which);
-      if (taken.length > 0) queue.splice(0, queue.length, ...queue.filter((each) => !which(each)));
-      return taken;
-    });
-  }
+function take(queue: Map<number, Operation>, count: number): Operation[] {
+  if (queue.size === 0) return [];
+  const taken = queue.values().take(count).toArray();
+  for (const { id } of taken) queue.delete(id);
+  return taken;
 }
 
 const isMonitor = ({ action }: Operation): boolean => action === "probe" || action === "monitor";

@@ -193,6 +193,8 @@ export class HeartbeatMember {
         return input.heard?.forEach(({ link, bytes }) => this.#receive(bytes, link, now));
       case "datagram":
         return this.#receive(input.bytes, input.link, now);
+      case "batch":
+        return input.inputs.forEach((each) => this.#take(each, now));
       case "agentFinished":
         this.#wall.note(input.wall, now);
         return this.#executor.finished(input, now);

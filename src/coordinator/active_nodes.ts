@@ -100,8 +100,10 @@ export class LastActiveNodes {
 
   /** Reads the orders that are given now. */
   begin(orders: readonly Action[]): void {
+    if (orders.length === 0) return;
+    const instances = new Map(this.#instances.map((one) => [one.resource.id, one]));
     for (const { kind, resource, node } of orders) {
-      const instance = this.#instances.find((one) => one.resource.id === resource);
+      const instance = instances.get(resource);
       if (instance === undefined) continue;
       const gives = instance.limit.promoted > 0 ? ["promote"] : ["start", "migrate_from"];
       if (gives.includes(kind)) this.#holders.set(resource, node);
@@ -193,7 +195,7 @@ export class SplitBrainResolver {
     nodes: readonly NodePicture[],
     now: Instant,
   ): readonly Event[] {
-    const previousUnits = this.#units;
+    const cloned = new Set<string | undefined>(this.#units.map(({ clone }) => clone?.of));
     this.#units = view.units;
     return view.units.flatMap((unit): readonly Event[] => {
       const known = this.#kept.get(unit.name);
@@ -201,7 +203,7 @@ export class SplitBrainResolver {
       if (known === undefined && holders.length < 2) return [];
       if (known === undefined) {
         const kept = keepOne(unit, holders.map((name) => holderOf(name, nodes, view)));
-        const wasCloned = previousUnits.some(({ clone }) => String(clone?.of ?? "") === unit.name);
+        const wasCloned = cloned.has(unit.name);
         this.#kept.set(unit.name, { ...kept, foundAt: now, wasCloned });
         this.#announce.add(unit.name);
         if (wasCloned) return [];
@@ -218,10 +220,12 @@ export class SplitBrainResolver {
 
   /** Reads the orders that are given now: an announcement is ordered once. */
   begin(orders: readonly Action[], units: readonly Unit[]): void {
-    for (const { kind, resource } of orders) {
-      if (kind !== "announce") continue;
-      const unit = units.find(({ members }) => members.some(({ id }) => id === resource));
-      if (unit !== undefined) this.#announce.delete(unit.name);
+    const announced = new Set(
+      orders.filter(({ kind }) => kind === "announce").map(({ resource }) => resource),
+    );
+    if (announced.size === 0) return;
+    for (const { name, members } of units) {
+      if (members.some(({ id }) => announced.has(id))) this.#announce.delete(name);
     }
   }
 }

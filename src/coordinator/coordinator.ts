@@ -262,8 +262,9 @@ export class Coordinator {
 
   /** An obstacle that should pass by itself is told once it has lasted for deadtime. */
   #tellable(blocked: readonly Blocked[], patience: Millis, now: Instant): readonly Blocked[] {
+    const units = new Set(blocked.map(({ unit }) => unit));
     for (const unit of this.#waitingSince.keys()) {
-      if (!blocked.some((each) => each.unit === unit)) this.#waitingSince.delete(unit);
+      if (!units.has(unit)) this.#waitingSince.delete(unit);
     }
     return blocked.filter(({ unit, passing }) => {
       const start = this.#waitingSince.get(unit) ?? now;
@@ -277,10 +278,10 @@ export class Coordinator {
     this.#blocked = blocked;
     if (leaving) return [];
     const told = blocked.map(({ unit, reason }) => ({ unit, why: reasonText(reason) }));
-    const news = told.filter(({ unit, why }) =>
-      !before.some((old) => old.unit === unit && reasonText(old.reason) === why)
-    );
-    const over = before.filter(({ unit }) => !blocked.some((each) => each.unit === unit));
+    const known = new Map(before.map(({ unit, reason }) => [unit, reasonText(reason)]));
+    const news = told.filter(({ unit, why }) => known.get(unit) !== why);
+    const units = new Set(blocked.map(({ unit }) => unit));
+    const over = before.filter(({ unit }) => !units.has(unit));
     return [
       ...news.map(({ unit, why }): Event => ({ kind: "blocked", unit, why })),
       ...over.map(({ unit }): Event => ({ kind: "unblocked", unit })),

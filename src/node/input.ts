@@ -31,6 +31,8 @@ export type Input =
    */
   | { readonly kind: "wake"; readonly heard?: readonly Datagram[] }
   | { readonly kind: "datagram" } & Datagram
+  /** Inputs from this host that share one step, because each step visits every resource. */
+  | { readonly kind: "batch"; readonly inputs: readonly Input[] }
   | { readonly kind: "agentFinished" } & OperationEnd
   /** A process of a resource that runs here has ended, though nobody has stopped it. */
   | { readonly kind: "processEnded"; readonly resource: ResourceId }

@@ -173,6 +173,8 @@ export class Node {
         return input.heard?.forEach(({ link, bytes }) => this.#receive(bytes, link, now));
       case "datagram":
         return this.#receive(input.bytes, input.link, now);
+      case "batch":
+        return input.inputs.forEach((each) => this.#take(each, now));
       case "agentFinished":
         wall.note(input.wall, now);
         executor.finished(storeAttribute(input, this.#parts.attributes, this.#parts.self), now);

@@ -41,10 +41,10 @@ export class Rest {
   constructor(private readonly parts: NodeParts) {}
 
   /** A step begins. */
-  begin({ kind }: Input, now: Instant): void {
+  begin(input: Input, now: Instant): void {
     const { executor, outbox } = this.parts;
     this.#wasDue = outbox.isDue(now);
-    this.#hasNews = !MAY_REPEAT.includes(kind);
+    this.#hasNews = !mayRepeat(input);
     this.#isPart = null;
     this.#version = executor.version;
   }
@@ -95,6 +95,9 @@ export class Rest {
       membership.mayHold(now) && membership.areAllMutual;
   }
 }
+
+const mayRepeat = (input: Input): boolean =>
+  input.kind === "batch" ? input.inputs.every(mayRepeat) : MAY_REPEAT.includes(input.kind);
 
 const isBeat = (effect: Effect): boolean =>
   effect.kind === "lease" ||

@@ -52,9 +52,13 @@ export class Orders {
     const turn = ({ node, resource }: Action) => this.#latest.get(keyOf(node, resource)) ?? 0;
     const limited = limits.cluster < Infinity || limits.node < Infinity;
     const inTurn = limited ? ready.toSorted((one, other) => turn(one) - turn(other)) : ready;
+    const loads = new Map<NodeName, number>();
     return inTurn.filter(({ node, resource, kind, meta }) => {
       if (this.#given.has(keyOf(node, resource))) return false;
-      if (this.#given.size >= limits.cluster || this.#load(node) >= limits.node) return false;
+      const load = loads.get(node) ?? this.#load(node);
+      const hasRoom = this.#given.size < limits.cluster && load < limits.node;
+      loads.set(node, hasRoom ? load + 1 : load);
+      if (!hasRoom) return false;
       this.#serial += 1;
       const order = { serial: this.#serial, resource, action: kind, meta };
       this.#given.set(keyOf(node, resource), { node, order, acknowledged: false, saidAt: null });

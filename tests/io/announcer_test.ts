@@ -1,4 +1,5 @@
 import { assertEquals } from "@std/assert";
+import { workQueue } from "../../src/io/host/work_queue.ts";
 import type { Interface } from "../../src/io/net/interfaces.ts";
 import type { VipAddress } from "../../src/io/vip/address.ts";
 import { Announcer } from "../../src/io/vip/announcer.ts";
@@ -42,21 +43,27 @@ Deno.test("periodic announcements are sent only while the engine allows them", a
   announcer.stop(address);
 });
 
-Deno.test("an address is announced again once its card is connected again, or has a new MAC", () => {
+Deno.test("an address is announced again once its card is connected again, or has a new MAC", async () => {
   const announcer = new Announcer();
   let told = 0;
   const address = addressOf(() => told += 1);
-  announcer.announce(address, { interval: Infinity, isAllowed: () => true });
-  const after = (card: Partial<Interface>) => {
+  const refresh = { interval: Infinity, isAllowed: () => true };
+  let [place, isHeld] = [CARD, true];
+  const after = async (card: Partial<Interface>) => {
+    // No earlier repeat may add to the count.
+    announcer.stop(address);
+    if (isHeld) announcer.found({ ...address, place }, refresh);
     told = 0;
-    announcer.review(new Map([["eth0", { ...CARD, ...card }]]));
+    place = { ...CARD, ...card };
+    announcer.review(new Map([["eth0", place]]));
+    await new Promise<void>((resolve) => setTimeout(() => workQueue.add("background", resolve), 0));
     return told;
   };
-  assertEquals(after({}), 0);
-  assertEquals(after({ carrier: false }), 0);
-  assertEquals(after({}), 1, "the cable is back");
-  assertEquals(after({ up: false }), 0);
-  assertEquals(after({ mac: MAC.slice().fill(7) }), 1);
-  announcer.stop({ ...address, place: CARD });
-  assertEquals(after({}), 0);
+  assertEquals(await after({}), 0);
+  assertEquals(await after({ carrier: false }), 0);
+  assertEquals(await after({}), 1, "the cable is back");
+  assertEquals(await after({ up: false }), 0);
+  assertEquals(await after({ mac: MAC.slice().fill(7) }), 1);
+  isHeld = false;
+  assertEquals(await after({}), 0);
 });

@@ -34,6 +34,7 @@ import { killEscaped, newMark } from "../process/kill.ts";
 import { ServiceDeaths } from "./service_deaths.ts";
 import { runVip } from "../vip/vip.ts";
 import { within } from "../host/time_limit.ts";
+import { priorityOf, workQueue } from "../host/work_queue.ts";
 
 export class AgentRunner {
   readonly #running = new Map<number, AbortController>();
@@ -82,7 +83,12 @@ export class AgentRunner {
   async #execute(operation: Operation, signal: AbortSignal): Promise<Outcome> {
     const { attempt, resource: { id } } = operation;
     if (attempt !== undefined) {
-      const checkResult = await runLocalCheck(attempt, signal);
+      const checkResult = await workQueue.run(
+        "monitor",
+        () => runLocalCheck(attempt, signal),
+        signal,
+      );
+      if (checkResult === null) return CANCELLED;
       return { kind: "exited", status: 0, output: "", notes: [], checkResult };
     }
     this.#lastOperations.set(id, operation);
@@ -91,9 +97,21 @@ export class AgentRunner {
         this.log({ level: "warning", text: `Cannot send SIGCONT to ${id}: ${error}` })
       );
     }
-    const outcome = await this.#runAlone(operation, signal);
+    // A built-in agent has no processes to track.
+    const outcome = operation.resource.agent.class === "hb"
+      ? await this.#runQueued(operation, { signal })
+      : await this.#runAlone(operation, signal);
     for (const message of this.#output.messages(operation, outcome, bootNow())) this.log(message);
     return outcome;
+  }
+
+  /** The operation's timeout begins when it leaves the queue. */
+  async #runQueued(
+    operation: Operation,
+    options: RunOptions & { signal: AbortSignal },
+  ): Promise<Outcome> {
+    const begin = (): Promise<Outcome> => runOperation(operation, this.host, options);
+    return await workQueue.run(priorityOf(operation.action), begin, options.signal) ?? CANCELLED;
   }
 
   /** After the end of an agent that an earlier life of the daemon has left running. */
@@ -102,9 +120,9 @@ export class AgentRunner {
     await this.#leftovers.settle(id, signal);
     const spared = LEAVES_SERVICE.has(action) ? { sparedMark: newMark() } : {};
     const changes = CHANGES_STATE.has(action);
-    const until = later(bootNow(), operation.timeout);
-    const spawned = (pid: number) => changes ? this.#leftovers.note(id, pid, until) : undefined;
-    const outcome = await runOperation(operation, this.host, { signal, spawned, ...spared });
+    const spawned = (pid: number) =>
+      changes ? this.#leftovers.note(id, pid, later(bootNow(), operation.timeout)) : undefined;
+    const outcome = await this.#runQueued(operation, { signal, spawned, ...spared });
     if (changes) this.#leftovers.forget(id);
     const { sparedMark: mark } = spared;
     if (action === "start" && mark !== undefined) this.#startMarks.set(id, mark);
@@ -221,6 +239,7 @@ const secretsOf = ({ agent, params }: ResourceConfig, named: readonly string[] =
     named,
   );
 
+const CANCELLED: Outcome = { kind: "timedOut", after: 0, output: "" };
 const DONE: Outcome = { kind: "exited", status: 0, output: "", notes: [] };
 
 async function runBuiltIn(
@@ -230,6 +249,8 @@ async function runBuiltIn(
 ): Promise<Outcome> {
   const controller = new AbortController();
   const start = bootNow();
+  // The abort must be synchronous, because the next queued task may belong to this operation.
+  signal?.addEventListener("abort", () => controller.abort());
   const running = run(operation, controller.signal)
     .catch((error): Outcome => ({ kind: "exited", status: 1, output: String(error), notes: [] }));
   const outcome = await within(operation.timeout, running, signal);

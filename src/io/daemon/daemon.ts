@@ -31,6 +31,8 @@ import { Driver } from "./driver.ts";
 import { runFileTask } from "./file_task.ts";
 import { LiveFeed } from "../http/live_feed.ts";
 import { type Logger, openLogger } from "../log/log.ts";
+import { MassEventLog, subjectOf } from "../log/mass_events.ts";
+import { workQueue } from "../host/work_queue.ts";
 import type { FirstWord } from "./first_word.ts";
 import type { HeartbeatLife } from "../state/heartbeat_files.ts";
 import { ConfigTexts, NOT_RESUMED } from "../state/kept_config.ts";
@@ -75,6 +77,10 @@ export class Daemon {
   readonly #chronicle: Chronicle;
   readonly #history: ConfigHistory;
   readonly #reloader: Reloader;
+  readonly #events = new MassEventLog((level, text) => {
+    this.#logger[level](text);
+    if (level !== "debug") notify("STATUS", text);
+  });
   readonly #texts = new ConfigTexts();
   readonly #end = Promise.withResolvers<number>();
   #config: ClusterConfig;
@@ -125,6 +131,7 @@ export class Daemon {
       self,
       config,
       (input) => this.#driver.turn(input),
+      (input) => this.#driver.post(input),
       (level, text) => this.#logger[level](text),
       paths.runtime,
     );
@@ -138,8 +145,8 @@ export class Daemon {
       mayClaim: (resource) => this.#driver.mayClaimAddress(resource),
       deadtime: () => this.#config.deadtime,
       onLost: (resource) =>
-        this.#driver.turn({ kind: "addressInterface", resource, state: "down" }),
-      log: (text) => this.#logger.warning(text),
+        this.#driver.post({ kind: "addressInterface", resource, state: "down" }),
+      log: (text, subject) => this.#events.log("warning", text, subject),
     };
     this.#links.watchInterfaces((interfaces) => this.#around.review(interfaces));
     this.#external = heartbeat !== null ? null : new ExternalMonitor(self, config, {
@@ -154,8 +161,8 @@ export class Daemon {
     this.#runner = new AgentRunner(
       agentHost(config.name, self, paths),
       (operation, outcome, took) =>
-        this.#driver.turn({ kind: "agentFinished", operation, outcome, wall: wallNow(), took }),
-      (resource) => this.#driver.turn({ kind: "processEnded", resource }),
+        this.#driver.post({ kind: "agentFinished", operation, outcome, wall: wallNow(), took }),
+      (resource) => this.#driver.post({ kind: "processEnded", resource }),
       ({ level, text }) => this.#logger[level](text),
     );
     const fencer = new FenceRunner(
@@ -255,6 +262,7 @@ export class Daemon {
     onUncaught((text) => this.#logger.warning(text), (error) => this.#crash(error));
     this.#store.saveAccepted(this.files.text);
     this.#driver.start();
+    workQueue.beforeSlice = () => this.#driver.wakeIfDue();
     endStart();
     const reset = takeWatchdogReset(this.paths.runtime);
     if (reset !== null) this.#report(reset);
@@ -323,10 +331,9 @@ export class Daemon {
   #report(event: Event): void {
     if (event.kind === "configRefused") this.#refusal = event.why;
     const { level, text } = this.#chronicle.add(event);
-    this.#around.tell(event, () => this.#driver.snapshot());
-    this.#logger[level](text);
+    this.#around.tell(event, () => this.#driver.snapshotOfStep());
+    this.#events.log(level, text, subjectOf(event));
     if (level !== "debug") this.#notifier.onEvent(event);
-    if (level !== "debug") notify("STATUS", text);
   }
 
   async #leave(): Promise<void> {
@@ -342,6 +349,7 @@ export class Daemon {
 
   /** Null: the process may end without a handover. Writing the event also tests the disk. */
   #prepareRestart(): Promise<string | null> {
+    this.#events.flush();
     this.#report({ kind: "restarting" });
     this.lives.forget();
     return awaitWrites([
@@ -420,6 +428,7 @@ export class Daemon {
   /** The links close last, after the good-bye was sent. */
   async #finish(code: ExitCode): Promise<void> {
     this.#external?.close();
+    this.#events.flush();
     this.#chronicle.close();
     await this.#configured;
     await Promise.all([

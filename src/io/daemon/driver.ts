@@ -40,6 +40,7 @@ import type {
   SavedState,
   Snapshot,
 } from "../../node/mod.ts";
+import { workQueue } from "../host/work_queue.ts";
 
 /** What a datagram says, where the engine tells it. */
 type Says = (Effect & { kind: "send" })["says"];
@@ -100,7 +101,16 @@ const STOOD_STILL = "this node stalled just before the call";
 /** After a longer time this process was stopped: no list of effects takes so long. */
 const STALE_AFTER: Millis = 500;
 
+/** Limits the events and the report of one step. */
+const LARGEST_BATCH = 250;
+
+const batchOf = (inputs: readonly Input[]): Input =>
+  (inputs.length === 1 ? inputs[0] : undefined) ?? { kind: "batch", inputs };
+
 export class Driver {
+  readonly #posted: Input[] = [];
+  /** The effects of one step share a snapshot. */
+  #snapshot: Snapshot | null = null;
   readonly #queue: Input[] = [];
   readonly #waiting = new Map<number, (problem: string | null) => void>();
   #requests = 0;
@@ -129,6 +139,22 @@ export class Driver {
     this.#turnAll();
   }
 
+  /** Adds an input of which every resource may produce one at the same time. They share steps. */
+  post(input: Input): void {
+    this.#posted.push(input);
+    workQueue.add("result", this.#deliver);
+  }
+
+  readonly #deliver = (): void => {
+    const inputs = this.#posted.splice(0, LARGEST_BATCH);
+    if (this.#posted.length > 0) workQueue.add("result", this.#deliver);
+    this.turn(batchOf(inputs));
+  };
+
+  wakeIfDue(): void {
+    if (this.world.now() >= this.engine.deadline()) this.turn(this.#wake());
+  }
+
   /**
    * Passes on an operator's request. Null: accepted; else why not.
    * @param by the operator, if known.
@@ -150,12 +176,17 @@ export class Driver {
   /** An overdue engine is woken first, so that it decides with the queued heartbeats. */
   mayClaimAddress(id: ResourceId): boolean {
     if (this.#isTurning || this.#isOver) return false;
-    if (this.world.now() >= this.engine.deadline()) this.turn(this.#wake());
+    this.wakeIfDue();
     return !this.#isOver && this.engine.mayClaimAddress(id, this.world.now());
   }
 
   snapshot(): Snapshot {
     return this.engine.snapshot(this.world.now());
+  }
+
+  /** For the handlers of effects. The snapshot is as old as the first call after the last step. */
+  snapshotOfStep(): Snapshot {
+    return this.#snapshot ??= this.snapshot();
   }
 
   /** How long ago the engine was last stepped. */
@@ -203,6 +234,7 @@ export class Driver {
   #step(input: Input): void {
     if (this.#isOver) return;
     this.#turnedAt = this.world.now();
+    this.#snapshot = null;
     let effects = [...this.engine.step(input, this.#turnedAt)];
     while (effects.length > 0) {
       if (this.#isStale()) effects = this.#reconsider(effects);
@@ -233,7 +265,7 @@ export class Driver {
         return this.world.panic(effect.why);
       case "persist":
         this.world.persist(effect.state)
-          .then((problem) => this.turn({ kind: "persisted", problem }));
+          .then((problem) => this.post({ kind: "persisted", problem }));
         return;
       case "config":
         this.world.config(effect)
@@ -268,10 +300,12 @@ export class Driver {
       return effects.filter(({ kind }) => kind !== "send");
     }
     this.#turnedAt = this.world.now();
+    this.#snapshot = null;
     const instead = this.engine.step(this.#wake(), this.#turnedAt);
     const cancelled = new Set(
       instead.flatMap((effect) => effect.kind === "cancelAgent" ? [effect.operation] : []),
     );
+    const notBegun: Input[] = [];
     const left = effects.filter((effect) => {
       switch (effect.kind) {
         case "send":
@@ -283,7 +317,7 @@ export class Driver {
           return false;
         case "runAgent":
           if (!cancelled.has(effect.operation.id)) return true;
-          this.#queue.push(this.#notBegun(effect.operation));
+          notBegun.push(this.#notBegun(effect.operation));
           return false;
         case "cancelAgent":
         case "askArbiter":
@@ -299,6 +333,7 @@ export class Driver {
           return true;
       }
     });
+    if (notBegun.length > 0) this.#queue.push(batchOf(notBegun));
     return [...left, ...instead];
   }
 

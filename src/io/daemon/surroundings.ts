@@ -47,6 +47,7 @@ export class Surroundings {
 
   /**
    * @param turn hands the engine an input.
+   * @param post does the same for inputs that may arrive for all resources together.
    * @param say writes a sentence into the log.
    * @param runtime a directory that survives the daemon, but not a reboot.
    */
@@ -54,6 +55,7 @@ export class Surroundings {
     self: NodeName,
     private config: ClusterConfig,
     turn: (input: Input) => void,
+    post: (input: Input) => void,
     private readonly say: (level: "info" | "warning" | "error", text: string) => void,
     runtime: string,
   ) {
@@ -79,9 +81,9 @@ export class Surroundings {
     this.#programs = new KeptPrograms(`${runtime}/run`, say);
     this.#addresses = new AddressInterfaces(self, {
       onSwitch: (resource, isOn) =>
-        turn({ kind: "addressInterface", resource, state: isOn ? "up" : "down" }),
+        post({ kind: "addressInterface", resource, state: isOn ? "up" : "down" }),
       onCable: (resource, isIn) =>
-        turn({ kind: "request", id: 0, request: cableOf(self, resource, isIn), wall: wallNow() }),
+        post({ kind: "request", id: 0, request: cableOf(self, resource, isIn), wall: wallNow() }),
     });
   }
 

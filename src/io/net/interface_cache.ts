@@ -8,8 +8,8 @@
 import { type Millis, ok, type Result } from "../../model/mod.ts";
 import { bootNow } from "../host/clock.ts";
 import type { Bytes, Refusal } from "../host/libc.ts";
+import { AddressTable } from "./address_table.ts";
 import {
-  type Address,
   addressMessage,
   IFADDRMSG,
   IFINFOMSG,
@@ -23,7 +23,6 @@ import {
   RTM_NEWADDR,
   RTM_NEWLINK,
 } from "./interface_messages.ts";
-import type { IpAddress } from "./ip.ts";
 import { dump, type NetlinkMessage, query, subscribe, takeNotifications } from "./netlink.ts";
 
 const RTMGRP_LINK = 1;
@@ -39,8 +38,8 @@ export class InterfaceCache {
   #socket: number | null = null;
   #expiresAt = 0;
   #links: readonly Interface[] | null = null;
-  /** By interface index and entry key. */
-  readonly #addresses = new Map<number, Map<string, Address<IpAddress>>>();
+  /** By interface index. */
+  readonly #addresses = new Map<number, AddressTable>();
   #snapshot: Interfaces | null = null;
 
   /** Becomes readable after a change. Without a subscription it is null, and every read dumps. */
@@ -98,23 +97,13 @@ export class InterfaceCache {
     const entry = readAddressEntry(message);
     if (entry === null) return;
     const { index, key, address } = entry;
-    const known = this.#addresses.get(index) ?? new Map<string, Address<IpAddress>>();
+    const known = this.#addresses.get(index) ?? new AddressTable();
     this.#addresses.set(index, known);
-    // A promoted address moves behind the other primary addresses.
-    const isPromoted = known.get(key)?.isSecondary && !address.isSecondary;
-    if (message.type === RTM_DELADDR || isPromoted) known.delete(key);
-    if (message.type === RTM_NEWADDR) known.set(key, address);
+    known.set(key, message.type === RTM_NEWADDR ? address : null);
   }
 
   #withAddresses(link: Interface): Interface {
-    const all = [...this.#addresses.get(link.index)?.values() ?? []];
-    const ipv4 = all.filter((each): each is Address => typeof each.address === "number");
-    // The kernel lists primary addresses first, beginning with the narrowest scope.
-    const rank = ({ isSecondary, scope }: Address): number => isSecondary ? 1 : -scope;
-    return {
-      ...link,
-      addresses: ipv4.sort((one, other) => rank(one) - rank(other)),
-      ipv6Addresses: all.filter((each): each is Address<Bytes> => typeof each.address !== "number"),
-    };
+    const known = this.#addresses.get(link.index);
+    return { ...link, addresses: known?.ipv4 ?? [], ipv6Addresses: known?.ipv6 ?? [] };
   }
 }

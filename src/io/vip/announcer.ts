@@ -9,17 +9,18 @@
 import type { AgentNote } from "../../agent/mod.ts";
 import type { Instant, Millis } from "../../model/mod.ts";
 import { bootNow } from "../host/clock.ts";
+import { workQueue } from "../host/work_queue.ts";
 import type { Interface, Interfaces } from "../net/interfaces.ts";
 import type { Refusal } from "../host/libc.ts";
 import { formatMac } from "./packet_socket.ts";
 import type { VipAddress } from "./address.ts";
 
-/** After the first one, which is sent at once. The last is well after the neighbours' locktime. */
-const REPEATS: readonly Millis[] = [100, 300, 600, 1100, 2000];
+/** The times of the announcements. The last is well after the neighbours' locktime. */
+const REPEATS: readonly Millis[] = [0, 100, 300, 600, 1100, 2000];
 
 /**
- * A later repeat is dropped, with all after it. This process was stopped meanwhile, and another
- * node may have the address by now.
+ * A later repeat needs the engine's approval, because this process may have stalled and another node
+ * may have the address by now.
  */
 const LATEST: Millis = 250;
 
@@ -58,7 +59,7 @@ export class Announcer {
     this.#silence(address);
     this.#held.set(keyOf(address), knownOf(address, refresh));
     const said = address.tellEveryone(isThere);
-    if (said === "sent") this.#repeat(address, refresh, 0, bootNow());
+    if (said === "sent") this.#repeat(address, refresh, 1, bootNow());
     return typeof said === "string" ? null : said;
   }
 
@@ -78,10 +79,12 @@ export class Announcer {
     for (const [key, before] of this.#held) {
       const place = interfaces.get(before.address.place.name);
       if (!place?.mac) continue;
+      const { mac, up, carrier } = before.address.place;
+      if (mac === place.mac && up === place.up && carrier === place.carrier) continue;
       const now = knownOf({ ...before.address, place }, before.refresh);
       const isNew = now.mac !== before.mac || (now.isConnected && !before.isConnected);
-      if (isNew) this.announce(now.address, now.refresh);
-      else this.#held.set(key, now);
+      this.#held.set(key, now);
+      if (isNew) this.#repeat(now.address, now.refresh, 0, bootNow());
     }
   }
 
@@ -128,24 +131,34 @@ export class Announcer {
     const after = REPEATS[round];
     if (after === undefined) return this.#refresh(address, refresh);
     const due = start + after;
-    const timer = setTimeout(() => {
-      if (bootNow() > due + LATEST) return this.#refresh(address, refresh);
+    this.#schedule(address, Math.max(0, due - bootNow()), () => {
+      if (bootNow() > due + LATEST && !refresh.isAllowed()) return this.#refresh(address, refresh);
       if (address.tellEveryone() === "nothing") return this.#silence(address);
       this.#repeat(address, refresh, round + 1, start);
-    }, Math.max(0, due - bootNow()));
-    this.#timers.set(keyOf(address), timer);
+    });
   }
 
   #refresh(address: VipAddress, refresh: Refresh): void {
     if (refresh.interval === Infinity) return this.#silence(address);
     // The jitter spreads the announcements of addresses that started together.
-    const timer = setTimeout(() => {
+    const timer = this.#schedule(address, refresh.interval * (1 - Math.random() / 10), () => {
       this.#refresh(address, refresh);
       if (refresh.isAllowed() && address.tellEveryone() === "nothing") this.#silence(address);
-    }, refresh.interval * (1 - Math.random() / 10));
+    });
     // A command that has tested an address must not wait for this timer.
     Deno.unrefTimer(timer);
-    this.#timers.set(keyOf(address), timer);
+  }
+
+  /** Replaces the address's next announcement, even if that is already in the work queue. */
+  #schedule(address: VipAddress, delay: Millis, task: () => void): ReturnType<typeof setTimeout> {
+    const key = keyOf(address);
+    const run = (): void => {
+      if (this.#timers.get(key) === timer) task();
+    };
+    const timer = setTimeout(() => workQueue.add("background", run), delay);
+    clearTimeout(this.#timers.get(key));
+    this.#timers.set(key, timer);
+    return timer;
   }
 }
 

@@ -8,6 +8,7 @@
  */
 import { type Instant, type Millis, type ResourceId, since } from "../../model/mod.ts";
 import { bootNow } from "../host/clock.ts";
+import type { Subject } from "../log/mass_events.ts";
 import { type Interface, type Interfaces, readInterfaces } from "../net/interfaces.ts";
 import { type VipAddress, vipAddress } from "./address.ts";
 import { heldOn, nameOf, networkPrefix, newAddress, type VipParams } from "./params.ts";
@@ -19,7 +20,7 @@ export interface Supervisor {
   deadtime(): Millis;
   /** An address is missing and will not be restored. */
   onLost(resource: ResourceId): void;
-  log(text: string): void;
+  log(text: string, subject: Subject): void;
 }
 
 /** The steps that a repair shares with a start. Each returns a problem, or an empty string. */
@@ -154,7 +155,10 @@ export class Repairs {
     const problem = this.steps.announce(resource, vip, address);
     tracked.repairedAt = [...recent, now];
     this.counts.set(resource, (this.counts.get(resource) ?? 0) + 1);
-    supervisor.log(`Virtual IP restored: ${describeRemoval(tracked)}${problem && `. ${problem}`}`);
+    supervisor.log(`Virtual IP restored: ${describeRemoval(tracked)}${problem && `. ${problem}`}`, {
+      topic: "Virtual IP restored",
+      resource,
+    });
     this.#finish(tracked);
   }
 
@@ -167,7 +171,10 @@ export class Repairs {
 
   #giveUp(tracked: Tracked, why: string): void {
     this.forget(tracked.resource, tracked.vip);
-    this.supervisor?.log(`Virtual IP not restored: ${describeRemoval(tracked)}; ${why}`);
+    this.supervisor?.log(`Virtual IP not restored: ${describeRemoval(tracked)}; ${why}`, {
+      topic: `Virtual IP not restored (${why})`,
+      resource: tracked.resource,
+    });
     this.supervisor?.onLost(tracked.resource);
   }
 

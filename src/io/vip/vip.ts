@@ -16,6 +16,7 @@ import {
 } from "../../model/mod.ts";
 import { Announcer, type Refresh } from "./announcer.ts";
 import { bootNow } from "../host/clock.ts";
+import { priorityOf, workQueue } from "../host/work_queue.ts";
 import { interfaceCache, type Interfaces, readInterfaces } from "../net/interfaces.ts";
 import { preferSource } from "../net/routes.ts";
 import { runProgram } from "../process/program.ts";
@@ -72,7 +73,7 @@ export const repairs: Repairs = new Repairs({
     }
     const scene = { resource, vip, address, signal: new AbortController().signal };
     const { output } = announceHeld(scene);
-    if (vip.conflict === "warn") void noteOthers(scene);
+    if (vip.conflict === "warn") noteOthers(scene);
     return output;
   },
 });
@@ -101,7 +102,13 @@ export async function runVip(
   if (!vips.ok) return exited(OCF_ERR_CONFIGURED, vips.problem);
   // Each looks at the interfaces as those before it have left them.
   const runAll = async (action: AgentAction, vips: readonly VipParams[]) =>
-    together(await Promise.all(vips.map((vip) => runOne(action, vip, signal, id))));
+    together(
+      await Promise.all(vips.map(async (vip, index) => {
+        const begin = (): Promise<Outcome> => runOne(action, vip, signal, id);
+        const outcome = index === 0 ? begin() : workQueue.run(priorityOf(action), begin, signal);
+        return await outcome ?? exited(OCF_ERR_GENERIC, "cancelled");
+      })),
+    );
   // Secondary addresses go first, because the kernel moves or drops them with their primary.
   if (action === "stop") return await runAll(action, vips.value.toReversed());
   if (action !== "reload") return await runAll(action, vips.value);
@@ -225,7 +232,7 @@ function monitor(scene: Scene): Exited {
   repairs.track(resource, vip, place);
   // Whoever changes the default route, such as NetworkManager, knows nothing of this.
   const problems = beSource(vip, address);
-  if (announcer.hasRival(address)) void noteOthers(scene);
+  if (announcer.hasRival(address)) noteOthers(scene);
   return { ...exited(OCF_SUCCESS, problems.join("; ")), notes: announcer.takeNotes(address) };
 }
 
@@ -258,14 +265,16 @@ function announceAndAsk(scene: Scene): Exited {
   const announced = announceHeld(scene);
   repairs.track(scene.resource, scene.vip, scene.address.place);
   announcer.forgetRival(scene.address);
-  if (scene.vip.conflict === "warn") void noteOthers(scene);
+  if (scene.vip.conflict === "warn") noteOthers(scene);
   return announced;
 }
 
 /** If nobody can be asked, no other host is known. */
-async function noteOthers({ address, signal }: Scene): Promise<void> {
-  const other = await address.askWhoHas(PATIENCE, signal);
-  if (other.ok) announcer.noteAnswer(address, other.value);
+function noteOthers({ address, signal }: Scene): void {
+  workQueue.add("background", async () => {
+    const other = await address.askWhoHas(PATIENCE, signal);
+    if (other.ok) announcer.noteAnswer(address, other.value);
+  });
 }
 
 /**

@@ -41,10 +41,11 @@ export const withoutDuplicates = (input: ScheduleInput): readonly NodePicture[] 
   input.nodes.map((node) => {
     const hidden = input.units.filter((unit) => isDuplicateOn(unit, node, input));
     if (hidden.length === 0 || node.resources === null) return node;
-    const resources = hidden.flatMap(({ members }) => members).reduce((all, { id }) => {
-      const report = all[id];
-      return report === undefined ? all : { ...all, [id]: asStopped(report) };
-    }, node.resources);
+    const resources = { ...node.resources };
+    for (const { id } of hidden.flatMap(({ members }) => members)) {
+      const report = resources[id];
+      if (report !== undefined) resources[id] = asStopped(report);
+    }
     return { ...node, resources };
   });
 
@@ -92,7 +93,7 @@ function duplicateStopsOn(
       .flatMap(({ name, members }) => members.map(({ id }) => [id, input.kept[name]] as const)),
   );
   if (keepers.size === 0) return { stops: [], awaited: [] };
-  const stops: Action[] = [];
+  const stops = new Map<ActionId, Action>();
   const awaited: [ActionId, readonly ActionId[]][] = [];
   const byId = new Map(planned.map((action) => [action.id, action]));
   const plannedFor = Map.groupBy(
@@ -113,7 +114,7 @@ function duplicateStopsOn(
     const waits = earlier.some((each) => each.waits) || (keeper !== undefined && isOpen(status));
     if (keeper === undefined || (status.state !== "on" && status.state !== "failed")) {
       const own = plannedFor.get(actionId(action, resource, node.name)) ?? [];
-      const duplicates = stops.map(({ id }) => id).filter((id) => after.includes(id));
+      const duplicates = after.filter((id) => stops.has(id));
       for (const { id } of own) awaited.push([id, duplicates]);
       const more = own.filter((each) => !followsStart(each)).map(({ id }) => id);
       conditions.set(step, { after: [...after, ...more], waits });
@@ -121,10 +122,10 @@ function duplicateStopsOn(
     }
     const id = actionId("stop", resource, node.name);
     const because = { kind: "kept", by: keeper } as const;
-    stops.push({ id, kind: "stop", resource, node: node.name, after, waits, meta: {}, because });
+    stops.set(id, { id, kind: "stop", resource, node: node.name, after, waits, meta: {}, because });
     conditions.set(step, { after: [id], waits });
   }
-  return { stops, awaited };
+  return { stops: [...stops.values()], awaited };
 }
 
 /** It may still turn out to run. */
@@ -145,9 +146,10 @@ export function withDuplicateStops(
   if (stops.length === 0) return actions;
   const ids = new Set(stops.map(({ id }) => id));
   const awaited = new Map(onNodes.flatMap((each) => each.awaited));
+  const stopsOf = Map.groupBy(stops, ({ resource }) => resource);
   const later = actions.filter(({ id }) => !ids.has(id)).map((action) => {
     const first = action.kind === "start"
-      ? stops.flatMap(({ id, resource }) => resource === action.resource ? id : [])
+      ? stopsOf.get(action.resource)?.map(({ id }) => id) ?? []
       : awaited.get(action.id) ?? [];
     return { ...action, after: [...new Set([...action.after, ...first])] };
   });
@@ -166,19 +168,21 @@ function inExecutionOrder(actions: readonly Action[]): readonly Action[] {
 }
 
 /** Two nodes have held an address: the one that keeps it tells the network again. */
-export const announcements = (
+export function announcements(
   actions: readonly Action[],
   input: ScheduleInput,
-): readonly Action[] =>
-  input.units.flatMap((unit) => {
+): readonly Action[] {
+  const due = new Set(input.announce);
+  const actionsOf = Map.groupBy(actions, ({ resource }) => resource);
+  return input.units.filter(({ name }) => due.has(name)).flatMap((unit) => {
     const keeper = input.kept[unit.name] ?? onlyHolder(unit, input);
     const node = input.nodes.find(({ name }) => name === keeper);
-    if (!input.announce.includes(unit.name) || node === undefined) return [];
+    if (node === undefined) return [];
     if (!isMember(node) || node.standing === "maintenance") return [];
     return unit.members.flatMap((member): readonly Action[] => {
       if (member.agent.class !== "hb") return [];
       const { state, busy } = statusOn(node, member);
-      const mine = actions.filter(({ resource }) => resource === member.id);
+      const mine = actionsOf.get(member.id) ?? [];
       if (state !== "on" || busy || mine.some((one) => one.node === node.name)) return [];
       const stops = mine.filter(({ kind }) => kind === "stop");
       const isSoonAlone = input.nodes.every((other) =>
@@ -198,6 +202,7 @@ export const announcements = (
       }];
     });
   });
+}
 
 function onlyHolder({ members }: Unit, { nodes }: ScheduleInput): NodeName | null {
   const whole = nodes.filter((node) =>

@@ -1,0 +1,84 @@
+/** Replaces the log lines of an event that affects many resources with one summary line. */
+import type { Event, Millis } from "../../model/mod.ts";
+import type { LogLevel } from "./line.ts";
+
+/** Lines with the same topic differ mainly in their resource. */
+export interface Subject {
+  readonly topic: string;
+  readonly resource: string;
+}
+
+/** The first resources keep their own lines, which state the reason. */
+const IN_FULL = 10;
+const WINDOW: Millis = 2000;
+const NAMED = 3;
+
+interface Burst {
+  readonly level: LogLevel;
+  readonly logged: Set<string>;
+  readonly omitted: Set<string>;
+  readonly timer: ReturnType<typeof setTimeout>;
+}
+
+export class MassEventLog {
+  readonly #bursts = new Map<string, Burst>();
+
+  constructor(private readonly write: (level: LogLevel, text: string) => void) {}
+
+  /** A line that the summary replaces is still written at debug level. */
+  log(level: LogLevel, text: string, subject: Subject | null): void {
+    if (subject === null || level === "debug") return this.write(level, text);
+    const { topic, resource } = subject;
+    const { logged, omitted } = this.#bursts.get(topic) ?? this.#begin(topic, level);
+    const isInFull = logged.size < IN_FULL || logged.has(resource);
+    (isInFull ? logged : omitted).add(resource);
+    this.write(isInFull ? level : "debug", text);
+  }
+
+  /** Writes the pending summaries. */
+  flush(): void {
+    for (const [topic, burst] of this.#bursts) this.#end(topic, burst);
+  }
+
+  #begin(topic: string, level: LogLevel): Burst {
+    const timer = setTimeout(() => this.#end(topic, burst), WINDOW);
+    const burst: Burst = { level, logged: new Set(), omitted: new Set(), timer };
+    this.#bursts.set(topic, burst);
+    return burst;
+  }
+
+  #end(topic: string, { level, omitted, timer }: Burst): void {
+    clearTimeout(timer);
+    this.#bursts.delete(topic);
+    const { size } = omitted;
+    if (size === 0) return;
+    const names = [...omitted.values().take(NAMED), ...size > NAMED ? ["..."] : []].join(", ");
+    this.write(level, `${topic}: ${size} more ${size === 1 ? "resource" : "resources"} (${names})`);
+  }
+}
+
+/** Returns null for an event that always has its own line, such as a failed operation. */
+export function subjectOf(event: Event): Subject | null {
+  switch (event.kind) {
+    case "action":
+      return { topic: `Scheduled ${event.action} on ${event.node}`, resource: event.resource };
+    case "operation":
+      return event.good
+        ? { topic: `Result of ${event.action}: ${event.meaning}`, resource: event.resource }
+        : null;
+    case "failuresForgotten":
+      return { topic: "Failures cleared", resource: event.resource };
+    case "serves":
+      return { topic: `Resource active on ${event.node}`, resource: event.unit };
+    case "blocked":
+      return { topic: `Resource blocked (${event.why})`, resource: event.unit };
+    case "unblocked":
+      return { topic: "Resource no longer blocked", resource: event.unit };
+    case "severalHolders":
+      return { topic: `Split brain detected, keeping ${event.kept}`, resource: event.unit };
+    case "oneHolder":
+      return { topic: `Split brain resolved, active on ${event.kept}`, resource: event.unit };
+    default:
+      return null;
+  }
+}
