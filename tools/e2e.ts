@@ -1,5 +1,13 @@
-/** `deno task e2e [FILE…]`: the built binary between real kernels' network namespaces. */
+/**
+ * `deno task e2e [--uncompiled] [FILE…]`: tests dist/hb in network namespaces. `--uncompiled` tests its
+ * bundle on the Deno that runs this task instead. Other arguments go to `deno test`.
+ */
 import { close, E2E, needBinary, runSuite } from "./suite.ts";
+import { prepareUncompiled } from "./uncompiled.ts";
+
+const UNCOMPILED = "--uncompiled";
 
 await needBinary();
-close([await runSuite("e2e", Deno.args.length > 0 ? Deno.args : E2E)]);
+const env = Deno.args.includes(UNCOMPILED) ? await prepareUncompiled() : {};
+const selection = Deno.args.filter((argument) => argument !== UNCOMPILED);
+close([await runSuite("e2e", selection.length > 0 ? selection : E2E, env)]);

@@ -11,8 +11,11 @@ import {
   type Probe,
   until,
 } from "../../src/lab/mod.ts";
+import { LAUNCHER } from "../../tools/uncompiled.ts";
 
-export const HB: HbCommand = [new URL("../../dist/hb", import.meta.url).pathname];
+export const COMPILED: HbCommand = [new URL("../../dist/hb", import.meta.url).pathname];
+/** The program under test. `deno task e2e --uncompiled` sets the variable. */
+export const HB: HbCommand = Deno.env.has("HB_UNCOMPILED") ? [LAUNCHER] : COMPILED;
 /** The address that moves, in all tests with one group. */
 export const ADDRESS = "10.77.0.200";
 export const UNIT = "web";

@@ -3,10 +3,12 @@
  * or HOME, where a Deno keeps its caches, nor what variables of its runtime name.
  *
  * The kernel notes when a file was last read; each planted one says that it never was.
+ *
+ * This test always uses dist/hb, because `deno run` reads these files and variables by design.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../src/lab/mod.ts";
-import { EVENTUALLY, HB } from "./scenario.ts";
+import { COMPILED, EVENTUALLY } from "./scenario.ts";
 
 /** Caches that a compiled program is known to read, and what a Deno or Node looks for. */
 const PLANTED = [
@@ -47,7 +49,9 @@ const LONG_AGO = new Date("2001-01-01");
 async function inPlantedField(act: (room: string, env: Env) => Promise<void>): Promise<void> {
   const room = await Deno.makeTempDir();
   const named = `${room}/here/named`;
-  const parts = partsOf(HB[0]).flatMap((name) => [`tmp/deno-compile-hb/${name}`, `here/${name}`]);
+  const parts = partsOf(COMPILED[0]).flatMap((
+    name,
+  ) => [`tmp/deno-compile-hb/${name}`, `here/${name}`]);
   const planted = [...PLANTED, ...parts];
   try {
     for (const path of planted) {
@@ -118,7 +122,7 @@ Deno.test("commands and daemon read nothing that lies where they are run, or whe
   try {
     await inPlantedField(async (room, env) => {
       const command = (...args: readonly string[]) => {
-        const [hb, ...first] = HB;
+        const [hb, ...first] = COMPILED;
         const options = { cwd: `${room}/here`, clearEnv: true, env: { ...env } };
         return { hb, options: { ...options, args: [...first, ...args] } };
       };

@@ -2,14 +2,14 @@
  * `deno task upgrade [EXECUTABLE]`: the procedure of docs/upgrade.md on booted hosts, from the last
  * release and back. CI does not run it, because building the release needs the git history.
  */
-import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import { editToml } from "../../src/config/mod.ts";
 import { must } from "../../src/lab/command.ts";
-import { until } from "../../src/lab/mod.ts";
+import { labNow, until } from "../../src/lab/mod.ts";
 import { giveUp } from "../../tools/command.ts";
 import { needBinary } from "../../tools/suite.ts";
 import { CONFIG_PATH } from "../blackbox/workload.ts";
-import { ADDRESS, EVENTUALLY, HB, holdsAlone, UNIT } from "../e2e/scenario.ts";
+import { ADDRESS, EVENTUALLY, HB, holdsAlone, UNDISTURBED, UNIT } from "../e2e/scenario.ts";
 import { setUp } from "../hosts/stage.ts";
 import { type BootedHost, bootProblem } from "../lab/booted_host.ts";
 import { BootedLab } from "../lab/booted_lab.ts";
@@ -41,6 +41,15 @@ async function eventually(what: string, obstacle: () => Promise<string | null>):
 async function install(host: BootedHost, executable: string): Promise<void> {
   await host.copy(executable, "/root/hb", 0o755);
   await host.shell("/root/hb check && /root/hb install && rm /root/hb");
+}
+
+async function showMixedVersions(hosts: readonly BootedHost[], expected: boolean): Promise<void> {
+  for (const host of hosts) {
+    await eventually(`${host.name} shows ${expected ? "mixed" : "equal"} versions`, async () => {
+      const status = await host.shell("hb status");
+      return status.includes("MIXED-VERSION") === expected ? null : status;
+    });
+  }
 }
 
 /** The administrator's actions. Each one ends with a check that the cluster has kept its state. */
@@ -121,7 +130,13 @@ function fromRelease(
       const admin = new Administrator(hosts);
       await admin.verify();
       const pid = await nginxPid(n1);
+      const client = lab.probe(ADDRESS);
+      await until("the client gets a response", EVENTUALLY, () => client.last !== null);
+      const began = labNow();
       await play(admin, hosts);
+      const ended = labNow();
+      await until("n1 still responds", EVENTUALLY, () => client.firstFrom("n1", ended) !== null);
+      assertLess(client.longestGap(began), UNDISTURBED, "the client saw downtime");
       assertEquals(await nginxPid(n1), pid, "nginx was restarted");
       await holdsAlone(holding, "n1", EVENTUALLY);
       assertEquals(holding.overlaps(ADDRESS), []);
@@ -168,6 +183,7 @@ fromRelease("with mixed versions, a command works or names the old node", async 
   const [n1, n2, n3] = hosts;
   const namesOldNode = /\bn3\b.*older|upgrade.*\bn3\b/is;
   await admin.replace(NEW, n1, n2);
+  await showMixedVersions(hosts, true);
 
   const ban = await n1.hb("ban", UNIT, "n2");
   assert(ban.code !== 0, ban.output);
@@ -180,6 +196,7 @@ fromRelease("with mixed versions, a command works or names the old node", async 
   assertEquals(admin.ledger.markers("unknown"), []);
 
   await admin.replace(NEW, n3);
+  await showMixedVersions(hosts, false);
   await admin.apply(n2);
   await n1.shell(`hb ban ${UNIT} n2`);
   assertStringIncludes(await n3.shell("hb status"), `hb clear ${UNIT}`);

@@ -1,0 +1,52 @@
+/**
+ * Runs the bundle of dist/hb, with the same flags, on the Deno that runs this task. A host that can
+ * only build with the fallback runtime thereby tests the Deno version that other hosts compile in.
+ *
+ * Tests copy the executable, link to it, replace it and look for processes named hb. A launcher script
+ * therefore takes its place, and starts a copy of Deno that is named hb.
+ */
+import { giveUp, run } from "./command.ts";
+import { bundleDirectory, RUNTIME_FLAGS } from "./executable.ts";
+import { ROOT } from "./suite.ts";
+
+export const UNCOMPILED_DIRECTORY = `${ROOT}/.cache/uncompiled`;
+export const LAUNCHER = `${UNCOMPILED_DIRECTORY}/hb`;
+const RUNTIME = `${UNCOMPILED_DIRECTORY}/runtime/hb`;
+const ENTRY = `${UNCOMPILED_DIRECTORY}/entry.js`;
+const RUNTIME_ARGUMENTS: readonly string[] = ["run", ...RUNTIME_FLAGS, ENTRY];
+
+/** The command that the launcher runs, for a chroot without a shell. */
+export const UNCOMPILED_COMMAND: readonly string[] = [RUNTIME, ...RUNTIME_ARGUMENTS];
+
+const quote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
+
+const LAUNCHER_SCRIPT = `#!/bin/bash --norc
+# A daemon that replaces itself repeats its whole command line, including Deno's arguments.
+[ "\${${RUNTIME_ARGUMENTS.length}}" != ${quote(ENTRY)} ] || shift ${RUNTIME_ARGUMENTS.length}
+DENO_NO_UPDATE_CHECK=1 exec -a "$0" ${UNCOMPILED_COMMAND.map(quote).join(" ")} "$@"
+`;
+
+/** Makes hb treat the launcher as its own executable. */
+const ENTRY_SCRIPT =
+  `const launcher = Deno.realPathSync(Deno.readTextFileSync("/proc/self/cmdline").split("\\0")[0]);
+Object.defineProperties(Deno, {
+  execPath: { value: () => launcher },
+  build: { value: { ...Deno.build, standalone: true } },
+});
+await import("./bundle/main.js");
+`;
+
+/** Writes the launcher for the last build. @returns the environment that makes the tests use it. */
+export async function prepareUncompiled(): Promise<Record<string, string>> {
+  await run(["rm", "-rf", UNCOMPILED_DIRECTORY]);
+  await Deno.mkdir(`${UNCOMPILED_DIRECTORY}/runtime`, { recursive: true });
+  const copied = await run(["cp", "-r", bundleDirectory("hb"), `${UNCOMPILED_DIRECTORY}/bundle`]);
+  if (copied.code !== 0) giveUp(`Cannot copy the bundle; run deno task build.\n${copied.output}`);
+  await Deno.copyFile(Deno.execPath(), RUNTIME);
+  await Deno.writeTextFile(ENTRY, ENTRY_SCRIPT);
+  await Deno.writeTextFile(LAUNCHER, LAUNCHER_SCRIPT, { mode: 0o755 });
+  const { code, output } = await run([LAUNCHER, "version"]);
+  if (code !== 0) giveUp(`The bundle does not run on Deno ${Deno.version.deno}:\n${output}`);
+  console.log(`Testing the uncompiled bundle: ${output.trim()}`);
+  return { HB_UNCOMPILED: "1" };
+}
