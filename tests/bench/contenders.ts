@@ -120,7 +120,7 @@ const pacemaker: Contender = {
     for (const node of lab.nodes) {
       its.set(node, new OwnProcesses(node));
       await Deno.writeTextFile(`${node.room}/corosync.conf`, COROSYNC);
-      await Deno.writeTextFile(`${node.room}/cib.xml`, cib(lab.service));
+      await Deno.writeTextFile(`${node.room}/cib.xml`, cib("lsb", lab.service));
     }
     const standby = (node: LabNode, value: "on" | "off") =>
       its.get(node)?.run("crm_attribute", "-N", node.name, "-n", "standby", "-v", value) ??
@@ -133,7 +133,7 @@ const pacemaker: Contender = {
   },
 };
 
-const COROSYNC = `totem {
+export const COROSYNC = `totem {
   version: 2
   cluster_name: lab
   transport: knet
@@ -175,7 +175,7 @@ const nvpairs = (id: string, pairs: Readonly<Record<string, string>>): string =>
     .map(([name, value]) => `<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`)
     .join("");
 
-const cib = (service: string): string =>
+export const cib = (agentClass: "lsb" | "systemd", service: string): string =>
   `<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.7" epoch="1" num_updates="0" admin_epoch="1">
 <configuration>
 <crm_config><cluster_property_set id="options">${
@@ -190,7 +190,7 @@ const cib = (service: string): string =>
 <primitive id="vip" class="ocf" provider="heartbeat" type="IPaddr2"><instance_attributes id="vip-params">${
     nvpairs("vip", { ip: ADDRESS, cidr_netmask: "24", nic: "eth0" })
   }</instance_attributes></primitive>
-<primitive id="service" class="lsb" type="${service}"/>
+<primitive id="service" class="${agentClass}" type="${service}"/>
 </group></resources>
 <constraints/>
 <rsc_defaults><meta_attributes id="defaults">${

@@ -4,6 +4,7 @@
  * same scenarios; asserts nothing. `deno task bench side-by-side [ROUNDS]` runs the peers, too, and
  * `deno task bench overload [MINUTES]` tries short deadtimes on a host that is busy.
  * `deno task bench baseline EXECUTABLE [ROUNDS]` compares with another hb on booted hosts.
+ * `deno task bench systemd [MOVES]` compares a planned move with Pacemaker and with systemctl.
  * `deno task bench checks [ROUNDS]` compares health checks and virtual IP repair with keepalived.
  */
 import { type HbCommand, labProblem } from "../../src/lab/mod.ts";
@@ -15,12 +16,14 @@ import { longestStages, scheduling, simulating } from "./scheduler.ts";
 import { overload } from "./overload.ts";
 import { sideBySide } from "./side_by_side.ts";
 import { starting } from "./starting.ts";
+import { compareSystemdMoves } from "./systemd_move.ts";
 import { printTable, type Row, spread } from "./table.ts";
 
 const HB: HbCommand = [new URL("../../dist/hb", import.meta.url).pathname];
 const ROUNDS = 5;
 /** Fewer, because each round boots and installs four hosts. */
 const BOOTED_ROUNDS = 3;
+const MOVES = 15;
 
 const problem = await labProblem();
 if (problem !== null) {
@@ -30,6 +33,10 @@ if (problem !== null) {
 const [first, second, third = BOOTED_ROUNDS] = Deno.args;
 if (first === "baseline" && second !== undefined && Number(third) >= 1) {
   await againstBaseline(HB, second, Number(third), note);
+  Deno.exit(0);
+}
+if (first === "systemd" && Number(second ?? MOVES) >= 1) {
+  await compareSystemdMoves(HB, Number(second ?? MOVES), note);
   Deno.exit(0);
 }
 if (first === "side-by-side") {
@@ -48,7 +55,7 @@ if (first === "overload") {
 const rounds = Number(first ?? ROUNDS);
 if (!(rounds >= 1)) {
   console.error(
-    "Usage: deno task bench [ROUNDS | side-by-side [ROUNDS] | overload [MINUTES] | " +
+    "Usage: deno task bench [ROUNDS | systemd [MOVES] | side-by-side [ROUNDS] | overload [MINUTES] | " +
       `baseline EXECUTABLE [ROUNDS] | {checks|${CHECK_BENCHMARKS.join("|")}} [ROUNDS]]`,
   );
   Deno.exit(2);

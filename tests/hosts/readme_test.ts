@@ -6,15 +6,11 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import haproxyExample from "../../config/haproxy.toml" with { type: "text" };
 import { until } from "../../src/lab/mod.ts";
-import { codeBlocks, readPage, section } from "../docs/markdown.ts";
-import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
+import { codeBlocks } from "../docs/markdown.ts";
+import { EVENTUALLY, HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
+import { forLab, readmeSteps } from "./readme_steps.ts";
 import { bothSee, onBareHosts, serveHostName } from "./stage.ts";
-
-const forLab = (text: string): string =>
-  text.replaceAll("192.168.1.100", ADDRESS)
-    .replaceAll("192.168.1.", ADDRESS.replace(/\d+$/, ""))
-    .replaceAll(/\bnode(\d)\b/g, "n$1");
 
 /** The example's resources, on a port that nginx does not use. */
 const BALANCERS = forLab(haproxyExample.slice(haproxyExample.indexOf("[[clone]]")))
@@ -42,7 +38,7 @@ function outputOf(
 }
 
 onBareHosts("the README's set-up serves a client and detects hidden faults", async (lab) => {
-  const steps = forLab(section(readPage("README.md"), "## Set up two nodes"));
+  const steps = readmeSteps();
   const [, install, createKey, start, request] = codeBlocks(steps, "sh");
   const [config] = codeBlocks(steps, "toml");
   assert(install && createKey && start && request && config, "the README lacks a step");

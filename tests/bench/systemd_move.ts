@@ -1,0 +1,132 @@
+/**
+ * `deno task bench systemd [MOVES]`: the client's downtime during a planned move with the README's
+ * configuration, with Pacemaker, and during a bare stop and start of the same unit. Each has its own
+ * booted hosts, and they take turns, so that load affects all equally.
+ */
+import { assert } from "@std/assert";
+import { findProgram, type HbCommand, labNow, pause, until } from "../../src/lab/mod.ts";
+import { giveUp } from "../../tools/command.ts";
+import { codeBlocks } from "../docs/markdown.ts";
+import { installCluster } from "../hosts/install_cluster.ts";
+import { readmeSteps } from "../hosts/readme_steps.ts";
+import { serveHostName } from "../hosts/stage.ts";
+import { type BootedHost, bootProblem } from "../lab/booted_host.ts";
+import { BootedLab } from "../lab/booted_lab.ts";
+import { ADDRESS, cib, COROSYNC } from "./contenders.ts";
+import { spread } from "./table.ts";
+
+interface Variant {
+  readonly name: string;
+  readonly hostCount: number;
+  readonly setUp: (hosts: readonly BootedHost[], executable: string) => Promise<unknown>;
+  /** A shell command that moves nginx to `target`. */
+  readonly move: (target: string) => string;
+  /** A shell command that waits for pending actions. It runs outside the measurement. */
+  readonly settle?: string;
+}
+
+const TIMEOUT = 60_000;
+/** The client continues after a move, so that it also sees a delayed outage. */
+const AFTER_MOVE = 500;
+/** The client's first requests are slow. */
+const WARM_UP_REQUESTS = 30;
+
+const BARE: Variant = {
+  name: "systemctl stop and start, one host",
+  hostCount: 1,
+  setUp: ([host]) => host!.shell(`ip address add ${ADDRESS}/24 dev eth0 && systemctl start nginx`),
+  move: () => "systemctl stop nginx && systemctl start nginx",
+};
+
+const AGENT = 'agent = "systemd:nginx"';
+
+const readmeCluster = (overlap: boolean): Variant => ({
+  name: `hb, the README's configuration${overlap ? " with overlap" : ""}`,
+  hostCount: 2,
+  setUp: (hosts, executable) => {
+    const [config = ""] = codeBlocks(readmeSteps(), "toml");
+    assert(config.includes(AGENT), "the README has no cluster.toml for nginx");
+    const file = overlap ? config.replace(AGENT, "$&\noverlap = true") : config;
+    return installCluster(hosts, executable, file);
+  },
+  move: (target) => `hb move web ${target}`,
+});
+
+const PACEMAKER: Variant = {
+  name: "Pacemaker and Corosync",
+  hostCount: 2,
+  setUp: (hosts) => Promise.all(hosts.map(startPacemaker)),
+  move: (target) => `crm_resource --move --resource web --node ${target}`,
+  settle: `crm_resource --wait --timeout ${TIMEOUT}ms`,
+};
+
+async function startPacemaker(host: BootedHost): Promise<void> {
+  // Booted hosts lack Pacemaker's commands.
+  for (const path of ["/usr/sbin/pacemakerd", "/usr/sbin/crm_resource"]) {
+    await host.copy(path, path, 0o755);
+  }
+  await host.write("/etc/corosync/corosync.conf", COROSYNC);
+  await host.shell("rm -f /var/lib/pacemaker/cib/*");
+  await host.write("/var/lib/pacemaker/cib/cib.xml", cib("systemd", "nginx"), 0o600);
+  await host.shell(`set -e
+    chown hacluster:haclient /var/lib/pacemaker/cib/cib.xml
+    firewall-cmd --add-port=5405/udp
+    systemctl start pacemaker`);
+}
+
+/** The client runs only during its own turn, so that it does not slow down the other variants. */
+async function measureMove({ move, settle }: Variant, lab: BootedLab): Promise<number> {
+  const [n1] = lab.hosts as [BootedHost];
+  const probe = lab.probe(ADDRESS);
+  try {
+    const isWarm = (): boolean => probe.answers.length >= WARM_UP_REQUESTS;
+    await until("nginx responds", TIMEOUT, isWarm, () => n1.lastWords());
+    if (settle !== undefined) await n1.shell(settle);
+    const target = lab.hosts.find(({ name }) => name !== probe.last?.from) ?? n1;
+    const began = labNow();
+    await n1.shell(move(target.name));
+    const returned = labNow();
+    await until(`${target.name} responds`, TIMEOUT, () => probe.firstFrom(target.name, returned));
+    await pause(AFTER_MOVE);
+    return probe.longestGap(began);
+  } finally {
+    await probe.end();
+  }
+}
+
+const mean = (values: readonly number[]): number =>
+  Math.round(values.reduce((sum, value) => sum + value, 0) / values.length);
+
+export async function compareSystemdMoves(
+  hb: HbCommand,
+  moves: number,
+  note: (text: string) => void,
+): Promise<void> {
+  const problem = await bootProblem();
+  if (problem !== null) giveUp(`Cannot boot hosts: ${problem}`);
+  if (findProgram("pacemakerd") === null) giveUp("Install pacemaker to run this benchmark");
+  const runs: { variant: Variant; lab: BootedLab; gaps: number[] }[] = [];
+  try {
+    for (const variant of [BARE, readmeCluster(false), readmeCluster(true), PACEMAKER]) {
+      note(`${variant.name}: booting`);
+      const lab = await BootedLab.open(hb, variant.hostCount);
+      runs.push({ variant, lab, gaps: [] });
+      await Promise.all(lab.hosts.map(serveHostName));
+      await variant.setUp(lab.hosts, hb[0]);
+    }
+    for (let move = 1; move <= moves; move += 1) {
+      for (const { variant, lab, gaps } of runs) {
+        note(`${variant.name}: ${move} of ${moves}`);
+        gaps.push(await measureMove(variant, lab));
+      }
+    }
+  } finally {
+    await Promise.all(runs.map(({ lab }) => lab.close()));
+  }
+  note("");
+  console.log(`Client downtime in ${moves} planned moves of systemd:nginx\n`);
+  console.log("| Software | Median (range) | Mean |\n| --- | --- | --- |");
+  for (const { variant, gaps } of runs) {
+    console.log(`| ${variant.name} | ${spread(gaps, moves)} | ${mean(gaps)} ms |`);
+  }
+}
