@@ -11,6 +11,7 @@ import type { BuildInfo } from "../src/cli/build_info.ts";
 import { giveUp, run } from "./command.ts";
 import { CARRIED_DENO, CARRIER, denortFromNpm, fallbackWarning } from "./denort.ts";
 import { ROOT } from "./suite.ts";
+import { V8_FLAGS } from "./v8_flags.ts";
 
 const CACHE = `${ROOT}/.cache`;
 /** A host behind a firewall that drops packets would otherwise be waited for without end. */
@@ -44,10 +45,7 @@ export const RUNTIME_FLAGS: readonly string[] = [
   // A code cache lies in $TMPDIR under a known name, and is run whoever wrote it.
   "--no-code-cache",
   "--allow-all",
-  // At real-time priority the main thread would otherwise wait for V8's own threads, which have
-  // ordinary priority: for marking 0.95 s, until the kernel throttles it; for a compiler's thread to
-  // reach a safepoint 100 to 150 ms, at each scavenge beside 20 busy processes.
-  "--v8-flags=--single-threaded",
+  V8_FLAGS,
 ];
 
 const compile = (

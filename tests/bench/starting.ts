@@ -1,4 +1,5 @@
 /** What the beginning of many agents does to the beat of a daemon on a busy host. */
+import { V8_FLAGS } from "../../tools/v8_flags.ts";
 import { besideHogs, PROCESSOR } from "./hogs.ts";
 import type { Row } from "./table.ts";
 import { spread } from "./table.ts";
@@ -20,7 +21,7 @@ export async function starting(rounds: number): Promise<readonly Row[]> {
 
 async function measure(): Promise<number> {
   const script = new URL("./begin_agents.ts", import.meta.url).pathname;
-  const args = ["run", "--no-check", "-A", "--v8-flags=--single-threaded", script];
+  const args = ["run", "--no-check", "-A", V8_FLAGS, script];
   const { stdout } = await new Deno.Command(Deno.execPath(), { args, stderr: "inherit" }).output();
   return JSON.parse(new TextDecoder().decode(stdout)).worst;
 }

@@ -1,0 +1,21 @@
+/**
+ * The V8 flags of the executable. `deno task bench memory` measures their effect.
+ *
+ * No flag limits the whole heap, because V8 aborts at such a limit, and a large cluster or
+ * conversion needs a large heap.
+ */
+const FLAGS: readonly string[] = [
+  // At real-time priority the main thread would otherwise wait for V8's own threads, which have
+  // ordinary priority: for marking 0.95 s, until the kernel throttles it; for a compiler's thread to
+  // reach a safepoint 100 to 150 ms, at each scavenge beside 20 busy processes.
+  "--single-threaded",
+  // In MB. By default the young generation doubles repeatedly in a busy daemon, beyond 100 MB, and
+  // each scavenge takes longer. Objects that do not fit move to the old generation.
+  "--max-semi-space-size=1",
+  // Optimized code accumulates as functions become hot, and each compilation pauses the main thread.
+  // Maglev without inlining produces less code, in shorter pauses.
+  "--no-turbofan",
+  "--no-maglev-inlining",
+];
+
+export const V8_FLAGS: string = `--v8-flags=${FLAGS.join(",")}`;
