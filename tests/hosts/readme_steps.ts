@@ -1,4 +1,4 @@
-/** The README's two-node set-up, with the lab's names and addresses. */
+/** The manual's two-node set-up, with the lab's names and addresses. */
 import { readPage, section } from "../docs/markdown.ts";
 import { ADDRESS } from "../e2e/scenario.ts";
 
@@ -8,4 +8,4 @@ export const forLab = (text: string): string =>
     .replaceAll(/\bnode(\d)\b/g, "n$1");
 
 export const readmeSteps = (): string =>
-  forLab(section(readPage("README.md"), "## Set up two nodes"));
+  forLab(section(readPage("docs/installation.md"), "## Manual set-up"));

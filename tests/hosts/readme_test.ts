@@ -1,6 +1,6 @@
 /**
- * Follows the README's two-node set-up on booted hosts that run firewalld. The commands and the
- * configuration come from the README itself; the lab replaces only names, addresses and scp.
+ * Follows the manual's two-node set-up on booted hosts that run firewalld. The commands and the
+ * configuration come from the manual itself; the lab replaces only names, addresses and scp.
  * It then adds config/haproxy.toml, and injects faults that systemd does not notice.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
@@ -37,11 +37,11 @@ function outputOf(
   return until(`the output matches ${pattern}`, 2 * EVENTUALLY, match, () => output, 500);
 }
 
-onBareHosts("the README's set-up serves a client and detects hidden faults", async (lab) => {
+onBareHosts("the manual's set-up serves a client and detects hidden faults", async (lab) => {
   const steps = readmeSteps();
   const [, install, createKey, start, request] = codeBlocks(steps, "sh");
   const [config] = codeBlocks(steps, "toml");
-  assert(install && createKey && start && request && config, "the README lacks a step");
+  assert(install && createKey && start && request && config, "the manual lacks a step");
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
   const follow = (host: BootedHost, commands: string): Promise<string> =>
     host.shell(`set -e; cd /root\n${commands}`);
@@ -52,7 +52,7 @@ onBareHosts("the README's set-up serves a client and detects hidden faults", asy
     await host.shell(
       "update-rc.d -f nginx remove && update-rc.d nginx defaults",
     );
-    // The lab has opened the port that the README's steps must open.
+    // The lab has opened the port that the manual's steps must open.
     await host.shell("firewall-cmd --permanent --remove-service=http");
     await host.shell("firewall-cmd --permanent --add-port=8080/tcp && firewall-cmd --reload");
     await host.write("/etc/haproxy/haproxy.cfg", haproxyConfig(host.name));

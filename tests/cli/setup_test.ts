@@ -1,0 +1,133 @@
+/** The checks and the plan of `hb setup`. tests/hosts/setup_test.ts executes plans on real hosts. */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { BUILD } from "../../src/cli/build_info.ts";
+import { exampleAt } from "../../src/cli/installed_files.ts";
+import { main } from "../../src/cli/mod.ts";
+import { ok } from "../../src/model/mod.ts";
+import { codeBlocks, readPage, section } from "../docs/markdown.ts";
+import { fakeWorld } from "./fake_world.ts";
+
+/** The output or the exit status of the scripts that contain each key. */
+type Replies = Readonly<Record<string, string | number>>;
+
+const bareHost = (number: string): Replies => ({
+  "uname -n": `node${number}.example.com\n`,
+  "uname -sm": "",
+  "ip -o address": `2: eth${number}    inet 192.168.1.${number}/24 scope global eth${number}\n` +
+    `2: eth${number}    inet6 fd00::a${number}/64 scope global temporary dynamic \n` +
+    `2: eth${number}    inet6 fd00::${number}/64 scope global \n`,
+  "then cat": "",
+  "state.json": 1,
+  "systemctl show": "LoadState=loaded\nActiveState=inactive\n",
+  "is-active firewalld": 3,
+  "route show": "",
+  "ping -n": 1,
+  "ip neighbor": "",
+  "ss -H": "",
+  "hb version": `hb ${BUILD.version} (commit ${BUILD.commit}, deno)`,
+});
+
+/** Any script that changes a host has no reply, and so fails the command as a bug. */
+async function hb(line: string, node2: Replies = {}): Promise<{ status: number; output: string }> {
+  const world = fakeWorld({
+    changes: {
+      confirm: () => null,
+      openRootShell: (destination) => {
+        const number = destination?.at(-1) ?? "";
+        const replies = [number === "2" ? node2 : {}, bareHost(number)].flatMap((one) =>
+          Object.entries(one)
+        );
+        const run = (script: string) => {
+          const reply = replies.find(([key]) => script.includes(key))?.[1];
+          assert(reply !== undefined, `unexpected script: ${script}`);
+          const [status, stdout] = typeof reply === "string" ? [0, reply] : [reply, ""];
+          return Promise.resolve({ status, stdout, stderr: "" });
+        };
+        return Promise.resolve(ok({ run, close: () => Promise.resolve() }));
+      },
+    },
+  });
+  const status = await main(line.split(" "), world);
+  return { status, output: [...world.printed, ...world.complaints].join("\n") };
+}
+
+async function expect(status: number, line: string, text: string, node2?: Replies): Promise<void> {
+  const result = await hb(line, node2);
+  assertStringIncludes(result.output, text);
+  assertEquals(result.status, status, result.output);
+}
+
+const VIP = "setup node1 node2 --vip 192.168.1.100";
+const WEB = `${VIP} --service nginx`;
+const PACKAGED: Replies = {
+  "rpm -qf": 0,
+  "hb version": `hb ${BUILD.version} (commit 1234567, deno)`,
+};
+
+Deno.test("hb setup plans the README's cluster and waits for confirmation", async () => {
+  const [command = ""] = codeBlocks(section(readPage("README.md"), "## Set up two nodes"), "sh");
+  const line = /hb (setup .*)/.exec(command)?.[1] ?? "";
+  await expect(0, `${line} --dry-run`, 'http = "http://192.168.1.100/"');
+  await expect(1, line, "add --yes\nNothing was changed");
+});
+
+Deno.test("hb setup adapts the plan to the service and the hosts", async () => {
+  const cases: readonly (readonly [string, string, Replies?])[] = [
+    [VIP, 'members = ["vip"]'],
+    [WEB, 'interfaces = { "node2.example.com" = "eth2" }'],
+    [WEB, "has no default gateway"],
+    [`${WEB} --port 443`, 'tcp = "192.168.1.100:443"'],
+    [`${VIP} --service postgresql@15-main.service --port 5432`, '"systemd:postgresql@15-main"'],
+    [`${VIP} --service web --check http`, 'members = ["vip", "web-service"]'],
+    [`${VIP} --service named --check none`, "named has no health check"],
+    ["setup node1 node2 --vip FD00:0::99 --service httpd", 'http = "http://[fd00::99]/"'],
+    ["setup node1 node2 --vip fd00::99", '"node2.example.com" = "fd00::2"'],
+    [WEB, "node2.example.com: use the installed hb", {
+      ...PACKAGED,
+      "cat /etc/hb/cluster.toml": exampleAt("").text ?? "",
+    }],
+    ["setup node1 node3 --witness node2 --vip 192.168.1.100", "dynamic address 10.1.0.2", {
+      "ip -o address": "2: ens3    inet 10.1.0.2/24 scope global dynamic ens3\n",
+      "route get": "192.168.1.100 via 10.1.0.1 dev ens3 src 10.1.0.2 uid 0",
+    }],
+  ];
+  for (const [line, text, node2] of cases) await expect(0, `${line} --dry-run`, text, node2);
+});
+
+Deno.test("hb setup refuses unsuitable hosts before it changes any", async () => {
+  const cases: readonly (readonly [string, string, Replies?])[] = [
+    ["setup node1 node2 --vip 10.9.9.9", "no interface is in the subnet of 10.9.9.9"],
+    ["setup node1 node2 --vip 192.168.1.2", "already in use on this host"],
+    ["setup node1 node2 --vip 192.168.1.255", "broadcast address"],
+    ["setup node1 root@node1 --vip 192.168.1.100", "is not unique"],
+    [WEB, "contains saved state", { "state.json": 0 }],
+    [WEB, "the connection failed", { "state.json": 255 }],
+    [WEB, "existing cluster found", { "cat /etc/hb/cluster.toml": "[cluster" }],
+    [WEB, "/etc/hb/keys is invalid", { "cat /etc/hb/keys": "junk" }],
+    [WEB, "another program uses port 80/tcp", { "--tcp": "LISTEN 0 511 0.0.0.0:80 0.0.0.0:*" }],
+    [WEB, "heartbeat port 694/udp", { "--udp": "UNCONN 0 0 0.0.0.0%eth0:694 0.0.0.0:*" }],
+    [WEB, "would not accept connections", {
+      "-- nginx": "LoadState=loaded\nActiveState=active",
+      "--tcp": "LISTEN 0 511 127.0.0.1:80 0.0.0.0:*",
+    }],
+    [WEB, "a package provides hb 0.0.1", {
+      ...PACKAGED,
+      "hb version": "hb 0.0.1 (commit 1, deno)",
+    }],
+  ];
+  for (const [line, text, node2] of cases) await expect(1, `${line} --yes`, text, node2);
+});
+
+Deno.test("hb setup and hb node reject invalid arguments", async () => {
+  const cases = [
+    ["setup node1 node2", "specify the virtual IP"],
+    [`${VIP} -- -v`, "invalid host"],
+    ["node add a;b", "invalid host"],
+    ["node remove n2 --host admin@-v", "invalid host"],
+    [`${VIP} --service a'b`, "invalid systemd unit"],
+    [`${VIP} --service postfix`, "--port"],
+    [`${WEB} --port 65536`, "from 1 to 65535"],
+    [`${WEB} --service httpd`, "only once"],
+  ] as const;
+  for (const [line, text] of cases) await expect(64, line, text);
+});
