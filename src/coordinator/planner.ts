@@ -30,8 +30,8 @@ interface Planning {
   made: Transition | null;
 }
 
-/** Resources times nodes: from here on a plan is made in stages. A smaller one takes less than 10 ms. */
-const STAGED_FROM = 2000;
+/** Resources times nodes: from here on a plan is made in stages. A smaller one takes at most tens of milliseconds. */
+const STAGED_FROM = 500;
 
 /** After a plan the next one waits so long, so that a burst of reports is planned for together. */
 const BURST: Millis = 5;
@@ -44,7 +44,8 @@ const BURSTS_FROM = 100;
  * start keep the coordinator busy for 14 s, and with it for 4.
  */
 const priceOf = (size: number): Millis => size < BURSTS_FROM ? 0 : Math.min(1000, size / 4);
-const MOST_OWED: Millis = 400;
+/** A move needs a plan for its stops, and one or two for its starts, at any size. */
+const mostOwed = (size: number): Millis => Math.max(400, 3 * priceOf(size));
 
 /** A plan that was out of date so often when it was finished is made at once, though a keepalive waits. */
 const MOST_BEGINNINGS = 5;
@@ -142,7 +143,7 @@ export class Planner {
     this.#paidAt = later(Math.max(this.#paidAt, now) as Instant, priceOf(size));
     this.#next = size < BURSTS_FROM
       ? now
-      : Math.max(later(now, BURST), later(this.#paidAt, -MOST_OWED)) as Instant;
+      : Math.max(later(now, BURST), later(this.#paidAt, -mostOwed(size))) as Instant;
     if (!isPaused(transition)) this.#retryAt = NEVER;
     else if (this.#retryAt === NEVER) this.#retryAt = later(now, retryDelay(input));
     this.#basis = basis;

@@ -32,6 +32,7 @@ export const stripNumber = (id: string): string => id.replace(/:\d+$/, "");
 
 /** The transient attribute of a node on which the interface of this address has no cable; then "out". */
 export const cableAttribute = (address: ResourceId): string => `cable-${address}`;
+export const isCableAttribute = (name: string): boolean => name.startsWith("cable-");
 
 /** Compares names as people count, node2 before node10: digits as numbers, letters without their case. */
 export function compareNames(one: string, other: string): number {

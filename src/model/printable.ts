@@ -41,17 +41,18 @@ export function printableData<Data>(data: Data): Data {
 /** Data without a change stays the same object, for a status may be large and seldom needs one. */
 function shown(data: unknown): unknown {
   if (typeof data === "string") return printable(data);
-  if (typeof data !== "object" || data === null) return data;
-  if (Array.isArray(data)) {
-    const parts = data.map(shown);
-    return parts.every((part, index) => part === data[index]) ? data : parts;
-  }
-  const entries = Object.entries(data);
-  const fields = entries.map(([name, value]) => [printable(name), shown(value)] as const);
-  const isFit = fields.every(([name, value], index) =>
-    name === entries[index]?.[0] && value === entries[index]?.[1]
+  if (typeof data !== "object" || data === null || isPrintable(data)) return data;
+  if (Array.isArray(data)) return data.map(shown);
+  return Object.fromEntries(
+    Object.entries(data).map(([name, value]) => [printable(name), shown(value)]),
   );
-  return isFit ? data : Object.fromEntries(fields);
+}
+
+function isPrintable(data: unknown): boolean {
+  if (typeof data === "string") return printable(data) === data;
+  if (typeof data !== "object" || data === null) return true;
+  if (Array.isArray(data)) return data.every(isPrintable);
+  return Object.keys(data).every(isPrintable) && Object.values(data).every(isPrintable);
 }
 
 /** The data as printable JSON; only `indent` brings line ends. */

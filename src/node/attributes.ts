@@ -13,10 +13,12 @@ import {
   ATTRIBUTE_BYTES,
   type Event,
   type Instant,
+  isCableAttribute,
   jsonBytes,
   type LastWrite,
   type Millis,
   MOST_ATTRIBUTES,
+  MOST_INSTANCES,
   type NodeName,
   type NodeReport,
   own,
@@ -220,9 +222,18 @@ function changedDelays(
   return after === 0 ? rest : { ...rest, [name]: after };
 }
 
+const isCarrierMark = ([name, value]: readonly [string, string]): boolean =>
+  value === "out" && isCableAttribute(name);
+
 /** Why `write` would be too much; null: it would not be. A write that makes them shorter always fits. */
-function excessOf(values: AttributeValues, write: AttributeWrite): string | null {
+function excessOf(all: AttributeValues, write: AttributeWrite): string | null {
   if (write.value === null) return null;
+  // One lost carrier marks every virtual IP on the interface, so these marks have their own limit.
+  if (isCarrierMark([write.name, write.value])) {
+    const hasRoom = Object.keys(all).length < MOST_INSTANCES + MOST_ATTRIBUTES;
+    return hasRoom ? null : `a node is limited to ${MOST_INSTANCES} carrier attributes`;
+  }
+  const values = Object.fromEntries(Object.entries(all).filter((one) => !isCarrierMark(one)));
   const after = changed(values, write);
   if (Object.keys(after).length > MOST_ATTRIBUTES) {
     return `a node is limited to ${MOST_ATTRIBUTES} attributes`;

@@ -39,6 +39,8 @@ const REHEARSE_EVERY: Millis = 300_000;
 
 export class Coordination {
   #rehearseAt = -Infinity as Instant;
+  /** A large rehearsal advances by one stage in each step. */
+  #rehearsal: Coordinator | null = null;
 
   constructor(private readonly parts: NodeParts) {}
 
@@ -96,6 +98,7 @@ export class Coordination {
    */
   rehearse(view: () => ClusterView, now: Instant): void {
     const { coordinating, coordinator, accepted, quorum } = this.parts.leadership;
+    if (this.#rehearsal?.goOn(now) === false) this.#rehearsal = null;
     const isStandby = coordinating === null && accepted !== null && quorum.held;
     if (now < this.#rehearseAt || !isStandby) return;
     this.#rehearseAt = later(now, REHEARSE_EVERY);
@@ -103,7 +106,8 @@ export class Coordination {
     const nodes = seeNodes(this.parts, known, now).map((node): SeenNode =>
       node.name === coordinator ? { ...node, standing: "offline", resources: null } : node
     );
-    new Coordinator(accepted, new Random(0), now).decide(this.#decisive(known, nodes, now), now);
+    this.#rehearsal = new Coordinator(accepted, new Random(0), now);
+    this.#rehearsal.decide(this.#decisive(known, nodes, now), now);
   }
 
   #decisive(view: ClusterView, nodes: readonly SeenNode[], now: Instant): CoordinatorView {

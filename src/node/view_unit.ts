@@ -44,8 +44,17 @@ export function viewUnits(sources: UnitSources): readonly UnitView[] {
   }
   const parts = partsOf(sources.config);
   const lacking = lackingIn(sources.config, sources.units, sources.wishes);
+  const placements = Map.groupBy(sources.placements, ({ unit }) => unit);
+  const blocked = Map.groupBy(sources.blocked, ({ unit }) => unit);
   return sources.units.map((unit) => ({
-    ...viewUnit(unit, instances, parts, sources),
+    ...viewUnit(
+      unit,
+      instances,
+      parts,
+      sources,
+      placements.get(unit.name)?.[0],
+      blocked.get(unit.name)?.[0],
+    ),
     lacks: lacking(unit.name),
   }));
 }
@@ -61,14 +70,13 @@ function viewUnit(
   instances: ReadonlyMap<ResourceId, Instances>,
   parts: ReadonlyMap<string, Part>,
   sources: UnitSources,
+  placement: Placement | undefined,
+  obstacle: Blocked | undefined,
 ): Omit<UnitView, "lacks"> {
-  const { blocked, placements } = sources;
   const idsOf = ({ id }: ResourceConfig) => instances.get(id)?.ids ?? [id];
   const [first] = unit.members;
   const traits = first === undefined ? null : instances.get(first.id)?.traits ?? null;
   const holders = holdersOf(unit, unit.members.map(idsOf), sources);
-  const placement = placements.find((each) => each.unit === unit.name);
-  const obstacle = blocked.find((each) => each.unit === unit.name);
   const overlapping = overlappingIn(unit, sources.config);
   return {
     name: unit.name,

@@ -6,6 +6,7 @@
  * `deno task bench baseline EXECUTABLE [ROUNDS]` compares with another hb on booted hosts.
  * `deno task bench systemd [MOVES]` compares a planned move with Pacemaker and with systemctl.
  * `deno task bench checks [ROUNDS]` compares health checks and virtual IP repair with keepalived.
+ * `deno task bench virtual-ips [COUNT...]` moves many virtual IPs with hb and with keepalived.
  */
 import { type HbCommand, labProblem } from "../../src/lab/mod.ts";
 import { againstBaseline } from "./against_baseline.ts";
@@ -18,6 +19,7 @@ import { sideBySide } from "./side_by_side.ts";
 import { starting } from "./starting.ts";
 import { compareSystemdMoves } from "./systemd_move.ts";
 import { printTable, type Row, spread } from "./table.ts";
+import { compareVirtualIps } from "./virtual_ips.ts";
 
 const HB: HbCommand = [new URL("../../dist/hb", import.meta.url).pathname];
 const ROUNDS = 5;
@@ -48,6 +50,11 @@ if (checks.length > 0 && Number(second ?? ROUNDS) >= 1) {
   await compareChecks(HB, checks, Number(second ?? ROUNDS), note);
   Deno.exit(0);
 }
+const sizes = Deno.args.slice(1).map(Number);
+if (first === "virtual-ips" && sizes.every((size) => Number.isInteger(size) && size > 1)) {
+  await compareVirtualIps(HB, sizes.length > 0 ? sizes : [100, 1000]);
+  Deno.exit(0);
+}
 if (first === "overload") {
   await overload(HB, second === undefined ? null : Number(second));
   Deno.exit(0);
@@ -56,6 +63,7 @@ const rounds = Number(first ?? ROUNDS);
 if (!(rounds >= 1)) {
   console.error(
     "Usage: deno task bench [ROUNDS | systemd [MOVES] | side-by-side [ROUNDS] | overload [MINUTES] | " +
+      "virtual-ips [COUNT...] | " +
       `baseline EXECUTABLE [ROUNDS] | {checks|${CHECK_BENCHMARKS.join("|")}} [ROUNDS]]`,
   );
   Deno.exit(2);

@@ -69,6 +69,18 @@ Deno.test("instances of clones are counted each", () => {
   );
 });
 
+Deno.test("a cluster above the tested size is accepted with a warning", () => {
+  for (const [max, warnings] of [[1900, 0], [2001, 1], [9000, 1]]) {
+    const { config, problems } = parseConfig(
+      `${FILE}[[resource]]\nname = "c"\nagent = "ocf:pacemaker:Dummy"\n` +
+        `[[clone]]\nname = "all"\nof = "c"\nmax = ${max}\n`,
+      "f",
+    );
+    const found = problems.filter(({ message }) => message.startsWith("Untested cluster size"));
+    assertEquals([config !== null, found.length], [true, warnings]);
+  }
+});
+
 Deno.test("a key that is set twice is found whatever stands around it, and nowhere else", () => {
   const again = (text: string) => outline(text).again.map(({ line, first }) => [line, first]);
   assertEquals(again("a = 1\nb = 2\n  a = 3\n"), [[3, 1]]);

@@ -1,5 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { Driver, type Engine, type World } from "../../src/io/daemon/driver.ts";
+import { workQueue } from "../../src/io/host/work_queue.ts";
 import type { Operation } from "../../src/agent/mod.ts";
 import type { FenceOperation } from "../../src/fencing/mod.ts";
 import { Bug, type Instant, instant, nodeName } from "../../src/model/mod.ts";
@@ -77,6 +78,34 @@ const onStage = async (act: (stage: Stage) => void | Promise<void>) => {
 };
 
 const datagram: Input = { kind: "datagram", link: "l" as never, bytes: new Uint8Array() };
+
+const queueIsIdle = (): Promise<void> =>
+  new Promise((resolve) => workQueue.add("background", resolve));
+
+Deno.test("1,000 results take four steps in order, and a due heartbeat leaves between them", () =>
+  onStage(async (stage) => {
+    const results = Array.from(
+      { length: 1000 },
+      (_, at): Input => ({ kind: "persisted", problem: `${at}` }),
+    );
+    const received: Input[] = [];
+    stage.answers = (input) => {
+      if (input.kind === "batch") stage.time = 2 * received.push(...input.inputs);
+      return [];
+    };
+    for (const result of results) stage.driver.post(result);
+    await queueIsIdle();
+    assertEquals(stage.log, ["0 batch", "500 batch", "1000 wake", "1000 batch", "1500 batch"]);
+    assertEquals(received, results);
+  }));
+
+Deno.test("the effects of one step share one snapshot", () =>
+  onStage(({ driver }) => {
+    const first = driver.snapshotOfStep();
+    assert(driver.snapshotOfStep() === first);
+    driver.turn(datagram);
+    assert(driver.snapshotOfStep() !== first);
+  }));
 
 Deno.test("effects are carried out in the order of the engine's list", () =>
   onStage((stage) => {
@@ -231,7 +260,7 @@ Deno.test("whether the state is on the disk is told to the engine, with the reas
     stage.driver.turn({ kind: "wake" });
     assertEquals(stage.log, ["0 wake"]);
     await stage.persisted;
-    await Promise.resolve();
+    await queueIsIdle();
     assertEquals(problems, ["disk full"]);
   }));
 

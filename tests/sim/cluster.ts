@@ -187,7 +187,12 @@ export class Cluster {
     const waiting = daemon.waiting.splice(0);
     const heard = waiting.filter((input) => input.kind === "datagram");
     this.give(name, daemon, { kind: "wake", heard });
-    for (const input of waiting) if (input.kind !== "datagram") this.give(name, daemon, input);
+    const inputs = waiting.filter(({ kind }) => kind === "agentFinished" || kind === "persisted");
+    for (const input of waiting) {
+      if (input.kind !== "datagram" && !inputs.includes(input)) this.give(name, daemon, input);
+    }
+    // As in the daemon, results share a step and other inputs overtake them.
+    if (inputs.length > 0) this.give(name, daemon, { kind: "batch", inputs });
   }
 
   /** A virtual machine is paused (its clock stands), or the host is suspended (its clock goes on). */

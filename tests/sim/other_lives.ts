@@ -60,10 +60,12 @@ function relive(
   const lived = (life ?? []).slice(0, told);
   const open = new Map<string, Effect>();
   for (const { input, now } of lived) {
-    if (input.kind === "agentFinished") open.delete(`runAgent ${input.operation}`);
+    for (const each of input.kind === "batch" ? input.inputs : [input]) {
+      if (each.kind === "agentFinished") open.delete(`runAgent ${each.operation}`);
+      if (each.kind === "persisted") open.delete("persist");
+    }
     if (input.kind === "fenceFinished") open.delete(`runFence ${input.operation}`);
     if (input.kind === "arbiterAnswered") open.delete(`askArbiter ${input.request}`);
-    if (input.kind === "persisted") open.delete("persist");
     if (input.kind === "configKept") open.delete("config");
     for (const effect of node.step(input, now)) {
       if (effect.kind === "runAgent") open.set(`runAgent ${effect.operation.id}`, effect);

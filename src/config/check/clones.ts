@@ -1,5 +1,5 @@
 /** Clones: what they copy, how often, and whether that can be promoted. */
-import { MOST_INSTANCES, suggestion } from "../../model/mod.ts";
+import { MOST_INSTANCES, suggestion, TESTED_INSTANCES } from "../../model/mod.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
 import type { CloneDraft } from "../schema/resource_schema.ts";
 import type { Path } from "../toml/tree.ts";
@@ -28,10 +28,19 @@ function checkInstances(checking: Checking): void {
     (sum, { instances, each }) => sum + instances - each,
     directory.resources.length,
   );
-  if (all <= MOST_INSTANCES) return;
+  if (all <= TESTED_INSTANCES) return;
   const [largest] = clones;
+  const path = largest === undefined ? ["resource"] : ["clone", largest.index];
+  if (all <= MOST_INSTANCES) {
+    return checking.warning(
+      path,
+      `Untested cluster size: ${all} resources, including clone instances; hb is tested with ` +
+        `${TESTED_INSTANCES}. Delayed heartbeats can cause a false failover: allow at least 1s of ` +
+        "deadtime for each 1000 resources, or split the cluster",
+    );
+  }
   checking.error(
-    largest === undefined ? ["resource"] : ["clone", largest.index],
+    path,
     `Cannot run ${all} resources, including clone instances: the maximum is ${MOST_INSTANCES}` +
       (largest === undefined
         ? ""

@@ -1,6 +1,7 @@
 /** Runs reloads one at a time, and records for the status which files the daemon has rejected. */
 import type { RejectedFile } from "../../status/mod.ts";
 import type { Logger } from "../log/log.ts";
+import { workQueue } from "../host/work_queue.ts";
 import { notify } from "../log/systemd.ts";
 import { type ClusterFiles, readClusterFiles } from "./cluster_files.ts";
 import type { DaemonOptions } from "./paths.ts";
@@ -82,7 +83,8 @@ export class Reloader {
   async #load(): Promise<string | null> {
     const { config: path, node } = this.options;
     const files = await readClusterFiles(path, node, "reload");
-    if (files.ok) return await this.target.load(files.value);
+    // A heartbeat may be due between parsing a large file and applying it.
+    if (files.ok) return await workQueue.run("change", () => this.target.load(files.value));
     const logger = this.target.logger();
     for (const problem of files.problem) logger.error(problem);
     logger.error(

@@ -20,6 +20,9 @@ const SLICE: Millis = 10;
 /** A real sleep, because Linux throttles a real-time thread that uses 95% of a processor. */
 const PAUSE: Millis = 1;
 
+/** If `beforeSlice` takes longer, the process may have stalled after the engine's decision. */
+const STALLED: Millis = 100;
+
 export class WorkQueue {
   /**
    * Runs before each slice. The daemon wakes an overdue engine here, so that after a stall the engine
@@ -49,15 +52,15 @@ export class WorkQueue {
   run<Value>(
     priority: Priority,
     task: () => Promise<Value>,
-    signal: AbortSignal,
+    signal?: AbortSignal,
   ): Promise<Value | null> {
     return new Promise((resolve) => {
-      if (signal.aborted) return resolve(null);
+      if (signal?.aborted) return resolve(null);
       const cancel = (): void => {
         if (this.#tasks.get(priority)?.delete(begin)) resolve(null);
       };
       const begin = (): void => resolve(task());
-      signal.addEventListener("abort", cancel);
+      signal?.addEventListener("abort", cancel);
       this.add(priority, begin);
     });
   }
@@ -65,7 +68,9 @@ export class WorkQueue {
   #work(isNewSlice: boolean): void {
     try {
       if (isNewSlice) {
+        const before = this.now();
         this.beforeSlice();
+        if (since(before, this.now()) > STALLED) this.beforeSlice();
         this.#sliceBegan = this.now();
       }
       while (since(this.#sliceBegan, this.now()) < SLICE) {

@@ -13,6 +13,7 @@ import { Throttle } from "./throttle.ts";
 import { type Bounds, Connections, type OpenConnection } from "./connections.ts";
 import { writeAll } from "../file/durable_file.ts";
 import { within } from "../host/time_limit.ts";
+import { workQueue } from "../host/work_queue.ts";
 
 /** The sender of a request. */
 export interface Asker {
@@ -134,7 +135,10 @@ export class HttpServer<Peer extends Connection> {
       const { request, keepAlive } = read.value;
       const again = keepAlive && this.#isOpen;
       await throttle?.turn();
-      const answer = await answerOf(request, asker, handler);
+      // Most answers need a snapshot of all resources.
+      const answer = await new Promise<Response>((resolve) =>
+        workQueue.add("result", () => resolve(answerOf(request, asker, handler)))
+      );
       if (isEndless(answer)) {
         // It makes room for whoever asks for something.
         this.#connections.await(client);

@@ -18,11 +18,8 @@ export const formatIpv4 = (address: number): string =>
   [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join(".");
 
 /** In network order. */
-export function ipv4Bytes(address: number): Bytes {
-  const bytes = new Uint8Array(4);
-  new DataView(bytes.buffer).setUint32(0, address);
-  return bytes;
-}
+export const ipv4Bytes = (address: number): Bytes =>
+  Uint8Array.of(address >>> 24, address >>> 16, address >>> 8, address);
 
 export const ipv4FromBytes = (bytes: Bytes): number =>
   new DataView(bytes.buffer, bytes.byteOffset, 4).getUint32(0);

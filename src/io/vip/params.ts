@@ -148,7 +148,9 @@ export function networkPrefix({ address: wanted }: VipParams, place: Interface):
 
 /** The kernel's entries for an address, one for each prefix length. */
 export const heldOn = (place: Interface, address: IpAddress): readonly Address<IpAddress>[] =>
-  sameFamily(place, address).filter((each) => isSameAddress(each.address, address));
+  typeof address === "number"
+    ? place.addresses.filter((each) => each.address === address)
+    : place.ipv6Addresses.filter((each) => isSameAddress(each.address, address));
 
 const sameFamily = (place: Interface, address: IpAddress): readonly Address<IpAddress>[] =>
   typeof address === "number" ? place.addresses : place.ipv6Addresses;

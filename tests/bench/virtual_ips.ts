@@ -1,0 +1,193 @@
+/** Moves many virtual IPs with hb and with keepalived. See docs/benchmarks.md. */
+import { clusterFile, type HbCommand, Lab, type LabNode, pause } from "../../src/lab/mod.ts";
+
+const DEADLINE = 30_000;
+/** Longer than hb's repeats of gratuitous ARP. */
+const SETTLE = 3000;
+const COLUMNS = [
+  "Start",
+  "Standby",
+  "Crash",
+  "After detection",
+  "Quorum loss",
+  "Overlap",
+  "Longest delay",
+  "False deaths",
+] as const;
+type Figures = Partial<Record<typeof COLUMNS[number], number>>;
+
+const addresses = (size: number): readonly string[] =>
+  Array.from({ length: size }, (_, at) => `10.78.${Math.floor(at / 250)}.${1 + at % 250}/32`);
+
+/** Counts a node's virtual IPs without a process: each is one leaf of the kernel's routing trie. */
+function counter(node: LabNode): () => number {
+  const path = `/proc/${node.space.pid}/net/fib_triestat`;
+  const leaves = (): number =>
+    Number(/Local:.*?Leaves:\s+(\d+)/s.exec(Deno.readTextFileSync(path))?.[1]);
+  const before = leaves();
+  return () => leaves() - before;
+}
+
+/** Returns the wall-clock time at which the condition became true. */
+async function when(what: string, isTrue: () => boolean): Promise<number> {
+  for (const end = Date.now() + DEADLINE; !isTrue(); await pause(5)) {
+    if (Date.now() > end) throw new Error(`timed out waiting for ${what}`);
+  }
+  return Date.now();
+}
+
+async function startHb(lab: Lab, size: number, deadtime: string): Promise<void> {
+  const more = addresses(size).map((address, at) => `
+[[resource]]
+name = "v${at}"
+agent = "hb:vip"
+params = { address = "${address}", interface = "eth0" }
+prefer = ["n1"]`).join("");
+  const { names: nodes, room } = lab;
+  await lab.configure(
+    clusterFile({ nodes, room, deadtime, initdead: "20s", defaults: "", more, groups: [] }),
+  );
+  for (const node of lab.nodes) node.start();
+}
+
+const deathsSeenBy = ({ logFile }: LabNode): readonly number[] =>
+  [...Deno.readTextFileSync(logFile).matchAll(/^(\S+) .*Node declared dead/gm)]
+    .map(([, time = ""]) => Date.parse(time));
+
+async function longestDelay(nodes: readonly LabNode[]): Promise<number> {
+  const documents = await Promise.all(nodes.map((node) => node.status()));
+  return Math.max(...documents.map((one) => one?.snapshot.pace?.worstLateness ?? NaN));
+}
+
+async function hbPair(lab: Lab, size: number, deadtime: string): Promise<Figures> {
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  const [on1, on2] = [counter(n1), counter(n2)];
+  const began = Date.now();
+  await startHb(lab, size, deadtime);
+  const started = await when("the start", () => on1() === size);
+  await pause(SETTLE);
+  const [left, moved] = await Promise.all([
+    when("the first stop", () => on1() < size),
+    when("the move", () => on2() === size),
+    n1.hb("standby", "n1", "--no-wait"),
+  ]);
+  await n1.hb("online", "n1");
+  await pause(SETTLE);
+  const delay = await longestDelay([n2]);
+  const falseDeaths = lab.nodes.flatMap(deathsSeenBy).length;
+  const crashed = Date.now();
+  const [recovered] = await Promise.all([when("the failover", () => on1() === size), n2.crash()]);
+  await pause(SETTLE);
+  return {
+    Start: started - began,
+    Standby: moved - left,
+    Crash: recovered - crashed,
+    "After detection": recovered - (deathsSeenBy(n1).at(-1) ?? NaN),
+    "Longest delay": Math.max(delay, await longestDelay([n1])),
+    "False deaths": falseDeaths,
+  };
+}
+
+async function hbPartition(lab: Lab, size: number, deadtime: string): Promise<Figures> {
+  const on1 = counter(lab.node(1));
+  const others = lab.nodes.slice(1).map(counter);
+  await startHb(lab, size, deadtime);
+  await when("the start", () => on1() === size);
+  await pause(SETTLE);
+  const falseDeaths = lab.nodes.flatMap(deathsSeenBy).length;
+  await lab.node(1).cutSilently();
+  const cut = Date.now();
+  const [gone, taken] = await Promise.all([
+    when("the stops", () => on1() === 0),
+    when("the takeover", () => others.some((count) => count() > 0)),
+  ]);
+  return {
+    "Quorum loss": gone - cut,
+    Overlap: Math.max(0, gone - taken),
+    "False deaths": falseDeaths,
+  };
+}
+
+/** An advertisement holds at most 255 addresses, so the others are excluded from it. */
+const keepalivedFile = ([first, ...others]: readonly string[], priority: number): string => `
+global_defs {
+  vrrp_version 3
+}
+vrrp_instance all {
+  state BACKUP
+  nopreempt
+  interface eth0
+  virtual_router_id 51
+  priority ${priority}
+  advert_int 0.28
+  virtual_ipaddress {
+    ${first}
+  }
+  virtual_ipaddress_excluded {
+    ${others.join("\n    ")}
+  }
+}
+`;
+
+async function keepalivedPair(lab: Lab, size: number): Promise<Figures> {
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  const [on1, on2] = [counter(n1), counter(n2)];
+  const start = async (node: LabNode): Promise<void> => {
+    const file = `${node.room}/keepalived.conf`;
+    await Deno.writeTextFile(file, keepalivedFile(addresses(size), node === n1 ? 101 : 100));
+    await node.shell(`keepalived --vrrp --use-file=${file}`);
+  };
+  const began = Date.now();
+  await start(n1);
+  const started = await when("the start", () => on1() === size);
+  await start(n2);
+  await pause(SETTLE);
+  const [left, moved] = await Promise.all([
+    when("the first stop", () => on1() < size || on2() > 0),
+    when("the move", () => on2() === size),
+    n1.shell("kill $(cat /run/keepalived.pid)"),
+  ]);
+  await when("keepalived's exit", () => n1.processes("keepalived").length === 0);
+  await start(n1);
+  await pause(SETTLE);
+  const crashed = Date.now();
+  const [detected, recovered] = await Promise.all([
+    when("the detection", () => on1() > 0),
+    when("the failover", () => on1() === size),
+    n2.crash(),
+  ]);
+  return {
+    Start: started - began,
+    Standby: moved - left,
+    Crash: recovered - crashed,
+    "After detection": recovered - detected,
+  };
+}
+
+const RUNS = [["hb", 2, hbPair], ["keepalived", 2, keepalivedPair], [
+  "hb",
+  3,
+  hbPartition,
+]] as const;
+
+/** Prints one row for each size and run. Times are in milliseconds. */
+export async function compareVirtualIps(hb: HbCommand, sizes: readonly number[]): Promise<void> {
+  const print = (cells: readonly unknown[]): void => console.log(`| ${cells.join(" | ")} |`);
+  const heads = ["Software", "Nodes", "Virtual IPs", ...COLUMNS];
+  print(heads);
+  print(heads.map(() => "---"));
+  for (const size of sizes) {
+    for (const [name, nodes, measure] of RUNS) {
+      const lab = await Lab.open({ hb, nodes });
+      try {
+        const figures = await measure(lab, size, `${Math.ceil(size / 1000)}s`);
+        print([name, nodes, size, ...COLUMNS.map((column) => figures[column]?.toFixed(0) ?? "")]);
+      } catch (cause) {
+        print([name, nodes, size, `failed: ${(cause as Error).message}`]);
+        if (name === "hb") console.error((await lab.node(1).lastWords()).slice(-4000));
+      } finally {
+        await lab.close();
+      }
+    }
+  }
+}

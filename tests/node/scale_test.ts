@@ -1,0 +1,64 @@
+/** Counts the engine's work with many virtual IPs. */
+import "../pure.ts";
+import { assert, assertEquals } from "@std/assert";
+import {
+  cableAttribute,
+  MOST_ATTRIBUTES,
+  type NodeName,
+  nodeName,
+  resourceId,
+} from "../../src/model/mod.ts";
+import type { Input } from "../../src/node/mod.ts";
+import { clusterConfig } from "../cluster_config.ts";
+import type { Daemon } from "../sim/cluster.ts";
+import { Rig } from "./rig.ts";
+
+const [N1, N2] = [nodeName("n1"), nodeName("n2")];
+
+/** Delivers the results of 100 ms as one batch. */
+class BatchingRig extends Rig {
+  readonly #results = new Map<Daemon, Input[]>();
+
+  override give(name: NodeName, daemon: Daemon, input: Input): void {
+    if (input.kind !== "agentFinished") return super.give(name, daemon, input);
+    const inputs = this.#results.get(daemon) ?? [];
+    this.#results.set(daemon, inputs);
+    if (inputs.push(input) > 1) return;
+    this.onHost(
+      name,
+      100,
+      () => super.give(name, daemon, { kind: "batch", inputs: inputs.splice(0) }),
+    );
+  }
+}
+
+Deno.test("a lost carrier moves more virtual IPs than the attribute limit, with few plans and writes", () => {
+  const alone = Array.from({ length: MOST_ATTRIBUTES + 20 }, (_, at) => `v${at}`);
+  const resource = Object.fromEntries(alone.map((id, at) => [id, [
+    'agent = "hb:vip"',
+    `params = { address = "10.1.${at >> 7}.${1 + at % 128}/32", interface = "eth1" }`,
+  ]]));
+  const rig = new BatchingRig(clusterConfig({ nodes: 2, alone, resource }));
+  for (const name of rig.names) rig.start(name);
+  rig.run(2000);
+  assertEquals(rig.runsOn(N1).length, alone.length / 2);
+  rig.steps.length = 0;
+  const attribute = { kind: "attribute", node: N1, value: "out", scope: "reboot" } as const;
+  const inputs = alone.map((id): Input => ({
+    kind: "request",
+    id: 0,
+    wall: rig.now,
+    request: { ...attribute, name: cableAttribute(resourceId(id)) },
+  }));
+  rig.tell(N1, { kind: "batch", inputs });
+  const plans = new Set<unknown>();
+  for (let time = 0; time < 1000; time += 1) {
+    rig.run(1);
+    for (const { node: { lastPlan } } of rig.daemons.values()) if (lastPlan) plans.add(lastPlan);
+  }
+  assertEquals([rig.runsOn(N1).length, rig.runsOn(N2).length], [0, alone.length]);
+  assert(plans.size > 1 && plans.size <= 6, `${plans.size} plans`);
+  const writes = rig.names.flatMap((name) => rig.effects(name, "persist")).length;
+  assert(writes <= 8, `${writes} writes of the state file`);
+  assertEquals(rig.ask(N1, { ...attribute, name: "other" }), null);
+});
