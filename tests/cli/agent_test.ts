@@ -57,6 +57,9 @@ Deno.test("the built-in agent explains its parameters", async () => {
   assertEquals(lines.filter((line) => /^ {2}\w/.test(line)).map((line) => line.trim()), [
     "address",
     "interface",
+    "interfaces",
+    "garp_refresh",
+    "preferred_lft",
     "conflict",
     "label",
     "source",
