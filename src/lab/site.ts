@@ -60,7 +60,6 @@ export class Site {
     await Deno.mkdir(room);
     const space = await this.outside.inner(`hostname ${name}; ${script}`, [room]);
     await must(this.outside.enter(["sh", "-c", PIN, `${room}.net`, String(space.pid)]));
-    await Deno.writeTextFile(`${this.room}/namespaces`, `${space.net}\n`, { append: true });
     const cables = this.networks.slice(0, count).map((network, index) =>
       new Cable({
         outside: this.outside,
@@ -94,9 +93,9 @@ killed=1
 while [ $killed = 1 ]; do
   killed=0
   for process in /proc/[0-9]*; do
-    net=$(readlink $process/ns/net 2>/dev/null) || continue
-    grep -qxF "$net" "$1/namespaces" || continue
-    kill -9 \${process#/proc/} 2>/dev/null && killed=1
+    for pinned in "$1"/*.net; do
+      [ $process/ns/net -ef "$pinned" ] && kill -9 \${process#/proc/} 2>/dev/null && killed=1
+    done
   done
 done
 [ -e "$1/cgroups" ] && while read -r cgroup; do
