@@ -85,6 +85,7 @@ function arbitrated(name: string, play: (stage: Stage) => Promise<void>, twoAtMo
     const stage = new Stage(lab, lab.watchHolding(), etcd);
     const { n1, n2 } = stage;
     etcd.start();
+    await until("etcd responds", EVENTUALLY, () => stage.voter().then(() => true, () => false));
     [n1, n2].forEach((node) => node.start());
     await Promise.all([n1, n2].map((node) => node.sees(UNIT, "n1", EVENTUALLY)));
     await stage.held("n1", EVENTUALLY);

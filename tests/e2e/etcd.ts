@@ -4,6 +4,17 @@ import type { LabNode } from "../../src/lab/mod.ts";
 /** Programs without which a test of it is left out. */
 export const ETCD = { etcd: "etcd-server", etcdctl: "etcd-client" };
 
+/**
+ * A busy machine would delay etcd beyond the arbiter's timeout, and a node would correctly lose its
+ * vote. Unlike with `promptly`, all threads inherit this priority.
+ */
+const REAL_TIME: readonly string[] = [
+  "sh",
+  "-c",
+  'chrt --rr --pid 1 $$ 2>/dev/null; exec "$@"',
+  "sh",
+];
+
 export class Etcd {
   readonly url: string;
   readonly #host: LabNode;
@@ -17,6 +28,7 @@ export class Etcd {
 
   start(): void {
     const [program = "", ...args] = this.#host.space.enter([
+      ...REAL_TIME,
       "etcd",
       `--data-dir=${this.#host.room}/etcd`,
       `--listen-client-urls=${this.url}`,
