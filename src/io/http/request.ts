@@ -33,7 +33,8 @@ interface Head {
 }
 
 export class RequestReader {
-  readonly #buffer = new Uint8Array(LARGEST_HEAD + REQUEST_BYTES);
+  /** Holds a head and its closing empty line. It grows only for a large body, which is rare. */
+  #buffer = new Uint8Array(LARGEST_HEAD + 4);
   /** Bytes that were not read yet: the next request may arrive before the answer is sent. */
   #length = 0;
 
@@ -52,6 +53,7 @@ export class RequestReader {
     if (length.value > this.#length && head.value.headers.get("expect") === "100-continue") {
       await this.line.write(new TextEncoder().encode("HTTP/1.1 100 Continue\r\n\r\n"));
     }
+    this.#reserve(length.value);
     while (this.#length < length.value) {
       if (!await this.#fill()) return refused(400, "the body is truncated");
     }
@@ -71,6 +73,13 @@ export class RequestReader {
       sought = Math.max(0, this.#length - 3);
       if (!await this.#fill()) return null;
     }
+  }
+
+  #reserve(size: number): void {
+    if (size <= this.#buffer.length) return;
+    const larger = new Uint8Array(size);
+    larger.set(this.#buffer);
+    this.#buffer = larger;
   }
 
   async #fill(): Promise<boolean> {
