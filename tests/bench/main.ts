@@ -7,6 +7,7 @@
  * `deno task bench systemd [MOVES]` compares a planned move with Pacemaker and with systemctl.
  * `deno task bench checks [ROUNDS]` compares health checks and virtual IP repair with keepalived.
  * `deno task bench virtual-ips [COUNT...]` moves many virtual IPs with hb and with keepalived.
+ * `deno task bench memory [MINUTES]` samples the memory of two busy daemons.
  */
 import { type HbCommand, labProblem } from "../../src/lab/mod.ts";
 import { againstBaseline } from "./against_baseline.ts";
@@ -14,6 +15,7 @@ import { CHECK_BENCHMARKS, compareChecks } from "./health_checks.ts";
 import { idle } from "./idle.ts";
 import { CASES } from "./cases.ts";
 import { longestStages, scheduling, simulating } from "./scheduler.ts";
+import { measureMemory } from "./memory.ts";
 import { overload } from "./overload.ts";
 import { sideBySide } from "./side_by_side.ts";
 import { starting } from "./starting.ts";
@@ -26,6 +28,7 @@ const ROUNDS = 5;
 /** Fewer, because each round boots and installs four hosts. */
 const BOOTED_ROUNDS = 3;
 const MOVES = 15;
+const MEMORY_MINUTES = 3;
 
 const problem = await labProblem();
 if (problem !== null) {
@@ -55,6 +58,10 @@ if (first === "virtual-ips" && sizes.every((size) => Number.isInteger(size) && s
   await compareVirtualIps(HB, sizes.length > 0 ? sizes : [100, 1000]);
   Deno.exit(0);
 }
+if (first === "memory" && Number(second ?? MEMORY_MINUTES) > 0) {
+  await measureMemory(HB, Number(second ?? MEMORY_MINUTES));
+  Deno.exit(0);
+}
 if (first === "overload") {
   await overload(HB, second === undefined ? null : Number(second));
   Deno.exit(0);
@@ -64,6 +71,7 @@ if (!(rounds >= 1)) {
   console.error(
     "Usage: deno task bench [ROUNDS | systemd [MOVES] | side-by-side [ROUNDS] | overload [MINUTES] | " +
       "virtual-ips [COUNT...] | " +
+      "memory [MINUTES] | " +
       `baseline EXECUTABLE [ROUNDS] | {checks|${CHECK_BENCHMARKS.join("|")}} [ROUNDS]]`,
   );
   Deno.exit(2);

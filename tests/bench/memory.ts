@@ -1,0 +1,84 @@
+/** Samples the daemons' memory during continuous moves, status requests and health checks. */
+import { request } from "../../src/io/mod.ts";
+import {
+  clusterFile,
+  type HbCommand,
+  Lab,
+  type LabNode,
+  labNow,
+  pause,
+} from "../../src/lab/mod.ts";
+import { ADDRESS } from "./contenders.ts";
+
+const SAMPLES = 10;
+const DEADLINE = 30_000;
+const BETWEEN_MOVES = 400;
+const LISTEN = "127.0.0.1:7694";
+const SCRAPE = "curl -fsS --fail-early --noproxy 127.0.0.1 -H 'Accept: text/html' " +
+  `'http://${LISTEN}/{metrics,api/v1/status,}' >/dev/null`;
+
+/** Prints one row of a Markdown table for each sample. */
+export async function measureMemory(hb: HbCommand, minutes: number): Promise<void> {
+  const lab = await Lab.open({ hb, nodes: 2 });
+  try {
+    await startCluster(lab);
+    printRow(["Time", "Moves", ...lab.names.flatMap((name) => [`RssAnon ${name}`, "Descriptors"])]);
+    printRow(Array(2 + 2 * lab.nodes.length).fill("---"));
+    const began = labNow();
+    let moves = 0;
+    for (let sample = 0; sample <= SAMPLES; sample += 1) {
+      while (labNow() - began < minutes * 60_000 * sample / SAMPLES) {
+        for (const node of lab.nodes.toReversed()) {
+          await moveTo(node);
+          moves += 1;
+          await node.shell(SCRAPE);
+          await pause(BETWEEN_MOVES);
+        }
+      }
+      printRow([`${Math.round((labNow() - began) / 1000)} s`, moves, ...lab.nodes.flatMap(usage)]);
+    }
+  } finally {
+    await lab.close();
+  }
+}
+
+async function startCluster(lab: Lab): Promise<void> {
+  await lab.configure(clusterFile({
+    nodes: lab.names,
+    room: lab.room,
+    keepalive: "50ms",
+    deadtime: "3s",
+    initdead: "10s",
+    defaults: 'monitor = "1s"',
+    more: `[status]\nlisten = "${LISTEN}"\n`,
+    groups: [{
+      name: "web",
+      address: ADDRESS,
+      agent: "lsb:nginx",
+      more: 'check = { http = "http://127.0.0.1/", interval = "200ms" }',
+      prefer: ["n1"],
+    }],
+  }));
+  for (const node of lab.nodes) node.start();
+  for (const node of lab.nodes) await node.sees("web", "n1", DEADLINE);
+}
+
+/** Uses the control socket, because starting `hb move` costs more than the move. */
+async function moveTo(node: LabNode): Promise<void> {
+  const body = { resource: "web", node: node.name };
+  const answer = await request(node.socket, "POST", "/control/move", body);
+  if (!answer.ok || answer.value.status >= 300) {
+    throw new Error(`Cannot move web to ${node.name}: ${JSON.stringify(answer)}`);
+  }
+  await node.sees("web", node.name, DEADLINE);
+}
+
+function usage({ daemon: { pid } }: LabNode): readonly [memory: string, descriptors: number] {
+  const kilobytes = /^RssAnon:\s+(\d+)/m.exec(Deno.readTextFileSync(`/proc/${pid}/status`))?.[1];
+  const descriptors = [...Deno.readDirSync(`/proc/${pid}/fd`)].length;
+  return [`${(Number(kilobytes) / 1024).toFixed(1)} MB`, descriptors];
+}
+
+function printRow(cells: readonly (string | number)[]): void {
+  console.log(`| ${cells.join(" | ")} |`);
+}
