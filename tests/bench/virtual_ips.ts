@@ -45,7 +45,7 @@ params = { address = "${address}", interface = "eth0" }
 prefer = ["n1"]`).join("");
   const { names: nodes, room } = lab;
   await lab.configure(
-    clusterFile({ nodes, room, deadtime, initdead: "20s", defaults: "", more, groups: [] }),
+    clusterFile({ nodes, room, deadtime, initdead: "30s", defaults: "", more, groups: [] }),
   );
   for (const node of lab.nodes) node.start();
 }
@@ -180,7 +180,7 @@ export async function compareVirtualIps(hb: HbCommand, sizes: readonly number[])
     for (const [name, nodes, measure] of RUNS) {
       const lab = await Lab.open({ hb, nodes });
       try {
-        const figures = await measure(lab, size, `${Math.ceil(size / 1000)}s`);
+        const figures = await measure(lab, size, size <= 1000 ? "1s" : `${3 * size}ms`);
         print([name, nodes, size, ...COLUMNS.map((column) => figures[column]?.toFixed(0) ?? "")]);
       } catch (cause) {
         print([name, nodes, size, `failed: ${(cause as Error).message}`]);

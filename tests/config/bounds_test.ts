@@ -2,6 +2,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../src/config/mod.ts";
 import { outline } from "../../src/config/toml/outline.ts";
+import { TWO_NODES } from "../cluster_config.ts";
 
 const FILE = Deno.readTextFileSync(new URL("../../config/minimal.toml", import.meta.url));
 
@@ -79,6 +80,20 @@ Deno.test("a cluster above the tested size is accepted with a warning", () => {
     const found = problems.filter(({ message }) => message.startsWith("Untested cluster size"));
     assertEquals([config !== null, found.length], [true, warnings]);
   }
+});
+
+Deno.test("a deadtime that is too short to remove all virtual IPs gets a warning", () => {
+  const vips = `[[resource]]\nname = "v"\nagent = "hb:vip"\n` +
+    `params = { address = "${repeat(100, (at) => `10.1.0.${at + 1} `).trim()}" }\n`;
+  const warnings = (deadtime: string): string =>
+    parseConfig(
+      `[cluster]\nname = "c"\nkeepalive = "20ms"\ndeadtime = "${deadtime}"\n${TWO_NODES}${vips}`,
+      "f",
+    )
+      .problems.map(({ message }) => message).filter((text) => text.startsWith("Short dead"))
+      .join();
+  assertMatch(warnings("200ms"), /^Short deadtime for 100 virtual IPs: .*"300ms" or more$/);
+  assertEquals(warnings("300ms"), "");
 });
 
 Deno.test("a key that is set twice is found whatever stands around it, and nowhere else", () => {

@@ -35,7 +35,7 @@ function checkInstances(checking: Checking): void {
     return checking.warning(
       path,
       `Untested cluster size: ${all} resources, including clone instances; hb is tested with ` +
-        `${TESTED_INSTANCES}. Delayed heartbeats can cause a false failover: allow at least 1s of ` +
+        `${TESTED_INSTANCES}. Delayed heartbeats can cause a false failover: allow at least 3s of ` +
         "deadtime for each 1000 resources, or split the cluster",
     );
   }

@@ -10,6 +10,7 @@ import {
 import { type Check, type Checking, numbered } from "./checking.ts";
 import { checkCorosyncAgents } from "./corosync_agents.ts";
 import { checkNfsScope } from "./nfs.ts";
+import { checkStopTime } from "./stop_time.ts";
 import type { GroupDraft } from "../schema/resource_schema.ts";
 
 /** Each warning says what can happen, for only the administrator can accept a risk. */
@@ -20,6 +21,7 @@ export function checkRisks(checking: Checking, config: ClusterConfig): void {
   slowLines(checking, config);
   checkCorosyncAgents(checking, config);
   checkNfsScope(checking, config);
+  checkStopTime(checking, config);
 }
 
 const nothingToRun: Check = (checking) => {

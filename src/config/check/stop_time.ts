@@ -1,0 +1,19 @@
+/** Warns if a node that loses quorum may not remove all virtual IPs before its peers take over. */
+import { type ClusterConfig, formatMillis, type Millis } from "../../model/mod.ts";
+import { addressWords } from "../schema/vip_params.ts";
+import type { Checking } from "./checking.ts";
+
+/** A removal takes about 0.5 ms on a busy host, and the stops get a quarter of deadtime. */
+const DEADTIME_PER_ADDRESS: Millis = 3;
+
+export function checkStopTime(checking: Checking, { resources, deadtime }: ClusterConfig): void {
+  const { length: count } = resources.filter(({ agent }) => agent.class === "hb")
+    .flatMap(({ params }) => addressWords(params["address"] ?? ""));
+  const needed = Math.ceil(count * DEADTIME_PER_ADDRESS / 100) * 100;
+  if (deadtime >= count * DEADTIME_PER_ADDRESS) return;
+  checking.warning(
+    ["cluster", "deadtime"],
+    `Short deadtime for ${count} virtual IPs: a node that loses quorum may still have some of ` +
+      `them when its peers take over; set deadtime = "${formatMillis(needed)}" or more`,
+  );
+}
