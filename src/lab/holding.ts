@@ -65,6 +65,7 @@ export class Holding {
    * looks. The last may still go on.
    */
   overlaps(address: string): readonly Overlap[] {
+    const now = labNow();
     const changes = [...this.#parts].flatMap(([node, { told }]) =>
       told.map(({ at, lastLook, addresses }, index) => {
         const has = addresses.includes(address);
@@ -78,7 +79,7 @@ export class Holding {
     changes.forEach(({ at, node, has }, index) => {
       if (has) holders.add(node);
       else holders.delete(node);
-      const to = changes[index + 1]?.at ?? labNow();
+      const to = changes[index + 1]?.at ?? now;
       if (holders.size > 1 && to > at) overlaps.push({ from: at, to, nodes: [...holders].sort() });
     });
     return overlaps;

@@ -16,6 +16,8 @@ export interface LabOptions {
   readonly nodes: number;
   /** 1 where nothing is said. Each node has an interface on each: eth0, eth1. */
   readonly networks?: number;
+  /** Gives nginx the priority of the client, so that a busy machine does not cause downtime. */
+  readonly realTimeService?: boolean;
 }
 
 export class Lab {
@@ -30,12 +32,14 @@ export class Lab {
   ) {}
 
   /** @throws {LabProblem} where `labProblem` would have said why. */
-  static async open({ hb, nodes: count, networks = 1 }: LabOptions): Promise<Lab> {
+  static async open(
+    { hb, nodes: count, networks = 1, realTimeService = false }: LabOptions,
+  ): Promise<Lab> {
     const site = await Site.open(networks);
     const client = await addClient(site);
     const nodes: LabNode[] = [];
     for (let number = 1; number <= count; number += 1) {
-      nodes.push(await makeNode(site, number, hb));
+      nodes.push(await makeNode(site, number, hb, realTimeService));
     }
     await must([...hb, "keygen"]).then((keys) =>
       Deno.writeTextFile(`${site.room}/keys`, keys, { mode: 0o600 })
@@ -98,10 +102,15 @@ export class Lab {
   }
 }
 
-async function makeNode(site: Site, number: number, hb: HbCommand): Promise<LabNode> {
+async function makeNode(
+  site: Site,
+  number: number,
+  hb: HbCommand,
+  realTimeService: boolean,
+): Promise<LabNode> {
   const ground = await site.add({ name: `n${number}`, octet: number, script: OWN_FILES });
   const { name, room } = ground;
-  const service = webService(name, room, partCommand(hb, "web", [name, WEB_PID]));
+  const service = webService(name, room, partCommand(hb, "web", [name, WEB_PID]), realTimeService);
   await Deno.writeTextFile(`${room}/init.d/${service.name}`, service.script, { mode: 0o755 });
   for (const [path, text] of Object.entries(service.files)) await Deno.writeTextFile(path, text);
   return new LabNode(ground, hb, service.name);

@@ -2,6 +2,7 @@
  * Processes of the lab inside its namespaces. hb runs itself again, with the part's name and
  * arguments in its environment. Each part reports by lines of JSON.
  */
+import { ReportFile } from "./report_file.ts";
 import { labNow } from "./until.ts";
 
 /** The variable that makes `hb demo` play a part instead. */
@@ -22,6 +23,11 @@ export const promptly = (argv: readonly string[]): readonly string[] => [
   "sh",
   ...argv,
 ];
+
+/** Like `promptly`, but threads and children inherit the priority. For servers that tests depend on. */
+export const inRealTime = (
+  argv: readonly string[],
+): readonly string[] => ["sh", "-c", 'chrt --rr --pid 1 $$ 2>/dev/null; exec "$@"', "sh", ...argv];
 
 /** The words that run a part, to be entered into a namespace. */
 export function partCommand(
@@ -51,19 +57,21 @@ export function tell(what: Record<string, unknown>): void {
 /** A running part as the lab sees it. */
 export class PartProcess<Told> {
   readonly #child: Deno.ChildProcess;
-  readonly #reading: Promise<void>;
-  /** All that it told so far. */
-  readonly told: Told[] = [];
+  readonly #reports: ReportFile<Told> = new ReportFile();
 
   constructor(argv: readonly string[]) {
-    const [program = "", ...args] = argv;
+    const [program = "", ...args] = this.#reports.redirect(argv);
     this.#child = new Deno.Command(program, {
       args,
       stdin: "piped",
-      stdout: "piped",
+      stdout: "null",
       stderr: "inherit",
     }).spawn();
-    this.#reading = this.#read();
+  }
+
+  /** All reports so far. */
+  get told(): readonly Told[] {
+    return this.#reports.read();
   }
 
   get pid(): number {
@@ -90,15 +98,6 @@ export class PartProcess<Told> {
   async ended(): Promise<void> {
     await this.#child.stdin.close().catch(() => {});
     await this.#child.status;
-    await this.#reading;
-  }
-
-  async #read(): Promise<void> {
-    let rest = "";
-    for await (const text of this.#child.stdout.pipeThrough(new TextDecoderStream())) {
-      const lines = (rest + text).split("\n");
-      rest = lines.pop() ?? "";
-      for (const line of lines) this.told.push(JSON.parse(line));
-    }
+    await this.#reports.close();
   }
 }

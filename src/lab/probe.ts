@@ -92,10 +92,12 @@ export class Probe {
    * which the client itself stood still.
    */
   longestGap(since: number): number {
-    const from = this.answers.findIndex(({ at }) => at >= since);
-    const relevant = from < 0 ? this.answers.slice(-1) : this.answers.slice(Math.max(0, from - 1));
+    const now = labNow();
+    const { answers } = this;
+    const from = answers.findIndex(({ at }) => at >= since);
+    const relevant = from < 0 ? answers.slice(-1) : answers.slice(Math.max(0, from - 1));
     const asked = relevant.map(({ at, stood }) => at - stood);
-    const moments = [...asked, labNow() - (relevant.at(-1)?.stood ?? 0)];
+    const moments = [...asked, now - (relevant.at(-1)?.stood ?? 0)];
     return moments.reduce(
       (longest, at, index) => Math.max(longest, at - (moments[index - 1] ?? at)),
       0,

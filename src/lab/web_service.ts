@@ -3,7 +3,7 @@
  * the init script that an `lsb:` resource names. nginx where it is installed, else hb's own.
  */
 import { findProgram } from "./command.ts";
-import { partArguments } from "./part.ts";
+import { inRealTime, partArguments } from "./part.ts";
 
 export interface WebService {
   /** The init script's name: `nginx`. */
@@ -21,19 +21,25 @@ export const WEB_PID = "/run/web.pid";
  * The web server of node `node`, whose files are under `room`; `own` runs hb's own, which is taken
  * where there is no nginx.
  */
-export function webService(node: string, room: string, own: readonly string[]): WebService {
+export function webService(
+  node: string,
+  room: string,
+  own: readonly string[],
+  realTime: boolean,
+): WebService {
   const nginx = findProgram("nginx");
-  return nginx === null ? ownService(room, own) : nginxService(nginx, node, room);
+  return nginx === null ? ownService(room, own) : nginxService(nginx, node, room, realTime);
 }
 
-function nginxService(nginx: string, node: string, room: string): WebService {
+function nginxService(nginx: string, node: string, room: string, realTime: boolean): WebService {
+  const server = realTime ? inRealTime([nginx]).map(quote).join(" ") : nginx;
   const config = `${room}/nginx.conf`;
   const pid = "/run/nginx.pid";
   return {
     name: "nginx",
     script: initScript({
       pid,
-      start: `${nginx} -e ${room}/nginx.log -c ${config} || exit 1`,
+      start: `${server} -e ${room}/nginx.log -c ${config} || exit 1`,
       // nginx stops itself by its pid file and is gone a moment later
       stop: `${nginx} -e ${room}/nginx.log -c ${config} -s stop`,
     }),

@@ -1,19 +1,9 @@
 /** etcd of one member on a node of the lab, which is no node of the cluster then. */
 import type { LabNode } from "../../src/lab/mod.ts";
+import { inRealTime } from "../../src/lab/part.ts";
 
 /** Programs without which a test of it is left out. */
 export const ETCD = { etcd: "etcd-server", etcdctl: "etcd-client" };
-
-/**
- * A busy machine would delay etcd beyond the arbiter's timeout, and a node would correctly lose its
- * vote. Unlike with `promptly`, all threads inherit this priority.
- */
-const REAL_TIME: readonly string[] = [
-  "sh",
-  "-c",
-  'chrt --rr --pid 1 $$ 2>/dev/null; exec "$@"',
-  "sh",
-];
 
 export class Etcd {
   readonly url: string;
@@ -27,15 +17,15 @@ export class Etcd {
   }
 
   start(): void {
-    const [program = "", ...args] = this.#host.space.enter([
-      ...REAL_TIME,
+    // A busy machine would otherwise delay etcd beyond the arbiter's timeout.
+    const [program = "", ...args] = this.#host.space.enter(inRealTime([
       "etcd",
       `--data-dir=${this.#host.room}/etcd`,
       `--listen-client-urls=${this.url}`,
       `--advertise-client-urls=${this.url}`,
       "--unsafe-no-fsync",
       "--log-level=error",
-    ]);
+    ]));
     const io = { stdin: "null", stdout: "null", stderr: "null" } as const;
     this.#process = new Deno.Command(program, { args, ...io }).spawn();
   }

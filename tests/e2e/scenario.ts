@@ -70,6 +70,7 @@ export function scenario(
     fn: async () => {
       const lab = await Lab.open({
         hb: HB,
+        realTimeService: true,
         nodes: wanted.nodes ?? 2,
         ...(wanted.networks === undefined ? {} : { networks: wanted.networks }),
       });

@@ -130,13 +130,17 @@ function fromRelease(
       const admin = new Administrator(hosts);
       await admin.verify();
       const pid = await nginxPid(n1);
+      // With the client's priority, nginx also responds in time on a busy machine.
+      await n1.shell("for pid in $(pgrep -x nginx); do chrt --rr --pid 1 $pid; done");
       const client = lab.probe(ADDRESS);
       await until("the client gets a response", EVENTUALLY, () => client.last !== null);
       const began = labNow();
       await play(admin, hosts);
       const ended = labNow();
       await until("n1 still responds", EVENTUALLY, () => client.firstFrom("n1", ended) !== null);
-      assertLess(client.longestGap(began), UNDISTURBED, "the client saw downtime");
+      const gap = Math.round(client.longestGap(began));
+      console.log(`The longest gap between two responses was ${gap} ms`);
+      assertLess(gap, UNDISTURBED);
       assertEquals(await nginxPid(n1), pid, "nginx was restarted");
       await holdsAlone(holding, "n1", EVENTUALLY);
       assertEquals(holding.overlaps(ADDRESS), []);
