@@ -4,9 +4,15 @@ import { BUILD } from "./build_info.ts";
 import { type Command, type Commands, CONFIG_FILE } from "./command.ts";
 import { ExitCode } from "./exit_code.ts";
 import { closeFirewall, openFirewall } from "./install_firewall.ts";
-import { type Job, type Problem, report } from "./install_job.ts";
+import { exists, type Job, keepOld, type Problem, remove, report } from "./install_job.ts";
 import { createLinks, removeLinks } from "./install_links.ts";
-import { exampleAt, EXECUTABLE, supportFiles } from "./installed_files.ts";
+import {
+  conflictWithPackage,
+  hasPackage,
+  removeRedirect,
+  replaceStandalone,
+} from "./install_package.ts";
+import { exampleAt, EXECUTABLE, PACKAGED, STANDALONE, supportFiles } from "./installed_files.ts";
 import type { World } from "./world.ts";
 
 const KEYS_FILE = "/etc/hb/keys";
@@ -22,6 +28,8 @@ export const install: Command = {
     "does not exist. It does not start the daemon.\n\n" +
     "hb links itself and the emulated Pacemaker commands into /usr/sbin, except for names that\n" +
     "another program has. If firewalld runs, hb opens the port of each link in its zone.\n\n" +
+    "If the hb package is installed, the package manager owns the executable and the support\n" +
+    "files. hb install then performs only the other steps.\n\n" +
     "To use one host as the witness of several clusters, run one hb@NAME service per cluster.\n" +
     "Each service reads /etc/hb/NAME.toml.",
   examples: [
@@ -31,48 +39,82 @@ export const install: Command = {
   options: [
     { name: "dry-run", help: "Show the changes without making them" },
     { name: "uninstall", help: "Remove hb, but keep the configuration and state" },
+    { name: "from-package", help: "Run only the steps that the package's scripts need" },
   ],
   run: async (given, world, commands) => {
     if (BUILD.commit === "source") {
       world.complain("Cannot install hb from source: run deno task build, then dist/hb install");
       return ExitCode.couldNot;
     }
-    const job: Job = { world, isTrial: given.flags.has("dry-run"), changed: [] };
-    const problem = given.flags.has("uninstall")
-      ? await takeOut(job, commands)
-      : await putIn(job, commands);
+    const layout = await hasPackage(world) ? PACKAGED : STANDALONE;
+    const job: Job = { world, layout, isTrial: given.flags.has("dry-run"), changed: [] };
+    const run = given.flags.has("from-package") ? runForPackage : runForAdministrator;
+    const problem = await run(job, commands, given.flags.has("uninstall"));
     if (problem === null) return ExitCode.done;
     world.complain(problem);
     return ExitCode.couldNot;
   },
 };
 
+async function runForAdministrator(
+  job: Job,
+  commands: Commands,
+  isRemoval: boolean,
+): Promise<Problem> {
+  const conflict = job.layout === PACKAGED ? await conflictWithPackage(job.world, isRemoval) : null;
+  return conflict ?? await (isRemoval ? takeOut : putIn)(job, commands);
+}
+
+/** The package's scripts control systemd themselves, and a package opens no port. */
+async function runForPackage(job: Job, commands: Commands, isRemoval: boolean): Promise<Problem> {
+  if (job.layout !== PACKAGED) return "Cannot use --from-package: the hb package is not installed";
+  if (isRemoval) return await cleanHost(job) ?? await removeRedirect(job);
+  const problem = await prepareHost(job, commands);
+  if (problem === null && job.changed.includes(CONFIG_FILE)) {
+    job.world.print("To open the firewall and list the next steps, run: hb install");
+  }
+  return problem;
+}
+
+async function prepareHost(job: Job, commands: Commands): Promise<Problem> {
+  const files = await filesOf(job, commands);
+  const example = await exists(CONFIG_FILE, job.world) ? [] : [exampleAt(CONFIG_FILE)];
+  const placed = job.layout === PACKAGED
+    ? await replaceStandalone(job, files)
+    : await putFiles(job, [EXECUTABLE, ...files]);
+  const problem = placed ?? await putFiles(job, example) ?? await makeGroup(job);
+  if (problem === null) await createLinks(job);
+  return problem;
+}
+
+/** Must precede the removal of files: firewalld refuses a zone that names a service without a file. */
+async function cleanHost(job: Job): Promise<Problem> {
+  const running = await job.world.runTool(["systemctl", "is-active", "hb", "hb@*"]);
+  // In a chroot, systemctl ignores the command and exits with status 0.
+  if (running.status === 0 && /^(active|reloading|refreshing)$/m.test(running.output)) {
+    return "Cannot uninstall hb while it is running; first run: systemctl disable --now hb";
+  }
+  return await closeFirewall(job) ?? await removeLinks(job) ?? await removeToolClients(job);
+}
+
 async function putIn(job: Job, commands: Commands): Promise<Problem> {
-  const { world, isTrial, changed } = job;
-  const example = exampleAt(CONFIG_FILE);
-  const problem = await putFiles(job, [EXECUTABLE, ...await filesOf(job, commands)]) ??
-    (await isFree(example, world) ? await putFiles(job, [example]) : null) ??
-    await makeGroup(job) ?? await readUnits(job);
+  const { world, isTrial } = job;
+  const problem = await prepareHost(job, commands) ?? await readUnits(job);
   if (problem !== null) return problem;
-  await createLinks(job);
   const blocked = await openFirewall(job);
   if (blocked !== null || isTrial) return blocked;
+  const config = await world.whatIsInPlace(exampleAt(CONFIG_FILE));
   world.print([
     "",
-    ...await fapolicydAdvice(world),
-    ...await nextSteps(job, changed.includes(CONFIG_FILE)),
+    ...job.layout === PACKAGED ? [] : await fapolicydAdvice(world),
+    ...await nextSteps(job, config.ok && config.value === "same"),
   ]);
   return null;
 }
 
 async function takeOut(job: Job, commands: Commands): Promise<Problem> {
-  const { world, isTrial, changed } = job;
-  const running = await world.runTool(["systemctl", "is-active", "hb", "hb@*"]);
-  if (running.status === 0) {
-    return "Cannot uninstall hb while it is running; first run: systemctl disable --now hb";
-  }
-  // First: firewalld refuses a zone that names a service without a file.
-  const closed = await closeFirewall(job) ?? await removeLinks(job) ?? await removeToolClients(job);
+  const { world } = job;
+  const closed = await cleanHost(job);
   if (closed !== null) return closed;
   for (const file of [...await filesOf(job, commands), EXECUTABLE]) {
     const found = await world.whatIsInPlace(file);
@@ -82,10 +124,8 @@ async function takeOut(job: Job, commands: Commands): Promise<Problem> {
       world.print(`kept (locally modified): ${file.path}`);
       continue;
     }
-    const problem = isTrial ? null : await world.removeFile(file.path);
-    if (problem !== null) return `Cannot remove ${file.path}: ${problem}`;
-    changed.push(file.path);
-    report(job, "removed", file.path);
+    const problem = await remove(job, file.path);
+    if (problem !== null) return problem;
   }
   const problem = await readUnits(job);
   if (problem !== null) return problem;
@@ -95,15 +135,11 @@ async function takeOut(job: Job, commands: Commands): Promise<Problem> {
 
 const filesOf = async ({ world }: Job, { all }: Commands): Promise<readonly InstalledFile[]> =>
   supportFiles(
+    STANDALONE,
     await all(),
     BUILD.version,
     async (directory) => (await world.namesIn(directory)).ok,
   );
-
-async function isFree(file: InstalledFile, world: World): Promise<boolean> {
-  const found = await world.whatIsInPlace(file);
-  return found.ok && found.value === "absent";
-}
 
 async function putFiles(job: Job, files: readonly InstalledFile[]): Promise<Problem> {
   const { world, isTrial, changed } = job;
@@ -123,14 +159,6 @@ async function putFiles(job: Job, files: readonly InstalledFile[]): Promise<Prob
     report(job, "written", isKept ? `${path} (backup: ${path}.old)` : path);
   }
   return null;
-}
-
-/** An administrator may have changed it. */
-async function keepOld(path: string, world: World): Promise<Problem> {
-  const old = await world.readFile(path);
-  return old.ok
-    ? await world.putInPlace({ path: `${path}.old`, mode: 0o644, text: old.value })
-    : old.problem;
 }
 
 /** Its members command hb without being root. */
@@ -157,9 +185,8 @@ async function removeToolClients(job: Job): Promise<Problem> {
   const names = await job.world.namesIn(TOOL_CLIENT_DIRECTORY);
   for (const name of names.ok ? names.value.filter((name) => name.startsWith("client-")) : []) {
     const path = `${TOOL_CLIENT_DIRECTORY}/${name}`;
-    const problem = job.isTrial ? null : await job.world.removeFile(path);
-    if (problem !== null) return `Cannot remove ${path}: ${problem}`;
-    report(job, "removed", path);
+    const problem = await remove(job, path);
+    if (problem !== null) return problem;
   }
   return null;
 }

@@ -1,8 +1,10 @@
-/** The state that the steps of `hb install` share. */
+/** The state and the file operations that the steps of `hb install` share. */
+import type { Layout } from "./installed_files.ts";
 import type { World } from "./world.ts";
 
 export interface Job {
   readonly world: World;
+  readonly layout: Layout;
   /** True for --dry-run. */
   readonly isTrial: boolean;
   /** The paths that were written or removed. */
@@ -14,4 +16,26 @@ export type Problem = string | null;
 
 export function report({ world, isTrial }: Job, done: string, what: string): void {
   world.print(`${isTrial ? `would be ${done}` : done}: ${what}`);
+}
+
+/** A path that cannot be read counts as existing. */
+export async function exists(path: string, world: World): Promise<boolean> {
+  const found = await world.whatIsInPlace({ path, mode: 0, text: "" });
+  return !found.ok || found.value !== "absent";
+}
+
+export async function remove(job: Job, path: string): Promise<Problem> {
+  const problem = job.isTrial ? null : await job.world.removeFile(path);
+  if (problem !== null) return `Cannot remove ${path}: ${problem}`;
+  job.changed.push(path);
+  report(job, "removed", path);
+  return null;
+}
+
+/** Backs up a file that an administrator may have changed. */
+export async function keepOld(path: string, world: World): Promise<Problem> {
+  const old = await world.readFile(path);
+  return old.ok
+    ? await world.putInPlace({ path: `${path}.old`, mode: 0o644, text: old.value })
+    : old.problem;
 }

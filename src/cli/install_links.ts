@@ -4,9 +4,8 @@
  */
 import { COMMAND_PATH } from "../io/mod.ts";
 import { TOOL_NAMES } from "../legacy_commands/mod.ts";
-import { type Job, type Problem, report } from "./install_job.ts";
-import { EXECUTABLE } from "./installed_files.ts";
-import type { World } from "./world.ts";
+import { exists, type Job, type Problem, remove, report } from "./install_job.ts";
+import { PACKAGED } from "./installed_files.ts";
 
 const DIRECTORY = "/usr/sbin";
 
@@ -19,45 +18,42 @@ const NAMES: readonly string[] = ["hb", ...TOOL_NAMES.filter((name) => !NOT_LINK
 
 /** A failure is only a warning, because /usr may be read-only and the daemon needs no link. */
 export async function createLinks(job: Job): Promise<void> {
-  const { world, isTrial } = job;
+  const { world, isTrial, layout: { executable } } = job;
   const linked: string[] = [];
   const taken: string[] = [];
   for (const name of NAMES) {
+    if (name === "hb" && job.layout === PACKAGED) continue;
     const path = `${DIRECTORY}/${name}`;
-    if (await isHb(path, world)) continue;
-    if (await hasOtherProgram(name, world)) {
+    if (await isHb(path, job)) continue;
+    if (await hasOtherProgram(name, job)) {
       taken.push(name);
       continue;
     }
-    const problem = isTrial ? null : await world.createLink(EXECUTABLE.path, path);
+    const problem = isTrial ? null : await world.createLink(executable, path);
     if (problem === null) linked.push(name);
-    else world.complain(`warning: Cannot link ${path} to ${EXECUTABLE.path}: ${problem}`);
+    else world.complain(`warning: Cannot link ${path} to ${executable}: ${problem}`);
   }
   if (linked.length > 0) report(job, `linked in ${DIRECTORY}`, linked.join(", "));
   if (taken.length > 0) world.print(`not linked (another program exists): ${taken.join(", ")}`);
 }
 
 export async function removeLinks(job: Job): Promise<Problem> {
-  const { world, isTrial } = job;
   for (const path of NAMES.map((name) => `${DIRECTORY}/${name}`)) {
-    if (!await isHb(path, world)) continue;
-    const problem = isTrial ? null : await world.removeFile(path);
-    if (problem !== null) return `Cannot remove ${path}: ${problem}`;
-    report(job, "removed", path);
+    if (!await isHb(path, job)) continue;
+    const problem = await remove(job, path);
+    if (problem !== null) return problem;
   }
   return null;
 }
 
-const isHb = async (path: string, world: World): Promise<boolean> =>
-  path === EXECUTABLE.path || await world.readLink(path) === EXECUTABLE.path;
+const isHb = async (path: string, { world, layout: { executable } }: Job): Promise<boolean> =>
+  path === executable || await world.readLink(path) === executable;
 
 /** Searches the whole PATH, because a link could hide a program in another directory. */
-async function hasOtherProgram(name: string, world: World): Promise<boolean> {
+async function hasOtherProgram(name: string, job: Job): Promise<boolean> {
   for (const directory of COMMAND_PATH) {
     const path = `${directory}/${name}`;
-    const found = await world.whatIsInPlace({ path, mode: 0, text: "" });
-    const exists = !found.ok || found.value !== "absent";
-    if (exists && !await isHb(path, world)) return true;
+    if (await exists(path, job.world) && !await isHb(path, job)) return true;
   }
   return false;
 }

@@ -1,4 +1,4 @@
-/** What `hb install` puts where. */
+/** The files that `hb install` writes and that the packages contain. */
 import exampleConfig from "../../config/cluster.toml" with { type: "text" };
 import cleanupUnit from "../../config/hb-cleanup.service" with { type: "text" };
 import sbdUnit from "../../config/hb-sbd.service" with { type: "text" };
@@ -8,7 +8,33 @@ import type { Command } from "./command.ts";
 import { bashCompletion } from "./completion.ts";
 import { configManPage, manPage } from "./man_page.ts";
 
-export const EXECUTABLE: InstalledFile = { path: "/usr/local/bin/hb", mode: 0o755, text: null };
+export interface Layout {
+  readonly executable: string;
+  readonly units: string;
+  readonly share: string;
+  readonly firewalld: string;
+}
+
+/** The layout of `hb install`. */
+export const STANDALONE: Layout = {
+  executable: "/usr/local/bin/hb",
+  units: "/etc/systemd/system",
+  share: "/usr/local/share",
+  firewalld: "/etc/firewalld",
+};
+
+/** The layout of the RPM and the deb. SELinux's default file contexts cover these directories. */
+export const PACKAGED: Layout = {
+  executable: "/usr/bin/hb",
+  units: "/usr/lib/systemd/system",
+  share: "/usr/share",
+  firewalld: "/usr/lib/firewalld",
+};
+
+/** Every release installs this unit, so it identifies an installation. */
+export const resourcesTarget = ({ units }: Layout): string => `${units}/hb-resources.target`;
+
+export const EXECUTABLE: InstalledFile = { path: STANDALONE.executable, mode: 0o755, text: null };
 
 /** Written where there is none. It may have passwords of fence devices. */
 export const exampleAt = (path: string): InstalledFile => ({
@@ -17,28 +43,29 @@ export const exampleAt = (path: string): InstalledFile => ({
   text: exampleConfig,
 });
 
-/** Other programs' own directories; nothing is installed where they are missing. */
-const FIREWALLD = "/etc/firewalld";
 const LOGROTATE = "/etc/logrotate.d";
 
-/** @param isThere whether a directory is there. */
+/** @param isThere checks for the directories of logrotate and firewalld, which are optional. */
 export async function supportFiles(
+  layout: Layout,
   commands: readonly Command[],
   version: string,
   isThere: (directory: string) => Promise<boolean>,
 ): Promise<readonly InstalledFile[]> {
+  const { executable, units, share, firewalld } = layout;
+  const relocate = (text: string): string => text.replaceAll(STANDALONE.executable, executable);
   const texts: Readonly<Record<string, string>> = {
-    "/etc/systemd/system/hb.service": unit,
-    "/etc/systemd/system/hb@.service": oneOfMany(unit),
-    "/etc/systemd/system/hb-cleanup.service": cleanupUnit,
-    "/etc/systemd/system/hb-cleanup@.service": oneOfMany(cleanupUnit),
-    "/etc/systemd/system/hb-sbd.service": sbdUnit,
-    "/etc/systemd/system/hb-resources.target": TARGET,
-    "/usr/local/share/bash-completion/completions/hb": bashCompletion(commands),
-    "/usr/local/share/man/man8/hb.8": manPage(commands, version),
-    "/usr/local/share/man/man5/cluster.toml.5": configManPage(version),
+    [`${units}/hb.service`]: relocate(unit),
+    [`${units}/hb@.service`]: relocate(oneOfMany(unit)),
+    [`${units}/hb-cleanup.service`]: relocate(cleanupUnit),
+    [`${units}/hb-cleanup@.service`]: relocate(oneOfMany(cleanupUnit)),
+    [`${units}/hb-sbd.service`]: sbdUnit,
+    [resourcesTarget(layout)]: TARGET,
+    [`${share}/bash-completion/completions/hb`]: bashCompletion(commands),
+    [`${share}/man/man8/hb.8`]: manPage(commands, version),
+    [`${share}/man/man5/cluster.toml.5`]: configManPage(version),
     ...await isThere(LOGROTATE) ? { [`${LOGROTATE}/hb`]: ROTATION } : {},
-    ...await isThere(FIREWALLD) ? { [`${FIREWALLD}/services/hb.xml`]: FIREWALL_SERVICE } : {},
+    ...await isThere(firewalld) ? { [`${firewalld}/services/hb.xml`]: FIREWALL_SERVICE } : {},
   };
   return Object.entries(texts).map(([path, text]) => ({ path, mode: 0o644, text }));
 }

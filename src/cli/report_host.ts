@@ -20,7 +20,14 @@ const FILES: Readonly<Record<string, readonly CommandLine[]>> = {
     ["chronyc", "tracking"],
     ["uptime"],
   ],
-  "selinux.txt": [["getenforce"], ["ls", "-lZ", "/usr/local/bin/hb", "/etc/hb", "/var/lib/hb"]],
+  "selinux.txt": [["getenforce"], [
+    "ls",
+    "-lZ",
+    "/usr/local/bin/hb",
+    "/usr/bin/hb",
+    "/etc/hb",
+    "/var/lib/hb",
+  ]],
   "unit.txt": [["systemctl", "status", "hb", "--no-pager", "--lines=0"], [
     "systemctl",
     "cat",

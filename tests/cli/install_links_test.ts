@@ -1,6 +1,7 @@
 /** The symlinks that `hb install` creates and removes. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { createLinks, removeLinks } from "../../src/cli/install_links.ts";
+import { STANDALONE } from "../../src/cli/installed_files.ts";
 import { withPrintableWords } from "../../src/cli/world.ts";
 import { fakeWorld } from "./fake_world.ts";
 
@@ -21,7 +22,11 @@ function host(failure: string | null = null) {
       removeFile: (path) => Promise.resolve(links.delete(path) ? null : "not a link"),
     },
   });
-  return { links, world, job: { world: withPrintableWords(world), isTrial: false, changed: [] } };
+  return {
+    links,
+    world,
+    job: { world: withPrintableWords(world), layout: STANDALONE, isTrial: false, changed: [] },
+  };
 }
 
 Deno.test("install links only free names, and uninstall removes only those links", async () => {

@@ -1,0 +1,75 @@
+/** The files, scripts and description that both packages share. */
+import { dirname } from "node:path";
+import { gzipSync } from "node:zlib";
+import { EXECUTABLE, PACKAGED, supportFiles } from "../../src/cli/installed_files.ts";
+import { allCommands } from "../../src/cli/mod.ts";
+import functions from "./scripts.sh" with { type: "text" };
+
+export interface PackageOptions {
+  readonly executable: string;
+  readonly version: string;
+  /** Orders the packages of one version. */
+  readonly release: number;
+  /** From 0 to 9. Both formats use gzip, which every supported rpm and dpkg can read. */
+  readonly gzipLevel: number;
+  /** The output directory. */
+  readonly directory: string;
+}
+
+export const SUMMARY = "High availability cluster manager";
+export const DESCRIPTION: readonly string[] = [
+  "hb monitors a cluster of Linux hosts, and moves virtual IPs and services to",
+  "another host after a failure. It replaces Heartbeat, Pacemaker and keepalived.",
+];
+export const MINIMUM_GLIBC = "2.27";
+
+/** Both package managers sort 1.0.0~rc.1 before 1.0.0. */
+export const packageVersion = (version: string): string => version.replaceAll("-", "~");
+
+export const isConfigFile = (path: string): boolean => path.startsWith("/etc/");
+
+/** A script in which `call` can use the functions of scripts.sh. */
+export const script = (call: string): string => `set -e\n${functions}\n${call}\n`;
+
+export async function writeFile(
+  path: string,
+  content: string | Uint8Array,
+  mode: number,
+): Promise<void> {
+  await Deno.mkdir(dirname(path), { recursive: true });
+  await Deno.writeFile(
+    path,
+    typeof content === "string" ? new TextEncoder().encode(content) : content,
+  );
+  await Deno.chmod(path, mode);
+}
+
+/** Writes the package's files below `root`, and returns their installed paths. */
+export async function stageFiles(
+  root: string,
+  { executable, version }: PackageOptions,
+  licensePath: string,
+): Promise<readonly string[]> {
+  const license = await Deno.readTextFile(new URL("../../LICENSE", import.meta.url));
+  const files = [
+    { ...EXECUTABLE, path: PACKAGED.executable },
+    ...await supportFiles(PACKAGED, await allCommands(), version, () => Promise.resolve(true)),
+    { path: licensePath, mode: 0o644, text: license },
+  ];
+  return await Promise.all(files.map(async ({ path, mode, text }) => {
+    const content = text ?? await Deno.readFile(executable);
+    const isManPage = path.startsWith(`${PACKAGED.share}/man/`);
+    const installed = isManPage ? `${path}.gz` : path;
+    await writeFile(root + installed, isManPage ? gzipSync(content) : content, mode);
+    return installed;
+  }));
+}
+
+export async function inTemporaryDirectory<T>(use: (directory: string) => Promise<T>): Promise<T> {
+  const directory = await Deno.makeTempDir({ prefix: "hb-package-" });
+  try {
+    return await use(directory);
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+}

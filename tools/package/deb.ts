@@ -1,0 +1,64 @@
+/** Builds the deb with dpkg-deb. */
+import { must } from "../../src/lab/command.ts";
+import {
+  DESCRIPTION,
+  inTemporaryDirectory,
+  isConfigFile,
+  MINIMUM_GLIBC,
+  type PackageOptions,
+  packageVersion,
+  script,
+  stageFiles,
+  SUMMARY,
+  writeFile,
+} from "./contents.ts";
+
+const ARCHITECTURE: string = { x86_64: "amd64", aarch64: "arm64" }[Deno.build.arch];
+
+const SCRIPTS: Readonly<Record<string, string>> = {
+  preinst: 'if [ "$1" = install ]; then before_install; fi',
+  postinst: 'if [ "$1" = configure ]; then after_install; fi',
+  prerm: 'if [ "$1" = remove ]; then before_removal; fi',
+  postrm: 'case "$1" in remove) reload_units ;; purge) purge ;; esac',
+};
+
+/** @returns the path of the package. */
+export function buildDeb(options: PackageOptions): Promise<string> {
+  const version = `${packageVersion(options.version)}-${options.release}`;
+  const output = `${options.directory}/hb_${version}_${ARCHITECTURE}.deb`;
+  return inTemporaryDirectory(async (root) => {
+    const paths = await stageFiles(root, options, "/usr/share/doc/hb/copyright");
+    const kibibytes = parseInt(await must(["du", "-sk", "--apparent-size", root]));
+    const summed = paths.filter((path) => !isConfigFile(path)).map((path) => path.slice(1));
+    const metadata = {
+      control: control(version, kibibytes),
+      conffiles: `${paths.filter(isConfigFile).join("\n")}\n`,
+      md5sums: await must(["env", "-C", root, "md5sum", ...summed]),
+    };
+    for (const [name, text] of Object.entries(metadata)) {
+      await writeFile(`${root}/DEBIAN/${name}`, text, 0o644);
+    }
+    for (const [name, call] of Object.entries(SCRIPTS)) {
+      await writeFile(`${root}/DEBIAN/${name}`, `#!/bin/sh\n${script(call)}`, 0o755);
+    }
+    // The package contains the directories, whose modes must not depend on the umask.
+    await must(["find", root, "-type", "d", "-exec", "chmod", "00755", "{}", "+"]);
+    const compression = ["-Zgzip", `-z${options.gzipLevel}`];
+    await must(["dpkg-deb", "--root-owner-group", ...compression, "--build", root, output]);
+    return output;
+  });
+}
+
+const control = (version: string, kibibytes: number): string =>
+  `Package: hb
+Version: ${version}
+Architecture: ${ARCHITECTURE}
+Maintainer: The hb authors
+Installed-Size: ${kibibytes}
+Depends: libc6 (>= ${MINIMUM_GLIBC}), libgcc-s1 | libgcc1, passwd, systemd
+Suggests: fence-agents, resource-agents
+Section: admin
+Priority: optional
+Description: ${SUMMARY}
+ ${DESCRIPTION.join("\n ")}
+`;

@@ -1,0 +1,91 @@
+/** Builds the RPM with rpmbuild. */
+import { must } from "../../src/lab/command.ts";
+import {
+  DESCRIPTION,
+  inTemporaryDirectory,
+  isConfigFile,
+  MINIMUM_GLIBC,
+  type PackageOptions,
+  packageVersion,
+  script,
+  stageFiles,
+  SUMMARY,
+} from "./contents.ts";
+
+const LICENSES = "/usr/share/licenses/hb";
+
+/** @returns the path of the package. */
+export function buildRpm(options: PackageOptions): Promise<string> {
+  const { version, release, directory } = options;
+  const name = `hb-${packageVersion(version)}-${release}.${Deno.build.arch}.rpm`;
+  return inTemporaryDirectory(async (top) => {
+    const paths = await stageFiles(`${top}/files`, options, `${LICENSES}/LICENSE`);
+    await Deno.writeTextFile(`${top}/hb.spec`, spec(options, paths));
+    const macros = [
+      `_topdir ${top}`,
+      `_rpmdir ${top}`,
+      `_dbpath ${top}/db`,
+      `_rpmfilename ${name}`,
+    ];
+    await must([
+      "rpmbuild",
+      "-bb",
+      ...macros.map((macro) => `--define=${macro}`),
+      `${top}/hb.spec`,
+    ]);
+    await Deno.copyFile(`${top}/${name}`, `${directory}/${name}`);
+    return `${directory}/${name}`;
+  });
+}
+
+const scriptlet = (call: string): string => script(call).replaceAll("%", "%%");
+
+function fileEntry(path: string): string {
+  if (isConfigFile(path)) return `%config(noreplace) ${path}`;
+  return path.startsWith(LICENSES) ? `%license ${path}` : path;
+}
+
+const spec = (
+  { version, release, gzipLevel }: PackageOptions,
+  paths: readonly string[],
+): string => `
+# Stripping would remove hb's code, which is appended to the runtime.
+%global __os_install_post %{nil}
+%global debug_package %{nil}
+# All programs with this runtime have the same build ID, so their links would conflict.
+%global _build_id_links none
+# RHEL 8 reads this format, and its FIPS mode requires SHA-256 (algorithm 8).
+%global _rpmformat 4
+%global _binary_payload w${gzipLevel}.gzdio
+%global _binary_filedigest_algorithm 8
+
+Name: hb
+Version: ${packageVersion(version)}
+Release: ${release}
+Summary: ${SUMMARY}
+License: MIT
+AutoReqProv: no
+Requires: glibc >= ${MINIMUM_GLIBC}, libgcc, systemd, util-linux
+Requires(post): coreutils, findutils, grep, libgcc, sed, shadow-utils, systemd
+Requires(preun): coreutils, systemd
+
+%description
+${DESCRIPTION.join("\n")}
+
+%install
+mkdir -p "%{buildroot}"
+cp -a "%{_topdir}/files/." "%{buildroot}"
+
+%pre
+${scriptlet("before_install")}
+%post
+${scriptlet("after_install")}
+%preun
+${scriptlet('if [ "$1" = 0 ]; then before_removal; fi')}
+%postun
+${scriptlet('if [ "$1" = 0 ]; then reload_units; fi')}
+%files
+%defattr(-,root,root,0755)
+%dir ${LICENSES}
+${paths.map(fileEntry).join("\n")}
+`;
