@@ -26,11 +26,15 @@ scenario(`${PAIRS} pairs of concurrent hb set lose no acknowledged change`, {
     ]);
     const output = results.map((each) => `${each.marker}: ${each.output}`).join("");
     assert(results.some(({ code }) => code === 0), output);
+    assertEquals(
+      ledger.markers("unknown"),
+      [],
+      `no definite result in a healthy cluster: ${output}`,
+    );
     for (const node of lab.nodes) {
       assertEquals(ledger.mismatch(node.name, await fileOf(node)), null, output);
     }
   }
-  assertEquals(ledger.markers("unknown"), [], "a healthy cluster must report a definite result");
   console.log(`${ledger.markers("acknowledged").length} of ${2 * PAIRS} changes acknowledged`);
 
   // A conflict is retried, so only a node that cannot write makes a refusal certain.
