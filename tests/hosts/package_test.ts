@@ -9,7 +9,7 @@ import {
   RPM,
   runCleanly,
   upload,
-} from "../packages/package_managers.ts";
+} from "../packages/rpm_and_dpkg.ts";
 import { bothSee, onHosts } from "./stage.ts";
 
 onHosts(

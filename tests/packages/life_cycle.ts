@@ -20,7 +20,7 @@ import {
   RPM,
   runCleanly,
   upload,
-} from "./package_managers.ts";
+} from "./rpm_and_dpkg.ts";
 
 const problem = await bootProblem();
 if (problem !== null) giveUp(`Cannot boot hosts: ${problem}`);
