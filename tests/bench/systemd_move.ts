@@ -1,5 +1,5 @@
 /**
- * `deno task bench systemd [MOVES]`: the client's downtime during a planned move with the README's
+ * `deno task bench systemd [MOVES]`: the client's downtime during a planned move with the manual's
  * configuration, with Pacemaker, and during a bare stop and start of the same unit. Each has its own
  * booted hosts, and they take turns, so that load affects all equally.
  */
@@ -40,12 +40,12 @@ const BARE: Variant = {
 
 const AGENT = 'agent = "systemd:nginx"';
 
-const readmeCluster = (overlap: boolean): Variant => ({
-  name: `hb, the README's configuration${overlap ? " with overlap" : ""}`,
+const hbCluster = (overlap: boolean): Variant => ({
+  name: `hb${overlap ? " with overlap" : ""}`,
   hostCount: 2,
   setUp: (hosts, executable) => {
     const [config = ""] = codeBlocks(readmeSteps(), "toml");
-    assert(config.includes(AGENT), "the README has no cluster.toml for nginx");
+    assert(config.includes(AGENT), "the manual has no cluster.toml for nginx");
     const file = overlap ? config.replace(AGENT, "$&\noverlap = true") : config;
     return installCluster(hosts, executable, file);
   },
@@ -107,7 +107,7 @@ export async function compareSystemdMoves(
   if (findProgram("pacemakerd") === null) giveUp("Install pacemaker to run this benchmark");
   const runs: { variant: Variant; lab: BootedLab; gaps: number[] }[] = [];
   try {
-    for (const variant of [BARE, readmeCluster(false), readmeCluster(true), PACEMAKER]) {
+    for (const variant of [BARE, hbCluster(false), hbCluster(true), PACEMAKER]) {
       note(`${variant.name}: booting`);
       const lab = await BootedLab.open(hb, variant.hostCount);
       runs.push({ variant, lab, gaps: [] });
