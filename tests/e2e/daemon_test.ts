@@ -5,7 +5,9 @@
  * longer than deadtime has released all within 1 s and slack after it wakes; the rest as in cut_test.
  */
 import { assert, assertEquals, assertLess, assertLessOrEqual } from "@std/assert";
+import { must } from "../../src/lab/command.ts";
 import { type LabNode, labNow, pause, until } from "../../src/lab/mod.ts";
+import { inRealTime } from "../../src/lab/part.ts";
 import {
   ADDRESS,
   allSee,
@@ -22,7 +24,10 @@ import {
 
 const FAKETIME = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
 
-servedBy1("a killed daemon leaves its service alone and adopts it again", {}, async (stage) => {
+servedBy1("a killed daemon leaves its service alone and adopts it again", {
+  // The test itself must restart the daemon within deadtime, also on a busy machine.
+  cluster: { deadtime: "10s", initdead: "20s" },
+}, async (stage) => {
   const { lab, n1, probe, holding } = stage;
   const service = n1.processes("nginx");
   const killed = labNow();
@@ -63,10 +68,10 @@ servedBy1("a daemon that slept too long releases all before it speaks", {}, asyn
 });
 
 servedBy1("a short sleep changes nothing", {}, async ({ lab, n1, probe, holding }) => {
-  n1.signal("SIGSTOP");
   const slept = labNow();
-  await pause(DEADTIME / 4);
-  n1.signal("SIGCONT");
+  // A delay of the test process must not prolong the pause.
+  const script = `kill -STOP $0; sleep ${DEADTIME / 4 / 1000}; kill -CONT $0`;
+  await must(inRealTime(["sh", "-ec", script, String(n1.daemon.pid)]));
   await pause(DEADTIME);
   await allSee(lab, "n1", EVENTUALLY);
   assertEquals(probe.firstFrom("n2", slept), null);
@@ -103,19 +108,21 @@ servedBy1("the active node's interface goes and comes back", {}, async (stage) =
 servedBy1("a clock set back by an hour is not noticed", {
   needs: { [FAKETIME]: "faketime" },
 }, async ({ lab, n1, n2, probe, holding }) => {
-  // Both daemons are started again under a clock that the test can set; each adopts what runs.
+  // Both daemons are started again under a clock that the test can set.
   const clock = `${lab.room}/clock`;
   await Deno.writeTextFile(clock, "+0");
+  for (const node of [n2, n1]) await node.stop();
+  const stopped = labNow();
   for (const node of [n1, n2]) {
-    await node.killDaemon();
     node.start({
       LD_PRELOAD: FAKETIME,
       FAKETIME_TIMESTAMP_FILE: clock,
       FAKETIME_NO_CACHE: "1",
       FAKETIME_DONT_FAKE_MONOTONIC: "1",
     });
-    await allSee(lab, "n1", EVENTUALLY);
   }
+  await allSee(lab, "n1", EVENTUALLY);
+  await until("n1 responds", EVENTUALLY, () => probe.firstFrom("n1", stopped) !== null);
   const before = await n1.status();
   const set = labNow();
   await Deno.writeTextFile(clock, "-3600");
