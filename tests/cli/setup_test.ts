@@ -59,6 +59,11 @@ async function expect(status: number, line: string, text: string, node2?: Replie
 
 const VIP = "setup node1 node2 --vip 192.168.1.100";
 const WEB = `${VIP} --service nginx`;
+const RUNNING: Replies = {
+  "-- nginx": "LoadState=loaded\nActiveState=active",
+  "--tcp": "LISTEN 0 511 *:80 *:*",
+  "nginx -t": 0,
+};
 const PACKAGED: Replies = {
   "rpm -qf": 0,
   "hb version": `hb ${BUILD.version} (commit 1234567, deno)`,
@@ -105,6 +110,9 @@ Deno.test("hb setup refuses unsuitable hosts before it changes any", async () =>
     [WEB, "existing cluster found", { "cat /etc/hb/cluster.toml": "[cluster" }],
     [WEB, "/etc/hb/keys is invalid", { "cat /etc/hb/keys": "junk" }],
     [WEB, "another program uses port 80/tcp", { "--tcp": "LISTEN 0 511 0.0.0.0:80 0.0.0.0:*" }],
+    [WEB, "would not start again", { ...RUNNING, "nginx -t": 1 }],
+    [WEB, "health check: status 502", { ...RUNNING, "/dev/tcp": "HTTP/1.1 502" }],
+    [WEB, "health check: no HTTP response", { ...RUNNING, "/dev/tcp": "220 mail" }],
     [WEB, "heartbeat port 694/udp", { "--udp": "UNCONN 0 0 0.0.0.0%eth0:694 0.0.0.0:*" }],
     [WEB, "would not accept connections", {
       "-- nginx": "LoadState=loaded\nActiveState=active",

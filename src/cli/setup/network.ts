@@ -90,7 +90,8 @@ export const dynamicWarnings = (
   ends.flatMap((end) =>
     end?.isDynamic
       ? [
-        `Warning: dynamic address ${end.address} on ${node}: heartbeats stop if it changes. Reserve it or make it static`,
+        `Warning: dynamic address ${end.address} on ${node}: heartbeats stop if it changes. ` +
+        "Reserve it or make it static",
       ]
       : []
   );

@@ -7,8 +7,8 @@ import type { World } from "../world.ts";
 import { abort, forAll, validConfig, valueOf } from "./failure.ts";
 import type { Host } from "./host.ts";
 import { type HostAddress, inspect, type Inventory, refuseExisting } from "./inventory.ts";
-import { type LocalCluster, planCommit, readCluster } from "./local_cluster.ts";
-import { addressTowards, dynamicWarnings, requireSubnet } from "./network.ts";
+import { type LocalCluster, localSnapshot, planCommit, readCluster } from "./local_cluster.ts";
+import { addressNear, addressTowards, dynamicWarnings, requireSubnet } from "./network.ts";
 import { type Plan, PROCEDURE_OPTIONS, runProcedure } from "./procedure.ts";
 import { provision } from "./provision.ts";
 import { awaitNodes, isMember } from "./verify.ts";
@@ -62,7 +62,8 @@ async function planAddition(
   }
   if (listed?.standing === "unclean" && !inventory.isRunning) {
     host.fail(
-      `the node is unclean. Make sure that the old host is off, then run: hb fence confirm ${host.name}`,
+      "the node is unclean. Make sure that the old host is off, then run: hb fence confirm " +
+        `${host.name}`,
     );
   }
   const ends = await forAll(
@@ -87,7 +88,7 @@ async function planAddition(
   return {
     phases: [prepare, release, ...joining],
     finish: async (timeout) => {
-      await awaitNodes([...new Set([host.name, cluster.snapshot.node])], host, timeout, world);
+      await awaitNodes([host.name], () => localSnapshot(given, world), timeout, world);
       world.print([
         `${host.name} is a member of the cluster ${config.name}.`,
         "",
@@ -104,7 +105,16 @@ async function findEnd(
   world: World,
 ): Promise<HostAddress | null> {
   if (link.kind === "serial") return null;
-  if (link.kind === "ucast") return await addressTowards(inventory, link.addresses[node] ?? "");
+  if (link.kind === "ucast") {
+    const peer = link.addresses[node] ?? "";
+    if (addressNear(inventory, peer) === undefined) {
+      world.complain(
+        `Warning: ${inventory.host.name} is not in the subnet of the link ${link.name}, ` +
+          "so that link needs a route in both directions",
+      );
+    }
+    return await addressTowards(inventory, peer);
+  }
   const local = world.hostFacts(config.keysFile).interfaces.find(({ name }) =>
     name === linkInterface(link, node)
   );

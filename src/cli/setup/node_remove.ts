@@ -94,7 +94,9 @@ function requireRemovable(name: string, snapshot: Snapshot): NodeView {
   if (node.because === "left") return node;
   if (!isMember(node)) {
     abort(
-      `${name} is ${node.standing}, and no clean shutdown is known. Start hb on it first. If it is lost permanently, remove it from cluster.toml on each node and run: systemctl reload hb`,
+      `${name} is ${node.standing}, and no clean shutdown is known. Start hb on it first. If ` +
+        "it is lost permanently, remove it from cluster.toml on each node and run: systemctl " +
+        "reload hb",
     );
   }
   const others = nodes.filter((one) => one !== node && isMember(one));
@@ -134,7 +136,8 @@ async function requireIdentity(
     : ownKeys === keys && parseConfig(text, CONFIG_FILE).config?.name === config.name;
   if (!isOurs) {
     host.fail(
-      `${CONFIG_FILE} or ${config.keysFile} does not match this cluster. Stop the node's daemon manually and use --no-ssh`,
+      `${CONFIG_FILE} or ${config.keysFile} does not match this cluster. Stop the node's ` +
+        "daemon manually and use --no-ssh",
     );
   }
 }
@@ -159,9 +162,9 @@ function retire(host: Host, { config }: LocalCluster, given: Given, world: World
   }, {
     where: host.name,
     what:
-      `rename cluster.toml to cluster.toml.removed; delete ${config.keysFile} and ${STATE_DIRECTORY}`,
+      `rename cluster.toml to cluster.toml.removed; delete ${config.keysFile} and the saved state`,
     run: () =>
       host.run(sh`if [ -e ${CONFIG_FILE} ]; then mv ${CONFIG_FILE} ${CONFIG_FILE}.removed; fi
-rm -f ${config.keysFile}; rm -rf ${STATE_DIRECTORY} /run/hb`),
+rm -f ${config.keysFile}; rm -rf ${STATE_DIRECTORY}/* /run/hb`),
   }];
 }

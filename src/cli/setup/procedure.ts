@@ -90,7 +90,8 @@ async function connect(
     const name = (await new Host(nodeName(destination), shell.value).run("uname -n")).trim();
     if (/^localhost(\.|$)/.test(name) || hosts.some((host) => host.name === name)) {
       abort(
-        `${destination}: the host name ${name} is not unique. List each host once, or run there: hostnamectl set-hostname NAME`,
+        `${destination}: the host name ${name} is not unique. List each host once, or run ` +
+          "there: hostnamectl set-hostname NAME",
       );
     }
     hosts.push(new Host(nodeName(name), shell.value));

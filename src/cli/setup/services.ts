@@ -14,6 +14,7 @@ import { forAll } from "./failure.ts";
 import { type Host, sh, type Unit } from "./host.ts";
 import type { Inventory } from "./inventory.ts";
 import { addressNear, listenersOn } from "./network.ts";
+import { probeHttp } from "./probes.ts";
 import type { Step } from "./procedure.ts";
 
 const virtualIps = ({ resources }: ClusterConfig): readonly string[] =>
@@ -39,6 +40,7 @@ export async function releaseUnits(host: Host, config: ClusterConfig): Promise<r
     }
     const endpoint = clientEndpoint(resource, vips);
     if (endpoint !== null) await checkPort(host, unit, endpoint);
+    if (unit.isActive) await checkRestart(host, resource, endpoint);
     return unit;
   });
   return units.filter(({ isActive, isEnabled }) => isActive || isEnabled).map((
@@ -50,6 +52,33 @@ export async function releaseUnits(host: Host, config: ClusterConfig): Promise<r
       : `disable ${name} at boot; hb will manage it`,
     run: () => host.run(sh`systemctl disable -- ${name}; systemctl stop -- ${name}`),
   }));
+}
+
+/** hb must not stop a working service that it could not start again. */
+async function checkRestart(
+  host: Host,
+  { id, preflight, check }: ResourceConfig,
+  endpoint: CheckEndpoint | null,
+): Promise<void> {
+  if (preflight !== undefined) {
+    const { status, stderr } = await host.shell.run(
+      `timeout 20 ${preflight.map(shellWord).join(" ")}`,
+    );
+    if (status !== 0) {
+      host.fail(`${id} would not start again: ${preflight[0]} failed: ${stderr.trim()}`);
+    }
+  }
+  if (check === undefined || endpoint === null) return;
+  // A service that is bound to the absent virtual IP cannot be tested yet.
+  if ((await listenersOn(host, "tcp", endpoint.port)).includes(endpoint.host)) return;
+  const loopback = endpoint.host.includes(":") ? "::1" : "127.0.0.1";
+  const http = await probeHttp(host, { ...endpoint, host: loopback }, check);
+  if (http?.passed === false) {
+    host.fail(
+      `${id} would fail its health check: ${http.result} on port ${endpoint.port}. ` +
+        "Fix the service, or use a TCP check",
+    );
+  }
 }
 
 async function checkPort(

@@ -19,7 +19,7 @@ import {
 import { type Plan, PROCEDURE_OPTIONS, runProcedure } from "./procedure.ts";
 import { provision } from "./provision.ts";
 import { readRequest, type SetupRequest } from "./request.ts";
-import { awaitNodes, awaitService } from "./verify.ts";
+import { awaitNodes, awaitService, snapshotOf } from "./verify.ts";
 
 export const setup: Command = {
   name: "setup",
@@ -116,7 +116,12 @@ async function planSetup(
       provisions.flatMap((one) => one[phase])
     ),
     finish: async (timeout) => {
-      await awaitNodes(hosts.map(({ name }) => name), hosts[0] as Host, timeout, world);
+      await awaitNodes(
+        hosts.map(({ name }) => name),
+        () => snapshotOf(hosts[0] as Host),
+        timeout,
+        world,
+      );
       await awaitService(
         request.vip,
         requestedResources(request, config) ?? [],
@@ -133,7 +138,8 @@ async function planSetup(
         ...protectionLines(promises),
         ...needsVote
           ? [
-            "A third vote prevents split brain in a network partition. On a node, run: hb node add HOST --witness",
+            "A third vote prevents split brain in a network partition. On a node, run: hb " +
+            "node add HOST --witness",
           ]
           : [],
       ]);

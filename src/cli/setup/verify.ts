@@ -11,14 +11,15 @@ import {
 import type { NodeView, Snapshot } from "../../node/mod.ts";
 import { readStatus } from "../daemon.ts";
 import type { World } from "../world.ts";
-import { type Host, sh } from "./host.ts";
+import type { Host } from "./host.ts";
 import { answersPing } from "./network.ts";
+import { acceptsConnection, probeHttp } from "./probes.ts";
 import { waitUntilClear } from "./procedure.ts";
 
 export const isMember = ({ standing }: NodeView): boolean =>
   standing === "online" || standing === "standby" || standing === "maintenance";
 
-async function snapshotOf(host: Host): Promise<Snapshot> {
+export async function snapshotOf(host: Host): Promise<Snapshot> {
   return readStatus(await host.run("hb status --json"))?.snapshot ??
     host.fail("hb status --json printed no status");
 }
@@ -26,19 +27,22 @@ async function snapshotOf(host: Host): Promise<Snapshot> {
 /** Waits until the nodes have joined, and warns about those that could not take over. */
 export async function awaitNodes(
   names: readonly string[],
-  observer: Host,
+  observe: () => Promise<Snapshot>,
   timeout: Millis,
   world: World,
 ): Promise<void> {
   world.print(`Waiting for ${names.join(", ")} to join`);
   await waitUntilClear(
     async () => {
-      const { nodes: all, quorum } = await snapshotOf(observer);
+      const { nodes: all, node: observer, quorum } = await observe();
       const nodes = all.filter(({ name }) => names.includes(name));
-      const missing = nodes.filter((node) => !isMember(node) || node.readiness?.verified === false);
+      const missing = nodes.filter((node) =>
+        !isMember(node) || node.sameConfig === false || node.readiness?.verified === false
+      );
       if (missing.length > 0 || !quorum.held) {
         const states = all.map(({ name, standing }) => `${name} is ${standing}`).join(", ");
-        return `${observer.name} reports that ${states}. Check that all firewalls admit the heartbeat port, and see journalctl -u hb`;
+        return `${observer} reports that ${states}. Check that all firewalls admit the ` +
+          "heartbeat port, and see journalctl -u hb";
       }
       for (const { name, readiness } of nodes) {
         for (const { resource, reason } of readiness?.failed ?? []) {
@@ -70,7 +74,8 @@ export async function awaitService(
       );
       const down = resources[places.indexOf(undefined)];
       if (down !== undefined) {
-        return `${down.id} is not running. On ${observer.name}, run hb status for the cause. Correct the service or its health check (hb config edit), then run hb cleanup`;
+        return `${down.id} is not running. On ${observer.name}, run hb status for the cause. ` +
+          "Correct the service or its health check (hb config edit), then run hb cleanup";
       }
       const client = hosts.find(({ name }) => name !== places[0]) ?? observer;
       const result = await probe(client, vip, resources);
@@ -87,8 +92,6 @@ export async function awaitService(
   );
 }
 
-const CONNECT = 'exec 3<>"/dev/tcp/$0/$1"';
-
 async function probe(
   client: Host,
   vip: string,
@@ -101,18 +104,14 @@ async function probe(
       ? ok(`${vip} answers a ping`)
       : refuse(`cannot ping ${vip}`);
   }
-  if (!check.http?.startsWith("http:")) {
-    return await client.succeeds(sh`timeout 5 bash -c ${CONNECT} ${vip} ${port}`)
+  const target = { host: vip, port };
+  const http = await probeHttp(client, target, check);
+  if (http === null) {
+    return await acceptsConnection(client, target)
       ? ok(`${vip} port ${port} accepts a connection`)
       : refuse(`cannot connect to ${vip} port ${port}`);
   }
-  const { pathname, host } = new URL(check.http);
-  const response = await client.run(
-    sh`timeout 5 bash -c ${`${CONNECT} && cat >&3 && head -n 1 <&3`} ${vip} ${port} || true`,
-    `GET ${pathname} HTTP/1.1\r\nHost: ${check.host ?? host}\r\nConnection: close\r\n\r\n`,
-  );
-  const status = /^HTTP\/\S+ ([1-4]\d\d)/.exec(response)?.[1];
-  return status === undefined
-    ? refuse(`cannot get ${checkName(check)}: ${response.trim() || "no response"}`)
-    : ok(`${checkName(check)} returns status ${status} to a request`);
+  return http.passed
+    ? ok(`${checkName(check)} returns ${http.result} to a request`)
+    : refuse(`gets ${http.result} from ${checkName(check)}`);
 }

@@ -1,0 +1,35 @@
+/** Connects to a service from a host. bash is the client, because the host may lack hb and curl. */
+import type { CheckEndpoint, HealthCheck } from "../../model/mod.ts";
+import { type Host, sh } from "./host.ts";
+
+const CONNECT = 'exec 3<>"/dev/tcp/$0/$1"';
+
+export const acceptsConnection = (client: Host, { host, port }: CheckEndpoint): Promise<boolean> =>
+  client.succeeds(sh`timeout 10 bash -c ${CONNECT} ${host} ${port}`);
+
+/** Sends the request of a plain HTTP check to `target`. Returns null for any other check. */
+export async function probeHttp(
+  client: Host,
+  target: CheckEndpoint,
+  check: HealthCheck,
+): Promise<{ readonly passed: boolean; readonly result: string } | null> {
+  if (!check.http?.startsWith("http:")) return null;
+  const { pathname, search, host } = new URL(check.http);
+  const headers = Object.entries({
+    Host: check.host ?? host,
+    Connection: "close",
+    ...check.headers,
+  });
+  const exchange = `${CONNECT} && cat >&3 && head -c 12 <&3`;
+  const response = await client.run(
+    sh`timeout 10 bash -c ${exchange} ${target.host} ${target.port} || true`,
+    [`GET ${pathname}${search} HTTP/1.1`, ...headers.map((pair) => pair.join(": ")), "\r\n"].join(
+      "\r\n",
+    ),
+  );
+  const status = Number(/^HTTP\/\S+ (\d{3})/.exec(response)?.[1]);
+  return {
+    passed: check.status?.includes(status) ?? (status >= 200 && status < 400),
+    result: Number.isNaN(status) ? "no HTTP response" : `status ${status}`,
+  };
+}
