@@ -1,10 +1,12 @@
 /** Readiness verification against real files and programs. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { hostFacts } from "../../src/io/facts/host.ts";
+import { ReadinessVerifier } from "../../src/io/readiness/verifier.ts";
 import { verifyInterfaces, verifyPrograms } from "../../src/io/readiness/verify.ts";
 import { nodeName } from "../../src/model/mod.ts";
 import { classify } from "../../src/node/readiness/findings.ts";
 import { clusterConfig } from "../cluster_config.ts";
+import { replaced } from "./replaced.ts";
 
 const VIP = ['agent = "hb:vip"', 'params = { address = "192.0.2.10/24" }'];
 const LOADED = "LoadState=loaded";
@@ -88,4 +90,24 @@ Deno.test("readiness of a virtual IP needs an enabled interface in its subnet", 
   assertEquals(reason(true, "192.0.2.1/24"), "");
   assertMatch(reason(false, "192.0.2.1/24"), /is down/);
   assertMatch(reason(true, "192.0.2.10/24"), /no interface on this host is in the subnet/);
+});
+
+Deno.test("readiness is due at startup and every minute until the shutdown", () => {
+  const timers = new Map<number, () => void>();
+  using _set = replaced(globalThis, "setInterval", (callback: () => void, interval: number) => {
+    timers.set(interval, callback);
+    return interval;
+  });
+  using _clear = replaced(globalThis, "clearInterval", (id: number) => timers.delete(id));
+  const inputs: string[] = [];
+  const verifier = new ReadinessVerifier(
+    nodeName("n1"),
+    () => hostFacts("/nonexistent"),
+    ({ kind }) => inputs.push(kind),
+  );
+  verifier.start();
+  assertEquals(inputs, ["readinessDue"]);
+  timers.get(60_000)?.();
+  verifier.close();
+  assertEquals([inputs, timers.size], [["readinessDue", "readinessDue"], 0]);
 });

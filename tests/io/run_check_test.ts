@@ -3,6 +3,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { trial } from "../../src/agent/mod.ts";
 import { resumeService } from "../../src/io/agent/resume_service.ts";
 import { runCheck } from "../../src/io/check/run_check.ts";
+import { within } from "../../src/io/host/time_limit.ts";
 import type { CheckRequest } from "../../src/model/mod.ts";
 import { dummy } from "../agent/executor_rig.ts";
 import { withCertificate } from "./certificate.ts";
@@ -73,6 +74,44 @@ Deno.test("a frozen server passes a TCP check and fails HTTP and HTTPS checks", 
     controller.abort();
     assertEquals((await pending).cause, "cancelled");
   }));
+
+Deno.test("an HTTPS check closes its connection during an unanswered handshake", () =>
+  withCertificate(async ({ certificate: caFile }) => {
+    using listener = Deno.listen(LOOPBACK);
+    const controller = new AbortController();
+    const http = `https://127.0.0.1:${listener.addr.port}/`;
+    const result = runCheck({ http, caFile, timeout }, controller);
+    using connection = await listener.accept();
+    const buffer = new Uint8Array(65_536);
+    await connection.read(buffer);
+    controller.abort();
+    await result;
+    const readToEnd = async (): Promise<string> =>
+      await connection.read(buffer) === null ? "closed" : readToEnd();
+    assertEquals(await within(timeout, readToEnd()), "closed");
+  }));
+
+Deno.test("a response that drips does not extend the timeout", async () => {
+  const body = (): ReadableStream<Uint8Array> => {
+    let timer: ReturnType<typeof setInterval>;
+    return new ReadableStream({
+      start: (stream) => void (timer = setInterval(() => stream.enqueue(Uint8Array.of(46)), 20)),
+      cancel: () => clearInterval(timer),
+    });
+  };
+  await using server = Deno.serve({ ...LOOPBACK, onListen() {} }, () => new Response(body()));
+  const check = { http: `http://127.0.0.1:${server.addr.port}/`, body: "up", timeout: 200 };
+  // A stall of the test process gives another cause.
+  await eventually(async () => (await runCheck(check)).cause === "timeout");
+});
+
+Deno.test("a command check runs as its user", { ignore: Deno.uid() !== 0 }, async () => {
+  const run = (...command: string[]) => runCheck({ command, user: "daemon", timeout });
+  const { detail } = await run("sh", "-c", 'echo "$(id -un) $(id -Gn) $USER"; exit 1');
+  assertEquals(detail, "exit status 1: daemon daemon daemon");
+  assertEquals((await run("true")).verdict, "passed");
+  assertEquals((await run("/no/such/program")).cause, "setup");
+});
 
 Deno.test("an HTTPS check verifies the certificate", () =>
   withCertificate(async ({ cert, key, certificate: caFile, renew }) => {

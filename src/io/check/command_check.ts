@@ -6,10 +6,9 @@ import {
   formatMillis,
   secretsAmong,
 } from "../../model/mod.ts";
+import { COMMAND_PATH } from "../facts/host.ts";
 import { EXEC_AS_USER, NO_USER } from "../process/as_user.ts";
 import { runProgram } from "../process/program.ts";
-
-const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 export interface CommandOptions {
   readonly signal?: AbortSignal;
@@ -49,7 +48,7 @@ function invocationOf(
   extra: Invocation["env"],
 ): Invocation {
   const env = {
-    PATH,
+    PATH: COMMAND_PATH.join(":"),
     LC_ALL: "C",
     HOME: "/root",
     USER: user ?? "root",
@@ -62,6 +61,6 @@ function invocationOf(
   const [program = "", ...args] = command;
   const [first = program, ...others] = program.includes("/")
     ? []
-    : PATH.split(":").map((directory) => `${directory}/${program}`);
+    : COMMAND_PATH.map((directory) => `${directory}/${program}`);
   return { programs: [first, ...others], args, env };
 }

@@ -11,8 +11,10 @@ import {
 } from "../../model/mod.ts";
 import { readText } from "../file/text_file.ts";
 import { bootNow } from "../host/clock.ts";
+import { SharedCalls } from "../host/shared_calls.ts";
 import { within } from "../host/time_limit.ts";
 import { CA_BUNDLES } from "../net/ca_bundles.ts";
+import { abortHandshake } from "./abort_handshake.ts";
 import { exchangeHttp } from "./http_exchange.ts";
 import { resolveHost } from "./resolve.ts";
 
@@ -27,6 +29,8 @@ const STALL: Millis = 1000;
 
 /** ENOMEM, ENFILE, EMFILE, EADDRNOTAVAIL (no free source port) and ENOBUFS. */
 const EXHAUSTION = /\(os error (12|23|24|99|105)\)/;
+
+const caReads = new SharedCalls<string[]>();
 
 export async function runNetworkCheck(
   check: CheckRequest,
@@ -45,7 +49,7 @@ export async function runNetworkCheck(
 
 class Attempt {
   #phase: "dns" | "setup" | "connect" | "tls" | "protocol" = "dns";
-  #connection: Deno.Conn | null = null;
+  #connection: Deno.Conn<Deno.NetAddr> | null = null;
   #closed = false;
   readonly #connecting = new AbortController();
 
@@ -70,7 +74,9 @@ class Attempt {
     const addresses = await resolveHost(endpoint.host);
     const url = check.http === undefined ? null : new URL(check.http);
     this.#phase = "setup";
-    const caCerts = url?.protocol === "https:" ? await readAuthorities(check.caFile) : null;
+    const caCerts = url?.protocol === "https:"
+      ? await caReads.run(check.caFile ?? "", () => readAuthorities(check.caFile))
+      : null;
     this.#phase = "connect";
     const tcp = this.#own(await this.#connect(addresses));
     if (url === null) return { verdict: "passed", cause: null, detail: "connected" };
@@ -102,7 +108,7 @@ class Attempt {
     return tls;
   }
 
-  #own<Connection extends Deno.Conn>(connection: Connection): Connection {
+  #own<Connection extends Deno.Conn<Deno.NetAddr>>(connection: Connection): Connection {
     this.#connection = connection;
     if (this.#closed) throw new Error("the attempt has ended");
     return connection;
@@ -110,6 +116,7 @@ class Attempt {
 
   close(): void {
     if (!this.#closed && this.#connection === null) this.#connecting.abort();
+    if (this.#phase === "tls" && this.#connection !== null) abortHandshake(this.#connection);
     this.#closed = true;
     try {
       this.#connection?.close();

@@ -1,16 +1,11 @@
 /** Resolves the host of a health check. */
+import { SharedCalls } from "../host/shared_calls.ts";
 
-/**
- * getaddrinfo(3) cannot be cancelled and occupies a thread that file operations need too. Attempts
- * therefore share a pending lookup.
- */
-const pending = new Map<string, Promise<readonly string[]>>();
+const lookups = new SharedCalls<readonly string[]>();
 
 export function resolveHost(host: string): Promise<readonly string[]> {
   if (/^[\d.]+$|:/.test(host)) return Promise.resolve([host]);
-  const addresses = pending.get(host) ?? lookUp(host).finally(() => pending.delete(host));
-  pending.set(host, addresses);
-  return addresses;
+  return lookups.run(host, () => lookUp(host));
 }
 
 async function lookUp(host: string): Promise<readonly string[]> {

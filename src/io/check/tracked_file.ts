@@ -1,5 +1,6 @@
 /** Reads a number from a file with the rules of keepalived's `track_file`. */
 import type { CheckResult } from "../../model/mod.ts";
+import { SharedCalls } from "../host/shared_calls.ts";
 
 export interface FileResult {
   readonly result: CheckResult;
@@ -8,6 +9,7 @@ export interface FileResult {
 }
 
 const FAULT = -254;
+const reads = new SharedCalls<number>();
 
 export const fileFault = (detail: string): FileResult => ({
   result: { verdict: "failed", cause: "body", detail },
@@ -18,7 +20,7 @@ export const fileFault = (detail: string): FileResult => ({
 export async function checkFile(path: string, weight: number): Promise<FileResult> {
   let number = 0;
   try {
-    number = await readNumber(path);
+    number = await reads.run(path, () => readNumber(path));
   } catch (error) {
     if (!(error instanceof Deno.errors.NotFound)) return fileFault((error as Error).message);
   }

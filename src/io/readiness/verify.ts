@@ -8,6 +8,7 @@ import {
   type ResourceConfig,
 } from "../../model/mod.ts";
 import type { ReadinessFinding, ReadinessProblem } from "../../node/mod.ts";
+import { SharedCalls } from "../host/shared_calls.ts";
 import { within } from "../host/time_limit.ts";
 import { verifyAgent, verifyProgram } from "./files.ts";
 import { runPreflight } from "./preflight.ts";
@@ -21,6 +22,8 @@ const BLOCKED: ReadinessProblem = {
   reason: "a file system does not respond",
 };
 
+const tests = new SharedCalls<ReadinessProblem | null>();
+
 /** Runs one program at a time. Resources with the same agent or command share its result. */
 export async function verifyPrograms(
   resources: readonly ResourceConfig[],
@@ -30,7 +33,10 @@ export async function verifyPrograms(
   const results = new Map<string, ReadinessProblem | null>();
   const once = async (key: string, test: Test): Promise<ReadinessProblem | null> => {
     if (!results.has(key) && !signal.aborted) {
-      const ended = await within(BLOCKED_AFTER, test().then((problem) => ({ problem })));
+      const ended = await within(
+        BLOCKED_AFTER,
+        tests.run(key, test).then((problem) => ({ problem })),
+      );
       results.set(key, ended === null ? BLOCKED : ended.problem);
     }
     return results.get(key) ?? null;
