@@ -28,7 +28,8 @@ export function notifyObserver(
   locations: readonly LocationConstraint[],
   now: number,
 ): (part: Part) => NotifyObservation {
-  const own = snapshot.nodes.find(({ name }) => name === snapshot.node)?.attributes;
+  const self = snapshot.nodes.find(({ name }) => name === snapshot.node);
+  const own = self?.attributes;
   const attributes = new Map<string, string>(
     Object.entries({ ...own?.permanent, ...own?.transient, "#uname": snapshot.node }),
   );
@@ -68,7 +69,7 @@ export function notifyObserver(
     return {
       state: stateOf(),
       score: matches.reduce((sum, { score }) => Math.abs(score) < INFINITY ? sum + score : sum, 0),
-      managed: members.every((view) => view?.managed === true),
+      managed: !self?.maintenance && members.every((view) => view?.managed === true),
     };
   };
 }

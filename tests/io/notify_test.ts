@@ -23,6 +23,7 @@ type Step = readonly [ResourceState, Readonly<Record<string, string>>, Snapshot[
 class Fixture {
   readonly directory = Deno.makeTempDirSync();
   readonly log: string[] = [];
+  maintenance: "node" | "resource" | null = null;
   #snapshot = snapshotOf();
   #reads = 0;
   #notifier: Notifier | undefined;
@@ -51,8 +52,18 @@ priority = { n1 = 120 }`,
     for (const [state, transient, phase = "joined"] of steps) {
       this.#snapshot = snapshotOf({
         phase,
-        nodes: [ownView({ attributes: { transient, permanent: {}, utilization: {} } })],
-        units: [unit([resource("web", "lsb:web", [on(n1, state)])])],
+        nodes: [
+          ownView({
+            maintenance: this.maintenance === "node",
+            attributes: { transient, permanent: {}, utilization: {} },
+          }),
+        ],
+        units: [
+          unit([{
+            ...resource("web", "lsb:web", [on(n1, state)]),
+            managed: this.maintenance !== "resource",
+          }]),
+        ],
       });
       const reads = this.#reads;
       this.#notifier?.refresh();
@@ -136,4 +147,16 @@ Deno.test("a notify script that hangs or fails is logged, and the next one runs"
   assertEquals(await fixture.finish(), "MASTER 120, STOP 120");
   ["killed after 1 s", "exit status 3; broken", "no-such-user", "completed"]
     .forEach((text, index) => assertStringIncludes(fixture.log[index] ?? "", text));
+});
+
+Deno.test("a shutdown that leaves the resource running calls no STOP script", async () => {
+  for (const maintenance of ["node", "resource"] as const) {
+    const fixture = new Fixture();
+    fixture.start();
+    await fixture.play(["started", UP]);
+    await fixture.logged(1);
+    fixture.maintenance = maintenance;
+    await fixture.play(["started", UP, "leaving"]);
+    assertEquals(await fixture.finish(), "MASTER 120");
+  }
 });

@@ -34,6 +34,8 @@ export class Notifier {
   readonly #queue: ScriptQueue;
   readonly #states = new Map<string, NotifyProgress>();
   readonly #scores = new Map<string, number>();
+  /** Unmanaged active resources. A STOP script would disrupt a service that outlives the daemon. */
+  readonly #leftRunning = new Set<string>();
   #scripts: ReadonlyMap<string, readonly NotifyScript[]> = new Map();
   #parts: ReadonlyMap<string, Part> = new Map();
   #locations: ClusterConfig["locations"] = [];
@@ -91,7 +93,7 @@ export class Notifier {
     clearInterval(this.#poll);
     clearTimeout(this.#pending);
     for (const [resource, state] of this.#states) {
-      if (state !== "STOP") this.#enter(resource, "STOP");
+      if (state !== "STOP" && !this.#leftRunning.has(resource)) this.#enter(resource, "STOP");
     }
     if (this.#states.size > 0) this.#save();
     this.#scripts = new Map();
@@ -107,6 +109,8 @@ export class Notifier {
       const part = this.#parts.get(resource);
       if (part === undefined) continue;
       const observed = observe(part);
+      if (observed.state === "MASTER" && !observed.managed) this.#leftRunning.add(resource);
+      else this.#leftRunning.delete(resource);
       // A shutdown stops the checks, which must not change the priority.
       if (snapshot.phase !== "leaving") this.#scores.set(resource, observed.score);
       for (const state of notifyTransitions(this.#states.get(resource), observed)) {
