@@ -134,7 +134,14 @@ export function concludeCheckFailure(
   const interval = monitorsOf(record)[0]?.interval ?? check.interval;
   const reason = clip(check.reason, LONGEST_REASON);
   const result = { action: "monitor", meaning: "error", reason, took: check.took } as const;
-  const entry = { ...result, interval, role: roleOf(record), status: 1, wall: check.wall };
+  const entry = {
+    ...result,
+    interval,
+    role: roleOf(record),
+    status: 1,
+    wall: check.wall,
+    checkInterval: check.interval,
+  };
   const before = failcountOf(record);
   remember(record, entry);
   noteFailure(record, entry, false, now);

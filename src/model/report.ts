@@ -77,6 +77,8 @@ export const historyEntry = ({ sentence, number, duration, addedLater }: Strictn
     took: number,
     /** The agent is missing or not executable, so `status` is not its own. */
     notExecuted: v.optional(v.boolean()),
+    /** A health check with this interval failed. `interval` is that of the monitor it counts for. */
+    checkInterval: v.optional(duration),
   });
 export const HISTORY_ENTRY = historyEntry(ON_WIRE);
 export interface HistoryEntry extends Read<typeof HISTORY_ENTRY> {}

@@ -103,7 +103,9 @@ export function failedActions(screen: Screen): Section {
   const failures = everywhere(screen.document.snapshot).flatMap(({ resource, here }) => {
     const failure = here.lastFailure;
     if (failure === null) return [];
-    const task = formatTask(failure.action, failure.interval);
+    const task = failure.checkInterval === undefined
+      ? formatTask(failure.action, failure.interval)
+      : formatTask("health check", failure.checkInterval);
     const reason = failure.reason === "" ? "" : ` (${failure.reason})`;
     return [
       `  * ${resource.id} ${task} on ${here.node} returned '${failure.meaning}'${reason}` +
