@@ -85,6 +85,11 @@ status 0, otherwise 0. Clone the resource and test the attribute in a location r
 <shortdesc lang="en">User</shortdesc>
 <content type="string"/>
 </parameter>
+<parameter name="default_user">
+<longdesc lang="en">If user is not set and this user exists on the node, it runs the command.</longdesc>
+<shortdesc lang="en">User, if it exists</shortdesc>
+<content type="string"/>
+</parameter>
 <parameter name="init_fail">
 <longdesc lang="en">If true, the check starts as failed and needs rise successes.</longdesc>
 <shortdesc lang="en">Start as failed</shortdesc>

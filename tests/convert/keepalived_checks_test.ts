@@ -75,7 +75,10 @@ Deno.test("each host keeps its own weight and command", () => {
   const { activeAfter } = converted("script", script("weight 5"), script("weight 50"));
   assertEquals(activeAfter("a", { a: 1, b: 1 }), "b");
   const { params } = converted("script", script(), "vrrp_script c { script /bin/false }");
-  assertEquals(params, [{ command: "/bin/true" }, { command: "/bin/false" }]);
+  assertEquals(params, [{ command: "/bin/true", default_user: "keepalived_script" }, {
+    command: "/bin/false",
+    default_user: "keepalived_script",
+  }]);
 });
 
 Deno.test("a tracked file adds to the priority, and only a fault bans the node", () => {

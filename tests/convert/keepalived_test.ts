@@ -150,7 +150,11 @@ Deno.test("a check without a weight takes the address away, one with a weight ta
   assertEquals(locations("weight 20"), ["lb1 1010", "lb2 900", 200]);
   const check = pair("track_script { chk }", script("")).config?.resources
     .find(({ id }) => id as string === "chk");
-  assertEquals(check?.params, { command: "killall -0 haproxy", fall: "3" });
+  assertEquals(check?.params, {
+    command: "killall -0 haproxy",
+    fall: "3",
+    default_user: "keepalived_script",
+  });
   assertEquals(check?.monitors.map(({ interval }) => interval), [2000]);
 });
 

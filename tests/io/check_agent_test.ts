@@ -92,6 +92,7 @@ Deno.test("the check says of itself what other agents do", async () => {
       "rise",
       "timeout",
       "user",
+      "default_user",
       "init_fail",
       "warn",
       "file",
@@ -145,5 +146,16 @@ Deno.test("a tracked file gives a score, or without a weight passes only with 0"
     await act("monitor", { ...params, weight: "0" });
     await act("monitor", { ...params, file: dir });
     assertEquals(told(), "0 60 60 80 0 -100 320 160 2530 -2540 0 0 1 -2540");
+  });
+});
+
+Deno.test("default_user applies only if it exists", { ignore: Deno.uid() !== 0 }, async () => {
+  await onStage(async ({ act, told }) => {
+    const runsAs = (user: string) => ({ command: `test "$(id -un)" = ${user}` });
+    await act("start", { ...runsAs("daemon"), default_user: "daemon" });
+    await act("monitor", { ...runsAs("daemon"), default_user: "daemon" });
+    await act("monitor", { ...runsAs("root"), default_user: "hb-absent" });
+    await act("monitor", { ...runsAs("root"), default_user: "daemon", user: "root" });
+    assertEquals(told(), "1 1 1 1");
   });
 });

@@ -136,7 +136,7 @@ function scriptParams(directives: Directives, judge: Judge): Params | null {
     ...integer("fall", 1000),
     ...integer("rise", 1000),
     ...integer("timeout", 86_400),
-    ...user === undefined ? {} : { user },
+    ...user === undefined ? { default_user: "keepalived_script" } : { user },
     ...directives.has("init_fail") ? { init_fail: "true" } : {},
   };
 }

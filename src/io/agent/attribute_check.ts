@@ -98,10 +98,26 @@ export async function validateAttributeCheck(
   const problem = checkParamsProblem(params);
   if (problem !== null) return exited(OCF.notConfigured, problem);
   const { user } = params;
-  const lookup = user ? await runCheck({ command: ["id", "--", user], timeout: 5000 }) : null;
+  const lookup = user ? await lookUpUser(user) : null;
   return lookup?.cause === "exit"
     ? exited(OCF.notInstalled, `user ${user} does not exist`)
     : exited(OCF.success);
+}
+
+const lookUpUser = (user: string): Promise<CheckResult> =>
+  runCheck({ command: ["id", "--", user], timeout: 5000 });
+
+const userExists = new Map<string, boolean>();
+
+/** Looks up `default_user` once for each start. An inconclusive lookup does not grant root. */
+async function userOf({ action, resource: { params } }: Operation): Promise<string | undefined> {
+  const { user, default_user: fallback } = params;
+  if (user || !fallback) return user || undefined;
+  if (action === "start" || !userExists.has(fallback)) {
+    const { cause } = await lookUpUser(fallback);
+    if (cause === null || cause === "exit") userExists.set(fallback, cause === null);
+  }
+  return userExists.get(fallback) === false ? undefined : fallback;
 }
 
 async function attempt(
@@ -119,7 +135,7 @@ async function attempt(
   const command = ["/bin/sh", "-c", 'eval "$OCF_RESKEY_command"'];
   const env = { ...invocationOf(operation, host)?.env, LC_ALL: "" };
   return {
-    result: await runCheck({ command, user: params["user"] || undefined, timeout }, {
+    result: await runCheck({ command, user: await userOf(operation), timeout }, {
       env,
       signal,
     }),
