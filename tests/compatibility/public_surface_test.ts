@@ -15,15 +15,14 @@ import {
   type StatusDocument,
 } from "../../src/status/mod.ts";
 import { CLONES } from "../status/clones.ts";
-import { ALL_SAFEGUARDS } from "../status/guarded.ts";
+import { ALL_METRICS } from "../status/all_metrics.ts";
 import { jsonFields } from "./json_fields.ts";
 
 const LIST = new URL("public_surface.txt", import.meta.url);
 
 const document = (): StatusDocument => ({
-  ...ALL_SAFEGUARDS,
-  snapshot: { ...ALL_SAFEGUARDS.snapshot, units: [...ALL_SAFEGUARDS.snapshot.units, ...CLONES] },
-  programs: [{ name: "watch", user: "root", for: 1, ends: 0, why: null, state: "runs" }],
+  ...ALL_METRICS,
+  snapshot: { ...ALL_METRICS.snapshot, units: [...ALL_METRICS.snapshot.units, ...CLONES] },
 });
 
 const commands = async () =>

@@ -1,35 +1,8 @@
 /** Metrics as Prometheus reads them, and that the rules and the board that come with hb go by them. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { resourceId } from "../../src/model/mod.ts";
 import { statusApp, type StatusDocument } from "../../src/status/mod.ts";
-import { documentOf, n2 } from "./documents.ts";
-import { ALL_SAFEGUARDS } from "./guarded.ts";
-
-const program = { name: "watch", user: "root", for: 1, ends: 0, why: null } as const;
-const { snapshot } = ALL_SAFEGUARDS;
-const check = { name: "http://127.0.0.1/", state: "passing", detail: "HTTP status 200" } as const;
-const units = snapshot.units.map((unit) => ({
-  ...unit,
-  resources: unit.resources.map((each) => ({
-    ...each,
-    on: each.on.map((on) => ({ ...on, check })),
-  })),
-}));
-const externalChecks = {
-  failures: [],
-  unreachable: [{ resource: resourceId("vip"), check: "", from: n2, detail: "", advice: "" }],
-};
-const readiness = { verified: true, failed: [], inconclusive: [], excluded: [] };
-const full: StatusDocument = {
-  ...ALL_SAFEGUARDS,
-  snapshot: {
-    ...snapshot,
-    units,
-    nodes: snapshot.nodes.map((node) => ({ ...node, externalChecks, readiness })),
-  },
-  arbiterWriteCheck: { problem: null },
-  programs: [{ ...program, state: "runs" }],
-};
+import { ALL_METRICS as full } from "./all_metrics.ts";
+import { documentOf } from "./documents.ts";
 
 async function metrics(document: StatusDocument, query = ""): Promise<string> {
   return await (await statusApp(() => document).request(`/metrics${query}`)).text();
