@@ -68,7 +68,11 @@ async function runForAdministrator(
 /** The package's scripts control systemd themselves, and a package opens no port. */
 async function runForPackage(job: Job, commands: Commands, isRemoval: boolean): Promise<Problem> {
   if (job.layout !== PACKAGED) return "Cannot use --from-package: the hb package is not installed";
-  if (isRemoval) return await cleanHost(job) ?? await removeRedirect(job);
+  if (isRemoval) {
+    // The package manager continues after a failure, so the firewall, which can fail, comes last.
+    return await refuseIfRunning(job) ?? await removeLinks(job) ?? await removeToolClients(job) ??
+      await removeRedirect(job) ?? await closeFirewall(job);
+  }
   const problem = await prepareHost(job, commands);
   if (problem === null && job.changed.includes(CONFIG_FILE)) {
     job.world.print("To open the firewall and list the next steps, run: hb install");
@@ -87,14 +91,13 @@ async function prepareHost(job: Job, commands: Commands): Promise<Problem> {
   return problem;
 }
 
-/** Must precede the removal of files: firewalld refuses a zone that names a service without a file. */
-async function cleanHost(job: Job): Promise<Problem> {
+async function refuseIfRunning(job: Job): Promise<Problem> {
   const running = await job.world.runTool(["systemctl", "is-active", "hb", "hb@*"]);
   // In a chroot, systemctl ignores the command and exits with status 0.
   if (running.status === 0 && /^(active|reloading|refreshing)$/m.test(running.output)) {
     return "Cannot uninstall hb while it is running; first run: systemctl disable --now hb";
   }
-  return await closeFirewall(job) ?? await removeLinks(job) ?? await removeToolClients(job);
+  return null;
 }
 
 async function putIn(job: Job, commands: Commands): Promise<Problem> {
@@ -114,7 +117,9 @@ async function putIn(job: Job, commands: Commands): Promise<Problem> {
 
 async function takeOut(job: Job, commands: Commands): Promise<Problem> {
   const { world } = job;
-  const closed = await cleanHost(job);
+  // First: firewalld refuses a zone that names a service without a file.
+  const closed = await refuseIfRunning(job) ?? await closeFirewall(job) ?? await removeLinks(job) ??
+    await removeToolClients(job);
   if (closed !== null) return closed;
   for (const file of [...await filesOf(job, commands), EXECUTABLE]) {
     const found = await world.whatIsInPlace(file);
