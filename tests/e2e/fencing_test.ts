@@ -113,7 +113,10 @@ async function startAll({ lab, holding }: Stage): Promise<void> {
   await holdsAlone(holding, "n1", EVENTUALLY);
 }
 
-servedBy1("a crashed node's address comes up only once the node has been switched off", {}, async (
+servedBy1("a crashed node's address comes up only once the node has been switched off", {
+  // A rebooted node could rejoin before the device responds, which also permits the start.
+  device: 'action = "off"',
+}, async (
   { n1, n2, power, holding },
 ) => {
   power.behaviour = "hangs";
