@@ -156,7 +156,7 @@ export class BootedHost extends ClusterNode {
     const cut = this.cutSilently();
     // A host that has only begun to boot has no PID 1 yet, so the kill is repeated.
     const off = until(`${this.name} is off`, BOOT_WITHIN, () => {
-      this.#killInit();
+      this.#killProcesses();
       return this.isOff;
     });
     // The addresses at once: another host may take them within deadtime.
@@ -164,14 +164,17 @@ export class BootedHost extends ClusterNode {
     return at;
   }
 
-  /** The kernel ends what is left in a PID namespace when its PID 1 dies. */
-  #killInit(): void {
+  /**
+   * The kernel kills a PID namespace only after its PID 1 has had the CPU to exit. Until then, the
+   * real-time daemon would restore the addresses that `powerOff` removes.
+   */
+  #killProcesses(): void {
     const { init } = this;
-    try {
-      if (init !== 0) Deno.kill(init, "SIGKILL");
-    } catch (cause) {
-      if (!(cause instanceof Deno.errors.NotFound)) throw cause;
-    }
+    const namespace = unlessGone(() => Deno.readLinkSync(`/proc/${init}/ns/pid`));
+    if (namespace === null) return;
+    const members = processesIn(this.space.net)
+      .filter((pid) => unlessGone(() => Deno.readLinkSync(`/proc/${pid}/ns/pid`)) === namespace);
+    for (const pid of [init, ...members]) unlessGone(() => Deno.kill(pid, "SIGKILL"));
   }
 
   /** Switches the host on and waits until it has booted. The disk keeps its contents. */
@@ -241,4 +244,13 @@ export async function bootProblem(): Promise<string | null> {
   if (Deno.uid() !== 0) return "it needs root";
   const { code } = await run(["systemd-nspawn", "--version"]);
   return code === 0 ? null : "systemd-nspawn is not installed (package systemd-container)";
+}
+
+/** Returns null if the process has exited, for which /proc has several error codes. */
+function unlessGone<Value>(access: () => Value): Value | null {
+  try {
+    return access();
+  } catch {
+    return null;
+  }
 }
