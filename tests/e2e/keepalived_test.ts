@@ -110,8 +110,9 @@ scenario("a live pair goes from keepalived to hb, and no client notices", NEEDS,
   for (const node of lab.nodes) {
     await node.shell(`/etc/init.d/${lab.service} start`);
     await node.shell(`keepalived --use-file=${node.room}/keepalived.conf`);
+    // If both start together, n2 can briefly become master and leave its MAC in the client's cache.
+    await until("keepalived serves on n1", EVENTUALLY, () => probe.last?.from === "n1");
   }
-  await until("keepalived serves on n1", EVENTUALLY, () => probe.last?.from === "n1");
 
   const began = labNow();
   for (const node of lab.nodes) node.start();
