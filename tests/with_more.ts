@@ -1,8 +1,13 @@
 /** What a later hb might say: a field more in every table. Those of tables by name are no fields. */
 const BY_NAME = [
+  "answered",
   "attributes",
   "cleaned",
+  "delays",
+  "failed",
   "fenced",
+  "headers",
+  "inconclusive",
   "meta",
   "params",
   "pings",
