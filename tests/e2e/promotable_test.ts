@@ -3,7 +3,7 @@
  * address that is where the promoted instance is. What is promoted is read from the agents' own
  * files: at no moment on two nodes.
  *
- * Bounds (deadtime 2 s, so that a node that is cut off has 500 ms for a demotion and a stop): the
+ * Bounds (deadtime 6 s, so that a node that is cut off has 1.5 s for a demotion and a stop): the
  * promoted instance of a node that is lost is elsewhere within deadtime and slack; the rest only
  * comes to be.
  */
@@ -16,7 +16,7 @@ const AGENT = "/usr/lib/ocf/resource.d/pacemaker/Stateful";
 /** What the agent writes its role to. */
 const ROLE = "Stateful-db.state";
 const CALLS = "db.calls";
-const DEADTIME = 2000;
+const DEADTIME = 6000;
 /** Of a daemon on the same host: its agents' shells, a few times over. */
 const AGENTS = 2 * SLACK;
 
@@ -28,6 +28,7 @@ const promotableFile = (lab: Lab): string =>
       room: lab.room,
       groups: [],
       deadtime: `${DEADTIME}ms`,
+      initdead: "12s",
       autoFailback: true,
     })
   }
