@@ -2,7 +2,7 @@
  * `deno task e2e [--uncompiled] [FILE…]`: tests dist/hb in network namespaces. `--uncompiled` tests its
  * bundle on the Deno that runs this task instead. Other arguments go to `deno test`.
  */
-import { close, E2E, needBinary, runSuite } from "./suite.ts";
+import { close, needBinary, runEndToEnd, runSuite } from "./suite.ts";
 import { prepareUncompiled } from "./uncompiled.ts";
 
 const UNCOMPILED = "--uncompiled";
@@ -10,4 +10,4 @@ const UNCOMPILED = "--uncompiled";
 await needBinary();
 const env = Deno.args.includes(UNCOMPILED) ? await prepareUncompiled() : {};
 const selection = Deno.args.filter((argument) => argument !== UNCOMPILED);
-close([await runSuite("e2e", selection.length > 0 ? selection : E2E, env)]);
+close(selection.length > 0 ? [await runSuite("e2e", selection, env)] : await runEndToEnd(env));

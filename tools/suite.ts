@@ -18,12 +18,19 @@ export const UNIT = [
 ] as const;
 /** What needs chromium. */
 export const BROWSER = ["tests/browser"] as const;
-/** What needs namespaces and `dist/hb`. As many files at a time as there are processors: most only wait. */
-export const E2E = ["--parallel", "tests/e2e"] as const;
 /** What needs root and systemd-nspawn besides. */
 export const HOSTS = ["--parallel", "tests/hosts"] as const;
 
-/** Runs `deno test` on what is named, shown as it goes. */
+/** Its five real-time daemons would starve a parallel test. */
+const EXCLUSIVE = "tests/e2e/many_test.ts";
+
+/** Runs the tests that need namespaces and `dist/hb`. */
+export const runEndToEnd = async (env: Record<string, string>): Promise<readonly Tally[]> => [
+  await runSuite("e2e", ["--parallel", "tests/e2e", `--ignore=${EXCLUSIVE}`], env),
+  await runSuite("e2e-exclusive", [EXCLUSIVE], env),
+];
+
+/** Runs `deno test` and shows its output. `deno task ok` and CI check the types separately. */
 export async function runSuite(
   name: string,
   what: readonly string[],
@@ -32,7 +39,14 @@ export async function runSuite(
   const report = `${ROOT}/.cache/junit-${name}.xml`;
   await Deno.mkdir(`${ROOT}/.cache`, { recursive: true });
   await Deno.remove(report).catch(() => {});
-  const { code } = await run([Deno.execPath(), "test", "-A", `--junit-path=${report}`, ...what], {
+  const { code } = await run([
+    Deno.execPath(),
+    "test",
+    "-A",
+    "--no-check",
+    `--junit-path=${report}`,
+    ...what,
+  ], {
     cwd: ROOT,
     env,
     shown: true,

@@ -4,10 +4,10 @@
  * and `dist/hb`, those on booted hosts root and systemd-nspawn besides. They say so where they are left
  * out.
  */
-import { BROWSER, close, E2E, freshBinary, HOSTS, runSuite, UNIT } from "./suite.ts";
+import { BROWSER, close, freshBinary, HOSTS, runEndToEnd, runSuite, UNIT } from "./suite.ts";
 
 const unit = await runSuite("unit", UNIT);
 const browser = await runSuite("browser", BROWSER);
 const problem = await freshBinary();
 const env: Record<string, string> = problem === null ? {} : { HB_NO_BINARY: problem };
-close([unit, browser, await runSuite("e2e", E2E, env), await runSuite("hosts", HOSTS, env)]);
+close([unit, browser, ...await runEndToEnd(env), await runSuite("hosts", HOSTS, env)]);
