@@ -19,8 +19,8 @@ async function startAndKill(room: Room, command?: readonly [string, unknown]): P
   if (command !== undefined) {
     await request(room.socket, "POST", `/control/${command[0]}`, command[1]);
     await until("the setting is saved", 30_000, async () => {
-      const { settings } = JSON.parse(await Deno.readTextFile(`${room.dir}/run/kept/state.json`));
-      return Object.keys(settings).length > 0;
+      const text = await Deno.readTextFile(`${room.dir}/run/kept/state.json`).catch(() => null);
+      return text !== null && Object.keys(JSON.parse(text).settings).length > 0;
     });
   }
   daemon.kill("SIGKILL");
