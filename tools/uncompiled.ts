@@ -5,6 +5,7 @@
  * Tests copy the executable, link to it, replace it and look for processes named hb. A launcher script
  * therefore takes its place, and starts a copy of Deno that is named hb.
  */
+import { shellWord } from "../src/model/mod.ts";
 import { giveUp, run } from "./command.ts";
 import { bundleDirectory, RUNTIME_FLAGS } from "./executable.ts";
 import { ROOT } from "./suite.ts";
@@ -18,12 +19,10 @@ const RUNTIME_ARGUMENTS: readonly string[] = ["run", ...RUNTIME_FLAGS, ENTRY];
 /** The command that the launcher runs, for a chroot without a shell. */
 export const UNCOMPILED_COMMAND: readonly string[] = [RUNTIME, ...RUNTIME_ARGUMENTS];
 
-const quote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
-
 const LAUNCHER_SCRIPT = `#!/bin/bash --norc
 # A daemon that replaces itself repeats its whole command line, including Deno's arguments.
-[ "\${${RUNTIME_ARGUMENTS.length}}" != ${quote(ENTRY)} ] || shift ${RUNTIME_ARGUMENTS.length}
-DENO_NO_UPDATE_CHECK=1 exec -a "$0" ${UNCOMPILED_COMMAND.map(quote).join(" ")} "$@"
+[ "\${${RUNTIME_ARGUMENTS.length}}" != ${shellWord(ENTRY)} ] || shift ${RUNTIME_ARGUMENTS.length}
+DENO_NO_UPDATE_CHECK=1 exec -a "$0" ${UNCOMPILED_COMMAND.map(shellWord).join(" ")} "$@"
 `;
 
 /** Makes hb treat the launcher as its own executable. */
@@ -45,6 +44,9 @@ export async function prepareUncompiled(): Promise<Record<string, string>> {
   await Deno.copyFile(Deno.execPath(), RUNTIME);
   await Deno.writeTextFile(ENTRY, ENTRY_SCRIPT);
   await Deno.writeTextFile(LAUNCHER, LAUNCHER_SCRIPT, { mode: 0o755 });
+  // Otherwise the first daemons stall while Deno analyzes each module that they load on demand.
+  const cached = await run([RUNTIME, "cache", "--no-config", "--no-lock", ENTRY]);
+  if (cached.code !== 0) giveUp(`Cannot cache the bundle:\n${cached.output}`);
   const { code, output } = await run([LAUNCHER, "version"]);
   if (code !== 0) giveUp(`The bundle does not run on Deno ${Deno.version.deno}:\n${output}`);
   console.log(`Testing the uncompiled bundle: ${output.trim()}`);
