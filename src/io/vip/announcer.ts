@@ -15,7 +15,7 @@ import type { Refusal } from "../host/libc.ts";
 import { formatMac } from "./packet_socket.ts";
 import type { VipAddress } from "./address.ts";
 
-/** The times of the announcements. The last is well after the neighbours' locktime. */
+/** Delays of the gratuitous ARP packets. The last exceeds the kernel's ARP locktime of 1 s. */
 const REPEATS: readonly Millis[] = [0, 100, 300, 600, 1100, 2000];
 
 /**
