@@ -101,6 +101,28 @@ inRoom("one that ends is started again, unless it says that it is not wanted", a
   );
 });
 
+inRoom("a program that exits leaves no abort listener", async ({ life }) => {
+  const listeners = new Set<unknown>();
+  const { prototype } = AbortSignal;
+  const { addEventListener, removeEventListener } = prototype;
+  prototype.addEventListener = function (...args: Parameters<typeof addEventListener>): void {
+    listeners.add(args[1]);
+    addEventListener.apply(this, args);
+  };
+  prototype.removeEventListener = function (...args: Parameters<typeof addEventListener>): void {
+    listeners.delete(args[1]);
+    removeEventListener.apply(this, args);
+  };
+  try {
+    const programs = life();
+    programs.start([run("once", "exit 100")]);
+    await eventually("the program exits", () => programs.views[0]?.state === "over");
+    assertEquals(listeners.size, 0);
+  } finally {
+    Object.assign(prototype, { addEventListener, removeEventListener });
+  }
+});
+
 inRoom("a change replaces it, and what is as before goes on", async ({ life, file, read }) => {
   const programs = life();
   const tell = (what: string) => `echo ${what} $$ >>${file}; exec sleep 1000`;

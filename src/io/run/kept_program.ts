@@ -148,12 +148,14 @@ export class KeptProgram {
   async #ending({ pid, ended }: Child): Promise<number> {
     const { signal } = this.#end;
     const { promise: unwanted, resolve } = Promise.withResolvers<null>();
-    signal.addEventListener("abort", () => resolve(null), { once: true });
-    if (signal.aborted) resolve(null);
+    const stop = (): void => resolve(null);
+    signal.addEventListener("abort", stop);
+    if (signal.aborted) stop();
     if (await Promise.race([ended, unwanted]) === null) {
       killGroup(pid, "SIGTERM");
       await within(ENDS_WITHIN, ended);
     }
+    signal.removeEventListener("abort", stop);
     killGroup(pid);
     await killEscaped(this.note);
     const status = await ended;
