@@ -7,9 +7,11 @@
  * `deno task bench systemd [MOVES]` compares a planned move with Pacemaker and with systemctl.
  * `deno task bench checks [ROUNDS]` compares health checks and virtual IP repair with keepalived.
  * `deno task bench virtual-ips [COUNT...]` moves many virtual IPs with hb and with keepalived.
- * `deno task bench memory [MINUTES]` samples the memory of two busy daemons.
+ * `deno task bench memory [MINUTES]` samples the memory of two busy daemons. `memory-uncompiled`
+ * does the same with the bundle of dist/hb, on the Deno that runs this task.
  */
 import { type HbCommand, labProblem } from "../../src/lab/mod.ts";
+import { LAUNCHER, prepareUncompiled } from "../../tools/uncompiled.ts";
 import { againstBaseline } from "./against_baseline.ts";
 import { CHECK_BENCHMARKS, compareChecks } from "./health_checks.ts";
 import { idle } from "./idle.ts";
@@ -58,8 +60,10 @@ if (first === "virtual-ips" && sizes.every((size) => Number.isInteger(size) && s
   await compareVirtualIps(HB, sizes.length > 0 ? sizes : [100, 1000]);
   Deno.exit(0);
 }
-if (first === "memory" && Number(second ?? MEMORY_MINUTES) > 0) {
-  await measureMemory(HB, Number(second ?? MEMORY_MINUTES));
+const isUncompiled = first === "memory-uncompiled";
+if ((first === "memory" || isUncompiled) && Number(second ?? MEMORY_MINUTES) > 0) {
+  if (isUncompiled) await prepareUncompiled();
+  await measureMemory(isUncompiled ? [LAUNCHER] : HB, Number(second ?? MEMORY_MINUTES));
   Deno.exit(0);
 }
 if (first === "overload") {
@@ -71,7 +75,7 @@ if (!(rounds >= 1)) {
   console.error(
     "Usage: deno task bench [ROUNDS | systemd [MOVES] | side-by-side [ROUNDS] | overload [MINUTES] | " +
       "virtual-ips [COUNT...] | " +
-      "memory [MINUTES] | " +
+      "{memory|memory-uncompiled} [MINUTES] | " +
       `baseline EXECUTABLE [ROUNDS] | {checks|${CHECK_BENCHMARKS.join("|")}} [ROUNDS]]`,
   );
   Deno.exit(2);
