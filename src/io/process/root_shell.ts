@@ -46,6 +46,9 @@ const SSH_OPTIONS: readonly string[] = [
 const ASK_PASSWORD = `exec </dev/tty; trap 'stty echo; echo >/dev/tty' EXIT; trap 'exit 1' INT
 stty -echo; printf %s "$0" >/dev/tty; IFS= read -r password && printf '%s\\n' "$password"`;
 
+/** Removes the directory $0 after the command ends, even if a signal has ended hb. */
+const RUN_AND_CLEAN_UP = `trap 'rm -rf "$0"' EXIT; trap : HUP INT QUIT PIPE TERM; "$@"`;
+
 /** May prompt on the terminal. @param destination as for ssh; null selects this host. */
 export async function openRootShell(
   destination: string | null,
@@ -84,11 +87,17 @@ async function connect(destination: string): Promise<Result<Login, string>> {
     ...["ssh", ...SSH_OPTIONS, "-S", `${directory}/socket`],
     ...[...options, "--", destination],
   ];
-  const master = spawn([...ssh("-M"), `echo ${MARKER}; exec cat`], "inherit");
+  const master = spawn([
+    "/bin/sh",
+    "-c",
+    RUN_AND_CLEAN_UP,
+    directory,
+    ...ssh("-M"),
+    `echo ${MARKER}; exec cat`,
+  ], "inherit");
   const close = async (): Promise<void> => {
     await Promise.allSettled([master.stdin.close(), master.status]);
     await master.stdout.cancel();
-    await Deno.remove(directory, { recursive: true });
   };
   let output = "";
   for await (const chunk of master.stdout.values({ preventCancel: true })) {
