@@ -11,6 +11,7 @@ import {
   type Result,
   stripNumber,
 } from "../model/mod.ts";
+import type { NodeView } from "../node/mod.ts";
 import { firstInput } from "../scheduler/mod.ts";
 import { afterChange, simulateLive, simulationDocument } from "../simulation/mod.ts";
 import type { StatusDocument } from "../status/mod.ts";
@@ -121,8 +122,12 @@ function orderLines(problem: string | null, notStopped: readonly NodeName[]): re
   ];
 }
 
+/** The node shut down cleanly, or a fence device or an administrator confirmed that it is off. */
+export const hasStopped = ({ because, state, stopEvidence }: NodeView): boolean =>
+  because === "left" || (because !== "heard" && state === "offline" && stopEvidence === "fenced");
+
 const isStopped = (node: NodeName, document: StatusDocument | null): boolean =>
-  document?.snapshot.nodes.find(({ name }) => name === node)?.because === "left";
+  document?.snapshot.nodes.some((view) => view.name === node && hasStopped(view)) ?? false;
 
 /** Each that something is done with, of those that are there. */
 function resourceLines(

@@ -106,4 +106,10 @@ export {
   zoneOf,
   type ZonePort,
 } from "./host/firewall_zones.ts";
-export { addNode, type LinkEnd, removeNode } from "./change/nodes.ts";
+export {
+  addManualFencing,
+  addNode,
+  type LinkEnd,
+  missingFenceDevice,
+  removeNode,
+} from "./change/nodes.ts";

@@ -1,31 +1,12 @@
 /** The checks and the plan of `hb setup`. tests/hosts/setup_test.ts executes plans on real hosts. */
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import { BUILD } from "../../src/cli/build_info.ts";
 import { exampleAt } from "../../src/cli/installed_files.ts";
 import { main } from "../../src/cli/mod.ts";
 import { ok } from "../../src/model/mod.ts";
 import { codeBlocks, readPage, section } from "../docs/markdown.ts";
+import { fakeShell, type Replies } from "./fake_shell.ts";
 import { fakeWorld } from "./fake_world.ts";
-
-/** The output or the exit status of the scripts that contain each key. */
-type Replies = Readonly<Record<string, string | number>>;
-
-const bareHost = (number: string): Replies => ({
-  "uname -n": `node${number}.example.com\n`,
-  "uname -sm": "",
-  "ip -o address": `2: eth${number}    inet 192.168.1.${number}/24 scope global eth${number}\n` +
-    `2: eth${number}    inet6 fd00::a${number}/64 scope global temporary dynamic \n` +
-    `2: eth${number}    inet6 fd00::${number}/64 scope global \n`,
-  "then cat": "",
-  "state.json": 1,
-  "systemctl show": "LoadState=loaded\nActiveState=inactive\n",
-  "is-active firewalld": 3,
-  "route show": "",
-  "ping -n": 1,
-  "ip neighbor": "",
-  "ss -H": "",
-  "hb version": `hb ${BUILD.version} (commit ${BUILD.commit}, deno)`,
-});
 
 /** Any script that changes a host has no reply, and so fails the command as a bug. */
 async function hb(line: string, node2: Replies = {}): Promise<{ status: number; output: string }> {
@@ -34,16 +15,7 @@ async function hb(line: string, node2: Replies = {}): Promise<{ status: number; 
       confirm: () => null,
       openRootShell: (destination) => {
         const number = destination?.at(-1) ?? "";
-        const replies = [number === "2" ? node2 : {}, bareHost(number)].flatMap((one) =>
-          Object.entries(one)
-        );
-        const run = (script: string) => {
-          const reply = replies.find(([key]) => script.includes(key))?.[1];
-          assert(reply !== undefined, `unexpected script: ${script}`);
-          const [status, stdout] = typeof reply === "string" ? [0, reply] : [reply, ""];
-          return Promise.resolve({ status, stdout, stderr: "" });
-        };
-        return Promise.resolve(ok({ run, close: () => Promise.resolve() }));
+        return Promise.resolve(ok(fakeShell(number, number === "2" ? node2 : {})));
       },
     },
   });

@@ -1,10 +1,11 @@
 /** Runs hb's commands against the real engines of a simulated cluster. */
 import { main } from "../../src/cli/mod.ts";
-import { printConfig } from "../../src/config/mod.ts";
+import type { Outside } from "../../src/cli/world.ts";
 import { type NodeName, ok } from "../../src/model/mod.ts";
 import type { Node, Request } from "../../src/node/mod.ts";
 import { controlApp } from "../../src/status/mod.ts";
 import type { Rig } from "../node/rig.ts";
+import { textOf } from "../sim/given_file.ts";
 import { documentOf } from "../status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 
@@ -22,12 +23,19 @@ export function submit(rig: Rig, name: NodeName, request: Request): string | nul
 }
 
 /** Returns the exit status in brackets, followed by the output. */
-export async function hb(rig: Rig, name: NodeName, line: string): Promise<string> {
+export async function hb(
+  rig: Rig,
+  name: NodeName,
+  line: string,
+  changes: Partial<Outside> = {},
+): Promise<string> {
+  const text = (): string => textOf(rig.host(name).file ?? rig.config);
   const app = controlApp(
     () => ({ ...documentOf(), madeBy: name, snapshot: engineOf(rig, name).snapshot(rig.now) }),
     (request) => Promise.resolve(submit(rig, name, request)),
     {
-      config: () => printConfig(rig.config),
+      config: text,
+      loaded: text,
       picture: () => engineOf(rig, name).picture(rig.now),
       uid: null,
     },
@@ -41,6 +49,7 @@ export async function hb(rig: Rig, name: NodeName, line: string): Promise<string
         const response = await app.request(path, init, { by: null, uid: 0 });
         return ok({ status: response.status, body: await response.text() });
       },
+      ...changes,
     },
   });
   const code = await main(line.split(" "), world);

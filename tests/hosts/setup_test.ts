@@ -4,22 +4,12 @@ import type { Ended } from "../../src/lab/command.ts";
 import { until } from "../../src/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
+import { expect } from "./expect_exit.ts";
 import { enableSsh, labAddress, onTerminal, PASSWORD, PROMPTS } from "./ssh_access.ts";
 import { onBareHosts, serveHostName } from "./stage.ts";
 
 const CLIENT = labAddress(100);
 const WEB = `--vip ${ADDRESS} --service nginx`;
-
-async function expect(
-  running: Promise<Ended>,
-  status: number,
-  ...patterns: readonly RegExp[]
-): Promise<void> {
-  const { code, output } = await running;
-
-  assertEquals(code, status, output);
-  for (const pattern of patterns) assertMatch(output, pattern);
-}
 
 const hb = (host: BootedHost, args: string): Promise<Ended> =>
   host.run("/opt/hb", ...args.split(" "));

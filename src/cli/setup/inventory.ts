@@ -5,6 +5,8 @@ import { type Host, sh } from "./host.ts";
 
 export const STATE_DIRECTORY = "/var/lib/hb";
 
+export const DELETE_STATE: string = sh`rm -rf ${STATE_DIRECTORY}/* /run/hb`;
+
 export interface HostAddress {
   readonly interface: string;
   readonly address: string;

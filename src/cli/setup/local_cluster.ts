@@ -25,7 +25,13 @@ export async function localSnapshot(given: Given, world: World): Promise<Snapsho
 /** Refuses a cluster that could not commit a change now. */
 export async function readCluster(given: Given, world: World): Promise<LocalCluster> {
   const snapshot = await localSnapshot(given, world);
-  if (!snapshot.quorum.held) abort("This node has no quorum");
+  if (!snapshot.quorum.held) {
+    abort(
+      "This node has no quorum. Use a node that has quorum, or start the offline nodes\n" +
+        "If they are lost permanently, run hb fence confirm NODE for each. If quorum does not " +
+        "return, remove them with hb apply FILE --without-quorum",
+    );
+  }
   if (snapshot.revisions === undefined) {
     abort("This daemon does not support configuration transactions; upgrade all nodes first");
   }

@@ -1,15 +1,34 @@
 /** `hb node add`: provisions a host and adds it to the running cluster. */
-import { addNode, parseConfig, promisesOf } from "../../config/mod.ts";
-import { fencesNodes, type LinkConfig, linkInterface } from "../../model/mod.ts";
+import {
+  addManualFencing,
+  addNode,
+  missingFenceDevice,
+  parseConfig,
+  promisesOf,
+} from "../../config/mod.ts";
+import {
+  type ClusterConfig,
+  fencesNodes,
+  isPair,
+  type LinkConfig,
+  linkInterface,
+} from "../../model/mod.ts";
+import type { Snapshot } from "../../node/mod.ts";
 import { protectionLines } from "../check.ts";
 import { type Command, CONFIG_FILE, type Given } from "../command.ts";
 import type { World } from "../world.ts";
 import { abort, forAll, validConfig, valueOf } from "./failure.ts";
-import type { Host } from "./host.ts";
-import { type HostAddress, inspect, type Inventory, refuseExisting } from "./inventory.ts";
+import { type Host, sh } from "./host.ts";
+import {
+  DELETE_STATE,
+  type HostAddress,
+  inspect,
+  type Inventory,
+  refuseExisting,
+} from "./inventory.ts";
 import { type LocalCluster, localSnapshot, planCommit, readCluster } from "./local_cluster.ts";
 import { addressNear, addressTowards, dynamicWarnings, requireSubnet } from "./network.ts";
-import { type Plan, PROCEDURE_OPTIONS, runProcedure } from "./procedure.ts";
+import { type Plan, PROCEDURE_OPTIONS, runProcedure, type Step } from "./procedure.ts";
 import { provision } from "./provision.ts";
 import { awaitNodes, isMember } from "./verify.ts";
 
@@ -63,7 +82,7 @@ async function planAddition(
   if (listed?.standing === "unclean" && !inventory.isRunning) {
     host.fail(
       "the node is unclean. Make sure that the old host is off, then run: hb fence confirm " +
-        `${host.name}`,
+        `${host.name} --yes`,
     );
   }
   const ends = await forAll(
@@ -71,9 +90,15 @@ async function planAddition(
     (link) => findEnd(link, inventory, cluster, world),
   );
   dynamicWarnings(host.name, ends).forEach((line) => world.complain(line));
-  const text = listed ? cluster.text : valueOf(addNode(host.name, witness, ends)(cluster.text));
+  const fenceDevice = listed || witness || !fencesNodes(cluster.config.fencing)
+    ? null
+    : missingFenceDevice(host.name, cluster.text);
+  const added = listed ? cluster.text : valueOf(addNode(host.name, witness, ends)(cluster.text));
+  const text = fenceDevice === null
+    ? added
+    : valueOf(addManualFencing(fenceDevice, host.name)(added));
   const config = validConfig(text);
-  await refuseOtherCluster(inventory, cluster, text);
+  const reset = await planReset(inventory, cluster, text);
   const { prepare, release, start } = await provision(inventory, {
     text,
     config,
@@ -82,11 +107,18 @@ async function planAddition(
   const places = ends.flatMap((end) => end ? [`${end.address} on ${end.interface}`] : []);
   const what = `add ${witness ? "witness" : "node"} ${host.name} (${places.join(", ")})`;
   const commit = listed ? [] : [planCommit(what, cluster, text, given, world)];
-  // A cluster with fencing would fence a configured node that has not started yet. Otherwise the
-  // commit comes first, so that a failed commit leaves no daemon behind.
-  const joining = fencesNodes(config.fencing) ? [start, commit] : [commit, start];
+  const warnOfManualFencing = (): void => {
+    if (fenceDevice === null) return;
+    world.complain(
+      `Warning: manual fencing for ${host.name}: no other device targets it, so a failover from ` +
+        "it waits for hb fence confirm. After it has joined, add its device with hb fence add, " +
+        `then run: hb fence remove ${fenceDevice}`,
+    );
+  };
+  warnOfManualFencing();
+  const joining = startsFirst(config, cluster.snapshot) ? [start, commit] : [commit, start];
   return {
-    phases: [prepare, release, ...joining],
+    phases: [reset, prepare, release, ...joining],
     finish: async (timeout) => {
       await awaitNodes([host.name], () => localSnapshot(given, world), timeout, world);
       world.print([
@@ -94,8 +126,30 @@ async function planAddition(
         "",
         ...protectionLines(promisesOf(config)),
       ]);
+      warnOfManualFencing();
+      warnOfRestrictions(host.name, await localSnapshot(given, world), world);
     },
   };
+}
+
+/** If possible the commit comes first, so that a failed commit leaves no daemon behind. */
+function startsFirst(config: ClusterConfig, { nodes }: Snapshot): boolean {
+  // After a failed commit, one of two nodes would gain quorum alone and could fence the other.
+  if (isPair(config)) return false;
+  const total = (voters: readonly { readonly votes: number }[]): number =>
+    voters.reduce((sum, { votes }) => sum + votes, config.arbiter === null ? 0 : 1);
+  const needsNewVote = total(nodes.filter(isMember)) * 2 <= total(config.nodes);
+  // A restarted DC would fence a configured node that has not started yet.
+  return needsNewVote || fencesNodes(config.fencing);
+}
+
+/** Runtime settings belong to a node's name, so they also apply to a replacement. */
+function warnOfRestrictions(name: string, { nodes }: Snapshot, world: World): void {
+  const node = nodes.find((one) => one.name === name);
+  if (node?.standby) world.complain(`Warning: ${name} is in standby. Run: hb online ${name}`);
+  if (node?.maintenance) {
+    world.complain(`Warning: ${name} is in maintenance mode. Run: hb maintenance off ${name}`);
+  }
 }
 
 async function findEnd(
@@ -122,23 +176,48 @@ async function findEnd(
   return requireSubnet(inventory, address.replace(/\/.*/, ""));
 }
 
-/** Accepts a new host, or the files of an interrupted command. */
-async function refuseOtherCluster(
+/** Accepts a new host, the files of an interrupted command, or a former member, which it resets. */
+async function planReset(
   inventory: Inventory,
   { config, keys }: LocalCluster,
   text: string,
-): Promise<void> {
+): Promise<readonly Step[]> {
   const { host, configText, hasState, isRunning } = inventory;
   const ownKeys = await host.read(config.keysFile);
   if (ownKeys !== null && ownKeys !== keys) {
     refuseExisting(inventory, `${config.keysFile} has different keys`);
   }
-  if (configText === text) return;
-  if (isRunning || hasState) refuseExisting(inventory, "hb has run with a different configuration");
-  if (
-    configText !== null &&
-    (ownKeys === null || parseConfig(configText, CONFIG_FILE).config?.name !== config.name)
-  ) {
-    refuseExisting(inventory, `${CONFIG_FILE} belongs to a different cluster`);
+  const isListed = (name: string): boolean => config.nodes.some((node) => node.name === name);
+  if (configText === text && (isRunning || !hasState || isListed(host.name))) return [];
+  if (configText === null) {
+    if (isRunning || hasState) {
+      refuseExisting(inventory, "hb has run with a different configuration");
+    }
+    return [];
   }
+  const own = parseConfig(configText, CONFIG_FILE).config;
+  const isOurs = ownKeys !== null && own?.name === config.name &&
+    own.nodes.some(({ name }) => name !== host.name && isListed(name));
+  if (!isOurs) refuseExisting(inventory, `${CONFIG_FILE} belongs to a different cluster`);
+  if (!isRunning && !hasState) return [];
+  if (isListed(host.name)) {
+    host.fail(
+      `the node is already a member, but its ${CONFIG_FILE} differs. ` +
+        (isRunning ? "See hb status" : "Run there: systemctl enable --now hb"),
+    );
+  }
+  if (isRunning) {
+    host.fail(
+      "hb is running with an obsolete configuration. Run there: systemctl disable --now hb",
+    );
+  }
+  return [{
+    where: host.name,
+    what:
+      "delete the saved state of its former membership; copy cluster.toml to cluster.toml.removed",
+    run: () =>
+      host.run(
+        sh`cp -p ${CONFIG_FILE} ${CONFIG_FILE}.removed; ` + DELETE_STATE,
+      ),
+  }];
 }

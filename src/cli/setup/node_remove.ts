@@ -5,11 +5,12 @@ import type { NodeView, Snapshot } from "../../node/mod.ts";
 import { partlyActiveOn, upkeepOf } from "../../status/mod.ts";
 import { awaitIdle } from "../await_idle.ts";
 import { protectionLines } from "../check.ts";
+import { hasStopped } from "../check_against.ts";
 import { type Command, CONFIG_FILE, type Given } from "../command.ts";
 import type { World } from "../world.ts";
-import { abort, validConfig, valueOf } from "./failure.ts";
+import { abort, SetupFailure, validConfig, valueOf } from "./failure.ts";
 import { type Host, sh } from "./host.ts";
-import { STATE_DIRECTORY } from "./inventory.ts";
+import { DELETE_STATE } from "./inventory.ts";
 import { type LocalCluster, localSnapshot, planCommit, readCluster } from "./local_cluster.ts";
 import {
   type Plan,
@@ -31,10 +32,14 @@ export const nodeRemove: Command = {
   examples: [
     { args: "node3", purpose: "Remove node3" },
     { args: "node3 --host admin@10.0.0.3", purpose: "Use a different SSH destination" },
+    { args: "node3 --no-ssh", purpose: "Remove a dead node after hb fence confirm" },
   ],
   options: [
     { name: "host", value: "HOST", help: "The node's SSH destination (default: NODE)" },
-    { name: "no-ssh", help: "Only change the configuration; the node must have shut down cleanly" },
+    {
+      name: "no-ssh",
+      help: "Only change the configuration; the node must be stopped or confirmed off",
+    },
     ...PROCEDURE_OPTIONS,
   ],
   run: (given, world) => {
@@ -59,12 +64,19 @@ async function planRemoval(
   const cluster = await readCluster(given, world);
   const node = requireRemovable(name, cluster.snapshot);
   const text = valueOf(removeNode(name)(cluster.text));
-  const [host] = await connect();
+  const [host] = await connect().catch((error: unknown) => {
+    if (!(error instanceof SetupFailure && hasStopped(node))) throw error;
+    return abort(`${error.message}\nIf ${name} is powered off, add --no-ssh`);
+  });
   if (host !== undefined) await requireIdentity(host, node, cluster);
-  else if (node.because !== "left") abort(`${name} is still running hb; omit --no-ssh`);
-  else {world.complain(
-      `Warning: ${name} keeps its configuration and key. Never start hb on it with those files`,
-    );}
+  else if (!hasStopped(node)) abort(`${name} is still running hb; omit --no-ssh`);
+  else {
+    world.complain(
+      `Warning: Split brain possible: ${name} keeps its configuration and key, and may start the ` +
+        "resources when it boots. Reinstall it, or keep it off the network until you have run " +
+        "there: systemctl disable --now hb",
+    );
+  }
   const commit = planCommit(`remove node ${name}`, cluster, text, given, world);
   const moving = cluster.snapshot.units.filter(({ clone, holders }) =>
     clone === null && holders.includes(node.name)
@@ -85,18 +97,30 @@ async function planRemoval(
   };
 }
 
+const isSafelyStopped = (node: NodeView): boolean =>
+  hasStopped(node) && !node.mayRun?.length && node.unclean === null;
+
 function requireRemovable(name: string, snapshot: Snapshot): NodeView {
   const { nodes, quorum, units } = snapshot;
   const node = nodes.find((one) => one.name === name) ??
     abort(`There is no node ${name}${suggestion(name, nodes.map((one) => one.name))}`);
   if (name === snapshot.node) abort(`${name} is this node; run the command on a node that stays`);
-  if (node.mayRun?.length) abort(`${name} may still run ${node.mayRun.join(", ")}; see hb status`);
-  if (node.because === "left") return node;
+  if (isSafelyStopped(node)) return node;
   if (!isMember(node)) {
+    if (node.because === "heard") abort(`${name} is ${node.standing}; see hb status`);
     abort(
-      `${name} is ${node.standing}, and no clean shutdown is known. Start hb on it first. If ` +
-        "it is lost permanently, remove it from cluster.toml on each node and run: systemctl " +
-        "reload hb",
+      `${name} is ${node.standing} and may still run ${node.mayRun?.join(", ") ?? "hb"}. ` +
+        "Start hb on it, or make sure that it is powered off and run:\n" +
+        `  hb fence confirm ${name} --yes\n  hb node remove ${name} --no-ssh`,
+    );
+  }
+  const unmonitored = units.flatMap((unit) => unit.resources).find((resource) =>
+    upkeepOf(resource, [node.name], snapshot) === "maintenance"
+  );
+  if (unmonitored !== undefined && !node.witness) {
+    abort(
+      `${unmonitored.id} is in maintenance mode, so hb neither monitors nor stops it on ` +
+        `${name}. End the maintenance first; see hb status`,
     );
   }
   const others = nodes.filter((one) => one !== node && isMember(one));
@@ -109,7 +133,7 @@ function requireRemovable(name: string, snapshot: Snapshot): NodeView {
   }
   for (const unit of units.filter((one) => partlyActiveOn(one, snapshot).includes(node.name))) {
     if ([unit, ...unit.resources].some((one) => upkeepOf(one, [node.name], snapshot) !== null)) {
-      abort(`${unit.name} is unmanaged or in maintenance, and would keep running on ${name}`);
+      abort(`${unit.name} is unmanaged and would keep running on ${name}`);
     }
     const canTakeOver = ({ standing, witness, readiness }: NodeView): boolean =>
       standing === "online" && !witness && !readiness?.excluded.includes(unit.name) &&
@@ -132,7 +156,7 @@ async function requireIdentity(
   if (host.name !== node.name) host.fail(`this host is not ${node.name}; correct --host`);
   const [text, ownKeys] = [await host.read(CONFIG_FILE), await host.read(config.keysFile)];
   const isOurs = text === null
-    ? node.because === "left" && (ownKeys ?? keys) === keys
+    ? hasStopped(node) && (ownKeys ?? keys) === keys
     : ownKeys === keys && parseConfig(text, CONFIG_FILE).config?.name === config.name;
   if (!isOurs) {
     host.fail(
@@ -146,7 +170,7 @@ async function requireIdentity(
 function retire(host: Host, { config }: LocalCluster, given: Given, world: World): readonly Step[] {
   const hasNotLeft = async (): Promise<string | null> => {
     const node = (await localSnapshot(given, world)).nodes.find(({ name }) => name === host.name);
-    return node?.because === "left" && !node.mayRun?.length && node.unclean === null
+    return node !== undefined && isSafelyStopped(node)
       ? null
       : `${host.name} has not shut down cleanly; see hb status`;
   };
@@ -164,7 +188,9 @@ function retire(host: Host, { config }: LocalCluster, given: Given, world: World
     what:
       `rename cluster.toml to cluster.toml.removed; delete ${config.keysFile} and the saved state`,
     run: () =>
-      host.run(sh`if [ -e ${CONFIG_FILE} ]; then mv ${CONFIG_FILE} ${CONFIG_FILE}.removed; fi
-rm -f ${config.keysFile}; rm -rf ${STATE_DIRECTORY}/* /run/hb`),
+      host.run(
+        sh`if [ -e ${CONFIG_FILE} ]; then mv ${CONFIG_FILE} ${CONFIG_FILE}.removed; fi
+rm -f ${config.keysFile}; ` + DELETE_STATE,
+      ),
   }];
 }

@@ -46,6 +46,21 @@ export const addNode =
       }),
     ])(text);
 
+/** Returns the name for a manual fence device if no device would target a new node, otherwise null. */
+export function missingFenceDevice(node: string, text: string): string | null {
+  const devices = readTables(text, ["fence"]);
+  if (devices.some(({ nodes }) => nodes === undefined)) return null;
+  let name = `manual-${node}`;
+  for (let number = 2; devices.some((device) => device.name === name); number++) {
+    name = `manual-${node}-${number}`;
+  }
+  return name;
+}
+
+/** All devices of a level must succeed, so the last level keeps this one apart from later ones. */
+export const addManualFencing = (name: string, node: string): ConfigEdit =>
+  insertItem(["fence"], { name, agent: "manual", nodes: [node], level: 9 });
+
 const namesIn = (value: TomlValue | undefined): readonly TomlValue[] =>
   isTable(value) ? Object.keys(value) : itemsOf(value);
 

@@ -1,0 +1,149 @@
+/** `hb node` against simulated engines. `deno task membership-test` runs it on booted hosts. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { parseConfig } from "../../src/config/mod.ts";
+import { type NodeName, nodeName, ok, refuse, resourceId } from "../../src/model/mod.ts";
+import { Rig, WEB } from "../node/rig.ts";
+import { textOf } from "../sim/given_file.ts";
+import { wipe } from "../sim/other_lives.ts";
+import { fakeShell, type Replies } from "./fake_shell.ts";
+import { activeOn, engineOf, hb } from "./simulated_cluster.ts";
+
+const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
+const KEYS = "the keys";
+const FENCING: readonly string[] = ['[[fence]]\nname = "operator"\nagent = "manual"'];
+
+const members = (rig: Rig): readonly NodeName[] =>
+  engineOf(rig, n1).snapshot(rig.now).nodes.map(({ name }) => name);
+
+/** Runs a command on n1. SSH fails unless `host` has the replies of the destination. */
+async function expect(rig: Rig, line: string, pattern: RegExp, host?: Replies): Promise<void> {
+  const output = await hb(rig, n1, line, {
+    // Each transaction needs its own ID.
+    randomBytes: (count) => new TextEncoder().encode(String(rig.now).padEnd(count)),
+    readFile: () => Promise.resolve(ok(KEYS)),
+    openRootShell: (name) =>
+      Promise.resolve(
+        host ? ok(fakeShell("0", { "uname -n": String(name), ...host })) : refuse("no route"),
+      ),
+  });
+  assertMatch(output, pattern);
+  rig.run(500);
+}
+
+const DONE = /^\[0\]/;
+
+const member = (rig: Rig, name: NodeName): Replies => ({
+  "rm -rf": "",
+  "cat /etc/hb/keys": KEYS,
+  "cat /etc/hb/cluster.toml": textOf(rig.host(name).file ?? rig.config),
+  "state.json": 0,
+  "systemctl stop hb": () => {
+    if (rig.daemons.has(name)) rig.tell(name, { kind: "leave" });
+    rig.run(1000);
+  },
+});
+
+const newHost = (rig: Rig, name: NodeName): Replies => ({
+  "ip -o address": "2: eth0    inet 10.0.0.9/24 scope global eth0\n",
+  "keys.part": "",
+  "cluster.toml.part": (text) => {
+    wipe(rig, name, "all");
+    rig.host(name).file = parseConfig(text, "").config;
+  },
+  "hb install": "",
+  "hb check": "",
+  "enable --now hb": () => rig.start(name),
+});
+
+function crash(rig: Rig, ...names: readonly NodeName[]): void {
+  for (const name of names) rig.crash(name);
+  rig.run(5000);
+}
+
+Deno.test("hb node remove accepts a dead node only after it is confirmed off", async () => {
+  for (const nodes of [2, 3]) {
+    for (const more of [[], FENCING]) {
+      const rig = Rig.settled({ ...WEB, nodes, more });
+      await expect(rig, "move web n2", DONE);
+      await expect(rig, "node remove n2 --no-ssh --yes", /^\[1\].*still running hb/s);
+      crash(rig, n2);
+      await expect(rig, "node remove n2 --no-ssh --yes", /^\[1\].*hb fence confirm n2/s);
+      await expect(rig, "fence confirm n2 --yes", DONE);
+      await expect(rig, "node remove n2 --yes", /^\[1\].*no route.*--no-ssh/s);
+      assertEquals(members(rig), rig.names);
+      await expect(rig, "node remove n2 --no-ssh --yes", /^\[0\].*Split brain possible: n2/s);
+      assertEquals(members(rig), rig.names.filter((name) => name !== n2));
+      assertEquals(activeOn(rig, "vip"), [n1]);
+    }
+  }
+});
+
+Deno.test("hb node add works while one of two nodes is dead", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 3 });
+  await expect(rig, "node remove n3 --yes", DONE, member(rig, n3));
+  crash(rig, n2);
+  await expect(rig, "node add n3 --yes", DONE, newHost(rig, n3));
+  assertEquals(members(rig), rig.names);
+  assertEquals(activeOn(rig, "vip"), [n1]);
+});
+
+Deno.test("with fencing, a second node gets a device and starts only after the commit", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2, more: FENCING, cluster: ["wait_for_all = false"] });
+  await expect(rig, "node remove n2 --yes", DONE, member(rig, n2));
+  rig.host(n1).isConfigReadOnly = true;
+  await expect(rig, "node add n2 --yes", /^\[1\].*Read-only/s, newHost(rig, n2));
+  assertEquals([...rig.daemons.keys()], [n1]);
+  rig.host(n1).isConfigReadOnly = false;
+  await expect(rig, "node add n2 --yes", /^\[0\].*hb fence remove manual-n2/s, newHost(rig, n2));
+  await expect(rig, "move web n2", DONE);
+  crash(rig, n2);
+  assertEquals(activeOn(rig, "vip"), []);
+  await expect(rig, "fence confirm n2 --yes", DONE);
+  assertEquals(activeOn(rig, "vip"), [n1]);
+});
+
+Deno.test("hb node add resets a former member, but no node of another cluster", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  const former = { ...newHost(rig, n2), ...member(rig, n2) };
+  await expect(rig, "node remove n2 --yes", DONE, former);
+  await expect(rig, "node add n2 --yes", /^\[1\].*systemctl disable --now hb/s, {
+    ...former,
+    "-- hb": "ActiveState=active",
+  });
+  await expect(rig, "node add n2 --yes", /^\[1\].*existing cluster found/s, {
+    ...former,
+    "cat /etc/hb/cluster.toml": textOf(rig.config).replaceAll("n1", "other"),
+  });
+  await expect(rig, "node add n2 --yes", /^\[0\].*n2: delete the saved state/s, former);
+});
+
+Deno.test("hb node add reports a standby that outlived the node's removal", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  await expect(rig, "standby n2", DONE);
+  await expect(rig, "node remove n2 --yes", DONE, member(rig, n2));
+  await expect(rig, "node add n2 --yes", /^\[0\].*hb online n2/s, newHost(rig, n2));
+});
+
+Deno.test("hb node remove refuses in maintenance mode, which hides manual starts", async () => {
+  for (const command of ["maintenance on", "maintenance on n2"]) {
+    const rig = Rig.settled({ ...WEB, nodes: 2 });
+    await expect(rig, command, DONE);
+    rig.host(n2).running.add(resourceId("vip"));
+    await expect(
+      rig,
+      "node remove n2 --yes",
+      /^\[1\].*maintenance.*Nothing was changed$/s,
+      member(rig, n2),
+    );
+  }
+});
+
+Deno.test("hb node names the remedies for a lost quorum", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 3 });
+  crash(rig, n3);
+  await expect(rig, "node remove n2 --yes", /^\[1\].*would lose quorum/s);
+  crash(rig, n2);
+  for (const line of ["node remove n2 --no-ssh --yes", "node add n4 --yes"]) {
+    await expect(rig, line, /^\[1\].*no quorum.*--without-quorum/s);
+  }
+});
