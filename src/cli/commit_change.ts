@@ -1,7 +1,7 @@
 /** Submits one configuration transaction to the daemon and waits for its outcome. */
 import { jsonBytes, type Millis, type NodeName, REQUEST_BYTES } from "../model/mod.ts";
 import type { ChangeRequest, Snapshot } from "../node/mod.ts";
-import { CHANGE_PATH, listOf } from "../status/mod.ts";
+import { cannotBeRunning, CHANGE_PATH, listOf } from "../status/mod.ts";
 import type { Given } from "./command.ts";
 import { askStatus, problemIn, socketOf } from "./daemon.ts";
 import type { World } from "./world.ts";
@@ -104,7 +104,7 @@ function activationOf(number: number, snapshot: Snapshot): Progress {
 
 function rivalIn({ nodes, quorum, fencing }: Snapshot): NodeName | null {
   if (nodes.length !== 2 || quorum.votes * 2 > quorum.of) return null;
-  return nodes.find(({ because, standing }) =>
+  return nodes.filter((node) => !cannotBeRunning(node)).find(({ because, standing }) =>
     (because === "silent" || because === "unseen") && !(fencing.enabled && standing === "offline")
   )?.name ?? null;
 }

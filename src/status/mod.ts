@@ -64,6 +64,11 @@ export {
   REVISIONS_PATH,
 } from "./history_routes.ts";
 export { bansByNode, bansOf, banText, nodeToBan, noNodeLeft } from "./bans.ts";
-export { possibleSplitBrain, unconfirmedNodes, withoutQuorum } from "./unknown_state.ts";
+export {
+  cannotBeRunning,
+  possibleSplitBrain,
+  unconfirmedNodes,
+  withoutQuorum,
+} from "./unknown_state.ts";
 export { describeUnwritableArbiter } from "./arbiter_writes.ts";
 export { forceField, verifiesReadiness } from "./readiness.ts";

@@ -1,6 +1,6 @@
 /** Explains which results of a command this node cannot know. */
 import type { NodeName } from "../model/mod.ts";
-import type { ResourceView, Snapshot } from "../node/mod.ts";
+import type { NodeView, ResourceView, Snapshot } from "../node/mod.ts";
 import { listOf } from "./format.ts";
 import { isUp } from "./standing.ts";
 
@@ -24,10 +24,16 @@ export const unconfirmedNodes = (
     return node.standing !== "offline" || resources.some(({ id }) => node.mayRun?.includes(id));
   }).map(({ name }) => name);
 
+/** The node is confirmed off, or was added and has not started yet. */
+export const cannotBeRunning = ({ stopEvidence, witness }: NodeView): boolean =>
+  stopEvidence === "fenced" || (stopEvidence === "neverEligible" && !witness);
+
 /** Without a majority or fencing, an unreachable node may be running a partition of its own. */
 export function possibleSplitBrain({ nodes, quorum, fencing, arbiter }: Snapshot): string | null {
   const isProtected = quorum.votes * 2 > quorum.of || fencing.enabled || arbiter !== null;
-  const lost = nodes.filter((node) => !isUp(node) && node.because !== "left");
+  const lost = nodes.filter((node) =>
+    !isUp(node) && node.because !== "left" && !cannotBeRunning(node)
+  );
   return isProtected || lost.length === 0
     ? null
     : `the state of ${

@@ -68,7 +68,7 @@ Deno.test("hb node remove accepts a dead node only after it is confirmed off", a
       await expect(rig, "node remove n2 --no-ssh --yes", /^\[1\].*still running hb/s);
       crash(rig, n2);
       await expect(rig, "node remove n2 --no-ssh --yes", /^\[1\].*hb fence confirm n2/s);
-      await expect(rig, "fence confirm n2 --yes", DONE);
+      await expect(rig, "fence confirm n2 --yes", /^\[0\](?!.*is unknown)/s);
       await expect(rig, "node remove n2 --yes", /^\[1\].*no route.*--no-ssh/s);
       assertEquals(members(rig), rig.names);
       await expect(rig, "node remove n2 --no-ssh --yes", /^\[0\].*Split brain possible: n2/s);
@@ -94,7 +94,17 @@ Deno.test("with fencing, a second node gets a device and starts only after the c
   await expect(rig, "node add n2 --yes", /^\[1\].*Read-only/s, newHost(rig, n2));
   assertEquals([...rig.daemons.keys()], [n1]);
   rig.host(n1).isConfigReadOnly = false;
-  await expect(rig, "node add n2 --yes", /^\[0\].*hb fence remove manual-n2/s, newHost(rig, n2));
+  await expect(rig, "node add n2 --yes", /^\[0\].*hb fence remove manual-n2/s, {
+    ...newHost(rig, n2),
+    "enable --now hb": () => {
+      rig.run(2 * rig.config.initdead);
+      assertEquals(engineOf(rig, n1).snapshot(rig.now).nodes.map(({ unclean }) => unclean), [
+        null,
+        null,
+      ]);
+      rig.start(n2);
+    },
+  });
   await expect(rig, "move web n2", DONE);
   crash(rig, n2);
   assertEquals(activeOn(rig, "vip"), []);
@@ -115,6 +125,12 @@ Deno.test("hb node add resets a former member, but no node of another cluster", 
     "cat /etc/hb/cluster.toml": textOf(rig.config).replaceAll("n1", "other"),
   });
   await expect(rig, "node add n2 --yes", /^\[0\].*n2: delete the saved state/s, former);
+});
+
+Deno.test("hb node warns of a single node, but not of a node that has never started", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  await expect(rig, "node remove n2 --yes", /^\[0\].*No failover is possible/s, member(rig, n2));
+  await expect(rig, "node add n2 --yes", /^\[0\](?!.*may still be running)/s, newHost(rig, n2));
 });
 
 Deno.test("hb node add reports a standby that outlived the node's removal", async () => {

@@ -88,10 +88,13 @@ async function planRemoval(
         const problem = await awaitIdle(timeout, unit.name, given, world);
         if (problem !== null) abort(`${name} was removed, but ${problem}`);
       }
+      const config = validConfig(text);
       world.print([
         `${name} was removed from the cluster.`,
         "",
-        ...protectionLines(promisesOf(validConfig(text))),
+        ...config.nodes.filter(({ witness }) => !witness).length > 1
+          ? protectionLines(promisesOf(config))
+          : ["No failover is possible until you add a node with: hb node add HOST"],
       ]);
     },
   };
