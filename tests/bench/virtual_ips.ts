@@ -36,8 +36,16 @@ async function when(what: string, isTrue: () => boolean): Promise<number> {
   return Date.now();
 }
 
-async function startHb(lab: Lab, size: number, deadtime: string): Promise<void> {
-  const more = addresses(size).map((address, at) => `
+interface Layout {
+  readonly size: number;
+  readonly deadtime: string;
+  /** One resource has all addresses, like keepalived's single VRRP instance. */
+  readonly isOneResource: boolean;
+}
+
+async function startHb(lab: Lab, { size, deadtime, isOneResource }: Layout): Promise<void> {
+  const all = addresses(size);
+  const more = (isOneResource ? [all.join(" ")] : all).map((address, at) => `
 [[resource]]
 name = "v${at}"
 agent = "hb:vip"
@@ -59,11 +67,12 @@ async function longestDelay(nodes: readonly LabNode[]): Promise<number> {
   return Math.max(...documents.map((one) => one?.snapshot.pace?.worstLateness ?? NaN));
 }
 
-async function hbPair(lab: Lab, size: number, deadtime: string): Promise<Figures> {
+async function hbPair(lab: Lab, layout: Layout): Promise<Figures> {
+  const { size } = layout;
   const [n1, n2] = [lab.node(1), lab.node(2)];
   const [on1, on2] = [counter(n1), counter(n2)];
   const began = Date.now();
-  await startHb(lab, size, deadtime);
+  await startHb(lab, layout);
   const started = await when("the start", () => on1() === size);
   await pause(SETTLE);
   const [left, moved] = await Promise.all([
@@ -88,10 +97,11 @@ async function hbPair(lab: Lab, size: number, deadtime: string): Promise<Figures
   };
 }
 
-async function hbPartition(lab: Lab, size: number, deadtime: string): Promise<Figures> {
+async function hbPartition(lab: Lab, layout: Layout): Promise<Figures> {
+  const { size } = layout;
   const on1 = counter(lab.node(1));
   const others = lab.nodes.slice(1).map(counter);
-  await startHb(lab, size, deadtime);
+  await startHb(lab, layout);
   await when("the start", () => on1() === size);
   await pause(SETTLE);
   const falseDeaths = lab.nodes.flatMap(deathsSeenBy).length;
@@ -129,7 +139,7 @@ vrrp_instance all {
 }
 `;
 
-async function keepalivedPair(lab: Lab, size: number): Promise<Figures> {
+async function keepalivedPair(lab: Lab, { size }: Layout): Promise<Figures> {
   const [n1, n2] = [lab.node(1), lab.node(2)];
   const [on1, on2] = [counter(n1), counter(n2)];
   const start = async (node: LabNode): Promise<void> => {
@@ -164,26 +174,33 @@ async function keepalivedPair(lab: Lab, size: number): Promise<Figures> {
   };
 }
 
-const RUNS = [["hb", 2, hbPair], ["keepalived", 2, keepalivedPair], [
-  "hb",
-  3,
-  hbPartition,
-]] as const;
+const RUNS = [
+  ["keepalived", 2, true, keepalivedPair],
+  ["hb", 2, true, hbPair],
+  ["hb", 3, true, hbPartition],
+  ["hb", 2, false, hbPair],
+  ["hb", 3, false, hbPartition],
+] as const;
 
 /** Prints one row for each size and run. Times are in milliseconds. */
 export async function compareVirtualIps(hb: HbCommand, sizes: readonly number[]): Promise<void> {
   const print = (cells: readonly unknown[]): void => console.log(`| ${cells.join(" | ")} |`);
-  const heads = ["Software", "Nodes", "Virtual IPs", ...COLUMNS];
+  const heads = ["Software", "Nodes", "Virtual IPs", "Resources", ...COLUMNS];
   print(heads);
   print(heads.map(() => "---"));
   for (const size of sizes) {
-    for (const [name, nodes, measure] of RUNS) {
+    for (const [name, nodes, isOneResource, measure] of RUNS) {
+      const row = [name, nodes, size, isOneResource ? 1 : size];
       const lab = await Lab.open({ hb, nodes });
       try {
-        const figures = await measure(lab, size, size <= 1000 ? "1s" : `${3 * size}ms`);
-        print([name, nodes, size, ...COLUMNS.map((column) => figures[column]?.toFixed(0) ?? "")]);
+        const figures = await measure(lab, {
+          size,
+          deadtime: `${Math.max(1000, size)}ms`,
+          isOneResource,
+        });
+        print([...row, ...COLUMNS.map((column) => figures[column]?.toFixed(0) ?? "")]);
       } catch (cause) {
-        print([name, nodes, size, `failed: ${(cause as Error).message}`]);
+        print([...row, `failed: ${(cause as Error).message}`]);
         if (name === "hb") console.error((await lab.node(1).lastWords()).slice(-4000));
       } finally {
         await lab.close();

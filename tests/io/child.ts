@@ -1,14 +1,15 @@
 /** A process in a namespace that runs `src/io` for a test: commands come in as lines of JSON. */
-import type { Operation } from "../../src/agent/mod.ts";
+import { type AgentHost, type Outcome, trial } from "../../src/agent/mod.ts";
+import { AgentRunner } from "../../src/io/agent/run_agent.ts";
 import { Links } from "../../src/io/link/links.ts";
 import { Pings } from "../../src/io/ping/pings.ts";
-import { runVip } from "../../src/io/vip/vip.ts";
 import {
   type AgentAction,
   type LinkConfig,
   type NodeName,
   nodeName,
   type PingConfig,
+  type ResourceConfig,
 } from "../../src/model/mod.ts";
 import type { Namespaces } from "./namespaces.ts";
 
@@ -20,6 +21,14 @@ export type Command =
     readonly params: Record<string, string>;
     /** Of a reload: those by which it runs. */
     readonly before?: Record<string, string>;
+  }
+  | {
+    /** Runs the action on many resources concurrently. */
+    readonly kind: "vips";
+    readonly action: AgentAction;
+    readonly all: readonly Record<string, string>[];
+    /** The index of an operation that is cancelled immediately. */
+    readonly cancel?: number;
   }
   | { readonly kind: "links"; readonly links: readonly LinkConfig[]; readonly self: NodeName }
   | { readonly kind: "send"; readonly text: string; readonly to: NodeName | null }
@@ -96,16 +105,38 @@ export class Child implements AsyncDisposable {
 /** The program's side. */
 const say = (said: unknown) => console.log(JSON.stringify(said));
 
+function runVip(
+  { action, params, before }: Command & { kind: "vip" },
+  isCancelled = false,
+): Promise<Outcome> {
+  const resource = (params: unknown) =>
+    ({ id: "ip", agent: { class: "hb", type: "vip" }, params }) as ResourceConfig;
+  const operation = { ...trial(resource(params), action, PATIENCE_MS), before: resource(before) };
+  return new Promise((resolve) => {
+    const host = { node: nodeName("n1") } as AgentHost;
+    const runner = new AgentRunner(host, (_, outcome) => resolve(outcome));
+    runner.run(operation);
+    if (isCancelled) runner.cancel(operation.id);
+  });
+}
+
+function countAddresses(): number {
+  const args = ["-json", "-brief", "address", "show", "eth0", "scope", "global"];
+  const { stdout } = new Deno.Command("ip", { args }).outputSync();
+  return new TextDecoder().decode(stdout).match(/"local"/g)?.length ?? 0;
+}
+
 async function carryOut(command: Command, links: Links, pings: Pings): Promise<unknown> {
   switch (command.kind) {
-    case "vip": {
-      const { action, params, before } = command;
-      const operation = { action, resource: { params }, before: { params: before } };
-      return await runVip(
-        operation as unknown as Operation,
-        new AbortController().signal,
-        nodeName("n1"),
-      );
+    case "vip":
+      return await runVip(command);
+    case "vips": {
+      const { action, all, cancel } = command;
+      const runs = all.map((params, at) => runVip({ kind: "vip", action, params }, at === cancel));
+      const atFirstResult = await Promise.race(runs).then(countAddresses);
+      const outcomes = await Promise.all(runs);
+      const results = outcomes.map((one) => one.kind === "exited" ? one.status : one.kind);
+      return { atFirstResult, results };
     }
     case "links":
       return links.configure(command.links, command.self);

@@ -32,7 +32,7 @@ import { runAttributeCheck, validateAttributeCheck } from "./attribute_check.ts"
 import { LeftoverAgents } from "./leftovers.ts";
 import { killEscaped, newMark } from "../process/kill.ts";
 import { ServiceDeaths } from "./service_deaths.ts";
-import { runVip } from "../vip/vip.ts";
+import { batchVip, runVip } from "../vip/vip.ts";
 import { within } from "../host/time_limit.ts";
 import { priorityOf, workQueue } from "../host/work_queue.ts";
 
@@ -97,8 +97,10 @@ export class AgentRunner {
         this.log({ level: "warning", text: `Cannot send SIGCONT to ${id}: ${error}` })
       );
     }
+    const isVip = operation.resource.agent.class === "hb";
+    if (isVip) batchVip(operation, signal, this.host.node);
     // A built-in agent has no processes to track.
-    const outcome = operation.resource.agent.class === "hb"
+    const outcome = isVip
       ? await this.#runQueued(operation, { signal })
       : await this.#runAlone(operation, signal);
     for (const message of this.#output.messages(operation, outcome, bootNow())) this.log(message);

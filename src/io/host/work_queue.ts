@@ -11,9 +11,10 @@ import { bootNow } from "./clock.ts";
 /**
  * Highest first. Stops lead because a node that has lost quorum has a deadline for them. Results
  * follow the operations, so that the engine receives many in one step. They cannot starve, because
- * a resource has no further operation until the engine has its result.
+ * a resource has no further operation until the engine has its result. `remove` and `add` are the
+ * batches of addresses that precede the stops and starts of virtual IPs.
  */
-const PRIORITIES = ["stop", "change", "monitor", "result", "background"] as const;
+const PRIORITIES = ["remove", "stop", "add", "change", "monitor", "result", "background"] as const;
 export type Priority = typeof PRIORITIES[number];
 
 const SLICE: Millis = 10;

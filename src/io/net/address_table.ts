@@ -1,11 +1,11 @@
-/** The addresses of one interface, in the kernel's order. A change replaces an array without sorting it. */
+/** The addresses of one interface, in the kernel's order. A change modifies the arrays in place. */
 import type { Bytes } from "../host/libc.ts";
 import type { Address } from "./interface_messages.ts";
 import type { IpAddress } from "./ip.ts";
 
 export class AddressTable {
-  ipv4: readonly Address[] = [];
-  ipv6: readonly Address<Bytes>[] = [];
+  readonly ipv4: Address[] = [];
+  readonly ipv6: Address<Bytes>[] = [];
   readonly #byKey = new Map<string, Address<IpAddress>>();
 
   /** @param address null removes the entry. */
@@ -13,22 +13,16 @@ export class AddressTable {
     const old = this.#byKey.get(key) ?? null;
     if (address === null) this.#byKey.delete(key);
     else this.#byKey.set(key, address);
-    if (typeof (address ?? old)?.address === "number") {
-      this.ipv4 = replaced(this.ipv4, old, address) as readonly Address[];
-    } else this.ipv6 = replaced(this.ipv6, old, address) as readonly Address<Bytes>[];
+    replace(typeof (address ?? old)?.address === "number" ? this.ipv4 : this.ipv6, old, address);
   }
 }
 
 type Entry = Address<IpAddress>;
 
-function replaced(all: readonly Entry[], old: Entry | null, next: Entry | null): readonly Entry[] {
-  if (old && next && rank(old) === rank(next)) return all.with(all.indexOf(old), next);
-  const others = all.slice();
-  if (old !== null) others.splice(all.indexOf(old), 1);
-  if (next !== null) {
-    others.splice(others.findLastIndex((each) => rank(each) <= rank(next)) + 1, 0, next);
-  }
-  return others;
+function replace(all: Entry[], old: Entry | null, next: Entry | null): void {
+  if (old && next && rank(old) === rank(next)) return void all.splice(all.indexOf(old), 1, next);
+  if (old !== null) all.splice(all.indexOf(old), 1);
+  if (next !== null) all.splice(all.findLastIndex((each) => rank(each) <= rank(next)) + 1, 0, next);
 }
 
 /** The kernel lists primary IPv4 addresses first, beginning with the narrowest scope. */

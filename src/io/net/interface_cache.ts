@@ -104,6 +104,10 @@ export class InterfaceCache {
 
   #withAddresses(link: Interface): Interface {
     const known = this.#addresses.get(link.index);
-    return { ...link, addresses: known?.ipv4 ?? [], ipv6Addresses: known?.ipv6 ?? [] };
+    return {
+      ...link,
+      addresses: known?.ipv4.slice() ?? [],
+      ipv6Addresses: known?.ipv6.slice() ?? [],
+    };
   }
 }

@@ -102,7 +102,9 @@ export function readAddressEntry({ body }: NetlinkMessage): AddressEntry | null 
   if (local === undefined || (!isIpv4 && family !== AF_INET6)) return null;
   return {
     index: body.getUint32(4, true),
-    key: isIpv4 ? `${local} ${peer}/${prefix}` : String(local),
+    key: isIpv4
+      ? `${ipv4FromBytes(local)} ${peer && ipv4FromBytes(peer)}/${prefix}`
+      : String(local),
     address: {
       address: isIpv4 ? ipv4FromBytes(local) : local,
       prefix,
@@ -126,7 +128,7 @@ export function addressMessage(index: number, wanted: Address<IpAddress>): Bytes
   const isIpv4 = typeof address === "number";
   const header = new Uint8Array(IFADDRMSG);
   header.set([isIpv4 ? AF_INET : AF_INET6, prefix, isIpv4 ? 0 : IFA_F_NODAD, scope]);
-  new DataView(header.buffer).setUint32(4, index, true);
+  header.set([index, index >> 8, index >> 16, index >> 24], 4);
   const bytes = isIpv4 ? ipv4Bytes(address) : address;
   const attributes: [number, Bytes][] = [[IFA_LOCAL, bytes], [IFA_ADDRESS, bytes]];
   if (broadcast !== null) attributes.push([IFA_BROADCAST, ipv4Bytes(broadcast)]);

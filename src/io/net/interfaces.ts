@@ -36,12 +36,8 @@ export function addAddress(index: number, address: Address<IpAddress>): Result<n
  */
 export function removeAddress(from: Interface, address: Address<IpAddress>): Result<null, Refusal> {
   const removed = change(RTM_DELADDR, 0, addressMessage(from.index, address));
-  if (!removed.ok || typeof address.address !== "number" || address.isSecondary) return removed;
-  const secondaries = from.addresses.filter((each) =>
-    each.isSecondary && each.prefix === address.prefix &&
-    isInNetwork(each.address, address.address, each.prefix)
-  );
-  if (secondaries.length === 0) return removed;
+  const secondaries = secondariesOf(from, address);
+  if (!removed.ok || secondaries.length === 0) return removed;
   const now = readInterfaces();
   if (!now.ok) return removed;
   const left = new Set(now.value.get(from.name)?.addresses.map(identityOf));
@@ -51,6 +47,15 @@ export function removeAddress(from: Interface, address: Address<IpAddress>): Res
     if (!restored.ok) return refuse(restored.problem);
   }
   return removed;
+}
+
+/** The other addresses in the subnet of a primary IPv4 address. */
+export function secondariesOf(place: Interface, primary: Address<IpAddress>): readonly Address[] {
+  const { address, prefix, isSecondary } = primary;
+  if (typeof address !== "number" || isSecondary || prefix === 32) return [];
+  return place.addresses.filter((each) =>
+    each.isSecondary && each.prefix === prefix && isInNetwork(each.address, address, prefix)
+  );
 }
 
 const identityOf = ({ address, prefix }: Address<IpAddress>): string => `${address}/${prefix}`;

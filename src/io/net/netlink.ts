@@ -45,6 +45,18 @@ export function change(type: number, flags: number, body: Bytes): Result<null, R
   return answer.ok ? ok(null) : answer;
 }
 
+/**
+ * Requests many changes in one system call. The kernel attempts each of them before this returns.
+ * Errors are not reported, so the caller must verify the resulting state.
+ */
+export function changeUnconfirmed(type: number, flags: number, bodies: readonly Bytes[]): void {
+  if (bodies.length === 0) return;
+  const opened = openSocket(AF_NETLINK, SOCK_RAW);
+  if (!opened.ok) return;
+  sendOn(opened.value, withHeaders(type, NLM_F_REQUEST | flags, bodies), null);
+  libc().close(opened.value);
+}
+
 /** Requests a single object, e.g. the route to an address. */
 export function query(type: number, body: Bytes): Result<readonly NetlinkMessage[], Refusal> {
   const answer = exchange(type, NLM_F_REQUEST | NLM_F_ACK, body);
@@ -106,14 +118,14 @@ export function readAttributes(body: DataView<ArrayBuffer>, offset: number): Map
 export function withAttributes(fixed: Bytes, attributes: readonly [number, Bytes][]): Bytes {
   const size = attributes.reduce((sum, [, value]) => sum + align(4 + value.length), fixed.length);
   const body = new Uint8Array(size);
-  const view = new DataView(body.buffer);
   body.set(fixed);
   let offset = fixed.length;
   for (const [type, value] of attributes) {
-    view.setUint16(offset, 4 + value.length, true);
-    view.setUint16(offset + 2, type, true);
+    const length = 4 + value.length;
+    // A DataView would move this small array out of V8's heap, which takes longer than the rest.
+    body.set([length, length >> 8, type, type >> 8], offset);
     body.set(value, offset + 4);
-    offset += align(4 + value.length);
+    offset += align(length);
   }
   return body;
 }
@@ -134,23 +146,28 @@ function exchange(type: number, flags: number, body: Bytes): Result<Answer, Refu
     // The kernel answers within sendto. The limit is for a kernel that does not.
     const limit = new Uint8Array(new BigInt64Array([1n, 0n]).buffer);
     libc().setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, limit, limit.length);
-    const refusal = sendOn(socket, withHeader(type, flags, body), null);
+    const refusal = sendOn(socket, withHeaders(type, flags, [body]), null);
     return refusal === null ? receiveAnswer(socket) : refuse(refusal);
   } finally {
     libc().close(socket);
   }
 }
 
-/** struct nlmsghdr (netlink(7)) and the body. */
-function withHeader(type: number, flags: number, body: Bytes): Bytes {
-  const message = new Uint8Array(HEADER + body.length);
-  const view = new DataView(message.buffer);
-  view.setUint32(0, message.length, true);
-  view.setUint16(4, type, true);
-  view.setUint16(6, flags, true);
-  view.setUint32(8, 1, true);
-  message.set(body, HEADER);
-  return message;
+/** One datagram with a struct nlmsghdr (netlink(7)) before each body. */
+function withHeaders(type: number, flags: number, bodies: readonly Bytes[]): Bytes {
+  const size = bodies.reduce((sum, { length }) => sum + HEADER + align(length), 0);
+  const datagram = new Uint8Array(size);
+  const view = new DataView(datagram.buffer);
+  let offset = 0;
+  for (const body of bodies) {
+    view.setUint32(offset, HEADER + body.length, true);
+    view.setUint16(offset + 4, type, true);
+    view.setUint16(offset + 6, flags, true);
+    view.setUint32(offset + 8, 1, true);
+    datagram.set(body, offset + HEADER);
+    offset += HEADER + align(body.length);
+  }
+  return datagram;
 }
 
 /** Where answers arrive. One is read at a time. */

@@ -45,11 +45,21 @@ export interface Ipv6Vip extends VipBase {
   readonly interface: string | null;
 }
 
+type Params = Readonly<Record<string, string>>;
+type Parsed = Result<readonly VipParams[], string>;
+
+const parsed = new WeakMap<Params, { readonly node: string; readonly vips: Parsed }>();
+
 /** Reads a resource's `params`: one address, or several with spaces. The problem is a sentence. */
-export function readVipParams(
-  params: Readonly<Record<string, string>>,
-  node: string,
-): Result<readonly VipParams[], string> {
+export function readVipParams(params: Params, node: string): Parsed {
+  const known = parsed.get(params);
+  if (known?.node === node) return known.vips;
+  const vips = parseVipParams(params, node);
+  parsed.set(params, { node, vips });
+  return vips;
+}
+
+function parseVipParams(params: Params, node: string): Parsed {
   const { address = "", conflict = "warn", label = null, source } = params;
   if (conflict !== "warn" && conflict !== "refuse") {
     return refuse(`Cannot use params.conflict: got "${conflict}"; expected "warn" or "refuse"`);
@@ -147,10 +157,18 @@ export function networkPrefix({ address: wanted }: VipParams, place: Interface):
 }
 
 /** The kernel's entries for an address, one for each prefix length. */
-export const heldOn = (place: Interface, address: IpAddress): readonly Address<IpAddress>[] =>
-  typeof address === "number"
-    ? place.addresses.filter((each) => each.address === address)
-    : place.ipv6Addresses.filter((each) => isSameAddress(each.address, address));
+export function heldOn(place: Interface, address: IpAddress): readonly Address<IpAddress>[] {
+  if (typeof address !== "number") {
+    return place.ipv6Addresses.filter((each) => isSameAddress(each.address, address));
+  }
+  // This runs for every pair of virtual IPs, so it avoids a callback.
+  const held: Address[] = [];
+  for (let at = 0, { addresses } = place; at < addresses.length; at++) {
+    const each = addresses[at];
+    if (each?.address === address) held.push(each);
+  }
+  return held;
+}
 
 const sameFamily = (place: Interface, address: IpAddress): readonly Address<IpAddress>[] =>
   typeof address === "number" ? place.addresses : place.ipv6Addresses;

@@ -14,6 +14,7 @@ import {
   type Result,
   since,
 } from "../../model/mod.ts";
+import { AddressBatch } from "./address_batch.ts";
 import { Announcer, type Refresh } from "./announcer.ts";
 import { bootNow } from "../host/clock.ts";
 import { priorityOf, workQueue } from "../host/work_queue.ts";
@@ -89,6 +90,19 @@ const refreshOf = ({ resource, vip }: Scene): Refresh => ({
 export function reviewAddresses(interfaces: Interfaces): void {
   announcer.review(interfaces);
   repairs.review(interfaces);
+}
+
+const batch = new AddressBatch(repairs);
+
+/** Queues the kernel's part of a start or stop. `runVip` must follow, through the work queue. */
+export function batchVip(
+  { action, resource }: Operation,
+  signal: AbortSignal,
+  node: NodeName,
+): void {
+  if (action !== "start" && action !== "stop") return;
+  const vips = readVipParams(resource.params, node);
+  if (vips.ok) batch[action === "start" ? "add" : "remove"](resource.id, vips.value, signal);
 }
 
 /** Runs one action on all of a resource's addresses. After `signal` is aborted it changes nothing more. */

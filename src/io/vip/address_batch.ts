@@ -1,0 +1,74 @@
+/**
+ * Adds or removes the addresses of all pending `hb:vip` operations before those operations run.
+ *
+ * An operation costs several times as much as the kernel's part of it, and a node that has lost
+ * quorum has a deadline for its last address. So the kernel's part goes first, with many addresses
+ * in each system call. The batch decides no result. Each operation then reads the kernel's state,
+ * makes any change that the batch skipped or the kernel refused, and reports the errors.
+ */
+import type { ResourceId } from "../../model/mod.ts";
+import { workQueue } from "../host/work_queue.ts";
+import { addressMessage, RTM_DELADDR, RTM_NEWADDR } from "../net/interface_messages.ts";
+import { type Address, type Interface, readInterfaces, secondariesOf } from "../net/interfaces.ts";
+import type { IpAddress } from "../net/ip.ts";
+import { changeUnconfirmed, NLM_F_CREATE, NLM_F_EXCL } from "../net/netlink.ts";
+import { findPlace, heldOn, newAddress, type VipParams } from "./params.ts";
+import type { Repairs } from "./repairs.ts";
+
+/** The kernel needs about 5 ms for these, and their notifications fit into a socket's buffer. */
+const ADDRESSES_PER_CALL = 100;
+
+type Change = "add" | "remove";
+
+interface Pending {
+  readonly resource: ResourceId;
+  readonly vip: VipParams;
+  readonly signal: AbortSignal;
+}
+
+export class AddressBatch {
+  readonly #pending: Record<Change, Pending[]> = { add: [], remove: [] };
+  readonly #tasks: Record<Change, () => void> = {
+    add: () => this.#send("add"),
+    remove: () => this.#send("remove"),
+  };
+
+  constructor(private readonly repairs: Pick<Repairs, "forget">) {}
+
+  add(resource: ResourceId, vips: readonly VipParams[], signal: AbortSignal): void {
+    const needsProbe = vips.some(({ conflict }) => conflict === "refuse");
+    // An address without a prefix length may inherit that of an earlier address of its resource.
+    const needsOrder = vips.length > 1 && vips.some(({ prefix }) => prefix === null);
+    if (needsProbe || needsOrder) return;
+    for (const vip of vips) this.#pending.add.push({ resource, vip, signal });
+    workQueue.add("add", this.#tasks.add);
+  }
+
+  remove(resource: ResourceId, vips: readonly VipParams[], signal: AbortSignal): void {
+    for (const vip of vips) this.#pending.remove.push({ resource, vip, signal });
+    workQueue.add("remove", this.#tasks.remove);
+  }
+
+  #send(change: Change): void {
+    const next = this.#pending[change].splice(0, ADDRESSES_PER_CALL);
+    if (this.#pending[change].length > 0) workQueue.add(change, this.#tasks[change]);
+    const interfaces = readInterfaces();
+    if (!interfaces.ok) return;
+    const messages = next.flatMap(({ resource, vip, signal }) => {
+      const place = signal.aborted ? undefined : findPlace(vip, interfaces.value);
+      if (place === undefined) return [];
+      if (change === "remove") this.repairs.forget(resource, vip);
+      const addresses = change === "add" ? missing(vip, place) : removable(vip, place);
+      return addresses.map((address) => addressMessage(place.index, address));
+    });
+    if (change === "add") changeUnconfirmed(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, messages);
+    else changeUnconfirmed(RTM_DELADDR, 0, messages);
+  }
+}
+
+const missing = (vip: VipParams, place: Interface): readonly Address<IpAddress>[] =>
+  place.up && heldOn(place, vip.address).length === 0 ? [newAddress(vip, place)] : [];
+
+/** The kernel may remove secondary addresses with their primary, and only the stop restores them. */
+const removable = (vip: VipParams, place: Interface): readonly Address<IpAddress>[] =>
+  heldOn(place, vip.address).filter((address) => secondariesOf(place, address).length === 0);
