@@ -8,6 +8,8 @@ const INTERVAL = 4;
 
 interface Change {
   readonly at: number;
+  /** Changes of the same sample may have happened in any order. */
+  readonly sample: number;
   readonly node: string;
   /** The file's name in /run. */
   readonly file: string;
@@ -22,6 +24,8 @@ export class Marks implements Disposable {
   readonly #timer: ReturnType<typeof setInterval>;
   readonly #changes: Change[] = [];
   readonly #now = new Map<string, string | null>();
+
+  #samples = 0;
 
   constructor(lab: Lab, files: readonly string[]) {
     this.#nodes = lab.nodes;
@@ -57,6 +61,7 @@ export class Marks implements Disposable {
     return changes.flatMap((each, index) => {
       if (isMeant(each.text, text)) holders.add(each.node);
       else holders.delete(each.node);
+      if (changes[index + 1]?.sample === each.sample) return [];
       const to = changes[index + 1]?.at ?? labNow();
       return holders.size > 1 ? { from: each.at, to, nodes: [...holders].sort() } : [];
     });
@@ -90,17 +95,20 @@ export class Marks implements Disposable {
     )?.at ?? null;
   }
 
+  /** A resource can move between two reads, so a sample counts only if a second pass confirms it. */
   #look(): void {
-    for (const node of this.#nodes) {
-      for (const file of this.#files) {
-        const text = readMark(node, file);
-        const key = `${node.name} ${file}`;
-        const before = this.#now.get(key);
-        if (text === before) continue;
-        this.#now.set(key, text);
-        if (before === undefined && text === null) continue;
-        this.#changes.push({ at: labNow(), node: node.name, file, text });
-      }
+    const marks = this.#nodes.flatMap((node) =>
+      this.#files.map((file) => ({ node, file, text: readMark(node, file) }))
+    );
+    const changed = marks.filter(({ node, file, text }) =>
+      text !== (this.#now.get(`${node.name} ${file}`) ?? null)
+    );
+    if (changed.length === 0) return;
+    if (marks.some(({ node, file, text }) => text !== readMark(node, file))) return this.#look();
+    const sample = this.#samples += 1;
+    for (const { node, file, text } of changed) {
+      this.#now.set(`${node.name} ${file}`, text);
+      this.#changes.push({ at: labNow(), sample, node: node.name, file, text });
     }
   }
 }
