@@ -148,3 +148,24 @@ Deno.test("a webhook that does not answer is not waited for, nor is one asked ag
 });
 
 const onListen = () => {};
+
+Deno.test("a flood of resource alerts does not displace a node alert", async () => {
+  const room = await Deno.makeTempDir();
+  const [program, file] = [`${room}/agent`, `${room}/kinds`];
+  await Deno.writeTextFile(program, `#!/bin/sh\necho $CRM_alert_kind >>${file}\n`, { mode: 0o755 });
+  try {
+    const warnings: string[] = [];
+    const alerts = new Alerts((text) => warnings.push(text));
+    const configs = [alert(program, { on: ["node", "resource"] })];
+    for (let count = 0; count < 150; count++) {
+      alerts.tell({ kind: "resource", facts: {}, text: "started" }, configs);
+    }
+    alerts.tell(lost("n1"), configs);
+    const read = () => Deno.readTextFile(file).catch(() => "");
+    await eventually("the node alert", async () => (await read()).endsWith("node\n"));
+    assertEquals(await read(), `${"resource\n".repeat(100)}node\n`);
+    assertEquals(warnings, ["Cannot deliver alert mail: its queue is full (100 resource events)"]);
+  } finally {
+    await Deno.remove(room, { recursive: true });
+  }
+});

@@ -9,14 +9,14 @@ import { bootNow, wallNow } from "../host/clock.ts";
 import { runProgram } from "../process/program.ts";
 import { type WebhookOptions, Webhooks } from "./webhook.ts";
 
-/** Later events are lost to one that is so far behind. */
+/** The limit applies to each kind, so that a mass failover cannot displace a fencing alert. */
 const MOST_WAITING = 100;
 
 /** That of Pacemaker whose interface this is. */
 const VERSION = "2.1.5";
 
 interface Queue {
-  waiting: number;
+  readonly waiting: Alert["kind"][];
   last: Promise<void>;
   /** What was complained of since it was last told something. */
   readonly said: Set<string>;
@@ -75,30 +75,30 @@ export class Alerts {
   #forget(alerts: readonly AlertConfig[]): void {
     const known = new Set(alerts.map(targetOf));
     for (const [key, { waiting }] of this.#queues) {
-      if (waiting === 0 && !known.has(key.split("\n")[0] ?? "")) this.#queues.delete(key);
+      if (waiting.length === 0 && !known.has(key.split("\n")[0] ?? "")) this.#queues.delete(key);
     }
   }
 
   /** To the end of the target's queue. */
   #line(alert: AlertConfig, news: News): void {
     const key = `${targetOf(alert)}\n${news.recipient}`;
-    const queue = this.#queues.get(key) ??
-      { waiting: 0, last: Promise.resolve(), said: new Set<string>() };
+    const queue: Queue = this.#queues.get(key) ??
+      { waiting: [], last: Promise.resolve(), said: new Set<string>() };
     this.#queues.set(key, queue);
     const complain = (why: string) => {
       if (queue.said.has(why)) return;
       queue.said.add(why);
       this.complain(`Cannot deliver alert ${alert.name}: ${why}`);
     };
-    if (queue.waiting >= MOST_WAITING) {
-      return complain(`its queue is full (${MOST_WAITING} events)`);
+    if (queue.waiting.filter((kind) => kind === news.kind).length >= MOST_WAITING) {
+      return complain(`its queue is full (${MOST_WAITING} ${news.kind} events)`);
     }
-    queue.waiting += 1;
+    queue.waiting.push(news.kind);
     queue.last = queue.last.then(async () => {
       const why = await this.#deliver(alert, news);
       if (why === null) queue.said.clear();
       else complain(why);
-      queue.waiting -= 1;
+      queue.waiting.shift();
     });
   }
 
