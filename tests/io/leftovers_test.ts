@@ -2,6 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { AgentRunner } from "../../src/io/agent/run_agent.ts";
 import { bootNow } from "../../src/io/host/clock.ts";
+import { startTimeOf } from "../../src/io/process/start_time.ts";
 import { LeftoverAgents } from "../../src/io/agent/leftovers.ts";
 import { later, resourceId } from "../../src/model/mod.ts";
 import { HOST, operation } from "../agent/agents.ts";
@@ -52,7 +53,11 @@ for (const action of ["start", "migrate_from"] as const) {
 Deno.test("an agent left behind is ended when its time is up", () =>
   inDirectory(async (dir) => {
     const child = sleeper("600");
-    new LeftoverAgents(dir).note(WEB, child.pid, bootNow());
+    new LeftoverAgents(dir).note(
+      WEB,
+      { pid: child.pid, startedAt: startTimeOf(child.pid) },
+      bootNow(),
+    );
     await new LeftoverAgents(dir).settle(WEB, new AbortController().signal);
     assertEquals((await child.status).signal, "SIGKILL");
   }));

@@ -7,6 +7,7 @@
  */
 import { type Instant, instant, type ResourceId } from "../../model/mod.ts";
 import { bootNow } from "../host/clock.ts";
+import type { Child } from "../process/child.ts";
 import { killGroup } from "../process/kill.ts";
 import { startTimeOf } from "../process/start_time.ts";
 import { readTextSync } from "../file/text_file.ts";
@@ -26,8 +27,7 @@ export class LeftoverAgents {
   constructor(private readonly directory: string) {}
 
   /** Notes an agent's process for the next life. */
-  note(resource: ResourceId, pid: number, until: Instant): void {
-    const startedAt = startTimeOf(pid);
+  note(resource: ResourceId, { pid, startedAt }: Omit<Child, "ended">, until: Instant): void {
     if (startedAt === null) return;
     try {
       Deno.writeTextFileSync(this.#pathOf(resource), `${pid} ${startedAt} ${until}`);

@@ -24,6 +24,7 @@ import {
   secretsAmong,
   since,
 } from "../../model/mod.ts";
+import type { Child } from "../process/child.ts";
 import { type ProcessOptions, runProgram, untilBegun } from "../process/program.ts";
 import { runLocalCheck } from "../check/local_check.ts";
 import { resumeService } from "./resume_service.ts";
@@ -122,8 +123,8 @@ export class AgentRunner {
     await this.#leftovers.settle(id, signal);
     const spared = LEAVES_SERVICE.has(action) ? { sparedMark: newMark() } : {};
     const changes = CHANGES_STATE.has(action);
-    const spawned = (pid: number) =>
-      changes ? this.#leftovers.note(id, pid, later(bootNow(), operation.timeout)) : undefined;
+    const spawned = (child: Child) =>
+      changes ? this.#leftovers.note(id, child, later(bootNow(), operation.timeout)) : undefined;
     const outcome = await this.#runQueued(operation, { signal, spawned, ...spared });
     if (changes) this.#leftovers.forget(id);
     const { sparedMark: mark } = spared;

@@ -33,6 +33,7 @@ import {
   REALTIME_UNTIL_FORK,
   takePriority,
 } from "../host/realtime.ts";
+import { startTimeOf } from "./start_time.ts";
 
 export interface Start {
   readonly program: string;
@@ -48,6 +49,8 @@ export interface Start {
 export interface Child {
   /** It leads a session and a process group of its own. */
   readonly pid: number;
+  /** See `startTimeOf`. */
+  readonly startedAt: string | null;
   /** The exit status; after signal N it is 128 + N. */
   readonly ended: Promise<number>;
 }
@@ -102,8 +105,10 @@ function spawn(start: Start): Result<Child, Refusal> {
     return refuse(refusalOf(errno));
   }
   const id = new DataView(pid.buffer).getInt32(0, true);
+  // This read blocks until the child completes exec, so the child must still have its priority.
+  const startedAt = startTimeOf(id);
   takePriority(id);
-  return ok({ pid: id, ended: reaper.awaitEnd(id) });
+  return ok({ pid: id, startedAt, ended: reaper.awaitEnd(id) });
 }
 
 /** Sources: fcntl.h, spawn.h of glibc. */

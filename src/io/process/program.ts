@@ -11,8 +11,8 @@ import { within } from "../host/time_limit.ts";
 
 export interface ProcessOptions {
   readonly timeout: Millis;
-  /** Called with the process id after the start. */
-  readonly spawned?: (pid: number) => void;
+  /** Called after the start. */
+  readonly spawned?: (child: Child) => void;
   /**
    * The run's mark. After a timeout, processes with this mark that have left the process group are
    * not killed: after a `start` they may be the service. Absent: all are killed.
@@ -76,7 +76,7 @@ export async function runProgram(
         ? { kind: "notSpawned", why: `${why}; ${FREE_SOME}`, transient: true }
         : { kind: "notSpawned", why };
     }
-    options.spawned?.(child.value.pid);
+    options.spawned?.(child.value);
     const outcome = await ending(child.value, invocation, options, output);
     if (outcome.kind === "timedOut" && options.sparedMark === undefined) await killEscaped(mark);
     return outcome;

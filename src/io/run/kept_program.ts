@@ -132,7 +132,7 @@ export class KeptProgram {
         stderr: output.path,
       });
       if (!child.ok) return { text: `it cannot be started: ${child.problem.text}`, isFinal: false };
-      writeNote(this.note, child.value.pid);
+      writeNote(this.note, child.value);
       this.#since = bootNow();
       this.#state = "runs";
       const status = await this.#ending(child.value);
@@ -185,9 +185,9 @@ async function explain(
 }
 
 /** `PID STARTED`. Without it the next life finds the program by its mark alone. */
-function writeNote(path: string, pid: number): void {
+function writeNote(path: string, { pid, startedAt }: Child): void {
   try {
-    Deno.writeTextFileSync(path, `${pid} ${startTimeOf(pid)}`);
+    Deno.writeTextFileSync(path, `${pid} ${startedAt}`);
   } catch {
     return;
   }
