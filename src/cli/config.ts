@@ -25,8 +25,8 @@ export const config: Command = {
   details:
     "The output has the format of cluster.toml. Passwords and other agent secrets appear as\n" +
     "****.\n\n" +
-    "A changed file becomes active only after all nodes have loaded it. hb status shows which\n" +
-    "nodes have not. To print a file that is not active, run hb check FILE --print.\n\n" +
+    "A change that affects quorum waits for the other nodes, and hb status shows it as\n" +
+    "pending. To print a file that is not active, run hb check FILE --print.\n\n" +
     "See also hb config edit, hb config history, hb config diff and hb config rollback.\n\n" +
     "hb help config KEY describes one key. hb help config and man cluster.toml describe all\n" +
     "keys.",

@@ -14,8 +14,14 @@ export const fenceAdd: Command = editCommand({
     "enables fencing, so hb may then fence a node that is offline. To check the device, run\n" +
     "hb fence test NAME.",
   examples: [
-    { args: "ipmi1 fence_ipmilan ip=10.0.1.1 --set nodes=node1", purpose: "Fence node1 by IPMI" },
-    { args: "pdu fence_apc ip=10.0.1.9 --set nodes.node1=7", purpose: "Map node1 to plug 7" },
+    {
+      args: "pdu fence_apc ip=10.0.1.9 --set nodes.node1=7 --set nodes.node2=8",
+      purpose: "Fence two nodes by their plugs",
+    },
+    {
+      args: "ipmi1 fence_ipmilan ip=10.0.1.1 --set nodes=node1",
+      purpose: "Add a second device for node1",
+    },
   ],
   options: [setOption("fence")],
   prepare: (given) => addWithAgent("fence", given),
