@@ -48,6 +48,8 @@ const AT_ONCE_UP_TO = 8;
  * hold up the second.
  */
 const RESULT_WITHIN: Millis = 5;
+/** Many operations take longer, and their long report would delay them. */
+const WAIT_PER_CHANGE: Millis = 0.1;
 
 /** Requests for a report that come within so long of each other have one answer. */
 const ANSWERS_TOGETHER: Millis = 20;
@@ -101,7 +103,9 @@ export class Outbox {
 
   /** When a report must leave that waits for a result. */
   get reportDeadline(): Instant {
-    return this.#begunAt === null ? NEVER : later(this.#begunAt, RESULT_WITHIN);
+    if (this.#begunAt === null) return NEVER;
+    const changes = this.executor.version - (this.#lastReport?.executor ?? 0);
+    return later(this.#begunAt, Math.max(RESULT_WITHIN, changes * WAIT_PER_CHANGE));
   }
 
   get datagrams(): number {

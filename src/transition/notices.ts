@@ -56,21 +56,22 @@ export class Notices {
   /** Notes the actions that have begun. The plan is that from before `prepare`. */
   begin(begun: readonly Action[], { actions }: Transition): void {
     const byId = new Map(actions.map((action) => [action.id, action]));
+    const notices = actions.filter(isAfter);
     for (const action of begun) {
       const owed = this.#owed.get(action.id);
       if (owed !== undefined) owed.given = true;
       else if (isBefore(action)) this.#given.set(action.id, sayingOf(action));
-      else this.#owe(action, actions, byId);
+      else this.#owe(action, notices, byId);
     }
   }
 
   #owe(
     told: Action,
-    actions: readonly Action[],
+    notices: readonly Action[],
     byId: ReadonlyMap<ActionId, Action>,
   ): void {
-    for (const notice of actions) {
-      if (!isAfter(notice) || notice.meta["notify_operation"] !== told.kind) continue;
+    for (const notice of notices) {
+      if (notice.meta["notify_operation"] !== told.kind) continue;
       if (notice.resource !== told.resource || !allBefore(notice, byId).has(told.id)) continue;
       const known = this.#owed.get(notice.id);
       this.#owed.set(notice.id, {

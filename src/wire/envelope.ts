@@ -8,7 +8,7 @@
  * cluster from a forgery. HMAC: RFC 2104 with SHA-256. The form is 1, or 2 where the body is encrypted
  * (`secret_body.ts`); each node reads both, so that nodes may be set to it one after the other.
  */
-import { timingSafeEqual } from "node:crypto";
+import { createHmac, timingSafeEqual } from "node:crypto";
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 } from "@noble/hashes/sha2.js";
 import {
@@ -156,11 +156,15 @@ export function openEnvelope(
 /** Signatures that have taken in their key, which is half the work for a short datagram. */
 const BEGUN = new WeakMap<Key, ReturnType<typeof hmac.create>>();
 
+/** In bytes. The native HMAC takes longer to set up, but signs a full datagram three times as fast. */
+const NATIVE_FROM = 1000;
+
 /** Over the magic, the key id and all that follows the signature. */
 function macOf(bytes: Uint8Array, signedAt: number, key: Key): Uint8Array {
   let begun = BEGUN.get(key);
   if (begun === undefined) BEGUN.set(key, begun = hmac.create(sha256, key.secret));
-  return begun.clone()
+  const mac = bytes.length < NATIVE_FROM ? begun.clone() : createHmac("sha256", key.secret);
+  return mac
     .update(bytes.subarray(0, signedAt - MAC_LENGTH))
     .update(bytes.subarray(signedAt))
     .digest();

@@ -19,11 +19,13 @@ import { type ScheduleInput, unitsByMember } from "./schedule_input.ts";
 export class ActionReasons {
   readonly #lacking: (unit: UnitName) => string | null;
   readonly #unitOf: ReadonlyMap<string, Unit>;
+  readonly #placements: ReadonlyMap<string | undefined, Placement>;
 
   constructor(
     private readonly input: ScheduleInput,
-    private readonly placements: readonly Placement[],
+    placements: readonly Placement[],
   ) {
+    this.#placements = new Map(placements.map((one) => [one.unit, one]));
     this.#lacking = lackingIn(input.config, input.units, input.wishes);
     this.#unitOf = unitsByMember(input);
   }
@@ -154,7 +156,7 @@ export class ActionReasons {
   /** Why its unit cannot run on the node. */
   #objection({ baseId }: Primitive, node: string): Reason | null {
     const unit = this.#unitOf.get(baseId);
-    const placement = this.placements.find((one) => one.unit === unit?.name);
+    const placement = this.#placements.get(unit?.name);
     return placement?.candidates.find((one) => one.node === node)?.against ?? null;
   }
 

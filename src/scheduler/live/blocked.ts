@@ -37,6 +37,7 @@ export function blockedUnits(
   const isChanging = actions.length > 0 || obstacles.some(({ passing }) => passing);
   const waiting = actions.filter(({ waits }) => waits);
   const unitOf = unitsByMember(input);
+  const waitingOf = Map.groupBy(waiting, ({ resource }) => unitOf.get(resource));
   const primitives = [...working.byId.values()].filter((one) => one.kind === "primitive");
   const instancesOf = Map.groupBy(primitives, ({ baseId }) => unitOf.get(baseId));
   const obstaclesOf = Map.groupBy(obstacles, ({ resource }) => unitOf.get(resource));
@@ -50,7 +51,7 @@ export function blockedUnits(
       ...heldByObstacles(instances, obstaclesOf.get(unit) ?? [], placement),
       ...notProbed(unit, placement, input),
       ...leftFailed(unit, live, input),
-      ...afterOperation(unit, waiting),
+      ...afterOperation(waitingOf.get(unit) ?? []),
       ...withoutPlace(working, unit, placement, input, lacking, isChanging),
     ];
     const lasting = all.find(({ passing }) => !passing) ?? all[0];
@@ -159,11 +160,7 @@ const notProbed = (
   );
 
 /** An action waits for an operation that is under way. After that the plan is made anew. */
-const afterOperation = (
-  { members }: Unit,
-  waiting: readonly Action[],
-): readonly BlockReason[] => {
-  const first = waiting.find(({ resource }) => members.some(({ id }) => id === resource));
+const afterOperation = ([first]: readonly Action[]): readonly BlockReason[] => {
   if (first === undefined) return [];
   return [{ reason: { kind: "before", action: first.id }, passing: true }];
 };
