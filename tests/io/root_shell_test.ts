@@ -10,6 +10,9 @@ while [ "$1" != -- ]; do shift; done
 case $3 in *"id -u"*) ;; *) eval "$3" ;; esac
 `;
 
+/** A terminal that closes after Ctrl-C sends SIGHUP during the cleanup. */
+const RM = '#!/bin/sh\nkill -HUP $$; exec /bin/rm "$@"';
+
 const MODULE = import.meta.resolve("../../src/io/process/root_shell.ts");
 const CLIENT = `import { openRootShell } from ${JSON.stringify(MODULE)};
 console.log((await openRootShell("localhost")).ok);`;
@@ -19,6 +22,7 @@ for (const [signal, target] of [["SIGINT", "group"], ["SIGKILL", "process"]] as 
     const bin = await Deno.makeTempDir();
     try {
       await Deno.writeTextFile(`${bin}/ssh`, SSH, { mode: 0o755 });
+      await Deno.writeTextFile(`${bin}/rm`, RM, { mode: 0o755 });
       const child = new Deno.Command("setsid", {
         args: ["env", "--default-signal=INT", Deno.execPath(), "eval", CLIENT],
         env: { PATH: `${bin}:${Deno.env.get("PATH")}` },

@@ -47,7 +47,8 @@ const ASK_PASSWORD = `exec </dev/tty; trap 'stty echo; echo >/dev/tty' EXIT; tra
 stty -echo; printf %s "$0" >/dev/tty; IFS= read -r password && printf '%s\\n' "$password"`;
 
 /** Removes the directory $0 after the command ends, even if a signal has ended hb. */
-const RUN_AND_CLEAN_UP = `trap 'rm -rf "$0"' EXIT; trap : HUP INT QUIT PIPE TERM; "$@"`;
+const RUN_AND_CLEAN_UP = `signals='HUP INT QUIT PIPE TERM'; trap : $signals; "$@"; status=$?
+trap '' $signals; rm -rf "$0"; exit $status`;
 
 /** May prompt on the terminal. @param destination as for ssh; null selects this host. */
 export async function openRootShell(
