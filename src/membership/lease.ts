@@ -1,6 +1,6 @@
 /** A peer's lease: until when the peer surely counts this node as alive, by this node's clock. */
 import { earliest, type Instant, later, type Millis, since } from "../model/mod.ts";
-import type { Alive, Peer } from "./peer.ts";
+import { type Alive, isOff, type Peer } from "./peer.ts";
 
 /** The part of the arbiter's lease that others are told: clocks may differ by a tenth. */
 export const LENT_PART = 0.88;
@@ -33,7 +33,7 @@ export function leaseOf(peer: Peer, { lease, first, none }: LeaseTerms): Instant
 
 /** Of two nodes: the other one may be alive and take over, because it does not hear this one. */
 export function mayTakeOver(peer: Peer, { lease, first }: LeaseTerms, now: Instant): boolean {
-  if (peer.kind === "unseen") return !peer.dead && now > first;
+  if (peer.kind === "unseen") return !isOff(peer) && now > first;
   if (peer.kind !== "alive") return false;
   const heardUsAt = heardUsSince(peer);
   // A silent peer may be off. A peer that sends on, and does not hear this node, is deaf to it.

@@ -1,6 +1,14 @@
 /** Whether the nodes agree on a configuration: what a new one waits for, and whose file is another. */
 import type { Leadership } from "../coordinator/mod.ts";
-import { hasQuorum, isNew, isPair, lastWord, type Membership, votesOf } from "../membership/mod.ts";
+import {
+  aliveIn,
+  hasQuorum,
+  isNew,
+  isPair,
+  lastWord,
+  type Membership,
+  votesOf,
+} from "../membership/mod.ts";
 import {
   type ClusterConfig,
   type Event,
@@ -114,11 +122,28 @@ export const timeToQuicken = (inForce: ClusterConfig, next: ClusterConfig): Mill
 /** The nodes that are heard have a majority by the next configuration. */
 function hasMajority({ self, inForce, next, membership }: Agreement, now: Instant): boolean {
   const there = next.nodes.filter(({ name }) =>
-    name === self || membership.peer(name).kind === "alive"
+    name === self ||
+    (inForce.nodes.some((node) => node.name === name)
+      ? membership.peer(name).kind === "alive"
+      : grantsLeases(name, membership))
   );
   const lent = isSameArbiter(next.arbiter, inForce.arbiter) && membership.hasArbiter(now) ? 1 : 0;
   const here = there.reduce((sum, { votes }) => sum + votes, lent);
   return hasQuorum({ here, of: votesOf(next), survivor: isPair(next) });
+}
+
+/**
+ * Whether an added node exchanges heartbeats with all connected nodes. A node that needed its vote
+ * any earlier would have no lease, and would stop its resources.
+ */
+function grantsLeases(added: NodeName, membership: Membership): boolean {
+  const receives = (receiver: NodeName, sender: NodeName): boolean => {
+    const heartbeat = lastWord(membership.peer(receiver));
+    return heartbeat !== null && aliveIn(heartbeat, sender) !== undefined;
+  };
+  const others = membership.names.filter((name) => name !== added && membership.mutual(name));
+  return membership.mutual(added) &&
+    others.every((name) => receives(added, name) && receives(name, added));
 }
 
 /**

@@ -52,7 +52,11 @@ const newHost = (rig: Rig, name: NodeName): Replies => ({
   },
   "hb install": "",
   "hb check": "",
-  "enable --now hb": () => rig.start(name),
+  "enable --now hb": () => {
+    rig.run(100);
+    rig.start(name);
+    rig.run(210);
+  },
 });
 
 function crash(rig: Rig, ...names: readonly NodeName[]): void {
@@ -78,14 +82,21 @@ Deno.test("hb node remove accepts a dead node only after it is confirmed off", a
   }
 });
 
-Deno.test("hb node add works while one of two nodes is dead", async () => {
-  const rig = Rig.settled({ ...WEB, nodes: 3 });
-  await expect(rig, "node remove n3 --yes", DONE, member(rig, n3));
-  crash(rig, n2);
-  await expect(rig, "node add n3 --yes", DONE, newHost(rig, n3));
-  assertEquals(members(rig), rig.names);
-  assertEquals(activeOn(rig, "vip"), [n1]);
-});
+for (const [nodes, dead, active] of [[2, [], n1], [3, [n2], n1], [4, [n2], n3]] as const) {
+  Deno.test(`adding node ${nodes} beside ${dead.length} dead nodes stops no resource`, async () => {
+    const rig = Rig.settled({ ...WEB, nodes }, 3);
+    const added = nodeName(`n${nodes}`);
+    await expect(rig, `move web ${active}`, DONE);
+    const stops: NodeName[] = [];
+    rig.onAgent = (name, { action }) => {
+      if (action === "stop") stops.push(name);
+    };
+    await expect(rig, `node remove ${added} --yes`, DONE, member(rig, added));
+    crash(rig, ...dead);
+    await expect(rig, `node add ${added} --yes`, DONE, newHost(rig, added));
+    assertEquals([members(rig), activeOn(rig, "vip"), stops], [rig.names, [active], []]);
+  });
+}
 
 Deno.test("with fencing, a second node gets a device and starts only after the commit", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 2, more: FENCING, cluster: ["wait_for_all = false"] });

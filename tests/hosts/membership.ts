@@ -5,7 +5,7 @@ import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 import type { BootedLab } from "../lab/booted_lab.ts";
 import { expect } from "./expect_exit.ts";
-import { enableSsh } from "./ssh_access.ts";
+import { enableSsh, labAddress } from "./ssh_access.ts";
 import { onBareHosts, serveHostName } from "./stage.ts";
 
 type Trio = readonly [BootedHost, BootedHost, BootedHost];
@@ -37,6 +37,7 @@ function scenario(
     await Promise.all(hosts.map(async (host) => {
       await serveHostName(host);
       await host.copy(HB[0], "/opt/hb", 0o755);
+      await host.shell(`ip route replace default via ${labAddress(100)}`);
     }));
     const holding = lab.watchHolding();
     await hb(hosts[0], `setup n1 n2 --vip ${ADDRESS} --service nginx --yes`);
