@@ -174,3 +174,25 @@ Deno.test("hb node names the remedies for a lost quorum", async () => {
     await expect(rig, line, /^\[1\].*no quorum.*--without-quorum/s);
   }
 });
+
+Deno.test("hb node remove explains where to confirm a node that this daemon never saw", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 3 });
+  crash(rig, n1, n2);
+  rig.start(n1);
+  rig.until(() => engineOf(rig, n1).snapshot(rig.now).quorum.held, 5000);
+  await expect(rig, "fence confirm n2 --yes", DONE);
+  await expect(rig, "node remove n2 --no-ssh --yes", /^\[1\].*has run longest/s);
+  assertMatch(await hb(rig, n3, "fence confirm n2 --yes"), DONE);
+  rig.run(rig.config.initdead);
+  await expect(rig, "node remove n2 --no-ssh --yes", DONE);
+  assertEquals(members(rig), [n1, n3]);
+});
+
+Deno.test("hb node remove undoes the addition of a node that never started", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  await expect(rig, "node remove n2 --yes", DONE, member(rig, n2));
+  await expect(rig, "node add n2 --yes", /^\[1\]/, { ...newHost(rig, n2), "enable --now hb": 1 });
+  await expect(rig, "fence confirm n2 --yes", DONE);
+  await expect(rig, "node remove n2 --yes", DONE, member(rig, n2));
+  assertEquals(members(rig), [n1]);
+});
