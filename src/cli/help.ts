@@ -43,13 +43,23 @@ export function helpOn(command: Command): readonly string[] {
   ];
 }
 
-/** The purpose is a shell comment, so the whole line can be pasted. */
-export const exampleLines = ({ name, examples }: Command): readonly string[] => [
-  examples.length === 1 ? "Example:" : "Examples:",
-  ...inColumns(
-    examples.map(({ args, purpose }) => [`hb ${name} ${args}`.trimEnd(), `# ${purpose}`]),
-  ),
-];
+const TERMINAL_WIDTH = 100;
+
+/**
+ * The purpose is a shell comment, so the whole example can be pasted. The comments precede their
+ * commands if a line would otherwise wrap.
+ */
+export function exampleLines({ name, examples }: Command): readonly string[] {
+  const rows = examples.map((
+    { args, purpose },
+  ) => [`hb ${name} ${args}`.trimEnd(), `# ${purpose}`]);
+  const aligned = inColumns(rows);
+  const fits = aligned.every(({ length }) => length <= TERMINAL_WIDTH);
+  return [
+    examples.length === 1 ? "Example:" : "Examples:",
+    ...fits ? aligned : rows.flatMap(([command, comment]) => [`  ${comment}`, `  ${command}`]),
+  ];
+}
 
 export const usageOf = ({ name, operands }: Command): string =>
   operands === "" ? name : `${name} ${operands}`;
