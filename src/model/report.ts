@@ -170,6 +170,8 @@ export const NODE_REPORT = v.object({
   fencing: FENCING_REPORT,
   /** Nodes known to be off by fencing or an operator's word, and the last life that this is true of. */
   fenced: byName(GENERATION, named<NodeName>()),
+  /** The last generation of each node that was reachable and no longer is. Absent if there is none. */
+  unreachable: v.optional(byName(GENERATION, named<NodeName>())),
   /** Null: none is configured. */
   watchdog: v.nullable(WATCHDOG_REPORT),
   /** One entry for each SBD device that can fence the node. */

@@ -41,8 +41,8 @@ type Command = Input & { readonly kind: "request" };
 const CONTACT_WITHIN: Millis = 6000;
 const REPLY_WITHIN: Millis = 9000;
 const RETRY_AFTER: Millis = 250;
-/** After this time, a command uses the previous result of a node that is still verifying. */
-const READINESS_WITHIN: Millis = 3000;
+/** After this time, a command proceeds without a peer's outstanding report or readiness result. */
+const PEER_DATA_WITHIN: Millis = 3000;
 
 interface Waiting {
   readonly command: Command;
@@ -123,7 +123,9 @@ export class CommandQueue {
     const verification = command.confirm && needsFreshReadiness(command.request)
       ? this.parts.readiness.requestAll()
       : null;
-    if (needs === null && verification === null) return [reply(command, this.store(command, now))];
+    if (needs === null && verification === null && !this.#lacksReports(command)) {
+      return [reply(command, this.store(command, now))];
+    }
     this.#waiting.add({ command, needs: needs ?? {}, arrived: now, verification });
     this.#retryAt = now;
     return [];
@@ -145,7 +147,8 @@ export class CommandQueue {
     const lacksQuorum = missing !== null && this.#lacksQuorum(now);
     if (missing !== null && !isLate && !lacksQuorum) return [];
     const isVerifying = verification !== null && !readiness.isAnswered(verification);
-    if (isVerifying && !lacksQuorum && now < later(arrived, READINESS_WITHIN)) return [];
+    const awaitsPeers = isVerifying || this.#lacksReports(command);
+    if (awaitsPeers && !lacksQuorum && now < later(arrived, PEER_DATA_WITHIN)) return [];
     this.#waiting.delete(waiting);
     if (lacksQuorum || isLate) {
       const why = lacksQuorum ? "has no quorum" : `cannot reach ${missing ?? "its peers in time"}`;
@@ -184,6 +187,13 @@ export class CommandQueue {
     if (stored.isTentative) return this.#write(stored, false, now);
     const unsaved = isSaving ? "the write timed out" : needs.disk ? persistence.problem : null;
     return [reply(command, unsaved && `it is in effect, but ${self} cannot save it: ${unsaved}`)];
+  }
+
+  /** A fencing confirmation needs the peers' reports; see `last_generations.ts`. */
+  #lacksReports({ confirm, request }: Command): boolean {
+    const { membership, reports } = this.parts;
+    return confirm === true && request.kind === "fenceConfirm" &&
+      membership.names.some((peer) => membership.mutual(peer) && reports.of(peer) === null);
   }
 
   /** A command waits for an election or for the daemon's start, but not for a partition to heal. */

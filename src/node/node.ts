@@ -480,6 +480,7 @@ export class Node {
         written: attributes.written,
         readiness: this.#parts.readiness.of(self),
         externalChecks: this.#parts.external.report,
+        unreachable: this.#parts.lastGenerations.reported,
         ...safeguards.reported,
       },
     });

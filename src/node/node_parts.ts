@@ -8,6 +8,7 @@ import { MessageCodec } from "../wire/mod.ts";
 import { Attributes } from "./attributes.ts";
 import { ExternalResults } from "./external_results.ts";
 import { Inbox } from "./inbox.ts";
+import { LastGenerations } from "./last_generations.ts";
 import { LeaseExemption } from "./lease_exemption.ts";
 import { Lifecycle } from "./lifecycle.ts";
 import { Lifetimes } from "./lifetimes.ts";
@@ -57,6 +58,7 @@ export function makeParts(init: NodeInit) {
     exemption,
     external: new ExternalResults(self),
     inbox: new Inbox(self, codec, membership),
+    lastGenerations: new LastGenerations(membership, leadership, reports),
     leadership,
     lifetimes: new Lifetimes(self, wishes, leadership, wall),
     lifecycle: new Lifecycle(membership, executor, leadership, wishes, exemption),

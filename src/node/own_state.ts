@@ -36,6 +36,7 @@ export type Reported = Pick<
   | "externalChecks"
   | "fencing"
   | "fenced"
+  | "unreachable"
   | "watchdog"
   | "sbd"
   | "pings"

@@ -375,7 +375,7 @@ function acceptConfirmation(
   if (view.leadership.isHeard(node)) {
     return refuse(`${node} is not powered off: it is still sending heartbeats`);
   }
-  const generation = view.leadership.generationOf(node);
+  const generation = view.lastGenerations.of(node);
   return ok(confirmOff(view.settings, { node, generation }, askerIn(view), seconds));
 }
 

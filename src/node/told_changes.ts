@@ -48,6 +48,6 @@ export const withoutHistories = (report: SentReport): SentReport => ({
 export const isSame = (one: Reported, other: Reported): boolean =>
   one.attributes === other.attributes && one.delays === other.delays &&
   one.written === other.written && one.readiness === other.readiness &&
-  one.externalChecks === other.externalChecks &&
+  one.externalChecks === other.externalChecks && one.unreachable === other.unreachable &&
   one.fencing === other.fencing && one.fenced === other.fenced &&
   one.watchdog === other.watchdog && one.sbd === other.sbd && one.pings === other.pings;

@@ -175,14 +175,12 @@ Deno.test("hb node names the remedies for a lost quorum", async () => {
   }
 });
 
-Deno.test("hb node remove explains where to confirm a node that this daemon never saw", async () => {
+Deno.test("hb node remove accepts the confirmation of a node that this daemon never saw", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 3 });
   crash(rig, n1, n2);
   rig.start(n1);
   rig.until(() => engineOf(rig, n1).snapshot(rig.now).quorum.held, 5000);
   await expect(rig, "fence confirm n2 --yes", DONE);
-  await expect(rig, "node remove n2 --no-ssh --yes", /^\[1\].*has run longest/s);
-  assertMatch(await hb(rig, n3, "fence confirm n2 --yes"), DONE);
   rig.run(rig.config.initdead);
   await expect(rig, "node remove n2 --no-ssh --yes", DONE);
   assertEquals(members(rig), [n1, n3]);

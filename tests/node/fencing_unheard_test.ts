@@ -99,3 +99,21 @@ Deno.test("watchdog fencing allows for the kernel's last feeding when a hung dae
   assertEquals(doubledIn(rig, 20_000), []);
   assertEquals([...rig.runsOn(N1), ...rig.runsOn(N3)], ["vip", "nginx"]);
 });
+
+for (const fencing of [[], ['[[fence]]\nname = "operator"\nagent = "manual"']]) {
+  const variant = fencing.length === 0 ? "without fencing" : "with fencing";
+  Deno.test(`a node that started after the target failed can confirm it off, ${variant}`, () => {
+    const rig = Rig.settled({ nodes: 3, ...WEB, more: fencing });
+    for (const name of [N1, N2]) rig.crash(name);
+    rig.run(5000);
+    rig.start(N1);
+    rig.run(rig.config.initdead + 5000);
+    assertEquals(rig.ask(N1, { kind: "fenceConfirm", node: N2 }), null);
+    rig.run(5000);
+    for (const name of [N1, N3]) {
+      const { nodes } = rig.daemons.get(name)!.node.snapshot(rig.now);
+      assertEquals(nodes.find((node) => node.name === N2)?.stopEvidence, "fenced", name);
+    }
+    assertEquals([...rig.runsOn(N1), ...rig.runsOn(N3)], ["vip", "nginx"]);
+  });
+}

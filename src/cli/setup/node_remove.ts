@@ -114,8 +114,7 @@ function requireRemovable(name: string, snapshot: Snapshot): NodeView {
     abort(
       `${name} is ${node.standing} and may still run ${node.mayRun?.join(", ") ?? "hb"}. ` +
         "Start hb on it, or make sure that it is powered off and run:\n" +
-        `  hb fence confirm ${name} --yes\n  hb node remove ${name} --no-ssh\n` +
-        "If the confirmation has no effect, repeat it on the node where hb has run longest",
+        `  hb fence confirm ${name} --yes\n  hb node remove ${name} --no-ssh`,
     );
   }
   const unmonitored = units.flatMap((unit) => unit.resources).find((resource) =>
