@@ -8,7 +8,11 @@ const FLAGS: readonly string[] = [
   // At real-time priority the main thread would otherwise wait for V8's own threads, which have
   // ordinary priority: for marking 0.95 s, until the kernel throttles it; for a compiler's thread to
   // reach a safepoint 100 to 150 ms, at each scavenge beside 20 busy processes.
-  "--single-threaded",
+  // `--single-threaded` implies these flags, but with it Deno 2.9.6 never runs V8's marking tasks.
+  // Garbage then accumulates during marking, and each major collection pauses for about 45 ms.
+  "--single-threaded-gc",
+  "--no-concurrent-recompilation",
+  "--no-concurrent-sparkplug",
   // In MB. By default the young generation doubles repeatedly in a busy daemon, beyond 100 MB, and
   // each scavenge takes longer. Objects that do not fit move to the old generation.
   "--max-semi-space-size=1",
