@@ -48,18 +48,20 @@ const PORTS = { shop: 80, admin: 81 };
 async function addServices(guest: Guest): Promise<void> {
   for (const [site, port] of Object.entries(PORTS)) {
     const server = `server { listen ${port}; root /var/www/html; }`;
-    const config = `pid /run/nginx-${site}.pid;\nevents {}\nhttp { ${server} }\n`;
+    const files = `pid /run/nginx-${site}.pid;\nerror_log /var/log/nginx/${site}-error.log;`;
+    const config = `${files}\nevents {}\nhttp { ${server} }\n`;
     await guest.write(`/etc/nginx/${site}.conf`, config);
   }
   await guest.write("/etc/systemd/system/backup.service", "[Service]\nExecStart=sleep infinity\n");
 }
 
-/** Waits until exactly one node serves each site. */
+/** Waits until exactly one node serves each site, and until both starts have completed. */
 async function awaitSites(guests: readonly [Guest, ...Guest[]]): Promise<void> {
   for (const port of Object.values(PORTS)) {
     const urls = guests.map(({ name }) => `http://${name}:${port}/`).join(" ");
     await guests[0].until(`curl -s -m 10 ${urls} | grep -x 'node.'`);
   }
+  await guests[0].until("hb status | grep -c 'ocf:heartbeat:nginx.* Started' | grep -x 2");
 }
 
 scenario("constraints.toml survives a power failure", THREE_NODES, async (lab) => {
