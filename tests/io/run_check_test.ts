@@ -160,7 +160,7 @@ namespaceTest("a check of an absent virtual IP tests the local instance", async 
   await using namespaces = await Namespaces.open(["a"], "ip -n a addr add 192.0.2.1/32 dev lo");
   const child = new URL("./local_check_child.ts", import.meta.url).pathname;
   const output = await namespaces.sh([
-    `ip netns exec a '${Deno.execPath()}' run -A --no-check --no-lock '${child}'`,
+    `ip netns exec a '${Deno.execPath()}' run -A --no-check '${child}'`,
   ]);
   assertEquals(output.trim().split("\n"), [
     "passed: connected",
