@@ -6,16 +6,23 @@
  * in each system call. The batch decides no result. Each operation then reads the kernel's state,
  * makes any change that the batch skipped or the kernel refused, and reports the errors.
  */
-import type { ResourceId } from "../../model/mod.ts";
+import type { ResourceId, Result } from "../../model/mod.ts";
+import type { Refusal } from "../host/libc.ts";
 import { workQueue } from "../host/work_queue.ts";
 import { addressMessage, RTM_DELADDR, RTM_NEWADDR } from "../net/interface_messages.ts";
-import { type Address, type Interface, readInterfaces, secondariesOf } from "../net/interfaces.ts";
+import {
+  type Address,
+  type Interface,
+  type Interfaces,
+  readInterfaces,
+  secondariesOf,
+} from "../net/interfaces.ts";
 import type { IpAddress } from "../net/ip.ts";
 import { changeUnconfirmed, NLM_F_CREATE, NLM_F_EXCL } from "../net/netlink.ts";
 import { findPlace, heldOn, newAddress, type VipParams } from "./params.ts";
 import type { Repairs } from "./repairs.ts";
 
-/** The kernel needs about 5 ms for these, and their notifications fit into a socket's buffer. */
+/** The kernel needs about 5 ms for these. */
 const ADDRESSES_PER_CALL = 100;
 
 type Change = "add" | "remove";
@@ -32,6 +39,11 @@ export class AddressBatch {
     add: () => this.#send("add"),
     remove: () => this.#send("remove"),
   };
+  /**
+   * The interfaces before the pending additions. Reading the notifications after each call would take
+   * as long as the additions. Removals always read them, because a removal can affect other addresses.
+   */
+  #beforeAdding: Result<Interfaces, Refusal> | null = null;
 
   constructor(private readonly repairs: Pick<Repairs, "forget">) {}
 
@@ -40,6 +52,7 @@ export class AddressBatch {
     // An address without a prefix length may inherit that of an earlier address of its resource.
     const needsOrder = vips.length > 1 && vips.some(({ prefix }) => prefix === null);
     if (needsProbe || needsOrder) return;
+    this.#beforeAdding = null;
     for (const vip of vips) this.#pending.add.push({ resource, vip, signal });
     workQueue.add("add", this.#tasks.add);
   }
@@ -52,7 +65,9 @@ export class AddressBatch {
   #send(change: Change): void {
     const next = this.#pending[change].splice(0, ADDRESSES_PER_CALL);
     if (this.#pending[change].length > 0) workQueue.add(change, this.#tasks[change]);
-    const interfaces = readInterfaces();
+    const interfaces = change === "add"
+      ? this.#beforeAdding ??= readInterfaces()
+      : readInterfaces();
     if (!interfaces.ok) return;
     const messages = next.flatMap(({ resource, vip, signal }) => {
       const place = signal.aborted ? undefined : findPlace(vip, interfaces.value);
