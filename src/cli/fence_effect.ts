@@ -9,6 +9,7 @@ import {
   type Millis,
   type NodeName,
 } from "../model/mod.ts";
+import type { NodeView } from "../node/mod.ts";
 import { namesUp, partlyActiveOn, type StatusDocument } from "../status/mod.ts";
 import { GONE, type Progress, SPREADING } from "./await_effect.ts";
 import { inSeconds } from "./format.ts";
@@ -91,18 +92,32 @@ export function whatItMeans(node: NodeName, document: StatusDocument): Lines {
   ];
 }
 
-/** Until nothing that it had is held back for it any more. */
+/** Waits until the cluster has accepted the confirmation, and no resource waits for the node. */
 export const judgeConfirmed = (node: NodeName) => ({ snapshot }: StatusDocument): Progress => {
   const view = snapshot.nodes.find(({ name }) => name === node);
   if (view === undefined) return GONE;
+  if (view.because === "heard") {
+    return { kind: "failed", text: `${node} is sending heartbeats again` };
+  }
+  const done: Progress = { kind: "done", text: `${node} is confirmed off` };
   const isUnclean = view.standing === "unclean" || view.unclean !== null ||
     view.mayRun !== undefined;
-  if (!isUnclean) return { kind: "done", text: `${node} is confirmed off` };
+  // Without quorum the confirmation stays stored, which `hb apply --without-quorum` requires.
   if (!snapshot.quorum.held) {
-    return { kind: "waiting", what: "no node can take over its resources without quorum" };
+    return isUnclean
+      ? { kind: "waiting", what: "no node can take over its resources without quorum" }
+      : done;
   }
+  if (!isUnclean && isAccepted(view)) return done;
+  const state = isUnclean
+    ? `the node is still unclean (${view.unclean ?? "resources may still run there"})`
+    : "the DC has not accepted the confirmation";
   return {
     kind: "waiting",
-    what: `the node is still unclean (${view.unclean ?? "resources may still run there"})`,
+    what: `${state}; if this lasts, repeat the command on the node where hb has run longest`,
   };
 };
+
+/** A daemon of release 0.1.0 reports an offline node without evidence. */
+const isAccepted = ({ state, stopEvidence }: NodeView): boolean =>
+  stopEvidence === undefined ? state === "offline" : stopEvidence === "fenced";

@@ -73,6 +73,9 @@ function needsOf(request: Request, { self, leadership }: NodeParts): Needs | nul
     case "fence":
       // Without a DC, validation refuses the request.
       return leadership.coordinator === null ? null : { dc: true };
+    case "fenceConfirm":
+      // Only the peers may know the target's last generation; see `last_generations.ts`.
+      return { reports: true };
     case "standby":
     case "cleanup":
       return request.node === self ? null : { quorum: true };
@@ -123,7 +126,7 @@ export class CommandQueue {
     const verification = command.confirm && needsFreshReadiness(command.request)
       ? this.parts.readiness.requestAll()
       : null;
-    if (needs === null && verification === null && !this.#lacksReports(command)) {
+    if (needs === null && verification === null) {
       return [reply(command, this.store(command, now))];
     }
     this.#waiting.add({ command, needs: needs ?? {}, arrived: now, verification });
@@ -147,7 +150,7 @@ export class CommandQueue {
     const lacksQuorum = missing !== null && this.#lacksQuorum(now);
     if (missing !== null && !isLate && !lacksQuorum) return [];
     const isVerifying = verification !== null && !readiness.isAnswered(verification);
-    const awaitsPeers = isVerifying || this.#lacksReports(command);
+    const awaitsPeers = isVerifying || (needs.reports && this.#lacksReports());
     if (awaitsPeers && !lacksQuorum && now < later(arrived, PEER_DATA_WITHIN)) return [];
     this.#waiting.delete(waiting);
     if (lacksQuorum || isLate) {
@@ -189,11 +192,9 @@ export class CommandQueue {
     return [reply(command, unsaved && `it is in effect, but ${self} cannot save it: ${unsaved}`)];
   }
 
-  /** A fencing confirmation needs the peers' reports; see `last_generations.ts`. */
-  #lacksReports({ confirm, request }: Command): boolean {
+  #lacksReports(): boolean {
     const { membership, reports } = this.parts;
-    return confirm === true && request.kind === "fenceConfirm" &&
-      membership.names.some((peer) => membership.mutual(peer) && reports.of(peer) === null);
+    return membership.names.some((peer) => membership.mutual(peer) && reports.of(peer) === null);
   }
 
   /** A command waits for an election or for the daemon's start, but not for a partition to heal. */

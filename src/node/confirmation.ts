@@ -10,6 +10,8 @@ export interface Needs {
   readonly disk?: true;
   /** Every node that could accept a competing command. */
   readonly allMembers?: true;
+  /** The reports of all reachable peers. The command proceeds without those that are late. */
+  readonly reports?: true;
 }
 
 export const ignoresQuorum = ({ change }: NodeParts): boolean =>

@@ -92,7 +92,9 @@ const unclean = (changes: Partial<NodeView> = {}): StatusDocument =>
     ],
     units: [unit(webOn(on(n1, "stopped"), on(n2, "started")), { holder: null })],
   });
-const clean = unclean({ standing: "offline", unclean: null });
+const offline = (changes: Partial<NodeView> = {}) =>
+  unclean({ standing: "offline", state: "offline", unclean: null, ...changes });
+const clean = offline({ stopEvidence: "fenced" });
 
 Deno.test("that a node is off is taken from nobody who has not been told what it means", async () => {
   const { code, complaints, requests } = await type("fence confirm n2", { documents: [unclean()] });
@@ -114,6 +116,35 @@ Deno.test("a confirmation waits until the node counts as off", async () => {
   });
   assertEquals(requests, [{ kind: "fenceConfirm", node: n2 }]);
   assertEquals([code, said], [0, ["n2 is confirmed off after 0.1 s"]]);
+});
+
+Deno.test("a confirmation that the cluster discards is not reported as a success", async () => {
+  const pending = [
+    offline({ stopEvidence: "leaseExpired" }),
+    offline({ stopEvidence: "assumed" }),
+    offline({ state: "silent" }),
+    offline({ standing: "pending", state: "joining", because: "unseen" }),
+  ];
+  for (const document of pending) {
+    const { code, complaints } = await type("fence confirm n2 --yes --timeout 1s", {
+      documents: [document],
+    });
+    assertEquals(code, 1);
+    assertStringIncludes(complaints.join(), "repeat the command on the node where hb has run");
+  }
+});
+
+Deno.test("a confirmation fails if the node returns before it takes effect", async () => {
+  const { code, complaints } = await type("fence confirm n2 --yes", {
+    documents: [unclean(), unclean(), documentOf()],
+  });
+  assertEquals(code, 1);
+  assertStringIncludes(complaints.join(), "n2 is sending heartbeats again");
+});
+
+Deno.test("a confirmation succeeds with a daemon that reports no stop evidence", async () => {
+  const { code } = await type("fence confirm n2 --yes", { documents: [unclean(), offline()] });
+  assertEquals(code, 0);
 });
 
 Deno.test("a node that is heard cannot be confirmed off", async () => {
