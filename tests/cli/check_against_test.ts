@@ -101,7 +101,7 @@ Deno.test("a node may be added before or after; one is taken out only once hb th
   assertStringIncludes(
     added.compared,
     "    n3 is added: start hb on it at any time; it joins after the other nodes have " +
-      "reloaded\n",
+      "reloaded",
   );
   const views = (third: Parameters<typeof peerView>[0]) =>
     running(documentOf({ nodes: [ownView(), peerView(), peerView({ name: n3, ...third })] }));

@@ -87,6 +87,10 @@ Deno.test("a guarantee that now excludes split brain is not weaker", () => {
   assertEquals(weaker.map(({ after }) => after.fault), ["crash"]);
 });
 
+Deno.test("a third node weakens no guarantee", () => {
+  assertEquals(change({ nodes: 3 }, { ...BASE, nodes: 2 }).weaker, []);
+});
+
 Deno.test("told as shared is what the engine has all nodes agree on, and nothing else", () => {
   const isSilent = ({ problem, added, removed, together }: Difference) =>
     problem === null && [...added, ...removed, ...together].length === 0;

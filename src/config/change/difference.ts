@@ -233,9 +233,12 @@ function weaker(before: ClusterConfig, after: ClusterConfig): Difference["weaker
   });
 }
 
-/** Split-brain prevention outweighs availability, which outweighs a new condition. */
+/**
+ * Split-brain prevention outweighs availability, which outweighs a new condition. A condition does
+ * not weaken a guarantee that permits a split brain.
+ */
 function isWeaker(before: FaultPromise, after: FaultPromise): boolean {
   if (before.atMostOne !== after.atMostOne) return before.atMostOne;
   if (before.atLeastOne !== after.atLeastOne) return before.atLeastOne;
-  return before.provided === null && after.provided !== null;
+  return after.atMostOne && before.provided === null && after.provided !== null;
 }
