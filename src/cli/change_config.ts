@@ -30,6 +30,8 @@ export interface Change {
   readonly edit: ConfigEdit;
   /** Names the source if the edit replaces the whole text. Such an edit is not repeated. */
   readonly file?: string;
+  /** The caller has already printed the new text's warnings. */
+  readonly hasWarned?: boolean;
   /** Runs after the preview. False cancels the change. */
   readonly approve?: () => boolean;
   /** Overwrites files that differ between the nodes. */
@@ -81,11 +83,12 @@ export async function changeConfig(change: Change, given: Given, world: World): 
 
 /** Returns the text to commit, or the exit status if there is nothing to commit. */
 async function prepare(
-  { what, edit, file = "cluster.toml", approve = () => true, force, withoutQuorum }: Change,
+  change: Change,
   before: string,
   given: Given,
   world: World,
 ): Promise<string | number> {
+  const { what, edit, file = "cluster.toml", approve = () => true, force, withoutQuorum } = change;
   const edited = edit(before);
   if (!edited.ok) {
     world.complain(`Cannot ${what}: ${edited.problem}`);
@@ -96,7 +99,7 @@ async function prepare(
   const { config, problems } = parsed;
   const known = previous.problems.map(({ message }) => message);
   const news = problems.filter(({ message }) => !known.includes(message));
-  news.forEach((problem) => world.complain(formatProblem(problem)));
+  if (!change.hasWarned) news.forEach((problem) => world.complain(formatProblem(problem)));
   if (config === null) {
     world.complain(`Cannot apply ${file}: fix the errors above; nothing was changed`);
     return ExitCode.badConfig;

@@ -194,3 +194,20 @@ Deno.test("hb node remove undoes the addition of a node that never started", asy
   await expect(rig, "node remove n2 --yes", DONE, member(rig, n2));
   assertEquals(members(rig), [n1]);
 });
+
+Deno.test("hb node remove prints each new configuration warning once", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 3 });
+  const once = /^\[0\](?=.*Two nodes without)(?!.*Two nodes without.*Two nodes without)/s;
+  await expect(rig, "node remove n3 --yes", once, member(rig, n3));
+});
+
+Deno.test("hb fence confirm succeeds for a node that shut down cleanly", async () => {
+  for (const nodes of [2, 3]) {
+    for (const more of [[], FENCING]) {
+      const rig = Rig.settled({ ...WEB, nodes, more });
+      rig.tell(n2, { kind: "leave" });
+      rig.run(500);
+      await expect(rig, "fence confirm n2 --yes", DONE);
+    }
+  }
+});

@@ -72,6 +72,7 @@ export function planCommit(
       const status = await changeConfig(
         {
           what,
+          hasWarned: true,
           edit: (current) =>
             current === cluster.text
               ? ok(text)
