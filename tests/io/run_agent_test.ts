@@ -4,6 +4,7 @@ import { type AgentHost, meaningOf, type Operation, type Outcome } from "../../s
 import type { AgentAction } from "../../src/model/mod.ts";
 import { AgentRunner, runInquiry, runOperation } from "../../src/io/agent/run_agent.ts";
 import { AgentCatalog } from "../../src/io/agent/metadata.ts";
+import { runProgram } from "../../src/io/process/program.ts";
 import { HOST, operation, resource } from "../agent/agents.ts";
 
 const HAS_AGENTS = await Deno.stat("/usr/lib/ocf/resource.d/heartbeat/Dummy")
@@ -151,6 +152,20 @@ Deno.test("an init script gets an ordinary process: clean, unprotected, in a ses
     const [session, pid] = ids!.trim().split(/\s+/);
     assertEquals(session, pid);
   }));
+
+Deno.test("a shell script is unprotected too, and keeps its operands and line numbers", async () => {
+  const text = 'echo "$0 $1 $(umask) $PWD $(cat /proc/self/oom_score_adj)"\nno-such-program';
+  const umask = Deno.umask(0o077);
+  protectSelf("-500");
+  const outcome = await runProgram(
+    { programs: ["/bin/sh"], args: ["-c", text, "name", "a b"], env: { PATH: "/usr/bin:/bin" } },
+    { timeout: 10_000 },
+  );
+  protectSelf("0");
+  Deno.umask(umask);
+  assert(outcome.kind === "exited");
+  assertMatch(outcome.output, /^name a b 0022 \/ \d+\nname: (line )?2: no-such-program/);
+});
 
 Deno.test("a Heartbeat script is taken from resource.d, else from init.d, with its arguments", () =>
   onHost(async (host, dir) => {

@@ -96,19 +96,22 @@ const LACKING = `no file descriptors are available for the agent's input and out
 /** SIGKILL works at once, unless the kernel itself is stuck, e.g. in a dead file server. */
 const DEATH_WITHIN: Millis = 1000;
 
+const SHELL = "/bin/sh";
+
 /**
- * The shell's part before the program. It ends the daemon's protection from the OOM killer, which
- * agents and services must not inherit. It also searches the program, because each look at the disk
- * would cost the engine time.
+ * Resets what agents and services must not inherit from the daemon, such as its protection from the
+ * OOM killer. It has no line break, so a script after it keeps its line numbers.
+ */
+const PREAMBLE = "umask 022; cd /; read -r score </proc/self/oom_score_adj; " +
+  "case $score in -*) echo 0 >/proc/self/oom_score_adj ;; esac; unset score; ";
+
+/**
+ * Searches for the program and executes it. A search by the daemon would block the engine on the disk.
  *
  * By a signal to itself it reports that the program is missing, or refused by the kernel. After a
  * failed exec bash goes on only with execfail; dash runs the trap.
  */
-const WRAPPER = `umask 022
-cd /
-read -r score </proc/self/oom_score_adj
-case $score in -*) echo 0 >/proc/self/oom_score_adj ;; esac
-program=
+const WRAPPER = `${PREAMBLE}program=
 while [ "$1" != -- ]; do
   [ -n "$program" ] || [ ! -f "$1" ] || program=$1
   shift
@@ -129,17 +132,25 @@ const NOT_BEGUN = 128 + 12;
 const isMaybeNotBegun = (status: number, output: string): boolean =>
   status === 126 || status === 127 || (status === 1 || status === 2) && /\boption\b/i.test(output);
 
+/** A shell script runs in the shell of the preamble, which saves an exec during a move. */
+function argvOf({ programs, args }: Invocation): readonly string[] {
+  const [option, script, ...operands] = args;
+  return programs[0] === SHELL && option === "-c" && script !== undefined
+    ? [SHELL, "-c", PREAMBLE + script, ...operands]
+    : ["sh", "-c", WRAPPER, "sh", ...programs, "--", ...args];
+}
+
 function startOf(
-  { programs, args, env }: Invocation,
+  invocation: Invocation,
   { keep = "all" }: ProcessOptions,
   mark: string,
   output: string,
   input = "/dev/null",
 ): Start {
   return {
-    program: "/bin/sh",
-    argv: ["sh", "-c", WRAPPER, "sh", ...programs, "--", ...args],
-    env: { ...env, [MARK]: mark },
+    program: SHELL,
+    argv: argvOf(invocation),
+    env: { ...invocation.env, [MARK]: mark },
     stdin: input,
     stdout: output,
     stderr: keep === "all" ? output : "/dev/null",
