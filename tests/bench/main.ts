@@ -7,6 +7,7 @@
  * `deno task bench systemd [MOVES]` compares a planned move with Pacemaker and with systemctl.
  * `deno task bench checks [ROUNDS]` compares health checks and virtual IP repair with keepalived.
  * `deno task bench virtual-ips [COUNT...]` moves many virtual IPs with hb and with keepalived.
+ * `deno task bench engine` times the engine's part of a move and a failover in the simulator.
  * `deno task bench memory [MINUTES]` samples the memory of two busy daemons. `memory-uncompiled`
  * does the same with the bundle of dist/hb, on the Deno that runs this task.
  */
@@ -14,6 +15,7 @@ import { type HbCommand, labProblem } from "../../src/lab/mod.ts";
 import { LAUNCHER, prepareUncompiled } from "../../tools/uncompiled.ts";
 import { againstBaseline } from "./against_baseline.ts";
 import { CHECK_BENCHMARKS, compareChecks } from "./health_checks.ts";
+import { measureEngine } from "./engine_time.ts";
 import { idle } from "./idle.ts";
 import { CASES } from "./cases.ts";
 import { longestStages, scheduling, simulating } from "./scheduler.ts";
@@ -46,6 +48,10 @@ if (first === "systemd" && Number(second ?? MOVES) >= 1) {
   await compareSystemdMoves(HB, Number(second ?? MOVES), note);
   Deno.exit(0);
 }
+if (first === "engine") {
+  measureEngine();
+  Deno.exit(0);
+}
 if (first === "side-by-side") {
   await sideBySide(HB, Number(second ?? ROUNDS), note);
   Deno.exit(0);
@@ -74,7 +80,7 @@ const rounds = Number(first ?? ROUNDS);
 if (!(rounds >= 1)) {
   console.error(
     "Usage: deno task bench [ROUNDS | systemd [MOVES] | side-by-side [ROUNDS] | overload [MINUTES] | " +
-      "virtual-ips [COUNT...] | " +
+      "virtual-ips [COUNT...] | engine | " +
       "{memory|memory-uncompiled} [MINUTES] | " +
       `baseline EXECUTABLE [ROUNDS] | {checks|${CHECK_BENCHMARKS.join("|")}} [ROUNDS]]`,
   );
