@@ -12,9 +12,19 @@ import { bootNow } from "./clock.ts";
  * Highest first. Stops lead because a node that has lost quorum has a deadline for them. Results
  * follow the operations, so that the engine receives many in one step. They cannot starve, because
  * a resource has no further operation until the engine has its result. `remove` and `add` are the
- * batches of addresses that precede the stops and starts of virtual IPs.
+ * batches of addresses that precede the stops and starts of virtual IPs, and `review` reads the
+ * interfaces after a change.
  */
-const PRIORITIES = ["remove", "stop", "add", "change", "monitor", "result", "background"] as const;
+const PRIORITIES = [
+  "remove",
+  "stop",
+  "add",
+  "review",
+  "change",
+  "monitor",
+  "result",
+  "background",
+] as const;
 export type Priority = typeof PRIORITIES[number];
 
 const SLICE: Millis = 10;

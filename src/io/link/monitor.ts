@@ -3,6 +3,7 @@
  * The listener reads the new state itself, so lost or doubled messages of the kernel do no harm.
  */
 import { libc, POLLIN } from "../host/libc.ts";
+import { workQueue } from "../host/work_queue.ts";
 import { interfaceCache } from "../net/interfaces.ts";
 
 const EFD_CLOEXEC = 0o2000000;
@@ -51,15 +52,21 @@ export class LinkMonitor {
     libc().close(this.#ending);
   }
 
+  /** The call waits for a batch of addresses, which would otherwise pause for its own changes. */
   readonly #schedule = (): void => {
-    this.#pending ??= setTimeout(() => {
-      this.#pending = undefined;
-      const began = performance.now();
-      this.changed();
-      // A call visits every virtual IP, so it gets at most a tenth of the time.
-      const ended = performance.now();
-      this.#quietUntil = ended +
-        Math.min(Math.max(BATCH_MS, 9 * (ended - began)), LONGEST_BATCH_MS);
-    }, Math.max(0, this.#quietUntil - performance.now()));
+    this.#pending ??= setTimeout(
+      () => workQueue.add("review", this.#review),
+      Math.max(0, this.#quietUntil - performance.now()),
+    );
+  };
+
+  readonly #review = (): void => {
+    if (!this.#isOpen) return;
+    this.#pending = undefined;
+    const began = performance.now();
+    this.changed();
+    // A call visits every virtual IP, so it gets at most a tenth of the time.
+    const ended = performance.now();
+    this.#quietUntil = ended + Math.min(Math.max(BATCH_MS, 9 * (ended - began)), LONGEST_BATCH_MS);
   };
 }
