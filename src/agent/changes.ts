@@ -9,7 +9,8 @@ interface Changed {
 }
 
 export class Changes {
-  #version = 0;
+  /** Never 0, because the changes since 0 are all resources. */
+  #version = 1;
   readonly #gone = new Map<ResourceId, number>();
 
   /** Rises with each change that the other nodes need. */
