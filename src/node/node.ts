@@ -102,7 +102,7 @@ export class Node {
     this.#rest.begin(input, now);
     this.#noticeOwnPause(now);
     this.#take(input, now);
-    if (this.#rest.isPart && this.#out.isEmpty && now < this.#expected) return [];
+    if (this.#rest.hasNoMessage && this.#out.isEmpty && now < this.#expected) return [];
     const rests = this.#commands.isEmpty && this.#out.isEmpty && this.#rest.lasts(now) &&
       this.#beat(now);
     if (!rests) this.#settle(now);
@@ -242,8 +242,8 @@ export class Node {
     if (unproven !== undefined) {
       this.#rest.hear(unproven, null);
       change.noteUnproven(unproven, now);
-    }
-    if (word !== null) this.#hear(word, link, now);
+    } else if (word === null) this.#rest.noteDiscarded();
+    else this.#hear(word, link, now);
     if (membership.identity.isRolledBack) this.#beginNewLife(now);
   }
 

@@ -33,8 +33,8 @@ export class Rest {
   /** A keepalive was due by its time when this step began. */
   #wasDue = false;
   #hasNews = false;
-  /** Whether all datagrams of this step were signs of life and no more; null: it had none. */
-  #isPart: boolean | null = null;
+  /** Null if this step had no datagram. */
+  #hasNoMessage: boolean | null = null;
   /** The executor's version when this step began. */
   #version = 0;
 
@@ -45,7 +45,7 @@ export class Rest {
     const { executor, outbox } = this.parts;
     this.#wasDue = outbox.isDue(now);
     this.#hasNews = !mayRepeat(input);
-    this.#isPart = null;
+    this.#hasNoMessage = null;
     this.#version = executor.version;
   }
 
@@ -53,15 +53,21 @@ export class Rest {
   hear(message: Received, last: Keepalive | null): void {
     this.#hasNews ||= !isRepetition(message, last);
     const isPart = message.proven && message.message === null && message.refused === null;
-    this.#isPart = isPart && this.#isPart !== false;
+    this.#hasNoMessage = isPart && this.#hasNoMessage !== false;
+  }
+
+  /** Notes a datagram that the inbox has discarded. */
+  noteDiscarded(): void {
+    this.#hasNoMessage ??= true;
   }
 
   /**
-   * Whether this step has brought a sign of life and no more, such as a part of a long message. A report of 200
-   * resources has 40, and to look at all of them for each would hold up the keepalive behind them.
+   * True if this step's datagrams were all fragments or discarded. A report of 1,000 resources has 300
+   * fragments, which a node discards until it has verified the sender. A full step for each would delay
+   * the heartbeats behind them.
    */
-  get isPart(): boolean {
-    return this.#isPart === true;
+  get hasNoMessage(): boolean {
+    return this.#hasNoMessage === true;
   }
 
   /** Whether this step has told something new. */

@@ -1,8 +1,10 @@
 /** Counts the engine's work with many virtual IPs. */
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
+import { Executor } from "../../src/agent/mod.ts";
 import {
   cableAttribute,
+  instant,
   MOST_ATTRIBUTES,
   type NodeName,
   nodeName,
@@ -10,8 +12,9 @@ import {
 } from "../../src/model/mod.ts";
 import type { Input } from "../../src/node/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
-import type { Daemon } from "../sim/cluster.ts";
-import { Rig } from "./rig.ts";
+import { dummy, ExecutorRig } from "../agent/executor_rig.ts";
+import { type Daemon, LINK } from "../sim/cluster.ts";
+import { Rig, WEB } from "./rig.ts";
 
 const [N1, N2] = [nodeName("n1"), nodeName("n2")];
 
@@ -61,4 +64,37 @@ Deno.test("a lost carrier moves more virtual IPs than the attribute limit, with 
   const writes = rig.names.flatMap((name) => rig.effects(name, "persist")).length;
   assert(writes <= 8, `${writes} writes of the state file`);
   assertEquals(rig.ask(N1, { ...attribute, name: "other" }), null);
+});
+
+Deno.test("a discarded datagram does not make the engine visit its resources", () => {
+  const rig = new Rig(clusterConfig({ nodes: 3, ...WEB }));
+  for (const name of [N1, N2]) rig.start(name);
+  rig.run(1100);
+  const datagrams = [N1, N2].flatMap((name) => rig.effects(name, "send"));
+  const replay = () => {
+    for (const { datagram: bytes } of datagrams) {
+      rig.tell(N1, { kind: "datagram", link: LINK, bytes });
+    }
+  };
+  // The first replay is logged.
+  replay();
+  const { tick } = Executor.prototype;
+  let visits = 0;
+  Executor.prototype.tick = function (now) {
+    visits += 1;
+    tick.call(this, now);
+  };
+  try {
+    replay();
+  } finally {
+    Executor.prototype.tick = tick;
+  }
+  assert(datagrams.length > 10);
+  assertEquals(visits, 0);
+});
+
+Deno.test("a report before the first probe repeats no resource", () => {
+  const { executor } = new ExecutorRig([dummy("a")]);
+  assertEquals(Object.keys(executor.changesSince(0, instant(0)).resources), ["a"]);
+  assertEquals(executor.changesSince(executor.version, instant(0)).resources, {});
 });
