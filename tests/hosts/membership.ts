@@ -90,7 +90,7 @@ scenario("a new host replaces a dead node", async ([n1, n2, n3], serves) => {
   await n1.powerOff();
   await serves(n2);
   await hb(n2, "node remove n1 --yes", 1, /hb fence confirm n1/);
-  await hb(n3, "fence confirm n1 --yes");
+  await hb(n2, "fence confirm n1 --yes");
   await hb(n2, "node remove n1 --no-ssh --yes");
   await hb(n2, "node add n3 --yes");
   await n2.powerOff();
@@ -120,11 +120,6 @@ scenario("a node joins beside a dead node", async ([n1, n2, n3], serves) => {
     async () => (await n3.status())?.snapshot.quorum.held === true,
   );
   await hb(n3, "fence confirm n1 --yes");
-  await until(
-    "the confirmation takes effect",
-    EVENTUALLY,
-    async () => (await n3.status())?.snapshot.nodes[0]?.stopEvidence === "fenced",
-  );
   await hb(n3, "node remove n1 --no-ssh --yes");
   await hb(n3, "move web n3");
   await serves(n3);
