@@ -5,6 +5,7 @@ import {
   type Epoch,
   type Instant,
   type NodeName,
+  reasonText,
   unitsOf,
 } from "../../src/model/mod.ts";
 import type { Request } from "../../src/node/mod.ts";
@@ -77,7 +78,7 @@ export class Watch {
     if (wrong.length > 0) throw new Violation(`${name}: ${wrong.join("; ")}`);
     const [first] = plan.transition.actions;
     if (this.#still && first !== undefined) {
-      throw new Violation(`not settled any more: ${first.id} because ${first.because}`);
+      throw new Violation(`not settled any more: ${first.id} because ${reasonText(first.because)}`);
     }
   }
 

@@ -60,7 +60,13 @@ export class Network {
 
   /** Bad weather ends; what is usual goes on. */
   clearUp(): void {
-    this.weather = { ...this.weather, loss: Math.min(this.weather.loss, USUAL_LOSS) };
+    const { loss, late = 0 } = this.weather;
+    // A datagram that arrives after deadtime is as good as lost.
+    this.weather = {
+      ...this.weather,
+      loss: Math.min(loss, USUAL_LOSS),
+      late: Math.min(late, USUAL_LOSS),
+    };
   }
 
   /** When copies of one datagram arrive, as delays; none where it is lost. */
