@@ -13,6 +13,7 @@ const BY_NAME = [
   "pings",
   "resources",
   "settings",
+  "unreachable",
   "utilization",
   "written",
 ];

@@ -41,6 +41,14 @@ Deno.test("fields that are not known are ignored at every place, so that a later
   }));
 });
 
+Deno.test("a later hb's report is understood while it lists an unreachable node", () => {
+  fc.assert(fc.property(messages.report, (message) => {
+    assert(message.kind === "report");
+    const report = { ...message.report, unreachable: { n1: 3 } };
+    assertEquals(refusal(JSON.stringify(withMore(onWire({ ...message, report })))), null);
+  }));
+});
+
 /** What an earlier hb of this level does not say, and how that is read. */
 const LATER = {
   isolated: false,
