@@ -98,10 +98,9 @@ Deno.test("a node may be added before or after; one is taken out only once hb th
   const three = toml({ nodes: ["n1", "n2", "n3"] });
   const added = await check(toml(), three, running(documentOf()));
   assertEquals(added.code, 0);
-  assertStringIncludes(
+  assertMatch(
     added.compared,
-    "    n3 is added: start hb on it at any time; it joins after the other nodes have " +
-      "reloaded",
+    /^ {4}n3 is added: start hb on it at any time; it joins after the other nodes have reloaded$/m,
   );
   const views = (third: Parameters<typeof peerView>[0]) =>
     running(documentOf({ nodes: [ownView(), peerView(), peerView({ name: n3, ...third })] }));

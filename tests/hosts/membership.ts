@@ -120,6 +120,7 @@ scenario("a node joins beside a dead node", async ([n1, n2, n3], serves) => {
     async () => (await n3.status())?.snapshot.quorum.held === true,
   );
   await hb(n3, "fence confirm n1 --yes");
+  assertEquals((await n3.status())?.snapshot.nodes[0]?.stopEvidence, "fenced");
   await hb(n3, "node remove n1 --no-ssh --yes");
   await hb(n3, "move web n3");
   await serves(n3);
