@@ -65,9 +65,7 @@ export class AddressBatch {
   #send(change: Change): void {
     const next = this.#pending[change].splice(0, ADDRESSES_PER_CALL);
     if (this.#pending[change].length > 0) workQueue.add(change, this.#tasks[change]);
-    const interfaces = change === "add"
-      ? this.#beforeAdding ??= readInterfaces()
-      : readInterfaces();
+    const interfaces = change === "add" ? this.#readBeforeAdding() : readInterfaces();
     if (!interfaces.ok) return;
     const messages = next.flatMap(({ resource, vip, signal }) => {
       const place = signal.aborted ? undefined : findPlace(vip, interfaces.value);
@@ -78,6 +76,12 @@ export class AddressBatch {
     });
     if (change === "add") changeUnconfirmed(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, messages);
     else changeUnconfirmed(RTM_DELADDR, 0, messages);
+  }
+
+  /** A failed read is repeated for the next addresses. */
+  #readBeforeAdding(): Result<Interfaces, Refusal> {
+    if (!this.#beforeAdding?.ok) this.#beforeAdding = readInterfaces();
+    return this.#beforeAdding;
   }
 }
 
