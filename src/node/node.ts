@@ -210,7 +210,7 @@ export class Node {
       case "agents":
         return change.takeAgents(input.agents);
       case "persisted":
-        return this.#tell(...persistence.note(input.problem));
+        return this.#tell(...persistence.note(input.problem, now));
       case "leave":
         return this.#tell(...lifecycle.leave());
     }
@@ -355,7 +355,7 @@ export class Node {
     this.#out.push(...this.#parts.readiness.settle(this.#inForce.config, now));
     // Last, so that peers and the next daemon see the result of the whole step.
     this.#speak(now);
-    this.#save();
+    this.#save(now);
   }
 
   /** First, because all later phases read the configuration. A change needs the arbiter's current vote. */
@@ -442,7 +442,7 @@ export class Node {
     this.#out.push(...executor.drain(now));
     if (outbox.isDue(now)) {
       this.#out.push(...outbox.beat(safeguards.lend(config, now), config.keepalive, now));
-      this.#save();
+      this.#save(now);
     } else this.#coordination.rehearse(() => this.#view(now), now);
     return true;
   }
@@ -500,7 +500,7 @@ export class Node {
   }
 
   /** Writes what the next life needs. A node that has left leaves neither attributes nor a lease. */
-  #save(): void {
+  #save(now: Instant): void {
     const { attributes, executor, leadership, lifecycle } = this.#parts;
     const { membership, persistence, safeguards, wishes } = this.#parts;
     const hasLeft = lifecycle.phase === "left";
@@ -517,6 +517,7 @@ export class Node {
         unacknowledged,
         this.#parts.transactions.saved,
         safeguards.unfencer.saved,
+        now,
       ),
       ...persistence.saveLease(
         hasLeft ? null : membership.leaseLeft,

@@ -1,23 +1,30 @@
 /** The state that outlives the daemon: when to write it, and whether the disk takes it. */
 import type { Executor } from "../agent/mod.ts";
-import type {
-  Event,
-  FenceAttempt,
-  Instant,
-  LeaseLeft,
-  Millis,
-  NodeName,
-  ResourceId,
-  Settings,
+import {
+  type Event,
+  type FenceAttempt,
+  type Instant,
+  later,
+  type LeaseLeft,
+  type Millis,
+  NEVER,
+  type NodeName,
+  type ResourceId,
+  type Settings,
 } from "../model/mod.ts";
 import type { AttributeValues } from "./attributes.ts";
 import type { Effect } from "./effect.ts";
 import type { SavedState } from "./saved_state.ts";
 import type { Wishes } from "./wishes.ts";
 
+/** The pause before a failed write is repeated. */
+const RETRY: Millis = 5000;
+
 export class Persistence {
   #saved: SavedState | null = null;
   #executorVersion = -1;
+  /** Needs no timer, because `save` runs with every heartbeat. */
+  #retryAt: Instant = NEVER;
   /** The lease as last written; undefined: none was written yet. */
   #lease: LeaseLeft | null | undefined;
   /** Why the state could not be saved last; null: it was saved. */
@@ -37,7 +44,7 @@ export class Persistence {
     this.generation = generation;
   }
 
-  /** The effect that saves the state; empty where nothing has changed since the last one. */
+  /** Returns the effect that saves the state, if it has changed or a failed write is due again. */
   save(
     epoch: number,
     { settings, carriedOut }: Wishes,
@@ -47,6 +54,7 @@ export class Persistence {
     unacknowledged: readonly ResourceId[],
     revision: SavedState["revision"],
     unfenced: readonly string[],
+    now: Instant,
   ): readonly Effect[] {
     const saved = this.#saved;
     const same = saved?.epoch === epoch && saved.settings === settings &&
@@ -55,7 +63,8 @@ export class Persistence {
       saved.revision === revision && saved.unfenced === unfenced &&
       saved.generation === this.generation &&
       this.#executorVersion === executor.savedVersion;
-    if (same) return [];
+    if (same && now < this.#retryAt) return [];
+    this.#retryAt = NEVER;
     const { boot, generation } = this;
     this.#executorVersion = executor.savedVersion;
     this.#saved = {
@@ -84,8 +93,9 @@ export class Persistence {
     return [{ kind: "lease", left }];
   }
 
-  note(problem: string | null): readonly Event[] {
+  note(problem: string | null, now: Instant): readonly Event[] {
     this.writesEnded += 1;
+    this.#retryAt = problem === null ? NEVER : later(now, RETRY);
     this.written = { settings: this.#writing.shift() ?? {}, problem };
     const before = this.problem;
     this.problem = problem;

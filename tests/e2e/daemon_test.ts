@@ -154,7 +154,6 @@ servedBy1("a full disk under the state is told, and stops nothing", {}, async (s
   await until("n2 answers", EVENTUALLY, () => probe.last?.from === "n2");
 
   await n2.shell(`rm ${n2.room}/state/filler`);
-  assertEquals((await n1.hb("online", "n1")).code, 0);
   await tells(n2, "stateSaved", EVENTUALLY);
   assertEquals(holding.overlaps(ADDRESS), []);
 });

@@ -24,7 +24,8 @@ export function unsettled(scene: Stage): string | null {
   if (fences.length > 0) return `to fence: ${JSON.stringify(fences)}`;
   const lasting = load === "groups" ? blocked : blocked.filter(({ passing }) => passing);
   if (lasting.length !== 0) return JSON.stringify(lasting);
-  const behind = notInForce(scene) ?? soonForgotten(plan.input) ?? stillFrozen(scene);
+  const behind = notInForce(scene) ?? soonForgotten(plan.input) ?? stillFrozen(scene) ??
+    unsavedState(scene);
   if (behind !== null) return behind;
   for (const unit of unitsOf(scene.config)) {
     const problem = load === "groups"
@@ -33,6 +34,15 @@ export function unsettled(scene: Stage): string | null {
     if (problem !== null) return problem;
   }
   return null;
+}
+
+/** A write that failed must be repeated once the disk has room again. */
+function unsavedState({ cluster }: Stage): string | null {
+  const outdated = [...cluster.daemons.keys()].find((name) => {
+    const { disk, runtime } = cluster.host(name);
+    return disk.refuses === null && disk.busyUntil < cluster.now && disk.saved !== runtime.saved;
+  });
+  return outdated === undefined ? null : `the saved state of ${outdated} is outdated`;
 }
 
 /** A failure that ends within so long lets something start again. */
