@@ -5,8 +5,11 @@
 import type { ClusterNode } from "../../src/lab/cluster_node.ts";
 import type { Ended } from "../../src/lab/mod.ts";
 
-/** unknown: the command was interrupted or timed out, so the change may take effect or not. */
-export type ChangeResult = "acknowledged" | "refused" | "unknown";
+/**
+ * unknown: the command was interrupted or timed out, so the change may take effect or not.
+ * superseded: a forced file replaced the change, or it was on the losing side of a fork.
+ */
+export type ChangeResult = "acknowledged" | "refused" | "unknown" | "superseded";
 
 export const pathOfMarker = (marker: string): string => `node.n1.attributes.${marker}`;
 

@@ -304,6 +304,7 @@ export class Cluster {
         this.host(name).runtime.lease = effect.left;
         return;
       case "report":
+        this.admin.onEvent(name, effect.event);
         return this.note(name, effect.event);
       case "reply":
         if (effect.problem !== null) this.note(name, `refused: ${effect.problem}`);

@@ -4,6 +4,7 @@
  */
 import { hashOfText } from "../../src/config/mod.ts";
 import { type ClusterConfig, later, type Millis, type NodeName } from "../../src/model/mod.ts";
+import type { Event } from "../../src/node/mod.ts";
 import { ChangeLedger, markersIn } from "../lab/change_ledger.ts";
 import type { Cluster } from "./cluster.ts";
 import type { ChangeFault } from "./fault.ts";
@@ -14,6 +15,8 @@ import { Violation } from "./violation.ts";
 const POLL: Millis = 25;
 const COMMAND_TIMEOUT: Millis = 4000;
 const CONVERGENCE_LIMIT: Millis = 40_000;
+/** The next change overwrites this backup. */
+const ROUTINE_BACKUP = ".old";
 
 export class ConfigAdmin {
   readonly #ledger = new ChangeLedger();
@@ -21,8 +24,14 @@ export class ConfigAdmin {
   readonly #loaded = new Map<NodeName, string>();
   /** The marker of each manual edit, by the edit's number. */
   readonly #edits = new Map<number, string>();
+  /** Each host's text after its last manual edit. */
+  readonly #edited = new Map<NodeName, string>();
   /** A manual edit may have made the files differ in a way that hb must not resolve. */
   #mayConflict = false;
+  /** The markers of the changes that used `--force`. */
+  readonly #forced = new Set<string>();
+  /** The backup of each node that has lost a fork and has not logged the loss yet. */
+  readonly #unreportedForks = new Map<NodeName, string>();
 
   constructor(private readonly cluster: Cluster) {}
 
@@ -30,7 +39,7 @@ export class ConfigAdmin {
     if (this.#divergence() === null) this.#mayConflict = false;
     switch (fault.kind) {
       case "set":
-        return void this.#change(fault.node, null);
+        return void this.#change(fault.node);
       case "edit":
         return this.#edit(fault);
       case "merge":
@@ -45,26 +54,41 @@ export class ConfigAdmin {
     failOn(this.#ledger.refusedIn(name, text));
   }
 
-  /** hb is about to replace the host's cluster.toml. */
-  onInstall(name: NodeName, text: string): void {
-    const kept = markersIn(text);
-    const lost = markersIn(this.#fileOf(name)).find((marker) => !kept.includes(marker));
-    if (lost === undefined) return;
-    const isManual = [...this.#edits.values()].includes(lost);
-    failOn(`${isManual ? "Manual edit" : "Newer revision"} overwritten: ${name} loses ${lost}`);
+  /** hb is about to replace the host's cluster.toml, and to save it with the suffix `backup`. */
+  onInstall(name: NodeName, text: string, backup: string): void {
+    const before = this.#fileOf(name);
+    const lost = missingFrom(text, before);
+    if (lost.length === 0) return;
+    const isManual = this.#edited.get(name) === before;
+    if (isManual) failOn(`Manual edit overwritten: ${name} loses ${lost[0]}`);
+    for (const marker of lost) this.#ledger.finish(marker, "superseded");
+    // A forced file also replaces a change that commits after the administrator has merged the files.
+    if (missingFrom(before, text).some((marker) => this.#forced.has(marker))) return;
+    if (!this.#isFork(before, text)) failOn(`Newer revision overwritten: ${name} loses ${lost[0]}`);
+    if (backup === ROUTINE_BACKUP) failOn(`Fork lost without a backup: ${name} loses ${lost[0]}`);
+    this.#unreportedForks.set(name, backup);
+  }
+
+  onEvent(name: NodeName, event: Event): void {
+    if (event.kind === "revisionDiscarded" && this.#unreportedForks.get(name) === event.backup) {
+      this.#unreportedForks.delete(name);
+    }
   }
 
   /** After all faults are repaired, the nodes must converge and accept another change. */
   verify(): void {
     const [first] = this.cluster.names as [NodeName];
+    // Heartbeats that were lost before the repair can still cause an election.
+    this.cluster.run(2 * this.cluster.config.deadtime);
     this.#waitUntil(() => this.#divergence() === null, 2 * COMMAND_TIMEOUT);
     this.#merge(first);
     this.#converge();
-    const marker = this.#change(first, null);
+    const marker = this.#change(first);
     const isAccepted = (): boolean => this.#ledger.markers("acknowledged").includes(marker);
     this.#waitUntil(isAccepted, COMMAND_TIMEOUT);
     if (!isAccepted()) failOn("Change not accepted by a healthy cluster");
     this.#converge();
+    for (const name of this.#unreportedForks.keys()) failOn(`Fork lost without a warning: ${name}`);
   }
 
   #converge(): void {
@@ -91,10 +115,11 @@ export class ConfigAdmin {
     return null;
   }
 
-  /** Runs `hb set`, or `hb apply --force` with the markers in `forced`. Returns the new marker. */
-  #change(name: NodeName, forced: readonly string[] | null): string {
+  /** Runs `hb set`, or `hb apply --force` with the union of all files. Returns the new marker. */
+  #change(name: NodeName, force = false): string {
     const { cluster } = this;
     const id = this.#ledger.begin();
+    if (force) this.#forced.add(id);
     const daemon = cluster.daemons.get(name);
     if (daemon === undefined || daemon.paused) return id;
     const until = later(cluster.now, COMMAND_TIMEOUT);
@@ -106,8 +131,9 @@ export class ConfigAdmin {
       });
     const submit = (): void => {
       const before = this.#loaded.get(name) ?? "";
-      const text = textOf(this.#configWith([...forced ?? markersIn(before), id]));
-      const options = { what: id, login: null, force: forced !== null, withoutQuorum: false };
+      const source = force ? cluster.names.map((each) => this.#fileOf(each)).join() : before;
+      const text = textOf(this.#configWith([...markersIn(source), id]));
+      const options = { what: id, login: null, force, withoutQuorum: false };
       const request = {
         kind: "changeConfig" as const,
         id,
@@ -142,6 +168,7 @@ export class ConfigAdmin {
     this.#mayConflict = true;
     const file = this.#configWith([...markersIn(this.#fileOf(node)), marker]);
     cluster.host(node).file = file;
+    this.#edited.set(node, textOf(file));
     if (then === "reload") cluster.reload(node, file);
     if (then === "restart" && cluster.daemons.has(node)) {
       cluster.kill(node);
@@ -149,10 +176,19 @@ export class ConfigAdmin {
     }
   }
 
-  /** Resolves conflicting manual edits by applying the union of all files. */
+  /** Resolves conflicting files by applying their union. */
   #merge(name: NodeName): void {
-    if (!this.#mayConflict || this.#divergence() === null) return;
-    this.#change(name, this.cluster.names.flatMap((each) => markersIn(this.#fileOf(each))));
+    // A node that is fenced before it saves its side of a fork treats that file as a manual edit.
+    const [first = "", second = ""] = this.cluster.names.map((each) => this.#fileOf(each));
+    const mayConflict = this.#mayConflict || this.#isFork(first, second);
+    if (mayConflict && this.#divergence() !== null) this.#change(name, true);
+  }
+
+  /** Until one of two partitioned nodes is fenced, both can commit. hb keeps only one revision. */
+  #isFork(one: string, other: string): boolean {
+    const { nodes, arbiter } = this.cluster.config;
+    return nodes.length === 2 && arbiter === null &&
+      missingFrom(one, other).length > 0 && missingFrom(other, one).length > 0;
   }
 
   #reinstall({ node, stale, for: downtime }: ChangeFault & { kind: "reinstall" }): void {
@@ -177,6 +213,10 @@ export class ConfigAdmin {
     return { ...config, nodes };
   }
 }
+
+/** The markers of `source` that `text` lacks. */
+const missingFrom = (text: string, source: string): readonly string[] =>
+  markersIn(source).filter((marker) => !markersIn(text).includes(marker));
 
 function failOn(problem: string | null): void {
   if (problem !== null) throw new Violation(problem);

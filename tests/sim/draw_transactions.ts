@@ -42,9 +42,7 @@ export function drawTransactions(seed: number): Story {
   const faults = Array.from({ length: EPISODES }, (_, episode) => {
     const draw = random.pick([interruption, interruption, manualEdit, rollout, reinstallation]);
     const merge: Struck = { at: MERGE_AT, fault: { kind: "merge", node: random.pick(names) } };
-    const drawn = draw({ random, names, episode, midChange });
-    const mayFork = nodes === 2 && safeguard === SAFEGUARD.fencing;
-    return [...mayFork ? withOneWriter(drawn) : drawn, merge]
+    return [...draw({ random, names, episode, midChange }), merge]
       .map(({ at, fault }) => ({ at: 2 * DEADTIME + episode * EPISODE + at, fault }));
   });
   return {
@@ -57,13 +55,6 @@ export function drawTransactions(seed: number): Story {
     starts: {},
     faults: faults.flat().toSorted((one, other) => one.at - other.at),
   };
-}
-
-/** Until one of two partitioned nodes is fenced, both can commit. hb then keeps only one change. */
-function withOneWriter(faults: readonly Struck[]): readonly Struck[] {
-  const first = faults.find(({ fault }) => fault.kind === "set");
-  if (first === undefined || faults.every(({ fault }) => fault.kind !== "cut")) return faults;
-  return faults.map((one) => one.fault.kind === "set" ? { ...one, fault: first.fault } : one);
 }
 
 /** Commands before a fault, while it lasts, and as the nodes rejoin. */

@@ -73,7 +73,7 @@ export function lookAtFile(
     TEXTS.set(file, task.text);
     host.hasStagedFile = task.action === "stage";
     if (task.action === "stage") return answer(null);
-    cluster.admin.onInstall(name, task.text);
+    cluster.admin.onInstall(name, task.text, task.backup);
     host.file = file;
     // A crash or a manual edit can come between the rename and the reload.
     afterWrite(() => {

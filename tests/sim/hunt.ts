@@ -5,7 +5,8 @@ import { drawStoryOf } from "./stories.ts";
 
 const [named, from = "1", seeds = "10"] = Deno.args;
 const load = STORY_LOADS.find((each) => each === named) ?? "cuts";
-const UNSAFE = /runs on|is promoted on|is started on|too many|change (lost|present)|overwritten/;
+const UNSAFE =
+  /runs on|is promoted on|is started on|too many|change (lost|present)|overwritten|Fork lost/;
 
 for (let seed = Number(from); seed < Number(from) + Number(seeds); seed += 1) {
   const { violation } = playStory(drawStoryOf(load, seed), { short: true });

@@ -194,6 +194,20 @@ export const PLANTED: readonly Planted[] = [
     focus: "transactions",
     seed: 73,
   },
+  {
+    bug: "the loser of a fork keeps no backup",
+    file: "src/reconfiguration/installer.ts",
+    guards: [["const isUnique = isFork || ", "const isUnique = "]],
+    focus: "transactions",
+    seed: 2124,
+  },
+  {
+    bug: "the loser of a fork logs no warning",
+    file: "src/reconfiguration/installer.ts",
+    guards: [["const isLost = isFork && passed.hash !== known[0];", "const isLost = false;"]],
+    focus: "transactions",
+    seed: 2124,
+  },
 ];
 
 const ROOT = new URL("../..", import.meta.url).pathname;
