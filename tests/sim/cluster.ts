@@ -32,6 +32,8 @@ export { RELEASE } from "./versions.ts";
 const BUSIEST = 2000;
 /** In a second, for each two nodes and for each resource; ten times what they usually say. */
 const STORM = 100;
+/** In seconds. Several configuration changes on five nodes exceed the rate for about a second. */
+const STORM_WINDOW = 3;
 
 export class Cluster {
   now = instant(1000);
@@ -54,7 +56,7 @@ export class Cluster {
   readonly #agents = new AgentRuns(this);
   readonly #queue = new Queue();
   /** How many events there were when this second of the simulation began. */
-  #second = { until: instant(0), events: 0 };
+  #window = { until: instant(0), events: 0 };
   readonly #random: Random;
   /** Called after every step of a node. */
   afterStep: (name: NodeName, daemon: Daemon) => void = () => {};
@@ -401,9 +403,10 @@ export class Cluster {
 
   /** Nodes that answer each other again and again without an end. */
   #noStorm(at: Instant): void {
-    const most = STORM * ((2 + this.hosts.size) ** 2 + this.config.resources.length);
-    if (at >= this.#second.until) this.#second = { until: later(at, 1000), events: this.events };
-    else if (this.events - this.#second.events > most) {
+    const most = STORM_WINDOW * STORM * ((2 + this.hosts.size) ** 2 + this.config.resources.length);
+    if (at >= this.#window.until) {
+      this.#window = { until: later(at, STORM_WINDOW * 1000), events: this.events };
+    } else if (this.events - this.#window.events > most) {
       throw new Violation(`a storm of messages at ${this.now.toFixed(0)}`);
     }
   }
