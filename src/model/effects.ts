@@ -22,6 +22,10 @@ export class Effects<Effect> {
     return this.#waiting.length === 0;
   }
 
+  every(isMatch: (effect: Effect | ReportEffect) => boolean): boolean {
+    return this.#waiting.every(isMatch);
+  }
+
   /** All since the last time, each once. */
   drain(): readonly (Effect | ReportEffect)[] {
     return this.#waiting.splice(0);

@@ -102,7 +102,8 @@ export class Node {
     this.#rest.begin(input, now);
     this.#noticeOwnPause(now);
     this.#take(input, now);
-    if (this.#rest.hasNoMessage && this.#out.isEmpty && now < this.#expected) return [];
+    const onlySends = this.#rest.hasNoMessage && this.#out.every(({ kind }) => kind === "send");
+    if (onlySends && now < this.#expected) return this.#out.drain();
     const rests = this.#commands.isEmpty && this.#out.isEmpty && this.#rest.lasts(now) &&
       this.#beat(now);
     if (!rests) this.#settle(now);

@@ -63,8 +63,8 @@ export class Rest {
 
   /**
    * True if this step's datagrams were all fragments or discarded. A report of 1,000 resources has 300
-   * fragments, which a node discards until it has verified the sender. A full step for each would delay
-   * the heartbeats behind them.
+   * fragments, which a node may relay, or discard until it has verified the sender. A full step for each
+   * would delay the heartbeats behind them.
    */
   get hasNoMessage(): boolean {
     return this.#hasNoMessage === true;

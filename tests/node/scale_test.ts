@@ -66,6 +66,22 @@ Deno.test("a lost carrier moves more virtual IPs than the attribute limit, with 
   assertEquals(rig.ask(N1, { ...attribute, name: "other" }), null);
 });
 
+/** Counts the steps in which the engine visits its resources. */
+function countVisits(run: () => void): number {
+  const { tick } = Executor.prototype;
+  let visits = 0;
+  Executor.prototype.tick = function (now) {
+    visits += 1;
+    tick.call(this, now);
+  };
+  try {
+    run();
+  } finally {
+    Executor.prototype.tick = tick;
+  }
+  return visits;
+}
+
 Deno.test("a discarded datagram does not make the engine visit its resources", () => {
   const rig = new Rig(clusterConfig({ nodes: 3, ...WEB }));
   for (const name of [N1, N2]) rig.start(name);
@@ -78,17 +94,7 @@ Deno.test("a discarded datagram does not make the engine visit its resources", (
   };
   // The first replay is logged.
   replay();
-  const { tick } = Executor.prototype;
-  let visits = 0;
-  Executor.prototype.tick = function (now) {
-    visits += 1;
-    tick.call(this, now);
-  };
-  try {
-    replay();
-  } finally {
-    Executor.prototype.tick = tick;
-  }
+  const visits = countVisits(replay);
   assert(datagrams.length > 10);
   assertEquals(visits, 0);
 });
@@ -97,4 +103,27 @@ Deno.test("a report before the first probe repeats no resource", () => {
   const { executor } = new ExecutorRig([dummy("a")]);
   assertEquals(Object.keys(executor.changesSince(0, instant(0)).resources), ["a"]);
   assertEquals(executor.changesSince(executor.version, instant(0)).resources, {});
+});
+
+Deno.test("relaying a fragment does not make the engine visit its resources", () => {
+  const rig = new Rig(clusterConfig({ nodes: 3, ...WEB }));
+  const N3 = nodeName("n3");
+  for (const name of rig.names) rig.start(name);
+  rig.run(3000);
+  rig.network.cut(N2, N3);
+  rig.run(3000);
+  const from = rig.effects(N2, "send").length;
+  for (let at = 0; at < 20; at += 1) {
+    const [name, value] = [`a${at}`, "x".repeat(200)];
+    rig.ask(N2, { kind: "attribute", node: N2, name, value, scope: "forever" });
+  }
+  const datagrams = rig.effects(N2, "send").slice(from).filter(({ says }) => says === "report");
+  // Only the last fragment of a report completes a message.
+  const [first] = datagrams.filter(({ datagram }) => datagram.length > 1000);
+  const before = rig.effects(N1, "send").length;
+  const visits = countVisits(() =>
+    rig.tell(N1, { kind: "datagram", link: LINK, bytes: first!.datagram })
+  );
+  assertEquals(rig.effects(N1, "send").slice(before).map(({ to }) => to), [N3]);
+  assertEquals(visits, 0);
 });
