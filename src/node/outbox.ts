@@ -72,6 +72,10 @@ export class Outbox {
   readonly #missedAt = new Map<NodeName, Instant>();
   /** When the whole report was last sent to all, since somebody had asked for it. */
   #answeredAllAt = -Infinity as Instant;
+  /** The sequence number that ended the last whole report for each node. */
+  readonly #wholeReportEnd = new Map<NodeName, number>();
+  /** Peers discard all reports of a generation until it has echoed them or succeeds a verified one. */
+  #mayBeVerified = false;
   /** The serial of the last attribute that was sent to each node. */
   readonly #passedOn = new Map<NodeName, number>();
   #sent = 0;
@@ -126,8 +130,10 @@ export class Outbox {
   ): readonly Effect[] {
     const message = this.#keepaliveOf(ownState, now);
     const isDue = this.#isToSay(message, now);
+    const reports = this.#reportChanges(ownState, isDue, now);
+    this.#mayBeVerified ||= isDue && message.hears.length > 0;
     return [
-      ...this.#reportChanges(ownState, isDue, now),
+      ...reports,
       ...this.#passOn(attributes, now),
       ...isDue ? this.#sayNow({ ...message, report: this.version }, interval, now) : [],
     ];
@@ -164,7 +170,7 @@ export class Outbox {
       fencing: last?.reported.fencing === fencing ? null : fencing,
       readiness: last?.reported.readiness === readiness ? undefined : readiness,
     };
-    return this.#sendReport(ownState, changes, null, now);
+    return this.#hasReceivers(ownState) ? this.#sendReport(ownState, changes, null, now) : [];
   }
 
   /**
@@ -173,10 +179,15 @@ export class Outbox {
    */
   #repeatReport(ownState: OwnState, now: Instant): readonly Effect[] {
     if (ownState.coordinator !== null || !this.isDue(now)) return [];
+    if (!this.#hasReceivers(ownState)) return [];
     this.#beats += 1;
     if (this.#beats < REPEAT_AFTER) return [];
     this.#beats = 0;
     return this.reportAll(ownState, null, now);
+  }
+
+  #hasReceivers({ succeeds }: OwnState): boolean {
+    return this.#mayBeVerified ||= succeeds !== null;
   }
 
   /** The whole report, to a node that has asked for it; null: to all. */
@@ -207,6 +218,11 @@ export class Outbox {
     this.#tooLong = sent === null
       ? `the report for ${Object.keys(resources).length} resources exceeds the message size limit`
       : null;
+    if (base === 0 && sent !== null) {
+      for (const name of to === null ? this.membership.names : [to]) {
+        this.#wholeReportEnd.set(name, this.codec.lastSeq);
+      }
+    }
     return sent ?? [];
   }
 
@@ -285,9 +301,12 @@ export class Outbox {
   /**
    * Sends datagrams once more, or the whole report where they are not kept. At a cold start of many all ask
    * for it: then it goes to all, and soon only those ask again that have not taken it.
+   *
+   * A request that crossed a whole report needs no answer. If that report is lost, the next heartbeat
+   * causes a new request.
    */
   answer(
-    { lost, heartbeat }: Want,
+    { lost, heartbeat, received }: Want,
     ownState: OwnState,
     from: NodeName,
     now: Instant,
@@ -299,7 +318,8 @@ export class Outbox {
     const to = this.#straightTo(from);
     const again = this.codec.again(lost);
     if (again !== null) return again.map((datagram) => this.#sending(datagram, to, "report"));
-    if (this.membership.names.length < AT_ONCE_UP_TO) return this.reportAll(ownState, from, now);
+    if ((received?.[ownState.self] ?? Infinity) < (this.#wholeReportEnd.get(from) ?? 0)) return [];
+    if (this.membership.names.length < AT_ONCE_UP_TO) return this.reportAll(ownState, to, now);
     if (since(this.#answeredAllAt, now) < ANSWERS_TOGETHER) return [];
     this.#answeredAllAt = now;
     return this.reportAll(ownState, null, now);
@@ -329,8 +349,10 @@ export class Outbox {
     // At a cold start of many all reports are missing: the second request goes to all.
     const isForAll = lost.length === 0 && this.membership.names.length >= AT_ONCE_UP_TO &&
       [...this.#wantedAt.values()].some((at) => since(at, now) < ANSWERS_TOGETHER);
-    for (const name of isForAll ? this.membership.names : [from]) this.#wantedAt.set(name, now);
-    return this.send({ kind: "want", lost }, isForAll ? null : from, now);
+    const asked = isForAll ? this.membership.names : [from];
+    for (const name of asked) this.#wantedAt.set(name, now);
+    const received = this.codec.receivedFrom(asked);
+    return this.send({ kind: "want", lost, received }, isForAll ? null : from, now);
   }
 
   /** A report of the node has come, and none before it is missing. */

@@ -224,6 +224,11 @@ const WANT = v.object({
   lost: v.optional(v.pipe(v.array(WHOLE), v.maxLength(MOST_ASKED)), []),
   /** Requests an immediate heartbeat instead. An older node sends its report. */
   heartbeat: v.optional(v.boolean()),
+  /**
+   * The highest sequence number received from each node that is asked. It shows whether the request
+   * crossed a whole report on its way. An older node omits it.
+   */
+  received: v.optional(byName(WHOLE)),
 });
 
 export interface Want extends Read<typeof WANT> {}

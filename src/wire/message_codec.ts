@@ -188,6 +188,14 @@ export class MessageCodec {
     return lost;
   }
 
+  /** The highest sequence number received from each of these nodes, if it is verified. */
+  receivedFrom(nodes: readonly NodeName[]): Readonly<Record<NodeName, number>> {
+    return Object.fromEntries(nodes.flatMap((node) => {
+      const sender = this.#senders.get(node);
+      return sender === undefined ? [] : [[node, Math.max(sender.from, sender.window.highest)]];
+    }));
+  }
+
   /** Believes the lives that this node's last life, in the same boot, has believed. */
   recall(heard: Readonly<Record<NodeName, LastHeard>>): void {
     for (const [name, { generation, seq }] of Object.entries(heard)) {

@@ -36,7 +36,7 @@ function speaker(longest: number, delay = 0) {
   const resources = { [resourceId("vip")]: { ...STOPPED, history: [LONG], lastFailure: LONG } };
   const executor = { version: 1, changesSince: () => ({ resources, gone: [] }) };
   const made = new Outbox(
-    { write, lastSeq: 1, lostFrom: () => [] } as unknown as MessageCodec,
+    { write, lastSeq: 1, lostFrom: () => [], receivedFrom: () => ({}) } as unknown as MessageCodec,
     {
       noteSent: () => {},
       peer: () => ({ kind: "unseen", dead: false }),
