@@ -27,6 +27,7 @@ import {
 import type { Heard, Keepalive, Received } from "../wire/mod.ts";
 import { isVouchedFor } from "./hearing.ts";
 import type { Peer } from "./peer.ts";
+import { SentLog } from "./sent_log.ts";
 import { UnverifiedLives } from "./unverified_lives.ts";
 
 /** The result for a message of a life that is not believed yet. */
@@ -156,32 +157,5 @@ export class IdentityCheck {
   /** The lives whose first message is answered at once. */
   latest(): ReturnType<UnverifiedLives["latest"]> {
     return this.#unverified.latest();
-  }
-}
-
-/** When this node sent its last messages. With it an echo gets a time of this node's own clock. */
-
-const SIZE = 4096;
-
-class SentLog {
-  readonly #at = new Float64Array(SIZE).fill(NaN);
-  readonly #seq = new Float64Array(SIZE).fill(-1);
-
-  #last = 0;
-
-  /** The last sequence number that was sent. */
-  get last(): number {
-    return this.#last;
-  }
-
-  note(seq: number, at: Instant): void {
-    this.#last = Math.max(this.#last, seq);
-    this.#at[seq % SIZE] = at;
-    this.#seq[seq % SIZE] = seq;
-  }
-
-  /** When message `seq` was sent; null: too long ago, or never. */
-  sentAt(seq: number): Instant | null {
-    return this.#seq[seq % SIZE] === seq ? (this.#at[seq % SIZE] as Instant) : null;
   }
 }

@@ -156,3 +156,20 @@ Deno.test("nobody vouches for a recording of this node's own last life", () => {
   meet(admission, { from: N1, others, words: { hears: [] } });
   assertEquals(admission.hasDuplicate(2000, instant(1100)), false);
 });
+
+Deno.test("an echo is dated although long reports followed the message", () => {
+  const admission = doorkeeper();
+  for (let seq = 11; seq <= 20_010; seq += 1) {
+    admission.noteSent(seq, instant(1001 + Math.floor((seq - 11) / 500)));
+  }
+  const dated = [9, 10, 11, 510, 511, 20_010, 20_011]
+    .map((seq) => admission.answeredBy(keepalive(echo(seq))));
+  assertEquals(dated, [null, 1000, 1001, 1001, 1002, 1040, null]);
+});
+
+Deno.test("an echo of a message that has left the log has no date", () => {
+  const admission = doorkeeper();
+  for (let seq = 11; seq <= 10_000; seq += 1) admission.noteSent(seq, instant(1000 + seq));
+  const dated = [10, 5904, 5905, 10_000].map((seq) => admission.answeredBy(keepalive(echo(seq))));
+  assertEquals(dated, [null, null, 6905, 11_000]);
+});
