@@ -1,10 +1,9 @@
 /** The configuration and keys in force, and all that is derived from them alone. */
-import { digestOfTerms, Digests } from "../config/mod.ts";
+import { digestOfTerms, type Digests } from "../config/mod.ts";
 import type { Membership } from "../membership/mod.ts";
 import {
   type ClusterConfig,
   joinLinks,
-  type Keys,
   type Millis,
   NO_MAJORITY,
   type NodeName,
@@ -46,12 +45,11 @@ interface ActiveConfigInit {
   /** Other nodes have gone on to later terms, so by these no node has a majority any more. */
   readonly outdated: boolean;
   readonly self: NodeName;
-  readonly keys: Keys;
+  readonly digests: Digests;
 }
 
 export function inForce(init: ActiveConfigInit): ActiveConfig {
-  const { config, next, joint, outdated, self, keys } = init;
-  const digests = new Digests(keys);
+  const { config, next, joint, outdated, self, digests } = init;
   const working = next === null ? config : joined(config, next, joint);
   const order = config.nodes.map(({ name }) => name);
   const added = next?.nodes.filter(({ name }) => !order.includes(name)) ?? [];

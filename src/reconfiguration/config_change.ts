@@ -17,7 +17,7 @@
  * - Meanwhile leases are of the shorter deadtime, and silence is judged by the longer one.
  */
 import type { Agents } from "../agent/mod.ts";
-import { changesOf, digestOfTerms, problemOf } from "../config/mod.ts";
+import { changesOf, digestOfTerms, Digests, problemOf } from "../config/mod.ts";
 import {
   assert,
   type ClusterConfig,
@@ -97,6 +97,8 @@ export class ConfigChange {
   /** When an unproven life of a cluster with other terms was last heard; null: never. */
   #metLaterAt: Instant | null = null;
   readonly #keys: KeyRotation;
+  /** Replaced only with the keys, because digesting 1,000 resources delays a heartbeat. */
+  #digests: Digests;
   #inForce: ActiveConfig;
   #retryAt: Instant | null = null;
   /** Since when all nodes that count have read the next configuration; null: they have not. */
@@ -111,6 +113,7 @@ export class ConfigChange {
     this.#self = self;
     this.#loaded = { config, agents };
     this.#keys = new KeyRotation(keys);
+    this.#digests = new Digests(this.keys);
     this.#number = number;
     this.#next = next === null ? null : { config: next.config, agents };
     this.#after = next?.after ? { config: next.after, agents } : null;
@@ -378,13 +381,14 @@ export class ConfigChange {
   }
 
   #derive(): ActiveConfig {
+    if (!this.#digests.hasKeys(this.keys)) this.#digests = new Digests(this.keys);
     return inForce({
       config: this.#loaded.config,
       next: this.#next?.config ?? null,
       joint: this.#isJoint,
       outdated: this.#isOutdated,
       self: this.#self,
-      keys: this.keys,
+      digests: this.#digests,
     });
   }
 

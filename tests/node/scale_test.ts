@@ -2,6 +2,7 @@
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { Executor } from "../../src/agent/mod.ts";
+import { Digests } from "../../src/config/mod.ts";
 import {
   cableAttribute,
   instant,
@@ -126,4 +127,22 @@ Deno.test("relaying a fragment does not make the engine visit its resources", ()
   );
   assertEquals(rig.effects(N1, "send").slice(before).map(({ to }) => to), [N3]);
   assertEquals(visits, 0);
+});
+
+Deno.test("the first quorum does not compute the configuration's digests again", () => {
+  const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }));
+  const { ofResource } = Digests.prototype;
+  const used = new Set<Digests>();
+  Digests.prototype.ofResource = function (resource) {
+    used.add(this);
+    return ofResource.call(this, resource);
+  };
+  try {
+    for (const name of rig.names) rig.start(name);
+    rig.run(3000);
+  } finally {
+    Digests.prototype.ofResource = ofResource;
+  }
+  assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
+  assertEquals(used.size, rig.names.length);
 });

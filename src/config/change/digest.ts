@@ -30,11 +30,16 @@ export class Digests {
   readonly #keys: readonly Buffer[];
   /** Of resources: reports are made often, and configurations seldom. */
   readonly #known = new WeakMap<ResourceConfig, string>();
+  readonly #ofConfigs = new WeakMap<ClusterConfig, string>();
 
-  constructor(keys: Keys) {
-    this.#keys = keys.slice(0, MOST_KEYS).map(({ secret }) =>
+  constructor(private readonly source: Keys) {
+    this.#keys = source.slice(0, MOST_KEYS).map(({ secret }) =>
       createHmac("sha256", Buffer.from(secret)).update(PURPOSE).digest()
     );
+  }
+
+  hasKeys(keys: Keys): boolean {
+    return keys.length === this.source.length && keys.every((key, at) => key === this.source[at]);
   }
 
   /**
@@ -42,14 +47,18 @@ export class Digests {
    * each key. To be compared by `sameDigest`.
    */
   ofConfig(config: ClusterConfig): string {
+    const known = this.#ofConfigs.get(config);
+    if (known !== undefined) return known;
     const shared = Object.entries(config).filter(([key]) => !PER_HOST.some((own) => own === key));
     const unlessUsual = (value: unknown, usual: unknown) =>
       canonical(value) === canonical(usual) ? {} : value;
-    return this.#digest({
+    const digest = this.#digest({
       ...Object.fromEntries(shared),
       options: unlessUsual(config.options, DEFAULT_OPTIONS),
       fencing: unlessUsual(config.fencing, NO_FENCING),
     });
+    this.#ofConfigs.set(config, digest);
+    return digest;
   }
 
   /** Changes where a running resource must be restarted to be what is configured. */
