@@ -21,38 +21,48 @@ Deno.test("files, the heap and the stack are locked; V8's own memory and guards 
   ]);
 });
 
-Deno.test("a real-time process says what it was refused, and its children are ordinary", async () => {
+/** Reports the scheduling policies of a process like the daemon, of its threads and of its agents. */
+async function policies(prefix: readonly string[] = []) {
   const script = `
-    import { becomeRealtime, endStart, stayInMemory } from "${
+    import { becomeRealtime, stayInMemory } from "${
     import.meta.resolve("../../src/io/host/realtime.ts")
   }";
     import { runProgram } from "${import.meta.resolve("../../src/io/process/program.ts")}";
+    const readFiles = (length) =>
+      Promise.all(Array.from({ length }, () => Deno.readTextFile("/proc/self/maps")));
+    // The runtime starts worker threads before and after the change.
+    await readFiles(1);
     const refused = [becomeRealtime() ?? [], stayInMemory()].flat();
-    endStart();
-    const policyOf = (pid) => Deno.readTextFileSync("/proc/" + pid + "/stat").split(" ").at(40);
-    const child = new Deno.Command("sleep", { args: ["60"] }).spawn();
-    const child_policy = policyOf(child.pid);
-    child.kill("SIGKILL");
-    await child.status;
-    // An agent and what it starts.
     const looks = "cut -d ' ' -f 41 /proc/$$/stat; cut -d ' ' -f 41 /proc/self/stat";
     const { output } = await runProgram(
       { programs: ["/bin/sh"], args: ["-c", looks], env: { PATH: "/bin:/usr/bin" } },
       { timeout: 10_000 },
     );
+    await readFiles(20);
+    const threads = [...Deno.readDirSync("/proc/self/task")].map(({ name }) =>
+      Deno.readTextFileSync("/proc/self/task/" + name + "/stat").split(") ")[1].split(" ")[38]);
     // Memory that V8 gives back is what aborts under mlockall.
     for (let i = 0; i < 20; i++) new Array(1e6).fill(i).map(String);
-    console.log(JSON.stringify({ refused, own: policyOf("self"), child: child_policy, output }));`;
-  const { stdout } = await new Deno.Command(Deno.execPath(), {
-    args: ["eval", "--ext=ts", script],
-  }).output();
-  const { refused, own, child, output } = JSON.parse(new TextDecoder().decode(stdout));
-  const wasRefused = refused.some((said: string) =>
-    said.startsWith("Cannot set real-time priority")
+    console.log(JSON.stringify({ refused, threads: [...new Set(threads)], output }));`;
+  const [program = "", ...args] = [...prefix, Deno.execPath(), "eval", "--ext=ts", script];
+  const { stdout } = await new Deno.Command(program, { args }).output();
+  const { refused, threads, output } = JSON.parse(new TextDecoder().decode(stdout));
+  const wasRefused = refused.some((warning: string) =>
+    warning.startsWith("Cannot set real-time priority")
   );
-  assertEquals(own, wasRefused ? "0" : "2");
-  assertEquals(child, "0");
-  assertEquals(output, "0\n0\n", "an agent has kept the priority");
+  return { wasRefused, threads, agents: output };
+}
+
+Deno.test("all threads get real-time priority, and agents do not", async () => {
+  const { wasRefused, threads, agents } = await policies();
+  assertEquals([threads, agents], [[wasRefused ? "0" : "2"], "0\n0\n"]);
+});
+
+Deno.test("agents do not keep real-time priority without CAP_SYS_NICE", async () => {
+  // A process that already has the priority may keep it without the capability.
+  const prefix = ["chrt", "--rr", "2", "setpriv", "--bounding-set=-sys_nice"];
+  const { wasRefused } = await policies();
+  assertEquals((await policies(wasRefused ? [] : prefix)).agents, "0\n0\n");
 });
 
 Deno.test("the whole program is in memory, used or not", async () => {

@@ -45,7 +45,7 @@ import { Reloader } from "./reloader.ts";
 import { awaitWrites, restartOf, updateOf } from "./restart.ts";
 import { feedSystemdWatchdog, notify } from "../log/systemd.ts";
 import { hostPower, panic } from "../fence/panic.ts";
-import { endStart, readWholeProgram } from "../host/realtime.ts";
+import { readWholeProgram } from "../host/realtime.ts";
 import { testAgentTools } from "../agent/tools.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
 import { FenceRunner } from "../fence/run_fence.ts";
@@ -263,7 +263,6 @@ export class Daemon {
     this.#store.saveAccepted(this.files.text);
     this.#driver.start();
     workQueue.beforeSlice = () => this.#driver.wakeIfDue();
-    endStart();
     const reset = takeWatchdogReset(this.paths.runtime);
     if (reset !== null) this.#report(reset);
     void readWholeProgram();

@@ -1,5 +1,5 @@
 /**
- * Keeps keepalives on time on a busy host. The engine's thread has real-time priority, its code
+ * Keeps keepalives on time on a busy host. The daemon has real-time priority, its code
  * stays in memory, and the kernel's OOM killer chooses other processes first.
  *
  * Not by mlockall: V8 gives memory back in a way that locked memory refuses, and aborts, sometimes
@@ -14,11 +14,10 @@ const SCHED_RR = 2;
 /** A forked process has ordinary priority again. */
 const SCHED_RESET_ON_FORK = 0x40000000;
 
-export const REALTIME_UNTIL_FORK = SCHED_RR | SCHED_RESET_ON_FORK;
-
 /** Above a child's priority before its exec, so that the engine never waits for a child. */
 const PRIORITY = 2;
-export const CHILD_PRIORITY = 1;
+const UNTIL_EXEC: Scheduling = { policy: SCHED_RR | SCHED_RESET_ON_FORK, priority: 1 };
+const ORDINARY: Scheduling = { policy: SCHED_OTHER, priority: 0 };
 
 /** Locks each page at its first use, without reading the whole file now. */
 const MLOCK_ONFAULT = 1;
@@ -30,16 +29,24 @@ const OOM_SCORE = -900;
 
 let isRealtime = false;
 
+const setRealtime = (thread: number): boolean =>
+  libc().sched_setscheduler(thread, SCHED_RR, cInt(PRIORITY)) === 0;
+
 /**
- * Gives the engine's thread real-time priority. Null: done; else a sentence that says why not,
- * which is not fatal.
+ * Gives all present and future threads real-time priority. Returns null, or a warning.
  *
- * Until `endStart` the runtime's other threads get the same priority. They read and write the files
- * that the first message needs.
+ * Each asynchronous file operation takes a lock that the runtime's worker threads share. A worker
+ * with ordinary priority would block the engine until it gets a processor (priority inversion).
+ * Children would inherit the priority too, so the daemon starts them only with `process/child.ts`.
  */
 export function becomeRealtime(): string | null {
-  isRealtime = libc().sched_setscheduler(0, SCHED_RR, cInt(PRIORITY)) === 0;
-  if (isRealtime) return null;
+  isRealtime = setRealtime(0);
+  if (isRealtime) {
+    const threads = Array.from(Deno.readDirSync("/proc/self/task"), ({ name }) => Number(name));
+    // The /proc of another PID namespace has other numbers.
+    if (threads.includes(Deno.pid)) threads.forEach(setRealtime);
+    return null;
+  }
   return `Cannot set real-time priority: ${lastRefusal().text}; high CPU load may delay heartbeats ` +
     `(needs root, CAP_SYS_NICE or LimitRTPRIO=${PRIORITY} in the systemd unit). On RHEL 8, root is ` +
     "refused too if any unit enables the CPU controller with CPUAccounting=, CPUQuota= or CPUShares=";
@@ -95,28 +102,22 @@ function mapShell(): void {
   libc().close(file);
 }
 
-/** To be called after the first message: new threads are ordinary from now on. */
-export function endStart(): void {
-  if (isRealtime) libc().sched_setscheduler(0, REALTIME_UNTIL_FORK, cInt(PRIORITY));
+export interface Scheduling {
+  readonly policy: number;
+  readonly priority: number;
 }
 
-/**
- * Calls `fork` so that the child begins with real-time priority.
- * @returns false: the child is ordinary, because this thread has no such priority, or may not pass
- * it on (CAP_SYS_NICE).
- */
-export function lendPriority<Value>(fork: (isLent: boolean) => Value): Value {
-  const isLent = isRealtime && libc().sched_setscheduler(0, SCHED_RR, cInt(PRIORITY)) === 0;
-  try {
-    return fork(isLent);
-  } finally {
-    if (isLent) endStart();
-  }
+/** The scheduling that a child needs until its exec. Null if it can inherit this thread's. */
+export function childScheduling(): Scheduling | null {
+  if (!isRealtime) return null;
+  // The permission can end at run time, and the child would then fail to start.
+  return setRealtime(0) ? UNTIL_EXEC : ORDINARY;
 }
 
-/** Makes a child ordinary. */
+/** Makes a child ordinary. Clearing SCHED_RESET_ON_FORK needs CAP_SYS_NICE. */
 export function takePriority(pid: number): void {
-  if (isRealtime) libc().sched_setscheduler(pid, SCHED_OTHER, cInt(0));
+  if (!isRealtime || libc().sched_setscheduler(pid, SCHED_OTHER, cInt(0)) === 0) return;
+  libc().sched_setscheduler(pid, SCHED_OTHER | SCHED_RESET_ON_FORK, cInt(0));
 }
 
 function lockImage(): string | null {

@@ -27,12 +27,7 @@ import {
   type Refusal,
   refusalOf,
 } from "../host/libc.ts";
-import {
-  CHILD_PRIORITY,
-  lendPriority,
-  REALTIME_UNTIL_FORK,
-  takePriority,
-} from "../host/realtime.ts";
+import { childScheduling, type Scheduling, takePriority } from "../host/realtime.ts";
 import { startTimeOf } from "./start_time.ts";
 
 export interface Start {
@@ -89,15 +84,13 @@ function spawn(start: Start): Result<Child, Refusal> {
   const pid = cInt(0);
   // Before the child can end, or its end would be missed.
   reaper.listen();
-  const errno = lendPriority((isLent) =>
-    libc().posix_spawn(
-      pid,
-      cString(start.program),
-      actions,
-      isLent ? attributes().realtime : attributes().ordinary,
-      argv,
-      envp,
-    )
+  const errno = libc().posix_spawn(
+    pid,
+    cString(start.program),
+    actions,
+    attributes(childScheduling()),
+    argv,
+    envp,
   );
   libc().posix_spawn_file_actions_destroy(actions);
   if (errno !== 0) {
@@ -138,28 +131,19 @@ const SIZE_OF_ATTRIBUTES = 336;
 const PRIORITY_AT = 264;
 const POLICY_AT = 268;
 
-interface Attributes {
-  readonly realtime: Bytes;
-  readonly ordinary: Bytes;
-}
-
-let made: Attributes | undefined;
-
-const attributes = (): Attributes =>
-  made ??= { realtime: newAttributes(true), ordinary: newAttributes(false) };
-
 /** A session of its own, no signal blocked or ignored. */
-function newAttributes(isRealtime: boolean): Bytes {
+function attributes(scheduling: Scheduling | null): Bytes {
   const bytes = new Uint8Array(SIZE_OF_ATTRIBUTES);
   const [none, all] = [new Uint8Array(128), new Uint8Array(128).fill(0xff)];
   libc().posix_spawnattr_init(bytes);
   libc().posix_spawnattr_setsigmask(bytes, none);
   libc().posix_spawnattr_setsigdefault(bytes, all);
   const flags = SETSID | SETSIGMASK | SETSIGDEF;
-  libc().posix_spawnattr_setflags(bytes, isRealtime ? flags | SETSCHEDULER : flags);
+  libc().posix_spawnattr_setflags(bytes, scheduling === null ? flags : flags | SETSCHEDULER);
+  if (scheduling === null) return bytes;
   const view = new DataView(bytes.buffer);
-  view.setInt32(PRIORITY_AT, CHILD_PRIORITY, true);
-  view.setInt32(POLICY_AT, REALTIME_UNTIL_FORK, true);
+  view.setInt32(PRIORITY_AT, scheduling.priority, true);
+  view.setInt32(POLICY_AT, scheduling.policy, true);
   return bytes;
 }
 
