@@ -108,6 +108,7 @@ export class Cluster {
     if (this.daemons.has(name) || !host.powered || host.isLost || host.frozen !== null) return;
     if (!this.#isNode(name)) return;
     host.disk.generation += 1;
+    this.admin.onStart(name);
     const daemon = begin(this.config, this.selfOf(name), host, this.now, {
       ...this.make,
       recorded: this.recording,

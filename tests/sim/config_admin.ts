@@ -28,15 +28,19 @@ export class ConfigAdmin {
   readonly #edited = new Map<NodeName, string>();
   /** A manual edit may have made the files differ in a way that hb must not resolve. */
   #mayConflict = false;
-  /** The markers of the changes that used `--force`. */
-  readonly #forced = new Set<string>();
+  /** A daemon started with an installed file that its saved state lacked, and took it for an edit. */
+  #hasUnsavedInstall = false;
+  /** Each host's text after its last installation by hb. */
+  readonly #installed = new Map<NodeName, string>();
+  /** The markers that each change with `--force` has merged, by the change's own marker. */
+  readonly #forced = new Map<string, readonly string[]>();
   /** The backup of each node that has lost a fork and has not logged the loss yet. */
   readonly #unreportedForks = new Map<NodeName, string>();
 
   constructor(private readonly cluster: Cluster) {}
 
   perform(fault: ChangeFault): void {
-    if (this.#divergence() === null) this.#mayConflict = false;
+    if (this.#divergence() === null) this.#mayConflict = this.#hasUnsavedInstall = false;
     switch (fault.kind) {
       case "set":
         return void this.#change(fault.node);
@@ -49,6 +53,13 @@ export class ConfigAdmin {
     }
   }
 
+  onStart(name: NodeName): void {
+    const { runtime, disk } = this.cluster.host(name);
+    const text = this.#installed.get(name);
+    if (text === undefined || text !== this.#fileOf(name)) return;
+    this.#hasUnsavedInstall ||= (runtime.saved ?? disk.saved)?.revision?.hash !== hashOfText(text);
+  }
+
   onLoad(name: NodeName, text: string): void {
     this.#loaded.set(name, text);
     failOn(this.#ledger.refusedIn(name, text));
@@ -57,13 +68,15 @@ export class ConfigAdmin {
   /** hb is about to replace the host's cluster.toml, and to save it with the suffix `backup`. */
   onInstall(name: NodeName, text: string, backup: string): void {
     const before = this.#fileOf(name);
+    this.#installed.set(name, text);
     const lost = missingFrom(text, before);
     if (lost.length === 0) return;
     const isManual = this.#edited.get(name) === before;
     if (isManual) failOn(`Manual edit overwritten: ${name} loses ${lost[0]}`);
     for (const marker of lost) this.#ledger.finish(marker, "superseded");
     // A forced file also replaces a change that commits after the administrator has merged the files.
-    if (missingFrom(before, text).some((marker) => this.#forced.has(marker))) return;
+    const merges = missingFrom(before, text).map((marker) => this.#forced.get(marker));
+    if (merges.some((merged) => merged && !lost.some((marker) => merged.includes(marker)))) return;
     if (!this.#isFork(before, text)) failOn(`Newer revision overwritten: ${name} loses ${lost[0]}`);
     if (backup === ROUTINE_BACKUP) failOn(`Fork lost without a backup: ${name} loses ${lost[0]}`);
     this.#unreportedForks.set(name, backup);
@@ -119,7 +132,6 @@ export class ConfigAdmin {
   #change(name: NodeName, force = false): string {
     const { cluster } = this;
     const id = this.#ledger.begin();
-    if (force) this.#forced.add(id);
     const daemon = cluster.daemons.get(name);
     if (daemon === undefined || daemon.paused) return id;
     const until = later(cluster.now, COMMAND_TIMEOUT);
@@ -132,6 +144,7 @@ export class ConfigAdmin {
     const submit = (): void => {
       const before = this.#loaded.get(name) ?? "";
       const source = force ? cluster.names.map((each) => this.#fileOf(each)).join() : before;
+      if (force) this.#forced.set(id, markersIn(source));
       const text = textOf(this.#configWith([...markersIn(source), id]));
       const options = { what: id, login: null, force, withoutQuorum: false };
       const request = {
@@ -180,7 +193,8 @@ export class ConfigAdmin {
   #merge(name: NodeName): void {
     // A node that is fenced before it saves its side of a fork treats that file as a manual edit.
     const [first = "", second = ""] = this.cluster.names.map((each) => this.#fileOf(each));
-    const mayConflict = this.#mayConflict || this.#isFork(first, second);
+    const mayConflict = this.#mayConflict ||
+      (this.#hasUnsavedInstall && this.#isFork(first, second));
     if (mayConflict && this.#divergence() !== null) this.#change(name, true);
   }
 
