@@ -124,7 +124,7 @@ export const PLANTED: readonly Planted[] = [
       "if (this.#number >= 0 || this.#isInForce",
     ]],
     focus: "changes",
-    seed: 1004,
+    seed: 1044,
   },
   {
     bug: "the next configuration is in force without the joint stage",
@@ -134,7 +134,7 @@ export const PLANTED: readonly Planted[] = [
       "if (this.#next !== null) return this.#commit();",
     ]],
     focus: "changes",
-    seed: 1004,
+    seed: 1044,
   },
   {
     bug:
@@ -151,7 +151,7 @@ export const PLANTED: readonly Planted[] = [
       ],
     ],
     focus: "changes",
-    seed: 179,
+    seed: 803,
   },
   {
     bug: "a node that runs something becomes a witness",
