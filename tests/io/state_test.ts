@@ -272,8 +272,8 @@ Deno.test("a full disk is said, lived with, and written to once there is room", 
     try {
       const { store, generation, problems } = await open(directory);
       assertEquals(generation, WALL);
-      assertMatch(problems.join(), /Cannot save .*generation: No space left on device/);
-      assertMatch(await store.save(STATE) ?? "", /^Cannot save .*: No space left on device/);
+      assertMatch(problems.join(), /Cannot write .*generation: No space left on device/);
+      assertMatch(await store.save(STATE) ?? "", /^Cannot write .*: No space left on device/);
       await Deno.remove(`${directory}/fill`);
       assertEquals(await store.save(STATE), null);
       assertEquals(await Deno.readTextFile(`${directory}/generation`), `${WALL}\n`);

@@ -268,7 +268,7 @@ export class StateStore {
       await writeDurably(this.directory, name, text);
       return null;
     } catch (error) {
-      return `Cannot save ${this.directory}/${name}: ${(error as Error).message}`;
+      return `Cannot write ${this.directory}/${name}: ${(error as Error).message}`;
     }
   }
 }
