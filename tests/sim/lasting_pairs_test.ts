@@ -4,7 +4,7 @@ import { COLUMNS, describeCase, sampleOf } from "./pair_cases.ts";
 import { playPair } from "./play_pair.ts";
 
 /** `deno task sim pairs` has them all. */
-const SAMPLED = 50;
+const SAMPLED = 35;
 
 for (const column of COLUMNS) {
   Deno.test(`simulator: lasting faults and one more, ${column}`, () => {

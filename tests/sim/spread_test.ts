@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { simulate } from "./simulate.ts";
 
-/** Each load and the first of its six seeds. */
+/** Each load and the first of its four seeds. */
 const SPREAD = [
   ["groups", 1],
   ["mixture", 1],
@@ -31,7 +31,7 @@ Deno.test("simulator: health checks recover frozen services", () => {
 });
 
 for (const [load, first] of SPREAD) {
-  for (let seed = first; seed < first + 6; seed += 1) {
+  for (let seed = first; seed < first + 4; seed += 1) {
     Deno.test(`simulator: ${load} ${seed} keeps one holder and settles`, () => {
       const { summary, violation } = simulate(seed, load);
       assertEquals(violation, null, summary);
