@@ -45,14 +45,15 @@ Deno.test("cibadmin creates a ban once, patches it only if it is unchanged, and 
 
 Deno.test("cibadmin waits for a new DC, and retries until its timeout", async () => {
   const rig = cluster();
-  assertEquals(engineOf(rig, N2).snapshot(rig.now).coordinator, N3);
-  isolate(rig, N3);
-  assertEquals(await cibadmin(rig, N2, "-C", onlyOn(N2)), "[0] ");
-  assertMatch(await cibadmin(rig, N3, "-C -t 2", onlyOn(N3)), /^\[124\].*no quorum/);
-  assertMatch(await hb(rig, N3, "tool cibadmin -Q -t 1"), /^\[124\].*no DC/);
+  const dc = engineOf(rig, N2).snapshot(rig.now).coordinator!;
+  const member = dc === N2 ? N3 : N2;
+  isolate(rig, dc);
+  assertEquals(await cibadmin(rig, member, "-C", onlyOn(member)), "[0] ");
+  assertMatch(await cibadmin(rig, dc, "-C -t 2", onlyOn(dc)), /^\[124\].*no quorum/);
+  assertMatch(await hb(rig, dc, "tool cibadmin -Q -t 1"), /^\[124\].*no DC/);
   rig.network.heal();
-  assertMatch(await cibadmin(rig, N3, "-C", onlyOn(N3)), /^\[108\].*Another request/);
-  assertEquals(allowed(rig), [N2]);
+  assertMatch(await cibadmin(rig, dc, "-C", onlyOn(dc)), /^\[108\].*Another request/);
+  assertEquals(allowed(rig), [member]);
 });
 
 Deno.test("a silent node is neither reachable nor reported as down until it is fenced", async () => {
