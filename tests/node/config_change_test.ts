@@ -261,7 +261,10 @@ Deno.test("one that is behind does not go on once it does not hear the others an
 
 Deno.test("what one takes back is agreed on by the others, who have not heard of that", () => {
   const cast = new Cast({ nodes: 3, ...WEB });
-  const { rig, config, holder, others: [one, other] } = cast;
+  const { rig, config, holder, others } = cast;
+  // The DC finds the agreement, so it must not be the node that is cut off.
+  const { coordinator } = rig.daemons.get(holder)!.node.snapshot(rig.now);
+  const [one, other] = others[0] === coordinator ? others.toReversed() : others;
   const file = { ...config, ...SLOW };
   cast.reload(file, one!, other!);
   const mends = [holder, other!].map((name) => rig.network.cut(name, one!));

@@ -149,8 +149,10 @@ Deno.test("ping nodes do not delay a failover, even if both nodes have lost them
     rig.run(lostFor);
     assertEquals(rig.effects(N2, "ping"), []);
     rig.crash(N1);
-    const took = rig.until(() => rig.daemons.get(N2)?.node.lastPlan?.input.quorum === true, LONG);
-    assertLessOrEqual(took ?? Infinity, DEADTIME + 2);
+    const hasBegun = () =>
+      rig.effects(N2, "runAgent").some(({ operation }) => operation.action === "start");
+    assertEquals(hasBegun(), false);
+    assertLessOrEqual(rig.until(hasBegun, LONG) ?? Infinity, DEADTIME + 2);
     takesOver(rig, N2, 150);
   }
 });

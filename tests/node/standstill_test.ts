@@ -65,9 +65,10 @@ Deno.test("a cleanup starts the rest of a group without stopping its running mem
 });
 
 Deno.test("a node that never receives a cleanup does not block the group", () => {
-  const rig = failedEverywhere(nodeName("n3"));
+  const rig = NODES.values().map(failedEverywhere)
+    .find((each) => each.holders("fs")[0] !== each.leader);
+  assert(rig !== undefined, "the DC is always the active node");
   const [active] = rig.holders("fs");
-  assert(active !== rig.leader);
   rig.loses = (_from, to, message) =>
     to === active && (message === null || message.kind === "report");
   rig.ask(rig.leader, CLEANUP);

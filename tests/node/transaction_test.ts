@@ -89,10 +89,12 @@ class Story {
     }
   }
 
-  /** Partitions `isolated` in the step in which `saver` saves the accepted entry. */
-  isolateOnAccept(saver: NodeName, isolated: NodeName): void {
+  /** Partitions `isolated` in the step in which the first peer saves the accepted entry. */
+  isolateOnAccept(isolated: NodeName): void {
     this.rig.afterStep = () => {
-      if (ACCEPTED.read(this.rig.host(saver).disk.saved!.settings) === null) return;
+      const hasSaved = (name: NodeName) =>
+        name !== isolated && ACCEPTED.read(this.rig.host(name).disk.saved!.settings) !== null;
+      if (!this.rig.names.some(hasSaved)) return;
       this.isolate(isolated);
       this.rig.afterStep = () => {};
     };
@@ -167,7 +169,7 @@ Deno.test("a reinstalled node gets the committed revision unless reloads have re
 
 Deno.test("the next DC commits an entry that a quorum accepted before the proposer was isolated", () => {
   const story = new Story();
-  story.isolateOnAccept(n2, n1);
+  story.isolateOnAccept(n1);
   story.submit(n1, 1);
   story.rig.run(8000);
   assertEquals([story.outcome(n1), story.versions], ["unknown", [0, 1, 1]]);
