@@ -11,6 +11,7 @@ const BY_NAME = [
   "meta",
   "params",
   "pings",
+  "received",
   "resources",
   "settings",
   "unreachable",
