@@ -13,6 +13,7 @@ import {
   DEFAULT_OPTIONS,
   DIGEST_JOINT,
   formatAgentRef,
+  getOrInsertComputed,
   type Key,
   type Keys,
   NO_FENCING,
@@ -47,28 +48,25 @@ export class Digests {
    * each key. To be compared by `sameDigest`.
    */
   ofConfig(config: ClusterConfig): string {
-    const known = this.#ofConfigs.get(config);
-    if (known !== undefined) return known;
-    const shared = Object.entries(config).filter(([key]) => !PER_HOST.some((own) => own === key));
-    const unlessUsual = (value: unknown, usual: unknown) =>
-      canonical(value) === canonical(usual) ? {} : value;
-    const digest = this.#digest({
-      ...Object.fromEntries(shared),
-      options: unlessUsual(config.options, DEFAULT_OPTIONS),
-      fencing: unlessUsual(config.fencing, NO_FENCING),
+    return getOrInsertComputed(this.#ofConfigs, config, () => {
+      const shared = Object.entries(config).filter(([key]) => !PER_HOST.some((own) => own === key));
+      const unlessUsual = (value: unknown, usual: unknown) =>
+        canonical(value) === canonical(usual) ? {} : value;
+      return this.#digest({
+        ...Object.fromEntries(shared),
+        options: unlessUsual(config.options, DEFAULT_OPTIONS),
+        fencing: unlessUsual(config.fencing, NO_FENCING),
+      });
     });
-    this.#ofConfigs.set(config, digest);
-    return digest;
   }
 
   /** Changes where a running resource must be restarted to be what is configured. */
   ofResource(resource: ResourceConfig): string {
-    const known = this.#known.get(resource);
-    if (known !== undefined) return known;
-    const { agent, params } = resource;
-    const digest = this.#digest({ agent: formatAgentRef(agent), params });
-    this.#known.set(resource, digest);
-    return digest;
+    return getOrInsertComputed(
+      this.#known,
+      resource,
+      ({ agent, params }) => this.#digest({ agent: formatAgentRef(agent), params }),
+    );
   }
 
   #digest(value: unknown): string {
@@ -84,12 +82,10 @@ export class Digests {
  * nodes go on counting on each other.
  */
 export function digestOfTerms(config: ClusterConfig): string {
-  const known = OF_TERMS.get(config);
-  if (known !== undefined) return known;
-  const text = canonical(sharedTerms(config));
-  const digest = createHash("sha256").update(text).digest("hex").slice(0, 16);
-  OF_TERMS.set(config, digest);
-  return digest;
+  return getOrInsertComputed(OF_TERMS, config, () => {
+    const text = canonical(sharedTerms(config));
+    return createHash("sha256").update(text).digest("hex").slice(0, 16);
+  });
 }
 
 /** They are told in each keepalive, and compared with what is heard. */
