@@ -130,7 +130,9 @@ export class Outbox {
   ): readonly Effect[] {
     const message = this.#keepaliveOf(ownState, now);
     const isDue = this.#isToSay(message, now);
+    this.#mayBeVerified ||= ownState.succeeds !== null;
     const reports = this.#reportChanges(ownState, isDue, now);
+    // The heartbeat follows the reports, so its echo counts only for later ones.
     this.#mayBeVerified ||= isDue && message.hears.length > 0;
     return [
       ...reports,
@@ -170,7 +172,7 @@ export class Outbox {
       fencing: last?.reported.fencing === fencing ? null : fencing,
       readiness: last?.reported.readiness === readiness ? undefined : readiness,
     };
-    return this.#hasReceivers(ownState) ? this.#sendReport(ownState, changes, null, now) : [];
+    return this.#mayBeVerified ? this.#sendReport(ownState, changes, null, now) : [];
   }
 
   /**
@@ -178,16 +180,11 @@ export class Outbox {
    * repeats the whole report from time to time.
    */
   #repeatReport(ownState: OwnState, now: Instant): readonly Effect[] {
-    if (ownState.coordinator !== null || !this.isDue(now)) return [];
-    if (!this.#hasReceivers(ownState)) return [];
+    if (ownState.coordinator !== null || !this.isDue(now) || !this.#mayBeVerified) return [];
     this.#beats += 1;
     if (this.#beats < REPEAT_AFTER) return [];
     this.#beats = 0;
     return this.reportAll(ownState, null, now);
-  }
-
-  #hasReceivers({ succeeds }: OwnState): boolean {
-    return this.#mayBeVerified ||= succeeds !== null;
   }
 
   /** The whole report, to a node that has asked for it; null: to all. */
