@@ -153,6 +153,22 @@ Deno.test("only io, the lab and the demo name Deno", () => {
   assertEquals(paths(naming), []);
 });
 
+Deno.test("the daemon does not use Deno.Command, whose children inherit real-time priority", () => {
+  const interactive = ["src/io/process/editor.ts", "src/io/process/root_shell.ts"];
+  const users = sources.filter(({ path, code }) =>
+    moduleOf(path) !== "lab" && code.includes("Deno.Command")
+  );
+  assertEquals(paths(users), interactive);
+});
+
+Deno.test("tests that use process-wide state run in their own process", () => {
+  const shared = /\bDeno\.(env\.(set|delete)|umask|chdir)\(|"\/proc\/self\/(fd|oom_score_adj)"/;
+  const unprotected = typescript.filter(({ path, code, imports }) =>
+    path.endsWith("_test.ts") && shared.test(code) && !imports.includes("tests/own_process.ts")
+  );
+  assertEquals(paths(unprotected), []);
+});
+
 Deno.test("words leave only over the borders that make them printable", () => {
   const borders: readonly (readonly [RegExp, RegExp])[] = [
     // The lab and the demo hand on what hb itself has said.

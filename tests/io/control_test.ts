@@ -7,6 +7,7 @@ import { openControl } from "../../src/io/http/control_server.ts";
 import { groupId, userWords } from "../../src/io/facts/host.ts";
 import type { Handler } from "../../src/io/http/server.ts";
 import { peerOf, StatusEndpoint } from "../../src/io/http/status_endpoint.ts";
+import { testInOwnProcess } from "../own_process.ts";
 
 async function inDirectory(act: (directory: string) => Promise<void>): Promise<void> {
   const directory = await Deno.makeTempDir();
@@ -55,19 +56,23 @@ Deno.test("a request is answered, whatever the length and form of the answer", (
     await server.close();
   }));
 
-Deno.test("only its user and the group haclient may open the socket", () =>
-  inDirectory(async (directory) => {
-    const path = `${directory}/hb.sock`;
-    const before = Deno.umask(0o077);
-    const server = await open(path, app.fetch).finally(() => Deno.umask(before));
-    const { mode, gid } = await Deno.stat(path);
-    assertEquals(mode! & 0o777, 0o660);
-    const group = groupId("haclient");
-    if (group !== null && Deno.uid() === 0) assertEquals(gid, group);
-    await server.close();
-    const after = await Deno.stat(path).catch((error) => error);
-    assert(after instanceof Deno.errors.NotFound);
-  }));
+testInOwnProcess(
+  import.meta,
+  "only its user and the group haclient may open the socket",
+  () =>
+    inDirectory(async (directory) => {
+      const path = `${directory}/hb.sock`;
+      const before = Deno.umask(0o077);
+      const server = await open(path, app.fetch).finally(() => Deno.umask(before));
+      const { mode, gid } = await Deno.stat(path);
+      assertEquals(mode! & 0o777, 0o660);
+      const group = groupId("haclient");
+      if (group !== null && Deno.uid() === 0) assertEquals(gid, group);
+      await server.close();
+      const after = await Deno.stat(path).catch((error) => error);
+      assert(after instanceof Deno.errors.NotFound);
+    }),
+);
 
 Deno.test("what a dead daemon left is removed, a living one is left alone", () =>
   inDirectory(async (directory) => {

@@ -3,6 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import { libc } from "../../src/io/host/libc.ts";
 import { Deaths } from "../../src/io/process/deaths.ts";
 import { until } from "../../src/lab/mod.ts";
+import { testInOwnProcess } from "../own_process.ts";
 
 const F_DUPFD = 0;
 
@@ -16,11 +17,10 @@ const watched = (): readonly number[] =>
     }
   });
 
-Deno.test({
-  name:
-    "an end is told once, and no other file is closed, though a child still holds the descriptor",
-  sanitizeOps: false,
-  fn: async () => {
+testInOwnProcess(
+  import.meta,
+  "an end is told once, and no other file is closed, though a child still holds the descriptor",
+  async () => {
     const process = new Deno.Command("sleep", { args: ["60"] }).spawn();
     const deaths = new Deaths();
     const others = watched();
@@ -47,19 +47,15 @@ Deno.test({
     libc().close(next);
     libc().close(held);
   },
-});
-
-Deno.test(
-  "an exit is detected on a kernel without pidfd_open",
-  { sanitizeOps: false },
-  async () => {
-    const process = new Deno.Command("sleep", { args: ["60"] }).spawn();
-    const others = watched();
-    let hasEnded = false;
-    new Deaths(() => -1).watch(process.pid, () => hasEnded = true);
-    assertEquals([watched(), hasEnded], [others, false]);
-    process.kill("SIGKILL");
-    await process.status;
-    await until("the exit is reported", 30_000, () => hasEnded);
-  },
 );
+
+testInOwnProcess(import.meta, "an exit is detected on a kernel without pidfd_open", async () => {
+  const process = new Deno.Command("sleep", { args: ["60"] }).spawn();
+  const others = watched();
+  let hasEnded = false;
+  new Deaths(() => -1).watch(process.pid, () => hasEnded = true);
+  assertEquals([watched(), hasEnded], [others, false]);
+  process.kill("SIGKILL");
+  await process.status;
+  await until("the exit is reported", 30_000, () => hasEnded);
+});

@@ -6,6 +6,7 @@ import { AgentRunner, runInquiry, runOperation } from "../../src/io/agent/run_ag
 import { AgentCatalog } from "../../src/io/agent/metadata.ts";
 import { runProgram } from "../../src/io/process/program.ts";
 import { HOST, operation, resource } from "../agent/agents.ts";
+import { testInOwnProcess } from "../own_process.ts";
 
 const HAS_AGENTS = await Deno.stat("/usr/lib/ocf/resource.d/heartbeat/Dummy")
   .then(() => true, () => false);
@@ -126,46 +127,54 @@ Deno.test("an agent without its script is not installed", () =>
     );
   }));
 
-Deno.test("an init script gets an ordinary process: clean, unprotected, in a session of its own", () =>
-  onHost(async (host, dir) => {
-    await script(
-      `${dir}/show`,
-      `env | sort; umask; pwd; cat; cat /proc/self/oom_score_adj
+testInOwnProcess(
+  import.meta,
+  "an init script gets an ordinary process: clean, unprotected, in a session of its own",
+  () =>
+    onHost(async (host, dir) => {
+      await script(
+        `${dir}/show`,
+        `env | sort; umask; pwd; cat; cat /proc/self/oom_score_adj
        grep -E 'Sig(Blk|Ign)' /proc/self/status; ps -o sid=,pid= -p $$`,
-    );
-    protectSelf("-500");
-    const outcome = await runOperation(operation("lsb:show", "start"), host);
-    protectSelf("0");
-    assert(outcome.kind === "exited");
-    const said = outcome.output.trim().split("\n");
-    const variables = said.slice(0, said.indexOf("0022")).map((line) => line.split("=")[0]);
-    assertEquals(
-      variables.filter((name) => !["_", "PWD", "OLDPWD", "SHLVL"].includes(name!)),
-      ["HB_CLUSTER", "HB_NODE", "HB_RUN", "LANG", "PATH"],
-    );
-    const [, cwd, oom, blocked, ignored, ids] = said.slice(said.indexOf("0022"));
-    assertEquals([cwd, Number(oom) >= 0], ["/", true]);
-    assertMatch(blocked!, /\t0{16}$/);
-    // 32 and 33 are the C library's own (signal(7)); Deno may hand them on.
-    const mask = BigInt(`0x${ignored!.split("\t")[1]}`);
-    assertEquals(mask & ~0x180000000n, 0n);
-    const [session, pid] = ids!.trim().split(/\s+/);
-    assertEquals(session, pid);
-  }));
+      );
+      protectSelf("-500");
+      const outcome = await runOperation(operation("lsb:show", "start"), host);
+      protectSelf("0");
+      assert(outcome.kind === "exited");
+      const said = outcome.output.trim().split("\n");
+      const variables = said.slice(0, said.indexOf("0022")).map((line) => line.split("=")[0]);
+      assertEquals(
+        variables.filter((name) => !["_", "PWD", "OLDPWD", "SHLVL"].includes(name!)),
+        ["HB_CLUSTER", "HB_NODE", "HB_RUN", "LANG", "PATH"],
+      );
+      const [, cwd, oom, blocked, ignored, ids] = said.slice(said.indexOf("0022"));
+      assertEquals([cwd, Number(oom) >= 0], ["/", true]);
+      assertMatch(blocked!, /\t0{16}$/);
+      // 32 and 33 are the C library's own (signal(7)); Deno may hand them on.
+      const mask = BigInt(`0x${ignored!.split("\t")[1]}`);
+      assertEquals(mask & ~0x180000000n, 0n);
+      const [session, pid] = ids!.trim().split(/\s+/);
+      assertEquals(session, pid);
+    }),
+);
 
-Deno.test("a shell script is unprotected too, and keeps its operands and line numbers", async () => {
-  const text = 'echo "$0 $1 $(umask) $PWD $(cat /proc/self/oom_score_adj)"\nno-such-program';
-  const umask = Deno.umask(0o077);
-  protectSelf("-500");
-  const outcome = await runProgram(
-    { programs: ["/bin/sh"], args: ["-c", text, "name", "a b"], env: { PATH: "/usr/bin:/bin" } },
-    { timeout: 10_000 },
-  );
-  protectSelf("0");
-  Deno.umask(umask);
-  assert(outcome.kind === "exited");
-  assertMatch(outcome.output, /^name a b 0022 \/ \d+\nname: (line )?2: no-such-program/);
-});
+testInOwnProcess(
+  import.meta,
+  "a shell script is unprotected too, and keeps its operands and line numbers",
+  async () => {
+    const text = 'echo "$0 $1 $(umask) $PWD $(cat /proc/self/oom_score_adj)"\nno-such-program';
+    const umask = Deno.umask(0o077);
+    protectSelf("-500");
+    const outcome = await runProgram(
+      { programs: ["/bin/sh"], args: ["-c", text, "name", "a b"], env: { PATH: "/usr/bin:/bin" } },
+      { timeout: 10_000 },
+    );
+    protectSelf("0");
+    Deno.umask(umask);
+    assert(outcome.kind === "exited");
+    assertMatch(outcome.output, /^name a b 0022 \/ \d+\nname: (line )?2: no-such-program/);
+  },
+);
 
 Deno.test("a Heartbeat script is taken from resource.d, else from init.d, with its arguments", () =>
   onHost(async (host, dir) => {
@@ -269,17 +278,21 @@ esac`,
     assertEquals(await run(old, host), "failed (error) open cifs,password=****");
   }));
 
-Deno.test("no descriptor is lost over many runs", () =>
-  onHost(async (host, dir) => {
-    await script(`${dir}/ok`, `exit 0`);
-    const open = () => [...Deno.readDirSync("/proc/self/fd")].length;
-    await runOperation(operation("lsb:ok", "monitor"), host);
-    const before = open();
-    for (let round = 0; round < 20; round++) {
+testInOwnProcess(
+  import.meta,
+  "no descriptor is lost over many runs",
+  () =>
+    onHost(async (host, dir) => {
+      await script(`${dir}/ok`, `exit 0`);
+      const open = () => [...Deno.readDirSync("/proc/self/fd")].length;
       await runOperation(operation("lsb:ok", "monitor"), host);
-    }
-    assertLess(open(), before + 3);
-  }));
+      const before = open();
+      for (let round = 0; round < 20; round++) {
+        await runOperation(operation("lsb:ok", "monitor"), host);
+      }
+      assertEquals(open(), before);
+    }),
+);
 
 /** What comes of an operation in a process that lacks file descriptors for so long. */
 async function lacking(ms: number, asked: Operation, host: AgentHost): Promise<Outcome> {

@@ -6,6 +6,7 @@ import { fenceDeviceName, type Instant, nodeName, resourceId } from "../../src/m
 import type { SavedState } from "../../src/node/mod.ts";
 import { resource } from "../agent/agents.ts";
 import { CONTROL } from "../model/foreign_text.ts";
+import { testInOwnProcess } from "../own_process.ts";
 
 const WALL = 1_700_000_000_000;
 
@@ -186,21 +187,25 @@ Deno.test("two daemons cannot have one state directory", () =>
     await (await open(directory)).store.close();
   }));
 
-Deno.test("a directory is free once it is closed, also while a child between fork and exec shares it", () =>
-  inDirectory(async (directory) => {
-    const { store } = await open(directory);
-    const path = await Deno.realPath(directory);
-    const shared = [...Deno.readDirSync("/proc/self/fd")].map(({ name }) => Number(name))
-      .find((fd) => linkOf(`/proc/self/fd/${fd}`) === path);
-    assert(shared !== undefined);
-    const child = libc().fcntl(shared, F_DUPFD, 0);
-    try {
-      await store.close();
-      await (await open(directory)).store.close();
-    } finally {
-      libc().close(child);
-    }
-  }));
+testInOwnProcess(
+  import.meta,
+  "a directory is free once it is closed, also while a child between fork and exec shares it",
+  () =>
+    inDirectory(async (directory) => {
+      const { store } = await open(directory);
+      const path = await Deno.realPath(directory);
+      const shared = [...Deno.readDirSync("/proc/self/fd")].map(({ name }) => Number(name))
+        .find((fd) => linkOf(`/proc/self/fd/${fd}`) === path);
+      assert(shared !== undefined);
+      const child = libc().fcntl(shared, F_DUPFD, 0);
+      try {
+        await store.close();
+        await (await open(directory)).store.close();
+      } finally {
+        libc().close(child);
+      }
+    }),
+);
 
 for (
   const [fault, text] of [

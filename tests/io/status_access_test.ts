@@ -7,6 +7,7 @@ import { documentOf } from "../status/documents.ts";
 import { type Certificate, withCertificate } from "./certificate.ts";
 import { eventually } from "./etcd_members.ts";
 import { freePort } from "./free_port.ts";
+import { testInOwnProcess } from "../own_process.ts";
 
 const TOKEN = "0123456789abcdef";
 
@@ -103,18 +104,22 @@ const sockets = (): number =>
     }
   }).length;
 
-Deno.test("those who do not finish their handshake keep no descriptor, and keep nobody out", () =>
-  withPort(async (port) => {
-    const before = sockets();
-    const idle: Deno.Conn[] = [];
-    for (let count = 0; count < 40; count++) {
-      const connection = await Deno.connect({ hostname: "127.0.0.1", port: port.port });
-      if (count % 2 === 0) await connection.write(new Uint8Array([0x16, 3, 1]));
-      idle.push(connection);
-    }
-    assertEquals((await ask(port, "/livez"))[0], 200);
-    // Eight of this host may stay; the other ends are this process's own.
-    await eventually("the others are gone", () => sockets() <= before + idle.length + 8);
-    assert(port.endpoint.rejected >= 32);
-    for (const connection of idle) connection.close();
-  }));
+testInOwnProcess(
+  import.meta,
+  "those who do not finish their handshake keep no descriptor, and keep nobody out",
+  () =>
+    withPort(async (port) => {
+      const before = sockets();
+      const idle: Deno.Conn[] = [];
+      for (let count = 0; count < 40; count++) {
+        const connection = await Deno.connect({ hostname: "127.0.0.1", port: port.port });
+        if (count % 2 === 0) await connection.write(new Uint8Array([0x16, 3, 1]));
+        idle.push(connection);
+      }
+      assertEquals((await ask(port, "/livez"))[0], 200);
+      // Eight of this host may stay; the other ends are this process's own.
+      await eventually("the others are gone", () => sockets() <= before + idle.length + 8);
+      assert(port.endpoint.rejected >= 32);
+      for (const connection of idle) connection.close();
+    }),
+);

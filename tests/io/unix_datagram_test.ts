@@ -3,6 +3,7 @@ import { libc } from "../../src/io/host/libc.ts";
 import { notify } from "../../src/io/log/systemd.ts";
 import { sendToSyslog } from "../../src/io/log/syslog.ts";
 import { sendToUnixSocket } from "../../src/io/net/socket.ts";
+import { testInOwnProcess } from "../own_process.ts";
 
 /** It stays open until the process ends; opened within a test, it would be taken for a leak. */
 libc();
@@ -19,16 +20,20 @@ async function received(run: (path: string) => void): Promise<string> {
   return new TextDecoder().decode(bytes);
 }
 
-Deno.test("systemd is told where it asked to be, one thing at a time whatever is in it", async () => {
-  const before = Deno.env.get("NOTIFY_SOCKET");
-  const said = await received((path) => {
-    Deno.env.set("NOTIFY_SOCKET", path);
-    notify("STATUS", "attribute x is 1\nMAINPID=1\u2028\x1b[2J");
-  });
-  assertEquals(said, "STATUS=attribute x is 1 | MAINPID=1\\u2028\\u001b[2J");
-  if (before === undefined) Deno.env.delete("NOTIFY_SOCKET");
-  else Deno.env.set("NOTIFY_SOCKET", before);
-});
+testInOwnProcess(
+  import.meta,
+  "systemd is told where it asked to be, one thing at a time whatever is in it",
+  async () => {
+    const before = Deno.env.get("NOTIFY_SOCKET");
+    const said = await received((path) => {
+      Deno.env.set("NOTIFY_SOCKET", path);
+      notify("STATUS", "attribute x is 1\nMAINPID=1\u2028\x1b[2J");
+    });
+    assertEquals(said, "STATUS=attribute x is 1 | MAINPID=1\\u2028\\u001b[2J");
+    if (before === undefined) Deno.env.delete("NOTIFY_SOCKET");
+    else Deno.env.set("NOTIFY_SOCKET", before);
+  },
+);
 
 Deno.test("an abstract socket begins with a zero byte and has no file", () => {
   assertEquals(sendToUnixSocket("@hb-test-nobody-listens", "x")?.name, "ECONNREFUSED");

@@ -1,0 +1,27 @@
+/**
+ * `deno test --parallel` runs test files as threads of one process. They share the descriptor table,
+ * the environment, the umask and the OOM score, so a test that uses these needs its own process.
+ */
+import { assertMatch } from "@std/assert";
+
+const CHILD_FLAG = "--own-process";
+
+/** Registers a test of the file `module`, and runs it alone in a child process. */
+export function testInOwnProcess(
+  module: ImportMeta,
+  name: string,
+  fn: () => void | Promise<void>,
+): void {
+  if (Deno.args.includes(CHILD_FLAG)) {
+    // Descriptors and pending operations cannot leak into another test.
+    return Deno.test({ name, fn, sanitizeOps: false, sanitizeResources: false });
+  }
+  Deno.test(name, async () => {
+    const { stdout, stderr } = await new Deno.Command(Deno.execPath(), {
+      args: ["test", "-A", "--no-check", `--filter=${name}`, module.url, "--", CHILD_FLAG],
+      env: { NO_COLOR: "1" },
+    }).output();
+    const output = [stdout, stderr].map((bytes) => new TextDecoder().decode(bytes)).join("");
+    assertMatch(output, /^ok \| 1 passed \| 0 failed/m, output);
+  });
+}
