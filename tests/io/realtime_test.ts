@@ -58,6 +58,12 @@ Deno.test("all threads get real-time priority, and agents do not", async () => {
   assertEquals([threads, agents], [[wasRefused ? "0" : "2"], "0\n0\n"]);
 });
 
+Deno.test("all threads get real-time priority if /proc belongs to another PID namespace", async () => {
+  const { wasRefused } = await policies();
+  const { threads } = await policies(wasRefused ? [] : ["unshare", "--pid", "--fork"]);
+  assertEquals(threads, [wasRefused ? "0" : "2"]);
+});
+
 Deno.test("agents do not keep real-time priority without CAP_SYS_NICE", async () => {
   // A process that already has the priority may keep it without the capability.
   const prefix = ["chrt", "--rr", "2", "setpriv", "--bounding-set=-sys_nice"];

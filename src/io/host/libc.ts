@@ -54,6 +54,7 @@ export const POLLOUT = 4;
 const NAMES = {
   1: "EPERM",
   2: "ENOENT",
+  3: "ESRCH",
   4: "EINTR",
   6: "ENXIO",
   11: "EAGAIN",

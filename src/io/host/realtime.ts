@@ -32,6 +32,19 @@ let isRealtime = false;
 const setRealtime = (thread: number): boolean =>
   libc().sched_setscheduler(thread, SCHED_RR, cInt(PRIORITY)) === 0;
 
+/** Lists this process's threads by their IDs in its own PID namespace, which /proc may not share. */
+const threadIds = (): readonly number[] =>
+  Array.from(Deno.readDirSync("/proc/self/task")).flatMap(({ name }) => {
+    try {
+      const status = Deno.readTextFileSync(`/proc/self/task/${name}/status`);
+      // A kernel without PID namespaces has no NSpid (proc(5)).
+      return Number(/^NSpid:.*\s(\d+)$/m.exec(status)?.[1] ?? name);
+    } catch {
+      // The thread has exited.
+      return [];
+    }
+  });
+
 /**
  * Gives all present and future threads real-time priority. Returns null, or a warning.
  *
@@ -41,10 +54,8 @@ const setRealtime = (thread: number): boolean =>
  */
 export function becomeRealtime(): string | null {
   isRealtime = setRealtime(0);
-  if (isRealtime) {
-    const threads = Array.from(Deno.readDirSync("/proc/self/task"), ({ name }) => Number(name));
-    // The /proc of another PID namespace has other numbers.
-    if (threads.includes(Deno.pid)) threads.forEach(setRealtime);
+  // ESRCH: the thread has exited.
+  if (isRealtime && threadIds().every((id) => setRealtime(id) || lastRefusal().name === "ESRCH")) {
     return null;
   }
   return `Cannot set real-time priority: ${lastRefusal().text}; high CPU load may delay heartbeats ` +
