@@ -7,6 +7,7 @@
  * `deno task bench systemd [MOVES]` compares a planned move with Pacemaker and with systemctl.
  * `deno task bench checks [ROUNDS]` compares health checks and virtual IP repair with keepalived.
  * `deno task bench virtual-ips [COUNT...]` moves many virtual IPs with hb and with keepalived.
+ * `deno task bench cold-starts [STARTS [NODES [DEADTIME]]]` counts false deaths at 1,000 resources.
  * `deno task bench engine` times the engine's part of a move and a failover in the simulator.
  * `deno task bench memory [MINUTES]` samples the memory of two busy daemons. `memory-uncompiled`
  * does the same with the bundle of dist/hb, on the Deno that runs this task.
@@ -25,7 +26,7 @@ import { sideBySide } from "./side_by_side.ts";
 import { starting } from "./starting.ts";
 import { compareSystemdMoves } from "./systemd_move.ts";
 import { printTable, type Row, spread } from "./table.ts";
-import { compareVirtualIps } from "./virtual_ips.ts";
+import { compareVirtualIps, countFalseDeaths } from "./virtual_ips.ts";
 
 const HB: HbCommand = [new URL("../../dist/hb", import.meta.url).pathname];
 const ROUNDS = 5;
@@ -66,6 +67,13 @@ if (first === "virtual-ips" && sizes.every((size) => Number.isInteger(size) && s
   await compareVirtualIps(HB, sizes.length > 0 ? sizes : [100, 1000]);
   Deno.exit(0);
 }
+if (first === "cold-starts") {
+  const [, starts = "20", nodes = "3", deadtime = "1s"] = Deno.args;
+  if (Number(starts) >= 1 && Number(nodes) >= 2) {
+    await countFalseDeaths(HB, Number(starts), Number(nodes), deadtime);
+    Deno.exit(0);
+  }
+}
 const isUncompiled = first === "memory-uncompiled";
 if ((first === "memory" || isUncompiled) && Number(second ?? MEMORY_MINUTES) > 0) {
   if (isUncompiled) await prepareUncompiled();
@@ -80,7 +88,7 @@ const rounds = Number(first ?? ROUNDS);
 if (!(rounds >= 1)) {
   console.error(
     "Usage: deno task bench [ROUNDS | systemd [MOVES] | side-by-side [ROUNDS] | overload [MINUTES] | " +
-      "virtual-ips [COUNT...] | engine | " +
+      "virtual-ips [COUNT...] | cold-starts [STARTS [NODES [DEADTIME]]] | engine | " +
       "{memory|memory-uncompiled} [MINUTES] | " +
       `baseline EXECUTABLE [ROUNDS] | {checks|${CHECK_BENCHMARKS.join("|")}} [ROUNDS]]`,
   );

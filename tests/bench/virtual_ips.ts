@@ -182,6 +182,35 @@ const RUNS = [
   ["hb", 3, false, hbPartition],
 ] as const;
 
+const COLD_START_RESOURCES = 1000;
+
+/** Starts all nodes together, repeatedly, and counts the starts that had a false death. */
+export async function countFalseDeaths(
+  hb: HbCommand,
+  starts: number,
+  nodes: number,
+  deadtime: string,
+): Promise<void> {
+  const size = COLD_START_RESOURCES;
+  let affected = 0;
+  for (let start = 0; start < starts; start += 1) {
+    const lab = await Lab.open({ hb, nodes });
+    try {
+      const counters = lab.nodes.map(counter);
+      await startHb(lab, { size, deadtime, isOneResource: false });
+      await when("the start", () => counters.reduce((sum, count) => sum + count(), 0) >= size);
+      await pause(SETTLE);
+      if (lab.nodes.flatMap(deathsSeenBy).length > 0) affected += 1;
+    } finally {
+      await lab.close();
+    }
+  }
+  console.log(
+    `${nodes} nodes, ${size} resources, deadtime ${deadtime}: ` +
+      `${affected} of ${starts} cold starts had a false death`,
+  );
+}
+
 /** Prints one row for each size and run. Times are in milliseconds. */
 export async function compareVirtualIps(hb: HbCommand, sizes: readonly number[]): Promise<void> {
   const print = (cells: readonly unknown[]): void => console.log(`| ${cells.join(" | ")} |`);
