@@ -4,8 +4,9 @@
  */
 import fc from "fast-check";
 
-// Drawn before chance is gone; a failed property prints it.
-fc.configureGlobal({ seed: crypto.getRandomValues(new Int32Array(1))[0] ?? 0 });
+// A failed property prints its seed, and the variable SEED repeats it.
+const seed = Deno.env.get("SEED") ?? crypto.getRandomValues(new Int32Array(1))[0];
+fc.configureGlobal({ seed: Number(seed) });
 
 const gone = (what: string) => (): never => {
   throw new Error(`the engine is pure: ${what} is not for it`);

@@ -16,6 +16,7 @@ import {
   type ScheduleInput,
   type Transition,
 } from "../../src/scheduler/mod.ts";
+import { copiesIn, overlappingUnits } from "../../src/scheduler/live/copies.ts";
 import { verify } from "./verify.ts";
 import { arbitraryInput, tidyInput } from "./arbitrary_input.ts";
 import { STOPPED, tellPlan } from "./story.ts";
@@ -139,6 +140,10 @@ Deno.test("once the fenced nodes are off, a plan that is carried out leaves noth
       fc.pre(!better || sizeOf(input.kept) + sizeOf(input.moves) === 0);
       // What several hold moves only once one of them has it alone.
       fc.pre(sizeOf(input.kept) === 0 || sizeOf(input.moves) === 0);
+      // The scheduler sees a copy as a start, which can wait for a node that cannot be fenced. The
+      // group then needs a second plan. The next test checks that the plans converge.
+      const hasCopies = copiesIn(input, overlappingUnits(input)).length > 0;
+      fc.pre(!hasCopies || input.nodes.every(({ standing }) => standing !== "unclean"));
       const plan = schedule(input);
       const actions = prefix(plan, order);
       assertEquals(actions.length, plan.actions.length);
