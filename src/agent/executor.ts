@@ -332,7 +332,7 @@ export class Executor {
       pidFiles: pidFilesOf(begun.resource, traits),
       timeout,
     };
-    record.running = { operation, cancelled: false };
+    record.running = { operation, cancelled: false, needsRecheck: false };
     this.#byOperation.set(operation.id, record);
     this.#workload.submit(operation);
   }
@@ -369,12 +369,13 @@ export class Executor {
 
   #conclude(record: ResourceRecord, { outcome, wall, took }: OperationEnd, now: Instant): void {
     assert(record.running !== null, "only a running operation can finish");
-    const { operation: done, cancelled } = record.running;
+    const { operation: done, cancelled, needsRecheck } = record.running;
     const { startFailureIsFatal } = this.#rules;
     const conclusion = cancelled
       ? concludeCancelled(record, done.action)
       : conclude(record, done, outcome, { wall, took, now, startFailureIsFatal });
     this.#end(record, done.action, conclusion);
+    if (needsRecheck) hastenMonitor(record, now);
   }
 
   #end(record: ResourceRecord, done: AgentAction, { events, news }: Conclusion): void {

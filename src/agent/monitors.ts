@@ -49,9 +49,12 @@ export function rescheduleMonitor(record: ResourceRecord, key: MonitorKey, now: 
   if (monitor !== undefined) record.monitorDueAt.set(keyOf(key), later(now, monitor.interval));
 }
 
-/** Makes the shallowest monitor due, unless another operation is to change the resource. */
+/** Makes the shallowest monitor of a started resource due now, or after the running operation. */
 export function hastenMonitor(record: ResourceRecord, now: Instant): void {
-  if (record.state !== "started" || record.running !== null) return;
+  const { running, state } = record;
+  // A start replaces the process that has exited.
+  if (running !== null) running.needsRecheck = running.operation.action !== "start";
+  if (running !== null || state !== "started") return;
   const [first] = monitorsOf(record).toSorted((one, other) => one.depth - other.depth);
   if (first !== undefined) record.monitorDueAt.set(keyOf(first), now);
 }

@@ -33,8 +33,8 @@ export interface ResourceRecord {
   startedAt: Instant | null;
   /** Further variables that its agent got at the start, e.g. the number of the instance. */
   meta: Readonly<Record<string, string>>;
-  /** One operation at a time. */
-  running: { readonly operation: Operation; cancelled: boolean } | null;
+  /** One operation at a time. `needsRecheck`: its result may predate a failure on the host. */
+  running: { readonly operation: Operation; cancelled: boolean; needsRecheck: boolean } | null;
   next: RequestedAction | null;
   instruction: (InstructionId & { readonly finished: boolean }) | null;
   failures: readonly OperationFailures[];

@@ -31,6 +31,31 @@ Deno.test("a start, its monitors at their interval, a stop", () => {
   assertEquals([rig.state("a"), rig.of("a").busy], ["stopped", null]);
 });
 
+Deno.test("a process exit during a monitor causes one more monitor", () => {
+  const rig = ExecutorRig.busy(A).tick(10_000);
+  // The monitor may have read the state before the exit.
+  rig.executor.suspect(A.id, instant(10_001));
+  rig.end(OK).tick(10_002);
+  assertEquals(rig.begun, ["monitor a", "monitor a"]);
+  rig.end(OK).tick(19_000);
+  assertEquals(rig.begun, ["monitor a", "monitor a"]);
+});
+
+Deno.test("a process exit during a probe causes a monitor", () => {
+  const rig = new ExecutorRig([A]).tick();
+  rig.executor.suspect(A.id, instant(0));
+  rig.end(OK).tick(1);
+  assertEquals(rig.begun, ["probe a", "monitor a"]);
+});
+
+Deno.test("a process exit during a stop or a start causes no monitor", () => {
+  const rig = ExecutorRig.busy(A).order("a", "stop").order("a", "start");
+  rig.executor.suspect(A.id, instant(0));
+  rig.end(OK).executor.suspect(A.id, instant(0));
+  rig.end(OK).tick(9_999);
+  assertEquals(rig.begun, ["stop a", "start a"]);
+});
+
 Deno.test("an order that comes again, or late, is not carried out again", () => {
   const rig = ExecutorRig.idle(A);
   rig.order("a", "start", 5).order("a", "start", 5).end(OK).order("a", "start", 5);

@@ -31,6 +31,28 @@ onHosts(
   },
 );
 
+/** Kills nginx once, after a monitor has read that it runs and before the monitor exits. */
+const KILL_DURING_MONITOR = `#!/bin/sh
+state=$(/usr/bin/systemctl "$@") || exit
+echo "$state"
+if echo "$state" | grep -qx SubState=running && echo "$state" | grep -qx Job=; then
+  rm "$0"
+  /usr/bin/systemctl kill --signal=KILL nginx
+  sleep 0.2
+fi
+exit 0
+`;
+
+onHosts("a unit that dies during a monitor is started again", SELDOM, async (hosts) => {
+  const { n1, probe } = hosts;
+  await n1.write("/usr/local/sbin/systemctl", KILL_DURING_MONITOR);
+  await n1.shell("chmod +x /usr/local/sbin/systemctl; /usr/bin/systemctl restart nginx");
+  await until("the failure is counted", EVENTUALLY, async () => await failuresOf(hosts) === 1);
+  const counted = labNow();
+  await until("nginx responds again", EVENTUALLY, () => (probe.last?.at ?? 0) > counted);
+  assertEquals(probe.last?.from, "n1");
+});
+
 onHosts(
   "a unit stopped by hand is started again, and not once hb is told",
   SELDOM,

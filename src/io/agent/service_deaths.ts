@@ -7,15 +7,17 @@
  */
 import type { Operation, Outcome } from "../../agent/mod.ts";
 import { type ResourceId, wholeUnit } from "../../model/mod.ts";
-import { statOf } from "../file/stat.ts";
 import { readTextSync } from "../file/text_file.ts";
 import { Deaths } from "../process/deaths.ts";
 import { runTool } from "../process/run_tool.ts";
+import { startTimeOf } from "../process/start_time.ts";
 
 export class ServiceDeaths {
   readonly #deaths = new Deaths();
   /** The process that is watched for each resource. */
   readonly #watched = new Map<ResourceId, number>();
+  /** The last process that exited before its watch. A repeated report would cause endless monitors. */
+  readonly #missed = new Map<ResourceId, number>();
 
   constructor(private readonly died: (id: ResourceId) => void) {}
 
@@ -23,16 +25,20 @@ export class ServiceDeaths {
   async learn(operation: Operation, outcome: Outcome): Promise<void> {
     const { id, agent } = operation.resource;
     const pid = await mainProcess(operation, outcome);
-    // The main process may have exited before it could be watched.
+    // systemd resets MainPID when the main process exits.
     const isStartedUnit = agent.class === "systemd" && operation.action === "start";
-    if (isStartedUnit && statOf(`/proc/${pid}`) === null) return this.died(id);
+    if (isStartedUnit && pid === 0) return this.died(id);
     if (pid === 0 || this.#watched.get(id) === pid) return;
-    this.#watched.set(id, pid);
-    this.#deaths.watch(pid, () => {
+    const isAlive = this.#deaths.watch(pid, () => {
       if (this.#watched.get(id) !== pid) return;
       this.#watched.delete(id);
       this.died(id);
     });
+    if (isAlive) this.#watched.set(id, pid);
+    else if (this.#missed.get(id) !== pid) {
+      this.#missed.set(id, pid);
+      this.died(id);
+    }
   }
 }
 
@@ -43,7 +49,10 @@ async function mainProcess(
 ): Promise<number> {
   if (outcome.kind !== "exited") return 0;
   if (agent.class !== "systemd") {
-    return pidFiles.map(processIn).find((pid) => pid > 1 && statOf(`/proc/${pid}`) !== null) ?? 0;
+    const pids = pidFiles.map(processIn).filter((pid) => pid > 1);
+    // Right after a start, the service may not have replaced a stale PID file yet.
+    const exited = action === "start" ? undefined : pids[0];
+    return pids.find((pid) => startTimeOf(pid) !== null) ?? exited ?? 0;
   }
   const asked = ["systemctl", "show", "--property=MainPID", "--", wholeUnit(agent.type)] as const;
   const { output } = action === "start" ? await runTool(asked) : outcome;

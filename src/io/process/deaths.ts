@@ -25,10 +25,17 @@ export class Deaths {
 
   constructor(private readonly open: (pid: number) => number = pidfdOpen) {}
 
-  /** Calls `ended` once, or never if the process has already exited. */
-  watch(pid: number, ended: () => void): void {
+  /** Calls `ended` once, when the process exits. Returns false instead if it has already exited. */
+  watch(pid: number, ended: () => void): boolean {
+    const startTime = startTimeOf(pid);
+    if (startTime === null) return false;
     const process = this.open(pid);
-    if (process < 0) return poll(pid, ended);
+    if (process < 0) poll(pid, startTime, ended);
+    else this.#add(process, ended);
+    return true;
+  }
+
+  #add(process: number, ended: () => void): void {
     if (this.#epoll < 0) {
       this.#epoll = libc().epoll_create1(EPOLL_CLOEXEC);
       void this.#listen();
@@ -57,11 +64,10 @@ export class Deaths {
   }
 }
 
-function poll(pid: number, ended: () => void): void {
-  const startTime = startTimeOf(pid);
+function poll(pid: number, startTime: string, ended: () => void): void {
   const check = (): void => {
     if (startTimeOf(pid) === startTime) setTimeout(check, POLL_EVERY);
     else ended();
   };
-  if (startTime !== null) setTimeout(check, POLL_EVERY);
+  setTimeout(check, POLL_EVERY);
 }
