@@ -10,6 +10,8 @@ const FILE = "/etc/hb/cluster.toml";
 const KILL = "systemctl kill --kill-who=main --signal=KILL hb";
 /** The shortest deadtime with which a restart leaves the resources running. */
 const CLUSTER = { deadtime: "3s" };
+/** Longer than the unit's stop timeouts, but shorter than the back-off of 30 s. */
+const NGINX_STOP_LIMIT = 15_000;
 
 onHosts("a refused reload fails, and the daemon still survives a kill", CLUSTER, async (hosts) => {
   const { n1, probe, holding } = hosts;
@@ -69,7 +71,12 @@ onHosts("resources stop if the daemon does not come back", CLUSTER, async (hosts
     await active.shell(command);
     await standby.sees(UNIT, standby.name, EVENTUALLY);
     assert(!(await active.shell("ip -o address")).includes(` ${ADDRESS}/`), fault);
-    assertEquals((await active.run("pgrep", "-x", "nginx")).code, 1, fault);
+    // If the removal of the virtual IP interrupts a request, nginx's stop takes longer than deadtime.
+    await until(
+      `nginx has stopped after ${fault}`,
+      NGINX_STOP_LIMIT,
+      async () => (await active.run("pgrep", "-x", "nginx")).code === 1,
+    );
     await active.shell(
       `cp -p /root/keys /etc/hb/keys; ${override("RestartSec=0")}; systemctl restart hb`,
     );
