@@ -62,8 +62,8 @@ testInOwnProcess(
   () =>
     inDirectory(async (directory) => {
       const path = `${directory}/hb.sock`;
-      const before = Deno.umask(0o077);
-      const server = await open(path, app.fetch).finally(() => Deno.umask(before));
+      Deno.umask(0o077);
+      const server = await open(path, app.fetch);
       const { mode, gid } = await Deno.stat(path);
       assertEquals(mode! & 0o777, 0o660);
       const group = groupId("haclient");

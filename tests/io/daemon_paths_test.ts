@@ -5,14 +5,9 @@ import { testInOwnProcess } from "../own_process.ts";
 /** The places, with these variables set and no others that count. */
 function places(variables: Record<string, string>, options: { state?: string; socket?: string }) {
   const names = ["HB_SOCKET", "RUNTIME_DIRECTORY", "STATE_DIRECTORY"];
-  const before = names.map((name) => [name, Deno.env.get(name)] as const);
   for (const name of names) Deno.env.delete(name);
   for (const [name, value] of Object.entries(variables)) Deno.env.set(name, value);
   const { state, socket, agents } = pathsOf({ config: "c", version: "v", ...options });
-  for (const [name, value] of before) {
-    if (value === undefined) Deno.env.delete(name);
-    else Deno.env.set(name, value);
-  }
   return [state, socket, agents];
 }
 

@@ -47,6 +47,7 @@ testInOwnProcess(
     libc().close(next);
     libc().close(held);
   },
+  { sanitizeOps: false },
 );
 
 testInOwnProcess(import.meta, "an exit is detected on a kernel without pidfd_open", async () => {
@@ -58,4 +59,4 @@ testInOwnProcess(import.meta, "an exit is detected on a kernel without pidfd_ope
   process.kill("SIGKILL");
   await process.status;
   await until("the exit is reported", 30_000, () => hasEnded);
-});
+}, { sanitizeOps: false });

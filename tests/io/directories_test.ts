@@ -11,7 +11,7 @@ testInOwnProcess(
   "under a umask that lets nobody in, agents of any user find their tools and directory",
   async () => {
     const room = await Deno.makeTempDir();
-    const before = Deno.umask(0o077);
+    Deno.umask(0o077);
     try {
       makeDirectory(`${room}/run/hb`, 0o755);
       makeDirectory(`${room}/run/hb/agents`, 0o755, true);
@@ -20,7 +20,6 @@ testInOwnProcess(
         assertEquals([path, await modeOf(`${room}/run/hb${path}`)], [path, 0o755]);
       }
     } finally {
-      Deno.umask(before);
       await Deno.remove(room, { recursive: true });
     }
   },

@@ -139,7 +139,6 @@ testInOwnProcess(
       );
       protectSelf("-500");
       const outcome = await runOperation(operation("lsb:show", "start"), host);
-      protectSelf("0");
       assert(outcome.kind === "exited");
       const said = outcome.output.trim().split("\n");
       const variables = said.slice(0, said.indexOf("0022")).map((line) => line.split("=")[0]);
@@ -163,14 +162,12 @@ testInOwnProcess(
   "a shell script is unprotected too, and keeps its operands and line numbers",
   async () => {
     const text = 'echo "$0 $1 $(umask) $PWD $(cat /proc/self/oom_score_adj)"\nno-such-program';
-    const umask = Deno.umask(0o077);
+    Deno.umask(0o077);
     protectSelf("-500");
     const outcome = await runProgram(
       { programs: ["/bin/sh"], args: ["-c", text, "name", "a b"], env: { PATH: "/usr/bin:/bin" } },
       { timeout: 10_000 },
     );
-    protectSelf("0");
-    Deno.umask(umask);
     assert(outcome.kind === "exited");
     assertMatch(outcome.output, /^name a b 0022 \/ \d+\nname: (line )?2: no-such-program/);
   },
