@@ -335,6 +335,7 @@ const whole = (
       name,
       udpport: fc.constant(udpport),
       autoFailback: fc.boolean(),
+      retryFailed: fc.boolean(),
       keysFile: fc.constantFrom("/etc/hb/keys", '/a "b"\\c\x7f'),
       encrypt: fc.boolean(),
       noQuorum: fc.constantFrom("stop", "freeze", "ignore", "demote", "fence"),

@@ -133,7 +133,7 @@ const SHOWN = [
   [
     "constraints.toml",
     "symmetric_cluster|stop_all_resources|maintenance_mode|enable_startup_probes|" +
-    "start_failure_is_fatal|batch_limit|node_action_limit",
+    "start_failure_is_fatal|retry_failed|batch_limit|node_action_limit",
   ],
   [
     "fencing.toml",

@@ -56,6 +56,8 @@ export class Digests {
         ...Object.fromEntries(shared),
         options: unlessUsual(config.options, DEFAULT_OPTIONS),
         fencing: unlessUsual(config.fencing, NO_FENCING),
+        // The default is omitted, so that the digest equals that of versions without this key.
+        retryFailed: config.retryFailed ? undefined : false,
       });
     });
   }

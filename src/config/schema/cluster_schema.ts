@@ -109,6 +109,13 @@ export const CLUSTER = {
     "If true, resources move back to a preferred node when it returns, unless stickiness " +
       "outweighs the preference. If false, they stay on their current node.",
   ),
+  retry_failed: optional(
+    boolean,
+    true,
+    "If true, hb retries a resource with back-off if earlier failures have banned it from all " +
+      "nodes, or if its health check fails on all nodes. If false, it waits for `hb cleanup` or " +
+      "failure_timeout, as Pacemaker does.",
+  ),
   keys: optional(
     path,
     "/etc/hb/keys",
@@ -167,7 +174,8 @@ export const OPTIONS = {
     boolean,
     DEFAULT_OPTIONS.startFailureIsFatal,
     "If true, one failed start bans the resource from that node until `hb cleanup` or " +
-      "failure_timeout clears the failure. If false, hb retries up to migration_threshold.",
+      "failure_timeout clears the failure; see also retry_failed. If false, hb retries up to " +
+      "migration_threshold.",
   ),
   node_health: withDefaults(
     NODE_HEALTH,
