@@ -14,7 +14,7 @@ import {
   type Settings,
   type Unit,
 } from "../model/mod.ts";
-import { tiedTo, type Transition } from "../scheduler/mod.ts";
+import { type Action, type Placement, tiedTo, type Transition } from "../scheduler/mod.ts";
 import {
   askMove,
   endMove,
@@ -46,6 +46,17 @@ export const endMoves = (
 const hasArrived = ({ members, clone }: Unit, target: NodePicture | undefined): boolean =>
   isHeld(members.map(({ id }) => target?.resources?.[id]), clone?.meta.promotable === true);
 
+/** Whether the plan promotes an instance on a node that does not have the promoted role now. */
+const gainsPromotedRole = (
+  { members }: Unit,
+  target: NodePicture | undefined,
+  actions: readonly Action[],
+): boolean =>
+  actions.some(({ kind, node, resource }) =>
+    kind === "promote" && node === target?.name && !target.resources?.[resource]?.promoted &&
+    members.some(({ id }) => id === baseOf(resource))
+  );
+
 /**
  * The settings after a plan. A move ends that is done, or that no node has room for; a move to any node
  * gets its node. While anything tied to the unit is on its way neither is sure: there may be room in a
@@ -61,10 +72,15 @@ export const settleMoves = (
     const placement = placements.find((each) => each.unit === name);
     const candidates = placement?.candidates ?? [];
     const most = Math.max(1, ...candidates.map(({ room }) => room));
-    const able = candidates.filter(({ node, room, parts }) =>
-      room === most && (to === null ? parts.some((part) => part.name === "move") : node === to)
-    ).map(({ node }) => node);
     const unit = units.find((each) => each.name === name);
+    const isDestination = ({ node, parts }: Placement["candidates"][number]): boolean => {
+      if (to !== null) return node === to;
+      return unit?.clone?.meta.promotable === true
+        ? gainsPromotedRole(unit, nodes.find((each) => each.name === node), actions)
+        : parts.some(({ kind }) => kind === "move");
+    };
+    const able = candidates.filter((one) => one.room === most && isDestination(one))
+      .map(({ node }) => node);
     const target = nodes.find((node) => node.name === to);
     if (able.length === 0 || unit === undefined || hasArrived(unit, target)) {
       const tied = tiedTo(config, [name]);

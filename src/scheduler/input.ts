@@ -116,6 +116,8 @@ export interface Forgone {
 /** `aim`: hb has added it for one plan, to move a unit or to have it stay. */
 export interface AimedLocation extends LocationConstraint {
   readonly aim?: "move" | "stay";
+  /** The score ranks the instances that could be promoted anyway, and makes no other eligible. */
+  readonly onlyIfEligible?: true;
 }
 
 export interface Constraints {

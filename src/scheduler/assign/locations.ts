@@ -22,6 +22,7 @@ export function unpackLocations(working: WorkingSet): void {
     resource.locations.push({
       name: `location ${constraint.id}`,
       aim: constraint.aim,
+      onlyIfEligible: constraint.onlyIfEligible,
       role: filterOf(constraint),
       scores,
       discovery: constraint.discovery,

@@ -64,9 +64,12 @@ function setWillingness(a: Assignment, clone: Clone, instance: Instance): void {
     case "promoted":
   }
   addPromotedLocations(instance, instance.locations, place);
-  addPromotedLocations(instance, clone.locations, place);
+  addPromotedLocations(instance, clone.locations.filter((one) => !one.onlyIfEligible), place);
   for (const colocation of [...instance.thisWith]) {
     applyColocation(a, instance, colocation.primary, colocation);
+  }
+  if (instance.priority >= 0) {
+    addPromotedLocations(instance, clone.locations.filter((one) => one.onlyIfEligible), place);
   }
   instance.sortIndex = wanted === "promoted" ? INFINITY : instance.priority;
 }

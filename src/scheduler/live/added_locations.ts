@@ -133,7 +133,9 @@ function byMove(
     role === null || unit.members.some(({ id }) => resources?.[id]?.promoted === true)
   );
   // In favour of the others, not against its node: where no other can have it, it stays.
-  return nodes.flatMap((node) => from.includes(node) ? [] : [toNode(node.name)]);
+  const others = nodes.flatMap((node) => from.includes(node) ? [] : [toNode(node.name)]);
+  // An agent gives a replica with outdated data a negative promotion score, or none.
+  return role === null ? others : others.map((one) => ({ ...one, onlyIfEligible: true }));
 }
 
 /**

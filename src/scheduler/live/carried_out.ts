@@ -44,7 +44,27 @@ export function carriedOut(actions: readonly Action[], input: ScheduleInput): Sc
     }
     return { ...node, resources, ordered: {} };
   });
-  return { ...input, nodes, lastHolders };
+  return { ...input, nodes, lastHolders, moves: withDestinations(actions, input) };
+}
+
+/**
+ * A move without a node means "away from the active node", so each later plan would move the unit
+ * again. The DC prevents that by storing the destination of the first plan, and so does this function.
+ */
+function withDestinations(
+  actions: readonly Action[],
+  { moves, units }: ScheduleInput,
+): ScheduleInput["moves"] {
+  const result = { ...moves };
+  for (const { name, clone, members } of units) {
+    if (moves[name]?.to !== null) continue;
+    const arrivals = clone === null ? ["start", "migrate_from"] : ["promote"];
+    const arrival = actions.find(({ kind, resource }) =>
+      arrivals.includes(kind) && baseOf(resource) === members[0]?.id
+    );
+    if (arrival !== undefined) result[name] = { to: arrival.node };
+  }
+  return result;
 }
 
 function reportAfter(

@@ -162,6 +162,7 @@ export interface Location {
   /** What the part of the score is called: `location ID`, or `health`. */
   readonly name: string;
   readonly aim?: AimedLocation["aim"];
+  readonly onlyIfEligible?: AimedLocation["onlyIfEligible"];
   /** It holds for this role only. null: for any. */
   readonly role: Role | null;
   /** By node index; only nodes that the constraint names. */
