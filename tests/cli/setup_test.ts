@@ -1,8 +1,10 @@
 /** The checks and the plan of `hb setup`. tests/hosts/setup_test.ts executes plans on real hosts. */
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { BUILD } from "../../src/cli/build_info.ts";
 import { exampleAt } from "../../src/cli/installed_files.ts";
 import { main } from "../../src/cli/mod.ts";
+import { firstConfig, type Member } from "../../src/cli/setup/first_config.ts";
+import { holdersIn, parseConfig, promisesOf } from "../../src/config/mod.ts";
 import { ok } from "../../src/model/mod.ts";
 import { codeBlocks, readPage, section } from "../docs/markdown.ts";
 import { fakeShell, type Replies } from "./fake_shell.ts";
@@ -69,6 +71,36 @@ Deno.test("hb setup adapts the plan to the service and the hosts", async () => {
     }],
   ];
   for (const [line, text, node2] of cases) await expect(0, `${line} --dry-run`, text, node2);
+});
+
+Deno.test("hb setup's timers detect faults within 2 s and weaken no guarantee", () => {
+  const members = [1, 2, 3].map((number): Member => ({
+    name: `node${number}`,
+    interface: "eth0",
+    address: `192.168.1.${number}`,
+    prefix: 24,
+    witness: false,
+  }));
+  const withWitness = members.with(2, { ...members[2]!, witness: true });
+  const assess = (text: string) => {
+    const { config, problems } = parseConfig(text, "cluster.toml");
+    assert(config !== null, text);
+    const guarantees = promisesOf(config).map((row) => [row.fault, holdersIn(row)]);
+    return { config, guarantees, warnings: problems.length };
+  };
+  for (const nodes of [members.slice(0, 2), members, withWitness]) {
+    for (const kind of ["http", "tcp"] as const) {
+      const request = { name: "web", vip: "192.168.1.100", prefix: null, service: "nginx" };
+      const text = firstConfig({ ...request, check: { kind, port: 80 } }, nodes, "192.168.1.254");
+      const written = assess(text);
+      const builtIn = assess(text.replaceAll(/^(keepalive|deadtime) = .*/gm, ""));
+      assertEquals(written.guarantees, builtIn.guarantees);
+      assertEquals(written.warnings, builtIn.warnings);
+      const { interval, timeout, fall } = written.config.resources.at(-1)!.check!;
+      const checkDetection = kind === "http" ? interval + fall * timeout : fall * interval;
+      assert(Math.max(written.config.deadtime, checkDetection) <= 2000, text);
+    }
+  }
 });
 
 Deno.test("hb setup refuses unsuitable hosts before it changes any", async () => {

@@ -8,7 +8,7 @@ import { bothSee, type Hosts, onHosts } from "./stage.ts";
 const HB = "/usr/local/bin/hb";
 const FILE = "/etc/hb/cluster.toml";
 const KILL = "systemctl kill --kill-who=main --signal=KILL hb";
-/** The shortest deadtime with which a restart leaves the resources running. */
+/** With this deadtime, a restart leaves the resources running. */
 const CLUSTER = { deadtime: "3s" };
 /** Longer than the unit's stop timeouts, but shorter than the back-off of 30 s. */
 const NGINX_STOP_LIMIT = 15_000;

@@ -25,7 +25,10 @@ onHosts("after an update the new executable goes on in the old one's place", {},
   assertEquals((await hosts.n1.shell("systemctl is-active hb")).trim(), "active");
 });
 
-onHosts("systemctl restart leaves the service where it is", { deadtime: "3s" }, async (hosts) => {
+/** The timers that `hb setup` writes. */
+const SETUP_TIMERS = { keepalive: "250ms", deadtime: "2s" };
+
+onHosts("systemctl restart leaves the service where it is", SETUP_TIMERS, async (hosts) => {
   await staysWhile(hosts, "systemctl restart hb", "systemctl restart hb");
 });
 

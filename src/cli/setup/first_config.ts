@@ -28,7 +28,10 @@ export function firstConfig(
     "",
     "[cluster]",
     `name = ${tomlValue(name)}`,
-    '# deadtime = "10s" # a failover begins after this long without a heartbeat',
+    "# A failover begins after deadtime without a heartbeat. Raise deadtime if a virtual machine can",
+    "# pause for longer, or if a resource must stop before a takeover and needs over a quarter of it.",
+    'keepalive = "250ms"',
+    'deadtime = "2s"',
     ...members.flatMap((member) => [
       "",
       "[[node]]",
@@ -78,12 +81,15 @@ function checkLines({ vip, check }: SetupRequest): readonly string[] {
   const endpoint = `${vip.includes(":") ? `[${vip}]` : vip}:${check.port}`;
   return [
     "",
-    "# hb restarts the service if this check fails.",
+    "# If this check fails twice in a row, hb moves the service to another node. If it fails on",
+    "# every node, the service keeps running on one of them.",
     "[resource.check]",
-    ...check.kind === "tcp" ? [`tcp = ${tomlValue(endpoint)}`] : [
+    ...check.kind === "tcp" ? [`tcp = ${tomlValue(endpoint)}`, 'interval = "1s"'] : [
       `http = ${tomlValue(new URL(`http://${endpoint}`).href)}`,
       `status = ${tomlValue(HEALTHY)}`,
+      'interval = "500ms"',
+      "# If this page can be slower, check a faster URL or raise the timeout.",
+      'timeout = "750ms"',
     ],
-    'interval = "2s"',
   ];
 }

@@ -77,6 +77,14 @@ export async function awaitService(
         return `${down.id} is not running. On ${observer.name}, run hb status for the cause. ` +
           "Correct the service or its health check (hb config edit), then run hb cleanup";
       }
+      const [failing] = views.flatMap(({ on }) => on).flatMap(({ node, check }) =>
+        check === undefined || check.state === "passing" || check.state === "unknown"
+          ? []
+          : [`${check.name} does not pass on ${node}: ${check.detail}`]
+      );
+      if (failing !== undefined) {
+        return `the health check ${failing}. Correct the service or the check (hb config edit)`;
+      }
       const client = hosts.find(({ name }) => name !== places[0]) ?? observer;
       const result = await probe(client, vip, resources);
       if (!result.ok) return `${client.name} ${result.problem}. Check the firewall on ${places[0]}`;

@@ -15,8 +15,11 @@ import { runTool } from "../process/run_tool.ts";
 import { readClusterFiles, readFilesForStart } from "./cluster_files.ts";
 import { type DaemonOptions, fromRoot } from "./paths.ts";
 
-/** Measured: after a restart the next life is heard after 0.3 to 0.6 s. A busy host takes its time. */
-const SHORTEST_FOR_RESTART: Millis = 3000;
+/** A restart suspends heartbeats for 0.3 to 0.6 s, and for longer on a busy host. */
+const SHORTEST_FOR_RESTART: Millis = 2000;
+
+/** A shorter deadtime implies a watchdog timeout of 1 s, which could expire during the restart. */
+const SHORTEST_WITH_WATCHDOG: Millis = 3000;
 
 /** Measured: in the same process it is heard after 0.1 to 0.2 s. */
 const SHORTEST_FOR_UPDATE: Millis = 600;
@@ -42,9 +45,8 @@ export async function restartOf(
   options: DaemonOptions,
   config: ClusterConfig,
 ): Promise<{ readonly why: string | null } | null> {
-  return await isRestarting()
-    ? { why: await whyNotResumed(options, config, SHORTEST_FOR_RESTART) }
-    : null;
+  const shortest = config.watchdog === null ? SHORTEST_FOR_RESTART : SHORTEST_WITH_WATCHDOG;
+  return await isRestarting() ? { why: await whyNotResumed(options, config, shortest) } : null;
 }
 
 /** As `restartOf`, for another executable that has come into the place of this one. Null: none has. */
