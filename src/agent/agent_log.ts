@@ -11,6 +11,7 @@ import { meaningOf } from "./meaning.ts";
 import type { Operation, Outcome } from "./operation.ts";
 import { EXIT_REASON } from "./output.ts";
 import { describeRefusal, type RefusedCall } from "./refused_call.ts";
+import { RESTARTING_STRAY } from "./systemd_scripts.ts";
 
 type Level = "debug" | "info" | "warning" | "error";
 
@@ -38,8 +39,13 @@ export class AgentLog {
   /** Returns the messages of a finished operation. The caller has redacted its output. */
   messages(operation: Operation, outcome: Outcome, now: Instant): readonly AgentMessage[] {
     const { resource: { id, agent }, action } = operation;
+    if (outcome.kind === "notSpawned") return [];
     // A unit logs to the journal itself. The output here is the list of its properties.
-    if (outcome.kind === "notSpawned" || agent.class === "systemd") return [];
+    if (agent.class === "systemd") {
+      const text = `Stray copy restarted: ${id} was already active on this node outside of ` +
+        "hb, and may have an outdated configuration";
+      return outcome.output.includes(RESTARTING_STRAY) ? [{ level: "warning", text }] : [];
+    }
     const failed = meaningOf(agent, action, outcome).severity !== "none";
     // The built-in agent prints only problems, and the engine reports those of a failure.
     const isBuiltIn = agent.class === "hb";

@@ -90,7 +90,13 @@ export function conclude(
   const wasUnwatched = record.monitorProblem !== null;
   const said = meaningOf(operation.resource.agent, action, outcome);
   const proven = checkStopEvidence(record, action, outcome, said);
-  const meaning = checkCrash(operation, outcome, checkRole(record, operation, proven), ended);
+  const meaning = checkCrash(
+    record,
+    operation,
+    outcome,
+    checkRole(record, operation, proven),
+    ended,
+  );
   const { status, text } = meaning;
   const reason = clip(meaning.reason, LONGEST_REASON);
   const { wall, took } = ended;
@@ -200,17 +206,30 @@ function concludeUnanswered(
 
 /** A unit that crashes right after its start has failed to start, though a monitor reports it. */
 function checkCrash(
+  record: ResourceRecord,
   { action, resource }: Operation,
   outcome: Outcome,
   meaning: Meaning,
-  { startFailureIsFatal }: Ended,
+  { startFailureIsFatal, now }: Ended,
 ): Meaning {
   const crashed = action === "monitor" && resource.agent.class === "systemd" &&
-    outcome.kind === "exited" && crashedAtStart(outcome.output);
+    outcome.kind === "exited" && meaning.verdict !== "running" &&
+    (crashedAtStart(outcome.output) || isCrashLoop(record, now));
   return crashed && startFailureIsFatal
     ? { ...meaning, severity: "hard", reason: `${meaning.reason}, right after its start` }
     : meaning;
 }
+
+/** Replaces systemd's start limit, whose default is five starts in ten seconds. */
+const CRASH_LOOP: { readonly failures: number; readonly uptime: Millis } = {
+  failures: 5,
+  uptime: 2000,
+};
+
+/** Unlike `crashedAtStart`, this also covers SIGKILL and a clean exit. The failure is not counted yet. */
+const isCrashLoop = (record: ResourceRecord, now: Instant): boolean =>
+  record.startedAt !== null && now - record.startedAt < CRASH_LOOP.uptime &&
+  failcountOf(record) + 1 >= CRASH_LOOP.failures;
 
 const stateOf = ({ state, promoted }: ResourceRecord): string => `${state} ${promoted}`;
 

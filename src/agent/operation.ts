@@ -35,6 +35,8 @@ export interface Operation {
   readonly pidFiles?: readonly string[];
   /** See `AgentTraits`. */
   readonly signalsReadiness?: boolean;
+  /** A start restarts a systemd service that was active before this time of CLOCK_MONOTONIC. */
+  readonly staleBefore?: Millis;
   /** If set, this health check runs instead of the agent. */
   readonly attempt?: CheckAttempt;
   /** The service may be frozen, so it receives SIGCONT. */

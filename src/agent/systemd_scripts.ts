@@ -9,12 +9,15 @@
  * The scripts wait while a unit is in transition and while systemd does not respond (systemctl
  * daemon-reexec). The operation's timeout ends them; their last line is then the failure's reason.
  */
+import type { Millis } from "../model/mod.ts";
 import type { Operation } from "./operation.ts";
 
-export function systemdScript({ action, signalsReadiness = false }: Operation): string {
+export function systemdScript({ action, signalsReadiness, staleBefore }: Operation): string {
   switch (action) {
-    case "start":
-      return `${FUNCTIONS}job=start\nrun_job || exit\n${signalsReadiness ? READY : ""}${STARTED}`;
+    case "start": {
+      const restart = staleBefore === undefined ? "" : restartIfStale(staleBefore);
+      return `${FUNCTIONS}job=start\n${restart}${START}${signalsReadiness ? READY : ""}${STARTED}`;
+    }
     case "stop":
       return `${FUNCTIONS}job=stop\n${GOING_DOWN}${STOP}`;
     case "reload":
@@ -29,6 +32,9 @@ export function systemdScript({ action, signalsReadiness = false }: Operation): 
 
 /** The last line begins with this if systemd has not responded to a call. */
 export const SYSTEMD_SILENT = "systemd is not responding";
+
+/** A start prints this line for the log. */
+export const RESTARTING_STRAY = "the unit was already active outside of hb, so hb restarts it";
 
 /** Without systemd (sd_booted(3)) the agent is not installed: OCF's exit status 5. */
 const SYSTEMD_RUNS = `[ -d /run/systemd/system ] || {
@@ -58,6 +64,8 @@ const PROPERTIES: readonly string[] = [
   ...["Id", "Type", "KillMode", "ControlGroup", "MainPID", "ExecMainPID", "ExecMainStatus"],
   ...["LoadState", "ActiveState", "SubState", "Result", "Job"],
   ...["ActiveEnterTimestampMonotonic", "ActiveExitTimestampMonotonic"],
+  ...["InactiveEnterTimestampMonotonic", "InactiveExitTimestampMonotonic"],
+  "StateChangeTimestampMonotonic",
 ];
 
 /**
@@ -139,6 +147,50 @@ has_survivors() {
 `;
 
 const FUNCTIONS = `${SYSTEMD_RUNS}${RUN_JOB}${READ_STATE}${CONTROL_GROUP}`;
+
+/**
+ * Restarts a service that was already running before `time`. Other unit types have no configuration
+ * in memory, and a restart would unmount a file system.
+ *
+ * `may_be_active` needs no process, so an ordinary start does not query systemd. systemd keeps an
+ * invocation link while a unit is active, even without processes. The link and the control group
+ * have the unit's real name, so only an alias always needs the query.
+ */
+const restartIfStale = (time: Millis): string =>
+  `may_be_active() {
+  [ -L "/run/systemd/units/invocation:$0" ] && return
+  for directory in /etc /run /usr/lib /lib; do
+    [ -L "$directory/systemd/system/$0" ] && return
+  done
+  find_group && has_processes
+}
+case $0 in *.service) may_be_active && read_state ;; esac
+case $ActiveState in active | reloading | refreshing)
+  if [ "$InactiveExitTimestampMonotonic" -lt ${Math.floor(time * 1000)} ]; then
+    echo "${RESTARTING_STRAY}"
+    job=restart
+  fi
+esac
+`;
+
+/**
+ * hb's drop-in disables the start limit (`io/agent/unit_overrides.ts`), but another can override it.
+ * `Result` keeps the unit's earlier failure if the limit refuses a start. The refusal is then a
+ * change from "failed" to "failed", which otherwise happens only with the result "resources".
+ */
+const START = `run_job || {
+  read_state
+  case $ActiveState,$Result in
+    failed,start-limit*) ;;
+    failed,resources) exit $status ;;
+    failed,*)
+      [ "$StateChangeTimestampMonotonic" != "$InactiveEnterTimestampMonotonic" ] || exit $status ;;
+    *) exit $status ;;
+  esac
+  printf '%s\\n' "systemd's start limit (StartLimitBurst) refused the start; run: systemctl reset-failed $0"
+  exit $status
+}
+`;
 
 /** The job has waited for the service to be ready, unless a condition skipped the start. */
 const READY = `find_group && has_processes && exit 0

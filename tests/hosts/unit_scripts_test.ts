@@ -1,6 +1,7 @@
 /** The scripts for systemd units against a real systemd, judged by the process table. */
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertNotEquals, assertNotMatch } from "@std/assert";
 import { invocationOf, type Meaning, meaningOf } from "../../src/agent/mod.ts";
+import { monotonicNow } from "../../src/io/host/clock.ts";
 import type { AgentAction } from "../../src/model/mod.ts";
 import { HOST, operation } from "../agent/agents.ts";
 import { exited } from "../agent/executor_rig.ts";
@@ -19,6 +20,9 @@ const SERVICES: Readonly<Record<string, string>> = {
   skipped: `${FORKS}\n[Unit]\nConditionPathExists=/opt/missing`,
   oneshot: "Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true",
   forks: FORKS,
+  limited:
+    "Type=oneshot\nExecStart=/bin/false\n[Unit]\nStartLimitBurst=2\nStartLimitIntervalSec=1h",
+  plain: "ExecStart=/bin/sleep 999",
   slow:
     "KillMode=none\nExecStart=/bin/sleep 4321\nExecStop=/bin/sh -c '(sleep 1; kill $MAINPID) &'",
   guests: "KillMode=process\nExecStart=/bin/sh -c 'sleep 4321 & exec sleep 999'",
@@ -36,9 +40,10 @@ async function runAction(
   host: BootedHost,
   unit: string,
   action: AgentAction,
+  staleBefore = monotonicNow(),
 ): Promise<Meaning> {
   const signalsReadiness = SERVICES[unit]?.startsWith(FORKS) ?? false;
-  const run = operation(`systemd:${unit}`, action, { signalsReadiness });
+  const run = operation(`systemd:${unit}`, action, { signalsReadiness, staleBefore });
   const { programs, args } = invocationOf(run, HOST)!;
   const { code, output } = await host.run("timeout", "30", ...programs, ...args);
   return meaningOf(run.resource.agent, action, exited(code, output));
@@ -76,6 +81,26 @@ async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> 
     await expect("oneshot", "start", "done");
     for (const unit of ["missing", "absent", "oneshot"]) await expect(unit, "stop", "done");
   });
+  await t.step("a start that the start limit refuses names the limit", async () => {
+    for (let start = 0; start < 2; start += 1) {
+      assertNotMatch(await expect("limited", "start", "failed"), /start limit/);
+    }
+    assertMatch(await expect("limited", "start", "failed"), /start limit.*reset-failed limited/);
+  });
+  for (const unit of ["plain", "plain-alias", "oneshot", "mnt.mount"]) {
+    const isRestarted = unit !== "mnt.mount";
+    await t.step(`a start ${isRestarted ? "restarts" : "adopts"} a stray ${unit}`, async () => {
+      const invocation = () => host.shell(`systemctl show --property=InvocationID ${unit}`);
+      const before = monotonicNow();
+      await host.shell(`systemctl start ${unit}`);
+      const stray = await invocation();
+      assertEquals((await runAction(host, unit, "start", before)).verdict, "done");
+      assertEquals(await invocation(), stray, "a copy from this sequence of starts is adopted");
+      await expect(unit, "start", "done");
+      (isRestarted ? assertNotEquals : assertEquals)(await invocation(), stray);
+      await expect(unit, "stop", "done");
+    });
+  }
   await t.step("KillMode=process keeps the other processes", async () => {
     await expect("guests", "start", "done");
     await expect("guests", "stop", "done");
@@ -93,6 +118,11 @@ Deno.test("systemd jobs are verified", { ignore: await bootProblem() !== null },
       await host.write(`/etc/systemd/system/${name}.service`, `[Service]\n${lines}\n`);
     }
     await host.shell("ln -s sliced.service /etc/systemd/system/alias.service");
+    await host.shell("ln -s plain.service /etc/systemd/system/plain-alias.service");
+    await host.write(
+      "/etc/systemd/system/mnt.mount",
+      "[Mount]\nWhat=tmpfs\nWhere=/mnt\nType=tmpfs\n",
+    );
     await host.shell("systemctl daemon-reload");
     await checkUnits(t, host);
   } finally {

@@ -28,11 +28,12 @@ import type { Child } from "../process/child.ts";
 import { type ProcessOptions, runProgram, untilBegun } from "../process/program.ts";
 import { runLocalCheck } from "../check/local_check.ts";
 import { resumeService } from "./resume_service.ts";
-import { bootNow } from "../host/clock.ts";
+import { bootNow, monotonicNow } from "../host/clock.ts";
 import { runAttributeCheck, validateAttributeCheck } from "./attribute_check.ts";
 import { LeftoverAgents } from "./leftovers.ts";
 import { killEscaped, newMark } from "../process/kill.ts";
 import { ServiceDeaths } from "./service_deaths.ts";
+import { StartSequence } from "./start_sequence.ts";
 import { batchVip, runVip } from "../vip/vip.ts";
 import { within } from "../host/time_limit.ts";
 import { priorityOf, workQueue } from "../host/work_queue.ts";
@@ -44,6 +45,7 @@ export class AgentRunner {
   readonly #spared = new Map<ResourceId, readonly string[]>();
   readonly #startMarks = new Map<ResourceId, string>();
   readonly #services: ServiceDeaths;
+  readonly #starts = new StartSequence(monotonicNow);
   readonly #output = new AgentLog();
   readonly #lastOperations = new Map<ResourceId, Operation>();
 
@@ -125,7 +127,11 @@ export class AgentRunner {
     const changes = CHANGES_STATE.has(action);
     const spawned = (child: Child) =>
       changes ? this.#leftovers.note(id, child, later(bootNow(), operation.timeout)) : undefined;
-    const outcome = await this.#runQueued(operation, { signal, spawned, ...spared });
+    const outcome = await this.#runQueued(this.#starts.begin(operation), {
+      signal,
+      spawned,
+      ...spared,
+    });
     if (changes) this.#leftovers.forget(id);
     const { sparedMark: mark } = spared;
     if (action === "start" && mark !== undefined) this.#startMarks.set(id, mark);
@@ -133,6 +139,7 @@ export class AgentRunner {
       this.#spared.set(id, [...this.#spared.get(id) ?? [], mark]);
     }
     const { verdict } = meaningOf(operation.resource.agent, action, outcome);
+    this.#starts.end(operation, verdict);
     const runs = verdict === "running" || (verdict === "done" && action === "start");
     if (runs) void this.#services.learn(operation, outcome);
     if (action === "stop" && verdict === "done") await this.#endSpared(id);

@@ -1,6 +1,7 @@
 /**
  * Tells systemd which units are hb's, by drop-ins on /run as Pacemaker writes them: when the host goes down
  * such a unit stops after hb, which hands over first, and systemd never starts it again by itself.
+ * The unit has no start limit, which would refuse hb's recovery. hb's fail counts limit the restarts.
  *
  * The unit is ordered by a target that does nothing else (`config/hb.service`), and not by hb.service itself:
  * a daemon that was killed would not be started again before a start or stop that is under way has ended.
@@ -65,6 +66,7 @@ const textFor = (unit: string): string =>
 [Unit]
 Description=Cluster Controlled ${unit.replace(/\.\w+$/, "")}
 Before=hb-resources.target
+StartLimitIntervalSec=0
 ${unit.endsWith(".service") ? "\n[Service]\nRestart=no\n" : ""}`;
 
 function takeBack(unit: string): boolean {
