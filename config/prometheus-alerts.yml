@@ -116,8 +116,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A peer of {{ $labels.instance }} was almost declared dead. For a recommended deadtime, run: hb status"
+      - alert: HbFailoverNotPossible
+        expr: min by (unit) (hb_failover_ready) == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.unit }} could not fail over now. For the reason and the remedy, run: hb status"
       - alert: HbNodeNotReady
-        expr: hb_node_ready == 0
+        expr: hb_node_ready == 0 unless hb_node_standby == 1 unless hb_node_maintenance == 1
         for: 5m
         labels: { severity: warning }
         annotations:

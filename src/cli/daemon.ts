@@ -25,8 +25,9 @@ export interface Failure<Text extends Lines = string> {
 export async function askStatus(
   given: Given,
   world: World,
+  path = "/api/v1/status",
 ): Promise<Result<StatusDocument, Failure>> {
-  const body = await askText("/api/v1/status", given, world);
+  const body = await askText(path, given, world);
   if (!body.ok) return body;
   const document = readStatus(body.value);
   return document === null

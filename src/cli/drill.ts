@@ -1,7 +1,13 @@
 /** `hb drill`: a failover on purpose, while all is well, with a client that measures it. */
 import { type Millis, type NodeName, type Result, unitsOf } from "../model/mod.ts";
 import type { UnitView } from "../node/mod.ts";
-import { holderOf, nagios, type StatusDocument, verifiesReadiness } from "../status/mod.ts";
+import {
+  CURRENT_STATUS_PATH,
+  holderOf,
+  nagios,
+  type StatusDocument,
+  verifiesReadiness,
+} from "../status/mod.ts";
 import { WAITING } from "./await_effect.ts";
 import { ClientWatch, type Service, serviceOf, unitNamed } from "./client_watch.ts";
 import { type Command, type Commands, type Given, passOn } from "./command.ts";
@@ -71,7 +77,7 @@ async function verifiedStatus(
   const status = await askStatus(given, world);
   if (!status.ok || !verifiesReadiness(status.value.snapshot)) return status;
   const verified = await ask("verify readiness", "/control/verify-readiness", {}, given, world);
-  return verified.ok ? await askStatus(given, world) : verified;
+  return verified.ok ? await askStatus(given, world, CURRENT_STATUS_PATH) : verified;
 }
 
 function refused(why: string, world: World): ExitCode {

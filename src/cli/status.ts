@@ -1,5 +1,12 @@
 /** `hb status`: crm_mon's screen and letters. */
-import { formatAge, nagios, nagiosWithout, renderText, type ScreenFlags } from "../status/mod.ts";
+import {
+  CURRENT_STATUS_PATH,
+  formatAge,
+  nagios,
+  nagiosWithout,
+  renderText,
+  type ScreenFlags,
+} from "../status/mod.ts";
 import type { Command, Given } from "./command.ts";
 import { askStatus, askText, fail, readStatus, SOCKET, socketOf } from "./daemon.ts";
 import { ExitCode } from "./exit_code.ts";
@@ -49,7 +56,7 @@ export const status: Command = {
 };
 
 async function showScreen(given: Given, world: World): Promise<ExitCode> {
-  const document = await askStatus(given, world);
+  const document = await askStatus(given, world, CURRENT_STATUS_PATH);
   if (!document.ok) {
     if (document.problem.code === ExitCode.noDaemon) await showLast(given, world);
     return fail(document.problem, world);
@@ -72,7 +79,7 @@ async function showLast(given: Given, world: World): Promise<void> {
 }
 
 async function showJson(given: Given, world: World): Promise<ExitCode> {
-  const body = await askText("/api/v1/status", given, world);
+  const body = await askText(CURRENT_STATUS_PATH, given, world);
   if (!body.ok) return fail(body.problem, world);
   world.print(jsonLines(JSON.parse(body.value)));
   return ExitCode.done;
@@ -80,7 +87,7 @@ async function showJson(given: Given, world: World): Promise<ExitCode> {
 
 /** Anything is answered with a line, for monitoring understands nothing else. */
 async function showNagios(given: Given, world: World): Promise<number> {
-  const document = await askStatus(given, world);
+  const document = await askStatus(given, world, CURRENT_STATUS_PATH);
   const { code, line } = document.ok
     ? nagios(document.value)
     : nagiosWithout(document.problem.text);

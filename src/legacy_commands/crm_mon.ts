@@ -70,9 +70,16 @@ export const crmMon = withOptions(SPELLINGS, async (options, call): Promise<Outc
 /** One line for monitoring. */
 async function simple(call: Call): Promise<number> {
   const document = await call.status();
-  const { code, line } = document.ok ? nagios(document.value) : nagiosWithout(document.problem);
+  const { code, line } = document.ok
+    ? nagios(asInPacemaker(document.value))
+    : nagiosWithout(document.problem);
   call.print(line);
   return code;
+}
+
+/** Scripts expect crm_mon to report a cluster with a standby node as OK. */
+function asInPacemaker({ failover: _, ...document }: StatusDocument): StatusDocument {
+  return document;
 }
 
 type Format = "text" | "html" | "cgi" | "xml" | "old xml" | "none";
@@ -149,7 +156,7 @@ function show(document: StatusDocument, format: Format, flags: ScreenFlags, call
     case "none":
       return [];
     case "text":
-      return renderText(document, flags);
+      return renderText(asInPacemaker(document), flags);
     case "html":
       return renderHtml(document).split("\n");
     case "cgi":

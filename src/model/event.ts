@@ -129,6 +129,10 @@ interface Events {
   externalCheckCleared: { node: NodeName; resource: ResourceId };
   /** This node's readiness for a resource has changed. `problem` is null if it is ready again. */
   readiness: { node: NodeName; resource: ResourceId; problem: string | null };
+  /** These units could not fail over now. `why` describes the first. Only the DC reports it. */
+  failoverImpossible: { units: readonly string[]; why: string };
+  /** No unit is affected any more; `units` were. */
+  failoverPossible: { units: readonly string[] };
   /** A watchdog caused this host's last boot. */
   watchdogReset: { device: string };
   /** An operator or agent has changed a setting. `user` null: not known, or no user's command. */

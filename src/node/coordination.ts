@@ -28,6 +28,7 @@ import {
 } from "../model/mod.ts";
 import type { ClusterView } from "../reconfiguration/mod.ts";
 import type { Life } from "../wire/mod.ts";
+import type { FailoverInput } from "./failover/suppositions.ts";
 import type { NodeParts } from "./node_parts.ts";
 import { seeNodes } from "./see_nodes.ts";
 
@@ -61,9 +62,23 @@ export class Coordination {
 
   /** All that plans are made from, as this node has it. */
   picture(view: ClusterView, now: Instant): ClusterPicture {
+    return this.#pictureOf(seeNodes(this.parts, view, now), view, now);
+  }
+
+  failoverInput(view: ClusterView, now: Instant): FailoverInput {
+    const seen = seeNodes(this.parts, view, now);
+    return {
+      view,
+      picture: this.#pictureOf(seen, view, now),
+      versions: seen.map(({ version }) => version),
+      hasArbiter: this.parts.safeguards.arbiterView(now)?.problem === null,
+    };
+  }
+
+  #pictureOf(seen: readonly SeenNode[], view: ClusterView, now: Instant): ClusterPicture {
     const { coordinating } = this.parts.leadership;
     const ordered = (name: NodeName) => coordinating?.underWay(name) ?? new Map();
-    const nodes = withOrders(seeNodes(this.parts, view, now), ordered);
+    const nodes = withOrders(seen, ordered);
     return pictureOf(this.#common(view, now), nodes, coordinating?.memory ?? NO_MEMORY);
   }
 

@@ -31,6 +31,9 @@
  */
 export * from "./effect.ts";
 export type { Event } from "../model/mod.ts";
+export type { FailoverInput } from "./failover/suppositions.ts";
+export { cannotFailOver, describeObstacles, FailoverTracker } from "./failover/tracker.ts";
+export type { FailoverView, UnitFailover } from "./failover/view.ts";
 export { takeHostNews } from "./host_news.ts";
 export * from "./input.ts";
 export { Deadlines } from "./deadlines.ts";

@@ -26,6 +26,7 @@ import { CommandQueue } from "./command_queue.ts";
 import { Coordination } from "./coordination.ts";
 import { Deadlines } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
+import type { FailoverInput } from "./failover/suppositions.ts";
 import { takeHostNews } from "./host_news.ts";
 import type { Input } from "./input.ts";
 import { Instructions } from "./instructions.ts";
@@ -130,6 +131,10 @@ export class Node {
   /** All that plans are made from, as this node has it. */
   picture(now: Instant): ClusterPicture {
     return this.#coordination.picture(this.#view(now), now);
+  }
+
+  failoverInput(now: Instant): FailoverInput {
+    return this.#coordination.failoverInput(this.#view(now), now);
   }
 
   mayClaimAddress(id: ResourceId, now: Instant): boolean {

@@ -53,6 +53,8 @@ export {
   isPaused,
   type MadePlan,
   nextInput,
+  projectInStages,
+  type Projection,
   readinessKey,
   retried,
   retryDelay,

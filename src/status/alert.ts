@@ -84,6 +84,16 @@ function factsOf(event: Event, snapshot: Snapshot): Facts | null {
       const facts = { node, rsc, task: "readiness", target_rc: "0", interval: "0", ...result };
       return { kind: "resource", facts };
     }
+    case "failoverImpossible":
+    case "failoverPossible": {
+      const rc = event.kind === "failoverImpossible" ? "1" : "0";
+      const operation = { task: "failover", target_rc: "0", interval: "0", status: "0" };
+      const desc = describe(event).text;
+      return {
+        kind: "resource",
+        facts: { node: self, rsc: event.units[0] ?? "", desc, rc, ...operation },
+      };
+    }
     case "fenced":
       return ofFencing(event.node, `Operation ${event.action} of ${event.node}`, "OK");
     case "fencingFailed":

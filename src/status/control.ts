@@ -21,6 +21,8 @@ export type Submit = (request: Request, by: string | null) => Promise<string | n
 
 export const CONFIG_PATH = "/control/config";
 export const CHANGE_PATH = "/control/change-config";
+/** The daemon updates the failover readiness first. Commands that poll the status do not request that. */
+export const CURRENT_STATUS_PATH = "/api/v1/status?failover=current";
 export const PICTURE_PATH = "/control/picture";
 
 /** What is told over the control socket only, for secrets are in it. */

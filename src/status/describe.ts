@@ -2,7 +2,7 @@
 import { formatMillis, formatScore, own } from "../model/mod.ts";
 import type { Event } from "../node/mod.ts";
 import { describeUnreachable } from "./external_checks.ts";
-import { count, formatAge, listOf } from "./format.ts";
+import { count, formatAge, listFew, listOf } from "./format.ts";
 import { CHECK_PHRASES } from "./health_checks.ts";
 import { levelsWord, versionOf } from "./versions.ts";
 import { describeFork } from "./warn_of_revisions.ts";
@@ -299,6 +299,9 @@ const SENTENCES: Sentences = {
     problem === null
       ? info(`Node ready: ${node} passed the readiness verification of ${resource}`)
       : warning(`Node not ready: ${node} would fail to start ${resource}: ${problem}`),
+  failoverImpossible: ({ units, why }) =>
+    warning(`Failover not possible: ${listFew(units)} could not fail over now, because ${why}`),
+  failoverPossible: ({ units }) => info(`Failover warning cleared: ${listFew(units)}`),
   watchdogReset: ({ device }) =>
     warning(
       `Watchdog reset: ${device} rebooted this host because it was not fed in time. For the ` +

@@ -1,7 +1,7 @@
 /** The document that every view is made from, and the warnings on top of it. */
 import type { FaultPromise } from "../config/mod.ts";
 import type { Millis, NodeName, WallTime } from "../model/mod.ts";
-import type { Event, Snapshot } from "../node/mod.ts";
+import type { Event, FailoverView, Snapshot } from "../node/mod.ts";
 import type { Activity } from "./activity.ts";
 
 /** A node's snapshot, and when it was taken. */
@@ -29,6 +29,8 @@ export interface StatusDocument {
   readonly rejected?: readonly RejectedFile[];
   /** Null or absent: there is no arbiter, or `madeBy` could not check it. */
   readonly arbiterWriteCheck?: ArbiterWriteCheck | null;
+  /** Null: not assessed yet. Absent in Heartbeat 3 mode and in older versions. */
+  readonly failover?: FailoverView | null;
 }
 
 export interface ArbiterWriteCheck {

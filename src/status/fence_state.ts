@@ -14,6 +14,10 @@ export function uncleanBecause(node: NodeView, { fencing }: Snapshot): string | 
   return node.unclean ?? wanted?.because ?? begun?.because ?? silent;
 }
 
+/** The node sends no heartbeats and was not fenced, so it may be running behind a network partition. */
+export const isUnreachable = ({ because, stopEvidence }: NodeView): boolean =>
+  because === "silent" && stopEvidence !== "fenced";
+
 /** The last failure to fence a node; null: none yet. */
 export function fenceProblem(node: NodeName, { fencing }: Snapshot): string | null {
   const told = fencing.pending.find((one) => one.node === node)?.problem ?? null;

@@ -40,6 +40,10 @@ export function listOf(words: readonly string[]): string {
   return words.length < 2 ? last : `${words.slice(0, -1).join(", ")} and ${last}`;
 }
 
+/** `a, b and c`; a longer list is `a, b and 7 more`. */
+export const listFew = (words: readonly string[]): string =>
+  listOf(words.length <= 3 ? words : [...words.slice(0, 2), `${words.length - 2} more`]);
+
 /** `1 node`, `2 nodes`. */
 export const count = (number: number, one: string): string =>
   `${number} ${one}${number === 1 ? "" : "s"}`;

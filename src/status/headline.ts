@@ -1,13 +1,12 @@
 /** The whole status in one sentence, and how grave it is: the first that a page says. */
-import { INFINITY } from "../model/mod.ts";
 import type { NodeView, Snapshot, UnitView } from "../node/mod.ts";
 import { holding } from "./activity.ts";
 import type { StatusDocument } from "./document.ts";
-import { uncleanBecause } from "./fence_state.ts";
-import { count, listOf, votesWord } from "./format.ts";
+import { failoverClauses } from "./failover.ts";
+import { isUnreachable, uncleanBecause } from "./fence_state.ts";
+import { listOf, votesWord } from "./format.ts";
 import { nagios } from "./nagios.ts";
-import { isReady } from "./readiness.ts";
-import { heldTwice, isBanned, isDisabled, isUp, placesOf } from "./standing.ts";
+import { heldTwice, isDisabled, isUp, placesOf } from "./standing.ts";
 
 export interface Headline {
   readonly state: "ok" | "maintenance" | "warning" | "critical";
@@ -31,7 +30,7 @@ export function headlineOf(document: StatusDocument): Headline {
   const clauses = [
     ...onPartition(snapshot),
     ...onUnits(places, snapshot),
-    ...onSpares(places, snapshot),
+    ...failoverClauses(document),
   ];
   return {
     state: state === "ok" && isLeftAlone(snapshot) ? "maintenance" : state,
@@ -85,7 +84,7 @@ function onUnits(places: readonly Held[], snapshot: Snapshot): readonly string[]
 function whyMissing(node: NodeView, snapshot: Snapshot): readonly string[] {
   if (uncleanBecause(node, snapshot) !== null) return [`${node.name} must be fenced`];
   if (isUp(node) || node.because === "left" || snapshot.phase === "starting") return [];
-  return [`${node.name} is ${node.because === "silent" ? "dead" : "offline"}`];
+  return [`${node.name} is ${isUnreachable(node) ? "unreachable" : "offline"}`];
 }
 
 const few = (clauses: readonly string[], rest: string): readonly string[] =>
@@ -104,39 +103,3 @@ function whyNowhere(unit: UnitView, snapshot: Snapshot): string {
   if (failed !== undefined) return `${name} is not running: ${failed.id} has failed`;
   return places.length > 0 ? `${name} is only partly running` : `${name} is not running`;
 }
-
-/** Who could take over what runs on one node alone. */
-function onSpares(places: readonly Held[], snapshot: Snapshot): readonly string[] {
-  const { nodes, quorum, phase, maintenance } = snapshot;
-  const held = places.filter(({ unit: { clone }, on }) =>
-    on?.length === 1 && (clone === null || clone.promotable)
-  );
-  if (held.length === 0 || !quorum.held || phase !== "joined" || maintenance) return [];
-  const spares = nodes.flatMap((node) => {
-    const excluded = new Set(node.readiness?.excluded);
-    const others = held.filter(({ on }) => on?.[0] !== node.name).map(({ unit }) => unit);
-    const names = new Set(others.map(({ name }) => name));
-    const isAble = others.length > 0 && names.isDisjointFrom(excluded) &&
-      others.every((unit) => couldTake(unit, node));
-    return isAble ? [{ name: node.name, ready: isReady(node, (unit) => names.has(unit)) }] : [];
-  });
-  if (spares.length === 0) return ["no node is ready to take over"];
-  return [false, true, null].flatMap((state) => {
-    const names = spares.filter(({ ready }) => ready === state).map(({ name }) => name);
-    if (names.length === 0) return [];
-    const who: string = names.length > NAMED ? count(names.length, "node") : listOf(names);
-    return state === null
-      ? `the readiness of ${who} is not verified`
-      : `${who} ${names.length === 1 ? "is" : "are"} ${state ? "" : "NOT "}ready to take over`;
-  });
-}
-
-/** Scores are known only where the plans are made. */
-const couldTake = ({ resources, scores }: UnitView, node: NodeView): boolean =>
-  isUp(node) && node.state === "online" && !node.witness && node.sameConfig !== false &&
-  scores.every((score) => score.node !== node.name || score.total > -INFINITY) &&
-  resources.every((resource) =>
-    resource.on.every((here) =>
-      here.node !== node.name || !isBanned(resource, here) && here.state !== "stopFailed"
-    )
-  );

@@ -2,10 +2,10 @@
 import type { NodeView } from "../node/mod.ts";
 import type { StatusDocument } from "./document.ts";
 import { unreachableServices } from "./external_checks.ts";
+import { failoverSamples, isReady } from "./failover.ts";
 import { uncleanBecause } from "./fence_state.ts";
 import { activeChecks } from "./health_checks.ts";
 import { everywhere, heldTwice, isDisabled, isUp, namesUp, type Place } from "./standing.ts";
-import { isReady } from "./readiness.ts";
 import { isMixed } from "./versions.ts";
 import { warningsOf } from "./warnings.ts";
 import { expose, type Figure, type Sample } from "./exposition.ts";
@@ -28,7 +28,9 @@ const HELP = {
   hb_votes_configured: "Votes in the whole cluster.",
   hb_coordinator: "1 if the node is the DC.",
   hb_node_up: "1 if the node is up.",
-  hb_node_ready: "1 if the node passed its readiness verification; absent if that is unknown.",
+  hb_node_ready: "1 if the node could take over its resources now; absent if that is unknown.",
+  hb_failover_ready:
+    "1 if the resource, group or clone could fail over now; absent if it is stopped or pinned.",
   hb_resource_unready: "1 if the node would fail to start the resource; absent otherwise.",
   hb_node_standby: "1 if the node is in standby.",
   hb_node_maintenance: "1 if the node is in maintenance mode.",
@@ -106,9 +108,10 @@ function figuresOf(
     hb_coordinator: byNode(nodes, ({ name }) => name === snapshot.coordinator),
     hb_node_up: byNode(nodes, isUp),
     hb_node_ready: nodes.flatMap((one): readonly Sample[] => {
-      const ready = isReady(one);
+      const ready = isReady(one, document);
       return ready === null ? [] : [[{ node: one.name }, ready]];
     }),
+    hb_failover_ready: failoverSamples(document),
     hb_resource_unready: nodes.flatMap(({ name, readiness }) =>
       readiness?.failed.map(({ resource }): Sample => [{ resource, node: name }, 1]) ?? []
     ),

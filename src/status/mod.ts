@@ -18,7 +18,14 @@
 export { unacknowledgedMaintenance, warnOfUnknownState } from "./warn_of_exemptions.ts";
 export { ACTIVITY, type Activity, withLook } from "./activity.ts";
 export { isOwnHost, type Source, type StatusApp, statusApp } from "./app.ts";
-export { CHANGE_PATH, CONFIG_PATH, controlApp, PICTURE_PATH, type Submit } from "./control.ts";
+export {
+  CHANGE_PATH,
+  CONFIG_PATH,
+  controlApp,
+  CURRENT_STATUS_PATH,
+  PICTURE_PATH,
+  type Submit,
+} from "./control.ts";
 export { describe, type Description, type Level } from "./describe.ts";
 export { type Alert, alertOf } from "./alert.ts";
 export { mailOf, webhookBody } from "./alert_message.ts";

@@ -1,5 +1,4 @@
-/** Standby readiness in warnings, metrics and the headline. */
-import type { UnitName } from "../model/mod.ts";
+/** The results of the nodes' readiness verifications. */
 import type { NodeView, ReadinessEntry, Snapshot } from "../node/mod.ts";
 import { notice, type Warning, warning } from "./document.ts";
 import { count } from "./format.ts";
@@ -7,15 +6,11 @@ import { count } from "./format.ts";
 /** A node's further problems are only counted. */
 const LISTED = 5;
 
-/** Returns null if the node's readiness for the selected resources is unknown. */
-export function isReady(
-  { readiness }: NodeView,
-  selects: (unit: UnitName) => boolean = () => true,
-): boolean | null {
-  if (readiness?.failed.some(({ unit }) => selects(unit))) return false;
-  return readiness?.verified && !readiness.inconclusive.some(({ unit }) => selects(unit))
-    ? true
-    : null;
+/** Whether the node has passed its readiness verification; null if that is unknown. */
+export function isVerified({ readiness }: NodeView): boolean | null {
+  if (readiness === undefined) return null;
+  if (readiness.failed.length > 0) return false;
+  return readiness.verified && readiness.inconclusive.length === 0 ? true : null;
 }
 
 export const warnOfReadiness = ({ nodes, units }: Snapshot): readonly Warning[] =>

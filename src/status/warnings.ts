@@ -9,7 +9,8 @@ import { warnOfUnwritableArbiter } from "./arbiter_writes.ts";
 import { warnOfBans } from "./bans.ts";
 import { OTHER_TERMS } from "./describe.ts";
 import { warnOfExternalChecks } from "./external_checks.ts";
-import { uncleanBecause } from "./fence_state.ts";
+import { warnOfFailover } from "./failover.ts";
+import { isUnreachable, uncleanBecause } from "./fence_state.ts";
 import { warnOfHealthChecks } from "./health_checks.ts";
 import { warnOfPrograms } from "./programs.ts";
 import { warnOfReadiness } from "./readiness.ts";
@@ -43,6 +44,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfVersions(snapshot),
     ...warnOfLinks(snapshot),
     ...warnOfReadiness(snapshot),
+    ...warnOfFailover(document),
     ...warnOfPrograms(document),
     ...warnOfBans(snapshot),
     ...leftByOperators(snapshot),
@@ -204,7 +206,7 @@ function warnOfNode(node: NodeView, { snapshot, deadtime }: StatusDocument): rea
   const texts: string[] = [];
   if (node.because === "silent" && !isUp(node) && !isUnclean) {
     texts.push(
-      `Node declared dead: ${name} ` +
+      `${isUnreachable(node) ? "Node unreachable" : "Node declared dead"}: ${name} ` +
         `(${heardAgo === null ? "no heartbeat received" : `no heartbeat for ${silence}`}). ` +
         "Check its power and network, and run there: systemctl status hb",
     );

@@ -47,7 +47,7 @@ browserTest(
     await until(page, "document.title.startsWith('CRITICAL: shop: db is not running')");
     assertMatch(
       await page.textContent("h1") ?? "",
-      /^db is not running: .*; n2 is dead; web runs on n1/,
+      /^db is not running: .*; n2 is unreachable; web runs on n1/,
     );
     assertEquals(await page.textContent("code"), "hb cleanup postgres");
     assertEquals(

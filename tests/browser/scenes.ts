@@ -72,6 +72,8 @@ const ACTIVITY: StatusDocument["activity"] = [
   },
 ];
 
+const WEB_FAILOVER = { unit: unitName("web"), from: n1, to: n2 };
+
 export const GOOD_DAY: StatusDocument = documentOf({
   nodes: [
     ownView(),
@@ -88,7 +90,12 @@ export const GOOD_DAY: StatusDocument = documentOf({
     unit(webOn(on(n1, "started"), on(n2, "stopped"))),
     databases(on(n1, "started"), on(n2, "stopped")),
   ],
-}, { events: BEFORE, activity: ACTIVITY, deadtime: 12_000 });
+}, {
+  events: BEFORE,
+  activity: ACTIVITY,
+  deadtime: 12_000,
+  failover: { units: [{ ...WEB_FAILOVER, state: "ready", obstacles: [] }] },
+});
 
 const failed = {
   failcount: 1_000_000,
@@ -190,6 +197,17 @@ const BROKEN_NGINX = {
 
 export const BROKEN_STANDBY: StatusDocument = {
   ...GOOD_DAY,
+  failover: {
+    units: [{
+      ...WEB_FAILOVER,
+      state: "unready",
+      obstacles: [{
+        node: n2,
+        reason: "n2 failed the readiness verification of nginx",
+        remedy: "fix the cause on n2",
+      }],
+    }],
+  },
   snapshot: {
     ...GOOD_DAY.snapshot,
     nodes: GOOD_DAY.snapshot.nodes.map((node) =>

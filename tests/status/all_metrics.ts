@@ -1,7 +1,7 @@
 /** A status that also produces the metrics which are normally absent. */
 import { resourceId } from "../../src/model/mod.ts";
 import type { StatusDocument } from "../../src/status/mod.ts";
-import { n2, web } from "./documents.ts";
+import { n1, n2, web } from "./documents.ts";
 import { ALL_SAFEGUARDS } from "./guarded.ts";
 
 const program = { name: "watch", user: "root", for: 1, ends: 0, why: null } as const;
@@ -27,6 +27,7 @@ export const ALL_METRICS: StatusDocument = {
     units,
     nodes: snapshot.nodes.map((node) => ({ ...node, externalChecks, readiness })),
   },
+  failover: { units: [{ unit: web, from: n1, to: null, state: "impossible", obstacles: [] }] },
   addressRepairs: { vip: 1 },
   arbiterWriteCheck: { problem: null },
   programs: [{ ...program, state: "runs" }],

@@ -144,6 +144,16 @@ const TABLE: Told = {
       "Node not ready: n2 would fail to start vip: eth1 is missing",
     ],
   ],
+  failoverImpossible: [[
+    { units: ["web"], why: "n2 is in standby; run: hb online n2" },
+    "warning",
+    "Failover not possible: web could not fail over now, because n2 is in standby; run: hb online n2",
+  ]],
+  failoverPossible: [[
+    { units: ["a", "b", "c", "d"] },
+    "info",
+    "Failover warning cleared: a, b and 2 more",
+  ]],
   watchdogReset: [[
     { device: "/dev/watchdog0" },
     "warning",

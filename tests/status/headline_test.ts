@@ -1,8 +1,8 @@
 /** The first sentence of the page, and the state that it shows by word, shape and colour. */
 import "../pure.ts";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { NO_WISHES, resourceId } from "../../src/model/mod.ts";
-import type { NodeView, Snapshot } from "../../src/node/mod.ts";
+import { NO_WISHES } from "../../src/model/mod.ts";
+import type { UnitFailover } from "../../src/node/mod.ts";
 import { renderHtml, type StatusDocument } from "../../src/status/mod.ts";
 import { documentOf, n1, n2, on, ownView, peerView, unit, web, webOn } from "./documents.ts";
 
@@ -13,43 +13,65 @@ const silent = peerView({
   heardAgo: 99_000,
 });
 
-const READY = { verified: true, failed: [], inconclusive: [], excluded: [] };
-const PROBLEMS = [{ unit: web, resource: resourceId("vip"), reason: "eth1 is missing" }];
-const withStandby = (changes: Partial<NodeView["readiness"]> = {}): Pick<Snapshot, "nodes"> => ({
-  nodes: [ownView(), peerView({ readiness: { ...READY, ...changes } })],
-});
-const UNVERIFIED = "web runs on n1; the readiness of n2 is not verified";
+const STANDBY = { node: n2, reason: "n2 is in standby", remedy: "run: hb online n2" };
+const failover = (state: UnitFailover["state"], to: UnitFailover["to"] = n2) => {
+  const obstacles = state === "unready" || state === "impossible" ? [STANDBY] : [];
+  return { failover: { units: [{ unit: web, from: n1, to, state, obstacles }] } };
+};
 
 const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
-  ["a standby with an older hb", documentOf(), "ok", UNVERIFIED],
-  ["a pending verification", documentOf(withStandby({ verified: false })), "ok", UNVERIFIED],
+  ["a daemon that does not assess failover", documentOf(), "ok", "web runs on n1"],
   [
-    "an inconclusive verification",
-    documentOf(withStandby({ inconclusive: PROBLEMS })),
+    "a pending assessment",
+    documentOf({}, { failover: null }),
     "ok",
-    UNVERIFIED,
+    "web runs on n1; failover readiness is not known yet",
+  ],
+  [
+    "a pending or inconclusive verification",
+    documentOf({}, failover("unverified")),
+    "ok",
+    "web runs on n1; the readiness of n2 is not verified",
   ],
   [
     "a failed verification",
-    documentOf(withStandby({ failed: PROBLEMS })),
+    documentOf({}, failover("unready")),
     "warning",
     "web runs on n1; n2 is NOT ready to take over",
   ],
   [
-    "a banned standby",
-    documentOf(withStandby({ excluded: [web] })),
-    "ok",
+    "a standby that cannot take over",
+    documentOf({}, failover("impossible", null)),
+    "warning",
     "web runs on n1; no node is ready to take over",
   ],
-  ["all is well", documentOf(withStandby()), "ok", "web runs on n1; n2 is ready to take over"],
+  ["a pinned group", documentOf({}, failover("pinned", null)), "ok", "web runs on n1"],
+  [
+    "all is well",
+    documentOf({}, failover("ready")),
+    "ok",
+    "web runs on n1; n2 is ready to take over",
+  ],
+  [
+    "an assessment from before the last move",
+    documentOf({}, failover("ready", n1)),
+    "ok",
+    "web runs on n1",
+  ],
+  [
+    "a fenced peer",
+    documentOf({ nodes: [ownView(), { ...silent, stopEvidence: "fenced" }] }),
+    "warning",
+    "n2 is offline; web runs on n1",
+  ],
   [
     "degraded: the spare is gone",
     documentOf({
       nodes: [ownView(), silent],
       quorum: { held: true, votes: 1, of: 2, waitsFor: [] },
-    }),
+    }, failover("impossible", null)),
     "warning",
-    "n2 is dead; web runs on n1; no node is ready to take over",
+    "n2 is unreachable; web runs on n1; no node is ready to take over",
   ],
   [
     "a split, not healed yet",
@@ -59,7 +81,8 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
   ],
   [
     "a healed split",
-    documentOf(withStandby(), {
+    documentOf({}, {
+      ...failover("ready"),
       events: [{
         wall: 0,
         event: { kind: "oneHolder", unit: unit([]).name, kept: n1, together: 2100 },
@@ -76,7 +99,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
       units: [unit(webOn(on(n1, "stopped")), { holder: null })],
     }),
     "critical",
-    "n1 has NO quorum, only 1 of 3 votes; the state of web is unknown; n2 is dead",
+    "n1 has NO quorum, only 1 of 3 votes; the state of web is unknown; n2 is unreachable",
   ],
   [
     "blocked",

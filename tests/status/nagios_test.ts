@@ -24,7 +24,7 @@ Deno.test("a dead peer is a warning while the service runs", () => {
   assertEquals(code, 1);
   assertMatch(
     line,
-    /^CLUSTER WARN: Node declared dead: n2 \(no heartbeat for 12s\)\. .* \| nodes_up=1/,
+    /^CLUSTER WARN: Node unreachable: n2 \(no heartbeat for 12s\)\. .* \| nodes_up=1/,
   );
 });
 

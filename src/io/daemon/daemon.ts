@@ -10,10 +10,11 @@
 import type { Agents } from "../../agent/mod.ts";
 import { type FaultPromise, promisesOf } from "../../config/mod.ts";
 import { type ClusterConfig, describeBug, type LogConfig, type NodeName } from "../../model/mod.ts";
-import { type Effect, type Event, type ExitCode, resumeConfig } from "../../node/mod.ts";
+import { type Effect, type Event, type ExitCode, Node, resumeConfig } from "../../node/mod.ts";
 import {
   addHistoryRoutes,
   controlApp,
+  CURRENT_STATUS_PATH,
   liveUpdate,
   statusApp,
   type StatusDocument,
@@ -28,6 +29,7 @@ import { type ControlServer, openControl } from "../http/control_server.ts";
 import { agentHost, type DaemonOptions, type DaemonPaths, fenceHost, fromRoot } from "./paths.ts";
 import { Chronicle } from "./chronicle.ts";
 import { Driver } from "./driver.ts";
+import { FailoverMonitor } from "./failover_monitor.ts";
 import { runFileTask } from "./file_task.ts";
 import { LiveFeed } from "../http/live_feed.ts";
 import { type Logger, openLogger } from "../log/log.ts";
@@ -71,6 +73,8 @@ export class Daemon {
   readonly #around: Surroundings;
   readonly #notifier: Notifier;
   readonly #external: ExternalMonitor | null;
+  /** Null in a Heartbeat 3 cluster, which has no planner. */
+  readonly #failover: FailoverMonitor | null;
   readonly #lease: LeaseFile;
   readonly #succession: Succession;
   readonly #endpoint: StatusEndpoint;
@@ -215,6 +219,7 @@ export class Daemon {
       exit: (code) => void this.#finish(code),
       crash: (error) => this.#crash(error),
     });
+    this.#failover = engine instanceof Node ? this.#monitorFailover(engine) : null;
     this.#links.listen({
       onDatagram: (link, bytes) => {
         const { accepted } = engine;
@@ -229,6 +234,17 @@ export class Daemon {
       statusApp(() => this.#document(), [], () => feed.open()).fetch,
       (problem) => this.#logger.error(problem),
     );
+  }
+
+  #monitorFailover(engine: Node): FailoverMonitor {
+    return new FailoverMonitor(this.#self, {
+      input: () => {
+        const input = engine.failoverInput(bootNow());
+        return this.#around.arbiterWrites.result?.problem ? { ...input, hasArbiter: false } : input;
+      },
+      report: (event) => this.#report(event),
+      warn: (text) => this.#logger.warning(text),
+    });
   }
 
   /** The exit status, once all is over. */
@@ -251,7 +267,10 @@ export class Daemon {
     );
     addHistoryRoutes(app, this.#history, Deno.uid());
     const handler = withTools(
-      app.fetch,
+      (request, asker) => {
+        if (request.url.endsWith(CURRENT_STATUS_PATH)) this.#failover?.refresh();
+        return app.fetch(request, asker);
+      },
       () => this.#document(),
       (call) => this.#runner.logRefusal(call),
     );
@@ -270,6 +289,7 @@ export class Daemon {
     this.#around.start();
     this.#notifier.configure(this.#config);
     this.#external?.configure(this.#config);
+    this.#failover?.start();
     this.#chronicle.follow(() => this.#driver.snapshot());
     feedSystemdWatchdog(() => this.#driver.turnedAgo() < this.#config.deadtime);
     await this.#configureStatus(this.#config);
@@ -323,6 +343,7 @@ export class Daemon {
       addressRepairs: Object.fromEntries(repairs.counts),
       programs: this.#around.programs,
       rejected: this.#reloader.rejected,
+      ...this.#failover && { failover: this.#failover.view },
       arbiterWriteCheck: this.#around.arbiterWrites.result,
     };
   }
@@ -427,6 +448,7 @@ export class Daemon {
   /** The links close last, after the good-bye was sent. */
   async #finish(code: ExitCode): Promise<void> {
     this.#external?.close();
+    this.#failover?.close();
     this.#events.flush();
     this.#chronicle.close();
     await this.#configured;

@@ -31,12 +31,14 @@
  * `schedule_input` defines the types of step 1. `resource_status` derives a resource's state on a
  * node for all stages. `suppose` applies hypothetical events to the cluster state. `forecast` runs
  * all stages for `hb simulate` and `hb explain`, and `plan_graph` builds the graph that they print.
+ * `projection` runs them for the assessment of failover readiness.
  */
 export { type Instance, instancesIn, tiedTo } from "./configured_input.ts";
 export { isPaused, retried, retryDelay } from "./cycles.ts";
 export { describedState, forecast } from "./forecast.ts";
 export { isMultipleActive } from "./multiple_active.ts";
 export { hasChangedOutside, type MadePlan, nextInput } from "./next_input.ts";
+export { projectInStages, type Projection } from "./projection.ts";
 export { holdersOf, isActive, lastHolderOf, statusOn } from "./resource_status.ts";
 export { schedule, scheduleInStages } from "./schedule.ts";
 export { firstInput, type ScheduleInput } from "./schedule_input.ts";

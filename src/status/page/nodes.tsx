@@ -1,7 +1,7 @@
 /** A card for each node: its state, what it runs, and what is special about it. */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import { nodeCondition, type NodeRow, nodeWord, resourcesIn } from "../../crm_mon/mod.ts";
-import { isReady } from "../readiness.ts";
+import { isReady } from "../failover.ts";
 import { isMember } from "../standing.ts";
 import type { Screen } from "../section.ts";
 import { Mark } from "./marks.tsx";
@@ -25,7 +25,8 @@ interface NodeOf {
   readonly screen: Screen;
 }
 
-function Node({ row, screen: { rows, document: { snapshot, madeBy } } }: NodeOf) {
+function Node({ row, screen: { rows, document } }: NodeOf) {
+  const { snapshot, madeBy } = document;
   const node = snapshot.nodes.find(({ name }) => name === row.name);
   const runs = rows.units.flatMap(resourcesIn).filter(({ nodes }) => nodes.includes(row.name))
     .map(({ id }) => id);
@@ -33,7 +34,7 @@ function Node({ row, screen: { rows, document: { snapshot, madeBy } } }: NodeOf)
   const duties = [
     ...row.name === snapshot.coordinator ? ["DC"] : [],
     ...row.witness ? ["witness"] : [],
-    ...node !== undefined && isReady(node) === false ? ["not ready"] : [],
+    ...node !== undefined && isReady(node, document) === false ? ["not ready"] : [],
     ...row.name === madeBy ? ["serves this page"] : [],
     ...node?.votes === 1 || node === undefined ? [] : [`${node.votes} votes`],
   ];
