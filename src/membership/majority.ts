@@ -176,8 +176,24 @@ export class Majority {
   /** When the grace of a newly heard peer begins. A restart of this daemon does not renew it. */
   graceStart(name: NodeName, generation: number, now: Instant): Instant {
     const isInherited = this.#peers.get(name)?.kind === "unseen" &&
-      this.#lastHeard[name]?.generation === generation;
+      this.#lastHeard[name]?.generation === generation && !this.#isStillOff(name);
     return isInherited ? later(this.#firstOf(name), -this.lease) : now;
+  }
+
+  /**
+   * True if the previous daemon was the survivor of two nodes, and the peer has not returned. A peer
+   * that boots waits for `initdead`, whether or not this daemon restarts meanwhile.
+   */
+  #isStillOff(name: NodeName): boolean {
+    return this.#left?.peers[name] === NEVER && this.#peers.get(name)?.kind === "unseen";
+  }
+
+  /** True if no peer is running, as far as this daemon or its predecessor knows. */
+  get isAlone(): boolean {
+    const arePairs = this.#terms.every(isPair);
+    return [...this.#peers].every(([name, peer]) =>
+      isOff(peer) || (arePairs && this.#isStillOff(name))
+    );
   }
 
   #termsOf(name: NodeName): LeaseTerms {
@@ -232,7 +248,8 @@ export class Majority {
     if (now <= this.#majorityLease(terms)) return true;
     return this.#isPair(terms) && !terms.nodes.some(({ name }) => {
       const peer = this.#peers.get(name);
-      return peer !== undefined && mayTakeOver(peer, this.#termsOf(name), now);
+      return peer !== undefined && !this.#isStillOff(name) &&
+        mayTakeOver(peer, this.#termsOf(name), now);
     });
   }
 
@@ -242,9 +259,7 @@ export class Majority {
    */
   leaseLeft(): Granted {
     if (this.waitsFor.length > 0) return NOTHING;
-    const isLeft = this.#terms.every((terms) =>
-      this.#isPair(terms) && this.#othersOf(terms).every(isOff)
-    );
+    const isLeft = this.#terms.every((terms) => this.#isPair(terms)) && this.isAlone;
     const peers = Object.fromEntries(
       [...this.#peers].map((
         [name, peer],

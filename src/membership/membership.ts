@@ -324,6 +324,10 @@ export class Membership {
     return isOff(this.peer(name));
   }
 
+  get isAlone(): boolean {
+    return this.#majority.isAlone;
+  }
+
   /** @param nodes are off, as an operator has confirmed: this node does not wait for them. */
   assumeOff(nodes: readonly NodeName[]): void {
     for (const part of [this.#majority, this.isolation, this.takeoverHold]) part.assumeOff(nodes);

@@ -52,8 +52,7 @@ export function startOver(
 
 /** For how long this node has said nothing; null: not long enough for others to give it up. */
 function silentFor({ membership, config, lastKeepaliveAt }: Woken, now: Instant): Millis | null {
-  const { names, lease } = membership;
-  const isAlone = names.every((name) => membership.off(name));
+  const { names, lease, isAlone } = membership;
   const silent = since(lastKeepaliveAt, now);
   // A node that starts takes this one for dead after initdead.
   const longest = isAlone ? config.initdead * LEASE_PART : lease;
