@@ -173,6 +173,6 @@ interface Events {
   /** systemd restarts this daemon; its next life takes up what runs. */
   restarting: null;
   leaving: null;
-  /** `running`: the resources that keep running without hb. */
-  left: { running?: readonly ResourceId[] };
+  /** `running`: the resources that keep running without hb. It includes those in `stopFailed`. */
+  left: { running?: readonly ResourceId[]; stopFailed?: readonly ResourceId[] };
 }

@@ -20,6 +20,7 @@ import {
 import type { SenderPhase } from "../wire/mod.ts";
 import type { Effect } from "./effect.ts";
 import type { LeaseExemption } from "./lease_exemption.ts";
+import { type ShutdownProgress, withDependencies } from "./shutdown_progress.ts";
 import type { Wishes } from "./wishes.ts";
 
 /** A stop of all resources here, by this node's own decision. */
@@ -29,8 +30,8 @@ interface Releasing {
   readonly mute: boolean;
   /** Resources that are not stopped. */
   readonly keeps: Which;
-  /** The stops precede unfencing. They have no deadline while the node has a lease. */
-  readonly beforeUnfencing?: boolean;
+  /** Set if the node still had a lease. Until it loses that, the stops have no deadline and spare these. */
+  readonly keepsWithLease?: () => Which;
 }
 
 type Which = (id: ResourceId) => boolean;
@@ -42,6 +43,8 @@ export class Lifecycle {
   #leaving = false;
   /** Since when the shutdown has waited for peers to acknowledge the lease exemption. */
   #awaitsPeersSince: Instant | null = null;
+  /** The DC could not complete the shutdown, so this node has stopped resources itself. */
+  #hasStalled = false;
   #panic: string | null = null;
 
   constructor(
@@ -50,6 +53,7 @@ export class Lifecycle {
     private readonly leadership: Leadership,
     private readonly wishes: Wishes,
     private readonly exemption: LeaseExemption,
+    private readonly progress: ShutdownProgress,
   ) {}
 
   /** A panic that was decided since the last call. */
@@ -66,7 +70,7 @@ export class Lifecycle {
 
   /** The release takes longer than the others wait, or a resource that must stop here does not. */
   overdue(config: ClusterConfig, now: Instant): boolean {
-    if (this.#releasing?.beforeUnfencing && this.isCountedOn(config, now)) return false;
+    if (this.#releasing?.keepsWithLease && this.isCountedOn(config, now)) return false;
     if (this.#releasing !== null) {
       return since(this.#releasing.since, now) > config.deadtime * (1 - LEASE_PART);
     }
@@ -98,10 +102,7 @@ export class Lifecycle {
   stopBeforeUnfencing(now: Instant): readonly Event[] {
     const isReady = this.#releasing === null && !this.executor.isProbing;
     if (!isReady || this.#releasable().length === 0) return [];
-    const keeps = this.exemption.covers;
-    const events = this.#release("this node is not unfenced", false, keeps, now);
-    this.#releasing = { since: now, mute: false, keeps, beforeUnfencing: true };
-    return events;
+    return this.#releaseWithLease("this node is not unfenced", () => this.exemption.covers, now);
   }
 
   settle(config: ClusterConfig, units: readonly Unit[], now: Instant): readonly Event[] {
@@ -169,11 +170,22 @@ export class Lifecycle {
     return [{ kind: "releasing", why, resources }, ...steppedDown];
   }
 
+  #releaseWithLease(why: string, keepsWithLease: () => Which, now: Instant): readonly Event[] {
+    const events = this.#release(why, false, keepsWithLease(), now);
+    this.#releasing = { since: now, mute: false, keeps: this.exemption.covers, keepsWithLease };
+    return events;
+  }
+
+  #stopSteps(config: ClusterConfig): readonly StopStep[] {
+    if (this.#stopOrder?.config !== config) this.#stopOrder = { config, steps: stopOrder(config) };
+    return this.#stopOrder.steps;
+  }
+
   #continueRelease(config: ClusterConfig, now: Instant): readonly Event[] {
     if (this.#releasing === null) return [];
-    if (this.#stopOrder?.config !== config) this.#stopOrder = { config, steps: stopOrder(config) };
-    if (!this.executor.release(this.#stopOrder.steps, this.#releasing.keeps)) return [];
-    const { since: start, mute } = this.#releasing;
+    const { since: start, mute, keeps, keepsWithLease } = this.#releasing;
+    const spared = keepsWithLease && this.isCountedOn(config, now) ? keepsWithLease() : keeps;
+    if (!this.executor.release(this.#stopSteps(config), spared)) return [];
     const took = since(start, now);
     this.#releasing = null;
     // It has listened to nobody meanwhile, so its wait for the others begins now.
@@ -196,45 +208,61 @@ export class Lifecycle {
   }
 
   /**
-   * Continues the shutdown. The DC moves the resources away; without a DC this node stops them. The
-   * node leaves only after every probe has finished, because unknown is not stopped.
+   * Continues the shutdown. The DC moves the resources away; without a DC, or if the DC cannot,
+   * this node stops them. The node leaves only after every probe has finished, because unknown is
+   * not stopped.
    */
   #handOver(config: ClusterConfig, units: readonly Unit[], now: Instant): readonly Event[] {
     const { executor, exemption, wishes: { unmanaged } } = this;
     if (this.#phase !== "leaving") executor.reprobe(unmanaged.here);
     this.#phase = "leaving";
     if (executor.isProbing) return [];
-    if (this.#isHandedOver(units)) return this.#leaveOnceAcknowledged(config, now);
+    const remains = this.#remainingAfterShutdown(config, units);
+    if (executor.active().every(remains)) return this.#leaveOnceAcknowledged(config, now);
     this.#awaitsPeersSince = null;
-    if (this.leadership.coordinator !== null) return [];
-    const keeps: Which = (id) => unmanaged.here(id) && exemption.covers(id);
-    return this.#release("hb is shutting down and there is no DC", false, keeps, now);
+    if (this.leadership.coordinator === null) {
+      const keeps: Which = (id) => unmanaged.here(id) && exemption.covers(id);
+      return this.#release("hb is shutting down and there is no DC", false, keeps, now);
+    }
+    if (!this.progress.hasStalled(config, now)) return [];
+    this.#hasStalled = true;
+    const why =
+      "hb is shutting down and the DC cannot plan their stops; check the order constraints";
+    return this.#releaseWithLease(why, () => this.#remainingAfterShutdown(config, units), now);
   }
 
-  /** Unmanaged resources keep running without hb only if the other nodes know about them. */
+  /** Resources keep running without hb only if the other nodes know about them. */
   #leaveOnceAcknowledged(config: ClusterConfig, now: Instant): readonly Event[] {
     this.exemption.updateForShutdown(config, now);
     this.#awaitsPeersSince ??= now;
     if (this.#releasable().length === 0) {
       this.#phase = "left";
-      const running = this.executor.active();
-      return [running.length === 0 ? { kind: "left" } : { kind: "left", running }];
+      const [running, stopFailed] = [this.executor.active(), this.executor.stuck()];
+      return [{
+        kind: "left",
+        ...running.length === 0 ? {} : { running },
+        ...stopFailed.length === 0 ? {} : { stopFailed },
+      }];
     }
     if (since(this.#awaitsPeersSince, now) < config.deadtime) return [];
-    const why = "hb is shutting down and no majority of nodes acknowledged the maintenance";
+    const why = "hb is shutting down and no majority of nodes acknowledged that they keep running";
     return this.#release(why, false, this.exemption.covers, now);
   }
 
-  /** All have stopped but unmanaged resources, those that they need of their group, and failed stops. */
-  #isHandedOver(units: readonly Unit[]): boolean {
-    const active = this.executor.active();
+  /**
+   * Unmanaged resources, failed stops, and the resources that these depend on. The DC never stops
+   * the earlier members of their groups. It may still stop other dependencies, until it stalls.
+   */
+  #remainingAfterShutdown(config: ClusterConfig, units: readonly Unit[]): Which {
     const stuck = new Set(this.executor.stuck());
-    const { here } = this.wishes.unmanaged;
-    const kept = new Set(active.filter(here).map(baseOf));
-    const needed = new Set(units.flatMap(({ members }) => {
-      const last = members.findLastIndex(({ id }) => kept.has(id));
-      return members.slice(0, last + 1).map(({ id }) => id);
-    }));
-    return active.every((id) => stuck.has(id) || here(id) || needed.has(baseOf(id)));
+    const stays: Which = (id) => stuck.has(id) || this.wishes.unmanaged.here(id);
+    const kept = new Set(this.executor.active().filter(stays).map(baseOf));
+    const needed = this.#hasStalled
+      ? withDependencies([...kept], this.#stopSteps(config))
+      : new Set(units.flatMap(({ members }) => {
+        const last = members.findLastIndex(({ id }) => kept.has(id));
+        return members.slice(0, last + 1).map(({ id }) => id);
+      }));
+    return (id) => stays(id) || needed.has(baseOf(id));
   }
 }

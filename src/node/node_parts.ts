@@ -19,6 +19,7 @@ import { Pace } from "./pace.ts";
 import { Persistence } from "./persistence.ts";
 import { Readiness } from "./readiness/readiness.ts";
 import { Safeguards } from "./safeguards.ts";
+import { ShutdownProgress } from "./shutdown_progress.ts";
 import { Wishes } from "./wishes.ts";
 
 export type NodeParts = Readonly<ReturnType<typeof makeParts>>;
@@ -46,6 +47,7 @@ export function makeParts(init: NodeInit) {
     unacknowledged: saved?.unacknowledged ?? null,
     shutDownCleanly: lease === null,
   });
+  const shutdown = new ShutdownProgress(executor, leadership, reports);
   const wall = new WallClock();
   wall.note(init.wall, now);
   const watched = { self, membership, reports, leadership };
@@ -61,7 +63,7 @@ export function makeParts(init: NodeInit) {
     lastGenerations: new LastGenerations(membership, leadership, reports),
     leadership,
     lifetimes: new Lifetimes(self, wishes, leadership, wall),
-    lifecycle: new Lifecycle(membership, executor, leadership, wishes, exemption),
+    lifecycle: new Lifecycle(membership, executor, leadership, wishes, exemption, shutdown),
     links: new OwnLinks(self, config.links),
     membership,
     outbox: new Outbox(codec, membership, executor, init),

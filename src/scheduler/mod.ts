@@ -56,6 +56,7 @@ export {
   projectInStages,
   type Projection,
   readinessKey,
+  relatedTo,
   retried,
   retryDelay,
   schedule,

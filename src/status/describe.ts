@@ -58,10 +58,20 @@ const SENTENCES: Sentences = {
   arbiterAnswers: () => info("Arbiter reachable again"),
   restarting: () => info("hb is restarting: resources keep running"),
   leaving: () => info("hb is stopping: moving resources off this node first"),
-  left: ({ running }) =>
-    running === undefined
-      ? info("hb left the cluster: handover complete")
-      : info(`hb left the cluster; these resources keep running without it: ${running.join(", ")}`),
+  left: ({ running = [], stopFailed = [] }) => {
+    if (running.length === 0) return info("hb left the cluster: handover complete");
+    const others = running.filter((id) => !stopFailed.includes(id)).join(", ");
+    if (stopFailed.length === 0) {
+      return info(`hb left the cluster; these resources keep running without it: ${others}`);
+    }
+    const kept = others &&
+      ` Its dependencies and unmanaged resources keep running without hb: ${others}.`;
+    return error(
+      `hb left the cluster after a failed stop: ${stopFailed.join(", ")} may still be running.` +
+        `${kept} To let another node take over, reboot this host, or fix the resource, start hb ` +
+        "and run: hb cleanup",
+    );
+  },
   stillThere: ({ node }) =>
     error(
       `Fenced node still running: ${node} sends heartbeats although it was fenced or ` +

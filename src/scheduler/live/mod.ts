@@ -39,6 +39,7 @@ export { describedState, forecast } from "./forecast.ts";
 export { isMultipleActive } from "./multiple_active.ts";
 export { hasChangedOutside, type MadePlan, nextInput } from "./next_input.ts";
 export { projectInStages, type Projection } from "./projection.ts";
+export { relatedTo } from "./related_resources.ts";
 export { holdersOf, isActive, lastHolderOf, statusOn } from "./resource_status.ts";
 export { schedule, scheduleInStages } from "./schedule.ts";
 export { firstInput, type ScheduleInput } from "./schedule_input.ts";
