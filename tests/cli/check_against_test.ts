@@ -166,6 +166,20 @@ Deno.test("values of parameters, which may be secret, are not told", async () =>
   assertEquals(text.includes("hunter22"), false);
 });
 
+Deno.test("the preview names a stopped resource whose agent or parameters change", async () => {
+  const stopped = (more: string): string => toml({ nginx: `target_role = "stopped"\n${more}` });
+  const before = stopped('params = { a = "1", b = "2" }');
+  const changes = {
+    agent: before.replace("lsb:nginx", "lsb:httpd"),
+    params: stopped('params = { a = "1", b = "3" }'),
+  };
+  for (const [key, after] of Object.entries(changes)) {
+    assertMatch((await check(before, after)).compared, new RegExp(`resource nginx: ${key}$`));
+  }
+  const reordered = await check(before, stopped('params = { b = "2", a = "1" }'));
+  assertMatch(reordered.compared, /^No difference/);
+});
+
 Deno.test("fencing taken out: which promise is lost, and why", async () => {
   const fenced = toml({ more: '[[fence]]\nname = "hand"\nagent = "manual"\n' });
   const { code, compared } = await check(fenced, toml());

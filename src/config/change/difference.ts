@@ -38,7 +38,11 @@ export function differenceOf(before: ClusterConfig, after: ClusterConfig): Diffe
     removed: namesOf(before).filter((name) => !namesOf(after).includes(name)),
     together: together(before, after),
     atOnce: atOnce(before, after),
-    redefined: new Set(inBoth(before, after).filter(isRedefined).map(([{ id }]) => id)),
+    redefined: new Set(
+      inBoth(before, after).flatMap(([was, now]) =>
+        redefinedKeys(was, now).length > 0 ? was.id : []
+      ),
+    ),
     weaker: weaker(before, after),
   };
 }
@@ -121,7 +125,10 @@ function atOnce(before: ClusterConfig, after: ClusterConfig): readonly string[] 
     }),
     ...namedLines("resource", resourceNames(before), resourceNames(after)),
     ...inBoth(before, after).flatMap(([was, resource]) => {
-      const keys = differing(was, resource, ["agent", "params"]);
+      const keys = [
+        ...redefinedKeys(was, resource),
+        ...differing(was, resource, ["agent", "params"]),
+      ];
       return keys.length === 0 ? [] : [`resource ${resource.id}: ${keys.join(", ")}`];
     }),
   ];
@@ -221,9 +228,10 @@ const inBoth = (
   });
 
 /** What `Digests.ofResource` is made of, in whatever order it is written. */
-const isRedefined = ([one, other]: readonly [ResourceConfig, ResourceConfig]): boolean =>
-  formatAgentRef(one.agent) !== formatAgentRef(other.agent) ||
-  differing(one.params, other.params, []).length > 0;
+const redefinedKeys = (one: ResourceConfig, other: ResourceConfig): readonly string[] => [
+  ...formatAgentRef(one.agent) === formatAgentRef(other.agent) ? [] : ["agent"],
+  ...differing(one.params, other.params, []).length === 0 ? [] : ["params"],
+];
 
 function weaker(before: ClusterConfig, after: ClusterConfig): Difference["weaker"] {
   const promised = promisesOf(before);
