@@ -8,10 +8,12 @@ import {
   unconfirmedNodes,
   withoutQuorum,
 } from "../status/mod.ts";
-import { ask, askStatus, fail, type Failure, SOCKET } from "./daemon.ts";
+import { ask, askPicture, askStatus, fail, type Failure, SOCKET } from "./daemon.ts";
 import type { Given, Option } from "./command.ts";
 import { ExitCode } from "./exit_code.ts";
 import { inSeconds } from "./format.ts";
+import type { IdleWatch } from "./pending_work.ts";
+import { whyStuck } from "./target.ts";
 import type { World } from "./world.ts";
 
 const DEFAULT_BOUND = "60s";
@@ -29,6 +31,9 @@ export const WAITING: readonly Option[] = [
 
 /** Between two looks at the status. */
 const POLL: Millis = 50;
+
+/** Most commands finish within this time, and never load the planner. */
+const FAST_PATH: Millis = 250;
 
 /** How an effect stands. */
 export type Progress =
@@ -96,6 +101,13 @@ export interface AwaitedOrder {
   readonly asked: string;
   /** This node can observe the effect even without quorum. */
   readonly isLocal?: boolean;
+  /**
+   * The resources or units whose actions bring about the effect. If the cluster has no more work
+   * for them, the command fails without waiting for its timeout.
+   */
+  readonly affects?: readonly string[];
+  /** The DC drops the request if it cannot carry it out. Other requests remain in effect. */
+  readonly isOneShot?: boolean;
   /** Called for each new status, in the order of time. */
   readonly judge: (document: StatusDocument) => Progress;
 }
@@ -163,6 +175,7 @@ async function awaitEffect(
   given: Given,
   world: World,
 ): Promise<ExitCode> {
+  let watch: IdleWatch | undefined;
   for (;;) {
     const document = await askStatus(given, world);
     if (!document.ok) return fail(document.problem, world);
@@ -184,8 +197,49 @@ async function awaitEffect(
       ]);
       return ExitCode.couldNot;
     }
+    const { affects = [] } = order;
+    if (affects.length > 0 && passed >= FAST_PATH) {
+      watch ??= new (await import("./pending_work.ts")).IdleWatch(affects, world.now());
+      if (await isIdle(watch, document.value, given, world)) {
+        world.complain(explainIdle(order, progress.what, document.value));
+        return ExitCode.couldNot;
+      }
+    }
     await world.pause(POLL);
   }
+}
+
+async function isIdle(
+  watch: IdleWatch,
+  document: StatusDocument,
+  given: Given,
+  world: World,
+): Promise<boolean> {
+  if (!watch.isDue(world.now())) return false;
+  const answer = await askPicture(given, world);
+  // Without quorum the picture is stale. The next status request reports an unreachable daemon.
+  const picture = answer.ok && withoutQuorum(document.snapshot) === null ? answer.value : null;
+  return watch.isIdle({ document, picture }, world.now());
+}
+
+/** The cause may be a failed stop in another unit, which `obstacle` does not mention. */
+function explainIdle(
+  { what, affects = [], isOneShot }: AwaitedOrder,
+  obstacle: string,
+  { snapshot }: StatusDocument,
+): readonly string[] {
+  const others = snapshot.units.filter((unit) =>
+    unit.blocked !== null && whyStuck(unit) !== null && !obstacle.includes(unit.blocked)
+  );
+  const subject =
+    snapshot.units.find(({ name, blocked }) => blocked !== null && affects.includes(name))?.name ??
+      affects[0];
+  const remains = isOneShot ? "" : "The request remains in effect. ";
+  return [
+    `Cannot ${what}: ${obstacle}`,
+    ...others.map(({ name, blocked }) => `${name} is blocked: ${blocked}`),
+    `${remains}For details, run: hb explain ${subject}`,
+  ];
 }
 
 /** Without quorum, the status shows neither the success nor the failure of a cluster-wide command. */

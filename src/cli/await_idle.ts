@@ -1,9 +1,9 @@
 /** Waits until the cluster has no running or planned actions, for `pcs --wait`. */
 import { formatMillis, type Millis } from "../model/mod.ts";
-import { knownBy } from "./cluster_source.ts";
 import type { Given } from "./command.ts";
 import { askPicture, askStatus } from "./daemon.ts";
-import { runsOn, targetOf, underWay } from "./target.ts";
+import { pendingWork } from "./pending_work.ts";
+import { runsOn, targetOf } from "./target.ts";
 import type { World } from "./world.ts";
 
 const POLL: Millis = 200;
@@ -21,18 +21,8 @@ export async function awaitIdle(
     const status = await askStatus(given, world);
     if (!status.ok) return status.problem.text;
     const document = status.value;
-    // Each node schedules and cancels its own monitors, so the plan never completes those.
-    const planned = picture.value === null
-      ? ["a plan"]
-      : knownBy(picture.value).simulate([], false).order
-        .filter(({ pseudo, task }) => !pseudo && task !== "monitor" && task !== "cancel").map((
-          { key },
-        ) => key);
-    const [pending] = [
-      ...underWay(document.snapshot.units.flatMap((unit) => unit.resources), document),
-      ...planned,
-    ];
-    if (pending === undefined) {
+    const pending = pendingWork({ document, picture: picture.value });
+    if (pending === null) {
       const target = started === undefined ? null : targetOf(started, document);
       const isDown = target !== null && runsOn(target, document).length === 0 &&
         [target.unit, ...target.resources].every(({ targetRole }) => targetRole !== "stopped");

@@ -79,6 +79,7 @@ export const ban: Command = {
         ...forced(given, before),
       },
       asked: `ban from ${node} requested for ${name}`,
+      affects: [name],
       judge: (document) => withEnd(judgeBan(awaited, document), lasts.value),
     };
   }),

@@ -177,7 +177,8 @@ async function rehearse(
     const watch = new ClientWatch(isServed, service === null ? BY_STATUS : BY_PORT, world);
     const code = await move();
     const moved = world.now();
-    while (!watch.isServedSince(moved) && world.now() - moved < ANSWERED_WITHIN) {
+    const patience = code === ExitCode.couldNot ? 0 : ANSWERED_WITHIN;
+    while (!watch.isServedSince(moved) && world.now() - moved < patience) {
       await world.pause(BY_PORT);
     }
     const isAnswered = watch.isServedSince(moved);

@@ -33,6 +33,8 @@ export const move: Command = {
       path: "/control/move",
       body: { resource: name, node: node ?? null, ...forced(given, before) },
       asked: `move requested for ${name}`,
+      affects: [name],
+      isOneShot: true,
       judge: judgeMove(before, name as UnitName, from, node as NodeName | undefined),
     };
   }),
@@ -84,9 +86,10 @@ function judgeMove(
         : `stayed on ${holder}`;
       return { kind: "failed", text: `it ${came}${whyNot(unit, to)}` };
     }
+    const where = places.join(", ") || "no node";
     return {
       kind: "waiting",
-      what: unit.blocked ?? `it runs on ${places.join(", ") || "no node"}`,
+      what: unit.blocked ?? `it ${unit.clone?.promotable ? "is promoted" : "runs"} on ${where}`,
     };
   };
 }

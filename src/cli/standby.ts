@@ -35,6 +35,7 @@ export const standby: Command = {
       body: { node, ...limited(lasts.value), ...forced(given, before) },
       isLocal: node === before.madeBy,
       asked: `standby requested for ${node}`,
+      affects: unitsOn(node, before).map(({ name }) => name),
       judge: (document) => withEnd(judgeStandby(node, names, document), lasts.value),
     };
   }),

@@ -34,6 +34,7 @@ export const stop: Command = {
   run: ordering(({ operands: [name = ""] }, before) => ({
     ...orderOn(name, "stop"),
     asked: `stop requested for ${name}`,
+    affects: [name],
     judge: (document) => judgeStop(name, before, document),
   })),
 };
@@ -56,6 +57,7 @@ export const start: Command = {
     return {
       ...orderOn(name, "start"),
       asked: `start requested for ${name}`,
+      affects: [name],
       judge: (document) => judgeStart(name, document),
     };
   }),
@@ -78,6 +80,7 @@ export const restart: Command = {
     return {
       ...orderOn(name, "restart"),
       asked: `restart requested for ${name}`,
+      affects: [name],
       judge: (document) => judgeRestart(name, before, document),
     };
   }),
