@@ -26,6 +26,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Possible split brain: a resource is active on multiple nodes. Run: hb status"
+      - alert: HbSplitBrainOccurred
+        expr: hb_split_brains_unacknowledged > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "A split brain occurred. For the details, run: hb status. Check the data, then run: hb acknowledge"
       - alert: HbNoQuorum
         expr: hb_quorum == 0
         for: 1m

@@ -87,6 +87,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   takeover: async () => (await import("./takeover.ts")).takeover,
   drill: async () => (await import("./drill.ts")).drill,
   cleanup: async () => (await import("./cleanup.ts")).cleanup,
+  acknowledge: async () => (await import("./acknowledge.ts")).acknowledge,
   failcount: async () => (await import("./failcount.ts")).failcount,
   unmanage: async () => (await import("./manage.ts")).unmanage,
   manage: async () => (await import("./manage.ts")).manage,

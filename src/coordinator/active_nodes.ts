@@ -180,7 +180,7 @@ export class SplitBrainResolver {
   #units: readonly Unit[] = [];
 
   /** The node that keeps each unit, until the others have released it. */
-  get kept(): ReadonlyMap<UnitName, { readonly node: NodeName }> {
+  get kept(): ReadonlyMap<UnitName, Resolution> {
     return this.#kept;
   }
 

@@ -55,6 +55,7 @@ import { endMoves, endRestarts, settleMoves } from "./moves_and_restarts.ts";
 import { type Basis, type Planned, Planner } from "./planner.ts";
 import { RemovedResources } from "./removed_resources.ts";
 import { SeenResources } from "./seen_resources.ts";
+import { SplitBrainRecorder } from "./split_brain_recorder.ts";
 
 export interface CoordinatorView
   extends PictureSources, CleanupView, Omit<CoordinatorFencingView, "fencing"> {
@@ -79,6 +80,7 @@ export class Coordinator {
   readonly #orders: Orders;
   readonly #notices = new Notices();
   readonly #severalHolders = new SplitBrainResolver();
+  readonly #splitBrains = new SplitBrainRecorder();
   readonly #lastHolders = new LastActiveNodes();
   readonly #places = new Places();
   #blocked: readonly Blocked[] = [];
@@ -161,7 +163,8 @@ export class Coordinator {
       ...this.#places.see(view.units, nodes),
     ];
     this.#removed.configure(view.config);
-    const current = this.#removed.clearSettings(view, nodes);
+    const cleared = this.#removed.clearSettings(view, nodes);
+    const current = this.#splitBrains.record(cleared, view, this.#severalHolders.kept, nodes, now);
     const asked = endRestarts(endMoves(current, view, nodes), view, nodes);
     const { settings, ended } = this.fencing.conclude({ ...view, settings: asked }, now);
     const known = { ...view, settings };

@@ -77,9 +77,9 @@ async function simple(call: Call): Promise<number> {
   return code;
 }
 
-/** Scripts expect crm_mon to report a cluster with a standby node as OK. */
+/** Omits the warnings that Pacemaker lacks, because scripts expect crm_mon to report OK then. */
 function asInPacemaker({ failover: _, ...document }: StatusDocument): StatusDocument {
-  return document;
+  return { ...document, snapshot: { ...document.snapshot, splitBrains: [] } };
 }
 
 type Format = "text" | "html" | "cgi" | "xml" | "old xml" | "none";

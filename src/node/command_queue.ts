@@ -86,6 +86,7 @@ function needsOf(request: Request, { self, leadership }: NodeParts): Needs | nul
       return request.fromAgent ? null : { quorum: true };
     case "clear":
       return request.stage === undefined ? { quorum: true } : null;
+    case "acknowledge":
     case "checkQuorum":
     case "maintenance":
     case "manage":

@@ -112,6 +112,8 @@ export type Request =
   | WishRequest
   | BanRequest
   | ClearRequest
+  /** Clears the record of a split brain; of all split brains if `unit` is null. */
+  | { readonly kind: "acknowledge"; readonly unit: string | null }
   /** Changes nothing, and succeeds if a quorum is reachable. */
   | { readonly kind: "checkQuorum" }
   /** Changes nothing, and waits for the nodes to verify their readiness again. */

@@ -23,6 +23,7 @@ import {
 } from "../model/mod.ts";
 import type { ClusterView, FileRequest } from "../reconfiguration/mod.ts";
 import {
+  acknowledgeSplitBrains,
   askCleanup,
   askFence,
   askMove,
@@ -140,6 +141,12 @@ function acceptOne(
     case "checkQuorum":
     case "verifyReadiness":
       return ok(settings);
+    case "acknowledge": {
+      const acknowledged = acknowledgeSplitBrains(settings, request.unit, self, seconds);
+      return acknowledged === settings && request.unit !== null
+        ? refuse(`no split brain of ${request.unit} is recorded; see hb status`)
+        : ok(acknowledged);
+    }
     case "cleanup":
       return acceptCleanup(request.resource, request.node, view, seconds);
     case "attribute":

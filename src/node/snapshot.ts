@@ -30,6 +30,7 @@ import type {
   WatchdogReport,
 } from "../model/mod.ts";
 import type { ConfigView, GivenFileView, RevisionsView } from "../reconfiguration/mod.ts";
+import type { SplitBrain } from "../settings/mod.ts";
 import type { ReadinessView } from "./readiness/view.ts";
 
 export type { ArbiterView } from "../arbiter/mod.ts";
@@ -74,6 +75,8 @@ export interface Snapshot {
   readonly bans?: readonly BanView[];
   /** Unmanaged resources that this node must still stop if it loses quorum. Absent: none. */
   readonly unacknowledged?: readonly ResourceId[];
+  /** Split brains that no administrator has acknowledged. Absent: none. */
+  readonly splitBrains?: readonly SplitBrain[];
   readonly links: readonly LinkView[];
   readonly pace: PaceView;
   /** Pacemaker's cluster properties, with those that agents have set. */

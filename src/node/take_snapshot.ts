@@ -26,6 +26,7 @@ import {
   nodeFacts,
   overridesIn,
   properties,
+  splitBrainsIn,
 } from "../settings/mod.ts";
 import type { Blocked } from "../wire/mod.ts";
 import { isUnconfirmed } from "./confirmation.ts";
@@ -70,6 +71,7 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
       ...isUnconfirmed(sources, banKey(ban), now) ? { unconfirmed: true as const } : {},
     }));
   const unacknowledged = sources.exemption.unacknowledged.filter(sources.wishes.unmanaged.here);
+  const splitBrains = splitBrainsIn(sources.settings);
   return {
     cluster: config.name,
     node: self,
@@ -101,6 +103,7 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
     limited: sources.lifetimes.view(now),
     ...bans.length === 0 ? {} : { bans },
     ...unacknowledged.length === 0 ? {} : { unacknowledged },
+    ...splitBrains.length === 0 ? {} : { splitBrains },
     links: sources.links.all(),
     pace: sources.pace.view(sources.lifecycle.phase, config, now),
     properties: { ...optionsOf(config, maintenance), ...properties(sources.settings) },

@@ -54,6 +54,12 @@ export {
 export { clearResourceSettings } from "./resource_settings.ts";
 export { describeSetting } from "./setting_kinds.ts";
 export {
+  acknowledgeSplitBrains,
+  recordSplitBrains,
+  type SplitBrain,
+  splitBrainsIn,
+} from "./split_brains.ts";
+export {
   expireOverride,
   maintenanceKey,
   setTimeLimit,

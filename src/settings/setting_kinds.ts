@@ -101,6 +101,25 @@ const BAN: ValueForm<BanScope> = {
   },
 };
 
+/** The last split brain of a resource, group or clone. */
+export interface SplitBrainRecord {
+  readonly began: WallTime;
+  readonly duration: Millis;
+  /** The number of split brains since the last acknowledgement. */
+  readonly count: number;
+  readonly nodes: readonly NodeName[];
+}
+
+const SPLIT_BRAIN: ValueForm<SplitBrainRecord> = {
+  write: ({ began, duration, count, nodes }) => [began, duration, count, ...nodes].join(" "),
+  read: (text) => {
+    if (!/^(\d{1,15} ){3}\S/.test(text)) return null;
+    const words = text.split(" ");
+    const [began = 0, duration = 0, count = 0] = words.map(Number);
+    return { began, duration, count, nodes: words.slice(3) as NodeName[] };
+  },
+};
+
 /** `standby/n2`: `standby of n2` */
 const wishInWords = (key: string): string => {
   const [wish, node = "the cluster"] = key.split("/");
@@ -199,6 +218,15 @@ export const KINDS = {
     "confirmed/NODE",
     askedIn(LIFE),
     (text, node) => text === null ? null : `${node} is confirmed powered off`,
+  ),
+  /** See `split_brains.ts`. */
+  splitBrain: new SettingKind<[string], SplitBrainRecord>(
+    "splitBrain/UNIT",
+    SPLIT_BRAIN,
+    (text, unit) =>
+      text === null
+        ? `split brain of ${unit === ANY ? "further resources" : unit} is acknowledged`
+        : null,
   ),
   /** See `exemptions.ts`. */
   exemption: new SettingKind<[NodeName, string], string>("exemption/NODE/PART", TEXT, () => null),

@@ -147,6 +147,11 @@ const ORDERS: Readonly<Record<string, Order>> = {
     { resource: AnyResource, node: AnyNode },
     (asked) => ({ kind: "cleanup", ...asked }),
   ),
+  "/control/acknowledge": order(
+    '{"resource": "RESOURCE" or null}',
+    { resource: AnyResource },
+    ({ resource: unit }) => ({ kind: "acknowledge", unit }),
+  ),
   "/control/attribute": order(
     '{"node": "NODE", "name": "NAME", "value": "VALUE" or null, ' +
       '"scope": "reboot", "forever" or "utilization", "delay": MILLISECONDS (optional)}',

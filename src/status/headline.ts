@@ -6,6 +6,7 @@ import { failoverClauses } from "./failover.ts";
 import { isUnreachable, uncleanBecause } from "./fence_state.ts";
 import { listOf, votesWord } from "./format.ts";
 import { nagios } from "./nagios.ts";
+import { pastSplitBrainClauses } from "./split_brains.ts";
 import { heldTwice, isDisabled, isUp, placesOf } from "./standing.ts";
 
 export interface Headline {
@@ -31,6 +32,7 @@ export function headlineOf(document: StatusDocument): Headline {
     ...onPartition(snapshot),
     ...onUnits(places, snapshot),
     ...failoverClauses(document),
+    ...pastSplitBrainClauses(snapshot),
   ];
   return {
     state: state === "ok" && isLeftAlone(snapshot) ? "maintenance" : state,

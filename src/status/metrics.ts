@@ -55,6 +55,8 @@ const HELP = {
   hb_unit_blocked: "1 if the resource, group or clone is blocked.",
   hb_units_held_twice:
     "Number of resources, groups and clones that are active on too many nodes (split brain).",
+  hb_split_brains_unacknowledged:
+    "Number of recorded split brains that wait for hb acknowledge, one for each resource.",
   hb_node_votes: "Votes of a node.",
   hb_quorum_waits_for: "1 if quorum is waiting for the node to join (wait_for_all).",
   hb_node_unclean: "1 if the node is unclean and must be fenced.",
@@ -149,6 +151,7 @@ function figuresOf(
     ) => [{ resource, node }, 1]),
     hb_unit_blocked: units.map(({ name, blocked }) => [{ unit: name }, blocked !== null]),
     hb_units_held_twice: heldTwice(snapshot).length,
+    hb_split_brains_unacknowledged: snapshot.splitBrains?.length ?? 0,
     hb_node_votes: byNode(nodes, ({ votes }) => votes),
     hb_quorum_waits_for: byNode(nodes, ({ name }) => quorum.waitsFor.includes(name)),
     hb_node_unclean: byNode(nodes, (one) => uncleanBecause(one, snapshot) !== null),

@@ -16,6 +16,7 @@ import { warnOfPrograms } from "./programs.ts";
 import { warnOfReadiness } from "./readiness.ts";
 import { warnOfRejectedFiles } from "./rejected_files.ts";
 import { adviceOnDeadtime } from "./screen_links.ts";
+import { warnOfPastSplitBrains } from "./split_brains.ts";
 import { everywhere, heldTwice, isUp, resourceNames, selfOf } from "./standing.ts";
 import { warnOfVersions } from "./versions.ts";
 import { warnOfExemptions } from "./warn_of_exemptions.ts";
@@ -29,6 +30,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
   const all = [
     ...warnOfLoop(document),
     ...warnOfTwoHolders(snapshot),
+    ...warnOfPastSplitBrains(snapshot),
     ...warnOfPartition(snapshot),
     ...warnOfConfig(snapshot),
     ...warnOfRevisions(snapshot),
