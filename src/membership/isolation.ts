@@ -22,6 +22,7 @@ import {
   earliest,
   type Event,
   type Instant,
+  isSurvivorLease,
   later,
   type LeaseLeft,
   type Millis,
@@ -77,7 +78,7 @@ export class Isolation {
     left: LeaseLeft | null,
     private startedAt: Instant,
   ) {
-    this.#isSurvivor = Object.values(left?.peers ?? {}).includes(NEVER);
+    this.#isSurvivor = isSurvivorLease(left);
   }
 
   /** The flag in this node's keepalives. */

@@ -33,3 +33,7 @@ export const LEASE_LEFT = v.object({
 });
 export interface LeaseLeft extends Read<typeof LEASE_LEFT> {}
 export type LastHeard = LeaseLeft["heard"][NodeName];
+
+/** Only the survivor of two nodes has a lease without an end. */
+export const isSurvivorLease = (left: LeaseLeft | null): boolean =>
+  Object.values(left?.peers ?? {}).includes(NEVER);

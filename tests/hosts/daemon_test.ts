@@ -1,6 +1,6 @@
 /** The daemon goes away and comes back by systemd; the service must not notice. */
 import { assertEquals, assertLess } from "@std/assert";
-import { labNow, until } from "../../src/lab/mod.ts";
+import { labNow, pause, until } from "../../src/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, UNDISTURBED } from "../e2e/scenario.ts";
 import { bothSee, type Hosts, onHosts, tellGap } from "./stage.ts";
 
@@ -30,6 +30,19 @@ const SETUP_TIMERS = { keepalive: "250ms", deadtime: "2s" };
 
 onHosts("systemctl restart leaves the service where it is", SETUP_TIMERS, async (hosts) => {
   await staysWhile(hosts, "systemctl restart hb", "systemctl restart hb");
+});
+
+onHosts("the last node keeps the service across a restart and a crash", {}, async (hosts) => {
+  const { n1, n2, probe } = hosts;
+  await n2.shell("systemctl stop hb");
+  const began = labNow();
+  await n1.shell("systemctl restart hb");
+  await n1.shell("systemctl kill --kill-who=main --signal=KILL hb");
+  // Longer than a lease, after which a node with a running peer would stop its resources.
+  await pause(2500);
+  await n2.shell("systemctl start hb");
+  await bothSee(hosts, "n1");
+  assertLess(tellGap(probe, began, "restart and kill -9 on the last node"), UNDISTURBED);
 });
 
 async function staysWhile(hosts: Hosts, what: string, command: string): Promise<void> {

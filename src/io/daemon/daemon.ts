@@ -358,7 +358,7 @@ export class Daemon {
 
   async #leave(): Promise<void> {
     notify("STOPPING");
-    const restart = await restartOf(this.options, this.#config);
+    const restart = await restartOf(this.options, this.#config, this.#lease.read());
     if (restart !== null) {
       const why = restart.why ?? await this.#prepareRestart();
       if (why === null) Deno.exit(0);
@@ -381,7 +381,7 @@ export class Daemon {
   }
 
   async #upgrade(beforeExec: () => void): Promise<string | null> {
-    const update = await updateOf(this.options, this.#config);
+    const update = await updateOf(this.options, this.#config, this.#lease.read());
     if (update === null) return null;
     return update.why ?? await this.#prepareRestart() ?? await this.signals.reexec(beforeExec);
   }

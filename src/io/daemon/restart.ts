@@ -7,7 +7,13 @@
  *   SIGTERM for a stop and for a restart alike; only its list of jobs tells which it is.
  */
 import { problemOf } from "../../config/mod.ts";
-import { type ClusterConfig, formatMillis, type Millis } from "../../model/mod.ts";
+import {
+  type ClusterConfig,
+  formatMillis,
+  isSurvivorLease,
+  type LeaseLeft,
+  type Millis,
+} from "../../model/mod.ts";
 import { ownProgram } from "../host/own_process.ts";
 import { within } from "../host/time_limit.ts";
 import { markOf } from "../file/stat.ts";
@@ -44,17 +50,23 @@ const WRITES_WITHIN: Millis = 5000;
 export async function restartOf(
   options: DaemonOptions,
   config: ClusterConfig,
+  lease: LeaseLeft | null,
 ): Promise<{ readonly why: string | null } | null> {
   const shortest = config.watchdog === null ? SHORTEST_FOR_RESTART : SHORTEST_WITH_WATCHDOG;
-  return await isRestarting() ? { why: await whyNotResumed(options, config, shortest) } : null;
+  return await isRestarting()
+    ? { why: await whyNotResumed(options, config, lease, shortest) }
+    : null;
 }
 
 /** As `restartOf`, for another executable that has come into the place of this one. Null: none has. */
 export async function updateOf(
   options: DaemonOptions,
   config: ClusterConfig,
+  lease: LeaseLeft | null,
 ): Promise<{ readonly why: string | null } | null> {
-  return isReplaced() ? { why: await whyNotResumed(options, config, SHORTEST_FOR_UPDATE) } : null;
+  return isReplaced()
+    ? { why: await whyNotResumed(options, config, lease, SHORTEST_FOR_UPDATE) }
+    : null;
 }
 
 /**
@@ -85,11 +97,16 @@ async function isRestarting(): Promise<boolean> {
 async function whyNotResumed(
   options: DaemonOptions,
   config: ClusterConfig,
+  lease: LeaseLeft | null,
   shortest: Millis,
 ): Promise<string | null> {
-  const { deadtime, heartbeat } = config;
+  const { deadtime, heartbeat, nodes, watchdog } = config;
   if (heartbeat !== null) return "this node is a member of a Heartbeat cluster";
-  if (deadtime < shortest) return `deadtime is shorter than ${formatMillis(shortest)}`;
+  // Without a peer, only a watchdog limits the time for a restart.
+  const isUnhurried = watchdog === null && (nodes.length === 1 || isSurvivorLease(lease));
+  if (deadtime < shortest && !isUnhurried) {
+    return `deadtime is shorter than ${formatMillis(shortest)}`;
+  }
   const installed = await readClusterFiles(options.config, options.node, "start");
   // Such a change takes effect only after a clean shutdown.
   const conflict = installed.ok ? problemOf(config, installed.value.config) : null;
