@@ -175,31 +175,41 @@ const nvpairs = (id: string, pairs: Readonly<Record<string, string>>): string =>
     .map(([name, value]) => `<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`)
     .join("");
 
-export const cib = (agentClass: "lsb" | "systemd", service: string): string =>
+export const virtualIpXml = (operations: string): string =>
+  `<primitive id="vip" class="ocf" provider="heartbeat" type="IPaddr2"><instance_attributes id="vip-params">${
+    nvpairs("vip", { ip: ADDRESS, cidr_netmask: "24", nic: "eth0" })
+  }</instance_attributes>${operations}</primitive>`;
+
+/** A CIB with the group `web`. `members` is XML. */
+export const cibOf = (
+  properties: Readonly<Record<string, string>>,
+  members: string,
+  defaults: Readonly<Record<string, string>>,
+): string =>
   `<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.7" epoch="1" num_updates="0" admin_epoch="1">
 <configuration>
 <crm_config><cluster_property_set id="options">${
-    nvpairs("options", {
-      "stonith-enabled": "false",
-      "no-quorum-policy": "ignore",
-      "dc-deadtime": "2s",
-    })
+    nvpairs("options", properties)
   }</cluster_property_set></crm_config>
 <nodes/>
 <resources><group id="web">
-<primitive id="vip" class="ocf" provider="heartbeat" type="IPaddr2"><instance_attributes id="vip-params">${
-    nvpairs("vip", { ip: ADDRESS, cidr_netmask: "24", nic: "eth0" })
-  }</instance_attributes></primitive>
-<primitive id="service" class="${agentClass}" type="${service}"/>
+${members}
 </group></resources>
 <constraints/>
 <rsc_defaults><meta_attributes id="defaults">${
-    nvpairs("defaults", { "resource-stickiness": "100" })
+    nvpairs("defaults", defaults)
   }</meta_attributes></rsc_defaults>
 </configuration>
 <status/>
 </cib>
 `;
+
+export const cib = (agentClass: "lsb" | "systemd", service: string): string =>
+  cibOf(
+    { "stonith-enabled": "false", "no-quorum-policy": "ignore", "dc-deadtime": "2s" },
+    `${virtualIpXml("")}\n<primitive id="service" class="${agentClass}" type="${service}"/>`,
+    { "resource-stickiness": "100" },
+  );
 
 export const CONTENDERS: readonly Contender[] = [
   hb("20ms", "100ms", true),

@@ -3,6 +3,7 @@
  * at keepalive 200 ms and deadtime 1 s. Prints a table beside its peers' figures, measured on the
  * same scenarios; asserts nothing. `deno task bench side-by-side [ROUNDS]` runs the peers, too, and
  * `deno task bench overload [MINUTES]` tries short deadtimes on a host that is busy.
+ * `deno task bench incidents [OPTIONS]` compares the downtime in incidents with keepalived and Pacemaker.
  * `deno task bench baseline EXECUTABLE [ROUNDS]` compares with another hb on booted hosts.
  * `deno task bench systemd [MOVES]` compares a planned move with Pacemaker and with systemctl.
  * `deno task bench checks [ROUNDS]` compares health checks and virtual IP repair with keepalived.
@@ -18,6 +19,7 @@ import { againstBaseline } from "./against_baseline.ts";
 import { CHECK_BENCHMARKS, compareChecks } from "./health_checks.ts";
 import { measureEngine } from "./engine_time.ts";
 import { idle } from "./idle.ts";
+import { compareIncidents } from "./incidents/compare.ts";
 import { CASES } from "./cases.ts";
 import { longestStages, scheduling, simulating } from "./scheduler.ts";
 import { measureMemory } from "./memory.ts";
@@ -41,6 +43,10 @@ if (problem !== null) {
   Deno.exit(1);
 }
 const [first, second, third = BOOTED_ROUNDS] = Deno.args;
+if (first === "incidents") {
+  await compareIncidents(HB, Deno.args.slice(1));
+  Deno.exit(0);
+}
 if (first === "baseline" && second !== undefined && Number(third) >= 1) {
   await againstBaseline(HB, second, Number(third), note);
   Deno.exit(0);
@@ -89,7 +95,7 @@ if (!(rounds >= 1)) {
   console.error(
     "Usage: deno task bench [ROUNDS | systemd [MOVES] | side-by-side [ROUNDS] | overload [MINUTES] | " +
       "virtual-ips [COUNT...] | cold-starts [STARTS [NODES [DEADTIME]]] | engine | " +
-      "{memory|memory-uncompiled} [MINUTES] | " +
+      "incidents [OPTIONS] | {memory|memory-uncompiled} [MINUTES] | " +
       `baseline EXECUTABLE [ROUNDS] | {checks|${CHECK_BENCHMARKS.join("|")}} [ROUNDS]]`,
   );
   Deno.exit(2);

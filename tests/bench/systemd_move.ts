@@ -13,6 +13,7 @@ import { serveHostName } from "../hosts/stage.ts";
 import { type BootedHost, bootProblem } from "../lab/booted_host.ts";
 import { BootedLab } from "../lab/booted_lab.ts";
 import { ADDRESS, cib, COROSYNC } from "./contenders.ts";
+import { startPacemaker } from "./pacemaker_host.ts";
 import { spread } from "./table.ts";
 
 interface Variant {
@@ -55,24 +56,11 @@ const hbCluster = (overlap: boolean): Variant => ({
 const PACEMAKER: Variant = {
   name: "Pacemaker and Corosync",
   hostCount: 2,
-  setUp: (hosts) => Promise.all(hosts.map(startPacemaker)),
+  setUp: (hosts) =>
+    Promise.all(hosts.map((host) => startPacemaker(host, COROSYNC, cib("systemd", "nginx")))),
   move: (target) => `crm_resource --move --resource web --node ${target}`,
   settle: `crm_resource --wait --timeout ${TIMEOUT}ms`,
 };
-
-async function startPacemaker(host: BootedHost): Promise<void> {
-  // Booted hosts lack Pacemaker's commands.
-  for (const path of ["/usr/sbin/pacemakerd", "/usr/sbin/crm_resource"]) {
-    await host.copy(path, path, 0o755);
-  }
-  await host.write("/etc/corosync/corosync.conf", COROSYNC);
-  await host.shell("rm -f /var/lib/pacemaker/cib/*");
-  await host.write("/var/lib/pacemaker/cib/cib.xml", cib("systemd", "nginx"), 0o600);
-  await host.shell(`set -e
-    chown hacluster:haclient /var/lib/pacemaker/cib/cib.xml
-    firewall-cmd --add-port=5405/udp
-    systemctl start pacemaker`);
-}
 
 /** The client runs only during its own turn, so that it does not slow down the other variants. */
 async function measureMove({ move, settle }: Variant, lab: BootedLab): Promise<number> {

@@ -1,0 +1,111 @@
+/** The cluster managers of the incident benchmark, each with the settings that a new user gets. */
+import type { BootedHost } from "../../lab/booted_host.ts";
+import { ADDRESS, cibOf, COROSYNC, virtualIpXml } from "../contenders.ts";
+import { startPacemaker } from "../pacemaker_host.ts";
+
+export interface Manager {
+  /** The name on the command line. */
+  readonly name: string;
+  readonly title: string;
+  /** Programs that this machine must have. */
+  readonly needs: readonly string[];
+  readonly checksHttp: boolean;
+  /** Starts the cluster and enables it at boot. The hosts have SSH access to each other. */
+  readonly setUp: (hosts: readonly BootedHost[]) => Promise<unknown>;
+  /** Shell commands. */
+  readonly stop: string;
+  readonly restart: string;
+}
+
+const hb = (executable: string): Manager => ({
+  name: "hb",
+  title: "hb",
+  needs: [],
+  checksHttp: true,
+  setUp: async (hosts) => {
+    // Booted hosts lack the SysV links, without which Debian's `systemctl disable nginx` fails.
+    await Promise.all(
+      hosts.map((host) => host.shell("update-rc.d -f nginx remove; update-rc.d nginx defaults")),
+    );
+    const [n1] = hosts as readonly [BootedHost];
+    await n1.copy(executable, "/opt/hb", 0o755);
+    await n1.shell(`/opt/hb setup n1 n2 --vip ${ADDRESS} --service nginx --yes`);
+  },
+  stop: "systemctl stop hb",
+  restart: "systemctl restart hb",
+});
+
+/** No timer is set: adverts and checks run every second, and one failed check is a fault. */
+const keepalivedConf = (priority: number): string =>
+  `global_defs {
+  script_user root
+}
+vrrp_script http {
+  script "/usr/bin/curl -fs --noproxy 127.0.0.1 -o /dev/null http://127.0.0.1/"
+}
+vrrp_instance web {
+  interface eth0
+  virtual_router_id 51
+  priority ${priority}
+  virtual_ipaddress {
+    ${ADDRESS}/24
+  }
+  track_script {
+    http
+  }
+}
+`;
+
+const KEEPALIVED: Manager = {
+  name: "keepalived",
+  title: "keepalived",
+  needs: ["keepalived", "curl"],
+  checksHttp: true,
+  setUp: (hosts) =>
+    Promise.all(hosts.map(async (host, index) => {
+      await host.write("/etc/keepalived/keepalived.conf", keepalivedConf(101 - index));
+      await host.shell(`set -e
+        firewall-cmd --add-protocol=vrrp
+        firewall-cmd --permanent --add-protocol=vrrp
+        systemctl add-wants multi-user.target nginx keepalived
+        systemctl start nginx keepalived`);
+    })),
+  stop: "systemctl stop keepalived",
+  restart: "systemctl restart keepalived",
+};
+
+const DEFAULT_COROSYNC = COROSYNC.replaceAll(/^ *(token|wait_for_all):.*\n/gm, "");
+
+/** The operations that the agent's metadata recommends, which `pcs resource create` would add. */
+const operationsXml = (id: string, interval: string, timeout: string): string =>
+  `<operations>
+<op id="${id}-monitor" name="monitor" interval="${interval}" timeout="${timeout}"/>
+<op id="${id}-start" name="start" interval="0s" timeout="${timeout}"/>
+<op id="${id}-stop" name="stop" interval="0s" timeout="${timeout}"/>
+</operations>`;
+
+const DEFAULT_CIB = cibOf(
+  { "stonith-enabled": "false" },
+  `${virtualIpXml(operationsXml("vip", "10s", "20s"))}
+<primitive id="service" class="systemd" type="nginx">${
+    operationsXml("service", "60s", "100s")
+  }</primitive>`,
+  {},
+);
+
+const PACEMAKER: Manager = {
+  name: "pacemaker",
+  title: "Pacemaker",
+  needs: ["pacemakerd", "corosync"],
+  checksHttp: false,
+  setUp: (hosts) =>
+    Promise.all(hosts.map((host) => startPacemaker(host, DEFAULT_COROSYNC, DEFAULT_CIB))),
+  stop: "systemctl stop pacemaker corosync",
+  restart: "systemctl restart pacemaker",
+};
+
+export const managersWith = (hbExecutable: string): readonly Manager[] => [
+  hb(hbExecutable),
+  KEEPALIVED,
+  PACEMAKER,
+];

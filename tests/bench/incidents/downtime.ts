@@ -1,0 +1,29 @@
+/** Derives a client's downtime from the times of its successful responses. */
+import type { Answer } from "../../../src/lab/probe.ts";
+
+/** A shorter pause between two responses is jitter. The client sends a request every 10 ms. */
+const MIN_GAP = 100;
+
+export interface Downtime {
+  /** The sum of all gaps, so that a service that moves twice is charged twice. */
+  readonly total: number;
+  /** The end of the last gap, or `from`. It is `now` while the service is down. */
+  readonly servedSince: number;
+}
+
+/** Measures from `from` to `now`. Time in which the client itself was stalled does not count. */
+export function downtimeOf(answers: readonly Answer[], from: number, now: number): Downtime {
+  let previous = { at: from, stood: answers.findLast(({ at }) => at < from)?.stood ?? 0 };
+  let total = 0;
+  let servedSince = from;
+  const end = { at: now, stood: answers.at(-1)?.stood ?? 0 };
+  for (const next of [...answers.filter(({ at }) => at >= from), end]) {
+    const gap = next.at - previous.at - (next.stood - previous.stood);
+    if (gap >= MIN_GAP) {
+      total += gap;
+      servedSince = next.at;
+    }
+    previous = next;
+  }
+  return { total, servedSince };
+}

@@ -1,0 +1,93 @@
+/** The faults of the incident benchmark. docs/benchmarks.md describes them. */
+import { pause } from "../../../src/lab/mod.ts";
+import type { BootedHost } from "../../lab/booted_host.ts";
+import type { BootedLab } from "../../lab/booted_lab.ts";
+import { enableNetworkManager, moveClientBehindRouter } from "../../lab/nmcli.ts";
+import { ADDRESS } from "../contenders.ts";
+import type { Manager } from "./clusters.ts";
+import { ADD_BACKEND_NAME, REMOVE_BACKEND_NAME } from "./site.ts";
+
+/** A running cluster. The roles are those before the incident. */
+export interface Pair {
+  readonly manager: Manager;
+  readonly lab: BootedLab;
+  readonly active: BootedHost;
+  readonly standby: BootedHost;
+}
+
+export interface Incident {
+  /** The name on the command line. */
+  readonly name: string;
+  readonly title: string;
+  /** Only an HTTP check can detect the fault. */
+  readonly needsHttpCheck?: true;
+  /** Runs before the cluster is set up. */
+  readonly prepare?: (lab: BootedLab) => Promise<unknown>;
+  readonly begin: (pair: Pair) => Promise<unknown>;
+  /** No node can serve during such a fault, so the downtime counts from its end. */
+  readonly outage?: {
+    readonly duration: number;
+    readonly end: (pair: Pair) => Promise<unknown>;
+  };
+}
+
+const onBoth = ({ lab }: Pair, script: string): Promise<unknown> =>
+  Promise.all(lab.hosts.map((host) => host.shell(script)));
+
+export const INCIDENTS: readonly Incident[] = [
+  {
+    name: "power-loss",
+    title: "The active node loses power",
+    begin: ({ active }) => active.powerOff(),
+  },
+  {
+    name: "bad-gateway",
+    title: "nginx answers 502 on the active node only",
+    needsHttpCheck: true,
+    begin: ({ active }) => active.shell("systemctl stop backend"),
+  },
+  {
+    name: "freeze",
+    title: "nginx freezes",
+    needsHttpCheck: true,
+    begin: ({ active }) => active.shell("systemctl kill --signal=STOP nginx"),
+  },
+  {
+    name: "daemon-restart",
+    title: "The daemon restarts while its peer is stopped",
+    begin: async ({ manager, active, standby }) => {
+      await standby.shell(manager.stop);
+      await pause(4000);
+      await active.shell(manager.restart);
+    },
+  },
+  {
+    name: "backend-outage",
+    title: "The backend returns after four minutes",
+    begin: (pair) => onBoth(pair, "systemctl stop backend"),
+    outage: { duration: 240_000, end: (pair) => onBoth(pair, "systemctl start backend") },
+  },
+  {
+    name: "switch-reboot",
+    title: "The switch returns after a reboot, under NetworkManager",
+    prepare: async (lab) => {
+      await enableNetworkManager(lab.hosts);
+      await moveClientBehindRouter(lab, ADDRESS);
+    },
+    begin: ({ lab }) => Promise.all(lab.hosts.map((host) => host.cables[0]?.unplug())),
+    outage: {
+      duration: 12_000,
+      end: ({ lab }) => Promise.all(lab.hosts.map((host) => host.cables[0]?.plug())),
+    },
+  },
+  {
+    name: "name-resolution",
+    title: "Name resolution returns 10 s after a cold start",
+    begin: async (pair) => {
+      await onBoth(pair, REMOVE_BACKEND_NAME);
+      await Promise.all(pair.lab.hosts.map((host) => host.powerOff()));
+      await Promise.all(pair.lab.hosts.map((host) => host.powerOn()));
+    },
+    outage: { duration: 10_000, end: (pair) => onBoth(pair, ADD_BACKEND_NAME) },
+  },
+];

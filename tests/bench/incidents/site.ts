@@ -1,0 +1,44 @@
+/**
+ * The web site of the incident benchmark. On each host, nginx is a proxy for a local backend, which
+ * it finds by name. The backend responds with the host's name, and no cluster manager controls it.
+ */
+import type { BootedHost } from "../../lab/booted_host.ts";
+
+const BACKEND_NAME = "backend.test";
+
+export const ADD_BACKEND_NAME = `echo 127.0.0.1 ${BACKEND_NAME} >>/etc/hosts`;
+export const REMOVE_BACKEND_NAME = `sed -i /${BACKEND_NAME}/d /etc/hosts`;
+
+const PROXY = `server {
+  listen 80;
+  access_log off;
+  location / { proxy_pass http://${BACKEND_NAME}:8080; }
+}
+`;
+
+const backendConf = (name: string): string =>
+  `daemon off;
+master_process off;
+pid /run/backend.pid;
+events {}
+http {
+  access_log off;
+  server { listen 127.0.0.1:8080; return 200 "${name}\\n"; }
+}
+`;
+
+const BACKEND_UNIT = `[Service]
+ExecStart=/usr/sbin/nginx -c /etc/backend.conf
+`;
+
+/** Starts the backend. nginx is configured but neither enabled nor started. */
+export async function installSite(host: BootedHost): Promise<void> {
+  await host.write("/etc/nginx/sites-available/default", PROXY);
+  await host.write("/etc/backend.conf", backendConf(host.name));
+  await host.write("/etc/systemd/system/backend.service", BACKEND_UNIT);
+  await host.shell(`set -e
+    sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf
+    ${ADD_BACKEND_NAME}
+    systemctl add-wants multi-user.target backend
+    systemctl start backend`);
+}

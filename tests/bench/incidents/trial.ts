@@ -1,0 +1,84 @@
+/** Runs one incident against one cluster manager, on a new pair of booted hosts. */
+import { labNow, pause, type Probe, until } from "../../../src/lab/mod.ts";
+import { enableSsh } from "../../hosts/ssh_access.ts";
+import type { BootedHost } from "../../lab/booted_host.ts";
+import type { BootedLab } from "../../lab/booted_lab.ts";
+import { GATEWAY } from "../../lab/nmcli.ts";
+import { ADDRESS } from "../contenders.ts";
+import { downtimeOf } from "./downtime.ts";
+import type { Incident, Pair } from "./incidents.ts";
+import type { Manager } from "./clusters.ts";
+import { installSite } from "./site.ts";
+
+const SET_UP_LIMIT = 120_000;
+/** A new cluster is ready after one node has served for this long. */
+const SETTLED_AFTER = 3000;
+/** The client continues after a recovery, so that it also sees a delayed or second outage. */
+const RECOVERED_AFTER = 10_000;
+/** The time that the client needs to start. It is part of an outage. */
+export const CLIENT_START = 2000;
+/** The fault occurs at a random time in this period, which spans every heartbeat and check interval. */
+const PHASES = 1000;
+
+/** Builds the cluster and waits until it serves the client. */
+export async function setUpPair(
+  lab: BootedLab,
+  manager: Manager,
+  incident: Incident,
+): Promise<Pair> {
+  await enableSsh(lab.hosts);
+  await Promise.all(lab.hosts.map(async (host) => {
+    await installSite(host);
+    await host.shell(`ip route replace default via ${GATEWAY}`);
+  }));
+  await incident.prepare?.(lab);
+  await manager.setUp(lab.hosts);
+  const probe = lab.probe(ADDRESS);
+  const began = labNow();
+  await until(
+    `${manager.title} serves the client`,
+    SET_UP_LIMIT,
+    () => {
+      const since = labNow() - SETTLED_AFTER;
+      return downtimeOf(probe.answers, began, labNow()).servedSince < since &&
+        probe.answers.every(({ at, from }) => at < since || from === probe.last?.from);
+    },
+    () => lab.hosts[0]!.lastWords(),
+    200,
+  );
+  const [n1, n2] = lab.hosts as readonly [BootedHost, BootedHost];
+  const [active, standby] = probe.last?.from === n1.name ? [n1, n2] : [n2, n1];
+  await probe.end();
+  return { manager, lab, active, standby };
+}
+
+/**
+ * Runs `event`, and returns the client's downtime from then on.
+ * @returns null if the service has not recovered within `limit`.
+ */
+export async function measure(
+  { lab }: Pair,
+  event: () => Promise<unknown>,
+  limit: number,
+): Promise<number | null> {
+  const probe = lab.probe(ADDRESS);
+  try {
+    await pause(CLIENT_START + Math.random() * PHASES);
+    const began = labNow();
+    await event();
+    return await awaitRecovery(probe, began, limit);
+  } finally {
+    await probe.end();
+  }
+}
+
+async function awaitRecovery(probe: Probe, began: number, limit: number): Promise<number | null> {
+  const eventEnded = labNow();
+  while (true) {
+    const now = labNow();
+    const { total, servedSince } = downtimeOf(probe.answers, began, now);
+    if (servedSince - began > limit) return null;
+    if (now - Math.max(servedSince, eventEnded) >= RECOVERED_AFTER) return total;
+    await pause(200);
+  }
+}
