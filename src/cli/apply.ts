@@ -1,12 +1,13 @@
 /** `hb apply` and `hb set`: one cluster.toml for all nodes, which take it together or not at all. */
 import { type ConfigEdit, editToml } from "../config/mod.ts";
 import { ok } from "../model/mod.ts";
-import { CHANGE_OPTIONS, changeConfig } from "./change_config.ts";
+import { CHANGE_OPTIONS, changeConfig, FORCE_CHECKS } from "./change_config.ts";
 import type { Command } from "./command.ts";
 import { ExitCode } from "./exit_code.ts";
 
 const HOW =
-  "Every online node validates the file first. If any node rejects it, nothing changes.\n" +
+  "Every online node validates the file first, and tries each new or changed health check\n" +
+  "against the resources that it runs. If any node rejects the file, nothing changes.\n" +
   "Otherwise, each node saves its cluster.toml as cluster.toml.old, installs the new file\n" +
   "and loads it. Unchanged resources are not affected. An offline node receives the file\n" +
   "when it rejoins. This command requires root because the file specifies commands to run.";
@@ -25,7 +26,7 @@ export const apply: Command = {
     { args: "new.toml", purpose: "Apply the file to all nodes" },
   ],
   options: [
-    { name: "force", help: "Overwrite manual edits on the online nodes, keeping a backup of each" },
+    { name: "force", help: "Overwrite manual edits (with a backup); accept failing health checks" },
     { name: "without-quorum", help: "Remove a majority of nodes that is lost permanently" },
     ...CHANGE_OPTIONS,
   ],
@@ -65,6 +66,7 @@ export const set: Command = {
   ],
   options: [
     { name: "unset", help: "Remove the key so that its default applies" },
+    FORCE_CHECKS,
     ...CHANGE_OPTIONS,
   ],
   run: async (given, world) => {

@@ -1,10 +1,18 @@
 /** Changes cluster.toml on all nodes. Every command that edits the configuration ends here. */
-import { type ConfigEdit, formatProblem, hashOfText, parseConfig } from "../config/mod.ts";
-import type { Snapshot } from "../node/mod.ts";
-import { listOf } from "../status/mod.ts";
+import {
+  type ChangedCheck,
+  changedChecks,
+  type ConfigEdit,
+  formatProblem,
+  hashOfText,
+  parseConfig,
+} from "../config/mod.ts";
+import { type ChangeRequest, isRejected, type Snapshot } from "../node/mod.ts";
+import { listOf, type StatusDocument } from "../status/mod.ts";
 import { newAgentWarnings } from "./agent_warnings.ts";
 import { timeoutOf, WAITING } from "./await_effect.ts";
 import { checkAgainst, RUNNING } from "./check_against.ts";
+import { printTrials, warnNotTried, warnOfUntried } from "./check_trials.ts";
 import type { Given, Option } from "./command.ts";
 import { commitChange, type CommitResult } from "./commit_change.ts";
 import { askConfig, askStatus, fail } from "./daemon.ts";
@@ -14,6 +22,12 @@ import type { World } from "./world.ts";
 
 /** Of `hb apply --check`: something would change. */
 const WOULD_CHANGE = 2;
+
+/** For the commands that can change the health check of a running resource. */
+export const FORCE_CHECKS: Option = {
+  name: "force",
+  help: "Accept a new or changed health check that does not pass",
+};
 
 export const CHANGE_OPTIONS: readonly Option[] = [
   { name: "dry-run", help: "Show the changes and resulting actions without applying them" },
@@ -36,8 +50,19 @@ export interface Change {
   readonly approve?: () => boolean;
   /** Overwrites files that differ between the nodes. */
   readonly force?: boolean;
+  /** Accepts health checks that fail their trial. The default is the flag --force. */
+  readonly forceChecks?: boolean;
   /** Removes a majority that is lost permanently. */
   readonly withoutQuorum?: boolean;
+}
+
+interface Prepared {
+  readonly text: string;
+  readonly checks: readonly ChangedCheck[];
+  /** The status before the change. */
+  readonly document: StatusDocument;
+  /** The exit status of --dry-run or --check, unless a health check fails. Absent for a real change. */
+  readonly previewStatus?: number;
 }
 
 /**
@@ -50,7 +75,8 @@ export async function changeConfig(change: Change, given: Given, world: World): 
   if (timeout === null) return ExitCode.usage;
   const id = hashOfText(world.randomBytes(16).join());
   const login = world.environment("SUDO_USER") || null;
-  let edited: { readonly base: string; readonly text: string } | undefined;
+  const forceChecks = !force && (change.forceChecks ?? given.flags.has("force"));
+  let edited: Prepared & { readonly base: string } | undefined;
   let start: number | undefined;
   for (;;) {
     const before = await askConfig(given, world, "loaded");
@@ -65,29 +91,42 @@ export async function changeConfig(change: Change, given: Given, world: World): 
         }
         world.print("The configuration changed in the meantime; repeating the edit");
       }
-      const text = await prepare(change, before.value, given, world);
-      if (typeof text === "number") return text;
-      edited = { base, text };
+      const prepared = await prepare(change, before.value, given, world);
+      if (typeof prepared === "number") return prepared;
+      edited = { ...prepared, base };
     }
     start ??= world.now();
-    const request = { ...edited, id, what, login, force, withoutQuorum };
+    const { text, checks, document, previewStatus } = edited;
+    const request: ChangeRequest = {
+      ...{ id, base, text, what, login, force, withoutQuorum },
+      // An older daemon refuses these fields.
+      ...forceChecks && checks.length > 0 && { forceChecks },
+      ...previewStatus !== undefined && { dryRun: true },
+    };
     const result = await commitChange(request, start + timeout, given, world);
     const elapsed = world.now() - start;
     if (result.kind !== "conflict" || elapsed >= timeout) {
-      return report(what, result, elapsed, world);
+      const { trials = [] } = result;
+      printTrials(trials, world);
+      if (["active", "committed", "validated"].includes(result.kind)) {
+        warnOfUntried(checks, trials, document, world);
+      }
+      return previewStatus === undefined
+        ? report(what, result, elapsed, world)
+        : reportDryRun(what, result, checks, world) ?? previewStatus;
     }
     // A random pause keeps two clients from colliding again.
     await world.pause(50 + (world.randomBytes(1)[0] ?? 0));
   }
 }
 
-/** Returns the text to commit, or the exit status if there is nothing to commit. */
+/** Returns the exit status if there is nothing to send to the nodes. */
 async function prepare(
   change: Change,
   before: string,
   given: Given,
   world: World,
-): Promise<string | number> {
+): Promise<Prepared | number> {
   const { what, edit, file = "cluster.toml", approve = () => true, force, withoutQuorum } = change;
   const edited = edit(before);
   if (!edited.ok) {
@@ -120,9 +159,30 @@ async function prepare(
   );
   warnings.forEach((problem) => world.complain(formatProblem(problem)));
   const compared = await checkAgainst(config, RUNNING, given, world, withoutQuorum);
-  if (given.flags.has("check")) return WOULD_CHANGE;
-  if (compared !== ExitCode.done || given.flags.has("dry-run")) return compared;
-  return approve() ? text : ExitCode.couldNot;
+  const checks = previous.config === null ? [] : changedChecks(previous.config, config);
+  const prepared = { text, checks, document: status.value };
+  if (given.flags.has("check") || given.flags.has("dry-run")) {
+    const previewStatus = given.flags.has("check") ? WOULD_CHANGE : compared;
+    const needsTrial = checks.length > 0 && compared === ExitCode.done;
+    return needsTrial ? { ...prepared, previewStatus } : previewStatus;
+  }
+  if (compared !== ExitCode.done) return compared;
+  return approve() ? prepared : ExitCode.couldNot;
+}
+
+/** Only a rejected health check fails a preview, which needs neither root nor quorum otherwise. */
+function reportDryRun(
+  what: string,
+  result: CommitResult,
+  checks: readonly ChangedCheck[],
+  world: World,
+): ExitCode | null {
+  if (result.kind === "validated" || result.kind === "active") return null;
+  const { trials = [], why } = result;
+  if (trials.some(({ results }) => results.some(isRejected))) return report(what, result, 0, world);
+  if (trials.length === 0) warnNotTried(checks, why, world);
+  else world.complain(`Warning: ${why}`);
+  return null;
 }
 
 /** A node without quorum cannot know whether the others have a later revision. */

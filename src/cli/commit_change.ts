@@ -1,6 +1,6 @@
 /** Submits one configuration transaction to the daemon and waits for its outcome. */
 import { jsonBytes, type Millis, type NodeName, REQUEST_BYTES } from "../model/mod.ts";
-import type { ChangeRequest, Snapshot } from "../node/mod.ts";
+import type { ChangeRequest, NodeTrials, Snapshot } from "../node/mod.ts";
 import { cannotBeRunning, CHANGE_PATH, listOf } from "../status/mod.ts";
 import type { Given } from "./command.ts";
 import { askStatus, problemIn, socketOf } from "./daemon.ts";
@@ -8,7 +8,9 @@ import type { World } from "./world.ts";
 
 const POLL: Millis = 25;
 
-export type CommitResult =
+export type CommitResult = Outcome & { readonly trials?: readonly NodeTrials[] };
+
+type Outcome =
   | {
     readonly kind: "active";
     readonly number: number;
@@ -19,10 +21,11 @@ export type CommitResult =
   }
   /** The revision is durable, but it is not active on every online node. */
   | { readonly kind: "committed"; readonly number: number; readonly why: string }
-  | { readonly kind: "refused" | "conflict" | "unknown"; readonly why: string };
+  /** validated: every online node would accept a dry run's text. */
+  | { readonly kind: "validated" | "refused" | "conflict" | "unknown"; readonly why: string };
 
 /** The result so far. Waiting can change it unless it is final. */
-type Progress = CommitResult & { readonly isFinal: boolean };
+type Progress = Outcome & { readonly isFinal: boolean };
 
 export async function commitChange(
   request: ChangeRequest,
@@ -38,7 +41,7 @@ export async function commitChange(
   const answer = await world.request(socketOf(given, world), "POST", CHANGE_PATH, request);
   if (!answer.ok) return { kind: "unknown", why: answer.problem.why };
   const { status } = answer.value;
-  if (status === 404 || status === 405) {
+  if (status === 400 || status === 404 || status === 405) {
     const why = "this needs all nodes upgraded; the daemon on this node is an older hb. Run: " +
       "systemctl reload hb";
     return { kind: "refused", why };
@@ -59,7 +62,10 @@ export async function commitChange(
     const progress: Progress = committed === null
       ? decisionOn(request.id, snapshot)
       : activationOf(committed, snapshot);
-    if (progress.isFinal || world.now() >= deadline) return progress;
+    if (progress.isFinal || world.now() >= deadline) {
+      const trials = snapshot.revisions?.changes.find(({ id }) => id === request.id)?.trials;
+      return { ...progress, trials };
+    }
     if (progress.kind === "committed") committed = progress.number;
     await world.pause(POLL);
   }
@@ -71,7 +77,9 @@ function decisionOn(id: string, snapshot: Snapshot): Progress {
     return { kind: "unknown", why: "the daemon has no record of the request", isFinal: true };
   }
   const { state, why, number } = change;
-  if (state === "refused" || state === "conflict") return { kind: state, why, isFinal: true };
+  if (state === "validated" || state === "refused" || state === "conflict") {
+    return { kind: state, why, isFinal: true };
+  }
   if (state === "committed" && number !== null) return activationOf(number, snapshot);
   return { kind: "unknown", why: why || "not all nodes have responded", isFinal: false };
 }

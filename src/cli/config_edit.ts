@@ -2,7 +2,7 @@
 import { formatProblem, parseConfig } from "../config/mod.ts";
 import type { Draft } from "../io/mod.ts";
 import { ok, refuse } from "../model/mod.ts";
-import { CHANGE_OPTIONS, changeConfig } from "./change_config.ts";
+import { CHANGE_OPTIONS, changeConfig, FORCE_CHECKS } from "./change_config.ts";
 import type { Command, Given } from "./command.ts";
 import { SECRETS } from "./config.ts";
 import { askConfig, fail } from "./daemon.ts";
@@ -27,6 +27,7 @@ export const configEdit: Command = {
   options: [
     { name: "yes", help: "Apply the edit without confirmation" },
     SECRETS,
+    FORCE_CHECKS,
     ...CHANGE_OPTIONS,
   ],
   run: async (given, world) => {

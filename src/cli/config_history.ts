@@ -1,6 +1,6 @@
 /** `hb config history`, `diff` and `rollback`. */
 import { ok, refuse, type Result } from "../model/mod.ts";
-import { CHANGE_OPTIONS, changeConfig } from "./change_config.ts";
+import { CHANGE_OPTIONS, changeConfig, FORCE_CHECKS } from "./change_config.ts";
 import type { Command, Given } from "./command.ts";
 import { SECRETS } from "./config.ts";
 import { askConfig, fail, type Failure, SOCKET } from "./daemon.ts";
@@ -133,7 +133,7 @@ export const configRollback: Command = {
     { args: "", purpose: "Undo the latest change" },
     { args: "4 --dry-run", purpose: "Preview a return to revision 4" },
   ],
-  options: CHANGE_OPTIONS,
+  options: [FORCE_CHECKS, ...CHANGE_OPTIONS],
   run: async (given, world) => {
     const [typed] = given.operands;
     if (typed !== undefined && !isRevisionLabel(typed)) {

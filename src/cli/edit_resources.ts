@@ -10,6 +10,7 @@ import {
   removeObjects,
 } from "../config/mod.ts";
 import { ok, refuse } from "../model/mod.ts";
+import { FORCE_CHECKS } from "./change_config.ts";
 import type { Command, Given, Option } from "./command.ts";
 import {
   addWithAgent,
@@ -152,6 +153,6 @@ export const cloneRemove: Command = editCommand({
     "Name the clone, or the resource or group in it. The clone's constraints move to that\n" +
     "resource or group. hb removes those that depend on promotion.",
   examples: [{ args: "nginx-clone", purpose: "Run nginx on one node again" }],
-  options: [],
+  options: [FORCE_CHECKS],
   prepare: ({ operands: [name = ""] }) => ok(removeClone(name)),
 });

@@ -87,7 +87,8 @@ async function runInstead(
   const steps = commands.map((words) => () => run(words, world));
   if ("edit" in outcome) {
     const { changeConfig } = await import("./change_config.ts");
-    steps.unshift(() => changeConfig(outcome, given, world));
+    const forceChecks = given.operands.some((word) => word === "--force" || word === "-F");
+    steps.unshift(() => changeConfig({ ...outcome, forceChecks }, given, world));
   }
   for (const step of steps) {
     const status = await step();

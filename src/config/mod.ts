@@ -34,6 +34,7 @@ export {
   type KeysFileFacts,
 } from "./host/host.ts";
 export { explainAttributeName } from "./schema/constraint_values.ts";
+export { type ChangedCheck, changedChecks, virtualIpsOf } from "./change/changed_checks.ts";
 export { changesOf, type Difference, differenceOf, problemOf } from "./change/difference.ts";
 export { digestOfTerms, Digests, fingerprintOf } from "./change/digest.ts";
 export type { ConfigEdit } from "./change/config_edit.ts";

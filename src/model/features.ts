@@ -2,10 +2,10 @@
 import type { Release } from "./release.ts";
 
 /** The feature set of this hb. A node that reports none has feature set 0. */
-export const FEATURE_SET = 1;
+export const FEATURE_SET = 2;
 
 /** The feature set that introduced each feature. */
-const INTRODUCED = { bans: 1, confirmedCommands: 1, transactions: 1 } as const;
+const INTRODUCED = { bans: 1, confirmedCommands: 1, transactions: 1, checkTrials: 2 } as const;
 type Feature = keyof typeof INTRODUCED;
 
 const supports = ({ featureSet = 0 }: Release, feature: Feature): boolean =>

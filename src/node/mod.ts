@@ -45,11 +45,16 @@ export type { ReadinessFinding, ReadinessProblem } from "./readiness/findings.ts
 export type { ReadinessEntry } from "./readiness/view.ts";
 export {
   type ChangeRequest,
+  type CheckTrial,
   type ConfigView,
+  describeTrial,
   type FileResult,
   type FileTask,
+  isRejected,
   type KeptConfig,
+  type NodeTrials,
   resumeConfig,
+  type TrialResult,
 } from "../reconfiguration/mod.ts";
 export { OwnLinks } from "./own_links.ts";
 export * from "./saved_state.ts";

@@ -73,7 +73,7 @@ export function makeParts(init: NodeInit) {
     reports,
     safeguards: new Safeguards(config, watched, saved?.fencing ?? [], unfenced, random.fork(), now),
     transactions: new Transactions(
-      { ...watched, generation, change, wall, wishes },
+      { ...watched, generation, change, executor, wall, wishes },
       init.text,
       saved?.revision ?? null,
       now,

@@ -36,6 +36,10 @@ export interface ChangeRequest {
   readonly login: string | null;
   readonly force: boolean;
   readonly withoutQuorum: boolean;
+  /** Accepts health checks that fail their trial. `force` implies it. */
+  readonly forceChecks?: boolean;
+  /** The nodes only validate the text and try its health checks. */
+  readonly dryRun?: boolean;
 }
 
 export interface Outcome extends Omit<RoundResult, "state"> {
@@ -160,7 +164,7 @@ export class ChangeRequests {
     };
   }
 
-  #contentOf({ text, base, force, withoutQuorum }: ChangeRequest): Content {
+  #contentOf({ text, base, force, forceChecks, withoutQuorum }: ChangeRequest): Content {
     const { earlier, passed } = this.loaded.saved;
     const head = COMMITTED.read(this.replica.settings);
     const before = this.replica.contentOf(head);
@@ -178,6 +182,7 @@ export class ChangeRequests {
         parent?.number ?? 0,
       reloaded: [...before?.reloaded ?? [], ...fromDisk].slice(-ANCESTORS_KEPT),
       withoutQuorum,
+      forceChecks,
     };
   }
 }

@@ -1,6 +1,6 @@
 /** The engine's inputs and effects that concern configuration files. */
-import type { Agents } from "../agent/mod.ts";
-import type { ClusterConfig, Keys, Revision } from "../model/mod.ts";
+import type { Agents, CheckAttempt } from "../agent/mod.ts";
+import type { CheckResult, ClusterConfig, HealthCheck, Keys, Revision } from "../model/mod.ts";
 
 interface FileChange {
   readonly text: string;
@@ -8,9 +8,14 @@ interface FileChange {
   readonly replaces: readonly string[] | null;
 }
 
+/** A changed health check, to be run against this node's instance of the service. */
+export interface CheckTrial extends CheckAttempt {
+  readonly check: HealthCheck;
+}
+
 export type FileTask =
-  /** Validates the text for this host, and writes it durably beside cluster.toml. */
-  | { readonly action: "stage" } & FileChange
+  /** Validates the text for this host, and writes it durably beside cluster.toml. Then runs the trials. */
+  | { readonly action: "stage"; readonly trials?: readonly CheckTrial[] } & FileChange
   /** Also saves cluster.toml under the suffix `backup`, replaces it and reloads. */
   | { readonly action: "install"; readonly backup: string } & FileChange
   /** Removes the staged file. */
@@ -21,6 +26,8 @@ export interface FileResult {
   readonly problem: string | null;
   /** The hash of cluster.toml before the task, or null if it was not read. */
   readonly found: string | null;
+  /** The results of the trials, in their order. */
+  readonly checks?: readonly CheckResult[];
 }
 
 export type ConfigInput =

@@ -6,9 +6,11 @@
  * Changes that affect quorum use joint consensus; `docs/safety.md` has the argument.
  */
 export { type ActiveConfig, type ClusterView } from "./active_config.ts";
+export { describeTrial, isRejected, type TrialResult } from "./check_trials.ts";
 export { ConfigMismatches } from "./config_agreement.ts";
 export { ConfigChange, type ConfigView } from "./config_change.ts";
 export {
+  type CheckTrial,
   type ConfigEffect,
   type ConfigInput,
   type FileResult,
@@ -20,6 +22,7 @@ export { type KeptConfig, resumeConfig, type ResumedConfig } from "./resume.ts";
 export {
   type FileRequest,
   isFileRequest,
+  type NodeTrials,
   type RevisionsView,
   Transactions,
 } from "./transactions.ts";

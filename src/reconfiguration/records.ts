@@ -15,6 +15,7 @@ import {
   type Stamp,
   WHOLE,
 } from "../model/mod.ts";
+import { TRIAL_REPORT } from "./check_trials.ts";
 import { Register } from "./register.ts";
 
 const ENTRY = v.object({
@@ -43,6 +44,8 @@ const CONTENT = v.object({
   /** Hashes of the latest ancestors that were loaded from disk. */
   reloaded: v.array(NAME),
   withoutQuorum: v.boolean(),
+  /** Accepts health checks that fail their trial. A null `expects` implies it. */
+  forceChecks: v.optional(v.boolean()),
 });
 export interface Content extends Read<typeof CONTENT> {}
 
@@ -65,6 +68,8 @@ const VOTE = v.object({
   ballot: NAME,
   state: v.picklist(["prepared", "accepted", "rejected"]),
   why: v.string(),
+  /** Absent if the node has tried no health check. */
+  trials: v.optional(TRIAL_REPORT),
 });
 export interface Vote extends Read<typeof VOTE> {}
 

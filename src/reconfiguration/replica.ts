@@ -12,21 +12,20 @@ import {
   type Stamp,
   type WallClock,
 } from "../model/mod.ts";
-import type { ConfigChange } from "./config_change.ts";
+import type { TrialParts } from "./check_trials.ts";
 import type { ConfigEffect } from "./config_io.ts";
 import { type Content, type Entry, openContent, stampOf } from "./records.ts";
 import type { Register } from "./register.ts";
 
 type OneTimeRequest = { readonly key: string; readonly counter: number };
 
-export interface ReplicaParts {
+export interface ReplicaParts extends TrialParts {
   readonly self: NodeName;
   readonly generation: number;
-  readonly change: ConfigChange;
   readonly leadership: Leadership;
   readonly membership: Membership;
   readonly wall: WallClock;
-  readonly wishes: {
+  readonly wishes: TrialParts["wishes"] & {
     readonly settings: Settings;
     adopt(settings: Settings): readonly Event[];
     hasCarriedOut(request: OneTimeRequest): boolean;

@@ -2,6 +2,7 @@
 import type { Instant, NodeName, Revision } from "../model/mod.ts";
 import { Acceptor, type Written } from "./acceptor.ts";
 import { type ChangeRequest, ChangeRequests, type Outcome } from "./change_requests.ts";
+import type { TrialReport } from "./check_trials.ts";
 import type { FileResult } from "./config_io.ts";
 import { FileTasks } from "./file_tasks.ts";
 import { Installer } from "./installer.ts";
@@ -22,6 +23,10 @@ export type FileRequest =
 export const isFileRequest = (request: { readonly kind: string }): request is FileRequest =>
   ["changeConfig", "giveFile", "applyFile"].includes(request.kind);
 
+export interface NodeTrials extends TrialReport {
+  readonly node: NodeName;
+}
+
 export interface RevisionsView {
   readonly loaded: Revision;
   /** The last committed revision that each node has tried to install. */
@@ -30,6 +35,8 @@ export interface RevisionsView {
   readonly changes: readonly (Pick<Outcome, "state" | "why"> & {
     readonly id: string;
     readonly number: number | null;
+    /** Absent if no node has tried a health check. */
+    readonly trials?: readonly NodeTrials[];
   })[];
   readonly discarded: SavedRevision["discarded"];
 }
@@ -75,7 +82,7 @@ export class Transactions {
   request(request: FileRequest, by: string | null, now: Instant): string | null {
     switch (request.kind) {
       case "changeConfig":
-        return this.#requests.submit(request, by, false, now);
+        return this.#requests.submit(request, by, request.dryRun ?? false, now);
       case "giveFile":
         return this.#twoStep.give(request.text, by, now);
       case "applyFile":
@@ -119,12 +126,11 @@ export class Transactions {
       return [{ node, number: install.number, state: install.state, why: install.why }];
     });
     const changes = [...this.#requests.outcomes]
-      .map(([id, { state, why, entry }]) => ({
-        id,
-        state,
-        why,
-        number: entry?.revision.number ?? null,
-      }));
+      .map(([id, { state, why, entry, votes }]) => {
+        const trials = votes.flatMap(({ node, trials }) => trials ? { node, ...trials } : []);
+        const number = entry?.revision.number ?? null;
+        return { id, state, why, number, ...trials.length > 0 && { trials } };
+      });
     return { loaded: this.saved.revision, installs, changes, discarded: this.saved.discarded };
   }
 }

@@ -182,6 +182,8 @@ const ORDERS: Readonly<Record<string, Order>> = {
         login: v.optional(Value, null),
         force: v.optional(v.boolean(), false),
         withoutQuorum: v.optional(v.boolean(), false),
+        forceChecks: v.optional(v.boolean()),
+        dryRun: v.optional(v.boolean()),
       },
       (asked) => ({ kind: "changeConfig", ...asked }),
     ),

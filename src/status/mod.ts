@@ -61,7 +61,7 @@ export {
 } from "./standing.ts";
 export { type Gap, storiesOf, type Story } from "./story.ts";
 export { warningsOf, whyNotStopped } from "./warnings.ts";
-export { count, formatAge, formatTask, formatWall, listOf } from "./format.ts";
+export { count, formatAge, formatTask, formatWall, listFew, listOf } from "./format.ts";
 export { isMixed } from "./versions.ts";
 export {
   addHistoryRoutes,

@@ -1,5 +1,5 @@
 /** A cluster without resources gets its service from commands alone. The kernel and a client judge. */
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../src/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, holdsAlone, scenario, UNIT } from "./scenario.ts";
 
@@ -26,6 +26,15 @@ scenario(
     await hb(`constraint add location ${UNIT} n1 --score -INFINITY`);
     await until("n2 serves the client", EVENTUALLY, () => probe.last?.from === "n2");
     await allSee(lab, "n2", EVENTUALLY);
+
+    // Only n2 runs the server, so n2 must try the check that n1 proposes.
+    const setCheck = (port: number) =>
+      lab.node(1).hb("set", "resource.server.check.tcp", `127.0.0.1:${port}`);
+    assertMatch(
+      (await setCheck(81)).output,
+      /n2 rejected .*connection refused.*Nothing was changed/s,
+    );
+    assertMatch((await setCheck(80)).output, /On n2, .* passed.*The configuration is active/s);
 
     await hb(`resource remove ${UNIT}`);
     await until(

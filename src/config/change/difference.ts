@@ -228,7 +228,7 @@ const inBoth = (
   });
 
 /** What `Digests.ofResource` is made of, in whatever order it is written. */
-const redefinedKeys = (one: ResourceConfig, other: ResourceConfig): readonly string[] => [
+export const redefinedKeys = (one: ResourceConfig, other: ResourceConfig): readonly string[] => [
   ...formatAgentRef(one.agent) === formatAgentRef(other.agent) ? [] : ["agent"],
   ...differing(one.params, other.params, []).length === 0 ? [] : ["params"],
 ];

@@ -1,6 +1,7 @@
 /** Executes the engine's operations on cluster.toml. */
 import { hashOfText } from "../../config/mod.ts";
 import type { FileResult, FileTask } from "../../node/mod.ts";
+import { tryChecks } from "../check/try_checks.ts";
 import { StagedFile } from "../file/staged_file.ts";
 import { readText } from "../file/text_file.ts";
 
@@ -27,7 +28,9 @@ export async function runFileTask(
   try {
     const problem = await loader.validate(task.text) ??
       await write(task, path, before.value, loader);
-    return { problem, found };
+    // Validation comes first, because it rejects commands that other users can modify.
+    const trials = problem === null && task.action === "stage" ? task.trials ?? [] : [];
+    return { problem, found, ...trials.length > 0 && { checks: await tryChecks(trials) } };
   } catch (error) {
     return { problem: `cannot write ${path}: ${(error as Error).message}`, found };
   }

@@ -1,5 +1,7 @@
 /** Runs reloads one at a time, and records for the status which files the daemon has rejected. */
-import type { RejectedFile } from "../../status/mod.ts";
+import { changedChecks } from "../../config/mod.ts";
+import type { ClusterConfig } from "../../model/mod.ts";
+import { listFew, type RejectedFile } from "../../status/mod.ts";
 import type { Logger } from "../log/log.ts";
 import { workQueue } from "../host/work_queue.ts";
 import { notify } from "../log/systemd.ts";
@@ -19,6 +21,7 @@ export class Reloader {
   readonly #requests: ReloadRequests;
   readonly #rejected = new Set<RejectedFile>();
   #queue: Promise<unknown> = Promise.resolve();
+  #loaded: ClusterConfig | null = null;
 
   constructor(
     private readonly options: DaemonOptions,
@@ -33,8 +36,9 @@ export class Reloader {
   }
 
   /** @param startUp reloads wait for this part of the daemon's start-up. */
-  start({ isFallback }: ClusterFiles, startUp: Promise<unknown>): void {
+  start({ config, isFallback }: ClusterFiles, startUp: Promise<unknown>): void {
     if (isFallback) this.#rejected.add("configuration");
+    this.#loaded = config;
     this.#queue = startUp;
     this.#requests.open();
   }
@@ -43,7 +47,9 @@ export class Reloader {
   reload(): Promise<void> {
     return this.#enqueue(async () => {
       const requests = this.#requests.pending();
+      const before = this.#loaded;
       if (await this.#run() !== null) this.#rejected.add("configuration");
+      this.#warnOfUntriedChecks(before);
       this.#requests.answer(requests, this.#rejected.size === 0);
     });
   }
@@ -51,6 +57,19 @@ export class Reloader {
   /** Loads a file from `hb apply`. A problem is not recorded: the caller restores the previous file. */
   apply(): Promise<string | null> {
     return this.#enqueue(() => this.#run());
+  }
+
+  /** One node cannot refuse a file that the others load separately, so a reload tries no check. */
+  #warnOfUntriedChecks(before: ClusterConfig | null): void {
+    const changed = before && this.#loaded ? changedChecks(before, this.#loaded) : [];
+    if (changed.length === 0) return;
+    this.target.logger().warning(
+      `Health check not tried: the reload changed the check of ${
+        listFew(changed.map(({ resource }) => resource))
+      }, ` +
+        "and a wrong check can restart or move a healthy service. See the result in hb status. To " +
+        "try a file before you copy it, run: hb apply FILE --dry-run",
+    );
   }
 
   #enqueue<Value>(task: () => Promise<Value>): Promise<Value> {
@@ -84,7 +103,11 @@ export class Reloader {
     const { config: path, node } = this.options;
     const files = await readClusterFiles(path, node, "reload");
     // A heartbeat may be due between parsing a large file and applying it.
-    if (files.ok) return await workQueue.run("change", () => this.target.load(files.value));
+    if (files.ok) {
+      const problem = await workQueue.run("change", () => this.target.load(files.value));
+      if (problem === null) this.#loaded = files.value.config;
+      return problem;
+    }
     const logger = this.target.logger();
     for (const problem of files.problem) logger.error(problem);
     logger.error(

@@ -1,0 +1,48 @@
+/** The health checks that a configuration change adds, or changes so that they could begin to fail. */
+import {
+  checkEndpoint,
+  type ClusterConfig,
+  type HealthCheck,
+  type ResourceId,
+} from "../../model/mod.ts";
+import { addressesOf } from "../check/addresses.ts";
+import { redefinedKeys } from "./difference.ts";
+
+export interface ChangedCheck {
+  readonly resource: ResourceId;
+  readonly check: HealthCheck;
+  /** The same change restarts the service or gives it a new address, which may make the check pass. */
+  readonly altersService: boolean;
+}
+
+export function changedChecks(
+  before: ClusterConfig,
+  after: ClusterConfig,
+): readonly ChangedCheck[] {
+  const previous = new Map(before.resources.map((resource) => [resource.id, resource]));
+  const altered = new Set(after.resources.flatMap((resource) => {
+    const old = previous.get(resource.id);
+    return old === undefined || redefinedKeys(old, resource).length > 0 ? resource.id : [];
+  }));
+  // A group member restarts with any member before it.
+  for (const { members } of after.groups) {
+    const first = members.findIndex((id) => altered.has(id));
+    if (first >= 0) members.slice(first).forEach((id) => altered.add(id));
+  }
+  const newAddresses = virtualIpsOf(after).difference(virtualIpsOf(before));
+  return after.resources.flatMap(({ id, check }) => {
+    if (check === undefined || isEquivalent(previous.get(id)?.check, check)) return [];
+    const altersService = altered.has(id) || newAddresses.has(checkEndpoint(check)?.host ?? "");
+    return [{ resource: id, check, altersService }];
+  });
+}
+
+export const virtualIpsOf = ({ resources }: ClusterConfig): ReadonlySet<string> =>
+  new Set(resources.flatMap(addressesOf).map(({ address }) => address));
+
+/** The interval, the counters and a longer timeout cannot make an attempt fail. */
+function isEquivalent(old: HealthCheck | undefined, check: HealthCheck): boolean {
+  if (old === undefined || check.timeout < old.timeout) return false;
+  const { interval, rise, fall, timeout } = check;
+  return JSON.stringify({ ...old, interval, rise, fall, timeout }) === JSON.stringify(check);
+}
