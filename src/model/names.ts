@@ -30,9 +30,43 @@ export const pingName = (text: string): PingName => text as PingName;
 /** The id without the number of an instance: `rsc` for `rsc:2`. */
 export const stripNumber = (id: string): string => id.replace(/:\d+$/, "");
 
-/** The transient attribute of a node on which the interface of this address has no cable; then "out". */
+/** The transient attribute that is "out" while this virtual IP's interface reaches no client. */
 export const cableAttribute = (address: ResourceId): string => `cable-${address}`;
-export const isCableAttribute = (name: string): boolean => name.startsWith("cable-");
+
+/**
+ * The same while only the default route is lost. It has its own name because location rules may ban
+ * a node by `cableAttribute`, and the node can still serve its subnet.
+ */
+const routeAttribute = (address: ResourceId): string => `route-${address}`;
+
+export const isConnectivityAttribute = (name: string): boolean => /^(cable|route)-/.test(name);
+
+/** The clients that a virtual IP can reach from a node, from best to worst. */
+export const CONNECTIVITIES = ["full", "subnet", "none"] as const;
+export type Connectivity = typeof CONNECTIVITIES[number];
+
+export function connectivityOf(
+  address: ResourceId,
+  attributes: Readonly<Record<string, string>>,
+): Connectivity {
+  if (attributes[cableAttribute(address)] === "out") return "none";
+  return attributes[routeAttribute(address)] === "out" ? "subnet" : "full";
+}
+
+/** The attribute writes that publish a connectivity. A null value deletes the attribute. */
+export const connectivityAttributes = (
+  address: ResourceId,
+  connectivity: Connectivity,
+): readonly { readonly name: string; readonly value: string | null }[] => [
+  { name: routeAttribute(address), value: connectivity === "subnet" ? "out" : null },
+  { name: cableAttribute(address), value: connectivity === "none" ? "out" : null },
+];
+
+/** Completes a sentence about the virtual IP's interface. */
+export const CONNECTIVITY_LOSSES = {
+  subnet: "has lost its default route",
+  none: "has no carrier or has lost the host's address",
+} as const;
 
 /** Compares names as people count, node2 before node10: digits as numbers, letters without their case. */
 export function compareNames(one: string, other: string): number {

@@ -13,7 +13,7 @@ import {
   ATTRIBUTE_BYTES,
   type Event,
   type Instant,
-  isCableAttribute,
+  isConnectivityAttribute,
   jsonBytes,
   type LastWrite,
   type Millis,
@@ -222,18 +222,18 @@ function changedDelays(
   return after === 0 ? rest : { ...rest, [name]: after };
 }
 
-const isCarrierMark = ([name, value]: readonly [string, string]): boolean =>
-  value === "out" && isCableAttribute(name);
+const isConnectivityMark = ([name, value]: readonly [string, string]): boolean =>
+  value === "out" && isConnectivityAttribute(name);
 
 /** Why `write` would be too much; null: it would not be. A write that makes them shorter always fits. */
 function excessOf(all: AttributeValues, write: AttributeWrite): string | null {
   if (write.value === null) return null;
   // One lost carrier marks every virtual IP on the interface, so these marks have their own limit.
-  if (isCarrierMark([write.name, write.value])) {
+  if (isConnectivityMark([write.name, write.value])) {
     const hasRoom = Object.keys(all).length < MOST_INSTANCES + MOST_ATTRIBUTES;
     return hasRoom ? null : `a node is limited to ${MOST_INSTANCES} carrier attributes`;
   }
-  const values = Object.fromEntries(Object.entries(all).filter((one) => !isCarrierMark(one)));
+  const values = Object.fromEntries(Object.entries(all).filter((one) => !isConnectivityMark(one)));
   const after = changed(values, write);
   if (Object.keys(after).length > MOST_ATTRIBUTES) {
     return `a node is limited to ${MOST_ATTRIBUTES} attributes`;

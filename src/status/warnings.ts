@@ -7,6 +7,7 @@ import type { NodeName } from "../model/mod.ts";
 import type { LimitedView, NodeView, ResourceOnNode, Snapshot } from "../node/mod.ts";
 import { warnOfUnwritableArbiter } from "./arbiter_writes.ts";
 import { warnOfBans } from "./bans.ts";
+import { warnOfConnectivity } from "./connectivity.ts";
 import { OTHER_TERMS } from "./describe.ts";
 import { warnOfExternalChecks } from "./external_checks.ts";
 import { warnOfFailover } from "./failover.ts";
@@ -38,6 +39,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfSafeguards(snapshot),
     ...warnOfUnwritableArbiter(document),
     ...warnOfUnits(snapshot),
+    ...warnOfConnectivity(snapshot),
     ...warnOfHealthChecks(snapshot),
     ...warnOfExternalChecks(snapshot),
     ...warnOfExemptions(snapshot),

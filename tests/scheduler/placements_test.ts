@@ -41,3 +41,17 @@ Deno.test("an address goes where its interface has a cable, and stays where none
   assertEquals(placeWithout("n2"), "n1");
   assertEquals(placeWithout("n1", "n2"), "n1");
 });
+
+Deno.test("a virtual IP prefers a default route, and a missing route to a missing carrier", () => {
+  const story = readStory(["group web: vip nginx", "n1: vip nginx", "n2:"]);
+  const placeWith = (...attributes: readonly Record<string, string>[]) =>
+    schedule({
+      ...story,
+      nodes: story.nodes.map((node, index) => ({ ...node, attributes: attributes[index] ?? {} })),
+    }).placements[0]?.node as string | null | undefined;
+  const [noRoute, noCarrier] = [{ "route-vip": "out" }, { "cable-vip": "out" }];
+  assertEquals(placeWith(noRoute, {}), "n2");
+  assertEquals(placeWith(noRoute, noRoute), "n1");
+  assertEquals(placeWith(noRoute, noCarrier), "n1");
+  assertEquals(placeWith(noCarrier, noRoute), "n2");
+});

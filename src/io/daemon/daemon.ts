@@ -147,7 +147,10 @@ export class Daemon {
     );
     repairs.supervisor = {
       mayClaim: (resource) => this.#driver.mayClaimAddress(resource),
-      deadtime: () => this.#config.deadtime,
+      hasOnlinePeer: () =>
+        this.#driver.snapshot().nodes.some(({ name, standing }) =>
+          name !== self && standing === "online"
+        ),
       onLost: (resource) =>
         this.#driver.post({ kind: "addressInterface", resource, state: "down" }),
       log: (text, subject) => this.#events.log("warning", text, subject),

@@ -1,12 +1,11 @@
 /** What the daemon keeps beside the engine, for as long as the configuration in force asks for it. */
 import {
-  cableAttribute,
   type ClusterConfig,
+  connectivityAttributes,
   type Event,
   type NodeName,
-  type ResourceId,
 } from "../../model/mod.ts";
-import type { Input, Request, Snapshot } from "../../node/mod.ts";
+import type { Input, Snapshot } from "../../node/mod.ts";
 import { alertOf, type ProgramView } from "../../status/mod.ts";
 import { UnitOverrides } from "../agent/unit_overrides.ts";
 import { Alerts } from "../alert/alerts.ts";
@@ -20,18 +19,10 @@ import { Pings } from "../ping/pings.ts";
 import type { Interfaces } from "../net/interfaces.ts";
 import { hostFacts } from "../facts/host.ts";
 import { ReadinessVerifier } from "../readiness/verifier.ts";
+import { virtualIps } from "../readiness/verify.ts";
 import { KeptPrograms } from "../run/kept_programs.ts";
 import { AddressInterfaces } from "../vip/address_interfaces.ts";
-import { reviewAddresses } from "../vip/vip.ts";
-
-/** An attribute of this node says so as long as its cable is out. */
-const cableOf = (node: NodeName, resource: ResourceId, isIn: boolean): Request => ({
-  kind: "attribute",
-  node,
-  name: cableAttribute(resource),
-  value: isIn ? null : "out",
-  scope: "reboot",
-});
+import { hostAddresses, repairs, reviewAddresses } from "../vip/vip.ts";
 
 export class Surroundings {
   readonly arbiter: ArbiterClient;
@@ -52,7 +43,7 @@ export class Surroundings {
    * @param runtime a directory that survives the daemon, but not a reboot.
    */
   constructor(
-    self: NodeName,
+    private readonly self: NodeName,
     private config: ClusterConfig,
     turn: (input: Input) => void,
     post: (input: Input) => void,
@@ -79,11 +70,16 @@ export class Surroundings {
     this.#alerts = new Alerts(complain);
     this.#units = new UnitOverrides(complain);
     this.#programs = new KeptPrograms(`${runtime}/run`, say);
-    this.#addresses = new AddressInterfaces(self, {
+    hostAddresses.configure(virtualIps(config.resources), config.links, self);
+    this.#addresses = new AddressInterfaces(self, hostAddresses, repairs, {
       onSwitch: (resource, isOn) =>
         post({ kind: "addressInterface", resource, state: isOn ? "up" : "down" }),
-      onCable: (resource, isIn) =>
-        post({ kind: "request", id: 0, request: cableOf(self, resource, isIn), wall: wallNow() }),
+      onConnectivity: (resource, connectivity) => {
+        for (const write of connectivityAttributes(resource, connectivity)) {
+          const request = { kind: "attribute", node: self, scope: "reboot", ...write } as const;
+          post({ kind: "request", id: 0, request, wall: wallNow() });
+        }
+      },
     });
   }
 
@@ -107,6 +103,7 @@ export class Surroundings {
   /** The arbiter is configured apart: while configurations change it is that of both. */
   configure(config: ClusterConfig): void {
     this.config = config;
+    hostAddresses.configure(virtualIps(config.resources), config.links, this.self);
     this.pings.configure(config.pings);
     this.#sbd.configure(config.fencing);
     this.arbiterWrites.configure(config.arbiter);

@@ -12,6 +12,7 @@ import {
 } from "./interface_messages.ts";
 import { type IpAddress, isInNetwork } from "./ip.ts";
 import { change, NLM_F_CREATE, NLM_F_EXCL } from "./netlink.ts";
+import { withPromotion } from "./promote_secondaries.ts";
 
 export type { Address, Interface, Interfaces };
 
@@ -31,13 +32,15 @@ export function addAddress(index: number, address: Address<IpAddress>): Result<n
 }
 
 /**
- * Removes an address. If it was the first of its IPv4 network and promote_secondaries is off, the
- * kernel removes the others of that network, too. They are added again.
+ * Removes an address, and keeps the others of its IPv4 subnet. If the kernel does not promote them,
+ * they are added again.
  */
 export function removeAddress(from: Interface, address: Address<IpAddress>): Result<null, Refusal> {
-  const removed = change(RTM_DELADDR, 0, addressMessage(from.index, address));
+  const remove = () => change(RTM_DELADDR, 0, addressMessage(from.index, address));
   const secondaries = secondariesOf(from, address);
-  if (!removed.ok || secondaries.length === 0) return removed;
+  if (secondaries.length === 0) return remove();
+  const removed = withPromotion(from, remove);
+  if (!removed.ok) return removed;
   const now = readInterfaces();
   if (!now.ok) return removed;
   const left = new Set(now.value.get(from.name)?.addresses.map(identityOf));

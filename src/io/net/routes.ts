@@ -1,8 +1,8 @@
-/** From which address this host sends what leaves by its default route (rtnetlink(7)). */
+/** The host's default route and its source address (rtnetlink(7)). */
 import { ok, type Result } from "../../model/mod.ts";
-import { AF_INET, type Bytes, type Refusal } from "../host/libc.ts";
+import { AF_INET, AF_INET6, type Bytes, type Refusal } from "../host/libc.ts";
 import { ipv4Bytes } from "./ip.ts";
-import { change, dump, NLM_F_CREATE, readAttributes, withAttributes } from "./netlink.ts";
+import { change, dump, NLM_F_CREATE, query, readAttributes, withAttributes } from "./netlink.ts";
 
 const RTM_NEWROUTE = 24;
 const RTM_DELROUTE = 25;
@@ -12,6 +12,7 @@ const RTMSG = 12;
 const RT_TABLE_MAIN = 254;
 const RTN_UNICAST = 1;
 const RTPROT_STATIC = 4;
+const RTA_DST = 1;
 const RTA_OIF = 4;
 const RTA_GATEWAY = 5;
 const RTA_PRIORITY = 6;
@@ -74,6 +75,31 @@ export function preferSource(index: number, source: number): Result<boolean, Ref
   return added.ok ? ok(true) : added;
 }
 
+/** Addresses reserved for documentation (RFC 5737, RFC 3849), which only a default route covers. */
+const REMOTE: Readonly<Record<4 | 6, Bytes>> = {
+  4: Uint8Array.of(203, 0, 113, 251),
+  6: Uint8Array.of(0x20, 0x01, 0x0d, 0xb8, ...new Uint8Array(12).fill(0xfb)),
+};
+
+/** The results for a missing, unreachable, prohibit or blackhole route. */
+const NO_ROUTE: readonly string[] = ["ENETUNREACH", "EHOSTUNREACH", "EACCES", "EINVAL"];
+
+/** The index of the interface that leads to remote hosts, or null. The lookup sends no packet. */
+export function defaultRouteInterface(version: 4 | 6): Result<number | null, Refusal> {
+  const address = REMOTE[version];
+  const asked = new Uint8Array(RTMSG);
+  asked.set([version === 4 ? AF_INET : AF_INET6, 8 * address.length]);
+  const route = query(RTM_GETROUTE, withAttributes(asked, [[RTA_DST, address]]));
+  if (!route.ok) return NO_ROUTE.includes(route.problem.name) ? ok(null) : route;
+  const body = route.value[0]?.body;
+  return ok(body === undefined ? null : interfaceOf(readAttributes(body, RTMSG)));
+}
+
+function interfaceOf(attributes: ReadonlyMap<number, Bytes>): number | null {
+  const out = attributes.get(RTA_OIF);
+  return out === undefined ? null : new DataView(out.buffer, out.byteOffset).getInt32(0, true);
+}
+
 /** Those of IPv4 through the interface in the main table, in the kernel's order. */
 function defaultRoutes(index: number): Result<readonly DefaultRoute[], Refusal> {
   const asked = new Uint8Array(RTMSG);
@@ -83,10 +109,8 @@ function defaultRoutes(index: number): Result<readonly DefaultRoute[], Refusal> 
   return ok(routes.value.flatMap(({ type, body }) => {
     const [family, prefix, , , table, , , kind] = new Uint8Array(body.buffer, body.byteOffset, 8);
     const attributes = readAttributes(body, RTMSG);
-    const out = attributes.get(RTA_OIF);
     const isWanted = type === RTM_NEWROUTE && family === AF_INET && prefix === 0 &&
-      table === RT_TABLE_MAIN && kind === RTN_UNICAST && out !== undefined &&
-      new DataView(out.buffer, out.byteOffset).getInt32(0, true) === index;
+      table === RT_TABLE_MAIN && kind === RTN_UNICAST && interfaceOf(attributes) === index;
     const fixed = new Uint8Array(body.buffer, body.byteOffset, RTMSG);
     return isWanted ? [{ fixed, attributes }] : [];
   }));

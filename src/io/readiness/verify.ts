@@ -87,7 +87,8 @@ function asBuiltIn(resource: ResourceConfig): ResourceConfig {
     : resource;
 }
 
-const virtualIps = (resources: readonly ResourceConfig[]): ReadonlySet<string> =>
+/** The addresses that the resources add, without their prefix lengths. */
+export const virtualIps = (resources: readonly ResourceConfig[]): ReadonlySet<string> =>
   new Set(
     resources.filter(({ agent }) => isAddress(agent)).flatMap(({ agent, params }) =>
       agent.class === "heartbeat"

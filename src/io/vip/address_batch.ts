@@ -19,6 +19,7 @@ import {
 } from "../net/interfaces.ts";
 import type { IpAddress } from "../net/ip.ts";
 import { changeUnconfirmed, NLM_F_CREATE, NLM_F_EXCL } from "../net/netlink.ts";
+import type { HostAddresses } from "./host_addresses.ts";
 import { findPlace, heldOn, newAddress, type VipParams } from "./params.ts";
 import type { Repairs } from "./repairs.ts";
 
@@ -45,7 +46,10 @@ export class AddressBatch {
    */
   #beforeAdding: Result<Interfaces, Refusal> | null = null;
 
-  constructor(private readonly repairs: Pick<Repairs, "forget">) {}
+  constructor(
+    private readonly repairs: Pick<Repairs, "forget">,
+    private readonly host: HostAddresses,
+  ) {}
 
   add(resource: ResourceId, vips: readonly VipParams[], signal: AbortSignal): void {
     const needsProbe = vips.some(({ conflict }) => conflict === "refuse");
@@ -71,7 +75,7 @@ export class AddressBatch {
       const place = signal.aborted ? undefined : findPlace(vip, interfaces.value);
       if (place === undefined) return [];
       if (change === "remove") this.repairs.forget(resource, vip);
-      const addresses = change === "add" ? missing(vip, place) : removable(vip, place);
+      const addresses = change === "add" ? addable(vip, place, this.host) : removable(vip, place);
       return addresses.map((address) => addressMessage(place.index, address));
     });
     if (change === "add") changeUnconfirmed(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, messages);
@@ -85,8 +89,14 @@ export class AddressBatch {
   }
 }
 
-const missing = (vip: VipParams, place: Interface): readonly Address<IpAddress>[] =>
-  place.up && heldOn(place, vip.address).length === 0 ? [newAddress(vip, place)] : [];
+const addable = (
+  vip: VipParams,
+  place: Interface,
+  host: HostAddresses,
+): readonly Address<IpAddress>[] =>
+  place.up && heldOn(place, vip.address).length === 0 && host.obstacle(vip, place) === null
+    ? [newAddress(vip, place)]
+    : [];
 
 /** The kernel may remove secondary addresses with their primary, and only the stop restores them. */
 const removable = (vip: VipParams, place: Interface): readonly Address<IpAddress>[] =>

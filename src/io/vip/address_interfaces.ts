@@ -1,90 +1,172 @@
 /**
- * Watches the interfaces on which this host's addresses (`hb:vip`) are, or would be. One that is switched
- * off is a reason to look at once, and one that is on again to forget that the address could not start
- * here. Without a cable the address goes on here, but is better elsewhere.
+ * Watches the interfaces that this node's virtual IPs use, or would use.
+ *
+ * A disabled interface fails the resource, and the failure is cleared when it is enabled again. Lost
+ * connectivity is not a failure, and only makes the scheduler prefer a better node.
+ *
+ * A switch failure affects all nodes and must move nothing. The active node therefore reports a loss
+ * after the others, and a recovery before them.
  */
-import type { ClusterConfig, Millis, NodeName, ResourceId } from "../../model/mod.ts";
-import type { Interfaces } from "../net/interfaces.ts";
-import { findPlace, heldOn, readVipParams } from "./params.ts";
+import {
+  type ClusterConfig,
+  CONNECTIVITIES,
+  type Connectivity,
+  type Instant,
+  type Millis,
+  type NodeName,
+  type ResourceId,
+  since,
+} from "../../model/mod.ts";
+import { bootNow } from "../host/clock.ts";
+import type { Interface, Interfaces } from "../net/interfaces.ts";
+import { DefaultRoutes } from "./default_routes.ts";
+import type { HostAddresses } from "./host_addresses.ts";
+import { heldOn, readVipParams, type VipParams } from "./params.ts";
+import type { Repairs } from "./repairs.ts";
 
 export interface InterfaceEvents {
-  /** The interface was switched on or off. */
+  /** The interface was enabled or disabled. */
   onSwitch(id: ResourceId, isOn: boolean): void;
-  /** Its cable is in or out; told at the start, too. */
-  onCable(id: ResourceId, isIn: boolean): void;
+  /** Also called for the initial state. */
+  onConnectivity(id: ResourceId, connectivity: Connectivity): void;
 }
 
-/**
- * Whoever has the address says later than the others that its cable is out: when a switch fails, all are,
- * and nothing is to move for that.
- */
-const HOLDER_WAITS: Millis = 1000;
+/** The active node reports a loss this much later than the others. */
+const ACTIVE_NODE_DELAY: Millis = 1000;
+
+/** A standby reports a recovery after this long, or after `deadtime` if the connectivity flaps. */
+const STANDBY_DELAY: Millis = 2000;
+
+/** Connectivity flaps if it is lost again within this time. */
+const FLAP_WINDOW: Millis = 60_000;
 
 interface Watched {
-  readonly isOn: Lasting;
-  readonly isIn: Lasting;
+  readonly isOn: Debounced<boolean>;
+  readonly connectivity: Debounced<Connectivity>;
+  wasEverOn: boolean;
+  /** The last two losses of connectivity, the latest first. */
+  lostAt: readonly Instant[];
+}
+
+interface Placed {
+  readonly vip: VipParams;
+  readonly place: Interface;
 }
 
 export class AddressInterfaces {
   readonly #watched = new Map<ResourceId, Watched>();
+  readonly #routes = new DefaultRoutes(() => this.#repeatReview());
+  #repeatReview: () => void = () => {};
 
-  constructor(private readonly self: NodeName, private readonly events: InterfaceEvents) {}
+  constructor(
+    private readonly self: NodeName,
+    private readonly host: HostAddresses,
+    private readonly repairs: Pick<Repairs, "isTracked">,
+    private readonly events: InterfaceEvents,
+  ) {}
 
-  /** What is good counts once it has lasted for `deadtime`, so one that flickers counts as bad. */
-  review(interfaces: Interfaces, { resources, deadtime }: ClusterConfig): void {
-    for (const { id, agent, params } of resources) {
+  review(interfaces: Interfaces, config: ClusterConfig): void {
+    this.#repeatReview = () => this.review(interfaces, config);
+    const resources = config.resources.flatMap(({ id, agent, params }) => {
       const vips = agent.class === "hb" ? readVipParams(params, this.self) : null;
-      if (!vips?.ok) continue;
-      const places = vips.value.map((vip) => ({ vip, place: findPlace(vip, interfaces) }));
-      const isOn = places.every(({ place }) => place?.up === true);
+      return vips?.ok ? [{ id, vips: vips.value }] : [];
+    });
+    const versions = resources.flatMap(({ vips }) => vips.map(({ version }) => version));
+    this.#routes.watch(new Set(versions), interfaces);
+    for (const { id, vips } of resources) {
+      const placed = vips.flatMap((vip) => {
+        const place = this.host.placeOf(vip, interfaces);
+        return place?.up ? [{ vip, place }] : [];
+      });
+      const isOn = placed.length === vips.length;
       const watched = this.#watched.get(id) ?? this.#watch(id, isOn);
-      watched.isOn.see(isOn, isOn ? deadtime : 0);
-      const isIn = !isOn || places.every(({ place }) => place?.carrier === true);
-      const isHere = !isIn &&
-        places.some(({ vip, place }) =>
-          place !== undefined && heldOn(place, vip.address).length > 0
-        );
-      watched.isIn.see(isIn, isIn ? deadtime : isHere ? HOLDER_WAITS : 0);
+      // An interface that appears after the boot is not flapping.
+      watched.isOn.update(isOn, isOn && watched.wasEverOn ? config.deadtime : 0);
+      watched.wasEverOn ||= isOn;
+      this.#updateConnectivity(id, watched, isOn ? placed : [], config.deadtime);
     }
   }
 
+  #updateConnectivity(
+    id: ResourceId,
+    watched: Watched,
+    placed: readonly Placed[],
+    deadtime: Millis,
+  ): void {
+    const { seen, reported } = watched.connectivity;
+    const current = this.#connectivityOf(placed);
+    if (current === "full" && seen === "full" && reported === "full") return;
+    if (current !== "full" && seen === "full") {
+      watched.lostAt = [bootNow(), ...watched.lostAt.slice(0, 1)];
+    }
+    const isActive = placed.some(({ vip, place }) =>
+      this.repairs.isTracked(id, vip) || heldOn(place, vip.address).length > 0
+    );
+    const isLoss = CONNECTIVITIES.indexOf(current) > CONNECTIVITIES.indexOf(reported ?? "full");
+    const [last, previous] = watched.lostAt;
+    const flaps = last !== undefined && previous !== undefined &&
+      since(previous, last) < FLAP_WINDOW;
+    const recovery = flaps ? deadtime : Math.min(STANDBY_DELAY, deadtime);
+    const [onActive, onStandby] = isLoss ? [ACTIVE_NODE_DELAY, 0] : [0, recovery];
+    watched.connectivity.update(current, isActive ? onActive : onStandby);
+  }
+
+  #connectivityOf(placed: readonly Placed[]): Connectivity {
+    const isCutOff = placed.some(({ vip, place }) => {
+      const obstacle = this.host.obstacle(vip, place);
+      return obstacle !== null && obstacle !== "settling";
+    });
+    if (isCutOff) return "none";
+    const lacksRoute = placed.some(({ vip, place }) => this.#routes.isLost(vip.version, place));
+    return lacksRoute ? "subnet" : "full";
+  }
+
   #watch(id: ResourceId, isOn: boolean): Watched {
+    const { events } = this;
     const watched = {
-      isOn: new Lasting((value) => this.events.onSwitch(id, value), isOn),
-      isIn: new Lasting((value) => this.events.onCable(id, value), null),
+      isOn: new Debounced((value) => events.onSwitch(id, value), isOn),
+      connectivity: new Debounced<Connectivity>((value) => events.onConnectivity(id, value), null),
+      wasEverOn: isOn,
+      lostAt: [],
     };
     this.#watched.set(id, watched);
     return watched;
   }
 
   close(): void {
-    for (const { isOn, isIn } of this.#watched.values()) {
+    this.#routes.close();
+    for (const { isOn, connectivity } of this.#watched.values()) {
       isOn.close();
-      isIn.close();
+      connectivity.close();
     }
   }
 }
 
-/** A fact that is told once it has lasted. */
-class Lasting {
-  #seen: boolean | null = null;
+/** Reports a value once it has been stable for a delay. */
+class Debounced<Value> {
+  seen: Value | null = null;
+  #seenAt: Instant = bootNow();
+  #delay: Millis = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  /** @param told what is known already. */
-  constructor(private readonly tell: (value: boolean) => void, private told: boolean | null) {}
+  constructor(private readonly report: (value: Value) => void, public reported: Value | null) {}
 
-  see(value: boolean, wait: Millis): void {
-    if (value === this.#seen) return;
-    this.#seen = value;
+  /** The delay counts from the change of the value. A later call can only shorten it. */
+  update(value: Value, delay: Millis): void {
+    if (value === this.seen && delay >= this.#delay) return;
+    if (value !== this.seen) this.#seenAt = bootNow();
+    this.seen = value;
+    this.#delay = delay;
     clearTimeout(this.#timer);
-    if (wait === 0) return this.#settle(value);
-    this.#timer = setTimeout(() => this.#settle(value), wait);
+    if (value === this.reported) return;
+    const left = delay - since(this.#seenAt, bootNow());
+    if (left <= 0) return this.#settle(value);
+    this.#timer = setTimeout(() => this.#settle(value), left);
   }
 
-  #settle(value: boolean): void {
-    if (value === this.told) return;
-    this.told = value;
-    this.tell(value);
+  #settle(value: Value): void {
+    this.reported = value;
+    this.report(value);
   }
 
   close(): void {

@@ -147,7 +147,7 @@ export function whyNoPlace(params: VipParams): string {
 }
 
 /** The prefix of the narrowest network on the interface. The address itself does not count. */
-export function networkPrefix({ address: wanted }: VipParams, place: Interface): number | null {
+function networkPrefix({ address: wanted }: VipParams, place: Interface): number | null {
   let longest = -1;
   for (const { address, prefix } of sameFamily(place, wanted)) {
     if (prefix <= longest || isSameAddress(address, wanted)) continue;

@@ -16,6 +16,7 @@ import {
 } from "../../model/mod.ts";
 import { AddressBatch } from "./address_batch.ts";
 import { Announcer, type Refresh } from "./announcer.ts";
+import { HostAddresses, type Obstacle, OBSTACLE_TEXTS } from "./host_addresses.ts";
 import { bootNow } from "../host/clock.ts";
 import { priorityOf, workQueue } from "../host/work_queue.ts";
 import { interfaceCache, type Interfaces, readInterfaces } from "../net/interfaces.ts";
@@ -62,6 +63,8 @@ const announcer = new Announcer();
 /** A network manager adds its default route some time after it has removed the addresses. */
 const SOURCE_RETRIES: readonly Millis[] = [100, 300, 1000, 3000];
 
+export const hostAddresses: HostAddresses = new HostAddresses();
+
 export const repairs: Repairs = new Repairs({
   async checkConflict(address) {
     const other = await askOthersFreshly({ address, signal: new AbortController().signal });
@@ -77,7 +80,7 @@ export const repairs: Repairs = new Repairs({
     if (vip.conflict === "warn") noteOthers(scene);
     return output;
   },
-});
+}, hostAddresses);
 
 const mayClaim = (resource: ResourceId): boolean => repairs.supervisor?.mayClaim(resource) ?? false;
 
@@ -88,11 +91,12 @@ const refreshOf = ({ resource, vip }: Scene): Refresh => ({
 
 /** To be called when the interfaces may have changed. */
 export function reviewAddresses(interfaces: Interfaces): void {
+  hostAddresses.observe(interfaces);
   announcer.review(interfaces);
   repairs.review(interfaces);
 }
 
-const batch = new AddressBatch(repairs);
+const batch = new AddressBatch(repairs, hostAddresses);
 
 /** Queues the kernel's part of a start or stop. `runVip` must follow, through the work queue. */
 export function batchVip(
@@ -167,6 +171,8 @@ async function runOne(
   signal: AbortSignal,
   resource: ResourceId,
 ): Promise<Outcome> {
+  // A resource that is no longer configured still gets a probe or a stop.
+  hostAddresses.noteVirtual(vip.address);
   if (action === "stop") repairs.forget(resource, vip);
   const interfaces = readInterfacesFor(vip);
   if (!interfaces.ok) {
@@ -174,13 +180,15 @@ async function runOne(
     return refusedBy(interfaces.problem, `Cannot read this host's network interfaces: ${text}`);
   }
   // A monitor that runs between a removal and its repair must not report a failure.
-  const repair = action === "monitor" ? repairs.repair(resource, vip, interfaces.value) : null;
+  const awaitsRepair = action === "monitor" || action === "announce";
+  const repair = awaitsRepair ? repairs.repair(resource, vip, interfaces.value) : null;
   if (repair !== null) {
-    await repair;
+    const obstacle = await repair;
     if (signal.aborted) return exited(OCF_ERR_GENERIC, "cancelled");
+    if (obstacle !== null) return exited(OCF_SUCCESS);
     return await runOne(action, vip, signal, resource);
   }
-  const place = findPlace(vip, interfaces.value);
+  const place = hostAddresses.placeOf(vip, interfaces.value);
   if (place === undefined) return nowhere(action, vip);
   const address = vipAddress(vip, place, interfaces.value);
   return await act(action, { address, vip, resource, signal });
@@ -258,6 +266,8 @@ async function start(scene: Scene): Promise<Outcome> {
     return exited(OCF_ERR_GENERIC, `${cannot}: interface ${place.name} is down; ${advice}`);
   }
   if (held.length > 0) return announceAndAsk(scene);
+  const obstacle = hostAddresses.obstacle(scene.vip, place);
+  if (obstacle !== null) return deferStart(scene, obstacle);
   if (conflict === "refuse") {
     const other = await askOthersFreshly(scene);
     if (signal.aborted) return exited(OCF_ERR_GENERIC, `${cannot}: cancelled`);
@@ -265,6 +275,10 @@ async function start(scene: Scene): Promise<Outcome> {
       return refusedBy(other.problem, `${cannot}: ${whyNotAsked(other.problem)}`);
     }
     if (other.value !== null) return exited(OCF_ERR_GENERIC, `${cannot}: ${inUse(other.value)}`);
+    const latest = readInterfaces();
+    const now = latest.ok ? latest.value.get(place.name) : undefined;
+    const arisen = hostAddresses.obstacle(scene.vip, now ?? place);
+    if (arisen !== null) return deferStart(scene, arisen);
   }
   const added = adding.make();
   if (!added.ok && added.problem.name !== "EEXIST") {
@@ -272,6 +286,19 @@ async function start(scene: Scene): Promise<Outcome> {
     if (why !== null) return refusedBy(added.problem, `${cannot} on ${place.name}: ${why}`);
   }
   return announceAndAsk(scene);
+}
+
+/** The start succeeds, and the daemon adds the address later. Without a daemon it fails. */
+function deferStart(
+  { resource, vip, address: { name, place } }: Scene,
+  obstacle: Obstacle,
+): Exited {
+  if (repairs.supervisor === null) {
+    const why = `interface ${place.name} ${OBSTACLE_TEXTS[obstacle]}`;
+    return exited(OCF_ERR_GENERIC, `Cannot start ${name}: ${why}`);
+  }
+  repairs.defer(resource, vip, place);
+  return exited(OCF_SUCCESS);
 }
 
 /** Who else answers changes nothing here, so nobody waits for that: the next monitor tells of it. */

@@ -2,8 +2,9 @@
 import { votesOf } from "../../membership/mod.ts";
 import {
   bansNode,
-  cableAttribute,
   clearCommand,
+  CONNECTIVITY_LOSSES,
+  connectivityOf,
   describeBan,
   isMember,
   isPair,
@@ -67,8 +68,11 @@ export function defectOf(unit: Unit, node: NodePicture): FailoverObstacle | null
       const reason = `${name} failed the readiness verification of ${id}`;
       return { node: name, reason, remedy: `fix the cause on ${name}` };
     }
-    if (attributes[cableAttribute(id)] === "out") {
-      const reason = `the network interface of ${id} has no link on ${name}`;
+    const connectivity = connectivityOf(id, attributes);
+    if (connectivity !== "full") {
+      const reason = `the network interface of ${id} on ${name} ${
+        CONNECTIVITY_LOSSES[connectivity]
+      }`;
       return { node: name, reason, remedy: `check the network of ${name}` };
     }
   }

@@ -1,7 +1,8 @@
 /** A node's readiness in the status. */
 import type { SeenNode } from "../../coordinator/mod.ts";
 import {
-  cableAttribute,
+  CONNECTIVITY_LOSSES,
+  connectivityOf,
   type ReadinessReport,
   type ResourceId,
   type UnitName,
@@ -39,16 +40,18 @@ export function viewReadiness(
         return reason === undefined || excluded.has(resource) ? [] : [{ unit, resource, reason }];
       })
     );
-  // A lost carrier already affects placement, and is not a failure.
-  const noCarrier = Object.fromEntries(
-    view.config.resources.filter(({ id }) => node.attributes[cableAttribute(id)] === "out")
-      .map(({ id }) => [id, "its network interface has no carrier"]),
-  );
+  // Lost connectivity already affects placement, and is not a failure.
+  const disconnected = Object.fromEntries(view.config.resources.flatMap(({ id }) => {
+    const connectivity = connectivityOf(id, node.attributes);
+    return connectivity === "full"
+      ? []
+      : [[id, `its network interface ${CONNECTIVITY_LOSSES[connectivity]}`]];
+  }));
   return {
     readiness: {
       verified: node.readiness.state === "current",
       failed: entries(node.readiness.failed),
-      inconclusive: entries({ ...noCarrier, ...node.readiness.inconclusive }),
+      inconclusive: entries({ ...disconnected, ...node.readiness.inconclusive }),
       excluded: view.units.filter(({ members }) => members.every(({ id }) => excluded.has(id)))
         .map(({ name }) => name),
     },

@@ -5,8 +5,9 @@
  */
 import {
   bansNode,
-  cableAttribute,
   clearCommand,
+  CONNECTIVITIES,
+  connectivityOf,
   INFINITY,
   type NodeName,
   type NodePicture,
@@ -189,7 +190,7 @@ function byPingNodes(
   });
 }
 
-/** An address is to be where its interface has a cable. Where no other node can have it, it stays. */
+/** A virtual IP prefers the nodes with the best connectivity. If none of them can run it, it stays. */
 function byCables(unit: Unit, { nodes }: ScheduleInput): readonly AimedLocation[] {
   const without = nodesWithoutCable(unit, nodes);
   const [worse] = without;
@@ -197,7 +198,7 @@ function byCables(unit: Unit, { nodes }: ScheduleInput): readonly AimedLocation[
     ? []
     : nodes.filter(({ name }) => !without.has(name)).map(({ name }) =>
       atNode(
-        `the virtual IP's interface has no link on ${worse}`,
+        `the virtual IP's interface has lost connectivity on ${worse}`,
         unit.name,
         name,
         MOST * A_PING_NODE,
@@ -205,17 +206,22 @@ function byCables(unit: Unit, { nodes }: ScheduleInput): readonly AimedLocation[
     );
 }
 
-/** Online nodes where an address of the unit has no cable; empty if it has one on none of them. */
+/** Online nodes on which the unit's virtual IPs have worse connectivity than on the best one. */
 export function nodesWithoutCable(
   { clone, members }: Unit,
   nodes: readonly NodePicture[],
 ): ReadonlySet<NodeName> {
-  const online = nodes.filter(({ standing }) => standing === "online");
-  const without = online.filter(({ attributes }) =>
-    clone === null &&
-    members.some(({ id }) => attributes[cableAttribute(id)] === "out")
-  );
-  return new Set(without.length === online.length ? [] : without.map(({ name }) => name));
+  if (clone !== null) return new Set();
+  const ranked = nodes.filter(({ standing }) => standing === "online").map((
+    { name, attributes },
+  ) => ({
+    name,
+    rank: Math.max(
+      ...members.map(({ id }) => CONNECTIVITIES.indexOf(connectivityOf(id, attributes))),
+    ),
+  }));
+  const best = Math.min(...ranked.map(({ rank }) => rank));
+  return new Set(ranked.flatMap(({ name, rank }) => rank > best ? [name] : []));
 }
 
 /** Online nodes that reach fewer ping nodes than the best one. */
