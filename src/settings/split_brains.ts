@@ -35,10 +35,9 @@ export const recordSplitBrains: Writer<
     names.add(name);
     const last = KINDS.splitBrain.valueIn(settings, name);
     const isNew = last === null || incident.began > last.began + last.duration + CLOCK_TOLERANCE;
-    const began = isNew ? incident.began : Math.min(last.began, incident.began);
     records.set(name, {
-      began,
-      duration: Math.round(incident.began + incident.duration - began),
+      began: isNew ? incident.began : Math.min(last.began, incident.began),
+      duration: isNew ? incident.duration : Math.max(last.duration, incident.duration),
       nodes: incident.nodes.slice(0, MAX_NODES),
       count: (last?.count ?? 0) + (isNew ? 1 : 0),
     });

@@ -82,6 +82,18 @@ Deno.test("hb node remove accepts a dead node only after it is confirmed off", a
   }
 });
 
+Deno.test("hb node remove refuses the active node while a fail count bans the other node", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  await expect(rig, "move web n2", DONE);
+  rig.host(n1).mishaps.set("start nginx", "fails");
+  await expect(rig, "move web n1", /^\[1\]/);
+  rig.host(n1).mishaps.clear();
+  await expect(rig, "node remove n2 --yes", /^\[1\].*No other node is ready/s, member(rig, n2));
+  await expect(rig, "cleanup", DONE);
+  await expect(rig, "node remove n2 --yes", DONE, member(rig, n2));
+  assertEquals(activeOn(rig, "nginx"), [n1]);
+});
+
 for (const [nodes, dead, active] of [[2, [], n1], [3, [n2], n1], [4, [n2], n3]] as const) {
   Deno.test(`adding node ${nodes} beside ${dead.length} dead nodes stops no resource`, async () => {
     const rig = Rig.settled({ ...WEB, nodes }, 3);

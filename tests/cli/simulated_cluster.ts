@@ -2,8 +2,8 @@
 import { main } from "../../src/cli/mod.ts";
 import type { Outside } from "../../src/cli/world.ts";
 import { type NodeName, ok } from "../../src/model/mod.ts";
-import type { Node, Request } from "../../src/node/mod.ts";
-import { controlApp } from "../../src/status/mod.ts";
+import { FailoverTracker, type Node, type Request } from "../../src/node/mod.ts";
+import { controlApp, CURRENT_STATUS_PATH } from "../../src/status/mod.ts";
 import type { Rig } from "../node/rig.ts";
 import { textOf } from "../sim/given_file.ts";
 import { documentOf } from "../status/documents.ts";
@@ -30,8 +30,14 @@ export async function hb(
   changes: Partial<Outside> = {},
 ): Promise<string> {
   const text = (): string => textOf(rig.host(name).file ?? rig.config);
+  const tracker = new FailoverTracker();
   const app = controlApp(
-    () => ({ ...documentOf(), madeBy: name, snapshot: engineOf(rig, name).snapshot(rig.now) }),
+    () => ({
+      ...documentOf(),
+      madeBy: name,
+      ...tracker.view && { failover: tracker.view },
+      snapshot: engineOf(rig, name).snapshot(rig.now),
+    }),
     (request) => Promise.resolve(submit(rig, name, request)),
     {
       config: text,
@@ -45,6 +51,9 @@ export async function hb(
       now: () => rig.now,
       pause: (length) => Promise.resolve(void rig.run(length)),
       request: async (_socket, method, path, body) => {
+        if (path === CURRENT_STATUS_PATH) {
+          while (tracker.advance(engineOf(rig, name).failoverInput(rig.now), rig.now));
+        }
         const init = method === "POST" ? { method, body: JSON.stringify(body) } : { method };
         const response = await app.request(path, init, { by: null, uid: 0 });
         return ok({ status: response.status, body: await response.text() });

@@ -4,7 +4,7 @@
  * Bounds (deadtime 1 s): the other side serves within deadtime and slack; after the heal one holder
  * is left within 1 s and slack, and the client waits at most 1 s (the issue's own bound).
  */
-import { assert, assertEquals, assertLess, assertLessOrEqual } from "@std/assert";
+import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
 import { labNow, until } from "../../src/lab/mod.ts";
 import {
   ADDRESS,
@@ -29,6 +29,11 @@ servedBy1("after a silent cut has healed exactly one holder is left", {}, async 
   await n1.cutSilently();
   await until("n2 answers", DEADTIME + SLACK, () => probe.firstFrom("n2", cut) !== null);
   assertEquals(holding.holders(ADDRESS), ["n1", "n2"], "two nodes alone: both hold while cut off");
+  await until(
+    "n2 finds by itself that no failover is possible",
+    EVENTUALLY,
+    async () => (await n2.status())?.failover?.units[0]?.state === "impossible",
+  );
 
   const healed = labNow();
   await n1.mendSilently();
@@ -43,6 +48,11 @@ servedBy1("after a silent cut has healed exactly one holder is left", {}, async 
   const told = [...await kinds(n1), ...await kinds(n2)];
   assert(told.includes("severalHolders"), "nobody told that two held it");
   assert(told.includes("oneHolder"), "nobody told how long two held it");
+  for (const node of [n1, n2]) {
+    assertMatch((await node.hb("status", "--nagios")).output, /WARN: .*Split brain occurred: web/);
+  }
+  assertEquals((await n2.hb("acknowledge")).code, 0);
+  assertEquals((await n1.status())?.snapshot.splitBrains, undefined);
 });
 
 servedBy1("a pulled cable is seen at once, and healed like any cut", {}, async (stage) => {

@@ -14,6 +14,7 @@ import { Rig, WEB } from "./rig.ts";
 
 const FENCING = '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/usr/local/bin/power"]';
 const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://192.0.2.1:2379"]\nttl = "4s"';
+const PING = '[[ping]]\naddress = "10.0.0.1"';
 const DATABASE: Partial<Shape> = {
   groups: [],
   alone: ["pg", "vip"],
@@ -107,6 +108,12 @@ const CASES: readonly Case[] = [
     warning: /because n2 is offline; .*systemctl status hb/,
   },
   {
+    name: "the peer has crashed and was not fenced",
+    make: cluster,
+    fault: (rig) => rig.crash(n2),
+    warning: /Node unreachable: n2 .*because n2 is unreachable/,
+  },
+  {
     name: "the resource is banned from the peer",
     make: cluster,
     fault: (rig) =>
@@ -133,6 +140,12 @@ const CASES: readonly Case[] = [
     warning: /no quorum \(1 of 3 votes\); bring the arbiter back online/,
   },
   {
+    name: "only the active node of two reaches the ping node",
+    make: () => cluster({ more: [PING] }),
+    fault: (rig) => void rig.outside.silentPings.add("10.0.0.1<n2"),
+    warning: /the remaining node reaches no ping node/,
+  },
+  {
     name: "a rule excludes the peer because of a transient attribute",
     make: () =>
       cluster({
@@ -148,13 +161,15 @@ const CASES: readonly Case[] = [
       rig.host(n2).mishaps.set("start pg", "fails");
       rig.host(n2).running.delete(resourceId("pg"));
     },
-    warning: /db would be down if n1 failed, because pg .* on n2.*hb cleanup pg --node n2/,
+    warning:
+      /WARN: [^;]* (db and vip|vip and db) would be down if n1 failed, because pg .* on n2.*hb cleanup pg --node n2/,
   },
   {
     name: "the only standby instance has no promotion score",
     make: database,
     fault: (rig) => setAttribute(rig, n2, "master-pg", "-INFINITY"),
-    warning: /db would be down if n1 failed, because db cannot be promoted on n2/,
+    warning:
+      /(db and vip|vip and db) would be down if n1 failed, because db cannot be promoted on n2/,
   },
 ];
 
@@ -220,6 +235,16 @@ Deno.test("a last-resort node with a failed verification or without a link is no
     assertEquals(headline(document), "web runs on n1; n2 is NOT ready to take over");
     assertMatch(nagios(document).line, /^CLUSTER WARN: .*Failover not possible: web/);
   }
+});
+
+Deno.test("a ping node that both nodes have lost does not prevent a failover", () => {
+  const rig = cluster({ more: [PING] });
+  for (const node of rig.names) rig.outside.silentPings.add(`10.0.0.1<${node}`);
+  rig.run(15_000);
+  assertEquals(states(status(rig)), ["web ready n2"]);
+  rig.lose(n1);
+  rig.run(10_000);
+  assertEquals(rig.runsOn(n2), ["vip", "nginx"]);
 });
 
 const location = (where: string): string => `[[location]]\nresource = "web"\n${where}`;

@@ -65,6 +65,9 @@ Deno.test("a healed split brain is a warning on all nodes, with its nodes, time 
   const [record] = recordsOn(rig, n1);
   assert(record !== undefined);
   assertNear(record.duration, 13_000, 1000);
+  const logged = rig.names.flatMap((node) => rig.reports(node))
+    .flatMap((event) => event.kind === "oneHolder" ? event.together : []);
+  assertNear(record.duration, logged[0] ?? 0, 1);
   assertNear(record.began, cutAt + 2000, 2000);
   assertMatch(
     warningOn(rig, n2) ?? "",

@@ -2,6 +2,7 @@
 import { differenceOf, parseConfig } from "../../config/mod.ts";
 import { ok, refuse } from "../../model/mod.ts";
 import type { Snapshot } from "../../node/mod.ts";
+import { CURRENT_STATUS_PATH, type StatusDocument } from "../../status/mod.ts";
 import { changeConfig } from "../change_config.ts";
 import type { Given } from "../command.ts";
 import { askConfig, askStatus } from "../daemon.ts";
@@ -15,12 +16,15 @@ export interface LocalCluster extends ClusterFiles {
   readonly snapshot: Snapshot;
 }
 
-export async function localSnapshot(given: Given, world: World): Promise<Snapshot> {
-  const status = await askStatus(given, world);
+export async function localStatus(given: Given, world: World): Promise<StatusDocument> {
+  const status = await askStatus(given, world, CURRENT_STATUS_PATH);
   return status.ok
-    ? status.value.snapshot
+    ? status.value
     : abort(`${status.problem.text}\nRun this command as root on a running cluster node`);
 }
+
+export const localSnapshot = async (given: Given, world: World): Promise<Snapshot> =>
+  (await localStatus(given, world)).snapshot;
 
 /** Refuses a cluster that could not commit a change now. */
 export async function readCluster(given: Given, world: World): Promise<LocalCluster> {

@@ -1,8 +1,8 @@
 /** `hb node remove`: stops hb on a node and removes the node from the running cluster. */
 import { parseConfig, promisesOf, removeNode } from "../../config/mod.ts";
 import { suggestion } from "../../model/mod.ts";
-import type { NodeView, Snapshot } from "../../node/mod.ts";
-import { partlyActiveOn, upkeepOf } from "../../status/mod.ts";
+import { cannotFailOver, type NodeView } from "../../node/mod.ts";
+import { partlyActiveOn, type StatusDocument, upkeepOf } from "../../status/mod.ts";
 import { awaitIdle } from "../await_idle.ts";
 import { protectionLines } from "../check.ts";
 import { hasStopped } from "../check_against.ts";
@@ -11,7 +11,13 @@ import type { World } from "../world.ts";
 import { abort, SetupFailure, validConfig, valueOf } from "./failure.ts";
 import { type Host, sh } from "./host.ts";
 import { DELETE_STATE } from "./inventory.ts";
-import { type LocalCluster, localSnapshot, planCommit, readCluster } from "./local_cluster.ts";
+import {
+  type LocalCluster,
+  localSnapshot,
+  localStatus,
+  planCommit,
+  readCluster,
+} from "./local_cluster.ts";
 import {
   type Plan,
   PROCEDURE_OPTIONS,
@@ -62,7 +68,7 @@ async function planRemoval(
   world: World,
 ): Promise<Plan> {
   const cluster = await readCluster(given, world);
-  const node = requireRemovable(name, cluster.snapshot);
+  const node = requireRemovable(name, await localStatus(given, world));
   const text = valueOf(removeNode(name)(cluster.text));
   const [host] = await connect().catch((error: unknown) => {
     if (!(error instanceof SetupFailure && hasStopped(node))) throw error;
@@ -103,7 +109,7 @@ async function planRemoval(
 const isSafelyStopped = (node: NodeView): boolean =>
   hasStopped(node) && !node.mayRun?.length && node.unclean === null;
 
-function requireRemovable(name: string, snapshot: Snapshot): NodeView {
+function requireRemovable(name: string, { snapshot, failover }: StatusDocument): NodeView {
   const { nodes, quorum, units } = snapshot;
   const node = nodes.find((one) => one.name === name) ??
     abort(`There is no node ${name}${suggestion(name, nodes.map((one) => one.name))}`);
@@ -138,10 +144,11 @@ function requireRemovable(name: string, snapshot: Snapshot): NodeView {
     if ([unit, ...unit.resources].some((one) => upkeepOf(one, [node.name], snapshot) !== null)) {
       abort(`${unit.name} is unmanaged and would keep running on ${name}`);
     }
-    const canTakeOver = ({ standing, witness, readiness }: NodeView): boolean =>
-      standing === "online" && !witness && !readiness?.excluded.includes(unit.name) &&
-      !readiness?.failed.some((entry) => entry.unit === unit.name);
-    if (!others.some(canTakeOver)) {
+    if (!failover) {
+      abort(`The failover readiness of ${unit.name} is not known; first run: hb standby ${name}`);
+    }
+    const entry = failover.units.find((one) => one.unit === unit.name && one.from === name);
+    if (entry !== undefined && (cannotFailOver(entry) || entry.state === "pinned")) {
       abort(
         `No other node is ready to run ${unit.name}; see hb status, or run: hb stop ${unit.name}`,
       );
@@ -182,7 +189,7 @@ function retire(host: Host, { config }: LocalCluster, given: Given, world: World
     what: "stop and disable hb, which moves its resources",
     run: async () => {
       // The cluster may have changed while the confirmation prompt was open.
-      requireRemovable(host.name, await localSnapshot(given, world));
+      requireRemovable(host.name, await localStatus(given, world));
       await host.run("systemctl disable hb; systemctl stop hb hb-cleanup");
       await waitUntilClear(hasNotLeft, 2 * config.deadtime, world);
     },

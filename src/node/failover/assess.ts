@@ -18,6 +18,7 @@ import {
   isWitness,
   type NodeName,
   type NodePicture,
+  type Reason,
   type ResourceId,
   type Unit,
   type UnitName,
@@ -27,6 +28,7 @@ import {
   type Placement,
   projectInStages,
   type Projection,
+  tiedTo,
 } from "../../scheduler/mod.ts";
 import { excludedResources } from "../readiness/exclusions.ts";
 import { defectOf, exclusionOf, quorumLoss, refusalOf, unexplained } from "./obstacles.ts";
@@ -94,11 +96,11 @@ function* assessLoss(
   const affected = services.filter((one) =>
     missing.has(one) || providerOf(one, supposed.nodes) === null
   );
+  const stranded = loss.explain(new Set([...missing.difference(pinned)].map(({ unit }) => unit)));
   return [...Map.groupBy(affected, ({ unit }) => unit)].map(([unit, own]): UnitFailover => {
     const entry = { unit: unit.name, from: lost };
-    if (own.some((one) => missing.has(one) && !pinned.has(one))) {
-      return { ...entry, to: null, state: "impossible", obstacles: loss.whyImpossible(unit) };
-    }
+    const obstacles = stranded.get(unit);
+    if (obstacles !== undefined) return { ...entry, to: null, state: "impossible", obstacles };
     const moved = own.find((one) => !missing.has(one));
     const to = moved &&
       input.picture.nodes.find(({ name }) => name === providerOf(moved, actual.outcome.nodes));
@@ -154,7 +156,28 @@ class Loss {
     return this.#standbys(unit).flatMap((node) => this.#obstacleOn(node, unit) ?? []);
   }
 
-  whyImpossible(unit: Unit): readonly FailoverObstacle[] {
+  /** A unit without an obstacle of its own gets those of a unit that it is colocated with. */
+  explain(stranded: ReadonlySet<Unit>): ReadonlyMap<Unit, readonly FailoverObstacle[]> {
+    const obstacles = new Map([...stranded].map((unit) => [unit, this.#whyImpossible(unit)]));
+    const dependents = new Set([...stranded].filter((unit) => this.#isOnlyConstrained(unit)));
+    for (const cause of stranded.difference(dependents)) {
+      if (dependents.size === 0) break;
+      const tied = tiedTo(this.input.picture.config, [cause.name]);
+      for (const unit of [...dependents].filter(({ name }) => tied.has(name))) {
+        obstacles.set(unit, obstacles.get(cause) ?? []);
+        dependents.delete(unit);
+      }
+    }
+    return obstacles;
+  }
+
+  #isOnlyConstrained(unit: Unit): boolean {
+    return this.#standbys(unit).every((node) =>
+      this.#obstacleOn(node, unit) === null && this.#objectionTo(node, unit)?.kind === "constraint"
+    );
+  }
+
+  #whyImpossible(unit: Unit): readonly FailoverObstacle[] {
     const { lost, input, plan: { outcome, transition } } = this;
     if (!outcome.quorum && outcome.config.noQuorum !== "ignore") {
       return [quorumLoss(lost, input), ...this.nodeObstacles(unit)];
@@ -174,7 +197,11 @@ class Loss {
     return exclusionOf(unit, node, this.#objectionTo(node, unit), bans) ?? defectOf(unit, node);
   }
 
-  #objectionTo({ name }: NodePicture, unit: Unit): Placement["candidates"][number]["against"] {
+  #objectionTo({ name, departure }: NodePicture, unit: Unit): Reason | null {
+    // The planner treats such a node as offline, but it may be running behind a network partition.
+    if (departure?.evidence === "assumed" || departure?.evidence === "leaseExpired") {
+      return { kind: "standing", node: name, standing: "silent" };
+    }
     return this.#placements.get(unit.name)?.candidates.find(({ node }) => node === name)?.against ??
       null;
   }

@@ -50,8 +50,9 @@ export function afterLoss(lost: NodeName, input: FailoverInput): ClusterPicture 
 
 function keepsQuorum(lost: NodeName, input: FailoverInput): boolean {
   const { config, nodes } = input.picture;
+  // A ping node that both nodes have already lost does not show that the survivor is isolated.
   const isIsolated = detectsIsolation(config) &&
-    nodes.some(({ name, reach }) => name !== lost && reach === 0);
+    nodes.every(({ name, reach }) => name === lost ? reach !== 0 : reach === 0);
   const here = votesWithout(lost, input);
   return hasQuorum({ here, of: votesOf(config), survivor: isPair(config) && !isIsolated });
 }

@@ -90,10 +90,10 @@ export const cannotFailOver = ({ state }: UnitFailover): boolean =>
 /** Further obstacles of one unit are left out of a message. */
 const MAX_LISTED = 3;
 
-/** One sentence for each obstacle, with its remedy. */
+/** Lists the obstacles, each with its remedy. */
 export const describeObstacles = ({ obstacles }: UnitFailover): string =>
   obstacles.slice(0, MAX_LISTED).map(({ reason, remedy }) => `${reason}; ${remedy}`).join(
-    ". Also, ",
+    "; also, ",
   );
 
 const isInTransition = ({ nodes, moves }: ClusterPicture): boolean =>
