@@ -4,24 +4,15 @@ import {
   clip,
   type Event,
   type HistoryEntry,
-  INFINITY,
   type Instant,
   LONGEST_REASON,
   type Millis,
   type WallTime,
 } from "../model/mod.ts";
 import { noteCheckStatus } from "./check_status.ts";
-import { failcountOf, failureAsks, noteFailure } from "./failures.ts";
+import { failcountOf, failureAsks, failuresEvent, noteFailure } from "./failures.ts";
 import { isFinal, type Meaning, meaningOf, ocfStatusesOf } from "./meaning.ts";
-import {
-  clearMonitors,
-  isWatched,
-  keyOf,
-  monitorsOf,
-  rescheduleMonitor,
-  roleOf,
-  scheduleMonitors,
-} from "./monitors.ts";
+import { clearMonitors, keyOf, rescheduleMonitor, scheduleMonitors } from "./monitors.ts";
 import type { Operation, Outcome } from "./operation.ts";
 import { crashedAtStart, reasonIn } from "./output.ts";
 import {
@@ -121,49 +112,11 @@ export function conclude(
       ...checked,
       ...events,
       ...changes,
-      ...failcount > before && action !== "probe" ? [failuresOf(record, failcount)] : [],
+      ...failcount > before && action !== "probe" ? [failuresEvent(record)] : [],
     ],
     news: !repeated || wasUnwatched || answers.length > 0 || failcount !== before ||
       stateOf(record) !== state || record.check?.detail !== check?.detail,
   };
-}
-
-/** Records a failed health check as a failure of the role's first monitor, whose `on_fail` applies. */
-export function concludeCheckFailure(
-  record: ResourceRecord,
-  check: Pick<HistoryEntry, "reason" | "interval" | "wall" | "took">,
-  now: Instant,
-): readonly Event[] {
-  record.failedByCheck = true;
-  if (record.state !== "started") return [];
-  record.state = "failed";
-  const interval = monitorsOf(record)[0]?.interval ?? check.interval;
-  const reason = clip(check.reason, LONGEST_REASON);
-  const result = { action: "monitor", meaning: "error", reason, took: check.took } as const;
-  const entry = {
-    ...result,
-    interval,
-    role: roleOf(record),
-    status: 1,
-    wall: check.wall,
-    checkInterval: check.interval,
-  };
-  const before = failcountOf(record);
-  remember(record, entry);
-  noteFailure(record, entry, false, now);
-  const failure = { rc: 1, targetRc: record.promoted ? 8 : 0, interval };
-  return [
-    { kind: "operation", resource: record.id, good: false, ...result, failure },
-    ...failcountOf(record) > before ? [failuresOf(record, failcountOf(record))] : [],
-  ];
-}
-
-/** Like a monitor, a passing check ends only a failure that needs no recovery. */
-export function concludeCheckRecovery(record: ResourceRecord): void {
-  if (!isWatched(record)) return;
-  record.failedByCheck = false;
-  const monitorsPass = record.monitorSaid.values().every((key) => key.startsWith("running "));
-  if (monitorsPass) record.state = "started";
 }
 
 /**
@@ -399,11 +352,6 @@ function eventsOf(record: ResourceRecord, { operation, meaning, entry }: Result)
   if (good) return [{ kind: "operation", ...told }];
   const failure = { ...ocfStatusesOf(operation, meaning, record.promoted), interval };
   return [{ kind: "operation", ...told, failure }];
-}
-
-function failuresOf(record: ResourceRecord, count: number): Event {
-  const threshold = record.config?.migrationThreshold ?? INFINITY;
-  return { kind: "failures", resource: record.id, count, threshold };
 }
 
 function noteAnswers(record: ResourceRecord, outcome: Outcome): readonly Event[] {

@@ -3,10 +3,12 @@ import {
   type AgentAction,
   assert,
   Effects,
+  type Event,
   type ForgottenWhy,
   formatAgentRef,
   type HealthCheck,
   type Instant,
+  instant,
   type InstructionId,
   type MonitorConfig,
   NEVER,
@@ -17,7 +19,7 @@ import {
 } from "../model/mod.ts";
 import { pidFilesOf, timeoutOf } from "./agent_traits.ts";
 import { Changes, haveOnlyBegun } from "./changes.ts";
-import { metaOfClone } from "./clone_traits.ts";
+import { baseOf, metaOfClone } from "./clone_traits.ts";
 import { conclude, concludeCancelled, type Conclusion } from "./conclusion.ts";
 import {
   givesWayTo,
@@ -27,7 +29,7 @@ import {
   takesDefinition,
   takesMeta,
 } from "./requested_action.ts";
-import { failuresExpireAt, forgetFailures } from "./failures.ts";
+import { FailureClearing } from "./failure_clearing.ts";
 import { HealthChecks } from "./health_checks.ts";
 import { meaningOf } from "./meaning.ts";
 import {
@@ -49,6 +51,7 @@ import {
   isUnpromoted,
   keepDefinition,
   newRecord,
+  noteStopped,
   type ResourceRecord,
 } from "./resource_record.ts";
 import type { ExecutorRules } from "./executor_rules.ts";
@@ -61,8 +64,8 @@ import {
 } from "./resource_report.ts";
 import { PausedMonitors, type ResourceFilter } from "./paused_monitors.ts";
 import { nextReleaseActions } from "./release.ts";
+import { isFormerName, mayShareService } from "./renames.ts";
 import type { StopStep } from "./stop_order.ts";
-import { cleanupConfirmsStop } from "./stop_evidence.ts";
 import { Workload } from "./workload.ts";
 
 const PROBE: MonitorConfig = { interval: 0, depth: 0, role: null };
@@ -78,17 +81,21 @@ export class Executor {
   readonly #effects = new Effects<ExecutorEffect>();
   readonly #checks: HealthChecks = new HealthChecks({
     run: (record, check) => this.#runCheck(record, check),
+    monitor: (record, monitor) => this.#runBeside(this.#monitorOf(record, "monitor", monitor)),
     cancel: (operation) => this.#effects.push({ kind: "cancelAgent", operation }),
     isPaused: (record) => this.#paused.isPaused(record),
-    changed: (record, events) => {
-      this.#effects.tell(...events);
-      this.#changes.note(record);
-      if (events.length > 0) this.#saved += 1;
-    },
+    changed: (record, events) => this.#noteChange(record, events),
     finish: (record, end, now) => this.#conclude(record, end, now),
+  });
+  readonly #failures = new FailureClearing({
+    isRetryEnabled: () => this.#rules.retryFailed,
+    changed: (record, events) => this.#noteChange(record, events),
+    save: () => this.#saved += 1,
   });
   #operations = 0;
   #saved = 0;
+  /** The time of the last tick or result. */
+  #lastInput = instant(0);
   #rules: ExecutorRules;
 
   constructor(
@@ -232,37 +239,36 @@ export class Executor {
   /** Forgets failures, and probes what was not well. @param id null: all resources. */
   cleanUp(id: ResourceId | null, why: ForgottenWhy = "cleanup"): void {
     for (const record of id === null ? this.#records.values() : [this.#records.get(id)]) {
-      if (record !== undefined) this.#cleanUp(record, why);
+      if (record !== undefined) this.#failures.cleanUp(record, why);
     }
   }
 
   /** A process of the resource has ended: its monitor is due now. */
   suspect(id: ResourceId, now: Instant): void {
     const record = this.#records.get(id);
-    if (record !== undefined) hastenMonitor(record, now);
+    if (record === undefined) return;
+    hastenMonitor(record, now);
+    this.#checks.suspect(record, now);
+  }
+
+  /** These resources have passed a readiness verification after they had failed one. */
+  noteReady(resources: ReadonlySet<string>): void {
+    for (const record of this.#records.values()) {
+      if (resources.has(baseOf(record.id))) this.#failures.noteReady(record);
+    }
+  }
+
+  notePeerReports(reports: Readonly<Record<ResourceId, ResourceReport>>): void {
+    for (const [id, report] of Object.entries(reports)) {
+      const record = this.#records.get(id as ResourceId);
+      if (record !== undefined) this.#failures.notePeerReport(record, report);
+    }
   }
 
   /** Pauses the monitors of these resources. Those that are no longer paused are probed. */
   pauseMonitors(which: ResourceFilter): void {
     const resumed = new Set(this.#paused.pause(which, this.#records.values()).map(({ id }) => id));
     this.reprobe((id) => resumed.has(id));
-  }
-
-  #cleanUp(record: ResourceRecord, why: ForgottenWhy): void {
-    if (cleanupConfirmsStop(record)) record.startedAt = null;
-    this.#forget(record, why);
-    if (record.state === "started" || busyWith(record) !== null) return;
-    record.state = "unknown";
-    this.#changes.note(record);
-  }
-
-  #forget(record: ResourceRecord, why: ForgottenWhy): void {
-    const known = record.failures.length > 0 || record.lastFailure !== null;
-    forgetFailures(record);
-    if (!known) return;
-    this.#effects.tell({ kind: "failuresForgotten", resource: record.id, why });
-    this.#changes.note(record);
-    this.#saved += 1;
   }
 
   #begin(record: ResourceRecord, requested: RequestedAction): void {
@@ -274,15 +280,18 @@ export class Executor {
 
   #cancel(record: ResourceRecord): void {
     if (record.running === null || record.running.cancelled) return;
+    // The agent has succeeded, and only the wait for the health check remains.
+    const succeeded = this.#checks.interrupt(record);
+    if (succeeded !== null) return this.#conclude(record, succeeded, this.#lastInput);
     record.running.cancelled = true;
     const { id, action } = record.running.operation;
-    const hasNoProcess = this.#checks.isWithholding(record) || this.#workload.withdraw(id);
-    if (hasNoProcess) this.#end(record, action, concludeCancelled(record, action));
+    if (this.#workload.withdraw(id)) this.#end(record, action, concludeCancelled(record, action));
     else this.#effects.push({ kind: "cancelAgent", operation: id });
   }
 
   #carryOut(record: ResourceRecord, requested: RequestedAction): void {
     const { action, meta } = requested;
+    if (action === "start") this.#failures.noteStart(record);
     const resource = definitionOf(record, action);
     const before = action === "reload" ? { before: definitionOf(record, "monitor") } : {};
     if (takesMeta(action)) record.meta = lastingMeta(meta);
@@ -297,31 +306,48 @@ export class Executor {
       clearMonitors(record);
       this.#checks.reset(record);
     }
-    this.#run(record, { action, resource, ...before, depth: 0, interval: 0, role: null, meta });
+    this.#run(
+      record,
+      this.#operationOf(record, {
+        action,
+        resource,
+        ...before,
+        depth: 0,
+        interval: 0,
+        role: null,
+        meta,
+      }),
+    );
     this.#changes.note(record);
   }
 
-  #monitor(record: ResourceRecord, action: "probe" | "monitor", monitor: MonitorConfig): void {
+  #monitorOf(
+    record: ResourceRecord,
+    action: "probe" | "monitor",
+    monitor: MonitorConfig,
+  ): Operation {
     const { depth, interval, timeout } = monitor;
     const resource = definitionOf(record, action);
     const role = action === "monitor" ? roleOf(record) : null;
-    this.#run(record, { action, resource, depth, interval, role, meta: {} }, timeout);
-    if (action === "probe") this.#changes.note(record);
+    return this.#operationOf(
+      record,
+      { action, resource, depth, interval, role, meta: {} },
+      timeout,
+    );
   }
 
-  #run(
+  #operationOf(
     record: ResourceRecord,
     begun: Omit<Operation, "id" | "timeout">,
     timeout = timeoutOf(begun.resource, begun.action, this.#rules.agents),
-  ): void {
-    assert(record.running === null, "a resource has one operation at a time");
+  ): Operation {
     this.#operations += 1;
     const told = record.clone === null ? {} : metaOfClone(record.id, record.clone);
     const traits = this.#rules.agents.get(formatAgentRef(begun.resource.agent));
     const reload = begun.action === "reload" ? traits?.reload ?? null : null;
     const mayBeFrozen = record.state === "failed" && record.config?.check !== undefined &&
       (begun.action === "stop" || begun.action === "demote");
-    const operation: Operation = {
+    return {
       ...begun,
       ...mayBeFrozen ? { resumesService: true } : {},
       ...reload === null ? {} : { reloadAs: reload.action },
@@ -332,28 +358,43 @@ export class Executor {
       pidFiles: pidFilesOf(begun.resource, traits),
       timeout,
     };
-    record.running = { operation, cancelled: false, needsRecheck: false };
+  }
+
+  #run(record: ResourceRecord, operation: Operation, isRetry = false): void {
+    assert(record.running === null, "a resource has one operation at a time");
+    record.running = { operation, cancelled: false, needsRecheck: false, isRetry };
     this.#byOperation.set(operation.id, record);
     this.#workload.submit(operation);
   }
 
   #runCheck(record: ResourceRecord, check: HealthCheck): number {
-    const operation: Operation = {
+    return this.#runBeside({
       ...trial(definitionOf(record, "monitor"), "monitor", check.timeout),
       id: this.#operations += 1,
       attempt: { check, virtualIps: this.#rules.virtualIps ?? new Set() },
-    };
+    });
+  }
+
+  /** Runs an operation whose result goes to the health checks. */
+  #runBeside(operation: Operation): number {
     this.#effects.push({ kind: "runAgent", operation });
     return operation.id;
   }
 
   finished(end: OperationEnd, now: Instant): void {
+    this.#lastInput = now;
     if (this.#checks.finished(end, now)) return;
     const { operation, outcome } = end;
     const record = this.#byOperation.get(operation);
     if (record === undefined || record.running === null) return;
-    const { operation: done, cancelled } = record.running;
+    const { operation: done, cancelled, isRetry } = record.running;
     this.#workload.end(operation);
+    if (isRetry && !cancelled) {
+      this.#byOperation.delete(operation);
+      record.running = null;
+      if (record.config !== null) this.#failures.noteRepeatedProbe(record, end, now);
+      return this.#dropRemoved([record]);
+    }
     if (cancelled || record.config?.check === undefined) return this.#conclude(record, end, now);
     const succeeded = meaningOf(done.resource.agent, done.action, outcome).verdict === "done";
     if (succeeded && this.#checks.withhold(record, done, end, now)) return;
@@ -371,11 +412,34 @@ export class Executor {
     assert(record.running !== null, "only a running operation can finish");
     const { operation: done, cancelled, needsRecheck } = record.running;
     const { startFailureIsFatal } = this.#rules;
+    const isAdoption = done.action === "probe" && record.runningAs === null;
     const conclusion = cancelled
       ? concludeCancelled(record, done.action)
       : conclude(record, done, outcome, { wall, took, now, startFailureIsFatal });
     this.#end(record, done.action, conclusion);
     if (needsRecheck) hastenMonitor(record, now);
+    const isAdopted = isAdoption && record.state === "started";
+    const isRemoved = done.action === "stop" && record.config === null;
+    if (!isAdopted && !isRemoved) return;
+    for (const other of this.#records.values()) {
+      if (isAdopted && isFormerName(other, done.resource)) this.#dropFormerName(other, record.id);
+      if (isRemoved && mayShareService(other, done.resource)) hastenMonitor(other, now);
+    }
+  }
+
+  /** The service of a removed resource runs under a new name now, so it must not be stopped. */
+  #dropFormerName(record: ResourceRecord, successor: ResourceId): void {
+    this.#cancel(record);
+    clearMonitors(record);
+    noteStopped(record);
+    this.#noteChange(record, [{ kind: "renamed", resource: successor, from: record.id }]);
+    this.#dropRemoved([record]);
+  }
+
+  #noteChange(record: ResourceRecord, events: readonly Event[]): void {
+    this.#effects.tell(...events);
+    this.#changes.note(record);
+    if (events.length > 0) this.#saved += 1;
   }
 
   #end(record: ResourceRecord, done: AgentAction, { events, news }: Conclusion): void {
@@ -405,12 +469,13 @@ export class Executor {
     }
   }
 
-  /** Starts the probes and monitors that are due, and forgets expired failures. */
+  /** Clears outdated failures, and starts the probes and monitors that are due. */
   tick(now: Instant): void {
+    this.#lastInput = now;
     for (const record of this.#records.values()) {
+      this.#failures.tick(record, now);
       // The agents' meta-data has the timeouts of probes and monitors.
       if (this.#rules.areAgentsKnown) this.#monitorIfDue(record, now);
-      if (failuresExpireAt(record) <= now) this.#forget(record, "expired");
     }
     this.#checks.tick(now);
   }
@@ -419,10 +484,15 @@ export class Executor {
     const isUnknown = record.state === "unknown" || this.#paused.needsProbe(record);
     if (isUnknown && record.running === null) {
       this.#paused.noteProbe(record);
-      return this.#monitor(record, "probe", PROBE);
+      this.#run(record, this.#monitorOf(record, "probe", PROBE));
+      return this.#changes.note(record);
     }
     const due = dueMonitor(record, now);
-    if (due !== null && !this.#paused.isPaused(record)) this.#monitor(record, "monitor", due);
+    const repeatsProbe = record.retry?.cause === "probe" && record.retry.stage === "due" &&
+      record.running === null;
+    if ((due === null && !repeatsProbe) || this.#paused.isPaused(record)) return;
+    if (due !== null) this.#run(record, this.#monitorOf(record, "monitor", due));
+    else this.#run(record, this.#monitorOf(record, "probe", PROBE), true);
   }
 
   deadline(): Instant {
@@ -430,7 +500,11 @@ export class Executor {
     for (const record of this.#records.values()) {
       const due = this.#rules.areAgentsKnown ? monitorsDueAt(record) : NEVER;
       const isNext = due < earliest && !this.#paused.isPaused(record);
-      earliest = Math.min(earliest, failuresExpireAt(record), isNext ? due : NEVER) as Instant;
+      earliest = Math.min(
+        earliest,
+        this.#failures.deadline(record),
+        isNext ? due : NEVER,
+      ) as Instant;
     }
     return Math.min(earliest, this.#workload.deadline, this.#checks.deadline()) as Instant;
   }

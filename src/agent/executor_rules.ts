@@ -16,6 +16,7 @@ export interface ExecutorRules {
   /** No probe runs before the agents' meta-data is known: it has the timeouts. */
   readonly areAgentsKnown: boolean;
   readonly startFailureIsFatal: boolean;
+  readonly retryFailed: boolean;
   readonly virtualIps?: ReadonlySet<string>;
 }
 
@@ -30,6 +31,7 @@ export const executorRules = (
     new Map(config.resources.map(({ agent }) => [formatAgentRef(agent), PROVISIONAL_TRAITS])),
   areAgentsKnown: agents !== null,
   startFailureIsFatal: config.options.startFailureIsFatal,
+  retryFailed: config.retryFailed,
   virtualIps: new Set(config.resources.flatMap(addressesOf).map(({ address }) => address)),
 });
 

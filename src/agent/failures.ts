@@ -1,33 +1,54 @@
 /** The failures of a resource on this node, counted for each operation (Pacemaker: fail-count). */
 import {
+  type Event,
   type HistoryEntry,
   INFINITY,
   type Instant,
+  isSameCheck,
   later,
   NEVER,
   type OnFail,
   type OperationFailures,
+  type ResourceConfig,
 } from "../model/mod.ts";
-import type { ResourceRecord } from "./resource_record.ts";
+import { nextBackoff } from "./backoff.ts";
+import { isSameService, type ResourceRecord } from "./resource_record.ts";
 
 type FailedOperation = Pick<HistoryEntry, "action" | "interval" | "role">;
 
 export const failcountOf = ({ failures }: Pick<ResourceRecord, "failures">): number =>
   Math.min(INFINITY, failures.reduce((sum, { count }) => sum + count, 0));
 
+const thresholdOf = ({ config }: ResourceRecord): number => config?.migrationThreshold || INFINITY;
+
+export const hasReachedThreshold = (record: ResourceRecord): boolean =>
+  failcountOf(record) >= thresholdOf(record);
+
+export const failuresEvent = (record: ResourceRecord): Event => ({
+  kind: "failures",
+  resource: record.id,
+  count: failcountOf(record),
+  threshold: record.config?.migrationThreshold ?? INFINITY,
+});
+
 /**
  * Counts a failure. One that is configured to be ignored is kept, and not counted.
  * @param final another try on this node cannot help, so the count is INFINITY at once.
+ * @param mayBan if false, the count stays below migration_threshold.
  */
 export function noteFailure(
   record: ResourceRecord,
   entry: HistoryEntry,
   final: boolean,
   now: Instant,
+  { mayBan }: { readonly mayBan: boolean } = { mayBan: true },
 ): void {
   record.failedAt = now;
   record.lastFailure = entry;
+  record.failedAs = failingDefinition(record);
   if (!(final || COUNTED.has(entry.action)) || failureAsks(record, entry) === "ignore") return;
+  record.backoff = nextBackoff(record.backoff, entry.wall, now);
+  if (!mayBan && failcountOf(record) + 1 >= thresholdOf(record)) return;
   const same = (each: OperationFailures) =>
     each.action === entry.action && each.interval === entry.interval;
   const count = record.failures.find(same)?.count ?? 0;
@@ -37,6 +58,18 @@ export function noteFailure(
     { action, interval, role, wall, count: final ? INFINITY : Math.min(INFINITY, count + 1) },
   ];
 }
+
+/** The agent keeps the definition of its start, but a changed check applies immediately. */
+function failingDefinition({ running, runningAs, config }: ResourceRecord): ResourceConfig | null {
+  const used = running?.operation.resource ?? runningAs ?? config;
+  if (used === null || config === null || isSameService(used, config)) return config ?? used;
+  return used;
+}
+
+/** Whether the agent, the parameters or the check have changed since the last failure. */
+export const hasNewDefinition = ({ failedAs, config }: ResourceRecord): boolean =>
+  failedAs !== null && config !== null && failedAs !== config &&
+  (!isSameService(failedAs, config) || !isSameCheck(failedAs.check, config.check));
 
 /** Pacemaker does not count soft failures of migrations and reloads: a restart follows them. */
 const COUNTED: ReadonlySet<string> = new Set([
@@ -52,12 +85,18 @@ export function forgetFailures(record: ResourceRecord): void {
   record.failures = [];
   record.failedAt = null;
   record.lastFailure = null;
+  // A check that still fails keeps its mark; otherwise this node would look better than it is.
+  if (record.check?.state === "failing" && record.checkFailure !== null) return;
+  record.checkFailure = null;
+  record.failedAs = null;
 }
 
 /** When the failures expire (Pacemaker: failure-timeout); never while one blocks the resource. */
 export function failuresExpireAt(record: ResourceRecord): Instant {
   const after = record.config?.failureTimeout ?? 0;
-  if (record.failedAt === null || after === 0) return NEVER;
+  if (record.failedAt === null || after === 0 || record.state === "stopFailed") return NEVER;
+  // An expiry on a node that has just failed its check would bounce the service between nodes.
+  if (record.retry?.cause === "check" && record.retry.stage === "waiting") return NEVER;
   const failed = record.lastFailure === null
     ? record.failures
     : [...record.failures, record.lastFailure];

@@ -3,7 +3,8 @@
  *
  * An attempt runs beside the resource's agent operations, so neither waits for the other. Probes
  * never include it: a failed check does not prove that a service is stopped. A successful start or
- * promotion stays unfinished until the check passes.
+ * promotion stays unfinished until the check passes or the operation's timeout expires. During that
+ * wait the agent's monitor runs between the attempts, to notice a service that has exited.
  */
 import {
   type CheckCount,
@@ -15,21 +16,31 @@ import {
   type Event,
   type HealthCheck,
   type Instant,
+  isSameCheck,
   later,
   type Millis,
+  type MonitorConfig,
   NEVER,
   since,
 } from "../model/mod.ts";
+import {
+  concludeCheckFailure,
+  concludeCheckRecovery,
+  failsOperation,
+  isRepeatedAttempt,
+} from "./check_failures.ts";
 import { noteCheckStatus } from "./check_status.ts";
-import { concludeCheckFailure, concludeCheckRecovery } from "./conclusion.ts";
-import { isWatched } from "./monitors.ts";
+import { meaningOf } from "./meaning.ts";
+import { isWatched, shallowestMonitor } from "./monitors.ts";
 import type { Operation, OperationEnd, Outcome } from "./operation.ts";
-import { busyWith, type ResourceRecord } from "./resource_record.ts";
+import { busyWith, definitionOf, type ResourceRecord } from "./resource_record.ts";
 
 /** The parts of the executor that health checks use. */
 export interface CheckOwner {
   /** Begins an attempt, and returns its operation id. */
   run(record: ResourceRecord, check: HealthCheck): number;
+  /** Begins the agent's monitor beside a waiting operation, and returns its operation id. */
+  monitor(record: ResourceRecord, monitor: MonitorConfig): number;
   cancel(operation: number): void;
   isPaused(record: ResourceRecord): boolean;
   changed(record: ResourceRecord, events: readonly Event[]): void;
@@ -42,20 +53,28 @@ interface Watch {
   check: HealthCheck;
   count: CheckCount;
   dueAt: Instant;
-  attempt: number | null;
-  /** Failures do not count before `until`. `waiting` is the agent's withheld result. */
-  startup: {
-    readonly from: Instant;
-    readonly until: Instant;
-    readonly waiting: OperationEnd | null;
-  } | null;
+  attempt: { readonly id: number; readonly kind: "check" | "monitor" } | null;
+  startup: Startup | null;
   /** Identifies the reported result. Varying output of a failing command is not reported again. */
   reported: string;
 }
 
+/** The time in which a starting service may fail its check. */
+interface Startup {
+  readonly from: Instant;
+  readonly until: Instant;
+  /** The operation that waits for the check, and the agent's result. */
+  readonly waiting: { readonly action: CheckedAction; readonly end: OperationEnd } | null;
+  monitorDueAt: Instant;
+}
+
+type CheckedAction = "start" | "migrate_from" | "promote";
+
 /** Attempts begin in batches, so that many checks cannot delay a heartbeat. */
 const BATCH_SIZE = 16;
 const BATCH_PAUSE: Millis = 10;
+
+const NO_RESULT = { cause: null, detail: "no result yet" } as const;
 
 export class HealthChecks {
   #records: readonly ResourceRecord[] = [];
@@ -69,11 +88,15 @@ export class HealthChecks {
     this.#records = [...records].filter((each) => each.config?.check || this.#watches.has(each));
   }
 
-  /** Returns true if this successful operation must wait for the check. */
+  /** Takes over a successful operation that the check applies to. Returns false for any other. */
   withhold(record: ResourceRecord, done: Operation, end: OperationEnd, now: Instant): boolean {
     const { action, timeout } = done;
     if (action !== "start" && action !== "migrate_from" && action !== "promote") return false;
-    return this.awaitStartup(record, timeout - end.took, now, end);
+    const waiting = isRepeatedAttempt(record) ? null : { action, end };
+    if (waiting !== null) return this.awaitStartup(record, timeout - end.took, now, waiting);
+    this.owner.finish(record, end, now);
+    if (record.running === null) this.awaitStartup(record, timeout - end.took, now);
+    return true;
   }
 
   /** Gives a starting service time to pass its check. Returns false if no check applies. */
@@ -81,18 +104,31 @@ export class HealthChecks {
     record: ResourceRecord,
     limit: Millis,
     now: Instant,
-    waiting: OperationEnd | null = null,
+    waiting: Startup["waiting"] = null,
   ): boolean {
     const check = applicableCheck(record);
     if (check === null) return false;
     const watch = this.#watch(record, check, now);
     watch.count = { healthy: false, streak: 0 };
-    watch.startup = { from: now, until: later(now, Math.max(0, limit)), waiting };
+    const monitor = waiting && shallowestMonitor(record);
+    const monitorDueAt = monitor ? later(now, monitor.interval + (monitor.startDelay ?? 0)) : NEVER;
+    watch.startup = { from: now, until: later(now, Math.max(0, limit)), waiting, monitorDueAt };
     return true;
   }
 
-  isWithholding(record: ResourceRecord): boolean {
-    return Boolean(this.#watches.get(record)?.startup?.waiting);
+  /** Ends the wait for the check, and returns the agent's result. Null if no operation waits. */
+  interrupt(record: ResourceRecord): OperationEnd | null {
+    const end = this.#watches.get(record)?.startup?.waiting?.end ?? null;
+    if (end !== null) this.reset(record);
+    return end;
+  }
+
+  /** A process of the service has exited. If an operation waits, the agent's monitor runs now. */
+  suspect(record: ResourceRecord, now: Instant): void {
+    const watch = this.#watches.get(record);
+    if (!watch?.startup?.waiting) return;
+    this.#cancelAttempt(watch);
+    watch.startup.monitorDueAt = watch.dueAt = now;
   }
 
   /** Discards the check's state, and the result of a running attempt. */
@@ -131,7 +167,12 @@ export class HealthChecks {
     if (watch === undefined) return false;
     this.#update(watch.record, now);
     if (!this.#attempts.delete(end.operation)) return true;
+    const wasMonitor = watch.attempt?.kind === "monitor";
     watch.attempt = null;
+    if (wasMonitor) {
+      this.#applyMonitor(watch, end, now);
+      return true;
+    }
     const result = resultOf(end.outcome);
     watch.count = countResult(watch.count, result, watch.check);
     if (watch.startup === null) this.#apply(watch, result, end, now);
@@ -146,18 +187,20 @@ export class HealthChecks {
     const waiting = watch?.startup?.waiting;
     if (check === null || !(waiting || this.#isCheckable(record))) {
       this.reset(record);
-      if (waiting) this.owner.finish(record, waiting, now);
+      if (waiting) this.owner.finish(record, waiting.end, now);
       return null;
     }
     if (watch === undefined) return this.#watch(record, check, now);
-    if (watch.check !== check && JSON.stringify(watch.check) !== JSON.stringify(check)) {
+    const isChanged = !isSameCheck(watch.check, check);
+    watch.check = check;
+    if (isChanged) {
       this.#cancelAttempt(watch);
-      watch.count = { ...watch.count, streak: 0 };
+      watch.count = { healthy: watch.startup === null && !record.failedByCheck, streak: 0 };
       // The same change may also restart the service, for example on another port.
       if (watch.startup === null) watch.dueAt = later(now, check.interval);
       watch.reported = "";
+      this.#report(watch, "pending", NO_RESULT);
     }
-    watch.check = check;
     return watch;
   }
 
@@ -173,62 +216,112 @@ export class HealthChecks {
     const count = { healthy: true, streak: 0 };
     const watch = { record, check, count, dueAt: now, attempt: null, startup: null, reported: "" };
     this.#watches.set(record, watch);
-    this.#report(watch, "pending", { cause: null, detail: "no result yet" });
+    this.#report(watch, "pending", NO_RESULT);
     return watch;
   }
 
   #beginAttempt(watch: Watch, now: Instant): void {
     const { record, check, startup } = watch;
-    const left = startup === null ? Infinity : Math.max(1000, Math.ceil(startup.until - now));
-    watch.attempt = this.owner.run(record, { ...check, timeout: Math.min(check.timeout, left) });
-    watch.dueAt = later(now, check.interval);
-    this.#attempts.set(watch.attempt, watch);
+    const monitor = startup !== null && startup.monitorDueAt <= now && shallowestMonitor(record);
+    if (monitor) {
+      watch.attempt = { id: this.owner.monitor(record, monitor), kind: "monitor" };
+    } else {
+      const left = startup === null ? Infinity : Math.max(1000, Math.ceil(startup.until - now));
+      const id = this.owner.run(record, { ...check, timeout: Math.min(check.timeout, left) });
+      watch.attempt = { id, kind: "check" };
+      watch.dueAt = later(now, check.interval);
+    }
+    this.#attempts.set(watch.attempt.id, watch);
   }
 
   #cancelAttempt(watch: Watch): void {
     if (watch.attempt === null) return;
-    this.#attempts.delete(watch.attempt);
-    this.owner.cancel(watch.attempt);
+    this.#attempts.delete(watch.attempt.id);
+    this.owner.cancel(watch.attempt.id);
     watch.attempt = null;
+  }
+
+  /** Fails the waiting operation if the service has exited. Other results may be part of its start. */
+  #applyMonitor({ record, startup }: Watch, end: OperationEnd, now: Instant): void {
+    if (startup === null) return;
+    startup.monitorDueAt = later(now, shallowestMonitor(record)?.interval ?? Infinity);
+    const { agent } = definitionOf(record, "monitor");
+    const { verdict, reason } = meaningOf(agent, "monitor", end.outcome);
+    if (verdict !== "stopped") return;
+    this.reset(record);
+    const detail = reason === "" ? "" : `: ${reason}`;
+    const failure = `the service exited before its health check passed${detail}`;
+    this.#finishWaiting(record, startup, failure, end, now);
   }
 
   #applyDuringStartup(
     watch: Watch,
-    { from, until, waiting }: NonNullable<Watch["startup"]>,
+    startup: Startup,
     result: CheckResult,
     end: OperationEnd,
     now: Instant,
   ): void {
     const { record, check } = watch;
-    const waited = since(from, now);
+    const { from, until, waiting } = startup;
     const cannotRun = result.verdict === "unknown" && result.cause !== "exhausted";
-    if (!watch.count.healthy && !cannotRun && (now < until || result.verdict === "passed")) {
-      watch.dueAt = later(now, Math.min(check.interval, 1000, Math.max(20, waited / 4)));
+    // Waiting does not repair a certificate.
+    const mayStillPass = (now < until && result.cause !== "tls") || result.verdict === "passed";
+    if (!watch.count.healthy && !cannotRun && mayStillPass) {
+      watch.dueAt = later(now, Math.min(check.interval, 1000, Math.max(20, since(from, now) / 4)));
       return this.#report(watch, "pending", result);
     }
     // A check that cannot run must not keep the service down on every node.
     const failed = result.verdict === "failed";
     watch.count = { healthy: !failed, streak: 0 };
     watch.startup = null;
-    if (failed && waiting !== null) this.reset(record);
-    else this.#apply(watch, result, end, now);
-    if (waiting === null) return;
-    const outcome: Outcome = failed
-      ? { kind: "exited", status: 1, output: failureText(check, result), notes: [] }
-      : waiting.outcome;
-    const took = Math.round(waiting.took + waited);
-    this.owner.finish(record, { ...waiting, outcome, wall: end.wall, took }, now);
+    if (failed && waiting !== null && failsOperation(record, waiting.action)) {
+      this.reset(record);
+      return this.#finishWaiting(record, startup, failureText(check, result), end, now);
+    }
+    this.#finishWaiting(record, startup, null, end, now);
+    // A queued operation may have begun.
+    if (this.#watches.get(record) === watch) this.#apply(watch, result, end, now, true);
   }
 
-  #apply(watch: Watch, result: CheckResult, { wall, took }: OperationEnd, now: Instant): void {
+  /** @param failure why the operation has failed; null if the agent's result stands. */
+  #finishWaiting(
+    record: ResourceRecord,
+    { from, waiting }: Startup,
+    failure: string | null,
+    { wall }: OperationEnd,
+    now: Instant,
+  ): void {
+    if (waiting === null) return;
+    const outcome: Outcome = failure === null
+      ? waiting.end.outcome
+      : { kind: "exited", status: 1, output: failure, notes: [] };
+    const took = Math.round(waiting.end.took + since(from, now));
+    this.owner.finish(record, { ...waiting.end, outcome, wall, took }, now);
+  }
+
+  #apply(
+    watch: Watch,
+    result: CheckResult,
+    { wall, took }: OperationEnd,
+    now: Instant,
+    isStarting = false,
+  ): void {
     const { record, check, count } = watch;
     if (result.verdict === "unknown") return this.#report(watch, "unknown", result);
     if (count.streak > 0) return;
     if (count.healthy) {
-      if (record.failedByCheck) concludeCheckRecovery(record);
+      concludeCheckRecovery(record);
       return this.#report(watch, "passing", result);
     }
-    const failure = { reason: failureText(check, result), interval: check.interval, wall, took };
+    const reason = failureText(check, result);
+    const failure = {
+      reason,
+      cause: result.cause,
+      interval: check.interval,
+      wall,
+      took,
+      isStarting,
+    };
     this.#report(watch, "failing", result, concludeCheckFailure(record, failure, now));
   }
 

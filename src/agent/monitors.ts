@@ -49,13 +49,16 @@ export function rescheduleMonitor(record: ResourceRecord, key: MonitorKey, now: 
   if (monitor !== undefined) record.monitorDueAt.set(keyOf(key), later(now, monitor.interval));
 }
 
+export const shallowestMonitor = (record: ResourceRecord): MonitorConfig | undefined =>
+  monitorsOf(record).toSorted((one, other) => one.depth - other.depth)[0];
+
 /** Makes the shallowest monitor of a started resource due now, or after the running operation. */
 export function hastenMonitor(record: ResourceRecord, now: Instant): void {
   const { running, state } = record;
   // A start replaces the process that has exited.
   if (running !== null) running.needsRecheck = running.operation.action !== "start";
   if (running !== null || state !== "started") return;
-  const [first] = monitorsOf(record).toSorted((one, other) => one.depth - other.depth);
+  const first = shallowestMonitor(record);
   if (first !== undefined) record.monitorDueAt.set(keyOf(first), now);
 }
 

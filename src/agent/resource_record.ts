@@ -4,6 +4,7 @@ import {
   assert,
   type CheckStatus,
   compareEpochs,
+  formatAgentRef,
   type HistoryEntry,
   type Instant,
   type InstructionId,
@@ -12,7 +13,9 @@ import {
   type ResourceConfig,
   type ResourceId,
   type ResourceState,
+  type RetryStatus,
 } from "../model/mod.ts";
+import type { Backoff } from "./backoff.ts";
 import type { CloneTraits } from "./clone_traits.ts";
 import { type RequestedAction, takesDefinition } from "./requested_action.ts";
 import type { Operation } from "./operation.ts";
@@ -33,13 +36,20 @@ export interface ResourceRecord {
   startedAt: Instant | null;
   /** Further variables that its agent got at the start, e.g. the number of the instance. */
   meta: Readonly<Record<string, string>>;
-  /** One operation at a time. `needsRecheck`: its result may predate a failure on the host. */
-  running: { readonly operation: Operation; cancelled: boolean; needsRecheck: boolean } | null;
+  /** One operation at a time. */
+  running: RunningOperation | null;
   next: RequestedAction | null;
   instruction: (InstructionId & { readonly finished: boolean }) | null;
   failures: readonly OperationFailures[];
   failedAt: Instant | null;
   lastFailure: HistoryEntry | null;
+  /** The definition that had the last failure. */
+  failedAs: ResourceConfig | null;
+  backoff: Backoff | null;
+  /** The health check has failed, and has not passed on this node since. */
+  checkFailure: { readonly passedElsewhere: boolean } | null;
+  /** Derived from the failures and the back-off at each tick. */
+  retry: RetryStatus | null;
   history: readonly HistoryEntry[];
   /** MACs of other hosts that answer for addresses of this resource, by address. */
   readonly rivals: Map<string, string>;
@@ -54,6 +64,15 @@ export interface ResourceRecord {
   readonly monitorSaid: Map<string, string>;
   /** The executor's version at its last change. */
   changedIn: number;
+}
+
+interface RunningOperation {
+  readonly operation: Operation;
+  cancelled: boolean;
+  /** The result may predate a failure on the host. */
+  needsRecheck: boolean;
+  /** A repetition of a failed probe. The peers learn of it only if it succeeds. */
+  readonly isRetry: boolean;
 }
 
 /** The history keeps the last operation of each action and interval, and so many of them. */
@@ -76,6 +95,10 @@ export function newRecord(config: ResourceConfig, clone: CloneTraits | null): Re
     failures: [],
     failedAt: null,
     lastFailure: null,
+    failedAs: null,
+    backoff: null,
+    checkFailure: null,
+    retry: null,
     history: [],
     rivals: new Map(),
     monitorProblem: null,
@@ -101,6 +124,14 @@ export function keepDefinition(record: ResourceRecord, last: ResourceConfig | nu
   if (record.config === null && record.state !== "stopped") record.runningAs ??= last;
 }
 
+/** Whether both definitions describe the same service, whatever their names. */
+export const isSameService = (one: ResourceConfig, other: ResourceConfig): boolean =>
+  formatAgentRef(one.agent) === formatAgentRef(other.agent) &&
+  sortedEntries(one.params) === sortedEntries(other.params);
+
+const sortedEntries = (params: ResourceConfig["params"]): string =>
+  JSON.stringify(Object.entries(params).sort(([one], [other]) => one < other ? -1 : 1));
+
 export const isPromotable = (record: ResourceRecord): boolean =>
   (record.clone?.promoted ?? null) !== null;
 
@@ -108,7 +139,7 @@ export const isPromotable = (record: ResourceRecord): boolean =>
 export function busyWith(record: ResourceRecord): AgentAction | null {
   if (record.next !== null) return record.next.action;
   const action = record.running?.operation.action ?? null;
-  return action === "monitor" ? null : action;
+  return action === "monitor" || record.running?.isRetry ? null : action;
 }
 
 /** It does not run, or cannot be stopped, and no operation would change that. */

@@ -23,6 +23,7 @@ import {
   typed,
 } from "../model/mod.ts";
 import { type Agents, isReloadable } from "./agent_traits.ts";
+import { nextBackoff } from "./backoff.ts";
 import { failcountOf } from "./failures.ts";
 import { busyWith, type ResourceRecord } from "./resource_record.ts";
 
@@ -49,6 +50,7 @@ export function reportOf(
     reloadsTo: reloads ? digest(config) : null,
     startedFor: startedAt === null ? null : since(startedAt, now),
     ...record.check === null ? {} : { check: record.check },
+    ...record.retry === null ? {} : { retry: record.retry },
     remark: monitorProblem === null
       ? remarkOn(rivals) ?? metadataRemark(runningAs, agents)
       : `cannot be monitored: ${monitorProblem}`,
@@ -62,6 +64,9 @@ const RESOURCE_SAVED = v.object({
   failures: v.optional(v.array(operationFailures(SAVED)), []),
   failedAt: v.nullable(moment),
   lastFailure: v.nullable(historyEntry(SAVED)),
+  failedAs: v.optional(RESOURCE_CONFIG),
+  backoff: v.optional(v.object({ failures: SAVED.number, at: moment, wall: SAVED.number })),
+  checkFailure: v.optional(v.object({ passedElsewhere: v.boolean() })),
   /** The definition it runs with, so that it is stopped as it was started. */
   running: v.nullable(RESOURCE_CONFIG),
   startedAt: v.nullable(moment),
@@ -78,21 +83,30 @@ export type SavedResources = Read<typeof SAVED_RESOURCES>;
 /** The resources that run here or have failures. */
 export const savedOf = (records: readonly ResourceRecord[]): SavedResources =>
   Object.fromEntries(
-    records.filter(({ failures, runningAs }) => failures.length > 0 || runningAs !== null)
+    records.filter(({ failures, checkFailure, runningAs }) =>
+      failures.length > 0 || checkFailure !== null || runningAs !== null
+    )
       .map((record) => [record.id, savedRecord(record)]),
   );
 
 const savedRecord = (record: ResourceRecord): ResourceSaved => {
   const { failures, failedAt, lastFailure, runningAs, startedAt, promoted } = record;
-  const { migration, meta } = record;
+  const { migration, meta, failedAs, backoff, checkFailure } = record;
   return {
     ...{ failures, failedAt, lastFailure, running: runningAs },
     ...{ startedAt, promoted, migration, meta },
+    ...failedAs && { failedAs },
+    ...backoff && { backoff },
+    ...checkFailure && { checkFailure },
   };
 };
 
 export function restore(record: ResourceRecord, { running, ...rest }: ResourceSaved): void {
   Object.assign(record, { ...rest, runningAs: running } satisfies Partial<ResourceRecord>);
+  // Earlier versions saved failures without their definition and back-off.
+  if (record.failedAt === null) return;
+  record.failedAs ??= running ?? record.config;
+  record.backoff ??= nextBackoff(null, record.lastFailure?.wall ?? 0, record.failedAt);
 }
 
 function metadataRemark(running: ResourceConfig | null, agents: Agents): string | null {

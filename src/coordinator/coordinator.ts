@@ -54,6 +54,7 @@ import {
 import { endMoves, endRestarts, settleMoves } from "./moves_and_restarts.ts";
 import { type Basis, type Planned, Planner } from "./planner.ts";
 import { RemovedResources } from "./removed_resources.ts";
+import { awaitRenames } from "./renamed_resources.ts";
 import { SeenResources } from "./seen_resources.ts";
 import { SplitBrainRecorder } from "./split_brain_recorder.ts";
 
@@ -185,7 +186,7 @@ export class Coordinator {
       (name) => reportsOf(nodes.find((node) => node.name === name)),
       (resource, name) => this.#orders.underWay(name).has(resource),
     );
-    const ordered = this.#removed.orderStops(prepared, nodes);
+    const ordered = this.#removed.orderStops(awaitRenames(prepared, { ...view, nodes }), nodes);
     const begun = this.#orders.release(ordered, limitsOf(view.config));
     this.#notices.begin(begun, transition);
     this.#lastHolders.begin(begun);

@@ -17,7 +17,13 @@ import type { Millis } from "./time.ts";
 export type Event = OneOf<Events>;
 
 /** Why the failures of a resource do not count any more. */
-export type ForgottenWhy = "cleanup" | "expired" | "interfaceUp";
+export type ForgottenWhy =
+  | "cleanup"
+  | "expired"
+  | "interfaceUp"
+  | "redefined"
+  | "retry"
+  | "verified";
 
 interface Events {
   started: { generation: number };
@@ -75,6 +81,7 @@ interface Events {
   };
   adopted: { resource: ResourceId };
   failures: { resource: ResourceId; count: number; threshold: number };
+  renamed: { resource: ResourceId; from: ResourceId };
   failuresForgotten: { resource: ResourceId; why: ForgottenWhy };
   /** The coordinator has ordered an action, for this reason. */
   action: { node: NodeName; resource: ResourceId; action: string; because: string };

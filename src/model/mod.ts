@@ -49,6 +49,7 @@ export * from "./report.ts";
 export * from "./resource_config.ts";
 export * from "./resource_options.ts";
 export * from "./result.ts";
+export * from "./retry.ts";
 export * from "./revision.ts";
 export * from "./notify.ts";
 export * from "./rule.ts";

@@ -5,7 +5,7 @@
 import type { ResourceBan } from "./ban.ts";
 import type { NoQuorumPolicy } from "./cluster.ts";
 import type { NodeName, ResourceId, UnitName } from "./names.ts";
-import type { Millis } from "./time.ts";
+import type { Millis, WallTime } from "./time.ts";
 import type { OneOf } from "./one_of.ts";
 import type { NodeState } from "./node_state.ts";
 
@@ -85,12 +85,17 @@ interface WaitingReasons {
 /** Why a resource cannot run on a node. */
 export type StandingReason = OneOf<StandingReasons>;
 
+interface Retried {
+  /** When hb will try the node again. Absent if no attempt is planned. */
+  retryAt?: WallTime;
+}
+
 interface StandingReasons {
   standing: { node: NodeName; standing: Exclude<NodeState, "online"> };
   otherConfig: { node: NodeName };
-  failures: { resource: ResourceId; node: NodeName; count: number; threshold: number };
+  failures: Retried & { resource: ResourceId; node: NodeName; count: number; threshold: number };
   /** A failure that another start cannot mend. */
-  cannotRun: {
+  cannotRun: Retried & {
     resource: ResourceId;
     node: NodeName;
     /** The result of the last operation, in words; null: not known. */
@@ -117,6 +122,8 @@ interface ActionReasons {
   kept: { by: NodeName };
   wasDoubled: null;
   failed: { resource: string; node: NodeName; meaning: string };
+  checkFailed: { resource: string; node: NodeName };
+  retry: { resource: string; node: NodeName };
   notRunning: { resource: string; node: NodeName };
   redefined: { resource: string };
   dependencyRestarts: null;

@@ -1,7 +1,7 @@
 /** The words for every reason: a clause that can stand after "because" or a colon. */
 import { clearCommand, describeBan } from "./ban.ts";
 import type { Reason } from "./reason.ts";
-import { formatMillis } from "./time.ts";
+import { formatMillis, formatUtcTime, type WallTime } from "./time.ts";
 
 export const reasonText = (reason: Reason): string =>
   (WORDS[reason.kind] as (reason: Reason) => string)(reason);
@@ -57,12 +57,14 @@ const WORDS: {
   standing: ({ node, standing }) => `${node} ${STANDINGS[standing]}`,
   notUnfenced: ({ node }) => `${node} is not unfenced yet`,
   otherConfig: ({ node }) => `${node} has a different configuration`,
-  failures: ({ resource, node, count, threshold }) =>
+  failures: ({ resource, node, count, threshold, retryAt }) =>
     `${resource} reached its migration threshold on ${node} (fail count ${count}, ` +
-    `threshold ${threshold})`,
-  cannotRun: ({ resource, node, last, said }) => {
+    `threshold ${threshold})${nextAttempt(retryAt)}`,
+  cannotRun: ({ resource, node, last, said, retryAt }) => {
     const how = last === null ? "failed" : `${last.action} returned "${last.meaning}"`;
-    return `${resource} cannot run on ${node}: ${how}${said === "" ? "" : ` (${said})`}`;
+    return `${resource} cannot run on ${node}: ${how}${said === "" ? "" : ` (${said})`}${
+      nextAttempt(retryAt)
+    }`;
   },
   constraint: ({ resource, node, name }) => `${resource} is banned from ${node} (${name})`,
   noQuorum: ({ policy }) => `this partition has no quorum (no_quorum = ${policy})`,
@@ -77,6 +79,9 @@ const WORDS: {
   kept: ({ by }) => `${by} also runs it and keeps it`,
   wasDoubled: () => "the virtual IP was also active on another node",
   failed: ({ resource, node, meaning }) => `${resource} failed on ${node} (${meaning})`,
+  checkFailed: ({ resource, node }) => `the health check of ${resource} failed on ${node}`,
+  retry: ({ resource, node }) =>
+    `${resource} cannot run elsewhere and its back-off on ${node} has ended`,
   notRunning: ({ resource, node }) => `${resource} is not running on ${node}`,
   redefined: ({ resource }) => `the definition of ${resource} has changed`,
   dependencyRestarts: () => "a resource that it depends on is restarting",
@@ -105,6 +110,9 @@ const WORDS: {
 
 const cleanup = (resource: string): string =>
   `; fix the resource on that node, then run: hb cleanup ${resource}`;
+
+const nextAttempt = (at: WallTime | undefined): string =>
+  at === undefined ? "" : `, next attempt at ${formatUtcTime(at)}`;
 
 const STANDINGS = {
   standby: "is in standby",

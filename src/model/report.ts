@@ -18,6 +18,7 @@ import {
   WHOLE,
 } from "./schema.ts";
 import { READINESS_REPORT } from "./readiness.ts";
+import { RETRY_STATUS } from "./retry.ts";
 import { SBD_REPORT } from "./sbd.ts";
 import { WATCHDOG_REPORT } from "./watchdog.ts";
 
@@ -131,6 +132,8 @@ export const RESOURCE_REPORT = v.object({
   remark: v.nullable(SENTENCE),
   /** Absent unless a health check is active. */
   check: v.optional(CHECK_STATUS),
+  /** Absent unless the resource has a failure that hb retries. */
+  retry: v.optional(RETRY_STATUS),
 });
 export interface ResourceReport extends Read<typeof RESOURCE_REPORT> {}
 

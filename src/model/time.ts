@@ -50,6 +50,10 @@ export class WallClock {
   }
 }
 
+/** The time of day, for text that nodes in other time zones also show. */
+export const formatUtcTime = (wall: WallTime): string =>
+  `${new Date(wall).toISOString().slice(11, 19)} UTC`;
+
 /** ISO 8601 in this host's zone, which is what the reader's watch shows. */
 export function formatLocalTime(wall: WallTime): string {
   const date = new Date(wall);

@@ -294,6 +294,7 @@ export class Node {
         if (reports.take(from, generation, message)) outbox.noteReport(from);
         else this.#out.push(...outbox.askForReport(from, this.#inForce.config.keepalive, now));
         attributes.confirm(message.report);
+        this.#parts.executor.notePeerReports(message.report.resources);
         this.#parts.readiness.notePeer(reports.of(from));
         this.#parts.exemption.noteSettingsOf(from, message.settings);
         return this.#tell(...wishes.take(from, message.settings, now));

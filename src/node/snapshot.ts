@@ -23,6 +23,7 @@ import type {
   ResourceBan,
   ResourceId,
   ResourceState,
+  RetryStatus,
   Role,
   Score,
   StopEvidence,
@@ -297,6 +298,8 @@ export interface ResourceOnNode {
   readonly failures: readonly OperationFailures[];
   /** Absent unless a health check is active. */
   readonly check?: CheckStatus;
+  /** Absent unless the resource has a failure that hb retries. */
+  readonly retry?: RetryStatus;
   /** Recent operations, oldest first. */
   readonly history: readonly HistoryEntry[];
 }

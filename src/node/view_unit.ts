@@ -156,8 +156,19 @@ function viewResource(
     const report = reports[id] ?? left.get(node)?.[id];
     if (report === undefined) return [];
     const { state, promoted, busy, failcount, lastFailure, failures, history } = report;
-    const check = report.check === undefined ? {} : { check: report.check };
-    return [{ node, state, promoted, busy, failcount, lastFailure, failures, history, ...check }];
+    const { check, retry } = report;
+    const optional = { ...check && { check }, ...retry && { retry } };
+    return [{
+      node,
+      state,
+      promoted,
+      busy,
+      failcount,
+      lastFailure,
+      failures,
+      history,
+      ...optional,
+    }];
   });
   const limits = { migrationThreshold, failureTimeout };
   const unmonitored = monitors.length === 0 ? { unmonitored: true } as const : {};

@@ -57,6 +57,8 @@ export interface SchedulerInput {
    * node is better.
    */
   readonly intended?: ReadonlyMap<string, Intended>;
+  /** By resource and node: a rank above 0 makes the node a last resort for that resource. */
+  readonly lastResorts?: ReadonlyMap<string, ReadonlyMap<string, number>>;
   /** Whether there are fence devices that are no resources. */
   readonly hasFenceDevices?: boolean;
 }

@@ -62,6 +62,7 @@ export {
   schedule,
   type ScheduleInput,
   scheduleInStages,
+  statusOn,
   suppose,
   tiedTo,
 } from "./live/mod.ts";

@@ -239,6 +239,8 @@ const SENTENCES: Sentences = {
       `Fail count increased: ${resource} has fail-count ${formatScore(count)} on this node ` +
         `(migration-threshold ${formatScore(threshold)})`,
     ),
+  renamed: ({ resource, from }) =>
+    info(`Resource renamed: the service of ${from} keeps running as ${resource}`),
   failuresForgotten: ({ resource, why }) =>
     info(
       `Fail count cleared: ${resource}: ` +
@@ -246,6 +248,9 @@ const SENTENCES: Sentences = {
           cleanup: "cleanup requested",
           expired: "failure-timeout expired",
           interfaceUp: "its interface is up again",
+          redefined: "its agent, parameters or check have changed",
+          retry: "retrying after the back-off",
+          verified: "this node can run it again",
         }[why],
     ),
   action: ({ action, resource, node, because }) =>

@@ -1,7 +1,7 @@
 /** Health checks in the status: a line for each, and a warning for each problem. */
-import type { CheckStatus, NodeName, ResourceId } from "../model/mod.ts";
-import type { Snapshot } from "../node/mod.ts";
-import { type Warning, warning } from "./document.ts";
+import { type CheckStatus, formatUtcTime, type NodeName, type ResourceId } from "../model/mod.ts";
+import type { ResourceOnNode, Snapshot } from "../node/mod.ts";
+import { critical, notice, type Warning, warning } from "./document.ts";
 import type { Screen, Section } from "./section.ts";
 import { everywhere, namesUp } from "./standing.ts";
 
@@ -33,9 +33,44 @@ export const healthChecks = ({ document, paint }: Pick<Screen, "document" | "pai
   ),
 });
 
-export const warnOfHealthChecks = (snapshot: Snapshot): readonly Warning[] =>
-  activeChecks(snapshot).flatMap(({ resource, node, name, state, detail }) =>
-    state === "failing" || state === "unknown"
-      ? [warning(`${CHECK_PHRASES[state]}: ${name} of ${resource} on ${node}: ${detail}`)]
-      : []
+export function warnOfHealthChecks(snapshot: Snapshot): readonly Warning[] {
+  const online = namesUp(snapshot);
+  return snapshot.units.flatMap(({ resources }) =>
+    resources.flatMap(({ id, on }) => {
+      const reports = on.filter(({ node }) => online.has(node));
+      return reports.flatMap((here) => warnOfCheck(id, here, reports) ?? []);
+    })
   );
+}
+
+/** @param all the resource on each online node. */
+function warnOfCheck(
+  id: ResourceId,
+  { node, check, retry, promoted }: ResourceOnNode,
+  all: readonly ResourceOnNode[],
+): Warning | null {
+  if (check?.state === "failing" || check?.state === "unknown") {
+    const text = `${
+      CHECK_PHRASES[check.state]
+    }: ${check.name} of ${id} on ${node}: ${check.detail}`;
+    const isServed = all.some((one) => one.check?.state === "passing" && one.promoted === promoted);
+    if (check.state === "unknown" || retry?.cause !== "check" || isServed) return warning(text);
+    return critical(
+      `${text}. It passes on no node, so ${id} keeps running.${nextAttempt(all)} ` +
+        `To try the other nodes now, run: hb cleanup ${id}`,
+    );
+  }
+  return retry?.cause !== "check" || check !== undefined ? null : notice(
+    `Health check failed earlier: ${id} returns to ${node} only if no other node can serve it. ` +
+      `If the cause is fixed, run: hb cleanup ${id} --node ${node}`,
+  );
+}
+
+function nextAttempt(all: readonly ResourceOnNode[]): string {
+  const times = all.flatMap(({ retry }) =>
+    retry?.cause === "check" && retry.stage === "waiting" ? retry.dueAt ?? [] : []
+  );
+  return times.length === 0
+    ? ""
+    : ` Next recovery attempt at ${formatUtcTime(Math.min(...times))}.`;
+}

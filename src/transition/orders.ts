@@ -54,7 +54,12 @@ export class Orders {
     const inTurn = limited ? ready.toSorted((one, other) => turn(one) - turn(other)) : ready;
     const loads = new Map<NodeName, number>();
     return inTurn.filter(({ node, resource, kind, meta }) => {
-      if (this.#given.has(keyOf(node, resource))) return false;
+      const running = this.#given.get(keyOf(node, resource));
+      if (running !== undefined) {
+        if (!interrupts(kind, running)) return false;
+        this.#end(keyOf(node, resource));
+        loads.delete(node);
+      }
       const load = loads.get(node) ?? this.#load(node);
       const hasRoom = this.#given.size < limits.cluster && load < limits.node;
       loads.set(node, hasRoom ? load + 1 : load);
@@ -130,5 +135,10 @@ export class Orders {
       .map(({ order }) => order);
   }
 }
+
+/** The planner offers such a stop or demotion only while the operation waits for a health check. */
+const interrupts = (wanted: OrderAction, { acknowledged, order: { action } }: Given): boolean =>
+  acknowledged && (wanted === "stop" || wanted === "demote") &&
+  (action === "start" || action === "promote" || action === "migrate_from");
 
 const keyOf = (node: NodeName, resource: ResourceId): string => `${node}\n${resource}`;

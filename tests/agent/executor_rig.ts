@@ -98,7 +98,13 @@ export class ExecutorRig {
   #rules(resources: readonly ResourceConfig[]): ExecutorRules {
     const instances = resources.map((each) => [each, this.clone] as const);
     const { startFailureIsFatal } = this;
-    return { instances, agents: AGENTS, areAgentsKnown: true, startFailureIsFatal };
+    return {
+      instances,
+      agents: AGENTS,
+      areAgentsKnown: true,
+      startFailureIsFatal,
+      retryFailed: true,
+    };
   }
 
   configure(...resources: readonly ResourceConfig[]): this {

@@ -50,8 +50,22 @@ Deno.test("a start completes after `rise` consecutive passes", () => {
   assertEquals(rig.of("a").instruction?.finished, true);
 });
 
-Deno.test("a start fails if the check does not pass within the start timeout", () => {
+Deno.test("a start completes with a failing check after the start timeout, and is not repeated", () => {
   const rig = answer(starting().tick(4900), FAIL);
+  assertEquals(rig.of("a").busy, "start");
+  assertEquals(summary(answer(rig, FAIL)), ["started", 1, "failing"]);
+  assertEquals(summary(answer(rig, FAIL, FAIL, FAIL)), ["started", 1, "failing"]);
+  assertEquals([rig.of("a").lastFailure?.reason, rig.of("a").retry?.cause], [REASON, "check"]);
+  assertEquals([...summary(answer(rig, PASS).tick()), rig.of("a").retry], [
+    "started",
+    1,
+    "passing",
+    undefined,
+  ]);
+});
+
+Deno.test("with on_fail, a start fails if the check does not pass within the start timeout", () => {
+  const rig = answer(starting({ ...A, onFail: { start: "stop" } }).tick(4900), FAIL);
   assertEquals(rig.of("a").busy, "start");
   assertEquals(summary(answer(rig, FAIL)), ["failed", INFINITY, undefined]);
   assertEquals(rig.of("a").lastFailure?.reason, REASON);
@@ -109,7 +123,7 @@ Deno.test("a restarted daemon adopts a frozen service and then fails it", () => 
 Deno.test("an interrupted start keeps its start timeout", () => {
   const rig = new ExecutorRig([A], starting().executor.saved()).tick().end(OK);
   assertEquals(summary(answer(rig, FAIL, FAIL, FAIL)), ["started", 0, "pending"]);
-  assertEquals(summary(answer(rig.tick(5000), FAIL)), ["failed", 1, "failing"]);
+  assertEquals(summary(answer(rig.tick(5000), FAIL)), ["started", 1, "failing"]);
 });
 
 Deno.test("maintenance suspends the check and discards a running attempt", () => {

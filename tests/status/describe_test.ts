@@ -334,6 +334,11 @@ const TABLE: Told = {
       "INFINITY)",
     ],
   ],
+  renamed: [[
+    { resource: vip, from: resourceId("ip") },
+    "info",
+    "Resource renamed: the service of ip keeps running as vip",
+  ]],
   failuresForgotten: [
     [{ resource: vip, why: "cleanup" }, "info", "Fail count cleared: vip: cleanup requested"],
     [

@@ -127,6 +127,9 @@ export class Readiness {
       run.config,
       run.active.intersection(this.#active(run.config, now)),
     );
+    const repaired = Object.keys(this.#report?.failed ?? {})
+      .filter((id) => !(id in result.failed) && !(id in result.inconclusive));
+    if (repaired.length > 0) this.executor.noteReady(new Set(repaired));
     this.#ownAnswered = run.request;
     this.#update({ ...result, state: "current", answered: run.answered });
     if (findings.length === 0 && this.#alarms.size === 0) return [];

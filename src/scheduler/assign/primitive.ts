@@ -19,6 +19,7 @@ import { finishAssignment } from "./finish_assignment.ts";
 import { bestNode, initialScore } from "./node_order.ts";
 import { banWithoutRoom } from "./utilization.ts";
 import { intendedNode } from "./intended.ts";
+import { scoresOfBestRank } from "./last_resort.ts";
 
 /** `preferred`: taken if no other node is better. Returns the node that it gets; null: none. */
 export function assignPrimitive(
@@ -92,7 +93,7 @@ function chooseNode(
   resource: Primitive,
   preferred: SchedulerNode | null,
 ): SchedulerNode | null {
-  const { scores } = resource.allowed;
+  const scores = scoresOfBestRank(a, resource);
   const current = activeNode(resource);
   const best = bestNode(a.working, a.usable, scores, current);
   if (best === null) return null;

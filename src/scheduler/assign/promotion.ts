@@ -23,6 +23,7 @@ import { applyColocation } from "./apply_colocation.ts";
 import { isGranted } from "./tickets.ts";
 import { sortInstances } from "./instance_order.ts";
 import { isIntendedPromotion } from "./intended.ts";
+import { promotionRank } from "./last_resort.ts";
 import { addScoresOf } from "./colocated_scores.ts";
 import { hasInfluence } from "./new_colocation.ts";
 
@@ -113,6 +114,7 @@ function sortByWillingness(a: Assignment, clone: Clone): void {
     clone.children,
     (one, other) =>
       Number(isIntendedPromotion(a.working, other)) - Number(isIntendedPromotion(a.working, one)) ||
+      promotionRank(a.working, one) - promotionRank(a.working, other) ||
       other.sortIndex - one.sortIndex || rank(roleOf(other, "now")) - rank(roleOf(one, "now")),
   );
   a.merging[clone.index] = 0;

@@ -6,6 +6,7 @@ import {
   type NodeName,
   type Reason,
   type ResourceId,
+  type ResourceReport,
   type Unit,
   type UnitName,
 } from "../../model/mod.ts";
@@ -77,7 +78,8 @@ export class ActionReasons {
     }
     return this.#operatorReason(resource) ?? this.#ban(resource, node, false) ??
       this.#objection(resource, node) ??
-      whyNowhere(resource) ?? this.#moreReach(target) ?? { kind: "placed", node: target };
+      whyNowhere(resource) ?? this.#moreReach(target) ?? this.#checkFailure(resource, node) ??
+      { kind: "placed", node: target };
   }
 
   #whyRestart(resource: Primitive, node: NodeName, action: GraphAction): Reason {
@@ -108,6 +110,9 @@ export class ActionReasons {
     const stop = resource.actions.find((one) => one.task === "stop" && one.inPlan);
     if (stop?.node?.name === node) return this.#whyRestart(resource, node, action);
     if (stop?.node) return this.#whyStop(resource, stop.node.name as NodeName, stop);
+    if (this.#reportOf(resource.baseId, node)?.retry?.cause === "failures") {
+      return { kind: "retry", resource: resource.baseId, node };
+    }
     const unit = this.#unitOf.get(resource.baseId);
     if (unit?.clone) return { kind: "instance", unit: unit.name, node };
     return { kind: "runsNowhere", prefers: unit?.prefer.includes(node) ? node : null };
@@ -118,7 +123,7 @@ export class ActionReasons {
     if (fault?.kind === "failed") return fault;
     if (resource.nextRole === "stopped") return this.#whyStop(resource, node, action);
     return this.#ban(resource, node, true) ?? this.#objection(resource, node) ??
-      { kind: "otherPromoted", of: topOf(resource).id };
+      this.#checkFailure(resource, node) ?? { kind: "otherPromoted", of: topOf(resource).id };
   }
 
   /** An operator stops or restarts the resource, its group or clone, or something that it needs. */
@@ -158,6 +163,17 @@ export class ActionReasons {
     const unit = this.#unitOf.get(baseId);
     const placement = this.#placements.get(unit?.name);
     return placement?.candidates.find((one) => one.node === node)?.against ?? null;
+  }
+
+  /** The health check of a member of the resource's unit has failed on the node. */
+  #checkFailure({ baseId }: Primitive, node: NodeName): Reason | null {
+    const members = this.#unitOf.get(baseId)?.members ?? [];
+    const failed = members.find(({ id }) => this.#reportOf(id, node)?.retry?.cause === "check");
+    return failed === undefined ? null : { kind: "checkFailed", resource: failed.id, node };
+  }
+
+  #reportOf(id: string, node: NodeName): ResourceReport | undefined {
+    return this.input.nodes.find(({ name }) => name === node)?.resources?.[id as ResourceId];
   }
 
   #moreReach(target: string | null): Reason | null {

@@ -22,6 +22,7 @@ import { unknownOn } from "./obstacles.ts";
 import { membersIn } from "./placements.ts";
 import { reportedAs } from "./read_plan.ts";
 import { isActive, statusOn } from "./resource_status.ts";
+import { withNextAttempt } from "./retries.ts";
 import { type ScheduleInput, unitsByMember } from "./schedule_input.ts";
 
 /** A reason that lasts comes before one that ends by itself. */
@@ -170,10 +171,11 @@ function withoutPlace(
   working: WorkingSet,
   unit: Unit,
   { candidates }: Placement,
-  { quorum, config }: ScheduleInput,
+  input: ScheduleInput,
   lacking: (unit: UnitName) => string | null,
   isChanging: boolean,
 ): readonly BlockReason[] {
+  const { quorum, config } = input;
   const all = membersIn(working, unit);
   // An operator has stopped a member: those after it are as they should be.
   const end = all.findIndex(({ meta }) => meta.targetRole === "stopped");
@@ -193,7 +195,9 @@ function withoutPlace(
   if (config.options.stopAllResources) {
     return [{ reason: { kind: "stopAll" }, passing: false }];
   }
-  const objections = candidates.flatMap(({ against }) => against ?? []);
+  const objections = candidates.flatMap(({ against }) =>
+    against === null ? [] : withNextAttempt(against, working, input)
+  );
   // The unit that it must run with may still be starting, or its instance be promoted.
   const passing = isChanging && objections.some(({ kind }) => kind === "constraint");
   return [{ reason: { kind: "nowhere", what: homeless.baseId, objections }, passing }];

@@ -75,11 +75,23 @@ function reportAfter(
   const report = { ...before, busy: null };
   switch (kind) {
     case "start":
-    case "migrate_from":
-      return { ...report, state: "started", migration: null, definition: definition ?? null };
+    case "migrate_from": {
+      // A retry clears the failures, and the start is assumed to pass its health check.
+      const { retry, check: _, ...rest } = report;
+      const failcount = retry?.cause === "failures" ? 0 : rest.failcount;
+      return {
+        ...rest,
+        failcount,
+        state: "started",
+        migration: null,
+        definition: definition ?? null,
+      };
+    }
     case "stop":
-    case "migrate_to":
-      return { ...report, state: "stopped", promoted: false, migration: null };
+    case "migrate_to": {
+      const { check: _, ...rest } = report;
+      return { ...rest, state: "stopped", promoted: false, migration: null };
+    }
     case "promote":
       return { ...report, promoted: true };
     case "demote":

@@ -18,6 +18,7 @@ import {
 } from "./configured_input.ts";
 import { eachPrimitive } from "./corrected_input.ts";
 import { type Fencing, fencingIn, noQuorumIn } from "./fencing.ts";
+import { lastResortsIn } from "./last_resorts.ts";
 import { withoutDuplicates } from "./multiple_active.ts";
 import { obstaclesIn } from "./obstacles.ts";
 import { factsOf, failuresOf, nodeInputOf, uncleanFacts } from "./reported_facts.ts";
@@ -43,6 +44,7 @@ export function liveInput(input: ScheduleInput): LiveInput {
     obstacles.flatMap(({ resource, node }) => node === null ? resource : []),
   );
   const mayMove = mayMoveIn(input);
+  const locations = addedLocations(input, { obstructed, mayMove });
   const last = lastPlaces(input);
   const shown = withoutDuplicates(input);
   const known = { byId, limitOf, fencing, isGroupOn: groupsIn(input) };
@@ -57,7 +59,8 @@ export function liveInput(input: ScheduleInput): LiveInput {
       input,
       last,
     ),
-    constraints: constraintsOf(config, addedLocations(input, { obstructed, mayMove })),
+    constraints: constraintsOf(config, locations),
+    lastResorts: lastResortsIn(input, locations),
     tickets: [],
     facts: shown.flatMap((node) =>
       node.standing === "unclean"

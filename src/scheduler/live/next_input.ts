@@ -103,11 +103,12 @@ const isGone = ({ standing }: NodePicture): boolean =>
 
 type Reports = Readonly<Record<string, ResourceReport>>;
 
-/** A failure is new or forgotten, or a resource has become unknown or known. */
+/** A failure is new, cleared or due for a retry, or a resource has become unknown or known. */
 const hasNews = (before: Reports, now: Reports): boolean =>
   Object.entries(now).some(([id, report]) => {
     const old = before[id];
     return old === undefined || old.failcount !== report.failcount ||
+      old.retry?.stage !== report.retry?.stage || old.retry?.dueAt !== report.retry?.dueAt ||
       (report.state !== old.state && (NEWS.has(report.state) || old.state === "unknown"));
   });
 

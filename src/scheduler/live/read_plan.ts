@@ -29,8 +29,11 @@ const KINDS: ReadonlyMap<string, OrderAction> = new Map([
   ["migrate_from", "migrate_from"],
 ]);
 
-/** Whether an operation of the resource is under way on the node, or ordered. */
-export type IsBusy = (resource: ResourceId, node: NodeName) => boolean;
+/**
+ * Whether an action must wait for a running or ordered operation of the resource on the node.
+ * `wanted` is the action's task, or null if the action belongs to another resource.
+ */
+export type IsBusy = (resource: ResourceId, node: NodeName, wanted: string | null) => boolean;
 
 export interface ReadPlan {
   /** In an order in which they could be done one by one. */
@@ -65,7 +68,7 @@ export function readPlan(
       resource,
       node,
       after: [...before.ids],
-      waits: before.waits || isBusy(resource, node),
+      waits: before.waits || isBusy(resource, node, action.task),
       meta: Object.fromEntries(action.meta),
       because: reasonOf(action),
     };
@@ -184,7 +187,7 @@ class Before {
       if (follows && isFencing(first)) this.fenced = first.node?.name as NodeName;
       if (!isForNode(first)) this.collect(first, follows && first.inPlan);
       else if (!first.inPlan) {
-        this.waits ||= this.isBusy(reportedAs(first.resource), first.node.name as NodeName);
+        this.waits ||= this.isBusy(reportedAs(first.resource), first.node.name as NodeName, null);
       } else if (follows) {
         const id = this.planned.get(first);
         assert(id !== undefined, "an action of the plan is not in its list");

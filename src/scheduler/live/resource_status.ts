@@ -107,6 +107,13 @@ export const isActive = ({ state, changing, migratedAway }: ResourceStatus): boo
   state === "on" || state === "failed" || state === "stopFailed" ||
   (changing && state !== "unknown" && !migratedAway);
 
+/** The agent has succeeded, and its operation waits only for the health check. A stop may interrupt it. */
+export function isAwaitingCheck({ resources, ordered }: NodePicture, id: ResourceId): boolean {
+  const { busy = null, check } = resources?.[id] ?? {};
+  return check?.state === "pending" && (ordered[id] ?? busy) === busy &&
+    (busy === "start" || busy === "promote" || busy === "migrate_from");
+}
+
 /** Nodes on which any member of the unit is active, in the order of the configuration. */
 export const holdersOf = (unit: Unit, nodes: readonly NodePicture[]): readonly NodeName[] =>
   nodes.filter((node) => unit.members.some((member) => isActive(statusOn(node, member))))

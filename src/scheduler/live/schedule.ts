@@ -1,6 +1,6 @@
 /** The plan for a running cluster. `mod.ts` has the way through the files of this folder. */
 import { baseOf } from "../../agent/mod.ts";
-import type { NodeName, ResourceId, UnitName } from "../../model/mod.ts";
+import type { UnitName } from "../../model/mod.ts";
 import type { Obstacle } from "../input.ts";
 import { drain, runInStages } from "../run.ts";
 import type { Action, Blocked, Transition } from "../transition_plan.ts";
@@ -18,8 +18,9 @@ import { shortLivedIn, targetsToStay } from "./lasting_plan.ts";
 import { type LiveInput, liveInput } from "./live_input.ts";
 import { announcements, withDuplicateStops } from "./multiple_active.ts";
 import { placementsOf } from "./placements.ts";
-import { readPlan } from "./read_plan.ts";
-import { statusOn } from "./resource_status.ts";
+import { type IsBusy, readPlan } from "./read_plan.ts";
+import { isAwaitingCheck, statusOn } from "./resource_status.ts";
+import { withRetries } from "./retries.ts";
 import { type ScheduleInput, unitsByMember } from "./schedule_input.ts";
 import { runAvoidingUnready } from "./unready_nodes.ts";
 
@@ -73,7 +74,7 @@ const isSameAction = (one: Obstacle, other: Obstacle): boolean =>
 function* planInStages(known: ScheduleInput): Generator<void, Plan> {
   const overlapping = overlappingUnits(known);
   const copies = copiesIn(known, overlapping);
-  const input = withoutCopies(known, copies);
+  const input = withRetries(withoutCopies(known, copies));
   const unrestricted = liveInput(input);
   yield;
   const [live, first] = yield* runAvoidingUnready(unrestricted, input);
@@ -115,9 +116,10 @@ function unitsIn(actions: readonly Action[], input: ScheduleInput): ReadonlySet<
   return new Set(actions.flatMap(({ resource }) => unitOf.get(baseOf(resource))?.name ?? []));
 }
 
-const busyIn = ({ nodes }: ScheduleInput) => (id: ResourceId, name: NodeName): boolean => {
+const busyIn = ({ nodes }: ScheduleInput): IsBusy => (id, name, wanted) => {
   const node = nodes.find((one) => one.name === name);
-  return node !== undefined && statusOn(node, { id }).busy;
+  if (node === undefined || !statusOn(node, { id }).busy) return false;
+  return (wanted !== "stop" && wanted !== "demote") || !isAwaitingCheck(node, id);
 };
 
 /** A unit waits for as long as the one that it must run with; for good, if nothing changes that one. */

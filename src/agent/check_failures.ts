@@ -1,0 +1,104 @@
+/**
+ * The effect of a failed or recovered health check on the resource's record.
+ *
+ * A check can fail on all nodes at once, for example while a backend is down. By default a failure
+ * therefore never bans a node. It marks the node, and the DC prefers nodes without a mark
+ * (`scheduler/live/last_resorts.ts`). A configured `on_fail` replaces that rule.
+ */
+import {
+  type CheckResult,
+  clip,
+  type Event,
+  type HistoryEntry,
+  type Instant,
+  LONGEST_REASON,
+  type OnFail,
+  type TimedAction,
+} from "../model/mod.ts";
+import { failcountOf, failuresEvent, noteFailure } from "./failures.ts";
+import { isWatched, monitorsOf, roleOf } from "./monitors.ts";
+import { remember, type ResourceRecord } from "./resource_record.ts";
+
+export interface CheckFailure extends Pick<HistoryEntry, "reason" | "interval" | "wall" | "took"> {
+  readonly cause: CheckResult["cause"];
+  /** The service has not passed the check since it started. */
+  readonly isStarting: boolean;
+}
+
+/** The service has responded, so it is neither frozen nor dead, and a restart seldom helps. */
+const WRONG_RESPONSES: ReadonlySet<CheckResult["cause"]> = new Set(["status", "body", "tls"]);
+
+/** A check counts as the first monitor of the current role. */
+const onFailOf = (record: ResourceRecord): OnFail =>
+  monitorsOf(record)[0]?.onFail ?? record.config?.onFail.monitor ?? "restart";
+
+/** Whether `on_fail` requires that a start or promotion fails if its check never passes. */
+export const failsOperation = (record: ResourceRecord, action: TimedAction): boolean =>
+  (record.config?.onFail[action] ?? "restart") !== "restart" ||
+  !["restart", "ignore", "block"].includes(onFailOf(record));
+
+/**
+ * Whether this start only repeats an attempt that is likely to fail its check again. Dependent
+ * resources do not wait for such a start, because each repetition would cost them a start timeout.
+ */
+export const isRepeatedAttempt = ({ checkFailure, backoff, retry }: ResourceRecord): boolean =>
+  checkFailure?.passedElsewhere === false &&
+  (retry?.stage === "due" || (backoff?.failures ?? 0) > 1);
+
+export function concludeCheckFailure(
+  record: ResourceRecord,
+  failure: CheckFailure,
+  now: Instant,
+): readonly Event[] {
+  if (onFailOf(record) !== "restart") {
+    record.failedByCheck = true;
+    if (record.state !== "started") return [];
+    record.state = "failed";
+    return countFailure(record, failure, now, { mayBan: true });
+  }
+  const isKnown = record.checkFailure !== null;
+  if (record.state !== "started" || (isKnown && record.retry?.stage !== "due")) return [];
+  const restarts = !failure.isStarting && (isKnown || !WRONG_RESPONSES.has(failure.cause));
+  if (restarts) record.state = "failed";
+  record.failedByCheck = restarts;
+  record.checkFailure = { passedElsewhere: false };
+  record.retry = null;
+  return countFailure(record, failure, now, { mayBan: false });
+}
+
+function countFailure(
+  record: ResourceRecord,
+  check: CheckFailure,
+  now: Instant,
+  limit: { readonly mayBan: boolean },
+): readonly Event[] {
+  const interval = monitorsOf(record)[0]?.interval ?? check.interval;
+  const reason = clip(check.reason, LONGEST_REASON);
+  const result = { action: "monitor", meaning: "error", reason, took: check.took } as const;
+  const entry = {
+    ...result,
+    interval,
+    role: roleOf(record),
+    status: 1,
+    wall: check.wall,
+    checkInterval: check.interval,
+  };
+  const before = failcountOf(record);
+  remember(record, entry);
+  noteFailure(record, entry, false, now, limit);
+  const failure = { rc: 1, targetRc: record.promoted ? 8 : 0, interval };
+  return [
+    { kind: "operation", resource: record.id, good: false, ...result, failure },
+    ...failcountOf(record) > before ? [failuresEvent(record)] : [],
+  ];
+}
+
+/** A pass removes the node's mark. Like a monitor, it ends only a failure that needs no recovery. */
+export function concludeCheckRecovery(record: ResourceRecord): void {
+  if (!isWatched(record)) return;
+  record.checkFailure = null;
+  if (!record.failedByCheck) return;
+  record.failedByCheck = false;
+  const monitorsPass = record.monitorSaid.values().every((key) => key.startsWith("running "));
+  if (monitorsPass) record.state = "started";
+}
