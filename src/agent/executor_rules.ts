@@ -1,5 +1,5 @@
 /** What the executor needs from the configuration and from the agents' meta-data. */
-import { addressesOf } from "../config/mod.ts";
+import { virtualIpsOf } from "../config/mod.ts";
 import {
   type ClusterConfig,
   formatAgentRef,
@@ -32,7 +32,7 @@ export const executorRules = (
   areAgentsKnown: agents !== null,
   startFailureIsFatal: config.options.startFailureIsFatal,
   retryFailed: config.retryFailed,
-  virtualIps: new Set(config.resources.flatMap(addressesOf).map(({ address }) => address)),
+  virtualIps: virtualIpsOf(config),
 });
 
 const isWitness = ({ nodes }: ClusterConfig, self: NodeName): boolean =>

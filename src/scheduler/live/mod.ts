@@ -7,11 +7,13 @@
  *                ─► hand_over ─► lasting_plan ─► cycles ─► final_check ─► orders
  *
  * 1. `next_input` combines the cluster state with the previous plan's targets. `copies` hides the
- *    second copy of a resource that allows `overlap`.
+ *    second copy of a resource that allows `overlap`, `retries` hides the fail counts whose
+ *    back-off has ended, and `renames` covers a resource that a node knows under another name.
  * 2. `live_input` assembles the scheduler's input:
  *    - `configured_input`: cluster.toml, with the runtime settings applied;
  *    - `reported_facts`: the role of each resource on each node, from the reports;
  *    - `added_locations`: temporary locations for moves, ping nodes and the last active node;
+ *    - `last_resorts`: ranks for the nodes on which a check or a start has failed;
  *    - `obstacles`: starts that must wait because another node may run the resource;
  *    - `fencing`: the failures that require fencing, and the starts that wait for it;
  *    - `multiple_active`: hides the duplicates that must stop after a split brain.

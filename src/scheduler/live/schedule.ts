@@ -19,6 +19,7 @@ import { type LiveInput, liveInput } from "./live_input.ts";
 import { announcements, withDuplicateStops } from "./multiple_active.ts";
 import { placementsOf } from "./placements.ts";
 import { type IsBusy, readPlan } from "./read_plan.ts";
+import { withPendingRenames } from "./renames.ts";
 import { isAwaitingCheck, statusOn } from "./resource_status.ts";
 import { withRetries } from "./retries.ts";
 import { type ScheduleInput, unitsByMember } from "./schedule_input.ts";
@@ -74,7 +75,7 @@ const isSameAction = (one: Obstacle, other: Obstacle): boolean =>
 function* planInStages(known: ScheduleInput): Generator<void, Plan> {
   const overlapping = overlappingUnits(known);
   const copies = copiesIn(known, overlapping);
-  const input = withRetries(withoutCopies(known, copies));
+  const input = withRetries(withPendingRenames(withoutCopies(known, copies)));
   const unrestricted = liveInput(input);
   yield;
   const [live, first] = yield* runAvoidingUnready(unrestricted, input);

@@ -1,0 +1,27 @@
+/**
+ * While the nodes load a file that renames a resource, the active node and the DC may use different
+ * names for it. The scheduler would consider it absent there, and move or restart its group. This
+ * stage reports it as "unknown" instead, like a resource that is being probed.
+ */
+import { baseOf } from "../../agent/mod.ts";
+import { type ResourceId, sameDigest, STOPPED_REPORT } from "../../model/mod.ts";
+import type { ScheduleInput } from "./schedule_input.ts";
+
+export function withPendingRenames(input: ScheduleInput): ScheduleInput {
+  if (input.nodes.every(({ sameConfig }) => sameConfig)) return input;
+  const { definitions } = input;
+  const nodes = input.nodes.map((node) => {
+    const { sameConfig, resources } = node;
+    if (sameConfig || resources === null) return node;
+    const foreign = Object.entries(resources).flatMap(([id, { definition }]) =>
+      Object.hasOwn(definitions, baseOf(id as ResourceId)) ? [] : definition ?? []
+    );
+    const renamed = Object.entries(definitions).filter(([id, digest]) =>
+      !Object.hasOwn(resources, id) && foreign.some((other) => sameDigest(digest, other))
+    );
+    if (renamed.length === 0) return node;
+    const unknown = renamed.map(([id]) => [id, { ...STOPPED_REPORT, state: "unknown" }]);
+    return { ...node, resources: { ...resources, ...Object.fromEntries(unknown) } };
+  });
+  return { ...input, nodes };
+}
