@@ -348,7 +348,8 @@ const SETTINGS = {
     healthCheck,
     null,
     "An HTTP, TCP or command health check. A start is complete when " +
-      "the check passes, and a failed check counts as a failed monitor.",
+      "the check passes. If the check fails, the resource moves to another node, but it never " +
+      "stops on all nodes.",
   ),
   overlap: optional(
     boolean,
