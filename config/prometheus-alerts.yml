@@ -104,6 +104,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A standby node cannot reach {{ $labels.resource }} on {{ $labels.node }}"
+      - alert: HbStrayResource
+        expr: hb_resource_stray == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.name }} is active or enabled outside of hb on {{ $labels.node }}"
       - alert: HbHealthCheckNotPassing
         expr: hb_health_check_passing == 0
         for: 5m

@@ -169,7 +169,11 @@ function checkCrash(
     outcome.kind === "exited" && meaning.verdict !== "running" &&
     (crashedAtStart(outcome.output) || isCrashLoop(record, now));
   return crashed && startFailureIsFatal
-    ? { ...meaning, severity: "hard", reason: `${meaning.reason}, right after its start` }
+    ? {
+      ...meaning,
+      severity: "hard",
+      reason: `${meaning.reason || "the unit has stopped"}, right after its start`,
+    }
     : meaning;
 }
 

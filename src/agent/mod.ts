@@ -28,4 +28,4 @@ export * from "./operation.ts";
 export { type ResourceSaved, SAVED_RESOURCES, type SavedResources } from "./resource_report.ts";
 export { stopOrder, type StopStep } from "./stop_order.ts";
 export type { CheckAttempt } from "./operation.ts";
-export { reasonIn } from "./output.ts";
+export { reasonIn, unitProperties } from "./output.ts";

@@ -21,6 +21,7 @@ import { configLines } from "./config.ts";
 import { checkAgainst, RUNNING } from "./check_against.ts";
 import { firewallProblems } from "./check_firewall.ts";
 import { checkDrbd } from "./check_drbd.ts";
+import { checkEnabledUnits } from "./check_units.ts";
 import { type Command, CONFIG_FILE, type Given } from "./command.ts";
 import { SOCKET } from "./daemon.ts";
 import { ExitCode } from "./exit_code.ts";
@@ -126,6 +127,7 @@ async function lookAtHost(
   const problems = [
     ...checkHost(parsed, node, { ...facts, agents }, file),
     ...await checkDrbd(parsed, node, file, world),
+    ...await checkEnabledUnits(parsed, node, file, world),
     ...await keyProblems(config.keysFile, world),
     ...await sbdProblems(parsed, config, node, world, file),
     ...await firewallProblems(parsed, node, file, world),

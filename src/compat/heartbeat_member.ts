@@ -223,6 +223,7 @@ export class HeartbeatMember {
       case "arbiterAnswered":
       case "pingAnswered":
       case "externalChecks":
+      case "hostScanned":
       case "readinessDue":
       case "readinessVerified":
       case "sbd":

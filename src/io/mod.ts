@@ -18,6 +18,7 @@
  *     process/   child processes: start, input, output, timeout, exit
  *     link/      cluster links
  *     external_check/  health checks from standby nodes
+ *     strays/    units and virtual IPs that are active or enabled outside of hb
  *     ping/      ICMP echo
  *     arbiter/   the etcd client
  *     alert/     alert delivery
@@ -54,6 +55,7 @@ export {
   runInquiry,
   runOperation,
   runTool,
+  scanUnits,
 } from "./on_demand.ts";
 export { runDaemon } from "./daemon/run_daemon.ts";
 export { type NewFile, writeDurably, writeTogether } from "./file/durable_file.ts";

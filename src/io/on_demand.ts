@@ -6,6 +6,7 @@ import type * as firewalld from "./facts/firewalld.ts";
 import type * as sbd from "./fence/sbd_check.ts";
 import type * as shells from "./process/root_shell.ts";
 import type * as tools from "./process/run_tool.ts";
+import type * as units from "./strays/units.ts";
 
 export const runOperation: typeof agents.runOperation = async (...given) =>
   await (await import("./agent/run_agent.ts")).runOperation(...given);
@@ -33,3 +34,6 @@ export const checkSbd: typeof sbd.checkSbd = async (...given) =>
 
 export const openRootShell: typeof shells.openRootShell = async (...given) =>
   await (await import("./process/root_shell.ts")).openRootShell(...given);
+
+export const scanUnits: typeof units.scanUnits = async (...given) =>
+  await (await import("./strays/units.ts")).scanUnits(...given);

@@ -79,7 +79,8 @@ async function simple(call: Call): Promise<number> {
 
 /** Omits the warnings that Pacemaker lacks, because scripts expect crm_mon to report OK then. */
 function asInPacemaker({ failover: _, ...document }: StatusDocument): StatusDocument {
-  return { ...document, snapshot: { ...document.snapshot, splitBrains: [] } };
+  const nodes = document.snapshot.nodes.map(({ strays: _, ...node }) => node);
+  return { ...document, snapshot: { ...document.snapshot, nodes, splitBrains: [] } };
 }
 
 type Format = "text" | "html" | "cgi" | "xml" | "old xml" | "none";

@@ -13,6 +13,7 @@ import type { OneOf } from "./one_of.ts";
 import type { Release } from "./release.ts";
 import type { AgentAction } from "./report.ts";
 import type { Millis } from "./time.ts";
+import type { Stray } from "./stray.ts";
 
 export type Event = OneOf<Events>;
 
@@ -134,6 +135,9 @@ interface Events {
   /** A health check passes on the active `node`, but fails from a standby node. */
   externalCheckFailed: UnreachableService & { node: NodeName };
   externalCheckCleared: { node: NodeName; resource: ResourceId };
+  /** A resource runs, or would start, outside of hb on this node or on a peer. */
+  strayFound: { node: NodeName; stray: Stray };
+  strayCleared: { node: NodeName; stray: Stray };
   /** This node's readiness for a resource has changed. `problem` is null if it is ready again. */
   readiness: { node: NodeName; resource: ResourceId; problem: string | null };
   /** These units could not fail over now. `why` describes the first. Only the DC reports it. */

@@ -61,6 +61,8 @@ export * from "./settings.ts";
 export * from "./shell_word.ts";
 export * from "./spelling.ts";
 export * from "./stop_evidence.ts";
+export * from "./single_instance.ts";
+export * from "./stray.ts";
 export * from "./terms.ts";
 export * from "./time.ts";
 export * from "./unit.ts";

@@ -20,6 +20,7 @@ import {
 import { READINESS_REPORT } from "./readiness.ts";
 import { RETRY_STATUS } from "./retry.ts";
 import { SBD_REPORT } from "./sbd.ts";
+import { STRAY } from "./stray.ts";
 import { WATCHDOG_REPORT } from "./watchdog.ts";
 
 /**
@@ -183,6 +184,8 @@ export const NODE_REPORT = v.object({
   readiness: v.optional(READINESS_REPORT),
   /** Absent if no external health check fails. */
   externalChecks: v.optional(EXTERNAL_CHECK_REPORT),
+  /** Absent if there are none, or if the node runs an older hb. */
+  strays: v.optional(v.array(STRAY)),
   /** Which ping nodes it reaches; absent: it does not know yet. */
   pings: byName(v.boolean(), named<PingName>()),
   resources: byName(RESOURCE_REPORT, named<ResourceId>()),

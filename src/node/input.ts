@@ -12,6 +12,7 @@ import type {
   PingName,
   ResourceId,
   SbdReport,
+  Stray,
   UnitName,
   WallTime,
   WatchdogReport,
@@ -58,6 +59,8 @@ export type Input =
   | { readonly kind: "sbd"; readonly reports: readonly SbdReport[] }
   /** This node's external health checks have new results. */
   | { readonly kind: "externalChecks"; readonly report: ExternalCheckReport }
+  /** The active and enabled units and the virtual IPs on this host, including those that hb runs. */
+  | { readonly kind: "hostScanned"; readonly findings: readonly Stray[] }
   /** This host's readiness must be verified. The engine verifies nothing before the first such input. */
   | { readonly kind: "readinessDue" }
   | { readonly kind: "readinessVerified"; readonly findings: readonly ReadinessFinding[] }

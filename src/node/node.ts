@@ -198,6 +198,8 @@ export class Node {
         return safeguards.take(input, now);
       case "externalChecks":
         return this.#tell(...this.#parts.external.update(input.report));
+      case "hostScanned":
+        return this.#tell(...this.#parts.strays.noteScan(input.findings, now));
       case "readinessDue":
         return this.#parts.readiness.schedule();
       case "readinessVerified":
@@ -296,6 +298,7 @@ export class Node {
         attributes.confirm(message.report);
         this.#parts.executor.notePeerReports(message.report.resources);
         this.#parts.readiness.notePeer(reports.of(from));
+        this.#tell(...this.#parts.strays.notePeer(reports.of(from)));
         this.#parts.exemption.noteSettingsOf(from, message.settings);
         return this.#tell(...wishes.take(from, message.settings, now));
       case "want":
@@ -360,6 +363,7 @@ export class Node {
     this.#parts.attributes.dampen(this.#inForce.config.nodes, now);
     this.#runResources(now);
     this.#out.push(...this.#parts.readiness.settle(this.#inForce.config, now));
+    this.#tell(...this.#parts.strays.settle());
     // Last, so that peers and the next daemon see the result of the whole step.
     this.#speak(now);
     this.#save(now);
@@ -487,6 +491,7 @@ export class Node {
         written: attributes.written,
         readiness: this.#parts.readiness.of(self),
         externalChecks: this.#parts.external.report,
+        strays: this.#parts.strays.report,
         unreachable: this.#parts.lastGenerations.reported,
         ...safeguards.reported,
       },

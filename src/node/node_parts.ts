@@ -20,6 +20,7 @@ import { Persistence } from "./persistence.ts";
 import { Readiness } from "./readiness/readiness.ts";
 import { Safeguards } from "./safeguards.ts";
 import { ShutdownProgress } from "./shutdown_progress.ts";
+import { Strays } from "./strays.ts";
 import { Wishes } from "./wishes.ts";
 
 export type NodeParts = Readonly<ReturnType<typeof makeParts>>;
@@ -72,6 +73,7 @@ export function makeParts(init: NodeInit) {
     readiness: new Readiness(self, generation, membership, reports, executor),
     reports,
     safeguards: new Safeguards(config, watched, saved?.fencing ?? [], unfenced, random.fork(), now),
+    strays: new Strays(self, executor, wishes),
     transactions: new Transactions(
       { ...watched, generation, change, executor, wall, wishes },
       init.text,

@@ -39,6 +39,7 @@ export type Reported = Pick<
   | "unreachable"
   | "watchdog"
   | "sbd"
+  | "strays"
   | "pings"
   | "readiness"
 >;

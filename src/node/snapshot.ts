@@ -27,6 +27,7 @@ import type {
   Role,
   Score,
   StopEvidence,
+  Stray,
   UnitName,
   WatchdogReport,
 } from "../model/mod.ts";
@@ -163,6 +164,8 @@ export interface NodeView {
   readonly sbdProblems?: readonly { readonly device: string; readonly problem: string }[];
   /** Absent if no external health check fails. */
   readonly externalChecks?: ExternalCheckReport;
+  /** Resources that run, or would start, outside of hb on the node; absent if there are none. */
+  readonly strays?: readonly Stray[];
   /** Absent for a witness, an offline node and an older hb. */
   readonly readiness?: ReadinessView;
   readonly pings: Readonly<Record<PingName, boolean>>;

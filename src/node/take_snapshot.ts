@@ -252,6 +252,7 @@ function ownWords(name: NodeName, sources: SnapshotSources) {
   const { votes = 1, witness = false } = node ?? {};
   const told = name === self ? safeguards.reported : reports.of(name);
   const externalChecks = name === self ? sources.external.report : reports.of(name)?.externalChecks;
+  const strays = name === self ? sources.strays.report : reports.of(name)?.strays;
   const sbdProblems = sbdDevicesFor(config.fencing, name).flatMap((device) => {
     const problem = sbdProblem(device, name, safeguards.sbdOf(name));
     return problem === null ? [] : [{ device: device.name, problem }];
@@ -262,6 +263,7 @@ function ownWords(name: NodeName, sources: SnapshotSources) {
     watchdog: told?.watchdog ?? null,
     pings: told?.pings ?? {},
     ...externalChecks && { externalChecks },
+    ...strays && { strays },
     ...sbdProblems.length > 0 && { sbdProblems },
   };
 }

@@ -50,4 +50,5 @@ export const isSame = (one: Reported, other: Reported): boolean =>
   one.written === other.written && one.readiness === other.readiness &&
   one.externalChecks === other.externalChecks && one.unreachable === other.unreachable &&
   one.fencing === other.fencing && one.fenced === other.fenced &&
-  one.watchdog === other.watchdog && one.sbd === other.sbd && one.pings === other.pings;
+  one.watchdog === other.watchdog && one.sbd === other.sbd && one.strays === other.strays &&
+  one.pings === other.pings;

@@ -61,6 +61,18 @@ function factsOf(event: Event, snapshot: Snapshot): Facts | null {
         facts: { node: self, rsc: event.resource, desc, rc, status, ...monitor },
       };
     }
+    case "strayFound":
+    case "strayCleared": {
+      // Every node logs the event, but only the affected node sends the alert.
+      if (event.node !== self) return null;
+      const rc = event.kind === "strayFound" ? "1" : "0";
+      const operation = { task: "stray", target_rc: "0", interval: "0", status: "0" };
+      const desc = describe(event).text;
+      return {
+        kind: "resource",
+        facts: { node: self, rsc: event.stray.resource, desc, rc, ...operation },
+      };
+    }
     case "externalCheckFailed":
     case "externalCheckCleared": {
       const rc = event.kind === "externalCheckFailed" ? "1" : "0";

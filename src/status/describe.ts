@@ -6,6 +6,7 @@ import { count, formatAge, listFew, listOf } from "./format.ts";
 import { CHECK_PHRASES } from "./health_checks.ts";
 import { levelsWord, versionOf } from "./versions.ts";
 import { describeFork } from "./warn_of_revisions.ts";
+import { describeStray, describeStrayCleared } from "./strays.ts";
 
 /** What is said of an event, and how loudly. */
 export interface Description {
@@ -307,6 +308,8 @@ const SENTENCES: Sentences = {
     problem === null
       ? info(`SBD ready: ${device} can fence this node`)
       : warning(`SBD not ready: ${device} cannot fence this node: ${problem}`),
+  strayFound: (found) => warning(describeStray(found)),
+  strayCleared: (cleared) => info(describeStrayCleared(cleared)),
   externalCheckFailed: (service) => warning(describeUnreachable(service)),
   externalCheckCleared: ({ resource, node }) =>
     info(`External health check warning cleared: ${resource} on ${node}`),

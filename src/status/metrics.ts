@@ -9,6 +9,7 @@ import { everywhere, heldTwice, isDisabled, isUp, namesUp, type Place } from "./
 import { isMixed } from "./versions.ts";
 import { warningsOf } from "./warnings.ts";
 import { expose, type Figure, type Sample } from "./exposition.ts";
+import { straysOf } from "./strays.ts";
 
 /**
  * All of them, in their order, with what Prometheus says of each. They are gauges, and those in `_total`
@@ -52,6 +53,8 @@ const HELP = {
   hb_health_check_passing: "1 if the health check passes; 0 if it fails, is pending or cannot run.",
   hb_external_check_failed:
     "1 if the health check passes on the node but fails from a standby node; otherwise absent.",
+  hb_resource_stray:
+    "1 if a unit or virtual IP of the resource is active or enabled outside of hb; otherwise absent.",
   hb_unit_blocked: "1 if the resource, group or clone is blocked.",
   hb_units_held_twice:
     "Number of resources, groups and clones that are active on too many nodes (split brain).",
@@ -149,6 +152,9 @@ function figuresOf(
     hb_external_check_failed: unreachableServices(snapshot).map((
       { resource, node },
     ) => [{ resource, node }, 1]),
+    hb_resource_stray: straysOf(snapshot).map((
+      { node, stray: { resource, kind, name, interface: device } },
+    ) => [{ resource, node, kind, name: device === undefined ? name : `${name}%${device}` }, 1]),
     hb_unit_blocked: units.map(({ name, blocked }) => [{ unit: name }, blocked !== null]),
     hb_units_held_twice: heldTwice(snapshot).length,
     hb_split_brains_unacknowledged: snapshot.splitBrains?.length ?? 0,

@@ -62,6 +62,7 @@ export {
 export { type Gap, storiesOf, type Story } from "./story.ts";
 export { warningsOf, whyNotStopped } from "./warnings.ts";
 export { count, formatAge, formatTask, formatWall, listFew, listOf } from "./format.ts";
+export { describeStray } from "./strays.ts";
 export { isMixed } from "./versions.ts";
 export {
   addHistoryRoutes,

@@ -19,6 +19,7 @@ import { warnOfRejectedFiles } from "./rejected_files.ts";
 import { adviceOnDeadtime } from "./screen_links.ts";
 import { warnOfPastSplitBrains } from "./split_brains.ts";
 import { everywhere, heldTwice, isUp, resourceNames, selfOf } from "./standing.ts";
+import { warnOfStrays } from "./strays.ts";
 import { warnOfVersions } from "./versions.ts";
 import { warnOfExemptions } from "./warn_of_exemptions.ts";
 import { warnOfRevisions } from "./warn_of_revisions.ts";
@@ -41,6 +42,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfUnits(snapshot),
     ...warnOfConnectivity(snapshot),
     ...warnOfHealthChecks(snapshot),
+    ...warnOfStrays(snapshot),
     ...warnOfExternalChecks(snapshot),
     ...warnOfExemptions(snapshot),
     ...snapshot.warnings.map(warning),

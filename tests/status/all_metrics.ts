@@ -18,6 +18,7 @@ const externalChecks = {
   failures: [],
   unreachable: [{ resource: resourceId("vip"), check: "", from: n2, detail: "", advice: "" }],
 };
+const strays = [{ resource: resourceId("vip"), kind: "unit", name: "vip.service" }] as const;
 const failed = [{ unit: web, resource: resourceId("vip"), reason: "no interface" }];
 const readiness = { verified: true, failed, inconclusive: [], excluded: [] };
 export const ALL_METRICS: StatusDocument = {
@@ -25,7 +26,7 @@ export const ALL_METRICS: StatusDocument = {
   snapshot: {
     ...snapshot,
     units,
-    nodes: snapshot.nodes.map((node) => ({ ...node, externalChecks, readiness })),
+    nodes: snapshot.nodes.map((node) => ({ ...node, externalChecks, strays, readiness })),
   },
   failover: { units: [{ unit: web, from: n1, to: null, state: "impossible", obstacles: [] }] },
   addressRepairs: { vip: 1 },

@@ -114,6 +114,17 @@ const TABLE: Told = {
       "SBD not ready: ipmi cannot fence this node: sbd is not running",
     ],
   ],
+  strayFound: [[
+    { node: n2, stray: { resource: resourceId("data"), kind: "fstab", name: "srv.mount" } },
+    "warning",
+    "Unit enabled: /etc/fstab on n2 starts srv.mount at boot, outside of hb. Add the option " +
+    "noauto to its entry. Run on n2: systemctl daemon-reload",
+  ]],
+  strayCleared: [[
+    { node: n2, stray: { resource: resourceId("nginx"), kind: "unit", name: "nginx.service" } },
+    "info",
+    "Warning cleared: nginx.service on n2 is no longer reported as active outside of hb",
+  ]],
   externalCheckFailed: [[
     {
       node: n1,

@@ -21,6 +21,7 @@ import { hostFacts } from "../facts/host.ts";
 import { ReadinessVerifier } from "../readiness/verifier.ts";
 import { virtualIps } from "../readiness/verify.ts";
 import { KeptPrograms } from "../run/kept_programs.ts";
+import { StrayScanner } from "../strays/scanner.ts";
 import { AddressInterfaces } from "../vip/address_interfaces.ts";
 import { hostAddresses, repairs, reviewAddresses } from "../vip/vip.ts";
 
@@ -33,6 +34,7 @@ export class Surroundings {
   readonly #sbd: SbdMonitor;
   readonly #alerts: Alerts;
   readonly #units: UnitOverrides;
+  readonly #strays: StrayScanner;
   readonly #programs: KeptPrograms;
   readonly #addresses: AddressInterfaces;
 
@@ -69,6 +71,11 @@ export class Surroundings {
     this.readiness = new ReadinessVerifier(self, () => hostFacts(this.config.keysFile), turn);
     this.#alerts = new Alerts(complain);
     this.#units = new UnitOverrides(complain);
+    this.#strays = new StrayScanner(
+      self,
+      (findings) => turn({ kind: "hostScanned", findings }),
+      complain,
+    );
     this.#programs = new KeptPrograms(`${runtime}/run`, say);
     hostAddresses.configure(virtualIps(config.resources), config.links, self);
     this.#addresses = new AddressInterfaces(self, hostAddresses, repairs, {
@@ -91,6 +98,7 @@ export class Surroundings {
     void this.#units.configure(this.config.resources);
     this.#programs.start(this.config.runs);
     this.readiness.start();
+    this.#strays.start(this.config);
     const swap = swapWarning();
     if (swap !== null) this.say("warning", swap);
   }
@@ -109,6 +117,7 @@ export class Surroundings {
     this.arbiterWrites.configure(config.arbiter);
     this.watchdog.configure(config.watchdog);
     void this.#units.configure(config.resources);
+    this.#strays.configure(config);
     this.#programs.configure(config.runs);
   }
 
@@ -129,6 +138,7 @@ export class Surroundings {
   /** What takes its time: the arbiter's vote is given back, and programs end. */
   async leave(): Promise<void> {
     this.readiness.close();
+    this.#strays.close();
     await Promise.all([this.arbiter.close(), this.#programs.close()]);
   }
 
