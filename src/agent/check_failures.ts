@@ -9,9 +9,11 @@ import {
   type CheckResult,
   clip,
   type Event,
+  type HealthCheck,
   type HistoryEntry,
   type Instant,
   LONGEST_REASON,
+  type Millis,
   type OnFail,
   type TimedAction,
 } from "../model/mod.ts";
@@ -27,6 +29,31 @@ export interface CheckFailure extends Pick<HistoryEntry, "reason" | "interval" |
 
 /** The service has responded, so it is neither frozen nor dead, and a restart seldom helps. */
 const WRONG_RESPONSES: ReadonlySet<CheckResult["cause"]> = new Set(["status", "body", "tls"]);
+
+/**
+ * Whether a failed attempt ends the wait for a starting service before the operation's timeout.
+ * Some services respond with errors while they start, so a response counts only after several times
+ * the usual start time. A service that does not respond may be in a long crash recovery.
+ */
+export function endsStartup(
+  { usualStartTime }: ResourceRecord,
+  { interval }: HealthCheck,
+  result: CheckResult,
+  waited: Millis,
+): boolean {
+  if (result.verdict !== "failed" || result.isTemporary || !WRONG_RESPONSES.has(result.cause)) {
+    return false;
+  }
+  // Waiting does not repair a certificate.
+  if (result.cause === "tls") return true;
+  return usualStartTime !== null && waited >= Math.max(2000, 3 * interval, 4 * usualStartTime);
+}
+
+/** Learns the start time from the history of a node on which the check passes. */
+export function noteStartTime(record: ResourceRecord, history: readonly HistoryEntry[]): void {
+  const starts = history.filter(({ action }) => action === "start" || action === "promote");
+  if (starts.length > 0) record.usualStartTime = Math.max(...starts.map(({ took }) => took));
+}
 
 /** A check counts as the first monitor of the current role. */
 const onFailOf = (record: ResourceRecord): OnFail =>
@@ -97,6 +124,7 @@ function countFailure(
 export function concludeCheckRecovery(record: ResourceRecord): void {
   if (!isWatched(record)) return;
   record.checkFailure = null;
+  noteStartTime(record, record.history);
   if (!record.failedByCheck) return;
   record.failedByCheck = false;
   const monitorsPass = record.monitorSaid.values().every((key) => key.startsWith("running "));

@@ -8,6 +8,7 @@ import {
   type ResourceReport,
 } from "../model/mod.ts";
 import { nextBackoff } from "./backoff.ts";
+import { noteStartTime } from "./check_failures.ts";
 import { failuresExpireAt, forgetFailures, hasNewDefinition } from "./failures.ts";
 import { isFinal, meaningOf } from "./meaning.ts";
 import type { OperationEnd } from "./operation.ts";
@@ -49,8 +50,10 @@ export class FailureClearing {
     if (isExplained && mayRecoverAutomatically(record)) this.cleanUp(record, "verified");
   }
 
-  notePeerReport(record: ResourceRecord, { check }: ResourceReport): void {
-    if (check?.state !== "passing" || record.checkFailure?.passedElsewhere !== false) return;
+  notePeerReport(record: ResourceRecord, { check, history }: ResourceReport): void {
+    if (check?.state !== "passing") return;
+    noteStartTime(record, history);
+    if (record.checkFailure?.passedElsewhere !== false) return;
     record.checkFailure = { passedElsewhere: true };
     this.owner.save();
   }

@@ -26,6 +26,7 @@ import {
 import {
   concludeCheckFailure,
   concludeCheckRecovery,
+  endsStartup,
   failsOperation,
   isRepeatedAttempt,
 } from "./check_failures.ts";
@@ -264,8 +265,8 @@ export class HealthChecks {
     const { record, check } = watch;
     const { from, until, waiting } = startup;
     const cannotRun = result.verdict === "unknown" && result.cause !== "exhausted";
-    // Waiting does not repair a certificate.
-    const mayStillPass = (now < until && result.cause !== "tls") || result.verdict === "passed";
+    const mayStillPass = result.verdict === "passed" ||
+      (now < until && !endsStartup(record, check, result, since(from, now)));
     if (!watch.count.healthy && !cannotRun && mayStillPass) {
       watch.dueAt = later(now, Math.min(check.interval, 1000, Math.max(20, since(from, now) / 4)));
       return this.#report(watch, "pending", result);

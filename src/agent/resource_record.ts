@@ -9,6 +9,7 @@ import {
   type Instant,
   type InstructionId,
   type Migration,
+  type Millis,
   type OperationFailures,
   type ResourceConfig,
   type ResourceId,
@@ -48,6 +49,8 @@ export interface ResourceRecord {
   backoff: Backoff | null;
   /** The health check has failed, and has not passed on this node since. */
   checkFailure: { readonly passedElsewhere: boolean } | null;
+  /** The duration of the last start that led to a passing check, on any node; null if unknown. */
+  usualStartTime: Millis | null;
   /** Derived from the failures and the back-off at each tick. */
   retry: RetryStatus | null;
   history: readonly HistoryEntry[];
@@ -98,6 +101,7 @@ export function newRecord(config: ResourceConfig, clone: CloneTraits | null): Re
     failedAs: null,
     backoff: null,
     checkFailure: null,
+    usualStartTime: null,
     retry: null,
     history: [],
     rivals: new Map(),

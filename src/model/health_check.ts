@@ -53,6 +53,8 @@ export type CheckResult =
       | "tls"
       | "exit";
     readonly detail: string;
+    /** HTTP status 503: the service itself reports that it is not ready yet. */
+    readonly isTemporary?: true;
   }
   | {
     /** The attempt proves nothing about the service. */

@@ -7,6 +7,7 @@ import { clusterConfig, type Shape } from "../cluster_config.ts";
 import { MINUTE, n1, n2, n3, ServiceRig } from "./service_rig.ts";
 
 const BAD_GATEWAY: CheckResult = { verdict: "failed", cause: "status", detail: "HTTP status 502" };
+const WARMING_UP: CheckResult = { ...BAD_GATEWAY, detail: "HTTP status 503", isTemporary: true };
 const FROZEN: CheckResult = { verdict: "failed", cause: "timeout", detail: "no response" };
 const EXPIRED: CheckResult = { verdict: "failed", cause: "tls", detail: "certificate expired" };
 const AGENT = 'agent = "ocf:heartbeat:Dummy"';
@@ -122,13 +123,36 @@ Deno.test("a service that fails its check does not move to an unready standby", 
 });
 
 Deno.test("a slow start gets its timeout, also on a node that failed earlier", () => {
-  const rig = cluster();
-  failOn(rig, [n1]);
-  rig.during(5000);
-  assertEquals(rig.ask(n1, { kind: "move", unit: unitName("web"), to: n1 }), null);
-  assertEquals(rig.during(25_000), move(n2, n1));
-  failOn(rig, []);
-  assertEquals(rig.during(MINUTE), []);
+  for (const result of [WARMING_UP, FROZEN]) {
+    const rig = cluster();
+    failOn(rig, [n1], result);
+    rig.during(5000);
+    assertEquals(rig.ask(n1, { kind: "move", unit: unitName("web"), to: n1 }), null);
+    assertEquals(rig.during(25_000), move(n2, n1));
+    failOn(rig, []);
+    assertEquals(rig.during(MINUTE), []);
+  }
+});
+
+Deno.test("a service that usually starts quickly moves on if it responds with errors after a start", () => {
+  const restarted = cluster();
+  failOn(restarted, [n1]);
+  restarted.host(n1).running.delete(nginx);
+  restarted.tell(n1, { kind: "processEnded", resource: nginx });
+  assertEquals(restarted.during(5000), ["stop nginx n1", "start nginx n1", ...move(n1, n2)]);
+  const moved = cluster();
+  failOn(moved, [n2]);
+  moved.ask(n1, { kind: "move", unit: unitName("web"), to: n2 });
+  assertEquals(moved.during(5000), [...move(n1, n2), ...move(n2, n1)]);
+});
+
+Deno.test("a service that always responds with errors while it starts gets its time on every node", () => {
+  const rig = waitingOnN1();
+  assertEquals(rig.during(15_000), []);
+  failOn(rig, [n2]);
+  rig.during(2000);
+  rig.ask(n1, { kind: "move", unit: unitName("web"), to: n2 });
+  assertEquals(rig.during(25_000), move(n1, n2));
 });
 
 function waitingOnN1(shape: Partial<Shape> = {}): ServiceRig {

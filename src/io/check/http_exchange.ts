@@ -19,7 +19,13 @@ export async function exchangeHttp(
   const detail = `HTTP status ${head.status}`;
   if (!(check.status?.includes(head.status) ?? head.status < 400)) {
     const expected = check.status?.join(" or ") ?? "200 to 399";
-    return { verdict: "failed", cause: "status", detail: `${detail}, expected ${expected}` };
+    const temporary = head.status === 503 ? { isTemporary: true } as const : {};
+    return {
+      verdict: "failed",
+      cause: "status",
+      detail: `${detail}, expected ${expected}`,
+      ...temporary,
+    };
   }
   if (check.body === undefined || await contains(readBody(input, head), check.body)) {
     return { verdict: "passed", cause: null, detail };
