@@ -11,6 +11,7 @@ import { fakeWorld } from "../cli/fake_world.ts";
 import type { Shape } from "../cluster_config.ts";
 import { documentOf, n1, n2, n3, web } from "../status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
+import { ServiceRig } from "./service_rig.ts";
 
 const FENCING = '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/usr/local/bin/power"]';
 const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://192.0.2.1:2379"]\nttl = "4s"';
@@ -245,6 +246,26 @@ Deno.test("a ping node that both nodes have lost does not prevent a failover", (
   rig.lose(n1);
   rig.run(10_000);
   assertEquals(rig.runsOn(n2), ["vip", "nginx"]);
+});
+
+Deno.test("a node on which the health check has failed is not ready until hb cleanup", () => {
+  const nginx = [
+    'agent = "ocf:heartbeat:Dummy"',
+    'check = { http = "http://127.0.0.1/", interval = "1s" }',
+  ];
+  const rig = new ServiceRig({
+    nodes: 2,
+    groups: ["web: vip nginx prefer n1"],
+    resource: { nginx },
+  }).boot();
+  rig.check = (node) => node === n1 ? { verdict: "failed", cause: "status", detail: "502" } : null;
+  rig.run(10_000);
+  assertEquals(states(status(rig)), ["web unready n1"]);
+  assertMatch(nagios(status(rig)).line, /^CLUSTER WARN: Failover .*hb cleanup nginx --node n1/);
+  rig.check = () => null;
+  request(rig, { kind: "cleanup", resource: null, node: null });
+  rig.run(3000);
+  assertEquals(nagios(status(rig)).code, 0);
 });
 
 const location = (where: string): string => `[[location]]\nresource = "web"\n${where}`;

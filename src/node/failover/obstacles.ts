@@ -41,11 +41,14 @@ export function exclusionOf(
     : { node, reason: describeBan(ban.resource, ban), remedy: `run: ${clearCommand(ban)}` };
 }
 
+const cleanup = (resource: string, node: NodeName): string =>
+  `fix the cause, then run: hb cleanup ${resource} --node ${node}`;
+
 function remedyFor(objection: Reason): string | null {
   switch (objection.kind) {
     case "failures":
     case "cannotRun":
-      return `fix the cause, then run: hb cleanup ${objection.resource} --node ${objection.node}`;
+      return cleanup(objection.resource, objection.node);
     case "otherConfig":
       return "make the cluster.toml files identical";
     case "standing": {
@@ -63,6 +66,10 @@ function remedyFor(objection: Reason): string | null {
 export function defectOf(unit: Unit, node: NodePicture): FailoverObstacle | null {
   const { name, attributes, readiness, resources } = node;
   for (const { id } of unit.members) {
+    if (resources?.[id]?.retry?.cause === "check") {
+      const reason = `the last health check of ${id} on ${name} failed`;
+      return { node: name, reason, remedy: cleanup(id, name) };
+    }
     if (resources?.[id]?.state === "started") continue;
     if (readiness?.failed[id] !== undefined) {
       const reason = `${name} failed the readiness verification of ${id}`;
