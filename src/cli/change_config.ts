@@ -7,6 +7,7 @@ import {
   hashOfText,
   parseConfig,
 } from "../config/mod.ts";
+import { nodesLacking } from "../model/mod.ts";
 import { type ChangeRequest, isRejected, type Snapshot } from "../node/mod.ts";
 import { listOf, type StatusDocument } from "../status/mod.ts";
 import { newAgentWarnings } from "./agent_warnings.ts";
@@ -97,10 +98,11 @@ export async function changeConfig(change: Change, given: Given, world: World): 
     }
     start ??= world.now();
     const { text, checks, document, previewStatus } = edited;
+    const olderNodes = nodesLacking("checkTrials", document.snapshot.nodes);
     const request: ChangeRequest = {
       ...{ id, base, text, what, login, force, withoutQuorum },
       // An older daemon refuses these fields.
-      ...forceChecks && checks.length > 0 && { forceChecks },
+      ...forceChecks && !olderNodes.includes(document.madeBy) && { forceChecks },
       ...previewStatus !== undefined && { dryRun: true },
     };
     const result = await commitChange(request, start + timeout, given, world);

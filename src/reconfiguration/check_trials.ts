@@ -74,9 +74,15 @@ export function planTrials(
     const report = instances.get(resource)?.map(([, report]) => report)
       .find(({ promoted }) => role === undefined || promoted === (role === "promoted"));
     if (report === undefined) return [];
-    const current = report.check?.state ?? null;
+    const current = stateOfActiveCheck(report);
     return [{ ...changed, virtualIps, current, isUnmanaged: wishes.unmanaged.here(resource) }];
   });
+}
+
+/** A pending check counts as failing if a start waits for it, or if it has failed here before. */
+function stateOfActiveCheck({ check, busy, retry }: ResourceReport): PlannedTrial["current"] {
+  const isOverdue = check?.state === "pending" && (busy !== null || retry?.cause === "check");
+  return isOverdue ? "failing" : check?.state ?? null;
 }
 
 /** A failing or pending check keeps running, whatever state it has given the resource. */
@@ -116,7 +122,7 @@ function excuseFor(
   { verdict, cause }: CheckResult,
 ): TrialResult["excuse"] {
   if (cause === "exhausted" || cause === "cancelled") return "inconclusive";
-  const isNoWorse = current === "failing" || current === "pending" ||
+  const isNoWorse = current === "failing" ||
     (current === "unknown" && verdict === "unknown");
   if (isNoWorse) return "alreadyFailing";
   // The state of the service does not explain a missing program, user or CA file.

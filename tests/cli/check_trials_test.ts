@@ -133,10 +133,21 @@ Deno.test("the check of a stopped resource is accepted with a warning", async ()
 Deno.test("only a change that can make a check fail causes a trial", async () => {
   const rig = cluster();
   await hb(rig, n2, setPort(8080));
-  for (const setting of ["fall 3", "interval 2s", "timeout 3s"]) {
+  for (const setting of ["fall 3", "interval 2s", "timeout 1500ms", "timeout --unset"]) {
     assertNotMatch(await hb(rig, n2, `set resource.app.check.${setting}`), /health check|^\[1/);
   }
   assertMatch(await hb(rig, n2, "set resource.app.check.timeout 1s"), /passed/);
+});
+
+Deno.test("pcs tries a check whose default timeout it shortens, unless it is forced", async () => {
+  const resource = { app: [AGENT, 'monitor = "4s"', `check = { http = "${url(81)}" }`] };
+  const rig = cluster({ resource });
+  for (const key of ["timeout", "interval"]) {
+    await hb(rig, n2, `set resource.app.check.${key} --unset`);
+  }
+  const update = "tool pcs resource update app op monitor interval=2s";
+  assertMatch(await hb(rig, n2, update), /^\[1\].*n1 rejected/s);
+  assertMatch(await hb(rig, n2, `${update} --force`), /^\[0\].*is forced/s);
 });
 
 Deno.test("a check with a role is tried only on instances in that role", async () => {

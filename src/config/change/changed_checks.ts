@@ -6,7 +6,7 @@ import {
   type ResourceId,
 } from "../../model/mod.ts";
 import { addressesOf } from "../check/addresses.ts";
-import { redefinedKeys } from "./difference.ts";
+import { differing, redefinedKeys } from "./difference.ts";
 
 export interface ChangedCheck {
   readonly resource: ResourceId;
@@ -41,8 +41,6 @@ export const virtualIpsOf = ({ resources }: ClusterConfig): ReadonlySet<string> 
   new Set(resources.flatMap(addressesOf).map(({ address }) => address));
 
 /** The interval, the counters and a longer timeout cannot make an attempt fail. */
-function isEquivalent(old: HealthCheck | undefined, check: HealthCheck): boolean {
-  if (old === undefined || check.timeout < old.timeout) return false;
-  const { interval, rise, fall, timeout } = check;
-  return JSON.stringify({ ...old, interval, rise, fall, timeout }) === JSON.stringify(check);
-}
+const isEquivalent = (old: HealthCheck | undefined, check: HealthCheck): boolean =>
+  old !== undefined && check.timeout >= old.timeout &&
+  differing(old, check, ["interval", "rise", "fall", "timeout"]).length === 0;

@@ -204,7 +204,7 @@ function namedLines(
 }
 
 /** Keys with other values, as cluster.toml calls them. Values may be secret, and are not told. */
-function differing(one: object, other: object, but: readonly string[]): readonly string[] {
+export function differing(one: object, other: object, but: readonly string[]): readonly string[] {
   const [before, after] = [one, other].map((each) =>
     new Map<string, unknown>(Object.entries(each))
   );
