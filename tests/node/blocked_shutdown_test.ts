@@ -84,3 +84,13 @@ Deno.test("the last node stops an address whose order constraints cannot be sati
   assertMatch(logOf(rig, n1), /Stopping resources: front, because hb is shutting down and the DC/);
   assertEquals(rig.effects(n1, "exit").map(({ code }) => code), [0]);
 });
+
+Deno.test("a shutdown stops a failed resource whose on_fail blocks the DC", () => {
+  const blocks = 'operation = [{ name = "monitor", interval = "1s", on_fail = "block" }]';
+  const rig = Rig.settled({ nodes: 2, alone: ["app"], resource: { app: [...ON_N1, blocks] } });
+  rig.host(n1).running.delete(resourceId("app"));
+  rig.run(3000);
+  assertEquals(rig.runsOn(n2), []);
+  shutDown(rig, n1);
+  assertMatch(logOf(rig, n1), /Stopping resources: app, because hb is shutting down/);
+});
