@@ -9,6 +9,7 @@ import {
   withoutQuorum,
 } from "../status/mod.ts";
 import { ask, askPicture, askStatus, fail, type Failure, SOCKET } from "./daemon.ts";
+import { describeCheck } from "./check_outcome.ts";
 import type { Given, Option } from "./command.ts";
 import { ExitCode } from "./exit_code.ts";
 import { inSeconds } from "./format.ts";
@@ -106,6 +107,8 @@ export interface AwaitedOrder {
    * for them, the command fails without waiting for its timeout.
    */
   readonly affects?: readonly string[];
+  /** The command succeeds only if the health checks of `affects` pass. Others mention a failure. */
+  readonly needsChecks?: boolean;
   /** The DC drops the request if it cannot carry it out. Other requests remain in effect. */
   readonly isOneShot?: boolean;
   /** Called for each new status, in the order of time. */
@@ -179,12 +182,21 @@ async function awaitEffect(
   for (;;) {
     const document = await askStatus(given, world);
     if (!document.ok) return fail(document.problem, world);
-    const progress = progressOf(order, document.value);
+    const { affects = [], needsChecks = false } = order;
+    const effect = progressOf(order, document.value);
+    const pendingCheck = effect.kind === "done" && needsChecks
+      ? describeCheck("pending", affects, document.value)
+      : null;
+    const progress: Progress = pendingCheck === null
+      ? effect
+      : { kind: "waiting", what: pendingCheck };
     const passed = world.now() - start;
     if (progress.kind === "done") {
       const text = `${progress.text} after ${inSeconds(passed)}`;
       world.print([text, ...progress.more ?? []].join("; "));
-      return ExitCode.done;
+      const failing = describeCheck("failing", affects, document.value);
+      if (failing !== null) world.complain(`Warning: ${failing}`);
+      return failing !== null && needsChecks ? ExitCode.couldNot : ExitCode.done;
     }
     if (progress.kind === "failed") {
       world.complain(`Cannot ${order.what}: ${progress.text}`);
@@ -197,8 +209,7 @@ async function awaitEffect(
       ]);
       return ExitCode.couldNot;
     }
-    const { affects = [] } = order;
-    if (affects.length > 0 && passed >= FAST_PATH) {
+    if (affects.length > 0 && pendingCheck === null && passed >= FAST_PATH) {
       watch ??= new (await import("./pending_work.ts")).IdleWatch(affects, world.now());
       if (await isIdle(watch, document.value, given, world)) {
         world.complain(explainIdle(order, progress.what, document.value));

@@ -34,6 +34,7 @@ export const move: Command = {
       body: { resource: name, node: node ?? null, ...forced(given, before) },
       asked: `move requested for ${name}`,
       affects: [name],
+      needsChecks: true,
       isOneShot: true,
       judge: judgeMove(before, name as UnitName, from, node as NodeName | undefined),
     };

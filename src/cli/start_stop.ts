@@ -1,5 +1,6 @@
 /** `hb start`, `hb stop` and `hb restart`: of a resource, group or clone. */
 import { promotedOn, type StatusDocument } from "../status/mod.ts";
+import { describeCheck } from "./check_outcome.ts";
 import type { Command } from "./command.ts";
 import {
   awaitingReports,
@@ -51,13 +52,17 @@ export const start: Command = {
     const target = targetOf(name, before);
     if (target !== null && !isToStop(target) && runsOn(target, before).length > 0) {
       // The request still overrides an earlier stop that an unreachable node may have stored.
-      const text = `${tellRunning(target, before)} already`;
+      const failing = describeCheck("failing", [name], before);
+      const text = `${tellRunning(target, before)} already${
+        failing === null ? "" : `, but ${failing}`
+      }`;
       return { ...orderOn(name, "start"), code: ExitCode.done, text };
     }
     return {
       ...orderOn(name, "start"),
       asked: `start requested for ${name}`,
       affects: [name],
+      needsChecks: true,
       judge: (document) => judgeStart(name, document),
     };
   }),
@@ -81,6 +86,7 @@ export const restart: Command = {
       ...orderOn(name, "restart"),
       asked: `restart requested for ${name}`,
       affects: [name],
+      needsChecks: true,
       judge: (document) => judgeRestart(name, before, document),
     };
   }),

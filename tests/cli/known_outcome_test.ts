@@ -3,6 +3,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { nodeName } from "../../src/model/mod.ts";
 import type { Shape } from "../cluster_config.ts";
 import { Rig, WEB } from "../node/rig.ts";
+import { ServiceRig } from "../node/service_rig.ts";
 import { activeOn, hb } from "./simulated_cluster.ts";
 
 const [n1, n2] = [nodeName("n1"), nodeName("n2")];
@@ -44,7 +45,7 @@ Deno.test("hb start and hb restart report a start that fails on every node", asy
     const rig = Rig.settled({ nodes: 2, ...WEB });
     await hb(rig, n2, before);
     for (const name of rig.names) rig.host(name).mishaps.set("start nginx", "fails");
-    assertMatch(await promptly(rig, line), /^\[1\] Cannot \w+ web: .*nginx/, line);
+    assertMatch(await promptly(rig, line), /^\[1\] Cannot \w+ web: .*nginx.*next attempt at/, line);
   }
 });
 
@@ -78,4 +79,26 @@ Deno.test("hb standby waits for the promotion score that a later monitor sets", 
     return Promise.resolve();
   };
   assertMatch(await hb(rig, n2, "standby n1", { pause }), /^\[0\].*dbs is now promoted on n2/);
+});
+
+Deno.test("commands report a service that runs although its health check fails", async () => {
+  const check = 'check = { http = "http://127.0.0.1/", interval = "1s" }';
+  const nginx = ['agent = "ocf:heartbeat:Dummy"', check];
+  const rig = new ServiceRig({
+    nodes: 2,
+    ...WEB,
+    defaults: ['timeouts = { start = "2s" }'],
+    resource: { nginx },
+  }).boot();
+  rig.check = () => ({ verdict: "failed", cause: "status", detail: "HTTP status 502" });
+  rig.run(10_000);
+  const failing = "the health check of nginx fails on n\\d .*HTTP status 502";
+  const expect = async (line: string, pattern: string): Promise<void> =>
+    assertMatch(await hb(rig, n2, line), new RegExp(`^${pattern}.*${failing}`, "s"), line);
+  await expect("start web", "\\[0\\] web runs on .* already, but ");
+  await expect("move web", "\\[1\\] web now runs on");
+  await expect("restart web", "\\[1\\] web has restarted");
+  await hb(rig, n2, "stop web");
+  await expect("start web", "\\[1\\] web runs on");
+  await expect(`standby ${activeOn(rig, "nginx")[0]}`, "\\[0\\] n\\d is in standby");
 });
