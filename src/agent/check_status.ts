@@ -7,7 +7,7 @@ export function noteCheckStatus(record: ResourceRecord, status: CheckStatus): re
   const before = record.check?.state ?? "pending";
   const { state } = status;
   const [name, detail] = [clip(status.name, LONGEST_REASON), clip(status.detail, LONGEST_REASON)];
-  record.check = { name, state, detail };
+  record.check = { ...status, name, detail };
   const isRoutine = state === "pending" || (state === "passing" && before === "pending");
   return isRoutine || state === before
     ? []

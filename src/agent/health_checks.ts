@@ -330,13 +330,21 @@ export class HealthChecks {
   #report(
     watch: Watch,
     state: CheckStatus["state"],
-    { cause, detail }: Pick<CheckResult, "cause" | "detail">,
+    { cause, detail, certificate }:
+      & Pick<CheckResult, "cause" | "detail">
+      & Pick<CheckStatus, "certificate">,
     failure: readonly Event[] = [],
   ): void {
-    const key = `${state} ${cause ?? detail}`;
+    const key = `${state} ${cause ?? detail} ${certificate?.notAfter}`;
     if (key === watch.reported && failure.length === 0) return;
     watch.reported = key;
-    const events = noteCheckStatus(watch.record, { name: checkName(watch.check), state, detail });
+    const status = {
+      name: checkName(watch.check),
+      state,
+      detail,
+      ...certificate && { certificate },
+    };
+    const events = noteCheckStatus(watch.record, status);
     this.owner.changed(watch.record, failure.length > 0 ? failure : events);
   }
 }

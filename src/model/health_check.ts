@@ -1,5 +1,6 @@
 /** A health check tests a service the way that a client uses it. */
 import * as v from "valibot";
+import { CERTIFICATE_VALIDITY, type CertificateValidity } from "./certificate.ts";
 import { byName, type Read, SAVED, SENTENCE } from "./schema.ts";
 
 /** Exactly one of `http`, `tcp` and `command` is set. */
@@ -39,7 +40,13 @@ export type CheckRequest = Omit<HealthCheck, "interval" | "rise" | "fall" | "rol
 
 /** The result of one attempt. `detail` is one line without secrets. */
 export type CheckResult =
-  | { readonly verdict: "passed"; readonly cause: null; readonly detail: string }
+  | {
+    readonly verdict: "passed";
+    readonly cause: null;
+    readonly detail: string;
+    /** Present for an HTTPS check once hb has read the server's certificate. */
+    readonly certificate?: CertificateValidity;
+  }
   | {
     readonly verdict: "failed";
     /** `unreachable` includes a connect timeout; `timeout` means no complete response. */
@@ -69,6 +76,7 @@ export const CHECK_STATUS = v.object({
   name: SENTENCE,
   state: v.picklist(["pending", "passing", "failing", "unknown"]),
   detail: SENTENCE,
+  certificate: v.optional(CERTIFICATE_VALIDITY),
 });
 export interface CheckStatus extends Read<typeof CHECK_STATUS> {}
 

@@ -13,6 +13,7 @@ export * from "./agent_ref.ts";
 export * from "./ban.ts";
 export * from "./bounds.ts";
 export * from "./bug.ts";
+export * from "./certificate.ts";
 export * from "./cluster.ts";
 export * from "./command_line.ts";
 export * from "./computed.ts";

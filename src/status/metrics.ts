@@ -51,6 +51,8 @@ const HELP = {
   hb_resource_managed: "1 if the resource is managed, 0 if it is unmanaged.",
   hb_resource_failcount: "Fail count of the resource on the node.",
   hb_health_check_passing: "1 if the health check passes; 0 if it fails, is pending or cannot run.",
+  hb_certificate_expiry_timestamp_seconds:
+    "Expiry time of the certificate of a passing HTTPS health check.",
   hb_external_check_failed:
     "1 if the health check passes on the node but fails from a standby node; otherwise absent.",
   hb_resource_stray:
@@ -149,6 +151,11 @@ function figuresOf(
     hb_health_check_passing: activeChecks(snapshot).map((
       { resource, node, name, state },
     ) => [{ resource, node, check: name }, state === "passing"]),
+    hb_certificate_expiry_timestamp_seconds: activeChecks(snapshot).flatMap((
+      { resource, node, name, certificate },
+    ) =>
+      certificate ? [[{ resource, node, check: name }, certificate.notAfter / 1000] as const] : []
+    ),
     hb_external_check_failed: unreachableServices(snapshot).map((
       { resource, node },
     ) => [{ resource, node }, 1]),

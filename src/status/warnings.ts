@@ -12,6 +12,7 @@ import { OTHER_TERMS } from "./describe.ts";
 import { warnOfExternalChecks } from "./external_checks.ts";
 import { warnOfFailover } from "./failover.ts";
 import { isUnreachable, uncleanBecause } from "./fence_state.ts";
+import { warnOfCertificates } from "./certificates.ts";
 import { warnOfHealthChecks } from "./health_checks.ts";
 import { warnOfPrograms } from "./programs.ts";
 import { warnOfReadiness } from "./readiness.ts";
@@ -42,6 +43,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfUnits(snapshot),
     ...warnOfConnectivity(snapshot),
     ...warnOfHealthChecks(snapshot),
+    ...warnOfCertificates(document),
     ...warnOfStrays(snapshot),
     ...warnOfExternalChecks(snapshot),
     ...warnOfExemptions(snapshot),

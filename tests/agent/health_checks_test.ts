@@ -162,3 +162,12 @@ Deno.test("many due checks begin in batches", () => {
   const rig = ExecutorRig.busy(...many);
   assertEquals([0, 0, 10, 20].map((now) => rig.tick(now).running.size), [16, 16, 32, 40]);
 });
+
+Deno.test("the report has the certificate of a passing check, and follows its renewal", () => {
+  const rig = started();
+  for (const notAfter of [1000, 2000]) {
+    const certificate = { notBefore: 0, notAfter };
+    answer(rig, result({ verdict: "passed", cause: null, detail: "HTTP status 200", certificate }));
+    assertEquals(rig.of("a").check?.certificate, certificate);
+  }
+});

@@ -11,10 +11,19 @@ export interface Certificate {
   readonly renew: () => Promise<void>;
 }
 
-export async function withCertificate(act: (made: Certificate) => Promise<void>): Promise<void> {
+const SERVER_EXTENSIONS: readonly string[] = [
+  "subjectAltName=IP:127.0.0.1",
+  "basicConstraints=CA:FALSE",
+];
+
+export async function withCertificate(
+  act: (made: Certificate) => Promise<void>,
+  extensions: readonly string[] = SERVER_EXTENSIONS,
+  days = 2,
+): Promise<void> {
   const room = await Deno.makeTempDir();
   const [certificate, keyFile] = [`${room}/cert.pem`, `${room}/key.pem`];
-  const renew = () => make(certificate, keyFile);
+  const renew = () => make(certificate, keyFile, extensions, days);
   try {
     await renew();
     const [cert, key] = [certificate, keyFile].map((path) => Deno.readTextFileSync(path));
@@ -24,12 +33,17 @@ export async function withCertificate(act: (made: Certificate) => Promise<void>)
   }
 }
 
-async function make(certificate: string, key: string): Promise<void> {
+async function make(
+  certificate: string,
+  key: string,
+  extensions: readonly string[],
+  days: number,
+): Promise<void> {
   const { success, stderr } = await new Deno.Command("openssl", {
     args: [
-      ..."req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2".split(" "),
-      ..."-subj /CN=localhost -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE"
-        .split(" "),
+      ..."req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes".split(" "),
+      ...["-days", String(days), "-subj", "/CN=localhost"],
+      ...extensions.flatMap((extension) => ["-addext", extension]),
       ...["-keyout", key, "-out", certificate],
     ],
   }).output();

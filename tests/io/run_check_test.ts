@@ -127,6 +127,23 @@ Deno.test("an HTTPS check verifies the certificate", () =>
     assertEquals((await runCheck(check)).cause, "tls");
   }));
 
+Deno.test("an HTTPS check names the defect of a certificate that curl would accept", async () => {
+  const cases = [
+    [["basicConstraints=CA:FALSE"], /failed: the certificate has no subjectAltName/],
+    [["basicConstraints=CA:TRUE", "subjectAltName=DNS:localhost"], /is marked as a CA/],
+  ] as const;
+  for (const [extensions, expected] of cases) {
+    await withCertificate(async ({ cert, key, certificate: caFile }) => {
+      await using server = Deno.serve(
+        { ...LOOPBACK, cert, key, onListen() {} },
+        () => new Response(),
+      );
+      const http = `https://127.0.0.1:${server.addr.port}/`;
+      assertMatch((await runCheck({ http, host: "localhost", caFile, timeout })).detail, expected);
+    }, extensions);
+  }
+});
+
 Deno.test("a command check distinguishes a failure from a command that cannot run", async () => {
   const run = (command: string[], more: Partial<CheckRequest> = {}) =>
     runCheck({ command, timeout, ...more });

@@ -6,7 +6,13 @@ import { ALL_SAFEGUARDS } from "./guarded.ts";
 
 const program = { name: "watch", user: "root", for: 1, ends: 0, why: null } as const;
 const { snapshot } = ALL_SAFEGUARDS;
-const check = { name: "http://127.0.0.1/", state: "passing", detail: "HTTP status 200" } as const;
+const certificate = { notBefore: 0, notAfter: Date.UTC(2100, 0) };
+const check = {
+  name: "https://127.0.0.1/",
+  state: "passing",
+  detail: "HTTP status 200",
+  certificate,
+} as const;
 const units = snapshot.units.map((unit) => ({
   ...unit,
   resources: unit.resources.map((each) => ({

@@ -10,7 +10,10 @@ import { checkEndpoint, type CheckResult } from "../../model/mod.ts";
 import { AF_INET, AF_INET6, type Bytes, isScarcity } from "../host/libc.ts";
 import { ipv4Bytes, parseIpv4, parseIpv6 } from "../net/ip.ts";
 import { query, withAttributes } from "../net/netlink.ts";
+import { CertificateCache, type TlsServer } from "./certificate_cache.ts";
 import { runCheck } from "./run_check.ts";
+
+const certificates = new CertificateCache();
 
 export async function runLocalCheck(
   { check, virtualIps }: CheckAttempt,
@@ -22,7 +25,12 @@ export async function runLocalCheck(
     absent.push(address);
     return address.includes(":") ? "::1" : "127.0.0.1";
   };
-  const result = await runCheck(check, { signal, redirect });
+  const servers: TlsServer[] = [];
+  const onHandshake = (server: TlsServer): void => void servers.push(server);
+  const result = withCertificate(
+    await runCheck(check, { signal, redirect, onHandshake }),
+    servers[0],
+  );
   const [address] = absent;
   if (address === undefined) return result;
   const why = `${address} is not on this node`;
@@ -30,6 +38,15 @@ export async function runLocalCheck(
   return result.verdict === "failed" && await isListening(bytesOf(address), port).catch(() => false)
     ? { verdict: "passed", cause: null, detail: `listening; no request sent because ${why}` }
     : { ...result, detail: `${result.detail} on loopback; ${why}` };
+}
+
+function withCertificate(result: CheckResult, server: TlsServer | undefined): CheckResult {
+  if (server === undefined || result.verdict !== "passed") return result;
+  const reading = certificates.lookUp(server);
+  if (reading === null) return result;
+  return reading.ok
+    ? { ...result, certificate: reading.value }
+    : { ...result, detail: `${result.detail}; certificate expiry unknown: ${reading.problem}` };
 }
 
 const bytesOf = (address: string): Bytes =>

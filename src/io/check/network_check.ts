@@ -15,13 +15,17 @@ import { SharedCalls } from "../host/shared_calls.ts";
 import { within } from "../host/time_limit.ts";
 import { CA_BUNDLES } from "../net/ca_bundles.ts";
 import { abortHandshake } from "./abort_handshake.ts";
+import type { TlsServer } from "./certificate_cache.ts";
 import { exchangeHttp } from "./http_exchange.ts";
 import { resolveHost } from "./resolve.ts";
+import { describeTlsProblem } from "./tls_problem.ts";
 
 export interface NetworkOptions {
   readonly signal?: AbortSignal;
   /** Maps a resolved address to the address to connect to. */
   readonly redirect?: (address: string) => string;
+  /** Called after a successful TLS handshake. */
+  readonly onHandshake?: (server: TlsServer) => void;
 }
 
 /** If a timeout fires this late, hb itself was stalled and may have missed the response. */
@@ -35,9 +39,9 @@ const caReads = new SharedCalls<string[]>();
 export async function runNetworkCheck(
   check: CheckRequest,
   endpoint: CheckEndpoint,
-  { signal, redirect = (address) => address }: NetworkOptions,
+  { signal, redirect = (address) => address, onHandshake = () => {} }: NetworkOptions,
 ): Promise<CheckResult> {
-  const attempt = new Attempt(check, endpoint, redirect);
+  const attempt = new Attempt(check, endpoint, redirect, onHandshake);
   const start = bootNow();
   const result = await within(check.timeout, attempt.run(), signal);
   attempt.close();
@@ -57,6 +61,7 @@ class Attempt {
     private readonly check: CheckRequest,
     private readonly endpoint: CheckEndpoint,
     private readonly redirect: (address: string) => string,
+    private readonly onHandshake: (server: TlsServer) => void,
   ) {}
 
   async run(): Promise<CheckResult> {
@@ -101,10 +106,12 @@ class Attempt {
 
   async #startTls(tcp: Deno.TcpConn, caCerts: string[]): Promise<Deno.TlsConn> {
     const hostname = this.check.host ?? this.endpoint.host;
+    const { hostname: address, port } = tcp.remoteAddr;
     this.#phase = "setup";
     const tls = this.#own(await Deno.startTls(tcp, { hostname, caCerts }));
     this.#phase = "tls";
     await tls.handshake();
+    this.onHandshake({ address, port, name: hostname });
     return tls;
   }
 
@@ -147,7 +154,11 @@ class Attempt {
           ? { verdict: "failed", cause: "refused", detail: "connection refused" }
           : { verdict: "failed", cause: "unreachable", detail: `cannot connect: ${detail}` };
       case "tls":
-        return { verdict: "failed", cause, detail: `TLS handshake failed: ${detail}` };
+        return {
+          verdict: "failed",
+          cause,
+          detail: `TLS handshake failed: ${describeTlsProblem(detail)}`,
+        };
       case "protocol":
         return { verdict: "failed", cause, detail };
     }

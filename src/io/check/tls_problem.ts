@@ -1,0 +1,14 @@
+/** Explains the certificate errors of the runtime's TLS library, which is stricter than curl. */
+
+const EXPLANATIONS: readonly (readonly [RegExp, string])[] = [
+  // A version 1 certificate has no extensions.
+  [
+    /not valid for any names|UnsupportedCertVersion/,
+    "the certificate has no subjectAltName, and hb ignores the common name; reissue it",
+  ],
+  [/CaUsedAsEndEntity/, "the server's certificate is marked as a CA; reissue it with CA:FALSE"],
+];
+
+/** Returns other messages unchanged. */
+export const describeTlsProblem = (message: string): string =>
+  EXPLANATIONS.find(([pattern]) => pattern.test(message))?.[1] ?? message;
