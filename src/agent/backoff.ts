@@ -12,6 +12,8 @@ export interface Backoff {
   /** The time of the last failure. */
   readonly at: Instant;
   readonly wall: WallTime;
+  /** The health check has since passed on another node, which ends the incident. */
+  readonly passedElsewhere: boolean;
 }
 
 export const shortDelay = (failures: number): Millis =>
@@ -22,5 +24,5 @@ export const longDelay = (failures: number): Millis =>
 /** Continues the series of failures, or begins a new one if the last failure was long ago. */
 export function nextBackoff(last: Backoff | null, wall: WallTime, now: Instant): Backoff {
   const continues = last !== null && since(last.at, now) < 2 * longDelay(last.failures);
-  return { failures: continues ? last.failures + 1 : 1, at: now, wall };
+  return { failures: continues ? last.failures + 1 : 1, at: now, wall, passedElsewhere: false };
 }

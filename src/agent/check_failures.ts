@@ -68,9 +68,9 @@ export const failsOperation = (record: ResourceRecord, action: TimedAction): boo
  * Whether this start only repeats an attempt that is likely to fail its check again. Dependent
  * resources do not wait for such a start, because each repetition would cost them a start timeout.
  */
-export const isRepeatedAttempt = ({ checkFailure, backoff, retry }: ResourceRecord): boolean =>
-  checkFailure?.passedElsewhere === false &&
-  (retry?.stage === "due" || (backoff?.failures ?? 0) > 1);
+export const isRepeatedAttempt = ({ hasFailedCheck, backoff, retry }: ResourceRecord): boolean =>
+  hasFailedCheck && backoff?.passedElsewhere === false &&
+  (retry?.stage === "due" || backoff.failures > 1);
 
 export function concludeCheckFailure(
   record: ResourceRecord,
@@ -83,12 +83,12 @@ export function concludeCheckFailure(
     record.state = "failed";
     return countFailure(record, failure, now, { mayBan: true });
   }
-  const isKnown = record.checkFailure !== null;
+  const isKnown = record.hasFailedCheck;
   if (record.state !== "started" || (isKnown && record.retry?.stage !== "due")) return [];
   const restarts = !failure.isStarting && (isKnown || !WRONG_RESPONSES.has(failure.cause));
   if (restarts) record.state = "failed";
   record.failedByCheck = restarts;
-  record.checkFailure = { passedElsewhere: false };
+  record.hasFailedCheck = true;
   record.retry = null;
   return countFailure(record, failure, now, { mayBan: false });
 }
@@ -123,7 +123,7 @@ function countFailure(
 /** A pass removes the node's mark. Like a monitor, it ends only a failure that needs no recovery. */
 export function concludeCheckRecovery(record: ResourceRecord): void {
   if (!isWatched(record)) return;
-  record.checkFailure = null;
+  record.hasFailedCheck = false;
   noteStartTime(record, record.history);
   if (!record.failedByCheck) return;
   record.failedByCheck = false;

@@ -31,7 +31,7 @@ export class FailureClearing {
   cleanUp(record: ResourceRecord, why: ForgottenWhy): void {
     if (cleanupConfirmsStop(record)) record.startedAt = null;
     this.#clear(record, why);
-    if (record.checkFailure === null) record.backoff = null;
+    if (!record.hasFailedCheck) record.backoff = null;
     if (record.state === "started" || busyWith(record) !== null) return;
     record.state = "unknown";
     this.owner.changed(record, []);
@@ -53,8 +53,8 @@ export class FailureClearing {
   notePeerReport(record: ResourceRecord, { check, history }: ResourceReport): void {
     if (check?.state !== "passing") return;
     noteStartTime(record, history);
-    if (record.checkFailure?.passedElsewhere !== false) return;
-    record.checkFailure = { passedElsewhere: true };
+    if (record.backoff?.passedElsewhere !== false) return;
+    record.backoff = { ...record.backoff, passedElsewhere: true };
     this.owner.save();
   }
 
@@ -71,7 +71,7 @@ export class FailureClearing {
     // A failure that still needs its recovery keeps its `on_fail`, and a failed stop its block.
     const isSettled = record.state === "started" || record.state === "stopped";
     if (isSettled && busyWith(record) === null && hasNewDefinition(record)) {
-      record.checkFailure = null;
+      record.hasFailedCheck = false;
       this.cleanUp(record, "redefined");
     }
     this.#updateRetry(record, now);

@@ -1,15 +1,14 @@
 /** The failures of a resource on this node, counted for each operation (Pacemaker: fail-count). */
+import { digestOfDefinition } from "../config/mod.ts";
 import {
   type Event,
   type HistoryEntry,
   INFINITY,
   type Instant,
-  isSameCheck,
   later,
   NEVER,
   type OnFail,
   type OperationFailures,
-  type ResourceConfig,
 } from "../model/mod.ts";
 import { nextBackoff } from "./backoff.ts";
 import { isSameService, type ResourceRecord } from "./resource_record.ts";
@@ -60,16 +59,15 @@ export function noteFailure(
 }
 
 /** The agent keeps the definition of its start, but a changed check applies immediately. */
-function failingDefinition({ running, runningAs, config }: ResourceRecord): ResourceConfig | null {
+export function failingDefinition({ running, runningAs, config }: ResourceRecord): string | null {
   const used = running?.operation.resource ?? runningAs ?? config;
-  if (used === null || config === null || isSameService(used, config)) return config ?? used;
-  return used;
+  if (used === null) return null;
+  return digestOfDefinition(config !== null && isSameService(used, config) ? config : used);
 }
 
 /** Whether the agent, the parameters or the check have changed since the last failure. */
 export const hasNewDefinition = ({ failedAs, config }: ResourceRecord): boolean =>
-  failedAs !== null && config !== null && failedAs !== config &&
-  (!isSameService(failedAs, config) || !isSameCheck(failedAs.check, config.check));
+  failedAs !== null && config !== null && failedAs !== digestOfDefinition(config);
 
 /** Pacemaker does not count soft failures of migrations and reloads: a restart follows them. */
 const COUNTED: ReadonlySet<string> = new Set([
@@ -86,8 +84,8 @@ export function forgetFailures(record: ResourceRecord): void {
   record.failedAt = null;
   record.lastFailure = null;
   // A check that still fails keeps its mark; otherwise this node would look better than it is.
-  if (record.check?.state === "failing" && record.checkFailure !== null) return;
-  record.checkFailure = null;
+  if (record.check?.state === "failing" && record.hasFailedCheck) return;
+  record.hasFailedCheck = false;
   record.failedAs = null;
 }
 

@@ -44,11 +44,11 @@ export interface ResourceRecord {
   failures: readonly OperationFailures[];
   failedAt: Instant | null;
   lastFailure: HistoryEntry | null;
-  /** The definition that had the last failure. */
-  failedAs: ResourceConfig | null;
+  /** The digest of the definition that had the last failure. */
+  failedAs: string | null;
   backoff: Backoff | null;
   /** The health check has failed, and has not passed on this node since. */
-  checkFailure: { readonly passedElsewhere: boolean } | null;
+  hasFailedCheck: boolean;
   /** The duration of the last start that led to a passing check, on any node; null if unknown. */
   usualStartTime: Millis | null;
   /** Derived from the failures and the back-off at each tick. */
@@ -100,7 +100,7 @@ export function newRecord(config: ResourceConfig, clone: CloneTraits | null): Re
     lastFailure: null,
     failedAs: null,
     backoff: null,
-    checkFailure: null,
+    hasFailedCheck: false,
     usualStartTime: null,
     retry: null,
     history: [],

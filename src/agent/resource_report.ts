@@ -24,7 +24,7 @@ import {
 } from "../model/mod.ts";
 import { type Agents, isReloadable } from "./agent_traits.ts";
 import { nextBackoff } from "./backoff.ts";
-import { failcountOf } from "./failures.ts";
+import { failcountOf, failingDefinition } from "./failures.ts";
 import { busyWith, type ResourceRecord } from "./resource_record.ts";
 
 export function reportOf(
@@ -64,9 +64,16 @@ const RESOURCE_SAVED = v.object({
   failures: v.optional(v.array(operationFailures(SAVED)), []),
   failedAt: v.nullable(moment),
   lastFailure: v.nullable(historyEntry(SAVED)),
-  failedAs: v.optional(RESOURCE_CONFIG),
-  backoff: v.optional(v.object({ failures: SAVED.number, at: moment, wall: SAVED.number })),
-  checkFailure: v.optional(v.object({ passedElsewhere: v.boolean() })),
+  failedAs: v.optional(v.string()),
+  backoff: v.optional(
+    v.object({
+      failures: SAVED.number,
+      at: moment,
+      wall: SAVED.number,
+      passedElsewhere: v.boolean(),
+    }),
+  ),
+  hasFailedCheck: v.optional(v.boolean()),
   /** The definition it runs with, so that it is stopped as it was started. */
   running: v.nullable(RESOURCE_CONFIG),
   startedAt: v.nullable(moment),
@@ -83,21 +90,21 @@ export type SavedResources = Read<typeof SAVED_RESOURCES>;
 /** The resources that run here or have failures. */
 export const savedOf = (records: readonly ResourceRecord[]): SavedResources =>
   Object.fromEntries(
-    records.filter(({ failures, checkFailure, runningAs }) =>
-      failures.length > 0 || checkFailure !== null || runningAs !== null
+    records.filter(({ failures, hasFailedCheck, runningAs }) =>
+      failures.length > 0 || hasFailedCheck || runningAs !== null
     )
       .map((record) => [record.id, savedRecord(record)]),
   );
 
 const savedRecord = (record: ResourceRecord): ResourceSaved => {
   const { failures, failedAt, lastFailure, runningAs, startedAt, promoted } = record;
-  const { migration, meta, failedAs, backoff, checkFailure } = record;
+  const { migration, meta, failedAs, backoff, hasFailedCheck } = record;
   return {
     ...{ failures, failedAt, lastFailure, running: runningAs },
     ...{ startedAt, promoted, migration, meta },
     ...failedAs && { failedAs },
     ...backoff && { backoff },
-    ...checkFailure && { checkFailure },
+    ...hasFailedCheck && { hasFailedCheck },
   };
 };
 
@@ -105,7 +112,7 @@ export function restore(record: ResourceRecord, { running, ...rest }: ResourceSa
   Object.assign(record, { ...rest, runningAs: running } satisfies Partial<ResourceRecord>);
   // Earlier versions saved failures without their definition and back-off.
   if (record.failedAt === null) return;
-  record.failedAs ??= running ?? record.config;
+  record.failedAs ??= failingDefinition(record);
   record.backoff ??= nextBackoff(null, record.lastFailure?.wall ?? 0, record.failedAt);
 }
 

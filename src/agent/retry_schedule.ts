@@ -28,9 +28,11 @@ interface Schedule {
 }
 
 function scheduleOf(record: ResourceRecord, isEnabled: boolean): Schedule | null {
-  const { backoff, checkFailure, failures } = record;
+  const { backoff, hasFailedCheck, failures } = record;
   if (backoff === null) return null;
-  const [short, long] = [shortDelay(backoff.failures), longDelay(backoff.failures)];
+  const short = shortDelay(backoff.failures);
+  // Each incident allows one prompt attempt on this node, even if a running service must move.
+  const long = backoff.passedElsewhere ? short : longDelay(backoff.failures);
   if (hasReachedThreshold(record)) {
     if (!isEnabled || !mayRecoverAutomatically(record)) return null;
     // A start cannot replace the probe: an agent that cannot work here would also fail to stop.
@@ -38,9 +40,8 @@ function scheduleOf(record: ResourceRecord, isEnabled: boolean): Schedule | null
       ? { cause: "probe", backoff, due: short, overdue: Infinity }
       : { cause: "failures", backoff, due: short, overdue: long };
   }
-  if (checkFailure === null) return null;
-  // A pass on another node ends the incident, so this node may serve in the next one.
-  const due = checkFailure.passedElsewhere ? short : isEnabled ? long : Infinity;
+  if (!hasFailedCheck) return null;
+  const due = isEnabled || backoff.passedElsewhere ? long : Infinity;
   return { cause: "check", backoff, due, overdue: Infinity };
 }
 

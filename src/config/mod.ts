@@ -36,7 +36,7 @@ export {
 export { explainAttributeName } from "./schema/constraint_values.ts";
 export { type ChangedCheck, changedChecks, virtualIpsOf } from "./change/changed_checks.ts";
 export { changesOf, type Difference, differenceOf, problemOf } from "./change/difference.ts";
-export { digestOfTerms, Digests, fingerprintOf } from "./change/digest.ts";
+export { digestOfDefinition, digestOfTerms, Digests, fingerprintOf } from "./change/digest.ts";
 export type { ConfigEdit } from "./change/config_edit.ts";
 export { editToml, setTyped } from "./change/set_typed.ts";
 export {

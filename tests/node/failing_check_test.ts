@@ -1,9 +1,11 @@
 /** A failing health check moves a service, but never stops its last copy. */
 import "../pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
+import type { Operation } from "../../src/agent/mod.ts";
 import { type CheckResult, type NodeName, resourceId, unitName } from "../../src/model/mod.ts";
 import type { Request } from "../../src/node/mod.ts";
 import { clusterConfig, type Shape } from "../cluster_config.ts";
+import { exited } from "../sim/world.ts";
 import { MINUTE, n1, n2, n3, ServiceRig } from "./service_rig.ts";
 
 const BAD_GATEWAY: CheckResult = { verdict: "failed", cause: "status", detail: "HTTP status 502" };
@@ -75,6 +77,19 @@ Deno.test("after a check has failed everywhere, a repaired standby is found with
     rig.during(MINUTE);
     failOn(rig, [n2]);
     assertEquals(rig.during(10 * MINUTE), retries ? move(n2, n1) : []);
+  }
+});
+
+Deno.test("a standby whose start failed earlier gets one attempt when the check fails", () => {
+  for (const isRepaired of [true, false]) {
+    const rig = new ServiceRig(SHAPE);
+    const isBroken = (node: NodeName, { action, resource }: Operation) =>
+      node === n1 && action === "start" && resource.id === nginx;
+    rig.agent = (node, operation) => isBroken(node, operation) ? exited(1) : null;
+    rig.boot().during(5000);
+    if (isRepaired) rig.agent = () => null;
+    failOn(rig, [n2]);
+    assertEquals(rig.during(MINUTE), [...move(n2, n1), ...isRepaired ? [] : move(n1, n2)]);
   }
 });
 

@@ -90,6 +90,18 @@ export function digestOfTerms(config: ClusterConfig): string {
   });
 }
 
+/**
+ * The digest of a resource's agent, parameters and check. It has no key, so that it survives a key
+ * rotation. It must therefore stay in the node's saved state, which only root can read.
+ */
+export const digestOfDefinition = (resource: ResourceConfig): string =>
+  getOrInsertComputed(OF_DEFINITIONS, resource, ({ agent, params, check }) => {
+    const text = canonical({ agent: formatAgentRef(agent), params, check });
+    return createHash("sha256").update(text).digest("hex").slice(0, 16);
+  });
+
+const OF_DEFINITIONS = new WeakMap<ResourceConfig, string>();
+
 /** They are told in each keepalive, and compared with what is heard. */
 const OF_TERMS = new WeakMap<ClusterConfig, string>();
 

@@ -16,10 +16,10 @@ import type { ScheduleInput } from "./schedule_input.ts";
 const RANK = {
   healthy: 0,
   checkFailedEarlier: 1,
+  retryOverdue: 2,
   /** Staying is better than a move to a node that has just failed too. */
-  checkFailingHere: 2,
-  checkFailedRecently: 3,
-  retryOverdue: 4,
+  checkFailingHere: 3,
+  checkFailedRecently: 4,
   retry: 5,
   /** The ranks must not hold a resource on a node that clients cannot reach. */
   disconnected: 6,

@@ -1,8 +1,8 @@
 /**
- * Retries a resource that runs nowhere because its fail counts have banned it.
+ * Retries a resource on nodes that its fail counts ban, if it runs nowhere or fails its check.
  *
  * Each node reports the stage of its back-off. This stage hides a fail count whose back-off has
- * ended, and `last_resorts.ts` ranks that node behind all others. The node clears the count when
+ * ended, and `last_resorts.ts` ranks that node behind the healthy ones. The node clears the count when
  * it begins the start. Bans, constraints and promotion scores apply as usual.
  */
 import { baseOf } from "../../agent/mod.ts";
@@ -14,6 +14,7 @@ import {
   type NodePicture,
   type Reason,
   type ResourceId,
+  type ResourceReport,
   type RetryStatus,
 } from "../../model/mod.ts";
 import { topOf } from "../state/resource.ts";
@@ -28,7 +29,8 @@ export function withRetries(input: ScheduleInput): ScheduleInput {
     const due = retriesOn(node).filter(([id, { cause, stage }]) => {
       if (cause !== "failures" || stage === "waiting") return false;
       if (node.ordered[id] === "start") return true;
-      return isDown(id, input) && (stage === "overdue" || !disturbs(id, node, input));
+      if (stage === "overdue") return isDown(id, input, failsCheck);
+      return isDown(id, input) && !disturbs(id, node, input);
     });
     if (due.length === 0) return node;
     const hidden = due.map(([id]) => [id, { ...node.resources?.[id], failcount: 0 }]);
@@ -78,11 +80,19 @@ export const retriesOn = (
   return found;
 };
 
-/** No node runs the resource, or has it promoted if it is promotable. */
-function isDown(id: ResourceId, input: ScheduleInput): boolean {
+const failsCheck = ({ check, retry }: ResourceReport): boolean =>
+  check?.state === "failing" && retry?.cause === "check";
+
+/** No node runs the resource, or has it promoted if it is promotable. `isUseless` copies do not count. */
+function isDown(
+  id: ResourceId,
+  input: ScheduleInput,
+  isUseless?: (copy: ResourceReport) => boolean,
+): boolean {
   const isPromotable = cloneOf(id, input)?.meta.promotable === true;
   return input.nodes.every((node) => {
-    const status = statusOn(node, { id });
+    const [status, report] = [statusOn(node, { id }), node.resources?.[id]];
+    if (report !== undefined && isUseless?.(report)) return true;
     return isPromotable ? !status.promoted && !status.changing : !isActive(status);
   });
 }
