@@ -238,8 +238,11 @@ export class Executor {
 
   /** Forgets failures, and probes what was not well. @param id null: all resources. */
   cleanUp(id: ResourceId | null, why: ForgottenWhy = "cleanup"): void {
-    for (const record of id === null ? this.#records.values() : [this.#records.get(id)]) {
-      if (record !== undefined) this.#failures.cleanUp(record, why);
+    const named = id === null ? undefined : this.#records.get(id);
+    if (named !== undefined) return this.#failures.cleanUp(named, why);
+    // The instances of a unique clone have numbered records.
+    for (const record of this.#records.values()) {
+      if (id === null || baseOf(record.id) === id) this.#failures.cleanUp(record, why);
     }
   }
 
