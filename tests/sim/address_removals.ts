@@ -32,6 +32,7 @@ export function removeAddress(cluster: Cluster, node: NodeName, nth: number, del
   const resource = [...running][nth % Math.max(1, running.size)];
   if (resource === undefined) return;
   running.delete(resource);
+  cluster.onLoss(node, resource);
   const daemon = cluster.daemons.get(node);
   const repair = (): void => {
     if (daemon === undefined || cluster.daemons.get(node) !== daemon) return;

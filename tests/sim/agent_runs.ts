@@ -11,7 +11,7 @@ export class AgentRuns {
     const { cluster } = this;
     const host = cluster.host(name);
     if (operation.attempt !== undefined) {
-      const [checkResult, took] = attemptOn(host, operation);
+      const [checkResult, took] = attemptOn(host, operation, cluster.now);
       const outcome: Outcome = { kind: "exited", status: 0, output: "", notes: [], checkResult };
       return cluster.onHost(
         name,
@@ -32,10 +32,11 @@ export class AgentRuns {
       if (hangs) host.interrupt(operation);
       const outcome: Outcome = hangs
         ? { kind: "timedOut", after: took, output: "" }
-        : host.perform(operation);
+        : host.perform(operation, cluster.now);
       cluster.onAgent(name, operation, outcome);
       this.#score(name, daemon, operation, outcome);
-      const end = outcome.kind === "exited" ? `exits ${outcome.status}` : "hangs and is killed";
+      const failure = hangs ? "hangs and is killed" : "is not installed";
+      const end = outcome.kind === "exited" ? `exits ${outcome.status}` : failure;
       cluster.note(name, `${operation.action} ${id} ${end}`);
       this.#finish(name, daemon, operation.id, outcome, took);
     });

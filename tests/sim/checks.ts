@@ -6,12 +6,11 @@ import {
   type Instant,
   type NodeName,
   reasonText,
-  unitsOf,
 } from "../../src/model/mod.ts";
-import type { Request } from "../../src/node/mod.ts";
 import { verify } from "../scheduler/verify.ts";
 import type { Daemon } from "./cluster.ts";
 import { NoticeWatch } from "./notices.ts";
+import { Operator } from "./operator.ts";
 import { Promises, Sequence } from "./promises.ts";
 import type { Stage } from "./scene.ts";
 import { isWholeOn, unsettled } from "./settled.ts";
@@ -21,6 +20,7 @@ export { Violation };
 
 /** Watches a cluster from outside. */
 export class Watch {
+  readonly operator: Operator;
   readonly #epochs = new WeakMap<Daemon, Epoch>();
   readonly #plans = new Map<NodeName, unknown>();
   readonly #promises: Promises;
@@ -30,6 +30,7 @@ export class Watch {
   #still = false;
 
   constructor(private readonly scene: Stage) {
+    this.operator = new Operator(scene);
     this.#promises = new Promises(scene);
     this.#sequence = new Sequence(scene);
   }
@@ -50,6 +51,7 @@ export class Watch {
       if (this.scene.load === "world") this.#promises.atStart(id, name);
     }
     if (outcome === null) this.#releaseKeepsOrder(name, operation);
+    else this.operator.onAgent(name, operation, outcome);
     this.#notices.onAgent(name, operation, outcome, this.scene.cluster.now);
   }
 
@@ -105,7 +107,7 @@ export class Watch {
   }
 }
 
-/** Everything mended: power, daemons, network, operators' wishes. */
+/** Everything mended: power, daemons, network. */
 export function mend({ cluster }: Stage): void {
   cluster.network.heal();
   cluster.network.clearUp();
@@ -120,33 +122,9 @@ export function mend({ cluster }: Stage): void {
     host.powered = true;
     host.disk.refuses = null;
     host.mishaps.clear();
+    host.faults.clear();
     cluster.thaw(name);
     cluster.resume(name);
     cluster.start(name);
   }
-}
-
-/** As operators do it, at one of the nodes. */
-export function forgive({ cluster, config, load, last }: Stage, at?: NodeName): void {
-  const name = at ?? [...cluster.daemons.keys()][0];
-  const daemon = name === undefined ? undefined : cluster.daemons.get(name);
-  if (name === undefined || daemon === undefined) return;
-  const ask = (request: Request) => {
-    cluster.give(name, daemon, { kind: "request", id: 0, request, wall: cluster.now });
-  };
-  const isWitness = (node: NodeName) =>
-    last?.nodes.some(({ name, witness }) => name === node && witness) ?? false;
-  for (const { name: node } of config.nodes) {
-    // What is to be a witness must have released all.
-    ask({ kind: "standby", node, on: isWitness(node) });
-  }
-  if (load !== "groups") {
-    ask({ kind: "maintenance", node: null, on: false });
-    for (const { name: node } of config.nodes) ask({ kind: "maintenance", node, on: false });
-    for (const unit of unitsOf(config)) {
-      ask({ kind: "manage", name: unit.name, on: true });
-      for (const { id } of unit.members) ask({ kind: "manage", name: id, on: true });
-    }
-  }
-  ask({ kind: "cleanup", resource: null, node: null });
 }

@@ -7,6 +7,7 @@ import {
   type Millis,
   type NodeName,
   type Random,
+  type ResourceId,
 } from "../../src/model/mod.ts";
 import type { Operation, Outcome } from "../../src/agent/mod.ts";
 import type { Effect, Input } from "../../src/node/mod.ts";
@@ -62,6 +63,10 @@ export class Cluster {
   afterStep: (name: NodeName, daemon: Daemon) => void = () => {};
   /** Called when an agent begins its work, and when it has ended. */
   onAgent: (name: NodeName, operation: Operation, outcome: Outcome | null) => void = () => {};
+  /** Called when a fault ends a running resource. */
+  onLoss: (name: NodeName, id: ResourceId) => void = () => {};
+  /** Called before a watchdog resets its host. */
+  onWatchdog: (name: NodeName) => void = () => {};
   /** Called with all that a node wants done, before it is. */
   onEffect: (name: NodeName, effect: Effect) => void = () => {};
 

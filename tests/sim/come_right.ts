@@ -1,9 +1,10 @@
 /** When the faults are over: all is mended, and within a bound all that can run runs, and goes on so. */
-import { forgive, mend, Violation, type Watch } from "./checks.ts";
+import { mend, Violation, type Watch } from "./checks.ts";
 import type { ClusterConfig } from "../../src/model/mod.ts";
 import type { Cluster } from "./cluster.ts";
 import { describeFile, has } from "./files.ts";
 import type { Stage } from "./scene.ts";
+import { checkStaleFailures } from "./stale_failures.ts";
 import { ask } from "./strike.ts";
 
 /** So long nothing may happen once all is where it belongs. */
@@ -81,22 +82,27 @@ export function comeRight(stage: Stage, watch: Watch): void {
   cluster.run(config.deadtime);
   mend(stage);
   cluster.run(config.initdead + config.deadtime);
-  forgive(stage);
+  watch.operator.intervene();
   watch.calm();
+  settle(stage, watch);
+  checkStaleFailures(stage, watch, () => settle(stage, watch));
+  if (load === "groups") return;
+  watch.nothingMore();
+  cluster.run(CALM);
+  const problem = watch.settled();
+  if (problem !== null) throw new Violation(`not settled any more: ${problem}`);
+}
+
+function settle({ cluster, config, last }: Stage, watch: Watch): void {
   const most = config.fencing.devices.length > 0 ? PATIENCE_WITH_FENCING : PATIENCE;
   let problem: string | null = "";
   for (let patience = 0; patience < most && problem !== null; patience += 1) {
-    if (patience === most / 2 && stage.last !== null) {
-      catchUp(cluster, stage.last);
-      forgive(stage);
+    if (patience === most / 2 && last !== null) {
+      catchUp(cluster, last);
+      watch.operator.intervene();
     }
     cluster.run(config.deadtime);
     problem = watch.settled();
   }
   if (problem !== null) throw new Violation(`not settled: ${problem}`);
-  if (load === "groups") return;
-  watch.nothingMore();
-  cluster.run(CALM);
-  problem = watch.settled();
-  if (problem !== null) throw new Violation(`not settled any more: ${problem}`);
 }

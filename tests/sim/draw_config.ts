@@ -27,6 +27,8 @@ export type Load = OldLoad | StoryLoad;
  * mtu: paths that drop large packets (`draw_mtu.ts`).
  * unready: failing readiness verifications (`draw_unready.ts`).
  * recoveries: short network partitions and cleanups (`draw_recoveries.ts`).
+ * outages, restarts: incidents in a cluster like that of `hb setup` (`draw_outages.ts`).
+ * unexpiring: a world in which no failure expires (`stories.ts`).
  * overlaps: resources that may run on two nodes while they move (`stories.ts`).
  */
 export const STORY_LOADS = [
@@ -57,6 +59,9 @@ export const STORY_LOADS = [
   "administration",
   "transactions",
   "unready",
+  "outages",
+  "restarts",
+  "unexpiring",
 ] as const;
 export type StoryLoad = typeof STORY_LOADS[number];
 

@@ -12,6 +12,7 @@ import type {
 import type { Request } from "../../src/node/mod.ts";
 import type { MailKind } from "./mail.ts";
 import type { Behaviour } from "./power.ts";
+import { describeServiceFault, type ServiceFault } from "./service_faults.ts";
 import type { Mishap } from "./world.ts";
 
 /** The actions of `config_admin.ts`. */
@@ -37,6 +38,7 @@ export type ChangeFault =
 
 export type Fault =
   | ChangeFault
+  | ServiceFault
   /** The directory of cluster.toml is read-only. */
   | { readonly kind: "readOnlyConfig"; readonly node: NodeName; readonly for: Millis }
   /** No write completes during this time. */
@@ -117,8 +119,13 @@ export type Fault =
   | { readonly kind: "manualStart"; readonly node: NodeName; readonly resource: ResourceId }
   /** The service stops responding until it is restarted. */
   | { readonly kind: "freezeService"; readonly node: NodeName; readonly resource: ResourceId }
-  /** Something that runs there dies. `nth`: of what runs by then. */
-  | { readonly kind: "die"; readonly node: NodeName; readonly nth: number }
+  /** Something that runs there dies. `nth`: of what runs by then, unless `resource` is set. */
+  | {
+    readonly kind: "die";
+    readonly node: NodeName;
+    readonly nth: number;
+    readonly resource?: ResourceId;
+  }
   /** The daemon attempts a repair after `delay`. */
   | {
     readonly kind: "removeAddress";
@@ -213,6 +220,10 @@ export function promisedFaults(
     case "arbiterCut":
     case "arbiterForgets":
       return ["arbiterLost"];
+    case "backendDown":
+    case "slowStart":
+    case "startsFail":
+    case "agentMissing":
     case "jump":
     case "replay":
     case "mail":
@@ -250,6 +261,11 @@ export const isBothWays = (ways: readonly Way[]): boolean =>
 export function describeFault(fault: Fault): string {
   const until = "for" in fault ? ` for ${Math.round(fault.for)} ms` : "";
   switch (fault.kind) {
+    case "backendDown":
+    case "slowStart":
+    case "startsFail":
+    case "agentMissing":
+      return describeServiceFault(fault) + until;
     case "crash":
       return `${fault.node} crashes, is back${until.replace("for", "after")}`;
     case "kill":
@@ -291,7 +307,7 @@ export function describeFault(fault: Fault): string {
     case "removeAddress":
       return `address number ${fault.nth} of ${fault.node} is removed`;
     case "die":
-      return `resource number ${fault.nth} of ${fault.node} dies`;
+      return `${fault.resource ?? `resource number ${fault.nth}`} of ${fault.node} dies`;
     case "mishap":
       return `${fault.action} of ${fault.resource} on ${fault.node} ${fault.how}${until}`;
     case "disk":

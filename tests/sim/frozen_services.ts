@@ -1,6 +1,12 @@
 /** Services that freeze: their agent's monitor succeeds, and only a health check fails. */
 import { baseOf, type Operation } from "../../src/agent/mod.ts";
-import { type CheckResult, type Millis, Random, type ResourceConfig } from "../../src/model/mod.ts";
+import {
+  type CheckResult,
+  type Instant,
+  type Millis,
+  Random,
+  type ResourceConfig,
+} from "../../src/model/mod.ts";
 import type { Struck } from "./fault.ts";
 import type { Stage } from "./scene.ts";
 import { drawStory, type Story } from "./story.ts";
@@ -40,9 +46,16 @@ export function freezeService(host: Host, resource: string): void {
 /** Returns the result of a health check attempt, and its duration. */
 export function attemptOn(
   host: Host,
-  { resource: { id }, timeout }: Operation,
+  { resource: { id, check }, timeout }: Operation,
+  now: Instant,
 ): readonly [CheckResult, Millis] {
-  if (!host.running.has(id)) return [{ verdict: "failed", cause: "refused", detail: "refused" }, 1];
+  const isRefused = !host.running.has(id) || host.isWarmingUp(id, now);
+  const lacksBackend = host.faults.find("backendDown", id) !== undefined;
+  if (check?.command !== undefined && (isRefused || lacksBackend)) {
+    return [{ verdict: "failed", cause: "exit", detail: "exit status 1" }, 20];
+  }
+  if (isRefused) return [{ verdict: "failed", cause: "refused", detail: "refused" }, 1];
+  if (lacksBackend) return [{ verdict: "failed", cause: "status", detail: "HTTP status 502" }, 2];
   return host.frozenServices.has(id)
     ? [{ verdict: "failed", cause: "timeout", detail: "no response" }, timeout]
     : [{ verdict: "passed", cause: null, detail: "HTTP status 200" }, 2];

@@ -48,6 +48,9 @@ const LOADS: readonly Load[] = [
   "administration",
   "transactions",
   "unready",
+  "outages",
+  "restarts",
+  "unexpiring",
 ];
 
 /** A smaller failure is worth so many seconds. */

@@ -106,6 +106,7 @@ export class Outside {
       const { resetAt } = this.cluster.host(name);
       if (resetAt === null) return;
       if (resetAt > this.cluster.now) return this.#watch(name, resetAt - this.cluster.now);
+      this.cluster.onWatchdog(name);
       this.cluster.reset(name, "its watchdog");
     });
   }

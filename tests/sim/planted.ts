@@ -1,6 +1,6 @@
 /**
  * Mutation tests for the simulator, which must detect each bug listed here. A separate process runs
- * a copy of the sources with one safety check removed, so the product needs no test switches.
+ * a copy of the sources with one check removed, so the product needs no test switches.
  *
  * These checks have no mutation, because other checks mask their removal or random runs rarely
  * reach them:
@@ -208,6 +208,44 @@ export const PLANTED: readonly Planted[] = [
     focus: "transactions",
     seed: 2124,
   },
+  {
+    bug: "a restart of the last of two nodes stops its resources",
+    file: "src/membership/majority.ts",
+    guards: [["return this.#left?.peers[name] === NEVER &&", "return false &&"]],
+    focus: "restarts",
+    seed: 1,
+  },
+  {
+    bug: "a node is fenced after a clean shutdown",
+    file: "src/node/see_nodes.ts",
+    guards: [["if (hasLastReport(name, peer, sources)) {", "if (false) {"]],
+    focus: "restarts",
+    seed: 11,
+  },
+  {
+    bug: "a start fails if its health check never passes",
+    file: "src/agent/check_failures.ts",
+    guards: [['(record.config?.onFail[action] ?? "restart") !== "restart" ||', "true ||"]],
+    focus: "outages",
+    seed: 7,
+  },
+  {
+    bug: "a failed start is never retried",
+    file: "src/scheduler/live/retries.ts",
+    guards: [["if (!input.config.retryFailed) return input;", "return input;"]],
+    focus: "outages",
+    seed: 2,
+  },
+  {
+    bug: "a probe bans a standby although its agent was installed later",
+    file: "src/agent/failure_clearing.ts",
+    guards: [
+      ["isExplained && mayRecoverAutomatically(record)", "false"],
+      ['!isFinal(meaning) && meaning.verdict !== "failed"', "false"],
+    ],
+    focus: "outages",
+    seed: 13,
+  },
 ];
 
 const ROOT = new URL("../..", import.meta.url).pathname;
@@ -223,7 +261,7 @@ const COPIED = [
   "deno.lock",
 ];
 
-/** The first seed from `from` on in which the bug violates safety; null: none of so many. */
+/** The first seed from `from` on in which the simulator detects the bug; null: none of so many. */
 export async function hunt(
   planted: Planted,
   from: number,

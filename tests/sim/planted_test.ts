@@ -1,4 +1,4 @@
-/** Each planted bug must violate safety with a seed that the unmodified sources pass. */
+/** Each planted bug must violate a rule with a seed that the unmodified sources pass. */
 import { assert, assertEquals } from "@std/assert";
 import { hunt, PLANTED } from "./planted.ts";
 import { playStory } from "./play_story.ts";

@@ -2,9 +2,11 @@
 import { later, type NodeName, Random } from "../../src/model/mod.ts";
 import { BanWatch } from "./bans.ts";
 import { mend, Watch } from "./checks.ts";
+import { ClientWatch } from "./clients.ts";
 import { Cluster } from "./cluster.ts";
 import { comeRight } from "./come_right.ts";
 import { isKept } from "./files.ts";
+import { HarmWatch } from "./harm.ts";
 import { breakFor } from "./lasting.ts";
 import { type Coverage, Lookout } from "./coverage.ts";
 import type { Stage } from "./scene.ts";
@@ -38,12 +40,24 @@ export function playStory(
   const watch = new Watch(stage);
   const lookout = coverage === undefined ? null : new Lookout(cluster, coverage);
   const bans = new BanWatch(cluster);
+  const harm = new HarmWatch(cluster, story);
+  const clients = story.clients && new ClientWatch(cluster, story.clients);
+  const { onEffect } = cluster;
+  cluster.onEffect = (name, effect) => {
+    onEffect(name, effect);
+    harm.onEffect(name, effect);
+  };
+  cluster.onWatchdog = (name) => harm.onSelfFence(name, "its watchdog expired");
+  cluster.onLoss = (name, id) => harm.onLoss(name, id);
   cluster.afterStep = (name, daemon) => {
+    harm.afterStep();
     watch.afterStep(name, daemon);
     lookout?.afterStep(name);
   };
   cluster.onAgent = (name, operation, outcome) => {
     watch.onAgent(name, operation, outcome);
+    harm.onAgent(name, operation, outcome);
+    clients?.onAgent(name, operation, outcome);
     if (operation.action === "start" && outcome === null) {
       bans.checkStart(name, operation.resource.id);
     }
@@ -59,9 +73,12 @@ export function playStory(
     }
     for (const { at, fault } of faults) {
       cluster.run(begin + at - cluster.now);
+      harm.onFault(fault);
       if (!bans.submit(fault)) strike(cluster, fault);
     }
-    cluster.run(begin + endOf(faults) + config.deadtime * 2 - cluster.now);
+    const end = Math.max(endOf(faults) + config.deadtime * 2, story.clients?.until ?? 0);
+    cluster.run(begin + end - cluster.now);
+    harm.end();
     if (story.load === "transactions") {
       mend(stage);
       cluster.admin.verify();

@@ -33,8 +33,14 @@ export class SimulatedReadiness {
   }
 
   verify(name: NodeName, daemon: Daemon, resources: readonly ResourceConfig[]): void {
-    const findings = resources.filter(({ id }) => this.#broken.has(`${name} ${id}`))
-      .map(({ id }) => ({ kind: "preflight", resource: id, reason: "syntax error" } as const));
+    const { faults } = this.cluster.host(name);
+    const findings = [
+      ...resources.filter(({ id }) => this.#broken.has(`${name} ${id}`))
+        .map(({ id }) => ({ kind: "preflight", resource: id, reason: "syntax error" } as const)),
+      ...resources.filter(({ id }) => faults.find("agentMissing", id)).map(({ id }) =>
+        ({ kind: "file", resource: id, path: `/agents/${id}`, reason: "no such file" }) as const
+      ),
+    ];
     this.cluster.onHost(
       name,
       this.duration,

@@ -22,6 +22,8 @@ const SPREAD = [
   ["administration", 1],
   ["recoveries", 1],
   ["transactions", 1],
+  ["outages", 3],
+  ["restarts", 2],
 ] as const;
 
 Deno.test("simulator: health checks recover frozen services", () => {

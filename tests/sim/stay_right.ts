@@ -1,6 +1,6 @@
 /** While some faults last: what is left whole runs, within a bound, all that it can, each on one host. */
 import { type NodeName, type Random, unitsOf } from "../../src/model/mod.ts";
-import { forgive, mend, Violation, type Watch } from "./checks.ts";
+import { mend, Violation, type Watch } from "./checks.ts";
 import { coreOf, type Lasting, promisedUnder } from "./lasting.ts";
 import type { Stage } from "./scene.ts";
 import { unheld } from "./settled.ts";
@@ -24,7 +24,7 @@ export function stayRight(stage: Stage, watch: Watch, lasting: Lasting, random: 
   cluster.run(config.initdead + config.deadtime);
   const core = coreOf(config, lasting);
   if (core === null || !promisedUnder(config, lasting).atLeastOne) return;
-  for (const name of core) forgive(stage, name);
+  for (const name of core) watch.operator.intervene(name);
   watch.calm();
   settle(stage, core);
   for (let death = 0; death < DEATHS; death += 1) {

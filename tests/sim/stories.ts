@@ -11,6 +11,7 @@ import { drawLives } from "./draw_lives.ts";
 import { withOverlaps } from "./draw_mixture.ts";
 import { drawMtu } from "./draw_mtu.ts";
 import { drawOrders } from "./draw_orders.ts";
+import { drawOutages, drawRestarts } from "./draw_outages.ts";
 import { drawRecoveries } from "./draw_recoveries.ts";
 import { drawTransactions } from "./draw_transactions.ts";
 import { withUnreadyNodes } from "./draw_unready.ts";
@@ -54,6 +55,12 @@ export function drawStoryOf(load: StoryLoad, seed: number): Story {
       return drawTransactions(seed);
     case "unready":
       return withUnreadyNodes(drawStoryOf(seed % 2 === 0 ? "world" : "late", seed));
+    case "outages":
+      return drawOutages(seed);
+    case "restarts":
+      return drawRestarts(seed);
+    case "unexpiring":
+      return withoutFailureTimeout(seed);
     case "frozen":
       return drawFrozen(seed);
     case "removals":
@@ -86,6 +93,12 @@ function withOverlapping(seed: number): Story {
   const options = { ...config.options, placementStrategy: "default" as const };
   const drawn = withOverlaps({ ...config, ...untied, options }, new Random(seed), OFTEN);
   return { ...story, load: "overlaps", config: drawn };
+}
+
+function withoutFailureTimeout(seed: number): Story {
+  const story = seed % 3 === 0 ? drawFrozen(seed) : drawStory(seed);
+  const resources = story.config.resources.map((one) => ({ ...one, failureTimeout: 0 }));
+  return { ...story, load: "unexpiring", config: { ...story.config, resources } };
 }
 
 const OFTEN = ["address", "overlap", "overlap"] as const;

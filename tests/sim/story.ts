@@ -1,6 +1,7 @@
 /** A run as it is drawn from a seed: a cluster, its weather, its hosts, and each fault with its time. */
 import { promisesOf } from "../../src/config/mod.ts";
 import { type ClusterConfig, type Millis, type NodeName, Random } from "../../src/model/mod.ts";
+import type { Clients } from "./clients.ts";
 import type { Make } from "./cluster.ts";
 import { readConfig } from "./draw_config.ts";
 import { drawFaults } from "./draw_faults.ts";
@@ -31,6 +32,8 @@ export interface Story {
   readonly faults: readonly Struck[];
   /** What is broken, and is not mended at the end; absent: nothing. */
   readonly lasting?: Lasting;
+  /** If set, availability is also judged during the faults. */
+  readonly clients?: Clients;
 }
 
 /** Throws where hb refuses the drawn configuration. */

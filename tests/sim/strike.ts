@@ -19,6 +19,16 @@ import { revert, twin, wipe } from "./other_lives.ts";
 export function strike(cluster: Cluster, fault: Fault): void {
   cluster.note("fault", describeFault(fault));
   switch (fault.kind) {
+    case "backendDown":
+    case "slowStart":
+    case "startsFail":
+    case "agentMissing":
+      for (const node of fault.nodes) {
+        after(cluster, fault.for, cluster.host(node).faults.add(fault));
+      }
+      if (fault.kind !== "agentMissing") return;
+      cluster.readiness.enable();
+      return after(cluster, fault.for, () => cluster.readiness.enable());
     case "crash":
       if (!cluster.host(fault.node).powered) return;
       cluster.crash(fault.node);
@@ -77,7 +87,7 @@ export function strike(cluster: Cluster, fault: Fault): void {
     case "removeAddress":
       return removeAddress(cluster, fault.node, fault.nth, fault.delay);
     case "die":
-      return die(cluster, fault.node, fault.nth);
+      return die(cluster, fault);
     case "mishap":
       return misbehave(cluster, fault);
     case "disk": {
@@ -189,11 +199,11 @@ function exclude<What>(
   after(cluster, wait, () => what.forEach((one) => from.delete(one)));
 }
 
-function die(cluster: Cluster, name: NodeName, nth: number): void {
+function die(cluster: Cluster, { node: name, nth, resource }: Fault & { kind: "die" }): void {
   const { running, promoted } = cluster.host(name);
-  const victim = [...running][nth % Math.max(1, running.size)];
-  if (victim === undefined) return;
-  running.delete(victim);
+  const victim = resource ?? [...running][nth % Math.max(1, running.size)];
+  if (victim === undefined || !running.delete(victim)) return;
+  cluster.onLoss(name, victim);
   promoted.delete(victim);
   cluster.note(name, `${victim} dies`);
   // Of some resources it is seen at once, of the others by their next monitor.

@@ -12,6 +12,7 @@ import {
 import type { KeptConfig, SavedState } from "../../src/node/mod.ts";
 import type { HostClock } from "./clock.ts";
 import { drawFailureStatus } from "./exit_statuses.ts";
+import { ServiceFaults } from "./service_faults.ts";
 
 export interface Disk {
   generation: number;
@@ -75,6 +76,9 @@ export class Host {
   readonly ghosts = new Set<ResourceId>();
   /** Services that fail their health check until they are started again. */
   readonly frozenServices = new Set<ResourceId>();
+  readonly faults = new ServiceFaults();
+  /** When each slowly starting service begins to pass its health check. */
+  readonly #readyAt = new Map<ResourceId, number>();
   readonly disk: Disk = {
     generation: 0,
     saved: null,
@@ -134,6 +138,10 @@ export class Host {
     this.frozen = null;
     this.putBackTo = null;
     this.boots += 1;
+  }
+
+  isWarmingUp(id: ResourceId, now: Instant): boolean {
+    return this.running.has(id) && now < (this.#readyAt.get(id) ?? -Infinity);
   }
 
   mishapOf(action: AgentAction, id: ResourceId): Mishap | null {
@@ -197,8 +205,14 @@ export class Host {
   }
 
   /** Carries the operation out; its end is what the agent would report. */
-  perform(operation: Operation): Outcome {
+  perform(operation: Operation, now: Instant): Outcome {
     const { action, resource: { id } } = operation;
+    if (this.faults.find("agentMissing", id)) return { kind: "notSpawned", why: "no such file" };
+    if (action === "start" && !this.running.has(id)) {
+      const failure = this.faults.find("startsFail", id);
+      if (failure !== undefined) return exited(failure.status);
+      this.#readyAt.set(id, now + (this.faults.find("slowStart", id)?.takes ?? 0));
+    }
     if (this.blockerOf(operation) !== null) return exited(1);
     const mishap = this.mishapOf(action, id);
     if (action === "probe" && this.mishapOf("monitor", id) === "fails") {

@@ -1,0 +1,108 @@
+/** The scope of each fault and command: the stops and the fencing that it can require. */
+import { LEASE_PART } from "../../src/membership/mod.ts";
+import type { Millis, NodeName } from "../../src/model/mod.ts";
+import type { Request } from "../../src/node/mod.ts";
+import type { Cluster } from "./cluster.ts";
+import type { Fault } from "./fault.ts";
+
+export interface Cause {
+  /** These nodes may lose their lease, or be fenced. */
+  readonly unreliable?: readonly NodeName[];
+  /** The resources of these nodes may move away. */
+  readonly evacuated?: readonly NodeName[];
+  /** These resources, groups or clones may stop anywhere, with all that constraints tie to them. */
+  readonly resources?: readonly string[];
+  /** The arbiter's vote may be unavailable. */
+  readonly arbiter?: true;
+  /** Zero if absent. Infinite if the fault or command postpones other actions without a bound. */
+  readonly for?: Millis;
+}
+
+/** The longest restart that the inherited lease covers. The lease file lags behind the last echo. */
+const longestRestart = ({ config: { deadtime, keepalive, watchdog } }: Cluster): Millis =>
+  Math.min(deadtime * LEASE_PART - 3 * keepalive, (watchdog?.timeout ?? Infinity) / 2);
+
+/** Returns null if the fault requires nothing. A cause without a scope can only change scores. */
+export function causeOf(fault: Fault, cluster: Cluster): Cause | null {
+  const lasts = "for" in fault ? { for: fault.for } : {};
+  switch (fault.kind) {
+    case "kill":
+      return fault.for <= longestRestart(cluster) ? null : { unreliable: [fault.node], ...lasts };
+    // The watch observes absent daemons, failed agents and dead services on the hosts.
+    case "crash":
+    case "mishap":
+    case "startsFail":
+    case "slowStart":
+    case "disk":
+    case "slowDisk":
+    case "readOnlyConfig":
+    case "replay":
+      return null;
+    case "leave":
+      return { evacuated: [fault.node] };
+    case "stop":
+    case "busy":
+    case "freeze":
+    case "jump":
+    case "deaf":
+    case "wipe":
+    case "revert":
+    case "twin":
+      return { unreliable: [fault.node], ...lasts };
+    case "cut":
+      return { unreliable: fault.ways.flatMap(({ from, to }) => [from, to]), ...lasts };
+    case "mtu":
+      return { unreliable: [fault.way.from, fault.way.to], ...lasts };
+    case "mail":
+      return { unreliable: [fault.way.from, fault.way.to], for: fault.for + (fault.by ?? 0) };
+    case "pingLost":
+      return { evacuated: fault.nodes, ...lasts };
+    case "arbiterDown":
+    case "arbiterCut":
+    case "arbiterForgets":
+      return { arbiter: true, ...lasts };
+    case "die":
+    case "removeAddress":
+      return null;
+    case "manualStart":
+    case "freezeService":
+    case "backendDown":
+      return { resources: [fault.resource], ...lasts };
+    case "unready":
+    case "agentMissing":
+    case "device":
+    case "deviceCut":
+    case "confirm":
+      return lasts;
+    case "ask":
+      return causeOfRequest(fault.request);
+    // A configuration change can redefine any resource or node, whenever the nodes agree on it.
+    case "set":
+    case "edit":
+    case "merge":
+    case "reinstall":
+    case "reload":
+    case "apply":
+      return { unreliable: cluster.names, for: Infinity };
+  }
+}
+
+function causeOfRequest(request: Request): Cause {
+  switch (request.kind) {
+    case "standby":
+      return { evacuated: request.on ? [request.node] : [], for: request.lasts ?? 0 };
+    case "move":
+      return { resources: [request.unit] };
+    case "target":
+    case "restart":
+    case "ban":
+      return { resources: [request.name] };
+    case "fence":
+      return { unreliable: [request.node] };
+    case "manage":
+    case "maintenance":
+      return { for: Infinity };
+    default:
+      return {};
+  }
+}

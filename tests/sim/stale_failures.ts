@@ -1,0 +1,61 @@
+/**
+ * The availability rule after the faults: no resource stays down because of an earlier failure.
+ *
+ * Constraints may keep a resource down for good reasons, and the plan's own explanation cannot be
+ * trusted. So the simulator runs an experiment: a cleanup must not start anything that was down.
+ */
+import { baseOf } from "../../src/agent/mod.ts";
+import type { Watch } from "./checks.ts";
+import type { Cluster } from "./cluster.ts";
+import { RETRY_LIMIT } from "./draw_outages.ts";
+import type { Stage } from "./scene.ts";
+import { Violation } from "./violation.ts";
+
+/** @param settle waits until the cluster is idle. */
+export function checkStaleFailures(stage: Stage, watch: Watch, settle: () => void): void {
+  const { cluster, config } = stage;
+  const promotable = config.clones.some(({ meta }) => meta.promotable === true);
+  const isAnyDown = (): boolean => {
+    const services = servicesOf(cluster);
+    return promotable || config.resources.some(({ id }) => !services.has(id));
+  };
+  const mayBeHeld = (): boolean => isAnyDown() && hasFailures(cluster);
+  for (let waited = 0; waited < RETRY_LIMIT && mayBeHeld(); waited += config.deadtime) {
+    cluster.run(config.deadtime);
+  }
+  settle();
+  if (!hasFailures(cluster)) return;
+  const [before, instances] = [servicesOf(cluster), instancesOf(cluster)];
+  cluster.note("operators", "hb cleanup, which should start nothing");
+  watch.operator.cleanUpAll();
+  settle();
+  const started = [...servicesOf(cluster).difference(before)];
+  // A retry that would move a running service has a much longer back-off.
+  if (started.length === 0 || !instances.isSubsetOf(instancesOf(cluster))) return;
+  throw new Violation(`unavailable: ${started.join(", ")} needed a cleanup`);
+}
+
+/** Only avoids needless experiments. */
+const hasFailures = ({ daemons }: Cluster): boolean =>
+  daemons.values().some(({ node }) =>
+    node.lastPlan?.input.nodes.some(({ resources }) =>
+      Object.values(resources ?? {}).some(({ failcount }) => failcount > 0)
+    )
+  );
+
+/** The resources that run on any host, and the promoted roles. */
+const servicesOf = ({ hosts }: Cluster): ReadonlySet<string> =>
+  new Set(
+    hosts.values().flatMap(({ running, promoted }) => [
+      ...[...running].map(baseOf),
+      ...[...promoted].map((id) => `${baseOf(id)} as promoted`),
+    ]),
+  );
+
+const instancesOf = ({ hosts }: Cluster): ReadonlySet<string> =>
+  new Set(
+    [...hosts].flatMap(([name, { running, promoted }]) => [
+      ...[...running].map((id) => `${name} ${id}`),
+      ...[...promoted].map((id) => `${name} ${id} promoted`),
+    ]),
+  );

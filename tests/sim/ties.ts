@@ -1,0 +1,43 @@
+/** The resources whose placement or order depends on each other, derived without the scheduler. */
+import { type ClusterConfig, unitsOf } from "../../src/model/mod.ts";
+
+export interface Tied {
+  /** The resource, and every resource, group and clone that a chain of constraints links to it. */
+  readonly tied: ReadonlySet<string>;
+  /** Only stickiness places it, so no change of scores or nodes can require a move. */
+  readonly isPinned: boolean;
+}
+
+export interface Ties {
+  of(resource: string): Tied;
+}
+
+export function tiesOf(config: ClusterConfig): Ties {
+  const sets = [...config.orderSets, ...config.colocationSets];
+  const constraints: readonly (readonly string[])[] = [
+    ...config.locations.map(({ resource }) => [resource]),
+    ...config.colocations.map((one) => [one.resource, one.with]),
+    ...config.orders.map(({ first, then }) => [first, then]),
+    ...sets.map((one) => one.sets.flatMap(({ resources }) => resources)),
+    ...config.clones.map(({ name, of }) => [name, of]),
+  ];
+  const links = [
+    ...constraints,
+    ...unitsOf(config).map(({ name, clone, members }) => [
+      name,
+      clone?.of ?? name,
+      ...members.map(({ id }) => id),
+    ]),
+  ];
+  const constrained = new Set(constraints.flat());
+  const isSticky = !config.autoFailback && config.options.placementStrategy === "default";
+  return {
+    of(resource) {
+      const tied = new Set([resource]);
+      for (const name of tied) {
+        for (const other of links.filter((link) => link.includes(name)).flat()) tied.add(other);
+      }
+      return { tied, isPinned: isSticky && tied.isDisjointFrom(constrained) };
+    },
+  };
+}
