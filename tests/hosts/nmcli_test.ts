@@ -80,8 +80,8 @@ onBareHosts("a node that loses its own address or route hands the service over",
   await recovered();
 
   console.log("the host's address expires, and the virtual IP remains");
-  await n1.shell(`echo 1 >/proc/sys/net/ipv4/conf/eth0/promote_secondaries
-    ip address del ${n1.cables[0]?.address}/24 dev eth0`);
+  await must(n1.space.enter(["sysctl", "net.ipv4.conf.eth0.promote_secondaries=1"]));
+  await n1.shell(`ip address del ${n1.cables[0]?.address}/24 dev eth0`);
   await serves(n2);
   assertEquals(holding.overlaps(ADDRESS), []);
 });
