@@ -34,3 +34,9 @@ export interface DateRule {
   readonly end?: number;
   readonly spec?: Readonly<Record<string, string>>;
 }
+
+/** The names of the node attributes that the rule reads. */
+export function attributesIn(rule: Rule): readonly string[] {
+  if (rule.kind === "all" || rule.kind === "any") return rule.of.flatMap(attributesIn);
+  return rule.kind === "attribute" ? [rule.attribute] : [];
+}

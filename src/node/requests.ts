@@ -44,6 +44,7 @@ import { acceptWish } from "./accept_wish.ts";
 import type { Request } from "./input.ts";
 import { acceptLiftStage } from "./lift_ban.ts";
 import type { NodeParts } from "./node_parts.ts";
+import { noteReconnection } from "./reconnection.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 export interface RequestView extends NodeParts, ClusterView {
@@ -199,7 +200,9 @@ function acceptAttribute(
     return setNodeFact(settings, { kind, node, name, value }, self, seconds);
   }
   const isUp = node === self || view.membership.peer(node).kind === "alive";
+  const isDeleted = node === self && value === null && own(attributes.own, name) !== undefined;
   const problem = attributes.write(node, name, value, isUp, request.delay);
+  if (isDeleted) noteReconnection(name, view.config, view.executor);
   return problem === null ? ok(settings) : refuse(problem);
 }
 

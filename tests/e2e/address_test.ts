@@ -139,3 +139,17 @@ servedBy1("a switch that fails moves nothing", BOTH, async ({ lab, probe }) => {
   await until("n1 answers", EVENTUALLY, () => probe.firstFrom("n1", back) !== null);
   assertEquals(probe.firstFrom("n2", failed), null);
 });
+
+servedBy1("a short loss of the only link's carrier stops nothing", {
+  cluster: { deadtime: "5s", initdead: "10s" },
+}, async ({ n1, probe }) => {
+  await n1.cables[0]?.unplug();
+  await pause(2500);
+  await n1.cables[0]?.plug();
+  const back = labNow();
+  await until("the client is served", EVENTUALLY, () => (probe.last?.at ?? 0) > back);
+  const stops = (await n1.status())?.events.filter(({ event }) =>
+    event.kind === "operation" && event.action === "stop"
+  );
+  assertEquals(stops, []);
+});

@@ -136,3 +136,15 @@ Deno.test("a verification that passes again clears the standby's failed probe", 
   rig.crash(n1);
   assertEquals(rig.during(5000), ["start nginx n2"]);
 });
+
+Deno.test("a service that failed to start without its virtual IP starts when the carrier returns", () => {
+  const rig = failing(WEB);
+  const setCarrier = (node: NodeName, value: string | null) =>
+    rig.ask(node, { kind: "attribute", node, name: "cable-vip", value, scope: "reboot" });
+  for (const node of [n1, n2]) setCarrier(node, "out");
+  rig.during(10 * MINUTE);
+  failOn(rig, []);
+  for (const node of [n1, n2]) setCarrier(node, null);
+  assertEquals(starts(rig.during(1000)).length, 1);
+  assertMatch(rig.nagios(), /OK/);
+});

@@ -8,10 +8,14 @@
  * after the others, and a recovery before them.
  */
 import {
+  attributesIn,
+  cableAttribute,
   type ClusterConfig,
   CONNECTIVITIES,
   type Connectivity,
   type Instant,
+  isAtLink,
+  linkInterface,
   type Millis,
   type NodeName,
   type ResourceId,
@@ -83,7 +87,7 @@ export class AddressInterfaces {
       // An interface that appears after the boot is not flapping.
       watched.isOn.update(isOn, isOn && watched.wasEverOn ? config.deadtime : 0);
       watched.wasEverOn ||= isOn;
-      this.#updateConnectivity(id, watched, isOn ? placed : [], config.deadtime);
+      this.#updateConnectivity(id, watched, isOn ? placed : [], config);
     }
   }
 
@@ -91,8 +95,9 @@ export class AddressInterfaces {
     id: ResourceId,
     watched: Watched,
     placed: readonly Placed[],
-    deadtime: Millis,
+    config: ClusterConfig,
   ): void {
+    const { deadtime } = config;
     const { seen, reported } = watched.connectivity;
     const current = this.#connectivityOf(placed);
     if (current === "full" && seen === "full" && reported === "full") return;
@@ -107,8 +112,24 @@ export class AddressInterfaces {
     const flaps = last !== undefined && previous !== undefined &&
       since(previous, last) < FLAP_WINDOW;
     const recovery = flaps ? deadtime : Math.min(STANDBY_DELAY, deadtime);
-    const [onActive, onStandby] = isLoss ? [ACTIVE_NODE_DELAY, 0] : [0, recovery];
-    watched.connectivity.update(current, isActive ? onActive : onStandby);
+    const onActive = (): Millis =>
+      ACTIVE_NODE_DELAY + (this.#awaitsDeadtime(id, placed, config) ? deadtime : 0);
+    const delay = isLoss ? (isActive ? onActive() : 0) : (isActive ? 0 : recovery);
+    watched.connectivity.update(current, delay);
+  }
+
+  /**
+   * If all links have lost their carrier too, only this node would see the report. As the DC, it
+   * would stop the resource for a peer that it cannot reach. A location rule may require that stop.
+   */
+  #awaitsDeadtime(id: ResourceId, placed: readonly Placed[], config: ClusterConfig): boolean {
+    const dead = placed.flatMap(({ place }) => place.carrier ? [] : [place.name]);
+    const isCutOff = config.links.filter((link) => isAtLink(link, this.self))
+      .every((link) => link.kind !== "serial" && dead.includes(linkInterface(link, this.self)));
+    return isCutOff &&
+      !config.locations.some(({ where }) =>
+        where.kind === "rule" && attributesIn(where.rule).includes(cableAttribute(id))
+      );
   }
 
   #connectivityOf(placed: readonly Placed[]): Connectivity {

@@ -4,7 +4,7 @@
  * therefore wait for the first result, which the check's start timeout bounds.
  */
 import { baseOf, checkAttribute, fileWeight, isCheckAgent } from "../../agent/mod.ts";
-import type { NodeName, ResourceConfig, Rule, Unit } from "../../model/mod.ts";
+import { attributesIn, type NodeName, type ResourceConfig, type Unit } from "../../model/mod.ts";
 import type { Action, ActionId, Blocked } from "../transition_plan.ts";
 import { unknownOn } from "./obstacles.ts";
 import { lastHolderOf, statusOn } from "./resource_status.ts";
@@ -103,9 +103,4 @@ function interruptsService(
   const node = nodes.find((one) => one.name === name);
   return (kind === "stop" || kind === "demote" || kind === "migrate_to") &&
     node?.standing === "online" && statusOn(node, { id: resource }).state === "on";
-}
-
-function attributesIn(rule: Rule): readonly string[] {
-  if (rule.kind === "all" || rule.kind === "any") return rule.of.flatMap(attributesIn);
-  return rule.kind === "attribute" ? [rule.attribute] : [];
 }
