@@ -142,7 +142,8 @@ Deno.test("a service that failed to start without its virtual IP starts when the
   const setCarrier = (node: NodeName, value: string | null) =>
     rig.ask(node, { kind: "attribute", node, name: "cable-vip", value, scope: "reboot" });
   for (const node of [n1, n2]) setCarrier(node, "out");
-  rig.during(10 * MINUTE);
+  // The next retry is half a minute away.
+  rig.during(1.5 * MINUTE);
   failOn(rig, []);
   for (const node of [n1, n2]) setCarrier(node, null);
   assertEquals(starts(rig.during(1000)).length, 1);
