@@ -15,6 +15,7 @@ import {
   LONGEST_REASON,
   type Millis,
   type OnFail,
+  type ResourceReport,
   type TimedAction,
 } from "../model/mod.ts";
 import { failcountOf, failuresEvent, noteFailure } from "./failures.ts";
@@ -36,7 +37,7 @@ const WRONG_RESPONSES: ReadonlySet<CheckResult["cause"]> = new Set(["status", "b
  * the usual start time. A service that does not respond may be in a long crash recovery.
  */
 export function endsStartup(
-  { usualStartTime }: ResourceRecord,
+  record: ResourceRecord,
   { interval }: HealthCheck,
   result: CheckResult,
   waited: Millis,
@@ -46,7 +47,24 @@ export function endsStartup(
   }
   // Waiting does not repair a certificate.
   if (result.cause === "tls") return true;
-  return usualStartTime !== null && waited >= Math.max(2000, 3 * interval, 4 * usualStartTime);
+  return waited >= unusualStartTime(record, interval);
+}
+
+const unusualStartTime = ({ usualStartTime }: ResourceRecord, interval: Millis): Millis =>
+  usualStartTime === null ? Infinity : Math.max(2000, 3 * interval, 4 * usualStartTime);
+
+/**
+ * Whether a peer that now passes the check had failed it too, and has recovered without a restart.
+ * The cause was then probably outside of both nodes, such as a backend.
+ */
+export function hasOutlastedFailure(
+  record: ResourceRecord,
+  { history, lastFailure }: ResourceReport,
+): boolean {
+  const start = history.findLast(({ action }) => action === "start" || action === "promote");
+  if (start === undefined) return false;
+  return (lastFailure?.checkInterval !== undefined && lastFailure.wall >= start.wall) ||
+    start.took >= unusualStartTime(record, record.config?.check?.interval ?? 0);
 }
 
 /** Learns the start time from the history of a node on which the check passes. */
@@ -89,6 +107,7 @@ export function concludeCheckFailure(
   if (restarts) record.state = "failed";
   record.failedByCheck = restarts;
   record.hasFailedCheck = true;
+  record.isCauseGone = false;
   record.retry = null;
   return countFailure(record, failure, now, { mayBan: false });
 }

@@ -8,7 +8,7 @@ import {
   type ResourceReport,
 } from "../model/mod.ts";
 import { nextBackoff } from "./backoff.ts";
-import { noteStartTime } from "./check_failures.ts";
+import { hasOutlastedFailure, noteStartTime } from "./check_failures.ts";
 import { failuresExpireAt, forgetFailures, hasNewDefinition } from "./failures.ts";
 import { isFinal, meaningOf } from "./meaning.ts";
 import type { OperationEnd } from "./operation.ts";
@@ -50,12 +50,14 @@ export class FailureClearing {
     if (isExplained && mayRecoverAutomatically(record)) this.cleanUp(record, "verified");
   }
 
-  notePeerReport(record: ResourceRecord, { check, history }: ResourceReport): void {
-    if (check?.state !== "passing") return;
-    noteStartTime(record, history);
-    if (record.backoff?.passedElsewhere !== false) return;
-    record.backoff = { ...record.backoff, passedElsewhere: true };
-    this.owner.save();
+  notePeerReport(record: ResourceRecord, report: ResourceReport): void {
+    if (report.check?.state !== "passing") return;
+    if (record.backoff?.passedElsewhere === false) {
+      record.backoff = { ...record.backoff, passedElsewhere: true };
+      record.isCauseGone = record.hasFailedCheck && hasOutlastedFailure(record, report);
+      this.owner.save();
+    }
+    noteStartTime(record, report.history);
   }
 
   /** A failure keeps the ban and lengthens the back-off. Any other result needs a regular probe. */
@@ -75,8 +77,14 @@ export class FailureClearing {
       this.cleanUp(record, "redefined");
     }
     this.#updateRetry(record, now);
-    if (failuresExpireAt(record) > now) return;
-    this.#clear(record, "expired");
+    const { cause, stage } = record.retry ?? {};
+    if (
+      record.isCauseGone && cause === "check" && stage === "due" &&
+      record.check?.state !== "failing"
+    ) {
+      this.#clear(record, "recovered");
+    } else if (failuresExpireAt(record) <= now) this.#clear(record, "expired");
+    else return;
     this.#updateRetry(record, now);
   }
 

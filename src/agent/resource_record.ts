@@ -49,6 +49,8 @@ export interface ResourceRecord {
   backoff: Backoff | null;
   /** The health check has failed, and has not passed on this node since. */
   hasFailedCheck: boolean;
+  /** A peer has recovered from the same check failure, so this node's failure ends with its back-off. */
+  isCauseGone: boolean;
   /** The duration of the last start that led to a passing check, on any node; null if unknown. */
   usualStartTime: Millis | null;
   /** Derived from the failures and the back-off at each tick. */
@@ -101,6 +103,7 @@ export function newRecord(config: ResourceConfig, clone: CloneTraits | null): Re
     failedAs: null,
     backoff: null,
     hasFailedCheck: false,
+    isCauseGone: false,
     usualStartTime: null,
     retry: null,
     history: [],

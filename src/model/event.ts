@@ -22,6 +22,7 @@ export type ForgottenWhy =
   | "cleanup"
   | "expired"
   | "interfaceUp"
+  | "recovered"
   | "redefined"
   | "retry"
   | "verified";

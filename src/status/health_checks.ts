@@ -1,7 +1,7 @@
 /** Health checks in the status: a line for each, and a warning for each problem. */
 import { type CheckStatus, formatUtcTime, type NodeName, type ResourceId } from "../model/mod.ts";
 import type { ResourceOnNode, Snapshot } from "../node/mod.ts";
-import { critical, notice, type Warning, warning } from "./document.ts";
+import { critical, type Warning, warning } from "./document.ts";
 import type { Screen, Section } from "./section.ts";
 import { everywhere, namesUp } from "./standing.ts";
 
@@ -60,10 +60,7 @@ function warnOfCheck(
         `To try the other nodes now, run: hb cleanup ${id}`,
     );
   }
-  return retry?.cause !== "check" || check !== undefined ? null : notice(
-    `Health check failed earlier: ${id} returns to ${node} only if no other node can serve it. ` +
-      `If the cause is fixed, run: hb cleanup ${id} --node ${node}`,
-  );
+  return null;
 }
 
 function nextAttempt(all: readonly ResourceOnNode[]): string {

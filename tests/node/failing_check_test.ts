@@ -41,7 +41,7 @@ Deno.test("a check that fails on the active node moves the service within three 
     assertEquals(rig.during(11 * MINUTE), [], "no failback to the node that failed");
     assertMatch(
       rig.nagios(),
-      /^CLUSTER OK.*Health check failed earlier: nginx .* hb cleanup nginx/,
+      /^CLUSTER WARN.*check of nginx on n1 failed.* hb cleanup nginx/,
     );
     failOn(rig, []);
     rig.ask(n1, { kind: "cleanup", resource: null, node: null });
@@ -68,6 +68,30 @@ Deno.test("a check that fails everywhere tries each node once and keeps the serv
     assertEquals(rig.during(10_000), []);
     assertMatch(rig.nagios(), /^CLUSTER OK/);
   }
+});
+
+Deno.test("a shared outage that ends during the start on the standby leaves no warning", () => {
+  const rig = cluster();
+  failOn(rig, rig.names, WARMING_UP);
+  assertEquals(rig.during(15_000), move(n1, n2));
+  failOn(rig, []);
+  assertEquals(rig.during(3000), []);
+  assertMatch(rig.nagios(), /^CLUSTER OK/);
+});
+
+Deno.test("a flapping backend moves the service less and less often", () => {
+  const rig = cluster();
+  const movesPerMinute = [0, 1, 2, 3].map(() => {
+    let moves = 0;
+    for (let flap = 0; flap < 6; flap++) {
+      for (const failing of [rig.names, []]) {
+        failOn(rig, failing);
+        moves += rig.during(5000).filter((action) => action.startsWith("start vip")).length;
+      }
+    }
+    return moves;
+  });
+  assert(movesPerMinute[0]! > 2 && movesPerMinute[3]! <= 2, movesPerMinute.join());
 });
 
 Deno.test("after a check has failed everywhere, a repaired standby is found without an operator", () => {

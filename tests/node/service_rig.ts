@@ -1,7 +1,7 @@
 /** A simulated cluster in which a test decides the results of the agents and the health checks. */
 import type { Operation, Outcome } from "../../src/agent/mod.ts";
 import { type CheckResult, type NodeName, nodeName } from "../../src/model/mod.ts";
-import type { Input } from "../../src/node/mod.ts";
+import { FailoverTracker, type Input } from "../../src/node/mod.ts";
 import { nagios } from "../../src/status/mod.ts";
 import { clusterConfig, type Shape } from "../cluster_config.ts";
 import type { Daemon } from "../sim/cluster.ts";
@@ -61,6 +61,9 @@ export class ServiceRig extends Rig {
   }
 
   nagios(node = n1): string {
-    return nagios(documentOf(this.daemons.get(node)!.node.snapshot(this.now))).line;
+    const engine = this.daemons.get(node)!.node;
+    const tracker = new FailoverTracker();
+    while (tracker.advance(engine.failoverInput(this.now), this.now));
+    return nagios(documentOf(engine.snapshot(this.now), { failover: tracker.view })).line;
   }
 }
