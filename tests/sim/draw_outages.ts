@@ -43,7 +43,17 @@ export function drawOutages(seed: number): Story {
   // The agent is missing from the first probe on, and is installed before the active node fails.
   const nodes = story.config.nodes.slice(1).map(({ name }) => name);
   const missing: Fault = { kind: "agentMissing", nodes, resource: WEB, for: PAUSE / 2 };
-  return { ...story, faults: [...isLate ? [{ at: 0, fault: missing }] : [], ...story.faults] };
+  const faults = [
+    ...isLate ? [{ at: 0, fault: missing }] : [],
+    ...story.faults,
+    ...story.faults.flatMap((struck) => restartDuringRecovery(random, struck)),
+  ];
+  return { ...story, faults: faults.toSorted((one, other) => one.at - other.at) };
+}
+
+function restartDuringRecovery(random: Random, { at, fault }: Struck): readonly Struck[] {
+  if ((fault.kind !== "slowStart" && fault.kind !== "startsFail") || random.chance(0.5)) return [];
+  return [{ at: at + random.between(1, 6000), fault: restart(random, random.pick(fault.nodes)) }];
 }
 
 /** For the engine, a restart, a crash and an upgrade of the daemon are the same. */

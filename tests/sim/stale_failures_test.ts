@@ -1,0 +1,32 @@
+/** The simulator must notice a resource that only a cleanup would start again. */
+import { assertEquals } from "@std/assert";
+import { resourceId } from "../../src/model/mod.ts";
+import { drawFocused } from "./focus.ts";
+import { playStory } from "./play_story.ts";
+
+/** A resource dies, and its starts fail on all nodes for a while. No failure expires. */
+function violationAfterFailedStarts(retryFailed: boolean): string | null {
+  const story = drawFocused(1, "cuts");
+  const resources = story.config.resources.map((one) => ({ ...one, failureTimeout: 0 }));
+  const nodes = story.config.nodes.map(({ name }) => name);
+  const resource = resourceId("r0_0");
+  return playStory({
+    ...story,
+    config: { ...story.config, resources, retryFailed },
+    faults: [
+      { at: 5000, fault: { kind: "startsFail", nodes, resource, status: 1, for: 2000 } },
+      ...nodes.map((node) => ({
+        at: 5000,
+        fault: { kind: "die", node, nth: 0, resource } as const,
+      })),
+    ],
+  }).violation;
+}
+
+Deno.test("simulator: a resource whose starts failed everywhere recovers without a cleanup", () => {
+  assertEquals(violationAfterFailedStarts(true), null);
+});
+
+Deno.test("simulator: without retries, that resource violates the availability rule", () => {
+  assertEquals(violationAfterFailedStarts(false)?.endsWith("needed a cleanup"), true);
+});
