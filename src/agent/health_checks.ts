@@ -16,7 +16,6 @@ import {
   type Event,
   type HealthCheck,
   type Instant,
-  isSameCheck,
   later,
   type Millis,
   type MonitorConfig,
@@ -192,7 +191,8 @@ export class HealthChecks {
       return null;
     }
     if (watch === undefined) return this.#watch(record, check, now);
-    const isChanged = !isSameCheck(watch.check, check);
+    const isChanged = watch.check !== check &&
+      JSON.stringify(watch.check) !== JSON.stringify(check);
     watch.check = check;
     if (isChanged) {
       this.#cancelAttempt(watch);

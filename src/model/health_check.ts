@@ -28,13 +28,6 @@ export const HEALTH_CHECK = v.object({
 });
 export interface HealthCheck extends Read<typeof HEALTH_CHECK> {}
 
-export const isSameCheck = (one?: HealthCheck, other?: HealthCheck): boolean =>
-  one === other || canonical(one) === canonical(other);
-
-/** A check from the saved state may have its keys in another order than one from the file. */
-const canonical = (check?: HealthCheck): string =>
-  JSON.stringify(Object.entries(check ?? {}).sort(([one], [other]) => one < other ? -1 : 1));
-
 /** The settings that a single attempt needs. */
 export type CheckRequest = Omit<HealthCheck, "interval" | "rise" | "fall" | "role">;
 

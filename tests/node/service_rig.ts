@@ -24,12 +24,12 @@ export class ServiceRig extends Rig {
     for (const name of this.names) {
       const host = this.host(name);
       const perform = host.perform.bind(host);
-      host.perform = (operation) => {
+      host.perform = (operation, now) => {
         const { action, resource } = operation;
         if (/^(start|stop|promote|demote)$/.test(action)) {
           this.actions.push(`${action} ${resource.id} ${name}`);
         }
-        return this.agent(name, operation) ?? perform(operation);
+        return this.agent(name, operation) ?? perform(operation, now);
       };
     }
   }
