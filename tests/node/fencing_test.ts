@@ -45,10 +45,10 @@ function stopsFail(rig: Rig, name: NodeName): void {
   const host = rig.host(name);
   const { boots } = host;
   const perform = host.perform.bind(host);
-  host.perform = (operation) =>
+  host.perform = (operation, now) =>
     operation.action === "stop" && host.boots === boots
       ? { kind: "exited", status: 1, output: "", notes: [] }
-      : perform(operation);
+      : perform(operation, now);
 }
 
 Deno.test("a node that falls silent is fenced, and only then is what it had taken over", () => {

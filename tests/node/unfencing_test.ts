@@ -62,10 +62,10 @@ function isolate(rig: Rig, name: NodeName): void {
 function failStops(rig: Rig, name: NodeName): void {
   const host = rig.host(name);
   const perform = host.perform.bind(host);
-  host.perform = (operation) =>
+  host.perform = (operation, now) =>
     operation.action === "stop"
       ? { kind: "exited", status: 1, output: "", notes: [] }
-      : perform(operation);
+      : perform(operation, now);
 }
 
 for (const nodes of [2, 3]) {

@@ -14,14 +14,16 @@ import { setUp } from "../hosts/stage.ts";
 import { type BootedHost, bootProblem } from "../lab/booted_host.ts";
 import { BootedLab } from "../lab/booted_lab.ts";
 import { ChangeLedger, pathOfMarker } from "../lab/change_ledger.ts";
-import { buildRelease, RELEASE } from "./release.ts";
+import { buildRelease, RELEASES } from "./release.ts";
 
 const problem = await bootProblem();
 if (problem !== null) giveUp(`Cannot boot hosts: ${problem}`);
 await needBinary();
 const [NEW] = HB;
 const OLD = Deno.args[0] ?? await buildRelease();
-assertStringIncludes(await must([OLD, "version"]), RELEASE);
+const oldVersion = await must([OLD, "version"]);
+const [RELEASE] = Object.entries(RELEASES).find(([, commit]) => oldVersion.includes(commit)) ?? [];
+assert(RELEASE !== undefined, `not a release: ${oldVersion}`);
 
 const fileOf = (host: BootedHost): Promise<string> => host.shell(`cat ${CONFIG_PATH}`);
 const nginxPid = (host: BootedHost): Promise<string> =>
@@ -117,7 +119,9 @@ type Hosts = readonly [BootedHost, BootedHost, BootedHost];
 function fromRelease(
   name: string,
   play: (admin: Administrator, hosts: Hosts) => Promise<void>,
+  onlyFrom = RELEASE,
 ): void {
+  if (onlyFrom !== RELEASE) return;
   Deno.test(name, async () => {
     const lab = await BootedLab.open(HB, 3);
     const hosts = lab.hosts as Hosts;
@@ -204,4 +208,44 @@ fromRelease("with mixed versions, a command works or names the old node", async 
   await admin.apply(n2);
   await n1.shell(`hb ban ${UNIT} n2`);
   assertStringIncludes(await n3.shell("hb status"), `hb clear ${UNIT}`);
-});
+}, "0.1.0");
+
+const JOB = `[[resource]]
+name = "job"
+agent = "systemd:job"
+`;
+const JOB_UNIT = `[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/usr/bin/test -e /run/job-works
+`;
+
+fromRelease(
+  "fail counts survive both directions, and the new version retries them",
+  async (admin, hosts) => {
+    const [n1, n2] = hosts;
+    const isBanned = () =>
+      eventually("job is banned from both nodes", async () => {
+        const status = await n1.shell("hb status");
+        return /job cannot run on n1.*job cannot run on n2/.test(status) ? null : status;
+      });
+    for (const host of hosts) {
+      await host.write("/etc/systemd/system/job.service", JOB_UNIT);
+      await host.shell("systemctl daemon-reload");
+    }
+    await n1.write("/root/new.toml", `${await fileOf(n1)}\n${JOB}`, 0o600);
+    await n1.shell("hb apply /root/new.toml");
+    await isBanned();
+    for (const executable of [NEW, OLD]) {
+      await admin.replace(executable, ...hosts);
+      await isBanned();
+    }
+    await n2.shell("touch /run/job-works");
+    await admin.replace(NEW, ...hosts);
+    await eventually("job runs on n2", async () => {
+      const { code, output } = await n2.run("systemctl", "is-active", "job");
+      return code === 0 ? null : output;
+    });
+  },
+  "0.2.0",
+);

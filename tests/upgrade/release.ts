@@ -2,7 +2,9 @@
 import { must } from "../../src/lab/command.ts";
 import { ROOT } from "../../tools/suite.ts";
 
-export const RELEASE = "0af3ec1";
+/** The commit of each release. */
+export const RELEASES = { "0.1.0": "0af3ec1", "0.2.0": "958691f" } as const;
+const RELEASE = RELEASES["0.2.0"];
 
 /** Builds the release from the repository's history, once, with the release's own build script. */
 export async function buildRelease(): Promise<string> {
