@@ -1,7 +1,7 @@
 /** Checks the paths, modules, tasks, simulator loads and packages that the developer documents name. */
 import { assert, assertEquals } from "@std/assert";
 import { CARRIED_DENO } from "../tools/denort.ts";
-import { STORY_LOADS } from "./sim/draw_config.ts";
+import { ALL_LOADS } from "./sim/draw_config.ts";
 import { readSources } from "./sources.ts";
 
 const DOCUMENTS: readonly string[] = [
@@ -62,7 +62,7 @@ Deno.test("the tasks and simulator loads in the developer documents exist", () =
   assertEquals(captures(text, /deno task ([\w-]+)/g).filter((task) => !(task in tasks)), []);
   const loads = captures(captures(text, /\bloads?((?:,?\s+`\w+`)+)/g).join(), /(\w+)/g);
   assert(loads.length > 0);
-  assertEquals(new Set(loads).difference(new Set(STORY_LOADS)), new Set());
+  assertEquals(new Set(loads).difference(new Set(ALL_LOADS)), new Set());
 });
 
 Deno.test("the dependency page names every package and the fallback runtime", () => {

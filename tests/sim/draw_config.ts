@@ -63,6 +63,8 @@ export const STORY_LOADS = [
   "restarts",
   "unexpiring",
 ] as const;
+export const ALL_LOADS: readonly Load[] = ["groups", "mixture", ...STORY_LOADS];
+
 export type StoryLoad = typeof STORY_LOADS[number];
 
 export function drawConfig(random: Random, shape: Shape, load: OldLoad): ClusterConfig {

@@ -12,7 +12,7 @@
 import { printConfig } from "../../src/config/mod.ts";
 import { playAllPairs } from "./all_pairs.ts";
 import { Coverage } from "./coverage.ts";
-import { type Load, STORY_LOADS, type StoryLoad } from "./draw_config.ts";
+import { ALL_LOADS, type Load, STORY_LOADS, type StoryLoad } from "./draw_config.ts";
 import { hunt, PLANTED } from "./planted.ts";
 import { playStory } from "./play_story.ts";
 import { shrink } from "./shrink.ts";
@@ -100,9 +100,9 @@ function runMany(limit: number, load: string | undefined): number {
 }
 
 function loadOf(word: string): Load {
-  const load = (["groups", "mixture", ...STORY_LOADS] as const).find((each) => each === word);
+  const load = ALL_LOADS.find((each) => each === word);
   if (load !== undefined) return load;
-  console.error(`There is no load ${word}; there are groups, mixture, ${STORY_LOADS.join(", ")}`);
+  console.error(`There is no load ${word}; there are ${ALL_LOADS.join(", ")}`);
   Deno.exit(2);
 }
 
