@@ -3,11 +3,13 @@ import type { Answer } from "../../../src/lab/probe.ts";
 
 /** A shorter pause between two responses is jitter. The client sends a request every 10 ms. */
 const MIN_GAP = 100;
+/** A busy machine causes shorter gaps continually. They count, but do not postpone the recovery. */
+const MIN_OUTAGE = 1000;
 
 export interface Downtime {
   /** The sum of all gaps, so that a service that moves twice is charged twice. */
   readonly total: number;
-  /** The end of the last gap, or `from`. It is `now` while the service is down. */
+  /** The end of the last outage, or `from`. It is `now` while the service is down. */
   readonly servedSince: number;
 }
 
@@ -19,10 +21,8 @@ export function downtimeOf(answers: readonly Answer[], from: number, now: number
   const end = { at: now, stood: answers.at(-1)?.stood ?? 0 };
   for (const next of [...answers.filter(({ at }) => at >= from), end]) {
     const gap = next.at - previous.at - (next.stood - previous.stood);
-    if (gap >= MIN_GAP) {
-      total += gap;
-      servedSince = next.at;
-    }
+    if (gap >= MIN_GAP) total += gap;
+    if (gap >= MIN_OUTAGE) servedSince = next.at;
     previous = next;
   }
   return { total, servedSince };

@@ -78,7 +78,8 @@ async function awaitRecovery(probe: Probe, began: number, limit: number): Promis
     const now = labNow();
     const { total, servedSince } = downtimeOf(probe.answers, began, now);
     if (servedSince - began > limit) return null;
-    if (now - Math.max(servedSince, eventEnded) >= RECOVERED_AFTER) return total;
+    const isServed = probe.answers.some(({ at }) => at > now - 200);
+    if (isServed && now - Math.max(servedSince, eventEnded) >= RECOVERED_AFTER) return total;
     await pause(200);
   }
 }
