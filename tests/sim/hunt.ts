@@ -5,12 +5,14 @@ import { drawStoryOf } from "./stories.ts";
 
 const [named, from = "1", seeds = "10"] = Deno.args;
 const load = STORY_LOADS.find((each) => each === named) ?? "cuts";
-const DETECTED =
-  /runs on|is promoted on|is started on|too many|change (lost|present)|overwritten|Fork lost|^needless|^unavailable/;
+const UNSAFE =
+  /runs on|is promoted on|is started on|too many|change (lost|present)|overwritten|Fork lost/;
+/** In all other loads, a needless stop must not stand in for the safety check under test. */
+const expected = load === "outages" || load === "restarts" ? /^(needless|unavailable):/ : UNSAFE;
 
 for (let seed = Number(from); seed < Number(from) + Number(seeds); seed += 1) {
   const { violation } = playStory(drawStoryOf(load, seed), { short: true });
-  if (violation === null || !DETECTED.test(violation)) continue;
+  if (violation === null || !expected.test(violation)) continue;
   console.log(seed);
   break;
 }
