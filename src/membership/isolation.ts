@@ -91,6 +91,11 @@ export class Isolation {
     return this.#isIsolated || this.#wait !== null;
   }
 
+  /** True if isolation detection is off, or if a ping node has replied to this daemon. */
+  get isRuledOut(): boolean {
+    return this.#config === null || this.#repliedAt.size > 0;
+  }
+
   noteReply(ping: PingName, now: Instant): void {
     this.#repliedAt.set(ping, now);
   }

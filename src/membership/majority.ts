@@ -188,6 +188,18 @@ export class Majority {
     return this.#left?.peers[name] === NEVER && this.#peers.get(name)?.kind === "unseen";
   }
 
+  /**
+   * True if the peer has sent nothing since this daemon restarted within `deadtime` of the last echo.
+   * The previous daemon would have kept its resources too. This daemon accepts the same generation
+   * of the peer without an echo, so the first heartbeat over a one-way link ends this state.
+   */
+  #hasJustFailed(name: NodeName): boolean {
+    const granted = this.#left?.peers[name];
+    return granted !== undefined && this.#lastHeard[name] !== undefined &&
+      this.#peers.get(name)?.kind === "unseen" && this.#isolation.isRuledOut &&
+      this.#startedAt <= granted - this.lease + this.#config.deadtime;
+  }
+
   /** True if no peer is running, as far as this daemon or its predecessor knows. */
   get isAlone(): boolean {
     const arePairs = this.#terms.every(isPair);
@@ -248,7 +260,7 @@ export class Majority {
     if (now <= this.#majorityLease(terms)) return true;
     return this.#isPair(terms) && !terms.nodes.some(({ name }) => {
       const peer = this.#peers.get(name);
-      return peer !== undefined && !this.#isStillOff(name) &&
+      return peer !== undefined && !this.#isStillOff(name) && !this.#hasJustFailed(name) &&
         mayTakeOver(peer, this.#termsOf(name), now);
     });
   }

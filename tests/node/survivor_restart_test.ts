@@ -57,6 +57,43 @@ for (const [name, setup] of Object.entries(SETUPS)) {
   }
 }
 
+const pair = (setup: Partial<Shape>): Lossy =>
+  Lossy.started(clusterConfig({ nodes: 2, groups: ["web: vip nginx prefer n1"], ...setup }), 5000);
+
+for (const name of ["no safeguards", "a ping node"]) {
+  Deno.test(`a restart shortly after the peer's crash keeps the resources, with ${name}`, () => {
+    for (const delay of [0, 500, 1000]) {
+      const rig = pair(SETUPS[name]!);
+      rig.steps.length = 0;
+      rig.crash(N2);
+      rig.host(N2).isLost = true;
+      rig.run(delay);
+      restart(rig, 200);
+      rig.run(20_000);
+      assertUndisturbed(rig);
+    }
+  });
+}
+
+Deno.test("a restart does not hide a one-way link or an isolation that has just begun", () => {
+  for (const isIsolated of [false, true]) {
+    for (const delay of [0, 500, 1000, 1300]) {
+      const rig = pair(SETUPS[isIsolated ? "a ping node" : "no safeguards"]!);
+      const doubles = rig.doubles(() => {
+        rig.network.cut(N1, N2);
+        if (isIsolated) {
+          rig.network.cut(N2, N1);
+          rig.outside.silentPings.add(`${rig.config.pings[0]!.name}<${N1}`);
+        }
+        rig.run(delay);
+        restart(rig, 200);
+        rig.run(10_000);
+      });
+      assertEquals([doubles, rig.holders("vip")], [[], [N2]], `${isIsolated} ${delay}`);
+    }
+  }
+});
+
 Deno.test("a restarted survivor tolerates a stall that is longer than a lease", () => {
   const rig = survivor({});
   restart(rig, 500);
