@@ -7,7 +7,7 @@ import { isUnreachable, uncleanBecause } from "./fence_state.ts";
 import { listOf, votesWord } from "./format.ts";
 import { nagios } from "./nagios.ts";
 import { pastSplitBrainClauses } from "./split_brains.ts";
-import { heldTwice, isDisabled, isUp, placesOf } from "./standing.ts";
+import { failsCheck, heldTwice, isDisabled, isUp, placesOf } from "./standing.ts";
 
 export interface Headline {
   readonly state: "ok" | "maintenance" | "warning" | "critical";
@@ -59,6 +59,10 @@ function onUnits(places: readonly Held[], snapshot: Snapshot): readonly string[]
   const running = new Map<string, UnitView[]>();
   for (const { unit, on } of places) {
     const { name } = unit;
+    const failing = placesOf(unit, snapshot).filter(failsCheck).map(({ node }) => node);
+    if (failing.length > 0) {
+      wrong.push(`${name} fails its health check on ${listOf([...new Set(failing)])}`);
+    }
     if (twice.has(unit)) wrong.push(`SPLIT BRAIN: ${name} runs on ${listOf(on ?? [])}`);
     else if (on === null) wrong.push(`the state of ${name} is unknown`);
     else if (on.length > 0) running.set(listOf(on), [...running.get(listOf(on)) ?? [], unit]);

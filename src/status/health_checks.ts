@@ -3,7 +3,7 @@ import { type CheckStatus, formatUtcTime, type NodeName, type ResourceId } from 
 import type { ResourceOnNode, Snapshot } from "../node/mod.ts";
 import { critical, type Warning, warning } from "./document.ts";
 import type { Screen, Section } from "./section.ts";
-import { everywhere, namesUp } from "./standing.ts";
+import { everywhere, failsCheck, namesUp } from "./standing.ts";
 
 interface ActiveCheck extends CheckStatus {
   readonly resource: ResourceId;
@@ -46,15 +46,16 @@ export function warnOfHealthChecks(snapshot: Snapshot): readonly Warning[] {
 /** @param all the resource on each online node. */
 function warnOfCheck(
   id: ResourceId,
-  { node, check, retry, promoted }: ResourceOnNode,
+  here: ResourceOnNode,
   all: readonly ResourceOnNode[],
 ): Warning | null {
+  const { node, check, promoted } = here;
   if (check?.state === "failing" || check?.state === "unknown") {
     const text = `${
       CHECK_PHRASES[check.state]
     }: ${check.name} of ${id} on ${node}: ${check.detail}`;
     const isServed = all.some((one) => one.check?.state === "passing" && one.promoted === promoted);
-    if (check.state === "unknown" || retry?.cause !== "check" || isServed) return warning(text);
+    if (!failsCheck(here) || isServed) return warning(text);
     return critical(
       `${text}. It passes on no node, so ${id} keeps running.${nextAttempt(all)} ` +
         `To try the other nodes now, run: hb cleanup ${id}`,

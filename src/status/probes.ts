@@ -1,8 +1,16 @@
 /** Yes or no, and why, for load balancers, orchestrators and monitoring: what each path answers. */
 import type { UnitName } from "../model/mod.ts";
-import type { Snapshot, UnitView } from "../node/mod.ts";
+import type { ResourceOnNode, Snapshot, UnitView } from "../node/mod.ts";
 import type { StatusDocument } from "./document.ts";
-import { holdersOf, isBanned, isDisabled, isHeldBy, namesUp, selfOf } from "./standing.ts";
+import {
+  failsCheck,
+  holdersOf,
+  isBanned,
+  isDisabled,
+  isHeldBy,
+  namesUp,
+  selfOf,
+} from "./standing.ts";
 import { uncleanBecause } from "./fence_state.ts";
 import { formatAge, listOf, votesWord } from "./format.ts";
 
@@ -39,7 +47,7 @@ export function ready({ snapshot }: StatusDocument): Findings {
 /** A member, not to be fenced, and nothing has failed here. */
 export function healthy({ snapshot }: StatusDocument): Findings {
   const failed = snapshot.units.flatMap((unit) => unit.resources)
-    .filter(({ on }) => on.some(({ node, state }) => node === snapshot.node && isFailure(state)))
+    .filter(({ on }) => on.some((here) => here.node === snapshot.node && hasFailed(here)))
     .map(({ id }) => id);
   const self = selfOf(snapshot);
   const unclean = self === undefined ? null : uncleanBecause(self, snapshot);
@@ -53,7 +61,8 @@ export function healthy({ snapshot }: StatusDocument): Findings {
   ];
 }
 
-const isFailure = (state: string): boolean => state === "failed" || state === "stopFailed";
+const hasFailed = (here: ResourceOnNode): boolean =>
+  here.state === "failed" || here.state === "stopFailed" || failsCheck(here);
 
 /** This node holds the unit, or at least one where none is named. */
 export function active({ snapshot }: StatusDocument, unit: UnitView | null): Findings {

@@ -28,6 +28,10 @@ const isKnownToRun = (here: ResourceOnNode): boolean =>
 export const isActive = (here: ResourceOnNode): boolean =>
   mayRun(here) || here.busy === "start" || here.busy === "stop" || here.busy === "migrate_from";
 
+/** The resource's own health check fails, although hb may keep it running. */
+export const failsCheck = ({ check, retry }: ResourceOnNode): boolean =>
+  check?.state === "failing" && retry?.cause === "check";
+
 /** Names of the nodes that are up. The last report of any other node is out of date. */
 export const namesUp = (snapshot: Snapshot): ReadonlySet<NodeName> =>
   new Set(snapshot.nodes.filter(isUp).map(({ name }) => name));

@@ -4,6 +4,8 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { Operation } from "../../src/agent/mod.ts";
 import { type CheckResult, type NodeName, resourceId, unitName } from "../../src/model/mod.ts";
 import type { Request } from "../../src/node/mod.ts";
+import { headlineOf } from "../../src/status/headline.ts";
+import { healthy } from "../../src/status/probes.ts";
 import { clusterConfig, type Shape } from "../cluster_config.ts";
 import { exited } from "../sim/world.ts";
 import { MINUTE, n1, n2, n3, ServiceRig } from "./service_rig.ts";
@@ -68,6 +70,17 @@ Deno.test("a check that fails everywhere tries each node once and keeps the serv
     assertEquals(rig.during(10_000), []);
     assertMatch(rig.nagios(), /^CLUSTER OK/);
   }
+});
+
+Deno.test("/health and the headline report a service that runs but fails its check", () => {
+  const rig = cluster();
+  failOn(rig, rig.names);
+  rig.during(10_000);
+  const problems = (node: NodeName) =>
+    healthy(rig.status(node)).flatMap(({ problem }) => problem ?? []);
+  assertEquals([problems(n1), problems(n2)], [[], ["nginx failed on this node"]]);
+  const { state, clauses } = headlineOf(rig.status());
+  assertEquals([state, clauses[0]], ["critical", "web fails its health check on n2"]);
 });
 
 Deno.test("a shared outage that ends during the start on the standby leaves no warning", () => {

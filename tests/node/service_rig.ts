@@ -2,7 +2,7 @@
 import type { Operation, Outcome } from "../../src/agent/mod.ts";
 import { type CheckResult, type NodeName, nodeName } from "../../src/model/mod.ts";
 import { FailoverTracker, type Input } from "../../src/node/mod.ts";
-import { nagios } from "../../src/status/mod.ts";
+import { nagios, type StatusDocument } from "../../src/status/mod.ts";
 import { clusterConfig, type Shape } from "../cluster_config.ts";
 import type { Daemon } from "../sim/cluster.ts";
 import { documentOf } from "../status/documents.ts";
@@ -61,9 +61,13 @@ export class ServiceRig extends Rig {
   }
 
   nagios(node = n1): string {
+    return nagios(this.status(node)).line;
+  }
+
+  status(node = n1): StatusDocument {
     const engine = this.daemons.get(node)!.node;
     const tracker = new FailoverTracker();
     while (tracker.advance(engine.failoverInput(this.now), this.now));
-    return nagios(documentOf(engine.snapshot(this.now), { failover: tracker.view })).line;
+    return documentOf(engine.snapshot(this.now), { failover: tracker.view });
   }
 }
