@@ -181,12 +181,14 @@ export class Node {
         return this.#receive(input.bytes, input.link, now);
       case "batch":
         return input.inputs.forEach((each) => this.#take(each, now));
-      case "agentFinished":
+      case "agentFinished": {
         wall.note(input.wall, now);
         executor.finished(storeAttribute(input, this.#parts.attributes, this.#parts.self), now);
         // The result is told before its consequences.
-        this.#out.push(...executor.drain(now));
-        return;
+        const effects = executor.drain(now);
+        this.#parts.readiness.noteResults(effects);
+        return void this.#out.push(...effects);
+      }
       case "processEnded":
       case "addressInterface":
         return takeHostNews(input, executor, now);

@@ -124,6 +124,20 @@ Deno.test("a failed probe is repeated instead of a start, until the agent works"
   assertEquals(failOn(rig, [n1], "probe", exited(5)).during(MINUTE + 1000), ["start nginx n2"]);
 });
 
+Deno.test("a failed start triggers a verification, so that its repair clears the ban", () => {
+  const rig = new ServiceRig(LONE).boot();
+  rig.readiness.enable();
+  rig.during(1000);
+  const repair = rig.readiness.breakOn(n1, "nginx");
+  failOn(rig, [n1]).host(n1).running.clear();
+  rig.during(15_000);
+  assertMatch(rig.nagios(), /n1 would fail to start nginx: syntax error/);
+  repair();
+  failOn(rig, []).readiness.enable();
+  rig.during(1000);
+  assertMatch(rig.nagios(), /^CLUSTER OK/);
+});
+
 Deno.test("a verification that passes again clears the standby's failed probe", () => {
   const shape = { ...LONE, cluster: ["retry_failed = false"] };
   const rig = failOn(new ServiceRig(shape), [n2], "probe", MISSING).boot();

@@ -5,7 +5,7 @@
  * Every node then verifies again and echoes the number in `answered`. Reports are recovered after a
  * loss, so the exchange needs no retries. An unchanged result causes no traffic.
  */
-import type { Executor } from "../../agent/mod.ts";
+import type { Executor, ExecutorEffect } from "../../agent/mod.ts";
 import type { Reports } from "../../coordinator/mod.ts";
 import type { Membership } from "../../membership/mod.ts";
 import {
@@ -65,6 +65,14 @@ export class Readiness {
   schedule(): void {
     this.#report ??= { state: "starting", failed: {}, inconclusive: {}, request: 0, answered: {} };
     this.#isDue = true;
+  }
+
+  /** A verification may explain a failed start. The ban then ends when a later one passes. */
+  noteResults(effects: readonly ExecutorEffect[]): void {
+    this.#isDue ||= effects.some((effect) =>
+      effect.kind === "report" && effect.event.kind === "operation" &&
+      effect.event.action === "start" && !effect.event.good
+    );
   }
 
   /** Requests a verification on all nodes. Returns its number, or null before `schedule`. */
