@@ -98,7 +98,7 @@ export type {
   TicketInput,
 } from "./input.ts";
 export { run as runScheduler } from "./run.ts";
-export { allocationScores, mergeSorted } from "./assign/mod.ts";
+export { allocationScores, isOutranked, mergeSorted } from "./assign/mod.ts";
 export { unpack } from "./unpack/mod.ts";
 export { afterPlan } from "./outcome.ts";
 export { type HealthScores, healthScores, readScore } from "./score_text.ts";

@@ -1,6 +1,7 @@
 /** Why a resource is placed on one node and not on another, and what would change that. */
 import { addScores, INFINITY, type Role, type Score } from "../model/mod.ts";
 import {
+  isOutranked,
   type Primitive,
   primitivesOf,
   type SchedulerNode,
@@ -119,7 +120,9 @@ function placeOf(plan: WorkingSet, resource: Primitive, node: SchedulerNode): Pl
   const best = assignedTo === null || pinned !== null ? null : scoreOn(resource, assignedTo);
   const ban = bans.map(({ name }) => name).join(", ");
   const banned = score <= -INFINITY;
-  const behind = !away && !banned && best !== null && !chosen;
+  const isCandidate = !away && !banned && best !== null && !chosen;
+  const outranked = isCandidate && isOutranked(plan, resource, node);
+  const behind = isCandidate && !outranked;
   return {
     node: node.name,
     chosen,
@@ -129,12 +132,14 @@ function placeOf(plan: WorkingSet, resource: Primitive, node: SchedulerNode): Pl
       ...(away ? [`${node.name} is ${state}`] : []),
       ...(banned ? [ban === "" ? "banned from this node" : `banned from this node: ${ban}`] : []),
       ...(pinned === null ? [] : [`hb does not move ${pinned} resource`]),
+      ...(outranked ? [`${node.name} is a last resort after a failed health check or start`] : []),
       ...(behind ? [behindText(score, best, assignedTo?.name ?? "")] : []),
     ],
     takes: chosen ? [] : [
       ...(away ? [remedyOf(node, state)] : []),
       ...bans.map(({ name }) => `removing the ban “${name}”`),
-      ...(best !== null && !away && !banned ? [`a score above ${text(best)} on this node`] : []),
+      ...(outranked ? ["hb cleanup, after the cause is fixed"] : []),
+      ...(behind ? [`a score above ${text(best)} on this node`] : []),
       ...(assignedTo === null && !away && !banned ? nowhere(plan, resource) : []),
     ],
   };

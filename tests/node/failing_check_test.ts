@@ -4,6 +4,8 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { Operation } from "../../src/agent/mod.ts";
 import { type CheckResult, type NodeName, resourceId, unitName } from "../../src/model/mod.ts";
 import type { Request } from "../../src/node/mod.ts";
+import { firstInput, forecast } from "../../src/scheduler/mod.ts";
+import { explain } from "../../src/simulation/explain.ts";
 import { headlineOf } from "../../src/status/headline.ts";
 import { healthy } from "../../src/status/probes.ts";
 import { clusterConfig, type Shape } from "../cluster_config.ts";
@@ -81,6 +83,18 @@ Deno.test("/health and the headline report a service that runs but fails its che
   assertEquals([problems(n1), problems(n2)], [[], ["nginx failed on this node"]]);
   const { state, clauses } = headlineOf(rig.status());
   assertEquals([state, clauses[0]], ["critical", "web fails its health check on n2"]);
+});
+
+Deno.test("hb explain names a failed check as the reason against a preferred node", () => {
+  const rig = cluster({ cluster: ["auto_failback = true"] });
+  failOn(rig, [n1]);
+  rig.during(5000);
+  const { graph } = forecast(firstInput(rig.daemons.get(n1)!.node.picture(rig.now)));
+  const place = explain(graph, "vip")[0]?.places.find(({ node }) => node === n1);
+  assertEquals([place?.against, place?.takes], [
+    ["n1 is a last resort after a failed health check or start"],
+    ["hb cleanup, after the cause is fixed"],
+  ]);
 });
 
 Deno.test("a shared outage that ends during the start on the standby leaves no warning", () => {

@@ -2,6 +2,9 @@
 import { Buffer } from "node:buffer";
 import type { CheckRequest, CheckResult } from "../../model/mod.ts";
 
+/** A longer list of accepted status codes would bury the result in every message. */
+const MAX_LISTED = 3;
+
 /** The limit covers the headers and the chunk framing too. */
 const MAX_BYTES = 64 * 1024;
 
@@ -18,12 +21,13 @@ export async function exchangeHttp(
   while (head.status < 200) head = await readHead(input);
   const detail = `HTTP status ${head.status}`;
   if (!(check.status?.includes(head.status) ?? head.status < 400)) {
-    const expected = check.status?.join(" or ") ?? "200 to 399";
+    const accepted = check.status ?? ["200 to 399"];
+    const expected = accepted.length > MAX_LISTED ? "" : `, expected ${accepted.join(" or ")}`;
     const temporary = head.status === 503 ? { isTemporary: true } as const : {};
     return {
       verdict: "failed",
       cause: "status",
-      detail: `${detail}, expected ${expected}`,
+      detail: `${detail}${expected}`,
       ...temporary,
     };
   }

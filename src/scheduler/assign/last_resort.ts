@@ -34,6 +34,17 @@ export function scoresOfBestRank(a: Assignment, resource: Primitive): Int32Array
   return limited;
 }
 
+/** Whether the node ranks behind the one that the resource was assigned to. */
+export function isOutranked(
+  working: WorkingSet,
+  resource: Primitive,
+  node: SchedulerNode,
+): boolean {
+  if (resource.assignedTo === null || cloneOf(resource) !== null) return false;
+  const rankOn = rankingOf(working, resource);
+  return rankOn(node) > rankOn(resource.assignedTo);
+}
+
 /** The rank of the instance's node for the promoted role. */
 export function promotionRank(working: WorkingSet, instance: Instance): number {
   const node = placeOf(instance, "next");

@@ -25,6 +25,7 @@ export { assignAll } from "./assign.ts";
 export { compatibleInstance } from "./compatible_instance.ts";
 export { unassign } from "./finish_assignment.ts";
 export { mergeSorted } from "./glib_order.ts";
+export { isOutranked } from "./last_resort.ts";
 export { newColocation } from "./new_colocation.ts";
 export { applyNodeCriteria, unpackPlacement } from "./node_criteria.ts";
 export { allocationScores } from "./score_lines.ts";
