@@ -1,6 +1,6 @@
 /** A failing health check moves a service, but never stops its last copy. */
 import "../pure.ts";
-import { assert, assertEquals, assertMatch } from "@std/assert";
+import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import type { Operation } from "../../src/agent/mod.ts";
 import { type CheckResult, type NodeName, resourceId, unitName } from "../../src/model/mod.ts";
 import type { Request } from "../../src/node/mod.ts";
@@ -276,6 +276,20 @@ Deno.test("a colocated virtual IP follows the service, unless the service is not
     failOn(rig, [n1]);
     rig.during(3000);
     assertEquals(new Set(rig.runsOn(critical ? n2 : n1)), new Set(["vip", "nginx"]));
+  }
+});
+
+Deno.test("a virtual IP stays with an unmanaged service that fails its check", () => {
+  const colocation = '[[colocation]]\nresource = "web"\nwith = "front"\nscore = "INFINITY"';
+  for (
+    const shape of [{}, { groups: ["front: vip prefer n1", "web: nginx"], more: [colocation] }]
+  ) {
+    const rig = cluster(shape);
+    assertEquals(rig.ask(n1, { kind: "manage", name: "nginx", on: false }), null);
+    rig.during(1000);
+    failOn(rig, [n1]);
+    assertEquals(rig.during(10_000), []);
+    assertNotMatch(rig.nagios(), /blocked/);
   }
 });
 

@@ -48,7 +48,7 @@ export function isOutranked(
 /** The rank of the instance's node for the promoted role. */
 export function promotionRank(working: WorkingSet, instance: Instance): number {
   const node = placeOf(instance, "next");
-  if (!working.input.lastResorts?.size || node === null || !instance.managed) return 0;
+  if (!working.input.lastResorts?.size || node === null) return 0;
   const followers = instance.parent?.withThis.filter(({ primaryRole }) =>
     primaryRole === "promoted"
   );
@@ -70,6 +70,8 @@ function rankingOf(
       sharing.add(other);
     }
   }
+  // An unmanaged resource could not follow the others to a better node.
+  if (sharing.values().some(({ managed }) => !managed)) return () => 0;
   const ranks = [...sharing].filter(({ meta }) => meta.targetRole !== "stopped")
     .flatMap(({ baseId }) => lastResorts?.get(baseId) ?? []);
   return ({ name }) => Math.max(0, ...ranks.map((byNode) => byNode.get(name) ?? 0));
