@@ -5,21 +5,18 @@ import {
   Effects,
   type Event,
   type ForgottenWhy,
-  formatAgentRef,
-  type HealthCheck,
   type Instant,
   instant,
   type InstructionId,
-  type MonitorConfig,
   NEVER,
   type OrderAction,
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
 } from "../model/mod.ts";
-import { pidFilesOf, timeoutOf } from "./agent_traits.ts";
+import { timeoutOf } from "./agent_traits.ts";
 import { Changes, haveOnlyBegun } from "./changes.ts";
-import { baseOf, metaOfClone } from "./clone_traits.ts";
+import { baseOf } from "./clone_traits.ts";
 import { conclude, concludeCancelled, type Conclusion } from "./conclusion.ts";
 import {
   givesWayTo,
@@ -37,13 +34,12 @@ import {
   dueMonitor,
   hastenMonitor,
   monitorsDueAt,
-  roleOf,
   scheduleMonitors,
 } from "./monitors.ts";
-import { type ExecutorEffect, type Operation, type OperationEnd, trial } from "./operation.ts";
+import type { ExecutorEffect, Operation, OperationEnd } from "./operation.ts";
+import { OperationFactory } from "./operation_factory.ts";
 import {
   busyWith,
-  definitionOf,
   isActive,
   isAtRest,
   isStale,
@@ -68,8 +64,6 @@ import { isFormerName, mayShareService } from "./renames.ts";
 import type { StopStep } from "./stop_order.ts";
 import { Workload } from "./workload.ts";
 
-const PROBE: MonitorConfig = { interval: 0, depth: 0, role: null };
-
 export class Executor {
   readonly #records = new Map<ResourceId, ResourceRecord>();
   readonly #byOperation = new Map<number, ResourceRecord>();
@@ -80,8 +74,8 @@ export class Executor {
   agentsAtOnce = Infinity;
   readonly #effects = new Effects<ExecutorEffect>();
   readonly #checks: HealthChecks = new HealthChecks({
-    run: (record, check) => this.#runCheck(record, check),
-    monitor: (record, monitor) => this.#runBeside(this.#monitorOf(record, "monitor", monitor)),
+    run: (record, check) => this.#runBeside(this.#operations.checkAttempt(record, check)),
+    monitor: (record, monitor) => this.#runBeside(this.#operations.monitor(record, monitor)),
     cancel: (operation) => this.#effects.push({ kind: "cancelAgent", operation }),
     isPaused: (record) => this.#paused.isPaused(record),
     changed: (record, events) => this.#noteChange(record, events),
@@ -92,7 +86,7 @@ export class Executor {
     changed: (record, events) => this.#noteChange(record, events),
     save: () => this.#saved += 1,
   });
-  #operations = 0;
+  readonly #operations = new OperationFactory(() => this.#rules);
   #saved = 0;
   /** The time of the last tick or result. */
   #lastInput = instant(0);
@@ -295,12 +289,11 @@ export class Executor {
   #carryOut(record: ResourceRecord, requested: RequestedAction): void {
     const { action, meta } = requested;
     if (action === "start") this.#failures.noteStart(record);
-    const resource = definitionOf(record, action);
-    const before = action === "reload" ? { before: definitionOf(record, "monitor") } : {};
     if (takesMeta(action)) record.meta = lastingMeta(meta);
+    const operation = this.#operations.action(record, requested);
     if (takesDefinition(action)) {
       // The resource may run with this definition as soon as the operation begins.
-      record.runningAs = resource;
+      record.runningAs = operation.resource;
       record.rivals.clear();
       this.#saved += 1;
     }
@@ -309,58 +302,8 @@ export class Executor {
       clearMonitors(record);
       this.#checks.reset(record);
     }
-    this.#run(
-      record,
-      this.#operationOf(record, {
-        action,
-        resource,
-        ...before,
-        depth: 0,
-        interval: 0,
-        role: null,
-        meta,
-      }),
-    );
+    this.#run(record, operation);
     this.#changes.note(record);
-  }
-
-  #monitorOf(
-    record: ResourceRecord,
-    action: "probe" | "monitor",
-    monitor: MonitorConfig,
-  ): Operation {
-    const { depth, interval, timeout } = monitor;
-    const resource = definitionOf(record, action);
-    const role = action === "monitor" ? roleOf(record) : null;
-    return this.#operationOf(
-      record,
-      { action, resource, depth, interval, role, meta: {} },
-      timeout,
-    );
-  }
-
-  #operationOf(
-    record: ResourceRecord,
-    begun: Omit<Operation, "id" | "timeout">,
-    timeout = timeoutOf(begun.resource, begun.action, this.#rules.agents),
-  ): Operation {
-    this.#operations += 1;
-    const told = record.clone === null ? {} : metaOfClone(record.id, record.clone);
-    const traits = this.#rules.agents.get(formatAgentRef(begun.resource.agent));
-    const reload = begun.action === "reload" ? traits?.reload ?? null : null;
-    const mayBeFrozen = record.state === "failed" && record.config?.check !== undefined &&
-      (begun.action === "stop" || begun.action === "demote");
-    return {
-      ...begun,
-      ...mayBeFrozen ? { resumesService: true } : {},
-      ...reload === null ? {} : { reloadAs: reload.action },
-      id: this.#operations,
-      meta: { ...told, ...record.meta, ...begun.meta },
-      secrets: traits?.secrets ?? [],
-      signalsReadiness: traits?.signalsReadiness ?? false,
-      pidFiles: pidFilesOf(begun.resource, traits),
-      timeout,
-    };
   }
 
   #run(record: ResourceRecord, operation: Operation, isRetry = false): void {
@@ -368,14 +311,6 @@ export class Executor {
     record.running = { operation, cancelled: false, needsRecheck: false, isRetry };
     this.#byOperation.set(operation.id, record);
     this.#workload.submit(operation);
-  }
-
-  #runCheck(record: ResourceRecord, check: HealthCheck): number {
-    return this.#runBeside({
-      ...trial(definitionOf(record, "monitor"), "monitor", check.timeout),
-      id: this.#operations += 1,
-      attempt: { check, virtualIps: this.#rules.virtualIps ?? new Set() },
-    });
   }
 
   /** Runs an operation whose result goes to the health checks. */
@@ -487,15 +422,15 @@ export class Executor {
     const isUnknown = record.state === "unknown" || this.#paused.needsProbe(record);
     if (isUnknown && record.running === null) {
       this.#paused.noteProbe(record);
-      this.#run(record, this.#monitorOf(record, "probe", PROBE));
+      this.#run(record, this.#operations.probe(record));
       return this.#changes.note(record);
     }
     const due = dueMonitor(record, now);
     const repeatsProbe = record.retry?.cause === "probe" && record.retry.stage === "due" &&
       record.running === null;
     if ((due === null && !repeatsProbe) || this.#paused.isPaused(record)) return;
-    if (due !== null) this.#run(record, this.#monitorOf(record, "monitor", due));
-    else this.#run(record, this.#monitorOf(record, "probe", PROBE), true);
+    if (due !== null) this.#run(record, this.#operations.monitor(record, due));
+    else this.#run(record, this.#operations.probe(record), true);
   }
 
   deadline(): Instant {

@@ -100,6 +100,13 @@ Deno.test("`fall` failures count once, and a concurrent monitor does not hide th
   assertEquals([...rig.order("a", "stop").running.values()][0]?.resumesService, true);
 });
 
+Deno.test("a stop resumes a service that has never passed its check, but not a healthy one", () => {
+  const resumes = (rig: ExecutorRig) =>
+    rig.order("a", "stop").running.values().find(({ action }) => action === "stop")?.resumesService;
+  const [waiting, failing] = [answer(starting(), FAIL), answer(starting().tick(5000), FAIL)];
+  assertEquals([waiting, failing, started()].map(resumes), [true, true, undefined]);
+});
+
 Deno.test("an ignored failure ends when the check passes, also without a monitor", () => {
   const rig = started({ ...A, monitors: [], onFail: { monitor: "ignore" } });
   assertEquals(summary(answer(rig, FAIL, FAIL)), ["failed", 0, "failing"]);
