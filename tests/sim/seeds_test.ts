@@ -136,6 +136,7 @@ const FOUND: readonly (readonly [number, Load, string])[] = [
     "mixture",
     "the first of a clone started while the others were not known, so nobody was told of it",
   ],
+  [1838753085, "deaf", "a start order that an unreachable node had lost counted as a cycle"],
   [41, "outages", "an old start failure kept a standby from replacing a copy with a failing check"],
 ];
 

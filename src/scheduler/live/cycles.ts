@@ -59,7 +59,10 @@ export function continuedHistory(
   const hasRejoinedChanged = input.nodes.some((node) =>
     !isPending(node) && history.nodes.get(node.name)?.conditions !== conditionsOf(node)
   );
-  if (!isExplained || hasRejoinedChanged) return newHistory(input);
+  // An order to an unreachable node may be lost, so a return to an earlier state proves nothing.
+  const unreachable = new Set(input.nodes.filter(isPending).map(({ name }) => name));
+  const mayHaveLostOrder = history.pending.some(({ node }) => unreachable.has(node));
+  if (!isExplained || hasRejoinedChanged || mayHaveLostOrder) return newHistory(input);
   const nodes = new Map(input.nodes.map((node) => [node.name, node]));
   const pending = [...planned.values()].filter((action) => mayBeRunning(action, nodes));
   return withState({ ...history, pending }, input);
