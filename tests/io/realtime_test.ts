@@ -33,6 +33,14 @@ async function policies(prefix: readonly string[] = []) {
     // The runtime starts worker threads before and after the change.
     await readFiles(1);
     const refused = [becomeRealtime() ?? [], stayInMemory()].flat();
+    // A busy host can delay the daemon while the new child already runs.
+    const read = Deno.readTextFileSync;
+    Deno.readTextFileSync = (path) => {
+      if (/^.proc.[0-9]+.stat$/.test(path)) {
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
+      }
+      return read(path);
+    };
     const looks = "cut -d ' ' -f 41 /proc/$$/stat; cut -d ' ' -f 41 /proc/self/stat";
     const { output } = await runProgram(
       { programs: ["/bin/sh"], args: ["-c", looks], env: { PATH: "/bin:/usr/bin" } },

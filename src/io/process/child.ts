@@ -12,8 +12,8 @@
  * This module gives the child a real-time priority below the engine's until exec, so a start blocks
  * for about 1 ms. It starts one child per turn of the event loop.
  *
- * The module resets the child's priority after exec, and the kernel resets it for the child's own
- * children (SCHED_RESET_ON_FORK). Sources: posix_spawn(3), sched(7), vfork(2), wait(2).
+ * The module resets the child's priority after exec. The shell may already run on another processor,
+ * so it waits on a pipe until then. Sources: posix_spawn(3), sched(7), vfork(2), wait(2).
  */
 import { ok, refuse, type Result } from "../../model/mod.ts";
 import { readTextSync } from "../file/text_file.ts";
@@ -21,7 +21,9 @@ import {
   type Bytes,
   cInt,
   cString,
+  lastRefusal,
   libc,
+  O_CLOEXEC,
   O_WRONLY,
   pointerTable,
   type Refusal,
@@ -31,9 +33,10 @@ import { childScheduling, type Scheduling, takePriority } from "../host/realtime
 import { startTimeOf } from "./start_time.ts";
 
 export interface Start {
-  readonly program: string;
-  /** The whole of argv, the program's own name first. */
-  readonly argv: readonly string[];
+  /** The script for `sh -c`. */
+  readonly script: string;
+  /** `$0`, `$1` and so on. */
+  readonly operands: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   /** Paths that are opened for its standard input, output and error output. */
   readonly stdin: string;
@@ -50,6 +53,13 @@ export interface Child {
   readonly ended: Promise<number>;
 }
 
+export const SHELL = "/bin/sh";
+
+/** The shell reads this descriptor until the daemon closes the pipe. */
+const GATE_FD = 3;
+/** It has no line break, so the script after it keeps its line numbers. */
+const AWAIT_GATE = `read -r _ <&${GATE_FD}; exec ${GATE_FD}<&-; `;
+
 /** Starts that wait for their turn. */
 const queue: (() => void)[] = [];
 let isTaken = false;
@@ -57,9 +67,12 @@ let isTaken = false;
 /** Starts a program, once its turn has come. The problem is why the kernel refused. */
 export async function startChild(start: Start): Promise<Result<Child, Refusal>> {
   await turn();
+  const gate = new Int32Array([-1, -1]);
   try {
-    return spawn(start);
+    if (libc().pipe2(new Uint8Array(gate.buffer), O_CLOEXEC) !== 0) return refuse(lastRefusal());
+    return spawn(start, gate[0] ?? -1);
   } finally {
+    for (const fd of gate) if (fd >= 0) libc().close(fd);
     // Datagrams and keepalives that are due go first.
     setTimeout(passOn, 0);
   }
@@ -77,16 +90,16 @@ function passOn(): void {
   else next();
 }
 
-function spawn(start: Start): Result<Child, Refusal> {
-  const argv = pointerTable(start.argv);
+function spawn(start: Start, gate: number): Result<Child, Refusal> {
+  const argv = pointerTable([SHELL, "-c", AWAIT_GATE + start.script, ...start.operands]);
   const envp = pointerTable(Object.entries(start.env).map(([name, value]) => `${name}=${value}`));
-  const actions = fileActions(start);
+  const actions = fileActions(start, gate);
   const pid = cInt(0);
   // Before the child can end, or its end would be missed.
   reaper.listen();
   const errno = libc().posix_spawn(
     pid,
-    cString(start.program),
+    cString(SHELL),
     actions,
     attributes(childScheduling()),
     argv,
@@ -109,7 +122,7 @@ const O_RDONLY = 0;
 const O_APPEND = 0o2000;
 const SIZE_OF_FILE_ACTIONS = 80;
 
-function fileActions({ stdin, stdout, stderr }: Start): Bytes {
+function fileActions({ stdin, stdout, stderr }: Start, gate: number): Bytes {
   const actions = new Uint8Array(SIZE_OF_FILE_ACTIONS);
   libc().posix_spawn_file_actions_init(actions);
   const open = (fd: number, path: string, flags: number) =>
@@ -118,6 +131,7 @@ function fileActions({ stdin, stdout, stderr }: Start): Bytes {
   open(1, stdout, O_WRONLY | O_APPEND);
   if (stderr === stdout) libc().posix_spawn_file_actions_adddup2(actions, 1, 2);
   else open(2, stderr, O_WRONLY | O_APPEND);
+  libc().posix_spawn_file_actions_adddup2(actions, gate, GATE_FD);
   return actions;
 }
 

@@ -2,7 +2,7 @@
 import type { Invocation, Outcome } from "../../agent/mod.ts";
 import { blotted, later, type Millis } from "../../model/mod.ts";
 import { KEPT_BYTES, ProgramInput, ProgramOutput } from "./stdio.ts";
-import { type Child, type Start, startChild } from "./child.ts";
+import { type Child, SHELL, type Start, startChild } from "./child.ts";
 import { bootNow } from "../host/clock.ts";
 import { isScarcity } from "../host/libc.ts";
 import { killEscaped, killGroup, MARK, newMark } from "./kill.ts";
@@ -96,8 +96,6 @@ const LACKING = `no file descriptors are available for the agent's input and out
 /** SIGKILL works at once, unless the kernel itself is stuck, e.g. in a dead file server. */
 const DEATH_WITHIN: Millis = 1000;
 
-const SHELL = "/bin/sh";
-
 /**
  * Resets what agents and services must not inherit from the daemon, such as its protection from the
  * OOM killer. It has no line break, so a script after it keeps its line numbers.
@@ -133,11 +131,11 @@ const isMaybeNotBegun = (status: number, output: string): boolean =>
   status === 126 || status === 127 || (status === 1 || status === 2) && /\boption\b/i.test(output);
 
 /** A shell script runs in the shell of the preamble, which saves an exec during a move. */
-function argvOf({ programs, args }: Invocation): readonly string[] {
+function scriptOf({ programs, args }: Invocation): Pick<Start, "script" | "operands"> {
   const [option, script, ...operands] = args;
   return programs[0] === SHELL && option === "-c" && script !== undefined
-    ? [SHELL, "-c", PREAMBLE + script, ...operands]
-    : ["sh", "-c", WRAPPER, "sh", ...programs, "--", ...args];
+    ? { script: PREAMBLE + script, operands }
+    : { script: WRAPPER, operands: ["sh", ...programs, "--", ...args] };
 }
 
 function startOf(
@@ -148,8 +146,7 @@ function startOf(
   input = "/dev/null",
 ): Start {
   return {
-    program: SHELL,
-    argv: argvOf(invocation),
+    ...scriptOf(invocation),
     env: { ...invocation.env, [MARK]: mark },
     stdin: input,
     stdout: output,

@@ -124,8 +124,8 @@ export class KeptProgram {
     try {
       const path = COMMAND_PATH.join(":");
       const child = await startChild({
-        program: "/bin/sh",
-        argv: ["sh", "-c", AS_USER, "sh", ...command],
+        script: AS_USER,
+        operands: ["sh", ...command],
         env: { PATH: path, LANG: "C.UTF-8", USER: user, LOGNAME: user, [MARK]: this.note },
         stdin: "/dev/null",
         stdout: output.path,
