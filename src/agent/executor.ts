@@ -200,12 +200,26 @@ export class Executor {
     return this.#records.values().some(({ state }) => state === "unknown");
   }
 
+  get isStopping(): boolean {
+    return this.#records.values().some((record) => busyWith(record) === "stop");
+  }
+
   /** Probes stopped resources again, because an administrator may have started them manually. */
-  reprobe(which: ResourceFilter): void {
+  reprobe(which: (id: ResourceId, manualControl: string | undefined) => boolean): void {
     for (const record of this.#records.values()) {
-      if (record.state !== "stopped" || record.running !== null || !which(record.id)) continue;
+      if (record.state !== "stopped" || record.running !== null) continue;
+      if (!which(record.id, record.manualControl)) continue;
       record.state = "unknown";
       this.#changes.note(record);
+    }
+  }
+
+  /** Sets the tag that is reported with each stopped resource (`node/manual_control.ts`). */
+  tagManualControl(tagOf: (id: ResourceId) => string | undefined): void {
+    for (const record of this.#records.values()) {
+      const tag = tagOf(record.id);
+      if (tag !== record.manualControl && record.state === "stopped") this.#changes.note(record);
+      record.manualControl = tag;
     }
   }
 

@@ -55,6 +55,8 @@ export interface ResourceRecord {
   usualStartTime: Millis | null;
   /** Derived from the failures and the back-off at each tick. */
   retry: RetryStatus | null;
+  /** Set while an administrator may start the resource manually. */
+  manualControl: string | undefined;
   history: readonly HistoryEntry[];
   /** MACs of other hosts that answer for addresses of this resource, by address. */
   readonly rivals: Map<string, string>;
@@ -106,6 +108,7 @@ export function newRecord(config: ResourceConfig, clone: CloneTraits | null): Re
     isCauseGone: false,
     usualStartTime: null,
     retry: null,
+    manualControl: undefined,
     history: [],
     rivals: new Map(),
     monitorProblem: null,

@@ -34,7 +34,7 @@ export function reportOf(
   now: Instant,
 ): ResourceReport {
   const { state, promoted, migration, instruction, failures, lastFailure, history } = record;
-  const { config, runningAs, rivals, monitorProblem, startedAt } = record;
+  const { config, runningAs, rivals, monitorProblem, startedAt, manualControl } = record;
   const reloads = config !== null && runningAs !== null && isReloadable(runningAs, config, agents);
   return {
     state,
@@ -51,6 +51,7 @@ export function reportOf(
     startedFor: startedAt === null ? null : since(startedAt, now),
     ...record.check === null ? {} : { check: record.check },
     ...record.retry === null ? {} : { retry: record.retry },
+    ...state === "stopped" && manualControl !== undefined ? { manualControl } : {},
     remark: monitorProblem === null
       ? remarkOn(rivals) ?? metadataRemark(runningAs, agents)
       : `cannot be monitored: ${monitorProblem}`,

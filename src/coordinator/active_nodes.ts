@@ -34,6 +34,8 @@ export class LastActiveNodes {
   readonly #holders = new Map<ResourceId, NodeName>();
   /** The nodes that reported each resource active, until there is evidence that it ended there. */
   readonly #seenOn = new Map<ResourceId, Set<NodeName>>();
+  /** Resources that ran on a node in maintenance, until all members have probed them since. */
+  readonly #mayHaveMoved = new Set<ResourceId>();
   #config: ClusterConfig | null = null;
   #instances: readonly Instance[] = [];
 
@@ -69,6 +71,16 @@ export class LastActiveNodes {
       }
       // After a split brain, the last active node is not the only one that may run the resource.
       if (unconfirmed.some((name) => name !== this.#holders.get(id))) this.#holders.delete(id);
+      if (nodes.some(({ name, standing }) => standing === "maintenance" && seenOn.has(name))) {
+        this.#mayHaveMoved.add(id);
+      }
+      if (!this.#mayHaveMoved.has(id)) continue;
+      this.#holders.delete(id);
+      const isProbed = ({ resources }: NodePicture) =>
+        resources?.[id]?.state !== "unknown" && resources?.[id]?.busy !== "probe";
+      if (nodes.every(isProbed) && nodes.every(({ standing }) => standing !== "maintenance")) {
+        this.#mayHaveMoved.delete(id);
+      }
     }
   }
 

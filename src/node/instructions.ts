@@ -80,8 +80,12 @@ export class Instructions {
   }
 
   #carryOut(orders: readonly Order[], { epoch }: Pick<Instruct, "epoch">): void {
-    const { executor, safeguards: { unfencer } } = this.parts;
+    if (orders.length === 0) return;
+    const { change, executor, lifecycle, safeguards: { unfencer } } = this.parts;
+    const staysRunning = lifecycle.leftByShutdown(change.inForce.config);
     for (const { serial, resource, action, meta } of orders) {
+      // The DC follows Pacemaker, which stops a resource even if an unmanaged one is ordered after it.
+      if ((action === "stop" || action === "demote") && staysRunning(resource)) continue;
       // During a pending unfencing the order remains unacknowledged, so the DC repeats it.
       const unfencing = NEEDS_STORAGE.includes(action) ? unfencer.report.state : "done";
       if (unfencing === "done") executor.order(resource, action, { epoch, serial }, meta);

@@ -2,9 +2,9 @@
  * The resources that this node may keep running without a lease.
  *
  * A node stops its resources when its lease expires, so the DC treats an expired lease as evidence
- * that they are stopped. Maintenance mode, unmanaged resources and failed stops are exceptions. Both
- * sides cannot simply read the maintenance setting: it may change during a network partition, and
- * then they disagree.
+ * that they are stopped. Maintenance mode, unmanaged resources and failed stops are exceptions, with
+ * the resources that they need (`left_running.ts`). Both sides cannot simply read the maintenance
+ * setting: it may change during a network partition, and then they disagree.
  *
  * 1. The node publishes the resources that it may leave running: its exemption.
  * 2. It keeps a resource without a lease only after peers have acknowledged the exemption, enough of
@@ -30,6 +30,7 @@ import {
   publishExemption,
   writeExemption,
 } from "../settings/mod.ts";
+import { leftRunning } from "./left_running.ts";
 import type { Wishes } from "./wishes.ts";
 
 /** The saved facts about the previous run of the daemon. */
@@ -78,8 +79,9 @@ export class LeaseExemption {
     // The exemption also lasts until the probes at the end of maintenance have finished.
     const retains = this.#granted.size > 0 && (!hasLease || executor.isProbing);
     const retained = retains ? executor.notStopped().filter(this.covers) : [];
+    const running = leftRunning(config, executor, unmanaged.onAllNodes);
     // An administrator may start an unmanaged resource manually, so stopped ones are included.
-    const ids = [...executor.ids().filter(unmanaged.onAllNodes), ...executor.stuck(), ...retained];
+    const ids = [...executor.ids().filter(unmanaged.onAllNodes), ...running, ...retained];
     this.#publish([...new Set(ids)], unmanaged.isClusterInMaintenance);
     this.#countAcknowledgements(config, now);
   }

@@ -20,7 +20,8 @@ import {
 import type { SenderPhase } from "../wire/mod.ts";
 import type { Effect } from "./effect.ts";
 import type { LeaseExemption } from "./lease_exemption.ts";
-import { type ShutdownProgress, withDependencies } from "./shutdown_progress.ts";
+import { leftRunning } from "./left_running.ts";
+import type { ShutdownProgress } from "./shutdown_progress.ts";
 import type { Wishes } from "./wishes.ts";
 
 /** A stop of all resources here, by this node's own decision. */
@@ -43,8 +44,7 @@ export class Lifecycle {
   #leaving = false;
   /** Since when the shutdown has waited for peers to acknowledge the lease exemption. */
   #awaitsPeersSince: Instant | null = null;
-  /** The DC could not complete the shutdown, so this node has stopped resources itself. */
-  #hasStalled = false;
+  #hadLease = false;
   #panic: string | null = null;
 
   constructor(
@@ -81,6 +81,13 @@ export class Lifecycle {
     return this.#releasing?.mute ?? false;
   }
 
+  /** Whether a shutdown is in progress and leaves the resource running. */
+  leftByShutdown(config: ClusterConfig): Which {
+    if (!this.#leaving) return () => false;
+    const ids = new Set(leftRunning(config, this.executor, this.wishes.unmanaged.here));
+    return (id) => ids.has(id) || this.wishes.unmanaged.here(id);
+  }
+
   /** Begins to leave: the node says good-bye once its resources run elsewhere or have stopped. */
   leave(): readonly Event[] {
     if (this.#leaving) return [];
@@ -108,12 +115,13 @@ export class Lifecycle {
   settle(config: ClusterConfig, units: readonly Unit[], now: Instant): readonly Event[] {
     if (this.#awaitsPeersSince !== null) this.exemption.updateForShutdown(config, now);
     else this.exemption.update(config, this.mayRun(config, now), now);
+    this.#probeIfLeaseEnded(config, now);
     const events = [...this.#releaseIfUnheard(config, units, now)];
     if (this.#releasing !== null) events.push(...this.#continueRelease(config, now));
     if (this.#releasing !== null) return events;
     if (this.#phase === "starting" && this.#knowsItsPeers(now)) this.#phase = "ready";
     return this.#leaving && this.#phase !== "left"
-      ? [...events, ...this.#handOver(config, units, now)]
+      ? [...events, ...this.#handOver(config, now)]
       : events;
   }
 
@@ -125,6 +133,15 @@ export class Lifecycle {
   /** No other node can have taken over this node's resources; or `no_quorum` accepts that. */
   isCountedOn(config: ClusterConfig, now: Instant): boolean {
     return !isQuorumBound(config) || this.membership.mayHold(now);
+  }
+
+  /** The other nodes will assume that nothing runs here, so a manual start must be found and undone. */
+  #probeIfLeaseEnded(config: ClusterConfig, now: Instant): void {
+    const hasLease = this.isCountedOn(config, now);
+    if (this.#hadLease && !hasLease) {
+      this.executor.reprobe((id, tag) => tag !== undefined && !this.exemption.covers(id));
+    }
+    this.#hadLease = hasLease;
   }
 
   /** Too few nodes hear this one, and the others are about to take over. It releases all before that. */
@@ -212,23 +229,24 @@ export class Lifecycle {
    * this node stops them. The node leaves only after every probe has finished, because unknown is
    * not stopped.
    */
-  #handOver(config: ClusterConfig, units: readonly Unit[], now: Instant): readonly Event[] {
-    const { executor, exemption, wishes: { unmanaged } } = this;
-    if (this.#phase !== "leaving") executor.reprobe(unmanaged.here);
+  #handOver(config: ClusterConfig, now: Instant): readonly Event[] {
+    const { executor, exemption } = this;
+    if (this.#phase !== "leaving") executor.reprobe((_id, tag) => tag !== undefined);
     this.#phase = "leaving";
     if (executor.isProbing) return [];
-    const remains = this.#remainingAfterShutdown(config, units);
-    if (executor.active().every(remains)) return this.#leaveOnceAcknowledged(config, now);
+    const remains = this.leftByShutdown(config);
+    if (executor.active().every(remains)) {
+      return executor.isStopping ? [] : this.#leaveOnceAcknowledged(config, now);
+    }
     this.#awaitsPeersSince = null;
     if (this.leadership.coordinator === null) {
-      const keeps: Which = (id) => unmanaged.here(id) && exemption.covers(id);
+      const keeps: Which = (id) => remains(id) && exemption.covers(id);
       return this.#release("hb is shutting down and there is no DC", false, keeps, now);
     }
     if (!this.progress.hasStalled(config, now)) return [];
-    this.#hasStalled = true;
     const why =
       "hb is shutting down and the DC cannot plan their stops; check the order constraints";
-    return this.#releaseWithLease(why, () => this.#remainingAfterShutdown(config, units), now);
+    return this.#releaseWithLease(why, () => this.leftByShutdown(config), now);
   }
 
   /** Resources keep running without hb only if the other nodes know about them. */
@@ -247,22 +265,5 @@ export class Lifecycle {
     if (since(this.#awaitsPeersSince, now) < config.deadtime) return [];
     const why = "hb is shutting down and no majority of nodes acknowledged that they keep running";
     return this.#release(why, false, this.exemption.covers, now);
-  }
-
-  /**
-   * Unmanaged resources, failed stops, and the resources that these depend on. The DC never stops
-   * the earlier members of their groups. It may still stop other dependencies, until it stalls.
-   */
-  #remainingAfterShutdown(config: ClusterConfig, units: readonly Unit[]): Which {
-    const stuck = new Set(this.executor.stuck());
-    const stays: Which = (id) => stuck.has(id) || this.wishes.unmanaged.here(id);
-    const kept = new Set(this.executor.active().filter(stays).map(baseOf));
-    const needed = this.#hasStalled
-      ? withDependencies([...kept], this.#stopSteps(config))
-      : new Set(units.flatMap(({ members }) => {
-        const last = members.findLastIndex(({ id }) => kept.has(id));
-        return members.slice(0, last + 1).map(({ id }) => id);
-      }));
-    return (id) => stays(id) || needed.has(baseOf(id));
   }
 }

@@ -390,10 +390,11 @@ export class Node {
 
   /** Before the role, because maintenance mode decides which resources survive a loss of quorum. */
   #applySettings(now: Instant): void {
-    const { self, executor, lifetimes, wishes } = this.#parts;
+    const { self, executor, lifetimes, manualControl, wishes } = this.#parts;
     this.#out.push(...this.#commands.settle(now));
     this.#adoptSettings(lifetimes.end(now));
     wishes.carryOut(self, this.#inForce.config, executor);
+    manualControl.update(this.#inForce.config, now);
   }
 
   /** Before the role, because a generation that was fenced must not remain DC. */

@@ -12,6 +12,7 @@ import { LastGenerations } from "./last_generations.ts";
 import { LeaseExemption } from "./lease_exemption.ts";
 import { Lifecycle } from "./lifecycle.ts";
 import { Lifetimes } from "./lifetimes.ts";
+import { ManualControl } from "./manual_control.ts";
 import { type NodeInit, savedInThisBoot } from "./node_init.ts";
 import { Outbox } from "./outbox.ts";
 import { OwnLinks } from "./own_links.ts";
@@ -66,6 +67,7 @@ export function makeParts(init: NodeInit) {
     lifetimes: new Lifetimes(self, wishes, leadership, wall),
     lifecycle: new Lifecycle(membership, executor, leadership, wishes, exemption, shutdown),
     links: new OwnLinks(self, config.links),
+    manualControl: new ManualControl(self, executor, reports, wishes),
     membership,
     outbox: new Outbox(codec, membership, executor, init),
     pace: new Pace(init.processors),

@@ -33,13 +33,7 @@ import {
   unfencingDevicesOf,
 } from "../model/mod.ts";
 import type { ClusterView } from "../reconfiguration/mod.ts";
-import {
-  currentExemptionOf,
-  exemptionOf,
-  isInMaintenance,
-  isStandby,
-  nodeFacts,
-} from "../settings/mod.ts";
+import { exemptionOf, isInMaintenance, isStandby, nodeFacts } from "../settings/mod.ts";
 import type { Keepalive, SenderPhase } from "../wire/mod.ts";
 import type { NodeParts } from "./node_parts.ts";
 
@@ -100,6 +94,7 @@ function attributesOf(
 
 function seePeer(name: NodeName, sources: Sources): SeenNode {
   const report = sources.reports.of(name);
+  const outdated = report === null ? [] : sources.manualControl.outdatedIn(report);
   return {
     unclean: null,
     fenceProblem: null,
@@ -113,7 +108,7 @@ function seePeer(name: NodeName, sources: Sources): SeenNode {
       ),
     reach: sources.safeguards.reachOf(name),
     attributes: attributesOf(name, sources),
-    version: `${report?.generation} ${report?.version}`,
+    version: `${report?.generation} ${report?.version} ${outdated.join()}`,
   };
 }
 
@@ -216,21 +211,13 @@ function seeAlive(name: NodeName, peer: Alive, sources: Sources): SeenResources 
   return isKnown ? { name, standing: "joining", sameConfig, resources } : notKnown;
 }
 
-/**
- * A node that has not learned of the end of maintenance has not probed again. Its "stopped" is then no
- * evidence, because an administrator may have started the resource manually.
- */
+/** A "stopped" from before a possible manual start is no evidence. */
 function withoutOutdatedProbes(
   report: NodeReport,
-  { settings, wishes }: Sources,
+  { manualControl }: Sources,
 ): NodeReport["resources"] {
-  const exempt = currentExemptionOf(settings, report);
-  const ids = exempt === "all" ? Object.keys(report.resources) as ResourceId[] : exempt;
-  const outdated = ids.flatMap((id) => {
-    const resource = report.resources[id];
-    const isOutdated = resource?.state === "stopped" && !wishes.unmanaged.onAllNodes(id);
-    return isOutdated ? [[id, { ...resource, state: "unknown" }] as const] : [];
-  });
+  const outdated = manualControl.outdatedIn(report)
+    .map((id) => [id, { ...report.resources[id], state: "unknown" }]);
   return outdated.length === 0
     ? report.resources
     : { ...report.resources, ...Object.fromEntries(outdated) };

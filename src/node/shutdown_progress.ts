@@ -6,7 +6,7 @@
  * already over. The DC sends no message about an omitted action, so the node watches the reports
  * instead. The shutdown has stalled if no related operation and no fencing has run for a while.
  */
-import { baseOf, type Executor, type StopStep } from "../agent/mod.ts";
+import { baseOf, type Executor } from "../agent/mod.ts";
 import type { Leadership, Reports } from "../coordinator/mod.ts";
 import {
   type ClusterConfig,
@@ -54,19 +54,4 @@ export class ShutdownProgress {
       hasOperation(this.executor.changesSince(0, now).resources) ||
       nodes.some(({ name }) => hasOperation(this.reports.of(name)?.resources ?? {}));
   }
-}
-
-/** These resources, and all that must stop after them. @param order is sorted topologically. */
-export function withDependencies(
-  resources: readonly ResourceId[],
-  order: readonly StopStep[],
-): ReadonlySet<ResourceId> {
-  const found = new Set(resources.map(baseOf));
-  const blocked = new Set<StopStep>();
-  for (const step of order) {
-    const waits = step.after.some((earlier) => blocked.has(earlier));
-    if (waits) found.add(step.resource);
-    if (waits || (step.action === "stop" && found.has(step.resource))) blocked.add(step);
-  }
-  return found;
 }

@@ -81,7 +81,6 @@ export class Wishes {
   carryOut(self: NodeName, config: ClusterConfig, executor: Executor): void {
     if (this.unmanaged.update(config, this.settings, self)) {
       executor.pauseMonitors(this.unmanaged.unwatched);
-      executor.reprobe(this.unmanaged.isManagedAgain);
     }
     for (const { key, resource, counter } of dueCleanups(this.settings, self, this.carriedOut)) {
       this.noteCarriedOut({ key, counter });
@@ -97,7 +96,6 @@ class Unmanaged {
   #isClusterInMaintenance = false;
   #isNodeInMaintenance = false;
   #unmanaged: ReadonlySet<ResourceId> = new Set();
-  #managedAgain: ReadonlySet<ResourceId> = new Set();
   #inMaintenance: ReadonlySet<ResourceId> = new Set();
 
   /** @returns whether anything may have changed. */
@@ -113,9 +111,7 @@ class Unmanaged {
       const part = parts.get(id);
       return part === undefined ? [] : [{ id, ...metaOf(part, config.defaults, wishes) }];
     });
-    const before = this.#unmanaged;
     this.#unmanaged = new Set(metas.flatMap(({ id, managed }) => managed === false ? id : []));
-    this.#managedAgain = before.difference(this.#unmanaged);
     this.#inMaintenance = new Set(metas.flatMap(({ id, maintenance }) => maintenance ? id : []));
     return true;
   }
@@ -123,9 +119,6 @@ class Unmanaged {
   get isClusterInMaintenance(): boolean {
     return this.#isClusterInMaintenance;
   }
-
-  /** Whether the last update put the resource back under the cluster's control. */
-  readonly isManagedAgain = (id: ResourceId): boolean => this.#managedAgain.has(baseOf(id));
 
   /** No node starts or stops the resource. */
   readonly onAllNodes = (id: ResourceId): boolean =>
