@@ -17,6 +17,7 @@ export const fenceDevice = (
   delay: {},
   randomDelay: 0,
   unfencing: false,
+  allowSharedPlug: false,
   timeout: 20_000,
   retries: 0,
   verify: false,

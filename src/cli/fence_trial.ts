@@ -1,6 +1,12 @@
 /** `hb fence test`: does this host reach a device, and does the device know its nodes? */
 import type { FenceOperation, FenceOutcome } from "../fencing/mod.ts";
-import type { FenceDeviceConfig, Millis, NodeName } from "../model/mod.ts";
+import {
+  type ClusterConfig,
+  type FenceDeviceConfig,
+  fenceRefusal,
+  type Millis,
+  type NodeName,
+} from "../model/mod.ts";
 import { readConfig } from "./config_file.ts";
 import { fail } from "./daemon.ts";
 import { ExitCode } from "./exit_code.ts";
@@ -33,7 +39,7 @@ export async function tryDevice(name: string, file: string, world: World): Promi
   }
   const rows: Row[] = [...await questionMetadata(device, world)];
   for (const operation of operationsOf(device)) {
-    rows.push(await take(operation, config.value.name, world));
+    rows.push(await take(operation, config.value, world));
   }
   const table = rows.map(({ step, took, said }) => [step, `${Math.round(took)} ms`, said]);
   world.print(inColumns([["STEP", "TIME", "RESULT"], ...table]));
@@ -72,10 +78,13 @@ function operationsOf(device: FenceDeviceConfig): readonly FenceOperation[] {
   ];
 }
 
-async function take(operation: FenceOperation, cluster: string, world: World): Promise<Row> {
+async function take(operation: FenceOperation, config: ClusterConfig, world: World): Promise<Row> {
   const start = world.now();
-  const outcome = await world.runFence(operation, cluster);
-  const { action, target } = operation;
+  const { action, device, target } = operation;
+  const refusal = target === null ? null : fenceRefusal(config.fencing, device.name, target);
+  const outcome: FenceOutcome = refusal === null
+    ? await world.runFence(operation, config.name)
+    : { kind: "failed", why: refusal };
   return {
     step: target === null ? action : `${action} of ${target}`,
     took: world.now() - start,

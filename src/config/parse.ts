@@ -7,7 +7,7 @@ import { checkNotify } from "./check/notify.ts";
 import { checkCompat } from "./check/compat.ts";
 import { checkClones } from "./check/clones.ts";
 import { checkColocations, checkLocations, checkOrders } from "./check/constraints.ts";
-import { checkFencing } from "./check/fencing.ts";
+import { checkFenceConflicts, checkFencing } from "./check/fencing.ts";
 import { checkHealthChecks } from "./check/health_checks.ts";
 import { checkLinks, checkNodes } from "./check/links.ts";
 import { checkOperations } from "./check/operations.ts";
@@ -90,6 +90,7 @@ export function parseConfig(text: string, file: string): ParsedConfig {
   const config = list.hasErrors ? null : built;
   // Risks are reported for a file without errors only: a mistyped key may be the remedy.
   if (config !== null) {
+    checkFenceConflicts(checking, config);
     checkRisks(checking, config);
     checkSafety(checking, config);
   }

@@ -1,5 +1,6 @@
 /** Runs the readers of all systems, and writes the new file with its remarks. */
 import { generateKeys, parseConfig } from "../config/mod.ts";
+import { describeFenceConflict, fenceConflicts } from "../model/mod.ts";
 import { type Attachment, comment, Draft, paragraph } from "./draft.ts";
 import { keepOldSecrets } from "./heartbeat/authkeys.ts";
 import { convertHeartbeat } from "./heartbeat/heartbeat.ts";
@@ -118,10 +119,14 @@ const unread = (files: readonly OldFile[], account: Account): readonly string[] 
   );
 };
 
-const problemsOf = (config: string): readonly string[] =>
-  parseConfig(config, "cluster.toml").problems.flatMap(({ severity, line, message }) =>
-    severity === "error" ? [`cluster.toml, line ${line}: ${message}`] : []
-  );
+function problemsOf(text: string): readonly string[] {
+  const { config, problems } = parseConfig(text, "cluster.toml");
+  return config !== null
+    ? fenceConflicts(config.fencing).map(describeFenceConflict)
+    : problems.flatMap(({ severity, line, message }) =>
+      severity === "error" ? [`cluster.toml, line ${line}: ${message}`] : []
+    );
+}
 
 const TITLES: Partial<Readonly<Record<Fate, string>>> = {
   refused: "ERRORS in the original files:",

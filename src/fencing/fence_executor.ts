@@ -6,6 +6,7 @@ import {
   type FenceAttempt,
   type FenceDeviceName,
   type FenceOrder,
+  fenceRefusal,
   type FencingConfig,
   type FencingReport,
   type Instant,
@@ -53,7 +54,7 @@ export class FenceExecutor {
   /** @param saved the attempts of this node's last life. */
   constructor(
     private readonly self: NodeName,
-    fencing: FencingConfig,
+    private fencing: FencingConfig,
     saved: readonly FenceAttempt[],
     private readonly random: Random,
     now: Instant,
@@ -66,6 +67,7 @@ export class FenceExecutor {
 
   /** Calls that are under way go on with the old definition. */
   configure(fencing: FencingConfig, now: Instant): void {
+    this.fencing = fencing;
     this.unfencer.configure(fencing, now);
     const usable = fencing.devices.filter((device) =>
       isCallable(device) && device.from.includes(this.self)
@@ -138,6 +140,9 @@ export class FenceExecutor {
         now,
       );
     }
+    // The DC may run an older hb, or have another configuration.
+    const refusal = fenceRefusal(this.fencing, order.device, order.target);
+    if (refusal !== null) return this.#refuse(task, refusal, now);
     if (line.waiting.length >= MOST_WAITING) {
       return this.#refuse(
         task,

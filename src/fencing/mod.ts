@@ -9,6 +9,7 @@
  * - A node counts as fenced only after every device of one level has confirmed it.
  * - The result applies to the generation known at the first call, not to later generations.
  * - A call with an unknown result has failed.
+ * - The DC and the calling node both refuse a call that would switch another node.
  * - A device handles one target at a time in the whole cluster, and one call at a time on each
  *   node.
  * - An order is never cancelled. Its result counts even if fencing is no longer needed.

@@ -4,6 +4,7 @@ import {
   clip,
   type Event,
   type FencePending,
+  fenceRefusal,
   type FencingConfig,
   type Instant,
   later,
@@ -193,6 +194,11 @@ export class TargetFencing {
 
   /** Begins a step. @returns false: something must happen before. */
   #take(round: FenceRound, step: FenceStep, scene: Scene): boolean {
+    const refusal = fenceRefusal(scene.view.fencing, step.device.name, this.target);
+    if (refusal !== null) {
+      this.#move(refused(round, refusal));
+      return true;
+    }
     const problem = sbdProblem(step.device, this.target, scene.view.sbdOf(this.target));
     if (problem !== null && step.action !== "on") {
       this.#move(refused(round, `SBD not ready on ${this.target}: ${problem}`));

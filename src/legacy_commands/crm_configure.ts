@@ -1,6 +1,7 @@
 /** The configuration in force in crm's syntax, as `crm configure show` prints it. */
 import {
   type ClusterConfig,
+  deviceBans,
   type FenceDeviceConfig,
   formatAgentRef,
   formatScore,
@@ -34,7 +35,7 @@ export function crmObjects(config: ClusterConfig, { properties }: Snapshot): rea
     ...nodeObjects(config),
     ...treesOf(config).flatMap(treeObjects),
     ...fencing.devices.map(deviceObject),
-    ...locations.map(location),
+    ...[...locations, ...deviceBans(config)].map(location),
     ...colocations.map(({ id, resource, resourceRole, with: other, withRole, score }) => {
       const both = `${withRoleWord(resource, resourceRole)} ${withRoleWord(other, withRole)}`;
       return object(id, `colocation ${id} ${formatScore(score)}: ${both}`);

@@ -14,7 +14,7 @@ export const requestChanges = (
   withConfig(call, async (_, text) => {
     // The daemon loads this module but never needs the converter.
     const { applyCibChanges, cibEdit } = await import("../convert/mod.ts");
-    const applied = applyCibChanges(text, changes);
+    const applied = applyCibChanges(text, changes, true);
     if (!applied.ok) {
       return fail(call, Exit.usage, `Cannot ${what}: ${applied.problem}; nothing was changed`);
     }

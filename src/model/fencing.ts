@@ -60,6 +60,8 @@ export interface FenceDeviceConfig {
   readonly monitor: Millis;
   /** The device revokes storage access, and each target restores its own access with `on`. */
   readonly unfencing: boolean;
+  /** hb calls the device even if that appears to switch another node (fence_conflicts.ts). */
+  readonly allowSharedPlug: boolean;
 }
 
 /** Source of names and meanings: Pacemaker Explained, stonith-…; `panic`: PCMK_panic_action. */

@@ -24,6 +24,8 @@ export * from "./epoch.ts";
 export * from "./event.ts";
 export * from "./external_check.ts";
 export * from "./fencing.ts";
+export * from "./fence_conflicts.ts";
+export * from "./device_bans.ts";
 export * from "./unfencing.ts";
 export * from "./health_check.ts";
 export * from "./keys.ts";

@@ -8,6 +8,7 @@ import type {
   ExternalCheckReport,
   FenceAgentRef,
   FenceAttempt,
+  FenceConflict,
   FenceDeviceName,
   FenceDeviceReport,
   FencePending,
@@ -201,6 +202,8 @@ export interface FenceDeviceView {
   readonly agent: FenceAgentRef;
   readonly level: number;
   readonly targets: readonly NodeName[];
+  /** The targets that hb refuses to fence with the device; absent if there are none. */
+  readonly conflicts?: readonly FenceConflict[];
   /** The device's state on each node that may use it. */
   readonly on: readonly (Omit<FenceDeviceReport, "device"> & { readonly node: NodeName })[];
 }

@@ -4,6 +4,7 @@ import type { SeenNode } from "../coordinator/mod.ts";
 import {
   type ClusterConfig,
   type FenceAgentRef,
+  fenceConflicts,
   fencesNodes,
   type Instant,
   type NodeName,
@@ -302,6 +303,7 @@ function viewFencing(sources: SnapshotSources): FencingView {
   const notUnfenced = reports.flatMap(([node, { unfencing }]) =>
     unfencing === undefined || unfencing.state === "done" ? [] : [{ node, why: unfencing.why }]
   );
+  const conflicts = Map.groupBy(fenceConflicts(fencing), ({ device }) => device);
   return {
     ...notUnfenced.length > 0 ? { notUnfenced } : {},
     enabled: fencesNodes(fencing),
@@ -310,6 +312,7 @@ function viewFencing(sources: SnapshotSources): FencingView {
       agent: withoutArguments(agent),
       level,
       targets: Object.keys(targets) as NodeName[],
+      ...conflicts.has(name) && { conflicts: conflicts.get(name) },
       on: reports.flatMap(([node, { devices }]) =>
         devices.filter(({ device }) => device === name)
           .map(({ state, why }) => ({ node, state, why }))

@@ -64,11 +64,14 @@ export const fencingHistory = (screen: Screen): Section => ({
 
 /** `ipmi-n2 (fence_ipmilan, level 1) for n2: works for n1; does NOT work for n3 (no answer)` */
 function deviceLine(device: FenceDeviceView, paint: Paint): string {
-  const { name, agent, level, targets, on } = device;
+  const { name, agent, level, targets, on, conflicts = [] } = device;
   const head = `  * ${name} (${wordOf(agent)}, level ${level}) for ${listOf(targets)}`;
   const works = on.filter(({ state }) => state === "works").map(({ node }) => node);
   const said = [
     ...works.length === 0 ? [] : [`OK on ${listOf(works)}`],
+    ...conflicts.map(({ target, victim }) =>
+      `${paint(`REFUSED for ${target}`, "red")} (it may switch ${victim})`
+    ),
     ...failuresOf(device)
       .map(({ node, why }) => `${paint(`FAILED on ${node}`, "red")} (${why})`),
   ];

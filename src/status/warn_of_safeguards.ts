@@ -1,4 +1,5 @@
 /** Warnings of fencing, the arbiter, watchdogs and ping nodes. */
+import { describeFenceConflict } from "../model/mod.ts";
 import type { NodeView, Snapshot } from "../node/mod.ts";
 import { failuresOf, fenceProblem, uncleanBecause } from "./fence_state.ts";
 import { reachOf, unarmedIn } from "./screen_safeguards.ts";
@@ -10,6 +11,8 @@ export function warnOfSafeguards(snapshot: Snapshot): readonly Warning[] {
   const up = snapshot.nodes.filter(isUp);
   return [
     ...snapshot.nodes.flatMap((node) => warnOfUnclean(node, snapshot)),
+    ...snapshot.fencing.devices.flatMap(({ conflicts = [] }) => conflicts)
+      .map((conflict) => critical(describeFenceConflict(conflict))),
     ...warnOfUnfencing(snapshot, up),
     ...warnOfDevices(snapshot),
     ...warnOfArbiter(snapshot),

@@ -58,6 +58,7 @@ const device = (index: number, nodes: readonly NodeName[]): fc.Arbitrary<FenceDe
     retries: fc.integer({ min: 0, max: 10 }),
     verify: fc.constant(false),
     unfencing: fc.boolean(),
+    allowSharedPlug: fc.boolean(),
     monitor: fc.constantFrom(0, 60_000),
   }).map((each) => ({
     ...each,

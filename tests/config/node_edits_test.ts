@@ -86,3 +86,21 @@ Deno.test("the only node that may use a fence device cannot be removed", () => {
   assert(!result.ok);
   assertStringIncludes(result.problem, "fence device pdu");
 });
+
+Deno.test("a new node may use a fence device that avoids only its own target", () => {
+  const text = `${PAIR}
+[[fence]]
+name = "own"
+agent = "fence_gce"
+nodes = ["b"]
+from = ["old.example"]
+
+[[fence]]
+name = "operator"
+agent = "manual"
+level = 9
+`;
+  const ends = [{ interface: "eth0", address: "10.0.0.3" }, null];
+  const added = edited(addNode("c", false, ends), text);
+  assertEquals(readValue(added, ["fence", "own", "from"]), ["old.example", "c"]);
+});

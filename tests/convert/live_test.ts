@@ -289,3 +289,11 @@ Deno.test("storage fence devices keep their unfencing and their multipath keys",
   );
   assertEquals(resources[0]?.meta.requires, "fencing");
 });
+
+Deno.test("port is an ordinary parameter of a cluster-glue plugin", () => {
+  const text = after("primitive pdu stonith:apcmastersnmp ipaddr=a port=161");
+  assertEquals([at(text, "fence/pdu/params/port"), at(text, "fence/pdu/nodes")], [
+    "161",
+    undefined,
+  ]);
+});

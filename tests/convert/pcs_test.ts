@@ -6,7 +6,10 @@ import type { ClusterConfig } from "../../src/model/mod.ts";
 
 const SETUP = "pcs cluster setup shop --start n2 addr=10.0.0.2 n1 addr=10.0.0.1";
 const CREATE = "pcs resource create a App";
-const AGENTS = new Map([["App", [{ name: "ocf:test:App", metadata: null }]]]);
+const AGENTS = new Map([["App", [{ name: "ocf:test:App", metadata: null }]], ["stonith:fence_x", [{
+  name: "stonith:fence_x",
+  metadata: null,
+}]]]);
 
 const converted = (text: string): Conversion =>
   convert([{ name: "setup.sh", text }], (count) => new Uint8Array(count), null, AGENTS);
@@ -83,4 +86,18 @@ Deno.test("the output of pcs config is refused with the command that exports a C
   const { config, open } = converted("Cluster Name: shop\nCorosync Nodes:\n n1 n2\n\nResources:\n");
   assertEquals(config, "");
   assertMatch(open.join(), /pcs cluster cib cib\.xml/);
+});
+
+Deno.test("a script with one fence device per node converts to one target each", () => {
+  const script = (plug: string): string =>
+    `${SETUP}\n${CREATE}\npcs stonith create p fence_x port=${plug}\n` +
+    "pcs stonith create b fence_x port=n2\npcs constraint location b avoids n2";
+  const devices = configOf(script("n1")).fencing.devices
+    .map(({ targets, from }) => `${JSON.stringify(targets)} ${from}`);
+  assertEquals(devices, ['{"n1":"n1"} n1,n2', '{"n2":"n2"} n1']);
+  assertEquals(
+    configOf(script("dynamic")).fencing.devices.map(({ targets }) => Object.values(targets).join()),
+    ["n1,n2", "n2"],
+  );
+  assertMatch(converted(script("7")).open.join(), /Wrong fence target/);
 });

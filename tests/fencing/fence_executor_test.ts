@@ -312,3 +312,11 @@ Deno.test("calls in line for one device are bounded, and so is what is told of e
   assertEquals(attempts.at(-1)?.why, "64 calls are already queued for ipmi");
   assert(attempts.every(({ because }) => because.length === 1000));
 });
+
+Deno.test("a node refuses the order of an older DC if the call would switch another node", () => {
+  const seat = new Seat([device("ipmi", { targets: { [n1]: "n1", [n2]: "n1" } })]);
+  seat.order(1);
+  const [attempt] = seat.fenceExecutor.report.attempts;
+  assertEquals([seat.calls, attempt?.state], [[], "failed"]);
+  assert(attempt?.why.startsWith("Wrong fence target"));
+});

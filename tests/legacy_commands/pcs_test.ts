@@ -255,13 +255,13 @@ Deno.test("a batch file may be incomplete between commands, but the cluster may 
   const cluster = new Cluster();
   const create = (node: string): string =>
     `stonith create ipmi-${node} fence_x ip=${node} pcmk_host_list=${node}`;
-  await cluster.refuses(create("n1"), /n2.*use pcs cluster cib FILE/);
   await cluster.pcs("cluster cib f");
   assertMatch(await cluster.pcs(`-f f ${create("n1")}`), /cannot be pushed yet/);
   assertEquals((await cluster.pcs("-f f stonith")).match(/Resource: \S+/g), ["Resource: ipmi-n1"]);
   await cluster.pcs(`-f f ${create("n2")}`);
   await cluster.pcs("cluster cib-push f");
   assertEquals(cluster.config.fencing.devices.length, 2);
+  await cluster.refuses("stonith delete ipmi-n2", /n2.*use pcs cluster cib FILE/);
   cluster.files.set("f", cluster.files.get("f")?.replace("[cluster]", "[cluster") ?? "");
   await cluster.refuses("-f f resource delete vip", /f:3:\d+: error/);
 });
@@ -277,4 +277,55 @@ Deno.test("stonith create accepts meta provides=unfencing", async () => {
       [true, { devices: "/dev/sdb" }],
     ]);
   }
+});
+
+const devicesOf = ({ config }: Cluster): readonly string[] =>
+  config.fencing.devices.map(({ name, targets, level, from }) =>
+    `${name} ${Object.entries(targets).map((pair) => pair.join(":"))} level ${level} from ${from}`
+  );
+
+Deno.test("a device with port=NODE fences that node, and manual fencing covers the others", async () => {
+  const cluster = new Cluster();
+  assertMatch(await cluster.pcs("stonith create a fence_x port=n1"), /n2 has no fence device yet/);
+  const first = "a n1:n1 level 1 from n1,n2";
+  assertEquals(devicesOf(cluster), [first, "manual-n2 n2:n2 level 9 from n1,n2"]);
+  await cluster.pcs("stonith delete a");
+  assertEquals(devicesOf(cluster), []);
+  await cluster.pcs("stonith create a fence_x port=n1");
+  await cluster.pcs("stonith create b fence_x plug=N2");
+  assertEquals(devicesOf(cluster), [first, "b n2:N2 level 1 from n1,n2"]);
+  await cluster.refuses("stonith delete b", /Cannot fence n2/);
+});
+
+Deno.test("stonith update with port=NODE repairs a device that has one plug for both nodes", async () => {
+  const cluster = new Cluster();
+  cluster.text += ["n1", "n2"].map((plug, at) =>
+    `\n[[fence]]\nname = "p${plug}"\nagent = "fence_x"\nlevel = ${at + 1}\n` +
+    `nodes = { n1 = "${plug}", n2 = "${plug}" }\n`
+  ).join("");
+  await cluster.pcs("stonith update pn1 port=n1");
+  await cluster.pcs("stonith update pn2 port=n2");
+  assertEquals(devicesOf(cluster), [
+    "pn1 n1:n1 level 1 from n1,n2",
+    "pn2 n2:n2 level 2 from n1,n2",
+  ]);
+});
+
+Deno.test("avoids keeps a node from running a device, and can be listed and removed", async () => {
+  const cluster = new Cluster();
+  await cluster.pcs("cluster cib f");
+  for (const node of ["n1", "n2"]) {
+    await cluster.pcs(`-f f stonith create p${node} fence_x port=vm-${node}`);
+    await cluster.pcs(`-f f constraint location p${node} avoids ${node}`);
+  }
+  await cluster.pcs("cluster cib-push f");
+  const second = "pn2 n2:vm-n2 level 2 from n1";
+  assertEquals(devicesOf(cluster), ["pn1 n1:vm-n1 level 1 from n2", second]);
+  assertMatch(
+    await cluster.pcs("constraint"),
+    /Resource: pn1\s+Disabled on: n1 \(score:-INFINITY\) \(id:location-pn1-n1--INFINITY\)/,
+  );
+  await cluster.refuses("constraint location pn1 avoids n2", /no node may use the device/);
+  await cluster.pcs("constraint remove location-pn1-n1--INFINITY");
+  assertEquals(devicesOf(cluster), ["pn1 n1:vm-n1 level 1 from n1,n2", second]);
 });

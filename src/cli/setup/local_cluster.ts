@@ -7,6 +7,7 @@ import { changeConfig } from "../change_config.ts";
 import type { Given } from "../command.ts";
 import { askConfig, askStatus } from "../daemon.ts";
 import { ExitCode } from "../exit_code.ts";
+import { newFenceConflicts } from "../fence_guard.ts";
 import type { World } from "../world.ts";
 import { abort, validConfig } from "./failure.ts";
 import type { Step } from "./procedure.ts";
@@ -58,8 +59,11 @@ export function planCommit(
   given: Given,
   world: World,
 ): Step {
-  const { problem, together, atOnce } = differenceOf(cluster.config, validConfig(text));
+  const config = validConfig(text);
+  const { problem, together, atOnce } = differenceOf(cluster.config, config);
   if (problem !== null) abort(problem);
+  const conflicts = newFenceConflicts(cluster.config, config);
+  if (conflicts.length > 0) abort(conflicts.join("\n"));
   const warningsOf = (one: string): ReadonlySet<string> =>
     new Set(parseConfig(one, "").problems.map(({ message }) => message));
   world.print([

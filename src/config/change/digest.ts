@@ -118,6 +118,7 @@ const PER_HOST: readonly (keyof ClusterConfig)[] = ["log", "status", "keysFile"]
  */
 const LATER: ReadonlySet<string> = new Set([
   "alerts",
+  "allowSharedPlug",
   "arbiter",
   "attributes",
   "clones",

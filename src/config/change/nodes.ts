@@ -29,6 +29,14 @@ export const addNode =
   (name: string, witness: boolean, ends: readonly (LinkEnd | null)[]): ConfigEdit => (text) =>
     inSequence([
       insertItem(["node"], witness ? { name, witness } : { name }),
+      // A device that avoids only its own target must stay usable for all other nodes.
+      editTables("fence", ({ nodes, from }, path) => {
+        const banned = nodeNames(text).filter((node) => !namesIn(from).includes(node));
+        const avoidsTarget = banned.length === 1 && namesIn(nodes).join() === banned.join();
+        return from !== undefined && avoidsTarget && !witness
+          ? insertItem([...path, "from"], name)
+          : ok;
+      }),
       editTables("link", ({ kind, device, interface: usual }, path) => {
         if (device !== undefined) {
           // The short form is valid only in a two-node cluster.

@@ -1,5 +1,12 @@
 /** `[[fence]]`: the nodes that a device fences, the nodes that use it, and its parameters. */
-import { type FenceAgentRef, formatMillis, suggestion } from "../../model/mod.ts";
+import {
+  type ClusterConfig,
+  describeFenceConflict,
+  type FenceAgentRef,
+  fenceConflicts,
+  formatMillis,
+  suggestion,
+} from "../../model/mod.ts";
 import { targetsOf } from "../build/fencing.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
 import { type FenceDraft, OWN_PARAMS } from "../schema/fence_schema.ts";
@@ -17,7 +24,6 @@ export const checkFencing: Check = (checking) => {
     checkParams(checking, path, device);
     checkUnfencing(checking, path, device);
   }
-  checkPlugs(checking);
   checkCoverage(checking);
 };
 
@@ -190,25 +196,14 @@ function checkParams(checking: Checking, path: Path, { agent, params }: FenceDra
   }
 }
 
-/** Two [[fence]] tables may be one device, and a plug may be a list: "1,5". */
-function checkPlugs(checking: Checking): void {
-  const seen = new Map<string, string>();
-  for (const { index, value: device } of numbered(checking.draft.fence)) {
-    const { agent, command, params, nodes } = device;
-    if (!agent || !params || nodes === undefined || isWithoutCalls(agent)) continue;
-    for (const [node, plugs] of Object.entries(targetsOf(device, checking.directory.nodes))) {
-      for (const plug of plugs?.split(",").map((each) => each.trim()) ?? []) {
-        const key = JSON.stringify([agent, command, Object.entries(params).toSorted(), plug]);
-        const other = seen.get(key) ?? node;
-        seen.set(key, other);
-        if (other === node) continue;
-        checking.warning(
-          ["fence", index, "nodes", node],
-          `Duplicate fence plug: ${other} and ${node} both use "${plug}", so fencing ` +
-            "either node powers off both; give each node its own plug",
-        );
-      }
-    }
+/** A file with a conflict must still load. The commands refuse to create one. */
+export function checkFenceConflicts(checking: Checking, { fencing }: ClusterConfig): void {
+  for (const conflict of fenceConflicts(fencing)) {
+    const index = fencing.devices.findIndex(({ name }) => name === conflict.device);
+    checking.warning(
+      ["fence", index, "nodes", conflict.target],
+      `CRITICAL: ${describeFenceConflict(conflict)}`,
+    );
   }
 }
 

@@ -184,6 +184,13 @@ export const FENCE = {
       "provides=unfencing. Witnesses are then omitted from the defaults of nodes and from.",
     "true for fence_scsi and fence_mpath, otherwise false",
   ),
+  allow_shared_plug: optional(
+    boolean,
+    false,
+    "If true, hb uses the device even if two nodes share a plug or a management controller, or " +
+      "if a plug has another node's name. If false, hb refuses such a call, because it would " +
+      "switch the wrong node.",
+  ),
 };
 
 export const WATCHDOG = {

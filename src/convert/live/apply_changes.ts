@@ -20,9 +20,11 @@ import { isFence } from "../pacemaker/resources.ts";
 import type { CibChange } from "./cib_change.ts";
 import { putConstraint } from "./constraints.ts";
 import { adaptToClone, containerKeys, redirectConstraints, unclone } from "./containers.ts";
+import { removeDeviceBan } from "./device_bans.ts";
 import { EditedFile, namesIn } from "./edited_file.ts";
 import { putDevice, updateDevice } from "./fence_devices.ts";
 import { addLevel, removeLevels } from "./fence_topology.ts";
+import { addPlaceholders, removeOrphanedPlaceholders } from "./manual_fencing.ts";
 import { removeOperations, setOperation } from "./operations.ts";
 import { primitiveKeys, updateValues } from "./primitives.ts";
 import { Refusal } from "./refusal.ts";
@@ -33,13 +35,17 @@ interface Applied {
   readonly notes: readonly string[];
 }
 
+/** @param isLive the result becomes active immediately, so no later command can complete it. */
 export function applyCibChanges(
   text: string,
   changes: readonly CibChange[],
+  isLive = false,
 ): Result<Applied, string> {
   const file = new EditedFile(text);
   try {
     for (const change of changes) applyChange(file, change);
+    const addsDevice = changes.some((one) => one.kind === "add" && isFence(one.element));
+    if (isLive && addsDevice) addPlaceholders(file);
   } catch (error) {
     if (error instanceof Refusal) return refuse(error.message);
     throw error;
@@ -47,9 +53,9 @@ export function applyCibChanges(
   return ok({ text: file.text, notes: [...file.notes] });
 }
 
-/** The same without the notes. */
+/** The same for the running cluster, without the notes. */
 export const cibEdit = (changes: readonly CibChange[]): ConfigEdit => (text) => {
-  const applied = applyCibChanges(text, changes);
+  const applied = applyCibChanges(text, changes, true);
   return applied.ok ? ok(applied.value.text) : applied;
 };
 
@@ -99,8 +105,10 @@ function applyChange(file: EditedFile, change: CibChange): void {
 
 function remove(file: EditedFile, id: string): void {
   const kind = file.find(id)?.kind;
+  if (kind === undefined && removeDeviceBan(file, id)) return;
   file.apply(removeObject(id));
   if (kind === "fence" || kind === "location") file.putParts(kind, id, []);
+  if (kind === "fence") removeOrphanedPlaceholders(file);
 }
 
 /** Proceeds from the outside in, so that no deletion removes another object of the list first. */

@@ -4,7 +4,7 @@ import { INFINITY } from "../../model/mod.ts";
 import { convertConstraint } from "../pacemaker/constraints.ts";
 import { Names } from "../pacemaker/names.ts";
 import { type EditedFile, tablesIn } from "./edited_file.ts";
-import { banDevice } from "./fence_devices.ts";
+import { banDevice } from "./device_bans.ts";
 import { Refusal } from "./refusal.ts";
 import { noteFailback } from "./settings.ts";
 import { translate } from "./translate.ts";
@@ -20,7 +20,7 @@ export function putConstraint(
   }
   if (node !== undefined) file.node(node);
   if (file.find(rsc)?.kind === "fence" && node !== undefined && readScore(score) <= -INFINITY) {
-    return banDevice(file, rsc, file.node(node));
+    return banDevice(file, rsc, file.node(node), id);
   }
   const names = namesOf(file, element);
   const converted = translate(file, "constraints", element, (configuration, copy) => {

@@ -4,9 +4,17 @@
  */
 import { childrenOf, type Element } from "../../cib/mod.ts";
 import type { TomlTable } from "../../config/mod.ts";
-import { convertFences, fenceKeyOf, PLUG } from "../pacemaker/fences.ts";
+import { nodeNamedBy } from "../../model/mod.ts";
+import {
+  convertFences,
+  fenceKeyOf,
+  fixedPlug,
+  hostListParams,
+  plugParams,
+} from "../pacemaker/fences.ts";
 import type { Assignments } from "./cib_change.ts";
 import { type EditedFile, isTable, namesIn, tableIn, tablesIn, without } from "./edited_file.ts";
+import { removePlaceholders } from "./manual_fencing.ts";
 import { Refusal } from "./refusal.ts";
 import { attributeSet, translate, xml } from "./translate.ts";
 
@@ -72,11 +80,13 @@ export function writeDevice(file: EditedFile, device: Device): void {
  * target therefore gets a level after those of the other devices. Existing targets keep theirs.
  */
 function writeWithLevels(file: EditedFile, device: Device): void {
-  const all = readDevices(file);
-  const current = all.find(({ id }) => id === device.id)?.levels;
+  const current = readDevices(file).find(({ id }) => id === device.id)?.levels;
   const targets = [...device.plugs.keys()];
-  const used = targets.filter((node) => !current?.has(node))
-    .flatMap((node) => all.flatMap(({ levels }) => levels.get(node) ?? []));
+  const added = targets.filter((node) => !current?.has(node));
+  removePlaceholders(file, added);
+  const used = readDevices(file).flatMap(({ levels }) =>
+    added.flatMap((node) => levels.get(node) ?? [])
+  );
   const next = Math.max(0, ...used) + 1;
   const levels = new Map(targets.map((node) => [node, current?.get(node) ?? next]));
   writeDevice(file, { ...device, levels });
@@ -84,10 +94,11 @@ function writeWithLevels(file: EditedFile, device: Device): void {
 
 function convertDevice(file: EditedFile, element: Element): Device {
   const pairs = childrenOf(element, "instance_attributes").flatMap(({ children }) => children);
+  const lists = hostListParams(element.attributes["type"] ?? "");
   // The converter skips unknown nodes, and a device without any known node would fence all.
   for (const { attributes: { name = "", value = "" } } of pairs) {
     const isMap = name === "pcmk_host_map" || (name === "pcmk_delay_base" && value.includes(":"));
-    if (!isMap && !HOST_LISTS.includes(name)) continue;
+    if (!isMap && !lists.includes(name)) continue;
     for (const word of value.split(isMap ? /[\s;]+/ : /[\s,;]+/).filter(Boolean)) {
       const [node = "", plug, ...more] = isMap ? word.split(/[:=]/) : [word, word];
       if (!plug || more.length > 0) throw new Refusal(`${word} in ${name} must be NODE:VALUE`);
@@ -103,9 +114,9 @@ function convertDevice(file: EditedFile, element: Element): Device {
 
 export function putDevice(file: EditedFile, element: Element): void {
   const device = convertDevice(file, element);
-  const { from, verify } = file.find(device.id)?.table ?? {};
-  const kept = { ...from === undefined ? {} : { from }, ...verify === undefined ? {} : { verify } };
-  writeWithLevels(file, { ...device, keys: { ...device.keys, ...kept } });
+  const kept = Object.entries(file.find(device.id)?.table ?? {})
+    .filter(([key]) => ["from", "verify", "allow_shared_plug"].includes(key));
+  writeWithLevels(file, { ...device, keys: { ...device.keys, ...Object.fromEntries(kept) } });
 }
 
 export function updateDevice(
@@ -115,11 +126,15 @@ export function updateDevice(
   operations: readonly Element[] = [],
 ): void {
   const current = readDevice(file, id);
-  const { agent = "", params } = current.keys;
+  const { params } = current.keys;
+  const agent = String(current.keys["agent"] ?? "");
   const changed = convertDevice(
     file,
-    xml("primitive", { id, class: "stonith", type: String(agent) }, [
-      attributeSet("instance_attributes", new Map([...targetParams(current, values), ...values])),
+    xml("primitive", { id, class: "stonith", type: agent }, [
+      attributeSet(
+        "instance_attributes",
+        new Map([...targetParams(file, current, values), ...values]),
+      ),
       xml("operations", {}, operations),
     ]),
   );
@@ -130,35 +145,29 @@ export function updateDevice(
     ...without(changed.keys, ["agent"]),
     ...Object.keys(merged).length > 0 ? { params: merged } : {},
   };
-  if (!names.some((name) => [...PLUG, ...HOST_LISTS, "pcmk_host_map"].includes(name))) {
+  const keepsPlugs = ![...plugParams(agent), "pcmk_host_map"].some((name) => values.has(name));
+  if (keepsPlugs && !hostListParams(agent).some((name) => values.has(name))) {
     return writeDevice(file, { ...current, keys });
   }
-  const keepsPlugs = !names.some((name) => [...PLUG, "pcmk_host_map"].includes(name));
   const plugs = new Map(
     [...changed.plugs].map(([node, plug]) => [node, keepsPlugs && current.plugs.get(node) || plug]),
   );
   writeWithLevels(file, { ...changed, keys, plugs });
 }
 
-const HOST_LISTS = ["pcmk_host_list", "hostlist", "hostname"];
-
 /** The current targets as a parameter, unless `values` names new targets. */
-function targetParams({ plugs, fencesAll }: Device, values: Assignments): Assignments {
-  if (fencesAll || [...HOST_LISTS, "pcmk_host_map"].some((name) => values.get(name))) {
-    return new Map();
-  }
+function targetParams(
+  file: EditedFile,
+  { keys, plugs, fencesAll }: Device,
+  values: Assignments,
+): Assignments {
+  const agent = String(keys["agent"]);
+  const owner = nodeNamedBy(fixedPlug(agent, values) ?? "", file.nodes.map(({ name }) => name));
+  const isListed = [...hostListParams(agent), "pcmk_host_map"].some((name) => values.get(name));
+  if (fencesAll || isListed || owner !== null) return new Map();
   const isMapped = [...plugs].some(([node, plug]) => node !== plug);
   const nodes = [...plugs.keys()];
   return isMapped && values.has("pcmk_host_list")
     ? new Map([["pcmk_host_map", nodes.map((node) => `${node}:${node}`).join(";")]])
     : new Map([["pcmk_host_list", nodes.join(" ")]]);
-}
-
-/** A location constraint with the score -INFINITY forbids a node to use the device. */
-export function banDevice(file: EditedFile, id: string, node: string): void {
-  const device = readDevice(file, id);
-  const { from = file.nodes.map(({ name }) => name) } = device.keys;
-  const users = namesIn(from).filter((name) => name !== node);
-  writeDevice(file, { ...device, keys: { ...device.keys, from: users } });
-  file.note(`hb stores this constraint in the "from" key of the fence device ${id}`);
 }

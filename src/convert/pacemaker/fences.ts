@@ -10,7 +10,7 @@ import {
   readScore,
 } from "../../cib/mod.ts";
 import type { TomlValue } from "../../config/mod.ts";
-import { INFINITY, isSbdAgent, own } from "../../model/mod.ts";
+import { INFINITY, isSbdAgent, nodeNamedBy, own } from "../../model/mod.ts";
 import type { Table } from "../draft.ts";
 import type { Statement } from "../statement.ts";
 import { setParams } from "./agent.ts";
@@ -98,7 +98,7 @@ function devicesIn(configuration: Configuration, nodes: readonly OldNode[]): rea
     const values = new Map(pairs.map(({ name, value }) => [name, value]));
     const { id = "" } = element.attributes;
     const users = usersOf(configuration, id, nodes);
-    const plugs = [...plugsOf(values, nodes)].filter(([node]) =>
+    const plugs = [...plugsOf(fenceAgentOf(whole), values, nodes)].filter(([node]) =>
       // A node never fences itself.
       users === null || users.names.some((name) => name !== node)
     );
@@ -139,30 +139,46 @@ function around({ root }: Configuration, { attributes: { id } }: Element): reado
   );
 }
 
-/** Parameters by which agents are told the plug; where one is set it is meant for every node. */
-export const PLUG = ["port", "plug", "nodename"];
+/** The parameters that fix the plug. For a cluster-glue plugin, `port` is an ordinary parameter. */
+export const plugParams = (agent: string): readonly string[] =>
+  agent.startsWith("fence_") ? ["port", "plug", "nodename"] : [];
 
+/** The parameters that list the targets. All but the first belong to cluster-glue's plugins. */
+export const hostListParams = (agent: string): readonly string[] => [
+  "pcmk_host_list",
+  "hostlist",
+  "hostname",
+  ...agent.startsWith("fence_") ? [] : ["nodename"],
+];
+
+/** Pacemaker passes this plug for every target, even if pcmk_host_map has another. */
+export const fixedPlug = (
+  agent: string,
+  values: ReadonlyMap<string, string | null>,
+): string | undefined =>
+  plugParams(agent).flatMap((name) => values.get(name) || [])
+    .find((value) => value.toLowerCase() !== "dynamic");
+
+/** Without a host list, a device whose fixed plug is named after a node fences only that node. */
 function plugsOf(
+  agent: string,
   values: ReadonlyMap<string, string>,
   nodes: readonly OldNode[],
 ): ReadonlyMap<string, string> {
-  const plug = PLUG.map((name) => values.get(name)).find((value) => value !== undefined);
+  const plug = fixedPlug(agent, values);
   const map = new Map(
     (values.get("pcmk_host_map") ?? "").split(/[;\s]+/).flatMap((each) => {
       const [node = "", port = ""] = each.split(/[:=]/);
-      return node === "" || port === "" ? [] : [[node, port] as const];
+      return node === "" || port === "" ? [] : [[node.toLowerCase(), port] as const];
     }),
   );
-  // Plugins of cluster-glue are told whom they fence by parameters of their own.
-  const list =
-    (values.get("pcmk_host_list") ?? values.get("hostlist") ?? values.get("hostname") ?? "")
-      .split(/[\s,;]+/).filter((each) => each !== "");
+  const [list = ""] = hostListParams(agent).flatMap((name) => values.get(name) ?? []);
   const known = nodes.map(({ name }) => name);
-  const named = [...new Set([...map.keys(), ...list])].flatMap((name) =>
-    known.find((each) => each.toLowerCase() === name.toLowerCase()) ?? []
-  );
-  const fenced = named.length > 0 ? named : known;
-  return new Map(fenced.map((name) => [name, plug ?? map.get(name) ?? name]));
+  const named = [...new Set([...map.keys(), ...list.toLowerCase().split(/[\s,;]+/)])]
+    .flatMap((name) => known.find((each) => each.toLowerCase() === name) ?? []);
+  const owner = nodeNamedBy(plug ?? "", known);
+  const fenced = named.length > 0 ? named : owner === null ? known : [owner];
+  return new Map(fenced.map((name) => [name, plug ?? map.get(name.toLowerCase()) ?? name]));
 }
 
 /** As cluster.toml calls it. */
@@ -242,9 +258,9 @@ function writeDevice(
       (agent === "fence_scsi" && /^key(_value)?$/.test(name))
     ) {
       configuration.tell("needless", pair, "hb handles this automatically");
-    } else if (/^pcmk_/.test(name) && !OF_NODES.includes(name)) {
+    } else if (/^pcmk_/.test(name) && !targetParams(agent).includes(name)) {
       configuration.tell("left", pair, `hb does not support ${name}`);
-    } else if (!OF_NODES.includes(name)) {
+    } else if (!targetParams(agent).includes(name)) {
       if (agent === "manual") {
         configuration.tell("needless", pair, "manual fencing has no parameters");
       } else params.push({ name, value, element: pair });
@@ -260,16 +276,19 @@ function ofTargets(value: TomlValue | null, targets: readonly string[]): TomlVal
   return its.length === 0 ? null : Object.fromEntries(its);
 }
 
-const OF_NODES = [...PLUG, "pcmk_host_list", "pcmk_host_map"];
+/** The parameters that `nodes` replaces. */
+const targetParams = (
+  agent: string,
+): readonly string[] => [...plugParams(agent), "pcmk_host_list", "pcmk_host_map"];
 
 function writeNodes(
   configuration: Configuration,
   table: Table,
-  { plugs, pairs }: Device,
+  { element, plugs, pairs }: Device,
   targets: readonly string[],
   nodes: readonly OldNode[],
 ): void {
-  const said = pairs.filter(({ name }) => OF_NODES.includes(name))
+  const said = pairs.filter(({ name }) => targetParams(fenceAgentOf(element)).includes(name))
     .flatMap(({ element }) => configuration.of(element));
   const isByName = targets.every((name) => plugs.get(name) === name || !plugs.has(name));
   const isAll = isByName && targets.length === nodes.length;

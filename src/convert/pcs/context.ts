@@ -1,6 +1,6 @@
 /** The state that a pcs command is read against, and the CIB elements that it produces. */
 import type { Element } from "../../cib/mod.ts";
-import type { ClusterConfig } from "../../model/mod.ts";
+import { type ClusterConfig, deviceBans } from "../../model/mod.ts";
 import type { CibChange } from "../live/cib_change.ts";
 import type { PcsAgents } from "./agents.ts";
 import { reject, type Subcommand, type Syntax } from "./command_line.ts";
@@ -28,7 +28,14 @@ export const resourceIds = (config: ClusterConfig): readonly string[] => [
 ];
 
 export const constraintIds = (config: ClusterConfig): readonly string[] =>
-  [config.locations, config.colocations, config.orders, config.colocationSets, config.orderSets]
+  [
+    config.locations,
+    deviceBans(config),
+    config.colocations,
+    config.orders,
+    config.colocationSets,
+    config.orderSets,
+  ]
     .flatMap((constraints) => constraints.map(({ id }) => id));
 
 /** Makes an id as pcs does: it drops invalid characters, and appends a number if the id is in use. */

@@ -165,10 +165,11 @@ export const applyPcs = (
   command: Subcommand<PcsEdit>,
   agents: PcsAgents,
   text: string,
+  isLive = false,
 ): Result<Applied, string> =>
   attempt(() => {
     const { config } = readIntermediate(text);
-    const applied = applyCibChanges(text, command.entry.read(command, { config, agents }));
+    const applied = applyCibChanges(text, command.entry.read(command, { config, agents }), isLive);
     if (!applied.ok) reject(applied.problem);
     return { ...applied.value, incomplete: readIntermediate(applied.value.text).incomplete };
   });

@@ -47,7 +47,7 @@ export async function editCluster(
     what: `run ${summaryOf([...command.name.split(" "), ...command.words])}`,
     afterwards: runtimeCommands(changes, command.words, snapshot.wishes),
     edit: (text) => {
-      const applied = applyPcs(command, agents, text);
+      const applied = applyPcs(command, agents, text, true);
       if (!applied.ok) return applied;
       if (applied.value.incomplete !== null) {
         return refuse(`${applied.value.incomplete}. ${USE_BATCH}`);

@@ -3,6 +3,7 @@ import { printRule, readValue } from "../../config/mod.ts";
 import { configuredProperties, type PcsListing, reject } from "../../convert/mod.ts";
 import {
   type ClusterConfig,
+  deviceBans,
   formatScore,
   type LocationConstraint,
   type ResourceConfig,
@@ -148,7 +149,9 @@ function locationLine({ id, where, role }: Omit<LocationConstraint, "discovery">
 
 const locations: Listing = ({ config, snapshot }, names) => {
   const entries = [
-    ...config.locations.map((location) => [location.resource, locationLine(location)] as const),
+    ...[...config.locations, ...deviceBans(config)].map((location) =>
+      [location.resource, locationLine(location)] as const
+    ),
     ...(snapshot === null ? [] : bansByNode(snapshot)).map(({ id, resource, node, promoted }) =>
       [
         resource,
