@@ -92,7 +92,7 @@ export {
 } from "./change/objects.ts";
 export { dissolve, removeObject, removeObjects } from "./change/remove_object.ts";
 export { addToGroup, removeFromGroup } from "./change/group_members.ts";
-export { addClone, removeClone, withTarget } from "./change/clones.ts";
+export { addClone, moveToClone, redirectConstraints, removeClone } from "./change/clones.ts";
 export { addressesOf } from "./check/addresses.ts";
 export {
   closedScopes,

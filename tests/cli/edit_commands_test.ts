@@ -230,3 +230,22 @@ Deno.test("the preview of a new clone names the node that gets an instance", asy
   await main(["check", "/new.toml", "--against", "/old.toml"], world);
   assertMatch(world.printed.join("\n"), /a:\d: start n1/);
 });
+
+Deno.test("hb clone remove drops the operations that need a promotable clone", async () => {
+  const text = await after(
+    `${EMPTY}${resource("db")}operation = [
+  { name = "monitor", role = "promoted", interval = "9s" },
+  { name = "monitor", role = "unpromoted", interval = "11s" },
+  { name = "promote", timeout = "1m" },
+]
+[[clone]]
+name = "dbs"
+of = "db"
+promotable = true
+`,
+    "clone remove dbs",
+  );
+  assertEquals(readValue(text, ["resource", "db", "operation"]), [
+    { name: "monitor", interval: "11s" },
+  ]);
+});

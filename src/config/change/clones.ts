@@ -1,6 +1,6 @@
 /** Clones and unclones a resource or group. Constraints and `prefer` follow the outermost object. */
 import { ok } from "../../model/mod.ts";
-import { isTable } from "../toml/document.ts";
+import { isTable, itemsOf } from "../toml/document.ts";
 import { inSequence, setValue, unsetValue } from "../toml/edits.ts";
 import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
 import type { ConfigEdit } from "./config_edit.ts";
@@ -15,37 +15,79 @@ import {
 import { dissolve } from "./remove_object.ts";
 
 export const addClone = (name: string, of: string, settings: TomlTable): ConfigEdit => (text) => {
-  const objects = listObjects(text);
-  const child = findObject(objects, of, ["resource", "group"]);
+  const child = findObject(listObjects(text), of, ["resource", "group"]);
   if (!child.ok) return child;
-  const { path, table: { prefer } } = child.value;
-  return inSequence([
-    addObject("clone", { name, of, ...prefer !== undefined && { prefer }, ...settings }),
-    unsetValue([...path, "prefer"]),
-    redirect(objects, [of, ...childrenOf(child.value)], name),
-  ])(text);
+  return inSequence([addObject("clone", { name, of, ...settings }), moveToClone(name)])(text);
 };
 
+/** Moves the constraints and the preferred nodes of a clone's resource or group to the clone. */
+export const moveToClone = (name: string): ConfigEdit =>
+  withClone(name, (clone, child, objects) =>
+    inSequence([
+      movePrefer(child, clone),
+      redirect(objects, [child.name, ...childrenOf(child)], clone.name),
+    ]));
+
 /**
- * Constraints that need a promotable clone are removed with it.
+ * Operations and constraints that need a promotable clone are removed with it.
  * @param name the clone, or the resource or group in it.
+ * @param constraints what happens to the other constraints: pcs removes them too.
  */
-export const removeClone = (name: string): ConfigEdit => (text) => {
+export const removeClone = (name: string, constraints: "move" | "remove" = "move"): ConfigEdit =>
+  withClone(name, (clone, child, objects) => {
+    const moved = objects.filter(({ table }) =>
+      constraints === "move" && !needsPromotion(table, clone.name)
+    );
+    const names = [child.name, ...childrenOf(child)];
+    const resources = objects.filter((each) =>
+      each.kind === "resource" && names.includes(each.name)
+    );
+    return inSequence([
+      ...resources.map(removeRoleOperations),
+      movePrefer(clone, child),
+      redirect(moved, [clone.name], child.name),
+      dissolve(clone.name),
+    ]);
+  });
+
+/** Makes the constraints refer to `target` in place of each of the names. */
+export const redirectConstraints =
+  (names: readonly string[], target: string): ConfigEdit => (text) =>
+    redirect(listObjects(text), names, target)(text);
+
+const withClone = (
+  name: string,
+  edit: (clone: ConfigObject, child: ConfigObject, objects: readonly ConfigObject[]) => ConfigEdit,
+): ConfigEdit =>
+(text) => {
   const objects = listObjects(text);
-  const clone = findObject(objects, objects.find(({ table }) => table.of === name)?.name ?? name, [
-    "clone",
-  ]);
+  const cloneName = objects.find(({ table }) => table.of === name)?.name ?? name;
+  const clone = findObject(objects, cloneName, ["clone"]);
   if (!clone.ok) return clone;
-  const { of, prefer } = clone.value.table;
-  const child = findObject(objects, String(of), ["resource", "group"]);
-  if (!child.ok) return child;
-  const kept = objects.filter(({ table }) => !needsPromotion(table, clone.value.name));
-  return inSequence([
-    prefer === undefined ? ok : setValue([...child.value.path, "prefer"], prefer),
-    redirect(kept, [clone.value.name], child.value.name),
-    dissolve(clone.value.name),
-  ])(text);
+  const child = findObject(objects, String(clone.value.table.of), ["resource", "group"]);
+  return child.ok ? edit(clone.value, child.value, objects)(text) : child;
 };
+
+const movePrefer = ({ path, table: { prefer } }: ConfigObject, to: ConfigObject): ConfigEdit =>
+  prefer === undefined
+    ? ok
+    : inSequence([setValue([...to.path, "prefer"], prefer), unsetValue([...path, "prefer"])]);
+
+/** The monitor of the unpromoted role becomes the basic monitor, unless there is one. */
+function removeRoleOperations({ path, table }: ConfigObject): ConfigEdit {
+  const operations = itemsOf(table.operation).filter(isTable);
+  const hasBasicMonitor = (table.monitor ?? "off") !== "off" ||
+    operations.some(({ name, depth, role }) => name === "monitor" && !depth && role === undefined);
+  const kept = operations.flatMap(({ role, ...rest }) => {
+    const isKept = role === undefined
+      ? rest.name !== "promote" && rest.name !== "demote"
+      : role === "unpromoted" && !rest.depth && !hasBasicMonitor;
+    return isKept ? [rest] : [];
+  });
+  if (JSON.stringify(kept) === JSON.stringify(operations)) return ok;
+  const key = [...path, "operation"];
+  return kept.length === 0 ? unsetValue(key) : setValue(key, kept);
+}
 
 /** Each key that names resources, and the keys that give their role or action. */
 const QUALIFIERS: Readonly<Record<string, readonly string[]>> = {
@@ -68,7 +110,7 @@ const needsPromotion = (constraint: TomlTable, clone: string): boolean =>
   );
 
 /** Returns the constraint with `target` in place of each of the names. */
-export function withTarget(
+function withTarget(
   constraint: TomlTable,
   names: readonly string[],
   target: string,

@@ -1,8 +1,13 @@
 /** Adds and dissolves groups and clones. */
 import type { Element } from "../../cib/mod.ts";
-import { dissolve, type TomlTable, withTarget } from "../../config/mod.ts";
-import { type EditedFile, namesIn, without } from "./edited_file.ts";
-import { removeRoleOperations } from "./operations.ts";
+import {
+  type ConfigEdit,
+  moveToClone,
+  redirectConstraints as redirect,
+  removeClone,
+  type TomlTable,
+} from "../../config/mod.ts";
+import { type EditedFile, namesIn, tablesIn } from "./edited_file.ts";
 import { makeCloneable } from "./primitives.ts";
 import { Refusal } from "./refusal.ts";
 import { metaKeys } from "./settings.ts";
@@ -31,15 +36,8 @@ function primitivesOf(file: EditedFile, id: string): readonly string[] {
 export function adaptToClone(file: EditedFile, id: string): void {
   const clone = file.cloneAround(id);
   if (clone === undefined) return;
-  const child = file.resourceLike(String(clone.table["of"]));
-  const { prefer } = child.table;
-  if (prefer !== undefined) {
-    file.update(child, without(child.table, ["prefer"]));
-    file.update(clone, { ...clone.table, prefer });
-  }
-  const primitives = primitivesOf(file, child.name);
-  for (const name of primitives) makeCloneable(file, name);
-  redirectConstraints(file, [child.name, ...primitives], clone.name);
+  for (const name of primitivesOf(file, String(clone.table["of"]))) makeCloneable(file, name);
+  applyRedirection(file, moveToClone(clone.name), clone.name);
 }
 
 export function redirectConstraints(
@@ -47,22 +45,29 @@ export function redirectConstraints(
   names: readonly string[],
   target: string,
 ): void {
-  for (const entry of file.entries("location", "colocation", "order")) {
-    const table = withTarget(entry.table, names, target);
-    if (JSON.stringify(table) === JSON.stringify(entry.table)) continue;
-    file.update(entry, table);
-    file.note(`Constraint ${entry.name} now refers to ${target}`);
-  }
+  applyRedirection(file, redirect(names, target), target);
+}
+
+function applyRedirection(file: EditedFile, edit: ConfigEdit, target: string): void {
+  const constraints = () => file.entries("location", "colocation", "order");
+  const before = constraints();
+  file.apply(edit);
+  constraints().forEach(({ table }, index) => {
+    if (JSON.stringify(table) === JSON.stringify(before[index]?.table)) return;
+    file.note(`Constraint ${before[index]?.name} now refers to ${target}`);
+  });
 }
 
 export function unclone(file: EditedFile, id: string): void {
   const clone = file.cloneAround(id) ?? file.resourceLike(id);
   if (clone.kind !== "clone") throw new Refusal(`${id} is not cloned`);
-  file.apply(dissolve(clone.name));
-  const { of, prefer } = clone.table;
-  const child = file.resourceLike(String(of));
-  if (prefer !== undefined) file.update(child, { ...child.table, prefer });
-  for (const name of primitivesOf(file, child.name)) {
-    removeRoleOperations(file, file.primitive(name));
+  const countOperations = (name: string) =>
+    tablesIn(file.primitive(name).table["operation"]).length;
+  const before = primitivesOf(file, String(clone.table["of"]))
+    .map((name) => [name, countOperations(name)] as const);
+  file.apply(removeClone(clone.name, "remove"));
+  for (const [name, count] of before) {
+    if (countOperations(name) === count) continue;
+    file.note(`Removing the operations of ${name} that apply only to a promotable clone`);
   }
 }

@@ -3,7 +3,7 @@ import { descendantsOf, type Element, readMillis, readRole } from "../../cib/mod
 import { parseTime, type TomlTable } from "../../config/mod.ts";
 import { TIMED_ACTIONS } from "../../model/mod.ts";
 import { Operations } from "../pacemaker/operations.ts";
-import { type EditedFile, type Entry, tableIn, tablesIn, without } from "./edited_file.ts";
+import { type EditedFile, tableIn, tablesIn, without } from "./edited_file.ts";
 import { Refusal } from "./refusal.ts";
 import { translate, xml } from "./translate.ts";
 
@@ -125,19 +125,4 @@ function matches(table: TomlTable, op: Element): boolean {
       ? readMillis(value) === parseTime(String(current ?? "0s"))
       : value === String(current);
   });
-}
-
-/** Only the resources of a promotable clone may have operations for roles. */
-export function removeRoleOperations(file: EditedFile, entry: Entry): void {
-  const tables = tablesIn(entry.table["operation"]);
-  const hasBasic = operationsIn(entry.table).some((table) => identity(table) === BASIC_MONITOR);
-  const kept = tables.flatMap((table) => {
-    const { name, role, depth } = table;
-    if (role === "unpromoted" && !depth && !hasBasic) return [without(table, ["role"])];
-    return role !== undefined || name === "promote" || name === "demote" ? [] : [table];
-  });
-  if (kept.length < tables.length) {
-    file.note(`Removing the operations of ${entry.name} that apply only to a promotable clone`);
-  }
-  file.update(entry, withOperations(entry.table, kept));
 }
