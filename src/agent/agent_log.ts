@@ -11,7 +11,7 @@ import { meaningOf } from "./meaning.ts";
 import type { Operation, Outcome } from "./operation.ts";
 import { EXIT_REASON } from "./output.ts";
 import { describeRefusal, type RefusedCall } from "./refused_call.ts";
-import { RESTARTING_STRAY } from "./systemd_scripts.ts";
+import { hasRestartedStray } from "./systemd_scripts.ts";
 
 type Level = "debug" | "info" | "warning" | "error";
 
@@ -44,7 +44,7 @@ export class AgentLog {
     if (agent.class === "systemd") {
       const text = `Stray copy restarted: ${id} was already active on this node outside of ` +
         "hb, and may have an outdated configuration";
-      return outcome.output.includes(RESTARTING_STRAY) ? [{ level: "warning", text }] : [];
+      return hasRestartedStray(outcome.output) ? [{ level: "warning", text }] : [];
     }
     const failed = meaningOf(agent, action, outcome).severity !== "none";
     // The built-in agent prints only problems, and the engine reports those of a failure.

@@ -23,7 +23,7 @@ import {
   type ResourceRecord,
 } from "./resource_record.ts";
 import { checkStopEvidence } from "./stop_evidence.ts";
-import { SYSTEMD_SILENT } from "./systemd_scripts.ts";
+import { wasAwaitingSystemd } from "./systemd_scripts.ts";
 
 export interface Conclusion {
   readonly events: readonly Event[];
@@ -133,7 +133,7 @@ function whyUnanswered(
     return isAsItWas ? outcome.why : null;
   }
   const isSilent = outcome.kind === "timedOut" && resource.agent.class === "systemd" &&
-    reasonIn(outcome.output).startsWith(SYSTEMD_SILENT);
+    wasAwaitingSystemd(outcome.output);
   return isSilent ? reasonIn(outcome.output) : null;
 }
 

@@ -30,11 +30,17 @@ export function systemdScript({ action, signalsReadiness, staleBefore }: Operati
   }
 }
 
-/** The last line begins with this if systemd has not responded to a call. */
-export const SYSTEMD_SILENT = "systemd is not responding";
+/** Lines that hb's own code reads. Each precedes a sentence for people, which may be the last line. */
+const NO_RESPONSE = "Responding=no";
+const RESTARTED_STRAY = "RestartedStray=yes";
 
-/** A start prints this line for the log. */
-export const RESTARTING_STRAY = "the unit was already active outside of hb, so hb restarts it";
+/** Whether the script was waiting for a response from systemd when its output ended. */
+export const wasAwaitingSystemd = (output: string): boolean =>
+  output.trimEnd().split("\n").at(-2) === NO_RESPONSE;
+
+/** Whether a start restarted a unit that was active outside of hb. */
+export const hasRestartedStray = (output: string): boolean =>
+  output.split("\n").includes(RESTARTED_STRAY);
 
 /** Without systemd (sd_booted(3)) the agent is not installed: OCF's exit status 5. */
 const SYSTEMD_RUNS = `[ -d /run/systemd/system ] || {
@@ -43,7 +49,10 @@ const SYSTEMD_RUNS = `[ -d /run/systemd/system ] || {
 `;
 
 /** If systemctl loses its connection, the job may be done or not. Repeating it does no harm. */
-const RUN_JOB = `no_answer() { set -f; echo "${SYSTEMD_SILENT}:" $1; set +f; }
+const RUN_JOB = `no_answer() {
+  echo ${NO_RESPONSE}
+  set -f; echo "systemd is not responding\${1:+:}" $1; set +f
+}
 run_job() {
   while :; do
     said=$(systemctl --no-ask-password $job -- "$0" 2>&1) && return
@@ -92,7 +101,7 @@ const READ_STATE = `read_state() {
 }
 settle() {
   set -- 0.02 0.02 0.05 0.05 0.1
-  echo "${SYSTEMD_SILENT}"
+  no_answer
   read_state
   while :; do
     case $SubState,$ActiveState,$Job in
@@ -167,7 +176,8 @@ const restartIfStale = (time: Millis): string =>
 case $0 in *.service) may_be_active && read_state ;; esac
 case $ActiveState in active | reloading | refreshing)
   if [ "$InactiveExitTimestampMonotonic" -lt ${Math.floor(time * 1000)} ]; then
-    echo "${RESTARTING_STRAY}"
+    echo ${RESTARTED_STRAY}
+    echo "the unit was already active outside of hb, so hb restarts it"
     job=restart
   fi
 esac

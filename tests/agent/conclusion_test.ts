@@ -86,7 +86,7 @@ Deno.test("what runs goes on when its agent cannot be executed any more, and tha
 
 Deno.test("a systemd that does not answer says nothing of its units", () => {
   const unit = dummy("a", { agent: { class: "systemd", type: "a" } });
-  const output = "systemd is not responding: Failed to connect to bus\n";
+  const output = "Responding=no\nsystemd is not responding: Failed to connect to bus\n";
   const silent = { kind: "timedOut", after: 20_000, output } as const;
   assertEquals(judged(ExecutorRig.busy(unit).tick(10_000).end(silent)), ["started", 0]);
   assertEquals(judged(new ExecutorRig([unit]).tick().end(silent)), ["unknown", 0]);
