@@ -6,6 +6,7 @@
  */
 import {
   type Instant,
+  isKnownToRun,
   isMember,
   later,
   type Millis,
@@ -94,11 +95,8 @@ export class SplitBrainRecorder {
   }
 }
 
-/** A failed probe does not show that the resource has run. */
 const hasRun = (report: ResourceReport | undefined): boolean =>
-  report?.state === "started" ||
-  ((report?.state === "failed" || report?.state === "stopFailed") &&
-    report.history.findLast(({ action }) => action !== "stop")?.action !== "probe");
+  report !== undefined && isKnownToRun(report);
 
 function startedTwice(
   { members }: Unit,

@@ -140,6 +140,18 @@ export const RESOURCE_REPORT = v.object({
 });
 export interface ResourceReport extends Read<typeof RESOURCE_REPORT> {}
 
+/** The resource runs or has run there. A failed probe alone does not show that. */
+export const isKnownToRun = (
+  { state, history }: Pick<ResourceReport, "state" | "history">,
+): boolean =>
+  state === "started" ||
+  ((state === "failed" || state === "stopFailed") &&
+    history.findLast(({ action }) => action !== "stop")?.action !== "probe");
+
+/** The resource's own health check fails, although hb may keep it running. */
+export const failsCheck = ({ check, retry }: Pick<ResourceReport, "check" | "retry">): boolean =>
+  check?.state === "failing" && retry?.cause === "check";
+
 /** The report of a stopped resource without any history. */
 export const STOPPED_REPORT: ResourceReport = {
   state: "stopped",

@@ -1,4 +1,5 @@
 /** The whole status in one sentence, and how grave it is: the first that a page says. */
+import { failsCheck } from "../model/mod.ts";
 import type { NodeView, Snapshot, UnitView } from "../node/mod.ts";
 import { holding } from "./activity.ts";
 import type { StatusDocument } from "./document.ts";
@@ -7,7 +8,7 @@ import { isUnreachable, uncleanBecause } from "./fence_state.ts";
 import { listOf, votesWord } from "./format.ts";
 import { nagios } from "./nagios.ts";
 import { pastSplitBrainClauses } from "./split_brains.ts";
-import { failsCheck, heldTwice, isDisabled, isUp, placesOf } from "./standing.ts";
+import { heldTwice, isDisabled, isUp, placesOf } from "./standing.ts";
 
 export interface Headline {
   readonly state: "ok" | "maintenance" | "warning" | "critical";

@@ -1,9 +1,15 @@
 /** Health checks in the status: a line for each, and a warning for each problem. */
-import { type CheckStatus, formatUtcTime, type NodeName, type ResourceId } from "../model/mod.ts";
+import {
+  type CheckStatus,
+  failsCheck,
+  formatUtcTime,
+  type NodeName,
+  type ResourceId,
+} from "../model/mod.ts";
 import type { ResourceOnNode, Snapshot } from "../node/mod.ts";
 import { critical, type Warning, warning } from "./document.ts";
 import type { Screen, Section } from "./section.ts";
-import { everywhere, failsCheck, namesUp } from "./standing.ts";
+import { everywhere, namesUp } from "./standing.ts";
 
 interface ActiveCheck extends CheckStatus {
   readonly resource: ResourceId;

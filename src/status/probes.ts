@@ -1,16 +1,8 @@
 /** Yes or no, and why, for load balancers, orchestrators and monitoring: what each path answers. */
-import type { UnitName } from "../model/mod.ts";
+import { failsCheck, type UnitName } from "../model/mod.ts";
 import type { ResourceOnNode, Snapshot, UnitView } from "../node/mod.ts";
 import type { StatusDocument } from "./document.ts";
-import {
-  failsCheck,
-  holdersOf,
-  isBanned,
-  isDisabled,
-  isHeldBy,
-  namesUp,
-  selfOf,
-} from "./standing.ts";
+import { holdersOf, isBanned, isDisabled, isHeldBy, namesUp, selfOf } from "./standing.ts";
 import { uncleanBecause } from "./fence_state.ts";
 import { formatAge, listOf, votesWord } from "./format.ts";
 

@@ -1,6 +1,6 @@
 /** Derived from a snapshot: nodes that are up, places of resources, holders of units. */
 import type { Counts, Unmanaged } from "../crm_mon/mod.ts";
-import { isHeld, type NodeName } from "../model/mod.ts";
+import { isHeld, isKnownToRun, type NodeName } from "../model/mod.ts";
 import type { NodeView, ResourceOnNode, ResourceView, Snapshot, UnitView } from "../node/mod.ts";
 
 /** The snapshot's own node. */
@@ -19,18 +19,9 @@ export const isMember = ({ standing }: NodeView): boolean =>
 const mayRun = ({ state }: ResourceOnNode): boolean =>
   state === "started" || state === "failed" || state === "stopFailed";
 
-/** As `mayRun`, but not by a failed probe alone: the resource may never have run there. */
-const isKnownToRun = (here: ResourceOnNode): boolean =>
-  here.state === "started" ||
-  mayRun(here) && here.history.findLast(({ action }) => action !== "stop")?.action !== "probe";
-
 /** The resource runs there, may run, or is being started or stopped. */
 export const isActive = (here: ResourceOnNode): boolean =>
   mayRun(here) || here.busy === "start" || here.busy === "stop" || here.busy === "migrate_from";
-
-/** The resource's own health check fails, although hb may keep it running. */
-export const failsCheck = ({ check, retry }: ResourceOnNode): boolean =>
-  check?.state === "failing" && retry?.cause === "check";
 
 /** Names of the nodes that are up. The last report of any other node is out of date. */
 export const namesUp = (snapshot: Snapshot): ReadonlySet<NodeName> =>

@@ -8,6 +8,7 @@
 import { baseOf } from "../../agent/mod.ts";
 import {
   type CloneConfig,
+  failsCheck,
   getOrInsertComputed,
   INFINITY,
   isAddress,
@@ -79,9 +80,6 @@ export const retriesOn = (
   }
   return found;
 };
-
-const failsCheck = ({ check, retry }: ResourceReport): boolean =>
-  check?.state === "failing" && retry?.cause === "check";
 
 /** No node runs the resource, or has it promoted if it is promotable. `isUseless` copies do not count. */
 function isDown(
