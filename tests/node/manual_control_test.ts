@@ -1,8 +1,8 @@
 /** Resources that hb must leave running, and resources that an administrator starts manually. */
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { type NodeName, resourceId } from "../../src/model/mod.ts";
-import type { Request } from "../../src/node/mod.ts";
+import { instant, type NodeName, resourceId } from "../../src/model/mod.ts";
+import { LocalStop, type Request } from "../../src/node/mod.ts";
 import { nodes, type Shape } from "../cluster_config.ts";
 import { Rig } from "./rig.ts";
 
@@ -69,6 +69,25 @@ Deno.test("a loss of quorum leaves the group members before an earlier failed st
   isolate(rig, n1);
   rig.run(LONG);
   assertEquals(rig.names.map((name) => rig.runsOn(name)), [["fs", "db"], [], []]);
+});
+
+Deno.test("the stop after a daemon's death leaves the resources that an unmanaged one needs", () => {
+  const rig = Rig.settled({ nodes: 3, groups: ["store: fs db web prefer n1"] });
+  command(rig, { kind: "manage", name: "db", on: false });
+  rig.kill(n1);
+  const host = rig.host(n1);
+  const { saved } = host.runtime;
+  assert(saved !== null);
+  const stop = new LocalStop(rig.config, n1, saved, saved.boot, instant(0));
+  stop.takeAgents(new Map(), instant(0));
+  for (let step = stop.step(instant(0)); !step.isDone; step = stop.step(instant(0))) {
+    for (const effect of step.effects) {
+      if (effect.kind !== "runAgent") continue;
+      const outcome = host.perform(effect.operation, rig.now);
+      stop.finished({ operation: effect.operation.id, outcome, wall: 0, took: 1 }, instant(0));
+    }
+  }
+  assertEquals(rig.runsOn(n1), ["fs", "db"]);
 });
 
 const maintenance = (node: NodeName, on: boolean): Request => ({ kind: "maintenance", on, node });
