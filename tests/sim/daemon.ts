@@ -62,7 +62,7 @@ export const LINK = linkName("bcast:eth0");
 export function begin(
   config: ClusterConfig,
   self: NodeName,
-  { disk: { generation, saved, config: kept }, file, runtime, boot, clock }: Host,
+  { disk: { generation, saved, config: kept }, file, release, runtime, boot, clock }: Host,
   moment: Instant,
   { recorded, versions }: Pick<Make, "versions"> & { readonly recorded: boolean },
 ): Daemon {
@@ -76,7 +76,7 @@ export function begin(
       generation,
       keys: KEYS,
       text: textOf(file ?? config),
-      release: releaseOf(versions, self, generation),
+      release: release ?? releaseOf(versions, self, generation),
       saved: left,
       lease,
       boot,

@@ -40,7 +40,10 @@ export class HarmWatch {
   /** Resources that have failed. Their recovery can wait for a cleanup or a retry. */
   readonly #failed = new Set<string>();
 
-  constructor(private readonly cluster: Cluster, private readonly story: Story) {
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly story: Pick<Story, "config" | "weather" | "make" | "lasting">,
+  ) {
     const { config, weather: { loss, late = 0 } } = story;
     const expiry = Math.max(...config.resources.map(({ failureTimeout }) => failureTimeout));
     this.#ties = tiesOf(config);
@@ -61,6 +64,11 @@ export class HarmWatch {
   /** The faults are over, and the simulator begins to repair the hosts. */
   end(): void {
     this.#isActive = false;
+  }
+
+  /** The cluster has finished reacting, so earlier causes explain nothing from now on. */
+  expireCauses(): void {
+    this.#expiresAt = -Infinity;
   }
 
   /** Must be called before the fault strikes. */

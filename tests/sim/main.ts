@@ -7,12 +7,14 @@
  *     deno task sim SEED LOAD --shrunk                   the same of the smallest that fails alike
  *     deno task sim pairs [COLUMN | all] [N]             lasting faults with one more event (of each
  *                                                        column N); COLUMN:M tells one of them
+ *     deno task sim enumerate [...]                      every short sequence of steps; see enumeration/
  *     deno task sim --planted [SEEDS]                    planted bugs, each looked for in so many seeds
  */
 import { printConfig } from "../../src/config/mod.ts";
 import { playAllPairs } from "./all_pairs.ts";
 import { Coverage } from "./coverage.ts";
 import { ALL_LOADS, type Load, STORY_LOADS, type StoryLoad } from "./draw_config.ts";
+import { enumerate } from "./enumeration/command.ts";
 import { hunt, PLANTED } from "./planted.ts";
 import { playStory } from "./play_story.ts";
 import { shrink } from "./shrink.ts";
@@ -60,7 +62,9 @@ const PATIENCE = 60;
 const TAIL = 60;
 
 const [first = "--for", second, third] = Deno.args;
-const code = first === "pairs"
+const code = first === "enumerate"
+  ? enumerate(Deno.args.slice(1))
+  : first === "pairs"
   ? playAllPairs(second ?? "all", third === undefined ? null : Number(third))
   : first === "--planted"
   ? await huntAll(Number(second ?? 300))

@@ -7,6 +7,7 @@ import {
   type LeaseLeft,
   type Millis,
   Random,
+  type Release,
   type ResourceId,
 } from "../../src/model/mod.ts";
 import type { KeptConfig, SavedState } from "../../src/node/mod.ts";
@@ -92,6 +93,8 @@ export class Host {
   readonly busyUntil = new Map<ResourceId, Instant>();
   /** What cluster.toml has here; null: what the cluster began with. */
   file: ClusterConfig | null = null;
+  /** The installed version of hb; null: the run decides. */
+  release: Release | null = null;
   isConfigReadOnly = false;
   hasStagedFile = false;
   readonly runtime: Runtime = { lease: null, saved: null };

@@ -1,0 +1,67 @@
+/**
+ * deno task sim enumerate [--shape NAME] [--length N] [--shard I/N]   every sequence of up to N steps
+ * deno task sim enumerate --sample COUNT [--seed N] [--length N]      random longer sequences
+ * deno task sim enumerate SHAPE/STEP,STEP                             the trace of one sequence
+ *
+ * `--all` lists every failing sequence instead of the shortest ones of each kind.
+ */
+import { allSequences, replay, type Result, sampled, type Shard } from "./explore.ts";
+import { SHAPES } from "./shapes.ts";
+
+const EXAMPLES = 3;
+
+export function enumerate(args: readonly string[]): number {
+  const [first = "--"] = args;
+  if (!first.startsWith("--")) return trace(first);
+  const option = (name: string): string | undefined =>
+    args.includes(name) ? args[args.indexOf(name) + 1] : undefined;
+  const shapes = option("--shape")?.split(",") ?? Object.keys(SHAPES);
+  const [index = 1, count = 1] = option("--shard")?.split("/").map(Number) ?? [];
+  const shard: Shard = { index: index - 1, count };
+  const sample = Number(option("--sample") ?? 0);
+  const length = Number(option("--length") ?? (sample > 0 ? 6 : 3));
+  function* results(shape: string): Generator<Result> {
+    if (sample === 0) yield* allSequences(shape, length, shard);
+    for (let nth = shard.index; nth < sample; nth += shard.count) {
+      yield sampled(shape, length, Number(option("--seed") ?? 1) + nth);
+    }
+  }
+  const failures = shapes.flatMap((shape) => failuresOf(shape, results(shape)));
+  report(failures, args.includes("--all") ? Infinity : EXAMPLES);
+  return failures.length === 0 ? 0 : 1;
+}
+
+function trace(name: string): number {
+  const { log, violation } = replay(name, true);
+  console.log([...log, violation ?? "no violation"].join("\n"));
+  return violation === null ? 0 : 1;
+}
+
+function failuresOf(shape: string, results: Iterable<Result>): readonly Result[] {
+  const begin = performance.now();
+  const failures: Result[] = [];
+  let count = 0, events = 0;
+  for (const result of results) {
+    count += 1;
+    events += result.events;
+    if (result.violation !== null) failures.push(result);
+  }
+  const seconds = ((performance.now() - begin) / 1000).toFixed(0);
+  console.log(
+    `${shape}: ${count} sequences, ${events} events, ${seconds} s, ${failures.length} failed`,
+  );
+  return failures;
+}
+
+const kindOf = ({ violation }: Result): string =>
+  violation?.split("\n")[0]?.replaceAll(/\bn\d\b/g, "N").replaceAll(/\d+/g, "#") ?? "";
+
+function report(failures: readonly Result[], examples: number): void {
+  const shortestFirst = failures.toSorted((one, other) => one.steps.length - other.steps.length);
+  for (const [kind, results] of Map.groupBy(shortestFirst, kindOf)) {
+    console.log(`${kind} (${results.length} sequences)`);
+    for (const { name } of results.slice(0, examples)) {
+      console.log(`  deno task sim enumerate ${name}`);
+    }
+  }
+}

@@ -1,0 +1,59 @@
+/** Lists and plays sequences: all of them up to a length, or a seeded sample. */
+import { Random } from "../../../src/model/mod.ts";
+import { play, type Played } from "./play.ts";
+import { type Contents, SHAPES } from "./shapes.ts";
+
+export interface Result extends Played {
+  /** For example `three-fenced/stop:n1,upgrade`. */
+  readonly name: string;
+}
+
+/** The part of the work that one process does. `index` begins at 0. */
+export interface Shard {
+  readonly index: number;
+  readonly count: number;
+}
+
+export const WHOLE: Shard = { index: 0, count: 1 };
+
+const named = (shape: string, played: Played): Result => (
+  { ...played, name: `${shape}/${played.steps.join(",")}` }
+);
+
+export function replay(name: string, telling = false): Result {
+  const [shape = "", list = ""] = name.split("/");
+  const steps = list.split(",").filter((step) => step !== "");
+  return named(shape, play(contentsOfShape(shape), (_, index) => steps[index], telling));
+}
+
+function contentsOfShape(shape: string): Contents {
+  const contents = SHAPES[shape];
+  if (contents !== undefined) return contents;
+  throw new Error(`Unknown shape ${shape}; choose from ${Object.keys(SHAPES).join(", ")}`);
+}
+
+/**
+ * The steps that apply depend on the cluster's state, so each sequence supplies its own extensions.
+ * A sequence that fails before its last step has ended has none. Shards divide the sequences that
+ * are one step shorter than `length`, and every shard plays the still shorter ones to find them.
+ */
+export function* allSequences(shape: string, length: number, shard: Shard): Generator<Result> {
+  let branches = 0;
+  function* extend(steps: readonly string[]): Generator<Result> {
+    if (steps.length === length - 1 && branches++ % shard.count !== shard.index) return;
+    const result = replay(`${shape}/${steps.join(",")}`);
+    if (steps.length >= length - 1 || shard.index === 0) yield result;
+    if (steps.length === length) return;
+    for (const step of result.next) yield* extend([...steps, step]);
+  }
+  yield* extend([]);
+}
+
+export function sampled(shape: string, length: number, seed: number): Result {
+  const random = new Random(seed);
+  const played = play(
+    contentsOfShape(shape),
+    (names, index) => index < length ? random.pick(names) : undefined,
+  );
+  return named(shape, played);
+}

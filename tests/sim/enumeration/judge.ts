@@ -1,0 +1,241 @@
+/**
+ * Judges one sequence by the hosts' true state and by the replies to its commands.
+ *
+ * - `split brain`: the database runs on two hosts, although the guarantee table covers every fault.
+ * - `lost`: hb acts against an acknowledged change, or no longer has it after the repair.
+ * - `needless`: see `harm.ts`; or hb fences a node that it knew to be off.
+ * - `unavailable`: the database does not run, although a node could run it.
+ */
+import type { Operation, Outcome } from "../../../src/agent/mod.ts";
+import { type Fault as TableFault, promisesOf } from "../../../src/config/mod.ts";
+import type { ClusterConfig, Millis, NodeName } from "../../../src/model/mod.ts";
+import type { Effect } from "../../../src/node/mod.ts";
+import type { Fault } from "../fault.ts";
+import { has } from "../files.ts";
+import { HarmWatch } from "../harm.ts";
+import { Violation } from "../violation.ts";
+import { type Administrator, isOnIn, MAINTENANCE, nameOf, UNMANAGE } from "./administrator.ts";
+import { contentsOf, DB, DEADTIME, editOf, HOSTS } from "./shapes.ts";
+import { MAKE, type Site, WEATHER } from "./site.ts";
+
+/** The time that hb may need beyond the wait after each step. */
+const PATIENCE: Millis = 4 * DEADTIME;
+
+export const isCovered = (config: ClusterConfig, fault: TableFault): boolean =>
+  promisesOf(config).some((row) => row.fault === fault && row.atMostOne);
+
+export class Judge {
+  readonly #harm: HarmWatch;
+  /** Nodes that shut down or were confirmed off, while the other nodes have kept quorum since. */
+  readonly #knownOff = new Set<NodeName>();
+  /** Absent nodes that may have left the database running because of maintenance. */
+  readonly #mayRun = new Set<NodeName>();
+  /** Nodes that have not met their peers since a cold start (`wait_for_all`). */
+  readonly #waiting = new Set<NodeName>();
+  /** Nodes that have had no chance to receive the last acknowledged change. */
+  readonly #uninformed = new Set<NodeName>();
+  /** A fault has occurred for which the guarantee table allows a split brain. */
+  #isOutsideTable = false;
+  /**
+   * The two-node window: one of two nodes has run alone while only its peer had an acknowledged
+   * change. Without a third vote it cannot know of that change.
+   */
+  #hasRunUninformed = false;
+  #mayHaveForked = false;
+
+  constructor(private readonly site: Site, private readonly admin: Administrator) {
+    const { cluster } = site;
+    this.#harm = new HarmWatch(cluster, {
+      get config() {
+        return site.config;
+      },
+      weather: WEATHER,
+      make: MAKE,
+    });
+    cluster.afterStep = () => this.#harm.afterStep();
+    cluster.onAgent = (name, operation, outcome) => this.#onAgent(name, operation, outcome);
+    cluster.onEffect = (name, effect) => this.#onEffect(name, effect);
+    site.onFault = (fault) => this.#onFault(fault);
+    site.onColdStart = (name) => {
+      this.#waiting.add(name);
+      this.#knownOff.delete(name);
+    };
+    admin.onConfirmed = (node) => {
+      this.#mayRun.delete(node);
+      this.#noteOff(node);
+    };
+    admin.onAcknowledged = (what) => {
+      for (const name of site.absent) this.#uninformed.add(name);
+      this.#mayHaveForked ||= what === "configuration" && this.#isWindowOpen();
+    };
+  }
+
+  /** Only the faults and settings that persist can explain a stop during the next step. */
+  beforeStep(): void {
+    const { site, admin } = this;
+    this.#harm.expireCauses();
+    for (const node of HOSTS) {
+      if (site.isHung(node) || site.isolated.has(node)) {
+        this.#harm.onFault({ kind: "stop", node, for: Infinity });
+      }
+      if ((["ban", "standby"] as const).some((kind) => admin.mayBeOn({ kind, node }))) {
+        this.#harm.onFault({ kind: "ask", node, request: { kind: "standby", node, on: true } });
+      }
+    }
+  }
+
+  /** Must be called after the cluster has had time to react to a step. */
+  afterStep(): void {
+    const { site } = this;
+    const { connected, absent } = site;
+    this.#isWindowOpen();
+    for (const set of [this.#uninformed, this.#waiting]) {
+      const hasMet = absent.length === 0 || connected.some((name) => !set.has(name));
+      if (hasMet) connected.forEach((name) => set.delete(name));
+    }
+    for (const name of connected) this.#mayRun.delete(name);
+    for (const name of absent) {
+      if (this.#isPausedOn(name)) this.#mayRun.add(name);
+    }
+    if (site.waitUntil(() => site.active.length > 0 || !this.#couldRun(), PATIENCE)) return;
+    throw new Violation(`unavailable: ${DB} runs nowhere, although a node could run it`);
+  }
+
+  /** Must be called after all faults are repaired. */
+  checkChanges(): void {
+    if (this.site.waitUntil(() => this.#lostChange() === null, PATIENCE)) return;
+    throw new Violation(`lost: ${this.#lostChange()}`);
+  }
+
+  /** Must be called after all maintenance has ended. */
+  checkPlacement(): void {
+    const { site } = this;
+    const misplaced = (): NodeName | undefined => site.active.find((name) => this.#isBarred(name));
+    site.waitUntil(() => site.active.length <= 1 && misplaced() === undefined, PATIENCE);
+    if (site.active.length > 1) throw new Violation(`split brain: ${DB} stays on two hosts`);
+    if (misplaced() === undefined) return;
+    throw new Violation(`lost: ${DB} stays on ${misplaced()} despite a ban or standby`);
+  }
+
+  #onFault(fault: Fault): void {
+    const { site } = this;
+    if (fault.kind === "stop") {
+      this.#isOutsideTable ||= site.active.includes(fault.node) && !isCovered(site.config, "hang");
+    }
+    if (fault.kind === "deaf") this.#isOutsideTable ||= !isCovered(site.config, "cut");
+    this.#harm.onFault(fault);
+  }
+
+  #noteOff(node: NodeName): void {
+    if (this.site.hasVotes) this.#knownOff.add(node);
+  }
+
+  #onEffect(name: NodeName, effect: Effect): void {
+    if (effect.kind === "reply") this.admin.onReply(effect.id, effect.problem);
+    if (effect.kind === "exit") this.site.cluster.onHost(name, 0, () => this.#onExit(name));
+    if (effect.kind === "runFence" && effect.operation.action === "off") {
+      const { target } = effect.operation;
+      if (target !== null && this.#knownOff.has(target)) {
+        throw new Violation(`needless: ${name} fences ${target}, which was known to be off`);
+      }
+    }
+    this.#harm.onEffect(name, effect);
+  }
+
+  #onExit(name: NodeName): void {
+    if (!this.site.isolated.has(name)) this.#noteOff(name);
+  }
+
+  /** Another node fails or shuts down. The absent node could regain quorum without being seen. */
+  forgetOffNodes(): void {
+    this.#knownOff.clear();
+  }
+
+  #onAgent(name: NodeName, operation: Operation, outcome: Outcome | null): void {
+    const { action } = operation;
+    if (outcome === null && (action === "start" || action === "stop")) {
+      const isInWindow = this.#isWindowOpen();
+      if (action === "start") this.#checkExclusive(name, isInWindow);
+      const change = isInWindow ? null : this.#changeAgainst(name, operation);
+      if (change !== null) throw new Violation(`lost: ${name} ${action}s ${DB} despite ${change}`);
+    }
+    if (this.#hasRunUninformed) this.#harm.end();
+    this.#harm.onAgent(name, operation, outcome);
+  }
+
+  #checkExclusive(name: NodeName, isInWindow: boolean): void {
+    const other = this.site.active.find((each) => each !== name);
+    if (other === undefined || this.#isOutsideTable) return;
+    if (isInWindow && !contentsOf(this.site.fileOn(name)).fencing) return;
+    throw new Violation(`split brain: ${name} starts ${DB} while it runs on ${other}`);
+  }
+
+  /** Names the acknowledged change that forbids a start or stop, or returns null. */
+  #changeAgainst(node: NodeName, { action, resource }: Operation): string | null {
+    const { admin, site } = this;
+    // A node that is cut off stops its resources unless a quorum has its exemption.
+    if (action === "stop" && (!site.connected.includes(node) || !site.hasVotes)) return null;
+    const kinds = action === "start" ? ["maintenance", "ban", "standby"] as const : [];
+    const setting = [MAINTENANCE, UNMANAGE, ...kinds.map((kind) => ({ kind, node }))]
+      .find((each) => admin.isOn(each));
+    if (setting !== undefined) return nameOf(setting);
+    return action === "start" && editOf(resource) < admin.contents.edit ? "a later revision" : null;
+  }
+
+  #isWindowOpen(): boolean {
+    const { site } = this;
+    return this.#hasRunUninformed ||= this.#uninformed.values().some((name) => {
+      const { nodes } = contentsOf(site.fileOn(name));
+      return site.isUp(name) && nodes.length === 2 &&
+        nodes.some((each) => !site.isUp(each) || site.isolated.has(each));
+    });
+  }
+
+  #isPausedOn(node: NodeName): boolean {
+    return [MAINTENANCE, UNMANAGE, { kind: "maintenance", node } as const]
+      .some((setting) => this.admin.mayBeOn(setting));
+  }
+
+  #isBarred(node: NodeName): boolean {
+    return (["ban", "standby"] as const).some((kind) => this.admin.isOn({ kind, node }));
+  }
+
+  #couldRun(): boolean {
+    const { site, admin } = this;
+    const { connected, absent, config } = site;
+    // A node that has missed an addition rejects the new node's heartbeats, and so its vote.
+    const voters = connected.filter((name) =>
+      connected.every((peer) => has(site.fileOn(name), peer))
+    );
+    if (voters.length < site.members.length - 1 || admin.isChangeInDoubt) return false;
+    if (config.waitForAll && connected.every((name) => this.#waiting.has(name))) return false;
+    const isBlocking = (name: NodeName): boolean =>
+      site.runners.includes(name) &&
+      (this.#mayRun.has(name) ||
+        (site.isFenced && !site.canBeFenced(name) && !this.#knownOff.has(name)));
+    return !absent.some(isBlocking) && connected.some((node) => this.#isEligible(node));
+  }
+
+  #isEligible(node: NodeName): boolean {
+    const { site, admin } = this;
+    const cannotInstall = site.isFull(node) && site.fileOn(node) !== site.config;
+    return site.runners.includes(node) && !this.#isPausedOn(node) && !cannotInstall &&
+      !(["ban", "standby"] as const).some((kind) => admin.mayBeOn({ kind, node }));
+  }
+
+  #lostChange(): string | null {
+    const { site, admin } = this;
+    for (const name of site.members) {
+      const status = site.statusOn(name);
+      if (status === undefined) return `${name} has no daemon`;
+      for (const { setting, on } of admin.entries.values()) {
+        const isRemoved = setting.node !== null && !site.members.includes(setting.node);
+        if (on === null || isRemoved || isOnIn(status, setting) === on) continue;
+        return `${name} lacks the acknowledged ${on ? "" : "end of "}${nameOf(setting)}`;
+      }
+      if (this.#mayHaveForked || admin.isChangeInDoubt) continue;
+      if (site.fileOn(name) !== site.config) return `${name} lacks the acknowledged configuration`;
+    }
+    return null;
+  }
+}

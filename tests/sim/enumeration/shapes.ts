@@ -1,0 +1,76 @@
+/** The clusters that the enumeration starts from, and every configuration that its steps produce. */
+import {
+  type ClusterConfig,
+  type Millis,
+  type NodeName,
+  nodeName,
+  type ResourceConfig,
+  resourceId,
+} from "../../../src/model/mod.ts";
+import { readConfig } from "../draw_config.ts";
+import { LINK } from "../shape.ts";
+
+export const DEADTIME: Millis = 5000;
+export const INITDEAD: Millis = 6000;
+export const DB = resourceId("db");
+export const HOSTS: readonly NodeName[] = ["n1", "n2", "n3"].map(nodeName);
+
+/** All that differs between two configurations. */
+export interface Contents {
+  readonly nodes: readonly NodeName[];
+  readonly witness: NodeName | null;
+  readonly fencing: boolean;
+  /** Counts the edits. The start timeout carries it, so each start shows which file it follows. */
+  readonly edit: number;
+}
+
+const shape = (count: number, witness: NodeName | null, fencing: boolean): Contents => (
+  { nodes: HOSTS.slice(0, count), witness, fencing, edit: 0 }
+);
+
+export const SHAPES: Readonly<Record<string, Contents>> = {
+  "two": shape(2, null, false),
+  "two-fenced": shape(2, null, true),
+  "witness": shape(3, nodeName("n3"), false),
+  "witness-fenced": shape(3, nodeName("n3"), true),
+  "three": shape(3, null, false),
+  "three-fenced": shape(3, null, true),
+};
+
+const START_TIMEOUT: Millis = 20_000;
+
+export const deviceOf = (node: NodeName): string => `ipmi-${node}`;
+
+const FILES = new Map<string, ClusterConfig>();
+
+export function fileWith({ nodes, witness, fencing, edit }: Contents): ClusterConfig {
+  const runners = nodes.filter((name) => name !== witness);
+  const lines = [
+    `[cluster]\nname = "sim"\nkeepalive = "1s"\ndeadtime = "${DEADTIME}ms"`,
+    `initdead = "${INITDEAD}ms"`,
+    ...nodes.map((name) => `[[node]]\nname = "${name}"\nwitness = ${name === witness}`),
+    LINK,
+    `[[resource]]\nname = "${DB}"\nagent = "ocf:sim:db"`,
+    `[[resource.operation]]\nname = "start"\ntimeout = "${START_TIMEOUT + edit}ms"`,
+    // A fenced host stays off, so that only a step brings it back.
+    ...fencing ? ['[fencing]\naction = "off"', ...runners.map(deviceTable)] : [],
+  ];
+  const key = lines.join();
+  const file = FILES.get(key) ?? readConfig(lines);
+  FILES.set(key, file);
+  return file;
+}
+
+const deviceTable = (node: NodeName): string =>
+  `[[fence]]\nname = "${deviceOf(node)}"\nagent = "fence_ipmilan"\nnodes = ["${node}"]\n` +
+  'monitor = "off"\nretries = 0';
+
+export const editOf = ({ timeouts }: ResourceConfig): number =>
+  (timeouts.start ?? START_TIMEOUT) - START_TIMEOUT;
+
+export const contentsOf = ({ nodes, fencing, resources }: ClusterConfig): Contents => ({
+  nodes: nodes.map(({ name }) => name),
+  witness: nodes.find(({ witness }) => witness)?.name ?? null,
+  fencing: fencing.devices.length > 0,
+  edit: Math.max(...resources.map(editOf)),
+});

@@ -1,0 +1,190 @@
+/** The hosts of one sequence: their true state, and the faults and host operations of the steps. */
+import {
+  type ClusterConfig,
+  type FenceDeviceName,
+  type Millis,
+  type NodeName,
+  Random,
+} from "../../../src/model/mod.ts";
+import type { Snapshot } from "../../../src/node/mod.ts";
+import { Cluster, type Make, PLAIN } from "../cluster.ts";
+import type { Fault } from "../fault.ts";
+import type { Weather } from "../network.ts";
+import { wipe } from "../other_lives.ts";
+import { Violation } from "../violation.ts";
+import { type Contents, contentsOf, DB, DEADTIME, deviceOf, fileWith, HOSTS } from "./shapes.ts";
+
+export const WEATHER: Weather = { loss: 0, doubling: 0, slowest: 1 };
+export const MAKE: Make = { ...PLAIN, slowestDevice: 100 };
+const AGENTS = { slowestStart: 20, slowestStop: 20, startFails: 0 };
+
+const RESTART_TIME: Millis = 300;
+const SHUTDOWN_LIMIT: Millis = 6 * DEADTIME;
+const POLL: Millis = 100;
+
+export class Site {
+  readonly cluster: Cluster;
+  /** The configuration with the last acknowledged membership and fencing. */
+  config: ClusterConfig;
+  /** The hosts that are cut off from all others, with the functions that reconnect them. */
+  readonly isolated = new Map<NodeName, readonly (() => void)[]>();
+  /** Called before a daemon shuts down, restarts or hangs, and before a command. */
+  onFault: (fault: Fault) => void = () => {};
+  /** Called when a daemon starts without a lease, or resumes. */
+  onColdStart: (name: NodeName) => void = () => {};
+  /** Spares the hosts from parsing the files that they receive. */
+  readonly #files: ClusterConfig[];
+
+  constructor(readonly shape: Contents) {
+    this.config = fileWith(shape);
+    this.#files = [this.config];
+    const all = fileWith({ ...shape, nodes: HOSTS });
+    this.cluster = new Cluster(all, new Random(1), WEATHER, AGENTS, MAKE, this.#files);
+  }
+
+  get members(): readonly NodeName[] {
+    return this.config.nodes.map(({ name }) => name);
+  }
+
+  /** The members that may run resources. */
+  get runners(): readonly NodeName[] {
+    return this.members.filter((name) => name !== this.shape.witness);
+  }
+
+  /** The hosts on which the database runs. */
+  get active(): readonly NodeName[] {
+    return HOSTS.filter((name) => this.cluster.host(name).running.has(DB));
+  }
+
+  /** The largest set of members whose daemons can exchange heartbeats. */
+  get connected(): readonly NodeName[] {
+    const up = this.members.filter((name) => this.isUp(name));
+    const linked = up.filter((name) => !this.isolated.has(name));
+    return linked.length > 0 ? linked : up.slice(0, 1);
+  }
+
+  get absent(): readonly NodeName[] {
+    const { connected } = this;
+    return this.members.filter((name) => !connected.includes(name));
+  }
+
+  /** True if the connected nodes are a majority, or one of two. */
+  get hasVotes(): boolean {
+    return this.connected.length >= this.members.length - 1;
+  }
+
+  get isFenced(): boolean {
+    return contentsOf(this.config).fencing;
+  }
+
+  isUp(name: NodeName): boolean {
+    return this.cluster.daemons.get(name)?.paused === false;
+  }
+
+  isHung(name: NodeName): boolean {
+    return this.cluster.daemons.get(name)?.paused === true;
+  }
+
+  isFull(name: NodeName): boolean {
+    return this.cluster.host(name).disk.refuses !== null;
+  }
+
+  canBeFenced(name: NodeName): boolean {
+    return !this.cluster.outside.devices.behaviours.has(deviceOf(name) as FenceDeviceName);
+  }
+
+  fileOn(name: NodeName): ClusterConfig {
+    return this.cluster.host(name).file as ClusterConfig;
+  }
+
+  statusOn(name: NodeName): Snapshot | undefined {
+    const { cluster } = this;
+    return cluster.daemons.get(name)?.node.snapshot(cluster.host(name).clock.at(cluster.now));
+  }
+
+  write(contents: Contents): ClusterConfig {
+    const file = fileWith(contents);
+    this.#files.push(file);
+    return file;
+  }
+
+  /** Returns false if the condition is still not met after `limit`. */
+  waitUntil(isMet: () => boolean, limit: Millis): boolean {
+    for (let waited = 0; waited < limit; waited += POLL) {
+      if (isMet()) return true;
+      this.cluster.run(POLL);
+    }
+    return isMet();
+  }
+
+  /** Starts the daemon, and its host if that is off. */
+  start(name: NodeName): void {
+    this.cluster.outside.devices.behaviours.delete(deviceOf(name) as FenceDeviceName);
+    this.cluster.host(name).powered = true;
+    this.onColdStart(name);
+    this.cluster.start(name);
+  }
+
+  stop(node: NodeName): void {
+    const { cluster } = this;
+    const daemon = cluster.daemons.get(node);
+    if (daemon === undefined) return;
+    this.onFault({ kind: "leave", node, for: 0 });
+    cluster.give(node, daemon, { kind: "leave" });
+    if (this.waitUntil(() => !cluster.daemons.has(node), SHUTDOWN_LIMIT)) return;
+    throw new Violation(`unavailable: the shutdown of ${node} does not end`);
+  }
+
+  restart(node: NodeName): void {
+    this.onFault({ kind: "kill", node, for: RESTART_TIME });
+    this.cluster.kill(node);
+    this.cluster.run(RESTART_TIME);
+    this.cluster.start(node);
+  }
+
+  powerOff(name: NodeName): void {
+    this.cluster.cutPower(name, "a step");
+  }
+
+  /** The host's fence device loses power too, as a management controller does. */
+  crash(name: NodeName): void {
+    this.powerOff(name);
+    this.cluster.outside.devices.behaviours.set(deviceOf(name) as FenceDeviceName, "fails");
+  }
+
+  hang(node: NodeName): void {
+    this.onFault({ kind: "stop", node, for: Infinity });
+    this.cluster.pause(node);
+  }
+
+  resume(name: NodeName): void {
+    this.onColdStart(name);
+    this.cluster.resume(name);
+  }
+
+  isolate(node: NodeName): void {
+    const { network } = this.cluster;
+    this.onFault({ kind: "deaf", node, pingsFor: 0, for: Infinity });
+    const repairs = HOSTS.flatMap((other) => [network.cut(node, other), network.cut(other, node)]);
+    this.isolated.set(node, repairs);
+  }
+
+  heal(name: NodeName): void {
+    for (const repair of this.isolated.get(name) ?? []) repair();
+    this.isolated.delete(name);
+  }
+
+  /** One file system holds the state directory and /etc. */
+  setFull(name: NodeName, isFull: boolean): void {
+    const host = this.cluster.host(name);
+    host.disk.refuses = isFull ? "No space left on device" : null;
+    host.isConfigReadOnly = isFull;
+  }
+
+  /** Leaves a healthy host without hb's state. */
+  reinstall(name: NodeName): void {
+    wipe(this.cluster, name, "disk");
+    this.setFull(name, false);
+    this.heal(name);
+  }
+}

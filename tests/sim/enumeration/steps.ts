@@ -1,0 +1,161 @@
+/** The steps of a sequence, and the states in which each one applies. */
+import { type NodeName, unitName } from "../../../src/model/mod.ts";
+import { NEWER } from "../versions.ts";
+import { type Administrator, MAINTENANCE, nameOf, type Switch, UNMANAGE } from "./administrator.ts";
+import { DB, DEADTIME, HOSTS } from "./shapes.ts";
+import type { Site } from "./site.ts";
+
+export interface Step {
+  /** For example `stop:n1`. */
+  readonly name: string;
+  /** The node that the step singles out. */
+  readonly node: NodeName | null;
+  readonly run: () => void;
+}
+
+const stepIf = (applies: boolean, verb: string, node: NodeName | null, run: () => void): Step[] =>
+  applies ? [{ name: node === null ? verb : `${verb}:${node}`, node, run }] : [];
+
+/** The steps that apply now. */
+export function stepsFor(site: Site, admin: Administrator): readonly Step[] {
+  const canCommand = site.hasVotes;
+  return [
+    ...site.members.flatMap((node) => hostSteps(site, admin, node)),
+    ...siteSteps(site),
+    ...canCommand ? [...settingSteps(site, admin), ...moveSteps(site, admin)] : [],
+    ...canCommand ? [...editSteps(site, admin), ...membershipSteps(site, admin)] : [],
+  ];
+}
+
+function hostSteps(site: Site, admin: Administrator, node: NodeName): readonly Step[] {
+  const { cluster } = site;
+  const isUp = site.isUp(node);
+  const isOff = !cluster.host(node).powered;
+  const reboot = (): void => {
+    site.stop(node);
+    site.powerOff(node);
+    cluster.run(DEADTIME / 2);
+    site.start(node);
+  };
+  return [
+    ...stepIf(isUp, "stop", node, () => site.stop(node)),
+    ...stepIf(!cluster.daemons.has(node), "start", node, () => site.start(node)),
+    ...stepIf(isUp, "restart", node, () => site.restart(node)),
+    ...stepIf(isUp, "reboot", node, reboot),
+    ...stepIf(isUp, "crash", node, () => site.crash(node)),
+    ...stepIf(isUp, "hang", node, () => site.hang(node)),
+    ...stepIf(site.isHung(node), "resume", node, () => site.resume(node)),
+    ...stepIf(isUp && site.isolated.size === 0, "partition", node, () => site.isolate(node)),
+    ...stepIf(site.isolated.has(node), "heal", node, () => site.heal(node)),
+    ...stepIf(!site.isFull(node), "fill", node, () => site.setFull(node, true)),
+    ...stepIf(site.isFull(node), "free", node, () => site.setFull(node, false)),
+    ...stepIf(isOff && site.connected.length > 0, "confirm", node, () => admin.confirmOff(node)),
+  ];
+}
+
+function siteSteps(site: Site): readonly Step[] {
+  const { cluster } = site;
+  const up = site.members.filter((name) => site.isUp(name));
+  const old = up.filter((name) => cluster.host(name).release === null);
+  const upgrade = (): void => {
+    for (const name of old) {
+      cluster.host(name).release = NEWER;
+      site.restart(name);
+      cluster.run(DEADTIME / 2);
+    }
+  };
+  const powerLoss = (): void => {
+    for (const name of site.members) site.powerOff(name);
+    for (const name of up) site.start(name);
+  };
+  return [
+    ...stepIf(old.length > 0, "upgrade", null, upgrade),
+    ...stepIf(up.length > 0, "power-loss", null, powerLoss),
+  ];
+}
+
+const maintenanceOf = (node: NodeName): Switch => ({ kind: "maintenance", node });
+
+function settingSteps(site: Site, admin: Administrator): readonly Step[] {
+  const { active, absent, runners } = site;
+  const toggle = (setting: Switch, mayBegin: boolean): Step[] => {
+    const on = !admin.mayBeOn(setting);
+    const name = `${on ? "" : "end-"}${nameOf(setting)}`;
+    return on && !mayBegin ? [] : [{ name, node: setting.node, run: () => admin.set(setting, on) }];
+  };
+  const all = runners.map(maintenanceOf);
+  const isAllOn = all.every((setting) => admin.mayBeOn(setting));
+  const toggleAll = (): void => all.forEach((setting) => admin.set(setting, !isAllOn));
+  return [
+    ...toggle(MAINTENANCE, true),
+    ...toggle(UNMANAGE, true),
+    ...stepIf(true, `${isAllOn ? "end-" : ""}maintenance:all`, null, toggleAll),
+    ...runners.flatMap((node) => [
+      ...toggle(maintenanceOf(node), active.includes(node)),
+      ...toggle({ kind: "standby", node }, active.includes(node)),
+      // A replication handler bans the node that is down.
+      ...toggle({ kind: "ban", node }, active.includes(node) || absent.includes(node)),
+    ]),
+  ];
+}
+
+function moveSteps(site: Site, admin: Administrator): readonly Step[] {
+  const { cluster, active, connected } = site;
+  const [from] = active;
+  if (from === undefined || active.length > 1 || !connected.includes(from)) return [];
+  return site.runners.filter((to) => to !== from && connected.includes(to)).flatMap((to) => {
+    const isPaused = admin.isOn(MAINTENANCE) ||
+      [from, to].every((node) => admin.isOn(maintenanceOf(node)));
+    const moveManually = (): void => {
+      cluster.host(from).running.delete(DB);
+      cluster.host(to).running.add(DB);
+    };
+    return [
+      ...stepIf(!isPaused, "move", to, () => admin.ask({ kind: "move", unit: unitName(DB), to })),
+      ...stepIf(isPaused, "manual-move", to, moveManually),
+    ];
+  });
+}
+
+function editSteps(site: Site, admin: Administrator): readonly Step[] {
+  const edit = Math.max(...site.members.map((node) => admin.edited({}, node).edit)) + 1;
+  return [
+    // The command also adds fencing, because a node that misses that change can cause a split brain.
+    ...stepIf(true, "set", null, () => admin.commit(admin.edited({ edit, fencing: true }))),
+    ...stepIf(true, "copy", null, () => admin.copy({ ...admin.contents, edit })),
+  ];
+}
+
+/** Follows the order and the refusals of `hb node add` and `hb node remove`. */
+function membershipSteps(site: Site, admin: Administrator): readonly Step[] {
+  const { members, connected, cluster } = site;
+  const add = (node: NodeName): void => {
+    const contents = admin.edited({ nodes: HOSTS, witness: site.shape.witness });
+    const startsFirst = site.isFenced || connected.length < members.length;
+    const start = (): void => {
+      site.reinstall(node);
+      cluster.host(node).file = site.write(contents);
+      site.start(node);
+    };
+    if (startsFirst) start();
+    if (!admin.commit(contents)) site.stop(node);
+    else if (!startsFirst) start();
+  };
+  const remove = (node: NodeName): void => {
+    site.stop(node);
+    cluster.run(DEADTIME / 5);
+    const nodes = members.filter((name) => name !== node);
+    admin.commit(admin.edited({ nodes }));
+  };
+  const isRemovable = (node: NodeName): boolean => {
+    const view = site.statusOn(admin.node)?.nodes.find(({ name }) => name === node);
+    const isPaused = [MAINTENANCE, UNMANAGE, maintenanceOf(node)].some((one) => admin.mayBeOn(one));
+    if (connected.includes(node)) return connected.length === members.length && !isPaused;
+    return !cluster.daemons.has(node) && view?.standing === "offline" && !view.mayRun?.length;
+  };
+  if (members.length < HOSTS.length) {
+    return HOSTS.flatMap((node) => stepIf(!members.includes(node), "add", node, () => add(node)));
+  }
+  return members.filter((node) => site.shape.witness === null || node === site.shape.witness)
+    .flatMap((node) => stepIf(isRemovable(node), "remove", node, () => remove(node)));
+}
