@@ -27,6 +27,8 @@ const BAN = {
   except: false,
   promoted: false,
 } as const;
+const DUMMY = 'agent = "ocf:heartbeat:Dummy"';
+const ONE_CPU = "utilization = { cpu = 1 }";
 const REFUSAL = /^n2 is not ready to run nginx: syntax error\. .* --force$/;
 
 function verify(rig: Rig): Rig {
@@ -131,6 +133,23 @@ Deno.test("readiness: a failover prefers a ready node, and uses an unready one l
       assertEquals(new Set(rig.runsOn(expected)), new Set(ALL));
     }
   }
+});
+
+Deno.test("readiness: a failover uses an unready node rather than move another resource", () => {
+  const rig = cluster({
+    nodes: 3,
+    groups: [],
+    alone: ["nginx", "job"],
+    node: { n1: [ONE_CPU], n2: [ONE_CPU], n3: [ONE_CPU] },
+    resource: {
+      nginx: [DUMMY, ONE_CPU, "priority = 10", 'prefer = ["n1", "n2"]'],
+      job: [DUMMY, ONE_CPU, 'prefer = ["n3"]'],
+    },
+    cluster: ['placement_strategy = "utilization"'],
+  }, n2);
+  rig.crash(n1);
+  rig.run(6000);
+  assertEquals([rig.runsOn(n2), rig.runsOn(n3)], [["nginx"], ["job"]]);
 });
 
 Deno.test("readiness: a planned move without a target chooses the ready node", () => {
