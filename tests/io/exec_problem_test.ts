@@ -1,6 +1,7 @@
 /** Agents that cannot be executed, or not be asked just now: which says nothing of the service. */
 import { assertEquals } from "@std/assert";
 import { invocationOf, meaningOf, type Outcome } from "../../src/agent/mod.ts";
+import { wasAwaitingSystemd } from "../../src/agent/systemd_scripts.ts";
 import type { AgentAction } from "../../src/model/mod.ts";
 import { runProgram } from "../../src/io/process/program.ts";
 import { runOperation } from "../../src/io/agent/run_agent.ts";
@@ -105,7 +106,9 @@ Deno.test("systemd is asked again while it does not answer, and a job that faile
       const { programs, args, env } = invocationOf(operation(unit, action), HOST)!;
       const script = args.map((each) => each.replace("/run/systemd/system", dir));
       const invocation = { programs, args: script, env: { ...env, PATH: `${dir}:/usr/bin:/bin` } };
-      return words(unit, action, await runProgram(invocation, { timeout }));
+      const outcome = await runProgram(invocation, { timeout });
+      if (outcome.kind === "timedOut") assertEquals(wasAwaitingSystemd(outcome.output), true);
+      return words(unit, action, outcome);
     };
     for (const action of ["probe", "monitor", "start", "stop"] as const) {
       await Deno.writeTextFile(`${dir}/busy`, "");
