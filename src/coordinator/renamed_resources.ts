@@ -7,7 +7,7 @@
  * stops, and the new name starts after that.
  */
 import { baseOf } from "../agent/mod.ts";
-import { type ClusterPicture, isMember, type ResourceId, sameDigest } from "../model/mod.ts";
+import { type ClusterPicture, isMember, successorsOf } from "../model/mod.ts";
 import { type Action, statusOn, type Transition } from "../scheduler/mod.ts";
 
 export function awaitRenames(
@@ -17,12 +17,10 @@ export function awaitRenames(
   const unprobed = new Set<Action>();
   const successors = new Set<string>();
   for (const action of transition.actions) {
-    if (Object.hasOwn(definitions, baseOf(action.resource))) continue;
     const node = nodes.find(({ name }) => name === action.node);
     const definition = node?.resources?.[action.resource]?.definition;
-    if (node === undefined || !isMember(node) || !definition) continue;
-    for (const [id, digest] of Object.entries(definitions) as [ResourceId, string][]) {
-      if (!sameDigest(digest, definition)) continue;
+    if (node === undefined || !isMember(node)) continue;
+    for (const id of successorsOf(action.resource, definition, definitions)) {
       successors.add(id);
       // A node that shuts down may never load the new name.
       const isUnknown = statusOn(node, { id }).state === "unknown";

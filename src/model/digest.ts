@@ -1,4 +1,5 @@
 /** Digests by which nodes notice whether they have read the same text. */
+import { type ResourceId, stripNumber } from "./names.ts";
 
 /** Stands between the digests of one text under several keys. */
 export const DIGEST_JOINT = ".";
@@ -12,3 +13,18 @@ export function sameDigest(one: string, other: string): boolean {
   const parts = one.split(DIGEST_JOINT);
   return other.split(DIGEST_JOINT).some((part) => parts.includes(part));
 }
+
+/**
+ * The possible new names of a reported resource that is no longer configured.
+ * @param definitions the digest of each configured resource.
+ */
+export const successorsOf = (
+  id: string,
+  digest: string | null | undefined,
+  definitions: Readonly<Record<string, string>>,
+): readonly ResourceId[] =>
+  !digest || Object.hasOwn(definitions, stripNumber(id))
+    ? []
+    : Object.entries(definitions).flatMap(([name, other]) =>
+      sameDigest(other, digest) ? name as ResourceId : []
+    );

@@ -3,8 +3,7 @@
  * names for it. The scheduler would consider it absent there, and move or restart its group. This
  * stage reports it as "unknown" instead, like a resource that is being probed.
  */
-import { baseOf } from "../../agent/mod.ts";
-import { type ResourceId, sameDigest, STOPPED_REPORT } from "../../model/mod.ts";
+import { STOPPED_REPORT, successorsOf } from "../../model/mod.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
 export function withPendingRenames(input: ScheduleInput): ScheduleInput {
@@ -13,14 +12,11 @@ export function withPendingRenames(input: ScheduleInput): ScheduleInput {
   const nodes = input.nodes.map((node) => {
     const { sameConfig, resources } = node;
     if (sameConfig || resources === null) return node;
-    const foreign = Object.entries(resources).flatMap(([id, { definition }]) =>
-      Object.hasOwn(definitions, baseOf(id as ResourceId)) ? [] : definition ?? []
-    );
-    const renamed = Object.entries(definitions).filter(([id, digest]) =>
-      !Object.hasOwn(resources, id) && foreign.some((other) => sameDigest(digest, other))
-    );
+    const renamed = Object.entries(resources)
+      .flatMap(([id, { definition }]) => successorsOf(id, definition, definitions))
+      .filter((id) => !Object.hasOwn(resources, id));
     if (renamed.length === 0) return node;
-    const unknown = renamed.map(([id]) => [id, { ...STOPPED_REPORT, state: "unknown" }]);
+    const unknown = renamed.map((id) => [id, { ...STOPPED_REPORT, state: "unknown" }]);
     return { ...node, resources: { ...resources, ...Object.fromEntries(unknown) } };
   });
   return { ...input, nodes };
