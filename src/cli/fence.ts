@@ -9,16 +9,20 @@ import { ExitCode, misused } from "./exit_code.ts";
 import { isCallable, judgeConfirmed, judgeFenced, whatItMeans } from "./fence_effect.ts";
 import { jsonLines } from "./format.ts";
 import { tryDevice } from "./fence_trial.ts";
+import { overrideQuorum } from "./override_quorum.ts";
 import type { World } from "./world.ts";
 
 export const fence: Command = {
   name: "fence",
-  operands: "[confirm|test|list] NAME",
+  operands: "[confirm|test|list] NAME…",
   summary: "Fence a node, confirm that it is off, or inspect fence devices",
   details: "hb fence NODE fences the node immediately, even if it is running resources.\n\n" +
     "hb fence confirm NODE declares that the node is powered off or isolated from all shared\n" +
     "storage and networks. Its resources start on other nodes immediately. Check the node\n" +
     "first: if it is still running, two nodes can write to the same disks and corrupt data.\n\n" +
+    "If too few nodes are left for quorum, name all unreachable nodes and add --override-quorum.\n" +
+    "This node then casts their votes until a majority is online or it reboots. Start those\n" +
+    "nodes only if they can reach this node, or they can run the resources too.\n\n" +
     "hb fence list [NODE] shows the fence devices, pending actions and fencing history.\n" +
     "hb fence add and hb fence remove configure the devices.\n\n" +
     "hb fence test DEVICE checks from this host that a device in cluster.toml works, and\n" +
@@ -28,12 +32,17 @@ export const fence: Command = {
   examples: [
     { args: "node2", purpose: "Reboot node2 through its fence device" },
     { args: "confirm node2 --yes", purpose: "Confirm that you have powered off node2" },
+    {
+      args: "confirm node2 node3 --override-quorum --yes",
+      purpose: "Run the resources on the last of three nodes",
+    },
     { args: "test ipmi", purpose: "Test the fence device named ipmi" },
   ],
   options: [
     { name: "action", value: "ACTION", help: "Fencing action: reboot (default), off or on" },
     { name: "json", help: "With list: print JSON" },
     { name: "yes", help: "With confirm: state that you have verified that the node is off" },
+    { name: "override-quorum", help: "With confirm: run the resources without a majority" },
     {
       name: "config",
       value: "FILE",
@@ -42,14 +51,22 @@ export const fence: Command = {
     ...WAITING,
   ],
   run: async (given, world) => {
-    const [first = "", second] = given.operands;
+    const [first = "", ...names] = given.operands;
+    const [second, ...extra] = names;
+    if (first !== "confirm" && extra.length > 0) {
+      const words = extra.map((word) => JSON.stringify(word)).join(" ");
+      return misused("fence", `too many arguments: ${words}`, world);
+    }
+    if (first !== "confirm" && given.flags.has("override-quorum")) {
+      return misused("fence", "--override-quorum applies only to hb fence confirm", world);
+    }
     switch (first) {
       case "list":
         return await list(second ?? null, given, world);
       case "confirm":
         return second === undefined
           ? misused("fence", "confirm needs the node's name", world)
-          : await confirm(second as NodeName)(given, world);
+          : await confirmAll([...new Set(names)] as NodeName[], given, world);
       case "test":
         return second === undefined
           ? misused("fence", "test needs the device's name", world)
@@ -109,6 +126,13 @@ async function order(node: NodeName, given: Given, world: World): Promise<number
   })(given, world);
 }
 
+async function confirmAll(nodes: readonly NodeName[], given: Given, world: World): Promise<number> {
+  if (given.flags.has("override-quorum")) return await overrideQuorum(nodes, given, world);
+  let worst: number = ExitCode.done;
+  for (const node of nodes) worst = Math.max(worst, await confirm(node)(given, world));
+  return worst;
+}
+
 const confirm = (node: NodeName) =>
   ordering(({ flags }, before, world) => {
     if (!flags.has("yes")) {
@@ -121,6 +145,6 @@ const confirm = (node: NodeName) =>
       body: { node },
       asked: `submitted the confirmation that ${node} is off`,
       isLocal: true,
-      judge: judgeConfirmed(node),
+      judge: judgeConfirmed([node]),
     };
   });

@@ -92,23 +92,29 @@ export function whatItMeans(node: NodeName, document: StatusDocument): Lines {
   ];
 }
 
-/** Waits until the cluster has accepted the confirmation, and no resource waits for the node. */
-export const judgeConfirmed = (node: NodeName) => ({ snapshot }: StatusDocument): Progress => {
+/** Waits until the cluster has accepted the confirmations, and no resource waits for the nodes. */
+export const judgeConfirmed =
+  (nodes: readonly NodeName[]) => (document: StatusDocument): Progress => {
+    const [obstacle] = nodes.flatMap((node) => obstacleTo(node, document) ?? []);
+    const text = `${nodes.join(", ")} ${nodes.length === 1 ? "is" : "are"} confirmed off`;
+    return obstacle ?? { kind: "done", text };
+  };
+
+function obstacleTo(node: NodeName, { snapshot }: StatusDocument): Progress | null {
   const view = snapshot.nodes.find(({ name }) => name === node);
   if (view === undefined) return GONE;
   if (view.because === "heard") {
     return { kind: "failed", text: `${node} is sending heartbeats again` };
   }
-  const done: Progress = { kind: "done", text: `${node} is confirmed off` };
   const isUnclean = view.standing === "unclean" || view.unclean !== null ||
     view.mayRun !== undefined;
   // Without quorum the confirmation stays stored, which `hb apply --without-quorum` requires.
   if (!snapshot.quorum.held) {
     return isUnclean
       ? { kind: "waiting", what: "no node can take over its resources without quorum" }
-      : done;
+      : null;
   }
-  if (!isUnclean && isAccepted(view)) return done;
+  if (!isUnclean && isAccepted(view)) return null;
   const state = isUnclean
     ? `the node is still unclean (${view.unclean ?? "resources may still run there"})`
     : "the DC has not accepted the confirmation";
@@ -116,7 +122,7 @@ export const judgeConfirmed = (node: NodeName) => ({ snapshot }: StatusDocument)
     kind: "waiting",
     what: `${state}; if this lasts, repeat the command on the node where hb has run longest`,
   };
-};
+}
 
 /** A daemon of release 0.1.0 reports an offline node without evidence. */
 const isAccepted = ({ state, stopEvidence }: NodeView): boolean =>

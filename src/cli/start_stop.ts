@@ -93,7 +93,7 @@ export const restart: Command = {
 };
 
 /** Any of it. */
-const isToStop = ({ unit, resources }: Target): boolean =>
+export const isToStop = ({ unit, resources }: Target): boolean =>
   unit.targetRole === "stopped" || resources.some(({ targetRole }) => targetRole === "stopped");
 
 function judgeStop(name: string, before: StatusDocument, document: StatusDocument): Progress {
@@ -116,7 +116,7 @@ function judgeStop(name: string, before: StatusDocument, document: StatusDocumen
   return { kind: "waiting", what: target.unit.blocked ?? `it runs on ${places.join(", ")}` };
 }
 
-function judgeStart(name: string, document: StatusDocument): Progress {
+export function judgeStart(name: string, document: StatusDocument): Progress {
   const target = targetOf(name, document);
   if (target === null) return GONE;
   if (target.resources.every(({ targetRole }) => targetRole === "stopped")) return SPREADING;

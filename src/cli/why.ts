@@ -1,6 +1,6 @@
 /** `hb why`: the last failure or move as a story, from its first sign until all was served again. */
 import type { NodeName, WallTime } from "../model/mod.ts";
-import { storiesOf, type Story } from "../status/mod.ts";
+import { listOf, type RecordedEvent, storiesOf, type Story } from "../status/mod.ts";
 import type { Command } from "./command.ts";
 import { formatMoment, keeperOf, momentOf, readEvents, STATE_DIR } from "./event_file.ts";
 import { ExitCode } from "./exit_code.ts";
@@ -33,6 +33,8 @@ export const why: Command = {
     const stories = storiesOf(events.value, self);
     const [typed] = given.operands;
     const story = choose(stories, typed, world.wallClock() * 1000);
+    const outage = given.flags.has("json") ? null : startWithoutQuorum(events.value, self);
+    if (outage !== null) world.print(outage);
     if (story === undefined) {
       const isGroup = typed !== undefined && stories.length > 0;
       world.complain(
@@ -46,6 +48,22 @@ export const why: Command = {
     return ExitCode.done;
   },
 };
+
+/** A daemon that has never had quorum records no failure, although its resources are down. */
+function startWithoutQuorum(events: readonly RecordedEvent[], self: NodeName): string | null {
+  const [start, ...rest] = events.slice(
+    events.findLastIndex(({ event }) => event.kind === "started"),
+  );
+  if (start?.event.kind !== "started") return null;
+  const missing = rest.flatMap(({ event }) => event.kind === "peerDead" ? event.node : []);
+  if (missing.length === 0 || rest.some(({ event }) => event.kind === "quorum")) return null;
+  return `${self} has had no quorum since hb started at ${
+    formatMoment(start.wall).slice(0, 19)
+  }, ` +
+    `and received no heartbeats from ${
+      listOf([...new Set(missing)])
+    }. For the remedy, run: hb status`;
+}
 
 function choose(
   stories: readonly Story[],

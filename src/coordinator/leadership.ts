@@ -110,9 +110,7 @@ export class Leadership {
     const order = config.nodes.map(({ name }) => name);
     const peers = this.mutualPeers();
     const leading = this.coordinating !== null;
-    const counting = peers.map(({ name }) => name).filter((name) =>
-      this.membership.holdsLease(name, now)
-    );
+    const counting = this.#voters(now);
     const votes = this.membership.votes(counting, now);
     const enough = hasQuorum(votes) || this.membership.mayHold(now);
     const able = enough || !isQuorumBound(config);
@@ -138,6 +136,11 @@ export class Leadership {
     ];
     this.#check(phase);
     return events;
+  }
+
+  #voters(now: Instant): readonly NodeName[] {
+    return this.mutualPeers().map(({ name }) => name)
+      .filter((name) => this.membership.holdsLease(name, now));
   }
 
   /** The invariants of this module's header. */
@@ -226,31 +229,32 @@ export class Leadership {
 
   #votes(now: Instant): Quorum {
     const { of } = this.membership.votes([], now);
-    if (this.coordinator === null || this.accepted === null) return { held: false, votes: 0, of };
+    if (this.coordinator === null || this.accepted === null) {
+      return { held: false, votes: this.membership.presentVotes(this.#voters(now), now), of };
+    }
     if (this.coordinating === null) {
       const leads = this.mutualPeers().find(({ name }) => name === this.coordinator)?.keepalive
         .leads;
       this.#members = leads?.members ?? [];
       // The coordinator may not have counted this node yet.
       const others = this.#members.filter((name) => name !== this.self);
-      const { here } = this.membership.votes(others, now);
-      return { held: leads?.quorum ?? false, votes: here, of };
+      return { held: leads?.quorum ?? false, votes: this.membership.presentVotes(others, now), of };
     }
     const following = this.followers().filter((name) =>
       this.membership.mutual(name) && this.membership.holdsLease(name, now)
     );
     this.#members = [this.self, ...following];
-    const votes = this.membership.votes(following, now);
     // Within an epoch a quorum lasts as long as no other node can have taken over. So a member that is
     // restarted, or a peer that comes back, stops no resource while it joins.
-    const counted = hasQuorum(votes);
+    const counted = hasQuorum(this.membership.votes(following, now));
     this.coordinating.hasQuorum = counted ||
       (this.coordinating.hasQuorum && this.membership.mayHold(now));
     // With a quorum that is only remembered, no silent node counts as gone.
     if (counted || !this.coordinating.hasQuorum) this.absences.settle(following, counted, now);
     else this.absences.clear();
     this.#noteKnownExemptions(following, now);
-    return { held: this.coordinating.hasQuorum, votes: votes.here, of };
+    const votes = this.membership.presentVotes(following, now);
+    return { held: this.coordinating.hasQuorum, votes, of };
   }
 
   /** Step 3 of `lease_exemption.ts`: reports carry the settings, so a quorum's must be current. */

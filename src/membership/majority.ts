@@ -3,7 +3,8 @@
  *
  *     peer's lease (`lease.ts`) ──┐
  *     arbiter's vote, own or lent ┼─► more than half of all votes? ─► mayHold: resources may run here
- *     own votes ──────────────────┘        by each of the terms in force
+ *     `quorum_override.ts` ───────┤        by each of the terms in force
+ *     own votes ──────────────────┘
  */
 import {
   type ClusterConfig,
@@ -32,6 +33,7 @@ import {
 import type { Isolation } from "./isolation.ts";
 import { isOff, lastWord, type Peer } from "./peer.ts";
 import { hasQuorum, type Votes, votesOf } from "./quorum.ts";
+import type { QuorumOverride } from "./quorum_override.ts";
 import { WaitForAll } from "./wait_for_all.ts";
 
 export type MajorityConfig =
@@ -51,7 +53,7 @@ interface Count extends Terms {
 }
 type Counts = readonly [Count, ...Count[]];
 
-type Granted = Pick<LeaseLeft, "peers" | "arbiter" | "lent">;
+type Granted = Pick<LeaseLeft, "peers" | "arbiter" | "lent" | "proxyFor">;
 
 export interface MajorityInit {
   readonly config: MajorityConfig;
@@ -59,6 +61,7 @@ export interface MajorityInit {
   /** The live map of the `Membership`. */
   readonly peers: ReadonlyMap<NodeName, Peer>;
   readonly isolation: Isolation;
+  readonly override: QuorumOverride;
   /** What this node's last life had; null: unknown, or nothing. */
   readonly left: LeaseLeft | null;
   readonly leasePart: number;
@@ -69,6 +72,7 @@ export class Majority {
   readonly #self: NodeName;
   readonly #peers: ReadonlyMap<NodeName, Peer>;
   readonly #isolation: Isolation;
+  readonly #override: QuorumOverride;
   readonly #leasePart: number;
   readonly #waiting: WaitForAll;
   readonly #lastHeard: LeaseLeft["heard"];
@@ -79,18 +83,22 @@ export class Majority {
   /** Until when this life has the arbiter's vote; null: it does not have it. */
   #arbiterUntil: Instant | null = null;
 
-  constructor({ config, self, peers, isolation, left, leasePart, now }: MajorityInit) {
+  constructor({ config, self, peers, isolation, override, left, leasePart, now }: MajorityInit) {
     this.#self = self;
     this.#peers = peers;
     this.#isolation = isolation;
+    this.#override = override;
     this.#leasePart = leasePart;
     this.#left = left;
     this.#lastHeard = left?.heard ?? {};
     this.#config = config;
     this.#terms = countsBy(config);
     this.#startedAt = now;
+    override.begin(left?.proxyFor ?? []);
     // A last life that still had a majority had waited for all, where that was configured.
-    this.#waiting = new WaitForAll(left !== null && now <= this.#majorityOf(left));
+    this.#waiting = new WaitForAll(
+      left !== null && (now <= this.#majorityOf(left) || override.nodes.length > 0),
+    );
   }
 
   configure(config: MajorityConfig): void {
@@ -110,13 +118,45 @@ export class Majority {
     this.#startedAt = now;
     this.#left = NOTHING;
     this.#arbiterUntil = null;
+    this.#override.end();
     this.#waiting.startOver();
     this.settle();
   }
 
-  /** Checks whether the wait for all nodes is over. To be called when a peer has changed. */
+  /** Updates the wait for all nodes and the proxy votes. To be called when a peer has changed. */
   settle(): void {
     this.#waiting.settle(this.#config.waitForAll, this.#peers);
+    this.#override.update(this.lease);
+  }
+
+  beginOverride(nodes: readonly NodeName[]): void {
+    this.#override.begin(nodes);
+    this.#waiting.cancel();
+  }
+
+  /** Ends the override once this node has leases from a majority without it. */
+  reviewOverride(now: Instant): void {
+    if (this.#override.nodes.length === 0) return;
+    const leaseEnd = (name: NodeName, peer: Peer): Instant => this.leaseEnd(name, peer);
+    if (this.#terms.every((terms) => now < this.#majorityLease(terms, leaseEnd))) {
+      this.#override.end();
+    }
+  }
+
+  /** The end of the peer's lease, or of the vote that a proxy casts for it. */
+  #voteEnd(name: NodeName, peer: Peer, terms: Terms): Instant {
+    const vote = this.#override.voteOf(name);
+    const counts = vote !== undefined && votesFor(this.#peers.get(vote.proxy), terms);
+    return latest(this.leaseEnd(name, peer), counts ? vote.until : null);
+  }
+
+  /** The unreachable nodes whose votes this node or one of `members` casts. */
+  proxied(members: readonly NodeName[], now: Instant): readonly NodeName[] {
+    return [...this.#peers].filter(([name, peer]) => {
+      const vote = this.#override.voteOf(name);
+      return vote !== undefined && peer.kind !== "alive" && now <= vote.until &&
+        (vote.proxy === this.#self || members.includes(vote.proxy));
+    }).map(([name]) => name);
   }
 
   assumeOff(nodes: readonly NodeName[]): void {
@@ -204,7 +244,7 @@ export class Majority {
   get isAlone(): boolean {
     const arePairs = this.#terms.every(isPair);
     return [...this.#peers].every(([name, peer]) =>
-      isOff(peer) || (arePairs && this.#isStillOff(name))
+      isOff(peer) || this.#override.nodes.includes(name) || (arePairs && this.#isStillOff(name))
     );
   }
 
@@ -240,11 +280,24 @@ export class Majority {
   #votesBy(terms: Count, members: readonly NodeName[], hasArbiter: boolean, now: Instant): Votes {
     const of = votesOf(terms);
     if (this.waitsFor.length > 0) return { here: 0, of, survivor: false };
-    const lent = terms.lends && hasArbiter ? 1 : 0;
     const counted = members.filter((name) => votesFor(this.#peers.get(name), terms));
-    const here = [this.#self, ...counted].reduce((sum, name) => sum + votesIn(terms, name), lent);
+    const here = this.#sum(terms, [...counted, ...this.proxied(counted, now)], hasArbiter);
     const isOut = (peer: Peer): boolean => isOff(peer) || now <= this.#isolationEnd(peer);
     return { here, of, survivor: this.#isPair(terms) && this.#othersOf(terms).every(isOut) };
+  }
+
+  presentVotes(members: readonly NodeName[], hasArbiter: boolean): number {
+    const [terms] = this.#terms;
+    const counted = members.filter((name) => votesFor(this.#peers.get(name), terms));
+    return this.#sum(terms, counted, hasArbiter);
+  }
+
+  #sum(terms: Count, peers: readonly NodeName[], hasArbiter: boolean): number {
+    const arbiter = terms.lends && hasArbiter ? 1 : 0;
+    return [this.#self, ...new Set(peers)].reduce(
+      (sum, name) => sum + votesIn(terms, name),
+      arbiter,
+    );
   }
 
   #isolationEnd(peer: Peer): Instant {
@@ -257,7 +310,8 @@ export class Majority {
   }
 
   #mayHoldBy(terms: Count, now: Instant): boolean {
-    if (now <= this.#majorityLease(terms)) return true;
+    const voteEnd = (name: NodeName, peer: Peer): Instant => this.#voteEnd(name, peer, terms);
+    if (now <= this.#majorityLease(terms, voteEnd)) return true;
     return this.#isPair(terms) && !terms.nodes.some(({ name }) => {
       const peer = this.#peers.get(name);
       return peer !== undefined && !this.#isStillOff(name) && !this.#hasJustFailed(name) &&
@@ -272,12 +326,16 @@ export class Majority {
   leaseLeft(): Granted {
     if (this.waitsFor.length > 0) return NOTHING;
     const isLeft = this.#terms.every((terms) => this.#isPair(terms)) && this.isAlone;
+    const proxyFor = this.#override.nodes;
+    const endOf = (name: NodeName, peer: Peer): Instant =>
+      proxyFor.includes(name)
+        ? this.#startedAt
+        : latest(this.#voteEnd(name, peer, this.#terms[0]), this.#isolationEnd(peer));
     const peers = Object.fromEntries(
-      [...this.#peers].map((
-        [name, peer],
-      ) => [name, isLeft ? NEVER : latest(this.leaseEnd(name, peer), this.#isolationEnd(peer))]),
+      [...this.#peers].map(([name, peer]) => [name, isLeft ? NEVER : endOf(name, peer)]),
     );
-    return { peers, arbiter: ifAny(this.#arbiterEnd), lent: ifAny(this.#lentEnd) };
+    const [arbiter, lent] = [ifAny(this.#arbiterEnd), ifAny(this.#lentEnd)];
+    return { peers, arbiter, lent, ...proxyFor.length > 0 && { proxyFor } };
   }
 
   /** Of two nodes the one that is left needs no other vote, unless it waits for all or is isolated. */
@@ -290,11 +348,11 @@ export class Majority {
   }
 
   /** Until when more than half of all votes are surely for this node. */
-  #majorityLease(terms: Count): Instant {
+  #majorityLease(terms: Count, endOf: (name: NodeName, peer: Peer) => Instant): Instant {
     const peers = [...this.#peers].filter(([, peer]) => votesFor(peer, terms))
       .map(([name, peer]): Grant => ({
         votes: votesIn(terms, name),
-        until: this.leaseEnd(name, peer),
+        until: endOf(name, peer),
       }));
     const third = terms.lends ? latest(this.#arbiterEnd, this.#lentEnd) : GONE_BY;
     return this.#untilBy(terms, peers, third) ?? this.#startedAt;
@@ -312,7 +370,12 @@ export class Majority {
       this.leaseEnd(name, peer),
       peer.kind === "alive" ? later(heardUsSince(peer), this.lease) : NEVER,
     ]);
-    return [...ofPeers, ifAny(this.#arbiterEnd) ?? NEVER, ifAny(this.#lentEnd) ?? NEVER];
+    return [
+      ...ofPeers,
+      ...this.#override.ends,
+      ifAny(this.#arbiterEnd) ?? NEVER,
+      ifAny(this.#lentEnd) ?? NEVER,
+    ];
   }
 }
 

@@ -36,6 +36,7 @@ import {
 } from "./peer.ts";
 import { PeerLinks } from "./peer_links.ts";
 import type { Votes } from "./quorum.ts";
+import { QuorumOverride } from "./quorum_override.ts";
 import { ageOf, isSignOfLife, type MessageAge } from "./message_age.ts";
 
 type Config =
@@ -51,6 +52,7 @@ export class Membership {
   readonly identity: IdentityCheck;
   readonly isolation: Isolation;
   readonly takeoverHold: TakeoverHold = new TakeoverHold(this.#peers);
+  readonly #override: QuorumOverride;
   readonly #majority: Majority;
   #config: Config;
   #startedAt: Instant;
@@ -68,7 +70,17 @@ export class Membership {
     this.identity = new IdentityCheck(self, generation);
     const peers = this.#peers;
     const isolation = this.isolation = new Isolation(peers, left, now);
-    this.#majority = new Majority({ config, self, peers, isolation, left, leasePart, now });
+    const override = this.#override = new QuorumOverride(self, peers);
+    this.#majority = new Majority({
+      config,
+      self,
+      peers,
+      isolation,
+      override,
+      left,
+      leasePart,
+      now,
+    });
     this.#config = config;
     this.#startedAt = now;
     this.#tickedAt = now;
@@ -241,7 +253,9 @@ export class Membership {
       );
     }
     this.#majority.settle();
-    return events;
+    this.#majority.reviewOverride(now);
+    if (this.proxyFor.length > 0 && this.listening(now) >= this.deadtime) this.#skipInitdead();
+    return [...events, ...this.#override.drain()];
   }
 
   #tickPeer(node: NodeName, peer: Peer, now: Instant): readonly Event[] {
@@ -333,6 +347,30 @@ export class Membership {
     for (const part of [this.#majority, this.isolation, this.takeoverHold]) part.assumeOff(nodes);
   }
 
+  /** This node waits for no unreachable peer any more, and casts the votes of `nodes`. */
+  overrideQuorum(nodes: readonly NodeName[]): void {
+    this.#majority.beginOverride(nodes);
+    this.#skipInitdead();
+  }
+
+  #skipInitdead(): void {
+    for (const [name, peer] of this.#peers) {
+      if (peer.kind === "unseen") this.#peers.set(name, { ...peer, dead: true });
+    }
+  }
+
+  /** The nodes whose votes this node casts. */
+  get proxyFor(): readonly NodeName[] {
+    return this.#override.nodes;
+  }
+
+  /** The quorum override that this node relies on, if any. */
+  override(now: Instant): { readonly proxy: NodeName; readonly nodes: readonly NodeName[] } | null {
+    const nodes = this.#majority.proxied(this.names, now);
+    const vote = nodes[0] && this.#override.voteOf(nodes[0]);
+    return vote ? { proxy: vote.proxy, nodes } : null;
+  }
+
   /** The nodes that `wait_for_all` still waits for. Until then this node has no quorum. */
   get waitsFor(): readonly NodeName[] {
     return this.#majority.waitsFor;
@@ -341,6 +379,11 @@ export class Membership {
   /** The votes of this partition. `members`: without this node; `arbiter`: whether its vote counts. */
   votes(members: readonly NodeName[], now: Instant, arbiter = this.hasArbiter(now)): Votes {
     return this.#majority.votes(members, arbiter, now);
+  }
+
+  /** The votes for the status: without proxy votes, and also during `wait_for_all`. */
+  presentVotes(members: readonly NodeName[], now: Instant): number {
+    return this.#majority.presentVotes(members, this.hasArbiter(now));
   }
 
   /**

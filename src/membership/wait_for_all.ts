@@ -39,6 +39,11 @@ export class WaitForAll {
     return kind !== "alive" && this.#assumedOff.includes(name);
   }
 
+  /** An administrator has overridden quorum. */
+  cancel(): void {
+    this.#isOver = true;
+  }
+
   /** After a long pause this node cannot know what has happened meanwhile. */
   startOver(): void {
     this.#isOver = false;

@@ -31,6 +31,8 @@ interface Events {
   started: { generation: number };
   coordinator: { node: NodeName | null; epoch: number };
   quorum: { held: boolean; votes: number; of: number };
+  /** This node casts the votes of `nodes`. The list is empty when the override has ended. */
+  quorumOverride: { nodes: readonly NodeName[] };
   /** `why`: the vote was lost; empty: it is held. `wanted: false`: it was given back. */
   arbiterVote: { held: boolean; wanted: boolean; why: string };
   arbiterFails: { why: string };

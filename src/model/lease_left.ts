@@ -25,6 +25,8 @@ export const LEASE_LEFT = v.object({
   arbiter: v.nullable(MOMENT),
   /** The arbiter's vote as a peer had it; null: none had. */
   lent: v.optional(v.nullable(MOMENT), null),
+  /** The nodes whose votes it cast in a quorum override. */
+  proxyFor: v.optional(v.array(named<NodeName>())),
   /**
    * The last word that was heard of a life of each other node. What such a life says after that is no
    * recording, though it may not hear this node.

@@ -125,6 +125,8 @@ export type Request =
   | { readonly kind: "fence"; readonly node: NodeName; readonly action: FenceAction }
   /** An operator confirms that the node is off. */
   | { readonly kind: "fenceConfirm"; readonly node: NodeName }
+  /** Confirms that the nodes are off. If this partition has no quorum, this node casts their votes. */
+  | { readonly kind: "overrideQuorum"; readonly nodes: readonly NodeName[] }
   | FileRequest
   /** A property that agents keep for the whole cluster. */
   | { readonly kind: "property"; readonly name: string; readonly value: string | null } & FromAgent;

@@ -328,7 +328,13 @@ export class Node {
     if (isFileRequest(request)) return this.#parts.transactions.request(request, by ?? null, now);
     let made: Snapshot | undefined;
     const snapshot = () => made ??= this.snapshot(now);
-    const view = { ...this.#parts, ...this.#view(now), generation: this.#generation, snapshot };
+    const view = {
+      ...this.#parts,
+      ...this.#view(now),
+      generation: this.#generation,
+      snapshot,
+      now,
+    };
     const accepted = acceptFrom(by, request, view, wall);
     if (!accepted.ok) return accepted.problem;
     const { settings, events } = accepted.value;

@@ -274,6 +274,7 @@ export class Outbox {
 
   #keepaliveOf(ownState: OwnState, now: Instant): Keepalive {
     const { phase, epoch, coordinator, highest, leads, configDigest, succeeds, lent } = ownState;
+    const { proxyFor } = this.membership;
     return {
       kind: "keepalive",
       phase,
@@ -291,6 +292,7 @@ export class Outbox {
       keys: ownState.keys,
       isolated: this.membership.isolation.isIsolated,
       ...ownState.missingReports?.length ? { missingReports: ownState.missingReports } : {},
+      ...proxyFor.length > 0 && { proxyFor },
       release: this.codec.release,
     };
   }

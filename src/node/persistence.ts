@@ -116,6 +116,6 @@ function isMuchTheSame(
       (until ?? -Infinity) < (old ?? -Infinity) + keepalive);
   const names = Object.keys({ ...before.peers, ...now.peers }) as NodeName[];
   return before.generation === now.generation && fits(before.arbiter, now.arbiter) &&
-    fits(before.lent, now.lent) &&
+    fits(before.lent, now.lent) && before.proxyFor?.join() === now.proxyFor?.join() &&
     names.every((name) => fits(before.peers[name], now.peers[name]));
 }

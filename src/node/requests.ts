@@ -7,6 +7,7 @@ import {
   explainExcess,
   type FenceAction,
   INFINITY,
+  type Instant,
   nearest,
   type NodeName,
   ok,
@@ -40,6 +41,7 @@ import {
 } from "../settings/mod.ts";
 import type { Life } from "../wire/mod.ts";
 import { acceptBan, acceptClear } from "./accept_ban.ts";
+import { overrideQuorum } from "./accept_override.ts";
 import { acceptWish } from "./accept_wish.ts";
 import type { Request } from "./input.ts";
 import { acceptLiftStage } from "./lift_ban.ts";
@@ -49,6 +51,7 @@ import type { Snapshot } from "./snapshot.ts";
 
 export interface RequestView extends NodeParts, ClusterView {
   readonly generation: number;
+  readonly now: Instant;
   /** Made when it is needed, for it takes time where there are many resources. */
   readonly snapshot: () => Snapshot;
 }
@@ -168,6 +171,8 @@ function acceptOne(
     }
     case "fenceConfirm":
       return unknownNode(request.node, view) ?? acceptConfirmation(request.node, view, seconds);
+    case "overrideQuorum":
+      return acceptOverride(request.nodes, view, seconds);
     case "property": {
       const value = expanded(request.value, own(properties(view.settings), request.name));
       if (isRepeatedByAgent(request, value, properties(settings))) return ok(settings);
@@ -387,6 +392,23 @@ function acceptConfirmation(
   }
   const generation = view.lastGenerations.of(node);
   return ok(confirmOff(view.settings, { node, generation }, askerIn(view), seconds));
+}
+
+/** Stores either all confirmations or none. */
+function acceptOverride(
+  nodes: readonly NodeName[],
+  view: RequestView,
+  seconds: number,
+): Result<Settings, string> {
+  let { settings } = view;
+  for (const node of nodes) {
+    const confirmed = unknownNode(node, view) ??
+      acceptConfirmation(node, { ...view, settings }, seconds);
+    if (!confirmed.ok) return confirmed;
+    settings = confirmed.value;
+  }
+  const problem = overrideQuorum(nodes, view, view.now);
+  return problem === null ? ok(settings) : refuse(problem);
 }
 
 const askerIn = ({ self, generation }: RequestView): Life => ({ node: self, generation });

@@ -54,6 +54,10 @@ export interface Snapshot {
     readonly of: number;
     /** The nodes that must come before there is a quorum (wait_for_all). */
     readonly waitsFor: readonly NodeName[];
+    /** In a quorum override, `proxy` casts the votes of `nodes`. `votes` does not include them. */
+    readonly override?: { readonly proxy: NodeName; readonly nodes: readonly NodeName[] };
+    /** A daemon that has just started accepts an override only after this time. */
+    readonly overrideDelay?: Millis;
   };
   readonly fencing: FencingView;
   /** Null: no arbiter is configured. */

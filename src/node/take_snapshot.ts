@@ -30,6 +30,7 @@ import {
   splitBrainsIn,
 } from "../settings/mod.ts";
 import type { Blocked } from "../wire/mod.ts";
+import { viewOverride } from "./accept_override.ts";
 import { isUnconfirmed } from "./confirmation.ts";
 import type { NodeParts } from "./node_parts.ts";
 import { toldBlocked } from "./own_state.ts";
@@ -81,7 +82,11 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
     coordinator: leadership.coordinator,
     apart: leadership.apart && reasonText(leadership.apart),
     epoch: leadership.accepted,
-    quorum: { ...leadership.quorum, waitsFor: sources.membership.waitsFor },
+    quorum: {
+      ...leadership.quorum,
+      waitsFor: sources.membership.waitsFor,
+      ...viewOverride(sources, now),
+    },
     fencing: viewFencing(sources),
     arbiter: sources.safeguards.arbiterView(now),
     configDigest: sources.configDigest,

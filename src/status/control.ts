@@ -171,6 +171,11 @@ const ORDERS: Readonly<Record<string, Order>> = {
     (asked) => ({ kind: "fence", ...asked }),
   ),
   "/control/fence-confirm": ofNode((node) => ({ kind: "fenceConfirm", node })),
+  "/control/override-quorum": order(
+    '{"nodes": ["NODE"]}',
+    { nodes: v.pipe(v.array(Node), v.minLength(1)) },
+    (asked) => ({ kind: "overrideQuorum", ...asked }),
+  ),
   [CHANGE_PATH]: {
     ...order(
       '{"id": "UNIQUE ID", "text": "CONTENTS OF cluster.toml", "base": "HASH", "what": "SUMMARY"}',

@@ -49,6 +49,12 @@ const SENTENCES: Sentences = {
     held
       ? info(`Quorum acquired: ${votes} of ${of} votes`)
       : error(`Quorum lost: ${votes} of ${of} votes`),
+  quorumOverride: ({ nodes }) =>
+    nodes.length === 0 ? info("Quorum override ended") : warning(
+      `Quorum overridden: this node casts the votes of ${
+        nodes.join(", ")
+      } until a majority is online`,
+    ),
   arbiterVote: ({ held, wanted, why }) => {
     if (held) return info("Arbiter vote acquired");
     return wanted

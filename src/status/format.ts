@@ -49,9 +49,9 @@ export const count = (number: number, one: string): string =>
   `${number} ${one}${number === 1 ? "" : "s"}`;
 
 /** `2 of 3 votes, wait_for_all waits for n3` */
-export function votesWord({ votes, of, waitsFor }: Snapshot["quorum"]): string {
+export function votesWord({ votes, of, waitsFor, override }: Snapshot["quorum"]): string {
   const waits = waitsFor.length === 0 ? "" : `, wait_for_all waits for ${listOf(waitsFor)}`;
-  return `${votes} of ${count(of, "vote")}${waits}`;
+  return `${votes} of ${count(of, "vote")}${waits}${override === undefined ? "" : ", overridden"}`;
 }
 
 /** `08:52:13` today, else `Nov 22 08:52`. */

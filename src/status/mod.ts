@@ -80,3 +80,4 @@ export {
 } from "./unknown_state.ts";
 export { describeUnwritableArbiter } from "./arbiter_writes.ts";
 export { forceField, verifiesReadiness } from "./readiness.ts";
+export { overrideCommand } from "./quorum_override.ts";

@@ -15,6 +15,7 @@ import { isUnreachable, uncleanBecause } from "./fence_state.ts";
 import { warnOfCertificates } from "./certificates.ts";
 import { warnOfHealthChecks } from "./health_checks.ts";
 import { warnOfPrograms } from "./programs.ts";
+import { missingNodes, offerOverride, overrideCommand, warnOfOverride } from "./quorum_override.ts";
 import { warnOfReadiness } from "./readiness.ts";
 import { warnOfRejectedFiles } from "./rejected_files.ts";
 import { adviceOnDeadtime } from "./screen_links.ts";
@@ -35,6 +36,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfTwoHolders(snapshot),
     ...warnOfPastSplitBrains(snapshot),
     ...warnOfPartition(snapshot),
+    ...warnOfOverride(snapshot),
     ...warnOfConfig(snapshot),
     ...warnOfRevisions(snapshot),
     ...warnOfRejectedFiles(document),
@@ -90,7 +92,10 @@ function warnOfPartition(snapshot: Snapshot): readonly Warning[] {
     case "apart":
     case "joined": {
       const without = quorum.held ? [] : [
-        critical(`No quorum: this partition has ${votesWord(quorum)}${missedVote(snapshot)}`),
+        critical(
+          `No quorum: this partition has ${votesWord(quorum)}${missedVote(snapshot)}` +
+            offerOverride(snapshot),
+        ),
       ];
       const because = apart === null ? "" : ` (${apart})`;
       const leaderless = coordinator === null && nodes.length > 1
@@ -113,11 +118,15 @@ function missedVote({ arbiter }: Snapshot): string {
 }
 
 /** Where one that all wait for does not come, nobody serves until somebody does something. */
-function warnOfWait({ quorum: { waitsFor }, nodes }: Snapshot): Warning {
+function warnOfWait(snapshot: Snapshot): Warning {
+  const { quorum: { waitsFor, of }, nodes } = snapshot;
   const missing = nodes.filter((node) => waitsFor.includes(node.name) && !isUp(node))
     .filter(({ standing }) => standing !== "pending").map(({ name }) => name);
   if (missing.length === 0) return warning("Waiting for peers: this node has just started");
-  const remedy = missing.map((name) => `hb fence confirm ${name}`).join("; ");
+  const absentVotes = nodes.reduce((sum, node) => sum + (isUp(node) ? 0 : node.votes), 0);
+  const remedy = of > 2 && absentVotes * 2 >= of
+    ? overrideCommand(missingNodes(snapshot))
+    : `hb fence confirm ${missing.join(" ")}`;
   return critical(
     "Waiting for all nodes (wait_for_all): resources cannot start without " +
       `${listOf(missing)}. Start hb there. If you are sure that a missing node is powered ` +

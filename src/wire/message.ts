@@ -119,6 +119,8 @@ const KEEPALIVE = v.object({
   keys: v.optional(v.nullable(v.array(NAME)), null),
   /** Peers whose keepalives reach the sender but whose reports do not. Absent if there are none. */
   missingReports: v.optional(v.array(node)),
+  /** The nodes whose votes the sender casts in a quorum override. Absent if there are none. */
+  proxyFor: v.optional(v.array(node)),
   /** Of two nodes: the sender is isolated, and claims no quorum alone for one deadtime from now. */
   isolated: v.optional(v.boolean(), false),
   /** The sender's hb. */

@@ -210,6 +210,14 @@ const TABLE: Told = {
   ],
   peerLeft: [[{ node: n2 }, "info", "Node left: n2 shut down cleanly"]],
   isolation: [[{ isolated: false }, "info", "Node isolation ended"]],
+  quorumOverride: [
+    [
+      { nodes: [n2] },
+      "warning",
+      "Quorum overridden: this node casts the votes of n2 until a majority is online",
+    ],
+    [{ nodes: [] }, "info", "Quorum override ended"],
+  ],
   takeoverHeld: [[
     { node: n2 },
     "error",

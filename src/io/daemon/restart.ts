@@ -103,7 +103,8 @@ async function whyNotResumed(
   const { deadtime, heartbeat, nodes, watchdog } = config;
   if (heartbeat !== null) return "this node is a member of a Heartbeat cluster";
   // Without a peer, only a watchdog limits the time for a restart.
-  const isUnhurried = watchdog === null && (nodes.length === 1 || isSurvivorLease(lease));
+  const needsNoPeer = nodes.length === 1 || isSurvivorLease(lease) || lease?.proxyFor !== undefined;
+  const isUnhurried = watchdog === null && needsNoPeer;
   if (deadtime < shortest && !isUnhurried) {
     return `deadtime is shorter than ${formatMillis(shortest)}`;
   }

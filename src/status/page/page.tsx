@@ -207,7 +207,7 @@ function Warnings({ screen: { document } }: { screen: Screen }) {
 
 /** Commands of warnings, which one click selects. */
 const COMMAND =
-  /(\b(?:systemctl (?:restart|reload|start) hb|hb (?:fence confirm|cleanup|start|manage|maintenance off|online|acknowledge)(?: [^\s;,()]+)?(?: --node [^\s;,()]+)?)(?![^\s;,()]))/;
+  /(\b(?:systemctl (?:restart|reload|start) hb|hb fence confirm(?: [^\s;,()]+)+ --override-quorum|hb (?:fence confirm|cleanup|start|manage|maintenance off|online|acknowledge)(?: [^\s;,()]+)?(?: --node [^\s;,()]+)?)(?![^\s;,()]))/;
 
 const withCommands = (text: string) =>
   text.split(COMMAND).map((part, index) => index % 2 === 1 ? <code>{part}</code> : part);
