@@ -18,6 +18,7 @@ import type { Given, Option } from "./command.ts";
 import { commitChange, type CommitResult } from "./commit_change.ts";
 import { askConfig, askStatus, fail } from "./daemon.ts";
 import { ExitCode } from "./exit_code.ts";
+import { newFenceConflicts } from "./fence_guard.ts";
 import { inSeconds } from "./format.ts";
 import type { World } from "./world.ts";
 
@@ -138,6 +139,11 @@ async function prepare(
   const text = edited.value;
   const [previous, parsed] = [parseConfig(before, file), parseConfig(text, file)];
   const { config, problems } = parsed;
+  const conflicts = config === null ? [] : newFenceConflicts(previous.config, config);
+  if (conflicts.length > 0) {
+    world.complain([...conflicts.map((one) => `Cannot ${what}: ${one}`), "Nothing was changed"]);
+    return ExitCode.badConfig;
+  }
   const known = previous.problems.map(({ message }) => message);
   const news = problems.filter(({ message }) => !known.includes(message));
   if (!change.hasWarned) news.forEach((problem) => world.complain(formatProblem(problem)));

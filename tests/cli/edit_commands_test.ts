@@ -46,7 +46,7 @@ Deno.test("commands build a configuration, and their inverses restore the origin
     `resource add db.1 ${AGENT} --promotable --set priority=5`,
     "constraint add location web n2 --score -INFINITY",
     "constraint add order db.1-clone:promote web --name db-first",
-    "fence add ipmi fence_ipmilan ip=10.0.1.1 --set nodes=n1,n2",
+    "fence add pdu fence_apc ip=10.0.1.1 --set nodes=n1,n2",
   );
   assertEquals(
     built,
@@ -78,14 +78,14 @@ first = "db.1-clone:promote"
 then = "web"
 
 [[fence]]
-name = "ipmi"
-agent = "fence_ipmilan"
+name = "pdu"
+agent = "fence_apc"
 params = { ip = "10.0.1.1" }
 nodes = ["n1", "n2"]
 `,
   );
   assertEquals(
-    await after(built, "fence remove ipmi", "resource remove app web db.1-clone"),
+    await after(built, "fence remove pdu", "resource remove app web db.1-clone"),
     EMPTY,
   );
 });
