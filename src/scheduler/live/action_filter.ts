@@ -5,6 +5,7 @@
  * - nothing is started or promoted while another node may have it;
  * - no node gets more instances of a clone than it may have;
  * - nothing is stopped while a later member of its group runs there;
+ * - nothing is stopped while a failed stop keeps a dependent group from stopping;
  * - nothing healthy is stopped while a resource that it depends on is being probed;
  * - nothing moves before a check that its location rules use has a result;
  * - nothing is promoted that does not run;
@@ -35,7 +36,7 @@ import type { LiveInput } from "./live_input.ts";
 import { operationOn, unknownOn } from "./obstacles.ts";
 import { waitsForChecks } from "./pending_checks.ts";
 import { probeAwaitedIn } from "./pending_probes.ts";
-import { followersIn } from "./read_plan.ts";
+import { followersIn, type ReadPlan } from "./read_plan.ts";
 import { isActive, lastHolderOf, type ResourceStatus, statusOn } from "./resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "./schedule_input.ts";
 
@@ -56,6 +57,7 @@ export interface Separated {
 /** Leaves out actions that break a rule, and all that were to follow them. */
 export function filterActions(
   actions: readonly Action[],
+  stalled: ReadPlan["stalled"],
   { limitOf, fencing }: Pick<LiveInput, "limitOf" | "fencing">,
   input: ScheduleInput,
 ): Filtered {
@@ -65,9 +67,12 @@ export function filterActions(
   const refused: ActionId[] = [];
   const blocked: Blocked[] = [];
   for (const action of actions) {
-    const why = otherHolder(action, byId, limitOf(action.resource), fencing, input) ??
-      oneTooMany(action, byId, unitOf.get(baseOf(action.resource)), input) ??
-      stillNeeded(action, byId, unitOf.get(action.resource), input) ?? awaitedProbe(action);
+    const reason = stalled.get(action.id);
+    const why = reason
+      ? { reason, passing: false }
+      : otherHolder(action, byId, limitOf(action.resource), fencing, input) ??
+        oneTooMany(action, byId, unitOf.get(baseOf(action.resource)), input) ??
+        stillNeeded(action, byId, unitOf.get(action.resource), input) ?? awaitedProbe(action);
     if (why === null) continue;
     refused.push(action.id);
     const unit = unitOf.get(baseOf(action.resource));

@@ -13,7 +13,7 @@ import {
 import type { GraphAction } from "../state/action.ts";
 import type { SchedulerNode } from "../state/node.ts";
 import { ORDER } from "../state/ordering.ts";
-import type { Primitive } from "../state/resource.ts";
+import { type Primitive, primitivesOf } from "../state/resource.ts";
 import type { WorkingSet } from "../state/working_set.ts";
 import { type Action, type ActionId, actionId } from "../transition_plan.ts";
 
@@ -40,6 +40,8 @@ export interface ReadPlan {
   readonly actions: readonly Action[];
   /** Actions that wait for a fencing. They are not in `actions`, nor is what follows them. */
   readonly postponed: readonly Postponed[];
+  /** Stops and demotions in `actions` that must not run, because a dependent cannot be stopped. */
+  readonly stalled: ReadonlyMap<ActionId, Reason>;
 }
 
 export interface Postponed {
@@ -58,6 +60,7 @@ export function readPlan(
       .map((action) => [action, idOf(action)]),
   );
   const postponed: Postponed[] = [];
+  const stalled = new Map<ActionId, Reason>();
   const all = [...ids].map(([action, id]): Action => {
     const before = new Before(ids, isBusy);
     before.collect(action);
@@ -73,10 +76,16 @@ export function readPlan(
       because: reasonOf(action),
     };
     if (before.fenced !== null) postponed.push({ action: order, fenced: before.fenced });
+    const [dependent] = before.unstoppable;
+    const [host] = dependent?.runningOn ?? [];
+    if (dependent && host && (order.kind === "stop" || order.kind === "demote")) {
+      const by = reportedAs(dependent);
+      stalled.set(id, { kind: "needed", resource, by, node: host.name as NodeName });
+    }
     return order;
   });
   const left = followersIn(all)(postponed.map(({ action }) => action.id));
-  return { actions: inOrder(all.filter(({ id }) => !left.has(id))), postponed };
+  return { actions: inOrder(all.filter(({ id }) => !left.has(id))), postponed, stalled };
 }
 
 /** An action that a node gets an order for. */
@@ -168,6 +177,8 @@ class Before {
   waits = false;
   /** A node that is to be fenced before; null: there is none. */
   fenced: NodeName | null = null;
+  /** Failed resources that keep an earlier group or clone from stopping. */
+  readonly unstoppable: Primitive[] = [];
   /** Actions that were looked at, and whether as part of the plan. */
   readonly #seen = new Map<GraphAction, boolean>();
 
@@ -185,6 +196,7 @@ class Before {
       if (seen === true || seen === follows) continue;
       this.#seen.set(first, follows);
       if (follows && isFencing(first)) this.fenced = first.node?.name as NodeName;
+      if (follows) this.unstoppable.push(...blockersOf(first));
       if (!isForNode(first)) this.collect(first, follows && first.inPlan);
       else if (!first.inPlan) {
         this.waits ||= this.isBusy(reportedAs(first.resource), first.node.name as NodeName, null);
@@ -196,6 +208,15 @@ class Before {
     }
   }
 }
+
+/**
+ * Pacemaker's graph keeps the actions that follow a "stopped" which can never happen, and its
+ * controller waits for that input in vain.
+ */
+const blockersOf = ({ task, runnable, resource }: GraphAction): readonly Primitive[] =>
+  task === "stopped" && !runnable && resource !== null
+    ? primitivesOf(resource).filter(({ failed, blocked }) => failed && blocked)
+    : [];
 
 /** Whether the plan has a node fenced by this action. */
 export const isFencing = ({ task, inPlan, meta }: GraphAction): boolean =>

@@ -92,7 +92,12 @@ function* planInStages(known: ScheduleInput): Generator<void, Plan> {
   const reasons = new ActionReasons(input, placements);
   const read = readPlan(working, busyIn(known), (action) => reasons.of(action));
   const planned = withDuplicateStops(read.actions, input);
-  const { actions: filtered, blocked, separated } = filterActions(planned, live, input);
+  const { actions: filtered, blocked, separated } = filterActions(
+    planned,
+    read.stalled,
+    live,
+    input,
+  );
   const actions = withHandOvers(filtered, overlapping, copies, known, working);
   return {
     fences: fencesOf(working, live, input),
