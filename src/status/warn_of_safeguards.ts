@@ -4,15 +4,15 @@ import type { NodeView, Snapshot } from "../node/mod.ts";
 import { failuresOf, fenceProblem, uncleanBecause } from "./fence_state.ts";
 import { reachOf, unarmedIn } from "./screen_safeguards.ts";
 import { isUp } from "./standing.ts";
-import { critical, type Warning, warning } from "./document.ts";
+import { critical, notice, type Warning, warning } from "./document.ts";
 import { listOf } from "./format.ts";
 
 export function warnOfSafeguards(snapshot: Snapshot): readonly Warning[] {
   const up = snapshot.nodes.filter(isUp);
   return [
     ...snapshot.nodes.flatMap((node) => warnOfUnclean(node, snapshot)),
-    ...snapshot.fencing.devices.flatMap(({ conflicts = [] }) => conflicts)
-      .map((conflict) => critical(describeFenceConflict(conflict))),
+    ...warnOfConflicts(snapshot),
+    ...warnOfManualFencing(snapshot),
     ...warnOfUnfencing(snapshot, up),
     ...warnOfDevices(snapshot),
     ...warnOfArbiter(snapshot),
@@ -34,6 +34,24 @@ function warnOfUnclean(node: NodeView, snapshot: Snapshot): readonly Warning[] {
     ? ""
     : `. If you are sure that the node is powered off, run: hb fence confirm ${name}`;
   return [critical(`Node UNCLEAN: ${name} must be fenced because ${because}${trouble}${remedy}`)];
+}
+
+const warnOfConflicts = ({ fencing }: Snapshot): readonly Warning[] =>
+  fencing.devices.flatMap(({ conflicts = [] }) => conflicts.map(describeFenceConflict)).map(
+    critical,
+  );
+
+/** If only some nodes depend on manual fencing, their devices were probably forgotten. */
+function warnOfManualFencing({ fencing: { enabled, devices } }: Snapshot): readonly Warning[] {
+  const automatic = devices.flatMap(({ agent, targets }) => agent.kind === "manual" ? [] : targets);
+  const manual = devices.flatMap(({ targets }) => targets).filter((node) =>
+    !automatic.includes(node)
+  );
+  return !enabled || automatic.length === 0 ? [] : manual.map((node) =>
+    notice(
+      `Manual fencing only: a failover from ${node} waits for hb fence confirm (hb fence add)`,
+    )
+  );
 }
 
 const warnOfUnfencing = ({ fencing }: Snapshot, up: readonly NodeView[]): readonly Warning[] =>

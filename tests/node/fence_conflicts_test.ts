@@ -39,3 +39,15 @@ Deno.test("allow_shared_plug lets the DC call the device", () => {
   const rig = afterCrashOfN2(device("a", "7", "allow_shared_plug = true"));
   assertEquals([plugsSwitched(rig), rig.runsOn(n1)], [["7"], ["vip", "nginx"]]);
 });
+
+Deno.test("the status names a node that has only manual fencing while the others have devices", () => {
+  const more = [
+    '[[fence]]\nname = "a"\nagent = "fence_gce"\nnodes = ["n1"]',
+    '[[fence]]\nname = "operator"\nagent = "manual"\nlevel = 9',
+  ];
+  const rig = Rig.settled({ nodes: 2, ...WEB, more });
+  const { line } = nagios(documentOf(rig.daemons.get(n1)?.node.snapshot(rig.now)));
+  assertEquals(line.match(/Manual fencing only: a failover from \w+/g), [
+    "Manual fencing only: a failover from n2",
+  ]);
+});
