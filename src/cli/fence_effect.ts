@@ -1,6 +1,7 @@
 /** What has come of a fencing by hand, and of an operator's word that a node is off. */
 import {
   compareEpochs,
+  describeFenceConflict,
   type FenceAction,
   type FenceAgentRef,
   type FenceAttempt,
@@ -38,7 +39,7 @@ export function judgeFenced(
     if (news === null) {
       return document.madeAt - before.madeAt < NOT_CALLED
         ? SPREADING
-        : { kind: "failed", text: `no fence device could be called; check hb fence list ${node}` };
+        : { kind: "failed", text: whyNotCalled(node, document) };
     }
     if (news.state === "failed") return { kind: "failed", text: tell(news) };
     // That it is off is asked by status, after off.
@@ -46,6 +47,14 @@ export function judgeFenced(
     const done = action === "on" ? "powered on" : `fenced (${last})`;
     return { kind: "done", text: `${node} is ${done} by ${news.device} on ${news.by}` };
   };
+}
+
+function whyNotCalled(node: NodeName, { snapshot }: StatusDocument): string {
+  const conflict = snapshot.fencing.devices.flatMap(({ conflicts = [] }) => conflicts)
+    .find(({ target }) => target === node);
+  return conflict === undefined
+    ? `no fence device could be called; check hb fence list ${node}`
+    : describeFenceConflict(conflict);
 }
 
 /** The last call that the coordinator asked for. */

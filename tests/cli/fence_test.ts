@@ -65,6 +65,18 @@ Deno.test("where nothing is wanted any more and nothing was called, nothing coul
   assertEquals([code, complaints], [1, [why]]);
 });
 
+Deno.test("hb fence names the remedy if the devices would switch another node", async () => {
+  const devices = FENCING.devices.map((device) => ({
+    ...device,
+    conflicts: [{ device: device.name, target: n2, plug: "7", victim: n1 }],
+  }));
+  const { code, complaints } = await type("fence n2", {
+    documents: [before, fencing({ devices }, 5000)],
+  });
+  assertEquals(code, 1);
+  assertStringIncludes(complaints.join(), "also refers to n1. Correct the plug");
+});
+
 Deno.test("a node whose only device is an operator is not waited for", async () => {
   const devices = FENCING.devices.map((device) => ({
     ...device,
