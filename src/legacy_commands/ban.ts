@@ -1,9 +1,10 @@
-/** `crm_resource --ban` and `--clear`. Neither waits for a transition, because agents call them. */
-import { ok } from "../model/mod.ts";
+/** Bans and their removal. `crm_resource` never waits for a transition, because agents call it. */
+import { removeObjects } from "../config/mod.ts";
+import { commandConstraints, ok } from "../model/mod.ts";
 import type { Snapshot, UnitView } from "../node/mod.ts";
 import { forceField, nodeToBan } from "../status/mod.ts";
 import { has, type Options, valueOf } from "./options.ts";
-import { type Call, change, Exit, fail } from "./tool.ts";
+import { type Call, change, Exit, fail, type Outcome, withConfig } from "./tool.ts";
 
 export async function banResource(
   resource: string,
@@ -34,9 +35,28 @@ export async function banResource(
   return status;
 }
 
-export const clearResource = (resource: string, options: Options, call: Call): Promise<number> =>
-  change(call, "/control/clear", {
-    resource,
-    node: valueOf(options, "node") ?? null,
-    promoted: has(options, "promoted"),
+export function clearResource(resource: string, options: Options, call: Call): Promise<Outcome> {
+  const [node, promoted] = [valueOf(options, "node"), has(options, "promoted")];
+  const lift = () => change(call, "/control/clear", { resource, node: node ?? null, promoted });
+  // An agent's call runs inside the daemon, which must not parse the configuration.
+  return call.config === null ? lift() : clear(resource, node, promoted, call, lift);
+}
+
+/**
+ * `hb clear`, which in Pacemaker's tools also removes the constraints of their earlier commands.
+ * @param lift replaces `hb clear` if there is no such constraint.
+ */
+export const clear = (
+  resource: string,
+  node: string | undefined,
+  promoted: boolean,
+  call: Call,
+  lift?: () => Promise<Outcome>,
+): Promise<Outcome> =>
+  withConfig(call, (config) => {
+    const ids = commandConstraints(config, resource, node, promoted);
+    const hb = [["clear", resource, ...node ? [node] : [], ...promoted ? ["--promoted"] : []]];
+    return ids.length === 0
+      ? lift?.() ?? { hb }
+      : { what: `clear ${resource}`, edit: removeObjects(ids, ["location"]), afterwards: hb };
   });

@@ -1,5 +1,6 @@
 /** crm, the shell of Pacemaker's administrators: each phrase runs a command of hb or a tool. */
 import { formatMillis, own } from "../model/mod.ts";
+import { clear } from "./ban.ts";
 import { crmAttribute, crmFailcount } from "./crm_attribute.ts";
 import { crmObjects } from "./crm_configure.ts";
 import { configure, load } from "./crm_edit.ts";
@@ -156,7 +157,10 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
       hb: [["move", name, ...node === undefined ? [] : [node], ...forceOption(call, words)]],
     };
   }),
-  "resource clear": byHb("RESOURCE [NODE]", (words) => ["clear", ...words]),
+  "resource clear": phrase(
+    "RESOURCE [NODE]",
+    ([name = "", node], call) => clear(name, node, false, call),
+  ),
   "resource ban": BAN,
   "resource cleanup": cleanup,
   "resource refresh": cleanup,

@@ -1,4 +1,5 @@
 /** A ban is a location constraint with the score -INFINITY that a command adds at runtime. */
+import type { ClusterConfig } from "./cluster.ts";
 import * as v from "valibot";
 import { nodesLacking } from "./features.ts";
 import type { NodeName } from "./names.ts";
@@ -73,3 +74,16 @@ export function whyBansUnsupported(
     ? null
     : `a ban needs all nodes upgraded; an older hb runs on ${older.join(", ")}`;
 }
+
+/** The constraints that Pacemaker's ban and move commands left in a converted CIB or a batch file. */
+export const commandConstraints = (
+  { locations }: Pick<ClusterConfig, "locations">,
+  resource: string,
+  node: string | undefined,
+  promoted: boolean,
+): readonly string[] =>
+  locations.filter(({ id, resource: name, where, role }) =>
+    /^cli-(?:ban|prefer)-/.test(id) && name === resource &&
+    (node === undefined || (where.kind === "node" && where.node === node)) &&
+    (!promoted || role === "promoted")
+  ).map(({ id }) => id);

@@ -77,3 +77,19 @@ Deno.test("crm resource bans, clears, and shows IPaddr2's parameters of an hb:vi
   assertEquals((await call("crm resource clear vip")).hb, ["clear vip"]);
   assertEquals((await call("crm resource param vip show ip")).said, ["10.0.0.100"]);
 });
+
+Deno.test("every clear command removes the constraint that a converted ban left", async () => {
+  const config = `${CONFIG}[[location]]
+name = "cli-ban-vip-on-n2"
+resource = "vip"
+node = "n2"
+score = "-INFINITY"
+`;
+  for (
+    const typed of ["pcs resource clear vip", "crm resource clear vip", "crm_resource -U -r vip"]
+  ) {
+    const { edited, hb } = await call(typed, { config });
+    assertEquals([edited, hb], [CONFIG, ["clear vip"]], typed);
+  }
+  assertEquals((await call("crm resource clear vip n1", { config })).edited, null);
+});

@@ -111,7 +111,7 @@ export interface Answer {
 
 export interface Circumstances {
   readonly env?: Readonly<Record<string, string>>;
-  /** Replaces `CONFIG` in queries. */
+  /** Replaces `CONFIG`. */
   readonly config?: string;
   readonly refusal?: string;
   readonly noDaemon?: boolean;
@@ -148,7 +148,7 @@ export async function call(typed: string, around: Circumstances = {}): Promise<A
   });
   const request = typeof outcome === "object" && outcome !== null ? outcome : { hb: [] };
   const instead = "hb" in request ? request.hb : request.afterwards ?? [];
-  const edited = "edit" in request ? request.edit(CONFIG) : null;
+  const edited = "edit" in request ? request.edit(around.config ?? CONFIG) : null;
   return {
     status: typeof outcome === "number" ? outcome : null,
     hb: instead.map((words) => words.join(" ")),

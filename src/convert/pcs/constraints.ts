@@ -1,6 +1,6 @@
 /** Reads the `pcs constraint` commands that change the configuration. The ids match pcs 0.11. */
 import type { Element } from "../../cib/mod.ts";
-import { type ClusterConfig, own } from "../../model/mod.ts";
+import { type ClusterConfig, commandConstraints, own } from "../../model/mod.ts";
 import type { CibChange } from "../live/cib_change.ts";
 import {
   type CommandLine,
@@ -269,9 +269,5 @@ export const banOrMove: Reader = ({ name, words: [rsc = "", node = ""], options 
   return [{ kind: "add", element: element("rsc_location", attributes), replace: true }];
 };
 
-export const clearBans: Reader = ({ words: [rsc, node], options }, { config }) =>
-  config.locations.filter(({ id, resource, where, role }) =>
-    /^cli-(?:ban|prefer)-/.test(id) && resource === rsc &&
-    (node === undefined || (where.kind === "node" && where.node === node)) &&
-    (!options.has("--promoted") || role === "promoted")
-  ).map(({ id }) => remove(id));
+export const clearBans: Reader = ({ words: [rsc = "", node], options }, { config }) =>
+  commandConstraints(config, rsc, node, options.has("--promoted")).map((id) => remove(id));

@@ -73,8 +73,7 @@ async function dispatch(line: CommandLine, call: Call): Promise<Outcome> {
   const timeout = waitTimeOf(line);
   if (runtime !== null) {
     const outcome = await runtime.entry.run(checked(runtime, call), call);
-    const cleared = edit?.name === "resource clear" ? await clearConstraints(edit, call) : Exit.ok;
-    return cleared === Exit.ok ? await finish(outcome, runtime, timeout, call) : cleared;
+    return await finish(outcome, runtime, timeout, call);
   }
   if (edit !== null) {
     return await finish(await change(checked(edit, call), call), edit, timeout, call);
@@ -139,16 +138,6 @@ async function change(command: Subcommand<PcsEdit>, call: Call): Promise<Outcome
   );
   return status === Exit.ok ? { hb } : status;
 }
-
-/** A converted CIB or a batch file may have left `cli-ban` and `cli-prefer` constraints. */
-const clearConstraints = (command: Subcommand<PcsEdit>, call: Call): Promise<Outcome> =>
-  withConfig(
-    call,
-    (config) =>
-      command.entry.read(command, { config, agents: new Map() }).length === 0
-        ? Exit.ok
-        : editCluster(command, config, call),
-  );
 
 function waitTimeOf({ options }: CommandLine): Millis | null {
   const given = options.get("--wait");

@@ -7,6 +7,7 @@ import {
   type Syntax,
 } from "../../convert/mod.ts";
 import type { Snapshot } from "../../node/mod.ts";
+import { clear } from "../ban.ts";
 import { crm } from "../crm.ts";
 import { type Call, Exit, type Outcome, withStatus } from "../tool.ts";
 import { pushBatch, saveBatch } from "./batch.ts";
@@ -188,10 +189,11 @@ export const RUNTIME_COMMANDS: Readonly<Record<string, RuntimeCommand>> = {
       ]];
     },
   ),
-  "resource clear": byHb(
-    "RESOURCE [NODE] [--promoted] [--wait]",
-    (line) => [["clear", ...line.words, ...passedOn(line.options, "--promoted")]],
-  ),
+  "resource clear": {
+    usage: "RESOURCE [NODE] [--promoted] [--wait]",
+    run: ({ words: [name = "", node], options }, call) =>
+      clear(name, node, options.has("--promoted"), call),
+  },
   "resource cleanup|refresh": onFailures("cleanup"),
   "resource failcount reset": onFailures("cleanup"),
   "resource failcount show": onFailures("failcount"),
