@@ -5,7 +5,13 @@ import type { Release } from "./release.ts";
 export const FEATURE_SET = 2;
 
 /** The feature set that introduced each feature. */
-const INTRODUCED = { bans: 1, confirmedCommands: 1, transactions: 1, checkTrials: 2 } as const;
+const INTRODUCED = {
+  bans: 1,
+  confirmedCommands: 1,
+  transactions: 1,
+  checkTrials: 2,
+  reloadCommits: 2,
+} as const;
 type Feature = keyof typeof INTRODUCED;
 
 const supports = ({ featureSet = 0 }: Release, feature: Feature): boolean =>

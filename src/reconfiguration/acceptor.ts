@@ -71,9 +71,13 @@ export class Acceptor {
     const conclude = (problem: string | null): void => void (this.#checked = { id, problem });
     const content = openContent(entry, this.replica.parts.change.keys);
     if (!content.ok) return conclude(content.problem);
-    const { text, expects, forceChecks = false } = content.value;
+    const { text, expects, forceChecks = false, fromDisk } = content.value;
     if (expects !== null && !expects.includes(this.loaded.saved.hash)) return conclude(OTHER_FILE);
     this.#staged = id;
+    if (fromDisk) {
+      this.loaded.saved = { ...this.loaded.saved, staged: { id, over: this.loaded.saved.hash } };
+      return conclude(null);
+    }
     const planned = planTrials(text, this.replica.parts, now);
     const task = { action: "stage", text, replaces: expects, trials: planned } as const;
     this.tasks.start(task, ({ problem, found, checks = [] }) => {

@@ -1,28 +1,11 @@
 /** Turns administrators' requests on this node into rounds, and keeps their outcomes for the status. */
 import { hashOfText, LONGEST_FILE, parseConfig, problemOf } from "../config/mod.ts";
-import {
-  clip,
-  type ClusterConfig,
-  type Instant,
-  jsonBytes,
-  LONGEST_NAME,
-  SETTINGS_BYTES,
-} from "../model/mod.ts";
+import { clip, type ClusterConfig, type Instant, LONGEST_NAME } from "../model/mod.ts";
 import type { Installer } from "./installer.ts";
-import { ANCESTORS_KEPT, type LoadedRevision } from "./loaded_revision.ts";
+import type { LoadedRevision } from "./loaded_revision.ts";
+import { draftEntry, type NewContent } from "./new_entry.ts";
 import { CONCURRENT, NO_QUORUM, type Proposer, type RoundResult } from "./proposer.ts";
-import {
-  ballotName,
-  COMMITTED,
-  committedId,
-  type Content,
-  type Entry,
-  nextNumber,
-  PROPOSAL,
-  publicDigest,
-  sealContent,
-  undecidedEntry,
-} from "./records.ts";
+import { COMMITTED, type Entry, publicDigest, undecidedEntry } from "./records.ts";
 import type { Replica } from "./replica.ts";
 
 export interface ChangeRequest {
@@ -75,19 +58,15 @@ export class ChangeRequests {
       this.#record(id, { state: "conflict", why: CONCURRENT, votes: [], entry: null });
       return null;
     }
-    const { settings, parts: { change } } = this.replica;
-    const sealed = sealContent(this.#contentOf(request), change.keys);
-    // The proposal and the accepted entry each have a copy.
-    if (jsonBytes(settings) + 2.2 * sealed.length > SETTINGS_BYTES) {
+    const revision = this.#revisionOf(request, by, now);
+    const draft = draftEntry(this.replica, this.loaded, this.#contentOf(request), revision, now);
+    if (draft === null) {
       return "the file is too large to distribute. Copy it to each host and reload hb";
     }
-    const ballot = this.replica.nextStamp(PROPOSAL, now);
-    const revision = this.#revisionOf(request, by, now);
-    const entry = { id: ballotName(ballot), after: committedId(settings), revision };
+    const { sealed: _, ...entry } = draft.entry;
     const onEnd = (result: RoundResult) => this.#record(id, { ...result, entry });
     this.#record(id, { state: "pending", why: "", votes: [], entry });
-    const round = { ballot, entry: { ...entry, sealed }, checkOnly, withoutQuorum, onEnd };
-    this.proposer.begin(round, now);
+    this.proposer.begin({ ...draft, checkOnly, withoutQuorum, onEnd }, now);
     return null;
   }
 
@@ -117,8 +96,13 @@ export class ChangeRequests {
     }
     const { config } = parseConfig(text, "the file");
     if (config === null) return "the file has errors; run: hb check";
-    const problem = problemOf(change.inForce.config, config) ?? this.replica.upgradeProblem;
+    const problem = problemOf(change.inForce.config, config);
     if (problem !== null) return problem;
+    const old = this.replica.onlinePeersLacking("transactions");
+    if (old.length > 0) {
+      return `this needs all nodes upgraded; an older hb runs on ${old.join(", ")}. Until then, ` +
+        "edit cluster.toml on each host and run: systemctl reload hb";
+    }
     if (!force && this.installer.problem !== null) {
       return `this node has not installed the latest revision: ${this.installer.problem}`;
     }
@@ -150,11 +134,11 @@ export class ChangeRequests {
   }
 
   #revisionOf({ text, what, login }: ChangeRequest, by: string | null, now: Instant) {
-    const { settings, parts: { self, change, wall } } = this.replica;
+    const { self, change, wall } = this.replica.parts;
     const parent = this.loaded.saved.revision;
     const who = [login, by].filter((name) => name !== null).join(" as ");
     return {
-      number: nextNumber(settings, parent.number),
+      number: this.loaded.nextNumber,
       digest: publicDigest(text, change.keys),
       parent: parent.digest,
       who: who === "" ? null : clip(who, LONGEST_NAME),
@@ -164,25 +148,10 @@ export class ChangeRequests {
     };
   }
 
-  #contentOf({ text, base, force, forceChecks, withoutQuorum }: ChangeRequest): Content {
-    const { earlier, passed } = this.loaded.saved;
-    const head = COMMITTED.read(this.replica.settings);
-    const before = this.replica.contentOf(head);
-    const parent = head?.id === passed?.id ? passed : this.loaded.ancestorOf(head);
-    const ancestors = [...before?.ancestors ?? [], ...parent === null ? [] : [parent]];
-    const fromDisk = [...earlier, base].filter((hash) => hash !== parent?.hash);
+  #contentOf({ text, base, force, forceChecks, withoutQuorum }: ChangeRequest): NewContent {
     const hash = hashOfText(text);
     // Applying the file that this node has already reloaded brings the other nodes up to date.
-    const expects = hash === base ? [base, ...earlier] : [base, hash];
-    return {
-      text,
-      expects: force ? null : expects,
-      ancestors: ancestors.slice(-ANCESTORS_KEPT),
-      completeFrom: ancestors.at(-ANCESTORS_KEPT)?.number ?? before?.completeFrom ??
-        parent?.number ?? 0,
-      reloaded: [...before?.reloaded ?? [], ...fromDisk].slice(-ANCESTORS_KEPT),
-      withoutQuorum,
-      forceChecks,
-    };
+    const expects = hash === base ? [base, ...this.loaded.saved.earlier] : [base, hash];
+    return { text, expects: force ? null : expects, withoutQuorum, forceChecks };
   }
 }

@@ -6,7 +6,7 @@ import type { LoadedRevision, SavedRevision } from "./loaded_revision.ts";
 import { COMMITTED, type Content, type Entry, installOf, openContent } from "./records.ts";
 import type { Replica } from "./replica.ts";
 
-export const RETRY_INSTALL: Millis = 3000;
+const RETRY_INSTALL: Millis = 3000;
 
 export class Installer {
   #running: {
@@ -51,6 +51,7 @@ export class Installer {
 
   settle(now: Instant): void {
     if (this.tasks.isBusy) return;
+    this.#passReloaded();
     this.#report(now);
     const entry = this.due;
     if (entry === null || (this.#failure?.id === entry.id && now < this.#failure.retryAt)) return;
@@ -59,7 +60,14 @@ export class Installer {
     else this.#fail(entry, content.problem, now);
   }
 
-  /** Whether administrators have replaced the entry by reloads, so that no online node uses it. */
+  /** A node that has loaded the committed file from disk needs no write, and keeps any later edit. */
+  #passReloaded(): void {
+    const { missing, text, saved: { staged } } = this.loaded;
+    if (missing === null || !this.replica.contentOf(missing)?.fromDisk) return;
+    if (!this.recognize(text) && staged?.id === missing.id) this.loaded.pass(missing);
+  }
+
+  /** Whether uncommitted files have replaced the entry, so that no online node uses it. */
   #isSuperseded({ id }: Entry): boolean {
     const { settings, parts: { self, leadership, change } } = this.replica;
     const nodesThat = (state: string) =>

@@ -2,25 +2,15 @@
 import * as v from "valibot";
 import { hashOfText } from "../config/mod.ts";
 import { type Instant, NAME, type Read, REVISION, type Revision, WHOLE } from "../model/mod.ts";
-import {
-  ANCESTOR,
-  COMMITTED,
-  committedId,
-  type Entry,
-  installOf,
-  nextNumber,
-  publicDigest,
-  RELOADED,
-  stampOf,
-} from "./records.ts";
+import { ANCESTOR, COMMITTED, type Entry, installOf, publicDigest } from "./records.ts";
 import type { Replica } from "./replica.ts";
 
 export const SAVED_REVISION = v.object({
   revision: REVISION,
   hash: NAME,
-  /** If the revision was loaded from disk: the hashes of the files before it, oldest first. */
+  /** While the revision is uncommitted: the hashes of the files before it, oldest first. */
   earlier: v.array(NAME),
-  /** The last committed entry that this node installed, or knows its own file to supersede. */
+  /** The last committed entry that this node has loaded. */
   passed: v.nullable(ANCESTOR),
   /** The entry that this node staged, and the hash of cluster.toml at that time. */
   staged: v.nullable(v.object({ id: NAME, over: NAME })),
@@ -34,8 +24,8 @@ export const ANCESTORS_KEPT = 32;
 
 export class LoadedRevision {
   saved: SavedRevision;
-  /** The last reload record that was compared with this node's file. */
-  #compared: object | null = null;
+  /** Whether this daemon found the file at its start, and has loaded no other file from disk since. */
+  isFromStart = true;
 
   constructor(
     private readonly replica: Replica,
@@ -47,14 +37,27 @@ export class LoadedRevision {
     const head = this.missing;
     // The previous daemon may have ended between installing the file and saving its state.
     if (head !== null && replica.contentOf(head)?.text === text) this.install(head, text, null);
-    else this.load(text, "restart", now);
+    else this.#load(text, "restart", now);
     if (this.saved === before) this.#activate({});
   }
 
-  /** The committed entry, if this node has neither installed nor superseded it. */
+  /** The committed entry, if this node has never loaded it. */
   get missing(): Entry | null {
     const head = COMMITTED.read(this.replica.settings);
     return head?.id === this.saved.passed?.id ? null : head;
+  }
+
+  /** Whether a reload or a restart has replaced the committed text, or the file of the first start. */
+  get isUncommitted(): boolean {
+    const { earlier, hash, passed } = this.saved;
+    return earlier.length > 0 && hash !== passed?.hash;
+  }
+
+  /** A number above that of every known revision, committed or not. */
+  get nextNumber(): number {
+    const { settings, loadedRecords } = this.replica;
+    const known = [this.saved, COMMITTED.read(settings), ...loadedRecords];
+    return 1 + Math.max(...known.map((record) => record?.revision.number ?? 0));
   }
 
   install({ id, revision }: Entry, text: string, discarded: SavedRevision["discarded"]): void {
@@ -64,41 +67,29 @@ export class LoadedRevision {
     this.#activate({ revision, hash, earlier: [], passed, discarded });
   }
 
-  /** Records a file that no transaction installed. Nodes that load the same file share one revision. */
-  load(text: string, what: string, now: Instant): void {
-    const { replica, saved: before } = this;
+  /** Records that this node had the entry's text, and has loaded another file since. */
+  pass(entry: Entry): void {
+    this.saved = { ...this.saved, passed: this.ancestorOf(entry) };
+  }
+
+  /** Records a reloaded file that is not the committed revision. */
+  reload(text: string, now: Instant): void {
+    this.isFromStart &&= text === this.text;
+    this.#load(text, "reload", now);
+  }
+
+  /** Nodes that load the same file share one revision. */
+  #load(text: string, what: string, now: Instant): void {
+    const before = this.saved;
     const hash = hashOfText(text);
     if (hash === before.hash) return;
     this.text = text;
+    const own = this.#describe(this.nextNumber, before.revision.digest, what, now);
+    const shared = this.replica.loadedRecords.find(({ digest, revision }) =>
+      digest === own.digest && revision.number > before.revision.number
+    );
     const earlier = [...before.earlier, before.hash].slice(-ANCESTORS_KEPT);
-    this.saved = { ...before, hash, earlier, discarded: null };
-    if (this.#adoptReload(before.revision.number + 1)) return;
-    const number = nextNumber(replica.settings, before.revision.number);
-    const revision = this.#describe(number, before.revision.digest, what, now);
-    const record = { after: before.passed?.id ?? null, revision };
-    const stamp = stampOf(number, `${revision.node} ${revision.digest}`);
-    replica.update(RELOADED.write(replica.settings, record, stamp));
-    this.#activate({ revision });
-  }
-
-  /** Adopts the revision under which another node has loaded the same file. */
-  settle(): void {
-    const record = RELOADED.read(this.replica.settings);
-    if (record === this.#compared) return;
-    this.#compared = record;
-    if (JSON.stringify(record?.revision) === JSON.stringify(this.saved.revision)) return;
-    this.#adoptReload(this.saved.revision.number);
-  }
-
-  #adoptReload(lowest: number): boolean {
-    const { settings, parts: { change } } = this.replica;
-    const record = RELOADED.read(settings);
-    if (record === null || record.after !== committedId(settings)) return false;
-    const { revision } = record;
-    const isSame = change.keys.some((key) => publicDigest(this.text, [key]) === revision.digest);
-    if (revision.number < lowest || !isSame) return false;
-    this.#activate({ revision, passed: this.ancestorOf(this.missing) ?? this.saved.passed });
-    return true;
+    this.#activate({ revision: shared?.revision ?? own, hash, earlier, discarded: null });
   }
 
   ancestorOf(entry: Entry | null): SavedRevision["passed"] {

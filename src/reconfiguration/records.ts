@@ -41,11 +41,13 @@ const CONTENT = v.object({
   ancestors: v.array(ANCESTOR),
   /** `ancestors` has every committed ancestor from this revision number on. */
   completeFrom: WHOLE,
-  /** Hashes of the latest ancestors that were loaded from disk. */
+  /** Hashes of the latest earlier files that were loaded from disk. */
   reloaded: v.array(NAME),
   withoutQuorum: v.boolean(),
   /** Accepts health checks that fail their trial. A null `expects` implies it. */
   forceChecks: v.optional(v.boolean()),
+  /** Every node that voted for the entry had already loaded its text from disk. */
+  fromDisk: v.optional(v.boolean()),
 });
 export interface Content extends Read<typeof CONTENT> {}
 
@@ -58,11 +60,6 @@ export const PROPOSAL = new Register(
 export const ACCEPTED = new Register<Entry>("accepted", ENTRY);
 /** Stamped with the revision number and the id, which also decides between forks. */
 export const COMMITTED = new Register<Entry>("committed", ENTRY);
-/** The latest revision that a node loaded from disk, stamped with its number. It has no text. */
-export const RELOADED = new Register(
-  "reloaded",
-  v.object({ after: v.nullable(NAME), revision: REVISION }),
-);
 
 const VOTE = v.object({
   ballot: NAME,
@@ -82,6 +79,15 @@ const INSTALL = v.object({
 });
 export interface Install extends Read<typeof INSTALL> {}
 
+const LOADED = v.object({
+  revision: REVISION,
+  /** The digest of the text under the current key. The revision's own digest may use a retired key. */
+  digest: NAME,
+  /** The revision is uncommitted, and the node may propose it. */
+  mayPropose: v.boolean(),
+});
+export interface Loaded extends Read<typeof LOADED> {}
+
 function perNode<Value>(
   name: string,
   schema: v.GenericSchema<unknown, Value>,
@@ -94,9 +100,10 @@ function perNode<Value>(
   };
 }
 
-/** Only the node itself writes these two. */
+/** Only the node itself writes these three. */
 export const voteOf = perNode<Vote>("vote", VOTE);
 export const installOf = perNode<Install>("install", INSTALL);
+export const loadedOf = perNode<Loaded>("loaded", LOADED);
 
 export const stampOf = (counter: number, tieBreak: string): Stamp => ({
   counter,
@@ -113,13 +120,6 @@ export function undecidedEntry(settings: Settings): Entry | null {
   const entry = ACCEPTED.read(settings);
   return entry !== null && entry.after === committedId(settings) ? entry : null;
 }
-
-export const nextNumber = (settings: Settings, loaded: number): number =>
-  1 + Math.max(
-    loaded,
-    COMMITTED.read(settings)?.revision.number ?? 0,
-    RELOADED.read(settings)?.revision.number ?? 0,
-  );
 
 export const publicDigest = (text: string, keys: Keys): string =>
   digestOfSealed(sealText(text, keys));

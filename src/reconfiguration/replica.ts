@@ -14,10 +14,15 @@ import {
 } from "../model/mod.ts";
 import type { TrialParts } from "./check_trials.ts";
 import type { ConfigEffect } from "./config_io.ts";
-import { type Content, type Entry, openContent, stampOf } from "./records.ts";
+import {
+  type Content,
+  type Entry,
+  type Loaded,
+  loadedOf,
+  openContent,
+  stampOf,
+} from "./records.ts";
 import type { Register } from "./register.ts";
-
-type OneTimeRequest = { readonly key: string; readonly counter: number };
 
 export interface ReplicaParts extends TrialParts {
   readonly self: NodeName;
@@ -28,8 +33,6 @@ export interface ReplicaParts extends TrialParts {
   readonly wishes: TrialParts["wishes"] & {
     readonly settings: Settings;
     adopt(settings: Settings): readonly Event[];
-    hasCarriedOut(request: OneTimeRequest): boolean;
-    noteCarriedOut(request: OneTimeRequest): void;
   };
 }
 
@@ -53,17 +56,18 @@ export class Replica {
     return membership.names.filter((name) => membership.peer(name).kind === "alive");
   }
 
-  /** The reason why the online nodes cannot run a transaction, or null if they all support it. */
-  get upgradeProblem(): string | null {
+  /** The `loaded` records of all nodes, including offline ones. */
+  get loadedRecords(): readonly Loaded[] {
+    const { self, membership } = this.parts;
+    return [self, ...membership.names].flatMap((node) => loadedOf(node).read(this.settings) ?? []);
+  }
+
+  onlinePeersLacking(feature: Parameters<typeof nodesLacking>[0]): readonly NodeName[] {
     const peers = this.onlinePeers.map((name) => ({
       name,
       hb: lastWord(this.parts.membership.peer(name))?.release ?? null,
     }));
-    const old = nodesLacking("transactions", peers);
-    return old.length === 0
-      ? null
-      : `this needs all nodes upgraded; an older hb runs on ${old.join(", ")}. Until then, ` +
-        "edit cluster.toml on each host and run: systemctl reload hb";
+    return nodesLacking(feature, peers);
   }
 
   /** Returns null if there is no entry or this node cannot decrypt it. */

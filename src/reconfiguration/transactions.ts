@@ -6,12 +6,13 @@ import type { TrialReport } from "./check_trials.ts";
 import type { FileResult } from "./config_io.ts";
 import { FileTasks } from "./file_tasks.ts";
 import { Installer } from "./installer.ts";
-import { LegacyFile } from "./legacy_file.ts";
 import { LoadedRevision, type SavedRevision } from "./loaded_revision.ts";
 import { Proposer } from "./proposer.ts";
-import { COMMITTED, type Install, installOf } from "./records.ts";
+import { COMMITTED, committedId, type Install, installOf, undecidedEntry } from "./records.ts";
 import { Reencryption } from "./reencryption.ts";
+import { ReloadCommit } from "./reload_commit.ts";
 import { Replica, type ReplicaParts, type TransactionEffect } from "./replica.ts";
+import { TwoNodePeer } from "./two_node_peer.ts";
 import { type GivenFileView, TwoStepRequests } from "./two_step_requests.ts";
 
 export type FileRequest =
@@ -39,6 +40,10 @@ export interface RevisionsView {
     readonly trials?: readonly NodeTrials[];
   })[];
   readonly discarded: SavedRevision["discarded"];
+  /** The reason why the loaded revision is not committed. Absent if it is, or is about to be. */
+  readonly uncommitted?: string;
+  /** The node that missed the change from two votes to more, and may still have quorum alone. */
+  readonly twoNodePeer?: NodeName;
 }
 
 export class Transactions {
@@ -50,7 +55,8 @@ export class Transactions {
   readonly #proposer: Proposer;
   readonly #requests: ChangeRequests;
   readonly #twoStep: TwoStepRequests;
-  readonly #legacy: LegacyFile;
+  readonly #reloadCommit: ReloadCommit;
+  readonly #twoNodePeer: TwoNodePeer;
   readonly #reencryption: Reencryption;
 
   constructor(parts: ReplicaParts, text: string, saved: SavedRevision | null, now: Instant) {
@@ -63,7 +69,8 @@ export class Transactions {
     this.#requests = new ChangeRequests(replica, loaded, this.#installer, this.#proposer);
     this.#twoStep = new TwoStepRequests(replica, loaded, this.#requests);
     this.#reencryption = new Reencryption(replica, loaded);
-    this.#legacy = new LegacyFile(replica, loaded, tasks);
+    this.#reloadCommit = new ReloadCommit(replica, loaded, this.#proposer);
+    this.#twoNodePeer = new TwoNodePeer(replica);
   }
 
   get saved(): SavedRevision {
@@ -76,6 +83,14 @@ export class Transactions {
     const { passed, revision } = this.saved;
     return head !== null && head.id === passed?.id && head.revision.number === revision.number &&
       this.#replica.contentOf(head)?.withoutQuorum === true;
+  }
+
+  /** Whether a transaction explains a difference between this node's configuration and the peer's. */
+  isInstalling(peer: NodeName): boolean {
+    const { settings, parts: { self } } = this.#replica;
+    if (undecidedEntry(settings) !== null) return true;
+    const id = committedId(settings);
+    return id !== null && [self, peer].some((node) => installOf(node).read(settings)?.id !== id);
   }
 
   /** Returns the reason for an immediate refusal, or null. */
@@ -91,7 +106,7 @@ export class Transactions {
   }
 
   noteLoaded(text: string, now: Instant): void {
-    if (!this.#installer.recognize(text)) this.#loaded.load(text, "reload", now);
+    if (!this.#installer.recognize(text)) this.#loaded.reload(text, now);
   }
 
   finishTask(result: FileResult, now: Instant): void {
@@ -102,15 +117,15 @@ export class Transactions {
   settle(written: Written | null, now: Instant): readonly TransactionEffect[] {
     for (let before = null; before !== this.#replica.settings;) {
       before = this.#replica.settings;
-      this.#loaded.settle();
       this.#reencryption.settle();
       // A node installs the committed revision before it checks a proposal that builds on it.
       this.#installer.settle(now);
-      this.#legacy.settle(now);
       this.#acceptor.settle(written, now);
       this.#proposer.settle(now);
+      this.#reloadCommit.settle(now);
     }
     this.#requests.settle();
+    this.#twoNodePeer.settle(now);
     return this.#replica.out.drain();
   }
 
@@ -131,6 +146,14 @@ export class Transactions {
         const number = entry?.revision.number ?? null;
         return { id, state, why, number, ...trials.length > 0 && { trials } };
       });
-    return { loaded: this.saved.revision, installs, changes, discarded: this.saved.discarded };
+    const [uncommitted, twoNodePeer] = [this.#reloadCommit.problem, this.#twoNodePeer.outdated];
+    return {
+      loaded: this.saved.revision,
+      installs,
+      changes,
+      discarded: this.saved.discarded,
+      ...uncommitted !== null && { uncommitted },
+      ...twoNodePeer !== null && { twoNodePeer },
+    };
   }
 }

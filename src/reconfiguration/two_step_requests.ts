@@ -3,7 +3,6 @@
  * client that never sends the second one blocks nothing. The second uses the first one's base.
  */
 import type { Instant, NodeName } from "../model/mod.ts";
-import { givenDigest, verdictsOn } from "../settings/mod.ts";
 import type { ChangeRequest, ChangeRequests } from "./change_requests.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
 import { CONCURRENT } from "./proposer.ts";
@@ -75,14 +74,7 @@ export class TwoStepRequests {
   #viewCommitted(): GivenFileView | null {
     const { settings, parts: { change } } = this.replica;
     const head = COMMITTED.read(settings);
-    if (head === null) {
-      const digest = givenDigest(settings);
-      return digest === null ? null : {
-        digest,
-        verdicts: [...verdictsOn(digest, settings)]
-          .map(([node, { word, why }]) => ({ node, word, why })),
-      };
-    }
+    if (head === null) return null;
     const verdicts = change.inForce.order.flatMap((node): GivenFileView["verdicts"] => {
       const install = installOf(node).read(settings);
       if (install?.id !== head.id) return [];

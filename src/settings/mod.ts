@@ -14,14 +14,6 @@ export {
 } from "./attributes.ts";
 export { amendBan, banKey, bansIn, setBan } from "./bans.ts";
 export {
-  appliedFile,
-  givenDigest,
-  givenFile,
-  giveVerdict,
-  verdictsOn,
-  withdrawFile,
-} from "./distributed_file.ts";
-export {
   currentExemptionOf,
   exemptionOf,
   exemptionRevision,

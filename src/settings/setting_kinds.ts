@@ -128,16 +128,6 @@ const wishInWords = (key: string): string => {
 
 const isNow = (text: string | null): string => text === null ? "is no longer set" : `is ${text}`;
 
-const VERDICTS = ["can", "cannot", "has"] as const;
-
-/** What a node says of a file that was given to all: it can take it, it cannot, or it has taken it. */
-export interface Verdict {
-  readonly digest: string;
-  readonly word: typeof VERDICTS[number];
-  /** Why it cannot; else empty. */
-  readonly why: string;
-}
-
 export const KINDS = {
   standby: new SettingKind<[NodeName], boolean>(
     "standby/NODE",
@@ -246,37 +236,6 @@ export const KINDS = {
   ),
   /** See `reconfiguration/records.ts`. */
   revision: new SettingKind<[string], string>("revision/RECORD", TEXT, () => null),
-  /** See `distributed_file.ts` for the next four. The value: the file's digest, and its number of pieces. */
-  given: new SettingKind<[], readonly [string, number]>(
-    "given",
-    {
-      write: ([digest, pieces]) => `${digest} ${pieces}`,
-      read: (text) => {
-        const [, digest, pieces] = /^([0-9a-f]{16}) (\d{1,4})$/.exec(text) ?? [];
-        return digest === undefined ? null : [digest, Number(pieces)];
-      },
-    },
-    () => null,
-  ),
-  givenText: new SettingKind<[string], string>("givenText/NUMBER", TEXT, () => null),
-  verdict: new SettingKind<[NodeName], Verdict>(
-    "verdict/NODE",
-    {
-      write: ({ digest, word, why }) => [digest, word, ...why === "" ? [] : [why]].join(" "),
-      read: (text) => {
-        const [, digest, said, why = ""] = /^(\S+) (\S+)(?: (.*))?$/s.exec(text) ?? [];
-        const word = VERDICTS.find((one) => one === said);
-        return digest === undefined || word === undefined ? null : { digest, word, why };
-      },
-    },
-    () => null,
-  ),
-  /** The value: the file's digest. */
-  applied: new SettingKind<[], string>(
-    "applied",
-    TEXT,
-    (text) => text === null ? null : "cluster.toml is replaced on all nodes",
-  ),
   /** What agents keep in the configuration of the whole cluster. */
   property: new SettingKind<[string], string>(
     "property/NAME",
@@ -291,5 +250,7 @@ export function describeSetting(key: string, text: string | null): string | null
     const said = kind.describe(key, text);
     if (said !== undefined) return said;
   }
+  // Release 0.1.0 distributed cluster.toml in these settings, and saved states still contain them.
+  if (/^(given|givenText|verdict|applied)(\/|$)/.test(key)) return null;
   return `${key} (a setting of a newer hb version) is ${text ?? "not set"}`;
 }

@@ -27,6 +27,8 @@ export interface StatusDocument {
   readonly addressRepairs?: Readonly<Record<string, number>>;
   /** Installed files that the daemon on `madeBy` refused to load. Absent in older versions. */
   readonly rejected?: readonly RejectedFile[];
+  /** Whether cluster.toml on `madeBy` differs from the loaded text. Absent in older versions. */
+  readonly hasUnloadedFile?: boolean;
   /** Null or absent: there is no arbiter, or `madeBy` could not check it. */
   readonly arbiterWriteCheck?: ArbiterWriteCheck | null;
   /** Null: not assessed yet. Absent in Heartbeat 3 mode and in older versions. */

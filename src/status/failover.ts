@@ -6,7 +6,7 @@ import {
   type NodeView,
   type UnitFailover,
 } from "../node/mod.ts";
-import { notice, type StatusDocument, type Warning, warning } from "./document.ts";
+import { critical, notice, type StatusDocument, type Warning, warning } from "./document.ts";
 import type { Sample } from "./exposition.ts";
 import { count, listFew } from "./format.ts";
 import { isVerified } from "./readiness.ts";
@@ -37,13 +37,22 @@ export function warnOfFailover(document: StatusDocument): readonly Warning[] {
   const rest = groups.slice(MAX_WARNINGS).flatMap(([, entries]) => entries);
   return [
     ...groups.slice(0, MAX_WARNINGS).map(([why, entries]) =>
-      `Failover not possible: ${listFew(unitsOf(entries))} would be down ${why}`
+      warnOf(entries, `Failover not possible: ${listFew(unitsOf(entries))} would be down ${why}`)
     ),
-    ...rest.length === 0 ? [] : [
+    ...rest.length === 0 ? [] : [warnOf(
+      rest,
       `Failover not possible for ${count(unitsOf(rest).length, "more resource")}; see: ` +
-      "hb status --json",
-    ],
-  ].map(warning);
+        "hb status --json",
+    )],
+  ];
+}
+
+/** A configuration mismatch is critical, because it blocks the failover although all nodes are healthy. */
+function warnOf(entries: readonly UnitFailover[], text: string): Warning {
+  const isBlockedByConfig = entries.some(({ state, obstacles }) =>
+    state === "impossible" && obstacles.some(({ isConfigMismatch }) => isConfigMismatch)
+  );
+  return isBlockedByConfig ? critical(text) : warning(text);
 }
 
 const unitsOf = (entries: readonly UnitFailover[]): readonly string[] => [

@@ -13,6 +13,14 @@ const TEXTS: Readonly<Record<RejectedFile, (node: string) => string>> = {
     "running. Fix the cause that the log shows, then run: systemctl reload hb",
 };
 
+const describeUnloaded = (node: string): string =>
+  `Configuration file not loaded on ${node}: cluster.toml has changed since the last reload, and ` +
+  "the next start of hb would use it. Review it with hb config diff, then run: systemctl reload hb";
+
 export const warnOfRejectedFiles = (
-  { rejected = [], madeBy }: StatusDocument,
-): readonly Warning[] => rejected.map((file) => warning(TEXTS[file](madeBy)));
+  { rejected = [], hasUnloadedFile, madeBy }: StatusDocument,
+): readonly Warning[] =>
+  [
+    ...rejected.map((file) => TEXTS[file](madeBy)),
+    ...hasUnloadedFile && !rejected.includes("configuration") ? [describeUnloaded(madeBy)] : [],
+  ].map(warning);

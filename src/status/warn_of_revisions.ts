@@ -1,19 +1,30 @@
-/** Warnings about committed configuration revisions that a node does not use. */
+/** Warnings about configuration revisions that have not reached all nodes. */
+import type { NodeName } from "../model/mod.ts";
 import type { Snapshot } from "../node/mod.ts";
-import { type Warning, warning } from "./document.ts";
+import { notice, type Warning, warning } from "./document.ts";
+import { isUp } from "./standing.ts";
 
 export const describeFork = (number: number, backup: string): string =>
   `Configuration change discarded: revision ${number} conflicts with a change that was made in ` +
   `another partition. This node saved it as cluster.toml${backup}. Compare the files and repeat ` +
   "the change if you need it";
 
-export function warnOfRevisions({ revisions }: Snapshot): readonly Warning[] {
+const describeTwoNodePeer = (peer: NodeName): string =>
+  `Split brain possible: ${peer} still has the two-node configuration, so it can start resources ` +
+  `alone if it boots in a network partition. Start hb on ${peer} while it can reach the cluster`;
+
+export function warnOfRevisions({ revisions, nodes }: Snapshot): readonly Warning[] {
   if (revisions === undefined) return [];
-  const { installs, discarded } = revisions;
-  return [
+  const { loaded, installs, discarded, uncommitted, twoNodePeer } = revisions;
+  const warnings = [
+    ...twoNodePeer === undefined ? [] : [describeTwoNodePeer(twoNodePeer)],
     ...installs.filter(({ state }) => state === "failed").map(({ node, number, why }) =>
       `Configuration revision ${number} not installed on ${node}: ${why}`
     ),
     ...discarded === null ? [] : [describeFork(discarded.number, discarded.backup)],
   ].map(warning);
+  if (uncommitted === undefined) return warnings;
+  const text = `Configuration revision ${loaded.number} not committed, so offline nodes will not ` +
+    `receive it: ${uncommitted}`;
+  return [...warnings, nodes.every(isUp) ? notice(text) : warning(text)];
 }

@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { userWords } from "../../src/io/facts/host.ts";
 import { request } from "../../src/io/mod.ts";
-import type { StatusDocument } from "../../src/status/mod.ts";
+import { nagios, type StatusDocument } from "../../src/status/mod.ts";
 import { CONFIG, ending, inRoom, runs, saidBy } from "./daemon_room.ts";
 
 inRoom(
@@ -127,3 +127,13 @@ inRoom(
     assertEquals(await call("crm_node", "-l"), " [102]", "nobody answers");
   },
 );
+
+inRoom("a file that is changed but not loaded is a warning until the reload", async (room) => {
+  const child = room.start();
+  const isWarned = (status: StatusDocument) => /file not loaded on n1/.test(nagios(status).line);
+  assert(!isWarned(await room.until("the resource runs", runs)));
+  await room.write(`${CONFIG}# A change.\n`);
+  assertEquals(nagios(await room.until("the status warns", isWarned)).code, 1);
+  child.kill("SIGHUP");
+  await room.until("the warning ends", (status) => !isWarned(status));
+});

@@ -336,7 +336,7 @@ Deno.test("the status says whom a change waits for; nobody is told that files di
   }
 });
 
-Deno.test("who was away while the others changed says that they have left it behind", () => {
+Deno.test("a node that missed a quorum change is outdated until it can install the file", () => {
   const cast = new Cast({ nodes: 3, ...WEB });
   const { rig, others: [away, stays], holder } = cast;
   rig.tell(away!, { kind: "leave" });
@@ -346,9 +346,15 @@ Deno.test("who was away while the others changed says that they have left it beh
   rig.run(10_000);
   assert(cast.isInForce(file, holder, stays!));
   rig.host(away!).file = cast.config;
+  rig.host(away!).isConfigReadOnly = true;
   rig.start(away!);
   rig.run(10_000);
   const { config, nodes } = rig.daemons.get(away!)!.node.snapshot(rig.now);
   assertEquals(config, { outdated: true, next: null, keyless: [] });
   assertEquals(nodes.filter(({ sameTerms }) => sameTerms === false).length, 2);
+  rig.host(away!).isConfigReadOnly = false;
+  rig.run(10_000);
+  assert(cast.isInForce(rig.host(away!).file!, away!));
+  const after = rig.daemons.get(away!)!.node.snapshot(rig.now);
+  assertEquals([after.config.outdated, after.quorum.votes], [false, 3]);
 });

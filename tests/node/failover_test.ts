@@ -340,3 +340,21 @@ Deno.test("only a lasting change of failover readiness raises an alert, and its 
   assertEquals(alerts(true, 30), ["web failover 1"]);
   assertEquals(alerts(false, 30), ["web failover 0"]);
 });
+
+for (const nodes of [2, 3]) {
+  Deno.test(`a standby of ${nodes} nodes that lacks the resource's definition is critical`, () => {
+    const rig = cluster({ nodes, alone: ["db"] });
+    const dc = engineOf(rig, n1).snapshot(rig.now).coordinator!;
+    const stale = rig.names.find((name) => name !== dc)!;
+    assert(rig.runsOn(dc).includes("db"));
+    const { config } = rig;
+    rig.reload(stale, { ...config, resources: config.resources.filter(({ id }) => id !== "db") });
+    rig.run(5000);
+    const { code, line } = nagios(status(rig, dc));
+    assertEquals(code, 2, line);
+    assertMatch(
+      line,
+      RegExp(`db would be down if ${dc} failed, because ${stale} has a different conf`),
+    );
+  });
+}

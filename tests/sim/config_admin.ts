@@ -211,8 +211,6 @@ export class ConfigAdmin {
     const host = cluster.host(node);
     host.hasStagedFile = false;
     if (stale) host.file = cluster.config;
-    // hb does not distribute a file that was loaded from disk.
-    if (stale && this.#edits.size > 0) this.#mayConflict = true;
     cluster.onHost(node, downtime, () => cluster.start(node));
   }
 

@@ -59,6 +59,7 @@ import { withTools } from "../http/tool_endpoint.ts";
 import { repairs } from "../vip/vip.ts";
 import { Succession } from "./succession.ts";
 import { Surroundings } from "./surroundings.ts";
+import { UnloadedFile } from "./unloaded_file.ts";
 
 /** EX_SOFTWARE of sysexits(3): the engine has a bug. */
 export const BUG = 70;
@@ -81,6 +82,7 @@ export class Daemon {
   readonly #chronicle: Chronicle;
   readonly #history: ConfigHistory;
   readonly #reloader: Reloader;
+  readonly #unloadedFile: UnloadedFile;
   readonly #events = new MassEventLog((level, text) => {
     this.#logger[level](text);
     if (level !== "debug") notify("STATUS", text);
@@ -184,6 +186,7 @@ export class Daemon {
       upgrade: (beforeExec) => this.#upgrade(beforeExec),
       load: (files) => this.#load(files),
     });
+    this.#unloadedFile = new UnloadedFile(options.config, () => this.files.text);
     const engine = makeEngine({
       resumed,
       text,
@@ -293,6 +296,7 @@ export class Daemon {
     this.#notifier.configure(this.#config);
     this.#external?.configure(this.#config);
     this.#failover?.start();
+    this.#unloadedFile.start();
     this.#chronicle.follow(() => this.#driver.snapshot());
     feedSystemdWatchdog(() => this.#driver.turnedAgo() < this.#config.deadtime);
     await this.#configureStatus(this.#config);
@@ -346,6 +350,7 @@ export class Daemon {
       addressRepairs: Object.fromEntries(repairs.counts),
       programs: this.#around.programs,
       rejected: this.#reloader.rejected,
+      hasUnloadedFile: this.#unloadedFile.exists,
       ...this.#failover && { failover: this.#failover.view },
       arbiterWriteCheck: this.#around.arbiterWrites.result,
     };
@@ -452,6 +457,7 @@ export class Daemon {
   async #finish(code: ExitCode): Promise<void> {
     this.#external?.close();
     this.#failover?.close();
+    this.#unloadedFile.close();
     this.#events.flush();
     this.#chronicle.close();
     await this.#configured;

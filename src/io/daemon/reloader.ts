@@ -48,15 +48,18 @@ export class Reloader {
     return this.#enqueue(async () => {
       const requests = this.#requests.pending();
       const before = this.#loaded;
-      if (await this.#run() !== null) this.#rejected.add("configuration");
+      if (await this.#run({ mayUpgrade: true }) !== null) this.#rejected.add("configuration");
       this.#warnOfUntriedChecks(before);
       this.#requests.answer(requests, this.#rejected.size === 0);
     });
   }
 
-  /** Loads a file from `hb apply`. A problem is not recorded: the caller restores the previous file. */
+  /**
+   * Loads the file of a transaction. It keeps the executable, because all nodes would otherwise
+   * upgrade at once. A problem is not recorded: the caller restores the previous file.
+   */
   apply(): Promise<string | null> {
-    return this.#enqueue(() => this.#run());
+    return this.#enqueue(() => this.#run({ mayUpgrade: false }));
   }
 
   /** One node cannot refuse a file that the others load separately, so a reload tries no check. */
@@ -77,10 +80,10 @@ export class Reloader {
   }
 
   /** @returns null if the configuration was loaded, else the problem. */
-  async #run(): Promise<string | null> {
+  async #run({ mayUpgrade }: { readonly mayUpgrade: boolean }): Promise<string | null> {
     notify("RELOADING");
     this.target.logger().reopen();
-    await this.#upgrade();
+    if (mayUpgrade) await this.#upgrade();
     const problem = await this.#load();
     if (problem === null) this.#rejected.delete("configuration");
     notify("READY");

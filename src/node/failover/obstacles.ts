@@ -29,6 +29,7 @@ export function exclusionOf(
   objection: Reason | null,
   bans: readonly ResourceBan[],
 ): FailoverObstacle | null {
+  if (objection?.kind === "otherConfig") return configMismatch(node, reasonText(objection));
   const remedy = objection && remedyFor(objection);
   if (remedy !== null) return { node, reason: reasonText(objection as Reason), remedy };
   const names: readonly (string | undefined)[] = [unit.name, unit.clone?.of];
@@ -41,6 +42,13 @@ export function exclusionOf(
     : { node, reason: describeBan(ban.resource, ban), remedy: `run: ${clearCommand(ban)}` };
 }
 
+const configMismatch = (node: NodeName | null, reason: string): FailoverObstacle => ({
+  node,
+  reason,
+  remedy: "make the cluster.toml files identical",
+  isConfigMismatch: true,
+});
+
 const cleanup = (resource: string, node: NodeName): string =>
   `fix the cause, then run: hb cleanup ${resource} --node ${node}`;
 
@@ -49,8 +57,6 @@ function remedyFor(objection: Reason): string | null {
     case "failures":
     case "cannotRun":
       return cleanup(objection.resource, objection.node);
-    case "otherConfig":
-      return "make the cluster.toml files identical";
     case "standing": {
       const { node, standing } = objection;
       if (standing === "standby") return `run: hb online ${node}`;
@@ -106,11 +112,19 @@ export function refusalOf(
 }
 
 /** @param blocked the planner's reason, if it has one. */
-export const unexplained = (lost: NodeName, blocked: Reason | undefined): FailoverObstacle => ({
-  node: null,
-  reason: blocked === undefined ? "the constraints allow no other node" : reasonText(blocked),
-  remedy: simulate(lost),
-});
+export function unexplained(lost: NodeName, blocked: Reason | undefined): FailoverObstacle {
+  if (blocked?.kind === "notConfigured") {
+    const { node, resource } = blocked;
+    return configMismatch(
+      null,
+      `${node} has a different configuration and cannot probe ${resource}`,
+    );
+  }
+  const reason = blocked === undefined
+    ? "the constraints allow no other node"
+    : reasonText(blocked);
+  return { node: null, reason, remedy: simulate(lost) };
+}
 
 const simulate = (lost: NodeName): string => `for details, run: hb simulate --node-down ${lost}`;
 

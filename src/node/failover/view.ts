@@ -32,4 +32,6 @@ export interface FailoverObstacle {
   readonly reason: string;
   /** A clause that usually ends with a command. */
   readonly remedy: string;
+  /** Present if the obstacle is a node whose cluster.toml lacks the resource. */
+  readonly isConfigMismatch?: true;
 }
