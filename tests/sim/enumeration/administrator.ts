@@ -45,8 +45,8 @@ export class Administrator {
   readonly entries = new Map<string, Entry>();
   /** The last acknowledged configuration. */
   contents: Contents;
-  /** True if a configuration change has failed, but can still take effect. */
-  isChangeInDoubt = false;
+  /** The configurations whose change has failed, but can still take effect. */
+  readonly inDoubt: Contents[] = [];
   /** Called after each acknowledged change. */
   onAcknowledged: (what: "setting" | "configuration") => void = () => {};
   /** Called after an acknowledged `hb fence confirm`. */
@@ -126,11 +126,10 @@ export class Administrator {
     site.waitUntil(() => stateIs("committed", "refused", "conflict"), COMMAND_TIMEOUT);
     if (stateIs("refused", "conflict")) return false;
     const isActive = (): boolean =>
-      contentsOf(site.fileOn(at)).nodes.length === site.statusOn(at)?.nodes.length &&
       site.fileOn(at) === fileWith(contents) && site.statusOn(at)?.config.next === null;
     if (stateIs("committed") && site.waitUntil(isActive, COMMAND_TIMEOUT)) {
       this.#acknowledge(contents);
-    } else this.isChangeInDoubt = true;
+    } else this.inDoubt.push(contents);
     return true;
   }
 
@@ -143,7 +142,7 @@ export class Administrator {
     for (const name of targets) site.cluster.reload(name, file);
     site.cluster.run(COMMAND_TIMEOUT / 10);
     if (targets.length === connected.length) this.#acknowledge(contents);
-    else this.isChangeInDoubt = true;
+    else this.inDoubt.push(contents);
   }
 
   #acknowledge(contents: Contents): void {

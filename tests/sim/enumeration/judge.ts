@@ -8,6 +8,7 @@
  */
 import type { Operation, Outcome } from "../../../src/agent/mod.ts";
 import { type Fault as TableFault, promisesOf } from "../../../src/config/mod.ts";
+import { isPair } from "../../../src/membership/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../../src/model/mod.ts";
 import type { Effect } from "../../../src/node/mod.ts";
 import type { Fault } from "../fault.ts";
@@ -15,7 +16,7 @@ import { has } from "../files.ts";
 import { HarmWatch } from "../harm.ts";
 import { Violation } from "../violation.ts";
 import { type Administrator, isOnIn, MAINTENANCE, nameOf, UNMANAGE } from "./administrator.ts";
-import { contentsOf, DB, DEADTIME, editOf, HOSTS } from "./shapes.ts";
+import { contentsOf, DB, DEADTIME, editOf, fileWith, HOSTS } from "./shapes.ts";
 import { MAKE, type Site, WEATHER } from "./site.ts";
 
 /** The time that hb may need beyond the wait after each step. */
@@ -62,6 +63,7 @@ export class Judge {
     };
     admin.onConfirmed = (node) => {
       this.#mayRun.delete(node);
+      if (site.absent.length === 1) this.#waiting.clear();
       this.#noteOff(node);
     };
     admin.onAcknowledged = (what) => {
@@ -172,9 +174,9 @@ export class Judge {
 
   /** Names the acknowledged change that forbids a start or stop, or returns null. */
   #changeAgainst(node: NodeName, { action, resource }: Operation): string | null {
-    const { admin, site } = this;
-    // A node that is cut off stops its resources unless a quorum has its exemption.
-    if (action === "stop" && (!site.connected.includes(node) || !site.hasVotes)) return null;
+    const { admin } = this;
+    // A node that has missed the setting stops its resources when it loses its lease.
+    if (action === "stop" && this.#uninformed.has(node)) return null;
     const kinds = action === "start" ? ["maintenance", "ban", "standby"] as const : [];
     const setting = [MAINTENANCE, UNMANAGE, ...kinds.map((kind) => ({ kind, node }))]
       .find((each) => admin.isOn(each));
@@ -185,9 +187,9 @@ export class Judge {
   #isWindowOpen(): boolean {
     const { site } = this;
     return this.#hasRunUninformed ||= this.#uninformed.values().some((name) => {
-      const { nodes } = contentsOf(site.fileOn(name));
-      return site.isUp(name) && nodes.length === 2 &&
-        nodes.some((each) => !site.isUp(each) || site.isolated.has(each));
+      const file = site.fileOn(name);
+      return site.isUp(name) && isPair(file) && !(file.waitForAll && this.#waiting.has(name)) &&
+        file.nodes.some((each) => !site.isUp(each.name) || site.isolated.has(each.name));
     });
   }
 
@@ -207,7 +209,10 @@ export class Judge {
     const voters = connected.filter((name) =>
       connected.every((peer) => has(site.fileOn(name), peer))
     );
-    if (voters.length < site.members.length - 1 || admin.isChangeInDoubt) return false;
+    const isMembershipInDoubt = admin.inDoubt.some(({ nodes }) =>
+      nodes.length !== site.members.length
+    );
+    if (voters.length < site.members.length - 1 || isMembershipInDoubt) return false;
     if (config.waitForAll && connected.every((name) => this.#waiting.has(name))) return false;
     const isBlocking = (name: NodeName): boolean =>
       site.runners.includes(name) &&
@@ -218,7 +223,8 @@ export class Judge {
 
   #isEligible(node: NodeName): boolean {
     const { site, admin } = this;
-    const cannotInstall = site.isFull(node) && site.fileOn(node) !== site.config;
+    const cannotInstall = site.isFull(node) &&
+      [admin.contents, ...admin.inDoubt].some((each) => site.fileOn(node) !== fileWith(each));
     return site.runners.includes(node) && !this.#isPausedOn(node) && !cannotInstall &&
       !(["ban", "standby"] as const).some((kind) => admin.mayBeOn({ kind, node }));
   }
@@ -233,8 +239,10 @@ export class Judge {
         if (on === null || isRemoved || isOnIn(status, setting) === on) continue;
         return `${name} lacks the acknowledged ${on ? "" : "end of "}${nameOf(setting)}`;
       }
-      if (this.#mayHaveForked || admin.isChangeInDoubt) continue;
-      if (site.fileOn(name) !== site.config) return `${name} lacks the acknowledged configuration`;
+      const isCurrent = [admin.contents, ...admin.inDoubt].map(fileWith).includes(
+        site.fileOn(name),
+      );
+      if (!isCurrent && !this.#mayHaveForked) return `${name} lacks the acknowledged configuration`;
     }
     return null;
   }

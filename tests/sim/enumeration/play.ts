@@ -9,8 +9,9 @@ import { type Contents, DEADTIME, INITDEAD } from "./shapes.ts";
 import { Site } from "./site.ts";
 import { type Step, stepsFor } from "./steps.ts";
 
-/** The wait after a step if all nodes are connected, and if one is absent. */
-const SHORT_WAIT: Millis = 2000;
+/** The waits after a command, after another step, and if only timeouts can reveal an absent node. */
+const COMMAND_WAIT: Millis = 1000;
+const SHORT_WAIT: Millis = DEADTIME / 2;
 const LONG_WAIT: Millis = INITDEAD + DEADTIME / 2;
 
 /** Selects the next step by its name, or returns undefined to end the sequence. */
@@ -32,12 +33,14 @@ export function play(shape: Contents, choose: Choose, telling = false): Played {
   const steps: string[] = [];
   let next: readonly string[] = [];
   const violation = attempt(() => {
-    run.perform("boot", () => run.site.members.forEach((name) => run.site.start(name)));
+    run.perform("boot", "return", () => {
+      for (const name of run.site.members) run.site.start(name);
+    });
     for (;;) {
       const options = stepsFor(run.site, run.admin);
       const name = choose(namesOf(options), steps.length);
       if (name === undefined) {
-        next = namesOf(byRole(run.site, options));
+        next = namesOf(byRole(run.site, options, steps.at(-1)));
         return run.finish();
       }
       const step = options.find((each) => each.name === name);
@@ -64,18 +67,19 @@ class Sequence {
     this.#judge = new Judge(this.site, this.admin);
   }
 
-  take({ name, run }: Step): void {
-    if (/^(stop|reboot|crash|hang|partition|power-loss)/.test(name)) this.#judge.forgetOffNodes();
-    this.perform(name, run);
+  take(step: Step): void {
+    if (step.kind === "loss") this.#judge.forgetOffNodes();
+    const { site } = this;
+    site.cluster.note("step", step.name);
+    this.#judge.beforeStep();
+    step.run();
+    const wait = site.absent.length === 0 ? SHORT_WAIT : LONG_WAIT;
+    site.cluster.run(step.kind === "command" ? COMMAND_WAIT : wait);
+    this.#judge.afterStep();
   }
 
-  perform(name: string, run: () => void): void {
-    const { site } = this;
-    site.cluster.note("step", name);
-    this.#judge.beforeStep();
-    run();
-    site.cluster.run(site.absent.length === 0 ? SHORT_WAIT : LONG_WAIT);
-    this.#judge.afterStep();
+  perform(name: string, kind: Step["kind"], run: () => void): void {
+    this.take({ name, kind, node: null, run });
   }
 
   /** The other nodes return before the lost one, so that their knowledge decides the takeover. */
@@ -85,12 +89,15 @@ class Sequence {
     const isAway = (name: NodeName): boolean => !site.isUp(name) || site.isolated.has(name);
     const others = (): readonly NodeName[] =>
       site.members.filter((name) => name !== lost && isAway(name));
-    this.#judge.forgetOffNodes();
-    if (lost !== undefined) this.perform(`lose ${lost}`, () => this.#lose(lost));
+    if (lost !== undefined) this.perform(`lose ${lost}`, "loss", () => this.#lose(lost));
     if (others().length > 0) {
-      this.perform("the other nodes return", () => others().forEach((name) => this.#revive(name)));
+      this.perform(
+        "the other nodes return",
+        "return",
+        () => others().forEach((name) => this.#revive(name)),
+      );
     }
-    this.perform("repair", () => {
+    this.perform("repair", "return", () => {
       for (const name of site.members) site.setFull(name, false);
       for (const name of site.members) this.#revive(name);
     });
@@ -100,7 +107,11 @@ class Sequence {
         (one.kind === "maintenance" || one.kind === "unmanage") && admin.mayBeOn(one)
       );
     if (paused.length > 0) {
-      this.perform("maintenance ends", () => paused.forEach((one) => admin.set(one, false)));
+      this.perform(
+        "maintenance ends",
+        "command",
+        () => paused.forEach((one) => admin.set(one, false)),
+      );
     }
     this.#judge.checkPlacement();
   }

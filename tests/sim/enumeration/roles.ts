@@ -33,7 +33,12 @@ const TARGETS: Readonly<Record<string, readonly Role[]>> = {
   "power-loss": [],
 };
 
-export function byRole(site: Site, steps: readonly Step[]): readonly Step[] {
+/** @param last the name of the previous step. */
+export function byRole(
+  site: Site,
+  steps: readonly Step[],
+  last: string | undefined,
+): readonly Step[] {
   const up = site.members.filter((name) => site.isUp(name));
   const active = up.find((name) => site.active.includes(name)) ?? up[0];
   const others = up.filter((name) => name !== active);
@@ -45,6 +50,8 @@ export function byRole(site: Site, steps: readonly Step[]): readonly Step[] {
     behind: site.absent[0] ?? peer,
   };
   return steps.filter(({ name, node }) => {
+    // Nothing was written to the full disk, so the pair of steps has no effect.
+    if (name === `free:${node}` && last === `fill:${node}`) return false;
     const roles = TARGETS[name.split(":")[0] ?? ""];
     return roles?.some((role) => node === null || nodes[role] === node) ?? true;
   });

@@ -1,7 +1,7 @@
 /** The steps of a sequence, and the states in which each one applies. */
 import { type NodeName, unitName } from "../../../src/model/mod.ts";
 import { NEWER } from "../versions.ts";
-import { type Administrator, MAINTENANCE, nameOf, type Switch, UNMANAGE } from "./administrator.ts";
+import { type Administrator, MAINTENANCE, type Switch, UNMANAGE } from "./administrator.ts";
 import { DB, DEADTIME, HOSTS } from "./shapes.ts";
 import type { Site } from "./site.ts";
 
@@ -10,11 +10,19 @@ export interface Step {
   readonly name: string;
   /** The node that the step singles out. */
   readonly node: NodeName | null;
+  /** loss: a node leaves or fails. return: a node or a daemon comes back. */
+  readonly kind: "loss" | "return" | "command";
   readonly run: () => void;
 }
 
-const stepIf = (applies: boolean, verb: string, node: NodeName | null, run: () => void): Step[] =>
-  applies ? [{ name: node === null ? verb : `${verb}:${node}`, node, run }] : [];
+const stepOfKind =
+  (kind: Step["kind"]) =>
+  (applies: boolean, verb: string, node: NodeName | null, run: () => void): Step[] =>
+    applies ? [{ name: node === null ? verb : `${verb}:${node}`, node, kind, run }] : [];
+
+const lossIf = stepOfKind("loss");
+const returnIf = stepOfKind("return");
+const commandIf = stepOfKind("command");
 
 /** The steps that apply now. */
 export function stepsFor(site: Site, admin: Administrator): readonly Step[] {
@@ -38,18 +46,18 @@ function hostSteps(site: Site, admin: Administrator, node: NodeName): readonly S
     site.start(node);
   };
   return [
-    ...stepIf(isUp, "stop", node, () => site.stop(node)),
-    ...stepIf(!cluster.daemons.has(node), "start", node, () => site.start(node)),
-    ...stepIf(isUp, "restart", node, () => site.restart(node)),
-    ...stepIf(isUp, "reboot", node, reboot),
-    ...stepIf(isUp, "crash", node, () => site.crash(node)),
-    ...stepIf(isUp, "hang", node, () => site.hang(node)),
-    ...stepIf(site.isHung(node), "resume", node, () => site.resume(node)),
-    ...stepIf(isUp && site.isolated.size === 0, "partition", node, () => site.isolate(node)),
-    ...stepIf(site.isolated.has(node), "heal", node, () => site.heal(node)),
-    ...stepIf(!site.isFull(node), "fill", node, () => site.setFull(node, true)),
-    ...stepIf(site.isFull(node), "free", node, () => site.setFull(node, false)),
-    ...stepIf(isOff && site.connected.length > 0, "confirm", node, () => admin.confirmOff(node)),
+    ...lossIf(isUp, "stop", node, () => site.stop(node)),
+    ...returnIf(!cluster.daemons.has(node), "start", node, () => site.start(node)),
+    ...returnIf(isUp, "restart", node, () => site.restart(node)),
+    ...lossIf(isUp, "reboot", node, reboot),
+    ...lossIf(isUp, "crash", node, () => site.crash(node)),
+    ...lossIf(isUp, "hang", node, () => site.hang(node)),
+    ...returnIf(site.isHung(node), "resume", node, () => site.resume(node)),
+    ...lossIf(isUp && site.isolated.size === 0, "partition", node, () => site.isolate(node)),
+    ...returnIf(site.isolated.has(node), "heal", node, () => site.heal(node)),
+    ...commandIf(!site.isFull(node), "fill", node, () => site.setFull(node, true)),
+    ...commandIf(site.isFull(node), "free", node, () => site.setFull(node, false)),
+    ...commandIf(isOff && site.connected.length > 0, "confirm", node, () => admin.confirmOff(node)),
   ];
 }
 
@@ -69,8 +77,8 @@ function siteSteps(site: Site): readonly Step[] {
     for (const name of up) site.start(name);
   };
   return [
-    ...stepIf(old.length > 0, "upgrade", null, upgrade),
-    ...stepIf(up.length > 0, "power-loss", null, powerLoss),
+    ...returnIf(old.length > 0, "upgrade", null, upgrade),
+    ...lossIf(up.length > 0, "power-loss", null, powerLoss),
   ];
 }
 
@@ -80,8 +88,8 @@ function settingSteps(site: Site, admin: Administrator): readonly Step[] {
   const { active, absent, runners } = site;
   const toggle = (setting: Switch, mayBegin: boolean): Step[] => {
     const on = !admin.mayBeOn(setting);
-    const name = `${on ? "" : "end-"}${nameOf(setting)}`;
-    return on && !mayBegin ? [] : [{ name, node: setting.node, run: () => admin.set(setting, on) }];
+    const verb = on ? setting.kind : `end-${setting.kind}`;
+    return commandIf(mayBegin || !on, verb, setting.node, () => admin.set(setting, on));
   };
   const all = runners.map(maintenanceOf);
   const isAllOn = all.every((setting) => admin.mayBeOn(setting));
@@ -89,7 +97,7 @@ function settingSteps(site: Site, admin: Administrator): readonly Step[] {
   return [
     ...toggle(MAINTENANCE, true),
     ...toggle(UNMANAGE, true),
-    ...stepIf(true, `${isAllOn ? "end-" : ""}maintenance:all`, null, toggleAll),
+    ...commandIf(true, `${isAllOn ? "end-" : ""}maintenance:all`, null, toggleAll),
     ...runners.flatMap((node) => [
       ...toggle(maintenanceOf(node), active.includes(node)),
       ...toggle({ kind: "standby", node }, active.includes(node)),
@@ -111,8 +119,13 @@ function moveSteps(site: Site, admin: Administrator): readonly Step[] {
       cluster.host(to).running.add(DB);
     };
     return [
-      ...stepIf(!isPaused, "move", to, () => admin.ask({ kind: "move", unit: unitName(DB), to })),
-      ...stepIf(isPaused, "manual-move", to, moveManually),
+      ...commandIf(
+        !isPaused,
+        "move",
+        to,
+        () => admin.ask({ kind: "move", unit: unitName(DB), to }),
+      ),
+      ...commandIf(isPaused, "manual-move", to, moveManually),
     ];
   });
 }
@@ -121,8 +134,8 @@ function editSteps(site: Site, admin: Administrator): readonly Step[] {
   const edit = Math.max(...site.members.map((node) => admin.edited({}, node).edit)) + 1;
   return [
     // The command also adds fencing, because a node that misses that change can cause a split brain.
-    ...stepIf(true, "set", null, () => admin.commit(admin.edited({ edit, fencing: true }))),
-    ...stepIf(true, "copy", null, () => admin.copy({ ...admin.contents, edit })),
+    ...commandIf(true, "set", null, () => admin.commit(admin.edited({ edit, fencing: true }))),
+    ...commandIf(true, "copy", null, () => admin.copy({ ...admin.contents, edit })),
   ];
 }
 
@@ -154,8 +167,8 @@ function membershipSteps(site: Site, admin: Administrator): readonly Step[] {
     return !cluster.daemons.has(node) && view?.standing === "offline" && !view.mayRun?.length;
   };
   if (members.length < HOSTS.length) {
-    return HOSTS.flatMap((node) => stepIf(!members.includes(node), "add", node, () => add(node)));
+    return HOSTS.flatMap((node) => returnIf(!members.includes(node), "add", node, () => add(node)));
   }
   return members.filter((node) => site.shape.witness === null || node === site.shape.witness)
-    .flatMap((node) => stepIf(isRemovable(node), "remove", node, () => remove(node)));
+    .flatMap((node) => lossIf(isRemovable(node), "remove", node, () => remove(node)));
 }
