@@ -223,3 +223,10 @@ Deno.test("hb fence confirm succeeds for a node that shut down cleanly", async (
     }
   }
 });
+
+Deno.test("hb node add refuses a node that another node's fence plug is named after", async () => {
+  const more = ['[[fence]]\nname = "vms"\nagent = "fence_virsh"\nnodes = { n1 = "n1", n2 = "n3" }'];
+  const rig = Rig.settled({ ...WEB, nodes: 2, more });
+  await expect(rig, "node add n3 --yes", /^\[1\].*Wrong fence target/s, newHost(rig, n3));
+  assertEquals(members(rig), [n1, n2]);
+});
