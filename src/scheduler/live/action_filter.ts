@@ -37,7 +37,8 @@ import { operationOn, unknownOn } from "./obstacles.ts";
 import { waitsForChecks } from "./pending_checks.ts";
 import { probeAwaitedIn } from "./pending_probes.ts";
 import { followersIn, type ReadPlan } from "./read_plan.ts";
-import { isActive, lastHolderOf, type ResourceStatus, statusOn } from "./resource_status.ts";
+import { mayRunOn } from "./last_active.ts";
+import { isActive, type ResourceStatus, statusOn } from "./resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "./schedule_input.ts";
 
 export interface Filtered {
@@ -265,7 +266,7 @@ function holding(
   input: ScheduleInput,
 ): BlockReason | null {
   if (state === "unknown") {
-    return (lastHolderOf(id, input) ?? name) === name ? unknownOn(id, name) : null;
+    return mayRunOn(id, name, input) ? unknownOn(id, name) : null;
   }
   if (promotes && !promoted) return null;
   if (state === "off" && !changing) return null;

@@ -102,7 +102,7 @@ export class ActionReasons {
       return { kind: "failed", resource: id, node: name, meaning };
     }
     if (report.state === "stopped") return { kind: "notRunning", resource: id, node: name };
-    const definition = definitionOf(node, id as ResourceId, report, this.input.definitions);
+    const definition = definitionOf(id as ResourceId, report, this.input.definitions);
     return definition === "same" ? null : { kind: "redefined", resource: id };
   }
 

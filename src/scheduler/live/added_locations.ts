@@ -11,13 +11,14 @@ import {
   INFINITY,
   type NodeName,
   type NodePicture,
-  type ResourceId,
   type Role,
   type Score,
   type Unit,
 } from "../../model/mod.ts";
 import type { AimedLocation } from "../input.ts";
 import { atNode, stickinessOf } from "./configured_input.ts";
+import { lastActiveNode } from "./last_active.ts";
+import { undefinedMembers } from "./other_config.ts";
 import { isActive, statusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 import { unfencingBans } from "./unfencing.ts";
@@ -97,16 +98,16 @@ function stayInDoubt(
 function comeBack(
   { clone, members }: Unit,
   holders: readonly NodePicture[],
-  { config, lastHolders }: ScheduleInput,
+  input: ScheduleInput,
   mayMove: (id: string) => boolean,
 ): readonly AimedLocation[] {
   if (clone !== null) return [];
   return members.flatMap((member) => {
-    const node = lastHolders[member.id];
+    const node = lastActiveNode(member.id, input);
     if (node === undefined) return [];
     if (holders.some((holder) => isActive(statusOn(holder, member)))) return [];
     if (holders.length > 0 && !holders.some(({ name }) => name === node)) return [];
-    const score = stickinessOf(member, config.autoFailback, mayMove);
+    const score = stickinessOf(member, input.config.autoFailback, mayMove);
     return [atNode("last active node", member.id, node, score)];
   });
 }
@@ -139,24 +140,11 @@ function byMove(
   return role === null ? others : others.map((one) => ({ ...one, onlyIfEligible: true }));
 }
 
-/**
- * A node with another configuration runs only the resources that it knows. A new resource gets no
- * ban, because that would move its group and its colocated resources away while the nodes load the
- * file. `obstacles.ts` prevents its start on such a node.
- */
-const bansOfUnknown = ({ units, nodes, lastHolders }: ScheduleInput): readonly AimedLocation[] =>
-  nodes.flatMap((node) => {
-    const { name, sameConfig, resources } = node;
-    if (sameConfig || resources === null) return [];
-    return units.flatMap(({ members }) => {
-      const runsHere = members.some((member) => isActive(statusOn(node, member)));
-      const isEstablished = (id: ResourceId): boolean =>
-        id in lastHolders ||
-        (!runsHere && nodes.some((other) => isActive(statusOn(other, { id }))));
-      return members.filter(({ id }) => resources[id] === undefined && isEstablished(id))
-        .map(({ id }) => atNode(`${name} has a different configuration`, id, name, -INFINITY));
-    });
-  });
+const bansOfUnknown = (input: ScheduleInput): readonly AimedLocation[] =>
+  input.nodes.flatMap((node) =>
+    input.units.flatMap((unit) => undefinedMembers(unit, node, input))
+      .map((id) => atNode(`${node.name} has a different configuration`, id, node.name, -INFINITY))
+  );
 
 /**
  * Units are to run where more ping nodes are reached (Heartbeat: ipfail). Nodes that reach more get a

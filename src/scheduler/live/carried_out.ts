@@ -10,23 +10,12 @@ import type {
 } from "../../model/mod.ts";
 import type { Action, Transition } from "../transition_plan.ts";
 import { type Instance, instancesIn } from "./configured_input.ts";
+import { memoryAfter } from "./last_active.ts";
 import { isActive, type ResourceStatus, statusOn } from "./resource_status.ts";
 import type { ScheduleInput, Target } from "./schedule_input.ts";
 
 /** What is under way has ended, then these actions are done. */
 export function carriedOut(actions: readonly Action[], input: ScheduleInput): ScheduleInput {
-  const lastHolders: Record<ResourceId, NodeName> = { ...input.lastHolders };
-  const limits = new Map(
-    instancesIn(input.config).map(({ resource, limit }) => [resource.id, limit]),
-  );
-  for (const { kind, resource, node } of actions) {
-    const limit = limits.get(resource);
-    if (limit === undefined) continue;
-    const isHolder = limit.promoted > 0
-      ? kind === "promote" && limit.promoted === 1
-      : limit.active === 1 && (kind === "start" || kind === "migrate_from");
-    if (isHolder) lastHolders[resource] = node;
-  }
   const nodes = input.nodes.map((node): NodePicture => {
     if (node.resources === null) return { ...node, ordered: {} };
     const resources: Record<ResourceId, ResourceReport> = { ...node.resources };
@@ -44,7 +33,12 @@ export function carriedOut(actions: readonly Action[], input: ScheduleInput): Sc
     }
     return { ...node, resources, ordered: {} };
   });
-  return { ...input, nodes, lastHolders, moves: withDestinations(actions, input) };
+  return {
+    ...input,
+    ...memoryAfter(actions, input),
+    nodes,
+    moves: withDestinations(actions, input),
+  };
 }
 
 /**

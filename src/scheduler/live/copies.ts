@@ -19,6 +19,7 @@ import {
 } from "../../model/mod.ts";
 import { asStopped } from "./multiple_active.ts";
 import { definitionOf } from "./reported_facts.ts";
+import { lastActiveNodes } from "./last_active.ts";
 import { holdersOf, isActive, statusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
@@ -74,20 +75,21 @@ export const copiesIn = (
 
 function isGood(id: ResourceId, node: NodePicture, { definitions }: ScheduleInput): boolean {
   const report = node.resources?.[id];
-  return report !== undefined && definitionOf(node, id, report, definitions) === "same" &&
+  return report !== undefined && definitionOf(id, report, definitions) === "same" &&
     statusOn(node, { id }).state === "on";
 }
 
 /** Nothing but copies runs: where the unit is to be, else where it was started last. */
 function seatOf(
   unit: Unit,
-  { nodes, targets, lastHolders }: ScheduleInput,
+  input: ScheduleInput,
 ): NodeName | undefined {
+  const { nodes, targets } = input;
   const holders = holdersOf(unit, nodes);
   const target = targets.find((one) => one.unit === unit.name);
-  const last = new Set(unit.members.map(({ id }) => lastHolders[id]));
+  const last = lastActiveNodes(unit, input);
   return holders.find((name) => target?.nodes.has(name)) ??
-    holders.find((name) => last.has(name)) ?? holders[0];
+    holders.find((name) => last.includes(name)) ?? holders[0];
 }
 
 /** The picture as the scheduler is to see it: copies count as stopped. */

@@ -20,7 +20,8 @@ import type { BlockReason, SchedulerInput } from "../input.ts";
 import type { WorkingSet } from "../state/working_set.ts";
 import type { Blocked, FenceNeed } from "../transition_plan.ts";
 import { isFencing, type Postponed } from "./read_plan.ts";
-import { isActive, lastHolderOf, statusOn } from "./resource_status.ts";
+import { mayRunOn } from "./last_active.ts";
+import { isActive, statusOn } from "./resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "./schedule_input.ts";
 
 export interface Fencing {
@@ -52,7 +53,7 @@ export function fencingIn(input: ScheduleInput): Fencing {
   const isAwaited = (id: ResourceId, node: NodePicture): boolean => {
     const { requires, cloned } = metas.get(baseOf(id)) ?? { cloned: false };
     if (requires === "nothing" || requires === "quorum") return false;
-    return requires === "fencing" || cloned || (lastHolderOf(id, input) ?? node.name) === node.name;
+    return requires === "fencing" || cloned || mayRunOn(id, node.name, input);
   };
   return {
     isAwaited,

@@ -11,7 +11,8 @@ import { type Action, allBefore, type Blocked, type Transition } from "../transi
 import { overlappingUnits } from "./copies.ts";
 import type { LiveInput } from "./live_input.ts";
 import { followersIn } from "./read_plan.ts";
-import { isActive, lastHolderOf, statusOn } from "./resource_status.ts";
+import { mayRunOn } from "./last_active.ts";
+import { isActive, statusOn } from "./resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "./schedule_input.ts";
 
 type Rules = Pick<LiveInput, "limitOf" | "fencing">;
@@ -90,6 +91,6 @@ function mayConflict(
 ): boolean {
   if (node.standing === "unclean") return fencing.isAwaited(resource, node);
   const status = statusOn(node, { id: resource });
-  if (status.state === "unknown") return (lastHolderOf(resource, input) ?? node.name) === node.name;
+  if (status.state === "unknown") return mayRunOn(resource, node.name, input);
   return kind === "promote" ? status.promoted : isActive(status) && !mayOverlap;
 }

@@ -17,6 +17,7 @@ import { type LiveInput, liveInput, withMonitors } from "./live_input.ts";
 import { withPassedChecks } from "./pending_checks.ts";
 import { conformToPlan, prependFencing } from "./plan_graph.ts";
 import { checkedPlan } from "./schedule.ts";
+import { lacksDefinition, withTranslatedReports } from "./other_config.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
 export interface Forecast {
@@ -59,14 +60,17 @@ export function forecast(input: ScheduleInput): Forecast {
 
 /** The current state as the scheduler describes it, including duplicate instances. */
 export const describedState = (input: ScheduleInput): SchedulerInput =>
-  withMonitors({ ...liveInput({ ...input, kept: {} }), obstacles: [] }, input);
+  withMonitors(
+    { ...liveInput(withTranslatedReports({ ...input, kept: {} })), obstacles: [] },
+    input,
+  );
 
 /** Only hypothetical nodes and resources lack a report. A reported "unknown" stays unknown. */
 function afterProbes(input: ScheduleInput): ScheduleInput {
   const ids = instancesIn(input.config).map(({ resource }) => resource.id);
   const isUnprobed = (node: NodePicture): boolean =>
-    isMember(node) && node.standing !== "witness" && node.sameConfig && node.resources !== null &&
-    ids.some((id) => node.resources?.[id] === undefined);
+    isMember(node) && node.standing !== "witness" && node.resources !== null &&
+    ids.some((id) => node.resources?.[id] === undefined && !lacksDefinition(node, id));
   if (!input.nodes.some(isUnprobed)) return input;
   const stopped = Object.fromEntries(ids.map((id) => [id, STOPPED_REPORT]));
   const nodes = input.nodes.map((node) =>

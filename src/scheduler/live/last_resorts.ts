@@ -9,6 +9,7 @@ import type { NodeName, NodePicture, ResourceId, RetryStatus } from "../../model
 import type { AimedLocation, SchedulerInput } from "../input.ts";
 import { nodesReachingFewer, nodesWithoutCable } from "./added_locations.ts";
 import { tiedTo } from "./configured_input.ts";
+import { lastActiveNode } from "./last_active.ts";
 import { isActive, statusOn } from "./resource_status.ts";
 import { cloneOf, retriesOn } from "./retries.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
@@ -58,7 +59,6 @@ function rankOf(
   node: NodePicture,
   input: ScheduleInput,
 ): number {
-  const { lastHolders } = input;
   const clone = cloneOf(id, input);
   const report = node.resources?.[id];
   const status = statusOn(node, { id });
@@ -78,7 +78,7 @@ function rankOf(
   // A starting service gets its time, but a restarted instance attracts nothing before it passes.
   if (isStarting && (clone === null || clone.meta.promotable === true)) return RANK.healthy;
   if (stage !== "waiting") return RANK.checkFailedEarlier;
-  return lastHolders[id] === node.name ? RANK.checkFailingHere : RANK.checkFailedRecently;
+  return lastActiveNode(id, input) === node.name ? RANK.checkFailingHere : RANK.checkFailedRecently;
 }
 
 /** Resources that an administrator's move, a split brain or a blocked start keeps on one node. */

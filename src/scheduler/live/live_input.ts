@@ -18,6 +18,7 @@ import {
 } from "./configured_input.ts";
 import { eachPrimitive } from "./corrected_input.ts";
 import { type Fencing, fencingIn, noQuorumIn } from "./fencing.ts";
+import { lastActiveNodes } from "./last_active.ts";
 import { lastResortsIn } from "./last_resorts.ts";
 import { withoutDuplicates } from "./multiple_active.ts";
 import { obstaclesIn } from "./obstacles.ts";
@@ -121,11 +122,12 @@ const monitorsOf = (
  * several nodes, or its node reaches fewer ping nodes, or has no cable for its address. So may all that is
  * tied to such a one.
  */
-function mayMoveIn({ config, units, nodes, moves, lastHolders }: ScheduleInput) {
+function mayMoveIn(input: ScheduleInput) {
+  const { config, units, nodes, moves } = input;
   const fewer = nodesReachingFewer(nodes);
   const moving = units.filter((unit) => {
     const holders = holdersOf(unit, nodes);
-    const last = unit.members.flatMap(({ id }) => lastHolders[id] ?? []);
+    const last = lastActiveNodes(unit, input);
     const worse = fewer.union(nodesWithoutCable(unit, nodes));
     return holders.length > 1 || [...holders, ...last].some((name) => worse.has(name));
   });
@@ -147,13 +149,14 @@ function runningFirst(
 }
 
 /** Where groups and lone resources were last, if that node could have them again. */
-function lastPlaces({ units, nodes, lastHolders }: ScheduleInput): ReadonlyMap<string, string> {
+function lastPlaces(input: ScheduleInput): ReadonlyMap<string, string> {
+  const { units, nodes } = input;
   const online = new Set(nodes.flatMap(({ name, standing }) => standing === "online" ? name : []));
   return new Map(
-    units.flatMap(({ name, clone, members }): readonly (readonly [string, string])[] => {
-      if (clone !== null) return [];
-      const [node] = members.flatMap(({ id }) => lastHolders[id] ?? []);
-      return node !== undefined && online.has(node) ? [[name, node]] : [];
+    units.flatMap((unit): readonly (readonly [string, string])[] => {
+      if (unit.clone !== null) return [];
+      const [node] = lastActiveNodes(unit, input);
+      return node !== undefined && online.has(node) ? [[unit.name, node]] : [];
     }),
   );
 }

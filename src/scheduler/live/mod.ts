@@ -8,7 +8,7 @@
  *
  * 1. `next_input` combines the cluster state with the previous plan's targets. `copies` hides the
  *    second copy of a resource that allows `overlap`, `retries` hides the fail counts whose
- *    back-off has ended, and `renames` covers a resource that a node knows under another name.
+ *    back-off has ended, and `other_config` translates the reports of nodes with another file.
  * 2. `live_input` assembles the scheduler's input:
  *    - `configured_input`: cluster.toml, with the runtime settings applied;
  *    - `reported_facts`: the role of each resource on each node, from the reports;
@@ -31,18 +31,20 @@
  *    bug.
  *
  * `schedule_input` defines the types of step 1. `resource_status` derives a resource's state on a
- * node for all stages. `suppose` applies hypothetical events to the cluster state. `forecast` runs
+ * node for all stages, and `last_active` reads the DC's memory of where it ran.
+ * `suppose` applies hypothetical events to the cluster state. `forecast` runs
  * all stages for `hb simulate` and `hb explain`, and `plan_graph` builds the graph that they print.
  * `projection` runs them for the assessment of failover readiness.
  */
 export { type Instance, instancesIn, tiedTo } from "./configured_input.ts";
 export { isPaused, retried, retryDelay } from "./cycles.ts";
 export { describedState, forecast } from "./forecast.ts";
+export { lastHolderOf } from "./last_active.ts";
 export { isMultipleActive } from "./multiple_active.ts";
 export { hasChangedOutside, type MadePlan, nextInput } from "./next_input.ts";
 export { projectInStages, type Projection } from "./projection.ts";
 export { relatedTo } from "./related_resources.ts";
-export { holdersOf, isActive, lastHolderOf, statusOn } from "./resource_status.ts";
+export { holdersOf, isActive, statusOn } from "./resource_status.ts";
 export { schedule, scheduleInStages } from "./schedule.ts";
 export { firstInput, type ScheduleInput } from "./schedule_input.ts";
 export { suppose } from "./suppose.ts";

@@ -15,7 +15,9 @@ import {
 import type { BlockReason, Obstacle } from "../input.ts";
 import type { Instance } from "./configured_input.ts";
 import { type Fencing, uncleanOn } from "./fencing.ts";
-import { lastHolderOf, type ResourceStatus, statusOn } from "./resource_status.ts";
+import { mayRunOn } from "./last_active.ts";
+import { lacksDefinition } from "./other_config.ts";
+import { type ResourceStatus, statusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 import { unfencingObstacles } from "./unfencing.ts";
 
@@ -89,11 +91,8 @@ function whyNowhere(
   input: ScheduleInput,
 ): BlockReason | null {
   if (state === "unknown") {
-    const holder = lastHolderOf(id, input) ?? node.name;
-    if (node.name !== holder) return null;
-    const lacksDefinition = isMember(node) && !node.sameConfig &&
-      node.resources?.[id] === undefined;
-    return lacksDefinition
+    if (!mayRunOn(id, node.name, input)) return null;
+    return isMember(node) && lacksDefinition(node, id)
       ? { reason: { kind: "notConfigured", resource: id, node: node.name }, passing: true }
       : unknownOn(id, node.name);
   }

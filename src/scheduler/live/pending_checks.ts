@@ -7,7 +7,9 @@ import { baseOf, checkAttribute, fileWeight, isCheckAgent } from "../../agent/mo
 import { attributesIn, type NodeName, type ResourceConfig, type Unit } from "../../model/mod.ts";
 import type { Action, ActionId, Blocked } from "../transition_plan.ts";
 import { unknownOn } from "./obstacles.ts";
-import { lastHolderOf, statusOn } from "./resource_status.ts";
+import { lastHolderOf } from "./last_active.ts";
+import { willProbe } from "./other_config.ts";
+import { statusOn } from "./resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "./schedule_input.ts";
 
 interface PendingCheck {
@@ -79,7 +81,7 @@ function pendingChecks(
   plan: readonly Action[],
   { config, nodes }: ScheduleInput,
 ): readonly PendingCheck[] {
-  const online = nodes.filter(({ standing, sameConfig }) => standing === "online" && sameConfig);
+  const online = nodes.filter((node) => node.standing === "online" && willProbe(node));
   return config.resources.filter(({ agent }) => isCheckAgent(agent)).flatMap((check) =>
     online.flatMap((node): readonly PendingCheck[] => {
       if (Object.hasOwn(node.attributes, checkAttribute(check))) return [];

@@ -4,11 +4,13 @@
  * therefore wait for the result of the probe.
  */
 import { baseOf } from "../../agent/mod.ts";
-import type { NodeName, NodePicture, ResourceId, ResourceSet, Unit } from "../../model/mod.ts";
+import type { NodeName, ResourceId, ResourceSet, Unit } from "../../model/mod.ts";
 import type { BlockReason } from "../input.ts";
 import type { Action } from "../transition_plan.ts";
 import { unknownOn } from "./obstacles.ts";
-import { isActive, lastHolderOf, statusOn } from "./resource_status.ts";
+import { mayRunOn } from "./last_active.ts";
+import { willProbe } from "./other_config.ts";
+import { isActive, statusOn } from "./resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "./schedule_input.ts";
 
 interface Probe {
@@ -59,17 +61,13 @@ function probesOf({ members, clone }: Unit, input: ScheduleInput): readonly Prob
   return members.flatMap(({ id }) => {
     const isFound = input.nodes.map((node) => statusOn(node, { id }))
       .some((status) => clone?.meta.promotable ? status.promoted : isActive(status));
-    const mayRunOn = (name: NodeName): boolean =>
-      clone !== null || (!isFound && (lastHolderOf(id, input) ?? name) === name);
+    const isCandidate = (name: NodeName): boolean =>
+      clone !== null || (!isFound && mayRunOn(id, name, input));
     return input.nodes.filter((node) =>
-      willReport(node) && statusOn(node, { id }).state === "unknown" && mayRunOn(node.name)
+      willProbe(node) && statusOn(node, { id }).state === "unknown" && isCandidate(node.name)
     ).map(({ name }) => ({ resource: id, node: name, affectsAllNodes: !isFound }));
   });
 }
-
-/** A restarted daemon has no usable report at first. A node with another file may never probe. */
-const willReport = ({ standing, sameConfig, resources }: NodePicture): boolean =>
-  standing === "online" ? sameConfig : standing === "joining" && (sameConfig || resources === null);
 
 /** Pairs of a unit and a unit that an order or a colocation makes dependent on it. */
 function dependencies(input: ScheduleInput): readonly (readonly [Unit, Unit])[] {

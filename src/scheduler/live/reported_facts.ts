@@ -64,7 +64,7 @@ export interface Known {
 export function factsOf(
   node: NodePicture,
   { byId, limitOf, fencing, isGroupOn }: Known,
-  { definitions, nodes, lastHolders }: Pick<ScheduleInput, "definitions" | "nodes" | "lastHolders">,
+  { definitions, nodes }: Pick<ScheduleInput, "definitions" | "nodes">,
 ): readonly ResourceFact[] {
   if (node.standing === "offline" || node.standing === "witness") return [];
   return Object.entries(node.resources ?? {}).flatMap(([key, report]): readonly ResourceFact[] => {
@@ -75,9 +75,6 @@ export function factsOf(
     const migration = migrationFrom(node, id, report, nodes);
     // A resource that is not configured any more matters only while it runs.
     if (config === undefined && !active && migration === null) return [];
-    // The node may have loaded a newer file that adopts a running service. That is not an orphan.
-    const mayBeNew = !node.sameConfig && node.standing === "online" && !(id in lastHolders);
-    if (config === undefined && mayBeNew) return [];
     const reaction = active ? reactionTo(report, config, fencing.mayFenceFor(id, node)) : null;
     // Until it is probed it counts as started beside the rest of its group, and as not there elsewhere.
     const isUnknown = report.state === "unknown" && pending !== "start";
@@ -96,7 +93,7 @@ export function factsOf(
       nextRole: reaction === "recover" && report.lastFailure?.action === "promote"
         ? "unpromoted"
         : null,
-      definition: active ? definitionOf(node, baseOf(id), report, definitions) : "same",
+      definition: active ? definitionOf(baseOf(id), report, definitions) : "same",
       pending,
       ...migration === null ? {} : { migrating: migration.fact },
     }];
@@ -182,14 +179,13 @@ function onFailOf(
 
 /** Whether it runs as it is configured now, and if not, whether a reload is enough. */
 export function definitionOf(
-  { sameConfig }: NodePicture,
   id: ResourceId,
   { definition, reloadsTo }: ResourceReport,
   definitions: ScheduleInput["definitions"],
 ): ResourceFact["definition"] {
   const wanted = definitions[id];
   if (
-    !sameConfig || definition === null || wanted === undefined ||
+    definition === null || wanted === undefined ||
     sameDigest(wanted, definition)
   ) {
     return "same";

@@ -6,7 +6,6 @@ import { baseOf } from "../../agent/mod.ts";
 import { stopEvidence } from "../../model/mod.ts";
 import type {
   AgentAction,
-  ClusterPicture,
   NodeName,
   NodePicture,
   ResourceConfig,
@@ -118,21 +117,3 @@ export function isAwaitingCheck({ resources, ordered }: NodePicture, id: Resourc
 export const holdersOf = (unit: Unit, nodes: readonly NodePicture[]): readonly NodeName[] =>
   nodes.filter((node) => unit.members.some((member) => isActive(statusOn(node, member))))
     .map((node) => node.name);
-
-/**
- * The node on which a resource was last, as far as it is known; undefined: it may be any. A resource
- * that has left by live migration counts as arrived, even before its target has an order.
- */
-export function lastHolderOf(
-  id: ResourceId,
-  { nodes, lastHolders }: Pick<ClusterPicture, "nodes" | "lastHolders">,
-): NodeName | undefined {
-  for (const { standing, resources } of nodes) {
-    if (standing === "offline") continue;
-    const report = resources?.[id];
-    if (report?.state === "stopped" && report.migration?.kind === "to") {
-      return report.migration.node;
-    }
-  }
-  return lastHolders[id];
-}

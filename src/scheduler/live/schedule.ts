@@ -17,9 +17,9 @@ import { withHandOvers } from "./hand_over.ts";
 import { shortLivedIn, targetsToStay } from "./lasting_plan.ts";
 import { type LiveInput, liveInput } from "./live_input.ts";
 import { announcements, withDuplicateStops } from "./multiple_active.ts";
+import { withTranslatedReports } from "./other_config.ts";
 import { placementsOf } from "./placements.ts";
 import { type IsBusy, readPlan } from "./read_plan.ts";
-import { withPendingRenames } from "./renames.ts";
 import { isAwaitingCheck, statusOn } from "./resource_status.ts";
 import { withRetries } from "./retries.ts";
 import { type ScheduleInput, unitsByMember } from "./schedule_input.ts";
@@ -72,10 +72,11 @@ const isSameAction = (one: Obstacle, other: Obstacle): boolean =>
   one.resource === other.resource && one.task === other.task && one.node === other.node;
 
 /** One plan, whatever the plans before and after it do. */
-function* planInStages(known: ScheduleInput): Generator<void, Plan> {
+function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
+  const known = withTranslatedReports(reported);
   const overlapping = overlappingUnits(known);
   const copies = copiesIn(known, overlapping);
-  const input = withRetries(withPendingRenames(withoutCopies(known, copies)));
+  const input = withRetries(withoutCopies(known, copies));
   const unrestricted = liveInput(input);
   yield;
   const [live, first] = yield* runAvoidingUnready(unrestricted, input);

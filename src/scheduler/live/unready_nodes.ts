@@ -16,6 +16,7 @@ import { nodesReachingFewer, nodesWithoutCable } from "./added_locations.ts";
 import { atNode, tiedTo } from "./configured_input.ts";
 import type { LiveInput } from "./live_input.ts";
 import { membersIn } from "./placements.ts";
+import { lastActiveNode } from "./last_active.ts";
 import { holdersOf } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
@@ -55,14 +56,15 @@ export const readinessKey = ({ readiness }: Pick<NodePicture, "readiness">): str
 function bansFor(
   unit: Unit,
   plain: WorkingSet,
-  { nodes, lastHolders }: ScheduleInput,
+  input: ScheduleInput,
 ): readonly AimedLocation[] {
+  const { nodes } = input;
   const planned = membersIn(plain, unit);
   const wanted = unit.members.filter((_, index) => planned[index]?.assignedTo);
   const [first] = wanted;
   if (first === undefined) return [];
   const holders = holdersOf(unit, nodes);
-  const current = holders.length > 0 ? holders : [lastHolders[first.id]];
+  const current = holders.length > 0 ? holders : [lastActiveNode(first.id, input)];
   const others = nodes.filter(({ name }) => !current.includes(name));
   const target = others.find(({ name }) => name === planned[0]?.assignedTo?.name);
   const isHealthy = nodes.some(({ resources }) =>
