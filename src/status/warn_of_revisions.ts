@@ -24,7 +24,7 @@ export function warnOfRevisions({ revisions, nodes }: Snapshot): readonly Warnin
     ...discarded === null ? [] : [describeFork(discarded.number, discarded.backup)],
   ].map(warning);
   if (uncommitted === undefined) return warnings;
-  const text = `Configuration revision ${loaded.number} not committed, so offline nodes will not ` +
-    `receive it: ${uncommitted}`;
+  const text = `Configuration not committed: offline nodes will not receive revision ` +
+    `${loaded.number}, because ${uncommitted}`;
   return [...warnings, nodes.every(isUp) ? notice(text) : warning(text)];
 }

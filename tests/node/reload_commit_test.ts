@@ -61,7 +61,10 @@ Deno.test("a slow rollout makes one revision and replaces no file", () => {
   story.reload(1, n2);
   story.rig.run(20_000);
   assertEquals([story.versions, story.committed()], [[0, 1, 0], undefined]);
-  assertMatch(story.warnings(n2), /^notice: .* 2 not committed.* not identical on n1, n3$/);
+  assertMatch(
+    story.warnings(n2),
+    /^notice: .* not committed.* revision 2, .* not identical on n1, n3$/,
+  );
   story.reload(1, n3, n1);
   assertEquals([story.numbers, story.committed(), story.installs], [[2, 2, 2], 2, []]);
   assertEquals(story.warnings(n2), "");
