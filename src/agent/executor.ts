@@ -223,6 +223,24 @@ export class Executor {
     }
   }
 
+  /** Marks the started resources whose monitors are paused, and probes each once if it is in doubt. */
+  verifyUnmonitored(isInDoubt: (id: ResourceId) => boolean): void {
+    for (const record of this.#records.values()) {
+      const wasUnmonitored = record.isUnmonitored;
+      const isUnverified = record.state === "started" &&
+        (this.#paused.isPaused(record) || (wasUnmonitored && busyWith(record) === "probe"));
+      record.isUnmonitored = isUnverified && !isInDoubt(record.id);
+      if (record.isUnmonitored === wasUnmonitored) continue;
+      if (wasUnmonitored && isUnverified) record.state = "unknown";
+      this.#changes.note(record);
+    }
+  }
+
+  reportOf(id: ResourceId, now: Instant): ResourceReport | undefined {
+    const record = this.#records.get(id);
+    return record && reportOf(record, this.#rules.agents, this.digest, now);
+  }
+
   /** Whether it runs well, and is neither promoted nor being promoted. */
   isUnpromoted(id: ResourceId): boolean {
     const record = this.#records.get(id);

@@ -25,7 +25,12 @@ export * from "./meaning.ts";
 export * from "./metadata.ts";
 export * from "./metadata_answer.ts";
 export * from "./operation.ts";
-export { type ResourceSaved, SAVED_RESOURCES, type SavedResources } from "./resource_report.ts";
+export {
+  type ResourceSaved,
+  SAVED_RESOURCES,
+  type SavedResources,
+  UNMONITORED,
+} from "./resource_report.ts";
 export { stopOrder, type StopStep } from "./stop_order.ts";
 export type { CheckAttempt } from "./operation.ts";
 export { reasonIn, unitProperties } from "./output.ts";

@@ -57,6 +57,8 @@ export interface ResourceRecord {
   retry: RetryStatus | null;
   /** Set while an administrator may start the resource manually. */
   manualControl: string | undefined;
+  /** The state "started" dates from before its monitors were paused. */
+  isUnmonitored: boolean;
   history: readonly HistoryEntry[];
   /** MACs of other hosts that answer for addresses of this resource, by address. */
   readonly rivals: Map<string, string>;
@@ -109,6 +111,7 @@ export function newRecord(config: ResourceConfig, clone: CloneTraits | null): Re
     usualStartTime: null,
     retry: null,
     manualControl: undefined,
+    isUnmonitored: false,
     history: [],
     rivals: new Map(),
     monitorProblem: null,

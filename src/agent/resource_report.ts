@@ -27,6 +27,9 @@ import { nextBackoff } from "./backoff.ts";
 import { failcountOf, failingDefinition } from "./failures.ts";
 import { busyWith, type ResourceRecord } from "./resource_record.ts";
 
+/** The `manualControl` tag of a started resource whose monitors are paused. */
+export const UNMONITORED = "unmonitored";
+
 export function reportOf(
   record: ResourceRecord,
   agents: Agents,
@@ -52,6 +55,7 @@ export function reportOf(
     ...record.check === null ? {} : { check: record.check },
     ...record.retry === null ? {} : { retry: record.retry },
     ...state === "stopped" && manualControl !== undefined ? { manualControl } : {},
+    ...record.isUnmonitored ? { manualControl: UNMONITORED } : {},
     remark: monitorProblem === null
       ? remarkOn(rivals) ?? metadataRemark(runningAs, agents)
       : `cannot be monitored: ${monitorProblem}`,

@@ -149,3 +149,38 @@ Deno.test("a standby in maintenance does not block a failover", () => {
   rig.run(rig.config.deadtime + 500);
   assertEquals(nodesRunning(rig, "db"), [n2]);
 });
+
+for (const [from, to] of [[n1, n3], [n3, n1]] as const) {
+  for (const end of [[to], [to, from]]) {
+    Deno.test(`a manual move from ${from} is no split brain when ${end} leave maintenance`, () => {
+      const rig = Rig.settled({ nodes: 3, groups: [`data: db prefer ${from}`] });
+      for (const node of rig.names) command(rig, maintenance(node, true));
+      rig.host(from).running.delete(DB);
+      rig.host(to).running.add(DB);
+      rig.host(from).slowness = 20;
+      rig.afterStep = () => assertEquals(nodesRunning(rig, "db"), [to]);
+      for (const node of end) command(rig, maintenance(node, false), 1);
+      rig.run(LONG);
+      const picture = rig.daemons.get(n2)!.node.picture(rig.now);
+      assertEquals(picture.nodes.map(({ resources }) => resources?.[DB]?.failcount), [0, 0, 0]);
+      const settings = Object.keys(rig.host(n2).runtime.saved!.settings);
+      assertEquals(settings.filter((key) => key.startsWith("splitBrain")), []);
+    });
+  }
+}
+
+Deno.test("a real second instance is stopped although the first is in maintenance", () => {
+  const rig = Rig.settled({ nodes: 3, groups: ["data: db prefer n1"] });
+  for (const node of [n1, n3]) command(rig, maintenance(node, true));
+  rig.host(n3).running.add(DB);
+  command(rig, maintenance(n3, false), LONG);
+  assertEquals(nodesRunning(rig, "db"), [n1]);
+});
+
+Deno.test("a resource that is stopped manually in maintenance is not started elsewhere", () => {
+  const rig = Rig.settled({ nodes: 3, groups: ["data: db prefer n1"] });
+  for (const node of [n1, n3]) command(rig, maintenance(node, true));
+  rig.host(n1).running.delete(DB);
+  command(rig, maintenance(n3, false), LONG);
+  assertEquals(nodesRunning(rig, "db"), []);
+});
