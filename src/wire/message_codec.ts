@@ -81,6 +81,10 @@ export class MessageCodec {
   readonly #senders = new Map<NodeName, Sender>();
   /** By name, for messages of lives that are not believed yet. */
   readonly #strangers = new Map<NodeName, Assembler>();
+  /** The last keepalive of an unverified generation. If it verifies the sender, beats refer to it. */
+  #candidate:
+    | { readonly from: NodeName; readonly generation: number; readonly whole: Whole }
+    | null = null;
   readonly #common: CommonLevel;
   #long = new LongMessages();
   /** The last keepalive that was sent with all that it says; null: none yet in this life. */
@@ -206,6 +210,8 @@ export class MessageCodec {
   /** From datagram `seq` on this life of the sender is believed, and no other one. */
   admit(from: NodeName, generation: number, seq: number): void {
     const window = new ReplayWindow(seq);
+    const candidate = this.#candidate;
+    const isProof = candidate?.from === from && candidate.generation === generation;
     this.#senders.set(from, {
       generation,
       from: seq,
@@ -213,7 +219,7 @@ export class MessageCodec {
       perWay: new Map(),
       assembler: new Assembler(PARTS_LIMIT),
       asked: new ReplayWindow(seq),
-      whole: null,
+      whole: isProof ? candidate.whole : null,
     });
   }
 
@@ -282,7 +288,11 @@ export class MessageCodec {
     if (!addressed.ok) return ok({ ...said, at: addressed.problem.at, refused: addressed.problem });
     const { at, message } = addressed.value;
     if (message.kind === "beat") return ok({ ...said, at, lacks: [message.as] });
-    if (message.kind === "keepalive") this.#common.note(from, message.release, false);
+    if (message.kind === "keepalive") {
+      this.#common.note(from, message.release, false);
+      const whole = { seq: seq - envelope.part, at, keepalive: message };
+      this.#candidate = { from, generation, whole };
+    }
     return ok({ ...said, at, message });
   }
 

@@ -121,3 +121,15 @@ Deno.test("a node that may not read it gets no beat", () => {
   const [first, second] = [pair.say(message), pair.say(message)];
   assertEquals(lengthOf(first), lengthOf(second));
 });
+
+Deno.test("a beat can refer to the keepalive that verified its sender", () => {
+  const [message] = fc.sample(keepalives, 1) as [Keepalive];
+  const pair = new Pair();
+  pair.b.begin(2);
+  const proof = pair.say(message).map((datagram) => pair.b.read(datagram, LINK)).at(-1);
+  assert(proof?.ok && proof.value?.proven === false);
+  pair.b.admit(A, 1, proof.value.seq);
+  const { message: said, lacks } = pair.hear(pair.say(message));
+  assert(pair.a.isBeat);
+  assertEquals([said?.kind, lacks], ["keepalive", []]);
+});
