@@ -3,8 +3,8 @@ import * as v from "valibot";
 import { FENCE_ACTION, type NodeName } from "../model/mod.ts";
 import { fencingOf, renderFencing } from "../status/mod.ts";
 import { type Command, CONFIG_FILE, type Given } from "./command.ts";
-import { askStatus, fail } from "./daemon.ts";
-import { ordering, WAITING } from "./await_effect.ts";
+import { ask, askStatus, fail } from "./daemon.ts";
+import { orderAndWait, ordering, timeoutOf, WAITING } from "./await_effect.ts";
 import { ExitCode, misused } from "./exit_code.ts";
 import { isCallable, judgeConfirmed, judgeFenced, whatItMeans } from "./fence_effect.ts";
 import { jsonLines } from "./format.ts";
@@ -66,7 +66,7 @@ export const fence: Command = {
       case "confirm":
         return second === undefined
           ? misused("fence", "confirm needs the node's name", world)
-          : await confirmAll([...new Set(names)] as NodeName[], given, world);
+          : await confirm([...new Set(names)] as NodeName[], given, world);
       case "test":
         return second === undefined
           ? misused("fence", "test needs the device's name", world)
@@ -126,25 +126,32 @@ async function order(node: NodeName, given: Given, world: World): Promise<number
   })(given, world);
 }
 
-async function confirmAll(nodes: readonly NodeName[], given: Given, world: World): Promise<number> {
+async function confirm(nodes: readonly NodeName[], given: Given, world: World): Promise<number> {
   if (given.flags.has("override-quorum")) return await overrideQuorum(nodes, given, world);
-  let worst: number = ExitCode.done;
-  for (const node of nodes) worst = Math.max(worst, await confirm(node)(given, world));
-  return worst;
-}
-
-const confirm = (node: NodeName) =>
-  ordering(({ flags }, before, world) => {
-    if (!flags.has("yes")) {
-      world.complain(whatItMeans(node, before));
-      return ExitCode.usage;
-    }
-    return {
-      what: `confirm that ${node} is off`,
-      path: "/control/fence-confirm",
-      body: { node },
-      asked: `submitted the confirmation that ${node} is off`,
-      isLocal: true,
-      judge: judgeConfirmed([node]),
-    };
+  const before = await askStatus(given, world);
+  if (!before.ok) return fail(before.problem, world);
+  if (!given.flags.has("yes")) {
+    world.complain(nodes.flatMap((node) => whatItMeans(node, before.value)));
+    return ExitCode.usage;
+  }
+  if (timeoutOf(given, world) === null) return ExitCode.usage;
+  const requestFor = (node: NodeName) => ({
+    what: `confirm that ${node} is off`,
+    path: "/control/fence-confirm",
+    body: { node },
   });
+  // The partition may wait for all of these nodes, so only the last request waits for the result.
+  for (const { what, path, body } of nodes.slice(0, -1).map(requestFor)) {
+    const taken = await ask(what, path, body, given, world);
+    if (!taken.ok) return fail(taken.problem, world);
+  }
+  const order = {
+    ...requestFor(nodes.at(-1) as NodeName),
+    asked: `submitted the confirmation that ${nodes.join(", ")} ${
+      nodes.length === 1 ? "is" : "are"
+    } off`,
+    isLocal: true,
+    judge: judgeConfirmed(nodes),
+  };
+  return await orderAndWait(order, given, world);
+}

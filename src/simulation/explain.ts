@@ -63,16 +63,23 @@ function explainOne(plan: WorkingSet, resource: Primitive): Explanation {
     nextRole,
     node: assignedTo?.name ?? null,
     ...changeOf(resource),
-    remarks: [...remarksOn(resource), ...promotionBans(resource)],
+    remarks: [
+      ...lacksQuorum(plan) ? ["the partition has no quorum; for the remedy, run: hb status"] : [],
+      ...remarksOn(resource),
+      ...promotionBans(resource),
+    ],
     places: plan.nodes.map((node) => placeOf(plan, resource, node))
       .sort((one, other) => Number(other.chosen) - Number(one.chosen) || other.score - one.score),
-    blocked: resource.actions.flatMap(({ optional, runnable, key, node, reason }) =>
-      optional || runnable
+    blocked: resource.actions.flatMap(({ optional, runnable, task, key, node, reason }) =>
+      optional || runnable || (lacksQuorum(plan) && task === "monitor")
         ? []
         : [{ action: `${key}${node === null ? "" : ` on ${node.name}`}`, because: reason ?? "" }]
     ),
   };
 }
+
+const lacksQuorum = ({ quorum, input }: WorkingSet): boolean =>
+  !quorum && input.options.noQuorumPolicy !== "ignore";
 
 function remarksOn(resource: Primitive): readonly string[] {
   const { meta, blocked, managed, orphan, nextRoleBecause } = resource;
@@ -136,7 +143,7 @@ function placeOf(plan: WorkingSet, resource: Primitive, node: SchedulerNode): Pl
       ...(behind ? [behindText(score, best, assignedTo?.name ?? "")] : []),
     ],
     takes: chosen ? [] : [
-      ...(away ? [remedyOf(node, state)] : []),
+      ...(away ? [remedyOf(node, state, plan)] : []),
       ...bans.map(({ name }) => `removing the ban “${name}”`),
       ...(outranked ? ["hb cleanup, after the cause is fixed"] : []),
       ...(behind ? [`a score above ${text(best)} on this node`] : []),
@@ -161,7 +168,8 @@ const behindText = (score: Score, best: Score, node: string): string =>
     ? `${node} has the same score, but is listed first or runs fewer resources`
     : `${node} has a higher score (${text(best)} versus ${text(score)})`;
 
-function remedyOf({ name }: SchedulerNode, state: string): string {
+function remedyOf({ name }: SchedulerNode, state: string, plan: WorkingSet): string {
+  if (state === "pending" && lacksQuorum(plan)) return "quorum";
   if (state.startsWith("standby")) return `taking ${name} out of standby`;
   if (state === "maintenance") return `taking ${name} out of maintenance mode`;
   return `bringing ${name} online`;

@@ -48,7 +48,7 @@ const SENTENCES: Sentences = {
   quorum: ({ held, votes, of }) =>
     held
       ? info(`Quorum acquired: ${votes} of ${of} votes`)
-      : error(`Quorum lost: ${votes} of ${of} votes`),
+      : error(`Quorum lost: ${votes} of ${of} votes${votes * 2 > of ? ", but no DC" : ""}`),
   quorumOverride: ({ nodes }) =>
     nodes.length === 0 ? info("Quorum override ended") : warning(
       `Quorum overridden: this node casts the votes of ${

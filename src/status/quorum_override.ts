@@ -13,11 +13,12 @@ export const missingNodes = ({ nodes }: Snapshot): readonly NodeName[] =>
 
 /** A further sentence for a warning. It is empty if an override cannot help, or the others probably run. */
 export function offerOverride(snapshot: Snapshot): string {
-  const { arbiter, config, links, properties } = snapshot;
+  const { arbiter, config, links, properties, quorum } = snapshot;
   const missing = missingNodes(snapshot);
   const isPeerRunning = arbiter?.problem === null && missing.some((one) => one === arbiter.holder);
   const isDisconnected = links.every(({ up }) => !up);
-  const isUseless = missing.length === 0 || isDisconnected || config.outdated || isPeerRunning ||
+  const isUseless = missing.length === 0 || quorum.votes * 2 > quorum.of || isDisconnected ||
+    config.outdated || isPeerRunning ||
     properties["no-quorum-policy"] === "ignore";
   return isUseless
     ? ""

@@ -16,6 +16,7 @@ import type { NodeView, ResourceOnNode, ResourceView, Snapshot, UnitView } from 
 import { uncleanBecause } from "./fence_state.ts";
 import { listOf } from "./format.ts";
 import { instancesOf, isActive, isDisabled, isMember, isUp, upkeepOf } from "./standing.ts";
+import { cannotBeRunning } from "./unknown_state.ts";
 
 export interface ClusterRows {
   readonly nodes: readonly NodeRow[];
@@ -95,9 +96,9 @@ const isTelling = (node: NodeView): boolean => isUp(node) || node.because === "l
 /** Why a resource that is active nowhere may still run; null: it is stopped. */
 export function doubtOn({ on }: ResourceView, { phase, nodes, quorum }: Snapshot): string | null {
   // With quorum, silent nodes have released all by now, unless they are to be fenced.
-  const silent = nodes.filter(({ witness, standing, because }) =>
-    !witness &&
-    (quorum.held ? standing === "unclean" : because === "silent" || because === "unseen")
+  const silent = nodes.filter((node) =>
+    !node.witness && !cannotBeRunning(node) &&
+    (quorum.held ? node.standing === "unclean" : ["silent", "unseen"].includes(node.because))
   );
   if (silent.length > 0 && phase !== "starting") {
     const fate = quorum.held ? "must be fenced" : "cannot be reached";

@@ -21,6 +21,9 @@ Deno.test("the status names the override, which restores the service and warns u
     const status = await hb(rig, n1, "status");
     assertStringIncludes(status, `run: hb ${COMMAND}`);
     assertStringIncludes(status, "1 of 3 votes");
+    const explanation = await hb(rig, n1, "explain web");
+    assertStringIncludes(explanation, "the partition has no quorum");
+    assertNotMatch(explanation, /monitor_0|bringing n1 online/);
     assertMatch(await hb(rig, n1, COMMAND), /^\[64\].*--yes is required/);
     assertEquals(activeOn(rig, "nginx"), []);
 
@@ -51,7 +54,7 @@ Deno.test("the override fails if a resource cannot start, and says that it is in
 Deno.test("hb fence confirm accepts several nodes, and overrides quorum only on request", async () => {
   const rig = alone(6000);
   const output = await hb(rig, n1, "fence confirm n2 n3 --yes");
-  assertMatch(output, /^\[0\] n2 is confirmed off.*n3 is confirmed off/s);
+  assertMatch(output, /^\[0\] n2, n3 are confirmed off.*n1 has no quorum/);
   rig.run(10_000);
   assertEquals(activeOn(rig, "nginx"), []);
   assertMatch(await hb(rig, n1, "fence n2 --override-quorum"), /^\[64\].*applies only to/);

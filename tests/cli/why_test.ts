@@ -72,6 +72,19 @@ Deno.test("a node that did not coordinate knows its groups, and its own name, by
   assertMatch(world.printed.join(), /as recorded on web-1:[^]*nginx started on web-1/);
 });
 
+Deno.test("hb why explains an outage of a node that has had no quorum since its start", async () => {
+  const events = [
+    line(NOW - 2 * MINUTE, { kind: "started", generation: 2 }),
+    ...["n2", "n3"].map((node) => line(NOW - MINUTE, { kind: "peerDead", node, silent: null })),
+  ];
+  const quorum = line(NOW, { kind: "quorum", held: true, votes: 2, of: 3 });
+  for (const [file, isExplained] of [[events, true], [[...events, quorum], false]] as const) {
+    const world = fakeWorld({ files: { [FILE]: file.join("\n") } });
+    await main(["why"], world);
+    assertEquals(/no quorum since .* n2 and n3.*hb status/.test(world.printed.join()), isExplained);
+  }
+});
+
 Deno.test("as JSON a story has its steps and how long each unit was missed", async () => {
   const { gaps, steps } = JSON.parse((await why("--json")).said);
   assertEquals(gaps, [

@@ -4,7 +4,7 @@ import { parseMetadata } from "../../src/agent/mod.ts";
 import { parseConfig } from "../../src/config/mod.ts";
 import type { PcsAgent } from "../../src/convert/pcs/agents.ts";
 import { type EditRequest, type HbCommands, runTool } from "../../src/legacy_commands/mod.ts";
-import { type ClusterConfig, NO_WISHES, ok, refuse } from "../../src/model/mod.ts";
+import { type ClusterConfig, NO_WISHES, nodeName, ok, refuse } from "../../src/model/mod.ts";
 import { documentOf } from "../status/documents.ts";
 import { CONFIG, SCENE } from "./desk.ts";
 
@@ -328,4 +328,16 @@ Deno.test("avoids keeps a node from running a device, and can be listed and remo
   await cluster.refuses("constraint location pn1 avoids n2", /no node may use the device/);
   await cluster.pcs("constraint remove location-pn1-n1--INFINITY");
   assertEquals(devicesOf(cluster), ["pn1 n1:vm-n1 level 1 from n1,n2", second]);
+});
+
+Deno.test("pcs quorum unblock confirms the nodes that wait_for_all waits for", async () => {
+  const cluster = new Cluster();
+  await cluster.refuses("quorum unblock --force", /not waiting for nodes/);
+  await cluster.refuses("quorum expected-votes 1", /--override-quorum/);
+  const waitsFor = [nodeName("n2")];
+  cluster.scene = { ...SCENE, quorum: { held: false, votes: 1, of: 2, waitsFor } };
+  await cluster.pcs("quorum unblock");
+  assertEquals(cluster.effects, ["fence confirm n2"]);
+  await cluster.pcs("quorum unblock --force");
+  assertEquals(cluster.effects, ["fence confirm n2 --yes"]);
 });

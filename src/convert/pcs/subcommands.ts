@@ -192,7 +192,11 @@ const ALTERNATIVES: Readonly<Record<string, string>> = {
   "constraint ref": "hb explain RESOURCE",
   "constraint rule": "a separate pcs constraint location RESOURCE rule … for each rule",
   "constraint ticket": "a location rule on a node attribute",
-  "qdevice|quorum": "hb status, and a witness node or an [arbiter] as quorum device",
+  "qdevice": "a witness node or an [arbiter] as quorum device",
+  "quorum config|device|status|update":
+    "hb status, and a witness node or an [arbiter] as quorum device",
+  "quorum expected-votes":
+    "hb fence confirm NODE… --override-quorum after you have verified that the nodes are powered off",
   "resource agents|list|providers|standards": "hb agent list",
   "resource bundle": "a resource with the agent ocf:heartbeat:podman",
   "resource debug-start|debug-stop|debug-monitor|debug-promote|debug-demote": "hb agent test",

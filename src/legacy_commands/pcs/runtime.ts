@@ -203,6 +203,11 @@ export const RUNTIME_COMMANDS: Readonly<Record<string, RuntimeCommand>> = {
   "node unmaintenance": forNodes("maintenance", "off"),
   "node attribute": nodeValues("permanent"),
   "node utilization": nodeValues("utilization"),
+  // Like pcs, this ends wait_for_all and does not give quorum to a minority.
+  "quorum unblock": withSnapshot("[--force]", ({ options }, { quorum: { waitsFor } }) => {
+    if (waitsFor.length === 0) reject("cluster is not waiting for nodes to establish quorum");
+    return [["fence", "confirm", ...waitsFor, ...options.has("--force") ? ["--yes"] : []]];
+  }),
   "stonith status": byHb("", () => [["fence", "list"]]),
   "stonith fence": byHb(
     "NODE [--off]",
