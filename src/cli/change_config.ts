@@ -61,6 +61,7 @@ export interface Change {
 interface Prepared {
   readonly text: string;
   readonly checks: readonly ChangedCheck[];
+  readonly removedResources: readonly string[];
   /** The status before the change. */
   readonly document: StatusDocument;
   /** The exit status of --dry-run or --check, unless a health check fails. Absent for a real change. */
@@ -98,7 +99,7 @@ export async function changeConfig(change: Change, given: Given, world: World): 
       edited = { ...prepared, base };
     }
     start ??= world.now();
-    const { text, checks, document, previewStatus } = edited;
+    const { text, checks, removedResources, document, previewStatus } = edited;
     const olderNodes = nodesLacking("checkTrials", document.snapshot.nodes);
     const request: ChangeRequest = {
       ...{ id, base, text, what, login, force, withoutQuorum },
@@ -114,9 +115,13 @@ export async function changeConfig(change: Change, given: Given, world: World): 
       if (["active", "committed", "validated"].includes(result.kind)) {
         warnOfUntried(checks, trials, document, world);
       }
-      return previewStatus === undefined
-        ? report(what, result, elapsed, world)
-        : reportDryRun(what, result, checks, world) ?? previewStatus;
+      if (previewStatus !== undefined) {
+        return reportDryRun(what, result, checks, world) ?? previewStatus;
+      }
+      const status = report(what, result, elapsed, world);
+      if (status !== ExitCode.done || removedResources.length === 0) return status;
+      const { awaitRemoval } = await import("./await_removal.ts");
+      return await awaitRemoval(removedResources, start + timeout, given, world);
     }
     // A random pause keeps two clients from colliding again.
     await world.pause(50 + (world.randomBytes(1)[0] ?? 0));
@@ -168,7 +173,10 @@ async function prepare(
   warnings.forEach((problem) => world.complain(formatProblem(problem)));
   const compared = await checkAgainst(config, RUNNING, given, world, withoutQuorum);
   const checks = previous.config === null ? [] : changedChecks(previous.config, config);
-  const prepared = { text, checks, document: status.value };
+  const remaining = new Set(config.resources.map(({ id }) => id));
+  const removedResources =
+    previous.config?.resources.flatMap(({ id }) => remaining.has(id) ? [] : id) ?? [];
+  const prepared = { text, checks, removedResources, document: status.value };
   if (given.flags.has("check") || given.flags.has("dry-run")) {
     const previewStatus = given.flags.has("check") ? WOULD_CHANGE : compared;
     const needsTrial = checks.length > 0 && compared === ExitCode.done;
