@@ -123,9 +123,12 @@ export async function ask(
   const socket = socketOf(given, world);
   const answer = await world.request(socket, "POST", path, body);
   if (!answer.ok) return refuse(failureOf(answer.problem));
-  if (answer.value.status === 200) return ok(null);
-  const problem = problemIn(answer.value);
-  return refuse({ code: ExitCode.couldNot, text: sentence(what, problem) });
+  if (answer.value.status !== 200) {
+    return refuse({ code: ExitCode.couldNot, text: sentence(what, problemIn(answer.value)) });
+  }
+  const { warning } = (read(answer.value.body) ?? {}) as { readonly warning?: string };
+  if (warning !== undefined) world.complain(`Warning: ${warning}`);
+  return ok(null);
 }
 
 /** The reason in an error response. */

@@ -25,6 +25,8 @@ export interface ElectionView {
   readonly hasVote: boolean;
   /** This node has the latest report of each of `peers`. */
   readonly hasAllReports: boolean;
+  /** This node cannot install the latest configuration revision. */
+  readonly lacksRevision: boolean;
   /** How many other nodes this one hears. */
   readonly hears: number;
   /** The peers that are heard and hear this node, with their latest keepalives. */
@@ -41,11 +43,15 @@ export type ElectionResult =
   | { readonly kind: "unable" };
 
 /**
- * The claim with the highest epoch leads. Without any claim one of those that hear each other claims: who
- * has the arbiter's vote, else who hears most nodes, else the first of the configuration. It does not while
- * a peer still follows a node that is not heard here: one deaf node must not unseat a coordinator that the
- * others can hear. A node that can have no majority leads nobody, so that nobody waits for it. A claim
- * without a quorum gives way to who has the arbiter's vote: that vote counts for its own coordinator only.
+ * The claim with the highest epoch wins. If there is none, the connected nodes choose a candidate:
+ *
+ * 1. the node that has the arbiter's vote, because that vote counts only for its own DC;
+ * 2. otherwise, a node that has the latest configuration revision (Raft: election restriction);
+ * 3. otherwise, the node that receives heartbeats from the most peers;
+ * 4. otherwise, the first node in the configuration.
+ *
+ * No node claims while a peer follows a DC that it cannot reach, so one deaf node does not unseat a
+ * working DC. A node without a possible majority never leads, so no node waits for it.
  */
 export function elect(view: ElectionView): ElectionResult {
   const verdict = electAble(view);
@@ -90,20 +96,23 @@ function electAble(view: ElectionView): ElectionResult {
 }
 
 /**
- * A DC that lacks reports cannot plan, so a node that has the reports of the whole partition outbids it.
+ * A DC cannot plan if it lacks reports or the latest revision, so a node that has both outbids it.
  * The DC does not resign on its own: it could be elected again, or no other node might do better.
  */
 function shouldReplace(dc: NodeName, view: ElectionView): boolean {
-  const { self, phase, able, hasAllReports, peers } = view;
-  const { missingReports = [], leads } = peers.find(({ name }) => name === dc)?.keepalive ?? {};
-  return missingReports.length > 0 && phase === "ready" && able && hasAllReports &&
+  const { self, phase, able, hasAllReports, lacksRevision, peers } = view;
+  const heartbeat = peers.find(({ name }) => name === dc)?.keepalive;
+  const { missingReports = [], leads, lent } = heartbeat ?? {};
+  // The node with the arbiter's vote would claim the role back.
+  const cannotPlan = missingReports.length > 0 || (heartbeat?.lacksRevision && lent === null);
+  return cannotPlan === true && phase === "ready" && able && hasAllReports && !lacksRevision &&
     [...missingReports, ...leads?.members ?? []].every((node) =>
       node === self || peers.some(({ name }) => name === node)
     );
 }
 
 function electWithoutClaims(view: ElectionView): ElectionResult {
-  const { self, phase, order, hasVote, hears, peers } = view;
+  const { self, phase, order, hasVote, lacksRevision, hears, peers } = view;
   if (phase === "starting") return { kind: "apart", because: { kind: "starting" } };
   if (phase === "releasing") {
     return { kind: "apart", because: { kind: "releasing" } };
@@ -111,14 +120,16 @@ function electWithoutClaims(view: ElectionView): ElectionResult {
   // A node that is only to be added has no vote yet, and waits for a claim itself.
   const candidates = peers
     .filter(({ name, keepalive }) => keepalive.phase === "ready" && order.includes(name))
-    .map(({ name, keepalive: { lent, hears } }) => ({
+    .map(({ name, keepalive: { lent, hears, lacksRevision = false } }) => ({
       name,
+      lacksRevision,
       hasVote: lent !== null,
       hears: hears.filter(({ alive }) => alive).length,
     }));
-  if (phase === "ready") candidates.push({ name: self, hasVote, hears });
+  if (phase === "ready") candidates.push({ name: self, hasVote, lacksRevision, hears });
   candidates.sort((one, other) =>
-    Number(other.hasVote) - Number(one.hasVote) || other.hears - one.hears ||
+    Number(other.hasVote) - Number(one.hasVote) ||
+    Number(one.lacksRevision) - Number(other.lacksRevision) || other.hears - one.hears ||
     order.indexOf(one.name) - order.indexOf(other.name)
   );
   const first = candidates[0]?.name ?? self;

@@ -56,7 +56,10 @@ export class Leadership {
   #members: readonly NodeName[] = [];
   /** As coordinator: which silent nodes have surely released all. */
   absences: Absences;
-  #knownExemptions: ReadonlySet<NodeName> = new Set();
+  /** As DC: the absent nodes since whose departure it has read the record from a quorum. */
+  #readSince: ReadonlySet<NodeName> = new Set();
+  /** This node cannot install the latest configuration revision. */
+  lacksRevision = false;
   readonly missing: MissingReports;
 
   constructor(
@@ -100,6 +103,11 @@ export class Leadership {
   standstill(config: ClusterConfig): Reason | null {
     const verdict = this.#verdict;
     if (verdict.kind === "apart") return verdict;
+    const dc = this.coordinator;
+    const isOutdated = dc === this.self
+      ? this.lacksRevision
+      : dc !== null && lastWord(this.membership.peer(dc))?.lacksRevision;
+    if (dc !== null && isOutdated) return { kind: "outdatedDc", node: dc };
     const isShort = verdict.kind === "unable" || (this.coordinating !== null && !this.quorum.held);
     return isShort && isQuorumBound(config) ? { kind: "noQuorum", policy: config.noQuorum } : null;
   }
@@ -119,7 +127,8 @@ export class Leadership {
     const hears =
       this.membership.names.filter((name) => this.membership.peer(name).kind === "alive").length;
     const overdue = this.missing.update(now);
-    const own = { self, generation, phase, accepted, highest, leading };
+    const { lacksRevision } = this;
+    const own = { self, generation, phase, accepted, highest, leading, lacksRevision };
     const verdict = this.#losesToTwin(now)
       ? TWIN
       : elect({ ...own, able, hasVote, hears, order, peers, hasAllReports: this.missing.hasAll });
@@ -184,7 +193,7 @@ export class Leadership {
       case "claim":
         this.coordinating = new Coordinator(verdict.epoch, this.random.fork(), now);
         this.absences = new Absences(this.membership);
-        this.#knownExemptions = new Set();
+        this.#readSince = new Set();
         return this.#accept(verdict.epoch, this.self);
       case "follow":
         this.coordinating = null;
@@ -252,28 +261,25 @@ export class Leadership {
     // With a quorum that is only remembered, no silent node counts as gone.
     if (counted || !this.coordinating.hasQuorum) this.absences.settle(following, counted, now);
     else this.absences.clear();
-    this.#noteKnownExemptions(following, now);
+    this.#noteQuorumRead(following, now);
     const votes = this.membership.presentVotes(following, now);
     return { held: this.coordinating.hasQuorum, votes, of };
   }
 
-  /** Step 3 of `lease_exemption.ts`: reports carry the settings, so a quorum's must be current. */
-  #noteKnownExemptions(following: readonly NodeName[], now: Instant): void {
+  /** Reports carry the cluster record, so a quorum's current reports contain every acknowledged change. */
+  #noteQuorumRead(following: readonly NodeName[], now: Instant): void {
     const { membership, reports } = this;
     const gone = new Set(membership.names.filter((name) => this.absences.isSure(name)));
-    const isCurrent = (name: NodeName): boolean => {
-      const peer = membership.peer(name);
-      return peer.kind === "alive" && peer.keepalive !== null &&
-        reports.current(name, peer.generation, peer.keepalive.report) !== null;
-    };
-    const isInformed = gone.isSubsetOf(this.#knownExemptions) ||
+    const isCurrent = (name: NodeName): boolean =>
+      reports.currentOf(name, membership.peer(name)) !== null;
+    const hasRead = gone.isSubsetOf(this.#readSince) ||
       hasQuorum(membership.votes(following.filter(isCurrent), now));
-    this.#knownExemptions = isInformed ? gone : gone.intersection(this.#knownExemptions);
+    this.#readSince = hasRead ? gone : gone.intersection(this.#readSince);
   }
 
-  /** As DC: whether it has received every lease exemption that the absent node may rely on. */
-  knowsExemptionOf(name: NodeName): boolean {
-    return this.#knownExemptions.has(name);
+  /** As DC: true if the node is absent, and every change that it saw acknowledged has arrived here. */
+  hasRecordOf(name: NodeName): boolean {
+    return this.#readSince.has(name);
   }
 
   /** The generation of the node's last life that this node or a peer knows of; 0: none. */

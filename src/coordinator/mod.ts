@@ -9,6 +9,7 @@
  * - A node ignores epochs older than the latest one that it accepted.
  * - Only a node itself writes its report, and the report is valid only for that generation.
  */
+export { isQuorum, meetsEveryQuorum } from "./acknowledgement.ts";
 export { NO_MEMORY, pictureOf, type SeenNode, withOrders } from "./cluster_state.ts";
 export { Coordinator, type CoordinatorView, type Decision } from "./coordinator.ts";
 export { type CoordinatorFencingView, type EndedLife } from "./coordinator_fencing.ts";

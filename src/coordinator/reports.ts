@@ -1,4 +1,5 @@
 /** The reports of the other nodes, put together from the changes that they send. */
+import type { Peer } from "../membership/mod.ts";
 import {
   type FencePending,
   NO_FENCING_REPORT,
@@ -16,14 +17,29 @@ interface Known {
   readonly pending: readonly FencePending[];
 }
 
+/** The number of a node's reports that may overtake an earlier one without being discarded. */
+const MAX_EARLY = 8;
+
 export class Reports {
   readonly #known = new Map<NodeName, Known>();
   readonly #last = new Map<NodeName, NodeReport>();
+  /** Changes that arrived before the version that they build on. */
+  readonly #early = new Map<NodeName, readonly ReportMessage[]>();
 
-  /** Takes in a change. False: an earlier one is missing, so the whole report is wanted. */
+  /** Applies a change. Returns false if an earlier one is missing, so the whole report is needed. */
   take(from: NodeName, generation: number, message: ReportMessage): boolean {
+    if (message.report.node !== from || message.report.generation !== generation) return true;
+    const waiting = [...this.#early.get(from) ?? [], message]
+      .filter(({ report }) => report.generation === generation)
+      .toSorted((one, other) => one.report.version - other.report.version)
+      .filter((each) => !this.#apply(from, each));
+    this.#early.set(from, waiting.slice(0, MAX_EARLY));
+    return !waiting.includes(message);
+  }
+
+  #apply(from: NodeName, message: ReportMessage): boolean {
     const { report, base, blocked, pending, gone } = message;
-    if (report.node !== from || report.generation !== generation) return true;
+    const { generation } = report;
     const known = this.of(from);
     const sameLife = known?.generation === generation;
     if (sameLife && known.version > report.version) return true;
@@ -68,6 +84,24 @@ export class Reports {
     return report?.generation === generation && report.version >= version ? report : null;
   }
 
+  /** The report that the peer's latest heartbeat names, or a later one. */
+  currentOf(node: NodeName, peer: Peer): NodeReport | null {
+    return peer.kind === "alive" && peer.keepalive !== null
+      ? this.current(node, peer.generation, peer.keepalive.report)
+      : null;
+  }
+
+  /** The runtime settings that the node had on its disk when it sent its report. */
+  savedSettingsOf(node: NodeName): Settings {
+    const unsaved = this.of(node)?.unsaved;
+    if (unsaved === undefined) return this.settingsOf(node);
+    if (unsaved.settings === undefined) return {};
+    const keys = new Set(unsaved.settings);
+    return Object.fromEntries(
+      Object.entries(this.settingsOf(node)).filter(([key]) => !keys.has(key)),
+    );
+  }
+
   /** The runtime settings that the node had when it sent its report. */
   settingsOf(node: NodeName): Settings {
     return this.#known.get(node)?.settings ?? {};
@@ -86,5 +120,6 @@ export class Reports {
     const report = this.of(node);
     if (report !== null) this.#last.set(node, report);
     this.#known.delete(node);
+    this.#early.delete(node);
   }
 }

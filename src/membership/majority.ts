@@ -300,6 +300,15 @@ export class Majority {
     );
   }
 
+  /** During a configuration change, the smaller of the two fractions. */
+  shareOf(nodes: readonly NodeName[]): number {
+    if (this.waitsFor.length > 0) return 0;
+    return Math.min(...this.#terms.map((terms) => {
+      const counted = nodes.filter((name) => votesFor(this.#peers.get(name), terms));
+      return counted.reduce((sum, name) => sum + votesIn(terms, name), 0) / (votesOf(terms) || 1);
+    }));
+  }
+
   #isolationEnd(peer: Peer): Instant {
     const counts = this.#terms.every((terms) => this.#isPair(terms) && votesFor(peer, terms));
     return (counts ? isolationLease(peer, this.lease) : null) ?? GONE_BY;

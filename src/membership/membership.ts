@@ -24,7 +24,6 @@ import {
   aliveIn,
   hasLeft,
   hearsItself,
-  isNew,
   isOff,
   lastWord,
   LongestSilences,
@@ -84,8 +83,6 @@ export class Membership {
     this.#config = config;
     this.#startedAt = now;
     this.#tickedAt = now;
-    const first = config.terms?.[0]?.nodes ?? config.nodes;
-    for (const { name } of first) this.#peers.set(name, { kind: "unseen", dead: false });
     this.configure(config);
   }
 
@@ -98,10 +95,20 @@ export class Membership {
     for (const name of this.names) if (!names.includes(name)) this.#peers.delete(name);
     for (const name of names) {
       if (this.#peers.has(name)) continue;
-      this.#peers.set(name, { kind: "unseen", dead: false, isNew: true });
+      this.#peers.set(name, { kind: "unseen", dead: false });
     }
     this.links.configure(this.self, names, config.links);
     this.#majority.configure(config);
+  }
+
+  /** @param nodes are being added, and may not have started yet. */
+  expectNoHeartbeats(nodes: readonly NodeName[]): void {
+    for (const [name, peer] of this.#peers) {
+      const isUnexpected = nodes.includes(name);
+      if (peer.kind === "unseen" && isUnexpected !== (peer.isUnexpected ?? false)) {
+        this.#peers.set(name, { ...peer, isUnexpected });
+      }
+    }
   }
 
   /** @param until when this node has the arbiter's vote; null: it does not have it. */
@@ -298,9 +305,7 @@ export class Membership {
   /** After a long pause: all peers are unknown until they are heard again. */
   startOver(now: Instant): void {
     this.#startedAt = now;
-    for (const [node, peer] of this.#peers) {
-      this.#peers.set(node, isNew(peer) ? peer : { kind: "unseen", dead: false });
-    }
+    for (const node of this.names) this.#peers.set(node, { kind: "unseen", dead: false });
     this.isolation.startOver(now);
     this.#majority.startOver(now);
   }
@@ -384,6 +389,11 @@ export class Membership {
   /** The votes for the status: without proxy votes, and also during `wait_for_all`. */
   presentVotes(members: readonly NodeName[], now: Instant): number {
     return this.#majority.presentVotes(members, this.hasArbiter(now));
+  }
+
+  /** The fraction of all votes that these nodes have. They need not include this node. */
+  shareOf(nodes: readonly NodeName[]): number {
+    return this.#majority.shareOf(nodes);
   }
 
   /**

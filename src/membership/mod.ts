@@ -28,7 +28,6 @@ export {
   type Alive,
   aliveIn,
   hearsItself,
-  isNew,
   lastWord,
   type Peer,
   type Silent,

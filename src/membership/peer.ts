@@ -19,8 +19,8 @@ export type Peer = Unseen | Alive | Silent;
 export interface Unseen {
   readonly kind: "unseen";
   readonly dead: boolean;
-  /** Added to the configuration since then. It has never had a majority, so it runs nothing. */
-  readonly isNew?: boolean;
+  /** The node is being added, so no node waits for it. This is no evidence about its resources. */
+  readonly isUnexpected?: boolean;
 }
 
 /** Heard within deadtime. */
@@ -69,12 +69,9 @@ export interface Silent {
   readonly heardUsAt: Instant | null;
 }
 
-/** Silent for deadtime, unseen for initdead, new, or left. */
+/** True if no heartbeat is awaited from the peer. */
 export const isOff = (peer: Peer): boolean =>
-  peer.kind === "silent" || (peer.kind === "unseen" && (peer.dead || isNew(peer)));
-
-/** Nobody waits for a new node, and nobody misses it. */
-export const isNew = (peer: Peer): boolean => peer.kind === "unseen" && peer.isNew === true;
+  peer.kind === "silent" || (peer.kind === "unseen" && (peer.dead || peer.isUnexpected === true));
 
 /** The peer's next state if it has become late or dead by now; null: it has not changed. */
 export function timeOut(

@@ -33,6 +33,7 @@ export * from "./lease_left.ts";
 export * from "./link_config.ts";
 export * from "./names.ts";
 export * from "./needs.ts";
+export * from "./node_entry.ts";
 export * from "./node_state.ts";
 export * from "./one_of.ts";
 export * from "./operator_wishes.ts";

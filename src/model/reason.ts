@@ -48,6 +48,8 @@ interface WaitingReasons {
   /** The node's configuration lacks the resource, so the node has not probed it. */
   notConfigured: { resource: ResourceId; node: NodeName };
   notUnfenced: { node: NodeName };
+  /** The DC knows of a later configuration revision than its own. */
+  outdatedDc: { node: NodeName };
   /** The node must be fenced before. */
   unclean: {
     node: NodeName;

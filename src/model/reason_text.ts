@@ -67,6 +67,9 @@ const WORDS: {
     }`;
   },
   constraint: ({ resource, node, name }) => `${resource} is banned from ${node} (${name})`,
+  outdatedDc: ({ node }) =>
+    `the DC ${node} cannot install the latest cluster.toml, and no node that has it can take ` +
+    `over. Run hb status on ${node} for the cause`,
   noQuorum: ({ policy }) => `this partition has no quorum (no_quorum = ${policy})`,
   bestToPromote: ({ of }) => `it is the best promotion candidate of ${of}`,
   runtimeBan: ({ ban }) => `${describeBan(ban.resource, ban)} (${clearCommand(ban)})`,

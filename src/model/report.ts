@@ -17,6 +17,7 @@ import {
   WALL_TIME,
   WHOLE,
 } from "./schema.ts";
+import { NODE_ENDING } from "./node_entry.ts";
 import { READINESS_REPORT } from "./readiness.ts";
 import { RETRY_STATUS } from "./retry.ts";
 import { SBD_REPORT } from "./sbd.ts";
@@ -169,6 +170,17 @@ export const STOPPED_REPORT: ResourceReport = {
   remark: null,
 };
 
+/** The parts of a node's cluster record that are not on its disk. */
+const UNSAVED = v.object({
+  /** The keys of runtime settings. Absent if the daemon has not saved any yet. */
+  settings: v.optional(v.array(NAME)),
+  /** The nodes that have returned, while the disk may still have their endings. */
+  returns: v.array(named<NodeName>()),
+  /** Null while the write is in progress. */
+  problem: v.nullable(SENTENCE),
+});
+export interface Unsaved extends Read<typeof UNSAVED> {}
+
 export const NODE_REPORT = v.object({
   node: named<NodeName>(),
   generation: GENERATION,
@@ -188,8 +200,12 @@ export const NODE_REPORT = v.object({
   fencing: FENCING_REPORT,
   /** Nodes known to be off by fencing or an operator's word, and the last life that this is true of. */
   fenced: byName(GENERATION, named<NodeName>()),
-  /** The last generation of each node that was reachable and no longer is. Absent if there is none. */
+  /** The last known generation of each unreachable node. Absent if there is none. */
   unreachable: v.optional(byName(GENERATION, named<NodeName>())),
+  /** The sender's testimony on how those generations ended. Absent if there is none. */
+  endings: v.optional(byName(NODE_ENDING, named<NodeName>())),
+  /** Absent if everything is saved, or if the node runs an older hb. */
+  unsaved: v.optional(UNSAVED),
   /** Null: none is configured. */
   watchdog: v.nullable(WATCHDOG_REPORT),
   /** One entry for each SBD device that can fence the node. */

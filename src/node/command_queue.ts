@@ -9,8 +9,8 @@
  *    that it sent after the command arrived. Otherwise it refuses the command and stores nothing.
  * 2. It stores the command. It has that quorum's current settings, so the new stamp exceeds the
  *    stamp of every command that was confirmed before, regardless of the clocks.
- * 3. It replies when a quorum has sent the setting back. If the network fails between steps 1 and
- *    3, the reply states that the result is unknown.
+ * 3. It replies when a quorum has saved the setting. If the network fails between steps 1 and 3,
+ *    the reply states that the result is unknown.
  *
  * A conditional ban is a compare-and-set. It waits for all members, and passes steps 2 and 3 twice.
  * The first write is tentative and has the lowest possible stamp. If two members race, both have
@@ -29,7 +29,14 @@ import {
   type NodeName,
   type Settings,
 } from "../model/mod.ts";
-import { hasReceived, ignoresQuorum, missingParty, type Needs } from "./confirmation.ts";
+import {
+  hasReceived,
+  ignoresQuorum,
+  missingParty,
+  type Needs,
+  saveProgress,
+  warnOfAbsentNodes,
+} from "./confirmation.ts";
 import type { Effect } from "./effect.ts";
 import type { Input, Request } from "./input.ts";
 import type { NodeParts } from "./node_parts.ts";
@@ -40,6 +47,8 @@ type Command = Input & { readonly kind: "request" };
 /** Both limits count from the command's arrival. A client waits 10 s for the reply. */
 const CONTACT_WITHIN: Millis = 6000;
 const REPLY_WITHIN: Millis = 9000;
+/** A command whose save is only `advised` waits this long for slow disks. */
+const SAVE_WITHIN: Millis = 1000;
 const RETRY_AFTER: Millis = 250;
 /** After this time, a command proceeds without a peer's outstanding report or readiness result. */
 const PEER_DATA_WITHIN: Millis = 3000;
@@ -54,10 +63,12 @@ interface Waiting {
 
 interface Stored extends Waiting {
   readonly changes: Settings;
-  /** The number of the first write of the state file that contains the changes. */
-  readonly write: number;
+  readonly storedAt: Instant;
   readonly isTentative: boolean;
 }
+
+const REQUIRED: Needs = { quorum: true, save: "required" };
+const ADVISED: Needs = { quorum: true, save: "advised" };
 
 /** Returns null for a request that must also work on an isolated node, or has its own protocol. */
 function needsOf(request: Request, { self, leadership }: NodeParts): Needs | null {
@@ -67,33 +78,35 @@ function needsOf(request: Request, { self, leadership }: NodeParts): Needs | nul
       return {
         quorum: true,
         dc: true,
-        disk: true,
+        save: "required",
         ...request.replaces === undefined ? {} : { allMembers: true },
       };
     case "fence":
       // Without a DC, validation refuses the request.
       return leadership.coordinator === null ? null : { dc: true };
     case "fenceConfirm":
-      // Only the peers may know the target's last generation; see `last_generations.ts`.
-      return { reports: true };
+    case "overrideQuorum":
+      // Only the peers may know the target's last generation.
+      return { reports: true, ...leadership.quorum.held && { save: "advised" } };
     case "standby":
     case "cleanup":
-      return request.node === self ? null : { quorum: true };
+      return request.node === self ? null : ADVISED;
     // Agents record their state during a stop or demotion, which a refusal would delay or fail.
     case "attribute":
-      return request.fromAgent || request.scope === "reboot" ? null : { quorum: true };
+      return request.fromAgent || request.scope === "reboot" ? null : REQUIRED;
     case "property":
-      return request.fromAgent ? null : { quorum: true };
+      return request.fromAgent ? null : REQUIRED;
     case "clear":
-      return request.stage === undefined ? { quorum: true } : null;
-    case "acknowledge":
-    case "checkQuorum":
+      return request.stage === undefined ? ADVISED : null;
     case "maintenance":
     case "manage":
+    case "target":
+      return REQUIRED;
+    case "acknowledge":
+    case "checkQuorum":
     case "move":
     case "restart":
-    case "target":
-      return { quorum: true };
+      return ADVISED;
     default:
       return null;
   }
@@ -165,32 +178,41 @@ export class CommandQueue {
 
   #write(waiting: Waiting, isTentative: boolean, now: Instant): readonly Effect[] {
     const { command } = waiting;
-    const { persistence, wishes } = this.parts;
+    const { wishes } = this.parts;
     const before = wishes.settings;
     const problem = this.store(isTentative ? { ...command, wall: 0 } : command, now);
     const changed = Object.entries(wishes.settings).filter(([key, one]) => one !== before[key]);
-    if (problem !== null || changed.length === 0) return [reply(command, problem)];
-    const write = persistence.writesBegun + 1;
-    this.#stored.add({ ...waiting, changes: Object.fromEntries(changed), write, isTentative });
+    // A repeated command changes nothing, but its first attempt may still be unsaved.
+    const isRepeated = changed.length === 0 && waiting.needs.save === "required";
+    if (problem !== null || (changed.length === 0 && !isRepeated)) return [reply(command, problem)];
+    const changes = isRepeated ? before : Object.fromEntries(changed);
+    this.#stored.add({ ...waiting, changes, storedAt: now, isTentative });
     return [];
   }
 
   #finish(stored: Stored, now: Instant): readonly Effect[] {
-    const { command, needs, arrived, changes, write } = stored;
-    const { self, persistence } = this.parts;
+    const { command, needs, arrived, changes, storedAt, isTentative } = stored;
+    const { self } = this.parts;
     const hasChanges = (peer: NodeName): boolean => hasReceived(this.parts, peer, changes);
     const missing = missingParty(this.parts, needs, hasChanges, now);
-    const isSaving = needs.disk && persistence.writesEnded < write;
-    if ((missing !== null || isSaving) && now < later(arrived, REPLY_WITHIN)) return [];
+    const save = needs.save && !isTentative ? saveProgress(this.parts, changes, now) : null;
+    const awaitsDisks = save?.isPending &&
+      (needs.save === "required" || now < later(storedAt, SAVE_WITHIN));
+    if ((missing !== null || awaitsDisks) && now < later(arrived, REPLY_WITHIN)) return [];
     this.#stored.delete(stored);
     if (missing !== null) {
       const problem = `the result is unknown: ${self} stored the request, but ${missing} did not ` +
         "acknowledge it. It can still take effect; check hb status on a node that has quorum";
       return [reply(command, problem)];
     }
-    if (stored.isTentative) return this.#write(stored, false, now);
-    const unsaved = isSaving ? "the write timed out" : needs.disk ? persistence.problem : null;
-    return [reply(command, unsaved && `it is in effect, but ${self} cannot save it: ${unsaved}`)];
+    if (isTentative) return this.#write(stored, false, now);
+    if (save === null) return [reply(command, null)];
+    if (needs.save === "advised") return [reply(command, null, save.problem)];
+    return [
+      save.problem === null
+        ? reply(command, null, warnOfAbsentNodes(command.request, save.savedBy, this.parts))
+        : reply(command, save.problem),
+    ];
   }
 
   #lacksReports(): boolean {
@@ -209,9 +231,8 @@ export class CommandQueue {
 
   #hasEchoed(name: NodeName, since: Instant): boolean {
     const peer = this.parts.membership.peer(name);
-    return peer.kind === "alive" && peer.keepalive !== null &&
-      peer.heardUsAt !== null && peer.heardUsAt >= since &&
-      this.parts.reports.current(name, peer.generation, peer.keepalive.report) !== null;
+    return peer.kind === "alive" && peer.heardUsAt !== null && peer.heardUsAt >= since &&
+      this.parts.reports.currentOf(name, peer) !== null;
   }
 
   /** A heartbeat names its sender's report version, so the exchange also recovers lost reports. */
@@ -223,4 +244,9 @@ export class CommandQueue {
   }
 }
 
-const reply = ({ id }: Command, problem: string | null): Effect => ({ kind: "reply", id, problem });
+const reply = ({ id }: Command, problem: string | null, warning: string | null = null): Effect => ({
+  kind: "reply",
+  id,
+  problem,
+  ...warning !== null && { warning },
+});

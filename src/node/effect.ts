@@ -41,8 +41,13 @@ export type Effect =
   | { readonly kind: "lease"; readonly left: LeaseLeft | null }
   /** Tells an event to log, status and notifications. */
   | { readonly kind: "report"; readonly event: Event }
-  /** Answers a request: null, or why it is refused. */
-  | { readonly kind: "reply"; readonly id: number; readonly problem: string | null }
+  /** Answers a request. `problem` is the reason for a refusal; an accepted one may have a `warning`. */
+  | {
+    readonly kind: "reply";
+    readonly id: number;
+    readonly problem: string | null;
+    readonly warning?: string;
+  }
   /**
    * Ends the daemon. 0: all resources are handed over. 1: one could not be stopped. again: the process starts
    * anew at once, and its next engine adopts the resources that run.

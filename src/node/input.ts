@@ -86,7 +86,12 @@ export type Input =
   /** The agents' meta-data, where it was not known at the start. */
   | { readonly kind: "agents"; readonly agents: Agents }
   /** The answer to a `persist` effect: null, or why the state could not be written. */
-  | { readonly kind: "persisted"; readonly problem: string | null }
+  | {
+    readonly kind: "persisted";
+    readonly problem: string | null;
+    /** After a failed write: the node entries on the disk could not be invalidated either. */
+    readonly keepsEntries?: boolean;
+  }
   /** SIGTERM: hand all resources over, then exit. */
   | { readonly kind: "leave" };
 

@@ -7,23 +7,17 @@
  * setting: it may change during a network partition, and then they disagree.
  *
  * 1. The node publishes the resources that it may leave running: its exemption.
- * 2. It keeps a resource without a lease only after peers have acknowledged the exemption, enough of
- *    them that every later quorum contains one. A peer acknowledges by sending the setting back.
+ * 2. It keeps a resource without a lease only after peers have saved the exemption, enough of them
+ *    that every later quorum contains one of them or this node.
  * 3. The DC reads the settings of a quorum before it relies on an expired lease. The state of an
  *    exempt resource on an absent node is unknown (`see_nodes.ts`).
  * 4. Only the node itself withdraws its exemption. Other nodes revoke it only after fencing or an
  *    operator's confirmation.
  */
 import type { Executor } from "../agent/mod.ts";
-import { hasQuorum, isPair, type Membership } from "../membership/mod.ts";
-import {
-  type ClusterConfig,
-  type Instant,
-  isQuorumBound,
-  type NodeName,
-  type ResourceId,
-  type Settings,
-} from "../model/mod.ts";
+import { meetsEveryQuorum, type Reports } from "../coordinator/mod.ts";
+import { isPair, type Membership } from "../membership/mod.ts";
+import { type ClusterConfig, isQuorumBound, type NodeName, type ResourceId } from "../model/mod.ts";
 import {
   exemptionOf,
   exemptionRevision,
@@ -46,8 +40,6 @@ export class LeaseExemption {
   #published: readonly ResourceId[] = [];
   #revision: string | null = null;
   #granted: ReadonlySet<ResourceId> = new Set();
-  /** The revision that each peer sent back last. */
-  readonly #acknowledged = new Map<NodeName, string | null>();
   /** Null after the first update. */
   #previous: PreviousRun | null;
   #isPublishedAsAll = false;
@@ -55,6 +47,7 @@ export class LeaseExemption {
   constructor(
     private readonly self: NodeName,
     private readonly membership: Membership,
+    private readonly reports: Reports,
     private readonly executor: Executor,
     private readonly wishes: Wishes,
     previous: PreviousRun,
@@ -65,14 +58,8 @@ export class LeaseExemption {
   /** Whether the resource may keep running here without a lease. */
   readonly covers = (id: ResourceId): boolean => this.#granted.has(id);
 
-  /** A report contains either all of its sender's settings or none. */
-  noteSettingsOf(peer: NodeName, settings: Settings): void {
-    if (Object.keys(settings).length === 0) return;
-    this.#acknowledged.set(peer, exemptionRevision(settings, this.self));
-  }
-
   /** Follows maintenance mode, unmanaged resources and failed stops while the daemon runs. */
-  update(config: ClusterConfig, hasLease: boolean, now: Instant): void {
+  update(config: ClusterConfig, hasLease: boolean): void {
     const { executor, wishes: { unmanaged } } = this;
     if (this.#previous !== null) this.#restore(this.#previous);
     // Without a lease, a withdrawal would stop a resource that the other nodes cannot take over.
@@ -83,13 +70,13 @@ export class LeaseExemption {
     // An administrator may start an unmanaged resource manually, so stopped ones are included.
     const ids = [...executor.ids().filter(unmanaged.onAllNodes), ...running, ...retained];
     this.#publish([...new Set(ids)], unmanaged.isClusterInMaintenance);
-    this.#countAcknowledgements(config, now);
+    this.#countAcknowledgements(config);
   }
 
   /** Publishes exactly the resources that the daemon is about to leave running. */
-  updateForShutdown(config: ClusterConfig, now: Instant): void {
+  updateForShutdown(config: ClusterConfig): void {
     this.#publish(this.executor.notStopped(), false);
-    this.#countAcknowledgements(config, now);
+    this.#countAcknowledgements(config);
   }
 
   /** Removes the exemptions of the peers that are known to be off. */
@@ -137,26 +124,24 @@ export class LeaseExemption {
     this.#revision = isCurrent ? stored : exemptionRevision(wishes.settings, self);
   }
 
-  #countAcknowledgements(config: ClusterConfig, now: Instant): void {
-    if (!this.#published.every(this.covers) && this.#isAcknowledged(config, now)) {
+  #countAcknowledgements(config: ClusterConfig): void {
+    if (!this.#published.every(this.covers) && this.#isAcknowledged(config)) {
       this.#granted = new Set(this.#published);
     }
     const waiting = this.#published.filter((id) => !this.covers(id));
     if (!isSameList(waiting, this.unacknowledged)) this.unacknowledged = waiting;
   }
 
-  /** The arbiter stores no settings, so its vote does not count. */
-  #isAcknowledged(config: ClusterConfig, now: Instant): boolean {
-    const { membership } = this;
+  #isAcknowledged(config: ClusterConfig): boolean {
+    const { self, membership, reports } = this;
     const peers = membership.names.filter((peer) =>
-      this.#acknowledged.get(peer) === this.#revision
+      exemptionRevision(reports.savedSettingsOf(peer), self) === this.#revision
     );
-    const votes = membership.votes(peers, now, false);
-    // Half of the votes overlap every majority. In a two-node cluster one node alone has quorum.
-    const isHalf = votes.here * 2 === votes.of && !isPair(config);
-    // An isolated peer can still take over, and cannot learn of the exemption.
-    const survivor = votes.survivor && membership.names.every((peer) => membership.off(peer));
-    return hasQuorum({ ...votes, survivor }) || isHalf || !isQuorumBound(config);
+    // The last of two nodes cannot inform its peer. The command that enables maintenance warns of that.
+    const isLast = isPair(config) && membership.waitsFor.length === 0 &&
+      membership.names.every((peer) => membership.off(peer));
+    return meetsEveryQuorum([self, ...peers], membership, config) || isLast ||
+      !isQuorumBound(config);
   }
 }
 

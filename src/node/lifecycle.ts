@@ -113,8 +113,8 @@ export class Lifecycle {
   }
 
   settle(config: ClusterConfig, units: readonly Unit[], now: Instant): readonly Event[] {
-    if (this.#awaitsPeersSince !== null) this.exemption.updateForShutdown(config, now);
-    else this.exemption.update(config, this.mayRun(config, now), now);
+    if (this.#awaitsPeersSince !== null) this.exemption.updateForShutdown(config);
+    else this.exemption.update(config, this.mayRun(config, now));
     this.#probeIfLeaseEnded(config, now);
     const events = [...this.#releaseIfUnheard(config, units, now)];
     if (this.#releasing !== null) events.push(...this.#continueRelease(config, now));
@@ -251,7 +251,7 @@ export class Lifecycle {
 
   /** Resources keep running without hb only if the other nodes know about them. */
   #leaveOnceAcknowledged(config: ClusterConfig, now: Instant): readonly Event[] {
-    this.exemption.updateForShutdown(config, now);
+    this.exemption.updateForShutdown(config);
     this.#awaitsPeersSince ??= now;
     if (this.#releasable().length === 0) {
       this.#phase = "left";

@@ -40,7 +40,7 @@ import type { ReadinessFinding } from "./readiness/findings.ts";
 import { isPlannedMove, whyTargetUnready } from "./readiness/planned_move.ts";
 import { acceptFrom } from "./requests.ts";
 import { Rest } from "./rest.ts";
-import { seeNodes } from "./see_nodes.ts";
+import { hasLeftCleanly, seeNodes } from "./see_nodes.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { StorageAccess } from "./storage_access.ts";
 import { takeSnapshot } from "./take_snapshot.ts";
@@ -60,6 +60,8 @@ export class Node {
   /** When the next step is due. By it a late wake is noticed. */
   #expected: Instant;
   #now: Instant = NEVER;
+  /** Since when this node has known of a revision that it has not installed. */
+  #behindSince: Instant | null = null;
   readonly #out = new Effects<Effect>();
 
   constructor(init: NodeInit) {
@@ -220,7 +222,7 @@ export class Node {
       case "agents":
         return change.takeAgents(input.agents);
       case "persisted":
-        return this.#tell(...persistence.note(input.problem, now));
+        return this.#tell(...persistence.note(input, now));
       case "leave":
         return this.#tell(...lifecycle.leave());
     }
@@ -269,6 +271,7 @@ export class Node {
   /** Another copy of this host speaks, or has spoken, as this life. So this node begins a new one. */
   #beginNewLife(now: Instant): void {
     this.#beginGeneration(null, now);
+    this.#parts.entries.discardEndings();
     this.#tell(
       { kind: "putBack" },
       ...startOver("a snapshot rollback or cloned VM was detected", this.#parts, now),
@@ -278,10 +281,10 @@ export class Node {
   #beginGeneration(succeeds: number | null, now: Instant): void {
     const generation = this.#generation += 1 + Math.floor(now * 1000) % 1000;
     this.#succeeds = succeeds;
-    const { codec, membership, attributes, persistence, leadership, readiness } = this.#parts;
+    const { codec, membership, attributes, leadership, readiness } = this.#parts;
     if (succeeds === null) codec.begin(generation);
     else codec.continueAs(generation);
-    for (const part of [membership, attributes, persistence, leadership, readiness]) {
+    for (const part of [membership, attributes, leadership, readiness]) {
       part.begin(generation);
     }
   }
@@ -301,7 +304,6 @@ export class Node {
         this.#parts.executor.notePeerReports(message.report.resources);
         this.#parts.readiness.notePeer(reports.of(from));
         this.#tell(...this.#parts.strays.notePeer(reports.of(from)));
-        this.#parts.exemption.noteSettingsOf(from, message.settings);
         return this.#tell(...wishes.take(from, message.settings, now));
       case "want":
         return void this.#out.push(...outbox.answer(message, this.#ownState(now), from, now));
@@ -367,6 +369,7 @@ export class Node {
     this.#checkStorageAccess(now);
     this.#updateRole(now);
     this.#runTransactions(now);
+    this.#updateEntries(now);
     this.#updateSafeguards(now);
     this.#parts.attributes.dampen(this.#inForce.config.nodes, now);
     this.#runResources(now);
@@ -389,9 +392,13 @@ export class Node {
 
   /** Before any decision, so that none relies on an expired lease or on a dead peer's report. */
   #detectFailures(now: Instant): void {
-    const { leadership, membership, wishes } = this.#parts;
+    const { entries, leadership, membership, wishes } = this.#parts;
+    membership.expectNoHeartbeats([...this.#inForce.added, ...entries.endedAs("added")]);
     this.#tell(...this.#coordination.forgetPeers(membership.tick(now)));
-    membership.assumeOff(leadership.confirmedOff(wishes.settings));
+    membership.assumeOff([
+      ...leadership.confirmedOff(wishes.settings),
+      ...entries.presumedOff(this.#inForce.config),
+    ]);
   }
 
   /** Before the role, because maintenance mode decides which resources survive a loss of quorum. */
@@ -409,7 +416,8 @@ export class Node {
     if (this.#storage.detectFencing(this.#generation, now)) {
       this.#tell(...leadership.stepDown(now));
       this.#beginGeneration(this.#generation, now);
-      safeguards.forgetConfirmations();
+      // The node that fenced this one may be one that it considers off.
+      this.#parts.entries.discardEndings();
     }
     if (safeguards.unfencer.isMissing) this.#tell(...lifecycle.stopBeforeUnfencing(now));
   }
@@ -420,15 +428,36 @@ export class Node {
     const { config, units } = this.#inForce;
     this.#tell(...lifecycle.settle(config, units, now));
     this.#out.push(...lifecycle.drain());
+    leadership.lacksRevision = this.#isOutdated(now);
     this.#tell(...leadership.settle(lifecycle.phase, config, now));
     this.#instructions.settle(config, now);
     if (!membership.mayHold(now)) links.noteUnheard(now);
+  }
+
+  /** An ordinary transaction leaves a node behind for a moment, which must not cause an election. */
+  #isOutdated(now: Instant): boolean {
+    const missing = this.#parts.transactions.missingRevision;
+    this.#behindSince = missing === null ? null : this.#behindSince ?? now;
+    return missing !== null &&
+      (missing.hasFailed || since(this.#behindSince ?? now, now) >= this.#inForce.config.deadtime);
   }
 
   /** After the role, because a transaction needs the current quorum. */
   #runTransactions(now: Instant): void {
     const { persistence, transactions } = this.#parts;
     this.#out.push(...transactions.settle(persistence.written, now));
+  }
+
+  /** After the role, because only the testimony of members counts. */
+  #updateEntries(now: Instant): void {
+    const { entries, persistence, rejoining } = this.#parts;
+    const { config, added, isJoint } = this.#inForce;
+    this.#tell(...entries.settle({
+      config,
+      added: isJoint ? added : [],
+      hasLeftCleanly: (name) => hasLeftCleanly(name, this.#parts),
+    }, now));
+    rejoining.settle(config, this.#generation, persistence.unsavedReturns(entries.saved));
   }
 
   /** The watchdog and the arbiter depend on the role; the plan depends on fencing confirmations. */
@@ -468,8 +497,8 @@ export class Node {
   }
 
   #coordinate(now: Instant): void {
-    const { exemption, safeguards } = this.#parts;
-    exemption.revoke((peer) => safeguards.isConfirmedOff(peer, this.#inForce.config, now));
+    const { entries, exemption, safeguards } = this.#parts;
+    exemption.revoke((peer) => entries.endingOf(peer, this.#inForce.config, now) === "off");
     const work = this.#coordination.coordinate(this.#view(now), now);
     if (work === null) return;
     this.#tell(...work.events);
@@ -501,7 +530,8 @@ export class Node {
         readiness: this.#parts.readiness.of(self),
         externalChecks: this.#parts.external.report,
         strays: this.#parts.strays.report,
-        unreachable: this.#parts.lastGenerations.reported,
+        unsaved: this.#parts.persistence.unsaved(wishes.settings, this.#parts.entries.saved),
+        ...this.#parts.entries.reported,
         ...safeguards.reported,
       },
     });
@@ -526,18 +556,21 @@ export class Node {
     const { membership, persistence, safeguards, wishes } = this.#parts;
     const hasLeft = lifecycle.phase === "left";
     if (hasLeft) attributes.clear();
-    const { attempts } = safeguards.fencing;
-    const { unacknowledged } = this.#parts.exemption;
     this.#out.push(
       ...persistence.save(
-        leadership.highest,
-        wishes,
+        {
+          generation: this.#generation,
+          epoch: leadership.highest,
+          settings: wishes.settings,
+          cleaned: wishes.carriedOut,
+          attributes: attributes.own,
+          fencing: safeguards.fencing.attempts,
+          unacknowledged: this.#parts.exemption.unacknowledged,
+          nodes: this.#parts.entries.saved,
+          revision: this.#parts.transactions.saved,
+          unfenced: safeguards.unfencer.saved,
+        },
         executor,
-        attributes.own,
-        attempts,
-        unacknowledged,
-        this.#parts.transactions.saved,
-        safeguards.unfencer.saved,
         now,
       ),
       ...persistence.saveLease(

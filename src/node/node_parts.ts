@@ -8,17 +8,18 @@ import { MessageCodec } from "../wire/mod.ts";
 import { Attributes } from "./attributes.ts";
 import { ExternalResults } from "./external_results.ts";
 import { Inbox } from "./inbox.ts";
-import { LastGenerations } from "./last_generations.ts";
 import { LeaseExemption } from "./lease_exemption.ts";
 import { Lifecycle } from "./lifecycle.ts";
 import { Lifetimes } from "./lifetimes.ts";
 import { ManualControl } from "./manual_control.ts";
 import { type NodeInit, savedInThisBoot } from "./node_init.ts";
+import { NodeEntries } from "./node_entries.ts";
 import { Outbox } from "./outbox.ts";
 import { OwnLinks } from "./own_links.ts";
 import { Pace } from "./pace.ts";
 import { Persistence } from "./persistence.ts";
 import { Readiness } from "./readiness/readiness.ts";
+import { Rejoining } from "./rejoining.ts";
 import { Safeguards } from "./safeguards.ts";
 import { ShutdownProgress } from "./shutdown_progress.ts";
 import { Strays } from "./strays.ts";
@@ -45,7 +46,7 @@ export function makeParts(init: NodeInit) {
   const epoch = saved?.epoch ?? 0;
   const leadership = new Leadership(self, generation, epoch, membership, reports, random.fork());
   const wishes = new Wishes(self, saved?.settings ?? {}, saved?.cleaned ?? {}, now);
-  const exemption = new LeaseExemption(self, membership, executor, wishes, {
+  const exemption = new LeaseExemption(self, membership, reports, executor, wishes, {
     unacknowledged: saved?.unacknowledged ?? null,
     shutDownCleanly: lease === null,
   });
@@ -53,16 +54,17 @@ export function makeParts(init: NodeInit) {
   const wall = new WallClock();
   wall.note(init.wall, now);
   const watched = { self, membership, reports, leadership };
+  const entries = new NodeEntries(watched, saved?.nodes ?? {}, savedInThisBoot(init) !== null);
   return {
     self,
     attributes: new Attributes(self, generation, reports, kept, now),
     change,
     codec,
+    entries,
     executor,
     exemption,
     external: new ExternalResults(self),
     inbox: new Inbox(self, codec, membership),
-    lastGenerations: new LastGenerations(membership, leadership, reports),
     leadership,
     lifetimes: new Lifetimes(self, wishes, leadership, wall),
     lifecycle: new Lifecycle(membership, executor, leadership, wishes, exemption, shutdown),
@@ -71,10 +73,18 @@ export function makeParts(init: NodeInit) {
     membership,
     outbox: new Outbox(codec, membership, executor, init),
     pace: new Pace(init.processors),
-    persistence: new Persistence(boot, generation),
+    persistence: new Persistence(boot, saved?.nodes ?? {}),
     readiness: new Readiness(self, generation, membership, reports, executor),
+    rejoining: new Rejoining(watched),
     reports,
-    safeguards: new Safeguards(config, watched, saved?.fencing ?? [], unfenced, random.fork(), now),
+    safeguards: new Safeguards(
+      config,
+      { ...watched, entries },
+      saved?.fencing ?? [],
+      unfenced,
+      random.fork(),
+      now,
+    ),
     strays: new Strays(self, executor, wishes),
     transactions: new Transactions(
       { ...watched, generation, change, executor, wall, wishes },

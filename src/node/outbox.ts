@@ -293,6 +293,7 @@ export class Outbox {
       isolated: this.membership.isolation.isIsolated,
       ...ownState.missingReports?.length ? { missingReports: ownState.missingReports } : {},
       ...proxyFor.length > 0 && { proxyFor },
+      ...ownState.lacksRevision && { lacksRevision: true },
       release: this.codec.release,
     };
   }

@@ -7,7 +7,7 @@ import { type ClusterConfig, type Event, type Instant, type Millis, since } from
 import type { NodeParts } from "./node_parts.ts";
 
 /** The parts that forget what they knew of the others. */
-type Forgetful = Pick<NodeParts, "membership" | "safeguards" | "reports" | "lifecycle">;
+type Forgetful = Pick<NodeParts, "entries" | "membership" | "safeguards" | "reports" | "lifecycle">;
 
 interface Woken extends Forgetful {
   /** When the node was to be woken at the latest. */
@@ -42,10 +42,11 @@ const isLate = ({ expected, config }: Woken, now: Instant): boolean =>
 /** Releases all resources, and goes on as after a start: nothing is known of the others. */
 export function startOver(
   why: string,
-  { membership, safeguards, reports, lifecycle }: Forgetful,
+  { entries, membership, safeguards, reports, lifecycle }: Forgetful,
   now: Instant,
 ): readonly Event[] {
   for (const name of membership.names) reports.forget(name);
+  entries.noteInterruption();
   safeguards.startOver(now);
   return lifecycle.startOver(why, now);
 }

@@ -37,6 +37,8 @@ export type Reported = Pick<
   | "fencing"
   | "fenced"
   | "unreachable"
+  | "endings"
+  | "unsaved"
   | "watchdog"
   | "sbd"
   | "strays"
@@ -52,6 +54,7 @@ type Led =
   | "leads"
   | "blocked"
   | "pending"
+  | "lacksRevision"
   | "missingReports";
 
 /** Characters of all reasons together. Where there are very many, each is cut short. */
@@ -73,7 +76,8 @@ export const toldBlocked = (
   }));
 
 export const ownStateOf = (
-  { accepted: epoch, coordinator, follows, highest, leads, coordinating, missing }: Leadership,
+  { accepted: epoch, coordinator, follows, highest, leads, coordinating, missing, lacksRevision }:
+    Leadership,
   rest: Omit<OwnState, Led>,
 ): OwnState => ({
   ...rest,
@@ -82,6 +86,7 @@ export const ownStateOf = (
   follows,
   highest,
   leads,
+  lacksRevision,
   missingReports: missing.overdue,
   blocked: toldBlocked(coordinating?.blocked ?? []),
   pending: coordinating?.fencing.progress.map(({ problem, because, ...rest }) => ({

@@ -390,7 +390,7 @@ function acceptConfirmation(
   if (view.leadership.isHeard(node)) {
     return refuse(`${node} is not powered off: it is still sending heartbeats`);
   }
-  const generation = view.lastGenerations.of(node);
+  const generation = view.entries.lastGenerationOf(node);
   return ok(confirmOff(view.settings, { node, generation }, askerIn(view), seconds));
 }
 

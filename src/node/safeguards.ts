@@ -32,7 +32,7 @@ import type { DeadlineOf } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
 import type { Input } from "./input.ts";
 import type { Reported } from "./own_state.ts";
-import { Proofs } from "./proofs.ts";
+import type { NodeEntries } from "./node_entries.ts";
 import { WatchdogFeeding } from "./watchdog_feeding.ts";
 
 export type SafeguardInput = Extract<
@@ -50,11 +50,11 @@ interface Parts {
   readonly membership: Membership;
   readonly reports: Reports;
   readonly leadership: Leadership;
+  readonly entries: NodeEntries;
 }
 
 export class Safeguards {
   readonly #fenceExecutor: FenceExecutor;
-  readonly #proofs: Proofs;
   readonly #pings: PingNodes;
   readonly #reach: Reach;
   readonly #watchdog: WatchdogFeeding;
@@ -62,8 +62,6 @@ export class Safeguards {
   #arbiter: ArbiterLease | null = null;
   /** The executor's attempts, when they were last looked at. */
   #seen: readonly FenceAttempt[];
-  /** The last generation of each node that this node saw a device or an operator confirm off. */
-  readonly #confirmedOff = new Map<NodeName, number>();
   #sbd: readonly SbdReport[] = [];
   #events: Event[] = [];
   readonly deadlines: DeadlineOf = {
@@ -92,7 +90,6 @@ export class Safeguards {
       unfenced,
     );
     this.#seen = this.#fenceExecutor.report.attempts;
-    this.#proofs = new Proofs(parts.membership);
     this.#pings = new PingNodes(config.pings, now);
     this.#reach = new Reach(config);
     this.#watchdog = new WatchdogFeeding(now);
@@ -161,26 +158,15 @@ export class Safeguards {
     this.#fenceExecutor.unfence(obstacle, now);
   }
 
-  /** This node was fenced, possibly by a node that it considers off. */
-  forgetConfirmations(): void {
-    this.#proofs.clear();
-  }
-
-  /** Whether that generation was fenced, even if it still sends heartbeats. */
-  wasFenced(node: NodeName, generation: number): boolean {
-    return this.#proofs.has(node, generation);
-  }
-
   /** This node was paused for `length` and could not listen. */
   discountPause(length: Millis, now: Instant): void {
     this.#pings.discountPause(length, now);
   }
 
-  /** After a long pause: proofs may be out of date, and the arbiter's vote may be lost. */
+  /** After a long pause, the arbiter's vote may be lost. */
   startOver(now: Instant): void {
     this.#tell(...this.#arbiter?.startOver(now) ?? []);
     this.parts.membership.setArbiter(null);
-    this.#proofs.clear();
   }
 
   /** Notices the changes that time alone has made, before anything is decided by them. */
@@ -207,15 +193,7 @@ export class Safeguards {
 
   /** Once it is decided which coordinator this node follows. */
   settle({ config, leaves, overdue, runs }: SafeguardsView, now: Instant): void {
-    const { membership, reports, leadership } = this.parts;
-    const told = membership.names.flatMap((name) => reports.of(name) ?? []);
-    this.#tell(...this.#proofs.settle({
-      // A node that fences without a majority must believe its proofs, or it would fence without end.
-      sure: membership.mayHold(now) || config.noQuorum === "ignore",
-      generationOf: (node) => leadership.generationOf(node),
-      reports: told.filter(({ node }) => leadership.members.includes(node)),
-      ...config,
-    }, now));
+    const { leadership } = this.parts;
     this.#noteOwnProofs(config, now);
     this.#compareReach(now);
     const wants = this.#arbiterNeed.settle({ config, leaves, runs }, now);
@@ -253,21 +231,8 @@ export class Safeguards {
   /** Takes the proofs of the coordinator's fencing. */
   note(over: readonly EndedLife[], now: Instant): void {
     for (const { node, generation, mayBeRunning } of over) {
-      this.#proofs.note(node, generation, now);
-      if (!mayBeRunning) this.#confirmedOff.set(node, generation);
+      this.parts.entries.noteFenced(node, generation, mayBeRunning ? "fenced" : "off", now);
     }
-  }
-
-  /** Like `isOff`, but a watchdog timeout or storage fencing is not enough. */
-  isConfirmedOff(node: NodeName, config: ClusterConfig, now: Instant): boolean {
-    return (this.#confirmedOff.get(node) ?? -1) >= this.parts.leadership.generationOf(node) &&
-      this.isOff(node, config, now);
-  }
-
-  /** Whether the last known life of a node is proved to be over. */
-  isOff(node: NodeName, { keepalive }: ClusterConfig, now: Instant): boolean {
-    const generation = this.parts.leadership.generationOf(node);
-    return this.#proofs.covers(node, generation, keepalive, now);
   }
 
   /**
@@ -288,10 +253,9 @@ export class Safeguards {
     return this.#fenceExecutor.report;
   }
 
-  get reported(): Pick<Reported, "fencing" | "fenced" | "watchdog" | "sbd" | "pings"> {
+  get reported(): Pick<Reported, "fencing" | "watchdog" | "sbd" | "pings"> {
     return {
       fencing: this.#fenceExecutor.report,
-      fenced: this.#proofs.reported,
       watchdog: this.#watchdog.report,
       ...this.#sbd.length > 0 && { sbd: this.#sbd },
       pings: this.#pings.states,

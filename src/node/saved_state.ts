@@ -8,6 +8,8 @@ import {
   MOST_SAVED_EPOCH,
   MOST_SAVED_STAMP,
   named,
+  NODE_ENTRY,
+  type NodeName,
   type Read,
   type ResourceId,
   SAVED,
@@ -40,6 +42,8 @@ export const SAVED_STATE = v.object({
   resources: SAVED_RESOURCES,
   /** See `LeaseExemption`. Absent if a version without lease exemptions saved the state. */
   unacknowledged: v.optional(v.array(named<ResourceId>())),
+  /** See `NodeEntries`. Absent if a version without them saved the state. */
+  nodes: v.optional(byName(NODE_ENTRY, named<NodeName>())),
   /** Absent if a version without transactions saved the state. */
   revision: v.optional(SAVED_REVISION),
 });

@@ -5,14 +5,7 @@
  */
 import { instancesOf } from "../agent/mod.ts";
 import { saysToFollow, type SeenNode } from "../coordinator/mod.ts";
-import {
-  type Absence,
-  type Alive,
-  isNew,
-  isPair,
-  type Peer,
-  type Silent,
-} from "../membership/mod.ts";
+import { type Absence, type Alive, isPair, type Peer, type Silent } from "../membership/mod.ts";
 import {
   compareEpochs,
   fencesNodes,
@@ -103,7 +96,7 @@ function seePeer(name: NodeName, sources: Sources): SeenNode {
       seeUnfencing(
         name,
         report.fencing,
-        sources.safeguards.wasFenced(name, report.generation),
+        sources.entries.wasFenced(name, report.generation),
         sources,
       ),
     reach: sources.safeguards.reachOf(name),
@@ -123,11 +116,13 @@ function seeResources(name: NodeName, sources: Sources): SeenResources {
   const isSure = absence.isSure ||
     (sources.config.noQuorum === "ignore" && !isBackElsewhere(name, peer, sources));
   const report = sources.reports.of(name);
-  if (isOff(name, sources)) return absent(name, "fenced", sources);
+  const ending = sources.entries.endingOf(name, sources.config, sources.now);
+  if (ending === "fenced" || ending === "off") return absent(name, "fenced", sources);
   switch (peer.kind) {
     case "unseen":
-      if (isNew(peer)) return departed(name, "neverEligible");
-      if (!peer.dead || !isSure) return unknown(name, sources);
+      if (ending === "added") return departed(name, "neverEligible");
+      if (ending === "left") return absent(name, "reported", sources);
+      if (!sources.membership.off(name) || !isSure) return unknown(name, sources);
       return sources.config.fencing.startup
         ? gone(name, { kind: "unheard" }, sources)
         : timedOut(name, sources);
@@ -142,6 +137,7 @@ function seeResources(name: NodeName, sources: Sources): SeenResources {
           return unknown(name, sources);
         }
       }
+      if (ending === "left") return absent(name, "reported", sources);
       return isSure ? gone(name, { kind: "silent" }, sources) : unknown(name, sources);
     case "alive":
       return seeAlive(name, peer, sources);
@@ -241,29 +237,27 @@ const isFollower = (
     ? members.includes(name)
     : membership.mutual(name) && saysToFollow(keepalive, self, coordinating.epoch);
 
-/** Only the coordinator judges absence. If it has a quorum, a silent node will soon count as gone there. */
-const absenceOf = (
-  name: NodeName,
-  { leadership: { coordinating, absences, quorum }, now }: Sources,
-): Absence =>
-  coordinating === null
+/** Only the DC judges absence. A member with quorum expects an unreachable node to count as gone soon. */
+function absenceOf(name: NodeName, { leadership, now }: Sources): Absence {
+  const { coordinating, absences, quorum } = leadership;
+  return coordinating === null
     ? { isSure: quorum.held, hasLeftForGood: quorum.held }
-    : absences.of(name, now);
-
-const isOff = (name: NodeName, { safeguards, config, now }: Sources): boolean =>
-  safeguards.isOff(name, config, now);
+    : { ...absences.of(name, now), isSure: leadership.hasRecordOf(name) };
+}
 
 function standingBy(
   phase: SenderPhase,
   name: NodeName,
-  { settings, config }: Sources,
+  { settings, config, rejoining }: Sources,
 ): NodeState {
   const maintenance = isInMaintenance(settings, name);
   const witness = isWitness(config, name);
   switch (phase) {
     case "ready":
       if (witness) return "witness";
-      return maintenance ? "maintenance" : isStandby(settings, name) ? "standby" : "online";
+      if (maintenance) return "maintenance";
+      if (isStandby(settings, name)) return "standby";
+      return rejoining.includes(name) ? "joining" : "online";
     case "leaving":
       return maintenance ? "maintenance" : "leaving";
     case "starting":
@@ -284,6 +278,19 @@ export function leftOn(
   return left ? leftBehind(sources.reports.of(name)) : {};
 }
 
+/** True if the node's final report shows only resources that it has exempted, and no failed stop. */
+export function hasLeftCleanly(
+  name: NodeName,
+  parts: Pick<NodeParts, "membership" | "reports" | "wishes">,
+): boolean {
+  const peer = parts.membership.peer(name);
+  if (peer.kind !== "silent" || !hasLastReport(name, peer, parts)) return false;
+  const exempt = exemptionOf(parts.wishes.settings, name);
+  return Object.entries(leftOn(name, parts)).every(([id, { state }]) =>
+    state !== "stopFailed" && (exempt === "all" || exempt.includes(id as ResourceId))
+  );
+}
+
 /** The resources that the node's final report does not show as stopped. */
 function leftBehind(report: NodeReport | null): Readonly<Record<ResourceId, ResourceReport>> {
   const resources = Object.entries(report?.resources ?? {});
@@ -296,11 +303,12 @@ function leftBehind(report: NodeReport | null): Readonly<Record<ResourceId, Reso
 
 /** An unreachable node whose lease has expired and that is not fenced. */
 function timedOut(name: NodeName, sources: Sources): SeenResources {
-  const { config, leadership } = sources;
-  if (!isQuorumBound(config) || isPair(config)) return absent(name, "assumed", sources);
-  return leadership.coordinating === null || leadership.knowsExemptionOf(name)
-    ? absent(name, "leaseExpired", sources)
-    : unknown(name, sources);
+  const { config } = sources;
+  return absent(
+    name,
+    isQuorumBound(config) && !isPair(config) ? "leaseExpired" : "assumed",
+    sources,
+  );
 }
 
 /** The evidence does not cover the resources in the node's lease exemption. */

@@ -59,9 +59,9 @@ export class StorageAccess {
 
   /** Each of two nodes has quorum alone, so quorum does not show which one won the fence race. */
   #mayBeSurvivor(peer: NodeName, config: ClusterConfig, now: Instant): boolean {
-    const { leadership, membership, safeguards } = this.parts;
+    const { entries, leadership, membership } = this.parts;
     const isMember = leadership.members.includes(peer) && membership.holdsLease(peer, now);
-    return !isMember && !safeguards.isOff(peer, config, now);
+    return !isMember && !entries.isFenced(peer, config, now);
   }
 
   #peerReports(): readonly NodeReport[] {

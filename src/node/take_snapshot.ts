@@ -185,8 +185,8 @@ function resourcesOn(name: NodeName, sources: SnapshotSources, now: Instant): No
 
 /** Resources that a node left running when it left. They count until the node is proved to be off. */
 function leftRunning(name: NodeName, sources: SnapshotSources, now: Instant): NodeResources {
-  const { self, safeguards, config } = sources;
-  return name === self || safeguards.isOff(name, config, now) ? {} : leftOn(name, sources);
+  const { self, entries, config } = sources;
+  return name === self || entries.isFenced(name, config, now) ? {} : leftOn(name, sources);
 }
 
 function viewSelf(seen: SeenNode, sources: SnapshotSources): NodeView {

@@ -24,6 +24,10 @@ export interface ActiveConfig {
   readonly definitions: Readonly<Record<ResourceId, string>>;
   /** All nodes, in the order of the configuration. */
   readonly order: readonly NodeName[];
+  /** The nodes that the next configuration adds. */
+  readonly added: readonly NodeName[];
+  /** True while this node needs a majority under both configurations. */
+  readonly isJoint: boolean;
   /** The nodes whose messages are read, those of the next configuration included. */
   readonly peers: ReadonlySet<NodeName>;
   readonly members: Parameters<Membership["configure"]>[0];
@@ -64,6 +68,8 @@ export function inForce(init: ActiveConfigInit): ActiveConfig {
       config.resources.map((each) => [each.id, digests.ofResource(each)]),
     ),
     order,
+    added: added.map(({ name }) => name),
+    isJoint: joint,
     peers: new Set(nodes.map(({ name }) => name).filter((name) => name !== self)),
     members: {
       ...working,

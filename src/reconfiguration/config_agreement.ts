@@ -3,7 +3,6 @@ import type { Leadership } from "../coordinator/mod.ts";
 import {
   aliveIn,
   hasQuorum,
-  isNew,
   isPair,
   lastWord,
   type Membership,
@@ -74,7 +73,7 @@ export function awaitedBy(agreement: Agreement, now: Instant): readonly Awaited[
  */
 function obstacleOf(
   name: NodeName,
-  { next, membership, leadership, agrees }: Agreement,
+  { inForce, next, membership, leadership, agrees }: Agreement,
 ): string | null {
   const stays = next.nodes.some((node) => node.name === name);
   const peer = membership.peer(name);
@@ -85,7 +84,7 @@ function obstacleOf(
       ? null
       : "the node has not loaded the new configuration. Run there: systemctl reload hb";
   }
-  if (isNew(peer)) return null;
+  if (peer.kind === "unseen" && !inForce.nodes.some((node) => node.name === name)) return null;
   if (!leadership.isGone(name)) return "the node is not confirmed offline yet";
   if (stays) return null;
   const standing = leadership.coordinating?.last?.input.nodes.find((node) => node.name === name)

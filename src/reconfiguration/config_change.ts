@@ -163,7 +163,11 @@ export class ConfigChange {
 
   /** When time alone may change the result of `settle`. */
   get deadline(): Instant {
-    return this.#retryAt ?? NEVER;
+    if (this.#stage !== "proposed" || this.#next === null || this.#agreedAt === null) {
+      return this.#retryAt ?? NEVER;
+    }
+    const patience = timeToQuicken(this.#loaded.config, this.#next.config);
+    return this.#retryAt ?? later(this.#agreedAt, patience);
   }
 
   /** How the sender's configuration compares with this node's. Both may be on the way to the same one. */
@@ -274,8 +278,7 @@ export class ConfigChange {
     if (this.#stage === "joint") return isAgreed ? this.#commit() : [];
     if (this.#stage !== "proposed") return [];
     this.#agreedAt = isAgreed ? this.#agreedAt ?? now : null;
-    const patience = timeToQuicken(this.#loaded.config, this.#next.config);
-    const isDue = this.#agreedAt !== null && since(this.#agreedAt, now) >= patience;
+    const isDue = this.#agreedAt !== null && now >= this.deadline;
     if (isDue || joint.some(({ next }) => this.#isNext(next))) this.#enter("keeping");
     return [];
   }

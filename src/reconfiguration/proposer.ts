@@ -5,7 +5,7 @@
  *
  * A round that ends before the entry is accepted has no effect. After that, only a commit decides.
  */
-import { hasQuorum } from "../membership/mod.ts";
+import { isQuorum } from "../coordinator/mod.ts";
 import { type Instant, later, type Millis, type NodeName, type Stamp } from "../model/mod.ts";
 import {
   ACCEPTED,
@@ -154,15 +154,12 @@ export class Proposer {
     return [self, ...onlinePeers].filter((node) => !voters.includes(node));
   }
 
-  /** The arbiter stores no entry, so its vote counts only after every online node has voted. */
   #hasQuorum(round: Round, wanted: Vote["state"], now: Instant): boolean {
-    const { onlinePeers, parts: { self, membership, leadership, change } } = this.replica;
+    const { onlinePeers, parts } = this.replica;
     const voters = this.#votes(round).flatMap(({ node, state }) => state === wanted ? node : []);
-    if (!voters.includes(self)) return false;
-    const isUnanimous = [...onlinePeers, ...leadership.members].every((n) => voters.includes(n));
-    if (round.withoutQuorum) return isUnanimous;
-    const arbiter = isUnanimous && change.inForce.config.arbiter !== null;
-    return leadership.quorum.held &&
-      hasQuorum(membership.votes(voters.filter((node) => node !== self), now, arbiter));
+    if (!voters.includes(parts.self)) return false;
+    return round.withoutQuorum
+      ? onlinePeers.every((node) => voters.includes(node))
+      : parts.leadership.quorum.held && isQuorum(voters, parts, now);
   }
 }

@@ -77,6 +77,11 @@ export class Transactions {
     return this.#loaded.saved;
   }
 
+  /** Null unless this node knows of a later revision that it must install. */
+  get missingRevision(): { readonly hasFailed: boolean } | null {
+    return this.#installer.due === null ? null : { hasFailed: this.#installer.problem !== null };
+  }
+
   /** Whether the loaded revision removes a lost majority, whose agreement cannot be awaited. */
   get overridesQuorum(): boolean {
     const head = COMMITTED.read(this.#replica.settings);

@@ -13,11 +13,11 @@ import {
 import type { Request } from "../node/mod.ts";
 import { answerJson, type Source, type StatusApp, statusApp } from "./app.ts";
 
-/**
- * Hands a request to the engine. @returns null: accepted; else the reason for the refusal.
- * @param by the user: `alice (uid 1001)`; null: not known.
- */
-export type Submit = (request: Request, by: string | null) => Promise<string | null>;
+/** Null or a warning if the engine accepted the request, else the reason for the refusal. */
+export type Reply = string | null | { readonly warning: string };
+
+/** Passes a request to the engine. `by` is the user who sent it, if known. */
+export type Submit = (request: Request, by: string | null) => Promise<Reply>;
 
 export const CONFIG_PATH = "/control/config";
 export const CHANGE_PATH = "/control/change-config";
@@ -207,7 +207,7 @@ const ORDERS: Readonly<Record<string, Order>> = {
  * All routes of `statusApp`, and more: `GET /control/config` gives the configuration in force,
  * `GET /control/picture` all that plans are made from, both with secrets; `POST /control/…` takes a
  * request as JSON. 200: accepted, the effect follows; 400: the body is wrong; 403: another user has
- * to ask; 409: the engine refuses. `problem` has the reason.
+ * to ask; 409: the engine refuses. `problem` has the reason. An accepted request may have a `warning`.
  */
 export function controlApp(source: Source, submit: Submit, inside: Inside): StatusApp {
   const app = statusApp(source, Object.keys(ORDERS));
@@ -228,8 +228,10 @@ export function controlApp(source: Source, submit: Submit, inside: Inside): Stat
       if (request === null) {
         return answerJson(context, { problem: `the body must be JSON of the form ${form}` }, 400);
       }
-      const problem = await submit(request, by);
-      return answerJson(context, { problem }, problem === null ? 200 : 409);
+      const reply = await submit(request, by);
+      return typeof reply === "string"
+        ? answerJson(context, { problem: reply }, 409)
+        : answerJson(context, { problem: null, ...reply });
     });
   }
   return app;

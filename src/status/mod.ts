@@ -24,6 +24,7 @@ export {
   controlApp,
   CURRENT_STATUS_PATH,
   PICTURE_PATH,
+  type Reply,
   type Submit,
 } from "./control.ts";
 export { describe, type Description, type Level } from "./describe.ts";

@@ -121,6 +121,8 @@ const KEEPALIVE = v.object({
   missingReports: v.optional(v.array(node)),
   /** The nodes whose votes the sender casts in a quorum override. Absent if there are none. */
   proxyFor: v.optional(v.array(node)),
+  /** True if the sender cannot install the latest configuration revision. Absent otherwise. */
+  lacksRevision: v.optional(v.boolean()),
   /** Of two nodes: the sender is isolated, and claims no quorum alone for one deadtime from now. */
   isolated: v.optional(v.boolean(), false),
   /** The sender's hb. */

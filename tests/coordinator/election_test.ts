@@ -28,6 +28,7 @@ const ALONE: ElectionView = {
   order: [N1, N2, N3],
   hasVote: false,
   hasAllReports: true,
+  lacksRevision: false,
   hears: 0,
   peers: [],
 };

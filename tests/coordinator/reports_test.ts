@@ -66,7 +66,7 @@ Deno.test("a whole report, then what has changed in it", () => {
 
 Deno.test("a change of what was never had asks for the whole", () => {
   const reports = new Reports();
-  assertEquals(reports.take(N1, 1, message(3, 4, { a: 1 })), false);
+  assertEquals(reports.take(N1, 1, message(2, 3, { a: 0 })), false);
   assertEquals(reports.of(N1), null);
   reports.take(N1, 1, message(0, 3, { a: 0 }));
   assertEquals(reports.take(N1, 1, message(4, 5, { a: 2 })), false, "version 4 is missing");
@@ -92,7 +92,7 @@ Deno.test("a new life begins with a whole report", () => {
   const reports = new Reports();
   reports.take(N1, 1, message(0, 9, { a: 9 }));
   assertEquals(reports.take(N1, 2, message(1, 2, { b: 0 }, [], 2)), false);
-  assertEquals(reports.take(N1, 2, message(0, 1, { b: 1 }, [], 2)), true);
+  assertEquals(reports.take(N1, 2, message(0, 3, { b: 1 }, [], 2)), true);
   assertEquals(known(reports), { b: 1 });
 });
 
@@ -164,4 +164,13 @@ Deno.test("of attributes only what has changed is told; null is one that is gone
   assertEquals(known(), { a: "1", c: "3" });
   told(0, 4, { d: "4" });
   assertEquals(known(), { d: "4" }, "the whole has no base");
+});
+
+Deno.test("a change that overtakes an earlier one is applied when the gap closes", () => {
+  const reports = new Reports();
+  reports.take(N1, 1, message(0, 1, { a: 1 }));
+  assertEquals(reports.take(N1, 1, message(2, 3, { b: 3 })), false);
+  assertEquals(reports.take(N1, 1, message(1, 2, { a: 2 })), true);
+  const { version, resources } = reports.of(N1)!;
+  assertEquals([version, Object.values(resources).map(({ failcount }) => failcount)], [3, [2, 3]]);
 });

@@ -50,6 +50,7 @@ class Stage {
       ping: () => void this.log.push("ping"),
       panic: (why) => void this.log.push(`panic ${why}`),
       persist: () => this.persisted,
+      keepsEntries: () => false,
       file: () => Promise.resolve({ problem: null, found: null }),
       revision: () => {},
       lease: (until) => void this.log.push(`lease ${until}`),

@@ -236,8 +236,10 @@ Deno.test("who is taken out of the configuration is forgotten, who stays is not"
   assertEquals(ear.membership.names, [N2]);
   assertEquals(ear.peer.kind, "alive");
   ear.membership.configure(CONFIG);
-  assertEquals(ear.membership.peer(N3), { kind: "unseen", dead: false, isNew: true });
-  assertEquals(ear.membership.off(N3), true, "nobody waits for who has just been added");
+  assertEquals(ear.membership.peer(N3), { kind: "unseen", dead: false });
+  assertEquals(ear.membership.off(N3), false, "the node may have joined the other nodes long ago");
+  ear.membership.expectNoHeartbeats([N3]);
+  assertEquals(ear.membership.off(N3), true);
 });
 
 Deno.test("silences under another deadtime are no news under this one", () => {

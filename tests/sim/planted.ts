@@ -67,17 +67,15 @@ export const PLANTED: readonly Planted[] = [
     seed: 1,
   },
   {
-    bug: "a proof counts for every later life",
-    file: "src/node/proofs.ts",
+    bug: "a fencing counts for every later generation",
+    file: "src/node/node_entries.ts",
     guards: [
       [
-        "const events = [...this.#latest].flatMap(([node, proof]) => this.#review(node, proof, view));",
-        "const events: Event[] = [];",
+        "if (isNew) this.#set(node, { generation });",
+        "if (entry === undefined) this.#set(node, { generation });",
       ],
-      [
-        "if (proof === undefined || generation > proof.generation) return false;",
-        "if (proof === undefined) return false;",
-      ],
+      ["if (this.parts.leadership.generationOf(node) > entry.generation) return null;", ""],
+      ["return this.#checkFencing(node, config);", "return [];"],
     ],
     focus: "fencing",
     seed: 1,

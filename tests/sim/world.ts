@@ -31,9 +31,9 @@ export interface Disk {
 }
 
 export function write(disk: Disk, state: SavedState): void {
-  if (disk.refuses !== null) return;
-  disk.before = disk.saved;
-  disk.saved = state;
+  if (disk.refuses === null) [disk.before, disk.saved] = [disk.saved, state];
+  // Removing the marker of the node entries needs no free space.
+  else if (disk.saved !== null) disk.saved = { ...disk.saved, nodes: {} };
 }
 
 /** What outlives a daemon but not a boot. */

@@ -213,6 +213,7 @@ export class Daemon {
       verifyReadiness: (resources) => void this.#around.readiness.verify(resources),
       panic: (why) => this.#panic(why),
       persist: (state) => store.save(state),
+      keepsEntries: () => store.marker.mayExist,
       config: (effect) => this.#takeOver(effect),
       file: (task) =>
         runFileTask(task, options.config, {

@@ -40,6 +40,7 @@ import type {
   SavedState,
   Snapshot,
 } from "../../node/mod.ts";
+import type { Reply } from "../../status/mod.ts";
 import { workQueue } from "../host/work_queue.ts";
 
 /** What a datagram says, where the engine tells it. */
@@ -76,6 +77,8 @@ export interface World {
   panic(why: string): void;
   /** Null once the state is on the disk, else the problem. */
   persist(state: SavedState): Promise<string | null>;
+  /** True if the next daemon would trust the node entries on the disk. */
+  keepsEntries(): boolean;
   /** Takes a configuration in force. Null once it is on the disk, else the problem. */
   config(effect: Effect & { kind: "config" }): Promise<string | null>;
   file(task: FileTask): Promise<FileResult>;
@@ -112,7 +115,7 @@ export class Driver {
   /** The effects of one step share a snapshot. */
   #snapshot: Snapshot | null = null;
   readonly #queue: Input[] = [];
-  readonly #waiting = new Map<number, (problem: string | null) => void>();
+  readonly #waiting = new Map<number, (reply: Reply) => void>();
   #requests = 0;
   /** True until `start`. */
   #isTurning = true;
@@ -156,10 +159,10 @@ export class Driver {
   }
 
   /**
-   * Passes on an operator's request. Null: accepted; else why not.
+   * Passes on an operator's request.
    * @param by the operator, if known.
    */
-  request(request: Request, by: string | null): Promise<string | null> {
+  request(request: Request, by: string | null): Promise<Reply> {
     if (this.#isOver) return Promise.resolve("the daemon is shutting down");
     const id = ++this.#requests;
     return new Promise((resolve) => {
@@ -265,7 +268,9 @@ export class Driver {
         return this.world.panic(effect.why);
       case "persist":
         this.world.persist(effect.state)
-          .then((problem) => this.post({ kind: "persisted", problem }));
+          .then((problem) =>
+            this.post({ kind: "persisted", problem, keepsEntries: this.world.keepsEntries() })
+          );
         return;
       case "config":
         this.world.config(effect)
@@ -281,7 +286,8 @@ export class Driver {
       case "report":
         return this.world.report(effect.event);
       case "reply": {
-        this.#waiting.get(effect.id)?.(effect.problem);
+        const { problem, warning } = effect;
+        this.#waiting.get(effect.id)?.(warning === undefined ? problem : { warning });
         this.#waiting.delete(effect.id);
         return;
       }

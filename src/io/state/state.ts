@@ -4,6 +4,7 @@
  *     /var/lib/hb/generation    one number: that of the life that runs, on the disk before it speaks;
  *                               soon the one after it, kept free for the next life
  *     /var/lib/hb/state.json    what the engine last saved, replaced as a whole
+ *     /var/lib/hb/entries-valid see `entries_marker.ts`
  *
  *     …/state.json.bad          a damaged one, which could not be used
  *     …/state.json.format2      a newer hb's, for the day it is back: see `saved_state.ts`
@@ -18,6 +19,7 @@ import type { Millis, Result, WallTime } from "../../model/mod.ts";
 import { MOST_GENERATION, ok, refuse } from "../../model/mod.ts";
 import type { SavedState } from "../../node/mod.ts";
 import { writeDurably } from "../file/durable_file.ts";
+import { EntriesMarker } from "./entries_marker.ts";
 import { GENERATION, lockDirectory, readGeneration } from "./own_directory.ts";
 import { newerFormat, printSavedState, readSavedState } from "./saved_state.ts";
 import { type KeptTexts, readKeptTexts } from "./kept_config.ts";
@@ -66,8 +68,9 @@ export async function openState(
   copies: string | null = null,
 ): Promise<Result<StateOpened, string>> {
   const problems: string[] = [];
+  const marker = new EntriesMarker(directory);
   const readKept = async () => {
-    const saved = await read(directory, STATE, readSavedState, problems);
+    const saved = marker.screen(await read(directory, STATE, readSavedState, problems));
     return {
       saved: await readCopy(copies, STATE, readSavedState, saved === null ? problems : []) ?? saved,
       config: await read(directory, CONFIG, readKeptTexts, problems) ??
@@ -120,6 +123,7 @@ export async function readPreviousRun(directory: string, copies: string): Promis
 }
 
 export class StateStore {
+  readonly marker: EntriesMarker;
   #generationSaved: boolean;
   /** The text on the disk, as far as is known. */
   #written: string | null = null;
@@ -140,6 +144,7 @@ export class StateStore {
     private readonly copies: string | null,
   ) {
     this.#generationSaved = isSaved;
+    this.marker = new EntriesMarker(directory);
   }
 
   /**
@@ -240,7 +245,8 @@ export class StateStore {
     const text = this.#textOf(waiting.state);
     if (text === this.#written) return null;
     const problem = (this.#generationSaved ? null : await this.#saveGeneration()) ??
-      await this.#replace(STATE, text);
+      await this.#replace(STATE, text) ?? await this.marker.create(waiting.state);
+    if (problem !== null) await this.marker.remove();
     this.#written = problem === null ? text : null;
     return problem;
   }
