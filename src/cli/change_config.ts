@@ -8,7 +8,7 @@ import {
   parseConfig,
 } from "../config/mod.ts";
 import { nodesLacking } from "../model/mod.ts";
-import { type ChangeRequest, isRejected, type Snapshot } from "../node/mod.ts";
+import { type ChangeRequest, describeTwoNodePeer, isRejected, type Snapshot } from "../node/mod.ts";
 import { listOf, type StatusDocument } from "../status/mod.ts";
 import { newAgentWarnings } from "./agent_warnings.ts";
 import { timeoutOf, WAITING } from "./await_effect.ts";
@@ -213,6 +213,9 @@ function report(what: string, result: CommitResult, elapsed: number, world: Worl
         `(revision ${result.number})`,
         ...result.offline.map((name) => `${name} is offline and will receive it after rejoining`),
       ].join("; "));
+      if (result.twoNodePeer !== undefined) {
+        world.complain(`Warning: ${describeTwoNodePeer(result.twoNodePeer)}`);
+      }
       if (result.rival !== null) {
         world.complain(
           `Warning: ${result.rival} is unreachable and may still be running. A configuration ` +

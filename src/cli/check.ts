@@ -21,6 +21,7 @@ import { configLines } from "./config.ts";
 import { checkAgainst, RUNNING } from "./check_against.ts";
 import { firewallProblems } from "./check_firewall.ts";
 import { checkDrbd } from "./check_drbd.ts";
+import { checkTwoNodePeer } from "./check_two_node_peer.ts";
 import { checkEnabledUnits } from "./check_units.ts";
 import { type Command, CONFIG_FILE, type Given } from "./command.ts";
 import { SOCKET } from "./daemon.ts";
@@ -74,7 +75,8 @@ export const check: Command = {
     const host = parsed.config === null || node === null
       ? { problems: [], agents: new Map() }
       : await lookAtHost(parsed, parsed.config, node, world, file);
-    const problems = [...parsed.problems, ...host.problems];
+    const running = node === null ? [] : await checkTwoNodePeer(parsed, file, given, world);
+    const problems = [...parsed.problems, ...host.problems, ...running];
     const { error: errors = [], warning: warnings = [] } = Object.groupBy(
       problems,
       ({ severity }) => severity,

@@ -18,6 +18,8 @@ type Outcome =
     readonly offline: readonly NodeName[];
     /** The other node of two, if it may be running with a quorum of its own. */
     readonly rival: NodeName | null;
+    /** The offline node that still has the two-node configuration. */
+    readonly twoNodePeer?: NodeName;
   }
   /** The revision is durable, but it is not active on every online node. */
   | { readonly kind: "committed"; readonly number: number; readonly why: string }
@@ -107,7 +109,8 @@ function activationOf(number: number, snapshot: Snapshot): Progress {
     return { kind: "committed", number, why: obstacles.join("; "), isFinal: failures.length > 0 };
   }
   const offline = nodes.map(({ name }) => name).filter((name) => !online.includes(name));
-  return { kind: "active", number, online, offline, rival: rivalIn(snapshot), isFinal: true };
+  const [rival, twoNodePeer] = [rivalIn(snapshot), revisions?.twoNodePeer];
+  return { kind: "active", number, online, offline, rival, twoNodePeer, isFinal: true };
 }
 
 function rivalIn({ nodes, quorum, fencing }: Snapshot): NodeName | null {

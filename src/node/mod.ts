@@ -48,6 +48,7 @@ export {
   type CheckTrial,
   type ConfigView,
   describeTrial,
+  describeTwoNodePeer,
   type FileResult,
   type FileTask,
   isRejected,

@@ -26,4 +26,5 @@ export {
   type RevisionsView,
   Transactions,
 } from "./transactions.ts";
+export { describeTwoNodePeer } from "./two_node_peer.ts";
 export { type GivenFileView } from "./two_step_requests.ts";

@@ -12,6 +12,10 @@ import type { Replica } from "./replica.ts";
 
 const TWO_NODE_PEER = new Register("twoNodePeer", v.nullable(named<NodeName>()));
 
+export const describeTwoNodePeer = (peer: NodeName): string =>
+  `Split brain possible: ${peer} still has the two-node configuration, so it can start resources ` +
+  `alone if it boots in a network partition. Start hb on ${peer} while it can reach the cluster`;
+
 export class TwoNodePeer {
   /** The other node, while the active configuration has two votes. */
   #peer: NodeName | null;

@@ -1,6 +1,5 @@
 /** Warnings about configuration revisions that have not reached all nodes. */
-import type { NodeName } from "../model/mod.ts";
-import type { Snapshot } from "../node/mod.ts";
+import { describeTwoNodePeer, type Snapshot } from "../node/mod.ts";
 import { notice, type Warning, warning } from "./document.ts";
 import { isUp } from "./standing.ts";
 
@@ -8,10 +7,6 @@ export const describeFork = (number: number, backup: string): string =>
   `Configuration change discarded: revision ${number} conflicts with a change that was made in ` +
   `another partition. This node saved it as cluster.toml${backup}. Compare the files and repeat ` +
   "the change if you need it";
-
-const describeTwoNodePeer = (peer: NodeName): string =>
-  `Split brain possible: ${peer} still has the two-node configuration, so it can start resources ` +
-  `alone if it boots in a network partition. Start hb on ${peer} while it can reach the cluster`;
 
 export function warnOfRevisions({ revisions, nodes }: Snapshot): readonly Warning[] {
   if (revisions === undefined) return [];

@@ -6,7 +6,7 @@ import { hashOfText } from "../../src/config/mod.ts";
 import type { ChangeRequest } from "../../src/node/mod.ts";
 import type { RevisionsView } from "../../src/reconfiguration/mod.ts";
 import { TWO_NODES } from "../cluster_config.ts";
-import { documentOf } from "../status/documents.ts";
+import { documentOf, n2 } from "../status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 const BEFORE = `[cluster]\nname = "shop"\ndeadtime = "10s"\n${TWO_NODES}`;
@@ -29,6 +29,7 @@ async function run(
       const change = body as ChangeRequest;
       const result = { number: 2, why: "the reason" };
       const revisions = {
+        ...document.snapshot.revisions,
         changes: [{ ...result, id: change.id, state: states[sent.length] }],
         installs: document.snapshot.nodes.map(({ name }) => ({
           ...result,
@@ -99,4 +100,19 @@ Deno.test("the --without-quorum preview accepts the removal of lost nodes, but n
   assertEquals(await preview(BEFORE, "--without-quorum"), [0, false]);
   assertEquals<unknown>(await preview(BEFORE), unsafe);
   assertEquals<unknown>(await preview(BEFORE.replace("shop", "mall"), "--without-quorum"), unsafe);
+});
+
+Deno.test("a change and hb check warn of a peer that still has the two-node file", async () => {
+  const plain = documentOf();
+  const revisions = { twoNodePeer: n2 } as RevisionsView;
+  const document = { ...plain, snapshot: { ...plain.snapshot, revisions } };
+  const warning = /arning: Split brain possible: n2 still has the two-node configuration/;
+  const files = { "/c.toml": `${BEFORE}[[node]]\nname = "n3"\n` };
+  for (const status of [plain, document]) {
+    const world = fakeWorld({ documents: [status], files });
+    await main(["check", "/c.toml", "--node=n1"], world);
+    const { code, errors } = await run(SET, ["committed"], "installed", status);
+    const warnings = [world.printed.join(), errors].map((text) => warning.test(text));
+    assertEquals([code, ...warnings], [0, status === document, status === document]);
+  }
 });
