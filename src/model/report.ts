@@ -136,7 +136,7 @@ export const RESOURCE_REPORT = v.object({
   check: v.optional(CHECK_STATUS),
   /** Absent unless the resource has a failure that hb retries. */
   retry: v.optional(RETRY_STATUS),
-  /** Absent unless the resource is stopped and may be started manually (`node/manual_control.ts`). */
+  /** Absent unless an administrator may have changed the state unnoticed (`node/manual_control.ts`). */
   manualControl: v.optional(NAME),
 });
 export interface ResourceReport extends Read<typeof RESOURCE_REPORT> {}
