@@ -319,7 +319,9 @@ export class Node {
     const { change, leadership, outbox, reports } = this.#parts;
     const { highest, report, phase } = keepalive;
     leadership.highest = Math.max(leadership.highest, highest);
-    this.#tell(...this.#mismatches.note(from, change.likenessOf(keepalive)));
+    const likeness = change.likenessOf(keepalive);
+    const isExpected = likeness === "other" && this.#parts.transactions.isInstalling(from);
+    if (!isExpected) this.#tell(...this.#mismatches.note(from, likeness));
     const isMissed = reports.current(from, generation, report) === null;
     if (!isMissed || phase === "left") return;
     this.#out.push(...outbox.missReport(from, this.#inForce.config.keepalive, now));

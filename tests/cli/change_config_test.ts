@@ -104,7 +104,8 @@ Deno.test("the --without-quorum preview accepts the removal of lost nodes, but n
 
 Deno.test("a change and hb check warn of a peer that still has the two-node file", async () => {
   const plain = documentOf();
-  const revisions = { twoNodePeer: n2 } as RevisionsView;
+  const loaded = { number: 1, digest: "0", parent: null, who: null, node: n2, when: 0, what: "" };
+  const revisions = { loaded, installs: [], changes: [], discarded: null, twoNodePeer: n2 };
   const document = { ...plain, snapshot: { ...plain.snapshot, revisions } };
   const warning = /arning: Split brain possible: n2 still has the two-node configuration/;
   const files = { "/c.toml": `${BEFORE}[[node]]\nname = "n3"\n` };

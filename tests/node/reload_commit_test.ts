@@ -171,6 +171,17 @@ Deno.test("a file that is too large is loaded, and the status reports it", () =>
   assertMatch(story.warnings(), /not committed.* too large/);
 });
 
+Deno.test("a transaction logs no mismatch, but a reload on one node does", () => {
+  const story = new Rollout();
+  const { rig } = story;
+  const mismatches = () =>
+    rig.names.flatMap((name) => rig.reports(name)).filter(({ kind }) => kind === "configDiffers");
+  for (const version of [1, 2, 3]) assertEquals(story.change(n1, version), "committed");
+  assertEquals(mismatches(), []);
+  story.reload(4, n3);
+  assertEquals(mismatches().length, 4);
+});
+
 Deno.test("a third vote that is added without the peer is a warning until the peer has it", () => {
   const cast = new Cast(
     { ...WEB, nodes: 3 },
