@@ -13,7 +13,7 @@ export type StopEvidence =
   | "fenced"
   /** The node's lease expired, and that obliged the node to stop the resource. */
   | "leaseExpired"
-  /** The node is a witness, or was just added and has never had quorum. */
+  /** The node is a witness, or was added and has never joined. */
   | "neverEligible"
   /**
    * The administrator accepts silence as evidence: two nodes without a third vote or fencing,

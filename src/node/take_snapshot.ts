@@ -1,12 +1,14 @@
 /** Makes the snapshot from this node's own state and the others' reports. */
 import { baseOf } from "../agent/mod.ts";
 import type { SeenNode } from "../coordinator/mod.ts";
+import type { Peer } from "../membership/mod.ts";
 import {
   type ClusterConfig,
   type FenceAgentRef,
   fenceConflicts,
   fencesNodes,
   type Instant,
+  type NodeEnding,
   type NodeName,
   type NodeState,
   reasonText,
@@ -209,6 +211,13 @@ function viewSelf(seen: SeenNode, sources: SnapshotSources): NodeView {
   };
 }
 
+/** A restarted daemon shows a peer that it has not seen as its predecessor did. */
+function contactWith(peer: Peer, ending: NodeEnding | null): NodeView["because"] {
+  if (peer.kind === "alive") return "heard";
+  if (ending === "left" || (peer.kind === "silent" && peer.cause === "left")) return "left";
+  return ending === "fenced" || ending === "off" ? "silent" : peer.kind;
+}
+
 function viewPeer(seen: SeenNode, sources: SnapshotSources, now: Instant): NodeView {
   const { name } = seen;
   const { membership } = sources;
@@ -222,11 +231,7 @@ function viewPeer(seen: SeenNode, sources: SnapshotSources, now: Instant): NodeV
   }));
   return {
     ...stateOf(seen, sources),
-    because: peer.kind === "alive"
-      ? "heard"
-      : peer.kind === "silent" && peer.cause === "left"
-      ? "left"
-      : peer.kind,
+    because: contactWith(peer, sources.entries.endingOf(name, sources.config, now)),
     generation: peer.kind === "unseen" ? null : peer.generation,
     heardAgo: peer.kind === "unseen" ? null : since(peer.heardAt, now),
     worstSilence: membership.worstSilence(name, now),

@@ -109,7 +109,7 @@ Deno.test("a commit does not overwrite a file that was restored during its round
   const { rig } = story;
   story.reload(1, n1, n2);
   rig.reload(n3, story.file(1));
-  assert(rig.until(() => rig.host(n3).disk.saved?.revision?.staged != null, 2000) !== null);
+  assert(rig.until(() => Boolean(rig.host(n3).disk.saved?.revision?.staged), 2000) !== null);
   story.reload(0, n3);
   assertEquals([story.versions, story.committed(), story.installs], [[1, 1, 0], 2, []]);
 });
