@@ -51,6 +51,8 @@ export interface NodePicture {
   readonly standing: NodeState;
   /** Whether it has the same configuration. */
   readonly sameConfig: boolean;
+  /** The node's configuration is older than the committed revision, so it must not start resources. */
+  readonly outdated?: "installing" | "failed";
   /** Its last report; empty for a node that is off; null: there is none that can be trusted. */
   readonly resources: Readonly<Record<ResourceId, ResourceReport>> | null;
   /** The evidence that resources are stopped, if the node no longer sends reports. */

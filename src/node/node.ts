@@ -319,10 +319,12 @@ export class Node {
     const { change, leadership, outbox, reports } = this.#parts;
     const { highest, report, phase } = keepalive;
     leadership.highest = Math.max(leadership.highest, highest);
-    const likeness = change.likenessOf(keepalive);
-    const isExpected = likeness === "other" && this.#parts.transactions.isInstalling(from);
-    if (!isExpected) this.#tell(...this.#mismatches.note(from, likeness));
     const isMissed = reports.current(from, generation, report) === null;
+    const likeness = change.likenessOf(keepalive);
+    // The report brings the records of a transaction that may explain the difference.
+    const isExpected = likeness === "other" &&
+      (isMissed || this.#parts.transactions.isInstalling(from));
+    if (!isExpected) this.#tell(...this.#mismatches.note(from, likeness));
     if (!isMissed || phase === "left") return;
     this.#out.push(...outbox.missReport(from, this.#inForce.config.keepalive, now));
   }

@@ -40,7 +40,9 @@ export function seeNodes(parts: NodeParts, view: ClusterView, now: Instant): rea
   return view.config.nodes.map(({ name }) => {
     const seen = name === parts.self ? seeSelf(sources) : seePeer(name, sources);
     const readiness = parts.readiness.of(name);
-    return readiness === undefined ? seen : { ...seen, readiness };
+    const isDifferent = !seen.sameConfig && seen.departure === undefined;
+    const outdated = isDifferent ? parts.transactions.installationOn(name) : null;
+    return { ...seen, ...readiness && { readiness }, ...outdated && { outdated } };
   });
 }
 

@@ -93,9 +93,17 @@ export class Transactions {
   /** Whether a transaction explains a difference between this node's configuration and the peer's. */
   isInstalling(peer: NodeName): boolean {
     const { settings, parts: { self } } = this.#replica;
-    if (undecidedEntry(settings) !== null) return true;
-    const id = committedId(settings);
-    return id !== null && [self, peer].some((node) => installOf(node).read(settings)?.id !== id);
+    return undecidedEntry(settings) !== null ||
+      [self, peer].some((node) => this.installationOn(node) === "installing");
+  }
+
+  /** The node's progress with the committed revision. Null if it has nothing left to install. */
+  installationOn(node: NodeName): "installing" | "failed" | null {
+    const { settings } = this.#replica;
+    const [id, install] = [committedId(settings), installOf(node).read(settings)];
+    if (id === null) return null;
+    if (install?.id !== id) return "installing";
+    return install.state === "failed" ? "failed" : null;
   }
 
   /** Returns the reason for an immediate refusal, or null. */

@@ -18,7 +18,7 @@ import {
 import type { AimedLocation } from "../input.ts";
 import { atNode, stickinessOf } from "./configured_input.ts";
 import { lastActiveNode } from "./last_active.ts";
-import { undefinedMembers } from "./other_config.ts";
+import { bannedMembers } from "./other_config.ts";
 import { isActive, statusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 import { unfencingBans } from "./unfencing.ts";
@@ -142,7 +142,7 @@ function byMove(
 
 const bansOfUnknown = (input: ScheduleInput): readonly AimedLocation[] =>
   input.nodes.flatMap((node) =>
-    input.units.flatMap((unit) => undefinedMembers(unit, node, input))
+    input.units.flatMap((unit) => bannedMembers(unit, node, input))
       .map((id) => atNode(`${node.name} has a different configuration`, id, node.name, -INFINITY))
   );
 

@@ -16,7 +16,7 @@ import type { BlockReason, Obstacle } from "../input.ts";
 import type { Instance } from "./configured_input.ts";
 import { type Fencing, uncleanOn } from "./fencing.ts";
 import { mayRunOn } from "./last_active.ts";
-import { lacksDefinition } from "./other_config.ts";
+import { lacksDefinition, outdatedObstacles } from "./other_config.ts";
 import { type ResourceStatus, statusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 import { unfencingObstacles } from "./unfencing.ts";
@@ -33,6 +33,7 @@ export const obstaclesIn = (
     ...input.units.flatMap((unit) => behindUnknown(unit, input)),
     ...input.units.flatMap((unit) => withAll(unit, own)),
     ...unfencingObstacles(input, instances),
+    ...outdatedObstacles(input, instances),
     ...input.shortLived,
   ];
 };

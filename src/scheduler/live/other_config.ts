@@ -4,6 +4,9 @@
  * Excluding such a node would prevent restarts and failovers for the whole rollout, even if the files
  * differ in one timeout. Instead, the node runs the resources that both files define, each by its own
  * definition. It cannot probe or run the other resources.
+ *
+ * A node that has not installed the committed revision starts nothing, because its definitions are
+ * known to be superseded. Its running resources keep running.
  */
 import { baseOf } from "../../agent/mod.ts";
 import {
@@ -14,12 +17,32 @@ import {
   STOPPED_REPORT,
   type Unit,
 } from "../../model/mod.ts";
+import type { Obstacle } from "../input.ts";
+import type { Instance } from "./configured_input.ts";
 import { lastActiveNode } from "./last_active.ts";
 import { isActive, statusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
 export const lacksDefinition = ({ sameConfig, resources }: NodePicture, id: ResourceId): boolean =>
   !sameConfig && resources?.[id] === undefined;
+
+/** Whether the node's configuration rules out a start of the resource until an administrator acts. */
+export const cannotStart = (node: NodePicture, id: ResourceId): boolean =>
+  lacksDefinition(node, id) || (node.outdated === "failed" && !isActive(statusOn(node, { id })));
+
+export const outdatedObstacles = (
+  { nodes }: ScheduleInput,
+  instances: readonly Instance[],
+): readonly Obstacle[] =>
+  nodes.flatMap(({ name: node, outdated }) =>
+    outdated === undefined ? [] : instances.map(({ resource }): Obstacle => ({
+      resource: resource.id,
+      task: "start",
+      node,
+      reason: { kind: "otherConfig", node },
+      passing: outdated === "installing",
+    }))
+  );
 
 /** A restarted daemon has no usable report at first. A node with another file may never probe. */
 export const willProbe = ({ standing, sameConfig, resources }: NodePicture): boolean =>
@@ -63,11 +86,11 @@ function translate(node: NodePicture, input: ScheduleInput): Record<ResourceId, 
 }
 
 /**
- * The members that must be banned from the node because it lacks their definitions. A new resource
+ * The members that must be banned from the node because it cannot start them. A new resource
  * gets no ban, because that would move its group and its colocated resources away while the nodes
  * load the file. `obstacles.ts` prevents its start on such a node.
  */
-export function undefinedMembers(
+export function bannedMembers(
   { members }: Unit,
   node: NodePicture,
   input: ScheduleInput,
@@ -76,6 +99,8 @@ export function undefinedMembers(
   const runsHere = members.some((member) => isActive(statusOn(node, member)));
   const isEstablished = (id: ResourceId): boolean =>
     lastActiveNode(id, input) !== undefined ||
-    (!runsHere && input.nodes.some((other) => isActive(statusOn(other, { id }))));
-  return members.map(({ id }) => id).filter((id) => lacksDefinition(node, id) && isEstablished(id));
+    (!runsHere && (node.outdated === "failed" || input.nodes.some((other) =>
+      isActive(statusOn(other, { id }))
+    )));
+  return members.map(({ id }) => id).filter((id) => cannotStart(node, id) && isEstablished(id));
 }

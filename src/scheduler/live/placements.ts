@@ -13,7 +13,7 @@ import {
 import type { Primitive, Resource } from "../state/resource.ts";
 import type { WorkingSet } from "../state/working_set.ts";
 import type { Candidate, Placement, PlacementPart } from "../transition_plan.ts";
-import { lacksDefinition } from "./other_config.ts";
+import { cannotStart } from "./other_config.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
 export const placementsOf = (working: WorkingSet, input: ScheduleInput): readonly Placement[] =>
@@ -107,7 +107,7 @@ function objectionTo(
 ): StandingReason | null {
   const { name, standing } = node;
   if (standing !== "online") return { kind: "standing", node: name, standing };
-  if (lacksDefinition(node, member.id)) return { kind: "otherConfig", node: name };
+  if (cannotStart(node, member.id)) return { kind: "otherConfig", node: name };
   const report = node.resources?.[member.id];
   const failed = report === undefined ? null : failuresAgainst(member, report, name);
   if (failed !== null) return failed;
