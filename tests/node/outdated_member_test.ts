@@ -48,3 +48,20 @@ Deno.test("a returning member logs no mismatch while it installs the revision", 
   const events = story.rig.names.flatMap((name) => story.rig.reports(name));
   assertEquals(events.filter(({ kind }) => kind === "configDiffers"), []);
 });
+
+Deno.test("an administrator can force the edited file of the last node, which then takes over", () => {
+  const story = new Story(2);
+  const { rig } = story;
+  const edited = { ...rig.config, autoFailback: !rig.config.autoFailback };
+  story.stop(n2);
+  const text = textOf({ ...rig.config, retryFailed: false });
+  assertEquals(story.change(n1, 0, { text }), "committed");
+  rig.host(n2).file = edited;
+  story.start(n2);
+  rig.lose(n1);
+  rig.run(20_000);
+  assertEquals(rig.runsOn(n2), []);
+  assertEquals(story.change(n2, 0, { text: textOf(edited), force: true }), "committed");
+  rig.run(20_000);
+  assertEquals(rig.runsOn(n2), ["vip", "nginx"]);
+});
