@@ -133,7 +133,7 @@ export class Administrator {
     return true;
   }
 
-  /** Copies a file to the connected nodes and reloads. It is acknowledged if they all load it. */
+  /** Copies a file to the connected nodes and reloads. It counts if all load it and have quorum. */
   copy(contents: Contents): void {
     const { site } = this;
     const file = site.write(contents);
@@ -141,7 +141,8 @@ export class Administrator {
     const targets = connected.filter((name) => !site.isFull(name));
     for (const name of targets) site.cluster.reload(name, file);
     site.cluster.run(COMMAND_TIMEOUT / 10);
-    if (targets.length === connected.length) this.#acknowledge(contents);
+    const hasQuorum = site.statusOn(this.node)?.quorum.held ?? false;
+    if (hasQuorum && targets.length === connected.length) this.#acknowledge(contents);
     else this.inDoubt.push(contents);
   }
 
