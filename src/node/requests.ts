@@ -251,12 +251,15 @@ function whyImmovable({ name, clone }: Unit, { snapshot }: RequestView): string 
     return "it is a clone and already runs on every eligible node. To stop it on one node, run: " +
       "hb standby NODE";
   }
-  const { units, maintenance } = snapshot();
+  const { units, nodes, maintenance } = snapshot();
   const seen = units.find((each) => each.name === name);
   if (maintenance) return "the cluster is in maintenance; first run: hb maintenance off";
   if (seen?.targetRole === "stopped") return `it is disabled; first run: hb start ${name}`;
   if (seen?.managed === false) return `it is unmanaged; first run: hb manage ${name}`;
-  return null;
+  const node = nodes.find((each) => each.maintenance && seen?.holders.includes(each.name))?.name;
+  return node === undefined
+    ? null
+    : `it runs on ${node}, which is in maintenance; first run: hb maintenance off ${node}`;
 }
 
 function badTarget(

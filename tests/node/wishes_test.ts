@@ -147,6 +147,15 @@ Deno.test("what cannot move is refused with its reason", () => {
   );
 });
 
+Deno.test("a move is refused while the resource's node is in maintenance", () => {
+  const rig = settled();
+  rig.ask(N1, maintenance(true, "n1"));
+  assertEquals(
+    rig.ask(N1, { kind: "move", unit: unitName("web"), to: N2 }),
+    "Cannot move web: it runs on n1, which is in maintenance; first run: hb maintenance off n1",
+  );
+});
+
 Deno.test("a snapshot says what is wanted of each unit and resource, with all that it inherits", () => {
   const rig = settled();
   rig.ask(N1, stop("web"));
