@@ -89,6 +89,8 @@ function needsOf(request: Request, { self, leadership }: NodeParts): Needs | nul
       // Only the peers may know the target's last generation.
       return { reports: true, ...leadership.quorum.held && { save: "advised" } };
     case "standby":
+      if (request.node !== self) return ADVISED;
+      return leadership.quorum.held ? { save: "advised" } : null;
     case "cleanup":
       return request.node === self ? null : ADVISED;
     // Agents record their state during a stop or demotion, which a refusal would delay or fail.

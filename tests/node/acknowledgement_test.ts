@@ -66,6 +66,14 @@ Deno.test("a service can be moved off a node whose disk is full", () => {
   }
 });
 
+Deno.test("a standby of the local node warns if no quorum has saved it", () => {
+  const rig = RecordRig.of({ nodes: 2 });
+  rig.host(n1).disk.refuses = FULL;
+  const { problem, warning } = rig.command(n1, { kind: "standby", node: n1, on: true });
+  rig.run(1000);
+  assertEquals([problem, warning?.includes(`n1: ${FULL}`), rig.active], [null, true, [n2]]);
+});
+
 Deno.test("maintenance protects no resource without a lease until a peer has saved that", () => {
   const rig = RecordRig.of({ nodes: 3 });
   for (const name of [n2, n3]) rig.host(name).disk.refuses = FULL;
