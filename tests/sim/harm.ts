@@ -199,15 +199,13 @@ export class HarmWatch {
     return this.#absent.has(node) || this.#missed.has(node);
   }
 
-  /** A node that shut down cleanly is fenced only by a daemon that has restarted since. */
+  /** A node that shut down cleanly is fenced only if another node has failed or left since. */
   #mayFence(node: NodeName): boolean {
     if (this.#mayLoseLease(node)) return true;
-    const since = this.#absent.get(node);
-    if (since === undefined || !this.#leaving.has(node)) return this.#wasAbsent(node);
-    return this.#restartEnds.values().some((end) => end > since) ||
-      this.cluster.names.some((name) =>
-        name !== node && (this.#isUnreliable(name) || this.#wasAbsent(name))
-      );
+    if (!this.#absent.has(node) || !this.#leaving.has(node)) return this.#wasAbsent(node);
+    return this.cluster.names.some((name) =>
+      name !== node && (this.#isUnreliable(name) || this.#wasAbsent(name))
+    );
   }
 
   #mayLoseLease(node: NodeName): boolean {

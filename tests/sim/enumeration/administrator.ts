@@ -1,7 +1,7 @@
 /** Runs commands as the CLI does, and records which changes hb has acknowledged. */
 import { hashOfText } from "../../../src/config/mod.ts";
 import { bansNode, type Millis, type NodeName } from "../../../src/model/mod.ts";
-import type { Request, Snapshot } from "../../../src/node/mod.ts";
+import type { Effect, Request, Snapshot } from "../../../src/node/mod.ts";
 import { textOf } from "../given_file.ts";
 import { type Contents, contentsOf, DB, fileWith } from "./shapes.ts";
 import type { Site } from "./site.ts";
@@ -34,6 +34,8 @@ function requestFor({ kind, node }: Switch, on: boolean): Request {
   return on ? { kind, ...ban, nodes: [node], except: false } : { kind: "clear", ...ban, node };
 }
 
+type Reply = Effect & { readonly kind: "reply" };
+
 interface Entry {
   readonly setting: Switch;
   /** Null if the command failed, but can still take effect. */
@@ -51,7 +53,7 @@ export class Administrator {
   onAcknowledged: (what: "setting" | "configuration") => void = () => {};
   /** Called after an acknowledged `hb fence confirm`. */
   onConfirmed: (node: NodeName) => void = () => {};
-  readonly #replies = new Map<number, string | null>();
+  readonly #replies = new Map<number, Reply>();
   #lastId = 0;
 
   constructor(private readonly site: Site) {
@@ -64,8 +66,8 @@ export class Administrator {
     return (connected.findLast((name) => runners.includes(name)) ?? connected[0]) as NodeName;
   }
 
-  onReply(id: number, problem: string | null): void {
-    this.#replies.set(id, problem);
+  onReply(reply: Reply): void {
+    this.#replies.set(reply.id, reply);
   }
 
   isOn(setting: Switch): boolean {
@@ -77,7 +79,7 @@ export class Administrator {
     return entry !== undefined && entry.on !== false;
   }
 
-  /** Returns true if the command succeeded. */
+  /** Returns true if the command succeeded, without a warning about a full disk. */
   ask(request: Request, at: NodeName = this.node): boolean {
     const { site, site: { cluster } } = this;
     const daemon = cluster.daemons.get(at);
@@ -86,7 +88,9 @@ export class Administrator {
     site.onFault({ kind: "ask", node: at, request });
     cluster.give(at, daemon, { kind: "request", id, request, confirm: true, wall: cluster.now });
     site.waitUntil(() => this.#replies.has(id), COMMAND_TIMEOUT);
-    return this.#replies.get(id) === null;
+    const { problem, warning } = this.#replies.get(id) ?? {};
+    const isUnsaved = warning !== undefined && site.connected.some((name) => site.isFull(name));
+    return problem === null && !isUnsaved;
   }
 
   set(setting: Switch, on: boolean): void {

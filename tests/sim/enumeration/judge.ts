@@ -133,7 +133,7 @@ export class Judge {
   }
 
   #onEffect(name: NodeName, effect: Effect): void {
-    if (effect.kind === "reply") this.admin.onReply(effect.id, effect.problem);
+    if (effect.kind === "reply") this.admin.onReply(effect);
     if (effect.kind === "exit") this.site.cluster.onHost(name, 0, () => this.#onExit(name));
     if (effect.kind === "runFence" && effect.operation.action === "off") {
       const { target } = effect.operation;
