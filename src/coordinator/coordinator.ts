@@ -172,7 +172,8 @@ export class Coordinator {
     const basis = this.#basisOf(known);
     if (this.#cleanups.hasNewRequest(settings, nodes)) this.#planner.retryNow(now);
     const isHeld = this.#cleanups.holds(view, nodes, view.config.deadtime, now);
-    const transition = isHeld ? null : this.#planner.plan(
+    // `nodes` predates these endings, so a plan would fence a node that was just confirmed off.
+    const transition = isHeld || ended.length > 0 ? null : this.#planner.plan(
       basis,
       () => nextInput(this.last, pictureOf(known, nodes, this.memory)),
       now,

@@ -203,7 +203,11 @@ export class NodeEntries {
     config: ClusterConfig,
     now: Instant,
   ): void {
-    const { self, leadership } = this.parts;
+    const { self, leadership, membership } = this.parts;
+    // A quorum override outlives the daemon, and is a confirmation until the node returns.
+    if (membership.proxyFor.includes(node) && !leadership.isHeard(node)) {
+      this.noteFenced(node, this.lastGenerationOf(node), "off", now);
+    }
     const fenced = Math.max(...members.map(({ fenced }) => fenced[node] ?? -1));
     if (fenced > (this.#refuted.get(node) ?? -1)) this.noteFenced(node, fenced, "fenced", now);
     if (this.#validSince.has(node) || !fencesNodes(config.fencing) || leadership.isHeard(node)) {

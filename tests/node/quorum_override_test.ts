@@ -7,6 +7,7 @@ import { Lossy } from "./lossy.ts";
 
 const [N1, N2, N3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
 const [N4, N5] = [nodeName("n4"), nodeName("n5")];
+const FENCE = '[[fence]]\nname = "pdu"\nagent = "fence_test"\nmonitor = "off"';
 const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]';
 const THREE: Shape = { nodes: 3 };
 const WITNESS: Shape = { nodes: 3, node: { n3: ["witness = true"] } };
@@ -60,6 +61,7 @@ const SHAPES = { "three nodes": THREE, "a witness": WITNESS, "an arbiter": WITH_
 for (const [name, base] of Object.entries(SHAPES)) {
   const variants: Readonly<Record<string, Shape>> = {
     "no fencing": base,
+    "fencing": { ...base, more: [...base.more ?? [], FENCE] },
     "wait_for_all": { ...base, cluster: ["wait_for_all = true"] },
   };
   for (const [variant, shape] of Object.entries(variants)) {
@@ -234,6 +236,6 @@ Deno.test("nodes that formed their own majority end the override and the split b
 });
 
 Deno.test("one of two nodes stops waiting for its peer and needs no proxy vote", () => {
-  const rig = overridden({ nodes: 2, cluster: ["wait_for_all = true"] });
+  const rig = overridden({ nodes: 2, cluster: ["wait_for_all = true"], more: [FENCE] });
   assertEquals(quorumOf(rig), { held: true, votes: 1, of: 2, waitsFor: [] });
 });
