@@ -30,6 +30,7 @@ import {
   majorityUntil,
   mayTakeOver,
 } from "./lease.ts";
+import { lastHeardOf } from "./hearing.ts";
 import type { Isolation } from "./isolation.ts";
 import { isOff, lastWord, type Peer } from "./peer.ts";
 import { hasQuorum, type Votes, votesOf } from "./quorum.ts";
@@ -53,7 +54,7 @@ interface Count extends Terms {
 }
 type Counts = readonly [Count, ...Count[]];
 
-type Granted = Pick<LeaseLeft, "peers" | "arbiter" | "lent" | "proxyFor">;
+type Granted = Pick<LeaseLeft, "peers" | "arbiter" | "lent" | "proxyFor" | "isPeerFailing">;
 
 export interface MajorityInit {
   readonly config: MajorityConfig;
@@ -76,6 +77,8 @@ export class Majority {
   readonly #leasePart: number;
   readonly #waiting: WaitForAll;
   readonly #lastHeard: LeaseLeft["heard"];
+  /** Each peer's loan of the arbiter's vote. */
+  readonly #loans = new Map<NodeName, { readonly generation: number; readonly until: Instant }>();
   #left: Granted | null;
   #config: MajorityConfig;
   #terms: Counts;
@@ -97,7 +100,8 @@ export class Majority {
     override.begin(left?.proxyFor ?? []);
     // A last life that still had a majority had waited for all, where that was configured.
     this.#waiting = new WaitForAll(
-      left !== null && (now <= this.#majorityOf(left) || override.nodes.length > 0),
+      left !== null && (now <= this.#majorityOf(left) || override.nodes.length > 0 ||
+        Object.keys(left.peers).some((name) => this.#inheritsFailure(name as NodeName))),
     );
   }
 
@@ -110,6 +114,7 @@ export class Majority {
 
   /** A vote of one arbiter does not count for another arbiter. */
   #loseArbiter(): void {
+    this.#loans.clear();
     this.#arbiterUntil = null;
     if (this.#left !== null) this.#left = { ...this.#left, arbiter: null, lent: null };
   }
@@ -126,6 +131,7 @@ export class Majority {
   /** Updates the wait for all nodes and the proxy votes. To be called when a peer has changed. */
   settle(): void {
     this.#waiting.settle(this.#config.waitForAll, this.#peers);
+    this.#noteLoans();
     this.#override.update(this.lease);
   }
 
@@ -182,20 +188,25 @@ export class Majority {
     return latest(this.#arbiterUntil, left);
   }
 
-  /**
-   * Until when an arbiter's vote counts that a peer has lent to this node. The peer gives it to
-   * nobody else, and has not given this node up.
-   */
+  /** The end of the latest loan of the arbiter's vote to this node. */
   get #lentEnd(): Instant {
-    const ends = [...this.#peers.values()].flatMap((peer) => {
-      const said = lastWord(peer);
-      if (peer.kind !== "alive" || peer.heardUsAt === null || said === null) return [];
-      const { lent, terms } = said;
-      if (lent === null || !this.#asksTheSame(terms)) return [];
-      return [later(peer.heardUsAt, Math.min(lent, this.lease))];
-    });
     const left = this.#config.arbiter === null ? null : this.#left?.lent ?? null;
-    return Math.max(left ?? GONE_BY, ...ends) as Instant;
+    return Math.max(left ?? GONE_BY, ...this.#loans.values().map(({ until }) => until)) as Instant;
+  }
+
+  /**
+   * A loan outlasts a restart of the lender's daemon, whose successor does not release the vote
+   * early. It ends if the lender withdraws it or has given this node up.
+   */
+  #noteLoans(): void {
+    for (const [name, peer] of this.#peers) {
+      const said = lastWord(peer);
+      if (peer.kind !== "alive" || peer.heardUsAt === null) this.#loans.delete(name);
+      else if (said !== null && said.lent !== null && this.#asksTheSame(said.terms)) {
+        const until = later(peer.heardUsAt, Math.min(said.lent, this.lease));
+        this.#loans.set(name, { generation: peer.generation, until });
+      } else if (this.#loans.get(name)?.generation === peer.generation) this.#loans.delete(name);
+    }
   }
 
   /** Whether the peer has the vote of the same arbiter: that of the terms in force. */
@@ -229,15 +240,30 @@ export class Majority {
   }
 
   /**
-   * True if the peer has sent nothing since this daemon restarted within `deadtime` of the last echo.
-   * The previous daemon would have kept its resources too. This daemon accepts the same generation
+   * True if the previous daemon of one of two nodes would have become the survivor, had the peer sent
+   * nothing more. It was already missing the peer's heartbeats, or it had an echo within `deadtime`.
+   */
+  #inheritsFailure(name: NodeName): boolean {
+    const granted = this.#left?.peers[name];
+    return granted !== undefined && this.#lastHeard[name] !== undefined &&
+      this.#terms.every(isPair) &&
+      (this.#left?.isPeerFailing === true ||
+        this.#startedAt <= granted - this.lease + this.#config.deadtime);
+  }
+
+  /**
+   * True if the peer has sent nothing since such a restart. This daemon accepts the same generation
    * of the peer without an echo, so the first heartbeat over a one-way link ends this state.
    */
   #hasJustFailed(name: NodeName): boolean {
-    const granted = this.#left?.peers[name];
-    return granted !== undefined && this.#lastHeard[name] !== undefined &&
-      this.#peers.get(name)?.kind === "unseen" && this.#isolation.isRuledOut &&
-      this.#startedAt <= granted - this.lease + this.#config.deadtime;
+    return this.#peers.get(name)?.kind === "unseen" && this.#inheritsFailure(name);
+  }
+
+  /** The last messages that the next daemon may continue from. */
+  get lastHeard(): LeaseLeft["heard"] {
+    const inherited = Object.entries(this.#lastHeard)
+      .filter(([name]) => this.#hasJustFailed(name as NodeName) && !this.isAlone);
+    return { ...Object.fromEntries(inherited), ...lastHeardOf(this.#peers) };
   }
 
   /** True if no peer is running, as far as this daemon or its predecessor knows. */
@@ -323,7 +349,8 @@ export class Majority {
     if (now <= this.#majorityLease(terms, voteEnd)) return true;
     return this.#isPair(terms) && !terms.nodes.some(({ name }) => {
       const peer = this.#peers.get(name);
-      return peer !== undefined && !this.#isStillOff(name) && !this.#hasJustFailed(name) &&
+      return peer !== undefined && !this.#isStillOff(name) &&
+        !(this.#hasJustFailed(name) && this.#isolation.isRuledOut) &&
         mayTakeOver(peer, this.#termsOf(name), now);
     });
   }
@@ -334,7 +361,8 @@ export class Majority {
    */
   leaseLeft(): Granted {
     if (this.waitsFor.length > 0) return NOTHING;
-    const isLeft = this.#terms.every((terms) => this.#isPair(terms)) && this.isAlone;
+    const arePairs = this.#terms.every((terms) => this.#isPair(terms));
+    const isLeft = arePairs && this.isAlone;
     const proxyFor = this.#override.nodes;
     const endOf = (name: NodeName, peer: Peer): Instant =>
       proxyFor.includes(name)
@@ -344,7 +372,17 @@ export class Majority {
       [...this.#peers].map(([name, peer]) => [name, isLeft ? NEVER : endOf(name, peer)]),
     );
     const [arbiter, lent] = [ifAny(this.#arbiterEnd), ifAny(this.#lentEnd)];
-    return { peers, arbiter, lent, ...proxyFor.length > 0 && { proxyFor } };
+    const isPeerFailing = arePairs && !isLeft &&
+      [...this.#peers].some(([name, peer]) =>
+        peer.kind === "alive" ? peer.late : this.#hasJustFailed(name)
+      );
+    return {
+      peers,
+      arbiter,
+      lent,
+      ...proxyFor.length > 0 && { proxyFor },
+      ...isPeerFailing && { isPeerFailing },
+    };
   }
 
   /** Of two nodes the one that is left needs no other vote, unless it waits for all or is isolated. */

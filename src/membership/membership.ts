@@ -15,7 +15,7 @@ import {
 } from "../model/mod.ts";
 import type { Heard, Keepalive, Received } from "../wire/mod.ts";
 import { IdentityCheck, type IdentityResult } from "./identity_check.ts";
-import { heardOf, isDirect, lastHeardOf, summaryOf } from "./hearing.ts";
+import { heardOf, isDirect, summaryOf } from "./hearing.ts";
 import { Isolation } from "./isolation.ts";
 import { TakeoverHold } from "./takeover_hold.ts";
 import { Majority, type MajorityConfig } from "./majority.ts";
@@ -409,7 +409,7 @@ export class Membership {
    * it for this node's next life.
    */
   get leaseLeft(): LeaseLeft {
-    const heard = lastHeardOf(this.#peers);
+    const heard = this.#majority.lastHeard;
     return { generation: this.generation, ...this.#majority.leaseLeft(), heard };
   }
 

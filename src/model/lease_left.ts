@@ -25,6 +25,8 @@ export const LEASE_LEFT = v.object({
   arbiter: v.nullable(MOMENT),
   /** The arbiter's vote as a peer had it; null: none had. */
   lent: v.optional(v.nullable(MOMENT), null),
+  /** The heartbeats of the other of two nodes were overdue. */
+  isPeerFailing: v.optional(v.boolean()),
   /** The nodes whose votes it cast in a quorum override. */
   proxyFor: v.optional(v.array(named<NodeName>())),
   /**

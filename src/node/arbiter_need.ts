@@ -42,7 +42,23 @@ export class ArbiterNeed {
   constructor(
     private readonly membership: Membership,
     private readonly leadership: Leadership,
-  ) {}
+    now: Instant,
+  ) {
+    // Peers may depend on the previous daemon's loan, so this one renews it without delay.
+    this.#wanted = this.#mayLend && membership.hasArbiter(now);
+    if (this.#wanted) this.#lentAt = now;
+  }
+
+  /** Two nodes that reach each other need no loan. */
+  get #mayLend(): boolean {
+    return this.membership.names.length > 1;
+  }
+
+  /** Until when a vote from before this daemon's start may count, even without a lease file. */
+  inheritedUntil(now: Instant): Instant | null {
+    const { lease, leaseLeft: { arbiter } } = this.membership;
+    return this.#mayLend ? Math.max(arbiter ?? now, later(now, lease)) as Instant : arbiter;
+  }
 
   /** Whether this node wants the vote now. It is given back once it was not needed for deadtime. */
   settle(view: ArbiterNeedView, now: Instant): boolean {

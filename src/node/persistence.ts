@@ -122,6 +122,7 @@ function isMuchTheSame(
       (until ?? -Infinity) < (old ?? -Infinity) + keepalive);
   const names = Object.keys({ ...before.peers, ...now.peers }) as NodeName[];
   return before.generation === now.generation && fits(before.arbiter, now.arbiter) &&
-    fits(before.lent, now.lent) && before.proxyFor?.join() === now.proxyFor?.join() &&
+    fits(before.lent, now.lent) && before.isPeerFailing === now.isPeerFailing &&
+    before.proxyFor?.join() === now.proxyFor?.join() &&
     names.every((name) => fits(before.peers[name], now.peers[name]));
 }

@@ -93,7 +93,7 @@ export class Safeguards {
     this.#pings = new PingNodes(config.pings, now);
     this.#reach = new Reach(config);
     this.#watchdog = new WatchdogFeeding(now);
-    this.#arbiterNeed = new ArbiterNeed(parts.membership, parts.leadership);
+    this.#arbiterNeed = new ArbiterNeed(parts.membership, parts.leadership, now);
     this.#configureArbiter(config, now);
   }
 
@@ -108,7 +108,7 @@ export class Safeguards {
   #configureArbiter({ arbiter }: ClusterConfig, now: Instant): void {
     if (arbiter === null) this.#arbiter = null;
     else if (this.#arbiter === null) {
-      const left = this.parts.membership.leaseLeft.arbiter;
+      const left = this.#arbiterNeed.inheritedUntil(now);
       this.#arbiter = new ArbiterLease(arbiter, this.parts.self, left, now);
       this.#tell(...this.#arbiter.tick(now));
     } else this.#tell(...this.#arbiter.configure(arbiter, now));

@@ -75,6 +75,35 @@ for (const name of ["no safeguards", "a ping node"]) {
   });
 }
 
+for (const name of ["no safeguards", "wait_for_all", "a ping node", "manual fencing"]) {
+  Deno.test(`restarts around the peer's deadtime keep the resources, with ${name}`, () => {
+    for (const delays of [[900], [1400], [1700], [1950], [500, 1000], [1700, 3000]]) {
+      const rig = pair(SETUPS[name]!);
+      rig.steps.length = 0;
+      rig.lose(N2);
+      for (const delay of delays) {
+        rig.run(delay);
+        restart(rig, 500);
+      }
+      rig.run(8000);
+      assertUndisturbed(rig);
+    }
+  });
+}
+
+Deno.test("a restarted node yields to a late peer that returns over a one-way link", () => {
+  const rig = pair({});
+  const doubles = rig.doubles(() => {
+    rig.network.cut(N1, N2);
+    const repair = rig.network.cut(N2, N1);
+    rig.run(1200);
+    repair();
+    restart(rig, 200);
+    rig.run(10_000);
+  });
+  assertEquals([doubles, rig.holders("vip")], [[], [N2]]);
+});
+
 Deno.test("a restart does not hide a one-way link or an isolation that has just begun", () => {
   for (const isIsolated of [false, true]) {
     for (const delay of [0, 500, 1000, 1300]) {

@@ -138,6 +138,7 @@ const FOUND: readonly (readonly [number, Load, string])[] = [
   ],
   [1838753085, "deaf", "a start order that an unreachable node had lost counted as a cycle"],
   [41, "outages", "an old start failure kept a standby from replacing a copy with a failing check"],
+  [1836571230, "restarts", "beats that referred to the verifying heartbeat granted no lease"],
 ];
 
 for (const [seed, load, found] of FOUND) {
