@@ -69,13 +69,15 @@ export function saveProgress(parts: NodeParts, changes: Settings, now: Instant):
     if (node === self) return persistence.unsaved(wishes.settings, entries.saved)?.problem ?? null;
     return hasReceived(parts, node, changes) ? reports.of(node)?.unsaved?.problem ?? null : null;
   };
-  const causes = nodes.filter((node) => !savedBy.includes(node))
-    .map((node) => `${node}: ${failureOn(node) ?? "the write has not finished"}`);
+  const unsaved = nodes.filter((node) => !savedBy.includes(node));
+  const failures = unsaved.filter(failureOn).map((node) => `${node}: ${failureOn(node)}`);
+  const cause = failures.join("; ") ||
+    (unsaved.length > 0 ? `still writing: ${unsaved.join(", ")}` : "too few nodes are online");
   const able = nodes.filter((node) => savedBy.includes(node) || failureOn(node) === null);
   return {
     savedBy,
     problem: "the change is in effect, but a quorum of nodes has not saved it, so a reboot can " +
-      `undo it (${causes.join("; ") || "too few nodes are online"})`,
+      `undo it (${cause})`,
     isPending: speakForCluster(able, parts, now),
   };
 }

@@ -19,6 +19,7 @@ import {
   fencesNodes,
   type Instant,
   later,
+  type Millis,
   NODE_ENDING,
   type NodeEnding,
   type NodeEntry,
@@ -54,8 +55,10 @@ const GRACE_PART = 0.25;
 export class NodeEntries {
   /** Replaced on each change. */
   #entries: SavedEntries;
-  /** The time at which each valid ending became valid. */
-  readonly #validSince = new Map<NodeName, Instant>();
+  /** The nodes whose endings are valid. */
+  readonly #valid = new Set<NodeName>();
+  /** When this daemon learned of each fencing. Only a later heartbeat refutes it. */
+  readonly #fencedAt = new Map<NodeName, Instant>();
   /** Generations that sent heartbeats after their fencing. Members' confirmations do not count. */
   readonly #refuted = new Map<NodeName, number>();
   #reported = NOTHING_TO_REPORT;
@@ -73,7 +76,7 @@ export class NodeEntries {
   get reported(): ReportedEntries {
     const { membership } = this.parts;
     const absent = membership.names.filter((node) => membership.peer(node).kind !== "alive");
-    const isEmpty = absent.length === 0 && this.#validSince.size === 0;
+    const isEmpty = absent.length === 0 && this.#valid.size === 0;
     const current = isEmpty ? NOTHING_TO_REPORT : this.#report(absent);
     const isSame = current === this.#reported ||
       JSON.stringify(current) === JSON.stringify(this.#reported);
@@ -83,7 +86,7 @@ export class NodeEntries {
 
   /** This host rebooted or stalled. One of two nodes may have been fenced by the other meanwhile. */
   noteInterruption(): void {
-    this.#validSince.clear();
+    this.#valid.clear();
     if (this.parts.membership.names.length === 1) this.discardEndings();
   }
 
@@ -101,13 +104,13 @@ export class NodeEntries {
 
   /** The valid ending of the node's last generation, or null. */
   endingOf(node: NodeName, { keepalive }: ClusterConfig, now: Instant): NodeEnding | null {
-    const [entry, validSince] = [this.#entries[node], this.#validSince.get(node)];
-    if (entry === undefined || validSince === undefined) return null;
+    const entry = this.#entries[node];
+    if (entry === undefined || !this.#valid.has(node)) return null;
     if (this.parts.leadership.generationOf(node) > entry.generation) return null;
     // The next heartbeat of a node that sent one a moment ago may still refute its fencing.
     const peer = this.parts.membership.peer(node);
     const maySend = peer.kind === "alive" &&
-      (peer.heardAt > later(validSince, keepalive) || since(peer.heardAt, now) <= 2 * keepalive);
+      (this.#hasSentAfterFencing(node, keepalive) || since(peer.heardAt, now) <= 2 * keepalive);
     return maySend ? null : entry.ending ?? null;
   }
 
@@ -118,7 +121,7 @@ export class NodeEntries {
   /** True if that generation was fenced, even if it still sends heartbeats. */
   wasFenced(node: NodeName, generation: number): boolean {
     const entry = this.#entries[node];
-    return entry !== undefined && this.#validSince.has(node) && isFencing(entry.ending) &&
+    return entry !== undefined && this.#valid.has(node) && isFencing(entry.ending) &&
       generation <= entry.generation;
   }
 
@@ -164,7 +167,7 @@ export class NodeEntries {
       if (hasLease) this.#adopt(node, members, config, now);
       return this.#checkFencing(node, config);
     });
-    if (!hasLease) this.#validSince.clear();
+    if (!hasLease) this.#valid.clear();
     return events;
   }
 
@@ -210,7 +213,7 @@ export class NodeEntries {
     }
     const fenced = Math.max(...members.map(({ fenced }) => fenced[node] ?? -1));
     if (fenced > (this.#refuted.get(node) ?? -1)) this.noteFenced(node, fenced, "fenced", now);
-    if (this.#validSince.has(node) || !fencesNodes(config.fencing) || leadership.isHeard(node)) {
+    if (this.#valid.has(node) || !fencesNodes(config.fencing) || leadership.isHeard(node)) {
       return;
     }
     const generation = this.lastGenerationOf(node);
@@ -235,29 +238,32 @@ export class NodeEntries {
     // After storage fencing, the node finds the confirmation in the report and restarts itself.
     const isRefutable = isFencing(this.#entries[node]?.ending) && !survivesFencing(fencing, node);
     if (!isRefutable || peer.kind !== "alive") return [];
-    const validSince = this.#validSince.get(node);
-    if (validSince !== undefined && peer.heardAt <= later(validSince, deadtime * GRACE_PART)) {
-      return [];
-    }
+    if (!this.#hasSentAfterFencing(node, deadtime * GRACE_PART)) return [];
     const { generation } = peer;
     this.#set(node, { generation });
     this.#refuted.set(node, generation);
     return [{ kind: "stillThere", node, generation }];
   }
 
+  #hasSentAfterFencing(node: NodeName, grace: Millis): boolean {
+    const [peer, fencedAt] = [this.parts.membership.peer(node), this.#fencedAt.get(node)];
+    return peer.kind === "alive" &&
+      (fencedAt === undefined || peer.heardAt > later(fencedAt, grace));
+  }
+
   #validate(node: NodeName, entry: NodeEntry, now: Instant): void {
     const known = this.#entries[node];
     const isSame = known?.generation === entry.generation;
-    const isValid = isSame && this.#validSince.has(node);
-    if (isValid && strengthOf(known) >= strengthOf(entry)) return;
-    const validSince = isValid && isFencing(known.ending) ? this.#validSince.get(node) : undefined;
-    this.#set(node, isSame && strengthOf(known) > strengthOf(entry) ? known : entry);
-    this.#validSince.set(node, validSince ?? now);
+    if (isFencing(entry.ending) && !(isSame && isFencing(known.ending))) {
+      this.#fencedAt.set(node, now);
+    }
+    if (!isSame || strengthOf(entry) > strengthOf(known)) this.#set(node, entry);
+    this.#valid.add(node);
   }
 
   #set(node: NodeName, entry: NodeEntry | undefined): void {
     const { [node]: known, ...others } = this.#entries;
-    this.#validSince.delete(node);
+    this.#valid.delete(node);
     if (known?.generation === entry?.generation && known?.ending === entry?.ending) return;
     this.#entries = entry === undefined ? others : { ...others, [node]: entry };
   }

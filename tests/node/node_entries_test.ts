@@ -31,6 +31,7 @@ for (const nodes of [2, 3]) {
       rig.shutDown(n1);
       restart(rig, rig.names.slice(1));
       assertEquals([rig.fenced, rig.active.length], [[], 1]);
+      assertEquals(rig.snapshot(n2).nodes[0]?.because, "left");
     });
 
     Deno.test(`the fencing of one of ${nodes} nodes is not repeated after ${how}`, () => {
@@ -105,6 +106,15 @@ Deno.test("a returning node gets no resources until one peer has corrected its d
   assertEquals(rig.runsOn(n1), []);
   rig.settle();
   assertEquals(rig.active, [n1]);
+});
+
+Deno.test("a fencing that costs the quorum is not mistaken for a failed one", () => {
+  const rig = RecordRig.of({ nodes: 3, more: FENCING });
+  rig.shutDown(n3);
+  rig.ask(n1, { kind: "fence", node: n2, action: "off" });
+  rig.settle();
+  const alarms = rig.reports(n1).filter(({ kind }) => kind === "stillThere");
+  assertEquals([rig.fenced, alarms], [[n2], []]);
 });
 
 Deno.test("one of two nodes does not trust its entry after a reboot", () => {

@@ -249,3 +249,34 @@ fromRelease(
   },
   "0.2.0",
 );
+
+fromRelease(
+  "bans, maintenance and both histories survive an upgrade and a downgrade",
+  async (admin, hosts) => {
+    const [n1, n2, n3] = hosts;
+    await admin.apply(n2);
+    await n1.shell(`hb ban ${UNIT} n2 && hb maintenance on`);
+    const revisions = await n1.shell("hb config history");
+    const assertKept = async () => {
+      for (const host of hosts) {
+        const { bans = [], maintenance, unacknowledged } = (await host.status())!.snapshot;
+        assertEquals([bans.map(({ nodes }) => nodes.join()), maintenance], [["n2"], true]);
+        assertEquals(unacknowledged, undefined);
+        assertStringIncludes(await host.shell("hb history"), "the cluster is in maintenance");
+      }
+      assertEquals(await n1.shell("hb config history"), revisions);
+    };
+    for (const executable of [NEW, OLD]) {
+      await admin.replace(executable, n2);
+      await assertKept();
+      // Each version must accept the other's acknowledgement.
+      for (const host of [n1, n2]) {
+        await host.shell(`hb clear ${UNIT} && hb ban ${UNIT} n2`);
+        await host.shell("hb maintenance off && hb maintenance on");
+      }
+      await admin.replace(executable, n3, n1);
+      await assertKept();
+    }
+  },
+  "0.2.0",
+);
