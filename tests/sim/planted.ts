@@ -40,8 +40,8 @@ export const PLANTED: readonly Planted[] = [
     bug: "a node holds on for longer than deadtime",
     file: "src/membership/majority.ts",
     guards: [[
-      "until: this.leaseEnd(name, peer),",
-      "until: later(this.leaseEnd(name, peer), this.#config.deadtime * 0.55),",
+      "until: endOf(name, peer),",
+      "until: later(endOf(name, peer), this.#config.deadtime * 0.55),",
     ]],
     focus: "cuts",
     seed: 1,
