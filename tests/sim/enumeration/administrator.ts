@@ -3,6 +3,7 @@ import { hashOfText } from "../../../src/config/mod.ts";
 import { bansNode, type Millis, type NodeName } from "../../../src/model/mod.ts";
 import type { Effect, Request, Snapshot } from "../../../src/node/mod.ts";
 import { textOf } from "../given_file.ts";
+import { Violation } from "../violation.ts";
 import { type Contents, contentsOf, DB, fileWith } from "./shapes.ts";
 import type { Site } from "./site.ts";
 
@@ -53,6 +54,8 @@ export class Administrator {
   onAcknowledged: (what: "setting" | "configuration") => void = () => {};
   /** Called after an acknowledged `hb fence confirm`. */
   onConfirmed: (node: NodeName) => void = () => {};
+  /** Called after an acknowledged quorum override. */
+  onOverridden: (proxy: NodeName) => void = () => {};
   readonly #replies = new Map<number, Reply>();
   #lastId = 0;
 
@@ -108,6 +111,14 @@ export class Administrator {
 
   confirmOff(node: NodeName): void {
     if (this.ask({ kind: "fenceConfirm", node })) this.onConfirmed(node);
+  }
+
+  overrideQuorum(): void {
+    const { node, site } = this;
+    if (!this.ask({ kind: "overrideQuorum", nodes: site.absent })) {
+      throw new Violation(`unavailable: ${node} refuses the quorum override`);
+    }
+    this.onOverridden(node);
   }
 
   /** The file of the command's node, with a change. */

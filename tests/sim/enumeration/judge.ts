@@ -43,6 +43,8 @@ export class Judge {
    */
   #hasRunUninformed = false;
   #mayHaveForked = false;
+  /** The node on which quorum is overridden. */
+  #proxy: NodeName | null = null;
 
   constructor(private readonly site: Site, private readonly admin: Administrator) {
     const { cluster } = site;
@@ -60,6 +62,16 @@ export class Judge {
     site.onColdStart = (name) => {
       this.#waiting.add(name);
       this.#knownOff.delete(name);
+      this.#checkOverride(name);
+    };
+    admin.onOverridden = (proxy) => {
+      this.#proxy = proxy;
+      this.#waiting.delete(proxy);
+      this.#hasRunUninformed ||= this.#uninformed.has(proxy);
+      for (const name of site.absent) {
+        this.#mayRun.delete(name);
+        this.#knownOff.add(name);
+      }
     };
     admin.onConfirmed = (node) => {
       this.#mayRun.delete(node);
@@ -91,6 +103,7 @@ export class Judge {
     const { site } = this;
     const { connected, absent } = site;
     this.#isWindowOpen();
+    if (site.hasVotes) this.#proxy = null;
     for (const set of [this.#uninformed, this.#waiting]) {
       const hasMet = absent.length === 0 || connected.some((name) => !set.has(name));
       if (hasMet) connected.forEach((name) => set.delete(name));
@@ -126,6 +139,14 @@ export class Judge {
     }
     if (fault.kind === "deaf") this.#isOutsideTable ||= !isCovered(site.config, "cut");
     this.#harm.onFault(fault);
+  }
+
+  /** An override ends with the proxy's boot, and requires that starting nodes reach the proxy. */
+  #checkOverride(starting: NodeName): void {
+    const { site } = this;
+    if (starting === this.#proxy) this.#proxy = null;
+    if (this.#proxy === null || !site.active.includes(this.#proxy)) return;
+    this.#isOutsideTable ||= !site.isUp(this.#proxy) || site.isolated.size > 0;
   }
 
   #noteOff(node: NodeName): void {
@@ -212,7 +233,9 @@ export class Judge {
     const isMembershipInDoubt = admin.inDoubt.some(({ nodes }) =>
       nodes.length !== site.members.length
     );
-    if (voters.length < site.members.length - 1 || isMembershipInDoubt) return false;
+    const hasQuorum = voters.length >= site.members.length - 1 ||
+      connected.some((name) => name === this.#proxy);
+    if (!hasQuorum || isMembershipInDoubt) return false;
     if (config.waitForAll && connected.every((name) => this.#waiting.has(name))) return false;
     const isBlocking = (name: NodeName): boolean =>
       site.runners.includes(name) &&

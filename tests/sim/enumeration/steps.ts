@@ -30,10 +30,15 @@ export function stepsFor(site: Site, admin: Administrator): readonly Step[] {
   return [
     ...site.members.flatMap((node) => hostSteps(site, admin, node)),
     ...siteSteps(site),
+    ...returnIf(needsOverride(site), "override", null, () => admin.overrideQuorum()),
     ...canCommand ? [...settingSteps(site, admin), ...moveSteps(site, admin)] : [],
     ...canCommand ? [...editSteps(site, admin), ...membershipSteps(site, admin)] : [],
   ];
 }
+
+/** The administrator overrides quorum only if the other hosts are really off. */
+const needsOverride = ({ hasVotes, connected, absent, cluster }: Site): boolean =>
+  !hasVotes && connected.length > 0 && absent.every((name) => !cluster.host(name).powered);
 
 function hostSteps(site: Site, admin: Administrator, node: NodeName): readonly Step[] {
   const { cluster } = site;
