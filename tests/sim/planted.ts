@@ -15,11 +15,14 @@
  */
 import type { StoryLoad } from "./draw_config.ts";
 
-export interface Planted {
+export interface Mutation {
   readonly bug: string;
   readonly file: string;
   /** Each guard as it stands there, once; and what it becomes. */
   readonly guards: readonly (readonly [string, string])[];
+}
+
+export interface Planted extends Mutation {
   /** Where it shows, and a seed that is known to show it. */
   readonly focus: StoryLoad;
   readonly seed: number;
@@ -265,32 +268,28 @@ export async function hunt(
   from: number,
   seeds: number,
 ): Promise<number | null> {
+  const told = await runMutated(planted, [HUNTER, planted.focus, String(from), String(seeds)]);
+  return told === "" ? null : Number(told);
+}
+
+/** Runs a script on a copy of the sources with the bug, and returns its output. */
+export async function runMutated(mutation: Mutation, command: readonly string[]): Promise<string> {
   const place = await Deno.makeTempDir({ prefix: "hb-planted-" });
   try {
     for (const path of COPIED) await copy(`${ROOT}${path}`, `${place}/${path}`);
-    await plant(planted, `${place}/${planted.file}`);
+    await plant(mutation, `${place}/${mutation.file}`);
     const { success, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
-      args: [
-        "run",
-        "-A",
-        "--no-check",
-        "--quiet",
-        `${place}/${HUNTER}`,
-        planted.focus,
-        String(from),
-        String(seeds),
-      ],
+      args: ["run", "-A", "--no-check", "--quiet", ...command],
       cwd: place,
     }).output();
-    if (!success) throw new Error(new TextDecoder().decode(stderr));
-    const told = new TextDecoder().decode(stdout).trim();
-    return told === "" ? null : Number(told);
+    if (!success && stdout.length === 0) throw new Error(new TextDecoder().decode(stderr));
+    return new TextDecoder().decode(stdout).trim();
   } finally {
     await Deno.remove(place, { recursive: true });
   }
 }
 
-async function plant({ bug, file, guards }: Planted, path: string): Promise<void> {
+async function plant({ bug, file, guards }: Mutation, path: string): Promise<void> {
   let text = await Deno.readTextFile(path);
   for (const [guard, becomes] of guards) {
     const parts = text.split(guard);

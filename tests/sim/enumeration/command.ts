@@ -44,7 +44,10 @@ function failuresOf(shape: string, results: Iterable<Result>): readonly Result[]
   for (const result of results) {
     count += 1;
     events += result.events;
-    if (result.violation !== null) failures.push(result);
+    if (result.violation === null) continue;
+    const isNewKind = !failures.some((earlier) => kindOf(earlier) === kindOf(result));
+    if (isNewKind) console.log(`${result.name}: ${result.violation}`);
+    failures.push(result);
   }
   const seconds = ((performance.now() - begin) / 1000).toFixed(0);
   console.log(

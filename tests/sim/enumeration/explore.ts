@@ -14,8 +14,6 @@ export interface Shard {
   readonly count: number;
 }
 
-export const WHOLE: Shard = { index: 0, count: 1 };
-
 const named = (shape: string, played: Played): Result => (
   { ...played, name: `${shape}/${played.steps.join(",")}` }
 );

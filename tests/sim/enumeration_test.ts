@@ -1,0 +1,73 @@
+/** A fixed slice of the enumeration. `deno task sim enumerate` runs the whole. */
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { allSequences, replay, type Result, sampled } from "./enumeration/explore.ts";
+import { SHAPES } from "./enumeration/shapes.ts";
+import { type Mutation, runMutated } from "./planted.ts";
+
+const SAMPLES = 8;
+
+const failuresIn = (results: readonly Result[]): readonly string[] =>
+  results.flatMap(({ name, violation }) => violation === null ? [] : `${name}: ${violation}`);
+
+Deno.test("enumeration: half of the sequences of two steps pass on two fenced nodes", () => {
+  const results = [...allSequences("two-fenced", 2, { index: 0, count: 2 })];
+  assert(results.length > 150, `only ${results.length} sequences`);
+  assertEquals(failuresIn(results), []);
+});
+
+Deno.test("enumeration: a sample of four steps passes on every shape", () => {
+  const results = Object.keys(SHAPES).flatMap((shape) =>
+    Array.from({ length: SAMPLES }, (_, seed) => sampled(shape, 4, seed))
+  );
+  assertEquals(failuresIn(results), []);
+});
+
+Deno.test("enumeration: sequences that once failed now pass", () => {
+  const names = [
+    "two/maintenance:all,manual-move:n2,end-maintenance:n2",
+    "two/maintenance:n1,move:n2,end-maintenance:n1",
+    "two/fill:n1,crash:n2,standby:n1",
+    "two-fenced/crash:n1,confirm:n1,restart:n2",
+    "two-fenced/crash:n2,reboot:n1,confirm:n2",
+    "three/stop:n1,copy",
+  ];
+  assertEquals(failuresIn(names.map((name) => replay(name))), []);
+});
+
+const PLANTED: readonly (Mutation & { readonly sequence: string; readonly finds: RegExp })[] = [
+  {
+    bug: "a node starts a resource from a superseded configuration",
+    file: "src/node/see_nodes.ts",
+    guards: [["parts.transactions.installationOn(name)", "null"]],
+    sequence: "three/stop:n1,fill:n1,set",
+    finds: /^lost: .* a later revision$/m,
+  },
+  {
+    bug: "a node that missed an addition assumes that the new node runs nothing",
+    file: "src/node/node.ts",
+    guards: [["added: isJoint ? added : [],", "added: config.nodes.map(({ name }) => name),"]],
+    sequence: "two-fenced/stop:n1,add:n3,move:n3",
+    finds: /^split brain:/m,
+  },
+  {
+    bug: "a restarted daemon forgets a clean shutdown",
+    file: "src/node/node_entries.ts",
+    guards: [["this.#entries = saved;", "this.#entries = {};"]],
+    sequence: "three-fenced/maintenance:n1,stop:n1,upgrade",
+    finds: /^needless: .* known to be off$/m,
+  },
+  {
+    bug: "node maintenance ends without new probes",
+    file: "src/node/manual_control.ts",
+    guards: [["active.length === 0 && !this.#inMaintenance.has(node)", "true"]],
+    sequence: "three-fenced/maintenance:all,manual-move:n2",
+    finds: /^split brain:/m,
+  },
+];
+
+for (const { sequence, finds, ...mutation } of PLANTED) {
+  Deno.test(`enumeration: finds that ${mutation.bug}`, async () => {
+    assertMatch(await runMutated(mutation, ["tests/sim/main.ts", "enumerate", sequence]), finds);
+    assertEquals(replay(sequence).violation, null);
+  });
+}
