@@ -1,5 +1,13 @@
 /** This node's roles in configuration transactions. See docs/configuration-protocol.md. */
-import type { Instant, NodeName, Revision } from "../model/mod.ts";
+import { parseConfig } from "../config/mod.ts";
+import {
+  type ClusterConfig,
+  getOrInsertComputed,
+  type Instant,
+  type NodeName,
+  type Revision,
+  sameDigest,
+} from "../model/mod.ts";
 import { Acceptor, type Written } from "./acceptor.ts";
 import { type ChangeRequest, ChangeRequests, type Outcome } from "./change_requests.ts";
 import type { TrialReport } from "./check_trials.ts";
@@ -8,7 +16,14 @@ import { FileTasks } from "./file_tasks.ts";
 import { Installer } from "./installer.ts";
 import { LoadedRevision, type SavedRevision } from "./loaded_revision.ts";
 import { Proposer } from "./proposer.ts";
-import { COMMITTED, committedId, type Install, installOf, undecidedEntry } from "./records.ts";
+import {
+  COMMITTED,
+  committedId,
+  type Entry,
+  type Install,
+  installOf,
+  undecidedEntry,
+} from "./records.ts";
 import { Reencryption } from "./reencryption.ts";
 import { ReloadCommit } from "./reload_commit.ts";
 import { Replica, type ReplicaParts, type TransactionEffect } from "./replica.ts";
@@ -58,6 +73,7 @@ export class Transactions {
   readonly #reloadCommit: ReloadCommit;
   readonly #twoNodePeer: TwoNodePeer;
   readonly #reencryption: Reencryption;
+  readonly #parsed = new WeakMap<Entry, ClusterConfig | null>();
 
   constructor(parts: ReplicaParts, text: string, saved: SavedRevision | null, now: Instant) {
     const replica = this.#replica = new Replica(parts);
@@ -77,9 +93,21 @@ export class Transactions {
     return this.#loaded.saved;
   }
 
-  /** Null unless this node knows of a later revision that it must install. */
+  /** Null unless this node knows of a later revision, without which it must not plan. */
   get missingRevision(): { readonly hasFailed: boolean } | null {
-    return this.#installer.due === null ? null : { hasFailed: this.#installer.problem !== null };
+    const { due, problem } = this.#installer;
+    if (due === null || (problem !== null && this.#equalsActive(due))) return null;
+    return { hasFailed: problem !== null };
+  }
+
+  /** True if the entry differs from the active configuration only in comments or formatting. */
+  #equalsActive(entry: Entry): boolean {
+    const config = getOrInsertComputed(this.#parsed, entry, () => {
+      const text = this.#replica.contentOf(entry)?.text;
+      return text === undefined ? null : parseConfig(text, "cluster.toml").config;
+    });
+    const { digests, configDigest } = this.#replica.parts.change.inForce;
+    return config !== null && sameDigest(digests.ofConfig(config), configDigest);
   }
 
   /** Whether the loaded revision removes a lost majority, whose agreement cannot be awaited. */

@@ -6,6 +6,13 @@ import type { NodeName } from "../../src/model/mod.ts";
 import { textOf } from "../sim/given_file.ts";
 import { configOf, n1, n2, n3, RecordRig } from "./record_rig.ts";
 
+function commit(rig: RecordRig, text: string): void {
+  const base = hashOfText(textOf(rig.config));
+  const change = { id: "test", text, base, what: "test", login: null, force: false };
+  assertEquals(rig.ask(n2, { kind: "changeConfig", ...change, withoutQuorum: false }), null);
+  rig.settle();
+}
+
 /** While n1 is offline, a revision disables the resource. n1 cannot write its cluster.toml. */
 function withOutdatedN1(nodes: number): RecordRig {
   const rig = RecordRig.of({ nodes });
@@ -15,18 +22,8 @@ function withOutdatedN1(nodes: number): RecordRig {
     nodes,
     resource: { postgres: ['agent = "ocf:heartbeat:Dummy"', 'target_role = "stopped"'] },
   });
-  const refusal = rig.ask(n2, {
-    kind: "changeConfig",
-    id: "disable",
-    text: textOf(disabled),
-    base: hashOfText(textOf(rig.config)),
-    what: "disable postgres",
-    login: null,
-    force: false,
-    withoutQuorum: false,
-  });
-  rig.settle();
-  assertEquals([refusal, rig.active], [null, []]);
+  commit(rig, textOf(disabled));
+  assertEquals(rig.active, []);
   return rig;
 }
 
@@ -47,7 +44,20 @@ Deno.test("a DC that learns of a revision that it cannot install is replaced", (
   const rig = withOutdatedN1(3);
   rig.steps.length = 0;
   rig.powerCycle(n1, n2, n3);
-  assertEquals([rig.snapshot(n1).coordinator, starts(rig, n1)], [n2, 0]);
+  // Both up-to-date nodes claim the role, and either may win.
+  assertEquals([[n2, n3].includes(rig.snapshot(n1).coordinator!), starts(rig, n1)], [true, 0]);
+});
+
+Deno.test("a survivor takes over if the revision that it cannot install changes no setting", () => {
+  const rig = RecordRig.of({ nodes: 2 });
+  rig.shutDown(n1);
+  rig.host(n1).isConfigReadOnly = true;
+  commit(rig, `# A comment\n${textOf(rig.config)}`);
+  rig.startAll(n1);
+  assertEquals(rig.snapshot(n1).revisions?.installs[0]?.state, "failed");
+  rig.crash(n2);
+  rig.settle();
+  assertEquals(rig.active, [n1]);
 });
 
 Deno.test("an outdated survivor starts nothing, says why, and recovers with its disk", () => {
