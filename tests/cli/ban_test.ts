@@ -110,8 +110,8 @@ Deno.test("a ban with its own ID is saved and known to the DC, and only the ID l
   await hb(rig, N1, "clear dbs --id drbd-fence");
   rig.run(1000);
   assertEquals(promoted(rig).length, 1);
-  rig.host(N2).disk.refuses = "disk full";
-  assertMatch(submit(rig, N2, FENCE_PEER) ?? "", /cannot save it: disk full/);
+  for (const name of [N2, N3]) rig.host(name).disk.refuses = "disk full";
+  assertMatch(submit(rig, N2, FENCE_PEER) ?? "", /has not saved it.*n2: disk full; n3: disk full/);
 });
 
 Deno.test("an older node prevents new bans and causes a warning about existing ones", () => {
