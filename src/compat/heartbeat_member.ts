@@ -222,6 +222,7 @@ export class HeartbeatMember {
       case "fenceFinished":
       case "arbiterAnswered":
       case "pingAnswered":
+      case "virtualIpAnswered":
       case "externalChecks":
       case "hostScanned":
       case "readinessDue":

@@ -53,6 +53,8 @@ interface Events {
   isolation: { isolated: boolean };
   /** Of two nodes: the peer sends keepalives that cannot be verified. */
   takeoverHeld: { node: NodeName };
+  /** Of two nodes: a virtual IP answers pings although the peer was never seen, or that has ended. */
+  addressHold: { node: NodeName; address: string; held: boolean };
   link: { link: LinkName; node: NodeName | null; up: boolean; why: string };
   /** This node reaches a ping node again, or no more. `silent`: for how long it has not answered. */
   ping: { ping: PingName; reached: boolean; silent: Millis };

@@ -1,5 +1,6 @@
 /** Properties of a two-node cluster, in which no majority survives the loss of a node. */
 import type { ClusterConfig } from "./cluster.ts";
+import type { NodeName } from "./names.ts";
 import type { Terms } from "./terms.ts";
 import type { Millis } from "./time.ts";
 
@@ -14,3 +15,9 @@ export const MIN_ISOLATION_DEADTIME: Millis = 500;
 export const detectsIsolation = (config: ClusterConfig): boolean =>
   config.pings.length > 0 && isPair(config) && config.noQuorum !== "ignore" &&
   config.deadtime >= MIN_ISOLATION_DEADTIME && config.nodes.every(({ witness }) => !witness);
+
+/** The status and the log explain a hold (`node/address_hold.ts`) with the same text. */
+export const addressHoldText = ({ node, address }: { node: NodeName; address: string }): string =>
+  `Takeover held back: virtual IP ${address} answers pings, so ${node} may be running resources ` +
+  `although no heartbeat has arrived from it. Start hb on ${node}, or check the firewall and the ` +
+  `keys on both nodes. If ${node} is powered off, run: hb fence confirm ${node}`;

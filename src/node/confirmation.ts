@@ -95,7 +95,7 @@ export function warnOfAbsentNodes(
   if (!protects || config.waitForAll || meetsEveryQuorum(savedBy, membership, config)) return null;
   const absent = order.filter((node) => !savedBy.includes(node)).join(", ");
   const risk = leavesRunning && isPair(config) && !fencesNodes(config.fencing)
-    ? "it starts the resources that still run here (split brain)"
+    ? "it may start the resources that still run here (split brain)"
     : "it ignores the change";
   return `${absent} is offline and does not have this change. If hb starts there while it is ` +
     `stopped on ${self}, ${risk}. Start hb on ${self} first`;

@@ -27,6 +27,8 @@ export type Effect =
   | { readonly kind: "feedWatchdog" }
   /** Pings all ping nodes now, in addition to their interval; `pingAnswered` may follow. */
   | { readonly kind: "ping" }
+  /** Pings the resources' addresses that this host does not have; `virtualIpAnswered` may follow. */
+  | { readonly kind: "pingVirtualIps"; readonly resources: readonly ResourceConfig[] }
   /** Verifies that this host could start the resources; `readinessVerified` follows. */
   | { readonly kind: "verifyReadiness"; readonly resources: readonly ResourceConfig[] }
   /** Ends this host at once, as `panic` in [fencing] says. */

@@ -53,6 +53,8 @@ export type Input =
   | { readonly kind: "arbiterAnswered"; readonly request: number; readonly answer: ArbiterAnswer }
   /** One address of a ping node or group has answered. */
   | { readonly kind: "pingAnswered"; readonly ping: PingName }
+  /** Another host has replied to `pingVirtualIps`. */
+  | { readonly kind: "virtualIpAnswered"; readonly address: string }
   /** The state of the watchdog device, whenever it changes. */
   | { readonly kind: "watchdog"; readonly state: WatchdogReport }
   /** The result of each check of this host's sbd daemon. */

@@ -29,6 +29,7 @@
  *
  * `docs/safety.md` explains how the engine prevents split brain.
  */
+export { ADDRESS_PING_INTERVAL } from "./address_hold.ts";
 export * from "./effect.ts";
 export type { Event } from "../model/mod.ts";
 export type { FailoverInput } from "./failover/suppositions.ts";

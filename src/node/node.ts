@@ -85,6 +85,7 @@ export class Node {
       commands: () => this.#commands.deadline,
       membership: () => membership.deadline(),
       lifetimes: () => lifetimes.deadline(this.#now),
+      "virtual IP pings": () => this.#parts.addressHold.deadline,
       ...safeguards.deadlines,
       // While this node releases all resources it waits for their agents only.
       agents: () => lifecycle.phase === "releasing" ? NEVER : executor.deadline(),
@@ -200,6 +201,8 @@ export class Node {
       case "sbd":
       case "watchdog":
         return safeguards.take(input, now);
+      case "virtualIpAnswered":
+        return this.#parts.addressHold.noteReply(input.address);
       case "externalChecks":
         return this.#tell(...this.#parts.external.update(input.report));
       case "hostScanned":
@@ -472,7 +475,7 @@ export class Node {
     const runs = () => executor.active().length > 0;
     safeguards.unfence(this.#storage.obstacle(config, now), now);
     safeguards.settle({ config, overdue, runs, leaves: lifecycle.phase === "left" }, now);
-    this.#out.push(...safeguards.drain());
+    this.#out.push(...safeguards.drain(), ...this.#parts.addressHold.settle(config, now));
   }
 
   /** Probes begin before the DC plans, so that the plan accounts for them. */

@@ -5,6 +5,7 @@ import { Membership } from "../membership/mod.ts";
 import { WallClock } from "../model/mod.ts";
 import { ConfigChange, Transactions } from "../reconfiguration/mod.ts";
 import { MessageCodec } from "../wire/mod.ts";
+import { AddressHold } from "./address_hold.ts";
 import { Attributes } from "./attributes.ts";
 import { ExternalResults } from "./external_results.ts";
 import { Inbox } from "./inbox.ts";
@@ -57,6 +58,7 @@ export function makeParts(init: NodeInit) {
   const entries = new NodeEntries(watched, saved?.nodes ?? {}, savedInThisBoot(init) !== null);
   return {
     self,
+    addressHold: new AddressHold(membership, entries),
     attributes: new Attributes(self, generation, reports, kept, now),
     change,
     codec,

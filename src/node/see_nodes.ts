@@ -313,9 +313,13 @@ function timedOut(name: NodeName, sources: Sources): SeenResources {
   );
 }
 
-/** The evidence does not cover the resources in the node's lease exemption. */
+/**
+ * The evidence does not cover the resources in the node's lease exemption. An assumption covers no
+ * resource while a virtual IP shows that it is wrong.
+ */
 function absent(name: NodeName, evidence: StopEvidence, sources: Sources): SeenResources {
-  const exempt = exemptionOf(sources.settings, name);
+  const isRefuted = evidence === "assumed" && sources.addressHold.current?.node === name;
+  const exempt = isRefuted ? "all" : exemptionOf(sources.settings, name);
   const except = exempt === "all" ? instancesOf(sources.config).map(([{ id }]) => id) : exempt;
   return departed(name, evidence, except);
 }

@@ -3,6 +3,7 @@ import { baseOf } from "../agent/mod.ts";
 import type { SeenNode } from "../coordinator/mod.ts";
 import type { Peer } from "../membership/mod.ts";
 import {
+  addressHoldText,
   type ClusterConfig,
   type FenceAgentRef,
   fenceConflicts,
@@ -369,7 +370,7 @@ function attributesOf(name: NodeName, sources: SnapshotSources): NodeAttributes 
 
 /** Warnings that no other part of the snapshot shows. */
 function warningsOf(
-  { persistence, leadership, membership, inbox, config }: SnapshotSources,
+  { addressHold, persistence, leadership, membership, inbox, config }: SnapshotSources,
   resources: ReadonlyMap<NodeName, NodeResources>,
   now: Instant,
 ): readonly string[] {
@@ -384,6 +385,7 @@ function warningsOf(
     ...isMissing ? inbox.suspicions(config.deadtime, now) : [],
     ...leadership.missing.warnings(),
     ...pairWarnings(membership),
+    ...addressHold.current === null ? [] : [addressHoldText(addressHold.current)],
     ...remarks,
   ];
 }

@@ -1,5 +1,5 @@
 /** Every event as one plain sentence: for the log, the status and the page alike. */
-import { formatMillis, formatScore, own } from "../model/mod.ts";
+import { addressHoldText, formatMillis, formatScore, own } from "../model/mod.ts";
 import type { Event } from "../node/mod.ts";
 import { describeUnreachable } from "./external_checks.ts";
 import { count, formatAge, listFew, listOf } from "./format.ts";
@@ -197,6 +197,10 @@ const SENTENCES: Sentences = {
       `Takeover held back: ${node} sends heartbeats but does not receive them. ` +
         `Check the network and the firewall on ${node}`,
     ),
+  addressHold: (hold) =>
+    hold.held
+      ? error(addressHoldText(hold))
+      : info(`Takeover no longer held back by virtual IP ${hold.address}`),
   sameName: ({ node, generation }) =>
     error(
       `Duplicate node name ${node}: rejected the second host (generation ${generation}). ` +

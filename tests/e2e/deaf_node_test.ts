@@ -1,7 +1,15 @@
 /** A wrong firewall rule on one of two nodes. The client and the kernels judge the result. */
 import { assertEquals } from "@std/assert";
-import { type LabNode, labNow, until } from "../../src/lab/mod.ts";
-import { ADDRESS, allSee, EVENTUALLY, holdsAlone, servedBy1, type Stage } from "./scenario.ts";
+import { type LabNode, labNow, pause, until } from "../../src/lab/mod.ts";
+import {
+  ADDRESS,
+  allSee,
+  EVENTUALLY,
+  holdsAlone,
+  kinds,
+  servedBy1,
+  type Stage,
+} from "./scenario.ts";
 
 const NFT = { nft: "nftables" };
 const TIMES = { deadtime: "2s", initdead: "3s" };
@@ -59,4 +67,23 @@ servedBy1("a rebooted standby does not take over from an active node that drops 
   await warns(n2, "Takeover held back");
   await n1KeepsServing(stage);
   assertEquals(holding.overlaps(ADDRESS), []);
+});
+
+servedBy1("a node that boots with blocked heartbeats waits while the virtual IP answers pings", {
+  needs: NFT,
+  cluster: TIMES,
+}, async (stage) => {
+  const { n1, n2, holding } = stage;
+  await n2.crash();
+  for (const node of [n1, n2]) await dropInput(node, "meta l4proto udp");
+  await n2.powerOn();
+  await warns(n2, `Takeover held back: virtual IP ${ADDRESS} answers pings`);
+  await n1KeepsServing(stage);
+  assertEquals(holding.overlaps(ADDRESS), []);
+  await n1.crash();
+  await holdsAlone(holding, "n2", EVENTUALLY);
+
+  // The node's own replies must not renew the hold.
+  await pause(1500);
+  assertEquals((await kinds(n2)).filter((kind) => kind === "addressHold").length, 2);
 });

@@ -47,6 +47,7 @@ class Stage {
       askArbiter: (request) => void this.log.push(`arbiter ${request.id}`),
       feedWatchdog: () => void this.log.push("feed"),
       verifyReadiness: () => void this.log.push("verifyReadiness"),
+      pingVirtualIps: () => void this.log.push("ping virtual IPs"),
       ping: () => void this.log.push("ping"),
       panic: (why) => void this.log.push(`panic ${why}`),
       persist: () => this.persisted,

@@ -295,6 +295,7 @@ export class Cluster {
       case "askArbiter":
       case "feedWatchdog":
       case "ping":
+      case "pingVirtualIps":
         return this.outside.carryOut(name, daemon, effect);
       case "verifyReadiness":
         return this.readiness.verify(name, daemon, effect.resources);

@@ -1,7 +1,13 @@
 /** What hosts reach besides each other: fence devices, the arbiter's store, watchdogs, ping nodes. */
 import type { ArbiterAnswer, ArbiterRequest } from "../../src/arbiter/mod.ts";
 import type { FenceOperation, FenceOutcome } from "../../src/fencing/mod.ts";
-import { later, type NodeName, type PingName, type Random } from "../../src/model/mod.ts";
+import {
+  later,
+  type NodeName,
+  type PingName,
+  type Random,
+  type ResourceConfig,
+} from "../../src/model/mod.ts";
 import type { Effect } from "../../src/node/mod.ts";
 import { ArbiterStore } from "./arbiter_store.ts";
 import type { Cluster, Daemon } from "./cluster.ts";
@@ -16,7 +22,10 @@ export interface Pace {
   readonly arbiterRate: number;
 }
 
-type OutsideEffect = Extract<Effect, { kind: "runFence" | "askArbiter" | "feedWatchdog" | "ping" }>;
+type OutsideEffect = Extract<
+  Effect,
+  { kind: "runFence" | "askArbiter" | "feedWatchdog" | "ping" | "pingVirtualIps" }
+>;
 
 /** The daemon reads ping replies after this many milliseconds. */
 const PING_REPLY = 50;
@@ -31,6 +40,8 @@ export class Outside {
   readonly arbiter: ArbiterStore;
   /** Ping nodes that do not answer a host: `10.0.0.1<n1`. */
   readonly silentPings = new Set<string>();
+  /** Off by default, because the guarantees must hold if a firewall drops the pings. */
+  virtualIpsAnswer = false;
 
   constructor(
     private readonly cluster: Cluster,
@@ -75,11 +86,20 @@ export class Outside {
         return this.askArbiter(name, daemon, effect.request);
       case "feedWatchdog":
         return this.feed(name, daemon);
+      case "pingVirtualIps":
+        return effect.resources.forEach((resource) => this.#pingVirtualIp(name, daemon, resource));
       case "ping":
         for (const ping of daemon.working.pings) {
           this.cluster.onHost(name, PING_REPLY, () => this.#reply(name, daemon, ping.name));
         }
     }
+  }
+
+  #pingVirtualIp(name: NodeName, daemon: Daemon, { id, params }: ResourceConfig): void {
+    const holders = this.cluster.names.filter((node) => this.cluster.host(node).running.has(id));
+    if (!this.virtualIpsAnswer || holders.length === 0 || holders.includes(name)) return;
+    const reply = { kind: "virtualIpAnswered", address: params["address"] ?? "" } as const;
+    this.cluster.onHost(name, PING_REPLY, () => this.cluster.give(name, daemon, reply));
   }
 
   #tellWatchdog(name: NodeName, daemon: Daemon, armed: boolean): void {

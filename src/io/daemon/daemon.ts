@@ -210,6 +210,7 @@ export class Daemon {
       askArbiter: (request) => this.#around.arbiter.ask(request),
       feedWatchdog: () => this.#around.watchdog.feed(),
       ping: () => this.#around.pings.askAll(),
+      pingVirtualIps: (resources) => this.#around.virtualIpPings.ask(resources),
       verifyReadiness: (resources) => void this.#around.readiness.verify(resources),
       panic: (why) => this.#panic(why),
       persist: (state) => store.save(state),

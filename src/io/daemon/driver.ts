@@ -72,6 +72,7 @@ export interface World {
   askArbiter(request: ArbiterRequest): void;
   feedWatchdog(): void;
   ping(): void;
+  pingVirtualIps(resources: readonly ResourceConfig[]): void;
   verifyReadiness(resources: readonly ResourceConfig[]): void;
   /** Ends this host. Returns only if that fails. */
   panic(why: string): void;
@@ -262,6 +263,8 @@ export class Driver {
         return this.world.feedWatchdog();
       case "ping":
         return this.world.ping();
+      case "pingVirtualIps":
+        return this.world.pingVirtualIps(effect.resources);
       case "verifyReadiness":
         return this.world.verifyReadiness(effect.resources);
       case "panic":
@@ -327,6 +330,7 @@ export class Driver {
           return false;
         case "cancelAgent":
         case "askArbiter":
+        case "pingVirtualIps":
         case "panic":
         case "persist":
         case "config":

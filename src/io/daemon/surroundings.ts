@@ -16,6 +16,7 @@ import { WriteChecker } from "../arbiter/write_check.ts";
 import { SbdMonitor } from "../fence/sbd_monitor.ts";
 import { Watchdog } from "../fence/watchdog.ts";
 import { Pings } from "../ping/pings.ts";
+import { VirtualIpPings } from "../ping/virtual_ip_pings.ts";
 import type { Interfaces } from "../net/interfaces.ts";
 import { hostFacts } from "../facts/host.ts";
 import { ReadinessVerifier } from "../readiness/verifier.ts";
@@ -30,6 +31,7 @@ export class Surroundings {
   readonly arbiterWrites: WriteChecker;
   readonly watchdog: Watchdog;
   readonly pings: Pings;
+  readonly virtualIpPings: VirtualIpPings;
   readonly readiness: ReadinessVerifier;
   readonly #sbd: SbdMonitor;
   readonly #alerts: Alerts;
@@ -68,6 +70,11 @@ export class Surroundings {
       onAnswer: (ping) => turn({ kind: "pingAnswered", ping }),
       onProblem: complain,
     });
+    this.virtualIpPings = new VirtualIpPings(
+      self,
+      (address) => turn({ kind: "virtualIpAnswered", address }),
+      complain,
+    );
     this.readiness = new ReadinessVerifier(self, () => hostFacts(this.config.keysFile), turn);
     this.#alerts = new Alerts(complain);
     this.#units = new UnitOverrides(complain);
@@ -145,6 +152,7 @@ export class Surroundings {
   /** @param isIdle false: a resource could not be stopped, and nobody monitors it from now on. */
   close(isIdle: boolean): void {
     this.pings.close();
+    this.virtualIpPings.close();
     this.#sbd.close();
     void this.arbiterWrites.close();
     this.#units.close();

@@ -26,9 +26,11 @@ export interface PingEvents {
 /** The time for a reply. On a local network it takes less. */
 const LOOK_AFTER: Millis = 50;
 
+type Target = Omit<PingConfig, "deadping">;
+
 /** One request. */
 interface Asked {
-  readonly config: PingConfig;
+  readonly config: Target;
   readonly at: Instant;
 }
 
@@ -54,13 +56,18 @@ export class Pings {
     if (JSON.stringify(configs) === JSON.stringify(this.#configs)) return;
     this.close();
     this.#configs = configs;
-    this.#timers = configs.map((config) => setInterval(() => this.#ask(config), config.interval));
+    this.#timers = configs.map((config) =>
+      setInterval(() => {
+        // In Deno 2.4 a timer that is due rings once more after it was cleared.
+        if (this.#configs.includes(config)) this.ask(config);
+      }, config.interval)
+    );
     this.askAll();
   }
 
   /** Pings all ping nodes now. */
   askAll(): void {
-    for (const config of this.#configs) this.#ask(config);
+    for (const config of this.#configs) this.ask(config);
   }
 
   close(): void {
@@ -75,9 +82,8 @@ export class Pings {
     this.#problems.clear();
   }
 
-  #ask(config: PingConfig): void {
-    // In Deno 2.4 a timer that is due rings once more after it was cleared.
-    if (!this.#configs.includes(config)) return;
+  /** Sends one request to each address. */
+  ask(config: Target): void {
     this.#readReplies();
     this.#forget();
     for (const address of config.addresses) this.#note(address, this.#send(config, address));
@@ -88,7 +94,7 @@ export class Pings {
   }
 
   /** Null: asked; else why not. */
-  #send(config: PingConfig, text: string): string | null {
+  #send(config: Target, text: string): string | null {
     const address = pingAddress(text);
     if (address === null) return "invalid IP address or unknown interface";
     const socket = this.#open(address.version);
