@@ -119,8 +119,9 @@ Deno.test("relaying a fragment does not make the engine visit its resources", ()
     rig.ask(N2, { kind: "attribute", node: N2, name, value, scope: "forever" });
   }
   const datagrams = rig.effects(N2, "send").slice(from).filter(({ says }) => says === "report");
-  // Only the last fragment of a report completes a message.
-  const [first] = datagrams.filter(({ datagram }) => datagram.length > 1000);
+  // Only the last fragment of a report completes a message, and all others are full.
+  const full = Math.max(...datagrams.map(({ datagram }) => datagram.length));
+  const first = datagrams.find(({ datagram }) => datagram.length === full);
   const before = rig.effects(N1, "send").length;
   const visits = countVisits(() =>
     rig.tell(N1, { kind: "datagram", link: LINK, bytes: first!.datagram })
