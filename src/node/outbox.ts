@@ -153,13 +153,17 @@ export class Outbox {
     const executor = this.executor.version;
     const areOthersSame = last?.settings === settings && last.others === others &&
       isSame(last.reported, reported);
-    if (areOthersSame && last.executor === executor) return this.#repeatReport(ownState, now);
-    if (areOthersSame && !isNamed && this.executor.hasOnlyBegun(last.executor)) {
+    const isUnchanged = areOthersSame && last.reported.unsaved === reported.unsaved;
+    if (isUnchanged && last.executor === executor) return this.#repeatReport(ownState, now);
+    // A command's save ends during its first operation, and shares the report with that result.
+    const hasOnlyBegun = areOthersSame && last.executor !== executor &&
+      this.executor.hasOnlyBegun(last.executor);
+    if (hasOnlyBegun && !isNamed) {
       this.#begunAt ??= now;
       if (now < this.reportDeadline) return [];
     }
     this.#begunAt = null;
-    if (!areOthersSame) this.#otherChanges += 1;
+    if (!isUnchanged) this.#otherChanges += 1;
     this.#lastReport = { settings, reported, others, executor, version: this.version };
     const { attributes, delays, fencing, readiness } = reported;
     const changes: Told = {

@@ -44,11 +44,11 @@ export const withoutHistories = (report: SentReport): SentReport => ({
   ),
 });
 
-/** Each part is the same object until it changes. */
+/** Each part is the same object until it changes. `unsaved` is less urgent, and not compared. */
 export const isSame = (one: Reported, other: Reported): boolean =>
   one.attributes === other.attributes && one.delays === other.delays &&
   one.written === other.written && one.readiness === other.readiness &&
   one.externalChecks === other.externalChecks && one.unreachable === other.unreachable &&
   one.fencing === other.fencing && one.fenced === other.fenced &&
   one.watchdog === other.watchdog && one.sbd === other.sbd && one.strays === other.strays &&
-  one.pings === other.pings && one.endings === other.endings && one.unsaved === other.unsaved;
+  one.pings === other.pings && one.endings === other.endings;

@@ -3,7 +3,14 @@ import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { Executor } from "../../src/agent/mod.ts";
 import type { Membership } from "../../src/membership/mod.ts";
-import { instant, NO_FENCING_REPORT, nodeName, resourceId, unitName } from "../../src/model/mod.ts";
+import {
+  instant,
+  later,
+  NO_FENCING_REPORT,
+  nodeName,
+  resourceId,
+  unitName,
+} from "../../src/model/mod.ts";
 import type { AddressedMessage, Message, MessageCodec, Order } from "../../src/wire/mod.ts";
 import { Outbox } from "../../src/node/outbox.ts";
 import type { OwnState } from "../../src/node/own_state.ts";
@@ -130,7 +137,9 @@ Deno.test("an operation that ends at once is told with its result alone, another
     const temper = { slowestStart: slowest, slowestStop: slowest, startFails: 0 };
     const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }), 1, temper);
     for (const name of rig.names) rig.start(name);
-    rig.run(3000);
+    // The move begins between two heartbeats, and its save ends during the first stop.
+    rig.run(3100);
+    rig.host(N1).disk.busyUntil = later(rig.now, 1.5);
     assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
     rig.steps.length = 0;
     const dc = rig.daemons.get(N1)!.node.snapshot(rig.now).coordinator;
