@@ -246,6 +246,8 @@ export class Judge {
 
   #isEligible(node: NodeName): boolean {
     const { site, admin } = this;
+    // In the two-node window, the node can still obey a setting that has ended.
+    if (this.#hasRunUninformed && this.#uninformed.has(node)) return false;
     const cannotInstall = site.isFull(node) &&
       [admin.contents, ...admin.inDoubt].some((each) => site.fileOn(node) !== fileWith(each));
     return site.runners.includes(node) && !this.#isPausedOn(node) && !cannotInstall &&
