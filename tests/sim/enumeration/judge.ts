@@ -237,6 +237,8 @@ export class Judge {
       connected.some((name) => name === this.#proxy);
     if (!hasQuorum || isMembershipInDoubt) return false;
     if (config.waitForAll && connected.every((name) => this.#waiting.has(name))) return false;
+    // Maintenance pauses the monitor, so hb must assume that the database still runs there.
+    if (site.stoppedManually.values().some((name) => this.#isPausedOn(name))) return false;
     const isBlocking = (name: NodeName): boolean =>
       site.runners.includes(name) &&
       (this.#mayRun.has(name) ||

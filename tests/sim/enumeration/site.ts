@@ -28,6 +28,8 @@ export class Site {
   config: ClusterConfig;
   /** The hosts that are cut off from all others, with the functions that reconnect them. */
   readonly isolated = new Map<NodeName, readonly (() => void)[]>();
+  /** The hosts on which an administrator has stopped the database. */
+  readonly stoppedManually = new Set<NodeName>();
   /** Called before a daemon shuts down, restarts or hangs, and before a command. */
   onFault: (fault: Fault) => void = () => {};
   /** Called when a daemon starts without a lease, or resumes. */

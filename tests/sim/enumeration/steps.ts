@@ -121,6 +121,7 @@ function moveSteps(site: Site, admin: Administrator): readonly Step[] {
       [from, to].every((node) => admin.isOn(maintenanceOf(node)));
     const moveManually = (): void => {
       cluster.host(from).running.delete(DB);
+      site.stoppedManually.add(from);
       cluster.host(to).running.add(DB);
     };
     return [
