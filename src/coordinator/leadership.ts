@@ -124,8 +124,7 @@ export class Leadership {
     const able = enough || !isQuorumBound(config);
     const hasVote = this.membership.hasArbiter(now) &&
       !hasQuorum(this.membership.votes(counting, now, false));
-    const hears =
-      this.membership.names.filter((name) => this.membership.peer(name).kind === "alive").length;
+    const hears = this.membership.onlinePeers.length;
     const overdue = this.missing.update(now);
     const { lacksRevision } = this;
     const own = { self, generation, phase, accepted, highest, leading, lacksRevision };

@@ -124,6 +124,11 @@ export class Membership {
     return [...this.#peers.keys()];
   }
 
+  /** The peers whose heartbeats arrive, whether or not they receive this node's. */
+  get onlinePeers(): readonly NodeName[] {
+    return this.names.filter((name) => this.peer(name).kind === "alive");
+  }
+
   peer(name: NodeName): Peer {
     return this.#peers.get(name) ?? { kind: "unseen", dead: true };
   }

@@ -34,7 +34,7 @@ export function missingParty(
   now: Instant,
 ): string | null {
   const { self, leadership: { coordinator, members }, membership } = parts;
-  const alive = onlinePeers(parts);
+  const alive = membership.onlinePeers;
   const peers = alive.filter(confirms);
   if (needs.quorum && !speakForCluster([self, ...peers], parts, now)) return "a quorum of nodes";
   if (needs.dc && ![self, ...peers].some((node) => node === coordinator)) return "the DC";
@@ -57,7 +57,7 @@ export interface SaveProgress {
 
 export function saveProgress(parts: NodeParts, changes: Settings, now: Instant): SaveProgress {
   const { self, entries, persistence, reports, wishes } = parts;
-  const nodes = [self, ...onlinePeers(parts)];
+  const nodes = [self, ...parts.membership.onlinePeers];
   const savedBy = nodes.filter((node) =>
     contains(
       node === self ? persistence.savedSettings ?? {} : reports.savedSettingsOf(node),
@@ -112,10 +112,7 @@ export function isUnconfirmed(parts: NodeParts, key: string, now: Instant): bool
 const speakForCluster = (nodes: readonly NodeName[], parts: NodeParts, now: Instant): boolean =>
   isQuorum(nodes, parts, now) ||
   (ignoresQuorum(parts) &&
-    [parts.self, ...onlinePeers(parts)].every((node) => nodes.includes(node)));
-
-const onlinePeers = ({ membership }: NodeParts): readonly NodeName[] =>
-  membership.names.filter((peer) => membership.peer(peer).kind === "alive");
+    [parts.self, ...parts.membership.onlinePeers].every((node) => nodes.includes(node)));
 
 const contains = (settings: Settings, changes: Settings): boolean =>
   mergeSettings(settings, changes) === settings;

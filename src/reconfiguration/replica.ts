@@ -52,8 +52,7 @@ export class Replica {
   }
 
   get onlinePeers(): readonly NodeName[] {
-    const { membership } = this.parts;
-    return membership.names.filter((name) => membership.peer(name).kind === "alive");
+    return this.parts.membership.onlinePeers;
   }
 
   /** The `loaded` records of all nodes, including offline ones. */
