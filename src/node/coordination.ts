@@ -105,7 +105,7 @@ export class Coordination {
     // Its orders could stop resources that others keep. Each node releases all when its own lease ends.
     if (isQuorumBound(config) && !leadership.quorum.held) return null;
     // A plan from a superseded configuration could start a disabled resource, or skip fencing.
-    if (this.parts.transactions.missingRevision !== null) return null;
+    if (this.parts.transactions.isBehind) return null;
     return coordinating.decide(this.#decisive(view, nodes, now), now);
   }
 

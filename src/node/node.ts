@@ -60,8 +60,6 @@ export class Node {
   /** When the next step is due. By it a late wake is noticed. */
   #expected: Instant;
   #now: Instant = NEVER;
-  /** Since when this node has known of a revision that it has not installed. */
-  #behindSince: Instant | null = null;
   readonly #out = new Effects<Effect>();
 
   constructor(init: NodeInit) {
@@ -435,18 +433,10 @@ export class Node {
     const { config, units } = this.#inForce;
     this.#tell(...lifecycle.settle(config, units, now));
     this.#out.push(...lifecycle.drain());
-    leadership.lacksRevision = this.#isOutdated(now);
+    leadership.lacksRevision = this.#parts.transactions.staysBehind(now);
     this.#tell(...leadership.settle(lifecycle.phase, config, now));
     this.#instructions.settle(config, now);
     if (!membership.mayHold(now)) links.noteUnheard(now);
-  }
-
-  /** An ordinary transaction leaves a node behind for a moment, which must not cause an election. */
-  #isOutdated(now: Instant): boolean {
-    const missing = this.#parts.transactions.missingRevision;
-    this.#behindSince = missing === null ? null : this.#behindSince ?? now;
-    return missing !== null &&
-      (missing.hasFailed || since(this.#behindSince ?? now, now) >= this.#inForce.config.deadtime);
   }
 
   /** After the role, because a transaction needs the current quorum. */

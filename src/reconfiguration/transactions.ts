@@ -7,6 +7,7 @@ import {
   type NodeName,
   type Revision,
   sameDigest,
+  since,
 } from "../model/mod.ts";
 import { Acceptor, type Written } from "./acceptor.ts";
 import { type ChangeRequest, ChangeRequests, type Outcome } from "./change_requests.ts";
@@ -74,6 +75,7 @@ export class Transactions {
   readonly #twoNodePeer: TwoNodePeer;
   readonly #reencryption: Reencryption;
   readonly #parsed = new WeakMap<Entry, ClusterConfig | null>();
+  #behindSince: Instant | null = null;
 
   constructor(parts: ReplicaParts, text: string, saved: SavedRevision | null, now: Instant) {
     const replica = this.#replica = new Replica(parts);
@@ -93,11 +95,18 @@ export class Transactions {
     return this.#loaded.saved;
   }
 
-  /** Null unless this node knows of a later revision, without which it must not plan. */
-  get missingRevision(): { readonly hasFailed: boolean } | null {
+  /** True if this node knows of a later revision, without which it must not plan. */
+  get isBehind(): boolean {
     const { due, problem } = this.#installer;
-    if (due === null || (problem !== null && this.#equalsActive(due))) return null;
-    return { hasFailed: problem !== null };
+    return due !== null && (problem === null || !this.#equalsActive(due));
+  }
+
+  /** An ordinary transaction leaves a node behind for a moment, which must not cause an election. */
+  staysBehind(now: Instant): boolean {
+    this.#behindSince = this.isBehind ? this.#behindSince ?? now : null;
+    if (this.#behindSince === null) return false;
+    const { deadtime } = this.#replica.parts.change.inForce.config;
+    return this.#installer.problem !== null || since(this.#behindSince, now) >= deadtime;
   }
 
   /** True if the entry differs from the active configuration only in comments or formatting. */
