@@ -165,8 +165,10 @@ export class Judge {
     this.#harm.onEffect(name, effect);
   }
 
+  /** A shutdown is known only if the final heartbeat could reach another node. */
   #onExit(name: NodeName): void {
-    if (!this.site.isolated.has(name)) this.#noteOff(name);
+    const { connected, isolated } = this.site;
+    if (![name, ...connected].some((each) => isolated.has(each))) this.#noteOff(name);
   }
 
   /** Another node fails or shuts down. The absent node could regain quorum without being seen. */
