@@ -5,6 +5,7 @@ const BY_NAME = [
   "cleaned",
   "delays",
   "endings",
+  "left",
   "failed",
   "fenced",
   "headers",

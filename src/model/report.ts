@@ -200,6 +200,8 @@ export const NODE_REPORT = v.object({
   fencing: FENCING_REPORT,
   /** Nodes known to be off by fencing or an operator's word, and the last life that this is true of. */
   fenced: byName(GENERATION, named<NodeName>()),
+  /** The same for nodes that are known to have shut down cleanly. Absent if there is none. */
+  left: v.optional(byName(GENERATION, named<NodeName>())),
   /** The last known generation of each unreachable node. Absent if there is none. */
   unreachable: v.optional(byName(GENERATION, named<NodeName>())),
   /** The sender's testimony on how those generations ended. Absent if there is none. */

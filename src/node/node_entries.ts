@@ -30,7 +30,7 @@ import {
 } from "../model/mod.ts";
 
 export type SavedEntries = Readonly<Record<NodeName, NodeEntry>>;
-type ReportedEntries = Pick<NodeReport, "endings" | "fenced" | "unreachable">;
+type ReportedEntries = Pick<NodeReport, "endings" | "fenced" | "left" | "unreachable">;
 
 export interface EntriesParts {
   readonly self: NodeName;
@@ -199,7 +199,7 @@ export class NodeEntries {
     }
   }
 
-  /** Takes a member's valid fencing, or an ending to which enough nodes testify. */
+  /** Takes a member's valid ending, or an ending to which enough nodes testify. */
   #adopt(
     node: NodeName,
     members: readonly NodeReport[],
@@ -217,6 +217,9 @@ export class NodeEntries {
       return;
     }
     const generation = this.lastGenerationOf(node);
+    if (members.some(({ left }) => left?.[node] === generation)) {
+      return this.#validate(node, { generation, ending: "left" }, now);
+    }
     const testimony = [
       { by: self, ...this.#entries[node] },
       ...members.map(({ node: by, unreachable, endings }) => ({
@@ -272,9 +275,13 @@ export class NodeEntries {
     const all = entriesOf(this.#entries);
     const unreachable = all.filter(([node]) => absent.includes(node));
     const fenced = all.filter(([node, { generation }]) => this.wasFenced(node, generation));
+    const left = unreachable.filter(([node, { ending }]) =>
+      ending === "left" && this.#valid.has(node)
+    );
     const endings = unreachable.flatMap(([node, { ending }]) => ending ? [[node, ending]] : []);
     return {
       fenced: generationsOf(fenced),
+      ...left.length > 0 && { left: generationsOf(left) },
       ...unreachable.length > 0 && { unreachable: generationsOf(unreachable) },
       ...endings.length > 0 && { endings: Object.fromEntries(endings) },
     };

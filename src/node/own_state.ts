@@ -38,6 +38,7 @@ export type Reported = Pick<
   | "fenced"
   | "unreachable"
   | "endings"
+  | "left"
   | "unsaved"
   | "watchdog"
   | "sbd"

@@ -51,4 +51,5 @@ export const isSame = (one: Reported, other: Reported): boolean =>
   one.externalChecks === other.externalChecks && one.unreachable === other.unreachable &&
   one.fencing === other.fencing && one.fenced === other.fenced &&
   one.watchdog === other.watchdog && one.sbd === other.sbd && one.strays === other.strays &&
-  one.pings === other.pings && one.endings === other.endings;
+  one.pings === other.pings && one.endings === other.endings &&
+  one.left === other.left;

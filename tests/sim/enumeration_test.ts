@@ -27,6 +27,8 @@ Deno.test("enumeration: sequences that once failed now pass", () => {
     "two/maintenance:all,manual-move:n2,end-maintenance:n2",
     "two/maintenance:n1,move:n2,end-maintenance:n1",
     "two/fill:n1,crash:n2,standby:n1",
+    "two/partition:n1,stop:n2,set",
+    "two-fenced/stop:n2,add:n3,restart:n1",
     "two-fenced/crash:n1,confirm:n1,restart:n2",
     "two-fenced/crash:n2,reboot:n1,confirm:n2",
     "three/stop:n1,copy",
