@@ -55,7 +55,7 @@ const PLANTED: readonly (Mutation & { readonly sequence: string; readonly finds:
     bug: "a restarted daemon forgets a clean shutdown",
     file: "src/node/node_entries.ts",
     guards: [["this.#entries = saved;", "this.#entries = {};"]],
-    sequence: "three-fenced/maintenance:n1,stop:n1,upgrade",
+    sequence: "two-fenced/maintenance:n1,stop:n1,upgrade",
     finds: /^needless: .* known to be off$/m,
   },
   {
