@@ -19,6 +19,7 @@ import { Pings } from "../ping/pings.ts";
 import { VirtualIpPings } from "../ping/virtual_ip_pings.ts";
 import type { Interfaces } from "../net/interfaces.ts";
 import { hostFacts } from "../facts/host.ts";
+import { PrivateRun } from "../readiness/private_run.ts";
 import { ReadinessVerifier } from "../readiness/verifier.ts";
 import { virtualIps } from "../readiness/verify.ts";
 import { KeptPrograms } from "../run/kept_programs.ts";
@@ -75,7 +76,12 @@ export class Surroundings {
       (address) => turn({ kind: "virtualIpAnswered", address }),
       complain,
     );
-    this.readiness = new ReadinessVerifier(self, () => hostFacts(this.config.keysFile), turn);
+    this.readiness = new ReadinessVerifier(
+      self,
+      () => hostFacts(this.config.keysFile),
+      new PrivateRun(complain),
+      turn,
+    );
     this.#alerts = new Alerts(complain);
     this.#units = new UnitOverrides(complain);
     this.#strays = new StrayScanner(

@@ -2,6 +2,7 @@
 import type { Millis } from "../../model/mod.ts";
 import type { ReadinessProblem } from "../../node/mod.ts";
 import { runCheck } from "../check/run_check.ts";
+import type { PrivateRun } from "./private_run.ts";
 
 const TIMEOUT: Millis = 20_000;
 
@@ -9,9 +10,11 @@ const TIMEOUT: Millis = 20_000;
 export async function runPreflight(
   command: readonly string[],
   lateAddresses: ReadonlySet<string>,
+  privateRun: Pick<PrivateRun, "wrap">,
   signal: AbortSignal,
 ): Promise<ReadinessProblem | null> {
-  const { verdict, detail } = await runCheck({ command, timeout: TIMEOUT }, { signal, summarize });
+  const check = { command: await privateRun.wrap(command), timeout: TIMEOUT };
+  const { verdict, detail } = await runCheck(check, { signal, summarize });
   if (verdict === "passed") return null;
   // The arguments may contain a password, and every user can read the status.
   const name = `preflight ${command[0]}`;

@@ -2,6 +2,7 @@
 import type { HostFacts } from "../../config/mod.ts";
 import type { Millis, NodeName, ResourceConfig } from "../../model/mod.ts";
 import type { Input, ReadinessFinding } from "../../node/mod.ts";
+import type { PrivateRun } from "./private_run.ts";
 import { verifyInterfaces, verifyPrograms } from "./verify.ts";
 
 const INTERVAL: Millis = 60_000;
@@ -18,6 +19,7 @@ export class ReadinessVerifier {
   constructor(
     private readonly self: NodeName,
     private readonly host: () => HostFacts,
+    private readonly privateRun: Pick<PrivateRun, "wrap">,
     private readonly turn: (input: Input) => void,
   ) {}
 
@@ -28,7 +30,7 @@ export class ReadinessVerifier {
 
   async verify(resources: readonly ResourceConfig[]): Promise<void> {
     const { signal } = this.#closed;
-    const programs = await verifyPrograms(resources, this.host(), signal);
+    const programs = await verifyPrograms(resources, this.host(), this.privateRun, signal);
     if (signal.aborted) return;
     this.#resources = resources;
     this.#interfaceFindings = this.#verifyInterfaces();

@@ -12,6 +12,7 @@ import { SharedCalls } from "../host/shared_calls.ts";
 import { within } from "../host/time_limit.ts";
 import { verifyAgent, verifyProgram } from "./files.ts";
 import { runPreflight } from "./preflight.ts";
+import type { PrivateRun } from "./private_run.ts";
 
 type Test = () => Promise<ReadinessProblem | null>;
 
@@ -28,6 +29,7 @@ const tests = new SharedCalls<ReadinessProblem | null>();
 export async function verifyPrograms(
   resources: readonly ResourceConfig[],
   host: Pick<HostFacts, "fileExists" | "commandPath">,
+  privateRun: Pick<PrivateRun, "wrap">,
   signal: AbortSignal,
 ): Promise<readonly ReadinessFinding[]> {
   const results = new Map<string, ReadinessProblem | null>();
@@ -51,7 +53,7 @@ export async function verifyPrograms(
         JSON.stringify([preflight, overlap]),
         async () =>
           await verifyProgram(preflight[0] ?? "", host) ??
-            await runPreflight(preflight, overlap ? new Set() : addresses, signal),
+            await runPreflight(preflight, overlap ? new Set() : addresses, privateRun, signal),
       );
     }
     if (problem !== null) findings.push({ ...problem, resource: id });
