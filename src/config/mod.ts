@@ -95,6 +95,7 @@ export { addToGroup, removeFromGroup } from "./change/group_members.ts";
 export { addClone, moveToClone, redirectConstraints, removeClone } from "./change/clones.ts";
 export { addressesOf } from "./check/addresses.ts";
 export {
+  clientZones,
   closedScopes,
   commandLine,
   type Firewall,
@@ -104,7 +105,6 @@ export {
   type Scope,
   SCOPES,
   type Zone,
-  zoneOf,
   type ZonePort,
 } from "./host/firewall_zones.ts";
 export {

@@ -1,5 +1,11 @@
 /** Checks the services that a configuration needs on a host, and opens their ports. */
-import { addressesOf, closedScopes, commandLine, portOptions, zoneOf } from "../../config/mod.ts";
+import {
+  addressesOf,
+  clientZones,
+  closedScopes,
+  commandLine,
+  portOptions,
+} from "../../config/mod.ts";
 import { readFirewall, type ScriptResult } from "../../io/mod.ts";
 import {
   type CheckEndpoint,
@@ -107,12 +113,12 @@ export async function openServicePorts(
   const firewall = endpoints.length === 0 ? null : await firewallOf(host);
   if (firewall === null) return [];
   if (!firewall.ok) return host.fail(`cannot read the firewall: ${firewall.problem}`);
-  const steps = endpoints.flatMap(({ host: vip, port }): readonly Step[] => {
+  const ports = endpoints.flatMap(({ host: vip, port }) => {
     const own = addressNear(inventory, vip);
-    if (own === undefined) return [];
-    const zone = zoneOf(firewall.value, { interface: own.interface, port }, [
-      `${vip}/${own.prefix}`,
-    ]);
+    const zones = own ? clientZones(firewall.value, own.interface, `${vip}/${own.prefix}`) : [];
+    return zones.map((zone) => ({ zone, port }));
+  });
+  const steps = ports.flatMap(({ zone, port }): readonly Step[] => {
     const commands = closedScopes(firewall.value, { zone, port }).map((scope) =>
       commandLine(scope, ...portOptions("add", { zone, port }, "tcp")).map(shellWord).join(" ")
     );

@@ -75,19 +75,33 @@ export function linkPorts(
  * firewalld selects a zone by the source address, then by the interface. A source that only may
  * match the sender (an ipset, or part of a broadcast subnet) counts if its zone accepts the port.
  */
-export function zoneOf(
-  { runtime, defaultZone }: Firewall,
+function zoneOf(
+  firewall: Firewall,
   link: { readonly interface: string; readonly port: number },
   senders: readonly string[],
 ): string {
+  const { runtime } = firewall;
   const matches = (source: string): boolean => senders.some((sender) => contains(source, sender));
   const mayMatch = (source: string): boolean =>
     parseNetwork(source) === null || senders.some((sender) => contains(sender, source));
   const zone = runtime.find(({ sources }) => sources.some(matches)) ??
-    runtime.find((one) => one.sources.some(mayMatch) && accepts(one, link.port)) ??
-    runtime.find(({ interfaces }) => interfaces.includes(link.interface));
-  return zone?.name ?? defaultZone;
+    runtime.find((one) => one.sources.some(mayMatch) && accepts(one, link.port));
+  return zone?.name ?? interfaceZone(firewall, link.interface);
 }
+
+/**
+ * The zones of a service's clients: that of the interface, and one whose source covers the whole
+ * subnet. A zone for single hosts, such as the peers, admits no clients.
+ */
+export function clientZones(firewall: Firewall, name: string, subnet: string): readonly string[] {
+  const local = firewall.runtime.find(({ sources }) =>
+    sources.some((one) => contains(one, subnet))
+  );
+  return [...new Set([interfaceZone(firewall, name), ...local ? [local.name] : []])];
+}
+
+const interfaceZone = ({ runtime, defaultZone }: Firewall, name: string): string =>
+  runtime.find(({ interfaces }) => interfaces.includes(name))?.name ?? defaultZone;
 
 function contains(outer: string, inner: string): boolean {
   const [network, part] = [parseNetwork(outer), parseNetwork(inner)];
