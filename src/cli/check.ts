@@ -26,7 +26,8 @@ import { checkEnabledUnits } from "./check_units.ts";
 import { type Command, CONFIG_FILE, type Given } from "./command.ts";
 import { SOCKET } from "./daemon.ts";
 import { ExitCode } from "./exit_code.ts";
-import { count } from "../status/mod.ts";
+import { NODE_NAME_FILE } from "../io/mod.ts";
+import { count, describeChangedHostName } from "../status/mod.ts";
 import type { World } from "./world.ts";
 
 export const check: Command = {
@@ -71,12 +72,14 @@ export const check: Command = {
       return ExitCode.badConfig;
     }
     const parsed = parseConfig(text.value, file);
-    const node = nodeOf(given, parsed.config, world);
+    const named = nodeOf(given, parsed.config, world);
+    const former = named === null ? await formerName(parsed, file, world) : null;
+    const node = named ?? former?.node ?? null;
     const host = parsed.config === null || node === null
       ? { problems: [], agents: new Map() }
       : await lookAtHost(parsed, parsed.config, node, world, file);
     const running = node === null ? [] : await checkTwoNodePeer(parsed, file, given, world);
-    const problems = [...parsed.problems, ...host.problems, ...running];
+    const problems = [...parsed.problems, ...former?.problems ?? [], ...host.problems, ...running];
     const { error: errors = [], warning: warnings = [] } = Object.groupBy(
       problems,
       ({ severity }) => severity,
@@ -110,6 +113,21 @@ function nodeOf(given: Given, config: ClusterConfig | null, world: World): NodeN
   if (named !== undefined) return nodeName(named);
   const own = nodeName(world.hostname());
   return config?.nodes.some(({ name }) => name === own) ? own : null;
+}
+
+/** The node that this host was before it was renamed in this boot, or null. */
+async function formerName(
+  { config, locate }: ParsedConfig,
+  file: string,
+  world: World,
+): Promise<{ readonly node: NodeName; readonly problems: readonly Problem[] } | null> {
+  const kept = await world.readFile(`/run/hb/${NODE_NAME_FILE}`);
+  const index = config?.nodes.findIndex(({ name }) => kept.ok && name === kept.value) ?? -1;
+  const node = config?.nodes[index]?.name;
+  if (node === undefined) return null;
+  const message = describeChangedHostName(node, world.hostname());
+  const position = locate(["node", index, "name"]);
+  return { node, problems: [{ severity: "warning", file, ...position, message }] };
 }
 
 interface HostFindings {

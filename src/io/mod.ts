@@ -57,6 +57,7 @@ export {
   runTool,
   scanUnits,
 } from "./on_demand.ts";
+export { NODE_NAME_FILE } from "./daemon/paths.ts";
 export { runDaemon } from "./daemon/run_daemon.ts";
 export { type NewFile, writeDurably, writeTogether } from "./file/durable_file.ts";
 export {

@@ -29,6 +29,8 @@ export interface StatusDocument {
   readonly rejected?: readonly RejectedFile[];
   /** Whether cluster.toml on `madeBy` differs from the loaded text. Absent in older versions. */
   readonly hasUnloadedFile?: boolean;
+  /** The name of the host `madeBy`, if it is no longer the node's. Absent in older versions. */
+  readonly changedHostName?: string | null;
   /** Null or absent: there is no arbiter, or `madeBy` could not check it. */
   readonly arbiterWriteCheck?: ArbiterWriteCheck | null;
   /** Null: not assessed yet. Absent in Heartbeat 3 mode and in older versions. */

@@ -82,3 +82,4 @@ export {
 export { describeUnwritableArbiter } from "./arbiter_writes.ts";
 export { forceField, verifiesReadiness } from "./readiness.ts";
 export { overrideCommand } from "./quorum_override.ts";
+export { describeChangedHostName } from "./host_name.ts";

@@ -17,6 +17,7 @@ import { warnOfHealthChecks } from "./health_checks.ts";
 import { warnOfPrograms } from "./programs.ts";
 import { missingNodes, offerOverride, overrideCommand, warnOfOverride } from "./quorum_override.ts";
 import { warnOfReadiness } from "./readiness.ts";
+import { warnOfHostName } from "./host_name.ts";
 import { warnOfRejectedFiles } from "./rejected_files.ts";
 import { adviceOnDeadtime } from "./screen_links.ts";
 import { warnOfPastSplitBrains } from "./split_brains.ts";
@@ -40,6 +41,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfConfig(snapshot),
     ...warnOfRevisions(snapshot),
     ...warnOfRejectedFiles(document),
+    ...warnOfHostName(document),
     ...warnOfSafeguards(snapshot),
     ...warnOfUnwritableArbiter(document),
     ...warnOfUnits(snapshot),

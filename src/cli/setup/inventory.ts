@@ -29,6 +29,10 @@ const REQUIREMENTS = `refuse() { echo "$*" >&2; exit 1; }
 libc=$(getconf GNU_LIBC_VERSION) || refuse "hb requires glibc"
 printf '%s\\n' "glibc 2.27" "$libc" | sort -CV || refuse "hb requires glibc 2.27, not $libc"
 [ -d /run/systemd/system ] || refuse "systemd is not running"
+# Without a static name, NetworkManager takes the name from DHCP or reverse DNS.
+name=$(uname -n)
+[ "$(grep -v '^#' /etc/hostname 2>/dev/null | tr -d '[:space:]')" = "$name" ] ||
+  refuse "the host name $name is not static, so it can change. Run: hostnamectl set-hostname $name"
 for tool in ip ss ping bash; do
   command -v $tool >/dev/null || refuse "the command $tool is missing; install it"
 done

@@ -57,6 +57,7 @@ import type { StateOpened, StateStore } from "../state/state.ts";
 import { StatusEndpoint } from "../http/status_endpoint.ts";
 import { withTools } from "../http/tool_endpoint.ts";
 import { repairs } from "../vip/vip.ts";
+import { changedHostName } from "./node_name.ts";
 import { Succession } from "./succession.ts";
 import { Surroundings } from "./surroundings.ts";
 import { UnloadedFile } from "./unloaded_file.ts";
@@ -353,6 +354,7 @@ export class Daemon {
       programs: this.#around.programs,
       rejected: this.#reloader.rejected,
       hasUnloadedFile: this.#unloadedFile.exists,
+      changedHostName: changedHostName(this.options),
       ...this.#failover && { failover: this.#failover.view },
       arbiterWriteCheck: this.#around.arbiterWrites.result,
     };

@@ -11,6 +11,8 @@ export interface DaemonOptions {
   readonly version: string;
   /** This node's name; absent: this host's. */
   readonly node?: string;
+  /** True if `node` was the host's name, rather than the value of --node. */
+  readonly isNamedByHost?: true;
   /** The state directory. */
   readonly state?: string;
   /** The control socket. */
@@ -34,6 +36,9 @@ export interface DaemonPaths {
   /** Pacemaker's tools for agents, as hb implements them. First on the agents' PATH. */
   readonly tools: string;
 }
+
+/** In the runtime directory; see `node_name.ts`. */
+export const NODE_NAME_FILE = "node-name";
 
 export function pathsOf(options: DaemonOptions): DaemonPaths {
   const socket = options.socket ?? (Deno.env.get("HB_SOCKET") ||

@@ -5,6 +5,7 @@
 import { type DaemonOptions, mayHaveResources, pathsOf } from "./paths.ts";
 import { sayFirstWord } from "./first_word.ts";
 import { withLegacyDirectories } from "./legacy_instance.ts";
+import { withNodeName } from "./node_name.ts";
 import { becomeRealtime, stayInMemory } from "../host/realtime.ts";
 import { Signals } from "../host/signals.ts";
 import { ShortLives } from "../state/short_lives.ts";
@@ -18,8 +19,9 @@ export async function runDaemon(given: DaemonOptions): Promise<number> {
   const refusal = becomeRealtime();
   const signals = new Signals();
   const isOldSystemd = Deno.env.has("HB_OLD_SYSTEMD");
-  const options = await withLegacyDirectories(given, pathsOf(given), isOldSystemd, printLater);
-  const paths = pathsOf(options);
+  const located = await withLegacyDirectories(given, pathsOf(given), isOldSystemd, printLater);
+  const paths = pathsOf(located);
+  const options = withNodeName(located, paths);
   if (options.cleanup !== undefined && !mayHaveResources(paths)) return 0;
   if (options.cleanup === "local") {
     const { stopAbandoned } = await import("./stop_abandoned.ts");

@@ -6,6 +6,7 @@ import { type ClusterFiles, readFilesForStart } from "./cluster_files.ts";
 import { BUG, Daemon } from "./daemon.ts";
 import { type DaemonOptions, type DaemonPaths, fromRoot } from "./paths.ts";
 import type { FirstWord } from "./first_word.ts";
+import { keepNodeName } from "./node_name.ts";
 import { awaitInherited } from "../process/child.ts";
 import { beginHeartbeatLife } from "../state/heartbeat_files.ts";
 import type { BackOff, ShortLives } from "../state/short_lives.ts";
@@ -92,7 +93,13 @@ async function launch(
       BUG,
     );
   }
-  const warnings = [...files.warnings, ...state.problems, ...refusals, ...tools.value];
+  const warnings = [
+    ...files.warnings,
+    ...state.problems,
+    ...refusals,
+    ...tools.value,
+    ...keepNodeName(options, paths),
+  ];
   const problem = await daemon.start(warnings);
   return problem === null ? ok(daemon) : fail(problem, COULD_NOT);
 }
