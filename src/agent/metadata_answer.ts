@@ -51,7 +51,7 @@ const TIME_UNITS: ReadonlyMap<string, Millis> = new Map(Object.entries(
 ));
 
 /** Parses `1min 30s`, up to a week because timers overflow after 24 days. Null: `infinity`. */
-function parseTimespan(text: string): Millis | null {
+export function parseTimespan(text: string): Millis | null {
   const total = [...text.matchAll(/([\d.]+)([a-z]+)/g)]
     .reduce((sum, [, count, unit = ""]) => sum + Number(count) * (TIME_UNITS.get(unit) ?? 0), 0);
   return total > 0 ? Math.min(Math.ceil(total), 7 * DAY) : null;

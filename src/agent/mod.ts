@@ -34,3 +34,4 @@ export {
 export { stopOrder, type StopStep } from "./stop_order.ts";
 export type { CheckAttempt } from "./operation.ts";
 export { reasonIn, unitProperties } from "./output.ts";
+export { parseTimespan } from "./metadata_answer.ts";

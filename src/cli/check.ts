@@ -28,6 +28,7 @@ import { SOCKET } from "./daemon.ts";
 import { ExitCode } from "./exit_code.ts";
 import { NODE_NAME_FILE } from "../io/mod.ts";
 import { count, describeChangedHostName } from "../status/mod.ts";
+import { findSlowStops, slowStopWarning } from "./slow_stop.ts";
 import type { World } from "./world.ts";
 
 export const check: Command = {
@@ -144,10 +145,16 @@ async function lookAtHost(
 ): Promise<HostFindings> {
   const facts = world.hostFacts(config.keysFile);
   const agents = await askAgents(config, node, facts, world);
+  const slow = await findSlowStops(
+    config,
+    node,
+    async (argv) => (await world.runTool(argv)).output,
+  );
   const problems = [
     ...checkHost(parsed, node, { ...facts, agents }, file),
     ...await checkDrbd(parsed, node, file, world),
     ...await checkEnabledUnits(parsed, node, file, world),
+    ...slow.map((stop) => slowStopWarning(stop, parsed, file)),
     ...await keyProblems(config.keysFile, world),
     ...await sbdProblems(parsed, config, node, world, file),
     ...await firewallProblems(parsed, node, file, world),

@@ -37,7 +37,7 @@ export class Host {
   }
 
   /** Writes the whole file or nothing. */
-  async write(path: string, content: ScriptInput, mode: "600" | "700"): Promise<void> {
+  async write(path: string, content: ScriptInput, mode: "600" | "644" | "700"): Promise<void> {
     await this.run(
       sh`part=${path}.part; mkdir -p "$(dirname "$part")"; rm -f "$part"; trap 'rm -f "$part"' EXIT
 umask 077; cat >"$part"; [ "$(wc -c <"$part")" = "$input_bytes" ]

@@ -10,7 +10,7 @@ import { type Host, sh } from "./host.ts";
 import type { Inventory } from "./inventory.ts";
 import { listenersOn } from "./network.ts";
 import type { Step } from "./procedure.ts";
-import { openServicePorts, releaseUnits } from "./services.ts";
+import { openServicePorts, releaseUnits, shortenStops } from "./services.ts";
 
 export interface ClusterFiles {
   readonly text: string;
@@ -56,6 +56,7 @@ export async function provision(
       })
       : step(`use the installed hb${firewall}`, () => host.run("hb install")),
     ...isWitness ? [] : await openServicePorts(inventory, config),
+    ...await shortenStops(host, config),
     step("run hb check", () => host.run("hb check >&2")),
   ];
   return {

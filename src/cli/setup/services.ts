@@ -16,6 +16,7 @@ import {
   type ResourceConfig,
   shellWord,
 } from "../../model/mod.ts";
+import { findSlowStops } from "../slow_stop.ts";
 import { forAll } from "./failure.ts";
 import { type Host, sh, type Unit } from "./host.ts";
 import type { Inventory } from "./inventory.ts";
@@ -58,6 +59,28 @@ export async function releaseUnits(host: Host, config: ClusterConfig): Promise<r
       : `disable ${name} at boot; hb will manage it`,
     run: () => host.run(sh`systemctl disable -- ${name}; systemctl stop -- ${name}`),
   }));
+}
+
+const PROMPT_STOP =
+  `# Written by hb setup. A graceful stop would refuse new clients until the last download has ended.
+[Service]
+KillSignal=SIGTERM
+`;
+
+/** Returns the steps that keep a graceful stop from turning a move into an outage. */
+export async function shortenStops(host: Host, config: ClusterConfig): Promise<readonly Step[]> {
+  const run = (argv: readonly string[]) => host.run(argv.map(shellWord).join(" "));
+  return (await findSlowStops(config, host.name, run)).map(({ unit, wait }) => {
+    const path = `/etc/systemd/system/${unit}.d/hb-stop.conf`;
+    return {
+      where: host.name,
+      what: `set KillSignal=SIGTERM in ${path}, because ${unit} ${wait}, which delays a move`,
+      run: async () => {
+        await host.write(path, PROMPT_STOP, "644");
+        await host.run("systemctl daemon-reload");
+      },
+    };
+  });
 }
 
 /** hb must not stop a working service that it could not start again. */
