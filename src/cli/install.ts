@@ -17,6 +17,7 @@ import type { World } from "./world.ts";
 
 const KEYS_FILE = "/etc/hb/keys";
 const GROUP = "haclient";
+const SBD_REQUIREMENT = "/etc/systemd/system/hb.service.requires/hb-sbd.service";
 
 export const install: Command = {
   name: "install",
@@ -86,7 +87,8 @@ async function prepareHost(job: Job, commands: Commands): Promise<Problem> {
   const placed = job.layout === PACKAGED
     ? await replaceStandalone(job, files)
     : await putFiles(job, [EXECUTABLE, ...files]);
-  const problem = placed ?? await putFiles(job, example) ?? await makeGroup(job);
+  const problem = placed ?? await putFiles(job, example) ?? await makeGroup(job) ??
+    await detachSbd(job);
   if (problem === null) await createLinks(job);
   return problem;
 }
@@ -177,6 +179,21 @@ async function makeGroup(job: Job): Promise<Problem> {
   if (isThere) world.print(`unchanged: group ${GROUP}`);
   else report(job, "created", `group ${GROUP}`);
   return null;
+}
+
+/** Release 0.2.0 made hb.service require sbd. The link is in /etc, so the new unit does not remove it. */
+async function detachSbd(job: Job): Promise<Problem> {
+  if (await job.world.readLink(SBD_REQUIREMENT) === null) return null;
+  if (!job.isTrial) {
+    const { status, output } = await job.world.runTool([
+      "systemctl",
+      "--no-reload",
+      "enable",
+      "hb-sbd",
+    ]);
+    if (status !== 0) return `Cannot enable hb-sbd.service: ${output}`;
+  }
+  return await remove(job, SBD_REQUIREMENT);
 }
 
 async function readUnits({ world, isTrial, changed }: Job): Promise<Problem> {
