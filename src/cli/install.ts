@@ -17,6 +17,8 @@ import type { World } from "./world.ts";
 
 const KEYS_FILE = "/etc/hb/keys";
 const GROUP = "haclient";
+/** RHEL reserves this ID for the group, and Pacemaker's packages use it. */
+const GROUP_ID = "189";
 const SBD_REQUIREMENT = "/etc/systemd/system/hb.service.requires/hb-sbd.service";
 
 export const install: Command = {
@@ -173,7 +175,9 @@ async function makeGroup(job: Job): Promise<Problem> {
   const { world, isTrial } = job;
   const isThere = (await world.runTool(["getent", "group", GROUP])).status === 0;
   if (!isThere && !isTrial) {
-    const made = await world.runTool(["groupadd", "--system", GROUP]);
+    const isFree = (await world.runTool(["getent", "group", GROUP_ID])).status !== 0;
+    const id = isFree ? ["--gid", GROUP_ID] : [];
+    const made = await world.runTool(["groupadd", "--system", ...id, GROUP]);
     if (made.status !== 0) return `Cannot create the group ${GROUP}: ${made.output}`;
   }
   if (isThere) world.print(`unchanged: group ${GROUP}`);

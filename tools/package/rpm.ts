@@ -66,7 +66,7 @@ Summary: ${SUMMARY}
 License: MIT
 AutoReqProv: no
 Requires: glibc >= ${MINIMUM_GLIBC}, libgcc, systemd, util-linux
-Requires(post): coreutils, findutils, grep, libgcc, sed, shadow-utils, systemd
+Requires(post): coreutils, findutils, grep, libgcc, sed, shadow-utils, systemd, util-linux
 Requires(preun): coreutils, systemd
 
 %description

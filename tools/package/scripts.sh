@@ -2,7 +2,10 @@
 
 has_systemd() { [ -d /run/systemd/system ] && ! systemd-detect-virt --quiet --chroot; }
 
-reload_units() { if has_systemd; then systemctl daemon-reload; fi; }
+reload_units() {
+  has_systemd || return 0
+  systemctl daemon-reload || echo "warning: Cannot reload the units; run: systemctl daemon-reload" >&2
+}
 
 # Prints the units that match the patterns and are not stopped.
 running_units() {
@@ -28,7 +31,9 @@ reload_daemon() {
   if is_current "$1"; then return 0; fi
   config=$(option_of "$1" --config)
   node=$(option_of "$1" --node)
-  if ! report=$(/usr/bin/hb check ${node:+--node "$node"} ${config:+"$config"} 2>&1); then
+  # rpm 4.20 can run this script without the host's network interfaces.
+  if ! report=$(nsenter --net="$(main_process "$1")/ns/net" \
+    /usr/bin/hb check ${node:+--node "$node"} ${config:+"$config"} 2>&1); then
     printf '%s\n' "$report" >&2
     return 1
   fi
@@ -51,9 +56,11 @@ before_install() {
   fi
 }
 
-# A refused reload never becomes a restart, because a restart can move resources.
+# A refused reload never becomes a restart, because a restart can move resources. The files are
+# installed by now, so a failure would only leave the package database inconsistent.
 after_install() {
-  /usr/bin/hb install --from-package
+  /usr/bin/hb install --from-package ||
+    echo "warning: Installation incomplete: fix the error above, then run: hb install" >&2
   reload_units
   for unit in $(daemons); do
     reload_daemon "$unit" ||
@@ -62,6 +69,7 @@ after_install() {
   done
 }
 
+# A failed stop fails the removal, so that no resource keeps running without an executable to stop it.
 before_removal() {
   # The cleanup units need the executable, so they must also finish now.
   for unit in $(daemons) $(running_units hb-cleanup.service 'hb-cleanup@*.service'); do

@@ -109,7 +109,8 @@ function explainAbsent(agent: FenceAgentRef, host: Installed): string | null {
   if (agent.kind === "command") return explainProgram(agent.command[0] ?? "", host);
   if (fenceProgram(agent, host) !== null) return null;
   if (agent.kind === "fence") {
-    return `cannot find ${agent.name}; install fence-agents, or correct the name`;
+    return `cannot find ${agent.name}; correct the name, or install it (RHEL, with the High ` +
+      `Availability Add-On: dnf install /usr/sbin/${agent.name}; Debian: apt install fence-agents)`;
   }
   return agent.name.startsWith("external/")
     ? `cannot find ${GLUE[0]}/${agent.name}; install cluster-glue, or correct the name`

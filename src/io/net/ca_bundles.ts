@@ -1,5 +1,6 @@
-/** The system's trusted CA certificates on RHEL and on Debian. */
+/** The system's trusted CA certificates on RHEL and on Debian. RHEL 10 has only the first. */
 export const CA_BUNDLES: readonly string[] = [
+  "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
   "/etc/pki/tls/certs/ca-bundle.crt",
   "/etc/ssl/certs/ca-certificates.crt",
 ];
