@@ -72,3 +72,10 @@ export { createDraft, type Draft } from "./process/editor.ts";
 export { execProblem } from "./process/exec_problem.ts";
 export type { ToolEnd } from "./process/run_tool.ts";
 export type { RootShell, ScriptInput, ScriptResult } from "./process/root_shell.ts";
+export {
+  type DrbdOptions,
+  type DrbdResource,
+  drbdResourceOf,
+  handlerToolsProblem,
+  readDrbdOptions,
+} from "./readiness/drbd_handlers.ts";

@@ -10,12 +10,20 @@ import {
 import type { ReadinessFinding, ReadinessProblem } from "../../node/mod.ts";
 import { SharedCalls } from "../host/shared_calls.ts";
 import { within } from "../host/time_limit.ts";
+import { runTool } from "../process/run_tool.ts";
+import {
+  type DrbdResource,
+  drbdResourceOf,
+  handlerToolsProblem,
+  readDrbdOptions,
+} from "./drbd_handlers.ts";
 import { verifyAgent, verifyProgram } from "./files.ts";
 import { runPreflight } from "./preflight.ts";
 import type { PrivateRun } from "./private_run.ts";
 
 type Test = () => Promise<ReadinessProblem | null>;
 
+const TOOL_TIMEOUT: Millis = 10_000;
 /** Every command has a shorter timeout, so only a blocked file access takes this long. */
 const BLOCKED_AFTER: Millis = 30_000;
 const BLOCKED: ReadinessProblem = {
@@ -45,8 +53,11 @@ export async function verifyPrograms(
   };
   const addresses = virtualIps(resources);
   const findings: ReadinessFinding[] = [];
-  for (const { id, agent, preflight, overlap } of resources) {
+  for (const resource of resources) {
+    const { id, agent, preflight, overlap } = resource;
     let problem = await once(formatAgentRef(agent), () => verifyAgent(agent, host));
+    const drbd = drbdResourceOf(resource);
+    if (drbd !== null) problem ??= await once(JSON.stringify(drbd), () => verifyDrbdTools(drbd));
     if (problem === null && preflight !== undefined) {
       // With `overlap`, the service must be able to start without its virtual IP.
       problem = await once(
@@ -59,6 +70,17 @@ export async function verifyPrograms(
     if (problem !== null) findings.push({ ...problem, resource: id });
   }
   return findings;
+}
+
+async function verifyDrbdTools(drbd: DrbdResource): Promise<ReadinessProblem | null> {
+  const run = (argv: readonly [string, ...string[]], keptBytes?: number) =>
+    runTool(argv, TOOL_TIMEOUT, keptBytes);
+  const options = await readDrbdOptions(drbd, run);
+  if (!options.ok) {
+    return { kind: "inconclusive", reason: `DRBD resource ${drbd.name}: ${options.problem}` };
+  }
+  const reason = await handlerToolsProblem(drbd.name, options.value, run);
+  return reason === null ? null : { kind: "file", path: "/usr/sbin/cibadmin", reason };
 }
 
 export function verifyInterfaces(
