@@ -47,6 +47,9 @@ export type UcastLinkConfig = LinkOf<"ucast">;
 export type SerialLinkConfig = LinkOf<"serial">;
 export type NetworkLinkConfig = Exclude<LinkConfig, SerialLinkConfig>;
 
+/** A `ucast` link on this interface follows the routing table. */
+export const LOOPBACK = "lo";
+
 export const linkInterface = (link: NetworkLinkConfig, node: NodeName): string =>
   own(link.interfaces ?? {}, node) ?? link.interface;
 

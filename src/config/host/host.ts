@@ -2,6 +2,7 @@
 import {
   type LinkConfig,
   linkInterface,
+  LOOPBACK,
   type NodeName,
   type ResourceConfig,
   suggestion,
@@ -145,7 +146,8 @@ function checkLink(
     locate(["link", index, "addresses", node]),
     `Cannot use address ${own} of ${node}: interface ${found.name} of this host ` +
       `has ${found.addresses.join(", ") || "no address"}` +
-      (holder === undefined ? "" : `; ${own} is on ${holder.name}`),
+      (holder === undefined ? "" : `; ${own} is on ${holder.name}`) +
+      (holder?.name === LOOPBACK ? '; to follow the routing table, set interface = "lo"' : ""),
   );
 }
 

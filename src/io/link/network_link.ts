@@ -1,5 +1,5 @@
 /** A link over an interface, by UDP: its socket, its targets, its state. */
-import { linkInterface, type NetworkLinkConfig, type NodeName } from "../../model/mod.ts";
+import { linkInterface, LOOPBACK, type NetworkLinkConfig, type NodeName } from "../../model/mod.ts";
 import type { Interface, Interfaces } from "../net/interfaces.ts";
 import {
   broadcastOf,
@@ -50,7 +50,7 @@ export class NetworkLink implements Medium {
   }
 
   review(interfaces: Interfaces): void {
-    const at = interfaces.get(linkInterface(this.config, this.self));
+    const at = this.#interfaceIn(interfaces);
     const why = this.#open(at) ?? this.#whyUseless(at);
     if (why === this.#why) return;
     this.#why = why;
@@ -126,19 +126,31 @@ export class NetworkLink implements Medium {
     look();
   }
 
+  /** A socket on the named interface could not use an address on lo, so that address takes precedence. */
+  #interfaceIn(interfaces: Interfaces): Interface | undefined {
+    const loopback = interfaces.get(LOOPBACK);
+    const own = this.#ownAddress;
+    const isRouted = own !== undefined && loopback !== undefined && whyNotOwn(own, loopback) === "";
+    return isRouted ? loopback : interfaces.get(linkInterface(this.config, this.self));
+  }
+
+  get #ownAddress(): string | undefined {
+    return this.config.kind === "ucast" ? this.config.addresses[this.self] : undefined;
+  }
+
   /** Null: the socket is open; else why it cannot be. */
   #open(at: Interface | undefined): string | null {
     if (this.#socket !== null && this.#socket.index === at?.index) return null;
     this.close();
     const { config } = this;
     if (at === undefined) return `interface ${linkInterface(config, this.self)} does not exist`;
+    const routedFrom = at.name === LOOPBACK ? this.#ownAddress ?? null : null;
     const opened = LinkSocket.open(
       at,
-      config.port,
-      this.#isIpv6,
+      { port: config.port, isIpv6: this.#isIpv6, routedFrom },
       (bytes, sender) => this.#hear(bytes, sender),
     );
-    if (!opened.ok) return opened.problem;
+    if (!opened.ok) return whyNotOwn(routedFrom ?? undefined, at) || opened.problem;
     this.#socket = opened.value;
     // An address of a link's own network needs the interface with it.
     this.#peers = peerAddresses(config, this.self, at);
@@ -154,7 +166,7 @@ export class NetworkLink implements Medium {
     const [first] = at.addresses;
     if (this.#isIpv6 && at.ipv6Addresses.length === 0) return `${at.name} has no IPv6 address`;
     if (!this.#isIpv6 && first === undefined) return `${at.name} has no IPv4 address`;
-    if (this.config.kind === "ucast") return whyNotOwn(this.config.addresses[this.self], at);
+    if (this.config.kind === "ucast") return whyNotOwn(this.#ownAddress, at);
     if (this.config.kind === "mcast" || first === undefined) return "";
     const broadcast = first.prefix <= 30 ? broadcastOf(first.address, first.prefix) : EVERYONE;
     this.#everyone = ipv4SocketAddress(first.broadcast ?? broadcast, this.config.port);

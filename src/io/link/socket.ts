@@ -4,6 +4,8 @@
  * Deno opens and reads it, because it waits without a thread. libc binds it to the interface and
  * sends. So several links can share a port, each receives from its own network only, and a failed
  * send has its error at once.
+ *
+ * The socket of a routed link is bound to an address instead, so the routing table selects the interface.
  */
 import { ok, refuse, type Result } from "../../model/mod.ts";
 import type { Interface } from "../net/interfaces.ts";
@@ -50,6 +52,13 @@ const DATAGRAM = 65536;
 /** The pause after a failed receive. Only a closed or vanished interface is known to cause one. */
 const RETRY_MS = 100;
 
+export interface Binding {
+  readonly port: number;
+  readonly isIpv6: boolean;
+  /** The local address of a routed link. Null: the socket uses all addresses of one interface. */
+  readonly routedFrom: string | null;
+}
+
 export class LinkSocket {
   #isOpen = true;
 
@@ -60,17 +69,16 @@ export class LinkSocket {
     private readonly fd: number,
   ) {}
 
-  /** Opens one on all addresses of the interface. The problem is a sentence. */
+  /** The problem is a sentence. */
   static open(
     at: Interface,
-    port: number,
-    isIpv6: boolean,
+    { port, isIpv6, routedFrom }: Binding,
     onDatagram: (bytes: Uint8Array, sender: string) => void,
   ): Result<LinkSocket, string> {
-    const opened = listen(port, isIpv6);
+    const opened = listen(routedFrom ?? (isIpv6 ? "::" : "0.0.0.0"), port);
     if (!opened.ok) return opened;
     const { socket, fd } = opened.value;
-    const name = cString(at.name);
+    const name = cString(routedFrom === null ? at.name : "");
     if (libc().setsockopt(fd, SOL_SOCKET, SO_BINDTODEVICE, name, name.length) !== 0) {
       const why = lastRefusal().text;
       socket.close();
@@ -203,12 +211,11 @@ interface Listening {
 }
 
 /** Deno does not tell a socket's descriptor. It is the one that was not there before. */
-function listen(port: number, isIpv6: boolean): Result<Listening, string> {
+function listen(hostname: string, port: number): Result<Listening, string> {
   const before = new Set(udpDescriptors(port));
   let socket: Deno.DatagramConn;
   try {
-    const options = { hostname: isIpv6 ? "::" : "0.0.0.0", port, reuseAddress: true };
-    socket = Deno.listenDatagram({ transport: "udp", ...options });
+    socket = Deno.listenDatagram({ transport: "udp", hostname, port, reuseAddress: true });
   } catch (error) {
     return refuse(`Cannot listen on UDP port ${port}: ${whyNotListening(error, port)}`);
   }
