@@ -174,7 +174,7 @@ export class Executor {
   release(order: readonly StopStep[], spared: ResourceFilter): boolean {
     const records = [...this.#records.values()].filter(({ id }) => !spared(id));
     for (const [record, action] of nextReleaseActions(order, records)) {
-      this.#begin(record, { action, meta: {} });
+      this.#begin(record, { action, meta: {}, isLocal: true });
     }
     return records.every(isAtRest);
   }

@@ -41,6 +41,8 @@ export interface Operation {
   readonly attempt?: CheckAttempt;
   /** The service may be frozen, so it receives SIGCONT. */
   readonly resumesService?: true;
+  /** See `RequestedAction`. */
+  readonly isLocal?: true;
   /** After this time the agent's process group is killed. */
   readonly timeout: Millis;
 }

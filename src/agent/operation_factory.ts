@@ -16,7 +16,7 @@ export class OperationFactory {
   constructor(private readonly rules: () => ExecutorRules) {}
 
   /** Must be called before the action replaces the record's definition or resets its check. */
-  action(record: ResourceRecord, { action, meta }: RequestedAction): Operation {
+  action(record: ResourceRecord, { action, meta, isLocal }: RequestedAction): Operation {
     const mayBeFrozen = (action === "stop" || action === "demote") &&
       record.config?.check !== undefined &&
       (record.state === "failed" || record.check?.state !== "passing");
@@ -25,6 +25,7 @@ export class OperationFactory {
       resource: definitionOf(record, action),
       ...action === "reload" ? { before: definitionOf(record, "monitor") } : {},
       ...mayBeFrozen ? { resumesService: true } : {},
+      ...isLocal && { isLocal },
       ...{ depth: 0, interval: 0, role: null, meta },
     });
   }

@@ -5,6 +5,8 @@ export interface RequestedAction {
   readonly action: OrderAction;
   /** Further variables for the agent. */
   readonly meta: Readonly<Record<string, string>>;
+  /** The node stops its resources without a DC, so another node may not wait for this action. */
+  readonly isLocal?: true;
 }
 
 /**

@@ -61,6 +61,12 @@ export const VIP_PARAMS = {
       'and reports the conflict. "refuse" fails the start. Default: "warn".',
     explain: oneOf("warn", "refuse"),
   },
+  reset_connections: {
+    help:
+      "If true, a planned stop resets the TCP connections to the address, so that idle clients " +
+      "reconnect immediately. Default: true.",
+    explain: (text) => text === "true" || text === "false" ? null : "it must be true or false",
+  },
   label: {
     help: 'An address label for tools such as ifconfig: "web" appears as eth0:web. IPv4 only.',
     explain: (text, { interface: name = "", interfaces = "" }) => {

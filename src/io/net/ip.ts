@@ -43,7 +43,7 @@ export function isSameAddress(one: IpAddress, other: IpAddress): boolean {
   return true;
 }
 
-const bytesOf = (address: IpAddress): Bytes =>
+export const bytesOf = (address: IpAddress): Bytes =>
   typeof address === "number" ? ipv4Bytes(address) : address;
 
 /** The last address of the network. */

@@ -1,5 +1,6 @@
 /**
- * Requests to the kernel's netlink socket for interfaces and addresses (rtnetlink(7)).
+ * Requests to the kernel's netlink sockets for interfaces, addresses and routes (rtnetlink(7)), and for
+ * other processes' sockets (sock_diag(7)).
  *
  * They run on the engine's own thread. An answer takes 0.05 ms, less than a message to another
  * thread and back, which would have ordinary priority besides.
@@ -26,6 +27,9 @@ export interface NetlinkMessage {
   readonly body: DataView<ArrayBuffer>;
 }
 
+const NETLINK_ROUTE = 0;
+export const NETLINK_SOCK_DIAG = 4;
+
 export const NLM_F_EXCL = 0x200;
 export const NLM_F_CREATE = 0x400;
 const NLM_F_REQUEST = 1;
@@ -40,8 +44,13 @@ const HEADER = 16;
 const DUMP_TRIES = 5;
 
 /** Asks for a change. The problem is the kernel's error. */
-export function change(type: number, flags: number, body: Bytes): Result<null, Refusal> {
-  const answer = exchange(type, NLM_F_REQUEST | NLM_F_ACK | flags, body);
+export function change(
+  type: number,
+  flags: number,
+  body: Bytes,
+  protocol: number = NETLINK_ROUTE,
+): Result<null, Refusal> {
+  const answer = exchange(type, NLM_F_REQUEST | NLM_F_ACK | flags, body, protocol);
   return answer.ok ? ok(null) : answer;
 }
 
@@ -49,9 +58,14 @@ export function change(type: number, flags: number, body: Bytes): Result<null, R
  * Requests many changes in one system call. The kernel attempts each of them before this returns.
  * Errors are not reported, so the caller must verify the resulting state.
  */
-export function changeUnconfirmed(type: number, flags: number, bodies: readonly Bytes[]): void {
+export function changeUnconfirmed(
+  type: number,
+  flags: number,
+  bodies: readonly Bytes[],
+  protocol: number = NETLINK_ROUTE,
+): void {
   if (bodies.length === 0) return;
-  const opened = openSocket(AF_NETLINK, SOCK_RAW);
+  const opened = openSocket(AF_NETLINK, SOCK_RAW, protocol);
   if (!opened.ok) return;
   sendOn(opened.value, withHeaders(type, NLM_F_REQUEST | flags, bodies), null);
   libc().close(opened.value);
@@ -70,6 +84,17 @@ export function dump(type: number, body: Bytes): Result<readonly NetlinkMessage[
     if (!answer.ok) return answer;
     if (!answer.value.isTorn || left === 1) return ok(answer.value.messages);
   }
+}
+
+/** Like `dump`, but ends after the datagram that brings the count to `limit`. */
+export function dumpFirst(
+  limit: number,
+  type: number,
+  body: Bytes,
+  protocol: number,
+): Result<readonly NetlinkMessage[], Refusal> {
+  const answer = exchange(type, NLM_F_REQUEST | NLM_F_DUMP, body, protocol, limit);
+  return answer.ok ? ok(answer.value.messages) : answer;
 }
 
 /** Opens a socket that receives the notifications of these groups. Null if the kernel refuses. */
@@ -138,8 +163,14 @@ interface Answer {
   readonly isTorn: boolean;
 }
 
-function exchange(type: number, flags: number, body: Bytes): Result<Answer, Refusal> {
-  const opened = openSocket(AF_NETLINK, SOCK_RAW);
+function exchange(
+  type: number,
+  flags: number,
+  body: Bytes,
+  protocol: number = NETLINK_ROUTE,
+  maxMessages: number = Infinity,
+): Result<Answer, Refusal> {
+  const opened = openSocket(AF_NETLINK, SOCK_RAW, protocol);
   if (!opened.ok) return opened;
   const socket = opened.value;
   try {
@@ -147,7 +178,7 @@ function exchange(type: number, flags: number, body: Bytes): Result<Answer, Refu
     const limit = new Uint8Array(new BigInt64Array([1n, 0n]).buffer);
     libc().setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, limit, limit.length);
     const refusal = sendOn(socket, withHeaders(type, flags, [body]), null);
-    return refusal === null ? receiveAnswer(socket) : refuse(refusal);
+    return refusal === null ? receiveAnswer(socket, maxMessages) : refuse(refusal);
   } finally {
     libc().close(socket);
   }
@@ -173,10 +204,10 @@ function withHeaders(type: number, flags: number, bodies: readonly Bytes[]): Byt
 /** Where answers arrive. One is read at a time. */
 const ARRIVED: Bytes = new Uint8Array(65536);
 
-function receiveAnswer(socket: number): Result<Answer, Refusal> {
+function receiveAnswer(socket: number, maxMessages: number): Result<Answer, Refusal> {
   const messages: NetlinkMessage[] = [];
   let isTorn = false;
-  for (;;) {
+  while (messages.length < maxMessages) {
     const length = Number(libc().recv(socket, ARRIVED, BigInt(ARRIVED.length), 0));
     if (length < 0) {
       const refusal = lastRefusal();
@@ -193,6 +224,7 @@ function receiveAnswer(socket: number): Result<Answer, Refusal> {
       messages.push({ type, body });
     }
   }
+  return ok({ messages, isTorn });
 }
 
 /** The messages in one datagram. */

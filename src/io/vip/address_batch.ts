@@ -9,6 +9,7 @@
 import type { ResourceId, Result } from "../../model/mod.ts";
 import type { Refusal } from "../host/libc.ts";
 import { workQueue } from "../host/work_queue.ts";
+import { resetConnections } from "../net/connections.ts";
 import { addressMessage, RTM_DELADDR, RTM_NEWADDR } from "../net/interface_messages.ts";
 import {
   type Address,
@@ -32,6 +33,7 @@ interface Pending {
   readonly resource: ResourceId;
   readonly vip: VipParams;
   readonly signal: AbortSignal;
+  readonly resetsConnections?: boolean;
 }
 
 export class AddressBatch {
@@ -47,7 +49,7 @@ export class AddressBatch {
   #beforeAdding: Result<Interfaces, Refusal> | null = null;
 
   constructor(
-    private readonly repairs: Pick<Repairs, "forget">,
+    private readonly repairs: Pick<Repairs, "forget" | "supervisor">,
     private readonly host: HostAddresses,
   ) {}
 
@@ -61,8 +63,17 @@ export class AddressBatch {
     workQueue.add("add", this.#tasks.add);
   }
 
-  remove(resource: ResourceId, vips: readonly VipParams[], signal: AbortSignal): void {
-    for (const vip of vips) this.#pending.remove.push({ resource, vip, signal });
+  /** @param isUrgent another node may be about to take over, so there is no time for resets. */
+  remove(
+    resource: ResourceId,
+    vips: readonly VipParams[],
+    signal: AbortSignal,
+    isUrgent = false,
+  ): void {
+    for (const vip of vips) {
+      const resetsConnections = vip.resetsConnections && !isUrgent;
+      this.#pending.remove.push({ resource, vip, signal, resetsConnections });
+    }
     workQueue.add("remove", this.#tasks.remove);
   }
 
@@ -79,7 +90,24 @@ export class AddressBatch {
       return addresses.map((address) => addressMessage(place.index, address));
     });
     if (change === "add") changeUnconfirmed(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, messages);
-    else changeUnconfirmed(RTM_DELADDR, 0, messages);
+    else {
+      this.#resetConnections(next, interfaces.value);
+      changeUnconfirmed(RTM_DELADDR, 0, messages);
+    }
+  }
+
+  #resetConnections(batch: readonly Pending[], interfaces: Interfaces): void {
+    const held = batch.filter(({ vip, signal, resetsConnections }) => {
+      const place = resetsConnections && !signal.aborted ? findPlace(vip, interfaces) : undefined;
+      return place !== undefined && heldOn(place, vip.address).length > 0;
+    });
+    const problem = held.length === 0 ? null : resetConnections(held.map(({ vip }) => vip.address));
+    if (problem === null) return;
+    const topic = "Connections not reset";
+    for (const resource of new Set(held.map(({ resource }) => resource))) {
+      const text = `${topic}: idle clients of ${resource} may not notice its stop: ${problem}`;
+      this.repairs.supervisor?.log(text, { topic, resource });
+    }
   }
 
   /** A failed read is repeated for the next addresses. */

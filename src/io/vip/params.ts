@@ -27,6 +27,7 @@ interface VipBase {
   readonly refresh: Millis;
   /** In seconds. Infinity for IPv4. */
   readonly preferredLifetime: number;
+  readonly resetsConnections: boolean;
 }
 
 export interface Ipv4Vip extends VipBase {
@@ -75,6 +76,8 @@ function parseVipParams(params: Params, node: string): Parsed {
   if (lifetime === null) {
     return refuse('Cannot use params.preferred_lft: expected seconds or "forever"');
   }
+  const resetsConnections = params["reset_connections"] !== "false";
+  const common = { interface: at, conflict, label, refresh, resetsConnections } as const;
   const vips: VipParams[] = [];
   for (const text of address.trim().split(/\s+/)) {
     const one = readAddress(text);
@@ -87,7 +90,7 @@ function parseVipParams(params: Params, node: string): Parsed {
     }
     const isSource = source === "true" && one.version === 4 && !vips.some((vip) => vip.isSource);
     const preferredLifetime = one.version === 6 ? lifetime : Infinity;
-    vips.push({ ...one, interface: at, conflict, label, isSource, refresh, preferredLifetime });
+    vips.push({ ...one, ...common, isSource, preferredLifetime });
   }
   return ok(vips);
 }

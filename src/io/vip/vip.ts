@@ -100,13 +100,15 @@ const batch = new AddressBatch(repairs, hostAddresses);
 
 /** Queues the kernel's part of a start or stop. `runVip` must follow, through the work queue. */
 export function batchVip(
-  { action, resource }: Operation,
+  { action, resource, isLocal }: Operation,
   signal: AbortSignal,
   node: NodeName,
 ): void {
   if (action !== "start" && action !== "stop") return;
   const vips = readVipParams(resource.params, node);
-  if (vips.ok) batch[action === "start" ? "add" : "remove"](resource.id, vips.value, signal);
+  if (!vips.ok) return;
+  if (action === "start") batch.add(resource.id, vips.value, signal);
+  else batch.remove(resource.id, vips.value, signal, isLocal);
 }
 
 /** Runs one action on all of a resource's addresses. After `signal` is aborted it changes nothing more. */
@@ -142,7 +144,10 @@ function changedVips(
   node: NodeName,
 ): readonly VipParams[] {
   const had = readVipParams(before, node);
-  const asText = (vip: VipParams) => JSON.stringify({ ...vip, conflict: null, refresh: null });
+  // The other parameters apply without removing the address.
+  const asText = (
+    { address, prefix, interface: name, label, isSource, preferredLifetime }: VipParams,
+  ) => JSON.stringify([address, prefix, name, label, isSource, preferredLifetime]);
   const stay = new Set(wanted.map(asText));
   return had.ok ? had.value.filter((vip) => !stay.has(asText(vip))) : [];
 }
