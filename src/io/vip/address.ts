@@ -6,6 +6,7 @@
  * The kernel would take a second or two for that, and has no time limit for a takeover.
  */
 import { ok, type Result } from "../../model/mod.ts";
+import { readTextSync } from "../file/text_file.ts";
 import {
   addAddress,
   type Interface,
@@ -103,11 +104,17 @@ const INFINIBAND: Refusal = {
   text: "hb:vip cannot send it on InfiniBand (use ocf:heartbeat:IPaddr2)",
 };
 
-function announce(address: IpAddress, { index, mac, isInfiniBand }: Interface): Telling {
+function announce(address: IpAddress, { index, name, mac, isInfiniBand }: Interface): Telling {
   if (isInfiniBand) return INFINIBAND;
   if (mac === null) return "nothing";
   const [protocol, frames]: [number, readonly Bytes[]] = typeof address === "number"
     ? [ETH_P_ARP, arpAnnouncement(address, mac)]
-    : [ETH_P_IPV6, neighbourAnnouncement(address, mac)];
+    : [ETH_P_IPV6, neighbourAnnouncement(address, mac, isForwarding(name))];
   return sendFrames(index, protocol, frames) ?? "sent";
+}
+
+/** The kernel's own advertisements follow the same setting. */
+function isForwarding(name: string): boolean {
+  const setting = readTextSync(`/proc/sys/net/ipv6/conf/${name}/forwarding`);
+  return setting.ok && Number(setting.value) !== 0;
 }

@@ -11,6 +11,8 @@ const ADVERTISEMENT = 136;
 const TARGET_LINK_LAYER_ADDRESS = 2;
 /** The flag Override: replaces the MAC that neighbours know (RFC 4861, 4.4). */
 const OVERRIDE = 0x20;
+/** The flag Router. A client deletes its default route through a router that omits it (7.2.5). */
+const ROUTER = 0x80;
 
 const ETHERNET = 14;
 const IP = 40;
@@ -44,9 +46,14 @@ export const neighbourQuestion = (address: Bytes, index: number, mac: Bytes): Qu
 });
 
 /** Unsolicited, to all nodes. Source: RFC 4861, 7.2.6. */
-export function neighbourAnnouncement(address: Bytes, mac: Bytes): readonly Bytes[] {
+export function neighbourAnnouncement(
+  address: Bytes,
+  mac: Bytes,
+  isRouter: boolean,
+): readonly Bytes[] {
   const option = Uint8Array.of(TARGET_LINK_LAYER_ADDRESS, 1, ...mac);
-  return [frame(mac, address, ALL_NODES, message(ADVERTISEMENT, OVERRIDE, address, option))];
+  const flags = isRouter ? ROUTER | OVERRIDE : OVERRIDE;
+  return [frame(mac, address, ALL_NODES, message(ADVERTISEMENT, flags, address, option))];
 }
 
 /** The MAC that has `address` by this frame; null: the frame does not say. */
