@@ -72,6 +72,7 @@ export {
   VIP_PARAMS,
   vipInterface,
 } from "./schema/vip_params.ts";
+export { parseRoutes, type VipRoute } from "./schema/vip_routes.ts";
 export type { PathFacts } from "./host/path_trust.ts";
 export { formatProblem, type Position, type Problem } from "./toml/problem.ts";
 export { parseRule } from "./rule/rule_text.ts";

@@ -2,6 +2,7 @@
 import { parseTime } from "./values.ts";
 import { type Millis, suggestion } from "../../model/mod.ts";
 import { explainUnusable, isIpv6, parseAddress } from "./address.ts";
+import { parseRoutes } from "./vip_routes.ts";
 
 export interface VipParam {
   readonly help: string;
@@ -45,6 +46,22 @@ export const VIP_PARAMS = {
       'advertisements), or "off". Default: "60s".',
     explain: (text) =>
       parseGarpRefresh(text) === null ? 'it must be "off" or a duration from "1s" to "24h"' : null,
+  },
+  garp_delay: {
+    help:
+      "The time after a start at which hb repeats its gratuitous ARPs, for a switch port that " +
+      'is slow to forward, or "off". Default: "off".',
+    explain: (text) =>
+      parseGarpRefresh(text) === null ? 'it must be "off" or a duration from "1s" to "24h"' : null,
+  },
+  routes: {
+    help: "Routes that move with the address, in the syntax of `ip route add` and separated by " +
+      'commas: "10.1.0.0/16 via 10.0.0.254, default via 10.0.0.1 table 7". A route without via or ' +
+      "dev uses the address's interface.",
+    explain: (text) => {
+      const routes = parseRoutes(text);
+      return routes.ok ? null : routes.problem;
+    },
   },
   preferred_lft: {
     help: "The preferred lifetime of an IPv6 address in seconds. With 0, the host does not " +

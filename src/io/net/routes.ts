@@ -1,7 +1,8 @@
-/** The host's default route and its source address (rtnetlink(7)). */
+/** Reads and changes routes (rtnetlink(7)). */
+import type { VipRoute } from "../../config/mod.ts";
 import { ok, type Result } from "../../model/mod.ts";
-import { AF_INET, AF_INET6, type Bytes, type Refusal } from "../host/libc.ts";
-import { ipv4Bytes } from "./ip.ts";
+import { AF_INET, AF_INET6, type Bytes, cInt, type Refusal } from "../host/libc.ts";
+import { bytesOf, ipv4Bytes, parseIpv4, parseIpv6 } from "./ip.ts";
 import { change, dump, NLM_F_CREATE, query, readAttributes, withAttributes } from "./netlink.ts";
 
 const RTM_NEWROUTE = 24;
@@ -19,6 +20,7 @@ const RTA_PRIORITY = 6;
 const RTA_PREFSRC = 7;
 const RTA_METRICS = 8;
 const RTA_FLOW = 11;
+const RTA_TABLE = 15;
 const RTA_VIA = 18;
 const RTA_ENCAP_TYPE = 21;
 const RTA_ENCAP = 22;
@@ -73,6 +75,52 @@ export function preferSource(index: number, source: number): Result<boolean, Ref
   }
   const added = change(RTM_NEWROUTE, NLM_F_CREATE, body);
   return added.ok ? ok(true) : added;
+}
+
+/** The unassigned protocol number of hb's routes. A deletion thereby cannot hit a route of the host. */
+const RTPROT_HB = 104;
+const RT_SCOPE_LINK = 253;
+const ROUTE_TYPES: Readonly<Record<VipRoute["type"], number>> = {
+  unicast: RTN_UNICAST,
+  blackhole: 6,
+  unreachable: 7,
+  prohibit: 8,
+};
+
+/** Puts the route before any other to the same destination, as `ip route prepend` does. */
+export function addRoute(route: VipRoute, index: number | null): Result<null, Refusal> {
+  const added = change(RTM_NEWROUTE, NLM_F_CREATE, routeMessage(route, index));
+  return added.ok || added.problem.name === "EEXIST" ? ok(null) : added;
+}
+
+export function removeRoute(route: VipRoute, index: number | null): Result<null, Refusal> {
+  const removed = change(RTM_DELROUTE, 0, routeMessage(route, index));
+  return removed.ok || removed.problem.name === "ESRCH" ? ok(null) : removed;
+}
+
+/** @param index the outgoing interface. If null, the gateway selects it. */
+function routeMessage(route: VipRoute, index: number | null): Bytes {
+  const { type, version, destination, prefix, gateway, source, metric, table, isOnLink } = route;
+  const scope = type === "unicast" && gateway === null ? RT_SCOPE_LINK : 0;
+  const fixed = new Uint8Array(RTMSG);
+  fixed.set([version === 4 ? AF_INET : AF_INET6, prefix, 0, 0, RT_TABLE_MAIN, RTPROT_HB, scope]);
+  fixed.set([ROUTE_TYPES[type], isOnLink ? RTNH_F_ONLINK : 0], 7);
+  const values: readonly (readonly [number, string | number | null])[] = [
+    [RTA_DST, destination],
+    [RTA_GATEWAY, gateway],
+    [RTA_PREFSRC, source],
+    [RTA_OIF, index],
+    [RTA_PRIORITY, metric],
+    [RTA_TABLE, table],
+  ];
+  const encode = (value: string | number): Bytes =>
+    typeof value === "number" ? cInt(value) : bytesOf(parseIpv4(value) ?? parseIpv6(value) ?? 0);
+  return withAttributes(
+    fixed,
+    values.flatMap(([key, value]): [number, Bytes][] =>
+      value === null ? [] : [[key, encode(value)]]
+    ),
+  );
 }
 
 /** Addresses reserved for documentation (RFC 5737, RFC 3849), which only a default route covers. */

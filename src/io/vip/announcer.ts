@@ -18,6 +18,11 @@ import type { VipAddress } from "./address.ts";
 /** Delays of the gratuitous ARP packets. The last exceeds the kernel's ARP locktime of 1 s. */
 const REPEATS: readonly Millis[] = [0, 100, 300, 600, 1100, 2000];
 
+const repeatsWith = (delay: Millis): readonly Millis[] =>
+  delay === Infinity
+    ? REPEATS
+    : [...REPEATS, ...REPEATS.map((after) => delay + after)].sort((one, other) => one - other);
+
 /**
  * A later repeat needs the engine's approval, because this process may have stalled and another node
  * may have the address by now.
@@ -28,6 +33,8 @@ const LATEST: Millis = 250;
 export interface Refresh {
   /** Infinity disables them. */
   readonly interval: Millis;
+  /** After this time, the first announcements are repeated once. Infinity disables that. */
+  readonly delay: Millis;
   /** Queried immediately before each announcement. */
   isAllowed(): boolean;
 }
@@ -128,11 +135,12 @@ export class Announcer {
 
   /** @param start of the rounds. */
   #repeat(address: VipAddress, refresh: Refresh, round: number, start: Instant): void {
-    const after = REPEATS[round];
+    const after = repeatsWith(refresh.delay)[round];
     if (after === undefined) return this.#refresh(address, refresh);
     const due = start + after;
     this.#schedule(address, Math.max(0, due - bootNow()), () => {
-      if (bootNow() > due + LATEST && !refresh.isAllowed()) return this.#refresh(address, refresh);
+      const needsApproval = bootNow() > due + LATEST || after >= refresh.delay;
+      if (needsApproval && !refresh.isAllowed()) return this.#refresh(address, refresh);
       if (address.tellEveryone() === "nothing") return this.#silence(address);
       this.#repeat(address, refresh, round + 1, start);
     });

@@ -1,5 +1,11 @@
 /** The parameters of `hb:vip`: its address, and the interface for it. */
-import { parseGarpRefresh, parseLifetime, vipInterface } from "../../config/mod.ts";
+import {
+  parseGarpRefresh,
+  parseLifetime,
+  parseRoutes,
+  vipInterface,
+  type VipRoute,
+} from "../../config/mod.ts";
 import { type Millis, ok, refuse, type Result } from "../../model/mod.ts";
 import type { Address, Interface, Interfaces } from "../net/interfaces.ts";
 import {
@@ -28,6 +34,10 @@ interface VipBase {
   /** In seconds. Infinity for IPv4. */
   readonly preferredLifetime: number;
   readonly resetsConnections: boolean;
+  /** The time after a start at which gratuitous ARP is repeated. Infinity disables it. */
+  readonly garpDelay: Millis;
+  /** Only a resource's last address has routes, because they may need the others. */
+  readonly routes: readonly VipRoute[];
 }
 
 export interface Ipv4Vip extends VipBase {
@@ -67,19 +77,22 @@ function parseVipParams(params: Params, node: string): Parsed {
   }
   const at = vipInterface(params, node) ?? null;
   const refresh = parseGarpRefresh(params["garp_refresh"]);
-  if (refresh === null) {
-    return refuse(
-      'Cannot use params.garp_refresh: expected "off" or a duration from "1s" to "24h"',
-    );
+  const garpDelay = parseGarpRefresh(params["garp_delay"] ?? "off");
+  if (refresh === null || garpDelay === null) {
+    const name = refresh === null ? "garp_refresh" : "garp_delay";
+    return refuse(`Cannot use params.${name}: expected "off" or a duration from "1s" to "24h"`);
   }
+  const routes = parseRoutes(params["routes"]);
+  if (!routes.ok) return refuse(`Cannot use params.routes: ${routes.problem}`);
   const lifetime = parseLifetime(params["preferred_lft"]);
   if (lifetime === null) {
     return refuse('Cannot use params.preferred_lft: expected seconds or "forever"');
   }
   const resetsConnections = params["reset_connections"] !== "false";
-  const common = { interface: at, conflict, label, refresh, resetsConnections } as const;
+  const common = { interface: at, conflict, label, refresh, garpDelay, resetsConnections } as const;
   const vips: VipParams[] = [];
-  for (const text of address.trim().split(/\s+/)) {
+  const texts = address.trim().split(/\s+/);
+  for (const text of texts) {
     const one = readAddress(text);
     if (one === null) {
       const said = text === "" ? "it is missing" : `got "${text}"`;
@@ -90,7 +103,8 @@ function parseVipParams(params: Params, node: string): Parsed {
     }
     const isSource = source === "true" && one.version === 4 && !vips.some((vip) => vip.isSource);
     const preferredLifetime = one.version === 6 ? lifetime : Infinity;
-    vips.push({ ...one, ...common, isSource, preferredLifetime });
+    const own = vips.length === texts.length - 1 ? routes.value : [];
+    vips.push({ ...one, ...common, isSource, preferredLifetime, routes: own });
   }
   return ok(vips);
 }

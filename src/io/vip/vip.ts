@@ -27,6 +27,7 @@ import type { Patience } from "./packet_socket.ts";
 import { Repairs } from "./repairs.ts";
 import { type AddressChange, type VipAddress, vipAddress } from "./address.ts";
 import { findPlace, heldOn, nameOf, readVipParams, type VipParams, whyNoPlace } from "./params.ts";
+import { addRoutes, removeRoutes } from "./vip_routes.ts";
 
 const OCF_SUCCESS = 0;
 const OCF_ERR_GENERIC = 1;
@@ -61,7 +62,7 @@ type Exited = Extract<Outcome, { kind: "exited" }>;
 const announcer = new Announcer();
 
 /** A network manager adds its default route some time after it has removed the addresses. */
-const SOURCE_RETRIES: readonly Millis[] = [100, 300, 1000, 3000];
+const ROUTE_RETRIES: readonly Millis[] = [100, 300, 1000, 3000];
 
 export const hostAddresses: HostAddresses = new HostAddresses();
 
@@ -72,8 +73,8 @@ export const repairs: Repairs = new Repairs({
     return other.value === null ? "" : inUse(other.value);
   },
   announce(resource, vip, address) {
-    for (const delay of vip.isSource ? SOURCE_RETRIES : []) {
-      Deno.unrefTimer(setTimeout(() => mayClaim(resource) && beSource(vip, address), delay));
+    for (const delay of vip.isSource || vip.routes.length > 0 ? ROUTE_RETRIES : []) {
+      Deno.unrefTimer(setTimeout(() => mayClaim(resource) && setRoutes(vip, address), delay));
     }
     const scene = { resource, vip, address, signal: new AbortController().signal };
     const { output } = announceHeld(scene);
@@ -86,6 +87,7 @@ const mayClaim = (resource: ResourceId): boolean => repairs.supervisor?.mayClaim
 
 const refreshOf = ({ resource, vip }: Scene): Refresh => ({
   interval: vip.refresh,
+  delay: vip.garpDelay,
   isAllowed: () => mayClaim(resource),
 });
 
@@ -132,24 +134,34 @@ export async function runVip(
   // Secondary addresses go first, because the kernel moves or drops them with their primary.
   if (action === "stop") return await runAll(action, vips.value.toReversed());
   if (action !== "reload") return await runAll(action, vips.value);
-  const stopped = await runAll("stop", changedVips(before?.params ?? params, vips.value, node));
+  const had = readVipParams(before?.params ?? params, node);
+  const old = had.ok ? had.value : [];
+  const problems = removeObsoleteRoutes(old, vips.value);
+  if (problems.length > 0) return exited(OCF_ERR_GENERIC, problems.join("; "));
+  const stopped = await runAll("stop", changedVips(old, vips.value));
   const isStopped = stopped.kind === "exited" && stopped.status === OCF_SUCCESS;
   return isStopped ? await runAll("start", vips.value) : stopped;
 }
 
 /** Those that were there before, and are not wanted as they were. */
 function changedVips(
-  before: Readonly<Record<string, string>>,
+  old: readonly VipParams[],
   wanted: readonly VipParams[],
-  node: NodeName,
 ): readonly VipParams[] {
-  const had = readVipParams(before, node);
   // The other parameters apply without removing the address.
   const asText = (
     { address, prefix, interface: name, label, isSource, preferredLifetime }: VipParams,
   ) => JSON.stringify([address, prefix, name, label, isSource, preferredLifetime]);
   const stay = new Set(wanted.map(asText));
-  return had.ok ? had.value.filter((vip) => !stay.has(asText(vip))) : [];
+  return old.filter((vip) => !stay.has(asText(vip)));
+}
+
+function removeObsoleteRoutes(
+  old: readonly VipParams[],
+  wanted: readonly VipParams[],
+): readonly string[] {
+  const stay = new Set(wanted.flatMap(({ routes }) => routes).map(({ text }) => text));
+  return removeRoutes(old.flatMap(({ routes }) => routes).filter(({ text }) => !stay.has(text)));
 }
 
 /** One that fails speaks for all. Some that are there without the others are a failure, too. */
@@ -239,7 +251,7 @@ function nowhere(action: AgentAction, vip: VipParams): Exited {
       return exited(status, `Cannot start ${nameOf(vip)}: ${why}`);
     }
     case "stop":
-      return exited(OCF_SUCCESS);
+      return exited(OCF_SUCCESS, removeRoutes(vip.routes).join("; "));
     default:
       return unknown(action);
   }
@@ -257,8 +269,8 @@ function monitor(scene: Scene): Exited {
   }
   announcer.found(address, refreshOf(scene));
   repairs.track(resource, vip, place);
-  // Whoever changes the default route, such as NetworkManager, knows nothing of this.
-  const problems = beSource(vip, address);
+  // Another program, such as NetworkManager, may have removed the routes.
+  const problems = setRoutes(vip, address);
   if (announcer.hasRival(address)) noteOthers(scene);
   return { ...exited(OCF_SUCCESS, problems.join("; ")), notes: announcer.takeNotes(address) };
 }
@@ -356,7 +368,8 @@ async function stop(scene: Scene): Promise<Outcome> {
     const cannot = `Cannot stop ${address.name} on ${address.place.name}`;
     return refusedBy(removed.problem, `${cannot}: ${why}`);
   }
-  return exited(OCF_SUCCESS);
+  // A failed stop would block the takeover, and a leftover route does not endanger it.
+  return exited(OCF_SUCCESS, removeRoutes(scene.vip.routes, address.place).join("; "));
 }
 
 /** An address that cannot be announced still works, so this is told, and is no failure. */
@@ -369,8 +382,14 @@ function announceHeld(scene: Scene): Exited {
     `Cannot send gratuitous ARP or neighbor advertisement for ${what}: ${refusal.text}; ` +
     `${effect}`,
   ];
-  return exited(OCF_SUCCESS, [...unsaid, ...beSource(vip, address)].join("; "));
+  return exited(OCF_SUCCESS, [...unsaid, ...setRoutes(vip, address)].join("; "));
 }
+
+/** Returns the problems. They are no failure, because a wrong route would fail on every node. */
+const setRoutes = (vip: VipParams, address: VipAddress): readonly string[] => [
+  ...addRoutes(vip.routes, address.place),
+  ...beSource(vip, address),
+];
 
 /** `source = true`. An address that cannot be the source still works. @returns what is wrong. */
 function beSource(
