@@ -33,18 +33,20 @@ export interface CoordinatorMemory {
   readonly kept: ReadonlyMap<UnitName, { readonly node: NodeName }>;
   readonly announce: ReadonlySet<UnitName>;
   readonly lastHolders: ReadonlyMap<ResourceId, NodeName>;
+  readonly isFailbackDue: boolean;
 }
 
 export const NO_MEMORY: CoordinatorMemory = {
   kept: new Map(),
   announce: new Set(),
   lastHolders: new Map(),
+  isFailbackDue: false,
 };
 
 export const pictureOf = (
   { config, definitions, settings, coordinator, quorum, hadQuorum, wallSeconds }: PictureSources,
   nodes: readonly NodePicture[],
-  { kept, announce, lastHolders }: CoordinatorMemory,
+  { kept, announce, lastHolders, isFailbackDue }: CoordinatorMemory,
 ): ClusterPicture => ({
   config,
   coordinator,
@@ -59,6 +61,7 @@ export const pictureOf = (
   kept: Object.fromEntries([...kept].map(([unit, { node }]) => [unit, node])),
   lastHolders: Object.fromEntries(lastHolders),
   announce: [...announce],
+  ...isFailbackDue && { isFailbackDue },
 });
 
 export const withOrders = (

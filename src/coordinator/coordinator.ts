@@ -51,6 +51,7 @@ import {
   type CoordinatorFencingView,
   type EndedLife,
 } from "./coordinator_fencing.ts";
+import { FailbackDelay } from "./failback_delay.ts";
 import { endMoves, endRestarts, settleMoves } from "./moves_and_restarts.ts";
 import { type Basis, type Planned, Planner } from "./planner.ts";
 import { RemovedResources } from "./removed_resources.ts";
@@ -89,6 +90,7 @@ export class Coordinator {
   readonly #waitingSince = new Map<UnitName, Instant>();
   readonly #planner = new Planner();
   readonly #cleanups = new CleanupWait();
+  readonly #failback = new FailbackDelay();
   readonly #removed = new RemovedResources();
   readonly #seen = new SeenResources();
   readonly fencing: CoordinatorFencing;
@@ -122,7 +124,11 @@ export class Coordinator {
 
   /** When the plan goes on though nothing has changed. */
   deadline(now: Instant): Instant {
-    return earliest(this.#planner.deadline(now), this.#cleanups.deadline(now));
+    return earliest(
+      this.#planner.deadline(now),
+      this.#cleanups.deadline(now),
+      this.#failback.deadline(now),
+    );
   }
 
   confirm(node: NodeName, resources: NodeReport["resources"]): void {
@@ -159,6 +165,7 @@ export class Coordinator {
     );
     const nodes = withOrders(view.nodes, (name) => this.#orders.underWay(name));
     this.#noteHolders(view, nodes);
+    this.#failback.observe(view.config, nodes, now);
     const found = [
       ...this.#severalHolders.resolve(view, nodes, now),
       ...this.#places.see(view.units, nodes),
@@ -221,6 +228,7 @@ export class Coordinator {
       // Rules on dates are read again each minute.
       Math.floor(wallSeconds / 60),
       this.#orders.version,
+      this.#failback.isDue,
       [...this.#severalHolders.kept].map(([unit, { node }]) => `${unit} ${node}`).join(),
       [...this.#severalHolders.announce].join(),
       [...this.#lastHolders.byResource].join(),
@@ -242,7 +250,8 @@ export class Coordinator {
   /** What this coordinator remembers besides the nodes' reports. */
   get memory(): CoordinatorMemory {
     const { kept, announce } = this.#severalHolders;
-    return { kept, announce, lastHolders: this.#lastHolders.byResource };
+    const isFailbackDue = this.#failback.isDue;
+    return { kept, announce, lastHolders: this.#lastHolders.byResource, isFailbackDue };
   }
 
   /** The orders to the node that its reports have not shown to be done. */

@@ -29,6 +29,8 @@ export interface ClusterConfig {
   readonly udpport: number;
   /** True: a unit goes back to its preferred node when that returns. False: it stays. */
   readonly autoFailback: boolean;
+  /** How long the nodes must be stable before a failback. Null: it is immediate. */
+  readonly failbackDelay: Millis | null;
   /** If true, a resource that no node can run because of earlier failures is retried with back-off. */
   readonly retryFailed: boolean;
   /** The file with the shared keys. */

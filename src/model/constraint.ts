@@ -1,5 +1,5 @@
 /** Constraints of resources on nodes, on each other and on tickets. Names and defaults are Pacemaker's. */
-import type { Rule } from "./rule.ts";
+import { attributesIn, type Rule } from "./rule.ts";
 import type { Score } from "./score.ts";
 
 /** The role of a resource, now or wanted. Only a promotable clone is `unpromoted` or `promoted`. */
@@ -94,3 +94,10 @@ export interface TicketConstraint {
   readonly ticket: string;
   readonly lossPolicy: "stop" | "demote" | "fence" | "freeze";
 }
+
+/** The node attributes on which the constraint's score depends. */
+export const attributesReadBy = ({ where }: LocationConstraint): readonly string[] =>
+  where.kind !== "rule" ? [] : [
+    ...attributesIn(where.rule),
+    ...typeof where.score === "object" ? [where.score.attribute] : [],
+  ];

@@ -38,7 +38,13 @@ export interface ClusterPicture {
   readonly lastHolders: Readonly<Record<ResourceId, NodeName>>;
   /** Units whose holder is to announce its addresses once there is only one. */
   readonly announce: readonly UnitName[];
+  /** The nodes have been stable for `failback_delay`. Only the DC knows this. */
+  readonly isFailbackDue?: true;
 }
+
+/** True if a running resource may move to a node with a better score now. */
+export const failsBack = ({ config, isFailbackDue }: ClusterPicture): boolean =>
+  config.autoFailback && (!config.failbackDelay || isFailbackDue === true);
 
 /** An operator's wish to move a unit once; `to` null: to any other node. */
 export interface Move {

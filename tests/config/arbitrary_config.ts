@@ -335,6 +335,7 @@ const whole = (
       name,
       udpport: fc.constant(udpport),
       autoFailback: fc.boolean(),
+      failbackDelay: fc.constantFrom(null, 1000, 300_000),
       retryFailed: fc.boolean(),
       keysFile: fc.constantFrom("/etc/hb/keys", '/a "b"\\c\x7f'),
       encrypt: fc.boolean(),

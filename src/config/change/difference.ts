@@ -155,7 +155,7 @@ function arbiterLines(before: ClusterConfig, after: ClusterConfig): readonly str
   return keys.length === 0 ? [] : [`[arbiter]: ${keys.join(", ")}`];
 }
 
-const TIMES: readonly string[] = ["keepalive", "warntime", "deadtime", "initdead"];
+const TIMES: readonly string[] = ["keepalive", "warntime", "deadtime", "initdead", "failbackDelay"];
 
 /** Tables whose name is no key of `ClusterConfig`; empty: their keys speak for themselves. */
 const TABLES: Readonly<Record<string, string>> = {
@@ -180,7 +180,7 @@ function valueLines(key: string, one: unknown, other: unknown): readonly string[
   }
   if (isObject(one ?? other)) return [`${word} ${one === null ? "is added" : "is removed"}`];
   const said = (value: unknown) =>
-    TIMES.includes(key) ? formatMillis(Number(value)) : JSON.stringify(value);
+    TIMES.includes(key) && value !== null ? formatMillis(Number(value)) : JSON.stringify(value);
   return [`${word} ${said(one)} -> ${said(other)}`];
 }
 

@@ -126,6 +126,7 @@ const LATER: ReadonlySet<string> = new Set([
   "colocations",
   "defaults",
   "encrypt",
+  "failbackDelay",
   "fencing",
   "headers",
   "heartbeat",

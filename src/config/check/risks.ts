@@ -139,6 +139,12 @@ const noEffect: Check = (checking) => {
       'auto_failback has no effect: no resource prefers a node; add prefer = ["…"]',
     );
   }
+  if (cluster?.failback_delay && cluster.auto_failback === false) {
+    checking.warning(
+      ["cluster", "failback_delay"],
+      "failback_delay has no effect: resources never move back; set auto_failback = true",
+    );
+  }
   for (const { index, value: { name } } of numbered(checking.draft.template)) {
     if (name === undefined || directory.membersOf(name).length > 0) continue;
     checking.warning(["template", index], `Template ${name} has no effect: no resource uses it`);

@@ -109,6 +109,14 @@ export const CLUSTER = {
     "If true, resources move back to a preferred node when it returns, unless stickiness " +
       "outweighs the preference. If false, they stay on their current node.",
   ),
+  failback_delay: optional(
+    formed(time("1s", "24h"), { example: "5m" }),
+    null,
+    "With auto_failback, a running resource moves to a better node only after the nodes have been " +
+      "stable for this long. A node that joins or leaves restarts the delay, and so does a change " +
+      "of connectivity or of an attribute that a location rule reads. Failovers are not delayed.",
+    "no delay",
+  ),
   retry_failed: optional(
     boolean,
     true,

@@ -12,7 +12,7 @@ const IN_OTHER_TABLES = Object.fromEntries(
     "a key of [cluster]":
       "symmetric_cluster stop_all_resources maintenance_mode enable_startup_probes " +
       "start_failure_is_fatal placement_strategy batch_limit node_action_limit keepalive " +
-      "warntime deadtime initdead udpport auto_failback retry_failed no_quorum wait_for_all keys",
+      "warntime deadtime initdead udpport auto_failback failback_delay retry_failed no_quorum wait_for_all keys",
     "a key of a [[ping]]": "deadping",
     "a key of a [[node]]": "votes witness",
     "a key of [defaults] or a [[resource]]": "migration_threshold failure_timeout stickiness",
@@ -125,6 +125,7 @@ const AS_CALLED_HERE: Readonly<Record<string, Here>> = {
   vip: 'a [[resource]] with agent = "hb:vip"',
   advert_int: ["keepalive", "cluster"],
   priority: "prefer, or priority of a [[resource]]",
+  preempt_delay: "failback_delay in [cluster]",
   nopreempt: "auto_failback = false in [cluster]",
   ...IN_OTHER_TABLES,
   ocf_check_level: "depth of a [[resource.operation]]",

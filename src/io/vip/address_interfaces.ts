@@ -8,7 +8,7 @@
  * after the others, and a recovery before them.
  */
 import {
-  attributesIn,
+  attributesReadBy,
   cableAttribute,
   type ClusterConfig,
   CONNECTIVITIES,
@@ -127,9 +127,7 @@ export class AddressInterfaces {
     const isCutOff = config.links.filter((link) => isAtLink(link, this.self))
       .every((link) => link.kind !== "serial" && dead.includes(linkInterface(link, this.self)));
     return isCutOff &&
-      !config.locations.some(({ where }) =>
-        where.kind === "rule" && attributesIn(where.rule).includes(cableAttribute(id))
-      );
+      !config.locations.some((location) => attributesReadBy(location).includes(cableAttribute(id)));
   }
 
   #connectivityOf(placed: readonly Placed[]): Connectivity {

@@ -8,6 +8,7 @@ import {
   clearCommand,
   CONNECTIVITIES,
   connectivityOf,
+  failsBack,
   INFINITY,
   type NodeName,
   type NodePicture,
@@ -107,7 +108,7 @@ function comeBack(
     if (node === undefined) return [];
     if (holders.some((holder) => isActive(statusOn(holder, member)))) return [];
     if (holders.length > 0 && !holders.some(({ name }) => name === node)) return [];
-    const score = stickinessOf(member, input.config.autoFailback, mayMove);
+    const score = stickinessOf(member, failsBack(input), mayMove);
     return [atNode("last active node", member.id, node, score)];
   });
 }

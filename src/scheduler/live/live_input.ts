@@ -2,7 +2,13 @@
  * The scheduler's input for a running cluster: the configuration with the operators' wishes, the nodes'
  * reports, and what hb adds to both.
  */
-import { isWitness, type NodePicture, type ResourceConfig, stripNumber } from "../../model/mod.ts";
+import {
+  failsBack,
+  isWitness,
+  type NodePicture,
+  type ResourceConfig,
+  stripNumber,
+} from "../../model/mod.ts";
 import type { RecurringFact, ResourceFact, ResourceInput, SchedulerInput } from "../input.ts";
 import { rank } from "../state/resource.ts";
 import { addedLocations, nodesReachingFewer, nodesWithoutCable } from "./added_locations.ts";
@@ -56,7 +62,11 @@ export function liveInput(input: ScheduleInput): LiveInput {
     nodes: nodes.filter((node) => !isWitness(config, node.name))
       .map((node) => nodeInputOf(node, input)),
     resources: runningFirst(
-      resourcesOf(config, { wishes, mayMove, requiresOf: fencing.requiresOf }),
+      resourcesOf({ ...config, autoFailback: failsBack(input) }, {
+        wishes,
+        mayMove,
+        requiresOf: fencing.requiresOf,
+      }),
       input,
       last,
     ),

@@ -4,7 +4,12 @@
  * therefore wait for the first result, which the check's start timeout bounds.
  */
 import { baseOf, checkAttribute, fileWeight, isCheckAgent } from "../../agent/mod.ts";
-import { attributesIn, type NodeName, type ResourceConfig, type Unit } from "../../model/mod.ts";
+import {
+  attributesReadBy,
+  type NodeName,
+  type ResourceConfig,
+  type Unit,
+} from "../../model/mod.ts";
 import type { Action, ActionId, Blocked } from "../transition_plan.ts";
 import { unknownOn } from "./obstacles.ts";
 import { lastHolderOf } from "./last_active.ts";
@@ -32,11 +37,7 @@ export function waitsForChecks(plan: readonly Action[], input: ScheduleInput): r
   const usesCheck = ({ name, members }: Unit, { check }: PendingCheck): boolean =>
     !members.some(({ id }) => id === check.id) &&
     [name, ...members.map(({ id }) => id)].flatMap((one) => locations.get(one) ?? [])
-      .some(({ where }) =>
-        where.kind === "rule" &&
-        [...attributesIn(where.rule), typeof where.score === "object" && where.score.attribute]
-          .includes(checkAttribute(check))
-      );
+      .some((location) => attributesReadBy(location).includes(checkAttribute(check)));
   const byUnit = Map.groupBy(plan, ({ resource }) => unitOf.get(baseOf(resource)));
   return [...byUnit].flatMap(([unit, actions]) => {
     if (unit === undefined) return [];

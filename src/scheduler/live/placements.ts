@@ -1,6 +1,7 @@
 /** Where each unit is to run, and how each node was judged for it: for `hb explain` and the status. */
 import {
   addScores,
+  failsBack,
   INFINITY,
   type NodeName,
   type NodePicture,
@@ -19,8 +20,8 @@ import type { ScheduleInput } from "./schedule_input.ts";
 export const placementsOf = (working: WorkingSet, input: ScheduleInput): readonly Placement[] =>
   input.units.map((unit) => {
     const instance = firstInstance(working, unit);
-    const { autoFailback } = input.config;
-    const candidates = input.nodes.map((node) => judge(unit, instance, node, autoFailback));
+    const stickiness = stickinessName(input);
+    const candidates = input.nodes.map((node) => judge(unit, instance, node, stickiness));
     const node = input.quorum ? placeOf(instance) : placeWithoutQuorum(instance);
     return { unit: unit.name, node, candidates };
   });
@@ -53,11 +54,16 @@ function placeWithoutQuorum(instance: Resource | undefined): NodeName | null {
   return isHeld ? null : placeOf(instance);
 }
 
+function stickinessName(input: ScheduleInput): string {
+  if (failsBack(input)) return "stickiness";
+  return input.config.autoFailback ? "stays (failback_delay)" : "stays (auto_failback = false)";
+}
+
 function judge(
   unit: Unit,
   instance: Resource | undefined,
   node: NodePicture,
-  autoFailback: boolean,
+  stickiness: string,
 ): Candidate {
   const members = instance?.kind === "group" ? instance.children : instance ? [instance] : [];
   let against: Candidate["against"] = null;
@@ -68,7 +74,7 @@ function judge(
     if (against !== null) break;
     room += 1;
   }
-  const parts = members[0] === undefined ? [] : partsOf(members[0], node.name, autoFailback);
+  const parts = members[0] === undefined ? [] : partsOf(members[0], node.name, stickiness);
   return {
     node: node.name,
     room,
@@ -85,14 +91,12 @@ function judge(
 function partsOf(
   resource: Resource,
   node: NodeName,
-  autoFailback: boolean,
+  stickiness: string,
 ): readonly PlacementPart[] {
   const sums = new Map<string, PlacementPart>();
   for (const { node: where, kind = "other", name: cause, score } of resource.parts ?? []) {
     if (where !== node || score === 0 || kind === "group") continue;
-    const name = cause === "stickiness" && !autoFailback
-      ? "stays (auto_failback = false)"
-      : configuredName(cause);
+    const name = cause === "stickiness" ? stickiness : configuredName(cause);
     const key = `${kind} ${name}`;
     sums.set(key, { kind, name, score: addScores(sums.get(key)?.score ?? 0, score) });
   }
