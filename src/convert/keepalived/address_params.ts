@@ -1,5 +1,5 @@
 /** Merges the hosts' definitions of one virtual IP into the parameters of `hb:vip`. */
-import { type TomlValue, VIP_PARAMS } from "../../config/mod.ts";
+import { parseRoutes, type TomlValue, VIP_PARAMS } from "../../config/mod.ts";
 import { gap } from "./host.ts";
 import type { Instance } from "./instance.ts";
 import type { Judge } from "./judge.ts";
@@ -41,21 +41,40 @@ export function addressParams(
       `the label ${label} is too long when combined with the interface name`,
     );
   }
+  const garp = (keyword: string) =>
+    common(keyword, ({ instance }) => garpTime(instance, keyword, judge));
+  // The routes start after all addresses of their instance.
+  const isLast = definitions[0]?.address === definitions[0]?.instance.addresses.at(-1);
   const params = {
     address: common("prefix length", ({ address }) => address.address),
     ...names.length > 1 ? { interfaces: [...new Set(perNode)] } : { interface: names[0] ?? null },
     label: fits ? label : null,
     preferred_lft: common("preferred_lft", ({ address }) => address.preferredLifetime),
-    garp_refresh: common("garp_master_refresh", ({ instance }) => garpRefresh(instance, judge)),
+    garp_refresh: garp("garp_master_refresh"),
+    garp_delay: garp("garp_master_delay"),
+    routes: isLast ? common("list of routes", ({ instance }) => routesOf(instance, judge)) : null,
   };
   return Object.fromEntries(
     Object.entries(params).flatMap(([key, value]) => value === null ? [] : [[key, value]]),
   );
 }
 
-function garpRefresh({ said }: Instance, judge: Judge): string | null {
-  const entry = said.get("garp_master_refresh");
-  const seconds = numberOf(said, "garp_master_refresh", [0, 86_400], judge);
+function routesOf({ routes }: Instance, judge: Judge): string | null {
+  const texts = routes.flatMap((entry) => {
+    const text = [entry.keyword, ...entry.args].map((word) => word === "gw" ? "via" : word).join(
+      " ",
+    );
+    const parsed = parseRoutes(text);
+    if (parsed.ok) judge.cite([entry]);
+    else judge.left(entry, `cannot convert the route ${parsed.problem}`);
+    return parsed.ok ? text : [];
+  });
+  return texts.join(", ") || null;
+}
+
+function garpTime({ said }: Instance, keyword: string, judge: Judge): string | null {
+  const entry = said.get(keyword);
+  const seconds = numberOf(said, keyword, [0, 86_400], judge);
   if (entry === undefined || seconds === null) return null;
   judge.cite([entry]);
   return seconds === 0 ? "off" : `${seconds}s`;

@@ -14,6 +14,7 @@ export interface Instance {
   /** The words with one value; of several lines the last counts, as with keepalived. */
   readonly said: ReadonlyMap<string, Entry>;
   readonly addresses: readonly VirtualAddress[];
+  readonly routes: readonly Entry[];
   readonly peers: readonly Entry[];
   readonly tracked: readonly Tracked[];
   readonly notices: readonly Entry[];
@@ -32,10 +33,12 @@ const VALUES = [
   "down_timer_adverts",
   "unicast_src_ip",
   "garp_master_refresh",
+  "garp_master_delay",
+  "preempt_delay",
 ] as const;
 
 /** `global_defs` sets their defaults, with the prefix `vrrp_`. */
-const INHERITED = ["garp_master_refresh", "down_timer_adverts"];
+const INHERITED = ["garp_master_refresh", "garp_master_delay", "down_timer_adverts"];
 
 /** keepalived starts the script of a state before the generic one. */
 export const NOTIFY_KEYWORDS: readonly string[] = [
@@ -59,9 +62,9 @@ const BLOCKS = [
   "track_bfd",
 ];
 
-const ROUTES =
-  'hb has no equivalent key; add a [[resource]] with agent = "ocf:heartbeat:Route" or ' +
-  "your own script, and list it after the virtual IP in a [[group]]";
+const RULES =
+  "hb does not move routing rules; add the rule to the network configuration of every " +
+  "node, because it has no effect while the table that it selects is empty";
 
 export function readInstance(host: Host, entry: Entry, judge: Judge): Instance {
   const said = new Map<string, Entry>();
@@ -102,11 +105,7 @@ export function readInstance(host: Host, entry: Entry, judge: Judge): Instance {
     const fallback = globalOf(host, `vrrp_${keyword}`);
     if (fallback !== undefined && !said.has(keyword)) said.set(keyword, fallback);
   }
-  for (
-    const each of [...blocks.get("virtual_routes") ?? [], ...blocks.get("virtual_rules") ?? []]
-  ) {
-    judge.left(each, ROUTES);
-  }
+  for (const each of blocks.get("virtual_rules") ?? []) judge.left(each, RULES);
   for (const each of blocks.get("track_bfd") ?? []) {
     judge.byTable({ ...each, keyword: "track_bfd" }, INSTANCE);
   }
@@ -120,6 +119,7 @@ export function readInstance(host: Host, entry: Entry, judge: Judge): Instance {
     statement: entry.statement,
     said,
     addresses,
+    routes: blocks.get("virtual_routes") ?? [],
     peers: blocks.get("unicast_peer") ?? [],
     tracked: trackedIn(host, blocks, judge),
     notices,

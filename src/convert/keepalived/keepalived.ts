@@ -16,6 +16,7 @@ import { type Host, hostsOf } from "./host.ts";
 import { Judge } from "./judge.ts";
 import { writeNodes } from "./links.ts";
 import { placeOf, writeFailback } from "./place.ts";
+import { writeFailbackDelay } from "./preempt_delay.ts";
 import { writeUnit } from "./services.ts";
 import { unitsOf } from "./unit.ts";
 import { GLOBAL, OUTSIDE } from "./omissions.ts";
@@ -54,6 +55,7 @@ export function convertKeepalived(
     );
     const tables = placed.map(({ unit, place }) => writeUnit(unit, place, cards, scene));
     writeFailback(placed.map(({ place }) => place), tables, judge);
+    writeFailbackDelay(placed, judge);
     const names = tables.flatMap((table) => table === null ? [] : [String(table.get("name"))]);
     writeVirtualServers(hosts, names, judge);
   }

@@ -9,7 +9,7 @@ import type { Entry } from "./entry.ts";
 
 const GARP_COUNT = "hb repeats gratuitous ARP itself";
 const GARP_TIMING = "hb sends gratuitous ARP without a rate limit for 2 s after a takeover, and " +
-  "then periodically; if your network needs a later repeat, shorten garp_refresh of hb:vip";
+  "then periodically; if your network needs a later repeat, set garp_delay of hb:vip";
 const STRICT = "strict mode makes keepalived drop traffic to the virtual IP unless the priority " +
   "is 255; hb accepts that traffic, so add a firewall rule if you rely on this";
 const VRRP_ONLY = "this is a VRRP protocol setting, and hb does not use VRRP";
@@ -64,7 +64,8 @@ export const GLOBAL = reasonsFor({
     VRRP_ONLY,
   "vrrp_garp_master_repeat vrrp_garp_master_refresh_repeat vrrp_garp_lower_prio_repeat vrrp_min_garp":
     GARP_COUNT,
-  "script_user vrrp_garp_master_refresh vrrp_down_timer_adverts": "nothing uses this default",
+  "script_user vrrp_garp_master_refresh vrrp_garp_master_delay vrrp_down_timer_adverts":
+    "nothing uses this default",
   enable_script_security: "hb check warns if a non-root user can modify an agent or script",
   "default_interface": "each virtual IP specifies its own interface",
   "max_auto_priority min_auto_priority_delay vrrp_priority vrrp_no_swap vrrp_rt_priority vrrp_cpu_affinity vrrp_rlimit_rttime vrrp_rlimit_rtime checker_priority checker_no_swap checker_rt_priority checker_cpu_affinity checker_rlimit_rttime checker_rlimit_rtime bfd_priority bfd_no_swap bfd_rt_priority bfd_cpu_affinity bfd_rlimit_rttime bfd_rlimit_rtime":
@@ -80,8 +81,7 @@ export const GLOBAL = reasonsFor({
   "startup_script shutdown_script":
     "hb has no startup or shutdown scripts; add ExecStartPre= or ExecStopPost= to hb.service",
   "notify_fifo notify_fifo_script vrrp_notify_fifo vrrp_notify_fifo_script": EVENTS,
-  "vrrp_garp_master_delay vrrp_garp_lower_prio_delay vrrp_garp_interval vrrp_gna_interval vrrp_garp_extra_if":
-    GARP_TIMING,
+  "vrrp_garp_lower_prio_delay vrrp_garp_interval vrrp_gna_interval vrrp_garp_extra_if": GARP_TIMING,
   vrrp_strict: STRICT,
   vrrp_startup_delay:
     "hb starts resources as soon as its peers respond; to wait longer for unreachable peers, set initdead",
@@ -118,11 +118,9 @@ export const INSTANCE = reasonsFor({
     "in the host's network configuration",
   dont_track_primary: "an unreachable node loses its virtual IPs to a peer; add a " +
     "second [[link]] to keep it reachable",
-  preempt_delay: "hb fails back as soon as the node returns; to fail back manually, set " +
-    "auto_failback = false and run: hb move RESOURCE NODE",
   smtp_alert: MAIL,
   "notify_deleted notify_priority_changes notify_master_rx_lower_pri": EVENTS,
-  "garp_master_delay garp_lower_prio_delay garp_extra_if": GARP_TIMING,
+  "garp_lower_prio_delay garp_extra_if": GARP_TIMING,
   strict_mode: STRICT,
   "track_src_ip unicast_fault_no_peer":
     "hb does not move a virtual IP on this condition; test it with an ocf:hb:check resource",

@@ -61,7 +61,7 @@ export function placeOf(unit: Unit, judge: Judge): Place {
 
 const STATES = /^(MASTER|BACKUP)$/;
 
-const stateOf = (said: Instance["said"]): string => said.get("state")?.args[0] ?? "BACKUP";
+export const stateOf = (said: Instance["said"]): string => said.get("state")?.args[0] ?? "BACKUP";
 
 /**
  * Says where `unit`, the table of a group or resource, would rather be.
