@@ -1,9 +1,17 @@
 /** Posts to the webhooks of `[[alert]]`, again and again while they do not answer. */
-import { type AlertConfig, blotted, type Instant, type Millis, since } from "../../model/mod.ts";
+import {
+  type AlertConfig,
+  blotted,
+  getOrInsertComputed,
+  type Instant,
+  type Millis,
+  since,
+} from "../../model/mod.ts";
 import { readText } from "../file/text_file.ts";
 import { bootNow } from "../host/clock.ts";
 import { within } from "../host/time_limit.ts";
 import { CA_BUNDLES } from "../net/ca_bundles.ts";
+import { createClient, proxyFor, type SelectedProxy } from "../net/proxy.ts";
 
 /** Between two tries. A takeover may cut this host off for a while. */
 const PAUSES: readonly Millis[] = [1000, 4000, 15_000, 60_000, 60_000, 60_000];
@@ -18,7 +26,8 @@ export interface WebhookOptions {
 
 export class Webhooks {
   readonly #end = new AbortController();
-  #client: Promise<Deno.HttpClient> | null = null;
+  /** By the label of their proxy. */
+  readonly #clients = new Map<string | undefined, Promise<Deno.HttpClient>>();
 
   constructor(private readonly options: WebhookOptions = {}) {}
 
@@ -37,31 +46,35 @@ export class Webhooks {
 
   async close(): Promise<void> {
     this.#end.abort();
-    (await this.#client)?.close();
+    for (const client of this.#clients.values()) (await client.catch(() => null))?.close();
   }
 
   async #tryOnce(alert: AlertConfig, body: string): Promise<Refusal | null> {
     const { webhook, headers, timeout } = alert;
     const signal = AbortSignal.any([this.#end.signal, AbortSignal.timeout(timeout)]);
+    let route = "";
     try {
-      this.#client ??= openClient(this.options.authorities ?? CA_BUNDLES);
-      const answer = await fetch(webhook ?? "", {
+      const url = new URL(webhook ?? "");
+      const proxy = proxyFor(url);
+      if (proxy !== null) route = ` (through the ${proxy.label})`;
+      const open = () => openClient(this.options.authorities ?? CA_BUNDLES, proxy);
+      const answer = await fetch(url, {
         method: "POST",
         body,
         headers: { "content-type": "application/json", "user-agent": "hb", ...headers },
         redirect: "manual",
         signal,
-        client: await this.#client,
+        client: await getOrInsertComputed(this.#clients, proxy?.label, open),
       });
       await answer.body?.cancel();
       if (answer.ok) return null;
       const { status } = answer;
-      return { why: `the server returned HTTP status ${status}`, again: isPassing(status) };
+      return { why: `the server returned HTTP status ${status}${route}`, again: isPassing(status) };
     } catch (error) {
       const why = signal.aborted
         ? `no response within ${timeout / 1000} s`
         : reasonOf(error as Error);
-      return { why: blotted(why, secretsOf(alert)), again: true };
+      return { why: blotted(why, secretsOf(alert)) + route, again: true };
     }
   }
 }
@@ -75,14 +88,18 @@ interface Refusal {
 /** Request Timeout, Too Many Requests, and what is the server's own fault. */
 const isPassing = (status: number): boolean => status === 408 || status === 429 || status >= 500;
 
-async function openClient(authorities: readonly string[]): Promise<Deno.HttpClient> {
+async function openClient(
+  authorities: readonly string[],
+  proxy: SelectedProxy | null,
+): Promise<Deno.HttpClient> {
+  const options = proxy === null ? {} : { proxy: proxy.options };
   const texts = await Promise.all(authorities.map((path) => readText(path)));
   const caCerts = texts.flatMap((text) => text.ok ? [text.value] : []);
   try {
-    return Deno.createHttpClient({ caCerts });
+    return createClient({ ...options, caCerts });
   } catch {
     // One that cannot be read spoils all; what Deno brings itself is left.
-    return Deno.createHttpClient({});
+    return createClient(options);
   }
 }
 

@@ -4,6 +4,7 @@
  */
 import { type ArbiterConfig, clip, type Millis, type Result } from "../../model/mod.ts";
 import { readText, readTextSync } from "../file/text_file.ts";
+import { createClient } from "../net/proxy.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -160,7 +161,7 @@ function openClient(
   const own = certFile === null || keyFile === null
     ? {}
     : { cert: readPem(certFile), key: readPem(keyFile) };
-  return Deno.createHttpClient({ caCerts, ...own, http1: true, http2: false });
+  return createClient({ caCerts, ...own, http1: true, http2: false });
 }
 
 function readPem(path: string): string {

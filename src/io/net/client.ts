@@ -13,10 +13,13 @@ export async function answersOn(hostname: string, port: number, limit: Millis): 
   }
 }
 
-/** The text at `url`. The problem is a clause. */
+/** The text at `url` on another node. The problem is a clause. */
 export async function getText(url: string, limit: Millis): Promise<Result<string, string>> {
+  const { createClient } = await import("./proxy.ts");
+  const client = createClient({});
   try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(limit), redirect: "error" });
+    const signal = AbortSignal.timeout(limit);
+    const response = await fetch(url, { signal, redirect: "error", client });
     if (!response.ok) {
       await response.body?.cancel();
       return refuse(`the server returned HTTP status ${response.status}`);
@@ -30,5 +33,7 @@ export async function getText(url: string, limit: Millis): Promise<Result<string
   } catch (error) {
     const { message, cause } = error as Error;
     return refuse(cause instanceof Error ? cause.message : message);
+  } finally {
+    client.close();
   }
 }

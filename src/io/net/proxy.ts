@@ -1,0 +1,55 @@
+/**
+ * Decides which HTTP requests use a proxy. The runtime would send every request to the proxy that the
+ * environment names, including those to the arbiter and to other nodes.
+ */
+import { isInNetwork, parseNetwork } from "../../config/mod.ts";
+
+type ClientOptions = Parameters<typeof Deno.createHttpClient>[0];
+type Environment = Pick<Deno.Env, "get">;
+
+const spellings = (name: string): readonly string[] => [name.toUpperCase(), name];
+
+const VARIABLES: readonly string[] = ["http_proxy", "https_proxy", "all_proxy", "no_proxy"]
+  .flatMap(spellings);
+
+/** A client that uses no proxy, unless `options` names one. The runtime has no option for that. */
+export function createClient(options: ClientOptions): Deno.HttpClient {
+  const hidden = Object.entries(Deno.env.toObject()).filter(([name]) => VARIABLES.includes(name));
+  for (const [name] of hidden) Deno.env.delete(name);
+  try {
+    return Deno.createHttpClient(options);
+  } finally {
+    for (const [name, value] of hidden) Deno.env.set(name, value);
+  }
+}
+
+export interface SelectedProxy {
+  /** Names the proxy and its variable, without credentials. */
+  readonly label: string;
+  readonly options: Deno.Proxy;
+}
+
+/** The environment's proxy for a URL, or null. @throws if the variable is not a URL. */
+export function proxyFor(url: URL, env: Environment = Deno.env): SelectedProxy | null {
+  const firstSet = (...names: readonly string[]): string | undefined =>
+    names.flatMap(spellings).find((name) => env.get(name));
+  const variable = firstSet(`${url.protocol.slice(0, -1)}_proxy`, "all_proxy");
+  const exceptions = env.get(firstSet("no_proxy") ?? "no_proxy")?.split(",") ?? [];
+  if (variable === undefined || exceptions.some((one) => covers(one.trim(), url))) return null;
+  const text = env.get(variable) ?? "";
+  const proxy = URL.parse(text.includes("://") ? text : `http://${text}`);
+  if (proxy === null) throw new Error(`the proxy in ${variable} is not a URL`);
+  const address = `${proxy.protocol}//${proxy.host}`;
+  const [username, password] = [proxy.username, proxy.password].map(decodeURIComponent);
+  return {
+    label: `proxy ${address} from ${variable}`,
+    options: { url: address, ...username && { basicAuth: { username, password: password ?? "" } } },
+  };
+}
+
+/** An entry of no_proxy is `*`, an address, a network, or a domain that includes its subdomains. */
+function covers(entry: string, { hostname }: URL): boolean {
+  const network = parseNetwork(entry);
+  if (network !== null) return isInNetwork(hostname.replaceAll(/[[\]]/g, ""), network);
+  return entry === "*" || `.${hostname}`.endsWith(`.${entry.replace(/^\./, "").toLowerCase()}`);
+}
