@@ -1,17 +1,28 @@
-/** `deno task build`: makes `dist/hb`, the one executable. */
+/** `deno task build [--target=ARCHITECTURE]`: makes `dist/hb`, or `dist/hb-ARCHITECTURE` for another host. */
+import { parseArgs } from "@std/cli";
 import type { BuildInfo } from "../src/cli/build_info.ts";
 import { giveUp, run } from "./command.ts";
 import { makeExecutable } from "./executable.ts";
 import { ROOT } from "./suite.ts";
+import { suffixOf, targetNamed } from "./target.ts";
 
-const BINARY = `${ROOT}/dist/hb`;
+const options = parseArgs(Deno.args, {
+  string: ["target"],
+  unknown: (argument) =>
+    giveUp(`Invalid argument: ${argument}\nUsage: deno task build [--target=ARCHITECTURE]`),
+});
+const target = targetNamed(options.target as string | undefined);
+const name = `hb${suffixOf(target)}`;
+const binary = `${ROOT}/dist/${name}`;
 
-const way = await makeExecutable({ name: "hb", sources: ROOT, info: await buildInfo() });
+const way = await makeExecutable({ name, sources: ROOT, info: await buildInfo(), target });
 
-const megabytes = ((await Deno.stat(BINARY)).size / 1e6).toFixed(1);
-const { code, output } = await run([BINARY, "version"]);
-if (code !== 0) giveUp(`dist/hb was built but does not run:\n${output}`);
-console.log(`Built dist/hb (${megabytes} MB)\nRuntime: ${way}\n${output.trim()}`);
+const megabytes = ((await Deno.stat(binary)).size / 1e6).toFixed(1);
+const { code, output } = suffixOf(target) === ""
+  ? await run([binary, "version"])
+  : { code: 0, output: `Not started, because this host is not ${target.name}` };
+if (code !== 0) giveUp(`dist/${name} was built but does not run:\n${output}`);
+console.log(`Built dist/${name} (${megabytes} MB)\nRuntime: ${way}\n${output.trim()}`);
 
 async function buildInfo(): Promise<BuildInfo> {
   const { version } = JSON.parse(await Deno.readTextFile(`${ROOT}/deno.json`));

@@ -11,6 +11,7 @@ import type { BuildInfo } from "../src/cli/build_info.ts";
 import { giveUp, run } from "./command.ts";
 import { CARRIED_DENO, CARRIER, denortFromNpm, fallbackWarning } from "./denort.ts";
 import { ROOT } from "./suite.ts";
+import { type Target, targetNamed, targetOf } from "./target.ts";
 import { V8_FLAGS } from "./v8_flags.ts";
 
 const CACHE = `${ROOT}/.cache`;
@@ -23,6 +24,8 @@ export interface Made {
   /** A directory with main.ts, src and deno.json. */
   readonly sources: string;
   readonly info: BuildInfo;
+  /** The default is this host's architecture. */
+  readonly target?: Target;
 }
 
 /** Makes dist/NAME. @returns which denort it has. */
@@ -31,7 +34,13 @@ export async function makeExecutable(made: Made): Promise<string> {
   await Deno.mkdir(`${ROOT}/dist`, { recursive: true });
   const bundled = await bundle(made);
   const fresh = `${ROOT}/dist/${made.name}.new`;
-  const way = await compileTheOrdinaryWay(bundled, fresh) ?? await compileWithNpm(bundled, fresh);
+  const { target = targetNamed() } = made;
+  const way = await compileTheOrdinaryWay(bundled, fresh, target) ??
+    await compileWithNpm(bundled, fresh, target);
+  if (targetOf(fresh) !== target) {
+    await Deno.remove(fresh);
+    giveUp(`Cannot build for ${target.name}: the runtime in $DENORT_BIN has another architecture`);
+  }
   await Deno.rename(fresh, `${ROOT}/dist/${made.name}`);
   return way;
 }
@@ -51,7 +60,15 @@ export const RUNTIME_FLAGS: readonly string[] = [
 const compile = (
   bundled: string,
   output: string,
-): readonly string[] => ["compile", ...RUNTIME_FLAGS, "--output", output, bundled];
+  { triple }: Target,
+): readonly string[] => [
+  "compile",
+  ...RUNTIME_FLAGS,
+  `--target=${triple}`,
+  "--output",
+  output,
+  bundled,
+];
 
 /** The directory with the JavaScript files that dist/NAME contains. */
 export const bundleDirectory = (name: string): string => `${CACHE}/${name}`;
@@ -93,8 +110,12 @@ async function bundle({ name, sources, info }: Made): Promise<string> {
 }
 
 /** Null where denort cannot be had; any other failure ends the build. */
-async function compileTheOrdinaryWay(bundled: string, fresh: string): Promise<string | null> {
-  const { code, output } = await run([Deno.execPath(), ...compile(bundled, fresh)], {
+async function compileTheOrdinaryWay(
+  bundled: string,
+  fresh: string,
+  target: Target,
+): Promise<string | null> {
+  const { code, output } = await run([Deno.execPath(), ...compile(bundled, fresh, target)], {
     bound: DOWNLOAD_BOUND,
   });
   const runtime = Deno.env.get("DENORT_BIN") === undefined
@@ -115,14 +136,21 @@ async function compileTheOrdinaryWay(bundled: string, fresh: string): Promise<st
   return null;
 }
 
-async function compileWithNpm(bundled: string, fresh: string): Promise<string> {
+async function compileWithNpm(bundled: string, fresh: string, target: Target): Promise<string> {
+  if (target.name !== "x86_64") {
+    giveUp(
+      `Cannot build for ${target.name} without Deno's official runtime. Build on a host with ` +
+        `internet access, or set DENORT_BIN to the denort in denort-${target.triple}.zip of Deno ` +
+        `${Deno.version.deno}.`,
+    );
+  }
   console.error(fallbackWarning(new Date()));
   const denort = await denortFromNpm(CACHE);
   const { code, output } = await run([
     "npx",
     "-y",
     `deno@${CARRIED_DENO}`,
-    ...compile(bundled, fresh),
+    ...compile(bundled, fresh, target),
   ], {
     // A company's own certificate authority is in the system's store, not in Deno's.
     env: { DENORT_BIN: denort, DENO_TLS_CA_STORE: "mozilla,system" },

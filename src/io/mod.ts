@@ -79,3 +79,4 @@ export {
   handlerToolsProblem,
   readDrbdOptions,
 } from "./readiness/drbd_handlers.ts";
+export { ARCHITECTURE, type Architecture } from "./host/architecture.ts";

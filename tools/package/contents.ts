@@ -3,6 +3,7 @@ import { dirname } from "node:path";
 import { gzipSync } from "node:zlib";
 import { EXECUTABLE, PACKAGED, supportFiles } from "../../src/cli/installed_files.ts";
 import { allCommands } from "../../src/cli/mod.ts";
+import { type Target, targetOf } from "../target.ts";
 import functions from "./scripts.sh" with { type: "text" };
 
 export interface PackageOptions {
@@ -25,6 +26,12 @@ export const MINIMUM_GLIBC = "2.27";
 
 /** Both package managers sort 1.0.0~rc.1 before 1.0.0. */
 export const packageVersion = (version: string): string => version.replaceAll("-", "~");
+
+export function packageTarget({ executable }: PackageOptions): Target {
+  const target = targetOf(executable);
+  if (target === undefined) throw new Error(`Cannot package ${executable}: unknown architecture`);
+  return target;
+}
 
 export const isConfigFile = (path: string): boolean => path.startsWith("/etc/");
 

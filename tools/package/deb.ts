@@ -6,14 +6,13 @@ import {
   isConfigFile,
   MINIMUM_GLIBC,
   type PackageOptions,
+  packageTarget,
   packageVersion,
   script,
   stageFiles,
   SUMMARY,
   writeFile,
 } from "./contents.ts";
-
-const ARCHITECTURE: string = { x86_64: "amd64", aarch64: "arm64" }[Deno.build.arch];
 
 const SCRIPTS: Readonly<Record<string, string>> = {
   preinst: 'if [ "$1" = install ]; then before_install; fi',
@@ -25,13 +24,14 @@ const SCRIPTS: Readonly<Record<string, string>> = {
 /** @returns the path of the package. */
 export function buildDeb(options: PackageOptions): Promise<string> {
   const version = `${packageVersion(options.version)}-${options.release}`;
-  const output = `${options.directory}/hb_${version}_${ARCHITECTURE}.deb`;
+  const architecture = packageTarget(options).debianName;
+  const output = `${options.directory}/hb_${version}_${architecture}.deb`;
   return inTemporaryDirectory(async (root) => {
     const paths = await stageFiles(root, options, "/usr/share/doc/hb/copyright");
     const kibibytes = parseInt(await must(["du", "-sk", "--apparent-size", root]));
     const summed = paths.filter((path) => !isConfigFile(path)).map((path) => path.slice(1));
     const metadata = {
-      control: control(version, kibibytes),
+      control: control(version, architecture, kibibytes),
       conffiles: `${paths.filter(isConfigFile).join("\n")}\n`,
       md5sums: await must(["env", "-C", root, "md5sum", ...summed]),
     };
@@ -49,10 +49,10 @@ export function buildDeb(options: PackageOptions): Promise<string> {
   });
 }
 
-const control = (version: string, kibibytes: number): string =>
+const control = (version: string, architecture: string, kibibytes: number): string =>
   `Package: hb
 Version: ${version}
-Architecture: ${ARCHITECTURE}
+Architecture: ${architecture}
 Maintainer: The hb authors
 Installed-Size: ${kibibytes}
 Depends: libc6 (>= ${MINIMUM_GLIBC}), libgcc-s1 | libgcc1, passwd, systemd

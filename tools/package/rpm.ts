@@ -6,6 +6,7 @@ import {
   isConfigFile,
   MINIMUM_GLIBC,
   type PackageOptions,
+  packageTarget,
   packageVersion,
   script,
   stageFiles,
@@ -17,7 +18,8 @@ const LICENSES = "/usr/share/licenses/hb";
 /** @returns the path of the package. */
 export function buildRpm(options: PackageOptions): Promise<string> {
   const { version, release, directory } = options;
-  const name = `hb-${packageVersion(version)}-${release}.${Deno.build.arch}.rpm`;
+  const architecture = packageTarget(options).name;
+  const name = `hb-${packageVersion(version)}-${release}.${architecture}.rpm`;
   return inTemporaryDirectory(async (top) => {
     const paths = await stageFiles(`${top}/files`, options, `${LICENSES}/LICENSE`);
     await Deno.writeTextFile(`${top}/hb.spec`, spec(options, paths));
@@ -30,6 +32,7 @@ export function buildRpm(options: PackageOptions): Promise<string> {
     await must([
       "rpmbuild",
       "-bb",
+      `--target=${architecture}-linux`,
       ...macros.map((macro) => `--define=${macro}`),
       `${top}/hb.spec`,
     ]);

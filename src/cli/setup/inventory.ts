@@ -25,7 +25,7 @@ export interface Inventory {
 }
 
 const REQUIREMENTS = `refuse() { echo "$*" >&2; exit 1; }
-[ "$(uname -sm)" = "Linux x86_64" ] || refuse "hb requires Linux x86_64, not $(uname -sm)"
+[ "$(uname -s)" = Linux ] || refuse "hb requires Linux, not $(uname -s)"
 libc=$(getconf GNU_LIBC_VERSION) || refuse "hb requires glibc"
 printf '%s\\n' "glibc 2.27" "$libc" | sort -CV || refuse "hb requires glibc 2.27, not $libc"
 [ -d /run/systemd/system ] || refuse "systemd is not running"

@@ -2,6 +2,7 @@
  * The steps that turn a host into a node. Each step can be repeated, and hb starts last, so a host
  * that runs hb is complete and any other host can start over.
  */
+import { ARCHITECTURE } from "../../io/mod.ts";
 import { type ClusterConfig, linkInterface } from "../../model/mod.ts";
 import { BUILD } from "../build_info.ts";
 import { CONFIG_FILE } from "../command.ts";
@@ -91,6 +92,13 @@ async function needsExecutable(host: Host): Promise<boolean> {
     if (version === BUILD.version) return false;
     host.fail(
       `a package provides ${installed || "hb"}; install the package of hb ${BUILD.version}`,
+    );
+  }
+  const architecture = (await host.run("uname -m")).trim();
+  if (architecture !== ARCHITECTURE) {
+    host.fail(
+      `this hb is built for ${ARCHITECTURE}, but the host is ${architecture}; first install the ` +
+        `${architecture} build of hb ${BUILD.version} there`,
     );
   }
   if ((await host.unit("fapolicyd")).isActive) {

@@ -11,7 +11,7 @@ import {
   POLLIN,
 } from "../host/libc.ts";
 
-/** struct termios of glibc on x86_64. */
+/** struct termios of glibc. */
 const TERMIOS = { size: 60, cflag: 8 } as const;
 const CLOCAL = 0o4000;
 const CREAD = 0o200;

@@ -3,17 +3,16 @@
  * waits for all of them. Without pidfd_open (before Linux 5.3), it polls /proc.
  */
 import type { Millis } from "../../model/mod.ts";
+import { EPOLL_EVENT } from "../host/architecture.ts";
 import { type Bytes, libc } from "../host/libc.ts";
 import { startTimeOf } from "./start_time.ts";
 
-/** Of x86_64, as of all newer calls everywhere. */
+/** The same on all architectures. */
 const SYS_PIDFD_OPEN = 434n;
 const EPOLL_CLOEXEC = 0o2000000;
 const EPOLL_CTL_ADD = 1;
 const EPOLL_CTL_DEL = 2;
 const EPOLLIN = 1;
-/** struct epoll_event: events in 4 bytes, then 8 of the caller's own. */
-const SIZE_OF_EVENT = 12;
 
 const POLL_EVERY: Millis = 250;
 
@@ -40,18 +39,18 @@ export class Deaths {
       this.#epoll = libc().epoll_create1(EPOLL_CLOEXEC);
       void this.#listen();
     }
-    const event = new DataView(new ArrayBuffer(SIZE_OF_EVENT));
+    const event = new DataView(new ArrayBuffer(EPOLL_EVENT.size));
     event.setUint32(0, EPOLLIN, true);
-    event.setInt32(4, process, true);
+    event.setInt32(EPOLL_EVENT.dataOffset, process, true);
     this.#watched.set(process, ended);
     libc().epoll_ctl(this.#epoll, EPOLL_CTL_ADD, process, new Uint8Array(event.buffer));
   }
 
   async #listen(): Promise<void> {
-    const event: Bytes = new Uint8Array(SIZE_OF_EVENT);
+    const event: Bytes = new Uint8Array(EPOLL_EVENT.size);
     while (true) {
       if (await libc().epollWaitBeside(this.#epoll, event, 1, -1) < 1) continue;
-      const process = new DataView(event.buffer).getInt32(4, true);
+      const process = new DataView(event.buffer).getInt32(EPOLL_EVENT.dataOffset, true);
       const ended = this.#watched.get(process);
       this.#watched.delete(process);
       // A child that has not called exec yet holds it, too. Without this it would go on being reported, by

@@ -1,6 +1,7 @@
 /** What even the first word needs of the state directory: its lock, and this node's generation. */
 import { MOST_GENERATION, ok, refuse, type Result } from "../../model/mod.ts";
 import { readTextSync } from "../file/text_file.ts";
+import { O_DIRECTORY } from "../host/architecture.ts";
 import { cString, lastRefusal, libc, O_CLOEXEC } from "../host/libc.ts";
 
 /** The file with the generation: no life of this node has had a greater one. */
@@ -24,8 +25,7 @@ export function isKeptFree(directory: string, generation: number): boolean {
   return stored.ok && stored.value === generation;
 }
 
-/** Sources: open(2), flock(2). */
-const O_DIRECTORY = 0o200000;
+/** Source: flock(2). */
 const LOCK_EX = 2;
 const LOCK_NB = 4;
 const LOCK_UN = 8;

@@ -1,0 +1,35 @@
+/** The architectures that hb can be built for. */
+import { ARCHITECTURE, type Architecture } from "../src/io/host/architecture.ts";
+import { giveUp } from "./command.ts";
+
+export interface Target {
+  /** The name in `uname -m` and in RPM. */
+  readonly name: Architecture;
+  readonly debianName: string;
+  /** The value of `deno compile --target`. */
+  readonly triple: string;
+  /** e_machine in the ELF header. */
+  readonly machine: number;
+}
+
+const TARGETS: readonly Target[] = [
+  { name: "x86_64", debianName: "amd64", triple: "x86_64-unknown-linux-gnu", machine: 62 },
+  { name: "aarch64", debianName: "arm64", triple: "aarch64-unknown-linux-gnu", machine: 183 },
+];
+
+/** Accepts each of a target's names. The default is this host's architecture. */
+export const targetNamed = (given: string = ARCHITECTURE): Target =>
+  TARGETS.find(({ name, debianName, triple }) => [name, debianName, triple].includes(given)) ??
+    giveUp(`Invalid target: ${given}; expected ${TARGETS.map(({ name }) => name).join(" or ")}`);
+
+/** The suffix that distinguishes a cross-build's files in dist. */
+export const suffixOf = ({ name }: Target): string => name === ARCHITECTURE ? "" : `-${name}`;
+
+/** Undefined if the file is not an ELF executable for one of the targets. */
+export function targetOf(executable: string): Target | undefined {
+  using file = Deno.openSync(executable);
+  const header = new DataView(new ArrayBuffer(20));
+  file.readSync(new Uint8Array(header.buffer));
+  if (header.getUint32(0) !== 0x7f454c46) return undefined;
+  return TARGETS.find(({ machine }) => machine === header.getUint16(18, true));
+}
