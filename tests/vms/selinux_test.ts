@@ -12,6 +12,10 @@ systemctl start postfix
 setenforce 1
 systemctl start auditd`;
 
+const IS_READY = `import json, sys
+nodes = [node["readiness"] for node in json.load(sys.stdin)["snapshot"]["nodes"]]
+assert all(node["verified"] and not node["failed"] for node in nodes), nodes`;
+
 scenario("cluster.toml fails over and sends mail with SELinux enforcing", {
   kernelOptions: "security=selinux noautorelabel",
 }, async (lab) => {
@@ -21,6 +25,12 @@ scenario("cluster.toml fails over and sends mail with SELinux enforcing", {
   await startHb(lab.guests);
   const active = await servedBy(lab, lab.guests);
   const standby = lab.guest(3 - active.number);
+  // The preflight `nginx -t` has passed on both nodes, and has left no PID file with a wrong label.
+  await standby.until(`hb status --json | python3 -c '${IS_READY}'`);
+  assertNotMatch(
+    await standby.sh("ls /run; journalctl -u hb"),
+    /nginx\.pid|Preflight not isolated/,
+  );
   await active.powerOff();
   await servedBy(lab, [standby]);
   await standby.until(`grep -E '^Subject: .*Node declared dead: ${active.name}' /var/mail/root`);

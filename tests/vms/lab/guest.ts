@@ -90,11 +90,11 @@ export class Guest {
   }
 
   /** Boots the guest, or resumes a saved memory image, and waits for SSH. */
-  async powerOn(memory?: string): Promise<void> {
+  async powerOn(memory?: string, bound = EVENTUALLY): Promise<void> {
     await this.powerOff();
     await Deno.remove(`${this.directory}/stay-down`);
     await this.#power("1", ...memory === undefined ? [] : ["-incoming", `exec:cat '${memory}'`]);
-    await this.until("true");
+    await this.until("true", bound);
   }
 
   async #power(...args: string[]): Promise<void> {

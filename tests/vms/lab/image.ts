@@ -1,7 +1,7 @@
 /** The cached disk image, and saved copies of booted guests that resume in seconds. */
-import { must } from "../../../src/lab/command.ts";
+import { LabProblem, must } from "../../../src/lab/command.ts";
 import { until } from "../../../src/lab/mod.ts";
-import { EVENTUALLY } from "./guest.ts";
+import { EVENTUALLY, type Guest } from "./guest.ts";
 import { VmLab } from "./vm_lab.ts";
 
 const RECIPE = new URL("build_image.sh", import.meta.url).pathname;
@@ -29,21 +29,48 @@ async function once(part: string, inputs: string, build: () => Promise<unknown>)
   await Deno.writeTextFile(stamp, inputs);
 }
 
+const NAMES = ["node1", "node2", "node3", "node4"];
+const SAVE_ATTEMPTS = 3;
+/** A resume takes a few seconds. */
+const RESUME_WITHIN = 90_000;
+
+/** A guest that does not answer after a resume would fail every scenario, so it is saved again. */
 async function saveGuests(): Promise<void> {
-  const lab = await VmLab.open(IMAGE, ["node1", "node2", "node3", "node4"], "/dev/null");
-  try {
-    for (const guest of lab.guests) {
-      const { disk, memory } = savedGuest(guest.number);
-      await guest.create(`${IMAGE}/root.raw`, "");
-      await guest.powerOn();
-      await guest.sh("systemctl is-system-running --wait || true; sync");
-      await guest.monitor(`migrate -d "exec:cat > '${memory}'"`);
-      const isSaved = async () => (await guest.monitor("info migrate")).includes("completed");
-      await until(`${guest.name} is saved`, EVENTUALLY, isSaved, () => "", 500);
-      await guest.powerOff();
-      await Deno.copyFile(`${guest.directory}/root.qcow2`, disk);
+  for (const [index, name] of NAMES.entries()) {
+    for (let attempt = 1;; attempt++) {
+      await withGuest(index + 1, save);
+      const problem = await withGuest(index + 1, resume).catch((error: Error) => error.message);
+      if (problem === undefined) break;
+      const message = `The saved guest ${name} does not answer after a resume: ${problem}`;
+      if (attempt === SAVE_ATTEMPTS) throw new LabProblem(message);
+      console.log(`${message}\nSaving it again.`);
     }
+  }
+}
+
+async function withGuest(number: number, use: (guest: Guest) => Promise<void>): Promise<void> {
+  const lab = await VmLab.open(IMAGE, NAMES, "/dev/null");
+  try {
+    await use(lab.guest(number));
   } finally {
     await lab.close();
   }
+}
+
+async function save(guest: Guest): Promise<void> {
+  const { disk, memory } = savedGuest(guest.number);
+  await guest.create(`${IMAGE}/root.raw`, "");
+  await guest.powerOn();
+  await guest.sh("systemctl is-system-running --wait || true; sync");
+  await guest.monitor(`migrate -d "exec:cat > '${memory}'"`);
+  const isSaved = async () => (await guest.monitor("info migrate")).includes("completed");
+  await until(`${guest.name} is saved`, EVENTUALLY, isSaved, () => "", 500);
+  await guest.powerOff();
+  await Deno.copyFile(`${guest.directory}/root.qcow2`, disk);
+}
+
+async function resume(guest: Guest): Promise<void> {
+  const { disk, memory } = savedGuest(guest.number);
+  await guest.create(disk, "");
+  await guest.powerOn(memory, RESUME_WITHIN);
 }
