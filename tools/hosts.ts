@@ -1,5 +1,10 @@
-/** `deno task hosts [FILE…]`: the built binary on hosts that boot a real systemd. */
+/** `deno task hosts [--debian-13] [FILE…]`: the built binary on hosts that boot a real systemd. */
+import { prepareDebian13 } from "../tests/lab/debian_13.ts";
 import { close, HOSTS, needBinary, runSuite } from "./suite.ts";
 
+const DEBIAN_13 = "--debian-13";
+
 await needBinary();
-close([await runSuite("hosts", Deno.args.length > 0 ? Deno.args : HOSTS)]);
+const env = Deno.args.includes(DEBIAN_13) ? await prepareDebian13() : {};
+const selected = Deno.args.filter((argument) => argument !== DEBIAN_13);
+close([await runSuite("hosts", selected.length > 0 ? selected : HOSTS, env)]);

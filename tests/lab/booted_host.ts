@@ -7,6 +7,8 @@ import { type Ended, LabProblem, must, run } from "../../src/lab/command.ts";
 import { type Namespace, processesIn } from "../../src/lab/namespace.ts";
 import type { Ground, Site } from "../../src/lab/site.ts";
 import { labNow, until } from "../../src/lab/until.ts";
+import { shellWord } from "../../src/model/mod.ts";
+import { HOST_ROOT } from "./debian_13.ts";
 import { REAL_HOST } from "./real_host.ts";
 
 /** What a boot may take on a busy machine. */
@@ -21,7 +23,9 @@ disk=$1/disk root=$1/disk/root
 mkdir $disk
 mount -t tmpfs -o size=2g tmpfs $disk
 mkdir $disk/upper $disk/work $root
-mount -t overlay -o lowerdir=/,upperdir=$disk/upper,workdir=$disk/work overlay $root
+mount -t overlay -o lowerdir=${
+  shellWord(Deno.env.get(HOST_ROOT) ?? "/")
+},upperdir=$disk/upper,workdir=$disk/work overlay $root
 rm -rf $root/etc/systemd/system/*.wants $root/etc/rc?.d/S* $root/var/log/journal
 rm -rf $root/etc/hb $root/var/lib/hb $root/usr/local/bin/hb
 mkdir $root/var/log/journal
