@@ -6,6 +6,7 @@
  * `deno task bench incidents [OPTIONS]` compares the downtime in incidents with keepalived and Pacemaker.
  * `deno task bench baseline EXECUTABLE [ROUNDS]` compares with another hb on booted hosts.
  * `deno task bench systemd [MOVES]` compares a planned move with Pacemaker and with systemctl.
+ * `deno task bench routed [ROUNDS]` compares a routed network with one subnet.
  * `deno task bench checks [ROUNDS]` compares health checks and virtual IP repair with keepalived.
  * `deno task bench virtual-ips [COUNT...]` moves many virtual IPs with hb and with keepalived.
  * `deno task bench cold-starts [STARTS [NODES [DEADTIME]]]` counts false deaths at 1,000 resources.
@@ -24,6 +25,7 @@ import { CASES } from "./cases.ts";
 import { longestStages, scheduling, simulating } from "./scheduler.ts";
 import { measureMemory } from "./memory.ts";
 import { overload } from "./overload.ts";
+import { compareRouted } from "./routed.ts";
 import { sideBySide } from "./side_by_side.ts";
 import { starting } from "./starting.ts";
 import { compareSystemdMoves } from "./systemd_move.ts";
@@ -53,6 +55,10 @@ if (first === "baseline" && second !== undefined && Number(third) >= 1) {
 }
 if (first === "systemd" && Number(second ?? MOVES) >= 1) {
   await compareSystemdMoves(HB, Number(second ?? MOVES), note);
+  Deno.exit(0);
+}
+if (first === "routed" && Number(second ?? ROUNDS) >= 1) {
+  await compareRouted(HB, Number(second ?? ROUNDS));
   Deno.exit(0);
 }
 if (first === "engine") {
@@ -95,7 +101,7 @@ if (!(rounds >= 1)) {
   console.error(
     "Usage: deno task bench [ROUNDS | systemd [MOVES] | side-by-side [ROUNDS] | overload [MINUTES] | " +
       "virtual-ips [COUNT...] | cold-starts [STARTS [NODES [DEADTIME]]] | engine | " +
-      "incidents [OPTIONS] | {memory|memory-uncompiled} [MINUTES] | " +
+      "routed [ROUNDS] | incidents [OPTIONS] | {memory|memory-uncompiled} [MINUTES] | " +
       `baseline EXECUTABLE [ROUNDS] | {checks|${CHECK_BENCHMARKS.join("|")}} [ROUNDS]]`,
   );
   Deno.exit(2);

@@ -24,11 +24,16 @@ const RUNS: Readonly<Record<string, readonly [string, string]>> = {
     "backup node3, connected, Started [node2 node3]",
   ],
   "fencing.toml": WEB,
+  "floating-ip.toml": [
+    "vip node1, nginx node1, floating-ip node1",
+    "vip node2, nginx node2, floating-ip node2",
+  ],
   "haproxy.toml": [
     "vip1 node1, vip2 node2, balancers, Started [node1 node2]",
     "vip1 node2, vip2 node2, balancers, Started [node2]",
   ],
   "heartbeat.toml": WEB,
+  "load-balancer.toml": ["nginx node1", "nginx node2"],
   "mariadb-drbd.toml": [
     "files node1, mariadb node1, vip node1, disk, Promoted [node1], Unpromoted [node2]",
     "files node2, mariadb node2, vip node2, disk, Promoted [node2]",
@@ -45,6 +50,10 @@ const RUNS: Readonly<Record<string, readonly [string, string]>> = {
   "postgresql.toml": [
     "db-address node1, db-cluster, Promoted [node1], Unpromoted [node2 node3]",
     "db-address node2, db-cluster, Promoted [node2], Unpromoted [node3]",
+  ],
+  "routed.toml": [
+    "vip node1, nginx node1, bgp-clone, Started [node1 node2]",
+    "vip node2, nginx node2, bgp-clone, Started [node2]",
   ],
   "shared-disk.toml": [
     "files node1, vip node1, nginx node1",
@@ -102,6 +111,8 @@ const withAgentsWords = (text: string): string =>
       const score = 100 - Number(number);
       return `${line}\nattributes = { master-drbd = ${score}, master-postgresql = ${score} }`;
     })
+    : /not_defined bgp/.test(text)
+    ? text.replaceAll(/^name = "node\d".*$/gm, "$&\nattributes = { bgp = 1 }")
     : text.replaceAll("attributes = {", "attributes = { pingd = 100,");
 
 for (const name of ["fencing.toml", "witness.toml", "arbiter.toml"]) {

@@ -1,0 +1,76 @@
+/**
+ * `deno task bench routed [ROUNDS]`: the client's downtime with config/routed.toml, beside a cluster
+ * with the same timers in one subnet.
+ */
+import { clusterFile, type HbCommand, Lab, labNow, pause, until } from "../../src/lab/mod.ts";
+import { buildRoutedNetwork, ROUTED_ADDRESS, ROUTED_LAB } from "../lab/routed_network.ts";
+import { spread } from "./table.ts";
+
+const TIMEOUT = 60_000;
+const FLAT_ADDRESS = "10.77.0.200";
+
+interface Network {
+  readonly name: string;
+  readonly address: string;
+  readonly build: (lab: Lab) => Promise<void>;
+}
+
+const NETWORKS: readonly Network[] = [
+  { name: "BIRD with BGP and BFD", address: ROUTED_ADDRESS, build: buildRoutedNetwork },
+  {
+    name: "One subnet, gratuitous ARP",
+    address: FLAT_ADDRESS,
+    build: (lab) =>
+      lab.configure(clusterFile({
+        nodes: ["n1", "n2"],
+        room: lab.room,
+        keepalive: "1s",
+        deadtime: "3s",
+        initdead: "12s",
+        groups: [{
+          name: "web",
+          address: FLAT_ADDRESS,
+          agent: `lsb:${lab.service}`,
+          prefer: ["n1"],
+        }],
+      })),
+  },
+];
+
+/** Returns the downtime of a planned move to n2, and of n2's power loss. */
+async function measure(hb: HbCommand, { address, build }: Network): Promise<readonly number[]> {
+  const lab = await Lab.open({ hb, ...ROUTED_LAB, realTimeService: true });
+  try {
+    await build(lab);
+    const [n1, n2] = [lab.node(1), lab.node(2)];
+    const probe = lab.probe(address);
+    const downtime = async (next: string, act: () => unknown): Promise<number> => {
+      const began = labNow();
+      await act();
+      await until(`${next} responds`, TIMEOUT, () => probe.firstFrom(next, began));
+      // The random part puts the next fault anywhere between two heartbeats.
+      await pause(2000 + 1000 * Math.random());
+      return probe.longestGap(began);
+    };
+    await downtime("n1", () => [n1, n2].forEach((node) => node.start()));
+    return [
+      await downtime("n2", () => n1.hb("move", "web", "n2")),
+      await downtime("n1", () => n2.crash()),
+    ];
+  } finally {
+    await lab.close();
+  }
+}
+
+export async function compareRouted(hb: HbCommand, rounds: number): Promise<void> {
+  const results = new Map(NETWORKS.map((network) => [network, [] as (readonly number[])[]]));
+  for (let round = 0; round < rounds; round += 1) {
+    for (const [network, found] of results) found.push(await measure(hb, network));
+  }
+  console.log(`Client downtime, median (range) of ${rounds} rounds, keepalive 1 s, deadtime 3 s\n`);
+  console.log("| Network | Planned move | Power loss |\n| --- | --- | --- |");
+  for (const [{ name }, found] of results) {
+    const cells = [0, 1].map((column) => spread(found.map((row) => row[column] ?? NaN), rounds));
+    console.log(`| ${name} | ${cells.join(" | ")} |`);
+  }
+}
