@@ -3,6 +3,8 @@ import { assertEquals } from "@std/assert";
 import { checkDrbd } from "../../src/cli/check_drbd.ts";
 import { realWorld } from "../../src/cli/real_world.ts";
 import { parseConfig } from "../../src/config/mod.ts";
+import { PrivateRun } from "../../src/io/readiness/private_run.ts";
+import { verifyPrograms } from "../../src/io/readiness/verify.ts";
 import { nodeName } from "../../src/model/mod.ts";
 import { TWO_NODES } from "../cluster_config.ts";
 
@@ -18,7 +20,7 @@ resource mysql {
   on other { address 127.0.0.2:7788; }
 }\n`;
 
-Deno.test("hb check warns unless DRBD can report an outdated replica to hb", async () => {
+Deno.test("hb check and the readiness verification warn unless DRBD can report an outdated replica to hb", async () => {
   const directory = await Deno.makeTempDir();
   const conf = `${directory}/drbd.conf`;
   const parsed = parseConfig(
@@ -29,6 +31,13 @@ Deno.test("hb check warns unless DRBD can report an outdated replica to hb", asy
     await Deno.writeTextFile(conf, drbdConf(common, own));
     const problems = await checkDrbd(parsed, nodeName(node), "c.toml", realWorld);
     return problems.map(({ message }) => message.split(/( for)? mysql/)[0]);
+  };
+  const readiness = async () => {
+    const drbd = parsed.config!.resources.filter(({ agent }) => agent.type === "drbd");
+    const { signal } = new AbortController();
+    const host = realWorld.hostFacts("/nonexistent");
+    const findings = await verifyPrograms(drbd, host, new PrivateRun(() => {}), signal);
+    return findings.map(({ kind, reason }) => `${kind}: ${reason.split(" must ")[0]}`);
   };
   const handler = (name: string) =>
     `${name} "PATH=${directory}:$PATH /usr/lib/drbd/crm-${name}.9.sh";`;
@@ -51,9 +60,14 @@ Deno.test("hb check warns unless DRBD can report an outdated replica to hb", asy
       ] as const
     ) assertEquals(await warnings(common, own), expected, `${common} / ${own}`);
     assertEquals(await warnings("", "", "witness"), []);
+    await warnings("", complete);
+    assertEquals(await readiness(), []);
     await Deno.remove(`${directory}/crm_diff`);
     await Deno.writeTextFile(`${directory}/crm_diff`, "");
     assertEquals(await warnings("", complete), ["DRBD handlers cannot find hb's tools"]);
+    assertEquals(await readiness(), [
+      "file: DRBD handlers cannot find hb's tools for mysql: crm_diff",
+    ]);
   } finally {
     await Deno.remove(directory, { recursive: true });
   }

@@ -7,8 +7,9 @@ import type { RootShell } from "../../src/io/mod.ts";
 export type Replies = Readonly<Record<string, string | number | ((input: string) => void)>>;
 
 const bareHost = (number: string): Replies => ({
+  "uname -s": "",
   "uname -n": `node${number}.example.com\n`,
-  "uname -sm": "",
+  "uname -m": `${Deno.build.arch}\n`,
   "ip -o address": `2: eth${number}    inet 192.168.1.${number}/24 scope global eth${number}\n` +
     `2: eth${number}    inet6 fd00::a${number}/64 scope global temporary dynamic \n` +
     `2: eth${number}    inet6 fd00::${number}/64 scope global \n`,

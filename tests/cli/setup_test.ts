@@ -122,6 +122,7 @@ Deno.test("hb setup refuses unsuitable hosts before it changes any", async () =>
       "-- nginx": "LoadState=loaded\nActiveState=active",
       "--tcp": "LISTEN 0 511 127.0.0.1:80 0.0.0.0:*",
     }],
+    [WEB, "but the host is riscv64", { "hb version": "", "rpm -qf": 1, "uname -m": "riscv64\n" }],
     [WEB, "a package provides hb 0.0.1", {
       ...PACKAGED,
       "hb version": "hb 0.0.1 (commit 1, deno)",

@@ -187,3 +187,32 @@ Deno.test("virtual servers are copied unchanged to a file that a clone runs", ()
   const [differing] = complete({ top: server(81) }, { top: server(82) }).attachments;
   assertStringIncludes(differing?.text ?? "", "@n2  real_server 192.0.2.3 82 {");
 });
+
+Deno.test("preempt_delay becomes failback_delay, unless keepalived ignores it", () => {
+  const delayOf = (lines: string) => complete({ vrrp_instance: lines }).failbackDelay;
+  assertEquals(delayOf("preempt_delay 300"), 300_000);
+  assertEquals(delayOf("state MASTER\npreempt_delay 300"), null);
+  assertEquals(delayOf("nopreempt\npreempt_delay 300"), null);
+  for (const preferred of ["preempt_delay 5", ""]) {
+    const { config, problems } = converted({ vrrp_instance: preferred }, {
+      vrrp_instance: "preempt_delay 9",
+    });
+    assertEquals(config?.failbackDelay, 9000);
+    assertStringIncludes(problems.join(), "one failback_delay for all resources");
+  }
+});
+
+Deno.test("virtual_routes and garp_master_delay become parameters of hb:vip", () => {
+  const { resources } = complete({
+    vip: "192.0.2.7/24\n192.0.2.8/24",
+    global_defs: "vrrp_garp_master_delay 10",
+    vrrp_instance:
+      "virtual_routes {\nsrc 192.0.2.8 to 10.1.0.0/16 gw 192.0.2.1\nblackhole 10.2.0.0/16\n}",
+  });
+  assertEquals(resources.map(({ params }) => [params["garp_delay"], params["routes"]]), [
+    ["10s", undefined],
+    ["10s", "src 192.0.2.8 to 10.1.0.0/16 via 192.0.2.1, blackhole 10.2.0.0/16"],
+  ]);
+  const { problems } = converted({ vrrp_instance: "virtual_routes { 10.1.0.0/16 mtu 1400 }" });
+  assertStringIncludes(problems.join(), "hb does not support mtu");
+});

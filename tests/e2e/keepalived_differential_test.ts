@@ -4,8 +4,9 @@
  *
  *     deno test -A tests/e2e/keepalived_differential_test.ts -- --seeds=1-12
  */
-import { assert, assertEquals } from "@std/assert";
-import { Lab, type LabNode, labNow, until } from "../../src/lab/mod.ts";
+import { assert, assertEquals, assertGreater } from "@std/assert";
+import { must } from "../../src/lab/command.ts";
+import { Lab, type LabNode, labNow, pause, until } from "../../src/lab/mod.ts";
 import {
   type Fault,
   FILE,
@@ -14,7 +15,7 @@ import {
   SCRIPTS,
   TRACKED,
 } from "./keepalived_cases.ts";
-import { EVENTUALLY, HB, scenario } from "./scenario.ts";
+import { ADDRESS, EVENTUALLY, HB, scenario } from "./scenario.ts";
 
 /**
  * The default seeds, with the host that keepalived selects after each fault. The test waits until
@@ -29,13 +30,15 @@ const RECORDED: ReadonlyMap<number, readonly string[]> = new Map([
 const STABLE = 5000;
 const DISAGREEMENT = 25_000;
 
+type Files = Pick<KeepalivedCase, "files">;
+
 interface Cluster {
   readonly lab: Lab;
   readonly start: (node: LabNode) => unknown;
   readonly stop: (node: LabNode) => Promise<unknown>;
 }
 
-async function keepalivedCluster(lab: Lab, { files }: KeepalivedCase): Promise<Cluster> {
+async function keepalivedCluster(lab: Lab, { files }: Files): Promise<Cluster> {
   await writeFiles(lab, files);
   return {
     lab,
@@ -48,7 +51,7 @@ async function keepalivedCluster(lab: Lab, { files }: KeepalivedCase): Promise<C
   };
 }
 
-async function hbCluster(lab: Lab, { files }: KeepalivedCase): Promise<Cluster> {
+async function hbCluster(lab: Lab, { files }: Files): Promise<Cluster> {
   await writeFiles(lab, files);
   const paths = lab.nodes.map(({ room }) => `${room}/keepalived.conf`);
   const { code, output } = await lab.node(1).hb("convert", ...paths, "-o", `${lab.room}/new`);
@@ -169,3 +172,85 @@ for (const seed of requested.length > 0 ? requested : RECORDED.keys()) {
     }
   });
 }
+
+const DELAY = 5000;
+
+const delayedFile = (priority: number): string =>
+  `global_defs {
+  vrrp_version 3
+}
+vrrp_instance VI {
+  state BACKUP
+  interface eth0
+  virtual_router_id 51
+  priority ${priority}
+  advert_int 0.5
+  preempt_delay ${DELAY / 1000}
+  garp_master_delay ${DELAY / 1000}
+  virtual_ipaddress {
+    ${ADDRESS}/24
+  }
+  virtual_routes {
+    src ${ADDRESS} to 10.1.0.0/16 gw 10.77.0.100
+    10.2.0.0/16 dev eth0 metric 5
+    blackhole 10.3.0.0/16
+    default via 10.77.0.100 table 7
+  }
+}
+`;
+
+/** Lets the preferred host join late. Returns each host's routes before and after the failback. */
+async function observeFailback(cluster: Cluster): Promise<readonly string[]> {
+  const { lab } = cluster;
+  const client = (script: string) => must(lab.client.enter(["sh", "-c", script]));
+  const reach = (host: string) =>
+    until(`${host} is active`, EVENTUALLY, () => placement(cluster, [ADDRESS]) === host);
+  const routes = () =>
+    Promise.all(
+      lab.nodes.map(async (node) =>
+        (await node.shell("ip -4 route show table all")).split("\n")
+          .filter((line) => !line.includes("proto kernel"))
+          .map((line) => line.replace(/ (proto|scope) \S+/g, "").trim()).sort().join("\n")
+      ),
+    );
+  await inject(cluster, { kind: "start", host: 2 });
+  await reach("n2");
+  const joined = labNow();
+  await inject(cluster, { kind: "start", host: 1 });
+  await pause(DELAY / 2);
+  const before = await routes();
+  await reach("n1");
+  assertGreater(labNow() - joined, DELAY, "the failback was not delayed");
+
+  // The first series of gratuitous ARP has ended, and the next periodic one is a minute away.
+  await pause(DELAY / 2 + 500);
+  await client(`ip neighbor replace ${ADDRESS} dev eth0 lladdr 02:00:00:00:00:01 nud stale`);
+  const isCorrected = async () =>
+    !(await client(`ip neighbor show ${ADDRESS}`)).includes(":00:01 ");
+  await until("the delayed gratuitous ARP arrives", 3 * DELAY, isCorrected);
+  return [...before, ...await routes()];
+}
+
+scenario("hb delays the failback and gratuitous ARP, and moves routes, like keepalived", {
+  needs: { keepalived: "keepalived" },
+  rootOnly: true,
+}, async (lab) => {
+  const files = [150, 100].map(delayedFile);
+  const reference = await Lab.open({ hb: HB, nodes: 2 });
+  try {
+    const clusters = [
+      await keepalivedCluster(reference, { files }),
+      await hbCluster(lab, { files }),
+    ];
+    const [expected, actual] = await Promise.all(clusters.map(observeFailback));
+    assertEquals(actual, expected);
+    assertEquals(actual?.map((routes) => routes.includes("10.1.0.0/16")), [
+      false,
+      true,
+      true,
+      false,
+    ]);
+  } finally {
+    await reference.close();
+  }
+});

@@ -35,9 +35,14 @@ onBareHosts("hb setup creates a cluster, and hb node changes its members", async
       cd /etc/firewalld/zones
       echo '<zone><service name="ssh"/></zone>' >public.xml
       echo '<zone><service name="ssh"/><interface name="ens192"/></zone>' >internal.xml
+      echo '<zone target="ACCEPT"><source address="${
+      labAddress(host === n1 ? 2 : 1)
+    }"/></zone>' >trusted.xml
       firewall-cmd --reload`);
   }));
-  await n2.shell("systemctl enable --now nginx");
+  await n2.shell(`mkdir /etc/systemd/system/nginx.service.d; cd /etc/systemd/system/nginx.service.d
+    printf '[Service]\\nExecStop=\\nKillSignal=SIGQUIT\\nTimeoutStopSec=90\\n' >graceful.conf
+    systemctl daemon-reload; systemctl enable --now nginx`);
 
   console.log("a refusal changes nothing");
   const bare = await fingerprints();
@@ -50,6 +55,9 @@ onBareHosts("hb setup creates a cluster, and hb node changes its members", async
     /n2: the systemd unit absent is missing/,
   );
   await lab.runOnClient("echo 0 >/proc/sys/net/ipv4/icmp_echo_ignore_all");
+  await n2.shell("hostname dhcp-17");
+  await expect(hb(n1, `setup n1 n2 ${WEB} --yes`), 1, /the host name dhcp-17 is not static/);
+  await n2.shell("hostname n2");
   assertEquals(await fingerprints(), bare);
 
   console.log("a full disk interrupts the set-up before any service stops");
@@ -66,6 +74,7 @@ onBareHosts("hb setup creates a cluster, and hb node changes its members", async
     0,
     /returns status 200 to a request from n[12]/,
     /Split-brain protection/,
+    /n2: set KillSignal=SIGTERM .* nginx.service waits up to/,
   );
   assertMatch(await page(), /^n[12]\n$/);
   assertEquals(await n1.shell(`cat ${PROMPTS}; find /tmp -name 'hb-ssh-*'`), "\n");
@@ -74,6 +83,7 @@ onBareHosts("hb setup creates a cluster, and hb node changes its members", async
     `root 600\n${keys}`,
   );
   await n2.shell("systemctl is-enabled hb && ! systemctl is-enabled nginx");
+  assertEquals(await n2.shell("systemctl show -P KillSignal nginx"), "15\n");
   assertMatch(await n2.shell("cat /etc/firewalld/zones/internal.xml"), /"694".*"80"|"80".*"694"/s);
   assertStringIncludes(
     await n3.shell("cat /etc/hb/cluster.toml"),

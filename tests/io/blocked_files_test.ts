@@ -5,10 +5,12 @@ import { verifyPrograms } from "../../src/io/readiness/verify.ts";
 import { dummy } from "../agent/executor_rig.ts";
 import { replaced } from "./replaced.ts";
 
+const NOT_ISOLATED = { wrap: (command: readonly string[]) => Promise.resolve(command) };
+
 const host = { fileExists: () => true, commandPath: () => null };
 const CHECKS: Readonly<Record<string, () => Promise<unknown>>> = {
   "a tracked file": () => checkFile("/nfs/value", 0),
-  "readiness": () => verifyPrograms([dummy("a")], host, new AbortController().signal),
+  "readiness": () => verifyPrograms([dummy("a")], host, NOT_ISOLATED, new AbortController().signal),
 };
 
 for (const [name, check] of Object.entries(CHECKS)) {

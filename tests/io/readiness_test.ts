@@ -1,6 +1,7 @@
 /** Readiness verification against real files and programs. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { hostFacts } from "../../src/io/facts/host.ts";
+import { PrivateRun } from "../../src/io/readiness/private_run.ts";
 import { ReadinessVerifier } from "../../src/io/readiness/verifier.ts";
 import { verifyInterfaces, verifyPrograms } from "../../src/io/readiness/verify.ts";
 import { nodeName } from "../../src/model/mod.ts";
@@ -34,7 +35,12 @@ async function verdict(properties: string, ...lines: readonly string[]): Promise
     const commandPath = (name: string): string | null =>
       name === "systemctl" ? systemctl : host.commandPath(name);
     const { signal } = new AbortController();
-    const findings = await verifyPrograms(config.resources, { ...host, commandPath }, signal);
+    const findings = await verifyPrograms(
+      config.resources,
+      { ...host, commandPath },
+      new PrivateRun(() => {}),
+      signal,
+    );
     const result = classify(findings.filter((one) => one.resource === "app"), config, new Set());
     return Object.entries(result)
       .flatMap(([kind, reasons]) => Object.values(reasons).map((reason) => `${kind}: ${reason}`))
@@ -103,6 +109,7 @@ Deno.test("readiness is due at startup and every minute until the shutdown", () 
   const verifier = new ReadinessVerifier(
     nodeName("n1"),
     () => hostFacts("/nonexistent"),
+    new PrivateRun(() => {}),
     ({ kind }) => inputs.push(kind),
   );
   verifier.start();
