@@ -11,7 +11,7 @@ const options = parseArgs(Deno.args, {
   unknown: (argument) =>
     giveUp(`Invalid argument: ${argument}\nUsage: deno task build [--target=ARCHITECTURE]`),
 });
-const target = targetNamed(options.target as string | undefined);
+const target = targetNamed(options.target);
 const name = `hb${suffixOf(target)}`;
 const binary = `${ROOT}/dist/${name}`;
 

@@ -20,11 +20,11 @@ const given = parseArgs(Deno.args, {
   string: ["release", "target"],
   unknown: (argument) => FORMATS.some(({ name }) => name === argument) || refuse(argument),
 });
-const releaseText = String(given.release ?? 1);
+const releaseText = given.release ?? "1";
 const release = /^[1-9]\d{0,14}$/.test(releaseText)
   ? Number(releaseText)
   : refuse(`--release=${releaseText}`);
-const target = targetNamed(given.target as string | undefined);
+const target = targetNamed(given.target);
 const named = FORMATS.filter(({ name }) => Deno.args.includes(name));
 const formats = named.length > 0 ? named : FORMATS;
 for (const { name, tool, from } of formats) {

@@ -4,7 +4,7 @@
  *
  *     deno test -A tests/e2e/keepalived_differential_test.ts -- --seeds=1-12
  */
-import { assert, assertEquals, assertGreater } from "@std/assert";
+import { assert, assertEquals, assertLess } from "@std/assert";
 import { must } from "../../src/lab/command.ts";
 import { Lab, type LabNode, labNow, pause, until } from "../../src/lab/mod.ts";
 import {
@@ -220,7 +220,7 @@ async function observeFailback(cluster: Cluster): Promise<readonly string[]> {
   await pause(DELAY / 2);
   const before = await routes();
   await reach("n1");
-  assertGreater(labNow() - joined, DELAY, "the failback was not delayed");
+  assertLess(DELAY, labNow() - joined, "the failback was not delayed");
 
   // The first series of gratuitous ARP has ended, and the next periodic one is a minute away.
   await pause(DELAY / 2 + 500);

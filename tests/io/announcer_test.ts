@@ -35,7 +35,11 @@ Deno.test("periodic announcements are sent only while the engine allows them", a
   let told = 0;
   const address = addressOf(() => told += 1);
   let [queries, isAllowed] = [0, false];
-  announcer.found(address, { interval: 5, isAllowed: () => ++queries > 0 && isAllowed });
+  announcer.found(address, {
+    interval: 5,
+    delay: Infinity,
+    isAllowed: () => ++queries > 0 && isAllowed,
+  });
   await eventually(() => queries > 2);
   assertEquals(told, 0);
   isAllowed = true;
@@ -47,7 +51,7 @@ Deno.test("an address is announced again once its card is connected again, or ha
   const announcer = new Announcer();
   let told = 0;
   const address = addressOf(() => told += 1);
-  const refresh = { interval: Infinity, isAllowed: () => true };
+  const refresh = { interval: Infinity, delay: Infinity, isAllowed: () => true };
   let [place, isHeld] = [CARD, true];
   const after = async (card: Partial<Interface>) => {
     // No earlier repeat may add to the count.

@@ -30,7 +30,7 @@ Deno.test("the question goes to the address's own group, from nobody", () => {
 });
 
 Deno.test("an announcement tells all nodes, and overrides what they knew", () => {
-  const [frame] = neighbourAnnouncement(ADDRESS, MAC);
+  const [frame] = neighbourAnnouncement(ADDRESS, MAC, false);
   assertEquals(
     hex(frame!),
     "333300000001" + "02fc00000001" + "86dd" + "60000000" + "0020" + "3a" + "ff" +
@@ -42,7 +42,7 @@ Deno.test("an announcement tells all nodes, and overrides what they knew", () =>
 });
 
 Deno.test("who has an address is read from what its holder says, of that address alone", () => {
-  const [frame] = neighbourAnnouncement(ADDRESS, MAC);
+  const [frame] = neighbourAnnouncement(ADDRESS, MAC, false);
   assertEquals(advertiserIn(frame!, ADDRESS), "02:fc:00:00:00:01");
   assertEquals(advertiserIn(frame!, parseIpv6("fd00::1")!), null);
   assertEquals(advertiserIn(neighbourQuestion(ADDRESS, 1, MAC).probe, ADDRESS), null);

@@ -1,11 +1,11 @@
 /** Explains why other hosts may be unable to reach a TCP port of this host. */
 import {
+  clientZones,
   closedScopes,
   commandLine,
   type Firewall,
   type InterfaceFacts,
   portOptions,
-  zoneOf,
 } from "../../config/mod.ts";
 import type { CheckEndpoint, NodeName, Result } from "../../model/mod.ts";
 
@@ -25,14 +25,20 @@ export function firewallAdvice(
   }
   if (firewall === null) return `firewalld is not running on ${node}. ${otherCauses}`;
   if (!firewall.ok) return `Cannot check the firewall on ${node}: ${firewall.problem}`;
-  const zone = zoneOf(firewall.value, { interface: place.name, port }, place.addresses);
-  const where = `in firewalld zone ${zone}`;
-  const closed = closedScopes(firewall.value, { zone, port });
-  if (!closed.includes("runtime")) {
+  const subnet = place.addresses.find((one) => one.startsWith(`${host}/`)) ?? host;
+  const zones = clientZones(firewall.value, place.name, subnet);
+  const zone = zones.findLast((zone) =>
+    closedScopes(firewall.value, { zone, port }).includes("runtime")
+  );
+  if (zone === undefined) {
+    const where = `in firewalld zone ${zones.join(" and ")}`;
     return `Port ${port}/tcp has an accept rule ${where} on ${node}. ${otherCauses}`;
   }
+  const closed = closedScopes(firewall.value, { zone, port });
   const commands = closed.map((scope) =>
     commandLine(scope, ...portOptions("add", { zone, port }, "tcp")).join(" ")
   );
-  return `Port ${port}/tcp is closed ${where}. On ${node}, run: ${commands.join(" && ")}`;
+  return `Port ${port}/tcp is closed in firewalld zone ${zone}. On ${node}, run: ${
+    commands.join(" && ")
+  }`;
 }
