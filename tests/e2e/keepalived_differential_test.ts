@@ -174,6 +174,7 @@ for (const seed of requested.length > 0 ? requested : RECORDED.keys()) {
 }
 
 const DELAY = 5000;
+const WRONG_MAC = "02:00:00:00:00:99";
 
 const delayedFile = (priority: number): string =>
   `global_defs {
@@ -203,8 +204,9 @@ vrrp_instance VI {
 async function observeFailback(cluster: Cluster): Promise<readonly string[]> {
   const { lab } = cluster;
   const client = (script: string) => must(lab.client.enter(["sh", "-c", script]));
+  const log = () => lab.node(1).lastWords();
   const reach = (host: string) =>
-    until(`${host} is active`, EVENTUALLY, () => placement(cluster, [ADDRESS]) === host);
+    until(`${host} is active`, EVENTUALLY, () => placement(cluster, [ADDRESS]) === host, log);
   const routes = () =>
     Promise.all(
       lab.nodes.map(async (node) =>
@@ -224,10 +226,10 @@ async function observeFailback(cluster: Cluster): Promise<readonly string[]> {
 
   // The first series of gratuitous ARP has ended, and the next periodic one is a minute away.
   await pause(DELAY / 2 + 500);
-  await client(`ip neighbor replace ${ADDRESS} dev eth0 lladdr 02:00:00:00:00:01 nud stale`);
+  await client(`ip neighbor replace ${ADDRESS} dev eth0 lladdr ${WRONG_MAC} nud stale`);
   const isCorrected = async () =>
-    !(await client(`ip neighbor show ${ADDRESS}`)).includes(":00:01 ");
-  await until("the delayed gratuitous ARP arrives", 3 * DELAY, isCorrected);
+    !(await client(`ip neighbor show ${ADDRESS}`)).includes(WRONG_MAC);
+  await until("the delayed gratuitous ARP arrives", 3 * DELAY, isCorrected, log);
   return [...before, ...await routes()];
 }
 
