@@ -3,7 +3,7 @@
  * cluster with a native node. It needs the Debian packages qemu-user and libgcc-s1-arm64-cross.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { must } from "../../src/lab/command.ts";
+import { must, run } from "../../src/lab/command.ts";
 import { clusterFile, labNow, until } from "../../src/lab/mod.ts";
 import { bundleDirectory, RUNTIME_FLAGS } from "../../tools/executable.ts";
 import { ROOT } from "../../tools/suite.ts";
@@ -46,7 +46,7 @@ scenario("an aarch64 node serves, notices a service's exit, and takes over", {
   await allSee(lab, "n1", SLOWLY);
 
   console.log("nginx exits, which only its pidfd can reveal before the next monitor");
-  const descriptors = () => must(["ls", "-l", `/proc/${arm.daemon.pid}/fd`]);
+  const descriptors = async () => (await run(["ls", "-l", `/proc/${arm.daemon.pid}/fd`])).output;
   await until("hb has a pidfd", SLOWLY, async () => (await descriptors()).includes("pidfd"));
   const killed = arm.processes("nginx");
   arm.killService();
