@@ -62,7 +62,12 @@ onBareHosts("hb setup creates a cluster, and hb node changes its members", async
 
   console.log("a full disk interrupts the set-up before any service stops");
   await n3.shell("mount -t tmpfs -o size=1m tmpfs /usr/local/bin");
-  await expect(hb(n1, `setup n1 n2 --witness n3 ${WEB} --yes`), 1, /n3: .*No space left/);
+  await expect(
+    hb(n1, `setup n1 n2 --witness n3 ${WEB} --yes`),
+    1,
+    /n3: .*No space left/,
+    /n2: set KillSignal=SIGTERM .* nginx.service waits up to/,
+  );
   await n2.shell("systemctl is-active nginx && ! systemctl is-active hb");
   assertEquals(await n3.shell("ls /usr/local/bin && umount /usr/local/bin"), "");
   const keys = await n1.shell("cat /etc/hb/keys");
@@ -74,7 +79,6 @@ onBareHosts("hb setup creates a cluster, and hb node changes its members", async
     0,
     /returns status 200 to a request from n[12]/,
     /Split-brain protection/,
-    /n2: set KillSignal=SIGTERM .* nginx.service waits up to/,
   );
   assertMatch(await page(), /^n[12]\n$/);
   assertEquals(await n1.shell(`cat ${PROMPTS}; find /tmp -name 'hb-ssh-*'`), "\n");

@@ -18,12 +18,18 @@ export interface PackageManager {
 
 export const PACKAGE = "/root/package";
 
-/** The hosts run Debian, so rpm's database lacks the dependencies. */
+/** Only Debian 12's rpm has this option, and it warns without it. */
+const FORCE = "$(rpm --force-debian --version >/dev/null 2>&1 && echo --force-debian)";
+
+/**
+ * The hosts run Debian, so rpm's database lacks the dependencies. The scriptlets get no network, as
+ * with the unshare plugin of rpm 4.20.
+ */
 export const RPM: PackageManager = {
   name: "rpm",
   build: buildRpm,
-  install: `rpm --upgrade --oldpackage --nodeps --force-debian ${PACKAGE}`,
-  remove: "rpm --erase --force-debian hb",
+  install: `unshare --net rpm --upgrade --oldpackage --nodeps ${FORCE} ${PACKAGE}`,
+  remove: `rpm --erase ${FORCE} hb`,
   verify: "rpm --verify --nodeps hb",
 };
 
