@@ -94,11 +94,15 @@ const instruction = (code: number, yes: number, no: number): readonly number[] =
  */
 function sourceFilter(addresses: readonly IpAddress[]): Bytes {
   const jump = (distance: number) => instruction(INET_DIAG_BC_JMP, 4, distance);
-  return Uint8Array.from(addresses.reduce((rest, address) => {
+  const parts = [jump(8)];
+  let remaining = 4;
+  for (const address of addresses) {
     const bytes = bytesOf(address);
     const family = typeof address === "number" ? AF_INET : AF_INET6;
     const condition = [family, 8 * bytes.length, 0, 0, ...ANY_PORT, ...bytes];
     const test = instruction(INET_DIAG_BC_S_COND, 4 + condition.length, 8 + condition.length);
-    return [...test, ...condition, ...jump(4 + rest.length), ...rest];
-  }, jump(8)));
+    parts.unshift([...test, ...condition, ...jump(4 + remaining)]);
+    remaining += 8 + condition.length;
+  }
+  return Uint8Array.from(parts.flat());
 }
