@@ -59,8 +59,11 @@ Deno.test("the built-in agent explains its parameters", async () => {
     "interface",
     "interfaces",
     "garp_refresh",
+    "garp_delay",
+    "routes",
     "preferred_lft",
     "conflict",
+    "reset_connections",
     "label",
     "source",
   ]);

@@ -211,7 +211,8 @@ Deno.test("fence agents, a watchdog and the arbiter's files that this host needs
     "26:10: warning: Panic command missing, so this host cannot fence itself: cannot find " +
     "/usr/local/sbin/end; copy it to this host, or correct the name",
     "29:9: warning: Fence device ipmi cannot be used on this host: cannot find " +
-    "fence_ipmilan; install fence-agents, or correct the name",
+    "fence_ipmilan; correct the name, or install it (RHEL, with the High Availability Add-On: " +
+    "dnf install /usr/sbin/fence_ipmilan; Debian: apt install fence-agents)",
     "35:9: warning: Fence device glue cannot be used on this host: cannot find " +
     "/usr/lib/stonith/plugins/external/ipmi; install cluster-glue, or correct the name",
     "39:9: warning: Fence device switch cannot be used on this host: cannot find power; " +
