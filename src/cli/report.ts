@@ -1,5 +1,5 @@
 /** `hb report`: all that somebody needs who is to find out what was wrong, in one archive. */
-import { parseConfig } from "../config/mod.ts";
+import { parseConfig, redactConfig } from "../config/mod.ts";
 import {
   type ClusterConfig,
   type Lines,
@@ -11,7 +11,7 @@ import {
 import { count, renderText } from "../status/mod.ts";
 import { askAgents } from "./ask_agents.ts";
 import { type Command, type Commands, CONFIG_FILE, type Given, passOn } from "./command.ts";
-import { blottedConfig, configLines } from "./config.ts";
+import { configLines } from "./config.ts";
 import { configInForce } from "./config_file.ts";
 import { askText, readStatus, SOCKET } from "./daemon.ts";
 import { formatMoment, readEvents, STATE_DIR } from "./event_file.ts";
@@ -84,7 +84,7 @@ export const report: Command = {
       if (each === null) continue;
       const agents = await askAgents(each, self, world.hostFacts(each.keysFile), world);
       secrets.push(...await knownSecrets(each, agents, world));
-      const redacted = withoutArguments(blottedConfig(each, agents)).config;
+      const redacted = withoutArguments(redactConfig(each, agents)).config;
       files.set(`config/${name}.toml`, configLines(redacted).join("\n"));
     }
     for (const [name, facts] of await hostFiles(world)) files.set(`host/${name}`, facts);

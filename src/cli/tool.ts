@@ -9,7 +9,7 @@ import {
   TOOL_NAMES,
   type ToolWorld,
 } from "../legacy_commands/mod.ts";
-import { ok, refuse, type Result } from "../model/mod.ts";
+import { nodeName, ok, refuse, type Result } from "../model/mod.ts";
 import type { Command, Commands, Given } from "./command.ts";
 import { ask, askConfig, askStatus, type Failure } from "./daemon.ts";
 import { ExitCode, misused } from "./exit_code.ts";
@@ -117,6 +117,10 @@ const toolWorld = (given: Given, world: World, commands: Commands): ToolWorld =>
   // A terminal. Who wants no colours has what is printed once.
   watched: world.colour,
   clock: world,
+  describeAgents: async (config) => {
+    const { askAgents } = await import("./ask_agents.ts");
+    return askAgents(config, nodeName(world.hostname()), world.hostFacts(config.keysFile), world);
+  },
   host: {
     readFile: world.readFile,
     writeFile: (path, text) => world.writeBytes(path, new TextEncoder().encode(text)),

@@ -12,6 +12,7 @@
  * - `promises/`: the split-brain guarantees of a configuration, for each kind of fault.
  * - `check/`: conflicts between keys, and the risks of a valid file.
  * - `host/`: checks a configuration against the local host.
+ * - `secrets/`: redacts the values that the schema marks as sensitive.
  * - `change/`: edits the file, and compares two valid configurations.
  *
  * Invariants
@@ -61,6 +62,7 @@ export {
   holdersIn,
   promisesOf,
 } from "./promises/promises.ts";
+export { redactConfig } from "./secrets/redact_config.ts";
 export { printConfig } from "./print.ts";
 export { configReference, type KeyReference, type TableReference } from "./reference.ts";
 export { printRule } from "./rule/print_rule.ts";

@@ -1,5 +1,5 @@
 /** The interface of a tool: its world, its call, its outcome. */
-import { type ConfigEdit, parseConfig, type ParsedConfig } from "../config/mod.ts";
+import { type AgentsSay, type ConfigEdit, parseConfig, type ParsedConfig } from "../config/mod.ts";
 import type { PcsAgents } from "../convert/mod.ts";
 import type { ClusterConfig, Lines, Millis, Result } from "../model/mod.ts";
 import { type StatusDocument, withoutQuorum } from "../status/mod.ts";
@@ -23,6 +23,8 @@ export interface ToolWorld {
   readonly watched: boolean;
   /** Absent inside the daemon. */
   readonly host?: PcsHost;
+  /** Reads the meta-data of the configured agents. Absent inside the daemon. */
+  readonly describeAgents?: (config: ClusterConfig) => Promise<AgentsSay>;
   /** Absent inside the daemon. */
   readonly clock?: {
     readonly now: () => Millis;

@@ -41,11 +41,13 @@ const OPTION = /(?<![\w-])(?:([\w-]+)=|([\w-]*--[\w-]+)\s+)("[^"]*"|'[^']*'|[^\s
 
 /** `//user:SECRET@host`, `username=x,password=SECRET` as of mounts, `--password SECRET`. */
 function secretsWithin(value: string): readonly string[] {
-  const inAddress = /:\/\/[^\s/:@]*:([^\s/@]+)@/.exec(value)?.[1];
+  const inUrls = [...value.matchAll(/:\/\/[^\s/:@]*:([^\s/@]+)@/g)].map(([, secret = ""]) =>
+    secret
+  );
   const options = [...value.matchAll(OPTION)]
     .filter(([, name, option = ""]) => isSecretName(name ?? option))
     .map(([, , , secret = ""]) => secret.replace(/^(["'])(.*)\1$/, "$2"));
-  return [...inAddress === undefined ? [] : [inAddress], ...options];
+  return [...inUrls, ...options];
 }
 
 /** The secret itself, each of its lines, and both as escaped in a URL, in JSON and in a shell trace. */
@@ -60,11 +62,12 @@ const writtenWays = (secret: string): readonly string[] => {
   ]);
 };
 
-const BLOT = "****";
+/** Replaces a secret in all output. */
+export const REDACTED = "****";
 
 /** The text without the secrets. @param cut a secret at an edge of the text may have been cut in two. */
 export function blotted(text: string, secrets: readonly string[], cut = false): string {
-  const whole = secrets.reduce((rest, secret) => rest.replaceAll(secret, BLOT), text);
+  const whole = secrets.reduce((rest, secret) => rest.replaceAll(secret, REDACTED), text);
   return cut ? withoutEdges(whole, secrets) : whole;
 }
 
@@ -78,8 +81,8 @@ function withoutEdges(text: string, secrets: readonly string[]): string {
   const rest = inside.slice(start);
   const end = Math.max(0, ...secrets.map((secret) => endAtStart(rest, secret)));
   return [
-    start === 0 ? text.slice(0, broken) : BLOT,
-    end === 0 ? rest : `${rest.slice(0, -end)}${BLOT}`,
+    start === 0 ? text.slice(0, broken) : REDACTED,
+    end === 0 ? rest : `${rest.slice(0, -end)}${REDACTED}`,
   ].join("");
 }
 

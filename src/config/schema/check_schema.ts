@@ -9,6 +9,7 @@ import {
   optional,
   type Reader,
   record,
+  sensitive,
   table,
   writeTable,
   writtenBy,
@@ -39,16 +40,22 @@ const bodyText = text(
 );
 
 export const CHECK = {
-  http: optional(
-    formed(webhook, { example: "http://127.0.0.1/" }),
-    null,
-    "The URL for a GET request. hb uses no proxy and does not follow redirects.",
+  http: sensitive(
+    "url",
+    optional(
+      formed(webhook, { example: "http://127.0.0.1/" }),
+      null,
+      "The URL for a GET request. hb uses no proxy and does not follow redirects.",
+    ),
   ),
   tcp: optional(hostAndPort, null, "The check passes if this port accepts a connection."),
-  command: optional(
-    list(formed(commandWord, { example: "/usr/bin/pg_isready" })),
-    null,
-    "A program and its arguments, run without a shell. The check passes on exit status 0.",
+  command: sensitive(
+    "command",
+    optional(
+      list(formed(commandWord, { example: "/usr/bin/pg_isready" })),
+      null,
+      "A program and its arguments, run without a shell. The check passes on exit status 0.",
+    ),
   ),
   user: optional(userName, null, "The command runs as this user.", "root"),
   status: optional(statusCodes, null, "The expected HTTP status.", "200 to 399"),
@@ -59,13 +66,17 @@ export const CHECK = {
     "The name for the Host header and for verifying the server's certificate.",
     "the URL's host",
   ),
-  headers: optional(
-    record(
-      headerValue,
-      (key) => /^host$/i.test(key) ? 'use the check\'s key host = "NAME"' : explainHeaderName(key),
+  headers: sensitive(
+    "secret",
+    optional(
+      record(
+        headerValue,
+        (key) =>
+          /^host$/i.test(key) ? 'use the check\'s key host = "NAME"' : explainHeaderName(key),
+      ),
+      null,
+      "Additional HTTP request headers. hb treats their values as secrets.",
     ),
-    null,
-    "Additional HTTP request headers. hb treats their values as secrets.",
   ),
   ca_file: optional(
     path,

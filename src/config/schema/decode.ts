@@ -63,7 +63,26 @@ export interface Field<Value> {
   readonly about: string;
   /** What holds where the key is absent and its default follows from other keys. */
   readonly otherwise?: string;
+  /** Present if the value can contain a secret. */
+  readonly mark?: Sensitivity;
 }
+
+/**
+ * The part of a value that is redacted. In a table, the mark applies to each entry.
+ *
+ * - `secret`: the whole value.
+ * - `params`: the whole value if its name denotes a secret, otherwise as for `command`.
+ * - `command`: passwords in options and URLs.
+ * - `agent`: as for `command`, in the arguments of a Heartbeat script.
+ * - `url`: the query.
+ * - `webhook`: the path and query of an HTTP URL, otherwise as for `command`.
+ */
+export type Sensitivity = "secret" | "params" | "command" | "agent" | "url" | "webhook";
+
+export const sensitive = <Value>(mark: Sensitivity, field: Field<Value>): Field<Value> => ({
+  ...field,
+  mark,
+});
 
 // deno-lint-ignore no-explicit-any -- a schema's fields have types of their own
 export type Schema = Readonly<Record<string, Field<any>>>;

@@ -9,6 +9,7 @@ import {
   type Reader,
   record,
   required,
+  sensitive,
   writtenBy,
 } from "./decode.ts";
 import {
@@ -60,11 +61,14 @@ export const FENCING = {
     "for two nodes without an arbiter, the greater of deadtime / 5 and twice keepalive; " +
       "otherwise 0s",
   ),
-  panic: optional(
-    panic,
-    NO_FENCING.panic,
-    'Selects how a node fences itself. "reboot" resets the host immediately, "off" powers it ' +
-      "off, and a list runs that command.",
+  panic: sensitive(
+    "command",
+    optional(
+      panic,
+      NO_FENCING.panic,
+      'Selects how a node fences itself. "reboot" resets the host immediately, "off" powers it ' +
+        "off, and a list runs that command.",
+    ),
   ),
 };
 
@@ -104,16 +108,22 @@ export const FENCE = {
       `waits for \`hb fence confirm\`. "watchdog" waits until the lost node's [watchdog] must ` +
       "have reset it.",
   ),
-  command: optional(
-    list(commandWord),
-    null,
-    'The program and arguments for agent = "command". hb passes it the action and the ' +
-      "target node.",
+  command: sensitive(
+    "command",
+    optional(
+      list(commandWord),
+      null,
+      'The program and arguments for agent = "command". hb passes it the action and the ' +
+        "target node.",
+    ),
   ),
-  params: optionalRecord(
-    param,
-    paramName,
-    "The fence agent's parameters. To list them, run e.g. `fence_ipmilan -o metadata`.",
+  params: sensitive(
+    "params",
+    optionalRecord(
+      param,
+      paramName,
+      "The fence agent's parameters. To list them, run e.g. `fence_ipmilan -o metadata`.",
+    ),
   ),
   nodes: optional(
     fencedNodes,

@@ -1,7 +1,7 @@
 /** The keys of [[notify]]. */
 import { NOTIFY_STATES } from "../../model/mod.ts";
 import { commandWord, explainName, name, nodeNamed } from "./cluster_values.ts";
-import { formed, list, optional, record, required } from "./decode.ts";
+import { formed, list, optional, record, required, sensitive } from "./decode.ts";
 import { userName } from "./outside_values.ts";
 import { boolean, choice, time, whole } from "./values.ts";
 
@@ -17,10 +17,13 @@ export const NOTIFY = {
     'The states that trigger the script. "MASTER": the node runs the resource. "BACKUP": it ' +
       'does not. "FAULT": a failure or a location rule prevents it. "STOP": hb is shutting down.',
   ),
-  command: required(
-    list(commandWord),
-    'command = ["/usr/local/bin/on-failover"]',
-    "The program and its arguments. hb does not pass them through a shell.",
+  command: sensitive(
+    "command",
+    required(
+      list(commandWord),
+      'command = ["/usr/local/bin/on-failover"]',
+      "The program and its arguments. hb does not pass them through a shell.",
+    ),
   ),
   append_state: optional(
     boolean,

@@ -1,6 +1,6 @@
 /** The keys of [arbiter], [[ping]], [[alert]], [[run]] and [compat]: things outside of the cluster. */
 import { ALERT_KINDS } from "../../model/mod.ts";
-import { type Decoded, formed, list, optional, record, required } from "./decode.ts";
+import { type Decoded, formed, list, optional, record, required, sensitive } from "./decode.ts";
 import { boolean, choice, text, time } from "./values.ts";
 import { commandWord, endpoint, hostAddress, name, path } from "./cluster_values.ts";
 import {
@@ -118,21 +118,30 @@ export const ALERT = {
     null,
     "A program to run for each event. Pacemaker alert agents work unchanged.",
   ),
-  webhook: optional(webhook, null, "A URL that receives each event as JSON in a POST request."),
-  headers: optional(
-    record(headerValue, explainHeaderName),
-    {},
-    "Additional HTTP headers for the webhook. hb treats their values as secrets.",
+  webhook: sensitive(
+    "webhook",
+    optional(webhook, null, "A URL that receives each event as JSON in a POST request."),
+  ),
+  headers: sensitive(
+    "secret",
+    optional(
+      record(headerValue, explainHeaderName),
+      {},
+      "Additional HTTP headers for the webhook. hb treats their values as secrets.",
+    ),
   ),
   mail: optional(
     list(mailAddress),
     null,
     "The email addresses to notify through the local sendmail.",
   ),
-  recipients: optional(
-    list(word),
-    [],
-    "hb runs the command once for each recipient, or just once if the list is empty.",
+  recipients: sensitive(
+    "webhook",
+    optional(
+      list(word),
+      [],
+      "hb runs the command once for each recipient, or just once if the list is empty.",
+    ),
   ),
   on: optional(
     list(choice([...ALERT_KINDS])),
@@ -151,10 +160,13 @@ export const RUN = {
     "The program's name in the status and the log.",
     "the program's file name",
   ),
-  command: required(
-    list(commandWord),
-    'command = ["/usr/local/bin/watch-disk"]',
-    "The program's absolute path, followed by its arguments.",
+  command: sensitive(
+    "command",
+    required(
+      list(commandWord),
+      'command = ["/usr/local/bin/watch-disk"]',
+      "The program's absolute path, followed by its arguments.",
+    ),
   ),
   user: required(
     userName,
@@ -185,11 +197,14 @@ export const COMPAT = {
     false,
     "Set to true if the peer's ha.cf has `auto_failback legacy` or no auto_failback directive.",
   ),
-  lines: optional(
-    formed(record(line, () => null), { example: { web: "IPaddr::10.0.0.1/24/eth0" } }),
-    {},
-    "Maps a group to the first resource on its haresources line. Needed only if that entry " +
-      "differs from the one that hb generates.",
+  lines: sensitive(
+    "agent",
+    optional(
+      formed(record(line, () => null), { example: { web: "IPaddr::10.0.0.1/24/eth0" } }),
+      {},
+      "Maps a group to the first resource on its haresources line. Needed only if that entry " +
+        "differs from the one that hb generates.",
+    ),
   ),
 };
 

@@ -7,6 +7,7 @@ import {
   optional,
   optionalRecord,
   required,
+  sensitive,
   table,
   tables,
   withDefaults,
@@ -318,18 +319,24 @@ const OPERATION = {
 };
 
 const SETTINGS = {
-  agent: optional(
-    formed(agent, { example: "ocf:heartbeat:pgsql" }),
-    null,
-    "The resource agent. hb:vip is the built-in virtual IP. The other forms run a systemd " +
-      "unit, an init script, an OCF agent or a Heartbeat resource script. `hb agent list` " +
-      "shows the installed agents.",
-    "inherited from the template; required otherwise",
+  agent: sensitive(
+    "agent",
+    optional(
+      formed(agent, { example: "ocf:heartbeat:pgsql" }),
+      null,
+      "The resource agent. hb:vip is the built-in virtual IP. The other forms run a systemd " +
+        "unit, an init script, an OCF agent or a Heartbeat resource script. `hb agent list` " +
+        "shows the installed agents.",
+      "inherited from the template; required otherwise",
+    ),
   ),
-  params: optionalRecord(
-    param,
-    paramName,
-    "The agent's parameters. To list them, run `hb agent meta AGENT`.",
+  params: sensitive(
+    "params",
+    optionalRecord(
+      param,
+      paramName,
+      "The agent's parameters. To list them, run `hb agent meta AGENT`.",
+    ),
   ),
   prefer: PREFER,
   monitor: optional(
@@ -338,11 +345,14 @@ const SETTINGS = {
     'The interval between monitors of the resource. "off" disables them.',
     "monitor in [defaults]",
   ),
-  preflight: optional(
-    formed(list(commandWord), { example: ["nginx", "-t"] }),
-    null,
-    "A command that tests whether a node could start the resource. Each node runs it as root " +
-      "every minute. If it fails, hb warns and refuses planned moves to that node.",
+  preflight: sensitive(
+    "command",
+    optional(
+      formed(list(commandWord), { example: ["nginx", "-t"] }),
+      null,
+      "A command that tests whether a node could start the resource. Each node runs it as root " +
+        "every minute. If it fails, hb warns and refuses planned moves to that node.",
+    ),
   ),
   check: optional(
     healthCheck,
