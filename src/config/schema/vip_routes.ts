@@ -24,9 +24,10 @@ export interface VipRoute {
 
 export function parseRoutes(text = ""): Result<readonly VipRoute[], string> {
   const routes: VipRoute[] = [];
-  for (const line of text.split(/[,\n]/).map((one) => one.trim()).filter(Boolean)) {
+  const lines = text.split(/[,\n]/).map((one) => one.trim()).filter(Boolean);
+  for (const line of lines) {
     const route = parseRoute(line);
-    if (!route.ok) return refuse(`${line}: ${route.problem}`);
+    if (!route.ok) return lines.length === 1 ? route : refuse(`${line}: ${route.problem}`);
     routes.push(route.value);
   }
   return ok(routes);

@@ -66,7 +66,7 @@ function routesOf({ routes }: Instance, judge: Judge): string | null {
     );
     const parsed = parseRoutes(text);
     if (parsed.ok) judge.cite([entry]);
-    else judge.left(entry, `cannot convert the route ${parsed.problem}`);
+    else judge.left(entry, `cannot convert this route: ${parsed.problem}`);
     return parsed.ok ? text : [];
   });
   return texts.join(", ") || null;
