@@ -1,6 +1,7 @@
 /** A configuration held against what the agents of the host say of themselves. */
 import { TWO_NODES } from "../cluster_config.ts";
 import { assertEquals } from "@std/assert";
+import postgresqlExample from "../../config/postgresql.toml" with { type: "text" };
 import { parseMetadata } from "../../src/agent/mod.ts";
 import { type AgentsSay, checkHost, formatProblem, parseConfig } from "../../src/config/mod.ts";
 import { nodeName, refuse } from "../../src/model/mod.ts";
@@ -80,6 +81,14 @@ Deno.test("times that the file makes shorter than the agent advises are told, ea
   ]);
   assertEquals(disk(`${GOOD}\n${monitor(20, "2m", 'timeout = "90s"')}`), []);
   assertEquals(disk(`${GOOD}\n${monitor(10, "30s")}`), []);
+});
+
+Deno.test("the short monitor intervals of postgresql.toml cause no warning", () => {
+  const pgsql = parse(`<actions><action name="promote"/><action name="demote"/>
+    <action name="notify"/><action name="monitor" depth="0" timeout="30s" interval="30s"/></actions>`);
+  const resources = postgresqlExample.slice(postgresqlExample.indexOf("[[clone]]"));
+  const problems = check(new Map([["ocf:heartbeat:pgsql", pgsql]]), resources);
+  assertEquals(problems.filter((problem) => problem.includes("recommendation")), []);
 });
 
 Deno.test("an agent that cannot be run or understood is told with the reason", () => {

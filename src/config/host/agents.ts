@@ -134,7 +134,7 @@ function checkTimes(
   const single = Object.entries(timeouts).flatMap(([action, given]) =>
     shorter(`timeout of ${action}`, given, least(of(action, 0), "timeout"))
   );
-  const recurring = monitors.flatMap(({ depth, interval, timeout }) => {
+  const recurring = monitors.flatMap(({ depth, interval, timeout, role }) => {
     const advised = of("monitor", depth);
     const given = timeout ?? timeouts.monitor ?? least(of("monitor", 0), "timeout");
     const name = depth === 0 ? "monitor" : `monitor with depth = ${depth}`;
@@ -142,7 +142,8 @@ function checkTimes(
       ...timeout === undefined && depth === 0
         ? []
         : shorter(`timeout of ${name}`, given, least(advised, "timeout")),
-      ...depth === 0 && isUsual(interval)
+      // The monitor of a role also updates the promotion scores, so a short interval is intended.
+      ...depth === 0 && (isUsual(interval) || role !== null)
         ? []
         : shorter(`interval of ${name}`, interval, least(advised, "interval")),
     ];
