@@ -12,6 +12,7 @@ import { OTHER_TERMS } from "./describe.ts";
 import { warnOfExternalChecks } from "./external_checks.ts";
 import { warnOfFailover } from "./failover.ts";
 import { isUnreachable, uncleanBecause } from "./fence_state.ts";
+import { warnOfFormerPrimaries } from "./former_primaries.ts";
 import { warnOfCertificates } from "./certificates.ts";
 import { warnOfHealthChecks } from "./health_checks.ts";
 import { warnOfPrograms } from "./programs.ts";
@@ -56,6 +57,7 @@ export function warningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfVersions(snapshot),
     ...warnOfLinks(snapshot),
     ...warnOfReadiness(snapshot),
+    ...warnOfFormerPrimaries(snapshot),
     ...warnOfFailover(document),
     ...warnOfPrograms(document),
     ...warnOfBans(snapshot),
