@@ -17,13 +17,10 @@ import { printTrials, warnNotTried, warnOfUntried } from "./check_trials.ts";
 import type { Given, Option } from "./command.ts";
 import { commitChange, type CommitResult } from "./commit_change.ts";
 import { askConfig, askStatus, fail } from "./daemon.ts";
-import { ExitCode } from "./exit_code.ts";
+import { CHECK_OPTION, ExitCode } from "./exit_code.ts";
 import { newFenceConflicts } from "./fence_guard.ts";
 import { inSeconds } from "./format.ts";
 import type { World } from "./world.ts";
-
-/** Of `hb apply --check`: something would change. */
-const WOULD_CHANGE = 2;
 
 /** For the commands that can change the health check of a running resource. */
 export const FORCE_CHECKS: Option = {
@@ -33,10 +30,7 @@ export const FORCE_CHECKS: Option = {
 
 export const CHANGE_OPTIONS: readonly Option[] = [
   { name: "dry-run", help: "Show the changes and resulting actions without applying them" },
-  {
-    name: "check",
-    help: `Like --dry-run, but exit with status ${WOULD_CHANGE} if anything would change`,
-  },
+  CHECK_OPTION,
   ...WAITING.filter(({ name }) => name !== "no-wait"),
 ];
 
@@ -178,7 +172,7 @@ async function prepare(
     previous.config?.resources.flatMap(({ id }) => remaining.has(id) ? [] : id) ?? [];
   const prepared = { text, checks, removedResources, document: status.value };
   if (given.flags.has("check") || given.flags.has("dry-run")) {
-    const previewStatus = given.flags.has("check") ? WOULD_CHANGE : compared;
+    const previewStatus = given.flags.has("check") ? ExitCode.wouldChange : compared;
     const needsTrial = checks.length > 0 && compared === ExitCode.done;
     return needsTrial ? { ...prepared, previewStatus } : previewStatus;
   }

@@ -53,6 +53,7 @@ export const check: Command = {
   ],
   options: [
     { name: "node", value: "NODE", help: "Check this host as NODE (default: the host name)" },
+    { name: "keys", value: "FILE", help: "Check FILE in place of the configured keys file" },
     { name: "verbose", help: "Also show the guarantee for each fault, and failover times" },
     { name: "strict", help: "Treat warnings as errors" },
     {
@@ -76,9 +77,11 @@ export const check: Command = {
     const named = nodeOf(given, parsed.config, world);
     const former = named === null ? await formerName(parsed, file, world) : null;
     const node = named ?? former?.node ?? null;
-    const host = parsed.config === null || node === null
+    const config = parsed.config &&
+      { ...parsed.config, keysFile: given.values.get("keys") ?? parsed.config.keysFile };
+    const host = config === null || node === null
       ? { problems: [], agents: new Map() }
-      : await lookAtHost(parsed, parsed.config, node, world, file);
+      : await lookAtHost({ ...parsed, config }, config, node, world, file);
     const running = node === null ? [] : await checkTwoNodePeer(parsed, file, given, world);
     const problems = [...parsed.problems, ...former?.problems ?? [], ...host.problems, ...running];
     const { error: errors = [], warning: warnings = [] } = Object.groupBy(

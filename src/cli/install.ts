@@ -2,7 +2,7 @@
 import { type InstalledFile, TOOL_CLIENT_DIRECTORY } from "../io/mod.ts";
 import { BUILD } from "./build_info.ts";
 import { type Command, type Commands, CONFIG_FILE } from "./command.ts";
-import { ExitCode } from "./exit_code.ts";
+import { CHECK_OPTION, ExitCode } from "./exit_code.ts";
 import { closeFirewall, openFirewall } from "./install_firewall.ts";
 import { exists, type Job, keepOld, type Problem, remove, report } from "./install_job.ts";
 import { createLinks, removeLinks } from "./install_links.ts";
@@ -12,6 +12,7 @@ import {
   removeRedirect,
   replaceStandalone,
 } from "./install_package.ts";
+import { printManagedUnits } from "./install_units.ts";
 import { exampleAt, EXECUTABLE, PACKAGED, STANDALONE, supportFiles } from "./installed_files.ts";
 import type { World } from "./world.ts";
 
@@ -37,10 +38,12 @@ export const install: Command = {
     "Each service reads /etc/hb/NAME.toml.",
   examples: [
     { args: "--dry-run", purpose: "Preview the installation" },
+    { args: "--check", purpose: "Test whether the installation is up to date" },
     { args: "", purpose: "Install or update hb on this host" },
   ],
   options: [
     { name: "dry-run", help: "Show the changes without making them" },
+    CHECK_OPTION,
     { name: "uninstall", help: "Remove hb, but keep the configuration and state" },
     { name: "from-package", help: "Run only the steps that the package's scripts need" },
   ],
@@ -50,10 +53,12 @@ export const install: Command = {
       return ExitCode.couldNot;
     }
     const layout = await hasPackage(world) ? PACKAGED : STANDALONE;
-    const job: Job = { world, layout, isTrial: given.flags.has("dry-run"), changed: [] };
+    const isCheck = given.flags.has("check");
+    const isTrial = isCheck || given.flags.has("dry-run");
+    const job: Job = { world, layout, isTrial, changed: [], hasChanges: false };
     const run = given.flags.has("from-package") ? runForPackage : runForAdministrator;
     const problem = await run(job, commands, given.flags.has("uninstall"));
-    if (problem === null) return ExitCode.done;
+    if (problem === null) return isCheck && job.hasChanges ? ExitCode.wouldChange : ExitCode.done;
     world.complain(problem);
     return ExitCode.couldNot;
   },
@@ -73,8 +78,10 @@ async function runForPackage(job: Job, commands: Commands, isRemoval: boolean): 
   if (job.layout !== PACKAGED) return "Cannot use --from-package: the hb package is not installed";
   if (isRemoval) {
     // The package manager continues after a failure, so the firewall, which can fail, comes last.
-    return await refuseIfRunning(job) ?? await removeLinks(job) ?? await removeToolClients(job) ??
-      await removeRedirect(job) ?? await closeFirewall(job);
+    const problem = await refuseIfRunning(job) ?? await removeLinks(job) ??
+      await removeToolClients(job) ?? await removeRedirect(job) ?? await closeFirewall(job);
+    if (problem === null) await printManagedUnits(job.world);
+    return problem;
   }
   const problem = await prepareHost(job, commands);
   if (problem === null && job.changed.includes(CONFIG_FILE)) {
@@ -139,6 +146,7 @@ async function takeOut(job: Job, commands: Commands): Promise<Problem> {
   const problem = await readUnits(job);
   if (problem !== null) return problem;
   world.print(`Kept: /etc/hb, /var/lib/hb and the group ${GROUP}`);
+  await printManagedUnits(world);
   return null;
 }
 

@@ -5,17 +5,21 @@ import type { World } from "./world.ts";
 export interface Job {
   readonly world: World;
   readonly layout: Layout;
-  /** True for --dry-run. */
+  /** True for --dry-run and --check. */
   readonly isTrial: boolean;
   /** The paths that were written or removed. */
   readonly changed: string[];
+  /** Whether any step has reported a change, including a link, the group or a firewall rule. */
+  hasChanges: boolean;
 }
 
 /** The error message of a failed step, or null. */
 export type Problem = string | null;
 
-export function report({ world, isTrial }: Job, done: string, what: string): void {
-  world.print(`${isTrial ? `would be ${done}` : done}: ${what}`);
+/** Every step calls this for each change that it makes, or would make. */
+export function report(job: Job, done: string, what: string): void {
+  job.hasChanges = true;
+  job.world.print(`${job.isTrial ? `would be ${done}` : done}: ${what}`);
 }
 
 /** A path that cannot be read counts as existing. */

@@ -215,7 +215,7 @@ async function explain(name: string | undefined, world: World): Promise<number> 
 }
 
 function refuseName(name: string, world: World): number {
-  const meant = nearest(name, Object.keys(COMMANDS));
+  const meant = name === "uninstall" ? "install --uninstall" : nearest(name, Object.keys(COMMANDS));
   const question = meant === null ? "" : `; did you mean "${meant}"?`;
   world.complain([`Cannot run hb ${name}: there is no such command${question}`, "Try: hb help"]);
   return ExitCode.usage;

@@ -30,6 +30,14 @@ Deno.test("a good file is called good, with what is in it", async () => {
   assertMatch(text, /\/c\.toml: good \(2 nodes, 1 link, 1 resource; \d warnings?\)$/);
 });
 
+Deno.test("--keys checks another keys file than the configured one", async () => {
+  const text = toml(["n1", "n2"]).replace("/keys", "/not-installed");
+  const world = fakeWorld({ files: { "/c.toml": text, "/keys": KEYS, "/bad": "key-1 07\n" } });
+  assertEquals(await main(["check", "/c.toml", "--keys", "/keys"], world), 0);
+  assertEquals(await main(["check", "/c.toml", "--keys", "/bad"], world), 78);
+  assertMatch(world.printed.join("\n"), /^\/bad:1:\d+: error: /m);
+});
+
 Deno.test("a short split-brain verdict follows the warnings", async () => {
   const lines = (await check(toml(["n1", "n2", "n3"]))).text.split("\n");
   assertEquals(lines.slice(lines.findLastIndex((line) => line.includes(": warning: ")) + 1, -1), [

@@ -25,7 +25,13 @@ function host(failure: string | null = null) {
   return {
     links,
     world,
-    job: { world: withPrintableWords(world), layout: STANDALONE, isTrial: false, changed: [] },
+    job: {
+      world: withPrintableWords(world),
+      layout: STANDALONE,
+      isTrial: false,
+      changed: [],
+      hasChanges: false,
+    },
   };
 }
 

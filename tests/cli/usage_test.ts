@@ -6,6 +6,7 @@ import { fakeWorld } from "./fake_world.ts";
 Deno.test("what cannot be meant is refused with 64, a reason, and where to read more", async () => {
   const table: readonly (readonly [string, string])[] = [
     ["statsu", 'Cannot run hb statsu: there is no such command; did you mean "status"?'],
+    ["uninstall", 'did you mean "install --uninstall"?'],
     ["xyzzy", "Cannot run hb xyzzy: there is no such command\n"],
     ["help statsu", 'Cannot run hb statsu: there is no such command; did you mean "status"?'],
     ["status --jsno", "Cannot run hb status: unknown option --jsno; did you mean --json?"],

@@ -31,12 +31,21 @@ onHosts(
 
 onHosts("what an administrator had changed is kept, and what is his stays", {}, async ({ n2 }) => {
   const unit = "/etc/systemd/system/hb.service";
+  const check = async () => (await n2.hb("install", "--check")).code;
+  assertEquals(await check(), 0);
+  await n2.shell("rm /usr/sbin/crm_mon");
+  assertEquals([await check(), await check()], [2, 2]);
   await n2.shell(`echo '# mine' >>${unit}`);
   assertMatch((await n2.hb("install")).output, /hb\.service \(backup: .*hb\.service\.old\)/);
   assertMatch(await n2.shell(`cat ${unit}.old`), /# mine\n$/);
   assertEquals((await n2.run("systemd-analyze", "verify", "hb@web.service")).output, "");
 
-  await n2.shell("systemctl disable --now hb && hb install --uninstall");
+  assertEquals(await check(), 0);
+
+  assertStringIncludes(
+    await n2.shell("systemctl disable --now hb nginx && hb install --uninstall"),
+    "systemctl enable --now nginx\n",
+  );
   assertEquals(
     await n2.shell("ls /etc/hb /usr/local/bin/hb /usr/local/libexec/hb/* 2>/dev/null || true"),
     "/etc/hb:\ncluster.toml\nkeys\n",
