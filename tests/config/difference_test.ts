@@ -1,6 +1,7 @@
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
+import { isDeepStrictEqual } from "node:util";
 import { changesOf, type Difference, differenceOf } from "../../src/config/mod.ts";
 import { type ClusterConfig, SHARED_TERMS } from "../../src/model/mod.ts";
 import { clusterConfig, nodes, type Shape } from "../cluster_config.ts";
@@ -109,5 +110,45 @@ Deno.test("told as shared is what the engine has all nodes agree on, and nothing
       assertEquals([none.atOnce, [...none.redefined], none.weaker], [[], [], []]);
     }),
     runs(100),
+  );
+});
+
+Deno.test("a preview names a changed constraint", () => {
+  const location = (score: number): Partial<Shape> => ({
+    more: [`[[location]]\nname = "near"\nresource = "web"\nnode = "n1"\nscore = ${score}`],
+  });
+  assertEquals(change(location(5)).atOnce, ["location near is added"]);
+  assertEquals(change(location(6), { ...BASE, ...location(5) }).atOnce, ["location near: score"]);
+});
+
+/** Copies of `value` that differ from it in one place: a value from `other`, or a reversed list. */
+function* variantsOf(value: unknown, other: unknown): Iterable<unknown> {
+  if (other !== undefined && !isDeepStrictEqual(value, other)) yield other;
+  if (typeof value !== "object" || value === null) return;
+  if (Array.isArray(value) && !isDeepStrictEqual(value, value.toReversed())) {
+    yield value.toReversed();
+  }
+  for (const [key, item] of Object.entries(value)) {
+    // These keys select the type of their object, so they cannot change alone.
+    if (key === "kind" || key === "class") continue;
+    for (const variant of variantsOf(item, Object(other)[key])) {
+      yield Array.isArray(value) ? value.with(Number(key), variant) : { ...value, [key]: variant };
+    }
+  }
+}
+
+Deno.test("any two different configurations have a non-empty preview", () => {
+  fc.assert(
+    fc.property(arbitraryConfig, arbitraryConfig, (one, other) => {
+      for (const variant of variantsOf(one, other)) {
+        const { problem, added, removed, together, atOnce } = differenceOf(
+          one,
+          variant as ClusterConfig,
+        );
+        const lines = [problem ?? [], added, removed, together, atOnce].flat();
+        if (lines.length === 0) assertEquals(variant, one);
+      }
+    }),
+    runs(5),
   );
 });

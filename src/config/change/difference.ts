@@ -100,22 +100,24 @@ function nodeLines(before: ClusterConfig, after: ClusterConfig): readonly string
         : [`${name} ${witness ? "becomes" : "is no longer"} a witness`],
     ];
   });
-  const kept = (one: ClusterConfig, other: ClusterConfig) =>
-    namesOf(one).filter((name) => namesOf(other).includes(name)).join();
-  const isReordered = kept(before, after) !== kept(after, before);
-  return isReordered ? [...lines, "node order"] : lines;
+  return [...lines, ...orderLines("node", before.nodes, after.nodes)];
 }
 
 /** Changes outside of the shared terms. */
 function atOnce(before: ClusterConfig, after: ClusterConfig): readonly string[] {
   const others = (Object.keys(after) as (keyof ClusterConfig)[]).filter((key) =>
-    !SHARED_TERMS.some((shared) => shared === key) && !(key in NAMED)
+    !SHARED_TERMS.some((shared) => shared === key) && !(key in NAMED) && !(key in CONSTRAINTS)
   );
   return [
     ...others.flatMap((key) => valueLines(key, before[key], after[key])),
     ...Object.entries(NAMED).flatMap(([key, word]) =>
       namedLines(word, before[key as keyof typeof NAMED], after[key as keyof typeof NAMED])
     ),
+    ...Object.entries(CONSTRAINTS).flatMap(([key, word]) => {
+      const named = (config: ClusterConfig) =>
+        config[key as keyof typeof CONSTRAINTS].map(constraintKeys);
+      return namedLines(word, named(before), named(after));
+    }),
     ...namedLines("fence device", before.fencing.devices, after.fencing.devices),
     ...arbiterLines(before, after),
     ...after.nodes.flatMap((node) => {
@@ -145,6 +147,19 @@ const NAMED = {
   runs: "program",
 } as const;
 
+const CONSTRAINTS = {
+  locations: "location",
+  colocations: "colocation",
+  colocationSets: "colocation",
+  orders: "order constraint",
+  orderSets: "order constraint",
+} as const;
+
+/** In the file, the keys in `where` belong to the location itself. */
+const constraintKeys = (
+  { id, where, ...rest }: { readonly id: string; readonly where?: object },
+): Named => ({ ...rest, ...where, name: id });
+
 /** These keys of a node are shared terms, or its identity. */
 const OF_NODES = ["name", "votes", "witness"];
 
@@ -163,11 +178,6 @@ const TABLES: Readonly<Record<string, string>> = {
   options: "",
   resources: "",
   notifyScripts: "[[notify]]",
-  locations: "[[location]]",
-  colocations: "[[colocation]]",
-  colocationSets: "[[colocation]] with sets",
-  orders: "[[order]]",
-  orderSets: "[[order]] with sets",
 };
 
 function valueLines(key: string, one: unknown, other: unknown): readonly string[] {
@@ -200,7 +210,24 @@ function namedLines(
     return keys.length === 0 ? [] : [`${word} ${one.name}: ${keys.join(", ")}`];
   });
   const gone = before.filter((one) => !after.some(({ name }) => name === one.name));
-  return [...changed, ...gone.map(({ name }) => `${word} ${name} is removed`)];
+  return [
+    ...changed,
+    ...gone.map(({ name }) => `${word} ${name} is removed`),
+    ...orderLines(word, before, after),
+  ];
+}
+
+/** The order in the file breaks ties in placement, and orders the fence devices of a level. */
+function orderLines(
+  word: string,
+  before: readonly Named[],
+  after: readonly Named[],
+): readonly string[] {
+  const kept = (one: readonly Named[], other: readonly Named[]) => {
+    const names = new Set(other.map(({ name }) => name));
+    return one.map(({ name }) => name).filter((name) => names.has(name));
+  };
+  return same(kept(before, after), kept(after, before)) ? [] : [`${word} order`];
 }
 
 /** Keys with other values, as cluster.toml calls them. Values may be secret, and are not told. */
