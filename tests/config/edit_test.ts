@@ -79,3 +79,24 @@ Deno.test("what cannot be set is refused with what there is", () => {
   });
   assertEquals(edited("cluster.keepalive", null), { why: "it is not in the file" });
 });
+
+Deno.test("unsetting an operation or its last key undoes hb set", () => {
+  const set = (path: string, text: string) => String(edited(`resource.web.${path}`, "2m", text));
+  const withStart = set("operation.start.timeout", FILE);
+  const withBoth = set("operation.stop.timeout", withStart);
+  assertEquals(edited("resource.web.operation.start.timeout", null, withStart), FILE);
+  assertEquals(edited("resource.web.operation.start", null, withStart), FILE);
+  assertEquals(edited("resource.web.operation.stop.timeout", null, withBoth), withStart);
+  const withOnFail = String(edited("resource.web.operation.start.on_fail", "block", withStart));
+  assertEquals(edited("resource.web.operation.start.on_fail", null, withOnFail), withStart);
+});
+
+Deno.test("a link is addressed by its name in the status, or by its number", () => {
+  const text = '[cluster]\nname = "shop"\n[[node]]\nname = "n1"\n[[node]]\nname = "n2"\n' +
+    '[[link]]\nkind = "bcast"\ninterface = "eth0.7"\n';
+  assertEquals(edited("link.bcast:eth0.7.port", "700", text), `${text}port = 700\n`);
+  assertEquals(edited("link.1.port", "700", text), `${text}port = 700\n`);
+  assertEquals(edited("link.other.port", "700", text), {
+    why: "there is no link other; the file defines bcast:eth0.7",
+  });
+});

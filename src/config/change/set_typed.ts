@@ -4,10 +4,12 @@
  *     defaults.failure_timeout   a key of [defaults]
  *     resource.web.params.port   a key of the [[resource]] with the name web
  *     link.2.port                a key of the second [[link]]
+ *     link.ucast:eth0.port       a key of the [[link]] that the status calls ucast:eth0
  *
  * The schema decides where a name with dots ends, and which type the value has.
  */
 import { ok, own, refuse, type Result, TIMED_ACTIONS } from "../../model/mod.ts";
+import { parseConfig } from "../parse.ts";
 import { FILE_FORM } from "../schema/cluster_schema.ts";
 import type { Reader, Schema } from "../schema/decode.ts";
 import { parseDocument, readTables, readValue } from "../toml/document.ts";
@@ -35,13 +37,25 @@ export const setTyped = (words: readonly string[], typed: string | null): Config
   if (typed === null) {
     return readValue(text, path) === undefined
       ? refuse("it is not in the file")
-      : unsetValue(path)(text);
+      : inSequence([unsetValue(path), removeEmptyOperation(path.slice(0, -1))])(text);
   }
   const literal = literalOf(typed) ?? typed;
   // A parameter such as 1_000 or +1 must reach the agent as it was typed.
   const exact = typeof literal === "number" && String(literal) !== typed ? typed : literal;
   const value = [exact, literal, typed, typed.split(",")].find(accepts) ?? literal;
   return inSequence([prepare, setValue(path, value)])(text);
+};
+
+const isOperation = (path: Path): boolean =>
+  path.at(-2) === "operation" && typeof path.at(-1) === "number";
+
+/** An operation that has only its name is invalid. */
+const removeEmptyOperation = (path: Path): ConfigEdit => (text) => {
+  if (!isOperation(path) || Object.keys(readValue(text, path) ?? {}).join() !== "name") {
+    return ok(text);
+  }
+  const list = path.slice(0, -1);
+  return unsetValue(readTables(text, list).length === 1 ? list : path)(text);
 };
 
 export const editToml = (
@@ -58,7 +72,9 @@ function locate(
   parent: Path,
   [key, ...rest]: readonly string[],
 ): Result<Target, string> {
-  if (key === undefined) return refuse(PATH_FORM);
+  if (key === undefined) {
+    return isOperation(parent) ? ok({ path: parent, accepts: () => true }) : refuse(PATH_FORM);
+  }
   const path = [...parent, key];
   const read = own(schema, key)?.read;
   // Validation reports an unknown key, with a suggestion.
@@ -78,9 +94,11 @@ function locateItem(
   path: Path,
   words: readonly string[],
 ): Result<Target, string> {
-  const objects = listObjects(text).filter(({ kind }) => kind === path.join());
+  const generated = path.join() === "link"
+    ? parseConfig(text, "").config?.links
+    : listObjects(text).filter(({ kind }) => kind === path.join());
   const names = readTables(text, path).map(({ name }, index) =>
-    String(name ?? objects[index]?.name ?? index + 1)
+    String(name ?? generated?.[index]?.name ?? index + 1)
   );
   for (let length = Math.max(1, words.length - 1); length > 0; length--) {
     const index = names.indexOf(words.slice(0, length).join("."));
