@@ -146,10 +146,26 @@ function placeOf(plan: WorkingSet, resource: Primitive, node: SchedulerNode): Pl
       ...(away ? [remedyOf(node, state, plan)] : []),
       ...bans.map(({ name }) => `removing the ban “${name}”`),
       ...(outranked ? ["hb cleanup, after the cause is fixed"] : []),
-      ...(behind ? [`a score above ${text(best)} on this node`] : []),
+      ...(behind ? remediesForScore(resource, best, node) : []),
       ...(assignedTo === null && !away && !banned ? nowhere(plan, resource) : []),
     ],
   };
+}
+
+/** No score exceeds INFINITY. `hb move` overrides infinite stickiness, but not such a constraint. */
+function remediesForScore(
+  { baseId, parts, assignedTo }: Primitive,
+  best: Score,
+  { name }: SchedulerNode,
+): readonly string[] {
+  if (best < INFINITY) return [`a score above ${text(best)} on this node`];
+  const preferences = (parts ?? []).filter((part) =>
+    part.node === assignedTo?.name && part.score >= INFINITY && part.kind === undefined &&
+    part.name !== "stickiness"
+  );
+  return preferences.length === 0
+    ? [`hb move ${baseId} ${name}`]
+    : preferences.map((part) => `removing the INFINITY preference “${part.name}”`);
 }
 
 /** Adds what colocations and groups contribute, which has no named part. */

@@ -185,3 +185,22 @@ Deno.test("a transition that goes round in circles is said, with the circle", as
     "that contradicts a group or another order constraint",
   ]]);
 });
+
+Deno.test("explain names the remedy if the current node scores INFINITY", async () => {
+  const explained = async (cib: string) => {
+    const world = fakeWorld({ files: { "/cib.xml": cib } });
+    await main(["explain", "web", "--cib", "/cib.xml"], world);
+    return /requires: (.*)/.exec(world.printed.join("\n"))?.[1];
+  };
+  const sticky = `<rsc_defaults><meta_attributes id="d">
+    <nvpair id="s" name="resource-stickiness" value="INFINITY"/></meta_attributes></rsc_defaults>`;
+  const prefer = (score: string) =>
+    `<constraints><rsc_location id="home" rsc="web" node="node1" score="${score}"/></constraints>`;
+  for (
+    const [section, remedy] of [
+      [`<constraints/>${sticky}`, "hb move web node2"],
+      [prefer("INFINITY"), "removing the INFINITY preference “location home”"],
+      [prefer("50"), "a score above 50 on this node"],
+    ] as const
+  ) assertEquals(await explained(CIB.replace("<constraints/>", section)), remedy);
+});
