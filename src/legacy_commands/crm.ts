@@ -7,6 +7,7 @@ import { configure, load } from "./crm_edit.ts";
 import { crmMon } from "./crm_mon.ts";
 import { crmResource } from "./crm_resource.ts";
 import { crmSimulate } from "./crm_simulate.ts";
+import { shownConfig } from "./shown_config.ts";
 import {
   type Call,
   Exit,
@@ -211,13 +212,14 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
     "systemctl disable --now hb on that node, then remove the node from cluster.toml",
   ),
   "configure show": phrase(
-    "[NAME]…",
+    "[NAME]… [--show-secrets]",
     (words, call) =>
       withConfig(call, (config) =>
-        withStatus(call, ({ snapshot }) => {
+        withStatus(call, async ({ snapshot }) => {
           if (words[0] === "xml") return fail(call, Exit.usage, "use cibadmin --query");
-          const names = words.filter((word) => word !== "changed");
-          const found = crmObjects(config, snapshot)
+          const names = words.filter((word) => word !== "changed" && word !== "--show-secrets");
+          const shown = await shownConfig(call, config, words.includes("--show-secrets"));
+          const found = crmObjects(shown, snapshot)
             .filter(({ name }) => names.length === 0 || names.includes(name));
           const lost = names.find((name) => found.every((object) => object.name !== name));
           if (lost !== undefined) return fail(call, Exit.error, `object ${lost} does not exist`);

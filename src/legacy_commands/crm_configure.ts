@@ -6,6 +6,7 @@ import {
   formatAgentRef,
   formatScore,
   type LocationConstraint,
+  REDACTED,
   type ResourceConfig,
 } from "../model/mod.ts";
 import { printRule } from "../config/mod.ts";
@@ -17,7 +18,6 @@ import {
   metaPairs,
   operationsOf,
   type Pairs,
-  shownParams,
   type Tree,
   treesOf,
 } from "./pacemaker_terms.ts";
@@ -79,6 +79,10 @@ function object(name: string, head: string, parts: readonly Part[] = []): CrmObj
 const pair = ([name, value]: Pairs[number]): string =>
   `${name}=${/^[^\s"'\\;#]+$/.test(value) ? value : JSON.stringify(value)}`;
 
+/** crmsh prints six asterisks for a hidden value. */
+const paramPairs = (params: ResourceConfig["params"]): Pairs =>
+  Object.entries(params).map(([name, value]) => [name, value === REDACTED ? "******" : value]);
+
 function treeObjects(tree: Tree): readonly CrmObject[] {
   switch (tree.kind) {
     case "resource":
@@ -107,7 +111,7 @@ function primitive(resource: ResourceConfig): CrmObject {
     [["interval", interval], ...options, ...params],
   ]);
   return object(id, `primitive ${id} ${formatAgentRef(agent)}`, [
-    ["params", shownParams(params)],
+    ["params", paramPairs(params)],
     ["meta", metaOfResource(resource)],
     ["utilization", amounts(utilization)],
     ...operations,
@@ -120,7 +124,7 @@ function deviceObject({ name, agent, params, targets }: FenceDeviceConfig): CrmO
   }
   const map = Object.entries(targets).map(([node, plug]) => `${node}:${plug}`).join(";");
   return object(name, `primitive ${name} stonith:${agent.name}`, [
-    ["params", [...shownParams(params), ["pcmk_host_map", map]]],
+    ["params", [...paramPairs(params), ["pcmk_host_map", map]]],
   ]);
 }
 

@@ -16,6 +16,7 @@ import { operationLines } from "./operation_lines.ts";
 import { has, lastOf, type Options, type Spellings, valueOf, withOptions } from "./options.ts";
 import { amounts, capital, metaOfResource, metaPairs } from "./pacemaker_terms.ts";
 import { requestChanges } from "./request_changes.ts";
+import { shownConfig } from "./shown_config.ts";
 import {
   type Call,
   change,
@@ -41,6 +42,7 @@ const SPELLINGS: Spellings = {
   "interval=": "I interval",
   move: "M move",
   xml: "q query-xml w query-xml-raw",
+  secrets: "show-secrets",
   quiet: "Q quiet",
   force: "f force",
   verbose: "V verbose",
@@ -141,8 +143,9 @@ export const crmResource = withOptions(SPELLINGS, async (options, call): Promise
     case "get":
       return await get(resource, options, call);
     case "xml":
-      return await withConfig(call, (config) => {
-        const element = resourceElement(resource ?? "", config);
+      return await withConfig(call, async (config) => {
+        const shown = await shownConfig(call, config, has(options, "secrets"));
+        const element = resourceElement(resource ?? "", shown);
         if (element === null) return notFound(resource, call);
         call.print(["Resource XML:", ...printXml(element)]);
         return Exit.ok;

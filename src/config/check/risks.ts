@@ -4,9 +4,11 @@ import {
   INFINITY,
   isAddress,
   overlappingIn,
+  REDACTED,
   timeOnLine,
   unitsOf,
 } from "../../model/mod.ts";
+import { rewriteMarked } from "../secrets/redact_config.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
 import { checkCorosyncAgents } from "./corosync_agents.ts";
 import { checkNfsScope } from "./nfs.ts";
@@ -19,9 +21,25 @@ export function checkRisks(checking: Checking, config: ClusterConfig): void {
   failuresForEver(checking, config);
   overlapInVain(checking, config);
   slowLines(checking, config);
+  checkRedactedValues(checking, config);
   checkCorosyncAgents(checking, config);
   checkNfsScope(checking, config);
   checkStopTime(checking, config);
+}
+
+/** A file that was made from redacted output would give agents the wrong passwords. */
+function checkRedactedValues(checking: Checking, config: ClusterConfig): void {
+  const keys = new Set<string>();
+  rewriteMarked(config, () => ({ name, words }) => {
+    if (words.some((word) => word.includes(REDACTED))) keys.add(name);
+    return words;
+  });
+  if (keys.size === 0) return;
+  checking.warning(
+    [],
+    `Redacted secret: ${REDACTED} occurs in ${[...keys].join(", ")}; supply the real values, or ` +
+      "export again with hb config --secrets or cibadmin --query --show-secrets",
+  );
 }
 
 const nothingToRun: Check = (checking) => {

@@ -10,6 +10,7 @@ import {
   readRole,
   readTime,
 } from "../../cib/mod.ts";
+import { REDACTED } from "../../model/mod.ts";
 import { Refusal } from "./refusal.ts";
 
 type Format = readonly [names: string, expected: string, accepts: (value: string) => boolean];
@@ -99,8 +100,10 @@ export function checkValues(element: Element): void {
     const { name = child.attributes["id-ref"] ?? "", value } = child.attributes;
     if (child.name !== "nvpair") checkValues(child);
     else if (value === undefined) throw new Refusal(`${name} has no value; write NAME=VALUE`);
-    else if (value === "******") {
-      throw new Refusal(`${name}=****** is a redacted secret; supply the real value`);
+    else if (value.includes(REDACTED)) {
+      throw new Refusal(
+        `${name} contains a redacted secret (${REDACTED}); supply the real value, or export it with --show-secrets`,
+      );
     } else if (!isUserDefined || name.startsWith("pcmk_")) checkValue(name, value);
   }
 }

@@ -1,4 +1,4 @@
-/** Prints the configuration in the layout of pcs 0.10, with secrets redacted. */
+/** Prints the configuration in the layout of pcs 0.10. */
 import { printRule, readValue } from "../../config/mod.ts";
 import { configuredProperties, type PcsListing, reject } from "../../convert/mod.ts";
 import {
@@ -21,7 +21,6 @@ import {
   operationsOf,
   pacemakerName,
   type Pairs,
-  shownParams,
   type Tree,
   treesOf,
 } from "../pacemaker_terms.ts";
@@ -106,7 +105,7 @@ function resourceLines(resource: ResourceConfig): Lines {
   return [
     `Resource: ${id} (${inLine(Object.entries(agentPairs(agent)))})`,
     ...indent([
-      ...labeled("Attributes", shownParams(params)),
+      ...labeled("Attributes", Object.entries(params)),
       ...labeled("Meta Attrs", metaOfResource(resource)),
       ...labeled("Utilization", amounts(utilization)),
       ...section("Operations", operations),
@@ -126,7 +125,7 @@ const devices: Listing = ({ config }, names) =>
       const map = Object.entries(targets).map((pair) => pair.join(":")).join(";");
       return [
         `Resource: ${name} (class=stonith type=${"name" in agent ? agent.name : agent.kind})`,
-        ...indent(labeled("Attributes", [...shownParams(params), ["pcmk_host_map", map]])),
+        ...indent(labeled("Attributes", [...Object.entries(params), ["pcmk_host_map", map]])),
       ];
     },
   );

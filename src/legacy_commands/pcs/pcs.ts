@@ -16,8 +16,10 @@ import {
   type Subcommand,
   type Syntax,
 } from "../../convert/mod.ts";
-import type { Millis } from "../../model/mod.ts";
+import type { ClusterConfig, Millis } from "../../model/mod.ts";
+import type { Snapshot } from "../../node/mod.ts";
 import { resourceNames } from "../../status/mod.ts";
+import { shownConfig } from "../shown_config.ts";
 import { type Call, Exit, fail, type Outcome, withConfig, withStatus } from "../tool.ts";
 import { configIn, readBatch } from "./batch.ts";
 import { editBatch, editCluster, splitRuntimePart } from "./edit.ts";
@@ -109,24 +111,28 @@ const usages = (noun: string | undefined): readonly string[] =>
 
 async function list(listing: Subcommand<PcsListing>, call: Call): Promise<Outcome> {
   // Listings always include ids and expired constraints.
-  checked({ ...listing, entry: { usage: "[NAME…] [--full] [--all]" } }, call);
+  checked({ ...listing, entry: { usage: "[NAME…] [--full] [--all] [--show-secrets]" } }, call);
   const { entry, words, options } = listing;
   if (entry === "property" && options.has("--all")) {
     call.complain("Warning: hb lists default values in hb help config");
   }
+  const print = async (real: ClusterConfig, text: string, snapshot: Snapshot | null) => {
+    // Only these listings print parameters, so the others need not wait for the agents' meta-data.
+    const config = entry.endsWith("config")
+      ? await shownConfig(call, real, options.has("--show-secrets"))
+      : real;
+    call.print(LISTINGS[entry]({ config, text, snapshot }, words));
+    return Exit.ok;
+  };
   const file = options.get("-f");
   if (file !== undefined) {
     const batch = await readBatch(file, call);
-    call.print(
-      LISTINGS[entry]({ config: configIn(batch, file), text: batch.text, snapshot: null }, words),
-    );
-    return Exit.ok;
+    return await print(configIn(batch, file), batch.text, null);
   }
-  return await withConfig(call, (config, text) =>
-    withStatus(call, ({ snapshot }) => {
-      call.print(LISTINGS[entry]({ config, text, snapshot }, words));
-      return Exit.ok;
-    }));
+  return await withConfig(
+    call,
+    (config, text) => withStatus(call, ({ snapshot }) => print(config, text, snapshot)),
+  );
 }
 
 async function change(command: Subcommand<PcsEdit>, call: Call): Promise<Outcome> {
