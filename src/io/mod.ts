@@ -48,6 +48,7 @@ export { COMMAND_PATH, hostFacts, hostname, type Terminal, terminal } from "./fa
 export {
   askFenceAgent,
   checkSbd,
+  closedLinkPorts,
   firewallCmd,
   openRootShell,
   readFirewall,

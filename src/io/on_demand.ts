@@ -3,6 +3,7 @@ import type * as fenceAgents from "./fence/agents.ts";
 import type * as agents from "./agent/run_agent.ts";
 import type * as fences from "./fence/run_fence.ts";
 import type * as firewalld from "./facts/firewalld.ts";
+import type * as linkPorts from "./facts/closed_link_ports.ts";
 import type * as sbd from "./fence/sbd_check.ts";
 import type * as shells from "./process/root_shell.ts";
 import type * as tools from "./process/run_tool.ts";
@@ -28,6 +29,9 @@ export const firewallCmd: typeof firewalld.firewallCmd = async (...given) =>
 
 export const readFirewall: typeof firewalld.readFirewall = async (...given) =>
   await (await import("./facts/firewalld.ts")).readFirewall(...given);
+
+export const closedLinkPorts: typeof linkPorts.closedLinkPorts = async (...given) =>
+  await (await import("./facts/closed_link_ports.ts")).closedLinkPorts(...given);
 
 export const checkSbd: typeof sbd.checkSbd = async (...given) =>
   await (await import("./fence/sbd_check.ts")).checkSbd(...given);

@@ -18,6 +18,9 @@ import { Watchdog } from "../fence/watchdog.ts";
 import { Pings } from "../ping/pings.ts";
 import { VirtualIpPings } from "../ping/virtual_ip_pings.ts";
 import type { Interfaces } from "../net/interfaces.ts";
+import { closedLinkPorts } from "../facts/closed_link_ports.ts";
+import { readText } from "../file/text_file.ts";
+import { runTool } from "../process/run_tool.ts";
 import { hostFacts } from "../facts/host.ts";
 import { PrivateRun } from "../readiness/private_run.ts";
 import { ReadinessVerifier } from "../readiness/verifier.ts";
@@ -114,6 +117,17 @@ export class Surroundings {
     this.#strays.start(this.config);
     const swap = swapWarning();
     if (swap !== null) this.say("warning", swap);
+    void this.#warnOfFirewall();
+  }
+
+  /** firewall-cmd is slow, so the start does not wait for it. */
+  async #warnOfFirewall(): Promise<void> {
+    const closed = await closedLinkPorts(this.config, this.self, {
+      runTool: (argv, keptBytes) => runTool(argv, undefined, keptBytes),
+      readFile: readText,
+      hostFacts,
+    });
+    for (const { message } of closed) this.say("warning", message);
   }
 
   /** The programs of [[run]] on this node. */
