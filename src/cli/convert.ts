@@ -87,10 +87,10 @@ async function write(
     world.print([
       `Wrote ${directory}/cluster.toml and ${directory}/keys. Next steps:`,
       `  hb check ${directory}/cluster.toml`,
-      "  copy both files to /etc/hb on each node; the keys file must have mode 0600",
       ...attachments.map(({ path }) =>
         `  copy ${directory}/${baseName(path)} to ${path} on each node`
       ),
+      `  hb setup --config ${directory}/cluster.toml HOST... --no-start`,
     ]);
     return null;
   }

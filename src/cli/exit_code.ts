@@ -13,6 +13,8 @@ export const ExitCode = {
   /** It can be done, but not now and not so. */
   otherOrder: 75,
   badConfig: 78,
+  /** As a shell reports SIGINT. */
+  interrupted: 130,
 } as const;
 
 export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode];

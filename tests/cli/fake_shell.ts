@@ -18,8 +18,9 @@ const bareHost = (number: string): Replies => ({
   "systemctl show": "LoadState=loaded\nActiveState=inactive\n",
   "is-active firewalld": 3,
   "route show": "",
-  "ping -n": 1,
   "ip neighbor": "",
+  "ping -n": 1,
+  "for unit in pacemaker": "",
   "ss -H": "",
   "hb version": `hb ${BUILD.version} (commit ${BUILD.commit}, deno)`,
 });

@@ -3,7 +3,7 @@ import { CONFIG_FILE } from "../command.ts";
 import { exampleAt } from "../installed_files.ts";
 import { type Host, sh } from "./host.ts";
 
-export const STATE_DIRECTORY = "/var/lib/hb";
+const STATE_DIRECTORY = "/var/lib/hb";
 
 export const DELETE_STATE: string = sh`rm -rf ${STATE_DIRECTORY}/* /run/hb`;
 
@@ -35,12 +35,22 @@ name=$(uname -n)
   refuse "the host name $name is not static, so it can change. Run: hostnamectl set-hostname $name"
 for tool in ip ss ping bash; do
   command -v $tool >/dev/null || refuse "the command $tool is missing; install it"
-done
-for unit in pacemaker corosync heartbeat 'hb@*'; do
-  if systemctl -q is-active "$unit"; then refuse "another cluster is running here ($unit)"; fi
+done`;
+
+const NO_OTHER_CLUSTER = `for unit in pacemaker corosync heartbeat 'hb@*'; do
+  if systemctl -q is-active "$unit"; then
+    echo "another cluster is running here ($unit)" >&2; exit 1
+  fi
 done`;
 
 export async function inspect(host: Host): Promise<Inventory> {
+  const inventory = await survey(host);
+  await host.run(NO_OTHER_CLUSTER);
+  return inventory;
+}
+
+/** As `inspect`, but accepts a host that still runs other cluster software. */
+export async function survey(host: Host): Promise<Inventory> {
   await host.run(REQUIREMENTS);
   const text = await host.read(CONFIG_FILE);
   return {
@@ -61,6 +71,12 @@ const parseAddresses = (listing: string): readonly HostAddress[] =>
       prefix: Number(prefix),
       isDynamic: flags.includes(" dynamic "),
     })).sort((one, other) => Number(one.isDynamic) - Number(other.isDynamic));
+
+/** Refuses a host that has no cluster.toml, but on which hb has run. */
+export function refuseUsed(inventory: Inventory): void {
+  if (inventory.isRunning) refuseExisting(inventory, "hb is running");
+  if (inventory.hasState) refuseExisting(inventory, `${STATE_DIRECTORY} contains saved state`);
+}
 
 export const refuseExisting = ({ host }: Inventory, reason: string): never =>
   host.fail(

@@ -34,17 +34,28 @@ export async function addressTowards(inventory: Inventory, peer: string): Promis
 export const answersPing = (from: Host, address: string): Promise<boolean> =>
   from.succeeds(sh`ping -n -c 1 -w 2 ${address}`);
 
-/** A host that drops ICMP still answers the ARP request or neighbor solicitation. */
-export async function requireUnused(address: string, from: Host): Promise<void> {
-  const answers = await answersPing(from, address);
-  const neighbor = await from.run(
-    sh`for _ in $(seq ${answers ? 0 : 10}); do
-  ip neighbor show to ${address} | grep -Eq 'DELAY|PROBE' || break; sleep 1
-done; ip neighbor show to ${address}`,
-  );
-  if (!answers && !neighbor.includes("REACHABLE")) return;
-  const mac = /lladdr (\S+)/.exec(neighbor)?.[1];
-  from.fail(`the virtual IP ${address} is already in use${mac ? ` by MAC address ${mac}` : ""}`);
+/**
+ * A host that drops ICMP still answers the ARP request or neighbor solicitation. A cached neighbor
+ * entry can outlive the address, so the probe deletes it first.
+ */
+const PROBE_ADDRESS = `probe() {
+  ip neighbor flush to "$1" || true
+  if ping -n -c 1 -w 2 "$1" >/dev/null 2>&1 ||
+    ip neighbor show to "$1" | grep -Eq 'REACHABLE|STALE|DELAY|PROBE'
+  then echo "$1" $(ip neighbor show to "$1"); fi
+}`;
+
+export async function requireUnused(addresses: readonly string[], from: Host): Promise<void> {
+  const probes = addresses.map((address) => sh`probe ${address} &`);
+  const answers = await from.run([PROBE_ADDRESS, ...probes, "wait"].join("\n"));
+  await forAll(answers.split("\n").filter((line) => line !== ""), (line) => {
+    const mac = /lladdr (\S+)/.exec(line)?.[1];
+    from.fail(
+      `the virtual IP ${line.split(" ")[0]} is already in use${
+        mac ? ` by MAC address ${mac}` : ""
+      }`,
+    );
+  });
 }
 
 /** Returns the first host's default gateway, or the reason why it cannot be the ping node. */

@@ -31,6 +31,8 @@ export interface Plan {
 /** ssh may pass a destination to a shell, as in a ProxyCommand. */
 const DESTINATION = /^(ssh:\/\/)?(\w[\w.@-]*@)?[\w:][\w.:%-]*$/;
 
+const INTERRUPTED = "Interrupted";
+
 /** @param makePlan must not change any host. */
 export async function runProcedure(
   command: string,
@@ -46,6 +48,8 @@ export async function runProcedure(
   const timeout = timeoutOf(given, world);
   if (timeout === null) return ExitCode.usage;
   const shells: RootShell[] = [];
+  const interrupt = new AbortController();
+  let restoreSignal = (): void => {};
   let outcome = "Nothing was changed";
   try {
     const { phases, finish } = await makePlan(() => connect(destinations, shells, world));
@@ -59,22 +63,30 @@ export async function runProcedure(
       }
       outcome =
         "The completed steps remain in effect. Fix the problem and repeat the command to resume";
-      await execute(phases, world);
     }
-    await finish(timeout);
+    // The handler comes after the prompt, which it would keep Ctrl-C from ending.
+    restoreSignal = world.onInterrupt(() => interrupt.abort());
+    await Promise.race([
+      execute(phases, interrupt.signal, world).then(() => finish(timeout)),
+      new Promise((resolve) => interrupt.signal.addEventListener("abort", resolve)),
+    ]);
+    if (interrupt.signal.aborted) abort(INTERRUPTED);
     return ExitCode.done;
   } catch (error) {
     if (!(error instanceof SetupFailure)) throw error;
-    const lines = error.message.split(/\r?\n/).map((line) => `  ${line}`);
+    // Ctrl-C also ends ssh, whose error would only mislead.
+    const message = interrupt.signal.aborted ? INTERRUPTED : error.message;
+    const lines = message.split(/\r?\n/).map((line) => `  ${line}`);
     world.complain([`Cannot complete hb ${command}:`, ...lines, outcome]);
-    return ExitCode.couldNot;
+    return interrupt.signal.aborted ? ExitCode.interrupted : ExitCode.couldNot;
   } finally {
+    restoreSignal();
     await Promise.all(shells.map((shell) => shell.close()));
   }
 }
 
 /** Connects to one host at a time, so that password prompts do not overlap. */
-async function connect(
+export async function connect(
   destinations: readonly string[],
   opened: RootShell[],
   world: World,
@@ -99,11 +111,12 @@ async function connect(
   return hosts;
 }
 
-async function execute(phases: Plan["phases"], world: World): Promise<void> {
+async function execute(phases: Plan["phases"], signal: AbortSignal, world: World): Promise<void> {
   let started = 0;
   for (const phase of phases) {
     await forAll([...Map.groupBy(phase, ({ where }) => where).values()], async (steps) => {
       for (const { where, what, run } of steps) {
+        if (signal.aborted) abort(INTERRUPTED);
         world.print(`[${++started}/${phases.flat().length}] ${where}: ${what}`);
         await run();
       }

@@ -2,15 +2,17 @@
  * The steps that turn a host into a node. Each step can be repeated, and hb starts last, so a host
  * that runs hb is complete and any other host can start over.
  */
+import { generateKeys, parseKeys } from "../../config/mod.ts";
 import { ARCHITECTURE } from "../../io/mod.ts";
 import { type ClusterConfig, linkInterface } from "../../model/mod.ts";
 import { BUILD } from "../build_info.ts";
 import { CONFIG_FILE } from "../command.ts";
+import type { World } from "../world.ts";
 import { abort, forAll } from "./failure.ts";
 import { type Host, sh } from "./host.ts";
 import type { Inventory } from "./inventory.ts";
 import { listenersOn } from "./network.ts";
-import type { Step } from "./procedure.ts";
+import type { Plan, Step } from "./procedure.ts";
 import { openServicePorts, releaseUnits, shortenStops } from "./services.ts";
 
 export interface ClusterFiles {
@@ -29,20 +31,40 @@ export interface Provision {
 /** /tmp and home directories may be mounted noexec. */
 const UPLOAD = "/usr/local/bin/hb-setup";
 
-export async function provision(
+export async function provision(inventory: Inventory, files: ClusterFiles): Promise<Provision> {
+  const { host, isRunning } = inventory;
+  if (isRunning) return { prepare: [], release: [], start: [] };
+  const release = isWitness(host, files.config) ? [] : await releaseUnits(host, files.config);
+  await requireFreePorts(host, files.config);
+  const run = () => host.run("systemctl enable --now hb");
+  return {
+    prepare: await prepareHost(inventory, files),
+    release,
+    start: [{ where: host.name, what: "enable and start hb", run }],
+  };
+}
+
+/** Combines the hosts' steps, so that no service stops before every host is prepared. */
+export const phasesOf = (provisions: readonly Provision[]): Plan["phases"] =>
+  (["prepare", "release", "start"] as const).map((phase) =>
+    provisions.flatMap((one) => one[phase])
+  );
+
+export const isWitness = (host: Host, { nodes }: ClusterConfig): boolean =>
+  nodes.some(({ name, witness }) => name === host.name && witness);
+
+/** Returns the steps that install hb and its files. They disturb no service and no other cluster. */
+export async function prepareHost(
   inventory: Inventory,
   { text, config, keys }: ClusterFiles,
-): Promise<Provision> {
-  const { host, isRunning, configText } = inventory;
-  if (isRunning) return { prepare: [], release: [], start: [] };
+): Promise<readonly Step[]> {
+  const { host, configText } = inventory;
   const step = (what: string, run: Step["run"]): Step => ({ where: host.name, what, run });
-  const isWitness = config.nodes.some(({ name, witness }) => name === host.name && witness);
-  const release = isWitness ? [] : await releaseUnits(host, config);
   const ports = await checkLinks(inventory, config);
   const firewall = (await host.unit("firewalld")).isActive
     ? ` and open ${ports.join(", ")} in firewalld`
     : "";
-  const prepare = [
+  return [
     ...await host.read(config.keysFile) === keys
       ? []
       : [step(`write ${config.keysFile}`, () => host.write(config.keysFile, keys, "600"))],
@@ -56,30 +78,29 @@ export async function provision(
         await host.run(sh`trap 'rm -f ${UPLOAD}' EXIT; ${UPLOAD} install`);
       })
       : step(`use the installed hb${firewall}`, () => host.run("hb install")),
-    ...isWitness ? [] : await openServicePorts(inventory, config),
+    ...isWitness(host, config) ? [] : await openServicePorts(inventory, config),
     ...await shortenStops(host, config),
     step("run hb check", () => host.run("hb check >&2")),
   ];
-  return {
-    prepare,
-    release,
-    start: [step("enable and start hb", () => host.run("systemctl enable --now hb"))],
-  };
 }
+
+const requireFreePorts = (host: Host, { links }: ClusterConfig): Promise<unknown> =>
+  forAll(links.filter((link) => link.kind !== "serial"), async ({ port }) => {
+    if ((await listenersOn(host, "udp", port)).length > 0) {
+      host.fail(`another program uses the heartbeat port ${port}/udp`);
+    }
+  });
 
 /** Returns a description of each heartbeat port. */
 const checkLinks = (
   { host, addresses }: Inventory,
   { links }: ClusterConfig,
 ): Promise<readonly string[]> =>
-  forAll(links.filter((link) => link.kind !== "serial"), async (link) => {
+  forAll(links.filter((link) => link.kind !== "serial"), (link) => {
     const own = link.kind === "ucast" ? link.addresses[host.name] : undefined;
     // The inventory omits link-local addresses.
     if (own && !own.startsWith("fe80:") && !addresses.some(({ address }) => address === own)) {
       host.fail(`cluster.toml gives this node the address ${own}, which the host does not have`);
-    }
-    if ((await listenersOn(host, "udp", link.port)).length > 0) {
-      host.fail(`another program uses the heartbeat port ${link.port}/udp`);
     }
     return `${link.port}/udp for ${linkInterface(link, host.name)}`;
   });
@@ -108,4 +129,25 @@ async function needsExecutable(host: Host): Promise<boolean> {
     abort("Cannot copy hb from source: run deno task build and use dist/hb");
   }
   return true;
+}
+
+/** Returns the supplied keys, those of an interrupted run, or a new key. */
+export async function sharedKeys(
+  hosts: readonly Host[],
+  path: string,
+  world: World,
+  supplied: string | null = null,
+): Promise<string> {
+  const found = await forAll(hosts, async (host) => {
+    const text = await host.read(path);
+    if (text === null) return [];
+    if (parseKeys(text, path).keys === null) host.fail(`${path} is invalid; correct or remove it`);
+    if (supplied !== null && text !== supplied) {
+      host.fail(`${path} differs from the keys file to deploy; remove the obsolete one`);
+    }
+    return text;
+  });
+  const [keys, different] = new Set(found.flat());
+  if (different !== undefined) abort(`${path} differs between the hosts; remove the obsolete file`);
+  return supplied ?? keys ?? generateKeys(world.randomBytes);
 }

@@ -1,6 +1,6 @@
 /** The options of `hb setup`. */
 import { parseNetwork, shortIpv6 } from "../../config/mod.ts";
-import { ok, refuse, type Result } from "../../model/mod.ts";
+import { ok, refuse, type Result, suggestion } from "../../model/mod.ts";
 import type { Given } from "../command.ts";
 
 export interface SetupRequest {
@@ -57,7 +57,10 @@ function readCheck(
   if (kind !== "http" && kind !== "tcp") return refuse("--check must be http, tcp or none");
   const port = typedPort ?? (kind === "http" ? "80" : null);
   if (port === null) {
-    return refuse(`specify the TCP port of ${service} with --port, or use --check none`);
+    return refuse(
+      `specify the TCP port of ${service} with --port, or use --check none` +
+        (WEB_SERVERS.includes(service) ? "" : suggestion(service, WEB_SERVERS)),
+    );
   }
   return /^[1-9]\d*$/.test(port) && Number(port) <= 65535
     ? ok({ kind, port: Number(port) })

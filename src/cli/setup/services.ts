@@ -24,11 +24,11 @@ import { addressNear, listenersOn } from "./network.ts";
 import { probeHttp } from "./probes.ts";
 import type { Step } from "./procedure.ts";
 
-const virtualIps = ({ resources }: ClusterConfig): readonly string[] =>
+export const virtualIps = ({ resources }: ClusterConfig): readonly string[] =>
   resources.flatMap(addressesOf).map(({ address }) => address);
 
 /** The target of the resource's health check, if that is a virtual IP. */
-function clientEndpoint(
+export function clientEndpoint(
   { check }: ResourceConfig,
   vips: readonly string[],
 ): CheckEndpoint | null {
@@ -41,6 +41,12 @@ export async function releaseUnits(host: Host, config: ClusterConfig): Promise<r
   const vips = virtualIps(config);
   const managed = config.resources.filter(({ agent }) => agent.class === "systemd");
   const units = await forAll(managed, async (resource) => {
+    if (/^sshd?(\.service|\.socket)?$/.test(resource.agent.type)) {
+      host.fail(
+        `hb would stop ${resource.agent.type} on every standby node and lock you out. To cluster ` +
+          "an SSH or SFTP service, give it a separate unit",
+      );
+    }
     const unit = await host.unit(resource.agent.type);
     if (!unit.isLoaded) {
       host.fail(`the systemd unit ${unit.name} is missing or masked; install the service first`);

@@ -1,14 +1,15 @@
 /** `hb setup`: creates a cluster on hosts that it reaches by SSH. */
-import { addressesOf, generateKeys, parseConfig, parseKeys, promisesOf } from "../../config/mod.ts";
+import { addressesOf, parseConfig, promisesOf } from "../../config/mod.ts";
 import { checkEndpoint, type ClusterConfig, type ResourceConfig } from "../../model/mod.ts";
 import { protectionLines } from "../check.ts";
-import { type Command, CONFIG_FILE } from "../command.ts";
-import { misused } from "../exit_code.ts";
+import { type Command, CONFIG_FILE, type Given } from "../command.ts";
+import { type ExitCode, misused } from "../exit_code.ts";
 import type { World } from "../world.ts";
-import { abort, forAll, validConfig } from "./failure.ts";
+import { forAll, validConfig } from "./failure.ts";
 import { firstConfig, type Member } from "./first_config.ts";
+import { planFromFile } from "./from_file.ts";
 import type { Host } from "./host.ts";
-import { inspect, type Inventory, refuseExisting, STATE_DIRECTORY } from "./inventory.ts";
+import { inspect, type Inventory, refuseExisting, refuseUsed } from "./inventory.ts";
 import {
   addressTowards,
   dynamicWarnings,
@@ -17,13 +18,14 @@ import {
   requireUnused,
 } from "./network.ts";
 import { type Plan, PROCEDURE_OPTIONS, runProcedure } from "./procedure.ts";
-import { provision } from "./provision.ts";
+import { phasesOf, provision, sharedKeys } from "./provision.ts";
 import { readRequest, type SetupRequest } from "./request.ts";
 import { awaitNodes, awaitService, snapshotOf } from "./verify.ts";
 
 export const setup: Command = {
   name: "setup",
   operands: "HOST HOST…",
+  fewest: 1,
   summary: "Create a cluster with a virtual IP and a service over SSH",
   details:
     "Each HOST is [USER@]HOST or an alias from your SSH configuration. A user other than root\n" +
@@ -31,6 +33,8 @@ export const setup: Command = {
     "hb checks all hosts, shows its plan and asks for confirmation. It then installs itself,\n" +
     "writes cluster.toml and a shared key, opens the ports in firewalld, starts the cluster and\n" +
     "tests the service through the virtual IP. The service must already be installed.\n\n" +
+    "--config deploys an existing file instead, with the keys file in its directory if there is\n" +
+    "one. List one HOST for each node of the file, including witnesses.\n\n" +
     "The command never overwrites an existing cluster. Repeat it to resume after a failure.",
   examples: [
     { args: "node1 node2 --vip 192.168.1.100 --service nginx", purpose: "Cluster nginx" },
@@ -38,13 +42,17 @@ export const setup: Command = {
       args: "a b --witness c --vip 10.0.0.9 --service postfix --port 25",
       purpose: "Use a witness",
     },
+    {
+      args: "--config new/cluster.toml node1 node2",
+      purpose: "Deploy a converted file or a backup",
+    },
   ],
   options: [
     {
       name: "vip",
       value: "ADDRESS",
       many: true,
-      help: "The virtual IP: an unused address in the nodes' subnet (required)",
+      help: "The virtual IP: an unused address in the nodes' subnet",
     },
     {
       name: "service",
@@ -69,9 +77,15 @@ export const setup: Command = {
       value: "NAME",
       help: "The cluster and group name (default: web for http, otherwise main)",
     },
+    { name: "config", value: "FILE", help: "Deploy this configuration instead of generating one" },
+    { name: "no-start", help: "With --config: prepare the hosts, but stop and start nothing" },
     ...PROCEDURE_OPTIONS,
   ],
   run: (given, world) => {
+    const file = given.values.get("config");
+    if (file !== undefined) return deployFile(file, given, world);
+    if (given.flags.has("no-start")) return misused("setup", "--no-start requires --config", world);
+    if (given.operands.length < 2) return misused("setup", "specify at least two hosts", world);
     const request = readRequest(given);
     if (!request.ok) return misused("setup", request.problem, world);
     const destinations = [...given.operands, ...given.lists.get("witness") ?? []];
@@ -88,6 +102,22 @@ export const setup: Command = {
   },
 };
 
+function deployFile(file: string, given: Given, world: World): ExitCode | Promise<ExitCode> {
+  const conflict = ["vip", "service", "port", "check", "witness", "name"].find((name) =>
+    given.values.has(name)
+  );
+  if (conflict !== undefined) {
+    return misused("setup", `--${conflict} cannot be used with --config; edit the file`, world);
+  }
+  return runProcedure(
+    "setup",
+    given.operands,
+    (connect) => planFromFile(file, !given.flags.has("no-start"), connect, world),
+    given,
+    world,
+  );
+}
+
 async function planSetup(
   request: SetupRequest,
   hosts: readonly Host[],
@@ -101,7 +131,7 @@ async function planSetup(
   const keys = await sharedKeys(hosts, config.keysFile, world);
   const provisions = await forAll(all, async (inventory) => {
     if (inventory === all[0] && !all.some(({ isRunning }) => isRunning)) {
-      await requireUnused(request.vip, inventory.host);
+      await requireUnused([request.vip], inventory.host);
     }
     return await provision(inventory, { text, config, keys });
   });
@@ -112,9 +142,7 @@ async function planSetup(
       : `Keeping the existing ${CONFIG_FILE}`,
   );
   return {
-    phases: (["prepare", "release", "start"] as const).map((phase) =>
-      provisions.flatMap((one) => one[phase])
-    ),
+    phases: phasesOf(provisions),
     finish: async (timeout) => {
       await awaitNodes(
         hosts.map(({ name }) => name),
@@ -177,10 +205,8 @@ async function existingConfig(
       config.nodes.some((node) => node.name === host.name && node.witness === (host === witness))
     );
   await forAll(all, (one) => {
-    if (one.configText === null) {
-      if (one.isRunning) refuseExisting(one, "hb is running");
-      if (one.hasState) refuseExisting(one, `${STATE_DIRECTORY} contains saved state`);
-    } else if (!isRequested(parseConfig(one.configText, CONFIG_FILE).config)) {
+    if (one.configText === null) refuseUsed(one);
+    else if (!isRequested(parseConfig(one.configText, CONFIG_FILE).config)) {
       refuseExisting(one, `${CONFIG_FILE} does not match these arguments`);
     } else if (one.configText !== source?.configText) {
       refuseExisting(one, `${CONFIG_FILE} differs from the file on ${source?.host.name}`);
@@ -215,18 +241,4 @@ async function discoverConfig(
     world.complain(`Warning: ${request.service} has no health check, and you must open its ports`);
   }
   return firstConfig(request, members, pingNode.ok ? pingNode.value : null);
-}
-
-/** Reuses the keys of an interrupted run. */
-async function sharedKeys(hosts: readonly Host[], path: string, world: World): Promise<string> {
-  const found = await forAll(hosts, async (host) => {
-    const text = await host.read(path);
-    if (text !== null && parseKeys(text, path).keys === null) {
-      host.fail(`${path} is invalid; correct or remove it`);
-    }
-    return text ?? [];
-  });
-  const [keys, different] = new Set(found.flat());
-  if (different !== undefined) abort(`${path} differs between the hosts; remove the obsolete file`);
-  return keys ?? generateKeys(world.randomBytes);
 }

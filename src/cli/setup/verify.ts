@@ -9,6 +9,7 @@ import {
   type Result,
 } from "../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../node/mod.ts";
+import type { StatusDocument } from "../../status/mod.ts";
 import { readStatus } from "../daemon.ts";
 import type { World } from "../world.ts";
 import type { Host } from "./host.ts";
@@ -19,10 +20,10 @@ import { waitUntilClear } from "./procedure.ts";
 export const isMember = ({ standing }: NodeView): boolean =>
   standing === "online" || standing === "standby" || standing === "maintenance";
 
-export async function snapshotOf(host: Host): Promise<Snapshot> {
-  return readStatus(await host.run("hb status --json"))?.snapshot ??
-    host.fail("hb status --json printed no status");
-}
+export const statusOf = async (host: Host): Promise<StatusDocument> =>
+  readStatus(await host.run("hb status --json")) ?? host.fail("hb status --json printed no status");
+
+export const snapshotOf = async (host: Host): Promise<Snapshot> => (await statusOf(host)).snapshot;
 
 /** Waits until the nodes have joined, and warns about those that could not take over. */
 export async function awaitNodes(

@@ -46,6 +46,9 @@ const SSH_OPTIONS: readonly string[] = [
 const ASK_PASSWORD = `exec </dev/tty; trap 'stty echo; echo >/dev/tty' EXIT; trap 'exit 1' INT
 stty -echo; printf %s "$0" >/dev/tty; IFS= read -r password && printf '%s\\n' "$password"`;
 
+/** sudo's own default. */
+const MAX_PASSWORD_TRIES = 3;
+
 /** Removes the directory $0 after the command ends, even if a signal has ended hb. */
 const RUN_AND_CLEAN_UP = `signals='HUP INT QUIT PIPE TERM'; trap : $signals; "$@"; status=$?
 trap '' $signals; rm -rf "$0"; exit $status`;
@@ -123,13 +126,17 @@ async function becomeRoot(
     if (status === 0) return ok({ sudo, password: "" });
     if (status !== 1) return refuse(`cannot become root: ${stderr.trim()}`);
   }
-  const typed = await execute(["/bin/sh", "-c", ASK_PASSWORD, `sudo password for ${host}: `]);
-  if (typed.status !== 0) {
-    return refuse("sudo requires a password; use a terminal, passwordless sudo or root@HOST");
+  const sudo = "sudo -k -S -p ''";
+  let problem = "sudo requires a password; use a terminal, passwordless sudo or root@HOST";
+  for (let tries = 0; tries < MAX_PASSWORD_TRIES; tries++) {
+    const prompt = `${tries === 0 ? "" : "Sorry, try again.\n"}sudo password for ${host}: `;
+    const typed = await execute(["/bin/sh", "-c", ASK_PASSWORD, prompt]);
+    if (typed.status !== 0) break;
+    const { status, stderr } = await attempt(sudo, typed.stdout);
+    if (status === 0) return ok({ sudo, password: typed.stdout });
+    problem = `sudo failed: ${stderr.trim()}`;
   }
-  const [sudo, password] = ["sudo -k -S -p ''", typed.stdout];
-  const { status, stderr } = await attempt(sudo, password);
-  return status === 0 ? ok({ sudo, password }) : refuse(`sudo failed: ${stderr.trim()}`);
+  return refuse(problem);
 }
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);

@@ -1,0 +1,187 @@
+/** `hb setup --config`: deploys an existing configuration file. */
+import { formatProblem, parseConfig, parseKeys, promisesOf } from "../../config/mod.ts";
+import type { ClusterConfig, Millis } from "../../model/mod.ts";
+import { nagios } from "../../status/mod.ts";
+import { protectionLines } from "../check.ts";
+import { CONFIG_FILE } from "../command.ts";
+import type { World } from "../world.ts";
+import { abort, forAll } from "./failure.ts";
+import { type Host, sh } from "./host.ts";
+import { inspect, type Inventory, refuseExisting, refuseUsed, survey } from "./inventory.ts";
+import { addressNear, requireUnused } from "./network.ts";
+import { type Plan, type Step, waitUntilClear } from "./procedure.ts";
+import { isWitness, phasesOf, prepareHost, provision, sharedKeys } from "./provision.ts";
+import { clientEndpoint, virtualIps } from "./services.ts";
+import { awaitNodes, awaitService, snapshotOf, statusOf } from "./verify.ts";
+
+/** @param starts false leaves the services, and any other cluster software, running. */
+export async function planFromFile(
+  file: string,
+  starts: boolean,
+  connect: () => Promise<readonly Host[]>,
+  world: World,
+): Promise<Plan> {
+  const { text, config } = await readConfigFile(file, world);
+  const supplied = await readKeysBeside(file, config, world);
+  const hosts = await connect();
+  requireAllNodes(hosts, config, file);
+  const all = await forAll(hosts, starts ? inspect : survey);
+  const copies = (await forAll(all, (one) => planReplacement(one, all, text, config))).flat();
+  const keys = await sharedKeys(hosts, config.keysFile, world, supplied);
+  const files = { text, config, keys };
+  if (!starts) {
+    const stopped = all.filter(({ isRunning }) => !isRunning);
+    return {
+      phases: [copies, (await forAll(stopped, (one) => prepareHost(one, files))).flat()],
+      finish: () =>
+        world.print("The hosts are prepared. To start hb, repeat the command without --no-start."),
+    };
+  }
+  const nodes = all.filter(({ host }) => !isWitness(host, config));
+  if (!all.some(({ isRunning }) => isRunning)) await requireFreeAddresses(nodes, config);
+  const provisions = await forAll(all, (one) => provision(one, files));
+  await warnOfClosedPorts(nodes, config, world);
+  return {
+    phases: [copies, ...phasesOf(provisions)],
+    finish: (timeout) => verify(nodes, config, timeout, world),
+  };
+}
+
+async function readConfigFile(
+  file: string,
+  world: World,
+): Promise<{ readonly text: string; readonly config: ClusterConfig }> {
+  const text = await world.readFile(file);
+  if (!text.ok) abort(`Cannot read ${file}: ${text.problem}`);
+  const { config, problems } = parseConfig(text.value, file);
+  const lines = problems.map((problem) => formatProblem(problem));
+  if (config === null) abort(lines.join("\n"));
+  lines.forEach((line) => world.complain(line));
+  return { text: text.value, config };
+}
+
+/** `hb convert -o` and a backup of /etc/hb both have the keys file beside the configuration. */
+async function readKeysBeside(
+  file: string,
+  { keysFile }: ClusterConfig,
+  world: World,
+): Promise<string | null> {
+  const directory = file.slice(0, file.lastIndexOf("/") + 1) || "./";
+  const name = keysFile.slice(keysFile.lastIndexOf("/") + 1);
+  const path = `${directory}${name}`;
+  const names = await world.namesIn(directory);
+  if (!names.ok) abort(`Cannot read ${directory}: ${names.problem}`);
+  if (!names.value.includes(name)) {
+    world.print(`There is no ${path}; using the hosts' key, or a new key if they have none`);
+    return null;
+  }
+  const text = await world.readFile(path);
+  if (!text.ok) abort(`Cannot read ${path}: ${text.problem}`);
+  const { keys, problems } = parseKeys(text.value, path);
+  if (keys === null) abort(problems.map((problem) => formatProblem(problem)).join("\n"));
+  world.print(`Using the keys in ${path}`);
+  return text.value;
+}
+
+/** A cluster that starts without one of its nodes could fence that node, or run beside it. */
+function requireAllNodes(hosts: readonly Host[], { nodes }: ClusterConfig, file: string): void {
+  const [found, wanted] = [hosts, nodes].map((all) =>
+    all.map(({ name }) => name).sort().join(", ")
+  );
+  if (found !== wanted) {
+    abort(
+      `${file} has the nodes ${wanted}, but the hosts are named ${found} (uname -n). ` +
+        "List one host for each node, or correct the names",
+    );
+  }
+}
+
+/** A corrected file may replace that of an earlier attempt, until any node has started. */
+function planReplacement(
+  inventory: Inventory,
+  all: readonly Inventory[],
+  text: string,
+  { name }: ClusterConfig,
+): readonly Step[] {
+  const { host, configText } = inventory;
+  if (configText === null) refuseUsed(inventory);
+  if (configText === null || configText === text) return [];
+  const hasStarted = all.some(({ isRunning, hasState }) => isRunning || hasState);
+  if (hasStarted || parseConfig(configText, CONFIG_FILE).config?.name !== name) {
+    refuseExisting(inventory, `${CONFIG_FILE} differs from the file to deploy`);
+  }
+  return [{
+    where: host.name,
+    what: `copy the unused ${CONFIG_FILE} to cluster.toml.replaced`,
+    run: () => host.run(sh`cp -p ${CONFIG_FILE} ${CONFIG_FILE}.replaced`),
+  }];
+}
+
+/** Probes each virtual IP from a node in its subnet. A routed address has no such node. */
+async function requireFreeAddresses(
+  nodes: readonly Inventory[],
+  config: ClusterConfig,
+): Promise<void> {
+  const vips = virtualIps(config);
+  await forAll(nodes, ({ host, addresses }) => {
+    const own = addresses.find(({ address }) => vips.includes(address));
+    if (own) host.fail(`the virtual IP ${own.address} is already in use on this host`);
+  });
+  const probes = Map.groupBy(vips, (vip) => nodes.find((one) => addressNear(one, vip)) ?? nodes[0]);
+  await forAll([...probes], ([from, some]) => from && requireUnused(some, from.host));
+}
+
+async function warnOfClosedPorts(
+  nodes: readonly Inventory[],
+  config: ClusterConfig,
+  world: World,
+): Promise<void> {
+  const vips = virtualIps(config);
+  const unknown = config.resources.filter((resource) =>
+    resource.agent.class === "systemd" && clientEndpoint(resource, vips) === null
+  );
+  if (unknown.length === 0) return;
+  const firewalls = await forAll(nodes, ({ host }) => host.unit("firewalld"));
+  if (!firewalls.some(({ isActive }) => isActive)) return;
+  world.complain(
+    `Warning: you must open the ports of ${unknown.map(({ id }) => id).join(", ")} in firewalld, ` +
+      "because no health check names a port on a virtual IP",
+  );
+}
+
+async function verify(
+  nodes: readonly Inventory[],
+  config: ClusterConfig,
+  timeout: Millis,
+  world: World,
+): Promise<void> {
+  const hosts = nodes.map(({ host }) => host);
+  const [observer] = hosts as [Host];
+  await awaitNodes(
+    config.nodes.map(({ name }) => name),
+    () => snapshotOf(observer),
+    timeout,
+    world,
+  );
+  world.print("Waiting for the cluster to become healthy");
+  await waitUntilClear(
+    async () => {
+      const { code, line } = nagios(await statusOf(observer));
+      return code < 2 ? null : `${line.split(" | ")[0]}. On ${observer.name}, see hb status`;
+    },
+    timeout,
+    world,
+  );
+  const started = (await snapshotOf(observer)).units.flatMap(({ resources }) => resources)
+    .filter(({ on }) => on.some(({ state }) => state === "started")).map(({ id }) => id);
+  const vips = virtualIps(config);
+  for (const resource of config.resources.filter(({ id }) => started.includes(id))) {
+    const endpoint = clientEndpoint(resource, vips);
+    if (endpoint !== null) await awaitService(endpoint.host, [resource], hosts, timeout, world);
+  }
+  world.print([
+    `The cluster ${config.name} is running.`,
+    "",
+    ...protectionLines(promisesOf(config)),
+  ]);
+}
