@@ -1,5 +1,5 @@
 /** `hb report`: all that somebody needs who is to find out what was wrong, in one archive. */
-import { parseConfig, redactConfig } from "../config/mod.ts";
+import { parseConfig, redactForReport, redactText } from "../config/mod.ts";
 import {
   type ClusterConfig,
   type Lines,
@@ -16,10 +16,9 @@ import { configInForce } from "./config_file.ts";
 import { askText, readStatus, SOCKET } from "./daemon.ts";
 import { formatMoment, readEvents, STATE_DIR } from "./event_file.ts";
 import { ExitCode } from "./exit_code.ts";
-import { withoutArguments } from "./report_config.ts";
 import { askBySsh, partOf } from "./report_part.ts";
 import { hostFiles, versionsOf } from "./report_host.ts";
-import { cleaned, knownSecrets, withoutQuotedLines } from "./report_secrets.ts";
+import { knownSecrets, withoutQuotedLines } from "./report_secrets.ts";
 import { packed } from "./tar.ts";
 import type { World } from "./world.ts";
 
@@ -84,8 +83,7 @@ export const report: Command = {
       if (each === null) continue;
       const agents = await askAgents(each, self, world.hostFacts(each.keysFile), world);
       secrets.push(...await knownSecrets(each, agents, world));
-      const redacted = withoutArguments(redactConfig(each, agents)).config;
-      files.set(`config/${name}.toml`, configLines(redacted).join("\n"));
+      files.set(`config/${name}.toml`, configLines(redactForReport(each, agents)).join("\n"));
     }
     for (const [name, facts] of await hostFiles(world)) files.set(`host/${name}`, facts);
     const isAll = !given.flags.has("here");
@@ -222,7 +220,7 @@ async function write(
   const path = given.values.get("output") ?? `${name}.tar.gz`;
   if (missing.length > 0) files.set("missing.txt", missing.join("\n"));
   const clean = new Map(
-    [...files].map(([file, text]) => [`${name}/${file}`, cleaned(text, secrets)]),
+    [...files].map(([file, text]) => [`${name}/${file}`, redactText(text, secrets)]),
   );
   const problem = await world.writeBytes(path, packed(clean, now));
   if (problem !== null) {

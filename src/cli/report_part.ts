@@ -1,7 +1,7 @@
 /** One host's part of a report, as `hb report` fetches it from the other nodes by ssh. */
+import { redactText } from "../config/mod.ts";
 import * as v from "valibot";
 import { type NodeName, ok, printableJson, refuse, type Result } from "../model/mod.ts";
-import { cleaned } from "./report_secrets.ts";
 import type { World } from "./world.ts";
 
 /** By their paths. */
@@ -15,7 +15,7 @@ const MOST_BYTES = 64 * 1024 * 1024;
 export const partOf = (files: Files, secrets: readonly string[]): string =>
   printableJson({
     hbReport: Object.fromEntries(
-      [...files].map(([path, text]) => [path, cleaned(text, secrets)]),
+      [...files].map(([path, text]) => [path, redactText(text, secrets)]),
     ),
   });
 

@@ -1,10 +1,11 @@
 /** Prints the differences between two texts of cluster.toml in the format of `diff -u`. */
 import { structuredPatch } from "diff";
-import { ok, type Result } from "../model/mod.ts";
+import { parseConfig, redactToml } from "../config/mod.ts";
+import { nodeName, ok, refuse, type Result } from "../model/mod.ts";
+import { askAgents } from "./ask_agents.ts";
 import type { Given } from "./command.ts";
 import { SECRETS } from "./config.ts";
 import { ExitCode } from "./exit_code.ts";
-import { redactToml } from "./redacted_toml.ts";
 import type { World } from "./world.ts";
 
 export interface NamedText {
@@ -27,7 +28,7 @@ export async function printDiff(
   for (const { name, text } of [before, after]) {
     const shown: Result<string, string> = flags.has(SECRETS.name)
       ? ok(text)
-      : await redactToml(text, name, world);
+      : await redacted({ name, text }, world);
     if (!shown.ok) {
       world.complain(
         `Cannot redact secrets: ${shown.problem}. hb check explains errors in a file. ` +
@@ -55,6 +56,18 @@ export async function printDiff(
   });
   world.tabulate([`--- ${before.name}`, `+++ ${after.name}`, ...body]);
   return ExitCode.done;
+}
+
+/** Refuses an invalid configuration, whose secrets are unknown. */
+async function redacted({ name, text }: NamedText, world: World): Promise<Result<string, string>> {
+  const { config, problems } = parseConfig(text, name);
+  if (config === null) {
+    // The message is omitted because it may quote a secret.
+    const error = problems.find(({ severity }) => severity === "error");
+    return refuse(`${name} has an error at line ${error?.line}, column ${error?.column}`);
+  }
+  const facts = world.hostFacts(config.keysFile);
+  return ok(redactToml(text, await askAgents(config, nodeName(world.hostname()), facts, world)));
 }
 
 /** An empty range names the line before it. */

@@ -62,7 +62,10 @@ export {
   holdersIn,
   promisesOf,
 } from "./promises/promises.ts";
-export { redactConfig } from "./secrets/redact_config.ts";
+export { redactAgent, redactConfig } from "./secrets/redact_config.ts";
+export { redactForReport, secretsForReport } from "./secrets/redact_report.ts";
+export { redactText } from "./secrets/redact_text.ts";
+export { redactToml } from "./secrets/redact_toml.ts";
 export { printConfig } from "./print.ts";
 export { configReference, type KeyReference, type TableReference } from "./reference.ts";
 export { printRule } from "./rule/print_rule.ts";
@@ -83,7 +86,7 @@ export { CLUSTER_TIMES, LOG_FACILITIES } from "./schema/cluster_schema.ts";
 export { KEEPALIVES, timesOf } from "./build/times.ts";
 export { parseTime, writeScore } from "./schema/values.ts";
 export { capacityName, paramName } from "./schema/cluster_values.ts";
-export { type Span, spansOf } from "./toml/spans.ts";
+export { spansOf } from "./toml/spans.ts";
 export { readValue } from "./toml/document.ts";
 export { inSequence, insertItem, setValue, unsetValue } from "./toml/edits.ts";
 export {

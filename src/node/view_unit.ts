@@ -1,8 +1,7 @@
 /** The snapshot's units: where each runs, what stands in its way, and how its resources are on each node. */
 import { baseOf, type CloneTraits, instancesOf } from "../agent/mod.ts";
+import { redactAgent } from "../config/mod.ts";
 import {
-  type AgentRef,
-  blotted,
   type ClusterConfig,
   isHeld,
   lackingIn,
@@ -15,7 +14,6 @@ import {
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
-  secretsAmong,
   type Unit,
 } from "../model/mod.ts";
 import type { Placement } from "../scheduler/mod.ts";
@@ -140,12 +138,6 @@ function wantedOf(part: Part | undefined, { config, wishes }: UnitSources): Want
   return { targetRole: meta.targetRole ?? null, managed, maintenance };
 }
 
-/** The arguments of Heartbeat's agents are part of the reference, and may be secret. */
-const withoutSecrets = (agent: AgentRef): AgentRef =>
-  agent.class === "heartbeat"
-    ? { ...agent, args: agent.args.map((arg) => blotted(arg, secretsAmong({ arg }))) }
-    : agent;
-
 function viewResource(
   id: ResourceId,
   { agent, migrationThreshold, failureTimeout, monitors }: ResourceConfig,
@@ -172,5 +164,5 @@ function viewResource(
   });
   const limits = { migrationThreshold, failureTimeout };
   const unmonitored = monitors.length === 0 ? { unmonitored: true } as const : {};
-  return { id, agent: withoutSecrets(agent), ...wanted, ...limits, ...unmonitored, on };
+  return { id, agent: redactAgent(agent), ...wanted, ...limits, ...unmonitored, on };
 }

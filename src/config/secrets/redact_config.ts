@@ -25,6 +25,13 @@ export const redactConfig = (config: ClusterConfig, agents: AgentsSay = new Map(
     return redactor(secretsIn(values, privateNames), privateNames);
   });
 
+/** The status shows the agent, whose reference includes the arguments of a Heartbeat script. */
+export function redactAgent(agent: AgentRef): AgentRef {
+  if (agent.class !== "heartbeat") return agent;
+  const value: MarkedValue = { mark: "agent", name: "agent", words: agent.args };
+  return { ...agent, args: redactor(secretsIn([value], []), [])(value) };
+}
+
 /** Chooses the rewrite for one object, such as a resource. `agent` is empty if it has none. */
 type RewriteFor = (values: readonly MarkedValue[], agent: string) => Rewrite;
 

@@ -1,0 +1,48 @@
+/**
+ * A report leaves the site, so it also loses all command arguments. Programs accept passwords in too
+ * many spellings to recognize them all.
+ */
+import { type ClusterConfig, REDACTED, secretsAmong } from "../../model/mod.ts";
+import type { AgentsSay } from "../host/agents.ts";
+import { redactConfig, rewriteMarked } from "./redact_config.ts";
+import { type MarkedValue, privateParams, secretsIn } from "./rules.ts";
+
+/** `-pX`, `-P X`, `-a X`, `-w X`, `-u user:X` and `MYSQL_PWD=X`, unless X is a number or a path. */
+const PASSWORD_ARGUMENT =
+  /(?:\s-[pPaw] ?|\s(?:-u|--user)[ =]?[^\s:]*:|PWD=)["']?(?!\d+\b|[-/])([^\s"']+)/g;
+
+export const redactForReport = (config: ClusterConfig, agents: AgentsSay): ClusterConfig =>
+  rewriteMarked(redactConfig(config, agents), () => (value) => {
+    const commands = commandsIn(value).map(withoutArguments);
+    return value.mark === "command" ? commands.flat() : commands.map((words) => words.join(" "));
+  });
+
+/** The strings to redact from the logs in a report: all secrets, and whole command lines. */
+export function secretsForReport(config: ClusterConfig, agents: AgentsSay): readonly string[] {
+  const secrets: string[] = [];
+  rewriteMarked(config, (values, agent) => {
+    const lines = values.flatMap(commandsIn).filter(hasArguments).map((words) => words.join(" "));
+    const passwords = lines.flatMap((line) => [...line.matchAll(PASSWORD_ARGUMENT)])
+      .flatMap(([, password]) => password ?? []);
+    secrets.push(
+      ...secretsIn(values, privateParams(agents, agent)),
+      ...[...lines.filter((line) => line.includes(" ")), ...passwords]
+        .flatMap((secret) => secretsAmong({ secret })),
+    );
+    return ({ words }) => words;
+  });
+  return secrets;
+}
+
+/** Agents do not declare which parameters are commands, so any value with several words may be one. */
+const commandsIn = ({ mark, words }: MarkedValue): readonly (readonly string[])[] =>
+  mark === "command" ? [words] : words.map((word) => word.trim().split(/\s+/));
+
+const hasArguments = ([first = "", ...rest]: readonly string[]): boolean =>
+  rest.length > 0 || /^-(?!\d+$)/.test(first);
+
+function withoutArguments(words: readonly string[]): readonly string[] {
+  if (!hasArguments(words)) return words;
+  const [program = ""] = words;
+  return /^-|=/.test(program) ? [REDACTED] : [program, REDACTED];
+}

@@ -1,0 +1,61 @@
+/** Redacts the source text of cluster.toml, which also has comments and templates. */
+import { assert, own } from "../../model/mod.ts";
+import type { AgentsSay } from "../host/agents.ts";
+import { FILE_FORM } from "../schema/cluster_schema.ts";
+import type { Schema } from "../schema/decode.ts";
+import { type Span, spansOf } from "../toml/spans.ts";
+import { tomlValue } from "../toml/toml_text.ts";
+import type { Path } from "../toml/tree.ts";
+import { rewriteString } from "./redact_config.ts";
+import { redactText } from "./redact_text.ts";
+import { type MarkedValue, privateParams, redactor, secretsIn } from "./rules.ts";
+
+/** Preserves the line numbers. `text` must be a valid configuration. */
+export function redactToml(text: string, agents: AgentsSay): string {
+  const spans = spansOf(text);
+  assert(spans !== null, "a valid configuration is valid TOML");
+  // A template can supply the agent, so the private parameters of all agents apply everywhere.
+  const privateNames = privateParams(agents);
+  const secrets = secretsIn(markedValues(spans), privateNames);
+  const redact = ({ path, value }: Span): string => {
+    if (path === null) return redactText(value, secrets);
+    const key = markedKey(path);
+    return key ? rewriteString(key.mark, key.name, value, redactor(secrets, privateNames)) : value;
+  };
+  let [result, position] = ["", 0];
+  for (const span of spans) {
+    const redacted = redact(span);
+    if (redacted === span.value) continue;
+    const [start, end] = span.range;
+    const lineEnds = text.slice(start, end).replace(/[^\n]/g, "");
+    result += text.slice(position, start) + (span.path === null ? redacted : tomlValue(redacted)) +
+      lineEnds;
+    position = end;
+  }
+  return result + text.slice(position);
+}
+
+/** The items of a list form one value. */
+function markedValues(spans: readonly Span[]): readonly MarkedValue[] {
+  const byKey = Map.groupBy(
+    spans,
+    ({ path }) => JSON.stringify(typeof path?.at(-1) === "number" ? path.slice(0, -1) : path),
+  );
+  return [...byKey.values()].flatMap((items) => {
+    const key = markedKey(items[0]?.path ?? []);
+    if (key === null) return [];
+    const words = items.flatMap(({ value }) => key.mark === "agent" ? value.split("::") : value);
+    return [{ ...key, words }];
+  });
+}
+
+function markedKey(path: Path): Omit<MarkedValue, "words"> | null {
+  const names = path.filter((step) => typeof step === "string");
+  let schema: Schema | undefined = FILE_FORM.keys;
+  for (const name of names) {
+    const field: Schema[string] | undefined = own(schema ?? {}, name);
+    if (field?.mark !== undefined) return { mark: field.mark, name: names.at(-1) ?? name };
+    schema = field?.read.form?.keys;
+  }
+  return null;
+}
