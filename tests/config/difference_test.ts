@@ -113,6 +113,12 @@ Deno.test("told as shared is what the engine has all nodes agree on, and nothing
   );
 });
 
+Deno.test("a preview prints a key without a value as unset", () => {
+  const base = { ...BASE, cluster: ["auto_failback = true"] };
+  const { atOnce } = change({ cluster: [...base.cluster, 'failback_delay = "30s"'] }, base);
+  assertEquals(atOnce, ["failback_delay unset -> 30s"]);
+});
+
 Deno.test("a preview names a changed constraint", () => {
   const location = (score: number): Partial<Shape> => ({
     more: [`[[location]]\nname = "near"\nresource = "web"\nnode = "n1"\nscore = ${score}`],

@@ -190,7 +190,11 @@ function valueLines(key: string, one: unknown, other: unknown): readonly string[
   }
   if (isObject(one ?? other)) return [`${word} ${one === null ? "is added" : "is removed"}`];
   const said = (value: unknown) =>
-    TIMES.includes(key) && value !== null ? formatMillis(Number(value)) : JSON.stringify(value);
+    value === null
+      ? "unset"
+      : TIMES.includes(key)
+      ? formatMillis(Number(value))
+      : JSON.stringify(value);
   return [`${word} ${said(one)} -> ${said(other)}`];
 }
 
