@@ -25,6 +25,7 @@ import {
   type Step,
   waitUntilClear,
 } from "./procedure.ts";
+import { haveQuorum } from "./votes.ts";
 import { isMember } from "./verify.ts";
 
 export const nodeRemove: Command = {
@@ -110,7 +111,7 @@ const isSafelyStopped = (node: NodeView): boolean =>
   hasStopped(node) && !node.mayRun?.length && node.unclean === null;
 
 function requireRemovable(name: string, { snapshot, failover }: StatusDocument): NodeView {
-  const { nodes, quorum, units } = snapshot;
+  const { nodes, units } = snapshot;
   const node = nodes.find((one) => one.name === name) ??
     abort(`There is no node ${name}${suggestion(name, nodes.map((one) => one.name))}`);
   if (name === snapshot.node) abort(`${name} is this node; run the command on a node that stays`);
@@ -135,9 +136,7 @@ function requireRemovable(name: string, { snapshot, failover }: StatusDocument):
   const others = nodes.filter((one) => one !== node && isMember(one));
   const differing = others.find(({ sameConfig }) => sameConfig === false);
   if (differing) abort(`${differing.name} has a different configuration; see hb status`);
-  const votes = others.reduce((sum, one) => sum + one.votes, snapshot.arbiter === null ? 0 : 1);
-  const isPair = nodes.length === 2 && quorum.of === 2 && votes === 1;
-  if (!isPair && votes * 2 <= quorum.of) {
+  if (!haveQuorum(others, snapshot)) {
     abort(`The cluster would lose quorum without ${name}; bring the other nodes online first`);
   }
   for (const unit of units.filter((one) => partlyActiveOn(one, snapshot).includes(node.name))) {

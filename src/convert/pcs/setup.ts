@@ -8,6 +8,7 @@ import type { Statement } from "../statement.ts";
 import type { Task } from "../task.ts";
 import {
   checkUsage,
+  type Clause,
   type CommandLine,
   readPairs,
   reject,
@@ -15,20 +16,46 @@ import {
   wordsAfter,
 } from "./command_line.ts";
 
-const SETUP = {
-  usage: "CLUSTER NODE… [addr=ADDRESS…] [--name] [--start] [--enable] [--wait] [--force]",
-};
+export const SETUP_USAGE =
+  "CLUSTER NODE… [addr=ADDRESS…] [--name] [--start] [--enable] [--wait] [--force]";
+
+export interface PcsNode {
+  readonly name: string;
+  /** One address or host name for each link. */
+  readonly addresses: readonly string[];
+}
+
+/** Reads `NODE [addr=ADDRESS]… NODE …`. */
+export function readNodes(words: readonly string[]): readonly PcsNode[] {
+  const [stray, ...nodes] = splitClauses(words, (word) => !word.includes("="));
+  if (stray?.words.length || nodes.length === 0) reject("expected a node name");
+  return nodes.map(({ keyword, words }) => ({
+    name: keyword,
+    addresses: words.map((word) => readPairs([word], ["addr"]).get("addr") ?? ""),
+  }));
+}
+
+interface Setup {
+  readonly name: string;
+  /** Sorted, because Pacemaker breaks ties by name, and hb by the order in the file. */
+  readonly nodes: readonly PcsNode[];
+  /** The transport, totem and quorum options. */
+  readonly clauses: readonly Clause[];
+}
+
+/** @param line without the words "cluster setup". */
+export function readSetup(line: CommandLine): Setup {
+  const words = [line.options.get("--name") ?? [], line.words].flat();
+  checkUsage({ ...line, words, name: "cluster setup", entry: { usage: SETUP_USAGE } });
+  const clauses = splitClauses(words, (word) => /^(?:transport|totem|quorum)$/.test(word));
+  const [name = "", ...members] = wordsAfter(clauses, "");
+  const nodes = readNodes(members).toSorted((one, other) => compareNames(one.name, other.name));
+  return { name, nodes, clauses: clauses.slice(1) };
+}
 
 /** @param line without the words "cluster setup". */
 export function convertSetup(task: Task, line: CommandLine, statement: Statement): void {
-  const words = [line.options.get("--name") ?? [], line.words].flat();
-  checkUsage({ ...line, words, name: "cluster setup", entry: SETUP });
-  const clauses = splitClauses(words, (word) => /^(?:transport|totem|quorum)$/.test(word));
-  const [name = "", ...members] = wordsAfter(clauses, "");
-  const [stray, ...nodes] = splitClauses(members, (word) => !word.includes("="));
-  if (stray?.words.length || nodes.length === 0) {
-    reject("expected a node name after the cluster name");
-  }
+  const { name, nodes, clauses } = readSetup(line);
   const section = (
     name: string,
     values: Iterable<readonly [string, string]>,
@@ -38,16 +65,12 @@ export function convertSetup(task: Task, line: CommandLine, statement: Statement
     values: new Map([...values].map(([key, value]) => [key, { value, statement }])),
     inner,
   });
-  // Pacemaker breaks ties between nodes by name, and hb by their order in the file.
-  const nodelist = nodes.toSorted((one, other) => compareNames(one.keyword, other.keyword))
-    .map(({ keyword, words }) =>
-      section("node", [
-        ["name", keyword],
-        ...words.map((word, ring) =>
-          [`ring${ring}_addr`, readPairs([word], ["addr"]).get("addr") ?? ""] as const
-        ),
-      ])
-    );
+  const nodelist = nodes.map(({ name, addresses }) =>
+    section("node", [
+      ["name", name],
+      ...addresses.map((address, ring) => [`ring${ring}_addr`, address] as const),
+    ])
+  );
   const quorum = readPairs(wordsAfter(clauses, "quorum"));
   const root = section("", [], [section("nodelist", [], nodelist), section("quorum", quorum)]);
   const corosync = { root };
@@ -61,7 +84,7 @@ export function convertSetup(task: Task, line: CommandLine, statement: Statement
     task.account.left(statement, "the nodes have no IP address in addr=; edit the [[link]]");
   }
   if (
-    clauses.slice(1).some(({ words }) => words.some((word) => !word.startsWith("wait_for_all=")))
+    clauses.some(({ words }) => words.some((word) => !word.startsWith("wait_for_all=")))
   ) {
     task.account.left(
       statement,

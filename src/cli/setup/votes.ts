@@ -1,0 +1,12 @@
+/** Predicts quorum before nodes stop. */
+import type { NodeView, Snapshot } from "../../node/mod.ts";
+
+/** Whether `remaining` keep quorum after the other nodes have shut down cleanly. */
+export function haveQuorum(
+  remaining: readonly NodeView[],
+  { nodes, quorum, arbiter }: Snapshot,
+): boolean {
+  const votes = remaining.reduce((sum, one) => sum + one.votes, arbiter === null ? 0 : 1);
+  const isPair = nodes.length === 2 && quorum.of === 2 && votes === 1;
+  return isPair || votes * 2 > quorum.of;
+}
