@@ -31,14 +31,15 @@ export function buildFencing(
   nodes: Nodes,
   usual: Pick<FencingConfig, "priorityDelay">,
 ): FencingConfig {
+  const { timeout, ...settings } = inModel(FENCING, draft);
   return {
-    ...inModel(FENCING, draft),
+    ...settings,
     priorityDelay: draft.priority_delay ?? (devices.length > 0 ? usual.priorityDelay : 0),
-    devices: devices.map((each) => buildDevice(each, nodes)),
+    devices: devices.map((each) => buildDevice(each, nodes, timeout)),
   };
 }
 
-function buildDevice(draft: Accepted<FenceDraft>, all: Nodes): FenceDeviceConfig {
+function buildDevice(draft: Accepted<FenceDraft>, all: Nodes, timeout: Millis): FenceDeviceConfig {
   const unfencing = draft.unfencing ?? usesReservations(draft.agent);
   // A witness usually has no connection to the storage.
   const nodes = all.filter(({ witness }) => !(unfencing && witness)).map(({ name }) => name);
@@ -52,6 +53,7 @@ function buildDevice(draft: Accepted<FenceDraft>, all: Nodes): FenceDeviceConfig
       : draft.agent,
     targets,
     unfencing,
+    timeout: draft.timeout ?? timeout,
     from: draft.from?.map(nodeName) ?? nodes,
     delay: delaysOf(draft, Object.keys(targets)),
     // fence_scsi and fence_mpath read the keys back themselves.

@@ -26,6 +26,7 @@ import { boolean, choice, time, whole } from "./values.ts";
 
 const OFF_OR_REBOOT = choice(["reboot", "off"]);
 const DELAY = time("0s", "10m");
+const TIMEOUT = time("1s", "1h");
 
 /** A word, or a command with its arguments. */
 const panic: Reader<"reboot" | "off" | readonly (string | undefined)[]> = formed(
@@ -47,6 +48,7 @@ export const FENCING = {
     '"reboot" power-cycles a fenced node. "off" leaves it powered off until an ' +
       "administrator turns it on.",
   ),
+  timeout: optional(TIMEOUT, 60_000, "The timeout of each [[fence]] device that sets none."),
   startup: optional(
     boolean,
     NO_FENCING.startup,
@@ -163,10 +165,11 @@ export const FENCE = {
     "The maximum random delay added to each fencing action. It breaks ties in a fence race.",
   ),
   timeout: optional(
-    time("1s", "10m"),
-    60_000,
+    TIMEOUT,
+    null,
     "The timeout for each call of the fence agent. It replaces the agent's own power, shell and " +
       "login timeouts, unless params sets one of them or disable_timeout.",
+    "the timeout in [fencing]",
   ),
   retries: optional(
     whole(0, 10),

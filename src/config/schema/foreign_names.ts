@@ -88,7 +88,7 @@ const AS_CALLED_HERE: Readonly<Record<string, Here>> = {
   node_health_green: "green in [cluster.node_health]",
   stonith_enabled: ["enabled", "fencing"],
   stonith_action: ["action", "fencing"],
-  stonith_timeout: "timeout in a [[fence]]",
+  stonith_timeout: ["timeout", "fencing"],
   startup_fencing: ["startup", "fencing"],
   priority_fencing_delay: ["priority_delay", "fencing"],
   stonith: "[[fence]]",

@@ -1,9 +1,10 @@
 /** Adds location, colocation and order constraints. */
-import { descendantsOf, type Element, readScore } from "../../cib/mod.ts";
+import { descendantsOf, type Element, matchesOf, readScore } from "../../cib/mod.ts";
+import type { TomlTable } from "../../config/mod.ts";
 import { INFINITY } from "../../model/mod.ts";
 import { convertConstraint } from "../pacemaker/constraints.ts";
 import { Names } from "../pacemaker/names.ts";
-import { type EditedFile, tablesIn } from "./edited_file.ts";
+import { type EditedFile, namesIn, tablesIn } from "./edited_file.ts";
 import { banDevice } from "./device_bans.ts";
 import { Refusal } from "./refusal.ts";
 import { noteFailback } from "./settings.ts";
@@ -15,22 +16,47 @@ export function putConstraint(
   element: Element,
 ): void {
   const { id = "", rsc = "", node, score, "rsc-pattern": pattern } = element.attributes;
-  if (pattern !== undefined) {
-    throw new Refusal(`hb does not support the resource pattern ${pattern}; name the resources`);
-  }
   if (node !== undefined) file.node(node);
   if (file.find(rsc)?.kind === "fence" && node !== undefined && readScore(score) <= -INFINITY) {
     return banDevice(file, rsc, file.node(node), id);
   }
+  const elements = pattern === undefined ? [element] : expandPattern(file, pattern, element);
+  const tables = elements.flatMap((one) => tablesIn(convertOne(file, one)[kind]));
+  file.putParts(kind, id, tables);
+  if (kind === "location" && tables.some(({ score }) => score !== "-INFINITY")) noteFailback(file);
+}
+
+function convertOne(file: EditedFile, element: Element): TomlTable {
   const names = namesOf(file, element);
-  const converted = translate(file, "constraints", element, (configuration, copy) => {
+  return translate(file, "constraints", element, (configuration, copy) => {
     const none = new Set<string>();
     const tying = { configuration, names, nodes: file.nodes, ids: none, fences: none };
     convertConstraint({ ...tying, constraintNames: new Names() }, copy);
   }, true);
-  const tables = tablesIn(converted[kind]);
-  file.putParts(kind, id, tables);
-  if (kind === "location" && tables.some(({ score }) => score !== "-INFINITY")) noteFailback(file);
+}
+
+/** Copies a location for each match. As in Pacemaker, only top-level resources can match. */
+function expandPattern(file: EditedFile, pattern: string, element: Element): readonly Element[] {
+  const values = [...descendantsOf(element)].flatMap(({ attributes }) => Object.values(attributes));
+  if (values.some((value) => /%\d/.test(value))) {
+    throw new Refusal(
+      `hb does not support submatches of the pattern ${pattern}; name the resources`,
+    );
+  }
+  const all = file.entries("resource", "group", "clone");
+  const inner = all.flatMap(({ table }) => [table["of"], ...namesIn(table["members"])]);
+  const units = all.map(({ name }) => name).filter((name) => !inner.includes(name));
+  const matches = [...matchesOf(pattern, units)?.keys() ?? []];
+  if (matches.length === 0) {
+    throw new Refusal(`the pattern ${pattern} matches no resource; create the resources first`);
+  }
+  file.note(
+    `The pattern ${pattern} applies to ${
+      matches.join(", ")
+    }, but not to resources that you create later`,
+  );
+  const { "rsc-pattern": _, ...attributes } = element.attributes;
+  return matches.map((rsc) => ({ ...element, attributes: { ...attributes, rsc } }));
 }
 
 const REFERENCES = [

@@ -10,6 +10,7 @@ import {
   fenceKeyOf,
   fixedPlug,
   hostListParams,
+  listedNodes,
   plugParams,
 } from "../pacemaker/fences.ts";
 import type { Assignments } from "./cib_change.ts";
@@ -98,16 +99,18 @@ function convertDevice(file: EditedFile, element: Element): Device {
   // The converter skips unknown nodes, and a device without any known node would fence all.
   for (const { attributes: { name = "", value = "" } } of pairs) {
     const isMap = name === "pcmk_host_map" || (name === "pcmk_delay_base" && value.includes(":"));
-    if (!isMap && !lists.includes(name)) continue;
-    for (const word of value.split(isMap ? /[\s;]+/ : /[\s,;]+/).filter(Boolean)) {
-      const [node = "", plug, ...more] = isMap ? word.split(/[:=]/) : [word, word];
+    if (lists.includes(name)) listedNodes(name, value).forEach((node) => file.node(node));
+    if (!isMap) continue;
+    for (const word of value.split(/[\s;]+/).filter(Boolean)) {
+      const [node = "", plug, ...more] = word.split(/[:=]/);
       if (!plug || more.length > 0) throw new Refusal(`${word} in ${name} must be NODE:VALUE`);
       file.node(node);
     }
   }
   const tables = translate(file, "resources", element, (configuration, copy) => {
     for (const set of childrenOf(copy, "operations")) configuration.usual(set, "name");
-    convertFences(configuration, file.nodes, []);
+    const { action = "reboot" } = tableIn(file.root["fencing"]);
+    convertFences(configuration, file.nodes, [], String(action));
   });
   return deviceOf(file, element.attributes["id"] ?? "", tablesIn(tables["fence"]));
 }

@@ -5,11 +5,9 @@ import { own } from "../../model/mod.ts";
 import { convertDefaults, isMetaAttribute, metaKeyOf, setMeta } from "../pacemaker/meta.ts";
 import { convertProperties, propertyPath } from "../pacemaker/properties.ts";
 import { fittingPairs } from "../pacemaker/resources.ts";
-import { timeOf } from "../pacemaker/toml_values.ts";
 import type { Assignments } from "./cib_change.ts";
-import { type EditedFile, type Entry, tableIn, tablesIn, without } from "./edited_file.ts";
+import { type EditedFile, tableIn, tablesIn, without } from "./edited_file.ts";
 import { Refusal } from "./refusal.ts";
-import { checkValue } from "./strict_values.ts";
 import { attributeSet, removedIn, translate, xml } from "./translate.ts";
 
 function checkMetaNames(names: Iterable<string>): void {
@@ -85,18 +83,12 @@ export function updateDefaults(
 }
 
 export function updateProperties(file: EditedFile, values: Assignments): void {
-  const others = new Map(values);
-  for (const [name, value] of values) {
-    if (/^(stonith|fencing)-timeout$/.test(name)) {
-      setFencingTimeout(file, name, value);
-      others.delete(name);
-    } else if (value === null) {
-      const path = propertyPath(name);
-      if (path === null) throw new Refusal(`hb has no setting to remove for the property ${name}`);
-      file.unset(path);
-    }
+  for (const name of removedIn(values)) {
+    const path = propertyPath(name);
+    if (path === null) throw new Refusal(`hb has no setting to remove for the property ${name}`);
+    file.unset(path);
   }
-  const set = attributeSet("cluster_property_set", others);
+  const set = attributeSet("cluster_property_set", values);
   const tables = translate(file, "crm_config", set, (configuration) => {
     for (const { element } of convertProperties(configuration)) {
       configuration.tell("left", element, "add a [watchdog] table with hb config edit");
@@ -108,19 +100,11 @@ export function updateProperties(file: EditedFile, values: Assignments): void {
   if (tableIn(tables["fencing"])["enabled"] === true && file.entries("fence").length === 0) {
     file.note("Fencing stays inactive until you add a fence device");
   }
-}
-
-function setFencingTimeout(file: EditedFile, name: string, value: string | null): void {
-  const devices: readonly Entry[] = file.entries("fence");
-  if (value !== null) checkValue(name, value);
-  const timeout = timeOf(value ?? undefined);
-  if (devices.length === 0 || timeout === null) {
-    throw new Refusal(
-      `hb stores ${name} in each fence device; set pcmk_reboot_timeout on the device instead`,
-    );
+  if ("timeout" in tableIn(tables["fencing"])) {
+    for (const { name } of file.entries("fence").filter(({ table }) => "timeout" in table)) {
+      file.note(`${name} keeps its own timeout; change it with pcmk_reboot_timeout`);
+    }
   }
-  for (const device of devices) file.update(device, { ...device.table, timeout });
-  file.note(`${name} replaces the timeout of every existing fence device, but not of new devices`);
 }
 
 function merge(file: EditedFile, tables: TomlTable, path: readonly string[] = []): void {

@@ -79,7 +79,7 @@ const FORMATS: readonly Format[] = [
   oneOf("pcmk-reboot-action", "reboot", "off"),
 ];
 
-export function checkValue(name: string, value: string): void {
+function checkValue(name: string, value: string): void {
   const format = FORMATS.find(([names]) => names.split(" ").includes(name.replaceAll("_", "-")));
   if (format === undefined || format[2](value)) return;
   throw new Refusal(`invalid value in ${name}=${value}: expected ${format[1]}`);

@@ -33,11 +33,17 @@ interface Users {
   readonly said: readonly Statement[];
 }
 
-/** @returns the ids of the devices, which are no resources here. */
+/**
+ * @param action the cluster's fencing action.
+ * @returns the ids of the devices, which are no resources here.
+ */
 export function convertFences(
   configuration: Configuration,
   nodes: readonly OldNode[],
   properties: readonly Pair[],
+  action: string = String(
+    configuration.task.draft.tables("[fencing]")[0]?.get("action") ?? "reboot",
+  ),
 ): ReadonlySet<string> {
   const devices = devicesIn(configuration, nodes);
   const levels = levelsOf(configuration, devices, nodes);
@@ -47,7 +53,7 @@ export function convertFences(
     for (const [level, targets] of levels.of(device)) {
       const table = configuration.task.draft.table("[[fence]]");
       configuration.set(table, "name", names.make(device.id), device.element, "id");
-      writeDevice(configuration, table, device, { properties, targets });
+      writeDevice(configuration, table, device, { action, targets });
       writeNodes(configuration, table, device, targets, nodes);
       const said = levels.said(device, level);
       if (level > 1 && said.length > 0) configuration.setBy(table, "level", level, said);
@@ -151,6 +157,11 @@ export const hostListParams = (agent: string): readonly string[] => [
   ...agent.startsWith("fence_") ? [] : ["nodename"],
 ];
 
+/** The nodes in a host list. The `hostlist` of external/libvirt has the form NODE:DOMAIN. */
+export const listedNodes = (param: string, list: string): readonly string[] =>
+  list.split(/[\s,;]+/).filter(Boolean)
+    .map((word) => param === "hostlist" ? word.replace(/:.*/s, "") : word);
+
 /** Pacemaker passes this plug for every target, even if pcmk_host_map has another. */
 export const fixedPlug = (
   agent: string,
@@ -172,9 +183,10 @@ function plugsOf(
       return node === "" || port === "" ? [] : [[node.toLowerCase(), port] as const];
     }),
   );
-  const [list = ""] = hostListParams(agent).flatMap((name) => values.get(name) ?? []);
+  const param = hostListParams(agent).find((name) => values.has(name)) ?? "";
+  const listed = listedNodes(param, values.get(param)?.toLowerCase() ?? "");
   const known = nodes.map(({ name }) => name);
-  const named = [...new Set([...map.keys(), ...list.toLowerCase().split(/[\s,;]+/)])]
+  const named = [...new Set([...map.keys(), ...listed])]
     .flatMap((name) => known.find((each) => each.toLowerCase() === name) ?? []);
   const owner = nodeNamedBy(plug ?? "", known);
   const fenced = named.length > 0 ? named : owner === null ? known : [owner];
@@ -225,18 +237,13 @@ function writeDevice(
   configuration: Configuration,
   table: Table,
   { element, pairs }: Device,
-  { properties, targets }: {
-    readonly properties: readonly Pair[];
+  { action, targets }: {
+    readonly action: string;
     readonly targets: readonly string[];
   },
 ): void {
   const agent = fenceAgentOf(element);
   configuration.set(table, "agent", agent, element, "class", "provider", "type");
-  const timeout = properties.find(({ name }) => /^(stonith|fencing)-timeout$/.test(name));
-  const usual = timeout === undefined ? null : timeOf(timeout.value);
-  if (timeout !== undefined && usual !== null) {
-    configuration.set(table, "timeout", usual, timeout.element);
-  }
   const monitor = childrenOf(element, "operations").flatMap((set) => childrenOf(set, "op"))
     .find(({ attributes: { name } }) => name === "monitor");
   const interval = timeOf(monitor?.attributes["interval"]);
@@ -252,7 +259,10 @@ function writeDevice(
   for (const { name, value, element: pair } of pairs) {
     const rule = own(KEYS, name);
     const read = rule === undefined ? null : ofTargets(rule[1](value), targets);
-    if (rule !== undefined && read !== null) configuration.set(table, rule[0], read, pair);
+    const inUse = name.replace(/^pcmk_(?:off|reboot)_(?=timeout|retries)/, `pcmk_${action}_`);
+    if (inUse !== name && pairs.some((other) => other.name === inUse)) {
+      configuration.tell("needless", pair, `the fencing action is ${action}, so ${inUse} applies`);
+    } else if (rule !== undefined && read !== null) configuration.set(table, rule[0], read, pair);
     else if (
       rule !== undefined || NEEDLESS.test(name) ||
       (agent === "fence_scsi" && /^key(_value)?$/.test(name))

@@ -49,6 +49,8 @@ const CARRIED: Readonly<Record<string, Reader>> = {
   "fencing-enabled": readBoolean,
   "stonith-action": ACTION,
   "fencing-action": ACTION,
+  "stonith-timeout": (value) => timeOf(value),
+  "fencing-timeout": (value) => timeOf(value),
   "startup-fencing": readBoolean,
   "priority-fencing-delay": (value) => timeOf(value, 0),
 };
@@ -122,10 +124,8 @@ const FIXED: Readonly<Record<string, readonly [value: boolean, text: string]>> =
   "enable-acl": [false, "only root and members of the haclient group can control hb"],
 };
 
-/** Fencing by watchdog and stonith-timeout belong to devices: `fences.ts`. */
+/** Fencing by watchdog belongs to devices: `fences.ts`. */
 const OF_DEVICES: ReadonlySet<string> = new Set([
-  "stonith-timeout",
-  "fencing-timeout",
   "stonith-watchdog-timeout",
   "fencing-watchdog-timeout",
 ]);

@@ -54,10 +54,13 @@ const VALUES: Readonly<Record<string, (word: string) => string>> = {
 };
 
 const readOptions = (words: readonly string[], allowed: string): Attributes =>
-  Object.fromEntries(
-    [...readPairs(words, allowed.split(" "))].map((
-      [name, value],
-    ) => [name, own(VALUES, name)?.(value) ?? value]),
+  Object.fromEntries(readPairs(words.map(normalized), allowed.split(" ")));
+
+/** Two spellings of one value, such as master and Promoted, must not conflict. */
+const normalized = (word: string): string =>
+  word.replace(
+    /^([^=]+)=(.*)$/s,
+    (_, name, value) => `${name}=${own(VALUES, name)?.(value) ?? value}`,
   );
 
 /** Older pcs versions take the score without `score=`. */

@@ -187,6 +187,11 @@ function currentAgent(
 export const cloneResource: Reader = (command, context) => {
   const { name, words: [id = "", ...words] } = command;
   const { config } = context;
+  const group = config.groups.find(({ members }) => members.some((member) => member === id));
+  // Ansible's pacemaker_resource module searches for the words of pcs.
+  if (config.clones.some(({ of }) => of === (group?.name ?? id))) {
+    reject(`${id} is already a clone resource`);
+  }
   const clause = { keyword: name.replace("resource ", ""), words };
   const agent = currentAgent(command, context);
   const { timeouts = {}, onFail = {} } = config.resources.find((resource) => resource.id === id) ??
