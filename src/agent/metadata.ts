@@ -61,7 +61,7 @@ export function parseMetadata(xml: string): Result<AgentMetadata, string> {
     name: attribute(agent, "name"),
     version: attribute(agent, "version") || text(agent, "version"),
     ocfVersion: text(agent, "version"),
-    shortdesc: text(agent, "shortdesc"),
+    shortdesc: text(agent, "shortdesc") || attribute(agent, "shortdesc"),
     longdesc: text(agent, "longdesc"),
     parameters: childrenOf(childOf(agent, "parameters"), "parameter").map(readParameter),
     actions: childrenOf(childOf(agent, "actions"), "action").map(readAction),

@@ -1,9 +1,27 @@
 /** Resolves the agent names in pcs commands, and queries the agents' meta-data. */
 import { METADATA_TIMEOUT, metadataFrom } from "../agent/mod.ts";
 import type { PcsAgent, PcsAgents } from "../convert/mod.ts";
+import { COMMAND_PATH } from "../io/mod.ts";
 import { nodeName, parseAgentRef } from "../model/mod.ts";
 import { installedAgents, trialResource } from "./agent.ts";
 import type { World } from "./world.ts";
+
+const UNIT_LISTING_BYTES = 1024 * 1024;
+
+export async function listAgents(world: World): Promise<readonly string[]> {
+  const directories = await Promise.all(COMMAND_PATH.map((path) => world.namesIn(path)));
+  const programs = directories.flatMap((names) => names.ok ? names.value : []);
+  const units = await world.runTool(
+    ["systemctl", "list-unit-files", "--type=service", "--no-legend"],
+    UNIT_LISTING_BYTES,
+  );
+  return [
+    ...await installedAgents(world),
+    ...units.output.match(/^\S+(?=\.service\s)/gm)?.map((unit) => `systemd:${unit}`) ?? [],
+    ...programs.filter((name) => /^fence_(?!ack_manual$|legacy$)/.test(name))
+      .map((name) => `stonith:${name}`),
+  ];
+}
 
 export async function findAgents(names: readonly string[], world: World): Promise<PcsAgents> {
   const agents = new Map<string, readonly PcsAgent[]>();

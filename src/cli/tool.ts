@@ -125,6 +125,11 @@ const toolWorld = (given: Given, world: World, commands: Commands): ToolWorld =>
     readFile: world.readFile,
     writeFile: (path, text) => world.writeBytes(path, new TextEncoder().encode(text)),
     findAgents: async (names) => (await import("./pcs_agents.ts")).findAgents(names, world),
+    listAgents: async () => (await import("./pcs_agents.ts")).listAgents(world),
+    administer: async (request) =>
+      request.action === "setup"
+        ? (await import("./setup/pcs_setup.ts")).setUpCluster(request, world)
+        : (await import("./setup/pcs_nodes.ts")).controlNodes(request, given, world),
     run: (request) => runInstead(request, given, world, commands),
     awaitIdle: async (timeout, started) =>
       (await import("./await_idle.ts")).awaitIdle(timeout, started, given, world),

@@ -19,7 +19,7 @@ export type { Host, OldFile } from "./task.ts";
 export type { Assignments, CibChange } from "./live/cib_change.ts";
 export { applyCibChanges, cibEdit } from "./live/apply_changes.ts";
 export { configuredProperties } from "./pacemaker/properties.ts";
-export type { PcsAgent, PcsAgents } from "./pcs/agents.ts";
+export { defaultOperations, findAgent, type PcsAgent, type PcsAgents } from "./pcs/agents.ts";
 export {
   checkUsage,
   type CommandLine,
@@ -34,6 +34,7 @@ export {
 export { readIntermediate } from "./pcs/intermediate.ts";
 export { agentOf } from "./pcs/resources.ts";
 export { agentsInScripts, summaryOf } from "./pcs/script.ts";
+export { type PcsNode, readNodes, readSetup, SETUP_USAGE } from "./pcs/setup.ts";
 export {
   applyPcs,
   findListing,

@@ -5,6 +5,7 @@ import { crmAttribute, crmFailcount } from "./crm_attribute.ts";
 import { crmObjects } from "./crm_configure.ts";
 import { configure, load } from "./crm_edit.ts";
 import { crmMon } from "./crm_mon.ts";
+import type { AgentQuery } from "./crm_ra.ts";
 import { crmResource } from "./crm_resource.ts";
 import { crmSimulate } from "./crm_simulate.ts";
 import { shownConfig } from "./shown_config.ts";
@@ -121,6 +122,13 @@ const without = (what: string, instead: string): Phrase => ({
   fewest: 0,
   run: (_, call) => lacks(call, what, instead),
 });
+
+const byPcs = (verb: string): Phrase =>
+  byHb("[--all|NODE…]", (words) => ["tool", "pcs", "cluster", verb, ...words]);
+
+/** The daemon loads this file, and does not need the converter that crm_ra.ts imports. */
+const ofAgents = (query: AgentQuery, usage: string): Phrase =>
+  phrase(usage, async (words, call) => (await import("./crm_ra.ts")).crmRa(query, words, call));
 
 const FAILCOUNT: Phrase = phrase("RESOURCE show|delete|set NODE [0]", (words, call) => {
   const [resource = "", how, node = "", value] = words;
@@ -247,8 +255,10 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
     call.print("There is nothing to upgrade: hb has no CIB");
     return Exit.ok;
   }),
-  "cluster start": without("crm cluster start", "systemctl start hb on each node"),
-  "cluster stop": without("crm cluster stop", "systemctl stop hb on each node"),
+  "cluster start": byPcs("start"),
+  "cluster stop": byPcs("stop"),
+  "cluster enable": byPcs("enable"),
+  "cluster disable": byPcs("disable"),
   "cluster restart": without(
     "crm cluster restart",
     "systemctl restart hb on one node at a time",
@@ -256,7 +266,10 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
   "cluster status": byHb("", () => ["status"]),
   "history": without("crm history", "hb status -r and the log"),
   "report": without("crm report", "hb status --json and journalctl -u hb"),
-  "ra": without("crm ra", "ls /usr/lib/ocf/resource.d/*, and hb agent test"),
+  "ra classes": ofAgents("classes", ""),
+  "ra list": ofAgents("list", "CLASS [PROVIDER]"),
+  "ra providers": ofAgents("providers", "AGENT"),
+  "ra info": ofAgents("info", "AGENT"),
 };
 
 const ALIASES: Readonly<Record<string, string>> = {
@@ -267,6 +280,7 @@ const ALIASES: Readonly<Record<string, string>> = {
   "resource unmove": "resource clear",
   "resource unban": "resource clear",
   "resource reprobe": "resource refresh",
+  "ra meta": "ra info",
   "node list": "node show",
   "node status": "node show",
 };
@@ -297,9 +311,21 @@ const NEEDLESS = ["-w", "--wait", "-F", "--force", "-d", "--debug", "-R", "--reg
 export async function crm(call: Call): Promise<Outcome> {
   const typed = call.args.slice(call.args.findIndex((word) => !NEEDLESS.includes(word)));
   const words = call.args.every((word) => NEEDLESS.includes(word)) ? [] : typed;
-  const outcome = await speak(words, call);
+  const outcome = await speak(unabbreviated(words), call);
   if (typeof outcome !== "number") return { failed: Exit.error, ...outcome };
   return outcome === Exit.ok ? Exit.ok : Exit.error;
+}
+
+/** As in crmsh, a unique prefix selects a level or a command: `crm conf prim`. */
+function unabbreviated(words: readonly string[]): readonly string[] {
+  const phrases = Object.keys({ ...PHRASES, ...ALIASES }).map((name) => name.split(" "));
+  const complete = (word: string, names: readonly (string | undefined)[]): string => {
+    const [only = word, second] = new Set(names.filter((name) => word && name?.startsWith(word)));
+    return second === undefined ? only : word;
+  };
+  const level = complete(words[0] ?? "", phrases.map(([first]) => first));
+  const commands = phrases.filter(([first]) => first === level).map(([, second]) => second);
+  return words.map((word, at) => at === 0 ? level : at === 1 ? complete(word, commands) : word);
 }
 
 function speak(words: readonly string[], call: Call): Outcome | Promise<Outcome> {

@@ -13,5 +13,6 @@
  * - If a tool that makes a change exits with 0, the daemon has accepted the change.
  */
 export { AGENT_QUERY, isRefusal, REFUSAL_PATH } from "./agent_calls.ts";
+export type { NodesRequest, SetupRequest } from "./pcs/cluster_request.ts";
 export { AGENT_TOOLS, runTool, TOOL_NAMES } from "./run_tool.ts";
 export type { EditRequest, HbCommands, Outcome, ToolWorld } from "./tool.ts";

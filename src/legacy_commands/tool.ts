@@ -3,6 +3,7 @@ import { type AgentsSay, type ConfigEdit, parseConfig, type ParsedConfig } from 
 import type { PcsAgents } from "../convert/mod.ts";
 import type { ClusterConfig, Lines, Millis, Result } from "../model/mod.ts";
 import { type StatusDocument, withoutQuorum } from "../status/mod.ts";
+import type { NodesRequest, SetupRequest } from "./pcs/cluster_request.ts";
 
 export interface ToolWorld {
   /** One line to standard output, a line end added. */
@@ -38,6 +39,10 @@ export interface PcsHost {
   /** Replaces the file atomically, with mode 0600. Returns the reason for a failure. */
   readonly writeFile: (path: string, text: string) => Promise<string | null>;
   readonly findAgents: (names: readonly string[]) => Promise<PcsAgents>;
+  /** The full names of the installed agents, including systemd units and `stonith:fence_*`. */
+  readonly listAgents: () => Promise<readonly string[]>;
+  /** Works on the hosts by SSH. Returns the exit status. */
+  readonly administer: (request: NodesRequest | SetupRequest) => Promise<number>;
   /** Returns the exit status. */
   readonly run: (request: HbCommands | EditRequest) => Promise<number>;
   /** Waits until no action is pending, then checks that `started` runs. Returns the problem. */

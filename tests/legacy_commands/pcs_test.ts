@@ -82,6 +82,15 @@ class Cluster {
               ...FENCE_AGENTS,
             ]),
           ),
+        listAgents: () =>
+          Promise.resolve([
+            APP.name,
+            "ocf:other:zed",
+            "systemd:nginx",
+            "stonith:fence_x",
+            "hb:vip",
+          ]),
+        administer: (request) => (this.effects.push(JSON.stringify(request)), Promise.resolve(0)),
         awaitIdle: (timeout) => (this.effects.push(`idle ${timeout}`), Promise.resolve(null)),
       },
     });
@@ -340,4 +349,39 @@ Deno.test("pcs quorum unblock confirms the nodes that wait_for_all waits for", a
   assertEquals(cluster.effects, ["fence confirm n2"]);
   await cluster.pcs("quorum unblock --force");
   assertEquals(cluster.effects, ["fence confirm n2 --yes"]);
+});
+
+Deno.test("pcs lists and describes the installed agents", async () => {
+  const cluster = new Cluster();
+  for (
+    const [line = "", ...output] of [
+      ["resource providers", "other", "test"],
+      ["resource agents", "App", "nginx", "zed"],
+      ["resource agents ocf:test", "App"],
+      ["resource list OCF --nodesc", "ocf:other:zed", "ocf:test:App"],
+      ["stonith list --nodesc", "fence_x"],
+    ]
+  ) assertEquals(await cluster.pcs(line), output.join("\n"));
+  assertMatch(
+    await cluster.pcs("resource describe App"),
+    /options:\n {2}text \(required\):.*monitor:\n {4}interval=7s\n {4}timeout=9s/s,
+  );
+  await cluster.refuses("resource agents ocf:tes", /No agents found for ocf:tes/);
+  await cluster.refuses("stonith list ipmi", /No stonith agents matching/);
+});
+
+Deno.test("pcs cluster node and sync run hb's own commands", async () => {
+  const cluster = new Cluster();
+  for (
+    const [line = "", ...effects] of [
+      ["cluster node add n3 --start --wait=5", "node add n3 --yes --timeout 5000ms"],
+      ["cluster node delete n2", "node remove n2 --yes"],
+      ["cluster reload corosync", "apply /etc/hb/cluster.toml"],
+    ]
+  ) {
+    await cluster.pcs(line);
+    assertEquals(cluster.effects, effects, line);
+  }
+  await cluster.refuses("cluster node add n3 addr=10.0.0.3", /does not support addr=/);
+  await cluster.refuses("-f file cluster stop", /run it without -f/);
 });

@@ -75,11 +75,11 @@ export function findSubcommand<Entry>(
 /** Checks options and the number of operands. Returns a warning for each harmless extra option. */
 export function checkUsage(command: Subcommand<Syntax>): readonly string[] {
   const { name, entry: { usage }, words, options } = command;
-  const operands = usage.replaceAll(/\[--[^\]]*\]/g, "");
+  const operands = usage.replaceAll(/\[-[^\]]*\]/g, "");
   const count = (text: string): number => text.match(/[^\s…]+/g)?.length ?? 0;
   const most = operands.includes("…") ? Infinity : count(operands);
   const fewest = count(operands.replaceAll(/\[[^\]]*\]/g, ""));
-  const known = ["-f", ...usage.match(/--[\w-]+/g) ?? []];
+  const known = ["-f", ...usage.match(/--[\w-]+|(?<=\[)-\w/g) ?? []];
   const warnings = [...options.keys()].filter((option) => !known.includes(option)).map((option) =>
     ["--all", "--force", "--full", "--wait"].includes(option)
       ? `${option} has no effect on pcs ${name}`

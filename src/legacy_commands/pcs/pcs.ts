@@ -22,10 +22,14 @@ import { resourceNames } from "../../status/mod.ts";
 import { shownConfig } from "../shown_config.ts";
 import { type Call, Exit, fail, type Outcome, withConfig, withStatus } from "../tool.ts";
 import { configIn, readBatch } from "./batch.ts";
+import { CLUSTER_COMMANDS } from "./cluster.ts";
 import { editBatch, editCluster, splitRuntimePart } from "./edit.ts";
 import { hostOf, valueOf } from "./host.ts";
 import { LISTINGS } from "./listings.ts";
+import { QUERIES } from "./queries.ts";
 import { RUNTIME_COMMANDS } from "./runtime.ts";
+
+const COMMANDS = { ...RUNTIME_COMMANDS, ...CLUSTER_COMMANDS, ...QUERIES };
 
 /** As with pcs, the exit status of every failure is 1. */
 export async function pcs(call: Call): Promise<Outcome> {
@@ -63,7 +67,7 @@ async function dispatch(line: CommandLine, call: Call): Promise<Outcome> {
   const listing = findListing(line);
   if (listing !== null) return await list(listing, call);
   const edit = findSubcommand(PCS_EDITS, line);
-  const runtime = findSubcommand(RUNTIME_COMMANDS, line);
+  const runtime = findSubcommand(COMMANDS, line);
   const file = options.get("-f");
   if (file !== undefined) {
     if (options.has("--wait")) reject("-f cannot be combined with --wait");
@@ -74,8 +78,8 @@ async function dispatch(line: CommandLine, call: Call): Promise<Outcome> {
   }
   const timeout = waitTimeOf(line);
   if (runtime !== null) {
-    const outcome = await runtime.entry.run(checked(runtime, call), call);
-    return await finish(outcome, runtime, timeout, call);
+    const outcome = await runtime.entry.run(checked(runtime, call), call, timeout);
+    return runtime.entry.waitsItself ? outcome : await finish(outcome, runtime, timeout, call);
   }
   if (edit !== null) {
     return await finish(await change(checked(edit, call), call), edit, timeout, call);
@@ -102,7 +106,7 @@ function rejectUnknown({ words }: CommandLine): never {
 
 const usages = (noun: string | undefined): readonly string[] =>
   [
-    ...Object.entries({ ...PCS_EDITS, ...RUNTIME_COMMANDS }).map(([name, { usage }]) =>
+    ...Object.entries({ ...PCS_EDITS, ...COMMANDS }).map(([name, { usage }]) =>
       `${name} ${usage}`.trimEnd()
     ),
     ...PCS_LISTINGS,

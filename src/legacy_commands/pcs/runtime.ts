@@ -6,14 +6,21 @@ import {
   type Subcommand,
   type Syntax,
 } from "../../convert/mod.ts";
+import type { Millis } from "../../model/mod.ts";
 import type { Snapshot } from "../../node/mod.ts";
 import { clear } from "../ban.ts";
 import { crm } from "../crm.ts";
 import { type Call, Exit, type Outcome, withStatus } from "../tool.ts";
 import { pushBatch, saveBatch } from "./batch.ts";
 
-interface RuntimeCommand extends Syntax {
-  readonly run: (command: Subcommand<Syntax>, call: Call) => Outcome | Promise<Outcome>;
+export interface RuntimeCommand extends Syntax {
+  /** The command implements `--wait` with `timeout`, instead of waiting for an idle cluster. */
+  readonly waitsItself?: true;
+  readonly run: (
+    command: Subcommand<Syntax>,
+    call: Call,
+    timeout: Millis | null,
+  ) => Outcome | Promise<Outcome>;
 }
 
 type Commands = readonly (readonly string[])[];

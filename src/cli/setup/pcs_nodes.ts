@@ -1,0 +1,176 @@
+/** `pcs host auth`, and the `pcs cluster` commands that control hb's service on nodes. */
+import { parseConfig } from "../../config/mod.ts";
+import type { RootShell } from "../../io/mod.ts";
+import type { NodesRequest } from "../../legacy_commands/mod.ts";
+import type { ClusterConfig } from "../../model/mod.ts";
+import type { Snapshot } from "../../node/mod.ts";
+import { CURRENT_STATUS_PATH } from "../../status/mod.ts";
+import { CONFIG_FILE, type Given } from "../command.ts";
+import { askStatus } from "../daemon.ts";
+import { ExitCode } from "../exit_code.ts";
+import { exampleAt } from "../installed_files.ts";
+import type { World } from "../world.ts";
+import { abort, forAll, SetupFailure } from "./failure.ts";
+import { type Host, sh } from "./host.ts";
+import { DELETE_STATE } from "./inventory.ts";
+import { requireName } from "./pcs_setup.ts";
+import { connect, waitUntilClear } from "./procedure.ts";
+import { awaitNodes, isMember, snapshotOf } from "./verify.ts";
+import { haveQuorum } from "./votes.ts";
+
+const JOIN_TIMEOUT = 60_000;
+
+/** The progress messages are those of pcs. */
+const SERVICE = {
+  start: "Starting Cluster...",
+  stop: "Stopping Cluster...",
+  enable: "Cluster Enabled",
+  disable: "Cluster Disabled",
+} as const;
+
+export async function controlNodes(
+  request: NodesRequest,
+  given: Given,
+  world: World,
+): Promise<ExitCode> {
+  const shells: RootShell[] = [];
+  const problems: string[] = [];
+  const record = (error: unknown): readonly Host[] => {
+    if (!(error instanceof SetupFailure)) throw error;
+    problems.push(...error.message.split("\n"));
+    return [];
+  };
+  try {
+    const status = await askStatus(given, world, CURRENT_STATUS_PATH);
+    const snapshot = status.ok ? status.value.snapshot : null;
+    const members = snapshot?.nodes.map(({ name }) => name) ??
+      (await localConfig(world))?.nodes.map(({ name }) => name) ?? [];
+    const names = selectNodes(request, members, snapshot?.node ?? world.hostname());
+    if (request.action === "stop" && !request.force) requireQuorumWithout(names, snapshot);
+    const hosts: Host[] = [];
+    // As in pcs, an unreachable node does not keep the command from the other nodes.
+    for (const name of names) {
+      if (request.action === "start" && isOnline(name, snapshot)) {
+        world.print(`${name}: ${SERVICE.start}`);
+      } else hosts.push(...await reach(name, request, shells, world).catch(record));
+    }
+    await perform(request, hosts, world);
+    const [observer] = hosts;
+    if (request.action === "start" && observer !== undefined && problems.length === 0) {
+      await awaitStart(request, names, observer, world);
+    }
+  } catch (error) {
+    record(error);
+  } finally {
+    await Promise.all(shells.map((shell) => shell.close()));
+  }
+  if (problems.length === 0) return ExitCode.done;
+  world.complain(problems.map((problem) => `pcs: ${problem}`));
+  return ExitCode.couldNot;
+}
+
+const configIn = (text: string | null): ClusterConfig | null =>
+  text === null || text === exampleAt(CONFIG_FILE).text
+    ? null
+    : parseConfig(text, CONFIG_FILE).config;
+
+async function localConfig(world: World): Promise<ClusterConfig | null> {
+  const text = await world.readFile(CONFIG_FILE);
+  return configIn(text.ok ? text.value : null);
+}
+
+function selectNodes(
+  { action, nodes }: NodesRequest,
+  members: readonly string[],
+  self: string,
+): readonly string[] {
+  const needsCluster = nodes === "all" || (action !== "auth" && action !== "destroy");
+  if (needsCluster && members.length === 0) {
+    abort(`cluster is not currently configured on this node, or ${CONFIG_FILE} is unreadable`);
+  }
+  if (nodes === "all") return members;
+  const unknown = needsCluster ? nodes.find((name) => !members.includes(name)) : undefined;
+  if (unknown !== undefined) abort(`node '${unknown}' does not exist`);
+  return nodes.length === 0 ? [self] : [...new Set(nodes)];
+}
+
+const isOnline = (name: string, snapshot: Snapshot | null): boolean =>
+  snapshot?.nodes.some((node) => node.name === name && isMember(node)) ?? false;
+
+function requireQuorumWithout(names: readonly string[], snapshot: Snapshot | null): void {
+  if (!snapshot?.quorum.held) return;
+  const remaining = snapshot.nodes.filter((node) => isMember(node) && !names.includes(node.name));
+  if (remaining.length === 0 || haveQuorum(remaining, snapshot)) return;
+  abort("Stopping the node(s) will cause a loss of the quorum, use --force to override");
+}
+
+async function reach(
+  name: string,
+  { action }: NodesRequest,
+  shells: RootShell[],
+  world: World,
+): Promise<readonly Host[]> {
+  const hosts = await connect([name], shells, { ...world, print: () => {} });
+  // A name that resolves to the wrong host must not stop that host.
+  if (action !== "auth") hosts.forEach((host) => requireName(host, name));
+  else world.print(`${name}: Authorized`);
+  return hosts;
+}
+
+async function perform(
+  { action }: NodesRequest,
+  hosts: readonly Host[],
+  world: World,
+): Promise<void> {
+  if (action === "auth") return;
+  if (action === "destroy") return await destroy(hosts, world);
+  await forAll(hosts, async (host) => {
+    await host.run(sh`systemctl ${action} hb`);
+    world.print(`${host.name}: ${SERVICE[action]}`);
+  });
+}
+
+/** All nodes stop before any file is removed. The configuration remains as a backup. */
+async function destroy(hosts: readonly Host[], world: World): Promise<void> {
+  await forAll(
+    hosts,
+    async (host) =>
+      (await host.unit("hb")).isLoaded &&
+      host.run("systemctl disable hb; systemctl stop hb hb-cleanup"),
+  );
+  await forAll(hosts, async (host) => {
+    const text = await host.read(CONFIG_FILE);
+    if (text !== null && text !== exampleAt(CONFIG_FILE).text) {
+      await host.run(sh`mv ${CONFIG_FILE} ${CONFIG_FILE}.removed`);
+    }
+    await host.run(sh`rm -f ${configIn(text)?.keysFile ?? "/etc/hb/keys"}; ` + DELETE_STATE);
+    world.print(`${host.name}: Successfully destroyed cluster`);
+  });
+}
+
+/**
+ * `--all` always waits, because the next command of a script needs quorum. Fewer nodes may have no
+ * quorum, so `--wait` then requires only their membership.
+ */
+async function awaitStart(
+  { nodes, timeout }: NodesRequest,
+  names: readonly string[],
+  observer: Host,
+  world: World,
+): Promise<void> {
+  if (nodes === "all") {
+    return await awaitNodes(names, () => snapshotOf(observer), timeout ?? JOIN_TIMEOUT, world);
+  }
+  if (timeout === null) return;
+  await waitUntilClear(
+    async () => {
+      const snapshot = await snapshotOf(observer);
+      const missing = names.filter((name) =>
+        snapshot.phase !== "joined" || !isOnline(name, snapshot)
+      );
+      return missing.length === 0 ? null : `${missing.join(", ")} did not join; see hb status`;
+    },
+    timeout,
+    world,
+  );
+}

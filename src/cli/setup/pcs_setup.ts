@@ -1,0 +1,129 @@
+/** `pcs cluster setup`: creates a cluster without resources. */
+import { tomlValue } from "../../config/mod.ts";
+import type { SetupRequest } from "../../legacy_commands/mod.ts";
+import { formatMillis } from "../../model/mod.ts";
+import type { ExitCode } from "../exit_code.ts";
+import type { World } from "../world.ts";
+import { forAll, validConfig } from "./failure.ts";
+import { type Host, sh } from "./host.ts";
+import { type HostAddress, inspect, type Inventory } from "./inventory.ts";
+import { dynamicWarnings } from "./network.ts";
+import { type Plan, runProcedure } from "./procedure.ts";
+import { provision, sharedKeys } from "./provision.ts";
+import { awaitNodes, snapshotOf } from "./verify.ts";
+
+export const setUpCluster = (request: SetupRequest, world: World): Promise<ExitCode> =>
+  runProcedure(
+    "tool pcs cluster setup",
+    request.nodes.map(({ name }) => name),
+    async (connect) => await planCluster(request, await connect(), world),
+    { operands: [], flags: new Set(["yes"]), values: new Map(), lists: new Map() },
+    world,
+  );
+
+/** hb names a node after its host, so a different name would fail in later commands. */
+export function requireName(host: Host, name: string): void {
+  if (host.name === name) return;
+  host.fail(
+    `the node name ${name} is not the host name. Use ${host.name}, or run there: ` +
+      `hostnamectl set-hostname ${name}`,
+  );
+}
+
+async function planCluster(
+  request: SetupRequest,
+  hosts: readonly Host[],
+  world: World,
+): Promise<Plan> {
+  const all = await forAll([...request.nodes.entries()], async ([at, { name, addresses }]) => {
+    const host = hosts[at] as Host;
+    requireName(host, name);
+    const inventory = await inspect(host);
+    const ends = await forAll(
+      addresses.length > 0 ? addresses : [name],
+      (address) => resolve(address, inventory, hosts),
+    );
+    dynamicWarnings(name, ends).forEach((line) => world.complain(line));
+    return { ...inventory, ends };
+  });
+  const text = emptyCluster(request, all);
+  const config = validConfig(text);
+  // The files of an interrupted run are accepted.
+  await forAll(all, ({ host, configText, isRunning, hasState }) => {
+    if (configText === null ? isRunning || hasState : configText !== text) {
+      host.fail("the host already belongs to a cluster. To discard it, run: pcs cluster destroy");
+    }
+  });
+  const keys = await sharedKeys(hosts, config.keysFile, world);
+  const provisions = await forAll(all, (one) => provision(one, { text, config, keys }));
+  const systemctl = (verb: "enable" | "start") =>
+    hosts.filter(() => request[verb]).map((host) => ({
+      where: host.name,
+      what: `${verb} hb`,
+      run: () => host.run(sh`systemctl ${verb} hb`),
+    }));
+  return {
+    phases: [provisions.flatMap(({ prepare }) => prepare), systemctl("enable"), systemctl("start")],
+    finish: async (timeout) => {
+      if (request.start) {
+        const observe = () => snapshotOf(hosts[0] as Host);
+        await awaitNodes(hosts.map(({ name }) => name), observe, request.timeout ?? timeout, world);
+      }
+      world.print("Cluster has been successfully set up.");
+    },
+  };
+}
+
+/** Queries all hosts, because a host often resolves its own name to a loopback address. */
+async function resolve(
+  name: string,
+  { host, addresses }: Inventory,
+  hosts: readonly Host[],
+): Promise<HostAddress> {
+  const answers = await forAll(hosts, (one) => one.run(sh`getent ahosts -- ${name} || true`));
+  const resolved = [name, ...answers.join("\n").split(/\s+/)];
+  return addresses.find(({ address }) => resolved.includes(address)) ??
+    host.fail(
+      `${name} does not resolve to an address of this host. Specify addr= with one of: ` +
+        addresses.map(({ address }) => address).join(", "),
+    );
+}
+
+interface Member {
+  readonly host: Host;
+  /** One for each link. */
+  readonly ends: readonly HostAddress[];
+}
+
+function emptyCluster(
+  { name, deadtime, waitForAll }: SetupRequest,
+  members: readonly Member[],
+): string {
+  const links = (members[0]?.ends ?? []).flatMap((first, link) => {
+    const valuesOf = (key: "address" | "interface") =>
+      members.map(({ host, ends }) => [host.name, ends[link]?.[key] ?? ""] as const);
+    const different = valuesOf("interface").filter(([, device]) => device !== first.interface);
+    return [
+      "",
+      "[[link]]",
+      'kind = "ucast"',
+      `interface = ${tomlValue(first.interface)}`,
+      ...different.length === 0 ? [] : [`interfaces = ${tomlValue(Object.fromEntries(different))}`],
+      `addresses = ${tomlValue(Object.fromEntries(valuesOf("address")))}`,
+    ];
+  });
+  return [
+    "# Change this file on all nodes with pcs or `hb config edit`. See `man cluster.toml`.",
+    "",
+    "[cluster]",
+    `name = ${tomlValue(name)}`,
+    `keepalive = "${formatMillis(Math.min(1000, Math.floor(deadtime / 5)))}"`,
+    `deadtime = "${formatMillis(deadtime)}"`,
+    "encrypt = true",
+    "auto_failback = true # as in Pacemaker, only scores such as stickiness control failback",
+    ...waitForAll === null ? [] : [`wait_for_all = ${waitForAll}`],
+    ...members.flatMap(({ host }) => ["", "[[node]]", `name = ${tomlValue(host.name)}`]),
+    ...links,
+    "",
+  ].join("\n");
+}

@@ -1,0 +1,102 @@
+/** Lists and describes the installed agents, for `pcs resource`, `pcs stonith` and `crm ra`. */
+import { defaultOperations, findAgent, type PcsAgent, reject } from "../convert/mod.ts";
+import { hostOf } from "./pcs/host.ts";
+import type { Call } from "./tool.ts";
+
+const FENCE = "stonith:";
+
+/** The most common parameters that hb handles for every fence agent, as Pacemaker's fencer does. */
+const FENCER_OPTIONS: readonly string[] = [
+  "  pcmk_host_map: A mapping of node names to ports, for example node1:1;node2:2",
+  "  pcmk_host_list: The nodes that this device can fence",
+  "  pcmk_delay_max: The maximum random delay before a fencing action",
+  "  pcmk_delay_base: A fixed delay before a fencing action",
+];
+
+const sorted = (names: readonly string[]): readonly string[] =>
+  [...new Set(names)].toSorted((one, other) => one.toLowerCase() < other.toLowerCase() ? -1 : 1);
+
+const typeOf = (name: string): string => name.slice(name.lastIndexOf(":") + 1);
+
+export const STANDARDS: readonly string[] = ["lsb", "ocf", "service", "systemd"];
+
+/** @param type restricts the list to the providers of that agent. */
+export async function providers(call: Call, type?: string): Promise<readonly string[]> {
+  const names = (await hostOf(call).listAgents()).filter((name) =>
+    name.startsWith("ocf:") && typeOf(name) === (type ?? typeOf(name))
+  );
+  return sorted(names.map((name) => name.split(":")[1] ?? ""));
+}
+
+/** @param scope `STANDARD[:PROVIDER]`; by default, all resource agents. */
+export async function agentTypes(call: Call, scope?: string): Promise<readonly string[]> {
+  const prefixes = scope === undefined
+    ? STANDARDS
+    : scope === "service"
+    ? ["lsb", "systemd"]
+    : [scope];
+  const names = (await hostOf(call).listAgents()).filter((name) =>
+    prefixes.some((prefix) => name.startsWith(`${prefix.replace(/:$/, "")}:`))
+  );
+  return names.length > 0 ? sorted(names.map(typeOf)) : reject(`No agents found for ${scope}`);
+}
+
+function titleOf({ name, metadata }: PcsAgent): string {
+  const summary = metadata?.ok ? oneLine(metadata.value.shortdesc) : "";
+  return name.replace(FENCE, "") + (summary && ` - ${summary}`);
+}
+
+const oneLine = (text: string): string => text.trim().replaceAll(/\s*\n\s*/g, " ");
+
+export async function agentTitles(
+  call: Call,
+  kind: "resource" | "stonith",
+  filter: string,
+  withSummary: boolean,
+): Promise<readonly string[]> {
+  const host = hostOf(call);
+  const names = sorted(await host.listAgents()).filter((name) =>
+    (kind === "stonith" ? [kind] : STANDARDS).includes(name.split(":")[0] ?? "") &&
+    name.replace(FENCE, "").toLowerCase().includes(filter.toLowerCase())
+  );
+  if (names.length === 0) reject(`No ${kind} agents matching the filter.`);
+  const agents = withSummary
+    ? [...(await host.findAgents(names)).values()].flat()
+    : names.map((name) => ({ name, metadata: null }));
+  return agents.map(titleOf);
+}
+
+/** @param full includes the deprecated parameters. */
+export async function describeAgent(
+  call: Call,
+  typed: string,
+  full: boolean,
+): Promise<readonly string[]> {
+  const agent = findAgent(typed, await hostOf(call).findAgents([typed]), false);
+  if (!agent.metadata?.ok) {
+    reject(`${agent.name} has no meta-data; hb describes only OCF agents and fence_* agents`);
+  }
+  const { longdesc, parameters } = agent.metadata.value;
+  const isFence = agent.name.startsWith(FENCE);
+  const options = parameters.filter(({ name, deprecated }) =>
+    full || !(deprecated || (isFence && /^(?:action|help|version)$/.test(name)))
+  ).map(({ name, required, unique, longdesc, shortdesc }) => {
+    const marks = `${required ? " (required)" : ""}${unique ? " (unique)" : ""}`;
+    return `  ${name}${marks}: ${oneLine(longdesc || shortdesc)}`;
+  });
+  if (isFence) options.push(...FENCER_OPTIONS);
+  const operations = defaultOperations(agent, true).filter(({ name = "" }) =>
+    !isFence && !/^(?:meta-?data|validate-all|status|methods)$/.test(name)
+  ).flatMap(({ name, interval = "0s", ...values }) => [
+    `  ${name}:`,
+    ...Object.entries({ interval, ...values }).map(([key, value]) =>
+      `    ${key}=${value.replace(/000ms$/, "s")}`
+    ),
+  ]);
+  return [
+    titleOf(agent),
+    ...longdesc ? ["", oneLine(longdesc)] : [],
+    ...options.length > 0 ? ["", `${isFence ? "Stonith" : "Resource"} options:`, ...options] : [],
+    ...operations.length > 0 ? ["", "Default operations:", ...operations] : [],
+  ];
+}

@@ -1,0 +1,122 @@
+/** The pcs commands that create, start, stop and resize a cluster. hb uses SSH in place of pcsd. */
+import {
+  type CommandLine,
+  readNodes,
+  readPairs,
+  readSetup,
+  reject,
+  SETUP_USAGE,
+} from "../../convert/mod.ts";
+import type { Call } from "../tool.ts";
+import type { NodesRequest, SetupRequest } from "./cluster_request.ts";
+import { hostOf } from "./host.ts";
+import type { RuntimeCommand } from "./runtime.ts";
+
+/** Corosync 3.1's default token timeout. */
+const DEFAULT_TOKEN = "3000";
+
+/** ssh may pass a name to a shell, as in a ProxyCommand. */
+const validHost = (name: string): string =>
+  /^\w[\w.-]*$/.test(name) ? name : reject(`invalid node name '${name}'`);
+
+const onNodes = (action: NodesRequest["action"], usage: string): RuntimeCommand => ({
+  usage,
+  waitsItself: true,
+  run: ({ words, options }, call, timeout) => {
+    if (options.has("--all") && words.length > 0) reject("specify either nodes or --all");
+    return hostOf(call).administer({
+      action,
+      nodes: options.has("--all") ? "all" : words.map(validHost),
+      force: options.has("--force"),
+      timeout,
+    });
+  },
+});
+
+function authenticate({ words, options }: CommandLine, call: Call): Promise<number> {
+  const nodes = words.length === 0 ? null : readNodes(words);
+  if (options.has("-u") || options.has("-p")) {
+    call.complain("Note: hb connects by SSH, so it ignores -u and -p");
+  }
+  if (nodes?.some(({ addresses }) => addresses.length > 0)) {
+    call.complain(
+      "Note: hb does not save addr=. SSH uses the node name; repeat addr= in the setup",
+    );
+  }
+  return hostOf(call).administer({
+    action: "auth",
+    nodes: nodes?.map(({ name }) => validHost(name)) ?? "all",
+    force: false,
+    timeout: null,
+  });
+}
+
+function setupRequest(line: CommandLine): Omit<SetupRequest, "timeout"> {
+  const { name, nodes, clauses } = readSetup(line);
+  nodes.forEach((node) => validHost(node.name));
+  if (new Set(nodes.map(({ addresses }) => addresses.length || 1)).size > 1) {
+    reject("all nodes must have the same number of addresses");
+  }
+  const settings = clauses.flatMap(({ keyword, words }) =>
+    words.flatMap((word) => {
+      if (/^transport (?:knet|udpu)$/.test(`${keyword} ${word}`)) return [];
+      return /^(?:totem token=\d+|quorum wait_for_all=[01])$/.test(`${keyword} ${word}`)
+        ? word
+        : reject(
+          `hb does not support ${keyword} ${word}; omit it, and see hb help config cluster`,
+        );
+    })
+  );
+  const values = readPairs(settings);
+  return {
+    action: "setup",
+    name,
+    nodes,
+    deadtime: Number(values.get("token") ?? DEFAULT_TOKEN),
+    waitForAll: values.has("wait_for_all") ? values.get("wait_for_all") === "1" : null,
+    start: line.options.has("--start"),
+    enable: line.options.has("--enable"),
+  };
+}
+
+const SYNC: RuntimeCommand = {
+  usage: "",
+  run: (_, call) => {
+    call.complain("Note: hb applies /etc/hb/cluster.toml; it does not read corosync.conf");
+    return { hb: [["apply", "/etc/hb/cluster.toml"]] };
+  },
+};
+
+export const CLUSTER_COMMANDS: Readonly<Record<string, RuntimeCommand>> = {
+  "host|cluster auth": { usage: "[NODE…] [-u USER] [-p PASSWORD]", run: authenticate },
+  "cluster setup": {
+    usage: SETUP_USAGE,
+    waitsItself: true,
+    run: (line, call, timeout) => hostOf(call).administer({ ...setupRequest(line), timeout }),
+  },
+  "cluster start": onNodes("start", "[NODE…] [--all] [--wait]"),
+  "cluster stop": onNodes("stop", "[NODE…] [--all] [--force]"),
+  "cluster enable": onNodes("enable", "[NODE…] [--all]"),
+  "cluster disable": onNodes("disable", "[NODE…] [--all]"),
+  "cluster destroy": onNodes("destroy", "[--all] [--force] [--yes]"),
+  "cluster sync": SYNC,
+  "cluster sync|reload corosync": SYNC,
+  "cluster node add": {
+    usage: "NODE… [--start] [--enable] [--wait]",
+    waitsItself: true,
+    run: ({ words: [node = "", ...rest], options }, call, timeout) => {
+      if (rest.length > 0) {
+        reject(`hb does not support ${rest[0]} here; it adds one node, and detects its addresses`);
+      }
+      if (!options.has("--start") || !options.has("--enable")) {
+        call.complain("Note: hb always starts and enables a new node");
+      }
+      const limit = timeout === null ? [] : ["--timeout", `${timeout}ms`];
+      return { hb: [["node", "add", validHost(node), "--yes", ...limit]] };
+    },
+  },
+  "cluster node delete|remove": {
+    usage: "NODE",
+    run: ({ words: [node = ""] }) => ({ hb: [["node", "remove", validHost(node), "--yes"]] }),
+  },
+};

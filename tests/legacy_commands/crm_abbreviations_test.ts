@@ -1,0 +1,18 @@
+/** crmsh's abbreviations. */
+import { assertEquals } from "@std/assert";
+import { call } from "./desk.ts";
+
+Deno.test("crm accepts a unique prefix of a level or a command", async () => {
+  for (
+    const [typed = "", command = ""] of [
+      ["crm conf prop maintenance-mode=true", "maintenance on"],
+      ["crm -w res sto vip", "stop vip"],
+      ["crm res mig pg n2", "move pg n2"],
+      ["crm clu start --all", "tool pcs cluster start --all"],
+    ]
+  ) assertEquals((await call(typed)).hb, [command], typed);
+  for (const typed of ["crm res st vip", "crm c stop"]) {
+    const { hb, status } = await call(typed);
+    assertEquals([hb, status], [[], 1], typed);
+  }
+});
