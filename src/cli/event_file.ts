@@ -8,7 +8,7 @@ import {
   type Result,
   type WallTime,
 } from "../model/mod.ts";
-import type { RecordedEvent } from "../status/mod.ts";
+import { parseEvents, type StoredEvent } from "../status/mod.ts";
 import type { Given, Option } from "./command.ts";
 import type { World } from "./world.ts";
 
@@ -21,23 +21,18 @@ export const STATE_DIR: Option = {
   help: "State directory (default: $STATE_DIRECTORY or /var/lib/hb)",
 };
 
-export interface KeptEvent extends RecordedEvent {
-  /** Whose it is; null: an earlier hb has kept it. */
-  readonly node: NodeName | null;
-  readonly level: string;
-  readonly text: string;
-  /** As it stands in the file. */
-  readonly line: string;
-}
-
-/** Oldest first. The problem is a whole sentence. */
+/**
+ * Oldest first. The problem is a whole sentence.
+ * @param daemonState the state directory of the running daemon, if it is known.
+ */
 export async function readEvents(
   { values }: Given,
   world: World,
-): Promise<Result<readonly KeptEvent[], string>> {
+  daemonState?: string,
+): Promise<Result<readonly StoredEvent[], string>> {
   // systemd gives several directories with colons between; the daemon takes the first, too.
   const [ofUnit] = world.environment("STATE_DIRECTORY")?.split(":") ?? [];
-  const state = values.get("state") ?? (ofUnit || "/var/lib/hb");
+  const state = values.get("state") ?? daemonState ?? (ofUnit || "/var/lib/hb");
   const path = `${state}/history.jsonl`;
   const last = await world.readFile(path, LARGEST);
   if (!last.ok) {
@@ -46,30 +41,11 @@ export async function readEvents(
   }
   const before = await world.readFile(`${path}.old`, LARGEST);
   const lines = [...before.ok ? before.value.split("\n") : [], ...last.value.split("\n")];
-  return ok(lines.flatMap(readLine));
-}
-
-/** A line that a crash has cut off is left out. */
-function readLine(line: string): readonly KeptEvent[] {
-  try {
-    const { at, node, level, text, event, units } = JSON.parse(line);
-    if (typeof at !== "number" || typeof event?.kind !== "string") return [];
-    return [{
-      wall: at,
-      node: typeof node === "string" ? nodeName(node) : null,
-      level: String(level),
-      text: String(text),
-      event,
-      units: Array.isArray(units) ? units.map(String) : [],
-      line,
-    }];
-  } catch {
-    return [];
-  }
+  return ok(parseEvents(lines));
 }
 
 /** Whose events these are. The daemon may have another name for this host than the host itself. */
-export const keeperOf = (events: readonly KeptEvent[], world: World): NodeName =>
+export const keeperOf = (events: readonly StoredEvent[], world: World): NodeName =>
   events.at(-1)?.node ?? nodeName(world.hostname());
 
 /** A length of time ago, a time of the last 24 hours, or a date; null: it is none of them. */

@@ -231,6 +231,7 @@ export class HeartbeatMember {
       case "watchdog":
       case "configKept":
       case "persisted":
+      case "sendTransfer":
         return;
     }
   }

@@ -11,6 +11,7 @@ const INTRODUCED = {
   transactions: 1,
   checkTrials: 2,
   reloadCommits: 2,
+  peerEvents: 2,
 } as const;
 type Feature = keyof typeof INTRODUCED;
 

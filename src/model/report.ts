@@ -208,6 +208,8 @@ export const NODE_REPORT = v.object({
   endings: v.optional(byName(NODE_ENDING, named<NodeName>())),
   /** Absent if everything is saved, or if the node runs an older hb. */
   unsaved: v.optional(UNSAVED),
+  /** Why the last write of the state failed. Absent if it succeeded, or if the node runs an older hb. */
+  saveProblem: v.optional(SENTENCE),
   /** Null: none is configured. */
   watchdog: v.nullable(WATCHDOG_REPORT),
   /** One entry for each SBD device that can fence the node. */

@@ -4,7 +4,7 @@ import type { ArbiterRequest } from "../arbiter/mod.ts";
 import type { FenceOperation } from "../fencing/mod.ts";
 import type { Event, LeaseLeft, NodeName, ResourceConfig } from "../model/mod.ts";
 import type { ConfigEffect } from "../reconfiguration/mod.ts";
-import type { SentMessage } from "../wire/mod.ts";
+import type { EventTransfer, SentMessage } from "../wire/mod.ts";
 import type { SavedState } from "./saved_state.ts";
 
 export type Effect =
@@ -33,6 +33,8 @@ export type Effect =
   | { readonly kind: "verifyReadiness"; readonly resources: readonly ResourceConfig[] }
   /** Ends this host at once, as `panic` in [fencing] says. */
   | { readonly kind: "panic"; readonly why: string }
+  /** A peer's message of an event transfer, which the engine does not read. */
+  | { readonly kind: "transferReceived"; readonly from: NodeName; readonly message: EventTransfer }
   | ConfigEffect
   /** Writes the state to the disk; `persisted` follows. */
   | { readonly kind: "persist"; readonly state: SavedState }

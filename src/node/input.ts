@@ -18,6 +18,7 @@ import type {
   WatchdogReport,
 } from "../model/mod.ts";
 import type { ConfigInput, FileRequest } from "../reconfiguration/mod.ts";
+import type { EventTransfer } from "../wire/mod.ts";
 import type { ReadinessFinding } from "./readiness/findings.ts";
 
 export interface Datagram {
@@ -84,6 +85,8 @@ export type Input =
     readonly confirm?: true;
     readonly wall: WallTime;
   }
+  /** A message of an event transfer, which the engine only signs and sends. */
+  | { readonly kind: "sendTransfer"; readonly to: NodeName; readonly message: EventTransfer }
   | ConfigInput
   /** The agents' meta-data, where it was not known at the start. */
   | { readonly kind: "agents"; readonly agents: Agents }

@@ -104,8 +104,9 @@ export class Node {
     this.#rest.begin(input, now);
     this.#noticeOwnPause(now);
     this.#take(input, now);
-    const onlySends = this.#rest.hasNoMessage && this.#out.every(({ kind }) => kind === "send");
-    if (onlySends && now < this.#expected) return this.#out.drain();
+    const onlyForwards = this.#rest.hasNoMessage &&
+      this.#out.every(({ kind }) => kind === "send" || kind === "transferReceived");
+    if (onlyForwards && now < this.#expected) return this.#out.drain();
     const rests = this.#commands.isEmpty && this.#out.isEmpty && this.#rest.lasts(now) &&
       this.#beat(now);
     if (!rests) this.#settle(now);
@@ -214,6 +215,11 @@ export class Node {
       case "request":
         wall.note(input.wall, now);
         return void this.#out.push(...this.#commands.submit(input, now));
+      case "sendTransfer":
+        if (!lifecycle.mute) {
+          this.#out.push(...this.#parts.outbox.send(input.message, input.to, now));
+        }
+        return;
       case "reconfigure":
         return this.#load(input, now);
       case "fileAnswered":
@@ -313,6 +319,9 @@ export class Node {
         return this.#instructions.obey(received, message, this.#inForce.config, now);
       case "write":
         return this.#tell(...attributes.take(from, generation, message.attributes, now));
+      case "getEvents":
+      case "events":
+        return void this.#out.push({ kind: "transferReceived", from, message });
     }
   }
 
@@ -528,6 +537,7 @@ export class Node {
         externalChecks: this.#parts.external.report,
         strays: this.#parts.strays.report,
         unsaved: this.#parts.persistence.unsaved(wishes.settings, this.#parts.entries.saved),
+        saveProblem: this.#parts.persistence.problem ?? undefined,
         ...this.#parts.entries.reported,
         ...safeguards.reported,
       },

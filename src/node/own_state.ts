@@ -40,6 +40,7 @@ export type Reported = Pick<
   | "endings"
   | "left"
   | "unsaved"
+  | "saveProblem"
   | "watchdog"
   | "sbd"
   | "strays"

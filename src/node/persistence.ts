@@ -104,7 +104,7 @@ export class Persistence {
     if (problem === null) [this.savedSettings, this.savedEntries] = [settings, nodes];
     else if (!keepsEntries) this.savedEntries = {};
     const before = this.problem;
-    this.problem = problem;
+    this.problem = problem && clip(problem, LONGEST_REASON);
     if (problem !== null && before === null) return [{ kind: "stateNotSaved", problem }];
     return problem === null && before !== null ? [{ kind: "stateSaved" }] : [];
   }

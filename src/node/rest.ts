@@ -7,7 +7,7 @@
  * Silence, leases and all else that time alone changes have deadlines, and end the rest.
  */
 import { earliest, type Instant, later, type Millis, NEVER } from "../model/mod.ts";
-import { type Keepalive, type Received, saysTheSame } from "../wire/mod.ts";
+import { isEventTransfer, type Keepalive, type Received, saysTheSame } from "../wire/mod.ts";
 import type { Deadlines } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
 import type { Input } from "./input.ts";
@@ -45,7 +45,7 @@ export class Rest {
     const { executor, outbox } = this.parts;
     this.#wasDue = outbox.isDue(now);
     this.#hasNews = !mayRepeat(input);
-    this.#hasNoMessage = null;
+    this.#hasNoMessage = input.kind === "sendTransfer" ? true : null;
     this.#version = executor.version;
   }
 
@@ -53,7 +53,8 @@ export class Rest {
   hear(message: Received, last: Keepalive | null): void {
     this.#hasNews ||= !isRepetition(message, last);
     const isPart = message.proven && message.message === null && message.refused === null;
-    this.#hasNoMessage = isPart && this.#hasNoMessage !== false;
+    const isTransfer = message.proven && isEventTransfer(message.message?.kind);
+    this.#hasNoMessage = (isPart || isTransfer) && this.#hasNoMessage !== false;
   }
 
   /** Notes a datagram that the inbox has discarded. */
@@ -62,9 +63,9 @@ export class Rest {
   }
 
   /**
-   * True if this step's datagrams were all fragments or discarded. A report of 1,000 resources has 300
-   * fragments, which a node may relay, or discard until it has verified the sender. A full step for each
-   * would delay the heartbeats behind them.
+   * True if this step's datagrams were all fragments, event transfers or discarded. A report of 1,000
+   * resources has 300 fragments, which a node may relay, or discard until it has verified the sender.
+   * A full step for each would delay the heartbeats behind them.
    */
   get hasNoMessage(): boolean {
     return this.#hasNoMessage === true;

@@ -370,18 +370,24 @@ function attributesOf(name: NodeName, sources: SnapshotSources): NodeAttributes 
 
 /** Warnings that no other part of the snapshot shows. */
 function warningsOf(
-  { addressHold, persistence, leadership, membership, inbox, config }: SnapshotSources,
+  { addressHold, persistence, leadership, membership, inbox, reports, config }: SnapshotSources,
   resources: ReadonlyMap<NodeName, NodeResources>,
   now: Instant,
 ): readonly string[] {
   const isMissing = membership.names.some((name) => membership.peer(name).kind !== "alive");
-  const remarks = [...resources].flatMap(([node, reports]) =>
-    Object.entries(reports).flatMap(([id, { remark }]) =>
+  const saveProblems = membership.names.flatMap((name) => {
+    const peer = membership.peer(name);
+    const problem = peer.kind === "alive" && reports.current(name, peer.generation, 0)?.saveProblem;
+    return problem ? [`Cannot save the state on ${name}: ${problem}`] : [];
+  });
+  const remarks = [...resources].flatMap(([node, reported]) =>
+    Object.entries(reported).flatMap(([id, { remark }]) =>
       remark === null ? [] : [`Resource warning: ${id} on ${node}: ${remark}`]
     )
   );
   return [
     ...persistence.problem === null ? [] : [`Cannot save the state: ${persistence.problem}`],
+    ...saveProblems,
     ...isMissing ? inbox.suspicions(config.deadtime, now) : [],
     ...leadership.missing.warnings(),
     ...pairWarnings(membership),

@@ -52,4 +52,4 @@ export const isSame = (one: Reported, other: Reported): boolean =>
   one.fencing === other.fencing && one.fenced === other.fenced &&
   one.watchdog === other.watchdog && one.sbd === other.sbd && one.strays === other.strays &&
   one.pings === other.pings && one.endings === other.endings &&
-  one.left === other.left;
+  one.left === other.left && one.saveProblem === other.saveProblem;

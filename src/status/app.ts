@@ -4,6 +4,7 @@ import { describeBug, type Lines, printableJson, printableLines } from "../model
 import { describe } from "./describe.ts";
 import type { StatusDocument } from "./document.ts";
 import { renderHaClusterMetrics } from "./ha_cluster_metrics.ts";
+import type { Incident } from "./incident.ts";
 import { renderMetrics } from "./metrics.ts";
 import { nagios } from "./nagios.ts";
 import { PAGE_POLICY, renderHtml } from "./page/page.tsx";
@@ -40,11 +41,13 @@ export type OpenStream = () => ReadableStream<Uint8Array>;
 /**
  * Changes nothing. `controlApp` adds the `POST` routes of the control socket.
  * @param openStream absent: there is no stream, and the page loads itself again.
+ * @param incident absent: the page has no summary of the latest incident.
  */
 export function statusApp(
   source: Source,
   writable: readonly string[] = [],
   openStream?: OpenStream,
+  incident?: () => Promise<Incident | null>,
 ): StatusApp {
   const app: StatusApp = new Hono();
   app.use(async (context, next) => {
@@ -60,7 +63,7 @@ export function statusApp(
     await next();
     signed(context.res, document);
   });
-  addViews(app, openStream !== undefined);
+  addViews(app, openStream !== undefined, incident);
   if (openStream !== undefined) {
     app.get(
       "/api/v1/stream",
@@ -84,11 +87,15 @@ export function statusApp(
   return app;
 }
 
-function addViews(app: StatusApp, isLive: boolean): void {
-  app.on("GET", ["/", "/status"], (context) => {
+function addViews(
+  app: StatusApp,
+  isLive: boolean,
+  incident?: () => Promise<Incident | null>,
+): void {
+  app.on("GET", ["/", "/status"], async (context) => {
     const { document } = context.var;
     const html = context.req.header("accept")?.includes("text/html") === true;
-    if (html) return context.html(renderHtml(document, undefined, isLive));
+    if (html) return context.html(renderHtml(document, undefined, isLive, await incident?.()));
     const flags = { attributes: true, failcounts: true, inactive: true };
     return answerText(context, renderText(document, flags));
   });

@@ -3,7 +3,7 @@
  *
  *     Snapshot + events ─► StatusDocument ─► warnings ─► screen (text), page/ (HTML), nagios, metrics
  *                                        └─► probes (health checks)
- *     events ─► story: the timeline of an incident
+ *     histories of all nodes ─► timeline ─► story: the steps and the summary of an incident
  *     successive snapshots ─► activity: the history of active nodes
  *     Request ─► app (Hono, read-only) ◄─ control (adds commands, on the Unix socket only)
  *
@@ -72,6 +72,18 @@ export {
   type HistorySource,
   REVISIONS_PATH,
 } from "./history_routes.ts";
+export { addEventRoutes, EVENTS_PATH, type EventSource, type OwnHistory } from "./event_routes.ts";
+export { type Incident, latestIncident } from "./incident.ts";
+export {
+  buildTimeline,
+  type HistoryTail,
+  parseEvents,
+  type PeerHistory,
+  type StoredEvent,
+  type Timeline,
+  type TimelineSource,
+  withRecentLines,
+} from "./timeline.ts";
 export { bansByNode, bansOf, banText, nodeToBan, noNodeLeft } from "./bans.ts";
 export {
   cannotBeRunning,

@@ -1,5 +1,5 @@
 /**
- * What happened, as numbered steps in plain sentences: made of one node's events, oldest first.
+ * What happened, as numbered steps in plain sentences: made of the events of one or more nodes.
  *
  *     events ─► what belongs together, without the ordinary ─► steps, and how long each unit was missed
  *
@@ -17,7 +17,19 @@ import {
 } from "../model/mod.ts";
 import { describe } from "./describe.ts";
 import type { RecordedEvent } from "./document.ts";
-import { formatAge, listOf } from "./format.ts";
+import { formatAge, listFew, listOf } from "./format.ts";
+import { type IncidentSummary, type Outage, summarize } from "./incident_summary.ts";
+
+/** An event in the history of `node`, which is this node by default. */
+export interface NodeEvent extends RecordedEvent {
+  readonly node?: NodeName | null;
+}
+
+interface Entry extends RecordedEvent {
+  readonly node: NodeName;
+  /** The other nodes that recorded the same observation. */
+  readonly alsoOn: NodeName[];
+}
 
 export interface Story {
   readonly from: WallTime;
@@ -25,6 +37,7 @@ export interface Story {
   readonly steps: readonly Step[];
   /** Units that did not run for a while, and do so again. */
   readonly gaps: readonly Gap[];
+  readonly summary: IncidentSummary;
   /** All units and resources in it. */
   readonly about: readonly string[];
   /** Another node, whose log says why things were done; null: this one's does. */
@@ -71,17 +84,19 @@ const SILENT_WORK: Millis = 30_000;
 /** The rejoin and failback within this time belong to the incident of a watchdog reset. */
 const REJOIN: Millis = 120_000;
 
-/** All in which something failed or moved, the oldest first. @param self whose events these are. */
-export function storiesOf(events: readonly RecordedEvent[], self: NodeName): readonly Story[] {
+/** All in which something failed or moved, the oldest first. @param events oldest first. */
+export function storiesOf(events: readonly NodeEvent[], self: NodeName): readonly Story[] {
   const holders = new Map<UnitName, NodeName>();
   let coordinator: NodeName | null = null;
   const stories: Story[] = [];
-  for (const chapter of chaptersOf(events.filter(({ event }) => !isOrdinary(event)))) {
-    for (const { event } of chapter) {
-      if (event.kind === "coordinator") coordinator = event.node;
+  const entries = events.filter(({ event }) => !isOrdinary(event))
+    .map(({ node, ...rest }): Entry => ({ ...rest, node: node ?? self, alsoOn: [] }));
+  for (const chapter of chaptersOf(entries)) {
+    for (const { event, node } of chapter) {
+      if (event.kind === "coordinator" && node === self) coordinator = event.node;
     }
     const other = coordinator === self ? null : coordinator;
-    const story = tell(chapter, self, holders, other);
+    const story = tell(withoutDuplicates(chapter), self, holders, other);
     if (chapter.some(({ event }) => isSignificant(event))) stories.push(story);
   }
   return stories;
@@ -93,19 +108,41 @@ function beginOf({ wall, event }: RecordedEvent): WallTime {
   return "took" in event ? wall - event.took : wall;
 }
 
-function chaptersOf(events: readonly RecordedEvent[]): readonly (readonly RecordedEvent[])[] {
-  const chapters: RecordedEvent[][] = [];
+/** Observations of different nodes are the same if they are no further apart. */
+const SAME_OBSERVATION: Millis = 2000;
+
+/** Keeps the first of the events that several nodes record, such as the election of a DC. */
+function withoutDuplicates(chapter: readonly Entry[]): readonly Entry[] {
+  const firsts = new Map<string, Entry>();
+  return chapter.filter((entry) => {
+    const { event, node, wall } = entry;
+    if ("resource" in event || "resources" in event) return true;
+    const key = event.kind === "peerDead" || event.kind === "peerAlive"
+      ? `${event.kind} ${event.node}`
+      : JSON.stringify(event);
+    const first = firsts.get(key);
+    const isDuplicate = first !== undefined && wall - first.wall <= SAME_OBSERVATION &&
+      first.node !== node && !first.alsoOn.includes(node);
+    if (isDuplicate) first.alsoOn.push(node);
+    else firsts.set(key, entry);
+    return !isDuplicate;
+  });
+}
+
+function chaptersOf(events: readonly Entry[]): readonly (readonly Entry[])[] {
+  const chapters: Entry[][] = [];
   const ordered = new Map<ResourceId, WallTime>();
-  let end = -Infinity;
+  // By node, so that an event on one node does not shorten the wait for another.
+  const ends = new Map<NodeName, WallTime>();
   let rejoinEnd = -Infinity;
   for (const one of events) {
     const { wall, event } = one;
-    if (beginOf(one) > Math.max(end, rejoinEnd, ...ordered.values())) {
+    if (beginOf(one) > Math.max(rejoinEnd, ...ends.values(), ...ordered.values())) {
       chapters.push([]);
       ordered.clear();
     }
     chapters.at(-1)?.push(one);
-    end = wall + patienceAfter(event);
+    ends.set(one.node, wall + patienceAfter(event));
     if (event.kind === "watchdogReset") rejoinEnd = wall + REJOIN;
     if (event.kind === "action") ordered.set(event.resource, wall + SILENT_WORK);
     if (event.kind === "operation") ordered.delete(event.resource);
@@ -156,29 +193,38 @@ const SIGNIFICANT: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
 ]);
 
 function tell(
-  chapter: readonly RecordedEvent[],
+  chapter: readonly Entry[],
   self: NodeName,
   holders: Map<UnitName, NodeName>,
   coordinator: NodeName | null,
 ): Story {
   const steps: Step[] = [];
   const gaps: Gap[] = [];
-  const reasons = new Reasons(chapter, self);
+  const texts = new Map<Event, string>();
+  const outages = new Map<Event, Outage>();
+  const reasons = new Reasons(chapter);
   const last = lastStart(chapter);
-  const ending = last === undefined ? "" : endingWith(last, chapter, self);
-  chapter.forEach(({ wall, event }, index) => {
-    const say = (text: string, at = wall) => steps.push({ at, text });
+  const ending = last === undefined ? "" : endingWith(last, chapter);
+  const isLocal = chapter.every(({ node, alsoOn }) => node === self && alsoOn.length === 0);
+  chapter.forEach(({ wall, event, node: recorder, alsoOn }, index) => {
+    const say = (text: string, at = wall): void => {
+      steps.push({ at, text });
+      texts.set(event, text);
+    };
+    // For sentences that do not name the node that recorded them.
+    const on = isLocal ? "" : `On ${listFew([recorder, ...alsoOn].sort())}: `;
     switch (event.kind) {
       case "peerDead":
-        say(`The last heartbeat from ${event.node} arrived`, wall - (event.silent ?? 0));
+        say(`${on}The last heartbeat from ${event.node} arrived`, wall - (event.silent ?? 0));
         return say(
-          `${event.node} was declared dead after ${
+          `${on}${event.node} was declared dead after ${
             formatAge(event.silent ?? 0)
           } without heartbeats`,
         );
       case "operation":
         return say(
-          operationText(event, self) + reasons.of(event) + (event === last?.event ? ending : ""),
+          operationText(event, recorder) + reasons.of(event) +
+            (event === last?.event ? ending : ""),
         );
       case "action":
         if (reasons.isTold(index)) return;
@@ -188,24 +234,26 @@ function tell(
         );
       case "failures":
         return say(
-          `${event.resource} now has fail-count ${formatScore(event.count)} on ${self} ` +
+          `${event.resource} now has fail-count ${formatScore(event.count)} on ${recorder} ` +
             `(migration-threshold ${formatScore(event.threshold)})`,
         );
       case "releasing":
-        return say(`${self} began stopping ${listOf(event.resources)}, because ${event.why}`);
+        return say(`${recorder} began stopping ${listOf(event.resources)}, because ${event.why}`);
       case "fencing":
-        return say(`${describe(event).text} (DC: ${self})`);
+        return say(`${describe(event).text} (DC: ${recorder})`);
       case "serves": {
         const { unit, node, promoted } = event;
-        const gap = gapBefore(chapter.slice(0, index), event, wall, self, holders.get(unit));
+        const outage = outageBefore(chapter.slice(0, index), event, wall, holders.get(unit));
         holders.set(unit, node);
         const runs = `${unit} ${promoted ? "is promoted" : "runs"} on ${node}`;
-        if (gap === null) return say(runs);
-        gaps.push(gap);
-        return say(`${runs} again, ${formatAge(gap.length)} after ${gap.after}`);
+        if (outage === null) return say(runs);
+        const { length, after, began } = outage;
+        outages.set(event, outage);
+        gaps.push({ unit, node, length, after, cause: began.kind });
+        return say(`${runs} again, ${formatAge(length)} after ${after}`);
       }
       default:
-        return say(describe(event).text);
+        return say(on + describe(event).text);
     }
   });
   steps.sort((one, other) => one.at - other.at);
@@ -214,6 +262,11 @@ function tell(
     to: steps.at(-1)?.at ?? 0,
     steps,
     gaps,
+    summary: summarize(chapter.map((entry) => ({
+      ...entry,
+      text: texts.get(entry.event) ?? "",
+      outage: outages.get(entry.event),
+    }))),
     about: [...new Set(chapter.flatMap(({ event, units = [] }) => [...namesIn(event), ...units]))],
     coordinator,
   };
@@ -234,27 +287,27 @@ const DONE: Readonly<Partial<Record<Operation["action"], string>>> = {
   demote: "was demoted",
 };
 
-function operationText(event: Operation, self: NodeName): string {
+function operationText(event: Operation, node: NodeName): string {
   const { resource, action, good, meaning, reason, took } = event;
   const done = DONE[action];
-  if (good && done !== undefined) return `${resource} ${done} on ${self} (${formatAge(took)})`;
+  if (good && done !== undefined) return `${resource} ${done} on ${node} (${formatAge(took)})`;
   const why = reason === "" ? "" : ` (${reason})`;
   return good
-    ? `${action} of ${resource} on ${self}: ${meaning} (${formatAge(took)})`
-    : `${resource} failed on ${self}: ${action} returned '${meaning}'${why}`;
+    ? `${action} of ${resource} on ${node}: ${meaning} (${formatAge(took)})`
+    : `${resource} failed on ${node}: ${action} returned '${meaning}'${why}`;
 }
 
-/** Why this node's own operations were ordered: each reason is told once, with the first that it led to. */
+/** Why operations were ordered: each reason is told once, with the first that it led to. */
 class Reasons {
   readonly #byOperation = new Map<Event, string>();
   readonly #told = new Set<number>();
 
-  constructor(chapter: readonly RecordedEvent[], self: NodeName) {
+  constructor(chapter: readonly Entry[]) {
     const said = new Set<string>();
     chapter.forEach(({ event }, index) => {
-      if (event.kind !== "action" || event.node !== self) return;
-      const done = chapter.slice(index).find(({ event: later }) =>
-        later.kind === "operation" && later.resource === event.resource &&
+      if (event.kind !== "action") return;
+      const done = chapter.slice(index).find(({ event: later, node }) =>
+        node === event.node && later.kind === "operation" && later.resource === event.resource &&
         later.action === event.action
       );
       if (done === undefined) return;
@@ -277,29 +330,27 @@ class Reasons {
 type Serves = Extract<Event, { kind: "serves" }>;
 
 /** Since when the unit was missed; null: nothing says that it was. @param holder where it ran before. */
-function gapBefore(
-  before: readonly RecordedEvent[],
-  { unit, node, resources }: Serves,
+function outageBefore(
+  before: readonly Entry[],
+  { unit, resources }: Serves,
   wall: WallTime,
-  self: NodeName,
   holder: NodeName | undefined,
-): Gap | null {
+): Outage | null {
   const last = before.findLastIndex(({ event }) => event.kind === "serves" && event.unit === unit);
-  const first = firstEnd(before.slice(last + 1), new Set(resources), self, holder);
+  const first = firstEnd(before.slice(last + 1), new Set(resources), holder);
   return first === undefined
     ? null
-    : { unit, node, length: wall - first.at, after: first.text, cause: first.cause };
+    : { length: wall - first.at, after: first.text, began: first.event };
 }
 
 const firstEnd = (
-  events: readonly RecordedEvent[],
+  events: readonly Entry[],
   resources: ReadonlySet<ResourceId>,
-  self: NodeName,
   holder: NodeName | undefined,
-): (Step & Pick<Gap, "cause">) | undefined =>
+): (Step & Pick<Entry, "event">) | undefined =>
   events.flatMap((one) => {
-    const end = endOf(one, resources, self, holder);
-    return end === null ? [] : [{ ...end, cause: one.event.kind }];
+    const end = endOf(one, resources, holder);
+    return end === null ? [] : [{ ...end, event: one.event }];
   }).toSorted((one, other) => one.at - other.at)[0];
 
 const isStart = ({ event }: RecordedEvent): boolean =>
@@ -311,23 +362,21 @@ const lastStart = (chapter: readonly RecordedEvent[]): RecordedEvent | undefined
 
 function endingWith(
   last: RecordedEvent,
-  chapter: readonly RecordedEvent[],
-  self: NodeName,
+  chapter: readonly Entry[],
 ): string {
   const started = new Set(
     chapter.flatMap((one) =>
       isStart(one) && "resource" in one.event ? [one.event.resource as ResourceId] : []
     ),
   );
-  const first = firstEnd(chapter, started, self, undefined);
+  const first = firstEnd(chapter, started, undefined);
   return first === undefined ? "" : `, ${formatAge(last.wall - first.at)} after ${first.text}`;
 }
 
 /** The moment at which a unit of these resources has ceased to run by this event. */
 function endOf(
-  one: RecordedEvent,
+  one: Entry,
   resources: ReadonlySet<ResourceId>,
-  self: NodeName,
   holder: NodeName | undefined,
 ): Step | null {
   const { wall, event } = one;
@@ -338,7 +387,7 @@ function endOf(
         : null;
     case "releasing":
       return event.resources.some((id) => resources.has(id))
-        ? { at: wall, text: `${self} began stopping it` }
+        ? { at: wall, text: `${one.node} began stopping it` }
         : null;
     case "operation": {
       if (!resources.has(event.resource)) return null;

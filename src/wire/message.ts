@@ -26,6 +26,7 @@ import {
   upTo,
   WHOLE,
 } from "../model/mod.ts";
+import { EVENT_CHUNK, GET_EVENTS } from "./event_transfer.ts";
 import { RELEASE_SAID } from "./levels.ts";
 
 const node = named<NodeName>();
@@ -238,7 +239,17 @@ const WANT = v.object({
 export interface Want extends Read<typeof WANT> {}
 
 /** What this hb reads of each kind; `tests/golden/schema` shows it. */
-export const MESSAGE = v.variant("kind", [KEEPALIVE, BEAT, REPORT, WANT, INSTRUCT, FENCE, WRITE]);
+export const MESSAGE = v.variant("kind", [
+  KEEPALIVE,
+  BEAT,
+  REPORT,
+  WANT,
+  INSTRUCT,
+  FENCE,
+  WRITE,
+  GET_EVENTS,
+  EVENT_CHUNK,
+]);
 export type SentMessage = Read<typeof MESSAGE>;
 /** As nodes understand each other. */
 export type Message = Exclude<SentMessage, Beat>;

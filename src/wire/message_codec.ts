@@ -18,6 +18,7 @@ import {
   type Refused,
 } from "./addressed_message.ts";
 import { beatOf, keepaliveOf, type Whole } from "./beat.ts";
+import { isEventTransfer } from "./event_transfer.ts";
 import { CommonLevel } from "./levels.ts";
 import type { Message } from "./message.ts";
 import { readRelayed } from "./relayed.ts";
@@ -168,7 +169,7 @@ export class MessageCodec {
       return sealEnvelope(
         { cluster, from, generation, seq: this.#seq, part, parts, body },
         this.keys[0],
-        this.isSecret,
+        this.isSecret || isEventTransfer(message.kind),
       );
     });
     const seq = this.#seq - parts + 1;

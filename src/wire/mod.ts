@@ -34,6 +34,13 @@ export {
   type Refused,
 } from "./addressed_message.ts";
 export { saysTheSame } from "./beat.ts";
+export {
+  EVENT_CHUNK_LENGTH,
+  type EventChunk,
+  type EventTransfer,
+  type GetEvents,
+  isEventTransfer,
+} from "./event_transfer.ts";
 export { haveCommon, LEVELS } from "./levels.ts";
 export type * from "./message.ts";
 export { MessageCodec, type Received } from "./message_codec.ts";

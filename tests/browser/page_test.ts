@@ -49,7 +49,7 @@ browserTest(
       await page.textContent("h1") ?? "",
       /^db is not running: .*; n2 is unreachable; web runs on n1/,
     );
-    assertEquals(await page.textContent("code"), "hb cleanup postgres");
+    assertEquals(await page.textContent("#warnings code"), "hb cleanup postgres");
     assertEquals(
       await page.evaluate(
         "[isSame, document.activeElement.tagName, scrollY, document.body.className]",
@@ -90,6 +90,21 @@ browserTest(
     assertEquals(await page.isVisible("#stale"), false);
     // The browser itself complains of the connections that it lost.
     assertEquals(stage.complaints.filter((text) => !text.includes("net::ERR_")), []);
+  },
+);
+
+browserTest(
+  "the summary of the latest incident is above the events and follows them",
+  async (stage) => {
+    const page = await stage.page(1280);
+    assertMatch(await page.innerText("#incident"), /Cause\s+Runtime change: n2 is put in standby/);
+    stage.document = BAD_DAY;
+    await until(page, "document.querySelector('#incident').textContent.includes('declared dead')");
+    assertMatch(
+      await page.innerText("#incident"),
+      /Action\s+Started db_ip on n1[^]*Downtime\s+Not measured\s+Events of n2 are missing/,
+    );
+    assertEquals(await page.locator("#incident + #events").count(), 1);
   },
 );
 

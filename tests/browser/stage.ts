@@ -2,7 +2,13 @@
 import { type Browser, chromium, type Page } from "playwright-core";
 import { LiveFeed } from "../../src/io/http/live_feed.ts";
 import { StatusEndpoint } from "../../src/io/http/status_endpoint.ts";
-import { liveUpdate, statusApp, type StatusDocument } from "../../src/status/mod.ts";
+import {
+  type Incident,
+  latestIncident,
+  liveUpdate,
+  statusApp,
+  type StatusDocument,
+} from "../../src/status/mod.ts";
 
 /** Null: there is none on the PATH. */
 export const CHROMIUM: string | null = await find([
@@ -22,6 +28,15 @@ const FLAGS = [
 
 const HERE = "127.0.0.1";
 
+const incidentOf = ({ madeBy: self, events, snapshot }: StatusDocument): Incident | null =>
+  latestIncident({
+    self,
+    events: events.map((event) => ({ ...event, node: self, level: "", text: "", line: "" })),
+    sources: [],
+    missing: snapshot.nodes.filter(({ standing }) => standing === "offline")
+      .map(({ name }) => ({ node: name, problem: "" })),
+  });
+
 export class Stage {
   readonly #endpoint: StatusEndpoint;
   /** What the browser has complained of: errors of the script, refusals by the policy. */
@@ -29,8 +44,13 @@ export class Stage {
   #port = 0;
 
   private constructor(private readonly browser: Browser, public document: StatusDocument) {
-    const feed = new LiveFeed(() => liveUpdate(this.document), 50, 500);
-    const app = statusApp(() => this.document, [], () => feed.open());
+    const feed = new LiveFeed(() => liveUpdate(this.document, incidentOf(this.document)), 50, 500);
+    const app = statusApp(
+      () => this.document,
+      [],
+      () => feed.open(),
+      () => Promise.resolve(incidentOf(this.document)),
+    );
     this.#endpoint = new StatusEndpoint(app.fetch, (problem) => {
       throw new Error(problem);
     });

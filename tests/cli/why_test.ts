@@ -4,6 +4,7 @@ import { main } from "../../src/cli/mod.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 const FILE = "/var/lib/hb/history.jsonl";
+const STATE = ["--state", "/var/lib/hb"];
 /** As `fakeWorld` has it. */
 const NOW = 1_600_000_000_000;
 const MINUTE = 60_000;
@@ -33,7 +34,7 @@ const FILES = {
 
 async function why(...args: readonly string[]) {
   const world = fakeWorld({ files: FILES });
-  const code = await main(["why", ...args], world);
+  const code = await main(["why", ...STATE, ...args], world);
   return { code, said: world.printed.join("\n"), complaints: world.complaints.join("\n") };
 }
 
@@ -101,7 +102,7 @@ Deno.test("as JSON a story has its steps and how long each unit was missed", asy
 
 Deno.test("where nothing has happened, or nothing was kept, that is said", async () => {
   const calm = fakeWorld({ files: { [FILE]: "" } });
-  assertEquals(await main(["why"], calm), 1);
+  assertEquals(await main(["why", ...STATE], calm), 1);
   assertEquals(calm.complaints, ["No failure or move is recorded on n1"]);
   const none = fakeWorld();
   assertEquals(await main(["why"], none), 1);

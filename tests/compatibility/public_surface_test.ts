@@ -9,8 +9,10 @@ import { ConfigHistory } from "../../src/io/state/config_history.ts";
 import { configReference } from "../../src/config/mod.ts";
 import { TOOL_NAMES } from "../../src/legacy_commands/mod.ts";
 import {
+  addEventRoutes,
   addHistoryRoutes,
   controlApp,
+  type EventSource,
   statusApp,
   type StatusDocument,
 } from "../../src/status/mod.ts";
@@ -43,6 +45,7 @@ function routes() {
   const inside = { config: () => "", picture: () => null, uid: 0 };
   const app = controlApp(document, () => Promise.resolve(null), inside);
   addHistoryRoutes(app, new ConfigHistory("", "", () => {}), 0);
+  addEventRoutes(app, {} as EventSource);
   return app.routes
     .flatMap(({ method, path }) => method === "ALL" ? [] : `route ${method} ${path}`);
 }

@@ -4,7 +4,7 @@
  * Bounds (deadtime 1 s): a daemon that is started again at once disturbs nobody; one that slept
  * longer than deadtime has released all within 1 s and slack after it wakes; the rest as in cut_test.
  */
-import { assert, assertEquals, assertLess, assertLessOrEqual } from "@std/assert";
+import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
 import { must } from "../../src/lab/command.ts";
 import { type LabNode, labNow, pause, until } from "../../src/lab/mod.ts";
 import { inRealTime } from "../../src/lab/part.ts";
@@ -152,6 +152,14 @@ servedBy1("a full disk under the state is told, and stops nothing", {}, async (s
   await allSee(lab, "n2", EVENTUALLY);
   await tells(n2, "stateNotSaved", EVENTUALLY);
   await until("n2 answers", EVENTUALLY, () => probe.last?.from === "n2");
+  await until(
+    "n1 warns of the full disk",
+    EVENTUALLY,
+    async () => /Cannot save the state on n2: .*space/.test((await n1.hb("status")).output),
+  );
+  // The file's last block may have had room for the move. The daemon must not depend on that.
+  await n2.shell(`mv ${n2.state}/history.jsonl ${n2.state}/moved`);
+  assertMatch((await n2.hb("why", "--local")).output, /web-vip started on n2/);
 
   await n2.shell(`rm ${n2.room}/state/filler`);
   await tells(n2, "stateSaved", EVENTUALLY);

@@ -46,6 +46,27 @@ servedBy1(TOLD, {}, async ({ n1, n2 }) => {
   }
 });
 
+servedBy1(
+  "hb why and the page show a failure on the DC on the other node too",
+  {},
+  async (stage) => {
+    const { lab, n1, n2 } = stage;
+    await n1.shell(`/etc/init.d/${lab.service} stop`);
+    const why = await until("n2 shows the recovery", EVENTUALLY, async () => {
+      const { output } = await n2.hb("why");
+      return /web runs on n. again/.test(output) ? output : null;
+    });
+    assertMatch(why, /as recorded on n1 and n2:[^]* failed on n1: monitor[^]* stopped on n1/);
+    assertMatch((await n2.hb("history")).output, /^\S+ \S+ {2}n1 {2}.*\n[^]*^\S+ \S+ {2}n2 {2}/m);
+    const page = await n2.shell("curl -s -H 'accept: text/html' http://127.0.0.1:7694/");
+    assertMatch(page, /Cause<.*? failed on n1.*?web was down for at least/);
+
+    await n1.crash();
+    await n2.sees(UNIT, "n2", EVENTUALLY);
+    assertMatch((await n2.hb("why")).output, /Cannot include the events of n1: it is offline/);
+  },
+);
+
 servedBy1("after a crash hb why tells it step by step, and hb report has it", {}, async (stage) => {
   const { n1, n2 } = stage;
   await n1.crash();

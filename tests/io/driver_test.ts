@@ -46,6 +46,7 @@ class Stage {
       runFence: (operation) => void this.log.push(`fence ${operation.id}`),
       askArbiter: (request) => void this.log.push(`arbiter ${request.id}`),
       feedWatchdog: () => void this.log.push("feed"),
+      transferReceived: () => void this.log.push("transferReceived"),
       verifyReadiness: () => void this.log.push("verifyReadiness"),
       pingVirtualIps: () => void this.log.push("ping virtual IPs"),
       ping: () => void this.log.push("ping"),

@@ -41,3 +41,33 @@ Deno.test("where it cannot be written that is said once, and the status has the 
   await eventually("the warning", () => said.length > 0);
   assertEquals([said.length, log.list().length], [1, 2]);
 });
+
+Deno.test("the tail of the history includes the events that could not be written", async () => {
+  const log = new EventLog("/nowhere", nodeName("n1"), () => {});
+  log.add({ kind: "left" }, 1);
+  const { lines } = await log.tail();
+  assertEquals(lines.map((line) => JSON.parse(line).at), [1]);
+  await log.idle();
+});
+
+Deno.test(
+  "the tail spans both files, has each line once, and reports a truncation",
+  OPEN,
+  async () => {
+    const directory = await Deno.makeTempDir();
+    try {
+      await Deno.writeTextFile(`${directory}/history.jsonl.old`, "one\n");
+      await Deno.writeTextFile(`${directory}/history.jsonl`, "two\n");
+      const log = new EventLog(directory, nodeName("n1"), () => {});
+      log.add({ kind: "left" }, 3);
+      await log.idle();
+      const [, three = ""] = await linesIn(`${directory}/history.jsonl`);
+      assertEquals(await log.tail(), { lines: ["one", "two", three], truncated: false });
+      assertEquals(await log.tail(three.length + 6), { lines: ["two", three], truncated: true });
+      await Deno.writeTextFile(`${directory}/history.jsonl.old`, `${"x".repeat(600_000)}\none\n`);
+      assertEquals(await log.tail(), { lines: ["one", "two", three], truncated: true });
+    } finally {
+      await Deno.remove(directory, { recursive: true });
+    }
+  },
+);

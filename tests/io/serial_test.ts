@@ -167,3 +167,15 @@ Deno.test({
       return Promise.resolve();
     }),
 });
+
+Deno.test({
+  name: "a serial link does not carry event transfers",
+  sanitizeOps: false,
+  sanitizeResources: false,
+  fn: () =>
+    onCable(9600, async (one, other) => {
+      for (const kind of ["getEvents", "events", "want"] as const) say(one, kind, kind);
+      await eventually(() => Promise.resolve(other.heard.includes("want")));
+      assertEquals(other.heard, ["want"]);
+    }),
+});

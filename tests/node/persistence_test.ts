@@ -38,3 +38,18 @@ Deno.test("a disk that stays full gets one write every five seconds, and one log
   assert(writes >= 10 && writes <= 12, `${writes} writes`);
   assertEquals(saveEvents(rig), ["stateNotSaved"]);
 });
+
+Deno.test("the other nodes warn of a full disk until it has room again", () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  const n1 = nodeName("n1");
+  const warnings = () => rig.daemons.get(n1)!.node.snapshot(rig.now).warnings;
+  rig.host(n2).disk.refuses = "No space left on device";
+  assertEquals(rig.ask(n1, { kind: "standby", node: n1, on: true }), null);
+  rig.run(3000);
+  assertEquals(warnings(), [
+    "Cannot save the state on n2: No space left on device",
+  ]);
+  rig.host(n2).disk.refuses = null;
+  rig.run(6000);
+  assertEquals(warnings(), []);
+});

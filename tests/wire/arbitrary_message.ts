@@ -197,6 +197,20 @@ export const messages: Readonly<Record<Message["kind"], fc.Arbitrary<Message>>> 
   instruct: instruct as unknown as fc.Arbitrary<Message>,
   fence: fence as unknown as fc.Arbitrary<Message>,
   write: write as unknown as fc.Arbitrary<Message>,
+  getEvents: fc.record({
+    kind: fc.constant("getEvents"),
+    id: whole,
+    bytes: whole,
+    offset: fc.nat(1000),
+  }),
+  events: fc.record({
+    kind: fc.constant("events"),
+    id: whole,
+    offset: fc.nat(1000),
+    data: fc.base64String(),
+    truncated: fc.boolean(),
+    wall: fc.nat(),
+  }),
 };
 
 /** All that stands in datagrams: what nodes understand, and beats, of which the codec makes keepalives. */

@@ -2,7 +2,7 @@
 import { baseOf } from "../../agent/mod.ts";
 import { type ClusterConfig, type NodeName, type Part, partsOf } from "../../model/mod.ts";
 import type { Event, Snapshot } from "../../node/mod.ts";
-import type { Description, StatusDocument } from "../../status/mod.ts";
+import type { Description, HistoryTail, StatusDocument } from "../../status/mod.ts";
 import { wallNow } from "../host/clock.ts";
 import { ActivityLog } from "../log/activity_log.ts";
 import { EventLog } from "../log/event_log.ts";
@@ -52,6 +52,10 @@ export class Chronicle {
   /** For the status. */
   get told(): Pick<StatusDocument, "events" | "activity"> {
     return { events: this.#events.list(), activity: this.#activity.list() };
+  }
+
+  tail(bytes?: number): Promise<HistoryTail> {
+    return this.#events.tail(bytes);
   }
 
   /** Resolves when all events are written. */

@@ -12,6 +12,7 @@ import { type FaultPromise, promisesOf } from "../../config/mod.ts";
 import { type ClusterConfig, describeBug, type LogConfig, type NodeName } from "../../model/mod.ts";
 import { type Effect, type Event, type ExitCode, Node, resumeConfig } from "../../node/mod.ts";
 import {
+  addEventRoutes,
   addHistoryRoutes,
   controlApp,
   CURRENT_STATUS_PATH,
@@ -28,9 +29,11 @@ import { type ClusterFiles, validateText } from "./cluster_files.ts";
 import { type ControlServer, openControl } from "../http/control_server.ts";
 import { agentHost, type DaemonOptions, type DaemonPaths, fenceHost, fromRoot } from "./paths.ts";
 import { Chronicle } from "./chronicle.ts";
+import { ClusterHistory } from "./cluster_history.ts";
 import { Driver } from "./driver.ts";
 import { FailoverMonitor } from "./failover_monitor.ts";
 import { runFileTask } from "./file_task.ts";
+import { IncidentCache } from "../http/incident_cache.ts";
 import { LiveFeed } from "../http/live_feed.ts";
 import { type Logger, openLogger } from "../log/log.ts";
 import { MassEventLog, subjectOf } from "../log/mass_events.ts";
@@ -81,6 +84,7 @@ export class Daemon {
   readonly #succession: Succession;
   readonly #endpoint: StatusEndpoint;
   readonly #chronicle: Chronicle;
+  readonly #clusterHistory: ClusterHistory;
   readonly #history: ConfigHistory;
   readonly #reloader: Reloader;
   readonly #unloadedFile: UnloadedFile;
@@ -127,6 +131,13 @@ export class Daemon {
       () => this.#document(),
       (warning) => this.#logger.warning(warning),
     );
+    this.#clusterHistory = new ClusterHistory(paths.state, {
+      config: () => this.#config,
+      snapshot: () => this.#driver.snapshot(),
+      send: (to, message) => this.#driver.turn({ kind: "sendTransfer", to, message }),
+      tail: (bytes) => this.#chronicle.tail(bytes),
+      wall: wallNow,
+    });
     this.#history = new ConfigHistory(
       paths.state,
       fromRoot(options.config),
@@ -213,6 +224,7 @@ export class Daemon {
       ping: () => this.#around.pings.askAll(),
       pingVirtualIps: (resources) => this.#around.virtualIpPings.ask(resources),
       verifyReadiness: (resources) => void this.#around.readiness.verify(resources),
+      transferReceived: (from, message) => this.#clusterHistory.transfers.receive(from, message),
       panic: (why) => this.#panic(why),
       persist: (state) => store.save(state),
       keepsEntries: () => store.marker.mayExist,
@@ -238,9 +250,10 @@ export class Daemon {
       onFlood: (says) => this.#logger.warning(says),
       onState: (link, state, why) => this.#driver.turn({ kind: "linkState", link, state, why }),
     });
-    const feed = new LiveFeed(() => liveUpdate(this.#document()));
+    const incidents = new IncidentCache(() => this.#clusterHistory.recent());
+    const feed = new LiveFeed(() => liveUpdate(this.#document(), incidents.peek()));
     this.#endpoint = new StatusEndpoint(
-      statusApp(() => this.#document(), [], () => feed.open()).fetch,
+      statusApp(() => this.#document(), [], () => feed.open(), () => incidents.get()).fetch,
       (problem) => this.#logger.error(problem),
     );
   }
@@ -275,6 +288,7 @@ export class Daemon {
       },
     );
     addHistoryRoutes(app, this.#history, Deno.uid());
+    addEventRoutes(app, this.#clusterHistory);
     const handler = withTools(
       (request, asker) => {
         if (request.url.endsWith(CURRENT_STATUS_PATH)) this.#failover?.refresh();

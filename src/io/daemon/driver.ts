@@ -41,6 +41,7 @@ import type {
   Snapshot,
 } from "../../node/mod.ts";
 import type { Reply } from "../../status/mod.ts";
+import type { EventTransfer } from "../../wire/mod.ts";
 import { workQueue } from "../host/work_queue.ts";
 
 /** What a datagram says, where the engine tells it. */
@@ -74,6 +75,7 @@ export interface World {
   ping(): void;
   pingVirtualIps(resources: readonly ResourceConfig[]): void;
   verifyReadiness(resources: readonly ResourceConfig[]): void;
+  transferReceived(from: NodeName, message: EventTransfer): void;
   /** Ends this host. Returns only if that fails. */
   panic(why: string): void;
   /** Null once the state is on the disk, else the problem. */
@@ -267,6 +269,8 @@ export class Driver {
         return this.world.pingVirtualIps(effect.resources);
       case "verifyReadiness":
         return this.world.verifyReadiness(effect.resources);
+      case "transferReceived":
+        return this.world.transferReceived(effect.from, effect.message);
       case "panic":
         return this.world.panic(effect.why);
       case "persist":

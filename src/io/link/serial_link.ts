@@ -9,6 +9,7 @@
  * of no use without one of them, and whoever misses a report asks for it again.
  */
 import { type Millis, type NodeName, type SerialLinkConfig, timeOnLine } from "../../model/mod.ts";
+import { isEventTransfer } from "../../wire/mod.ts";
 import { LinkCounters } from "./counters.ts";
 import type { LinkEvents, Medium, MessageKind } from "./medium.ts";
 import { frame, FrameReader } from "./serial_frames.ts";
@@ -78,8 +79,9 @@ export class SerialLink implements Medium {
     return "";
   }
 
-  /** There is one peer at the other end. */
+  /** There is one peer at the other end. An event transfer would delay its reports for seconds. */
   send(datagram: Uint8Array, _to: unknown, says: MessageKind): void {
+    if (isEventTransfer(says)) return;
     if (this.#line === null) return this.counters.notSent("ENODEV");
     const isLong = says === "report" || says === undefined;
     const isLeftOut = says !== "keepalive" && says !== "beat" &&

@@ -4,10 +4,17 @@
  *     /var/lib/hb/history.jsonl     {"at":1798036362205,"node":"n1","level":"info",…}, one a line
  *     …/history.jsonl.old           the file before it, so that both together stay small
  */
-import type { NodeName, WallTime } from "../../model/mod.ts";
+import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
 import type { Event } from "../../node/mod.ts";
-import { describe, type RecordedEvent } from "../../status/mod.ts";
+import {
+  describe,
+  type HistoryTail,
+  type RecordedEvent,
+  withRecentLines,
+} from "../../status/mod.ts";
 import { statOf } from "../file/stat.ts";
+import { within } from "../host/time_limit.ts";
+import { limitTail, readTail } from "./history_tail.ts";
 import { appendTo } from "./line_file.ts";
 import type { LineWriter } from "./line_writer.ts";
 
@@ -17,8 +24,18 @@ const KEPT = 500;
 /** Bytes after which a new file is begun: some ten thousand events. */
 const LARGEST = 4 * 1024 * 1024;
 
+/** The most that `tail` returns: about 2,000 events. More would delay the engine. */
+const MAX_TAIL = 512 * 1024;
+
+/** After this time the disk counts as hung, and `tail` uses only the lines in memory. */
+const READ_TIMEOUT: Millis = 1000;
+
 export class EventLog {
   readonly #events: RecordedEvent[] = [];
+  /** The last lines of the file, including those that a full disk has dropped. */
+  readonly #lines: string[] = [];
+  /** Shared by concurrent calls, so that a hung disk blocks only one thread. */
+  #reading: Promise<HistoryTail> | null = null;
   readonly #path: string;
   readonly #file: LineWriter;
   #size: number;
@@ -60,7 +77,16 @@ export class EventLog {
     return [...this.#events];
   }
 
+  /** The most recent part of the history, also if the disk is full or hung. */
+  async tail(bytes = MAX_TAIL): Promise<HistoryTail> {
+    this.#reading ??= readTail(this.#path, MAX_TAIL).finally(() => this.#reading = null);
+    const { lines = [], truncated = true } = await within(READ_TIMEOUT, this.#reading) ?? {};
+    return limitTail({ lines: withRecentLines(lines, this.#lines), truncated }, bytes);
+  }
+
   #write(line: string): void {
+    this.#lines.push(line);
+    if (this.#lines.length > KEPT) this.#lines.shift();
     if (this.#size > LARGEST) {
       // Not on this thread: a busy disk may take long. What cannot be moved grows on.
       this.#file.reopen(() => Deno.rename(this.#path, `${this.#path}.old`));

@@ -13,6 +13,7 @@ import { printable } from "../../model/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { formatTime, formatWall, votesWord } from "../format.ts";
 import { type Headline, headlineOf } from "../headline.ts";
+import type { Incident } from "../incident.ts";
 import { sectionsFor } from "../screen.ts";
 import { disabled, nodeList, resourceList, summary, warnings } from "../screen_cluster.ts";
 import { events, recentEvents } from "../screen_history.ts";
@@ -21,6 +22,7 @@ import { type Draw, type Screen, screenOf, type Section } from "../section.ts";
 import { mixedWord } from "../versions.ts";
 import { warningsOf } from "../warnings.ts";
 import { ActivityStrips } from "./activity.tsx";
+import { LatestIncident } from "./incident.tsx";
 import { Links } from "./links.tsx";
 import { iconOf, Mark, MarkShapes, SEVERITY_TONES, TONES } from "./marks.tsx";
 import { Nodes } from "./nodes.tsx";
@@ -56,7 +58,12 @@ export const PAGE_POLICY = `default-src 'none'; script-src ${hashOf(SCRIPT)}; st
 }; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`;
 
 /** @param isLive whether it is served beside the stream of changes. */
-export function renderHtml(whole: StatusDocument, zone?: string, isLive = false): string {
+export function renderHtml(
+  whole: StatusDocument,
+  zone?: string,
+  isLive = false,
+  incident: Incident | null = null,
+): string {
   const screen = screenOf(whole, FLAGS, zone === undefined ? {} : { zone });
   const { document } = screen;
   const headline = headlineOf(document);
@@ -83,7 +90,7 @@ export function renderHtml(whole: StatusDocument, zone?: string, isLive = false)
           {document.version}
         </p>
         <main>
-          <Main screen={screen} headline={headline} />
+          <Main screen={screen} headline={headline} incident={incident} />
         </main>
         {isLive && <script>{raw(SCRIPT)}</script>}
       </body>
@@ -104,7 +111,7 @@ export interface LiveUpdate {
   readonly main: string;
 }
 
-export function liveUpdate(whole: StatusDocument): LiveUpdate {
+export function liveUpdate(whole: StatusDocument, incident: Incident | null): LiveUpdate {
   const screen = screenOf(whole, FLAGS, {});
   const { document } = screen;
   const headline = headlineOf(document);
@@ -112,7 +119,7 @@ export function liveUpdate(whole: StatusDocument): LiveUpdate {
     version: document.version,
     time: formatWall(document.madeAt),
     ...outsideOf(headline, document),
-    main: String(<Main screen={screen} headline={headline} />),
+    main: String(<Main screen={screen} headline={headline} incident={incident} />),
   };
 }
 
@@ -133,7 +140,7 @@ interface Told {
   readonly headline: Headline;
 }
 
-const Main = ({ screen, headline }: Told) => (
+const Main = ({ screen, headline, incident }: Told & { readonly incident: Incident | null }) => (
   <>
     <Banner screen={screen} headline={headline} />
     <Warnings screen={screen} />
@@ -141,6 +148,7 @@ const Main = ({ screen, headline }: Told) => (
     <div class="columns">
       <div>
         <Resources screen={screen} />
+        <LatestIncident screen={screen} incident={incident} />
         <Events screen={screen} />
       </div>
       <div>
