@@ -108,6 +108,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   simulate: async () => (await import("./simulate.ts")).simulate,
   explain: async () => (await import("./explain.ts")).explain,
   convert: async () => (await import("./convert.ts")).convertFiles,
+  "key rotate": async () => (await import("./setup/key_rotate.ts")).keyRotate,
   keygen: async () => (await import("./keygen.ts")).keygen,
   agent: async () => (await import("./agent.ts")).agent,
   tool: async () => (await import("./tool.ts")).tool,

@@ -8,9 +8,7 @@ import { type Problem, ProblemList } from "./toml/problem.ts";
 const HEADER = `\
 # hb cluster keys. Install the same file on every node, owned by root, mode 0600.
 # One key per line: ID SECRET. The first key signs outgoing messages; all keys are
-# accepted. To rotate keys without downtime: 1. add the new key as the last line on every node,
-# 2. move it to the top on every node, 3. remove the old key on every node. After each
-# step, run on every node: systemctl reload hb
+# accepted. To replace the key on all nodes without downtime, run: hb key rotate
 `;
 
 /** Bytes of a secret: HMAC-SHA256 is weak with fewer, and gains nothing from more. */
@@ -64,9 +62,15 @@ export const printKey = ({ id, secret }: Key): string => `${id} ${toHex(secret)}
 /** What HMAC-SHA256 makes the best use of. */
 const NEW_BYTES = 32;
 
-/** A new file with one key, which has a name of its own. @param randomBytes from a good source. */
+/** A new key with a name of its own. @param randomBytes from a good source. */
+export const generateKey = (randomBytes: (count: number) => Uint8Array): Key => ({
+  id: `key-${toHex(randomBytes(4))}`,
+  secret: randomBytes(NEW_BYTES),
+});
+
+/** A new file with one key. */
 export const generateKeys = (randomBytes: (count: number) => Uint8Array): string =>
-  printKeys([{ id: `key-${toHex(randomBytes(4))}`, secret: randomBytes(NEW_BYTES) }]);
+  printKeys([generateKey(randomBytes)]);
 
 function explainKey(words: readonly string[]): string | null {
   const [id = "", secret = ""] = words;

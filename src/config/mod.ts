@@ -49,7 +49,14 @@ export {
 } from "./change/sealed_text.ts";
 export { explainOpenSecret } from "./host/path_trust.ts";
 export { foreignWord, keyHere } from "./schema/foreign_names.ts";
-export { generateKeys, type ParsedKeys, parseKeys, printKey, printKeys } from "./keys_file.ts";
+export {
+  generateKey,
+  generateKeys,
+  type ParsedKeys,
+  parseKeys,
+  printKey,
+  printKeys,
+} from "./keys_file.ts";
 export { isOfClones, writeMeta } from "./schema/resource_schema.ts";
 export { isInNetwork, type Network, parseNetwork, shortIpv6 } from "./schema/address.ts";
 export { allowsOnFail } from "./build/monitors.ts";

@@ -1,0 +1,159 @@
+/** `hb key rotate`: replaces the shared key on all nodes. */
+import { generateKey, parseKeys } from "../../config/mod.ts";
+import { formatMillis, type Key, type Keys, type Millis } from "../../model/mod.ts";
+import type { StatusDocument } from "../../status/mod.ts";
+import { timeoutOf } from "../await_effect.ts";
+import { type Command, CONFIG_FILE } from "../command.ts";
+import { askStatus, fail } from "../daemon.ts";
+import { ExitCode } from "../exit_code.ts";
+import type { World } from "../world.ts";
+import { abort, forAll, validConfig } from "./failure.ts";
+import type { Host } from "./host.ts";
+import {
+  type Plan,
+  PROCEDURE_OPTIONS,
+  runProcedure,
+  type Step,
+  waitUntilClear,
+} from "./procedure.ts";
+import { firstRound, keysAfter, LAST_ROUND, markedKey, roundOf } from "./rotation_rounds.ts";
+import { isMember, statusOf } from "./verify.ts";
+
+export const keyRotate: Command = {
+  name: "key rotate",
+  operands: "[HOST…]",
+  summary: "Replace the shared key on all nodes without downtime",
+  details:
+    "On a cluster node, hb connects to the nodes by their names. Otherwise, list every node as\n" +
+    "[USER@]HOST or an SSH alias, as in hb setup. All nodes must be online.\n\n" +
+    "hb adds a new key, makes it the signing key and removes the old keys. It reloads every\n" +
+    "daemon after each round. Repeat the command to resume after an interruption.",
+  examples: [
+    { args: "", purpose: "Rotate the key from a cluster node" },
+    { args: "admin@node1 admin@node2", purpose: "Rotate the key from a workstation, using sudo" },
+  ],
+  options: PROCEDURE_OPTIONS,
+  run: async (given, world) => {
+    const timeout = timeoutOf(given, world);
+    if (timeout === null) return ExitCode.usage;
+    const local = given.operands.length === 0 ? await askStatus(given, world) : null;
+    if (local?.ok === false) return fail(local.problem, world);
+    return await runProcedure(
+      "key rotate",
+      local?.value.snapshot.nodes.map(({ name }) => name) ?? given.operands,
+      async (connect) => await planRotation(await connect(), timeout, world),
+      given,
+      world,
+    );
+  },
+};
+
+interface KeysFile {
+  readonly host: Host;
+  readonly path: string;
+  readonly text: string;
+  readonly keys: Keys;
+  readonly deadtime: Millis;
+}
+
+const ROUNDS: readonly string[] = [
+  "accept the new key",
+  "sign with the new key",
+  "remove the old key",
+];
+
+async function planRotation(hosts: readonly Host[], timeout: Millis, world: World): Promise<Plan> {
+  const files = await forAll(hosts, (host) => readKeysFile(host, hosts));
+  const [marked] = files.flatMap(({ text }) => markedKey(text) ?? []);
+  const newKey = marked ?? generateKey(world.randomBytes);
+  world.print(`${marked ? "Resuming the rotation to" : "The new key is"} ${newKey.id}`);
+  const first = firstRound(files.map(({ keys }) => roundOf(keys, newKey)));
+  const phases = ROUNDS.flatMap((what, index) => {
+    const round = index + 1;
+    if (round < first) return [];
+    const steps = files.map((file): Step => ({
+      where: file.host.name,
+      what: `${what}, and reload hb`,
+      run: async () => {
+        await file.host.write(file.path, textAfter(round, file, newKey), "600");
+        await file.host.run("systemctl reload hb");
+      },
+    }));
+    const run = () => verifyRound(round, files, newKey, timeout, world);
+    return [steps, [{ where: "cluster", what: `verify round ${round} of ${LAST_ROUND}`, run }]];
+  });
+  const deadtime = Math.max(...files.map((file) => file.deadtime));
+  return {
+    phases,
+    finish: () =>
+      world.print(
+        `All nodes sign with ${newKey.id}, and stop accepting the old key after ` +
+          `${formatMillis(deadtime)}. Update your backups and any other copy of the keys file.`,
+      ),
+  };
+}
+
+const textAfter = (round: number, { keys, text }: KeysFile, newKey: Key): string =>
+  roundOf(keys, newKey) > round ? text : keysAfter(round, keys, newKey);
+
+/** Refuses a node whose daemon must not be reloaded now. */
+async function readKeysFile(host: Host, hosts: readonly Host[]): Promise<KeysFile> {
+  if (!(await host.unit("hb")).isActive) {
+    host.fail("hb is not running. Start it, or remove the node with hb node remove");
+  }
+  const status = await statusOf(host);
+  const nodes = status.snapshot.nodes.map(({ name }) => name);
+  if (nodes.length !== hosts.length || hosts.some(({ name }) => !nodes.includes(name))) {
+    host.fail(`its cluster has the nodes ${nodes.join(", ")}; list exactly these hosts`);
+  }
+  const obstacle = obstacleIn(status);
+  if (obstacle !== null) abort(obstacle);
+  const config = validConfig(await host.read(CONFIG_FILE) ?? "");
+  if (config.heartbeat !== null) host.fail("Heartbeat 3 mode signs with Heartbeat's authkeys file");
+  const path = config.keysFile;
+  const text = await host.read(path) ?? "";
+  const keys = parseKeys(text, path).keys ??
+    host.fail(`${path} is missing or invalid; copy it from another node`);
+  return { host, path, text, keys, deadtime: config.deadtime };
+}
+
+function obstacleIn({ snapshot, hasUnloadedFile }: StatusDocument): string | null {
+  const absent = snapshot.nodes.find((node) => !isMember(node));
+  if (absent !== undefined) {
+    return `${snapshot.node}: ${absent.name} is ${absent.standing}, but all nodes must be online`;
+  }
+  if (hasUnloadedFile === undefined) return `${snapshot.node}: upgrade hb on this node first`;
+  if (hasUnloadedFile) {
+    return `${snapshot.node}: ${CONFIG_FILE} has changes that a reload would apply; see hb config diff`;
+  }
+  return snapshot.config.next === null
+    ? null
+    : `${snapshot.node}: a configuration change is pending; see hb status`;
+}
+
+/** The next round is safe only if every node has loaded this one. */
+async function verifyRound(
+  round: number,
+  files: readonly KeysFile[],
+  newKey: Key,
+  timeout: Millis,
+  world: World,
+): Promise<void> {
+  await forAll(files, async (file) => {
+    const { host, path } = file;
+    await waitUntilClear(
+      async () => {
+        const status = await statusOf(host);
+        const [keyless] = status.snapshot.config.keyless;
+        return keyless === undefined
+          ? obstacleIn(status)
+          : `${host.name}: ${keyless} does not accept the new key yet`;
+      },
+      timeout,
+      world,
+    );
+    if (await host.read(path) !== textAfter(round, file, newKey)) {
+      host.fail(`another program or another hb key rotate has changed ${path}`);
+    }
+  });
+}

@@ -1,0 +1,44 @@
+/**
+ * The keys files of a rotation. A comment marks the new key, because the order of the keys alone
+ * cannot show whether the nodes have finished the first round or the second.
+ *
+ *     round 0    round 1      round 2      round 3
+ *     old        old          new # mark   new
+ *                new # mark   old
+ *
+ * Nodes that are at most one round apart accept each other's signatures, even after a restart.
+ */
+import { parseKeys, printKey, printKeys } from "../../config/mod.ts";
+import { type Key, keyLines, type Keys } from "../../model/mod.ts";
+
+const MARK = "# new key; run hb key rotate to finish the rotation";
+
+export const LAST_ROUND = 3;
+
+/** The new key of an unfinished rotation. */
+export const markedKey = (text: string): Key | undefined =>
+  parseKeys(keyLines(text).find((line) => line.endsWith(MARK)) ?? "", "").keys?.[0];
+
+/** The last round that has been written to a file with these keys. */
+export function roundOf(keys: Keys, newKey: Key): number {
+  const index = keys.map(printKey).indexOf(printKey(newKey));
+  if (index < 0) return 0;
+  if (index > 0) return 1;
+  return keys.length > 1 ? 2 : LAST_ROUND;
+}
+
+/** The file after `round`, for a node that has not passed it. */
+export function keysAfter(round: number, keys: Keys, newKey: Key): string {
+  if (round === LAST_ROUND) return printKeys([newKey]);
+  const line = printKey(newKey);
+  const old = keys.filter((key) => printKey(key) !== line);
+  const [first = newKey, ...others] = round === 1 ? [...old, newKey] : [newKey, ...old];
+  return printKeys([first, ...others]).replace(line, `${line} ${MARK}`);
+}
+
+/**
+ * An interruption can fall between a write and its reload, so the latest round is repeated. A node
+ * that lags further behind takes the rotation back to its own next round.
+ */
+export const firstRound = (rounds: readonly number[]): number =>
+  Math.max(1, Math.min(Math.min(...rounds) + 1, Math.max(...rounds)));
