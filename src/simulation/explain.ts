@@ -152,7 +152,10 @@ function placeOf(plan: WorkingSet, resource: Primitive, node: SchedulerNode): Pl
   };
 }
 
-/** No score exceeds INFINITY. `hb move` overrides infinite stickiness, but not such a constraint. */
+/**
+ * No score exceeds INFINITY. `hb move` overrides the stickiness of `auto_failback = false`, but not a
+ * configured INFINITY. The plan does not distinguish these two kinds of stickiness.
+ */
 function remediesForScore(
   { baseId, parts, assignedTo }: Primitive,
   best: Score,
@@ -164,7 +167,7 @@ function remediesForScore(
     part.name !== "stickiness"
   );
   return preferences.length === 0
-    ? [`hb move ${baseId} ${name}`]
+    ? [`hb move ${baseId} ${name}; if you set stickiness to INFINITY, lower it first`]
     : preferences.map((part) => `removing the INFINITY preference “${part.name}”`);
 }
 

@@ -198,7 +198,10 @@ Deno.test("explain names the remedy if the current node scores INFINITY", async 
     `<constraints><rsc_location id="home" rsc="web" node="node1" score="${score}"/></constraints>`;
   for (
     const [section, remedy] of [
-      [`<constraints/>${sticky}`, "hb move web node2"],
+      [
+        `<constraints/>${sticky}`,
+        "hb move web node2; if you set stickiness to INFINITY, lower it first",
+      ],
       [prefer("INFINITY"), "removing the INFINITY preference “location home”"],
       [prefer("50"), "a score above 50 on this node"],
     ] as const
