@@ -41,3 +41,4 @@ export {
   readRole,
   readScore,
 } from "./value.ts";
+export { type Batch, batchDigest, formatBatch, formatTomlBatch, parseBatch } from "./batch_file.ts";

@@ -3,6 +3,7 @@ import { type ConfigEdit, editToml } from "../config/mod.ts";
 import { ok } from "../model/mod.ts";
 import { CHANGE_OPTIONS, changeConfig, FORCE_CHECKS } from "./change_config.ts";
 import type { Command } from "./command.ts";
+import { readConfigText } from "./config_file.ts";
 import { ExitCode } from "./exit_code.ts";
 
 const HOW =
@@ -32,7 +33,7 @@ export const apply: Command = {
   ],
   run: async (given, world) => {
     const file = given.operands[0] ?? "";
-    const text = await world.readFile(file);
+    const text = await readConfigText(file, world);
     if (!text.ok) {
       world.complain(`Cannot read ${file}: ${text.problem}`);
       return ExitCode.badConfig;

@@ -25,6 +25,7 @@ import { checkTwoNodePeer } from "./check_two_node_peer.ts";
 import { checkEnabledUnits } from "./check_units.ts";
 import { type Command, CONFIG_FILE, type Given } from "./command.ts";
 import { SOCKET } from "./daemon.ts";
+import { readConfigText } from "./config_file.ts";
 import { ExitCode } from "./exit_code.ts";
 import { NODE_NAME_FILE } from "../io/mod.ts";
 import { count, describeChangedHostName } from "../status/mod.ts";
@@ -68,7 +69,7 @@ export const check: Command = {
     const isPrinted = given.flags.has("print");
     const world = isPrinted ? { ...outside, print: outside.complain } : outside;
     const file = given.operands[0] ?? CONFIG_FILE;
-    const text = await world.readFile(file);
+    const text = await readConfigText(file, world);
     if (!text.ok) {
       world.complain(`Cannot read ${file}: ${text.problem}`);
       return ExitCode.badConfig;

@@ -6,11 +6,23 @@ import { askConfig, type Failure } from "./daemon.ts";
 import { ExitCode } from "./exit_code.ts";
 import type { World } from "./world.ts";
 
+/** Reads a cluster.toml, or the one inside a batch file of `pcs cluster cib`. */
+export async function readConfigText(file: string, world: World): Promise<Result<string, string>> {
+  const content = await world.readFile(file);
+  if (!content.ok || !content.value.startsWith("<")) return content;
+  const batch = (await import("../cib/mod.ts")).parseBatch(content.value);
+  if (batch === null) return content;
+  if (!batch.ok) return batch;
+  return "text" in batch.value
+    ? ok(batch.value.text)
+    : refuse("it is a redacted CIB; create it with: pcs cluster cib FILE");
+}
+
 export async function readConfig(
   file: string,
   world: World,
 ): Promise<Result<ClusterConfig, Failure<Lines>>> {
-  const text = await world.readFile(file);
+  const text = await readConfigText(file, world);
   if (!text.ok) return bad(`Cannot read ${file}: ${text.problem}`);
   const { config, problems } = parseConfig(text.value, file);
   return config === null ? bad(problems.map(formatProblem)) : ok(config);

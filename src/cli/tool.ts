@@ -122,7 +122,7 @@ const toolWorld = (given: Given, world: World, commands: Commands): ToolWorld =>
     return askAgents(config, nodeName(world.hostname()), world.hostFacts(config.keysFile), world);
   },
   host: {
-    readFile: world.readFile,
+    readFile: (path) => world.readFile(path, LARGEST_BATCH),
     writeFile: (path, text) => world.writeBytes(path, new TextEncoder().encode(text)),
     findAgents: async (names) => (await import("./pcs_agents.ts")).findAgents(names, world),
     listAgents: async () => (await import("./pcs_agents.ts")).listAgents(world),
@@ -135,6 +135,9 @@ const toolWorld = (given: Given, world: World, commands: Commands): ToolWorld =>
       (await import("./await_idle.ts")).awaitIdle(timeout, started, given, world),
   },
 });
+
+/** In MiB. A CIB is about ten times as large as its cluster.toml. */
+const LARGEST_BATCH = 128;
 
 const reasonOnly = <Value>(answer: Result<Value, Failure>): Result<Value, string> =>
   answer.ok ? ok(answer.value) : refuse(answer.problem.text);

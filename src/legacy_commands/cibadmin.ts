@@ -1,11 +1,12 @@
 /** cibadmin: configuration and status in the form of Pacemaker's CIB. */
-import type { ClusterConfig } from "../model/mod.ts";
-import type { NodeView } from "../node/mod.ts";
-import { isMember, type StatusDocument } from "../status/mod.ts";
-import { banConstraint, bansInCib } from "./ban_xml.ts";
+import type { StatusDocument } from "../status/mod.ts";
+import { nodeState, transientPairs } from "./cib_writer/node_state.ts";
+import { warnOfOmissions } from "./cib_writer/omissions.ts";
+import { resourceElement } from "./cib_resources.ts";
+import { sectionOf, writeCib } from "./cib_writer/write_cib.ts";
 import { has, lastOf, type Options, readOptions, type Spellings, valueOf } from "./options.ts";
-import { resourceElement, resourceElements } from "./cib_resources.ts";
 import { retry } from "./retry.ts";
+import { shownConfig } from "./shown_config.ts";
 import {
   type Call,
   Exit,
@@ -16,7 +17,7 @@ import {
   withConfig,
   withStatus,
 } from "./tool.ts";
-import { element, nvpairs, printXml, type XmlElement } from "./xml.ts";
+import { element, printXml, type XmlElement } from "./xml.ts";
 
 const SPELLINGS: Spellings = {
   query: "Q query",
@@ -37,6 +38,7 @@ const SPELLINGS: Spellings = {
   local: "l local",
   sync: "s sync-call",
   verbose: "V verbose",
+  secrets: "show-secrets",
 };
 
 const COMMANDS = ["query", "create", "modify", "replace", "delete", "patch"] as const;
@@ -78,9 +80,14 @@ async function query(options: Options, call: Call): Promise<Outcome> {
   if (sought !== null) {
     return await withStatus(call, (document) => tellFound(find(sought, document), call));
   }
-  return await withConfig(call, (config) => {
+  return await withConfig(call, async (active) => {
+    const config = await shownConfig(call, active, has(options, "secrets"));
     if (path === null) {
-      return withStatus(call, (document) => tellSection(cib(document, config), section, call));
+      if (section !== "status") warnOfOmissions(config, call);
+      return withStatus(
+        call,
+        ({ snapshot }) => tellSection(writeCib(config, snapshot), section, call),
+      );
     }
     const named = /^\/\/(?:primitive|group|clone)\[@id=(["'])(.+)\1\]$/.exec(path)?.[2];
     if (named === undefined) {
@@ -108,9 +115,7 @@ function upgrade(call: Call, force: boolean): number {
 
 /** An unknown section gives the whole CIB, as in Pacemaker. */
 function tellSection(whole: XmlElement, name: string, call: Call): number {
-  const parts = [whole, ...whole.children ?? []];
-  const sections = parts.flatMap((part) => [part, ...part.children ?? []]);
-  call.print(printXml(sections.find((section) => section.name === name) ?? whole));
+  call.print(printXml(sectionOf(whole, name) ?? whole));
   return Exit.ok;
 }
 
@@ -135,8 +140,8 @@ function readPath(path: string): Sought | null {
 
 function find({ selects, fits }: Sought, document: StatusDocument): readonly XmlElement[] {
   return document.snapshot.nodes
-    .filter((node, index) => selects(stateOf(node, index)))
-    .flatMap(({ name, attributes }) => pairs(`status-${name}`, attributes.transient, fits));
+    .filter((node, index) => selects(nodeState(node, index)))
+    .flatMap(transientPairs).filter(({ attributes }) => fits(String(attributes["name"])));
 }
 
 function tellFound(found: readonly XmlElement[], call: Call): number {
@@ -146,57 +151,3 @@ function tellFound(found: readonly XmlElement[], call: Call): number {
   call.print(printXml(isOne ? first : element("xpath-query", {}, found)));
   return Exit.ok;
 }
-
-/** The only constraints are bans: cluster.toml has other forms for rules and sets. */
-function cib({ snapshot }: StatusDocument, config: ClusterConfig): XmlElement {
-  const { nodes, properties, quorum } = snapshot;
-  const options = "cib-bootstrap-options";
-  const set = element("cluster_property_set", { id: options }, pairs(options, properties));
-  const configuration = element("configuration", {}, [
-    element("crm_config", {}, [set]),
-    element(
-      "nodes",
-      {},
-      nodes.map(({ name, attributes }, index) =>
-        element("node", { id: index + 1, uname: name }, [
-          instanceAttributes(`nodes-${name}`, attributes.permanent),
-        ])
-      ),
-    ),
-    element("resources", {}, resourceElements(config)),
-    element("constraints", {}, bansInCib(snapshot).map(banConstraint)),
-  ]);
-  const about = { "validate-with": "none", "have-quorum": quorum.held ? 1 : 0 };
-  return element("cib", about, [configuration, element("status", {}, nodes.map(stateOf))]);
-}
-
-/** DRBD treats `expected="down"` as proof that the peer cannot write, so a timeout is not enough. */
-const isCleanlyDown = ({ state, stopEvidence, because, witness }: NodeView): boolean =>
-  state === "offline" &&
-  (stopEvidence === "fenced" || stopEvidence === "reported" || (witness && because === "left"));
-
-function stateOf(node: NodeView, index: number): XmlElement {
-  const here = isMember(node);
-  const attributes = {
-    id: index + 1,
-    uname: node.name,
-    in_ccm: here,
-    crmd: here ? "online" : "offline",
-    join: here ? "member" : "down",
-    expected: isCleanlyDown(node) ? "down" : "member",
-  };
-  return element("node_state", attributes, [
-    element("transient_attributes", { id: index + 1 }, [
-      instanceAttributes(`status-${node.name}`, node.attributes.transient),
-    ]),
-  ]);
-}
-
-const instanceAttributes = (id: string, values: Readonly<Record<string, string>>): XmlElement =>
-  element("instance_attributes", { id }, pairs(id, values));
-
-const pairs = (
-  id: string,
-  values: Readonly<Record<string, string>>,
-  fits: (name: string) => boolean = () => true,
-): readonly XmlElement[] => nvpairs(id, Object.entries(values).filter(([name]) => fits(name)));

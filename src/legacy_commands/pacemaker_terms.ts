@@ -6,7 +6,6 @@ import {
   formatScore,
   type GroupConfig,
   INFINITY,
-  isSecretName,
   type Millis,
   type ResourceConfig,
   type ResourceMeta,
@@ -58,15 +57,11 @@ function valueOf(name: string, value: string | number | boolean): string {
 export const amounts = (values: Readonly<Record<string, number>>): Pairs =>
   Object.entries(values).map(([name, value]) => [name, String(value)]);
 
-/** Parameters with their secrets blotted out, as crmsh shows them. */
-export const shownParams = (params: ResourceConfig["params"]): Pairs =>
-  Object.entries(params).map(([name, value]) => [name, isSecretName(name) ? "******" : value]);
-
 export const capital = (word: string): string =>
   `${word.slice(0, 1).toUpperCase()}${word.slice(1)}`;
 
 /** Pacemaker reads a number alone as seconds. */
-const inTime = (time: Millis): string => time % 1000 === 0 ? `${time / 1000}s` : `${time}ms`;
+export const inTime = (time: Millis): string => time % 1000 === 0 ? `${time / 1000}s` : `${time}ms`;
 
 export function operationsOf(resource: ResourceConfig): readonly PacemakerOperation[] {
   const { timeouts, onFail, monitors } = resource;

@@ -4,6 +4,7 @@ import type { CloneConfig, ClusterConfig } from "./cluster.ts";
 import type { NodeName, UnitName } from "./names.ts";
 import type { ResourceReport } from "./report.ts";
 import type { ResourceConfig } from "./resource_config.ts";
+import type { Score } from "./score.ts";
 
 /** A group, or a resource outside of any group; cloned, it runs in several places. */
 export interface Unit {
@@ -44,6 +45,23 @@ export function unitsOf(
     clone,
   }));
   return [...lone, ...clones];
+}
+
+/** Above any sum of stickiness that a file is likely to have, below INFINITY. */
+const PREFER_STEP: Score = 1000;
+
+/** The location scores that the `prefer` keys stand for. */
+export function preferencesOf(
+  { groups, clones, resources }: ClusterConfig,
+): readonly { readonly resource: string; readonly node: NodeName; readonly score: Score }[] {
+  const grouped = new Set(groups.flatMap(({ members }) => members));
+  return [...groups, ...clones, ...resources.filter(({ id }) => !grouped.has(id))].flatMap((one) =>
+    one.prefer.map((node, rank) => ({
+      resource: "id" in one ? one.id : one.name,
+      node,
+      score: PREFER_STEP * (one.prefer.length - rank),
+    }))
+  );
 }
 
 /**

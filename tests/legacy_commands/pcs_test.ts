@@ -1,10 +1,12 @@
 /** The pcs tool, against a configuration and batch files in memory. */
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { createHash } from "node:crypto";
 import { parseMetadata } from "../../src/agent/mod.ts";
 import { parseConfig } from "../../src/config/mod.ts";
 import type { PcsAgent } from "../../src/convert/pcs/agents.ts";
 import { type EditRequest, type HbCommands, runTool } from "../../src/legacy_commands/mod.ts";
 import { type ClusterConfig, NO_WISHES, nodeName, ok, refuse } from "../../src/model/mod.ts";
+import { parseXml } from "../../src/xml/mod.ts";
 import { documentOf } from "../status/documents.ts";
 import { CONFIG, SCENE } from "./desk.ts";
 
@@ -271,8 +273,65 @@ Deno.test("a batch file may be incomplete between commands, but the cluster may 
   await cluster.pcs("cluster cib-push f");
   assertEquals(cluster.config.fencing.devices.length, 2);
   await cluster.refuses("stonith delete ipmi-n2", /n2.*use pcs cluster cib FILE/);
-  cluster.files.set("f", cluster.files.get("f")?.replace("[cluster]", "[cluster") ?? "");
+});
+
+/** The format of hb 0.2.0. */
+const tomlBatch = (text: string): string =>
+  "# hb batch file for pcs -f, based on configuration " +
+  `${createHash("sha256").update(text.trimEnd()).digest("hex")}\n${text}`;
+
+const COMMENTED = CONFIG.replace("[cluster]", '[cluster] # a -- b --> ü\ndeadtime = "7s"');
+
+Deno.test("every kind of batch file keeps comments, hb's own keys and passwords", async () => {
+  const sources: readonly ((cluster: Cluster) => unknown)[] = [
+    (cluster) => cluster.pcs("cluster cib f"),
+    (cluster) => cluster.pcs("cluster cib f --config"),
+    async (cluster) => cluster.files.set("f", `${await cluster.pcs("cluster cib")}\n`),
+    async (cluster) => cluster.files.set("f", await cluster.pcs("cluster cib --show-secrets")),
+    (cluster) => cluster.files.set("f", tomlBatch(COMMENTED)),
+  ];
+  for (const save of sources) {
+    const cluster = new Cluster();
+    cluster.text = COMMENTED;
+    await save(cluster);
+    await cluster.pcs("cluster cib-push f");
+    assertEquals(cluster.text, COMMENTED);
+    await save(cluster);
+    await cluster.pcs("-f f constraint location gone avoids n1");
+    assertMatch(cluster.files.get("f")!, /<rsc_location [^>]*rsc="gone"|^# hb batch/);
+    await cluster.pcs("cluster cib-push f");
+    assertEquals(
+      cluster.text.replace(/\[\[location]]\nname = "location-gone.*?\n\n?(?=\[)/s, "").replaceAll(
+        "\n",
+        "",
+      ),
+      COMMENTED.replaceAll("\n", ""),
+    );
+    assertEquals(cluster.config.locations.at(-1)?.id, "location-gone-n1--INFINITY");
+  }
+});
+
+Deno.test("pcs cluster cib prints XML without secrets, and refuses edited XML", async () => {
+  const cluster = new Cluster();
+  const xml = await cluster.pcs("cluster cib");
+  assert(parseXml(xml).ok, xml);
+  assertMatch(xml, /^<cib .*name="password" value="\*{4}".*<rsc_location id="prefer-vip-n1"/s);
+  assertNotMatch(xml, /Geheim1|source=/);
+  assertMatch(await cluster.pcs("cluster cib scope=constraints"), /^<constraints>.*s>$/s);
+  await cluster.refuses("cluster cib scope=none", /no section 'none'/);
+  cluster.files.set("f", xml.replace("10.0.0.100", "10.0.0.101"));
+  await cluster.refuses("cluster cib-push f", /XML was edited/);
+  cluster.files.set("f", tomlBatch(CONFIG.replace("[cluster]", "[cluster")));
   await cluster.refuses("-f f resource delete vip", /f:3:\d+: error/);
+});
+
+Deno.test("pcs cluster cib names the settings that Pacemaker cannot express", async () => {
+  const cluster = new Cluster();
+  cluster.text = CONFIG.replace('interface = "eth0" }', 'conflict = "refuse" }');
+  assertMatch(
+    await cluster.pcs("cluster cib f"),
+    /^pcs: inexact CIB: resource vip: params.conflict/,
+  );
 });
 
 Deno.test("stonith create accepts meta provides=unfencing", async () => {

@@ -178,10 +178,9 @@ function plugsOf(
 ): ReadonlyMap<string, string> {
   const plug = fixedPlug(agent, values);
   const map = new Map(
-    (values.get("pcmk_host_map") ?? "").split(/[;\s]+/).flatMap((each) => {
-      const [node = "", port = ""] = each.split(/[:=]/);
-      return node === "" || port === "" ? [] : [[node.toLowerCase(), port] as const];
-    }),
+    // A backslash escapes a separator in the plug's name.
+    [...(values.get("pcmk_host_map") ?? "").matchAll(/([^;\s:=]+)[:=]((?:\\.|[^;\s:=])+)/gs)]
+      .map(([, node = "", port = ""]) => [node.toLowerCase(), port.replace(/\\(.)/gs, "$1")]),
   );
   const param = hostListParams(agent).find((name) => values.has(name)) ?? "";
   const listed = listedNodes(param, values.get(param)?.toLowerCase() ?? "");

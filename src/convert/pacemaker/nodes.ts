@@ -43,7 +43,7 @@ const LEFT = {
   ping: "add a [[ping]] with this node's address",
 } as const;
 
-function convertNode(configuration: Configuration, { name, element }: OldNode): void {
+function convertNode(configuration: Configuration, { name, element, attributes }: OldNode): void {
   const table = tableOf(configuration, name);
   const said = element.attributes["uname"] === undefined ? "id" : "uname";
   configuration.set(table, "name", name, element, said);
@@ -52,11 +52,16 @@ function convertNode(configuration: Configuration, { name, element }: OldNode): 
     configuration.tellOf("left", configuration.of(element, "score"), text);
   }
   if (element.attributes["type"] !== undefined) configuration.carried(element, "type");
+  // hb exports a witness as a node in standby with this description.
+  const isWitness = element.attributes["description"] === "witness" &&
+    isTrue(attributes.get("standby"));
+  if (isWitness) configuration.set(table, "witness", true, element, "description");
   for (const pair of configuration.pairsIn(element, "instance_attributes")) {
     const state = own(STATES, pair.name);
     const reason = explainAttributeName(pair.name);
     if (state !== undefined) {
-      if (isTrue(pair.value)) configuration.tell("left", pair.element, state(name));
+      const isImplied = isWitness && pair.name === "standby";
+      if (isTrue(pair.value) && !isImplied) configuration.tell("left", pair.element, state(name));
       else configuration.carried(pair.element);
     } else if (reason === null) {
       configuration.set(table, `attributes.${tomlKey(pair.name)}`, pair.value, pair.element);

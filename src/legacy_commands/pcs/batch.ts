@@ -1,96 +1,120 @@
 /**
  * The batch idiom: `pcs cluster cib FILE`, `pcs -f FILE …` and `pcs cluster cib-push FILE`.
  *
- * FILE is a copy of cluster.toml. Its first line holds the digest of the configuration that it was
- * copied from. A push succeeds only while that configuration is active, so it cannot undo a change
- * that was made meanwhile.
+ * FILE holds a copy of cluster.toml, and the digest of the configuration that it was copied from. A
+ * push succeeds only while that configuration is active, so it cannot undo a change that was made
+ * meanwhile. hb never reads values from the XML, so a push cannot store a redacted password.
  */
-import { createHash } from "node:crypto";
+import {
+  type Batch,
+  batchDigest,
+  formatBatch,
+  formatTomlBatch,
+  parseBatch,
+} from "../../cib/mod.ts";
 import { type CommandLine, readIntermediate, readPairs, reject } from "../../convert/mod.ts";
-import { type ClusterConfig, ok, printable, refuse } from "../../model/mod.ts";
+import { type ClusterConfig, ok, refuse } from "../../model/mod.ts";
+import { warnOfOmissions } from "../cib_writer/omissions.ts";
+import { sectionOf, writeCib } from "../cib_writer/write_cib.ts";
+import { shownConfig } from "../shown_config.ts";
 import { type Call, Exit, type Outcome, withConfig } from "../tool.ts";
-import { hostOf } from "./host.ts";
+import { printXml } from "../xml.ts";
+import { hostOf, valueOf } from "./host.ts";
 
-interface Batch {
-  readonly base: string;
-  readonly text: string;
-}
+const digestOfShown = (shown: ClusterConfig): string => batchDigest(JSON.stringify(shown));
 
-const HEADER = "# hb batch file for pcs -f, based on configuration ";
-
-/** Ignores the final newline, which printing may add. */
-const digestOf = (text: string): string =>
-  createHash("sha256").update(text.trimEnd()).digest("hex");
-
-const format = ({ base, text }: Batch): string => `${HEADER}${base}\n${text}`;
+const outdated = (file: string): string =>
+  `the configuration has changed since ${file} was saved, and the push would undo that change ` +
+  "(see hb config history). Run pcs cluster cib again, and repeat the pcs -f commands";
 
 export async function readBatch(file: string, call: Call): Promise<Batch> {
   const content = await hostOf(call).readFile(file);
   const remedy = `create it with: pcs cluster cib ${file}`;
   if (!content.ok) reject(`cannot read ${file}: ${content.problem}; ${remedy}`);
-  const [, base, text = ""] =
-    new RegExp(`^${HEADER}(\\w{64})\\r?\\n(.*)$`, "s").exec(content.value) ?? [];
-  if (base !== undefined) return { base, text };
-  reject(
+  const batch = parseBatch(content.value) ?? reject(
     /^\s*</.test(content.value)
-      ? `${file}:1:1: hb does not use CIB XML; run hb convert ${file}, then hb apply`
+      ? `${file}:1:1: this CIB is not from hb's pcs cluster cib; run hb convert ${file}, then hb apply`
       : `${file}:1:1: this is not a batch file; use hb apply, or ${remedy}`,
   );
+  if (!batch.ok) reject(`${file}: ${batch.problem}`);
+  if (!("redacted" in batch.value)) return batch.value;
+  const active = await call.config?.();
+  if (!active?.ok) reject(`${file} is redacted, so hb needs the running cluster to read it`);
+  const shown = await shownConfig(call, readIntermediate(active.value).config, false);
+  if (digestOfShown(shown) !== batch.value.redacted) reject(outdated(file));
+  return { base: batchDigest(active.value), text: active.value };
 }
 
 export const configIn = (batch: Batch, file: string): ClusterConfig =>
-  readIntermediate(format(batch), file).config;
+  readIntermediate(batch.isToml ? formatTomlBatch(batch) : batch.text, file).config;
 
-export async function writeBatch(file: string, batch: Batch, call: Call): Promise<void> {
+const asText = (lines: readonly string[]): string => `${lines.join("\n")}\n`;
+
+const contentOf = (batch: Batch, file: string): string =>
+  batch.isToml
+    ? formatTomlBatch(batch)
+    : asText(formatBatch(printXml(writeCib(configIn(batch, file), null)), batch));
+
+export const writeBatch = (file: string, batch: Batch, call: Call): Promise<void> =>
+  writeFile(file, contentOf(batch, file), call);
+
+async function writeFile(file: string, content: string, call: Call): Promise<void> {
   // The file is replaced by renaming, which would destroy a device such as /dev/null.
   if (/^\/dev\/(?!shm\/)/.test(file)) reject(`cannot write ${file}: use a regular file`);
-  const problem = await hostOf(call).writeFile(file, format(batch));
+  const problem = await hostOf(call).writeFile(file, content);
   if (problem !== null) reject(`cannot write ${file}: ${problem}`);
 }
 
 function readOperands(
   words: readonly string[],
   allowed: readonly string[],
-): { file: string | undefined; original: string | undefined } {
+): { file: string | undefined; scope: string | undefined; original: string | undefined } {
   const pairs = readPairs(words.filter((word) => word.includes("=")), allowed);
   const [file, second] = words.filter((word) => !word.includes("="));
   if (second !== undefined) reject("specify only one file");
-  if ((pairs.get("scope") ?? "configuration") !== "configuration") {
-    reject("hb supports only scope=configuration");
-  }
-  return { file, original: pairs.get("diff-against") };
+  return { file, scope: pairs.get("scope"), original: pairs.get("diff-against") };
 }
 
-export function saveBatch({ words }: CommandLine, call: Call): Promise<Outcome> {
-  const { file } = readOperands(words, ["scope"]);
-  return withConfig(call, async (_, text) => {
-    const batch = { base: digestOf(text), text };
-    const lines = format(batch).replace(/\n$/, "").split("\n");
-    if (file !== undefined) await writeBatch(file, batch, call);
-    else if (lines.every((line) => printable(line) === line)) call.print(lines);
-    else reject("the configuration contains tabs or control characters; use pcs cluster cib FILE");
+/** A file is private and must be usable without the cluster, so it always includes the secrets. */
+export function saveBatch({ words, options }: CommandLine, call: Call): Promise<Outcome> {
+  const { file, scope = options.has("--config") ? "configuration" : "cib" } = readOperands(words, [
+    "scope",
+  ]);
+  const hasSecrets = file !== undefined || options.has("--show-secrets");
+  return withConfig(call, async (active, text) => {
+    const config = await shownConfig(call, active, hasSecrets);
+    const cib = writeCib(config, valueOf(await call.status()).snapshot);
+    const xml = printXml(sectionOf(cib, scope) ?? reject(`the CIB has no section '${scope}'`));
+    const batch = hasSecrets
+      ? { base: batchDigest(text), text }
+      : { redacted: digestOfShown(config) };
+    const lines = ["cib", "configuration"].includes(scope) ? formatBatch(xml, batch) : xml;
+    if (file === undefined) call.print(lines);
+    else await writeFile(file, asText(lines), call);
+    warnOfOmissions(config, call);
     return Exit.ok;
   });
 }
 
 export async function pushBatch({ words }: CommandLine, call: Call): Promise<number> {
-  const { file = reject("specify the file to push"), original } = readOperands(words, [
-    "scope",
-    "diff-against",
-  ]);
-  const { base, text } = await readBatch(file, call);
-  const expected = original === undefined ? base : digestOf((await readBatch(original, call)).text);
+  const { file = reject("specify the file to push"), scope = "configuration", original } =
+    readOperands(words, ["scope", "diff-against"]);
+  if (scope !== "configuration") reject("hb supports only scope=configuration");
+  const batch = await readBatch(file, call);
+  const digest = batchDigest(batch.text);
+  const expected = original === undefined
+    ? batch.base
+    : batchDigest((await readBatch(original, call)).text);
   const status = await hostOf(call).run({
     what: `push ${file}`,
     edit: (active) =>
-      [expected, digestOf(text)].includes(digestOf(active)) ? ok(text) : refuse(
-        `the configuration has changed since ${original ?? file} was saved, and the push would ` +
-          "undo that change (see hb config history). Run pcs cluster cib again, and repeat the pcs -f commands",
-      ),
+      [expected, digest].includes(batchDigest(active))
+        ? ok(batch.text)
+        : refuse(outdated(original ?? file)),
   });
   if (status !== Exit.ok) return status;
   // Guides continue to edit a file after they have pushed it.
-  const problem = await hostOf(call).writeFile(file, format({ base: digestOf(text), text }));
+  const problem = await hostOf(call).writeFile(file, contentOf({ ...batch, base: digest }, file));
   if (problem !== null) {
     call.complain(`Warning: cannot update ${file} for another push: ${problem}`);
   }

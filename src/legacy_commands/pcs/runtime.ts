@@ -159,7 +159,7 @@ export const RUNTIME_COMMANDS: Readonly<Record<string, RuntimeCommand>> = {
   "status cluster": byCrm("", "status"),
   "cluster status": byCrm("", "status"),
   "cluster verify": byHb("", () => [["check"]]),
-  "cluster cib": { usage: "[FILE] [scope=configuration] [--config]", run: saveBatch },
+  "cluster cib": { usage: "[FILE] [scope=SECTION] [--config] [--show-secrets]", run: saveBatch },
   "cluster cib-push": { usage: "FILE [diff-against=FILE] [--config] [--wait]", run: pushBatch },
   "resource status": RESOURCE_STATUS,
   "resource enable": forResources("start"),

@@ -5,7 +5,6 @@
 import { type CloneTraits, instancesOf } from "../../agent/mod.ts";
 import {
   type AgentRef,
-  type CloneConfig,
   type ClusterConfig,
   fencesNodes,
   type GroupConfig,
@@ -15,6 +14,7 @@ import {
   type NodeName,
   type OperationOptions,
   type OperatorWishes,
+  preferencesOf,
   type ResourceConfig,
   type ResourceId,
   type ResourceMeta,
@@ -199,29 +199,12 @@ const optional = <Fields extends object>(fields: Fields) =>
 /** Above the sum of preferences, below an operator's move. */
 const LOW_STICKINESS: Score = 10_000;
 
-/** Above any sum of stickiness that a file is likely to have, below INFINITY. */
-const PREFER_STEP: Score = 1000;
-
 export function constraintsOf(
   config: ClusterConfig,
   more: readonly AimedLocation[],
 ): Constraints {
-  const grouped = new Set(config.groups.flatMap(({ members }) => members));
-  const preferring: readonly (GroupConfig | CloneConfig | ResourceConfig)[] = [
-    ...config.groups,
-    ...config.clones,
-    ...config.resources.filter(({ id }) => !grouped.has(id)),
-  ];
-  const preferences = preferring.flatMap((one) =>
-    one.prefer.map((node, rank) =>
-      atNode(
-        "prefer",
-        "id" in one ? one.id : one.name,
-        node,
-        PREFER_STEP * (one.prefer.length - rank),
-      )
-    )
-  );
+  const preferences = preferencesOf(config)
+    .map(({ resource, node, score }) => atNode("prefer", resource, node, score));
   return {
     locations: [...preferences, ...config.locations, ...more],
     colocations: config.colocations,
