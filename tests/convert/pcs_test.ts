@@ -101,3 +101,10 @@ Deno.test("a script with one fence device per node converts to one target each",
   );
   assertMatch(converted(script("7")).open.join(), /Wrong fence target/);
 });
+
+Deno.test("hb convert never advises running pcs cluster destroy on the new cluster", () => {
+  assertMatch(
+    remarksOf(`pcs cluster destroy\n${SETUP}\n${CREATE}`),
+    /1:1 left: this command discards a cluster/,
+  );
+});

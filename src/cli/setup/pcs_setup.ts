@@ -1,7 +1,8 @@
 /** `pcs cluster setup`: creates a cluster without resources. */
-import { tomlValue } from "../../config/mod.ts";
+import { promisesOf, tomlValue } from "../../config/mod.ts";
 import type { SetupRequest } from "../../legacy_commands/mod.ts";
 import { formatMillis } from "../../model/mod.ts";
+import { protectionLines } from "../check.ts";
 import type { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { forAll, validConfig } from "./failure.ts";
@@ -69,7 +70,11 @@ async function planCluster(
         const observe = () => snapshotOf(hosts[0] as Host);
         await awaitNodes(hosts.map(({ name }) => name), observe, request.timeout ?? timeout, world);
       }
-      world.print("Cluster has been successfully set up.");
+      world.print([
+        ...protectionLines(promisesOf(config)),
+        "",
+        "Cluster has been successfully set up.",
+      ]);
     },
   };
 }

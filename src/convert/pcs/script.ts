@@ -132,7 +132,7 @@ function reporting(account: Account, statement: Statement, act: () => void): voi
 }
 
 const WITHOUT_EFFECT =
-  /^pcs (?:resource$|stonith$|status|host auth|quorum status|cluster (?:auth|start|enable|status|verify|sync)|(?:resource|stonith) (?:status|show|list|describe|agents|providers|standards|cleanup|refresh|restart|failcount))/;
+  /^pcs (?:resource$|stonith$|status|host auth|quorum status|cluster (?:auth|start|stop|enable|disable|status|verify|sync|reload)|(?:resource|stonith) (?:status|show|list|describe|agents|providers|standards|cleanup|refresh|restart|failcount))/;
 
 interface PendingEdit {
   readonly statement: Statement;
@@ -156,6 +156,9 @@ class ScriptRun {
     if (program !== "pcs") return this.#otherProgram(step);
     if (words[0] === "cluster" && /^cib(?:-push)?$/.test(words[1] ?? "")) return this.#batch(step);
     if (WITHOUT_EFFECT.test(statement.text)) return this.#skip(statement);
+    if (findSubcommand({ "cluster destroy": true }, step)) {
+      return this.account.left(statement, "this command discards a cluster, so it was skipped");
+    }
     const supported = attempt(() => rejectUnsupported(step));
     if (!supported.ok) return this.account.left(statement, supported.problem);
     if (findListing(step) !== null) return this.#skip(statement);
