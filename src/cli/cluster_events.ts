@@ -56,7 +56,7 @@ export async function readTimeline(given: Given, world: World): Promise<Result<T
 export function reportCaveats({ sources, missing }: Timeline, since: WallTime, world: World): void {
   for (const { problem } of missing) world.complain(problem);
   for (const source of sources) {
-    if (since < source.completeSince) world.complain(describeTruncation(source));
+    if (since <= source.completeSince) world.complain(describeTruncation(source));
     if (Math.abs(source.clockOffset) >= NOTABLE_OFFSET) world.complain(describeOffset(source));
   }
 }

@@ -72,7 +72,7 @@ export const report: Command = {
     const said = (args: readonly string[]) => saidBy(args, world, commands);
     const files = new Map([
       ["README.txt", README.join("\n")],
-      ["why.txt", await said(["why", ...passOn(given, "state")])],
+      ["why.txt", await said(["why", ...passOn(given, "state"), ...socket])],
       ["config/check.txt", await said(["check", file, "--verbose", ...socket])],
       ["host/versions.txt", `${await said(["version"])}${await versionsOf(world)}`],
     ]);

@@ -14,6 +14,6 @@ export function latestIncident({ self, events, sources, missing }: Timeline): In
   const story = storiesOf(events, self).at(-1);
   if (story === undefined) return null;
   const { from, summary } = story;
-  const incomplete = [...missing, ...sources.filter(({ completeSince }) => from < completeSince)];
+  const incomplete = [...missing, ...sources.filter(({ completeSince }) => from <= completeSince)];
   return { ...summary, from, missing: incomplete.map(({ node }) => node) };
 }

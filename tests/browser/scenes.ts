@@ -47,8 +47,8 @@ const databases = (...places: readonly ReturnType<typeof on>[]) =>
 
 const BEFORE = telling(
   [9.2, { kind: "setting", what: "n2 is put in standby", by: n1, user: "alice" }],
-  [9.199, operation("postgres", "stop", 1830)],
-  [9.198, operation("postgres", "start", 940)],
+  [9.1994, operation("postgres", "stop", 1830)],
+  [9.1991, operation("postgres", "start", 940)],
   [8.9, { kind: "setting", what: "n2 is online again", by: n1, user: "alice" }],
   [2.5, { kind: "peerLate", node: n2, silent: 5100 }],
   [2.4995, { kind: "peerRecovered", node: n2, silent: 5900 }],
@@ -157,21 +157,21 @@ export const BAD_DAY: StatusDocument = documentOf({
     ...BEFORE,
     ...telling(
       [0.106, { kind: "peerDead", node: nodeName("n2"), silent: 12_000 }],
-      [0.1055, {
+      [0.106, {
         kind: "link",
         link: eth0,
         node: n2,
         up: false,
         why: "no heartbeat within deadtime",
       }],
-      [0.105, operation("db_ip", "start", 60)],
-      [0.1, {
+      [0.1059, operation("db_ip", "start", 60)],
+      [0.1053, {
         ...operation("postgres", "start", 2140),
         good: false,
         meaning: "error",
         reason: "data directory is not mounted",
       } as Event],
-      [0.0999, { kind: "blocked", unit: unitName("db"), why: "postgres failed too often on n1" }],
+      [0.1052, { kind: "blocked", unit: unitName("db"), why: "postgres failed too often on n1" }],
     ),
   ],
   activity: [

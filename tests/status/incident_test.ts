@@ -75,6 +75,12 @@ Deno.test("no downtime is stated for an overlapping move, or before the recovery
   ]);
 });
 
+Deno.test("a history that is cut off within the incident counts as missing", async () => {
+  const history = { ...historyOf([[1100, operation("start")], [1200, SERVES]]), truncated: true };
+  const timeline = await buildTimeline(nodeName("n1"), history, [], () => Promise.reject());
+  assertEquals(latestIncident(timeline)?.missing, [nodeName("n1")]);
+});
+
 Deno.test("the page's incident is refreshed once for many requests, and is not shown when old", async () => {
   let [now, refreshes] = [0, 0];
   const cache = new IncidentCache(

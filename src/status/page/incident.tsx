@@ -13,7 +13,7 @@ export function LatestIncident(
   return (
     <section id="incident">
       <h2>
-        Last failure or move{" "}
+        Last failure, move or start{" "}
         <time datetime={new Date(from).toISOString()} title={formatWall(from, zone)}>
           {formatTime(from, document.madeAt, zone)}
         </time>
