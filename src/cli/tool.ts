@@ -104,7 +104,7 @@ const DISCONNECTED = 102;
 
 /** The daemon is found by $HB_SOCKET, which agents have. */
 const toolWorld = (given: Given, world: World, commands: Commands): ToolWorld => ({
-  print: world.print,
+  print: (line) => world.tabulate([line]),
   complain: world.complain,
   environment: world.environment,
   status: async () => reasonOnly(await askStatus(given, world)),

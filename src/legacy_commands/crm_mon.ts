@@ -1,19 +1,13 @@
 /** crm_mon: the cluster's status, once or until interrupted. */
-import { type Lines, own, stripNumber } from "../model/mod.ts";
-import {
-  nagios,
-  nagiosWithout,
-  renderHtml,
-  renderText,
-  SCREEN_PARTS,
-  type ScreenFlags,
-  type ScreenPart,
-  type StatusDocument,
-} from "../status/mod.ts";
-import { monXml } from "./mon_xml.ts";
+import { own, printableData } from "../model/mod.ts";
+import { count, renderHtml, type StatusDocument } from "../status/mod.ts";
+import { type Section, sectionsOf } from "./mon/sections.ts";
+import { monText } from "./mon/text.ts";
+import { type MonView, monView, VERSION } from "./mon/view.ts";
+import { monXml } from "./mon/xml.ts";
 import { has, type Options, type Spellings, valueOf, withOptions } from "./options.ts";
-import { type Call, Exit, fail, lacks, type Outcome, withStatus } from "./tool.ts";
-import { printXml } from "./xml.ts";
+import { type Call, Exit, fail, lacks, type Outcome } from "./tool.ts";
+import { element, listUnlessEmpty, printXml, type XmlElement } from "./xml.ts";
 
 const SPELLINGS: Spellings = {
   once: "1 one-shot",
@@ -35,8 +29,9 @@ const SPELLINGS: Spellings = {
   "exclude=": "U exclude",
   "node=": "node",
   "resource=": "resource",
-  // Without effect: the screen has these details anyway, or hb has no such thing.
-  form: "text-fancy R show-detail b brief c tickets N disable-ncurses Q quiet V verbose",
+  detail: "R show-detail",
+  // Accepted, but without effect.
+  form: "text-fancy b brief c tickets N disable-ncurses Q quiet V verbose",
   "form=": "html-title html-stylesheet",
   "bans?": "L neg-locations",
   // For a daemon that sends mail or traps, or calls programs.
@@ -56,31 +51,74 @@ export const crmMon = withOptions(SPELLINGS, async (options, call): Promise<Outc
   if (has(options, "simple")) return await simple(call);
   const format = formatOf(options);
   if (format === null) return fail(call, Exit.usage, "Invalid output format");
-  const flags = flagsOf(options);
-  if (typeof flags === "string") return fail(call, Exit.usage, flags);
+  const sections = sectionsOf(options, format === "xml" || format === "old xml");
+  if (!sections.ok) return fail(call, Exit.usage, sections.problem);
   if (call.watched && format === "text" && !has(options, "once") && isPlain(options)) {
-    return { hb: [["status", "--watch", ...wordsOf(flags)]] };
+    return { hb: [["status", "--watch", ...watchOptions(options, sections.value)]] };
   }
-  return await withStatus(call, (whole) => {
-    call.print(show(narrowed(whole, options), format, flags, call));
-    return Exit.ok;
-  });
+  const document = await call.status();
+  if (!document.ok) return disconnected(document.problem, format, call);
+  // Tabs in the data are escaped first, so that only those of the format remain.
+  const data = format === "text" ? printableData(document.value) : document.value;
+  call.tabulate(show(data, format, options, sections.value, call));
+  return Exit.ok;
 });
 
-/** One line for monitoring. */
-async function simple(call: Call): Promise<number> {
-  const document = await call.status();
-  const { code, line } = document.ok
-    ? nagios(asInPacemaker(document.value))
-    : nagiosWithout(document.problem);
-  call.print(line);
-  return code;
+const NO_CONNECTION = "Connection to cluster failed: Connection refused";
+
+/** The first line gives the actual cause. Plugins look for the second. */
+export const connectionErrors = (cause: string): readonly string[] => [
+  `error: ${cause}`,
+  `crm_mon: ${NO_CONNECTION}`,
+];
+
+function disconnected(cause: string, format: Format, call: Call): number {
+  const errors = connectionErrors(cause);
+  if (format === "xml") {
+    const list = listUnlessEmpty(
+      "errors",
+      {},
+      errors.map((text) => ({ ...element("error"), text })),
+    );
+    const status = element("status", { code: Exit.disconnected, message: "Not connected" }, list);
+    call.print(xmlResult([status], call));
+  } else if (format === "old xml") {
+    call.print(oldXmlResult([]));
+    call.complain(["Not connected", ...errors]);
+  } else call.complain(errors);
+  return Exit.disconnected;
 }
 
-/** Omits the warnings that Pacemaker lacks, because scripts expect crm_mon to report OK then. */
-function asInPacemaker({ failover: _, ...document }: StatusDocument): StatusDocument {
-  const nodes = document.snapshot.nodes.map(({ strays: _, ...node }) => node);
-  return { ...document, snapshot: { ...document.snapshot, nodes, splitBrains: [] } };
+/**
+ * A Nagios plugin: one line, and 0, 1 or 2 as the exit status. Pacemaker 2.1.5 has the same verdicts,
+ * but prints another line first and exits with 0 after a warning.
+ */
+async function simple(call: Call): Promise<number> {
+  const document = await call.status();
+  if (!document.ok) {
+    call.print(`CLUSTER CRIT: ${NO_CONNECTION}`);
+    call.complain(`error: ${document.problem}`);
+    return 2;
+  }
+  const { snapshot, nodes, counts } = monView(document.value);
+  const problems = [
+    ...snapshot.coordinator === null ? ["No DC"] : [],
+    ...nodes.flatMap(({ name, online }) => online ? [] : `offline node: ${name}`),
+  ];
+  if (problems.length > 0) {
+    call.print(`CLUSTER WARN: ${problems.join(" ")}`);
+    return 1;
+  }
+  const standby = nodes.filter((node) => node.standby).length;
+  const maintenance = nodes.filter((node) => node.maintenance && !node.standby).length;
+  const parts = [
+    `${count(nodes.length - standby - maintenance, "node")} online`,
+    ...standby === 0 ? [] : [count(standby, "standby node")],
+    ...maintenance === 0 ? [] : [count(maintenance, "maintenance node")],
+    `${count(counts.instances, "resource instance")} configured`,
+  ];
+  call.print(`CLUSTER OK: ${parts.join(", ")}`);
+  return 0;
 }
 
 type Format = "text" | "html" | "cgi" | "xml" | "old xml" | "none";
@@ -105,128 +143,51 @@ const isPlain = (options: Options): boolean =>
     has(options, each)
   );
 
-/** A string: the problem. */
-function flagsOf(options: Options): ScreenFlags | string {
-  const shown = sectionsOf(options);
-  if (typeof shown === "string") return shown;
-  const wants = (flag: Section) => has(options, flag) || shown.has(flag);
-  return {
-    byNode: has(options, "by node"),
-    inactive: has(options, "inactive"),
-    attributes: wants("attributes"),
-    failcounts: wants("failcounts"),
-    operations: wants("operations"),
-    bans: wants("bans"),
-    timing: has(options, "timing"),
-    fencing: showsHistory(options) || shown.has("fencing"),
-    without: new Set(SCREEN_PARTS.filter((part) => !shown.has(part))),
-  };
-}
-
-/** Source: crm_mon(8): 0 off, 1 what failed and is pending, which is the default, 2 and 3 all. */
-const showsHistory = (options: Options): boolean =>
-  has(options, "fence history") && Number(valueOf(options, "fence history") ?? 2) >= 2;
-
 /** The same options for `hb status`. */
-const wordsOf = (flags: ScreenFlags): readonly string[] =>
-  Object.entries(flags).flatMap(([name, value]) =>
-    value === true ? [name === "byNode" ? "--by-node" : `--${name}`] : []
-  );
+const watchOptions = (options: Options, sections: ReadonlySet<Section>): readonly string[] => [
+  ...["by node", "inactive", "attributes", "failcounts", "operations", "timing"]
+    .filter((name) => has(options, name)).map((name) => `--${name.replace(" ", "-")}`),
+  ...sections.has("fencing-succeeded") ? ["--fencing"] : [],
+];
 
-/** Only the node and the resource that are named. */
-function narrowed(document: StatusDocument, options: Options): StatusDocument {
-  const [node, resource] = [valueOf(options, "node"), valueOf(options, "resource")];
-  const { nodes, units } = document.snapshot;
-  const isAsked = (name: string) => name === resource || stripNumber(name) === resource;
-  return {
-    ...document,
-    snapshot: {
-      ...document.snapshot,
-      nodes: node === undefined ? nodes : nodes.filter(({ name }) => name as string === node),
-      units: resource === undefined ? units : units.flatMap((unit) => {
-        if (isAsked(unit.name) || unit.clone?.of as string | undefined === resource) return [unit];
-        const resources = unit.resources.filter(({ id }) => isAsked(id));
-        return resources.length === 0 ? [] : [{ ...unit, resources }];
-      }),
-    },
-  };
-}
-
-function show(document: StatusDocument, format: Format, flags: ScreenFlags, call: Call): Lines {
+function show(
+  document: StatusDocument,
+  format: Format,
+  options: Options,
+  sections: ReadonlySet<Section>,
+  call: Call,
+): readonly string[] {
+  const byNode = has(options, "by node");
+  const view = (): MonView =>
+    monView(document, { node: valueOf(options, "node"), resource: valueOf(options, "resource") });
   switch (format) {
     case "none":
       return [];
     case "text":
-      return renderText(asInPacemaker(document), flags);
+      return monText(view(), {
+        sections,
+        byNode,
+        inactive: has(options, "inactive"),
+        detail: has(options, "detail"),
+        timing: has(options, "timing"),
+      });
     case "html":
       return renderHtml(document).split("\n");
     case "cgi":
       return ["Content-Type: text/html", "", ...renderHtml(document).split("\n")];
-    case "old xml": {
-      const children = monXml(document, flags.byNode === true);
-      return printXml({ name: "crm_mon", attributes: { version: VERSION }, children });
-    }
+    case "old xml":
+      return oldXmlResult(monXml(view(), sections, byNode));
     case "xml": {
-      const request = [call.name, ...call.args].join(" ");
-      const status = { name: "status", attributes: { code: 0, message: "OK" } };
-      return printXml({
-        name: "pacemaker-result",
-        attributes: { "api-version": "2.25", request },
-        children: [...monXml(document, flags.byNode === true), status],
-      });
+      const status = element("status", { code: Exit.ok, message: "OK" });
+      return xmlResult([...monXml(view(), sections, byNode), status], call);
     }
   }
 }
 
-/** Sections that are shown only on request. */
-const MORE = ["attributes", "failcounts", "operations", "fencing", "bans"] as const;
+const oldXmlResult = (children: readonly XmlElement[]): readonly string[] =>
+  printXml(element("crm_mon", { version: VERSION }, children));
 
-type Section = ScreenPart | typeof MORE[number];
-
-/** By the names of --include and --exclude; null: hb has no such section. */
-const SECTIONS: Readonly<Record<string, Section | null>> = {
-  summary: "summary",
-  counts: "summary",
-  dc: "summary",
-  options: "summary",
-  stack: "summary",
-  times: "summary",
-  "maint-mode": "summary",
-  nodes: "nodes",
-  resources: "resources",
-  failures: "failures",
-  fencing: "fences",
-  "fencing-failed": "fences",
-  "fencing-pending": "fences",
-  "fencing-succeeded": "fencing",
-  attributes: "attributes",
-  failcounts: "failcounts",
-  operations: "operations",
-  bans: "bans",
-  tickets: null,
-};
-
-/** --include, --exclude and -D, from left to right (crm_mon(8)). A string: the problem. */
-function sectionsOf(options: Options): ReadonlySet<Section> | string {
-  let shown = new Set<Section>(SCREEN_PARTS);
-  if (has(options, "no headers")) shown.delete("summary");
-  for (const [meaning, value] of options.given) {
-    if (meaning !== "include" && meaning !== "exclude") continue;
-    const takes = meaning === "include";
-    for (const name of (value ?? "").split(",")) {
-      const section = own(SECTIONS, name);
-      if (name === "default") shown = new Set(SCREEN_PARTS);
-      else if (name === (takes ? "all" : "none")) shown = new Set([...SCREEN_PARTS, ...MORE]);
-      else if (name === (takes ? "none" : "all")) shown.clear();
-      else if (section === undefined) {
-        const known = ["all", "default", "none", ...Object.keys(SECTIONS)].join(", ");
-        return `--${meaning}: unknown section ${name}; the sections are ${known}`;
-      } else if (section !== null && takes) shown.add(section);
-      else if (section !== null) shown.delete(section);
-    }
-  }
-  return shown;
+function xmlResult(children: readonly XmlElement[], { name, args }: Call): readonly string[] {
+  const request = [name, ...args].join(" ");
+  return printXml(element("pacemaker-result", { "api-version": "2.25", request }, children));
 }
-
-/** The Pacemaker whose output this is. */
-export const VERSION = "2.1.5";

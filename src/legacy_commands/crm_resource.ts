@@ -1,17 +1,17 @@
 /** crm_resource: places, attributes, moves and cleanups of resources. */
-import { type ClusterConfig, own, stripNumber } from "../model/mod.ts";
+import { type ClusterConfig, own, printableData, stripNumber } from "../model/mod.ts";
 import type { ResourceView, UnitView } from "../node/mod.ts";
 import {
   forceField,
   partlyActiveOn,
   placesOf,
-  renderText,
   resourceNames,
-  SCREEN_PARTS,
   type StatusDocument,
 } from "../status/mod.ts";
 import { banResource, clearResource } from "./ban.ts";
 import { resourceElement } from "./cib_resources.ts";
+import { resourceInventory } from "./mon/text.ts";
+import { monView } from "./mon/view.ts";
 import { operationLines } from "./operation_lines.ts";
 import { has, lastOf, type Options, type Spellings, valueOf, withOptions } from "./options.ts";
 import { amounts, capital, metaOfResource, metaPairs } from "./pacemaker_terms.ts";
@@ -173,11 +173,9 @@ function tell(
     case "list raw":
       for (const { id } of snapshot.units.flatMap(({ resources }) => resources)) call.print(id);
       return Exit.ok;
-    case "list": {
-      const without = new Set(SCREEN_PARTS.filter((part) => part !== "resources"));
-      call.print(renderText(document, { inactive: true, without }));
+    case "list":
+      call.tabulate(resourceInventory(monView(printableData(document))));
       return Exit.ok;
-    }
     case "operations":
     case "all operations": {
       const node = valueOf(options, "node") ?? null;

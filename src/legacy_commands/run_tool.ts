@@ -1,16 +1,17 @@
 /** The table of all tools, by name. */
-import { own, printableLines } from "../model/mod.ts";
+import { own, printable, printableLines } from "../model/mod.ts";
 import { attrdUpdater } from "./attrd_updater.ts";
 import { cibadmin } from "./cibadmin.ts";
 import { clStatus } from "./cl_status.ts";
 import { crm } from "./crm.ts";
 import { crmAttribute, crmFailcount, crmMaster, crmStandby } from "./crm_attribute.ts";
-import { crmMon, VERSION } from "./crm_mon.ts";
+import { crmMon } from "./crm_mon.ts";
 import { crmNode } from "./crm_node.ts";
 import { crmResource } from "./crm_resource.ts";
 import { crmSimulate, crmVerify } from "./crm_simulate.ts";
 import { crmadmin } from "./crmadmin.ts";
 import { haresources2cib, hbStandby, hbTakeover, heartbeat } from "./heartbeat.ts";
+import { VERSION } from "./mon/view.ts";
 import { stonithAdmin } from "./stonith_admin.ts";
 import { type Call, Exit, type Outcome, type Tool, type ToolWorld } from "./tool.ts";
 
@@ -63,6 +64,7 @@ export async function runTool(
     name,
     args,
     print: (lines) => printableLines(lines).forEach((line) => print(line)),
+    tabulate: (lines) => lines.forEach((line) => print(line.split("\t").map(printable).join("\t"))),
     complain: (lines) => printableLines(lines).forEach((line) => complain(line)),
   };
   // DRBD's handlers run `crmadmin -t 100ms --version` to detect the unit of the timeout.
@@ -71,8 +73,10 @@ export async function runTool(
   return asksVersion ? tellVersion(call) : await tool(call);
 }
 
-/** Agents read the first two words; the rest is for people. */
-function tellVersion({ print }: Call): number {
-  print(`Pacemaker ${VERSION} (as answered by hb)`);
+/** The imitated release of pcs. */
+const PCS_VERSION = "0.11.5";
+
+function tellVersion({ name, print }: Call): number {
+  print(name === "pcs" ? PCS_VERSION : `Pacemaker ${VERSION}`);
   return Exit.ok;
 }

@@ -71,6 +71,8 @@ export interface Call extends ToolWorld {
   readonly args: readonly string[];
   /** Makes every line printable, whatever an attribute or argument holds. */
   readonly print: (lines: Lines) => void;
+  /** Like `print`, but keeps tabs. The caller escapes those in foreign text. */
+  readonly tabulate: (lines: readonly string[]) => void;
   readonly complain: (lines: Lines) => void;
 }
 

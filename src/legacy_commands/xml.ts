@@ -5,6 +5,8 @@ export interface XmlElement {
   readonly name: string;
   readonly attributes: Readonly<Record<string, string | number | boolean>>;
   readonly children?: readonly XmlElement[];
+  /** The content of an element without children. */
+  readonly text?: string;
 }
 
 export const element = (
@@ -29,11 +31,12 @@ export const nvpairs = (
 
 /** One element on each line, because agents use grep. */
 export function printXml(
-  { name, attributes, children = [] }: XmlElement,
+  { name, attributes, children = [], text }: XmlElement,
   indent = "",
 ): readonly string[] {
   const written = Object.entries(attributes)
     .map(([key, value]) => ` ${key}="${escape(String(value))}"`).join("");
+  if (text !== undefined) return [`${indent}<${name}${written}>${escape(text)}</${name}>`];
   if (children.length === 0) return [`${indent}<${name}${written}/>`];
   const inside = children.flatMap((child) => printXml(child, `${indent}  `));
   return [`${indent}<${name}${written}>`, ...inside, `${indent}</${name}>`];

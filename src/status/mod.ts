@@ -44,7 +44,8 @@ export { isProbe } from "./probes.ts";
 export { resourcesOn, rowsOf } from "./rows.ts";
 export { renderText } from "./screen.ts";
 export { fencingOf, renderFencing } from "./screen_fencing.ts";
-export { SCREEN_PARTS, type ScreenFlags, type ScreenOptions, type ScreenPart } from "./section.ts";
+export type { ScreenFlags, ScreenOptions } from "./section.ts";
+export { openFailures } from "./fence_state.ts";
 export {
   countInstances,
   everywhere,

@@ -21,7 +21,6 @@ import {
   type ScreenFlags,
   screenOf,
   type ScreenOptions,
-  type ScreenPart,
 } from "./section.ts";
 
 /** Line by line, printable but for the colours. */
@@ -35,28 +34,27 @@ export const renderText = (
 export function sectionsFor(flags: ScreenFlags): readonly Draw[] {
   const { byNode, inactive, failcounts, fencing } = flags;
   const history = flags.operations || flags.timing;
-  const has = (part: ScreenPart) => !flags.without?.has(part);
   const sections: readonly (readonly [shown: boolean | undefined, draw: Draw])[] = [
-    [has("warnings"), warnings],
-    [has("summary"), summary],
-    [has("summary"), disabled],
-    [has("nodes"), nodeList],
-    [has("links"), links],
-    [has("links"), safeguards],
-    [has("links"), programs],
-    [has("resources") && !byNode, resourceList],
+    [true, warnings],
+    [true, summary],
+    [true, disabled],
+    [true, nodeList],
+    [true, links],
+    [true, safeguards],
+    [true, programs],
+    [!byNode, resourceList],
     [byNode && inactive, inactiveResources],
-    [has("resources"), healthChecks],
+    [true, healthChecks],
     [flags.attributes, attributes],
     [history, operations],
     [failcounts && !history, migrations],
-    [has("failures"), failedActions],
+    [true, failedActions],
     [fencing, fenceDevices],
-    [has("fences") && !fencing, failedFencing],
-    [has("fences") || fencing, pendingFencing],
+    [!fencing, failedFencing],
+    [true, pendingFencing],
     [fencing, fencingHistory],
     [flags.bans, negativeLocations],
-    [has("events") && inactive, events],
+    [inactive, events],
   ];
   return sections.flatMap(([shown, draw]) => shown ? [draw] : []);
 }

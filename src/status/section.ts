@@ -42,20 +42,6 @@ export const renderSections = (screen: Screen, sections: readonly Draw[]): reado
       ...lines,
     ]);
 
-/** Parts that are shown by default, and can be left out. */
-export const SCREEN_PARTS = [
-  "warnings",
-  "summary",
-  "nodes",
-  "links",
-  "resources",
-  "failures",
-  "fences",
-  "events",
-] as const;
-
-export type ScreenPart = typeof SCREEN_PARTS[number];
-
 /** crm_mon's options. */
 export interface ScreenFlags {
   /** -A */
@@ -74,6 +60,4 @@ export interface ScreenFlags {
   readonly fencing?: boolean;
   /** -L */
   readonly bans?: boolean;
-  /** crm_mon's --exclude and -D. */
-  readonly without?: ReadonlySet<ScreenPart>;
 }

@@ -153,7 +153,7 @@ logging {
 }
 `.replace(/\{ (ring0_addr: \S+) (name: \S+) (nodeid: \d) \}/g, "{\n    $1\n    $2\n    $3\n  }");
 
-const pacemakerOn = ({ room }: LabNode): string => `
+export const pacemakerOn = ({ room }: LabNode): string => `
 set -e
 mount -t tmpfs tmpfs /dev/shm
 for kept in /var/lib/corosync /var/lib/pacemaker /var/log/corosync /var/log/pacemaker; do

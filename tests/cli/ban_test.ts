@@ -86,7 +86,7 @@ Deno.test("a ban of the promoted role demotes, and an agent's ban stops the inst
   assertEquals(activeOn(rig, "db"), [N1, N2]);
   assertMatch(
     await hb(rig, N1, "tool crm_mon -1 -L"),
-    /Constraints:\n {2}\* cli-ban-dbs-on-n3 prevents dbs from running on n3$/,
+    /Constraints:\n {2}\* cli-ban-dbs-on-n3\tprevents dbs from running on n3$/,
   );
   assertStringIncludes(
     await hb(rig, N1, "tool crm_mon -X"),

@@ -1,10 +1,13 @@
-/** crm_mon: Pacemaker's letters, and XML of the form that Pacemaker 2.1.5 itself has printed. */
+/** crm_mon's options and rare states. tests/e2e/status_commands_test.ts compares it with Pacemaker. */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { unitName } from "../../src/model/mod.ts";
 import { FAILED_MONITOR, n1, n2, on, resource, unit } from "../status/documents.ts";
+import { FENCING } from "../status/fencing.ts";
+import { ALL_SAFEGUARDS } from "../status/guarded.ts";
+import { ctime } from "../../src/legacy_commands/mon/view.ts";
 import { call } from "./desk.ts";
 
-/** As the cluster stood whose crm_mon is kept beside this file: `web` had failed on n2. */
+/** `web` has failed on n2. */
 const SCENE = {
   properties: {},
   units: [
@@ -23,38 +26,6 @@ const SCENE = {
 
 const printed = async (typed: string): Promise<string> =>
   (await call(typed, { scene: SCENE })).said.join("\n");
-
-/** Each element by its way from the root, and each attribute: `nodes/node@id`. */
-function formOf(xml: string): ReadonlySet<string> {
-  const form = new Set<string>();
-  const way: string[] = [];
-  for (
-    const [, indent = "", name = "", attributes = ""] of xml.matchAll(/^( *)<(\w[\w-]*)(.*)$/gm)
-  ) {
-    way.splice(indent.length / 2, Infinity, name);
-    form.add(way.join("/"));
-    for (const [, key] of attributes.matchAll(/ ([\w-]+)="/g)) form.add(`${way.join("/")}@${key}`);
-  }
-  return form;
-}
-
-Deno.test("its XML has the elements and attributes of Pacemaker's", async () => {
-  const path = new URL("crm_mon_2_1_5.txt", import.meta.url);
-  const theirs = formOf(await Deno.readTextFile(path));
-  const ours = formOf(await printed("crm_mon -1 --output-as=xml"));
-  const root = "pacemaker-result";
-  assertEquals([...theirs].filter((each) => !ours.has(each)), [
-    `${root}/pacemakerd`,
-    `${root}/pacemakerd@sys_from`,
-    `${root}/pacemakerd@state`,
-    `${root}/pacemakerd@last_updated`,
-    `${root}/nodes/node@health`,
-    `${root}/nodes/node@feature_set`,
-  ]);
-  // That cluster's nodes had no attributes.
-  const more = [...ours].filter((each) => !theirs.has(each));
-  assertEquals(more.filter((each) => !each.startsWith(`${root}/node_attributes`)), []);
-});
 
 Deno.test("its XML tells what failed, with its task and when", async () => {
   const xml = await printed("crm_mon -1X");
@@ -89,9 +60,9 @@ Deno.test("all letters of 1.0 and 2.1 are known", async () => {
   assertNotMatch(await printed("crm_mon -1D"), /Cluster Summary/);
   assertMatch(await printed("crm_mon -1f"), /Migration Summary/);
   assertMatch(await printed("crm_mon -1t"), /exec-time=/);
-  assertEquals((await printed("crm_mon --include=none,nodes")).split("\n")[0], "Node List:");
+  assertEquals((await printed("crm_mon --include=none,nodes")).split("\n")[1], "Node List:");
   assertNotMatch(await printed("crm_mon --exclude all --include resources"), /Node List|WARNINGS/);
-  assertNotMatch(await printed("crm_mon -1 --resource vip"), /web +\(ocf:pcx:web\)/);
+  assertNotMatch(await printed("crm_mon -1 --resource vip"), /web\s+\(ocf:pcx:web\)/);
   assertMatch(await printed("crm_mon --output-as=html"), /^<!DOCTYPE html>/);
   assertMatch(await printed("crm_mon -w"), /^Content-Type: text\/html\n\n<!DOCTYPE/);
   assertMatch(await printed("crm_mon -s"), /^CLUSTER (OK|WARN|CRIT): /);
@@ -119,4 +90,51 @@ Deno.test("before somebody's eyes it goes on until interrupted", async () => {
   ]);
   assertEquals((await call("crm_mon -1Afr", watched)).hb, []);
   assertEquals((await call("crm_mon -X", watched)).hb, []);
+});
+
+Deno.test("crm_mon does not call a resource stopped while an unclean node may run it", async () => {
+  const scene = { nodes: ALL_SAFEGUARDS.snapshot.nodes, fencing: FENCING };
+  const text = (await call("crm_mon -1rR", { scene })).said.join("\n");
+  assertStringIncludes(text, "* Node n2 (2): UNCLEAN (offline)\n");
+  assertStringIncludes(text, "* gone\t(ocf:heartbeat:Dummy):\t Unknown\n");
+  assertStringIncludes(text, "* pg\t(ocf:heartbeat:pgsql):\t Unknown\n");
+  assertMatch(
+    text,
+    /Failed Fencing Actions:\n {2}\* reboot of n2 failed \(no answer within 60 s\)/,
+  );
+  assertMatch(text, /Pending Fencing Actions:\n {2}\* reboot of n2 pending: /);
+  const { status, said } = await call("crm_mon -s", { scene });
+  assertEquals([status, said], [1, ["CLUSTER WARN: offline node: n2"]]);
+});
+
+Deno.test("a fence device is shown as failed only if it fails on every node", async () => {
+  const stateWith = async (first: "works" | "failed", second: "works" | "failed") => {
+    const on = [{ node: n1, state: first, why: "" }, { node: n2, state: second, why: "" }];
+    const fencing = { ...FENCING, devices: [{ ...FENCING.devices[0]!, on }] };
+    return (await call("pcs stonith status", { scene: { fencing } })).said;
+  };
+  const device = "  * ipmi-n2\t(stonith:fence_ipmilan):\t";
+  assertEquals(await stateWith("failed", "works"), [`${device} Started n2`]);
+  assertEquals(await stateWith("failed", "failed"), [`${device} FAILED n1`]);
+  assertEquals((await call("pcs stonith status")).said, ["NO stonith devices configured"]);
+});
+
+Deno.test("crm_mon reports a timeout as an action that could not be executed", async () => {
+  const timeout = {
+    status: null,
+    meaning: "timed out",
+    reason: "",
+    interval: 90_000,
+    took: 20_003,
+  };
+  const lastFailure = { ...FAILED_MONITOR, ...timeout };
+  const units = [unit([resource("web", "ocf:pcx:web", [on(n1, "failed", { lastFailure })])])];
+  assertMatch(
+    (await call("crm_mon -1", { scene: { units } })).said.at(-1) ?? "",
+    /\* web 1m30s-interval monitor on n1 could not be executed \(Timed Out\) at .* after 20\.003s$/,
+  );
+});
+
+Deno.test("crm_mon pads the day of the month with a space", () => {
+  assertMatch(ctime(Date.UTC(2026, 11, 5, 12)), /^\w{3} Dec {2}\d \d\d:/);
 });

@@ -7,6 +7,9 @@ import { CONTROL, foreignText } from "../model/foreign_text.ts";
 import { documentOf, ownView, peerView } from "../status/documents.ts";
 import { call, CONFIG } from "./desk.ts";
 
+/** The separators in the line of a resource or an attribute. Any further tab fails the tests. */
+const TABS_OF_CRM_MON = /\t\(\S+\):\t|\t: /;
+
 interface Said {
   readonly status: Outcome | null;
   readonly lines: readonly string[];
@@ -19,7 +22,7 @@ async function run(name: string, args: readonly string[], text: string): Promise
   const attributes = { transient: values, permanent: values, utilization: {} };
   const nodes = [ownView({ attributes }), peerView({ attributes })];
   const status = await runTool(name, args, {
-    print: (line) => void lines.push(line),
+    print: (line) => void lines.push(line.replace(TABS_OF_CRM_MON, " ")),
     complain: (line) => void lines.push(line),
     environment: () => undefined,
     status: () => Promise.resolve(ok(documentOf({ nodes, properties: values, warnings: [text] }))),

@@ -136,7 +136,7 @@ Deno.test("pcs passes runtime commands and their options to hb", async () => {
   }
   assertMatch(await cluster.pcs("resource enable vip --force"), /--force has no effect/);
   assertMatch(await cluster.pcs("resource cleanup --all"), /--all has no effect/);
-  assertMatch(await cluster.pcs("resource vip"), /running on: n1/);
+  assertMatch(await cluster.pcs("resource vip"), /vip\s.*Started n1/);
 });
 
 Deno.test("a refused pcs command names the cause and changes nothing", async () => {

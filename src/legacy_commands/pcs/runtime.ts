@@ -9,9 +9,9 @@ import {
 import type { Millis } from "../../model/mod.ts";
 import type { Snapshot } from "../../node/mod.ts";
 import { clear } from "../ban.ts";
-import { crm } from "../crm.ts";
 import { type Call, Exit, type Outcome, withStatus } from "../tool.ts";
 import { pushBatch, saveBatch } from "./batch.ts";
+import { STATUS_COMMANDS } from "./status.ts";
 
 export interface RuntimeCommand extends Syntax {
   /** The command implements `--wait` with `timeout`, instead of waiting for an idle cluster. */
@@ -36,19 +36,6 @@ const withSnapshot = (
 ): RuntimeCommand => ({
   usage,
   run: (line, call) => withStatus(call, ({ snapshot }) => ({ hb: commands(line, snapshot) })),
-});
-
-const byCrm = (usage: string, ...phrase: readonly string[]): RuntimeCommand => ({
-  usage,
-  run: ({ words, options }, call) =>
-    crm({
-      ...call,
-      args: [
-        ...phrase,
-        ...words,
-        ...usage.includes("--full") && options.has("--full") ? ["full"] : [],
-      ],
-    }),
 });
 
 const unitOf = (id: string | undefined, { units }: Snapshot) =>
@@ -150,18 +137,11 @@ const passedOn = (
   ...flags: readonly string[]
 ): readonly string[] => flags.filter((flag) => options.has(flag));
 
-const RESOURCE_STATUS = byCrm("[RESOURCE]", "resource", "status");
-
 export const RUNTIME_COMMANDS: Readonly<Record<string, RuntimeCommand>> = {
-  "status": byCrm("[xml…] [--full]", "status"),
-  "status resources": RESOURCE_STATUS,
-  "status nodes": byCrm("", "node", "show"),
-  "status cluster": byCrm("", "status"),
-  "cluster status": byCrm("", "status"),
+  ...STATUS_COMMANDS,
   "cluster verify": byHb("", () => [["check"]]),
   "cluster cib": { usage: "[FILE] [scope=SECTION] [--config] [--show-secrets]", run: saveBatch },
   "cluster cib-push": { usage: "FILE [diff-against=FILE] [--config] [--wait]", run: pushBatch },
-  "resource status": RESOURCE_STATUS,
   "resource enable": forResources("start"),
   "resource disable": forResources("stop"),
   "resource restart": forResources("restart"),
@@ -215,7 +195,6 @@ export const RUNTIME_COMMANDS: Readonly<Record<string, RuntimeCommand>> = {
     if (waitsFor.length === 0) reject("cluster is not waiting for nodes to establish quorum");
     return [["fence", "confirm", ...waitsFor, ...options.has("--force") ? ["--yes"] : []]];
   }),
-  "stonith status": byHb("", () => [["fence", "list"]]),
   "stonith fence": byHb(
     "NODE [--off]",
     (
