@@ -1,5 +1,6 @@
 /** Three hosts with PostgreSQL in synchronous replication, run by Debian's own agent. */
 import { assertEquals } from "@std/assert";
+import { setTimeout as delay } from "node:timers/promises";
 import { type Lab, type LabNode, until } from "../../src/lab/mod.ts";
 import { ADDRESS } from "./scenario.ts";
 
@@ -169,7 +170,8 @@ export class Writer {
   #stopped = false;
   readonly #done: Promise<void>;
 
-  constructor(private readonly lab: Lab) {
+  /** @param pause the milliseconds between two attempts. */
+  constructor(private readonly lab: Pick<Lab, "client">, private readonly pause = 0) {
     this.#done = this.#write();
   }
 
@@ -178,6 +180,7 @@ export class Writer {
     for (let number = 1; !this.#stopped; number += 1) {
       const { code } = await this.#psql(`insert into written values (${number})`);
       if (code === 0) this.committed.push(number);
+      await delay(this.pause);
     }
   }
 
@@ -188,10 +191,11 @@ export class Writer {
 
   /** Committed numbers that are not in the database at the address. */
   async lost(): Promise<readonly number[]> {
+    const committed = [...this.committed];
     const { code, output } = await this.#psql("select number from written");
     assertEquals(code, 0, output);
     const there = new Set(output.trim().split("\n").map(Number));
-    return this.committed.filter((number) => !there.has(number));
+    return committed.filter((number) => !there.has(number));
   }
 
   async #psql(statement: string): Promise<{ readonly code: number; readonly output: string }> {

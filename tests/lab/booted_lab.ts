@@ -15,7 +15,7 @@ export class BootedLab {
     private readonly site: Site,
     /** n1, n2 …, switched on. */
     readonly hosts: readonly BootedHost[],
-    private readonly client: Namespace,
+    readonly client: Namespace,
     private readonly hb: HbCommand,
   ) {}
 

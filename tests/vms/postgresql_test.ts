@@ -1,4 +1,4 @@
-/** postgresql.toml with streaming replication, set up as its comments describe. */
+/** postgresql.toml with streaming replication on three nodes. */
 import { assert } from "@std/assert";
 import { withLongerTimeouts } from "./lab/longer_timeouts.ts";
 import { CLIENT_ACCESS, PostgresqlClient } from "./lab/postgresql_client.ts";
