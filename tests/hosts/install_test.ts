@@ -43,7 +43,7 @@ onHosts("what an administrator had changed is kept, and what is his stays", {}, 
   assertEquals(await check(), 0);
 
   assertStringIncludes(
-    await n2.shell("systemctl disable --now hb nginx && hb install --uninstall"),
+    await n2.shell("systemctl disable --now hb && hb install --uninstall"),
     "systemctl enable --now nginx\n",
   );
   assertEquals(
