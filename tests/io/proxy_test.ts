@@ -18,7 +18,8 @@ testInOwnProcess(
     const proxied: (string | null)[] = [];
     await using proxy = serve(({ headers }) => {
       proxied.push(headers.get("proxy-authorization"));
-      return new Response("", { status: 403 });
+      // A pooled connection would outlive the proxy, and fail with another error than a new one.
+      return new Response("", { status: 403, headers: { connection: "close" } });
     });
     await using server = serve(() => new Response("{}"));
     const [url, proxyHost] = [
