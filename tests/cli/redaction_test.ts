@@ -112,6 +112,7 @@ const TOOLS: readonly (readonly [string, readonly string[]])[] = [
   ["pcs config", [...OF_IPMI, ...OF_DB]],
   ["pcs resource config", OF_DB],
   ["pcs stonith config", OF_IPMI],
+  ["crm_resource -r db --query-xml", OF_DB],
   ["pcs cluster cib", ["HushArgument", ...OF_IPMI, ...OF_DB]],
   ["cibadmin --query", ["HushArgument", ...OF_IPMI, ...OF_DB]],
   ["crm configure show", ["HushArgument", ...OF_IPMI, ...OF_DB]],
