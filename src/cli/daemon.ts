@@ -19,6 +19,8 @@ export interface Failure<Text extends Lines = string> {
   readonly code: ExitCode;
   /** "Cannot …: …", and what to do. */
   readonly text: Text;
+  /** No daemon listens on the socket. `code` is the same if this user may not connect. */
+  readonly isStopped?: boolean;
 }
 
 /** The daemon's status, whole. */
@@ -153,6 +155,7 @@ export const socketOf = (given: Given, world: World): string =>
 const failureOf = ({ kind, why }: NoAnswer): Failure => ({
   code: kind === "broken" ? ExitCode.couldNot : ExitCode.noDaemon,
   text: why,
+  isStopped: kind === "noDaemon",
 });
 
 function read(json: string): unknown {

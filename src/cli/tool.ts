@@ -107,7 +107,12 @@ const toolWorld = (given: Given, world: World, commands: Commands): ToolWorld =>
   print: (line) => world.tabulate([line]),
   complain: world.complain,
   environment: world.environment,
-  status: async () => reasonOnly(await askStatus(given, world)),
+  status: async (ifStopped) => {
+    const answer = await askStatus(given, world);
+    return ifStopped !== undefined && !answer.ok && answer.problem.isStopped
+      ? refuse(ifStopped)
+      : reasonOnly(answer);
+  },
   config: async () => reasonOnly(await askConfig(given, world)),
   ask: async (path, body) => {
     const query = world.environment("OCF_RESOURCE_INSTANCE") ? AGENT_QUERY : "";

@@ -56,7 +56,7 @@ export const crmMon = withOptions(SPELLINGS, async (options, call): Promise<Outc
   if (call.watched && format === "text" && !has(options, "once") && isPlain(options)) {
     return { hb: [["status", "--watch", ...watchOptions(options, sections.value)]] };
   }
-  const document = await call.status();
+  const document = await call.status(NO_LAUNCHER);
   if (!document.ok) return disconnected(document.problem, format, call);
   // Tabs in the data are escaped first, so that only those of the format remain.
   const data = format === "text" ? printableData(document.value) : document.value;
@@ -64,9 +64,11 @@ export const crmMon = withOptions(SPELLINGS, async (options, call): Promise<Outc
   return Exit.ok;
 });
 
+/** Pacemaker's cause if it is not running. */
+export const NO_LAUNCHER = "Could not connect to launcher: Connection refused";
 const NO_CONNECTION = "Connection to cluster failed: Connection refused";
 
-/** The first line gives the actual cause. Plugins look for the second. */
+/** The first line gives the cause. Plugins look for the second. */
 export const connectionErrors = (cause: string): readonly string[] => [
   `error: ${cause}`,
   `crm_mon: ${NO_CONNECTION}`,
@@ -94,7 +96,7 @@ function disconnected(cause: string, format: Format, call: Call): number {
  * but prints another line first and exits with 0 after a warning.
  */
 async function simple(call: Call): Promise<number> {
-  const document = await call.status();
+  const document = await call.status(NO_LAUNCHER);
   if (!document.ok) {
     call.print(`CLUSTER CRIT: ${NO_CONNECTION}`);
     call.complain(`error: ${document.problem}`);

@@ -11,8 +11,11 @@ export interface ToolWorld {
   /** The same to standard error. */
   readonly complain: (line: string) => void;
   readonly environment: (name: string) => string | undefined;
-  /** The status from this node's daemon; else why it cannot be asked. */
-  readonly status: () => Promise<Result<StatusDocument, string>>;
+  /**
+   * The status from this node's daemon, or the reason why it is unavailable.
+   * @param ifStopped replaces the reason if the daemon is not running.
+   */
+  readonly status: (ifStopped?: string) => Promise<Result<StatusDocument, string>>;
   /**
    * The text of the configuration in force, with its secrets; else why it cannot be had. Null
    * inside the daemon: to parse a large file would delay its keepalives.

@@ -2,6 +2,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../src/cli/mod.ts";
 import { TOOL_NAMES } from "../../src/legacy_commands/mod.ts";
+import { refuse } from "../../src/model/mod.ts";
 import type { StatusDocument } from "../../src/status/mod.ts";
 import { CONFIG } from "../legacy_commands/desk.ts";
 import { documentOf, n2 } from "../status/documents.ts";
@@ -39,6 +40,16 @@ Deno.test("what hb has a command for is done by it, and ends as the old one did"
   assertEquals((await called("crm_resource", "--restart -r web", [])).status, 102);
   const verified = await called("crm_verify", "-x none.xml");
   assertEquals([verified.status, verified.printed, verified.complaints.length], [78, [], 1]);
+});
+
+Deno.test("crm_mon prints Pacemaker's error if hb is stopped, and otherwise the actual cause", async () => {
+  const stopped = await called("crm_mon", "-1", []);
+  assertEquals(stopped.complaints[0], "error: Could not connect to launcher: Connection refused");
+  for (const kind of ["refused", "broken"] as const) {
+    const request = () => Promise.resolve(refuse({ kind, why: "the cause" }));
+    const world = fakeWorld({ changes: { calledAs: "crm_mon", request } });
+    assertEquals([await main(["-1"], world), world.complaints[0]], [102, "error: the cause"]);
+  }
 });
 
 Deno.test("crm_simulate -L is of the cluster as it runs", async () => {

@@ -119,11 +119,12 @@ const MASKS: readonly (readonly [RegExp, string])[] = [
   [/\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(\.\d+)?(Z| [+-]\d\d:\d\d)/g, "ISO-TIME"],
   [/TIME after \S+/g, "TIME"],
   [/2\.1\.5-\w+/g, "2.1.5"],
-  [/\b(call|exec)=("?)\d+/g, "$1=$2N"],
-  // The program that made the last change or requested fencing.
+  [/\bexec=("?)\d+/g, "exec=$1N"],
+  // hb does not number operations.
+  [/\bcall=("?)\d+/g, "call=$1N"],
+  // hb does not record the program that made the last change or requested fencing.
   [/by \w+ via \w+|user="\w+" client="\w+"/g, "AUTHOR"],
-  [/client=("?)[\w.-]+/g, "client=$1CLIENT"],
-  [/for [\w.-]+@/g, "for CLIENT@"],
+  [/stonith_admin\.\d+|pacemaker-controld/g, "CLIENT"],
   // Each cluster keeps a different selection of operations. Fail counts are compared.
   [/^ *<(operation_history |resource_history (?!.*fail-count)|\/resource_history).*\n/gm, ""],
   [/^ *<node name="\w+">\n *<\/node>\n/gm, ""],
@@ -131,8 +132,6 @@ const MASKS: readonly (readonly [RegExp, string])[] = [
   [/^( {2}(?:corosync|pacemaker|pcsd)): \w+\/\w+$/gm, "$1: STATE"],
   [/^( {2}n\d): (Online|Offline|Unable to authenticate)$/gm, "$1: STATE"],
   [/^stderr: Warning: Unable to read the known-hosts file.*\n/gm, ""],
-  // The cause of a failed connection.
-  [/\berror: [^<\n]*/g, "error: CAUSE"],
 ];
 
 /** Pacemaker lists the resources of a node in the order of a hash table, so they are sorted. */

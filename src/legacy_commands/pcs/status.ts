@@ -1,7 +1,7 @@
 /** The status commands of pcs, as pcs 0.11.5 prints them. */
 import { readPairs, reject, type Subcommand, type Syntax } from "../../convert/mod.ts";
 import { printableData } from "../../model/mod.ts";
-import { connectionErrors, crmMon } from "../crm_mon.ts";
+import { connectionErrors, crmMon, NO_LAUNCHER } from "../crm_mon.ts";
 import { DEFAULT_SECTIONS, type Section } from "../mon/sections.ts";
 import { monText, resourceList } from "../mon/text.ts";
 import { type Filter, type MonNode, type MonView, monView } from "../mon/view.ts";
@@ -25,7 +25,7 @@ async function viewOf(
   failure: (errors: readonly string[]) => readonly string[],
   filter: Filter = {},
 ): Promise<MonView | null> {
-  const document = await call.status();
+  const document = await call.status(NO_LAUNCHER);
   if (document.ok) return monView(printableData(document.value), filter);
   call.complain(failure(connectionErrors(document.problem)));
   return null;
