@@ -1,12 +1,21 @@
 /**
  * The file format of `pcs cluster cib`, `pcs -f` and `pcs cluster cib-push`.
  *
- * Scripts read the file as a CIB, but a CIB cannot hold the comments of cluster.toml or hb's own
- * keys. The XML is therefore only a view. A comment after it holds the source that hb edits and
- * pushes, and a digest of the XML, so that an edit of the view is refused instead of ignored.
+ * Scripts for Pacemaker read and edit the file as a CIB. Scripts for hb 0.2.0 edit it as
+ * cluster.toml, whose comments and own keys a CIB cannot hold. The file therefore has both:
+ *
+ *     <cib>…</cib>
+ *     <?hb-batch STAMP
+ *     cluster.toml
+ *     ?>
+ *     tables that a script has appended
+ *
+ * The stamp records what hb wrote, so that edits can be found. An XML comment could not hold
+ * cluster.toml, because it must not contain `--`.
  */
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
+import { gunzipSync, gzipSync } from "node:zlib";
 import { ok, refuse, type Result } from "../model/mod.ts";
 
 export interface Batch {
@@ -18,15 +27,31 @@ export interface Batch {
   readonly isToml?: boolean;
 }
 
-/** A redacted export cannot contain cluster.toml, so it only identifies the configuration. */
-export interface RedactedBatch {
-  readonly redacted: string;
+/** Standard output usually cannot contain cluster.toml, so it only identifies the configuration. */
+export interface BatchReference {
+  /** The digests of the printed configuration and of the `<configuration>` element. */
+  readonly shown: string;
+  readonly view: string;
+  readonly hasSecrets: boolean;
+}
+
+/** The digests of the base and of cluster.toml in the file, and the XML that hb wrote. */
+export interface BatchStamp {
+  readonly base: string;
+  readonly source: string;
+  readonly written: string;
+}
+
+export interface XmlBatch<Stamp = BatchStamp | BatchReference> {
+  readonly stamp: Stamp;
+  readonly xml: string;
+  readonly source: string;
+  readonly appended: string;
 }
 
 const TOML_HEADER = "# hb batch file for pcs -f, based on configuration ";
 const TOML_FILE = new RegExp(`^${TOML_HEADER}(\\w{64})\\r?\\n(.*)$`, "s");
-const MARK = "<!-- hb batch file for pcs -f: ";
-const FIELDS = /^xml=(\w+) (?:redacted=(\w+)|base=(\w+) source=(\S*)) -->$/;
+const XML_FILE = /^(<.*?)<\?hb-batch (\S+)\r?\n(.*?)\?>\r?\n?(.*)$/s;
 
 /** Ignores the final newline, which printing may add. */
 export const batchDigest = (text: string): string =>
@@ -34,26 +59,33 @@ export const batchDigest = (text: string): string =>
 
 export const formatTomlBatch = ({ base, text }: Batch): string => `${TOML_HEADER}${base}\n${text}`;
 
-export function formatBatch(
-  xml: readonly string[],
-  batch: Batch | RedactedBatch,
-): readonly string[] {
-  const source = "redacted" in batch
-    ? `redacted=${batch.redacted}`
-    : `base=${batch.base} source=${Buffer.from(batch.text).toString("base64")}`;
-  return [...xml, `${MARK}xml=${batchDigest(xml.join("\n"))} ${source} -->`];
+/** The separators keep a substitution such as `s/30/60/` from matching inside the stamp. */
+const encode = (stamp: XmlBatch["stamp"]): string =>
+  [...gzipSync(JSON.stringify(stamp)).toString("base64")].join("~");
+
+function decode(encoded: string): XmlBatch["stamp"] | null {
+  try {
+    return JSON.parse(gunzipSync(Buffer.from(encoded.replaceAll("~", ""), "base64")).toString());
+  } catch {
+    return null;
+  }
+}
+
+export function formatBatch(xml: readonly string[], batch: Batch | BatchReference): string {
+  const written = xml.join("\n");
+  if (!("text" in batch)) return `${written}\n<?hb-batch ${encode(batch)}\n?>`;
+  const stamp = encode({ base: batch.base, source: batchDigest(batch.text), written });
+  return `${written}\n<?hb-batch ${stamp}\n${batch.text.replace(/\?(\\*>)/g, "?\\$1")}?>`;
 }
 
 /** Returns null if the content is not a batch file. */
-export function parseBatch(content: string): Result<Batch | RedactedBatch, string> | null {
-  const [, tomlBase, text = ""] = TOML_FILE.exec(content) ?? [];
-  if (tomlBase !== undefined) return ok({ base: tomlBase, text, isToml: true });
-  const at = content.lastIndexOf(MARK);
-  if (at < 0 || !content.startsWith("<")) return null;
-  const [, xml, redacted, base = "", source = ""] =
-    FIELDS.exec(content.slice(at + MARK.length).trimEnd()) ?? [];
-  if (xml !== batchDigest(content.slice(0, at).replaceAll("\r\n", "\n"))) {
-    return refuse("the XML was edited, and hb cannot apply that; use pcs -f or hb config edit");
-  }
-  return ok(redacted ? { redacted } : { base, text: Buffer.from(source, "base64").toString() });
+export function parseBatch(content: string): Result<Batch | XmlBatch, string> | null {
+  const [, base, text = ""] = TOML_FILE.exec(content) ?? [];
+  if (base !== undefined) return ok({ base, text, isToml: true });
+  const [, xml, encoded = "", source = "", appended = ""] = XML_FILE.exec(content) ?? [];
+  if (xml === undefined) return null;
+  const stamp = decode(encoded);
+  return stamp === null
+    ? refuse("the <?hb-batch line is damaged; run pcs cluster cib again")
+    : ok({ stamp, xml, source: source.replace(/\?\\(\\*>)/g, "?$1"), appended });
 }

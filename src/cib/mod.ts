@@ -41,4 +41,13 @@ export {
   readRole,
   readScore,
 } from "./value.ts";
-export { type Batch, batchDigest, formatBatch, formatTomlBatch, parseBatch } from "./batch_file.ts";
+export {
+  type Batch,
+  batchDigest,
+  type BatchReference,
+  type BatchStamp,
+  formatBatch,
+  formatTomlBatch,
+  parseBatch,
+  type XmlBatch,
+} from "./batch_file.ts";

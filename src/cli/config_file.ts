@@ -13,9 +13,15 @@ export async function readConfigText(file: string, world: World): Promise<Result
   const batch = (await import("../cib/mod.ts")).parseBatch(content.value);
   if (batch === null) return content;
   if (!batch.ok) return batch;
-  return "text" in batch.value
-    ? ok(batch.value.text)
-    : refuse("it is a redacted CIB; create it with: pcs cluster cib FILE");
+  if ("text" in batch.value) return ok(batch.value.text);
+  const { stamp } = batch.value;
+  if (!("base" in stamp)) {
+    return refuse("it is a redacted CIB; create it with: pcs cluster cib FILE");
+  }
+  const applied = (await import("../convert/mod.ts")).applyBatchEdits({ ...batch.value, stamp });
+  if (!applied.ok) return applied;
+  for (const note of applied.value.notes) world.complain(`Note: ${note}`);
+  return ok(applied.value.text);
 }
 
 export async function readConfig(

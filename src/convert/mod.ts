@@ -18,6 +18,7 @@ export type { Remark } from "./statement.ts";
 export type { Host, OldFile } from "./task.ts";
 export type { Assignments, CibChange } from "./live/cib_change.ts";
 export { applyCibChanges, cibEdit } from "./live/apply_changes.ts";
+export { applyBatchEdits, viewDigest } from "./live/edited_batch.ts";
 export { configuredProperties } from "./pacemaker/properties.ts";
 export { defaultOperations, findAgent, type PcsAgent, type PcsAgents } from "./pcs/agents.ts";
 export {

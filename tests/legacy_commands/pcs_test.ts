@@ -280,7 +280,7 @@ const tomlBatch = (text: string): string =>
   "# hb batch file for pcs -f, based on configuration " +
   `${createHash("sha256").update(text.trimEnd()).digest("hex")}\n${text}`;
 
-const COMMENTED = CONFIG.replace("[cluster]", '[cluster] # a -- b --> ü\ndeadtime = "7s"');
+const COMMENTED = CONFIG.replace("[cluster]", '[cluster] # a -- b --> ?> ?\\> ü\ndeadtime = "7s"');
 
 Deno.test("every kind of batch file keeps comments, hb's own keys and passwords", async () => {
   const sources: readonly ((cluster: Cluster) => unknown)[] = [
@@ -311,18 +311,104 @@ Deno.test("every kind of batch file keeps comments, hb's own keys and passwords"
   }
 });
 
-Deno.test("pcs cluster cib prints XML without secrets, and refuses edited XML", async () => {
+Deno.test("pcs cluster cib prints XML without secrets", async () => {
   const cluster = new Cluster();
   const xml = await cluster.pcs("cluster cib");
   assert(parseXml(xml).ok, xml);
   assertMatch(xml, /^<cib .*name="password" value="\*{4}".*<rsc_location id="prefer-vip-n1"/s);
-  assertNotMatch(xml, /Geheim1|source=/);
+  assertNotMatch(xml, /Geheim1|\[cluster]/);
   assertMatch(await cluster.pcs("cluster cib scope=constraints"), /^<constraints>.*s>$/s);
   await cluster.refuses("cluster cib scope=none", /no section 'none'/);
-  cluster.files.set("f", xml.replace("10.0.0.100", "10.0.0.101"));
-  await cluster.refuses("cluster cib-push f", /XML was edited/);
   cluster.files.set("f", tomlBatch(CONFIG.replace("[cluster]", "[cluster")));
   await cluster.refuses("-f f resource delete vip", /f:3:\d+: error/);
+});
+
+type Substitution = readonly [from: string | RegExp, to: string];
+
+/** Saves a batch file with `save`, and edits it as sed would. */
+async function editedBatch(save: string, ...edits: readonly Substitution[]): Promise<Cluster> {
+  const cluster = new Cluster();
+  cluster.text = COMMENTED;
+  const printed = await cluster.pcs(save);
+  const content = cluster.files.get("f") ?? `${printed}\n`;
+  assert(parseXml(content).ok, content);
+  cluster.files.set("f", edits.reduce((text, [from, to]) => text.replace(from, to), content));
+  return cluster;
+}
+
+const APPENDED = '[[resource]]\nname = "new"\nagent = "ocf:test:App"\n';
+
+Deno.test("an edit of a batch file has the result that it had on the TOML of 0.2.0", async () => {
+  const edits: readonly Substitution[] = [
+    [/10\.0\.0\.100/g, "10.0.0.101"],
+    [/10\.0\.0\.100\/24/g, "10.0.1.1/16"],
+    [/^deadtime = .*/gm, 'deadtime = "8s"'],
+    [/gone/g, "back"],
+    [/50/g, "60"],
+    [/$/, APPENDED],
+  ];
+  for (const save of ["cluster cib f", "cluster cib --show-secrets"]) {
+    for (const edit of edits) {
+      const cluster = await editedBatch(save, edit);
+      await cluster.pcs("cluster cib-push f");
+      assertEquals(cluster.text, COMMENTED.replace(...edit));
+    }
+  }
+});
+
+Deno.test("an edit of the XML changes only the edited values", async () => {
+  for (const save of ["cluster cib f", "cluster cib f --config", "cluster cib"]) {
+    const cluster = await editedBatch(
+      save,
+      ['value="10.0.0.100"', 'value="10.0.0.101"'],
+      ['value="rep"', 'value="copy"'],
+      ['interval="9s"', 'interval="8s"'],
+      ['score="50"', 'score="60"'],
+      [/$/, APPENDED],
+    );
+    await cluster.pcs("-f f resource meta new priority=1");
+    await cluster.pcs("cluster cib-push f");
+    assertEquals(
+      cluster.text,
+      `${COMMENTED}${APPENDED}priority = 1\n`.replace("0.100", "0.101").replace('"rep"', '"copy"')
+        .replace('"9s"', '"8s"').replace("= 50", "= 60"),
+    );
+  }
+});
+
+Deno.test("an edit of the XML adds, groups and deletes objects", async () => {
+  const dummy = (id: string): string =>
+    `<primitive id="${id}" class="ocf" provider="heartbeat" type="Dummy"/>`;
+  const cluster = await editedBatch(
+    "cluster cib f",
+    [/<primitive id="gone".*?<\/primitive>/s, `<group id="g">${dummy("a")}${dummy("b")}</group>`],
+    [/<rsc_location id="near".*?<\/rsc_location>/s, ""],
+    ['then="gone"', 'then="g"'],
+  );
+  const outline = ({ resources, groups, locations, orders } = cluster.config): string =>
+    `${resources.map(({ id }) => id).toSorted()} ${groups[0]?.members} ${locations.length} ${
+      orders[0]?.then
+    }`;
+  await cluster.pcs("cluster cib-push f");
+  assertEquals(outline(), "a,b,pg,vip a,b 0 g");
+  const content = cluster.files.get("f")!;
+  cluster.files.set("f", content.replace('<primitive id="a"', '<primitive id="c"'));
+  await cluster.pcs("cluster cib-push f");
+  assertEquals(outline(), "b,c,pg,vip c,b 0 g");
+});
+
+Deno.test("an edit of the XML that hb cannot convert is refused by name", async () => {
+  const cases: readonly (readonly [Substitution, RegExp])[] = [
+    [['uname="n2"', 'uname="n3"'], /change of <nodes>/],
+    [[/(id="prefer-vip-n1".*)n1/, "$1n2"], /prefer-vip-n1/],
+    [['name="target-role"', 'name="colour"'], /meta attribute colour/],
+    [['type="pgsql"', 'type="mysql"'], /password contains a redacted secret/],
+    [["</resources>", ""], /line \d+/],
+    [["hb-batch H", "hb-batch "], /damaged/],
+  ];
+  for (const [edit, message] of cases) {
+    await (await editedBatch("cluster cib", edit)).refuses("cluster cib-push f", message);
+  }
 });
 
 Deno.test("pcs cluster cib names the settings that Pacemaker cannot express", async () => {

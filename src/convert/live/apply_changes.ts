@@ -30,7 +30,7 @@ import { primitiveKeys, updateValues } from "./primitives.ts";
 import { Refusal } from "./refusal.ts";
 import { updateDefaults, updateMeta, updateProperties } from "./settings.ts";
 
-interface Applied {
+export interface Applied {
   readonly text: string;
   readonly notes: readonly string[];
 }

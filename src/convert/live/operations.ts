@@ -59,7 +59,7 @@ export function withoutImplicitMonitor(file: EditedFile, resource: TomlTable): T
 const identity = ({ name, depth = 0, role = "" }: TomlTable): string => `${name} ${depth} ${role}`;
 const BASIC_MONITOR = identity({ name: "monitor" });
 
-function identityOf(op: Element): string {
+export function identityOf(op: Element): string {
   const { name = "", role, OCF_CHECK_LEVEL: depth = 0 } = Object.fromEntries(optionsOf(op));
   const word = readRole(role) ?? "started";
   return identity({ name, depth, role: word === "started" ? "" : word });

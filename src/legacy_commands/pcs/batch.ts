@@ -3,17 +3,27 @@
  *
  * FILE holds a copy of cluster.toml, and the digest of the configuration that it was copied from. A
  * push succeeds only while that configuration is active, so it cannot undo a change that was made
- * meanwhile. hb never reads values from the XML, so a push cannot store a redacted password.
+ * meanwhile. hb reads only edited values from the XML, so a push keeps a redacted password.
  */
 import {
   type Batch,
   batchDigest,
+  type BatchReference,
+  type BatchStamp,
   formatBatch,
   formatTomlBatch,
   parseBatch,
+  type XmlBatch,
 } from "../../cib/mod.ts";
-import { type CommandLine, readIntermediate, readPairs, reject } from "../../convert/mod.ts";
-import { type ClusterConfig, ok, refuse } from "../../model/mod.ts";
+import {
+  applyBatchEdits,
+  type CommandLine,
+  readIntermediate,
+  readPairs,
+  reject,
+  viewDigest,
+} from "../../convert/mod.ts";
+import { type ClusterConfig, ok, printable, refuse } from "../../model/mod.ts";
 import { warnOfOmissions } from "../cib_writer/omissions.ts";
 import { sectionOf, writeCib } from "../cib_writer/write_cib.ts";
 import { shownConfig } from "../shown_config.ts";
@@ -37,23 +47,47 @@ export async function readBatch(file: string, call: Call): Promise<Batch> {
       : `${file}:1:1: this is not a batch file; use hb apply, or ${remedy}`,
   );
   if (!batch.ok) reject(`${file}: ${batch.problem}`);
-  if (!("redacted" in batch.value)) return batch.value;
+  if ("text" in batch.value) return batch.value;
+  const { stamp } = batch.value;
+  const complete = "base" in stamp
+    ? { ...batch.value, stamp }
+    : await withActiveSource({ ...batch.value, stamp }, file, call);
+  const applied = applyBatchEdits(complete);
+  if (!applied.ok) reject(`${file}: ${applied.problem}`);
+  call.complain(applied.value.notes.map((note) => `Note: ${note}`));
+  return { base: complete.stamp.base, text: applied.value.text };
+}
+
+/** Fetches cluster.toml for redirected output. If the XML was edited, also exports it again. */
+async function withActiveSource(
+  { stamp, xml, source, appended }: XmlBatch<BatchReference>,
+  file: string,
+  call: Call,
+): Promise<XmlBatch<BatchStamp>> {
   const active = await call.config?.();
   if (!active?.ok) reject(`${file} is redacted, so hb needs the running cluster to read it`);
-  const shown = await shownConfig(call, readIntermediate(active.value).config, false);
-  if (digestOfShown(shown) !== batch.value.redacted) reject(outdated(file));
-  return { base: batchDigest(active.value), text: active.value };
+  const shown = await shownConfig(call, readIntermediate(active.value).config, stamp.hasSecrets);
+  if (digestOfShown(shown) !== stamp.shown) reject(outdated(file));
+  const written = viewDigest(xml) === stamp.view
+    ? xml.trimEnd()
+    : printXml(writeCib(shown, valueOf(await call.status()).snapshot)).join("\n");
+  if (viewDigest(written) !== stamp.view) reject(outdated(file));
+  const base = batchDigest(active.value);
+  return {
+    stamp: { base, source: base, written },
+    xml,
+    source: active.value,
+    appended: source + appended,
+  };
 }
 
 export const configIn = (batch: Batch, file: string): ClusterConfig =>
   readIntermediate(batch.isToml ? formatTomlBatch(batch) : batch.text, file).config;
 
-const asText = (lines: readonly string[]): string => `${lines.join("\n")}\n`;
-
 const contentOf = (batch: Batch, file: string): string =>
   batch.isToml
     ? formatTomlBatch(batch)
-    : asText(formatBatch(printXml(writeCib(configIn(batch, file), null)), batch));
+    : `${formatBatch(printXml(writeCib(configIn(batch, file), null)), batch)}\n`;
 
 export const writeBatch = (file: string, batch: Batch, call: Call): Promise<void> =>
   writeFile(file, contentOf(batch, file), call);
@@ -85,12 +119,15 @@ export function saveBatch({ words, options }: CommandLine, call: Call): Promise<
     const config = await shownConfig(call, active, hasSecrets);
     const cib = writeCib(config, valueOf(await call.status()).snapshot);
     const xml = printXml(sectionOf(cib, scope) ?? reject(`the CIB has no section '${scope}'`));
-    const batch = hasSecrets
+    // Printing would escape a tab in cluster.toml.
+    const isPrintable = text.split("\n").every((line) => printable(line) === line);
+    const batch = file !== undefined || (hasSecrets && isPrintable)
       ? { base: batchDigest(text), text }
-      : { redacted: digestOfShown(config) };
-    const lines = ["cib", "configuration"].includes(scope) ? formatBatch(xml, batch) : xml;
-    if (file === undefined) call.print(lines);
-    else await writeFile(file, asText(lines), call);
+      : { shown: digestOfShown(config), view: viewDigest(xml.join("\n")) ?? "", hasSecrets };
+    const isWhole = ["cib", "configuration"].includes(scope);
+    const content = isWhole ? formatBatch(xml, batch) : xml.join("\n");
+    if (file === undefined) call.print(content.split("\n"));
+    else await writeFile(file, `${content}\n`, call);
     warnOfOmissions(config, call);
     return Exit.ok;
   });

@@ -1,0 +1,191 @@
+/**
+ * Expresses the difference between two `<configuration>` elements as changes.
+ *
+ * Only values that differ become changes. An exported CIB also contains defaults, runtime settings
+ * and redacted secrets, and these must not reach cluster.toml.
+ */
+import { childOf, childrenOf, descendantsOf, type Element } from "../../cib/mod.ts";
+import type { Assignments, CibChange } from "./cib_change.ts";
+import { identityOf } from "./operations.ts";
+import { Refusal } from "./refusal.ts";
+import { xml } from "./translate.ts";
+
+type Changes = readonly CibChange[];
+type Objects = ReadonlyMap<string, Element>;
+
+const SETS = {
+  instance_attributes: "params",
+  meta_attributes: "meta",
+  utilization: "utilization",
+} as const;
+const RESOURCES: readonly string[] = ["primitive", "group", "clone", "master"];
+const SECTIONS: readonly string[] = [
+  "crm_config",
+  "resources",
+  "constraints",
+  "fencing-topology",
+  "rsc_defaults",
+  "op_defaults",
+];
+
+const idOf = ({ attributes }: Element): string => attributes["id"] ?? "";
+const labelOf = (element: Element): string => `<${element.name}> ${idOf(element)}`.trimEnd();
+
+/** Ignores the layout and the order of attributes. */
+export const canonicalXml = ({ name, attributes, children }: Element): string =>
+  `<${name} ${JSON.stringify(Object.entries(attributes).toSorted())}${children.map(canonicalXml)}>`;
+
+function onlyIn(these: readonly Element[], others: readonly Element[]): readonly Element[] {
+  const known = new Set(others.map(canonicalXml));
+  return these.filter((one) => !known.has(canonicalXml(one)));
+}
+
+/** @param stored the names in cluster.toml. Other constraints are derived from keys or bans. */
+export function cibDifference(before: Element, after: Element, stored: readonly string[]): Changes {
+  refuseOtherChanges(before, after, SECTIONS);
+  const both = (section: string): readonly [readonly Element[], readonly Element[]] =>
+    [before, after].map((one) => childrenOf(one, section).flatMap(({ children }) => children)) as [
+      Element[],
+      Element[],
+    ];
+  const [oldConstraints, constraints] = both("constraints");
+  const current = byId(constraints);
+  const [oldLevels, levels] = both("fencing-topology");
+  const hasNewLevels = onlyIn(oldLevels, levels).length + onlyIn(levels, oldLevels).length > 0;
+  const settings = (["property", "rsc_defaults", "op_defaults"] as const).flatMap((kind) => {
+    const values = changedPairs(...both(kind === "property" ? "crm_config" : kind));
+    return values.size === 0 ? [] : [{ kind, values }];
+  });
+  const [oldResources, resources] = both("resources");
+  return [
+    ...settings,
+    ...onlyIn(oldConstraints, constraints).map(idOf)
+      .filter((id) => !current.has(id) || !stored.includes(id))
+      .map((id) => ({ kind: "delete", id } as const)),
+    ...hasNewLevels ? [{ kind: "level-remove" } as const] : [],
+    ...resourceChanges(byId(resourcesIn(oldResources)), byId(resourcesIn(resources))),
+    ...onlyIn(constraints, oldConstraints).map(put),
+    ...hasNewLevels ? levels.map(put) : [],
+  ];
+}
+
+const put = (element: Element): CibChange => ({ kind: "add", element, replace: true });
+
+function refuseOtherChanges(before: Element, after: Element, supported: readonly string[]): void {
+  const [old = [], now = []] = [before, after].map(({ children }) =>
+    children.filter((one) => !supported.includes(one.name) && one.children.length > 0)
+  );
+  const [changed] = [...onlyIn(now, old), ...onlyIn(old, now)];
+  if (changed === undefined) return;
+  throw new Refusal(`hb cannot convert a change of ${labelOf(changed)} in ${labelOf(after)}`);
+}
+
+function byId(elements: readonly Element[]): Objects {
+  const repeated = [...Map.groupBy(elements, idOf)].find(([, same]) => same.length > 1);
+  if (repeated !== undefined) throw new Refusal(`the id '${repeated[0]}' is used twice`);
+  return new Map(elements.map((one) => [idOf(one), one]));
+}
+
+const membersOf = (parent: Element | undefined): readonly Element[] =>
+  parent?.children.filter(({ name }) => RESOURCES.includes(name)) ?? [];
+
+/** Members precede their group or clone. */
+const resourcesIn = (elements: readonly Element[]): readonly Element[] =>
+  elements.flatMap((one) => [...resourcesIn(membersOf(one)), one]);
+
+function resourceChanges(before: Objects, after: Objects): Changes {
+  const removed = [...before.values()].filter((one) => !after.has(idOf(one)));
+  const grouped = [...after.values()].filter(({ name }) => name === "group").flatMap(membersOf)
+    .map(idOf);
+  const departures = [...before].flatMap(([id, group]): Changes => {
+    const members = membersOf(group).map(idOf).filter((member) => !grouped.includes(member));
+    const applies = group.name === "group" && after.has(id) && members.length > 0;
+    return applies ? [{ kind: "group-remove", id, members }] : [];
+  });
+  return [
+    ...removed.toReversed().flatMap((one): Changes =>
+      one.name === "primitive"
+        ? []
+        : one.name === "group"
+        ? [{ kind: "group-remove", id: idOf(one), members: [] }]
+        : [{ kind: "unclone", id: idOf(one) }]
+    ),
+    ...[...after].flatMap(([id, one]) => changesOfResource(before.get(id), one)),
+    ...departures,
+    ...removed.filter(({ name }) => name === "primitive")
+      .map((one) => ({ kind: "delete", id: idOf(one) } as const)),
+  ];
+}
+
+function changesOfResource(before: Element | undefined, after: Element): Changes {
+  const id = idOf(after);
+  const members = membersOf(after).map(idOf);
+  const hasNewMembers = members.join() !== membersOf(before).map(idOf).join();
+  const definition = (one: Element): string =>
+    `${one.name} ${["class", "provider", "type", "template"].map((key) => one.attributes[key])}`;
+  const isNew = before === undefined || definition(before) !== definition(after);
+  if (isNew || (hasNewMembers && after.name !== "group")) {
+    const children = after.children.map((one) =>
+      RESOURCES.includes(one.name) ? xml("resource_ref", { id: idOf(one) }) : one
+    );
+    return [put({ ...after, children })];
+  }
+  refuseOtherChanges(before, after, [...Object.keys(SETS), ...RESOURCES, "operations"]);
+  const key = Object.keys(after.attributes).find((key) => !(key in before.attributes));
+  if (key !== undefined) throw new Refusal(`hb cannot convert ${key} of ${labelOf(after)}`);
+  return [
+    ...hasNewMembers ? [{ kind: "group-add", id, members } as const] : [],
+    ...Object.entries(SETS).flatMap(([set, kind]) => {
+      const values = changedPairs(childrenOf(before, set), childrenOf(after, set));
+      return values.size === 0 ? [] : [{ kind, id, values }];
+    }),
+    ...operationChanges(id, operationsOf(before), operationsOf(after)),
+  ];
+}
+
+/** Ids of operations have no meaning in hb. */
+const operationsOf = (resource: Element): readonly Element[] =>
+  childrenOf(childOf(resource, "operations"), "op")
+    .map(({ attributes: { id: _, ...attributes }, children }) => xml("op", attributes, children));
+
+function operationChanges(
+  id: string,
+  before: readonly Element[],
+  after: readonly Element[],
+): Changes {
+  const [removed, added] = [onlyIn(before, after), onlyIn(after, before)];
+  const hasTwin = (op: Element, others: readonly Element[]): boolean =>
+    others.some((other) => identityOf(other) === identityOf(op));
+  return [
+    ...removed.filter((op) => !hasTwin(op, added))
+      .map((op) => ({ kind: "op-remove", id, op } as const)),
+    ...added.map((op, at) => {
+      const replaces = hasTwin(op, removed) && !hasTwin(op, added.slice(0, at));
+      return { kind: replaces ? "op-set" : "op-add", id, op } as const;
+    }),
+  ];
+}
+
+/** As in Pacemaker, the first value of a name applies. */
+function pairsIn(sets: readonly Element[]): ReadonlyMap<string, string> {
+  const conditional = sets.find((set) =>
+    "id-ref" in set.attributes || "score" in set.attributes ||
+    [...descendantsOf(set)].some(({ name }) => name === "rule")
+  );
+  if (conditional !== undefined) {
+    throw new Refusal(`hb cannot convert the rule, score or id-ref of ${labelOf(conditional)}`);
+  }
+  return new Map(
+    sets.flatMap(({ children }) => children).toReversed().map((pair) => {
+      const { name, value } = pair.attributes;
+      if (name !== undefined && value !== undefined) return [name, value];
+      throw new Refusal(`${labelOf(pair)} needs a name and a value`);
+    }),
+  );
+}
+
+function changedPairs(before: readonly Element[], after: readonly Element[]): Assignments {
+  const [old, now] = [pairsIn(before), pairsIn(after)];
+  const names = [...old.keys(), ...now.keys()].filter((name) => old.get(name) !== now.get(name));
+  return new Map(names.map((name) => [name, now.get(name) ?? null]));
+}
