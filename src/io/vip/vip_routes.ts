@@ -1,5 +1,7 @@
 /** The routes that move with a virtual IP. Each function returns its problems as sentences. */
 import type { VipRoute } from "../../config/mod.ts";
+import { ok, type Result } from "../../model/mod.ts";
+import type { Refusal } from "../host/libc.ts";
 import { type Interface, readInterfaces } from "../net/interfaces.ts";
 import { addRoute, removeRoute } from "../net/routes.ts";
 
@@ -7,7 +9,8 @@ import { addRoute, removeRoute } from "../net/routes.ts";
 export const addRoutes = (routes: readonly VipRoute[], place: Interface): readonly string[] =>
   routes.flatMap((route) => {
     const index = interfaceOf(route, place);
-    const added = index === undefined ? null : addRoute(route, index);
+    if (!index.ok) return `Cannot add route ${route.text}: ${whyUnknown(index.problem)}`;
+    const added = index.value === undefined ? null : addRoute(route, index.value);
     if (added?.ok) return [];
     const why = added?.problem.text ?? `interface ${route.device} does not exist`;
     return `Cannot add route ${route.text}: ${why}`;
@@ -17,21 +20,24 @@ export const addRoutes = (routes: readonly VipRoute[], place: Interface): readon
 export const removeRoutes = (routes: readonly VipRoute[], place?: Interface): readonly string[] =>
   routes.toReversed().flatMap((route) => {
     const index = interfaceOf(route, place);
-    const removed = index === undefined ? null : removeRoute(route, index);
+    if (!index.ok) return `Cannot remove route ${route.text}: ${whyUnknown(index.problem)}`;
+    const removed = index.value === undefined ? null : removeRoute(route, index.value);
     return removed?.ok === false
       ? `Cannot remove route ${route.text}: ${removed.problem.text}`
       : [];
   });
 
+const whyUnknown = ({ text }: Refusal): string => `cannot read the network interfaces: ${text}`;
+
 /** Null: the route names no interface. Undefined: its interface does not exist. */
 function interfaceOf(
   { type, device, gateway, isOnLink }: VipRoute,
   place: Interface | undefined,
-): number | null | undefined {
+): Result<number | null | undefined, Refusal> {
   if (device !== null) {
     const interfaces = readInterfaces();
-    return interfaces.ok ? interfaces.value.get(device)?.index : undefined;
+    return interfaces.ok ? ok(interfaces.value.get(device)?.index) : interfaces;
   }
   const needsInterface = gateway === null || isOnLink || /^fe[89ab].:/i.test(gateway);
-  return type === "unicast" && needsInterface ? place?.index ?? null : null;
+  return ok(type === "unicast" && needsInterface ? place?.index ?? null : null);
 }
