@@ -5,8 +5,15 @@ import { refusalOf } from "../../src/io/host/libc.ts";
 import { interfaceCache } from "../../src/io/net/interfaces.ts";
 import { removeRoutes } from "../../src/io/vip/vip_routes.ts";
 import { refuse } from "../../src/model/mod.ts";
+import { Child } from "./child.ts";
+import { Namespaces, namespaceTest } from "./namespaces.ts";
 import { replaced } from "./replaced.ts";
 
+const LAN = `
+  ip link add port type veth peer name eth0 netns host && ip link set port up
+  ip -n host addr add 10.9.0.1/24 dev eth0 && ip -n host link set eth0 up`;
+const PLAIN = { address: "10.9.0.100/24", interface: "eth0" };
+const ROUTED = { ...PLAIN, routes: "blackhole 10.3.0.0/16" };
 const EMFILE = 24;
 
 Deno.test("an unreadable interface list is reported, and a missing interface is not", () => {
@@ -15,4 +22,19 @@ Deno.test("an unreadable interface list is reported, and a missing interface is 
   assertEquals(removeRoutes(routes.value), []);
   using _read = replaced(interfaceCache, "read", () => refuse(refusalOf(EMFILE)));
   assertMatch(removeRoutes(routes.value).join(), /^Cannot remove route 10\.2.*Too many open files/);
+});
+
+namespaceTest("a reload reports a route that it cannot remove, and succeeds", async () => {
+  await using spaces = await Namespaces.open(["host"], LAN);
+  await using host = new Child(spaces, "host");
+  await using limited = new Child(spaces, "host", ["setpriv", "--bounding-set=-net_admin"]);
+  await host.ask({ kind: "vip", action: "start", params: ROUTED });
+  const reload = await limited.ask({
+    kind: "vip",
+    action: "reload",
+    params: PLAIN,
+    before: ROUTED,
+  });
+  assertMatch(reload.output, /^Cannot remove route blackhole 10\.3\.0\.0\/16: /);
+  assertEquals(reload.status, 0);
 });

@@ -137,10 +137,15 @@ export async function runVip(
   const had = readVipParams(before?.params ?? params, node);
   const old = had.ok ? had.value : [];
   const problems = removeObsoleteRoutes(old, vips.value);
-  if (problems.length > 0) return exited(OCF_ERR_GENERIC, problems.join("; "));
   const stopped = await runAll("stop", changedVips(old, vips.value));
   const isStopped = stopped.kind === "exited" && stopped.status === OCF_SUCCESS;
-  return isStopped ? await runAll("start", vips.value) : stopped;
+  if (!isStopped) return stopped;
+  // As at a stop, a leftover route is only reported.
+  return together([
+    exited(OCF_SUCCESS, problems.join("; ")),
+    stopped,
+    await runAll("start", vips.value),
+  ]);
 }
 
 /** Those that were there before, and are not wanted as they were. */
