@@ -6,7 +6,7 @@ import { interfaceCache } from "../../src/io/net/interfaces.ts";
 import { removeRoutes } from "../../src/io/vip/vip_routes.ts";
 import { refuse } from "../../src/model/mod.ts";
 import { Child } from "./child.ts";
-import { Namespaces, namespaceTest } from "./namespaces.ts";
+import { eventually, Namespaces, namespaceTest } from "./namespaces.ts";
 import { replaced } from "./replaced.ts";
 
 const LAN = `
@@ -37,4 +37,20 @@ namespaceTest("a reload reports a route that it cannot remove, and succeeds", as
   });
   assertMatch(reload.output, /^Cannot remove route blackhole 10\.3\.0\.0\/16: /);
   assertEquals(reload.status, 0);
+});
+
+namespaceTest("a stop removes the routes before the address", async () => {
+  await using spaces = await Namespaces.open(["host"], LAN);
+  await using host = new Child(spaces, "host");
+  await host.ask({ kind: "vip", action: "start", params: ROUTED });
+  await using _monitor = spaces.spawn("host", ["sh", "-c", "exec ip -o monitor >/run/changes"]);
+  const changes = () => spaces.sh(["touch /run/changes; cat /run/changes"]);
+  await eventually(async () => {
+    await spaces.sh(["ip -n host addr replace 10.7.0.1/32 dev lo"]);
+    return (await changes()).includes("10.7.0.1");
+  });
+  await host.ask({ kind: "vip", action: "stop", params: ROUTED });
+  const removed = async () => (await changes()).match(/blackhole|inet 10\.9\.0\.100/g) ?? [];
+  await eventually(async () => (await removed()).length === 2);
+  assertEquals(await removed(), ["blackhole", "inet 10.9.0.100"]);
 });

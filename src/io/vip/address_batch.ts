@@ -23,6 +23,7 @@ import { changeUnconfirmed, NLM_F_CREATE, NLM_F_EXCL } from "../net/netlink.ts";
 import type { HostAddresses } from "./host_addresses.ts";
 import { findPlace, heldOn, newAddress, type VipParams } from "./params.ts";
 import type { Repairs } from "./repairs.ts";
+import { removeRoutes } from "./vip_routes.ts";
 
 /** The kernel needs about 5 ms for these. */
 const ADDRESSES_PER_CALL = 100;
@@ -33,7 +34,7 @@ interface Pending {
   readonly resource: ResourceId;
   readonly vip: VipParams;
   readonly signal: AbortSignal;
-  readonly resetsConnections?: boolean;
+  readonly isUrgent?: boolean;
 }
 
 export class AddressBatch {
@@ -63,17 +64,14 @@ export class AddressBatch {
     workQueue.add("add", this.#tasks.add);
   }
 
-  /** @param isUrgent another node may be about to take over, so there is no time for resets. */
+  /** @param isUrgent another node may be about to take over, so there is no time for resets or routes. */
   remove(
     resource: ResourceId,
     vips: readonly VipParams[],
     signal: AbortSignal,
     isUrgent = false,
   ): void {
-    for (const vip of vips) {
-      const resetsConnections = vip.resetsConnections && !isUrgent;
-      this.#pending.remove.push({ resource, vip, signal, resetsConnections });
-    }
+    for (const vip of vips) this.#pending.remove.push({ resource, vip, signal, isUrgent });
     workQueue.add("remove", this.#tasks.remove);
   }
 
@@ -91,14 +89,19 @@ export class AddressBatch {
     });
     if (change === "add") changeUnconfirmed(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, messages);
     else {
-      this.#resetConnections(next, interfaces.value);
+      const planned = next.filter(({ signal, isUrgent }) => !signal.aborted && !isUrgent);
+      // The resets may need the routes. A route must not outlast its address if the daemon dies.
+      this.#resetConnections(planned, interfaces.value);
+      for (const { vip } of planned) {
+        if (vip.routes.length > 0) removeRoutes(vip.routes, findPlace(vip, interfaces.value));
+      }
       changeUnconfirmed(RTM_DELADDR, 0, messages);
     }
   }
 
   #resetConnections(batch: readonly Pending[], interfaces: Interfaces): void {
-    const held = batch.filter(({ vip, signal, resetsConnections }) => {
-      const place = resetsConnections && !signal.aborted ? findPlace(vip, interfaces) : undefined;
+    const held = batch.filter(({ vip }) => {
+      const place = vip.resetsConnections ? findPlace(vip, interfaces) : undefined;
       return place !== undefined && heldOn(place, vip.address).length > 0;
     });
     const problem = held.length === 0 ? null : resetConnections(held.map(({ vip }) => vip.address));

@@ -365,6 +365,8 @@ const whyNotAsked = ({ text }: Refusal): string => `cannot check for a duplicate
 async function stop(scene: Scene): Promise<Outcome> {
   const { address } = scene;
   announcer.stop(address);
+  // If the daemon dies here, the next probe finds the address. It would not find a leftover route.
+  const problems = removeRoutes(scene.vip.routes, address.place);
   for (const held of address.held) {
     const removed = held.make();
     if (removed.ok || ["ENODEV", "EADDRNOTAVAIL"].includes(removed.problem.name)) continue;
@@ -374,7 +376,7 @@ async function stop(scene: Scene): Promise<Outcome> {
     return refusedBy(removed.problem, `${cannot}: ${why}`);
   }
   // A failed stop would block the takeover, and a leftover route does not endanger it.
-  return exited(OCF_SUCCESS, removeRoutes(scene.vip.routes, address.place).join("; "));
+  return exited(OCF_SUCCESS, problems.join("; "));
 }
 
 /** An address that cannot be announced still works, so this is told, and is no failure. */
