@@ -58,7 +58,13 @@ export {
   printKeys,
 } from "./keys_file.ts";
 export { isOfClones, writeMeta } from "./schema/resource_schema.ts";
-export { isInNetwork, type Network, parseNetwork, shortIpv6 } from "./schema/address.ts";
+export {
+  isInNetwork,
+  isLinkLocalIpv6,
+  type Network,
+  parseNetwork,
+  shortIpv6,
+} from "./schema/address.ts";
 export { allowsOnFail } from "./build/monitors.ts";
 export { parseConfig, type ParsedConfig } from "./parse.ts";
 export {

@@ -1,6 +1,6 @@
 /** Addresses that resources bring up: well-formed, and nobody else's. */
 import { own, suggestion } from "../../model/mod.ts";
-import { isIpv6, shortIpv6 } from "../schema/address.ts";
+import { isIpv6, isLinkLocalIpv6, shortIpv6 } from "../schema/address.ts";
 import { type Check, numbered } from "./checking.ts";
 import type { WholeResource } from "../build/templates.ts";
 import type { Path } from "../toml/tree.ts";
@@ -78,7 +78,7 @@ export function addressesOf(
       const alone = isIpv6(given) ? shortIpv6(given) : /^[\d.]+/.exec(given)?.[0];
       if (alone === undefined) return [];
       // A link-local address is one on each link (RFC 4291, 2.5.6).
-      const isOfLink = card !== undefined && /^fe[89ab][^%]*$/.test(alone);
+      const isOfLink = card !== undefined && isLinkLocalIpv6(alone) && !alone.includes("%");
       const address = isOfLink ? `${alone}%${card}` : alone;
       return [{ address, path: ["resource", index, ...path] }];
     });

@@ -100,3 +100,6 @@ function addressBits(text: string): Omit<Network, "prefix"> | null {
   );
   return bits >> 32n === 0xffffn ? { bits: bits & 0xffffffffn, width: 32 } : { bits, width: 128 };
 }
+
+/** fe80::/10, with or without a zone or a prefix length. */
+export const isLinkLocalIpv6 = (text: string): boolean => /^fe[89ab][\da-f]:/i.test(text);

@@ -7,7 +7,7 @@ import {
   parseAgentRef,
   type StatusConfig,
 } from "../../model/mod.ts";
-import { explainLoneIpv4, isIpv6 } from "./address.ts";
+import { explainLoneIpv4, isIpv6, isLinkLocalIpv6 } from "./address.ts";
 import { complain, formed, type Reader, type Reading, writtenBy } from "./decode.ts";
 import type { ArrayTree } from "../toml/tree.ts";
 import { parseNetwork } from "./address.ts";
@@ -47,7 +47,7 @@ export const interfaceName = text(
 export const hostAddress = text(
   (value) => {
     if (isIpv6(value)) {
-      return /^fe[89ab].*[^%]$/i.test(value) && !value.includes("%")
+      return isLinkLocalIpv6(value) && !value.includes("%")
         ? `a link-local address needs an interface, e.g. "${value}%eth0"`
         : null;
     }

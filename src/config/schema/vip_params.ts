@@ -1,7 +1,7 @@
 /** The parameters of the built-in agent `hb:vip`. */
 import { parseTime } from "./values.ts";
 import { type Millis, suggestion } from "../../model/mod.ts";
-import { explainUnusable, isIpv6, parseAddress } from "./address.ts";
+import { explainUnusable, isIpv6, isLinkLocalIpv6, parseAddress } from "./address.ts";
 import { parseRoutes } from "./vip_routes.ts";
 
 export interface VipParam {
@@ -170,7 +170,7 @@ function explainIpv6Vip(
     return "an IPv6 prefix length must be from 1 to 128";
   }
   if (/^ff/i.test(address) || address === "::") return "it is not a unicast address";
-  return hasInterface || !/^fe[89ab]/i.test(address)
+  return hasInterface || !isLinkLocalIpv6(address)
     ? null
     : 'a link-local address needs an interface; add interface = "eth0"';
 }

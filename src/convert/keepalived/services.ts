@@ -1,4 +1,5 @@
 /** The addresses: each instance a resource, or a group where it has several; with what they follow. */
+import { isLinkLocalIpv6 } from "../../config/mod.ts";
 import type { Table } from "../draft.ts";
 import { addressParams, type HostAddress, interfaceOf } from "./address_params.ts";
 import type { Checks } from "./checks.ts";
@@ -97,7 +98,7 @@ function addressesOf(router: Router, { taken, judge }: Scene): readonly Shared[]
     }
     const [card = null] = same.map(interfaceOf);
     // A link-local address may be on every card.
-    const key = /^fe[89ab]/.test(alone) ? `${alone}%${card}` : alone;
+    const key = isLinkLocalIpv6(alone) ? `${alone}%${card}` : alone;
     const owner = taken.get(key);
     if (owner !== undefined) {
       const { file, line } = owner.statement;

@@ -43,12 +43,15 @@ const HEADER = 16;
 /** A dump that was disturbed by a change is repeated, but not for ever. */
 const DUMP_TRIES = 5;
 
+const openNetlink = (protocol: number = NETLINK_ROUTE): Result<number, Refusal> =>
+  openSocket(AF_NETLINK, SOCK_RAW, protocol);
+
 /** Asks for a change. The problem is the kernel's error. */
 export function change(
   type: number,
   flags: number,
   body: Bytes,
-  protocol: number = NETLINK_ROUTE,
+  protocol?: number,
 ): Result<null, Refusal> {
   const answer = exchange(type, NLM_F_REQUEST | NLM_F_ACK | flags, body, protocol);
   return answer.ok ? ok(null) : answer;
@@ -62,10 +65,10 @@ export function changeUnconfirmed(
   type: number,
   flags: number,
   bodies: readonly Bytes[],
-  protocol: number = NETLINK_ROUTE,
+  protocol?: number,
 ): void {
   if (bodies.length === 0) return;
-  const opened = openSocket(AF_NETLINK, SOCK_RAW, protocol);
+  const opened = openNetlink(protocol);
   if (!opened.ok) return;
   sendOn(opened.value, withHeaders(type, NLM_F_REQUEST | flags, bodies), null);
   libc().close(opened.value);
@@ -99,7 +102,7 @@ export function dumpFirst(
 
 /** Opens a socket that receives the notifications of these groups. Null if the kernel refuses. */
 export function subscribe(groups: number): number | null {
-  const opened = openSocket(AF_NETLINK, SOCK_RAW);
+  const opened = openNetlink();
   if (!opened.ok) return null;
   // struct sockaddr_nl (netlink(7))
   const address = new Uint8Array(12);
@@ -167,10 +170,10 @@ function exchange(
   type: number,
   flags: number,
   body: Bytes,
-  protocol: number = NETLINK_ROUTE,
+  protocol?: number,
   maxMessages: number = Infinity,
 ): Result<Answer, Refusal> {
-  const opened = openSocket(AF_NETLINK, SOCK_RAW, protocol);
+  const opened = openNetlink(protocol);
   if (!opened.ok) return opened;
   const socket = opened.value;
   try {

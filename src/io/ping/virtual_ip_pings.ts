@@ -1,4 +1,5 @@
 /** Pings the virtual IPs that this host does not have, for `node/address_hold.ts`. */
+import { isLinkLocalIpv6 } from "../../config/mod.ts";
 import { type NodeName, pingName, type ResourceConfig } from "../../model/mod.ts";
 import { ADDRESS_PING_INTERVAL } from "../../node/mod.ts";
 import { type Interfaces, readInterfaces } from "../net/interfaces.ts";
@@ -55,6 +56,6 @@ export class VirtualIpPings {
 /** A link-local IPv6 address needs its interface. */
 function targetOf(vip: VipParams, interfaces: Interfaces): string {
   const name = nameOf(vip);
-  const zone = /^fe[89ab].:/.test(name) ? findPlace(vip, interfaces)?.name : undefined;
+  const zone = isLinkLocalIpv6(name) ? findPlace(vip, interfaces)?.name : undefined;
   return zone === undefined ? name : `${name}%${zone}`;
 }

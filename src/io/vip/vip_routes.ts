@@ -1,5 +1,5 @@
 /** The routes that move with a virtual IP. Each function returns its problems as sentences. */
-import type { VipRoute } from "../../config/mod.ts";
+import { isLinkLocalIpv6, type VipRoute } from "../../config/mod.ts";
 import { ok, type Result } from "../../model/mod.ts";
 import type { Refusal } from "../host/libc.ts";
 import { type Interface, readInterfaces } from "../net/interfaces.ts";
@@ -38,6 +38,6 @@ function interfaceOf(
     const interfaces = readInterfaces();
     return interfaces.ok ? ok(interfaces.value.get(device)?.index) : interfaces;
   }
-  const needsInterface = gateway === null || isOnLink || /^fe[89ab].:/i.test(gateway);
+  const needsInterface = gateway === null || isOnLink || isLinkLocalIpv6(gateway);
   return ok(type === "unicast" && needsInterface ? place?.index ?? null : null);
 }
