@@ -2,7 +2,7 @@
 import type { Millis } from "../../model/mod.ts";
 import type { ReadinessProblem } from "../../node/mod.ts";
 import { runCheck } from "../check/run_check.ts";
-import type { PrivateRun } from "./private_run.ts";
+import { isWrapperFailure, type PrivateRun } from "./private_run.ts";
 
 const TIMEOUT: Millis = 20_000;
 
@@ -14,10 +14,20 @@ export async function runPreflight(
   signal: AbortSignal,
 ): Promise<ReadinessProblem | null> {
   const check = { command: await privateRun.wrap(command), timeout: TIMEOUT };
-  const { verdict, detail } = await runCheck(check, { signal, summarize });
+  let output = "";
+  const { verdict, detail } = await runCheck(check, {
+    signal,
+    summarize: (text) => {
+      output = text;
+      return summarize(text);
+    },
+  });
   if (verdict === "passed") return null;
   // The arguments may contain a password, and every user can read the status.
   const name = `preflight ${command[0]}`;
+  if (isWrapperFailure(output)) {
+    return { kind: "inconclusive", reason: `${name} did not run: ${detail}` };
+  }
   const address = unassignedAddresses(detail).find((one) => lateAddresses.has(one));
   if (address === undefined) {
     const kind = verdict === "failed" ? "preflight" : "inconclusive";

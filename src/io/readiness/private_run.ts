@@ -10,8 +10,11 @@ import { runTool } from "../process/run_tool.ts";
 
 type Command = readonly [string, ...string[]];
 
+const MOUNTS_FAILED = "hb-preflight: cannot mount a private /run";
+
 /** The copy is assembled on /tmp, and then moved. An entry may vanish meanwhile. */
 const SCRIPT = `set -e
+trap 'echo "${MOUNTS_FAILED}" >&2' EXIT
 label=$(stat -c %C /run 2>/dev/null) && label=",rootcontext=\\"$label\\"" || label=
 mount -n -t tmpfs -o "mode=755,nosuid,nodev$label" hb-preflight /tmp
 for entry in /run/*; do
@@ -21,9 +24,24 @@ for entry in /run/*; do
   mount -n --rbind "$entry" "$copy" || [ ! -e "$entry" ]
 done
 mount -n --move /tmp /run
+trap - EXIT
 exec "$@"`;
 
-const WRAPPER: Command = ["unshare", "--mount", "--propagation=slave", "sh", "-c", SCRIPT, "hb"];
+export const WRAPPER: Command = [
+  "unshare",
+  "--mount",
+  "--propagation=slave",
+  "sh",
+  "-c",
+  SCRIPT,
+  "hb",
+];
+
+/** True if this is the output of a wrapper that ended before it ran the command. */
+export function isWrapperFailure(output: string): boolean {
+  const last = output.trimEnd().split("\n").at(-1) ?? "";
+  return last === MOUNTS_FAILED || last.startsWith("unshare: ");
+}
 
 export class PrivateRun {
   #isAvailable: Promise<boolean> | null = null;
