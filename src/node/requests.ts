@@ -307,7 +307,8 @@ const count = (times: number): string => times === 1 ? "once" : `${times} times`
 
 /** Why the unit would leave `to` at once; null: it would stay. */
 function movesBackAtOnce(unit: Unit, to: NodeName, view: RequestView): string | null {
-  if (!view.config.autoFailback) return null;
+  const isSticky = unit.clone === null && unit.members.some((one) => one.stickiness >= INFINITY);
+  if (!view.config.autoFailback || isSticky) return null;
   const online = (name: NodeName) =>
     view.snapshot().nodes.some((node) => node.name === name && node.standing === "online");
   const isUnready = (name: NodeName): boolean =>

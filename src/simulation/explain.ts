@@ -152,10 +152,7 @@ function placeOf(plan: WorkingSet, resource: Primitive, node: SchedulerNode): Pl
   };
 }
 
-/**
- * No score exceeds INFINITY. `hb move` overrides the stickiness of `auto_failback = false`, but not a
- * configured INFINITY. The plan does not distinguish these two kinds of stickiness.
- */
+/** No score exceeds INFINITY, but `hb move` overrides stickiness. */
 function remediesForScore(
   { baseId, parts, assignedTo }: Primitive,
   best: Score,
@@ -167,7 +164,7 @@ function remediesForScore(
     part.name !== "stickiness"
   );
   return preferences.length === 0
-    ? [`hb move ${baseId} ${name}; if you set stickiness to INFINITY, lower it first`]
+    ? [`hb move ${baseId} ${name}`]
     : preferences.map((part) => `removing the INFINITY preference “${part.name}”`);
 }
 

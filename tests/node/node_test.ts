@@ -164,6 +164,22 @@ Deno.test("with auto_failback a move that would come straight back is refused", 
   );
 });
 
+Deno.test("with auto_failback a move overrides infinite stickiness, which then keeps it", () => {
+  for (const [preference, to] of [["", N2], ["", null], [" prefer n1", N2]] as const) {
+    const rig = Rig.settled({
+      nodes: 2,
+      groups: [`web: vip nginx${preference}`],
+      cluster: ["auto_failback = true"],
+      defaults: ['stickiness = "INFINITY"'],
+    });
+    watch(rig);
+    assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
+    assertEquals(rig.ask(N1, { kind: "move", unit: unitName("web"), to }), null);
+    rig.run(10_000);
+    assertEquals(rig.runsOn(N2), ["vip", "nginx"]);
+  }
+});
+
 Deno.test("a move to where it has failed too often is refused, and says what helps", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   const move = (to: typeof N1 | null) => rig.ask(N2, { kind: "move", unit: unitName("web"), to });

@@ -200,7 +200,7 @@ Deno.test("explain names the remedy if the current node scores INFINITY", async 
     const [section, remedy] of [
       [
         `<constraints/>${sticky}`,
-        "hb move web node2; if you set stickiness to INFINITY, lower it first",
+        "hb move web node2",
       ],
       [prefer("INFINITY"), "removing the INFINITY preference “location home”"],
       [prefer("50"), "a score above 50 on this node"],

@@ -80,7 +80,7 @@ export function limitsOf(instances: readonly Instance[]): LimitOf {
 /** What the resources of a plan depend on besides the configuration. */
 export interface Circumstances {
   readonly wishes: OperatorWishes;
-  /** Whether the resource may leave its node though auto_failback is off: an operator moves it, for example. */
+  /** Whether the resource may leave its node despite its stickiness, as during `hb move`. */
   readonly mayMove: (id: string) => boolean;
   /** Pacemaker's `requires`; undefined: as by default. */
   readonly requiresOf: (id: ResourceId) => ResourceMeta["requires"];
@@ -169,8 +169,8 @@ export function stickinessOf(
   mayMove: Circumstances["mayMove"],
 ): Score {
   // 1: a node that is only as good is no reason to move.
-  if (autoFailback) return stickiness === 0 ? 1 : stickiness;
-  return mayMove(id) ? LOW_STICKINESS : INFINITY;
+  const usual = autoFailback ? stickiness || 1 : INFINITY;
+  return mayMove(id) ? Math.min(usual, LOW_STICKINESS) : usual;
 }
 
 function operationsOf(resource: ResourceConfig): readonly OperationOptions[] {

@@ -128,14 +128,14 @@ const monitorsOf = (
     }));
 
 /**
- * Whether a resource may leave its node though auto_failback is off: an operator moves it, it is on
+ * Whether a resource may leave its node despite its stickiness: an operator moves it, it is on
  * several nodes, or its node reaches fewer ping nodes, or has no cable for its address. So may all that is
- * tied to such a one.
+ * tied to such a one. With auto_failback, only an operator overrides the configured stickiness.
  */
 function mayMoveIn(input: ScheduleInput) {
   const { config, units, nodes, moves } = input;
   const fewer = nodesReachingFewer(nodes);
-  const moving = units.filter((unit) => {
+  const moving = failsBack(input) ? [] : units.filter((unit) => {
     const holders = holdersOf(unit, nodes);
     const last = lastActiveNodes(unit, input);
     const worse = fewer.union(nodesWithoutCable(unit, nodes));
