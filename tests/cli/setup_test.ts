@@ -110,6 +110,13 @@ Deno.test("hb setup refuses unsuitable hosts before it changes any", async () =>
     ["setup node1 node2 --vip 192.168.1.255", "broadcast address"],
     ["setup node1 root@node1 --vip 192.168.1.100", "is not unique"],
     [`${VIP} --service ssh --port 22`, "lock you out"],
+    [
+      `${VIP} --service ngnix`,
+      'ngnix is missing or masked; install the service first; did you mean "nginx"',
+      {
+        "-- ngnix": "LoadState=not-found",
+      },
+    ],
     [WEB, "contains saved state", { "state.json": 0 }],
     [WEB, "the connection failed", { "state.json": 255 }],
     [WEB, "existing cluster found", { "cat /etc/hb/cluster.toml": "[cluster" }],
@@ -140,7 +147,6 @@ Deno.test("hb setup and hb node reject invalid arguments", async () => {
     ["node remove n2 --host admin@-v", "invalid host"],
     [`${VIP} --service a'b`, "invalid systemd unit"],
     [`${VIP} --service postfix`, "--port"],
-    [`${VIP} --service ngnix`, 'did you mean "nginx"'],
     [`${WEB} --port 65536`, "from 1 to 65535"],
     [`${WEB} --service httpd`, "only once"],
   ] as const;

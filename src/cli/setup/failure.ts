@@ -5,6 +5,9 @@ import type { ClusterConfig, Result } from "../../model/mod.ts";
 /** An expected failure. The message may have several lines. */
 export class SetupFailure extends Error {}
 
+/** A usage error that only the hosts could confirm. */
+export class SetupMisuse extends Error {}
+
 export function abort(message: string): never {
   throw new SetupFailure(message);
 }

@@ -5,7 +5,7 @@ import { timeoutOf, WAITING } from "../await_effect.ts";
 import type { Given, Option } from "../command.ts";
 import { ExitCode, misused } from "../exit_code.ts";
 import type { World } from "../world.ts";
-import { abort, forAll, SetupFailure } from "./failure.ts";
+import { abort, forAll, SetupFailure, SetupMisuse } from "./failure.ts";
 import { Host } from "./host.ts";
 
 export const PROCEDURE_OPTIONS: readonly Option[] = [
@@ -73,6 +73,7 @@ export async function runProcedure(
     if (interrupt.signal.aborted) abort(INTERRUPTED);
     return ExitCode.done;
   } catch (error) {
+    if (error instanceof SetupMisuse) return misused(command, error.message, world);
     if (!(error instanceof SetupFailure)) throw error;
     // Ctrl-C also ends ssh, whose error would only mislead.
     const message = interrupt.signal.aborted ? INTERRUPTED : error.message;

@@ -1,6 +1,6 @@
 /** The options of `hb setup`. */
 import { parseNetwork, shortIpv6 } from "../../config/mod.ts";
-import { ok, refuse, type Result, suggestion } from "../../model/mod.ts";
+import { ok, refuse, type Result } from "../../model/mod.ts";
 import type { Given } from "../command.ts";
 
 export interface SetupRequest {
@@ -13,10 +13,15 @@ export interface SetupRequest {
   readonly check: { readonly kind: "http" | "tcp"; readonly port: number } | null;
 }
 
-const WEB_SERVERS: readonly string[] = ["nginx", "httpd", "apache2", "lighttpd", "caddy"];
+/** A service that needs --port. If its unit does not exist, that is the error to report. */
+export interface MissingPort {
+  readonly service: string;
+}
+
+export const WEB_SERVERS: readonly string[] = ["nginx", "httpd", "apache2", "lighttpd", "caddy"];
 
 /** The problem is a usage error. */
-export function readRequest({ values, lists }: Given): Result<SetupRequest, string> {
+export function readRequest({ values, lists }: Given): Result<SetupRequest, string | MissingPort> {
   const repeated = [...lists].find(([, all]) => all.length > 1);
   if (repeated !== undefined) return refuse(`specify --${repeated[0]} only once`);
   const typed = values.get("vip") ?? "";
@@ -43,7 +48,7 @@ function readCheck(
   service: string | null,
   typedKind: string | undefined,
   typedPort: string | undefined,
-): Result<SetupRequest["check"], string> {
+): Result<SetupRequest["check"], string | MissingPort> {
   if (service === null) {
     return (typedKind ?? typedPort) === undefined
       ? ok(null)
@@ -56,12 +61,7 @@ function readCheck(
   }
   if (kind !== "http" && kind !== "tcp") return refuse("--check must be http, tcp or none");
   const port = typedPort ?? (kind === "http" ? "80" : null);
-  if (port === null) {
-    return refuse(
-      `specify the TCP port of ${service} with --port, or use --check none` +
-        (WEB_SERVERS.includes(service) ? "" : suggestion(service, WEB_SERVERS)),
-    );
-  }
+  if (port === null) return refuse({ service });
   return /^[1-9]\d*$/.test(port) && Number(port) <= 65535
     ? ok({ kind, port: Number(port) })
     : refuse("--port must be a number from 1 to 65535");

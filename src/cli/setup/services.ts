@@ -15,6 +15,7 @@ import {
   refuse,
   type ResourceConfig,
   shellWord,
+  suggestion,
 } from "../../model/mod.ts";
 import { findSlowStops } from "../slow_stop.ts";
 import { forAll } from "./failure.ts";
@@ -23,6 +24,7 @@ import type { Inventory } from "./inventory.ts";
 import { addressNear, listenersOn } from "./network.ts";
 import { probeHttp } from "./probes.ts";
 import type { Step } from "./procedure.ts";
+import { WEB_SERVERS } from "./request.ts";
 
 export const virtualIps = ({ resources }: ClusterConfig): readonly string[] =>
   resources.flatMap(addressesOf).map(({ address }) => address);
@@ -36,6 +38,14 @@ export function clientEndpoint(
   return endpoint && vips.includes(endpoint.host) ? endpoint : null;
 }
 
+export async function requireUnit(host: Host, name: string): Promise<Unit> {
+  const unit = await host.unit(name);
+  return unit.isLoaded ? unit : host.fail(
+    `the systemd unit ${name} is missing or masked; install the service first` +
+      (WEB_SERVERS.includes(name) ? "" : suggestion(name, WEB_SERVERS)),
+  );
+}
+
 /** Returns the steps that hand the systemd units over to hb. */
 export async function releaseUnits(host: Host, config: ClusterConfig): Promise<readonly Step[]> {
   const vips = virtualIps(config);
@@ -47,10 +57,7 @@ export async function releaseUnits(host: Host, config: ClusterConfig): Promise<r
           "an SSH or SFTP service, give it a separate unit",
       );
     }
-    const unit = await host.unit(resource.agent.type);
-    if (!unit.isLoaded) {
-      host.fail(`the systemd unit ${unit.name} is missing or masked; install the service first`);
-    }
+    const unit = await requireUnit(host, resource.agent.type);
     const endpoint = clientEndpoint(resource, vips);
     if (endpoint !== null) await checkPort(host, unit, endpoint);
     if (unit.isActive) await checkRestart(host, resource, endpoint);

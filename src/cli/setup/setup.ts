@@ -5,7 +5,7 @@ import { protectionLines } from "../check.ts";
 import { type Command, CONFIG_FILE, type Given } from "../command.ts";
 import { type ExitCode, misused } from "../exit_code.ts";
 import type { World } from "../world.ts";
-import { forAll, validConfig } from "./failure.ts";
+import { forAll, SetupMisuse, validConfig } from "./failure.ts";
 import { firstConfig, type Member } from "./first_config.ts";
 import { planFromFile } from "./from_file.ts";
 import type { Host } from "./host.ts";
@@ -19,7 +19,8 @@ import {
 } from "./network.ts";
 import { type Plan, PROCEDURE_OPTIONS, runProcedure } from "./procedure.ts";
 import { phasesOf, provision, sharedKeys } from "./provision.ts";
-import { readRequest, type SetupRequest } from "./request.ts";
+import { type MissingPort, readRequest, type SetupRequest } from "./request.ts";
+import { requireUnit } from "./services.ts";
 import { awaitNodes, awaitService, snapshotOf } from "./verify.ts";
 
 export const setup: Command = {
@@ -87,7 +88,7 @@ export const setup: Command = {
     if (given.flags.has("no-start")) return misused("setup", "--no-start requires --config", world);
     if (given.operands.length < 2) return misused("setup", "specify at least two hosts", world);
     const request = readRequest(given);
-    if (!request.ok) return misused("setup", request.problem, world);
+    if (!request.ok) return rejectRequest(request.problem, given, world);
     const destinations = [...given.operands, ...given.lists.get("witness") ?? []];
     return runProcedure(
       "setup",
@@ -101,6 +102,20 @@ export const setup: Command = {
     );
   },
 };
+
+function rejectRequest(
+  problem: string | MissingPort,
+  given: Given,
+  world: World,
+): ExitCode | Promise<ExitCode> {
+  if (typeof problem === "string") return misused("setup", problem, world);
+  const { service } = problem;
+  const checkUnit = async (connect: () => Promise<readonly Host[]>): Promise<never> => {
+    await forAll(await connect(), (host) => requireUnit(host, service));
+    throw new SetupMisuse(`specify the TCP port of ${service} with --port, or use --check none`);
+  };
+  return runProcedure("setup", given.operands, checkUnit, given, world);
+}
 
 function deployFile(file: string, given: Given, world: World): ExitCode | Promise<ExitCode> {
   const conflict = ["vip", "service", "port", "check", "witness", "name"].find((name) =>
