@@ -408,7 +408,12 @@ export class Node {
   #detectFailures(now: Instant): void {
     const { entries, leadership, membership, wishes } = this.#parts;
     membership.expectNoHeartbeats([...this.#inForce.added, ...entries.endedAs("added")]);
-    this.#tell(...this.#coordination.forgetPeers(membership.tick(now)));
+    for (const event of this.#coordination.forgetPeers(membership.tick(now))) {
+      // This node may have missed the final heartbeat of a peer whose shutdown is on record.
+      const hasLeft = event.kind === "peerDead" &&
+        entries.endingOf(event.node, this.#inForce.config, now) === "left";
+      this.#tell(hasLeft ? { kind: "peerLeft", node: event.node } : event);
+    }
     membership.assumeOff([
       ...leadership.confirmedOff(wishes.settings),
       ...entries.presumedOff(this.#inForce.config),

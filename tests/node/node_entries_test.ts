@@ -55,6 +55,20 @@ for (const nodes of [2, 3]) {
   }
 }
 
+Deno.test("a node that is on record as shut down is not declared dead after initdead", () => {
+  for (const [end, expected] of [["shutDown", "peerLeft"], ["lose", "peerDead"]] as const) {
+    const rig = RecordRig.of({ nodes: 3, more: FENCING });
+    rig[end](n1);
+    rig.settle();
+    rig.kill(n2);
+    const before = rig.reports(n2).length;
+    rig.startAll(n2);
+    rig.run(rig.config.initdead);
+    const kinds = rig.reports(n2).slice(before).map(({ kind }) => kind);
+    assertEquals(kinds.filter((kind) => kind === "peerDead" || kind === "peerLeft"), [expected]);
+  }
+});
+
 Deno.test("a node that was left running in maintenance is neither fenced nor taken over", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.command(n1, { kind: "maintenance", node: n1, on: true });
