@@ -69,12 +69,15 @@ function findElement(id: string, elements: readonly XmlElement[]): XmlElement | 
 function elementOf(tree: Tree, context: Context): XmlElement {
   if (tree.kind === "resource") return primitive(tree.resource, context);
   const { name: id, meta: configured } = tree.kind === "group" ? tree.group : tree.clone;
-  const { stickiness, ...rest } = configured;
+  const { stickiness, cloneMin, ...rest } = configured;
   const meta = {
     // A group would inherit `ordered` from its clone, where it refers to the instances.
     ...tree.kind === "group" && context.inherited.ordered === false ? { ordered: true } : {},
     ...configured.globallyUnique && context.cloneMax !== null ? { cloneMax: context.cloneMax } : {},
-    ...context.autoFailback && stickiness ? configured : rest,
+    ...rest,
+    ...context.autoFailback && stickiness ? { stickiness } : {},
+    // In Pacemaker, even a clone-min of 0 overrides require-all=false in an order.
+    ...cloneMin ? { cloneMin } : {},
   };
   const inner: Context = {
     ...context,

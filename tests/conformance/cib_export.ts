@@ -91,7 +91,7 @@ const inputOf = (config: ClusterConfig) =>
 export const plannedByHb = (config: ClusterConfig): readonly string[] =>
   changesIn(simulationLines(simulateLive(inputOf(config))).join("\n"), config);
 
-/** The scheduler's plan before the daemon's own rules, which postpone doubtful starts. */
+/** The scheduler's plan before the probes and the daemon's own rules. */
 export const scheduledByHb = (config: ClusterConfig): readonly string[] =>
   changesIn(simulationLines(simulate(describedState(inputOf(config)))).join("\n"), config);
 
@@ -136,6 +136,7 @@ export function meaningOf(config: ClusterConfig): object {
       failureTimeout: null,
       promotedNodeMax: one.meta.promotedNodeMax ?? 1,
       cloneMax: one.meta.cloneMax ?? config.nodes.filter(({ witness }) => !witness).length,
+      cloneMin: one.meta.cloneMin ?? 0,
       cloneNodeMax: one.meta.cloneNodeMax ?? 1,
     },
   });
@@ -202,7 +203,35 @@ export function meaningOf(config: ClusterConfig): object {
   };
 }
 
-/** Most generated configurations start nothing, so this removes the settings that stop everything. */
+/**
+ * Removes two settings for which the daemon's plan differs from the scheduler's. After the probes,
+ * `prefer` of a cloned resource takes effect, but a CIB cannot have that constraint. A unique clone
+ * of an agent that is not OCF waits for probes of an anonymous clone, which never run.
+ */
+export function withoutDaemonDifferences(config: ClusterConfig): ClusterConfig {
+  const isOcf = (name: string): boolean =>
+    config.groups.find((group) => group.name === name)?.members.every(isOcf) ??
+      config.resources.some(({ id, agent }) => id === name && agent.class === "ocf");
+  return {
+    ...config,
+    resources: config.resources.map((one) =>
+      config.clones.some(({ of }) => of === one.id) ? { ...one, prefer: [] } : one
+    ),
+    clones: config.clones.map((one) =>
+      isOcf(one.of)
+        ? one
+        : { ...one, meta: { ...one.meta, globallyUnique: false, cloneNodeMax: 1 } }
+    ),
+  };
+}
+
+/**
+ * Most generated configurations start nothing, so this removes the settings that stop everything.
+ * It also removes the causes of ties that Pacemaker breaks differently.
+ *
+ * One intended difference remains, and appears with SEED=1 FUZZ=120: hb keeps a clone away from
+ * every instance of a clone that it must avoid, even if both are interleaved (see `comesToRest`).
+ */
 export function runnable(config: ClusterConfig): ClusterConfig {
   const active = ({ targetRole: _, managed: __, maintenance: ___, ...meta }: ResourceMeta) => meta;
   const enabled = <One extends { readonly meta: ResourceMeta }>(one: One): One => ({
@@ -211,6 +240,7 @@ export function runnable(config: ClusterConfig): ClusterConfig {
   });
   return {
     ...config,
+    // With a placement strategy, ties can depend on node ids, which hb does not have.
     options: { ...DEFAULT_OPTIONS, symmetric: config.options.symmetric },
     // Pacemaker breaks ties by node name, and the export says so.
     nodes: config.nodes.toSorted((one, other) => compareNames(one.name, other.name)),

@@ -13,6 +13,7 @@ import {
   runnable,
   scheduledByHb,
   verify,
+  withoutDaemonDifferences,
 } from "./cib_export.ts";
 import { HAS_CRM_SIMULATE } from "./installed.ts";
 
@@ -57,13 +58,38 @@ withPacemaker("crm_simulate plans for the exported CIB what hb plans", async () 
   }
   let withActions = 0;
   for (const [name, generated] of GENERATED) {
-    const config = runnable(generated);
+    const config = withoutDaemonDifferences(runnable(generated));
     const planned = await plannedByPacemaker(config);
     if (planned === null) continue;
     assertEquals(planned, scheduledByHb(config), name);
+    assertEquals(planned, plannedByHb(config), name);
     if (planned.length > 0) withActions++;
   }
   assert(withActions > GENERATED.length / 3, `only ${withActions} plans have actions`);
+});
+
+withPacemaker("min = 0 does not cancel require_all = false in the exported CIB", async () => {
+  const config = parsed(`${read("minimal.toml")}
+[[resource]]
+name = "a"
+agent = "ocf:heartbeat:Dummy"
+[[resource]]
+name = "b"
+agent = "ocf:heartbeat:Dummy"
+[[group]]
+name = "stopped"
+members = ["a"]
+target_role = "stopped"
+[[clone]]
+name = "first"
+of = "stopped"
+min = 0
+[[order]]
+first = "first"
+then = "b"
+require_all = false
+`);
+  assertEquals(await plannedByPacemaker(config), plannedByHb(config));
 });
 
 Deno.test("hb convert reads the exported CIB back to an equivalent configuration", () => {

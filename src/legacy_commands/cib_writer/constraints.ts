@@ -15,7 +15,7 @@ import { element, type XmlElement } from "../xml.ts";
 import { defined, unless } from "./elements.ts";
 
 export const constraintElements = (config: ClusterConfig): readonly XmlElement[] => [
-  // Both schedulers ignore a location of a cloned resource, and crm_verify rejects it.
+  // crm_verify rejects a location of a cloned resource.
   ...preferencesOf(config).filter(({ resource }) =>
     config.clones.every(({ of }) => of !== resource)
   ).map(({ resource: rsc, node, score }) =>
