@@ -2,7 +2,7 @@
 import type { StatusDocument } from "../status/mod.ts";
 import { nodeState, transientPairs } from "./cib_writer/node_state.ts";
 import { warnOfOmissions } from "./cib_writer/omissions.ts";
-import { resourceElement } from "./cib_resources.ts";
+import { resourceElement } from "./cib_writer/resources.ts";
 import { sectionOf, writeCib } from "./cib_writer/write_cib.ts";
 import { has, lastOf, type Options, readOptions, type Spellings, valueOf } from "./options.ts";
 import { retry } from "./retry.ts";

@@ -9,7 +9,7 @@ import {
   type StatusDocument,
 } from "../status/mod.ts";
 import { banResource, clearResource } from "./ban.ts";
-import { resourceElement } from "./cib_resources.ts";
+import { resourceElement } from "./cib_writer/resources.ts";
 import { resourceInventory } from "./mon/text.ts";
 import { monView } from "./mon/view.ts";
 import { operationLines } from "./operation_lines.ts";

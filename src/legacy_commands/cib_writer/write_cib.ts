@@ -18,7 +18,7 @@ import { constraintElements } from "./constraints.ts";
 import { definedPairs, pairSet, unless } from "./elements.ts";
 import { fencingLevels, stonithElements, stonithLocations } from "./fencing.ts";
 import { nodeState } from "./node_state.ts";
-import { defaultMeta, resourceElements } from "../cib_resources.ts";
+import { defaultMeta, resourceElements } from "./resources.ts";
 import { withUniqueIds } from "./unique_ids.ts";
 import { withIpaddr2 } from "./virtual_ips.ts";
 

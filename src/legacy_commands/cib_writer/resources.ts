@@ -7,7 +7,7 @@ import {
   type ResourceConfig,
   type ResourceMeta,
   wishedMeta,
-} from "../model/mod.ts";
+} from "../../model/mod.ts";
 import {
   agentPairs,
   amounts,
@@ -16,10 +16,10 @@ import {
   operationsOf,
   type Tree,
   treesOf,
-} from "./pacemaker_terms.ts";
-import { element, listUnlessEmpty, type XmlElement } from "./xml.ts";
-import { pairSet, unless } from "./cib_writer/elements.ts";
-import { withIpaddr2 } from "./cib_writer/virtual_ips.ts";
+} from "../pacemaker_terms.ts";
+import { element, listUnlessEmpty, type XmlElement } from "../xml.ts";
+import { pairSet, unless } from "./elements.ts";
+import { withIpaddr2 } from "./virtual_ips.ts";
 
 /** The groups and clones around a resource, the innermost first, and the meta attributes they pass on. */
 interface Context {
