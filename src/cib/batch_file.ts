@@ -5,13 +5,13 @@
  * cluster.toml, whose comments and own keys a CIB cannot hold. The file therefore has both:
  *
  *     <cib>…</cib>
- *     <?hb-batch STAMP
+ *     <!-- hb-batch STAMP
  *     cluster.toml
- *     ?>
+ *     -->
  *     tables that a script has appended
  *
- * The stamp records what hb wrote, so that edits can be found. An XML comment could not hold
- * cluster.toml, because it must not contain `--`.
+ * The stamp records what hb wrote, so that edits can be found. An XML comment must not contain
+ * `--`, so hb writes `-\-`. A processing instruction would fail an assertion in Pacemaker 2.1.5.
  */
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
@@ -51,7 +51,7 @@ export interface XmlBatch<Stamp = BatchStamp | BatchReference> {
 
 const TOML_HEADER = "# hb batch file for pcs -f, based on configuration ";
 const TOML_FILE = new RegExp(`^${TOML_HEADER}(\\w{64})\\r?\\n(.*)$`, "s");
-const XML_FILE = /^(<.*?)<\?hb-batch (\S+)\r?\n(.*?)\?>\r?\n?(.*)$/s;
+const XML_FILE = /^(<.*?)<!-- hb-batch (\S+)\r?\n(.*?)-->\r?\n?(.*)$/s;
 
 /** Ignores the final newline, which printing may add. */
 export const batchDigest = (text: string): string =>
@@ -73,9 +73,9 @@ function decode(encoded: string): XmlBatch["stamp"] | null {
 
 export function formatBatch(xml: readonly string[], batch: Batch | BatchReference): string {
   const written = xml.join("\n");
-  if (!("text" in batch)) return `${written}\n<?hb-batch ${encode(batch)}\n?>`;
+  if (!("text" in batch)) return `${written}\n<!-- hb-batch ${encode(batch)}\n-->`;
   const stamp = encode({ base: batch.base, source: batchDigest(batch.text), written });
-  return `${written}\n<?hb-batch ${stamp}\n${batch.text.replace(/\?(\\*>)/g, "?\\$1")}?>`;
+  return `${written}\n<!-- hb-batch ${stamp}\n${batch.text.replace(/-(?=\\*(?:-|$))/g, "-\\")}-->`;
 }
 
 /** Returns null if the content is not a batch file. */
@@ -86,6 +86,6 @@ export function parseBatch(content: string): Result<Batch | XmlBatch, string> | 
   if (xml === undefined) return null;
   const stamp = decode(encoded);
   return stamp === null
-    ? refuse("the <?hb-batch line is damaged; run pcs cluster cib again")
-    : ok({ stamp, xml, source: source.replace(/\?\\(\\*>)/g, "?$1"), appended });
+    ? refuse("the <!-- hb-batch line is damaged; run pcs cluster cib again")
+    : ok({ stamp, xml, source: source.replace(/-\\(?=\\*(?:-|$))/g, "-"), appended });
 }

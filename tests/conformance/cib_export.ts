@@ -36,7 +36,7 @@ export function idleCib(config: ClusterConfig): string {
   return printXml(element("cib", { ...attributes, "have-quorum": 1 }, sections)).join("\n");
 }
 
-async function pacemaker(tool: string, args: readonly string[], cib: string) {
+export async function pacemaker(tool: string, args: readonly string[], cib: string) {
   const child = new Deno.Command(tool, {
     args: ["--xml-pipe", ...args],
     env: { LC_ALL: "C", TZ: "UTC" },

@@ -1,12 +1,14 @@
 /** The exported CIB of every example and of generated configurations, judged by three oracles. */
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
+import { formatBatch } from "../../src/cib/mod.ts";
 import { parseConfig } from "../../src/config/mod.ts";
 import { type ClusterConfig, printableData } from "../../src/model/mod.ts";
 import { arbitraryConfig } from "../config/arbitrary_config.ts";
 import {
   idleCib,
   meaningOf,
+  pacemaker,
   plannedByHb,
   plannedByPacemaker,
   readBack,
@@ -47,6 +49,13 @@ withPacemaker("crm_verify accepts the exported CIB", async () => {
     const complaints = await verify(idleCib(config));
     assertEquals(complaints.filter((line) => !ABOUT_SETTINGS.test(line)), [], name);
   }
+});
+
+withPacemaker("crm_verify reads a batch file without a message", async () => {
+  const text = `${read("minimal.toml")}# -- --> -`;
+  const file = formatBatch(idleCib(parsed(text)).split("\n"), { base: "", text });
+  const { code, errors } = await pacemaker("crm_verify", ["-V"], file);
+  assertEquals([code, errors], [0, ""]);
 });
 
 withPacemaker("crm_simulate plans for the exported CIB what hb plans", async () => {

@@ -280,7 +280,7 @@ const tomlBatch = (text: string): string =>
   "# hb batch file for pcs -f, based on configuration " +
   `${createHash("sha256").update(text.trimEnd()).digest("hex")}\n${text}`;
 
-const COMMENTED = CONFIG.replace("[cluster]", '[cluster] # a -- b --> ?> ?\\> ü\ndeadtime = "7s"');
+const COMMENTED = CONFIG.replace("[cluster]", '[cluster] # a -- b --> --- -\\- ü\ndeadtime = "7s"');
 
 Deno.test("every kind of batch file keeps comments, hb's own keys and passwords", async () => {
   const sources: readonly ((cluster: Cluster) => unknown)[] = [
