@@ -67,8 +67,11 @@ Deno.test("the unconfirmed ban of an isolated node does not overwrite a confirme
 
 Deno.test("the CIB omits a ban that only this node has stored", async () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
+  const constraints = () => hb(rig, N3, "tool cibadmin -Ql -o constraints");
+  const configured = await constraints();
+  assertMatch(configured, /^\[0\] <constraints>/);
   storeAndIsolate(rig, N3);
-  assertEquals(await hb(rig, N3, "tool cibadmin -Ql -o constraints"), "[0] <constraints/>");
+  assertEquals(await constraints(), configured);
 });
 
 Deno.test("a conditional ban can be repeated, but not overwritten", () => {
