@@ -95,12 +95,12 @@ const LONGEST_GOLDEN = 150;
  */
 const CIRCLES: readonly { readonly files: readonly string[]; readonly because: string }[] = [
   {
-    files: ["action", "node", "resource"].map((name) => `src/scheduler/state/${name}.ts`),
+    files: ["action", "node", "resource"].map((name) => `src/engine/scheduler/state/${name}.ts`),
     because: "one graph of data: a resource has actions, an action its node, a node its resources",
   },
   {
     files: ["assign", "clone", "group", "primitive"]
-      .map((name) => `src/scheduler/assign/${name}.ts`),
+      .map((name) => `src/engine/scheduler/assign/${name}.ts`),
     because: "what a colocation names gets its place first, whatever kind of resource it is",
   },
 ];
@@ -154,7 +154,7 @@ Deno.test("only io, the lab and the demo name Deno", () => {
 });
 
 Deno.test("the daemon does not use Deno.Command, whose children inherit real-time priority", () => {
-  const interactive = ["src/io/process/editor.ts", "src/io/process/root_shell.ts"];
+  const interactive = ["src/host/process/editor.ts", "src/host/process/root_shell.ts"];
   const users = sources.filter(({ path, code }) =>
     moduleOf(path) !== "lab" && code.includes("Deno.Command")
   );
@@ -219,7 +219,7 @@ Deno.test("the daemon says its first word before most of hb is read", () => {
   const heavy = [...now].filter((path) =>
     path.startsWith("src/") && !early.includes(moduleOf(path))
   );
-  assertEquals([heavy, now.has("src/io/daemon/first_word.ts")], [[], true]);
+  assertEquals([heavy, now.has("src/daemon/core/early_heartbeat.ts")], [[], true]);
 });
 
 Deno.test("every source file is reached from main.ts", () => {

@@ -26,23 +26,23 @@ const withMoreIn = (file: string): Patch => {
 
 export const PATCHES: readonly Patch[] = [
   {
-    file: "src/wire/levels.ts",
+    file: "src/engine/wire/levels.ts",
     find: "LEVELS: Levels = { lowest: 1, highest: 3,",
     put: "LEVELS: Levels = { lowest: 1, highest: 4,",
   },
-  withMoreIn("src/wire/addressed_message.ts"),
+  withMoreIn("src/engine/wire/addressed_message.ts"),
   {
-    file: "src/wire/addressed_message.ts",
+    file: "src/engine/wire/addressed_message.ts",
     find: "JSON.stringify({ ...message, ...changed, level, to, at })",
     put: "JSON.stringify({ ...withMore(message), ...changed, level, to, at })",
   },
   {
-    file: "src/wire/message.ts",
+    file: "src/engine/wire/message.ts",
     find: "FENCE, WRITE]",
     put: 'FENCE, WRITE, v.object({ kind: v.literal("song") })]',
   },
   {
-    file: "src/node/outbox.ts",
+    file: "src/engine/node/messaging/outbox.ts",
     find: "return this.send(message, null, now);",
     put: `const sung = this.sungAt !== undefined && since(this.sungAt, now) < 1000;
     if (!sung) this.sungAt = now;
@@ -53,19 +53,19 @@ export const PATCHES: readonly Patch[] = [
     ];`,
   },
   {
-    file: "src/status/describe.ts",
+    file: "src/views/status/events/describe.ts",
     find: "const SENTENCES: Sentences = {",
     put: 'const SENTENCES: Sentences = {\n  ...{ sung: () => info("has sung") },',
   },
-  withMoreIn("src/io/state/saved_state.ts"),
-  { file: "src/io/state/saved_state.ts", find: "const FORMAT = 1;", put: "const FORMAT = 2;" },
+  withMoreIn("src/daemon/state/saved_state.ts"),
+  { file: "src/daemon/state/saved_state.ts", find: "const FORMAT = 1;", put: "const FORMAT = 2;" },
   {
-    file: "src/io/state/saved_state.ts",
+    file: "src/daemon/state/saved_state.ts",
     find: "{ format: FORMAT, ...believable }",
     put: "{ format: FORMAT, readableFrom: 1, ...withMore(believable) }",
   },
   {
-    file: "src/io/state/lease_file.ts",
+    file: "src/daemon/state/lease_file.ts",
     find: "JSON.stringify(left, neverAsWord)",
     put: "JSON.stringify({ ...left, news: { of: 2030 } }, neverAsWord)",
   },

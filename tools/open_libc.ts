@@ -1,9 +1,9 @@
 /**
  * Loaded before the unit tests on Deno 2.4.2, which reports everything that a test leaves open as a
  * leak. hb keeps the C library open until it exits. A short child process can also exit before the
- * zero-delay timer that spaces starts (`src/io/process/child.ts`), so each test waits for that timer.
+ * zero-delay timer that spaces starts (`src/host/process/child.ts`), so each test waits for that timer.
  */
-import { libc } from "../src/io/host/libc.ts";
+import { libc } from "../src/host/system/libc.ts";
 
 libc();
 

@@ -2,7 +2,7 @@
 import { parseArgs } from "@std/cli";
 import { basename } from "node:path";
 import project from "../deno.json" with { type: "json" };
-import { must } from "../src/lab/command.ts";
+import { must } from "../src/cli/demo/lab/command.ts";
 import { giveUp, run } from "./command.ts";
 import { buildDeb } from "./package/deb.ts";
 import { buildRpm } from "./package/rpm.ts";

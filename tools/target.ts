@@ -1,5 +1,5 @@
 /** The architectures that hb can be built for. */
-import { ARCHITECTURE, type Architecture } from "../src/io/host/architecture.ts";
+import { ARCHITECTURE, type Architecture } from "../src/host/system/architecture.ts";
 import { giveUp } from "./command.ts";
 
 export interface Target {

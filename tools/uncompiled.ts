@@ -5,7 +5,7 @@
  * Tests copy the executable, link to it, replace it and look for processes named hb. A launcher script
  * therefore takes its place, and starts a copy of Deno that is named hb.
  */
-import { shellWord } from "../src/model/mod.ts";
+import { shellWord } from "../src/base/mod.ts";
 import { giveUp, run } from "./command.ts";
 import { bundleDirectory, RUNTIME_FLAGS } from "./executable.ts";
 import { ROOT } from "./suite.ts";

@@ -1,6 +1,6 @@
 /** Parses the arguments of one of hb's own commands. */
 import { parseArgs } from "@std/cli";
-import { nearest, ok, refuse, type Result } from "../model/mod.ts";
+import { nearest, ok, refuse, type Result } from "../base/mod.ts";
 import type { Command, Given, Option } from "./command.ts";
 
 /** All commands have it. */

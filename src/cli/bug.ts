@@ -1,5 +1,5 @@
 /** What is said of a bug in hb itself, wherever it came to light: one place for all commands. */
-import { describeBug } from "../model/mod.ts";
+import { describeBug } from "../base/mod.ts";
 import { BUILD } from "./build_info.ts";
 import { ExitCode } from "./exit_code.ts";
 import type { World } from "./world.ts";

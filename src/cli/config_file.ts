@@ -1,8 +1,9 @@
 /** The configuration that a file has, or that is in force, or why it cannot be used. */
 import { formatProblem, parseConfig } from "../config/mod.ts";
-import { type ClusterConfig, type Lines, ok, refuse, type Result } from "../model/mod.ts";
+import { type Lines, ok, refuse, type Result } from "../base/mod.ts";
+import type { ClusterConfig } from "../model/mod.ts";
 import type { Given } from "./command.ts";
-import { askConfig, type Failure } from "./daemon.ts";
+import { askConfig, type Failure } from "./daemon_client.ts";
 import { ExitCode } from "./exit_code.ts";
 import type { World } from "./world.ts";
 
@@ -10,7 +11,7 @@ import type { World } from "./world.ts";
 export async function readConfigText(file: string, world: World): Promise<Result<string, string>> {
   const content = await world.readFile(file);
   if (!content.ok || !content.value.startsWith("<")) return content;
-  const batch = (await import("../cib/mod.ts")).parseBatch(content.value);
+  const batch = (await import("../interop/cib/mod.ts")).parseBatch(content.value);
   if (batch === null) return content;
   if (!batch.ok) return batch;
   if ("text" in batch.value) return ok(batch.value.text);
@@ -18,7 +19,10 @@ export async function readConfigText(file: string, world: World): Promise<Result
   if (!("base" in stamp)) {
     return refuse("it is a redacted CIB; create it with: pcs cluster cib FILE");
   }
-  const applied = (await import("../convert/mod.ts")).applyBatchEdits({ ...batch.value, stamp });
+  const applied = (await import("../interop/convert/mod.ts")).applyBatchEdits({
+    ...batch.value,
+    stamp,
+  });
   if (!applied.ok) return applied;
   for (const note of applied.value.notes) world.complain(`Note: ${note}`);
   return ok(applied.value.text);

@@ -1,6 +1,7 @@
 /** How commands write times, places and data. */
-import { type Millis, type NodeName, printableJson } from "../model/mod.ts";
-import type { UnitView } from "../node/mod.ts";
+import { printableJson } from "../base/mod.ts";
+import type { Millis, NodeName } from "../model/mod.ts";
+import type { UnitView } from "../engine/node/mod.ts";
 
 /** Data as JSON for people and scripts, line by line. */
 export const jsonLines = (data: unknown): readonly string[] => printableJson(data, 2).split("\n");

@@ -14,12 +14,12 @@
  * Commands load on demand. Loading all of hb would take longer than most commands run, and would
  * delay the daemon's first heartbeat.
  */
-import { nearest, ok } from "../model/mod.ts";
+import { nearest, ok } from "../base/mod.ts";
 import { parseArguments } from "./arguments.ts";
 import { tellBug } from "./bug.ts";
 import type { Command, Given } from "./command.ts";
 import { ExitCode, misused } from "./exit_code.ts";
-import { helpOn, helpOnAll } from "./help.ts";
+import { helpOn, helpOnAll } from "./help/help.ts";
 import { realWorld } from "./real_world.ts";
 import { type Outside, withPrintableWords, type World } from "./world.ts";
 
@@ -42,7 +42,7 @@ const help: Command = {
         ? await explain(name, world)
         : misused("help", `too many arguments: ${JSON.stringify(key)}`, world);
     }
-    const { helpOnKey, helpOnKeys } = await import("./config_help.ts");
+    const { helpOnKey, helpOnKeys } = await import("./help/config_help.ts");
     if (key === undefined) {
       const status = await explain(name, world);
       world.print(helpOnKeys());
@@ -59,62 +59,62 @@ const help: Command = {
 const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   setup: async () => (await import("./setup/setup.ts")).setup,
   run: async () => (await import("./run.ts")).run,
-  status: async () => (await import("./status.ts")).status,
-  history: async () => (await import("./history.ts")).history,
-  why: async () => (await import("./why.ts")).why,
-  standby: async () => (await import("./standby.ts")).standby,
-  online: async () => (await import("./standby.ts")).online,
-  start: async () => (await import("./start_stop.ts")).start,
-  stop: async () => (await import("./start_stop.ts")).stop,
-  restart: async () => (await import("./start_stop.ts")).restart,
-  reload: async () => (await import("./reload.ts")).reload,
-  move: async () => (await import("./move.ts")).move,
-  ban: async () => (await import("./ban.ts")).ban,
-  clear: async () => (await import("./ban.ts")).clear,
-  apply: async () => (await import("./apply.ts")).apply,
-  set: async () => (await import("./apply.ts")).set,
+  status: async () => (await import("./inspect/status.ts")).status,
+  history: async () => (await import("./inspect/history.ts")).history,
+  why: async () => (await import("./inspect/why.ts")).why,
+  standby: async () => (await import("./control/standby.ts")).standby,
+  online: async () => (await import("./control/standby.ts")).online,
+  start: async () => (await import("./control/start_stop.ts")).start,
+  stop: async () => (await import("./control/start_stop.ts")).stop,
+  restart: async () => (await import("./control/start_stop.ts")).restart,
+  reload: async () => (await import("./control/reload.ts")).reload,
+  move: async () => (await import("./control/move.ts")).move,
+  ban: async () => (await import("./control/ban.ts")).ban,
+  clear: async () => (await import("./control/ban.ts")).clear,
+  apply: async () => (await import("./config/apply.ts")).apply,
+  set: async () => (await import("./config/apply.ts")).set,
   "node add": async () => (await import("./setup/node_add.ts")).nodeAdd,
   "node remove": async () => (await import("./setup/node_remove.ts")).nodeRemove,
-  "node list": async () => (await import("./list.ts")).nodeList,
-  "resource add": async () => (await import("./edit_resources.ts")).resourceAdd,
-  "resource remove": async () => (await import("./edit_resources.ts")).resourceRemove,
-  "resource list": async () => (await import("./list.ts")).resourceList,
-  "group add": async () => (await import("./edit_resources.ts")).groupAdd,
-  "group remove": async () => (await import("./edit_resources.ts")).groupRemove,
-  "clone add": async () => (await import("./edit_resources.ts")).cloneAdd,
-  "clone remove": async () => (await import("./edit_resources.ts")).cloneRemove,
-  "constraint add": async () => (await import("./constraint.ts")).constraintAdd,
-  "constraint remove": async () => (await import("./constraint.ts")).constraintRemove,
-  "constraint list": async () => (await import("./constraint.ts")).constraintList,
-  takeover: async () => (await import("./takeover.ts")).takeover,
-  drill: async () => (await import("./drill.ts")).drill,
-  cleanup: async () => (await import("./cleanup.ts")).cleanup,
-  acknowledge: async () => (await import("./acknowledge.ts")).acknowledge,
-  failcount: async () => (await import("./failcount.ts")).failcount,
-  unmanage: async () => (await import("./manage.ts")).unmanage,
-  manage: async () => (await import("./manage.ts")).manage,
-  maintenance: async () => (await import("./manage.ts")).maintenance,
-  fence: async () => (await import("./fence.ts")).fence,
-  "fence add": async () => (await import("./edit_fence_devices.ts")).fenceAdd,
-  "fence remove": async () => (await import("./edit_fence_devices.ts")).fenceRemove,
-  attribute: async () => (await import("./attribute.ts")).attribute,
-  check: async () => (await import("./check.ts")).check,
-  report: async () => (await import("./report.ts")).report,
-  config: async () => (await import("./config.ts")).config,
-  "config edit": async () => (await import("./config_edit.ts")).configEdit,
-  "config history": async () => (await import("./config_history.ts")).configHistory,
-  "config diff": async () => (await import("./config_history.ts")).configDiff,
-  "config rollback": async () => (await import("./config_history.ts")).configRollback,
-  simulate: async () => (await import("./simulate.ts")).simulate,
-  explain: async () => (await import("./explain.ts")).explain,
-  convert: async () => (await import("./convert.ts")).convertFiles,
+  "node list": async () => (await import("./inspect/list.ts")).nodeList,
+  "resource add": async () => (await import("./config/edit_resources.ts")).resourceAdd,
+  "resource remove": async () => (await import("./config/edit_resources.ts")).resourceRemove,
+  "resource list": async () => (await import("./inspect/list.ts")).resourceList,
+  "group add": async () => (await import("./config/edit_resources.ts")).groupAdd,
+  "group remove": async () => (await import("./config/edit_resources.ts")).groupRemove,
+  "clone add": async () => (await import("./config/edit_resources.ts")).cloneAdd,
+  "clone remove": async () => (await import("./config/edit_resources.ts")).cloneRemove,
+  "constraint add": async () => (await import("./config/constraint.ts")).constraintAdd,
+  "constraint remove": async () => (await import("./config/constraint.ts")).constraintRemove,
+  "constraint list": async () => (await import("./config/constraint.ts")).constraintList,
+  takeover: async () => (await import("./control/takeover.ts")).takeover,
+  drill: async () => (await import("./control/drill.ts")).drill,
+  cleanup: async () => (await import("./control/cleanup.ts")).cleanup,
+  acknowledge: async () => (await import("./control/acknowledge.ts")).acknowledge,
+  failcount: async () => (await import("./inspect/failcount.ts")).failcount,
+  unmanage: async () => (await import("./control/manage.ts")).unmanage,
+  manage: async () => (await import("./control/manage.ts")).manage,
+  maintenance: async () => (await import("./control/manage.ts")).maintenance,
+  fence: async () => (await import("./control/fence.ts")).fence,
+  "fence add": async () => (await import("./config/edit_fence_devices.ts")).fenceAdd,
+  "fence remove": async () => (await import("./config/edit_fence_devices.ts")).fenceRemove,
+  attribute: async () => (await import("./control/attribute.ts")).attribute,
+  check: async () => (await import("./check/check.ts")).check,
+  report: async () => (await import("./report/report.ts")).report,
+  config: async () => (await import("./config/config.ts")).config,
+  "config edit": async () => (await import("./config/config_edit.ts")).configEdit,
+  "config history": async () => (await import("./config/config_history.ts")).configHistory,
+  "config diff": async () => (await import("./config/config_history.ts")).configDiff,
+  "config rollback": async () => (await import("./config/config_history.ts")).configRollback,
+  simulate: async () => (await import("./inspect/simulate.ts")).simulate,
+  explain: async () => (await import("./inspect/explain.ts")).explain,
+  convert: async () => (await import("./config/convert.ts")).convertFiles,
   "key rotate": async () => (await import("./setup/key_rotate.ts")).keyRotate,
-  keygen: async () => (await import("./keygen.ts")).keygen,
-  agent: async () => (await import("./agent.ts")).agent,
+  keygen: async () => (await import("./config/keygen.ts")).keygen,
+  agent: async () => (await import("./check/agent.ts")).agent,
   tool: async () => (await import("./tool.ts")).tool,
-  install: async () => (await import("./install.ts")).install,
-  completion: async () => (await import("./completion.ts")).completion,
-  demo: async () => (await import("./demo.ts")).demo,
+  install: async () => (await import("./install/install.ts")).install,
+  completion: async () => (await import("./help/completion.ts")).completion,
+  demo: async () => (await import("./demo/demo.ts")).demo,
   version: async () => (await import("./version.ts")).version,
   help: () => Promise.resolve(help),
 };
@@ -149,7 +149,7 @@ async function withCalledName(
   { calledAs }: World,
 ): Promise<readonly string[]> {
   if (/^(hb|deno)\b/.test(calledAs)) return args;
-  const { TOOL_NAMES } = await import("../legacy_commands/mod.ts");
+  const { TOOL_NAMES } = await import("../interop/tools/mod.ts");
   return TOOL_NAMES.includes(calledAs) ? ["tool", calledAs, ...args] : args;
 }
 
@@ -203,7 +203,7 @@ function spellOutName(args: readonly string[]): readonly string[] {
 }
 
 const overview = async (): Promise<readonly string[]> =>
-  helpOnAll(await allCommands(), (await import("../legacy_commands/mod.ts")).TOOL_NAMES);
+  helpOnAll(await allCommands(), (await import("../interop/tools/mod.ts")).TOOL_NAMES);
 
 async function explain(name: string | undefined, world: World): Promise<number> {
   if (name === undefined) {

@@ -1,9 +1,9 @@
 /** Resolves the agent names in pcs commands, and queries the agents' meta-data. */
-import { METADATA_TIMEOUT, metadataFrom } from "../agent/mod.ts";
-import type { PcsAgent, PcsAgents } from "../convert/mod.ts";
-import { COMMAND_PATH } from "../io/mod.ts";
+import { METADATA_TIMEOUT, metadataFrom } from "../engine/executor/mod.ts";
+import type { PcsAgent, PcsAgents } from "../interop/convert/mod.ts";
+import { COMMAND_PATH } from "../daemon/mod.ts";
 import { nodeName, parseAgentRef } from "../model/mod.ts";
-import { installedAgents, trialResource } from "./agent.ts";
+import { installedAgents, trialResource } from "./check/agent.ts";
 import type { World } from "./world.ts";
 
 const UNIT_LISTING_BYTES = 1024 * 1024;

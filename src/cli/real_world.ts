@@ -30,8 +30,9 @@ import {
   whyUnread,
   writeDurably,
   writeTogether,
-} from "../io/mod.ts";
-import { nodeName, ok, refuse } from "../model/mod.ts";
+} from "../daemon/mod.ts";
+import { ok, refuse } from "../base/mod.ts";
+import { nodeName } from "../model/mod.ts";
 import { ExitCode } from "./exit_code.ts";
 import type { Outside } from "./world.ts";
 

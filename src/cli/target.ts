@@ -1,7 +1,13 @@
 /** What an operator names: a resource, group or clone, or what is cloned, as a node sees it. */
 import { isHeld, type NodeName, type UnitName } from "../model/mod.ts";
-import type { ResourceView, UnitView } from "../node/mod.ts";
-import { namesUp, reportsOf, type StatusDocument, upkeepOf, whyNotStopped } from "../status/mod.ts";
+import type { ResourceView, UnitView } from "../engine/node/mod.ts";
+import {
+  namesUp,
+  reportsOf,
+  type StatusDocument,
+  upkeepOf,
+  whyNotStopped,
+} from "../views/status/mod.ts";
 
 export interface Target {
   readonly name: string;

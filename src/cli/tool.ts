@@ -8,12 +8,13 @@ import {
   runTool,
   TOOL_NAMES,
   type ToolWorld,
-} from "../legacy_commands/mod.ts";
-import { nodeName, ok, refuse, type Result } from "../model/mod.ts";
+} from "../interop/tools/mod.ts";
+import { ok, refuse, type Result } from "../base/mod.ts";
+import { nodeName } from "../model/mod.ts";
 import type { Command, Commands, Given } from "./command.ts";
-import { ask, askConfig, askStatus, type Failure } from "./daemon.ts";
+import { ask, askConfig, askStatus, type Failure } from "./daemon_client.ts";
 import { ExitCode, misused } from "./exit_code.ts";
-import { inLines } from "./help.ts";
+import { inLines } from "./help/help.ts";
 import type { World } from "./world.ts";
 
 export const tool: Command = {
@@ -86,7 +87,7 @@ async function runInstead(
   const commands = "hb" in outcome ? outcome.hb : outcome.afterwards ?? [];
   const steps = commands.map((words) => () => run(words, world));
   if ("edit" in outcome) {
-    const { changeConfig } = await import("./change_config.ts");
+    const { changeConfig } = await import("./config/change_config.ts");
     const forceChecks = given.operands.some((word) => word === "--force" || word === "-F");
     steps.unshift(() => changeConfig({ ...outcome, forceChecks }, given, world));
   }
@@ -123,7 +124,7 @@ const toolWorld = (given: Given, world: World, commands: Commands): ToolWorld =>
   watched: world.colour,
   clock: world,
   describeAgents: async (config) => {
-    const { askAgents } = await import("./ask_agents.ts");
+    const { askAgents } = await import("./check/agent_metadata.ts");
     return askAgents(config, nodeName(world.hostname()), world.hostFacts(config.keysFile), world);
   },
   host: {
@@ -137,7 +138,7 @@ const toolWorld = (given: Given, world: World, commands: Commands): ToolWorld =>
         : (await import("./setup/pcs_nodes.ts")).controlNodes(request, given, world),
     run: (request) => runInstead(request, given, world, commands),
     awaitIdle: async (timeout, started) =>
-      (await import("./await_idle.ts")).awaitIdle(timeout, started, given, world),
+      (await import("./control/await_idle.ts")).awaitIdle(timeout, started, given, world),
   },
 });
 

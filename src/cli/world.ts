@@ -1,7 +1,13 @@
 /** All that a command touches outside itself, so that tests can put something else in its place. */
-import type { AgentHost, AgentMetadata, Inquiry, Operation, Outcome } from "../agent/mod.ts";
+import type {
+  AgentHost,
+  AgentMetadata,
+  Inquiry,
+  Operation,
+  Outcome,
+} from "../engine/executor/mod.ts";
 import type { HostFacts } from "../config/mod.ts";
-import type { FenceOperation, FenceOutcome } from "../fencing/mod.ts";
+import type { FenceOperation, FenceOutcome } from "../engine/fencing/mod.ts";
 import type {
   Answer,
   DaemonOptions,
@@ -12,18 +18,15 @@ import type {
   NoAnswer,
   RootShell,
   ToolEnd,
-} from "../io/mod.ts";
+} from "../daemon/mod.ts";
 import {
-  type FenceDeviceConfig,
   type Lines,
-  type Millis,
-  type NodeName,
   printable,
   printableInColour,
   printableLines,
-  type ResourceConfig,
   type Result,
-} from "../model/mod.ts";
+} from "../base/mod.ts";
+import type { FenceDeviceConfig, Millis, NodeName, ResourceConfig } from "../model/mod.ts";
 
 /** What a command says is made printable on its way out: see `withPrintableWords`. */
 export interface World extends Outside {

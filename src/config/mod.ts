@@ -9,7 +9,7 @@
  * - `rule/`: the expression language of `rule` in a [[location]].
  * - `schema/`: the range, default, parser and printer of every key.
  * - `build/`: values derived from other keys, such as templates, timers and implied constraints.
- * - `promises/`: the split-brain guarantees of a configuration, for each kind of fault.
+ * - `guarantees/`: the split-brain guarantees of a configuration, for each kind of fault.
  * - `check/`: conflicts between keys, and the risks of a valid file.
  * - `host/`: checks a configuration against the local host.
  * - `secrets/`: redacts the values that the schema marks as sensitive.
@@ -74,7 +74,7 @@ export {
   FAULTS,
   holdersIn,
   promisesOf,
-} from "./promises/promises.ts";
+} from "./guarantees/guarantees.ts";
 export { redactAgent, redactConfig } from "./secrets/redact_config.ts";
 export { redactForReport, secretsForReport } from "./secrets/redact_report.ts";
 export { redactText } from "./secrets/redact_text.ts";

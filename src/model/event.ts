@@ -1,5 +1,5 @@
 /** Events that an administrator may want to know. `status` makes words of them, `io` adds the time. */
-import type { UnreachableService } from "./external_check.ts";
+import type { UnreachableService } from "./state/external_check.ts";
 import type { FenceAction, FenceAttempt } from "./fencing.ts";
 import type {
   FenceDeviceName,
@@ -9,11 +9,11 @@ import type {
   ResourceId,
   UnitName,
 } from "./names.ts";
-import type { OneOf } from "./one_of.ts";
-import type { Release } from "./release.ts";
-import type { AgentAction } from "./report.ts";
+import type { OneOf } from "../base/mod.ts";
+import type { Release } from "./version.ts";
+import type { AgentAction } from "./state/report.ts";
 import type { Millis } from "./time.ts";
-import type { Stray } from "./stray.ts";
+import type { Stray } from "./state/stray.ts";
 
 export type Event = OneOf<Events>;
 

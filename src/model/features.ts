@@ -1,5 +1,5 @@
 /** Features that work only if the other nodes support them. See docs/protocol-versions.md. */
-import type { Release } from "./release.ts";
+import type { Release } from "./version.ts";
 
 /** The feature set of this hb. A node that reports none has feature set 0. */
 export const FEATURE_SET = 2;

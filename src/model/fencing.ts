@@ -1,6 +1,6 @@
 /** Making sure that a node runs nothing any more: devices, and what has been done with them. */
 import * as v from "valibot";
-import { instructionId } from "./epoch.ts";
+import { instructionId } from "./state/epoch.ts";
 import type { FenceDeviceName, NodeName } from "./names.ts";
 import {
   GENERATION,

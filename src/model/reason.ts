@@ -2,12 +2,12 @@
  * Reasons as data: why a node is fenced, a unit is blocked, an action is in a plan, a node is apart. Decisions
  * read the kind and its fields. Only `reasonText` makes words of them.
  */
-import type { ResourceBan } from "./ban.ts";
-import type { NoQuorumPolicy } from "./cluster.ts";
+import type { ResourceBan } from "./state/ban.ts";
+import type { NoQuorumPolicy } from "./config/cluster.ts";
 import type { NodeName, ResourceId, UnitName } from "./names.ts";
 import type { Millis, WallTime } from "./time.ts";
-import type { OneOf } from "./one_of.ts";
-import type { NodeState } from "./node_state.ts";
+import type { OneOf } from "../base/mod.ts";
+import type { NodeState } from "./state/node_state.ts";
 
 export type Reason =
   | UncleanReason

@@ -1,5 +1,5 @@
 /** The words for every reason: a clause that can stand after "because" or a colon. */
-import { clearCommand, describeBan } from "./ban.ts";
+import { clearCommand, describeBan } from "./state/ban.ts";
 import type { Reason } from "./reason.ts";
 import { formatMillis, formatUtcTime, type WallTime } from "./time.ts";
 

@@ -3,8 +3,14 @@
  * is inferred from it (`Read`). The schema checks the thing where it comes in.
  */
 import * as v from "valibot";
-import { clip, LONGEST_NAME, LONGEST_REASON, LONGEST_TEXT, MOST_GENERATION } from "./bounds.ts";
-import { isWordOfObjects } from "./own.ts";
+import {
+  clip,
+  LONGEST_NAME,
+  LONGEST_REASON,
+  LONGEST_TEXT,
+  MOST_GENERATION,
+} from "./config/bounds.ts";
+import { isWordOfObjects } from "../base/mod.ts";
 
 /** The type of what a schema has read. */
 export type Read<Schema extends v.GenericSchema> = ReadOnly<v.InferOutput<Schema>>;

@@ -3,8 +3,8 @@
  * cluster with a native node. It needs the Debian packages qemu-user and libgcc-s1-arm64-cross.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { must, run } from "../../src/lab/command.ts";
-import { clusterFile, labNow, until } from "../../src/lab/mod.ts";
+import { must, run } from "../../src/cli/demo/lab/command.ts";
+import { clusterFile, labNow, until } from "../../src/cli/demo/lab/mod.ts";
 import { bundleDirectory, RUNTIME_FLAGS } from "../../tools/executable.ts";
 import { ROOT } from "../../tools/suite.ts";
 import { ADDRESS, allSee, scenario, UNIT } from "../e2e/scenario.ts";

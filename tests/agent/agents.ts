@@ -6,7 +6,7 @@ import {
   type ResourceConfig,
   resourceId,
 } from "../../src/model/mod.ts";
-import type { AgentHost, Operation } from "../../src/agent/mod.ts";
+import type { AgentHost, Operation } from "../../src/engine/executor/mod.ts";
 
 export const HOST: AgentHost = {
   cluster: "web",

@@ -1,7 +1,12 @@
 /** What changes while it runs: definitions that can be reloaded, and the place, by live migration. */
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
-import { instancesOf, isReloadable, parseMetadata, traitsOf } from "../../src/agent/mod.ts";
+import {
+  instancesOf,
+  isReloadable,
+  parseMetadata,
+  traitsOf,
+} from "../../src/engine/executor/mod.ts";
 import { nodeName, resourceId, unitName } from "../../src/model/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { resource } from "./agents.ts";

@@ -10,7 +10,7 @@ import {
   type ResourceId,
   resourceId,
 } from "../../src/model/mod.ts";
-import { stopSequence } from "../../src/agent/stop_order.ts";
+import { stopSequence } from "../../src/engine/executor/stop_order.ts";
 import {
   type CloneTraits,
   Executor,
@@ -18,7 +18,7 @@ import {
   type Operation,
   type Outcome,
   type SavedResources,
-} from "../../src/agent/mod.ts";
+} from "../../src/engine/executor/mod.ts";
 import { resource } from "./agents.ts";
 
 export const exited = (status: number, output = ""): Outcome => ({

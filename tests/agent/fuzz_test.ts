@@ -2,7 +2,7 @@
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { parseMetadata, traitsOf } from "../../src/agent/mod.ts";
+import { parseMetadata, traitsOf } from "../../src/engine/executor/mod.ts";
 import { mutated, ODD, runs } from "../fuzz.ts";
 
 const XML = `<?xml version="1.0"?>

@@ -1,7 +1,7 @@
 /** Health checks in the executor. */
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import type { Outcome } from "../../src/agent/mod.ts";
+import type { Outcome } from "../../src/engine/executor/mod.ts";
 import { type CheckResult, type HealthCheck, INFINITY } from "../../src/model/mod.ts";
 import { dummy, ExecutorRig, NOT_RUNNING, OK } from "./executor_rig.ts";
 

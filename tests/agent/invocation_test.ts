@@ -1,5 +1,5 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { inquiryOf, invocationOf } from "../../src/agent/mod.ts";
+import { inquiryOf, invocationOf } from "../../src/engine/executor/mod.ts";
 import { HOST, operation, resource } from "./agents.ts";
 
 const run = (...args: Parameters<typeof operation>) => {

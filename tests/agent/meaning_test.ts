@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
 import type { AgentAction } from "../../src/model/mod.ts";
-import { meaningOf } from "../../src/agent/mod.ts";
+import { meaningOf } from "../../src/engine/executor/mod.ts";
 import { resource } from "./agents.ts";
 
 /** `verdict severity text: reason` of an agent that exited. */

@@ -5,7 +5,7 @@ import {
   timeoutOf,
   traitsOf,
   traitsOfScript,
-} from "../../src/agent/mod.ts";
+} from "../../src/engine/executor/mod.ts";
 import { resource } from "./agents.ts";
 
 /** As resource-agents 4.12 prints them, shortened. */

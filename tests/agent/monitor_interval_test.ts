@@ -1,7 +1,7 @@
 /** Recurring monitors keep their interval. */
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
-import { instancesOf } from "../../src/agent/mod.ts";
+import { instancesOf } from "../../src/engine/executor/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { ExecutorRig, OK } from "./executor_rig.ts";
 

@@ -1,6 +1,6 @@
 /** Resources that are not watched for a while. */
 import "../pure.ts";
-import { stopSequence } from "../../src/agent/stop_order.ts";
+import { stopSequence } from "../../src/engine/executor/stop_order.ts";
 import { assertEquals } from "@std/assert";
 import type { ResourceId } from "../../src/model/mod.ts";
 import { dummy, ERROR, ExecutorRig, NOT_RUNNING, OK } from "./executor_rig.ts";

@@ -1,7 +1,7 @@
 /** Promotable clones on one node: roles, monitors by role, failures by operation. */
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
-import type { CloneTraits } from "../../src/agent/mod.ts";
+import type { CloneTraits } from "../../src/engine/executor/mod.ts";
 import { INFINITY, type MonitorConfig, type ResourceConfig } from "../../src/model/mod.ts";
 import { dummy, ERROR, ExecutorRig, exited, NOT_RUNNING, OK } from "./executor_rig.ts";
 

@@ -1,7 +1,7 @@
 /** The order in which a node stops its resources without a DC. */
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { executorRules, stopOrder } from "../../src/agent/mod.ts";
+import { executorRules, stopOrder } from "../../src/engine/executor/mod.ts";
 import { instant, nodeName } from "../../src/model/mod.ts";
 import { clusterConfig, type Shape } from "../cluster_config.ts";
 import { ExecutorRig, exited, OK } from "./executor_rig.ts";

@@ -1,6 +1,6 @@
 /** The default timeouts of a systemd resource follow from the unit's own. */
 import { assert, assertEquals } from "@std/assert";
-import { metadataFrom, traitsOf } from "../../src/agent/mod.ts";
+import { metadataFrom, traitsOf } from "../../src/engine/executor/mod.ts";
 import { exited } from "./executor_rig.ts";
 
 Deno.test("hb waits longer than systemd does", () => {

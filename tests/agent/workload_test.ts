@@ -1,8 +1,8 @@
 /** How many agents run at a time, and which go first. */
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
-import { type Operation, trial } from "../../src/agent/mod.ts";
-import { Workload } from "../../src/agent/workload.ts";
+import { type Operation, trial } from "../../src/engine/executor/mod.ts";
+import { Workload } from "../../src/engine/executor/workload.ts";
 import { type AgentAction, instant, NEVER } from "../../src/model/mod.ts";
 import { resource } from "./agents.ts";
 

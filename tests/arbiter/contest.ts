@@ -2,14 +2,18 @@
  * Nodes that want the arbiter's vote, each on a clock of its own that drifts, with a store and a way
  * to it on which everything may be late or lost; what must never be is checked after every event.
  */
-import { type ArbiterAnswer, ArbiterLease, type ArbiterRequest } from "../../src/arbiter/mod.ts";
+import {
+  type ArbiterAnswer,
+  ArbiterLease,
+  type ArbiterRequest,
+} from "../../src/engine/arbiter/mod.ts";
+import { Random } from "../../src/base/mod.ts";
 import {
   type ArbiterConfig,
   type Instant,
   instant,
   type Millis,
   nodeName,
-  Random,
 } from "../../src/model/mod.ts";
 import { SimulatedStore, type StoreFault } from "./simulated_store.ts";
 

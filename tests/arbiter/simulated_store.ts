@@ -1,5 +1,5 @@
 /** A linearizable store as etcd is one, on a clock of its own, and with etcd's known faults. */
-import type { ArbiterAnswer, ArbiterRecord, ArbiterRequest } from "../../src/arbiter/mod.ts";
+import type { ArbiterAnswer, ArbiterRecord, ArbiterRequest } from "../../src/engine/arbiter/mod.ts";
 import type { Millis } from "../../src/model/mod.ts";
 
 /** What a store must never do, to see that it would be noticed. */

@@ -2,7 +2,7 @@
  * `deno task bench baseline EXECUTABLE [ROUNDS]`: the client's downtime with the README's two-node
  * nginx set-up on booted hosts. The executables alternate, so that load affects both equally.
  */
-import type { HbCommand } from "../../src/lab/mod.ts";
+import type { HbCommand } from "../../src/cli/demo/lab/mod.ts";
 import { giveUp } from "../../tools/command.ts";
 import { ADDRESS, UNIT } from "../e2e/scenario.ts";
 import { bothSee, setUp } from "../hosts/stage.ts";

@@ -2,8 +2,8 @@
  * How late a loop is at the worst while it begins many agents at once. To be run as a process of its
  * own, on V8's flags of dist/hb: prints that in milliseconds, and how long it took in all.
  */
-import { runProgram } from "../../src/io/process/program.ts";
-import { becomeRealtime } from "../../src/io/host/realtime.ts";
+import { runProgram } from "../../src/host/process/program.ts";
+import { becomeRealtime } from "../../src/host/system/realtime.ts";
 
 const AGENTS = 200;
 const BEAT = 5;

@@ -9,7 +9,7 @@ import type {
   ResourceFact,
   ScheduleInput,
   SchedulerInput,
-} from "../../src/scheduler/mod.ts";
+} from "../../src/engine/scheduler/mod.ts";
 import { aCluster, aFact, aNode, aPrimitive, OPTIONS } from "../scheduler/small_cluster.ts";
 import { readStory } from "../scheduler/story.ts";
 

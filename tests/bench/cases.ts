@@ -11,7 +11,7 @@ import {
   pause,
   type Probe,
   until,
-} from "../../src/lab/mod.ts";
+} from "../../src/cli/demo/lab/mod.ts";
 
 const ADDRESS = "10.77.0.200";
 const UNIT = "web";

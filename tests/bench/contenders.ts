@@ -2,7 +2,7 @@
  * hb and what else does its work, each on the same two nodes with the same service and address. The times
  * are the shortest that each one's manual, or its users, call sound; what differs is in the names.
  */
-import { clusterFile, type Lab, type LabNode } from "../../src/lab/mod.ts";
+import { clusterFile, type Lab, type LabNode } from "../../src/cli/demo/lab/mod.ts";
 import { HeartbeatNode, installHeartbeat } from "../e2e/heartbeat_node.ts";
 import { OwnProcesses } from "../e2e/own_processes.ts";
 

@@ -3,7 +3,7 @@
  * repeats show what remains of that time once V8 has optimized the code and the caches hold it.
  */
 import { nodeName, unitName } from "../../src/model/mod.ts";
-import type { Effect } from "../../src/node/mod.ts";
+import type { Effect } from "../../src/engine/node/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { Rig, WEB } from "../node/rig.ts";
 

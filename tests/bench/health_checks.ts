@@ -11,7 +11,7 @@ import {
   pause,
   type Probe,
   until,
-} from "../../src/lab/mod.ts";
+} from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS } from "./contenders.ts";
 import { server } from "./side_by_side.ts";
 import { spread } from "./table.ts";

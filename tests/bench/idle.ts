@@ -6,7 +6,7 @@ import {
   type LabNode,
   labNow,
   pause,
-} from "../../src/lab/mod.ts";
+} from "../../src/cli/demo/lab/mod.ts";
 import type { Row } from "./table.ts";
 
 const MEASURED = 20_000;

@@ -14,7 +14,7 @@
  * `deno task bench memory [MINUTES]` samples the memory of two busy daemons. `memory-uncompiled`
  * does the same with the bundle of dist/hb, on the Deno that runs this task.
  */
-import { type HbCommand, labProblem } from "../../src/lab/mod.ts";
+import { type HbCommand, labProblem } from "../../src/cli/demo/lab/mod.ts";
 import { LAUNCHER, prepareUncompiled } from "../../tools/uncompiled.ts";
 import { againstBaseline } from "./against_baseline.ts";
 import { CHECK_BENCHMARKS, compareChecks } from "./health_checks.ts";

@@ -1,5 +1,5 @@
 /** Samples the daemons' memory during continuous moves, status requests and health checks. */
-import { request } from "../../src/io/mod.ts";
+import { request } from "../../src/daemon/mod.ts";
 import {
   clusterFile,
   type HbCommand,
@@ -7,7 +7,7 @@ import {
   type LabNode,
   labNow,
   pause,
-} from "../../src/lab/mod.ts";
+} from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS } from "./contenders.ts";
 
 const SAMPLES = 10;

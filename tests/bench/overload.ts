@@ -2,7 +2,14 @@
  * `deno task bench overload [MINUTES]`: short deadtimes on a host that is busy with everything else: does a
  * node call the other one dead though it lives, and what does a client notice?
  */
-import { clusterFile, type HbCommand, Lab, labNow, pause, until } from "../../src/lab/mod.ts";
+import {
+  clusterFile,
+  type HbCommand,
+  Lab,
+  labNow,
+  pause,
+  until,
+} from "../../src/cli/demo/lab/mod.ts";
 import { besideHogs, ENDING_WITH_THIS, PROCESSOR } from "./hogs.ts";
 
 const ADDRESS = "10.77.0.200";

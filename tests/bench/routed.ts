@@ -2,7 +2,14 @@
  * `deno task bench routed [ROUNDS]`: the client's downtime with config/routed.toml, beside a cluster
  * with the same timers in one subnet.
  */
-import { clusterFile, type HbCommand, Lab, labNow, pause, until } from "../../src/lab/mod.ts";
+import {
+  clusterFile,
+  type HbCommand,
+  Lab,
+  labNow,
+  pause,
+  until,
+} from "../../src/cli/demo/lab/mod.ts";
 import { buildRoutedNetwork, ROUTED_ADDRESS, ROUTED_LAB } from "../lab/routed_network.ts";
 import { spread } from "./table.ts";
 

@@ -1,6 +1,6 @@
 /** What a run of the scheduler costs, by size and state of the cluster: alone, and as a process. */
-import type { HbCommand } from "../../src/lab/mod.ts";
-import { runScheduler, scheduleInStages } from "../../src/scheduler/mod.ts";
+import type { HbCommand } from "../../src/cli/demo/lab/mod.ts";
+import { runScheduler, scheduleInStages } from "../../src/engine/scheduler/mod.ts";
 import { bigCib } from "./big_cib.ts";
 import { bigCluster, runningCluster, type State } from "./big_cluster.ts";
 import { type Row, spread } from "./table.ts";

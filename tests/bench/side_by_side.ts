@@ -11,7 +11,7 @@ import {
   pause,
   type Probe,
   until,
-} from "../../src/lab/mod.ts";
+} from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, type Contender, CONTENDERS } from "./contenders.ts";
 import { spread } from "./table.ts";
 

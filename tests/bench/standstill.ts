@@ -2,7 +2,7 @@
  * For how long this machine itself stood still at the worst, as a virtual one does when its host is busy.
  * To be run as a process of its own: it prints that in milliseconds when SIGTERM ends it.
  */
-import { becomeRealtime } from "../../src/io/host/realtime.ts";
+import { becomeRealtime } from "../../src/host/system/realtime.ts";
 
 const BEAT = 5;
 

@@ -4,7 +4,7 @@
  * booted hosts, and they take turns, so that load affects all equally.
  */
 import { assert } from "@std/assert";
-import { findProgram, type HbCommand, labNow, pause, until } from "../../src/lab/mod.ts";
+import { findProgram, type HbCommand, labNow, pause, until } from "../../src/cli/demo/lab/mod.ts";
 import { giveUp } from "../../tools/command.ts";
 import { codeBlocks } from "../docs/markdown.ts";
 import { installCluster } from "../hosts/install_cluster.ts";

@@ -1,5 +1,11 @@
 /** Moves many virtual IPs with hb and with keepalived. See docs/benchmarks.md. */
-import { clusterFile, type HbCommand, Lab, type LabNode, pause } from "../../src/lab/mod.ts";
+import {
+  clusterFile,
+  type HbCommand,
+  Lab,
+  type LabNode,
+  pause,
+} from "../../src/cli/demo/lab/mod.ts";
 
 const DEADLINE = 30_000;
 /** Longer than hb's repeats of gratuitous ARP. */

@@ -1,5 +1,5 @@
 /** Judges the kernel's state against the guarantees, and `hb status` against the kernel's state. */
-import type { Snapshot } from "../../src/node/mod.ts";
+import type { Snapshot } from "../../src/engine/node/mod.ts";
 import type { Exclusion } from "./guarantees.ts";
 import { duplicated, type Placement } from "./kernel.ts";
 import { RESOURCES } from "./plan.ts";

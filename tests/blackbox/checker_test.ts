@@ -1,6 +1,6 @@
 /** The checker reports each kind of violation, and tolerates only what the guarantees permit. */
 import { assertEquals, assertMatch } from "@std/assert";
-import type { Snapshot } from "../../src/node/mod.ts";
+import type { Snapshot } from "../../src/engine/node/mod.ts";
 import { SafetyChecker, SLOW_STOP, statusMismatch } from "./checker.ts";
 import type { Exclusion } from "./guarantees.ts";
 import type { Placement } from "./kernel.ts";

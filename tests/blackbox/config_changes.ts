@@ -1,6 +1,6 @@
 /** Changes the configuration, injects the faults that endanger a change, and checks the files. */
 import { editToml } from "../../src/config/mod.ts";
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 import { ChangeLedger, pathOfMarker } from "../lab/change_ledger.ts";
 import type { ChangeAction } from "./plan.ts";

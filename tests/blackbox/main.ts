@@ -3,7 +3,7 @@
  * Runs one seed, or with `--for` begins consecutive seeds until the time is over.
  */
 import { parseArgs } from "node:util";
-import { labNow } from "../../src/lab/mod.ts";
+import { labNow } from "../../src/cli/demo/lab/mod.ts";
 import { giveUp } from "../../tools/command.ts";
 import { needBinary, ROOT } from "../../tools/suite.ts";
 import { bootProblem } from "../lab/booted_host.ts";

@@ -1,5 +1,5 @@
 /** Performs the drawn actions on the hosts, and repairs the faults afterwards. */
-import { type Ended, labNow, pause } from "../../src/lab/mod.ts";
+import { type Ended, labNow, pause } from "../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 import type { ConfigChanges } from "./config_changes.ts";
 import type { Action, Resource } from "./plan.ts";

@@ -1,5 +1,5 @@
 /** Draws a cluster shape and its rounds of actions from a seed. */
-import { Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
 
 export const RESOURCES = ["disk", "database", "vip"] as const;
 export type Resource = typeof RESOURCES[number];

@@ -1,6 +1,6 @@
 /** Plays rounds on a running cluster while it samples the kernels. A violation throws. */
-import { labNow, pause, until } from "../../src/lab/mod.ts";
-import type { Snapshot } from "../../src/node/mod.ts";
+import { labNow, pause, until } from "../../src/cli/demo/lab/mod.ts";
+import type { Snapshot } from "../../src/engine/node/mod.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 import { SafetyChecker, statusMismatch } from "./checker.ts";
 import type { ConfigChanges } from "./config_changes.ts";

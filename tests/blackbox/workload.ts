@@ -1,5 +1,5 @@
 /** The service under test: a mount, a process that keeps the mount busy, and a virtual IP. */
-import { clusterFile } from "../../src/lab/mod.ts";
+import { clusterFile } from "../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 import type { Shape } from "./plan.ts";
 

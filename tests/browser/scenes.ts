@@ -1,6 +1,6 @@
 /** What the page is looked at with: a shop of two nodes on a good day, and on a bad one. */
 import { type Event, nodeName, resourceId, unitName } from "../../src/model/mod.ts";
-import type { StatusDocument } from "../../src/status/mod.ts";
+import type { StatusDocument } from "../../src/views/status/mod.ts";
 import {
   documentOf,
   entry,

@@ -1,14 +1,14 @@
 /** The status page of any document, served as the daemon does it, in a Chromium of its own. */
 import { type Browser, chromium, type Page } from "playwright-core";
-import { LiveFeed } from "../../src/io/http/live_feed.ts";
-import { StatusEndpoint } from "../../src/io/http/status_endpoint.ts";
+import { LiveFeed } from "../../src/daemon/http/live_feed.ts";
+import { StatusEndpoint } from "../../src/daemon/http/status_endpoint.ts";
 import {
   type Incident,
   latestIncident,
   liveUpdate,
   statusApp,
   type StatusDocument,
-} from "../../src/status/mod.ts";
+} from "../../src/views/status/mod.ts";
 
 /** Null: there is none on the PATH. */
 export const CHROMIUM: string | null = await find([

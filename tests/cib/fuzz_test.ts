@@ -2,8 +2,8 @@
 import "../pure.ts";
 import { assert } from "@std/assert";
 import fc from "fast-check";
-import { readCib } from "../../src/cib/mod.ts";
-import { simulate, simulationDocument, simulationLines } from "../../src/simulation/mod.ts";
+import { readCib } from "../../src/interop/cib/mod.ts";
+import { simulate, simulationDocument, simulationLines } from "../../src/views/simulation/mod.ts";
 import { mutated, runs } from "../fuzz.ts";
 import { document, dummy, meta } from "./small_cib.ts";
 

@@ -1,8 +1,8 @@
 /** Rules on attributes and dates. */
 import { assert, assertEquals } from "@std/assert";
-import { readTime } from "../../src/cib/mod.ts";
+import { readTime } from "../../src/interop/cib/mod.ts";
 import type { AttributeRule, DateRule } from "../../src/model/mod.ts";
-import { holds } from "../../src/scheduler/mod.ts";
+import { holds } from "../../src/engine/scheduler/mod.ts";
 
 const NOW = Date.UTC(2023, 10, 14, 22, 13, 20) / 1000;
 const attributes = new Map([["n", "10"], ["v", "1.10"], ["s", "Text"]]);

@@ -1,6 +1,6 @@
 /** A CIB as short as a test can have it: parts that are not given are empty. */
-import { type CibInput, type CibProblem, readCib } from "../../src/cib/mod.ts";
-import type { ResourceFact } from "../../src/scheduler/mod.ts";
+import { type CibInput, type CibProblem, readCib } from "../../src/interop/cib/mod.ts";
+import type { ResourceFact } from "../../src/engine/scheduler/mod.ts";
 
 export interface CibParts {
   /** `name=value`, blank between them. */

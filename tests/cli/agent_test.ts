@@ -1,7 +1,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../src/cli/mod.ts";
 import type { World } from "../../src/cli/world.ts";
-import { ok } from "../../src/model/mod.ts";
+import { ok } from "../../src/base/mod.ts";
 import { exited, fakeWorld } from "./fake_world.ts";
 
 /** An init script that keeps its word, unless `broken` says otherwise. */

@@ -1,9 +1,9 @@
 /** `hb ban`, `hb clear` and their crm_resource equivalents, on a simulated cluster. */
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { NodeName } from "../../src/model/mod.ts";
-import { acceptBan } from "../../src/node/accept_ban.ts";
-import { bansIn } from "../../src/settings/mod.ts";
-import { warnOfBans } from "../../src/status/bans.ts";
+import { acceptBan } from "../../src/engine/node/requests/accept_ban.ts";
+import { bansIn } from "../../src/engine/settings/mod.ts";
+import { warnOfBans } from "../../src/views/status/warnings/bans.ts";
 import { nodes } from "../cluster_config.ts";
 import { Rig, WEB } from "../node/rig.ts";
 import { activeOn, engineOf, hb, submit } from "./simulated_cluster.ts";

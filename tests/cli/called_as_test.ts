@@ -1,9 +1,9 @@
 /** hb by another name: what a symlink to it is called decides what it answers as. */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../src/cli/mod.ts";
-import { TOOL_NAMES } from "../../src/legacy_commands/mod.ts";
-import { refuse } from "../../src/model/mod.ts";
-import type { StatusDocument } from "../../src/status/mod.ts";
+import { TOOL_NAMES } from "../../src/interop/tools/mod.ts";
+import { refuse } from "../../src/base/mod.ts";
+import type { StatusDocument } from "../../src/views/status/mod.ts";
 import { CONFIG } from "../legacy_commands/desk.ts";
 import { documentOf, n2 } from "../status/documents.ts";
 import { type FakeWorld, fakeWorld } from "./fake_world.ts";

@@ -1,7 +1,7 @@
 /** Whether a change can be made on the running cluster, before it is made. */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../src/cli/mod.ts";
-import type { StatusDocument } from "../../src/status/mod.ts";
+import type { StatusDocument } from "../../src/views/status/mod.ts";
 import { documentOf, n2, n3, ownView, peerView } from "../status/documents.ts";
 import { fakeWorld, type Scene } from "./fake_world.ts";
 

@@ -1,10 +1,10 @@
 /** The DRBD warnings of `hb check`, with the real drbdadm. */
 import { assertEquals } from "@std/assert";
-import { checkDrbd } from "../../src/cli/check_drbd.ts";
+import { checkDrbd } from "../../src/cli/check/drbd.ts";
 import { realWorld } from "../../src/cli/real_world.ts";
 import { parseConfig } from "../../src/config/mod.ts";
-import { PrivateRun } from "../../src/io/readiness/private_run.ts";
-import { verifyPrograms } from "../../src/io/readiness/verify.ts";
+import { PrivateRun } from "../../src/daemon/checks/readiness/private_run.ts";
+import { verifyPrograms } from "../../src/daemon/checks/readiness/verify.ts";
 import { nodeName } from "../../src/model/mod.ts";
 import { TWO_NODES } from "../cluster_config.ts";
 

@@ -1,7 +1,8 @@
 /** Commands try a new or changed health check on the nodes that run the resource. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { type CheckResult, type NodeName, nodeName, ok } from "../../src/model/mod.ts";
-import type { Input } from "../../src/node/mod.ts";
+import { ok } from "../../src/base/mod.ts";
+import { type CheckResult, type NodeName, nodeName } from "../../src/model/mod.ts";
+import type { Input } from "../../src/engine/node/mod.ts";
 import { clusterConfig, type Shape } from "../cluster_config.ts";
 import { Rig } from "../node/rig.ts";
 import type { Daemon } from "../sim/cluster.ts";

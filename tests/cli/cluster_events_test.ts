@@ -1,7 +1,7 @@
 /** `hb why` and `hb history` with the events that the daemon provides. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../src/cli/mod.ts";
-import { ok } from "../../src/model/mod.ts";
+import { ok } from "../../src/base/mod.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 const START = 1_599_999_000_000;

@@ -2,8 +2,8 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { parseArguments } from "../../src/cli/arguments.ts";
 import type { Command } from "../../src/cli/command.ts";
-import { EXIT_STATUS, helpOn } from "../../src/cli/help.ts";
-import { manPage } from "../../src/cli/man_page.ts";
+import { EXIT_STATUS, helpOn } from "../../src/cli/help/help.ts";
+import { manPage } from "../../src/cli/help/man_page.ts";
 import { allCommands, main } from "../../src/cli/mod.ts";
 import { documentOf } from "../status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";

@@ -1,7 +1,8 @@
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../src/cli/mod.ts";
-import { ok, type Revision } from "../../src/model/mod.ts";
-import { addHistoryRoutes, REVISIONS_PATH, statusApp } from "../../src/status/mod.ts";
+import { ok } from "../../src/base/mod.ts";
+import type { Revision } from "../../src/model/mod.ts";
+import { addHistoryRoutes, REVISIONS_PATH, statusApp } from "../../src/views/status/mod.ts";
 import { TWO_NODES } from "../cluster_config.ts";
 import { HistoryRig, revisionOf } from "../io/history_rig.ts";
 import { documentOf } from "../status/documents.ts";

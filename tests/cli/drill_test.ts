@@ -2,8 +2,8 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../src/cli/mod.ts";
 import type { Outside } from "../../src/cli/world.ts";
-import { ok } from "../../src/model/mod.ts";
-import type { StatusDocument } from "../../src/status/mod.ts";
+import { ok } from "../../src/base/mod.ts";
+import type { StatusDocument } from "../../src/views/status/mod.ts";
 import { documentOf, n1, n2, on, ownView, peerView, unit, webOn } from "../status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 import { TWO_NODES } from "../cluster_config.ts";

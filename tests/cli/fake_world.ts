@@ -1,11 +1,12 @@
 /** A world for tests: what commands print is kept, and daemon and files are what the test says. */
-import { type Outcome, parseMetadata } from "../../src/agent/mod.ts";
-import type { NewFile } from "../../src/io/mod.ts";
-import { instant, ok, refuse } from "../../src/model/mod.ts";
+import { type Outcome, parseMetadata } from "../../src/engine/executor/mod.ts";
+import type { NewFile } from "../../src/daemon/mod.ts";
+import { ok, refuse } from "../../src/base/mod.ts";
+import { instant } from "../../src/model/mod.ts";
 import type { Outside } from "../../src/cli/world.ts";
-import type { ClusterPicture } from "../../src/model/picture.ts";
-import { controlApp, type StatusDocument } from "../../src/status/mod.ts";
-import type { Request as NodeRequest } from "../../src/node/mod.ts";
+import type { ClusterPicture } from "../../src/model/state/cluster_state.ts";
+import { controlApp, type StatusDocument } from "../../src/views/status/mod.ts";
+import type { Request as NodeRequest } from "../../src/engine/node/mod.ts";
 
 export interface FakeWorld extends Outside {
   readonly printed: string[];

@@ -1,9 +1,9 @@
 /** `hb fence`: by hand, an operator's word, the list, and a device tried on this host. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../src/cli/mod.ts";
-import type { FenceOutcome } from "../../src/fencing/mod.ts";
-import type { FencingView, NodeView } from "../../src/node/mod.ts";
-import type { StatusDocument } from "../../src/status/mod.ts";
+import type { FenceOutcome } from "../../src/engine/fencing/mod.ts";
+import type { FencingView, NodeView } from "../../src/engine/node/mod.ts";
+import type { StatusDocument } from "../../src/views/status/mod.ts";
 import { documentOf, n2, on, ownView, peerView, unit, WALL, webOn } from "../status/documents.ts";
 import { n1 } from "../status/documents.ts";
 import { attempt, FENCING } from "../status/fencing.ts";

@@ -2,7 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { parseArguments } from "../../src/cli/arguments.ts";
 import { version } from "../../src/cli/version.ts";
-import { readCommandLine } from "../../src/model/mod.ts";
+import { readCommandLine } from "../../src/base/mod.ts";
 
 const command = {
   ...version,

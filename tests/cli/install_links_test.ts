@@ -1,7 +1,7 @@
 /** The symlinks that `hb install` creates and removes. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { createLinks, removeLinks } from "../../src/cli/install_links.ts";
-import { STANDALONE } from "../../src/cli/installed_files.ts";
+import { createLinks, removeLinks } from "../../src/cli/install/links.ts";
+import { STANDALONE } from "../../src/cli/install/installed_files.ts";
 import { withPrintableWords } from "../../src/cli/world.ts";
 import { fakeWorld } from "./fake_world.ts";
 

@@ -1,7 +1,8 @@
 /** `hb key rotate` with scripted hosts. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseKeys, printKey } from "../../src/config/mod.ts";
-import { nodeName, ok, refuse } from "../../src/model/mod.ts";
+import { ok, refuse } from "../../src/base/mod.ts";
+import { nodeName } from "../../src/model/mod.ts";
 import { Rig, WEB } from "../node/rig.ts";
 import { textOf } from "../sim/given_file.ts";
 import { fakeShell, type Replies } from "./fake_shell.ts";

@@ -1,7 +1,8 @@
 /** `hb node` against simulated engines. `deno task membership-test` runs it on booted hosts. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../src/config/mod.ts";
-import { type NodeName, nodeName, ok, refuse, resourceId } from "../../src/model/mod.ts";
+import { ok, refuse } from "../../src/base/mod.ts";
+import { type NodeName, nodeName, resourceId } from "../../src/model/mod.ts";
 import { Rig, WEB } from "../node/rig.ts";
 import { textOf } from "../sim/given_file.ts";
 import { wipe } from "../sim/other_lives.ts";

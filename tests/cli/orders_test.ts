@@ -1,7 +1,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../src/cli/mod.ts";
-import type { NodeView } from "../../src/node/mod.ts";
-import type { StatusDocument } from "../../src/status/mod.ts";
+import type { NodeView } from "../../src/engine/node/mod.ts";
+import type { StatusDocument } from "../../src/views/status/mod.ts";
 import {
   documentOf,
   FAILED_MONITOR,

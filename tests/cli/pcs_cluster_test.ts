@@ -1,7 +1,8 @@
 /** `pcs cluster` against simulated engines and scripted hosts. tests/hosts has the real runs. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../src/config/mod.ts";
-import { nodeName, ok, refuse } from "../../src/model/mod.ts";
+import { ok, refuse } from "../../src/base/mod.ts";
+import { nodeName } from "../../src/model/mod.ts";
 import { Rig, WEB } from "../node/rig.ts";
 import { fakeShell, type Replies } from "./fake_shell.ts";
 import { hb } from "./simulated_cluster.ts";

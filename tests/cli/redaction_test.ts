@@ -1,11 +1,12 @@
 /** Tests every output of the configuration against the same secrets. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { gunzipSync } from "node:zlib";
-import { parseMetadata } from "../../src/agent/mod.ts";
+import { parseMetadata } from "../../src/engine/executor/mod.ts";
 import { main } from "../../src/cli/mod.ts";
 import { parseConfig, printConfig, redactConfig, redactToml } from "../../src/config/mod.ts";
-import { type ClusterConfig, ok } from "../../src/model/mod.ts";
-import { addHistoryRoutes, REVISIONS_PATH, statusApp } from "../../src/status/mod.ts";
+import { ok } from "../../src/base/mod.ts";
+import type { ClusterConfig } from "../../src/model/mod.ts";
+import { addHistoryRoutes, REVISIONS_PATH, statusApp } from "../../src/views/status/mod.ts";
 import { TWO_NODES } from "../cluster_config.ts";
 import { HistoryRig, revisionOf } from "../io/history_rig.ts";
 import { Rig } from "../node/rig.ts";

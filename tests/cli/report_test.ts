@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { gunzipSync } from "node:zlib";
 import { main } from "../../src/cli/mod.ts";
-import { ok, refuse } from "../../src/model/mod.ts";
+import { ok, refuse } from "../../src/base/mod.ts";
 import { documentOf, n2 } from "../status/documents.ts";
 import type { World } from "../../src/cli/world.ts";
 import { fakeWorld, type Scene } from "./fake_world.ts";

@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../src/cli/mod.ts";
 import type { Outside } from "../../src/cli/world.ts";
-import { ok } from "../../src/model/mod.ts";
+import { ok } from "../../src/base/mod.ts";
 import { fakeShell, type Replies } from "./fake_shell.ts";
 import { fakeWorld } from "./fake_world.ts";
 

@@ -1,11 +1,11 @@
 /** The checks and the plan of `hb setup`. tests/hosts/setup_test.ts executes plans on real hosts. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { BUILD } from "../../src/cli/build_info.ts";
-import { exampleAt } from "../../src/cli/installed_files.ts";
+import { exampleAt } from "../../src/cli/install/installed_files.ts";
 import { main } from "../../src/cli/mod.ts";
 import { firstConfig, type Member } from "../../src/cli/setup/first_config.ts";
 import { holdersIn, parseConfig, promisesOf } from "../../src/config/mod.ts";
-import { ok } from "../../src/model/mod.ts";
+import { ok } from "../../src/base/mod.ts";
 import { codeBlocks, readPage, section } from "../docs/markdown.ts";
 import { fakeShell, type Replies } from "./fake_shell.ts";
 import { fakeWorld } from "./fake_world.ts";

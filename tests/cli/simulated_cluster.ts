@@ -1,9 +1,10 @@
 /** Runs hb's commands against the real engines of a simulated cluster. */
 import { main } from "../../src/cli/mod.ts";
 import type { Outside } from "../../src/cli/world.ts";
-import { type NodeName, ok } from "../../src/model/mod.ts";
-import { FailoverTracker, type Node, type Request } from "../../src/node/mod.ts";
-import { controlApp, CURRENT_STATUS_PATH } from "../../src/status/mod.ts";
+import { ok } from "../../src/base/mod.ts";
+import type { NodeName } from "../../src/model/mod.ts";
+import { FailoverTracker, type Node, type Request } from "../../src/engine/node/mod.ts";
+import { controlApp, CURRENT_STATUS_PATH } from "../../src/views/status/mod.ts";
 import type { Rig } from "../node/rig.ts";
 import { textOf } from "../sim/given_file.ts";
 import { documentOf } from "../status/documents.ts";

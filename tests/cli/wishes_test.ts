@@ -2,8 +2,8 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../src/cli/mod.ts";
 import { NO_WISHES } from "../../src/model/mod.ts";
-import type { ResourceOnNode, ResourceView, UnitView } from "../../src/node/mod.ts";
-import type { StatusDocument } from "../../src/status/mod.ts";
+import type { ResourceOnNode, ResourceView, UnitView } from "../../src/engine/node/mod.ts";
+import type { StatusDocument } from "../../src/views/status/mod.ts";
 import { DBS, THREE } from "../status/clones.ts";
 import {
   documentOf,

@@ -3,7 +3,7 @@ import "../pure.ts";
 import { Buffer } from "node:buffer";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { Exchange, messageOf } from "../../src/heartbeat/mod.ts";
+import { Exchange, messageOf } from "../../src/interop/heartbeat3/protocol/mod.ts";
 import { ODD, runs } from "../fuzz.ts";
 import { HB_KEY, KEYS, N1, N2, Pair, pairConfig } from "./pair.ts";
 

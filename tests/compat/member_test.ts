@@ -2,10 +2,10 @@
 import "../pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import fc from "fast-check";
-import { Exchange, messageOf } from "../../src/heartbeat/mod.ts";
+import { Exchange, messageOf } from "../../src/interop/heartbeat3/protocol/mod.ts";
 import { type ClusterConfig, linkName, type NodeName, unitName } from "../../src/model/mod.ts";
-import type { Input } from "../../src/node/mod.ts";
-import { MessageCodec } from "../../src/wire/mod.ts";
+import type { Input } from "../../src/engine/node/mod.ts";
+import { MessageCodec } from "../../src/engine/wire/mod.ts";
 import { runs } from "../fuzz.ts";
 import { HB_KEY, KEYS, N1, N2, Pair, pairConfig, type PairOptions } from "./pair.ts";
 

@@ -1,8 +1,8 @@
 /** Two members of a Heartbeat 3 cluster in one process: a network, agents and power that a test commands. */
 import { TWO_NODES } from "../cluster_config.ts";
-import { HeartbeatMember } from "../../src/compat/mod.ts";
+import { HeartbeatMember } from "../../src/interop/heartbeat3/member/mod.ts";
 import { parseConfig } from "../../src/config/mod.ts";
-import type { AuthKeys } from "../../src/heartbeat/mod.ts";
+import type { AuthKeys } from "../../src/interop/heartbeat3/protocol/mod.ts";
 import {
   type ClusterConfig,
   type Event,
@@ -14,7 +14,7 @@ import {
   nodeName,
   unitsOf,
 } from "../../src/model/mod.ts";
-import type { Effect, Input, Request } from "../../src/node/mod.ts";
+import type { Effect, Input, Request } from "../../src/engine/node/mod.ts";
 
 export const KEYS: AuthKeys = { signs: 1, keys: new Map([[1, { method: "sha1", secret: "s" }]]) };
 export const [N1, N2] = [nodeName("n1"), nodeName("n2")];

@@ -5,9 +5,9 @@
 import { assertEquals } from "@std/assert";
 import { ExitCode } from "../../src/cli/exit_code.ts";
 import { allCommands } from "../../src/cli/mod.ts";
-import { ConfigHistory } from "../../src/io/state/config_history.ts";
+import { ConfigHistory } from "../../src/daemon/state/config_history.ts";
 import { configReference } from "../../src/config/mod.ts";
-import { TOOL_NAMES } from "../../src/legacy_commands/mod.ts";
+import { TOOL_NAMES } from "../../src/interop/tools/mod.ts";
 import {
   addEventRoutes,
   addHistoryRoutes,
@@ -15,7 +15,7 @@ import {
   type EventSource,
   statusApp,
   type StatusDocument,
-} from "../../src/status/mod.ts";
+} from "../../src/views/status/mod.ts";
 import { CLONES } from "../status/clones.ts";
 import { ALL_METRICS } from "../status/all_metrics.ts";
 import { jsonFields } from "./json_fields.ts";

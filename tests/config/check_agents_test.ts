@@ -2,9 +2,10 @@
 import { TWO_NODES } from "../cluster_config.ts";
 import { assertEquals } from "@std/assert";
 import postgresqlExample from "../../config/postgresql.toml" with { type: "text" };
-import { parseMetadata } from "../../src/agent/mod.ts";
+import { parseMetadata } from "../../src/engine/executor/mod.ts";
 import { type AgentsSay, checkHost, formatProblem, parseConfig } from "../../src/config/mod.ts";
-import { nodeName, refuse } from "../../src/model/mod.ts";
+import { refuse } from "../../src/base/mod.ts";
+import { nodeName } from "../../src/model/mod.ts";
 
 const parse = (xml: string) => parseMetadata(`<resource-agent name="a">${xml}</resource-agent>`);
 

@@ -1,6 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { checkHost, formatProblem, type HostFacts, parseConfig } from "../../src/config/mod.ts";
-import { nodeName, ok } from "../../src/model/mod.ts";
+import { ok } from "../../src/base/mod.ts";
+import { nodeName } from "../../src/model/mod.ts";
 
 const TEXT = `[cluster]
 name = "shop"

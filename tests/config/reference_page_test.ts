@@ -3,8 +3,8 @@
  * `deno test -A tests/config/reference_page_test.ts -- --rewrite`.
  */
 import { assertEquals } from "@std/assert";
-import { exampleOf, keysLike, sentencesOn } from "../../src/cli/config_help.ts";
-import { inLines } from "../../src/cli/help.ts";
+import { exampleOf, keysLike, sentencesOn } from "../../src/cli/help/config_help.ts";
+import { inLines } from "../../src/cli/help/help.ts";
 import {
   configReference,
   type KeyReference,

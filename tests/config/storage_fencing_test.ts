@@ -1,6 +1,6 @@
 /** Storage fencing guarantees less than power fencing, because the victim keeps running. */
 import { assertEquals } from "@std/assert";
-import { holdersIn, promisesOf } from "../../src/config/promises/promises.ts";
+import { holdersIn, promisesOf } from "../../src/config/guarantees/guarantees.ts";
 import { clusterConfig } from "../cluster_config.ts";
 
 const DISK = '[[fence]]\nname = "disk"\nagent = "fence_scsi"\nparams = { devices = "/dev/sda" }';

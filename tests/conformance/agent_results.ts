@@ -1,8 +1,8 @@
 /** Feeds one agent result to hb's executor and planner, and to crm_simulate. Both return a plan. */
 import { assert, assertEquals } from "@std/assert";
-import { instancesOf } from "../../src/agent/mod.ts";
+import { instancesOf } from "../../src/engine/executor/mod.ts";
 import { type AgentAction, type ClusterConfig, INFINITY, nodeName } from "../../src/model/mod.ts";
-import { firstInput, schedule } from "../../src/scheduler/mod.ts";
+import { firstInput, schedule } from "../../src/engine/scheduler/mod.ts";
 import { ExecutorRig, exited } from "../agent/executor_rig.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { DEFAULT_NODE, DEFAULT_PICTURE } from "../scheduler/default_picture.ts";

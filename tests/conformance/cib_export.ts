@@ -1,11 +1,11 @@
 /** Compares the CIB that hb writes with Pacemaker's tools and with hb's own converter. */
 import { assert, assertEquals } from "@std/assert";
-import { pictureFrom } from "../../src/cli/cluster_source.ts";
+import { pictureFrom } from "../../src/cli/inspect/cluster_source.ts";
 import { parseConfig } from "../../src/config/mod.ts";
-import { convert } from "../../src/convert/mod.ts";
-import { COMMAND_AGENT } from "../../src/legacy_commands/cib_writer/fencing.ts";
-import { writeCib } from "../../src/legacy_commands/cib_writer/write_cib.ts";
-import { element, printXml, type XmlElement } from "../../src/legacy_commands/xml.ts";
+import { convert } from "../../src/interop/convert/mod.ts";
+import { COMMAND_AGENT } from "../../src/interop/tools/cib_writer/fencing.ts";
+import { writeCib } from "../../src/interop/tools/cib_writer/write_cib.ts";
+import { element, printXml, type XmlElement } from "../../src/interop/tools/xml.ts";
 import {
   type ClusterConfig,
   compareNames,
@@ -20,8 +20,8 @@ import {
   type ResourceSet,
   type Role,
 } from "../../src/model/mod.ts";
-import { describedState, firstInput } from "../../src/scheduler/mod.ts";
-import { simulate, simulateLive, simulationLines } from "../../src/simulation/mod.ts";
+import { describedState, firstInput } from "../../src/engine/scheduler/mod.ts";
+import { simulate, simulateLive, simulationLines } from "../../src/views/simulation/mod.ts";
 
 const NOW = "2026-03-04T10:00:00Z";
 

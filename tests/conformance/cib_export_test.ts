@@ -1,9 +1,10 @@
 /** The exported CIB of every example and of generated configurations, judged by three oracles. */
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { formatBatch } from "../../src/cib/mod.ts";
+import { formatBatch } from "../../src/interop/cib/mod.ts";
 import { parseConfig } from "../../src/config/mod.ts";
-import { type ClusterConfig, printableData } from "../../src/model/mod.ts";
+import { printableData } from "../../src/base/mod.ts";
+import type { ClusterConfig } from "../../src/model/mod.ts";
 import { arbitraryConfig } from "../config/arbitrary_config.ts";
 import {
   idleCib,

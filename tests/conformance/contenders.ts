@@ -2,8 +2,8 @@
  * Programs that say what a cluster would do: hb's modules, hb's executable, Pacemaker's
  * crm_simulate.
  */
-import { readCib, readTime } from "../../src/cib/mod.ts";
-import { simulate, simulationLines } from "../../src/simulation/mod.ts";
+import { readCib, readTime } from "../../src/interop/cib/mod.ts";
+import { simulate, simulationLines } from "../../src/views/simulation/mod.ts";
 
 /** The text of a simulation, or why there is none. */
 export type Answer =

@@ -4,7 +4,7 @@ import { findAgents } from "../../src/cli/pcs_agents.ts";
 import { realWorld } from "../../src/cli/real_world.ts";
 import { withPrintableWords } from "../../src/cli/world.ts";
 import { parseConfig } from "../../src/config/mod.ts";
-import { agentsInScripts, convert } from "../../src/convert/mod.ts";
+import { agentsInScripts, convert } from "../../src/interop/convert/mod.ts";
 import { planOfConfig } from "../convert/pacemaker/plans.ts";
 import { parseSections } from "./sections.ts";
 

@@ -2,7 +2,7 @@
  * Further settings of random clusters. They have a seed of their own, so that each seed's cluster
  * stays what it was.
  */
-import { Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
 import { maybe, NOW } from "./random_cib.ts";
 import { nvpairs, type Tree, walk } from "./tree.ts";
 

@@ -1,5 +1,5 @@
 /** Small random clusters as CIBs, from a seed: every kind of resource, constraint, option and history. */
-import { Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
 import { withAdditions } from "./random_additions.ts";
 import { randomConstraints } from "./random_constraints.ts";
 import { randomStatus } from "./random_history.ts";

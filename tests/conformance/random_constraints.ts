@@ -1,5 +1,5 @@
 /** Constraints of every kind between random resources. */
-import type { Random } from "../../src/model/mod.ts";
+import type { Random } from "../../src/base/mod.ts";
 import { maybe, ODDS, shuffled } from "./random_cib.ts";
 import { nvpairs, type Tree, tree } from "./tree.ts";
 

@@ -1,5 +1,5 @@
 /** The state of random nodes, and histories of random resources on them. */
-import type { Random } from "../../src/model/mod.ts";
+import type { Random } from "../../src/base/mod.ts";
 import { NOW, ODDS, shuffled } from "./random_cib.ts";
 import { ticketState } from "./random_constraints.ts";
 import { failcounts, history, type Instance, type Story } from "./random_story.ts";

@@ -1,5 +1,5 @@
 /** Primitives, groups, clones and promotable clones with random options. */
-import type { Random } from "../../src/model/mod.ts";
+import type { Random } from "../../src/base/mod.ts";
 import { maybe, ODDS } from "./random_cib.ts";
 import { nvpairs, type Tree, tree } from "./tree.ts";
 

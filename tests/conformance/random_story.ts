@@ -1,5 +1,5 @@
 /** The history of one random resource on one node. */
-import type { Random } from "../../src/model/mod.ts";
+import type { Random } from "../../src/base/mod.ts";
 import { maybe, NOW } from "./random_cib.ts";
 import { type Tree, tree, walk } from "./tree.ts";
 

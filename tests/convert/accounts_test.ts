@@ -2,8 +2,8 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { parseConfig } from "../../src/config/mod.ts";
-import { type Conversion, convert, type OldFile } from "../../src/convert/mod.ts";
-import { DIRECTIVES } from "../../src/convert/heartbeat/ha_cf.ts";
+import { type Conversion, convert, type OldFile } from "../../src/interop/convert/mod.ts";
+import { DIRECTIVES } from "../../src/interop/convert/heartbeat/ha_cf.ts";
 import { mutated, runs } from "../fuzz.ts";
 
 const FOLDER = new URL("../golden/convert/", import.meta.url);

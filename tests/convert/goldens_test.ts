@@ -4,7 +4,7 @@
  * then where something is told. `deno test -A tests/convert -- --rewrite` writes the last two.
  */
 import { assertEquals } from "@std/assert";
-import { convert, type Remark } from "../../src/convert/mod.ts";
+import { convert, type Remark } from "../../src/interop/convert/mod.ts";
 
 const FOLDER = new URL("../golden/convert/", import.meta.url);
 const MADE = ["cluster.toml", "told"];

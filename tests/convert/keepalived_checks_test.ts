@@ -1,11 +1,11 @@
 /** Converted checks, judged by the scheduler's placement and by real processes. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { parseConfig } from "../../src/config/mod.ts";
-import { Draft } from "../../src/convert/draft.ts";
-import { convertKeepalived } from "../../src/convert/keepalived/keepalived.ts";
-import { Account } from "../../src/convert/statement.ts";
+import { Draft } from "../../src/interop/convert/draft.ts";
+import { convertKeepalived } from "../../src/interop/convert/keepalived/keepalived.ts";
+import { Account } from "../../src/interop/convert/statement.ts";
 import { STOPPED_REPORT } from "../../src/model/mod.ts";
-import { firstInput, forecast } from "../../src/scheduler/mod.ts";
+import { firstInput, forecast } from "../../src/engine/scheduler/mod.ts";
 import { DEFAULT_NODE, DEFAULT_PICTURE } from "../scheduler/default_picture.ts";
 
 /** Converts hosts a (priority 110) and b (100), which track the check c. A comma ends a line. */

@@ -2,7 +2,7 @@
 import "../pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { parseConfig } from "../../src/config/mod.ts";
-import { convert } from "../../src/convert/mod.ts";
+import { convert } from "../../src/interop/convert/mod.ts";
 import { KEYWORDS } from "./keepalived_keywords.ts";
 
 type Section = keyof typeof KEYWORDS;

@@ -3,10 +3,10 @@ import "../pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import fc from "fast-check";
 import { parseConfig } from "../../src/config/mod.ts";
-import { Draft } from "../../src/convert/draft.ts";
-import { convertKeepalived } from "../../src/convert/keepalived/keepalived.ts";
-import { Account } from "../../src/convert/statement.ts";
-import type { Host } from "../../src/convert/task.ts";
+import { Draft } from "../../src/interop/convert/draft.ts";
+import { convertKeepalived } from "../../src/interop/convert/keepalived/keepalived.ts";
+import { Account } from "../../src/interop/convert/statement.ts";
+import type { Host } from "../../src/interop/convert/task.ts";
 import type { ClusterConfig } from "../../src/model/mod.ts";
 import { mutated, runs } from "../fuzz.ts";
 

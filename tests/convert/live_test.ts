@@ -1,10 +1,10 @@
 /** Changes in Pacemaker's terms, applied to an existing cluster.toml. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { formatProblem, parseConfig, readValue } from "../../src/config/mod.ts";
-import { applyCibChanges, type CibChange } from "../../src/convert/mod.ts";
-import { readCrmArguments, readCrmScript } from "../../src/convert/live/crm_changes.ts";
-import { xml } from "../../src/convert/live/translate.ts";
-import { ok } from "../../src/model/mod.ts";
+import { applyCibChanges, type CibChange } from "../../src/interop/convert/mod.ts";
+import { readCrmArguments, readCrmScript } from "../../src/interop/convert/edit/crm_changes.ts";
+import { xml } from "../../src/interop/convert/edit/translate.ts";
+import { ok } from "../../src/base/mod.ts";
 
 const BASE = `# The shop
 [cluster]

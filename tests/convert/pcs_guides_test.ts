@@ -8,7 +8,7 @@ import {
   findSubcommand,
   parseCommandLine,
   PCS_EDITS,
-} from "../../src/convert/mod.ts";
+} from "../../src/interop/convert/mod.ts";
 
 const EMPTY = `[cluster]
 name = "shop"

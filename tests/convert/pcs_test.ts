@@ -1,7 +1,7 @@
 /** `hb convert` of pcs scripts. tests/conformance compares the commands with the real pcs. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../src/config/mod.ts";
-import { type Conversion, convert } from "../../src/convert/mod.ts";
+import { type Conversion, convert } from "../../src/interop/convert/mod.ts";
 import type { ClusterConfig } from "../../src/model/mod.ts";
 
 const SETUP = "pcs cluster setup shop --start n2 addr=10.0.0.2 n1 addr=10.0.0.1";

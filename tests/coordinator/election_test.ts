@@ -2,9 +2,9 @@
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { elect, type ElectionView } from "../../src/coordinator/mod.ts";
+import { elect, type ElectionView } from "../../src/engine/coordinator/mod.ts";
 import { type Epoch, type NodeName, nodeName, reasonText } from "../../src/model/mod.ts";
-import type { Keepalive } from "../../src/wire/mod.ts";
+import type { Keepalive } from "../../src/engine/wire/mod.ts";
 import { nodes } from "../cluster_config.ts";
 import { keepalive } from "../membership/talk.ts";
 

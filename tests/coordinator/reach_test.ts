@@ -1,6 +1,6 @@
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
-import { Reach } from "../../src/coordinator/mod.ts";
+import { Reach } from "../../src/engine/coordinator/mod.ts";
 import { instant, nodeName, type PingConfig, pingName } from "../../src/model/mod.ts";
 
 const N1 = nodeName("n1");

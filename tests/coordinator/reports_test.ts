@@ -1,7 +1,7 @@
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { Reports } from "../../src/coordinator/mod.ts";
+import { Reports } from "../../src/engine/coordinator/mod.ts";
 import {
   fenceDeviceName,
   NO_FENCING_REPORT,
@@ -9,7 +9,7 @@ import {
   resourceId,
   type ResourceReport,
 } from "../../src/model/mod.ts";
-import type { ReportMessage } from "../../src/wire/mod.ts";
+import type { ReportMessage } from "../../src/engine/wire/mod.ts";
 import { STOPPED } from "../scheduler/story.ts";
 
 const N1 = nodeName("n1");

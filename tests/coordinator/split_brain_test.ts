@@ -1,7 +1,7 @@
 /** Who keeps what several hold: the rules one by one, in their order. */
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
-import { type Holder, keepOne } from "../../src/coordinator/mod.ts";
+import { type Holder, keepOne } from "../../src/engine/coordinator/mod.ts";
 import { nodeName, unitName } from "../../src/model/mod.ts";
 import { member, STOPPED } from "../scheduler/story.ts";
 

@@ -1,9 +1,10 @@
 /** A cluster's snapshot gives the same lines as its CIB: goldens of crm_simulate's text. */
 import { assertEquals } from "@std/assert";
-import { type CloneRow, resourceLines, type ResourceRow } from "../../src/crm_mon/mod.ts";
-import { nodeName, plain, unitName } from "../../src/model/mod.ts";
-import type { ResourceOnNode, ResourceView, UnitView } from "../../src/node/mod.ts";
-import { rowsOf } from "../../src/status/mod.ts";
+import { type CloneRow, resourceLines, type ResourceRow } from "../../src/views/crm_mon/mod.ts";
+import { plain } from "../../src/base/mod.ts";
+import { nodeName, unitName } from "../../src/model/mod.ts";
+import type { ResourceOnNode, ResourceView, UnitView } from "../../src/engine/node/mod.ts";
+import { rowsOf } from "../../src/views/status/mod.ts";
 import { on, ownView, peerView, resource, snapshotOf, unit } from "../status/documents.ts";
 
 const LAYOUT = { depth: 2, paint: plain, inactive: true, columns: null };

@@ -1,6 +1,6 @@
 /** hb restores a virtual IP that another program removes. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { pause, until } from "../../src/lab/mod.ts";
+import { pause, until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, scenario, tells, UNIT } from "./scenario.ts";
 
 scenario("a removed virtual IP is restored without a failure, unless it keeps happening", {

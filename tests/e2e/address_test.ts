@@ -3,7 +3,7 @@
  * (`conflict = "refuse"`) with the reason in the status, until that host has given it up.
  */
 import { assertEquals, assertLess } from "@std/assert";
-import { type LabNode, labNow, pause, until } from "../../src/lab/mod.ts";
+import { type LabNode, labNow, pause, until } from "../../src/cli/demo/lab/mod.ts";
 import {
   ADDRESS,
   DEADTIME,

@@ -1,6 +1,6 @@
 /** Pacemaker's own agents on two nodes with a noexec /run. n2 has a read-only /usr/local too. */
 import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
-import { clusterFile, type LabNode, until } from "../../src/lab/mod.ts";
+import { clusterFile, type LabNode, until } from "../../src/cli/demo/lab/mod.ts";
 import { allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";
 
 const GATEWAY = "10.77.0.100";

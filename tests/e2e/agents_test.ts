@@ -15,7 +15,7 @@ import {
   labNow,
   type Probe,
   until,
-} from "../../src/lab/mod.ts";
+} from "../../src/cli/demo/lab/mod.ts";
 import {
   ADDRESS,
   allSee,

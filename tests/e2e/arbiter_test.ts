@@ -15,7 +15,7 @@ import {
   type LabNode,
   labNow,
   until,
-} from "../../src/lab/mod.ts";
+} from "../../src/cli/demo/lab/mod.ts";
 import { ETCD, Etcd } from "./etcd.ts";
 import {
   ADDRESS,

@@ -5,7 +5,7 @@
  * Bounds: monitors every 500 ms, so within some seconds each has looked several times.
  */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { clusterFile, type Lab, type LabNode, until } from "../../src/lab/mod.ts";
+import { clusterFile, type Lab, type LabNode, until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";
 
 const SERVICE = "service";

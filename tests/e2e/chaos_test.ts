@@ -4,7 +4,7 @@
  *
  * `HB_CHAOS_SECONDS` and `HB_CHAOS_SEED` make it longer and repeat it.
  */
-import { clusterFile, type Lab } from "../../src/lab/mod.ts";
+import { clusterFile, type Lab } from "../../src/cli/demo/lab/mod.ts";
 import { type FaultName, HONEST, playChaos } from "./chaos.ts";
 import { ETCD, Etcd } from "./etcd.ts";
 import { ADDRESS, EVENTUALLY, holdsAlone, type Needs, scenario, UNIT } from "./scenario.ts";

@@ -1,6 +1,6 @@
 /** Concurrent `hb set` on different nodes, judged by the files. `PAIRS=100` extends the run. */
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
-import { type LabNode, pause, until } from "../../src/lab/mod.ts";
+import { type LabNode, pause, until } from "../../src/cli/demo/lab/mod.ts";
 import { ChangeLedger } from "../lab/change_ledger.ts";
 import { allSee, EVENTUALLY, scenario } from "./scenario.ts";
 

@@ -15,7 +15,7 @@ import {
   pause,
   type Probe,
   until,
-} from "../../src/lab/mod.ts";
+} from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, scenario, UNDISTURBED, UNIT } from "./scenario.ts";
 
 const WAITS = 1000;

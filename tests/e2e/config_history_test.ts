@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { type LabNode, until } from "../../src/lab/mod.ts";
+import { type LabNode, until } from "../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, scenario, UNIT } from "./scenario.ts";
 
 async function hb(node: LabNode, ...args: readonly string[]): Promise<string> {

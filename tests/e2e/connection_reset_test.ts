@@ -1,7 +1,7 @@
 /** A client that waits on an idle connection learns of a planned move. */
 import { assertEquals } from "@std/assert";
-import { run } from "../../src/lab/command.ts";
-import { clusterFile, type Lab, until } from "../../src/lab/mod.ts";
+import { run } from "../../src/cli/demo/lab/command.ts";
+import { clusterFile, type Lab, until } from "../../src/cli/demo/lab/mod.ts";
 import { allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";
 
 /** More than one pass of the reset handles. */

@@ -6,7 +6,7 @@
  * the order is not known, so two moments may be the same.
  */
 import { assert, assertEquals, assertLess, assertStringIncludes } from "@std/assert";
-import { clusterFile, type Lab, type LabNode, until } from "../../src/lab/mod.ts";
+import { clusterFile, type Lab, type LabNode, until } from "../../src/cli/demo/lab/mod.ts";
 import { deedsOf, Marks } from "./marks.ts";
 import { EVENTUALLY, kinds, scenario } from "./scenario.ts";
 

@@ -5,7 +5,7 @@
  * Bounds: the takeover takes deadtime (30 s, as ha.cf says) and slack.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { type Lab, labNow, until } from "../../src/lab/mod.ts";
+import { type Lab, labNow, until } from "../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, scenario, SLACK } from "./scenario.ts";
 
 const DEADTIME = 30_000;

@@ -5,7 +5,7 @@
  * crashed node's return disturbs nobody.
  */
 import { assertEquals, assertLess } from "@std/assert";
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import {
   ADDRESS,
   allSee,

@@ -5,7 +5,7 @@
  * is left within 1 s and slack, and the client waits at most 1 s (the issue's own bound).
  */
 import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
-import { labNow, until } from "../../src/lab/mod.ts";
+import { labNow, until } from "../../src/cli/demo/lab/mod.ts";
 import {
   ADDRESS,
   allSee,

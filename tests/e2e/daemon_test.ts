@@ -5,9 +5,9 @@
  * longer than deadtime has released all within 1 s and slack after it wakes; the rest as in cut_test.
  */
 import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
-import { must } from "../../src/lab/command.ts";
-import { type LabNode, labNow, pause, until } from "../../src/lab/mod.ts";
-import { inRealTime } from "../../src/lab/part.ts";
+import { must } from "../../src/cli/demo/lab/command.ts";
+import { type LabNode, labNow, pause, until } from "../../src/cli/demo/lab/mod.ts";
+import { inRealTime } from "../../src/cli/demo/lab/part.ts";
 import {
   ADDRESS,
   allSee,

@@ -1,6 +1,6 @@
 /** A wrong firewall rule on one of two nodes. The client and the kernels judge the result. */
 import { assertEquals } from "@std/assert";
-import { type LabNode, labNow, pause, until } from "../../src/lab/mod.ts";
+import { type LabNode, labNow, pause, until } from "../../src/cli/demo/lab/mod.ts";
 import {
   ADDRESS,
   allSee,

@@ -3,8 +3,8 @@
  * the kernel's. A container has no DRBD module, so only the disk states are supplied by the test.
  */
 import { assertEquals } from "@std/assert";
-import { run } from "../../src/lab/command.ts";
-import { type Lab, type LabNode, until } from "../../src/lab/mod.ts";
+import { run } from "../../src/cli/demo/lab/command.ts";
+import { type Lab, type LabNode, until } from "../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, HB, scenario } from "./scenario.ts";
 
 const HANDLERS = "/usr/lib/drbd";

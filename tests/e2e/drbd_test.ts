@@ -4,7 +4,7 @@
  * primary is refused. The disk is a directory, and the lab's web server stands for MariaDB.
  */
 import { assertEquals } from "@std/assert";
-import { type Lab, type LabNode, until } from "../../src/lab/mod.ts";
+import { type Lab, type LabNode, until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, holdsAlone, scenario } from "./scenario.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/linbit/drbd";

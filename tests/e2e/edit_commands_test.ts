@@ -1,6 +1,6 @@
 /** A cluster without resources gets its service from commands alone. The kernel and a client judge. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, holdsAlone, scenario, UNIT } from "./scenario.ts";
 
 scenario(

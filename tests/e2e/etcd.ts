@@ -1,6 +1,6 @@
 /** etcd of one member on a node of the lab, which is no node of the cluster then. */
-import type { LabNode } from "../../src/lab/mod.ts";
-import { inRealTime } from "../../src/lab/part.ts";
+import type { LabNode } from "../../src/cli/demo/lab/mod.ts";
+import { inRealTime } from "../../src/cli/demo/lab/part.ts";
 
 /** Programs without which a test of it is left out. */
 export const ETCD = { etcd: "etcd-server", etcdctl: "etcd-client" };

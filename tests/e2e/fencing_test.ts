@@ -14,8 +14,8 @@ import {
   labNow,
   type PowerSwitch,
   until,
-} from "../../src/lab/mod.ts";
-import type { FencingView, NodeView } from "../../src/node/mod.ts";
+} from "../../src/cli/demo/lab/mod.ts";
+import type { FencingView, NodeView } from "../../src/engine/node/mod.ts";
 import {
   ADDRESS,
   allSee,

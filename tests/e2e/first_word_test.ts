@@ -4,9 +4,9 @@
  * n3's daemon is away, and a recorder hears in its place what n1 says.
  */
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
-import { type Lab, type LabNode, Listener, until } from "../../src/lab/mod.ts";
+import { type Lab, type LabNode, Listener, until } from "../../src/cli/demo/lab/mod.ts";
 import { firstKey } from "../../src/model/mod.ts";
-import { decodeMessage, LEVELS, openEnvelope } from "../../src/wire/mod.ts";
+import { decodeMessage, LEVELS, openEnvelope } from "../../src/engine/wire/mod.ts";
 import { ADDRESS, EVENTUALLY, HB, servedBy1, SLACK, UNIT } from "./scenario.ts";
 
 const PORT = 694;

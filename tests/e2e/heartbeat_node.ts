@@ -4,7 +4,7 @@
  * It kills by name, and resets its host where a stop fails: so it has processes of its own (a PID
  * namespace), and what would reset the machine does nothing there.
  */
-import type { Ended, LabNode } from "../../src/lab/mod.ts";
+import type { Ended, LabNode } from "../../src/cli/demo/lab/mod.ts";
 import { OwnProcesses } from "./own_processes.ts";
 
 export const HEARTBEAT = "/usr/libexec/heartbeat/heartbeat";

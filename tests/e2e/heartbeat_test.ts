@@ -14,7 +14,7 @@ import {
   labNow,
   type Probe,
   until,
-} from "../../src/lab/mod.ts";
+} from "../../src/cli/demo/lab/mod.ts";
 import {
   HEARTBEAT,
   HeartbeatNode,

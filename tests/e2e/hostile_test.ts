@@ -5,7 +5,13 @@
  * the log stays short: at most one line a kind and minute.
  */
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
-import { type LabNode, labNow, Listener, sendDatagrams, until } from "../../src/lab/mod.ts";
+import {
+  type LabNode,
+  labNow,
+  Listener,
+  sendDatagrams,
+  until,
+} from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, HB, servedBy1, SLACK, UNDISTURBED } from "./scenario.ts";
 
 const PORT = 694;

@@ -1,5 +1,5 @@
 /** Generates keepalived configurations and a sequence of faults from a seed. */
-import { Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
 
 /** Each host's own directory for the files that its checks read. */
 export const TRACKED = "/run/tracked";

@@ -5,8 +5,8 @@
  *     deno test -A tests/e2e/keepalived_differential_test.ts -- --seeds=1-12
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { must } from "../../src/lab/command.ts";
-import { Lab, type LabNode, labNow, pause, until } from "../../src/lab/mod.ts";
+import { must } from "../../src/cli/demo/lab/command.ts";
+import { Lab, type LabNode, labNow, pause, until } from "../../src/cli/demo/lab/mod.ts";
 import {
   type Fault,
   FILE,

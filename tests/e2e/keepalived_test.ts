@@ -5,7 +5,7 @@
  * Bounds: `advert_int 1` gives a deadtime of 4 s; a check is made every second.
  */
 import { assertEquals, assertLess } from "@std/assert";
-import { type Lab, labNow, pause, until } from "../../src/lab/mod.ts";
+import { type Lab, labNow, pause, until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, holdsAlone, scenario, SLACK, UNDISTURBED } from "./scenario.ts";
 
 const DEADTIME = 4000;

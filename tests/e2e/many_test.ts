@@ -5,7 +5,7 @@
  * ones come to run elsewhere, and the others stay; no address is ever on two nodes.
  */
 import { assert, assertEquals } from "@std/assert";
-import { type LabNode, until } from "../../src/lab/mod.ts";
+import { type LabNode, until } from "../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, scenario } from "./scenario.ts";
 
 const NODES = 5;

@@ -2,7 +2,7 @@
  * What agents leave on their nodes, looked at from outside every few milliseconds: hb is not asked.
  * A node's /run is reached through the process that holds its namespaces open.
  */
-import { type Lab, type LabNode, labNow, type Overlap, until } from "../../src/lab/mod.ts";
+import { type Lab, type LabNode, labNow, type Overlap, until } from "../../src/cli/demo/lab/mod.ts";
 
 const INTERVAL = 4;
 

@@ -4,7 +4,7 @@
  * Bounds: as in `cut_test`. A line of 38400 baud carries twenty keepalives a second.
  */
 import { assertEquals, assertLess } from "@std/assert";
-import { clusterFile, type Lab, labNow, until } from "../../src/lab/mod.ts";
+import { clusterFile, type Lab, labNow, until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, scenario, UNDISTURBED, UNIT } from "./scenario.ts";
 import { SerialCable } from "./serial_cable.ts";
 

@@ -1,6 +1,6 @@
 /** The daemon runs on RHEL 8's version of glibc, in a chroot that has no other libraries. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { must, run } from "../../src/lab/command.ts";
+import { must, run } from "../../src/cli/demo/lab/command.ts";
 import { UNCOMPILED_COMMAND, UNCOMPILED_DIRECTORY } from "../../tools/uncompiled.ts";
 import {
   ADDRESS,

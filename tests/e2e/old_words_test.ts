@@ -1,6 +1,6 @@
 /** The old commands of administrators, as names of symlinks to the executable, on a live cluster. */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import type { Lab, LabNode } from "../../src/lab/mod.ts";
+import type { Lab, LabNode } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, HB, holdsAlone, servedBy1, SLACK, UNIT } from "./scenario.ts";
 
 /** As `hb help tool` says to make them. */

@@ -5,7 +5,7 @@
  * touched, whatever becomes of the daemons.
  */
 import { assertEquals, assertLess, assertMatch, assertNotEquals } from "@std/assert";
-import { labNow, pause, until } from "../../src/lab/mod.ts";
+import { labNow, pause, until } from "../../src/cli/demo/lab/mod.ts";
 import {
   ADDRESS,
   allSee,

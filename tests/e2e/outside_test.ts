@@ -2,7 +2,7 @@
  * What hb keeps beside the cluster: programs of [[run]], and the status port with a certificate and a token.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { clusterFile, type Lab, type LabNode, until } from "../../src/lab/mod.ts";
+import { clusterFile, type Lab, type LabNode, until } from "../../src/cli/demo/lab/mod.ts";
 import { withCertificate } from "../io/certificate.ts";
 import { EVENTUALLY, HB, scenario } from "./scenario.ts";
 

@@ -5,7 +5,7 @@
  * Bounds: the service needs 3 s to start, and the client waits for much less than that.
  */
 import { assertEquals, assertLess, assertNotEquals, assertStringIncludes } from "@std/assert";
-import { type LabNode, labNow, until } from "../../src/lab/mod.ts";
+import { type LabNode, labNow, until } from "../../src/cli/demo/lab/mod.ts";
 import {
   ADDRESS,
   allSee,

@@ -2,7 +2,7 @@
  * Processes that a node has to itself, in a PID namespace: for clusters that kill by name, or find their
  * parts by numbers.
  */
-import { type Ended, type LabNode, run } from "../../src/lab/mod.ts";
+import { type Ended, type LabNode, run } from "../../src/cli/demo/lab/mod.ts";
 
 /** They go before what else the machine has to do, so that they are measured and not that. */
 const FIRST_OF_ALL = ["nice", "-n", "-20"];

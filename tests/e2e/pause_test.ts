@@ -7,7 +7,14 @@
  * on a busy machine (some 20 ms on an idle one), and no second holder comes after that.
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { type Holding, type Lab, type LabNode, labNow, pause, until } from "../../src/lab/mod.ts";
+import {
+  type Holding,
+  type Lab,
+  type LabNode,
+  labNow,
+  pause,
+  until,
+} from "../../src/cli/demo/lab/mod.ts";
 import {
   ADDRESS,
   allSee,

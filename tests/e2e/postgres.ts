@@ -1,7 +1,7 @@
 /** Three hosts with PostgreSQL in synchronous replication, run by Debian's own agent. */
 import { assertEquals } from "@std/assert";
 import { setTimeout as delay } from "node:timers/promises";
-import { type Lab, type LabNode, until } from "../../src/lab/mod.ts";
+import { type Lab, type LabNode, until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS } from "./scenario.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/heartbeat/pgsql";

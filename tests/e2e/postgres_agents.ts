@@ -3,7 +3,7 @@
  * The PAF package depends on Pacemaker's daemons, so the test unpacks it without installing it.
  */
 import { assertEquals, assertNotMatch } from "@std/assert";
-import { type Lab, type LabNode, until } from "../../src/lab/mod.ts";
+import { type Lab, type LabNode, until } from "../../src/cli/demo/lab/mod.ts";
 import {
   BIN,
   DATA,

@@ -6,7 +6,7 @@
  * at a time while it waits, and wants to see the same three times before the first promotion.
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { type Lab, type LabNode, labNow, until } from "../../src/lab/mod.ts";
+import { type Lab, type LabNode, labNow, until } from "../../src/cli/demo/lab/mod.ts";
 import {
   copyFrom,
   followedInSync,

@@ -1,7 +1,7 @@
 /** The client by which all gaps are measured. */
 import { assert, assertLess } from "@std/assert";
-import { labNow, pause, until } from "../../src/lab/mod.ts";
-import { processesIn } from "../../src/lab/namespace.ts";
+import { labNow, pause, until } from "../../src/cli/demo/lab/mod.ts";
+import { processesIn } from "../../src/cli/demo/lab/namespace.ts";
 import { EVENTUALLY, servedBy1, UNDISTURBED } from "./scenario.ts";
 
 const OUTAGE = 700;

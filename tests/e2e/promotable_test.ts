@@ -8,7 +8,7 @@
  * comes to be.
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { clusterFile, type Holding, type Lab, labNow, until } from "../../src/lab/mod.ts";
+import { clusterFile, type Holding, type Lab, labNow, until } from "../../src/cli/demo/lab/mod.ts";
 import { callsOf, deedsOf, Marks } from "./marks.ts";
 import { ADDRESS, EVENTUALLY, holdsAlone, scenario, SLACK } from "./scenario.ts";
 

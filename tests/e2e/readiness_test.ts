@@ -1,6 +1,6 @@
 /** Standby readiness with the real `nginx -t`. Each node has its own /run, and so its own file. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { clusterFile, type LabNode, until } from "../../src/lab/mod.ts";
+import { clusterFile, type LabNode, until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";
 
 const FILE = "/run/preflight.conf";

@@ -1,5 +1,5 @@
 /** `deno task record-status`: records the status commands of real Pacemaker and pcs. */
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { COROSYNC, pacemakerOn } from "../bench/contenders.ts";
 import { OwnProcesses } from "./own_processes.ts";
 import { EVENTUALLY, scenario } from "./scenario.ts";

@@ -1,7 +1,7 @@
 /** The examples of docs/routed-networks.md, with a client that can reach only the active node. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { must } from "../../src/lab/command.ts";
-import { type Lab, type LabNode, labNow, type Probe, until } from "../../src/lab/mod.ts";
+import { must } from "../../src/cli/demo/lab/command.ts";
+import { type Lab, type LabNode, labNow, type Probe, until } from "../../src/cli/demo/lab/mod.ts";
 import { codeBlocks, readPage, section } from "../docs/markdown.ts";
 import { configureExample, replaceEach } from "../lab/examples.ts";
 import { buildRoutedNetwork, ROUTED_ADDRESS, ROUTED_LAB } from "../lab/routed_network.ts";

@@ -10,7 +10,7 @@ import {
   labProblem,
   type Probe,
   until,
-} from "../../src/lab/mod.ts";
+} from "../../src/cli/demo/lab/mod.ts";
 import { LAUNCHER } from "../../tools/uncompiled.ts";
 
 export const COMPILED: HbCommand = [new URL("../../dist/hb", import.meta.url).pathname];

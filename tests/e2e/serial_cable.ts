@@ -2,8 +2,8 @@
  * A null-modem cable in its own real-time process. The test process can wait a second for a CPU
  * while real-time daemons start, and the nodes would see that as an outage of the cable.
  */
-import { until } from "../../src/lab/until.ts";
-import { PartProcess, promptly, tell } from "../../src/lab/part.ts";
+import { until } from "../../src/cli/demo/lab/until.ts";
+import { PartProcess, promptly, tell } from "../../src/cli/demo/lab/part.ts";
 import { NullModem } from "../io/null_modem.ts";
 
 const TIMEOUT = 60_000;

@@ -5,7 +5,7 @@
  * failures take effect within failure_timeout (3 s) and slack.
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { labNow, until } from "../../src/lab/mod.ts";
+import { labNow, until } from "../../src/cli/demo/lab/mod.ts";
 import {
   ADDRESS,
   allSee,

@@ -7,7 +7,7 @@
  * added where it is not the point of the test. How long it takes says `deno task bench`.
  */
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
-import { labNow, until } from "../../src/lab/mod.ts";
+import { labNow, until } from "../../src/cli/demo/lab/mod.ts";
 import {
   ADDRESS,
   allSee,

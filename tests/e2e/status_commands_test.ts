@@ -3,7 +3,7 @@
  * renews the recording.
  */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { clusterFile, type LabNode, run } from "../../src/lab/mod.ts";
+import { clusterFile, type LabNode, run } from "../../src/cli/demo/lab/mod.ts";
 import { HB, scenario } from "./scenario.ts";
 import { RECORDING, recordStates } from "./status_comparison.ts";
 

@@ -3,7 +3,7 @@
  * status commands in each state.
  */
 import { assertEquals } from "@std/assert";
-import { type Ended, type LabNode, until } from "../../src/lab/mod.ts";
+import { type Ended, type LabNode, until } from "../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY } from "./scenario.ts";
 
 export const RECORDING = new URL("status_of_pacemaker.txt", import.meta.url);

@@ -5,7 +5,7 @@
  * for `crash_test.ts`.
  */
 import { assertEquals, assertMatch } from "@std/assert";
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, holdsAlone, servedBy1, SLACK, UNIT } from "./scenario.ts";
 
 servedBy1("a drill is measured and ends at home; a standby for a while ends by itself", {}, async ({

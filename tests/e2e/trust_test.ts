@@ -7,7 +7,7 @@
  * This test always uses dist/hb, because `deno run` reads these files and variables by design.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { COMPILED, EVENTUALLY } from "./scenario.ts";
 
 /** Caches that a compiled program is known to read, and what a Deno or Node looks for. */

@@ -7,8 +7,14 @@
  * but in a pair that is cut in two.
  */
 import { assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
-import { type HbCommand, type Lab, type LabNode, labNow, until } from "../../src/lab/mod.ts";
-import { LEVELS } from "../../src/wire/mod.ts";
+import {
+  type HbCommand,
+  type Lab,
+  type LabNode,
+  labNow,
+  until,
+} from "../../src/cli/demo/lab/mod.ts";
+import { LEVELS } from "../../src/engine/wire/mod.ts";
 import { makeTomorrow, TOMORROW } from "../tomorrow.ts";
 import {
   ADDRESS,

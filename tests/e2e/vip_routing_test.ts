@@ -1,7 +1,7 @@
 /** Virtual IPs on routers: routes that move with the address, and the IPv6 Router flag. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { must } from "../../src/lab/command.ts";
-import { clusterFile, type Lab, type LabNode, until } from "../../src/lab/mod.ts";
+import { must } from "../../src/cli/demo/lab/command.ts";
+import { clusterFile, type Lab, type LabNode, until } from "../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, scenario } from "./scenario.ts";
 
 const configure = (lab: Lab, params: string): Promise<void> =>

@@ -6,7 +6,7 @@
  * within deadtime and slack.
  */
 import { assert, assertEquals } from "@std/assert";
-import { clusterFile, type Lab, type LabNode, until } from "../../src/lab/mod.ts";
+import { clusterFile, type Lab, type LabNode, until } from "../../src/cli/demo/lab/mod.ts";
 import { Softdog, whyNoSoftdog } from "../io/softdog.ts";
 import { ADDRESS, allSee, EVENTUALLY, holdsAlone, scenario, SLACK, UNIT } from "./scenario.ts";
 

@@ -1,6 +1,11 @@
 import "../pure.ts";
 import { assert, assertEquals, assertStrictEquals } from "@std/assert";
-import { FenceExecutor, type FenceOperation, type FenceOutcome } from "../../src/fencing/mod.ts";
+import {
+  FenceExecutor,
+  type FenceOperation,
+  type FenceOutcome,
+} from "../../src/engine/fencing/mod.ts";
+import { Random } from "../../src/base/mod.ts";
 import {
   type Epoch,
   type Event,
@@ -11,7 +16,6 @@ import {
   instant,
   type InstructionId,
   NO_FENCING,
-  Random,
 } from "../../src/model/mod.ts";
 import { device, n1, n2, n3 } from "./plant.ts";
 

@@ -2,7 +2,7 @@
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import type { FenceOperation, FenceResult } from "../../src/fencing/mod.ts";
+import type { FenceOperation, FenceResult } from "../../src/engine/fencing/mod.ts";
 import type { FenceDeviceConfig, FenceDeviceName, NodeName } from "../../src/model/mod.ts";
 import {
   type Answer,

@@ -4,8 +4,9 @@ import {
   type FenceOperation,
   type FenceOutcome,
   Fencer,
-} from "../../src/fencing/mod.ts";
-import type { FenceResult, FencerNeed } from "../../src/fencing/mod.ts";
+} from "../../src/engine/fencing/mod.ts";
+import type { FenceResult, FencerNeed } from "../../src/engine/fencing/mod.ts";
+import { Random } from "../../src/base/mod.ts";
 import {
   earliest,
   type Epoch,
@@ -18,7 +19,6 @@ import {
   NO_FENCING,
   type NodeName,
   nodeName,
-  Random,
 } from "../../src/model/mod.ts";
 import { fenceDevice } from "../fence_device.ts";
 

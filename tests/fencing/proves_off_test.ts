@@ -1,6 +1,6 @@
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
-import { provesOff } from "../../src/fencing/mod.ts";
+import { provesOff } from "../../src/engine/fencing/mod.ts";
 import {
   type FenceAttempt,
   type FenceDeviceConfig,

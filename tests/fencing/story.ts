@@ -17,7 +17,7 @@ import {
   type Millis,
   type NodeName,
 } from "../../src/model/mod.ts";
-import { describe } from "../../src/status/mod.ts";
+import { describe } from "../../src/views/status/mod.ts";
 import { type Answer, device, fails, need, Plant, works } from "./plant.ts";
 
 /** How a device is with whoever calls it. */

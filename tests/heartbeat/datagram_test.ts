@@ -13,9 +13,9 @@ import {
   sign,
   valueOf,
   writeDatagram,
-} from "../../src/heartbeat/mod.ts";
+} from "../../src/interop/heartbeat3/protocol/mod.ts";
 import { linkName, nodeName } from "../../src/model/mod.ts";
-import { MessageCodec } from "../../src/wire/mod.ts";
+import { MessageCodec } from "../../src/engine/wire/mod.ts";
 import { runs } from "../fuzz.ts";
 
 const folder = new URL("captures/", import.meta.url);

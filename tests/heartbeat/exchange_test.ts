@@ -10,7 +10,7 @@ import {
   parseAuthkeys,
   readDatagram,
   valueOf,
-} from "../../src/heartbeat/mod.ts";
+} from "../../src/interop/heartbeat3/protocol/mod.ts";
 import { instant, type NodeName, nodeName } from "../../src/model/mod.ts";
 import { runs } from "../fuzz.ts";
 

@@ -1,7 +1,7 @@
 /** `deno task ansible-test`: config/ansible under real Ansible, with n3 as the control node. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { must } from "../../src/lab/command.ts";
-import { until } from "../../src/lab/mod.ts";
+import { must } from "../../src/cli/demo/lab/command.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { codeBlocks, readPage, ROOT } from "../docs/markdown.ts";
 import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../lab/booted_host.ts";

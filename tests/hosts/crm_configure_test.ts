@@ -1,6 +1,6 @@
 /** Converts a Heartbeat cluster with nginx, and tunes its failover with crm's commands. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 import { onBareHosts, serveHostName } from "./stage.ts";

@@ -1,6 +1,6 @@
 /** Under systemd, a failed reload, restart or start never leaves resources running without a daemon. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, UNIT } from "../e2e/scenario.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 import { bothSee, type Hosts, onHosts } from "./stage.ts";

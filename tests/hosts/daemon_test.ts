@@ -1,6 +1,6 @@
 /** The daemon goes away and comes back by systemd; the service must not notice. */
 import { assertEquals, assertLess } from "@std/assert";
-import { labNow, pause, until } from "../../src/lab/mod.ts";
+import { labNow, pause, until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, UNDISTURBED } from "../e2e/scenario.ts";
 import { bothSee, type Hosts, onHosts, tellGap } from "./stage.ts";
 

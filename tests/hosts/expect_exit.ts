@@ -1,6 +1,6 @@
 /** Checks the exit status and the output of a command. */
 import { assertEquals, assertMatch } from "@std/assert";
-import type { Ended } from "../../src/lab/command.ts";
+import type { Ended } from "../../src/cli/demo/lab/command.ts";
 
 export async function expect(
   running: Promise<Ended>,

@@ -1,5 +1,5 @@
 /** The README's installation steps on booted hosts. */
-import { must } from "../../src/lab/command.ts";
+import { must } from "../../src/cli/demo/lab/command.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 
 /** Installs `executable` with `file` as cluster.toml, and starts hb on all hosts. */

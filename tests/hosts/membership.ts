@@ -1,6 +1,6 @@
 /** `deno task membership-test`: replaces nodes of a running cluster. It is too slow for CI. */
 import { assert, assertEquals } from "@std/assert";
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 import type { BootedLab } from "../lab/booted_lab.ts";

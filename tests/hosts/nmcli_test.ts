@@ -1,7 +1,7 @@
 /** Virtual IPs on booted hosts whose interfaces belong to the real NetworkManager. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { must } from "../../src/lab/command.ts";
-import { type LabCluster, labNow, pause, until } from "../../src/lab/mod.ts";
+import { must } from "../../src/cli/demo/lab/command.ts";
+import { type LabCluster, labNow, pause, until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY } from "../e2e/scenario.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 import type { BootedLab } from "../lab/booted_lab.ts";

@@ -1,6 +1,6 @@
 /** The main path of both packages. `deno task package-test` covers the other cases. */
 import { assertEquals } from "@std/assert";
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY } from "../e2e/scenario.ts";
 import {
   assertRemoved,

@@ -1,6 +1,6 @@
 /** Types a two-node web cluster with pcs, as Clusters from Scratch and Red Hat's guide do. */
 import { assertEquals } from "@std/assert";
-import { labNow, until } from "../../src/lab/mod.ts";
+import { labNow, until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY } from "../e2e/scenario.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 import { pcs, prepareHosts } from "./pcs_hosts.ts";

@@ -1,7 +1,7 @@
 /** Builds an active/passive web cluster on booted hosts with pcs commands alone. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { labNow, until } from "../../src/lab/mod.ts";
-import { networkPrefix } from "../../src/lab/cluster_file.ts";
+import { labNow, until } from "../../src/cli/demo/lab/mod.ts";
+import { networkPrefix } from "../../src/cli/demo/lab/cluster_file.ts";
 import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 import { installCluster } from "./install_cluster.ts";

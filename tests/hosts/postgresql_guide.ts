@@ -3,7 +3,7 @@
  * The lab replaces only names, addresses and the fence agent.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { labNow, until } from "../../src/lab/mod.ts";
+import { labNow, until } from "../../src/cli/demo/lab/mod.ts";
 import { codeBlocks, readPage, section } from "../docs/markdown.ts";
 import { Writer } from "../e2e/postgres.ts";
 import { ADDRESS, HB } from "../e2e/scenario.ts";

@@ -1,6 +1,6 @@
 /** Hosts with systemd are switched off, booted again, and lose their power. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { labNow } from "../../src/lab/mod.ts";
+import { labNow } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS } from "../e2e/scenario.ts";
 import { bothSee, onHosts, tellGap } from "./stage.ts";
 

@@ -5,7 +5,7 @@
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import haproxyExample from "../../config/haproxy.toml" with { type: "text" };
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { codeBlocks } from "../docs/markdown.ts";
 import { EVENTUALLY, HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../lab/booted_host.ts";

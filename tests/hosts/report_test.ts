@@ -1,6 +1,6 @@
 /** What one needs who is to help, from all hosts at once; and a service that reads its files again. */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY } from "../e2e/scenario.ts";
 import { onHosts } from "./stage.ts";
 

@@ -1,6 +1,6 @@
 /** Properties of RHEL hosts, imitated on booted hosts. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, UNIT } from "../e2e/scenario.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 import { expect } from "./expect_exit.ts";

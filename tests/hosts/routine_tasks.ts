@@ -1,6 +1,6 @@
 /** Deployment of a file, key rotation and restore. CI does not run it, because it is slow. */
 import { assert, assertEquals } from "@std/assert";
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { codeBlocks, readPage, section } from "../docs/markdown.ts";
 import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../lab/booted_host.ts";

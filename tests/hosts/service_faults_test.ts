@@ -1,6 +1,6 @@
 /** Real nginx under systemd recovers from failing checks, failing starts and wrong definitions. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, UNIT } from "../e2e/scenario.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 import { onHosts, serveHostName } from "./stage.ts";

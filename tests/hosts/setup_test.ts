@@ -1,7 +1,7 @@
 /** `hb setup` and `hb node` on booted hosts with sshd, sudo and firewalld. */
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import type { Ended } from "../../src/lab/command.ts";
-import { until } from "../../src/lab/mod.ts";
+import type { Ended } from "../../src/cli/demo/lab/command.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 import { expect } from "./expect_exit.ts";

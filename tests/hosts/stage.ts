@@ -5,7 +5,7 @@ import {
   type LabCluster,
   type Probe,
   until,
-} from "../../src/lab/mod.ts";
+} from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, HB, UNIT } from "../e2e/scenario.ts";
 import { type BootedHost, bootProblem } from "../lab/booted_host.ts";
 import { BootedLab } from "../lab/booted_lab.ts";

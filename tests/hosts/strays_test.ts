@@ -1,6 +1,6 @@
 /** A service, a socket and a virtual IP that an administrator activates on the standby. */
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, UNIT } from "../e2e/scenario.ts";
 import { bothSee, onHosts } from "./stage.ts";
 

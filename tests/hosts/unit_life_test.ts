@@ -1,7 +1,7 @@
 /** What systemd, or an administrator, does to a unit that hb looks after: only what is hb's to mend is mended. */
 import { assertEquals, assertLess, assertMatch } from "@std/assert";
-import { invocationOf } from "../../src/agent/mod.ts";
-import { labNow, until } from "../../src/lab/mod.ts";
+import { invocationOf } from "../../src/engine/executor/mod.ts";
+import { labNow, until } from "../../src/cli/demo/lab/mod.ts";
 import { HOST, operation } from "../agent/agents.ts";
 import { ADDRESS, EVENTUALLY, UNDISTURBED } from "../e2e/scenario.ts";
 import { bothSee, failuresOf, killNginx, onHosts, tellGap } from "./stage.ts";

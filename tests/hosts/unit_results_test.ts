@@ -1,6 +1,6 @@
 /** A cluster of units that stop slowly, cannot start or crash at their start. */
 import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY } from "../e2e/scenario.ts";
 import type { BootedHost } from "../lab/booted_host.ts";
 import { onHosts } from "./stage.ts";

@@ -1,7 +1,7 @@
 /** The scripts for systemd units against a real systemd, judged by the process table. */
 import { assert, assertEquals, assertMatch, assertNotEquals, assertNotMatch } from "@std/assert";
-import { invocationOf, type Meaning, meaningOf } from "../../src/agent/mod.ts";
-import { monotonicNow } from "../../src/io/host/clock.ts";
+import { invocationOf, type Meaning, meaningOf } from "../../src/engine/executor/mod.ts";
+import { monotonicNow } from "../../src/host/system/clock.ts";
 import type { AgentAction } from "../../src/model/mod.ts";
 import { HOST, operation } from "../agent/agents.ts";
 import { exited } from "../agent/executor_rig.ts";

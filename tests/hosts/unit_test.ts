@@ -1,6 +1,6 @@
 /** A systemd unit as a resource, watched every hour: what happens to it in between is seen at once. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { labNow, until } from "../../src/lab/mod.ts";
+import { labNow, until } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY } from "../e2e/scenario.ts";
 import { failuresOf, killNginx, onHosts, serviceOn1, tellGap } from "./stage.ts";
 

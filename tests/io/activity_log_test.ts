@@ -1,6 +1,6 @@
 /** What a daemon has seen is there for its next life. */
 import { assertEquals } from "@std/assert";
-import { ActivityLog } from "../../src/io/log/activity_log.ts";
+import { ActivityLog } from "../../src/daemon/log/activity_log.ts";
 
 Deno.test("it is read again, and a broken file is none", async () => {
   const directory = await Deno.makeTempDir();

@@ -1,7 +1,7 @@
 /** Slow or failing meta-data never shortens an agent's timeouts silently. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { type Agents, timeoutOf } from "../../src/agent/mod.ts";
-import { AgentCatalog } from "../../src/io/agent/metadata.ts";
+import { type Agents, timeoutOf } from "../../src/engine/executor/mod.ts";
+import { AgentCatalog } from "../../src/daemon/agent/metadata.ts";
 import { HOST, resource } from "../agent/agents.ts";
 
 const SLOW = resource("ocf:test:slow");

@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { AgentLog } from "../../src/agent/mod.ts";
-import { AgentRunner } from "../../src/io/agent/run_agent.ts";
+import { AgentLog } from "../../src/engine/executor/mod.ts";
+import { AgentRunner } from "../../src/daemon/agent/run_agent.ts";
 import type { AgentAction, Instant } from "../../src/model/mod.ts";
 import { HOST, operation, resource } from "../agent/agents.ts";
 

@@ -1,8 +1,8 @@
 /** The agents' tools directory on file systems that are mounted noexec. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { makeAgentTools, testAgentTools } from "../../src/io/agent/tools.ts";
+import { makeAgentTools, testAgentTools } from "../../src/daemon/agent/tools.ts";
 
-const MODULE: string = new URL("../../src/io/agent/tools.ts", import.meta.url).href;
+const MODULE: string = new URL("../../src/daemon/agent/tools.ts", import.meta.url).href;
 
 /** Installs the tools in a private mount namespace, runs `command` there, and returns all output. */
 async function withMounts(runtime: string, fallback: string, command: string): Promise<string> {

@@ -1,6 +1,6 @@
 /** The programs of [[alert]] as real processes. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { Alerts } from "../../src/io/alert/alerts.ts";
+import { Alerts } from "../../src/daemon/alert/alerts.ts";
 import type { AlertConfig } from "../../src/model/mod.ts";
 import { withCertificate } from "./certificate.ts";
 import { eventually } from "./etcd_members.ts";

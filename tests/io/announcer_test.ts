@@ -1,8 +1,8 @@
 import { assertEquals } from "@std/assert";
-import { workQueue } from "../../src/io/host/work_queue.ts";
-import type { Interface } from "../../src/io/net/interfaces.ts";
-import type { VipAddress } from "../../src/io/vip/address.ts";
-import { Announcer } from "../../src/io/vip/announcer.ts";
+import { workQueue } from "../../src/host/system/work_queue.ts";
+import type { Interface } from "../../src/host/net/interfaces.ts";
+import type { VipAddress } from "../../src/daemon/vip/address.ts";
+import { Announcer } from "../../src/daemon/vip/announcer.ts";
 import { eventually } from "./namespaces.ts";
 
 const MAC = new Uint8Array([2, 0, 0, 0, 0, 1]);

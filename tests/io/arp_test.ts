@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
-import { arpFrame, holderIn } from "../../src/io/vip/arp.ts";
-import { formatIpv4, isInNetwork, parseIpv4 } from "../../src/io/net/ip.ts";
-import { formatMac } from "../../src/io/vip/packet_socket.ts";
+import { arpFrame, holderIn } from "../../src/daemon/vip/arp.ts";
+import { formatIpv4, isInNetwork, parseIpv4 } from "../../src/host/net/ip.ts";
+import { formatMac } from "../../src/daemon/vip/packet_socket.ts";
 
 const MAC = Uint8Array.of(2, 0xfc, 0, 0, 0, 1);
 const address = (text: string) => parseIpv4(text)!;

@@ -1,7 +1,7 @@
 /** Periodic checks on a file system that does not respond. Each access would occupy a thread. */
 import { assertEquals } from "@std/assert";
-import { checkFile } from "../../src/io/check/tracked_file.ts";
-import { verifyPrograms } from "../../src/io/readiness/verify.ts";
+import { checkFile } from "../../src/daemon/checks/probe/tracked_file.ts";
+import { verifyPrograms } from "../../src/daemon/checks/readiness/verify.ts";
 import { dummy } from "../agent/executor_rig.ts";
 import { replaced } from "./replaced.ts";
 

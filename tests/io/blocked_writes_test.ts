@@ -1,12 +1,12 @@
 /** A log reader or disk that stalls must block neither the daemon, nor its exit, nor its restart. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { within } from "../../src/io/host/time_limit.ts";
-import { openState } from "../../src/io/state/state.ts";
+import { within } from "../../src/host/system/time_limit.ts";
+import { openState } from "../../src/daemon/state/state.ts";
 
 const PATIENCE = 30_000;
 
 const FLOOD_AND_REOPEN = `
-import { openLogger } from "${import.meta.resolve("../../src/io/log/log.ts")}";
+import { openLogger } from "${import.meta.resolve("../../src/daemon/log/log.ts")}";
 const logger = openLogger({ level: "info" }, "n1");
 logger.info("x".repeat(1 << 20));
 await new Promise((resolve) => setTimeout(resolve, 100));

@@ -1,8 +1,8 @@
 /** Reading the validity period of a real TLS server's certificate. */
 import { assertEquals } from "@std/assert";
-import { CertificateCache } from "../../src/io/check/certificate_cache.ts";
-import { libc } from "../../src/io/host/libc.ts";
-import { until } from "../../src/lab/until.ts";
+import { CertificateCache } from "../../src/daemon/checks/probe/certificate_cache.ts";
+import { libc } from "../../src/host/system/libc.ts";
+import { until } from "../../src/cli/demo/lab/until.ts";
 import type { Instant } from "../../src/model/mod.ts";
 import { withCertificate } from "./certificate.ts";
 

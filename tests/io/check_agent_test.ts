@@ -1,7 +1,7 @@
 /** `ocf:hb:check` as the daemon runs it. */
 import { assertEquals } from "@std/assert";
-import { type AgentHost, meaningOf, parseMetadata } from "../../src/agent/mod.ts";
-import { runInquiry, runOperation } from "../../src/io/agent/run_agent.ts";
+import { type AgentHost, meaningOf, parseMetadata } from "../../src/engine/executor/mod.ts";
+import { runInquiry, runOperation } from "../../src/daemon/agent/run_agent.ts";
 import type { AgentAction } from "../../src/model/mod.ts";
 import { HOST, operation, resource } from "../agent/agents.ts";
 

@@ -1,8 +1,8 @@
-/** A process in a namespace that runs `src/io` for a test: commands come in as lines of JSON. */
-import { type AgentHost, type Outcome, trial } from "../../src/agent/mod.ts";
-import { AgentRunner } from "../../src/io/agent/run_agent.ts";
-import { Links } from "../../src/io/link/links.ts";
-import { Pings } from "../../src/io/ping/pings.ts";
+/** A process in a namespace that runs `src/daemon` for a test: commands come in as lines of JSON. */
+import { type AgentHost, type Outcome, trial } from "../../src/engine/executor/mod.ts";
+import { AgentRunner } from "../../src/daemon/agent/run_agent.ts";
+import { Links } from "../../src/daemon/link/links.ts";
+import { Pings } from "../../src/daemon/ping/pings.ts";
 import {
   type AgentAction,
   type LinkConfig,

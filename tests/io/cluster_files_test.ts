@@ -1,6 +1,6 @@
 /** What keeps the daemon from starting, and what it lives with. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { readClusterFiles } from "../../src/io/daemon/cluster_files.ts";
+import { readClusterFiles } from "../../src/daemon/core/cluster_files.ts";
 
 const CONFIG = `
 [cluster]

@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import type { ConfigHistory } from "../../src/io/state/config_history.ts";
-import { ok } from "../../src/model/mod.ts";
+import type { ConfigHistory } from "../../src/daemon/state/config_history.ts";
+import { ok } from "../../src/base/mod.ts";
 import { HistoryRig, revisionOf } from "./history_rig.ts";
 
 async function record(

@@ -1,6 +1,6 @@
 /** Who may have a connection, and who must go. */
 import { assertEquals } from "@std/assert";
-import { Connections } from "../../src/io/http/connections.ts";
+import { Connections } from "../../src/daemon/http/connections.ts";
 
 function door(most: number, mostOf: number) {
   const gone: string[] = [];

@@ -2,11 +2,11 @@
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import { Hono } from "hono";
 import { parseNetwork } from "../../src/config/mod.ts";
-import { readAnswer, request } from "../../src/io/http/control_client.ts";
-import { openControl } from "../../src/io/http/control_server.ts";
-import { groupId, userWords } from "../../src/io/facts/host.ts";
-import type { Handler } from "../../src/io/http/server.ts";
-import { peerOf, StatusEndpoint } from "../../src/io/http/status_endpoint.ts";
+import { readAnswer, request } from "../../src/daemon/http/control_client.ts";
+import { openControl } from "../../src/daemon/http/control_server.ts";
+import { groupId, userWords } from "../../src/host/facts/host.ts";
+import type { Handler } from "../../src/daemon/http/server.ts";
+import { peerOf, StatusEndpoint } from "../../src/daemon/http/status_endpoint.ts";
 import { testInOwnProcess } from "../own_process.ts";
 
 async function inDirectory(act: (directory: string) => Promise<void>): Promise<void> {

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { pathsOf } from "../../src/io/daemon/paths.ts";
+import { pathsOf } from "../../src/daemon/core/paths.ts";
 import { testInOwnProcess } from "../own_process.ts";
 
 /** The places, with these variables set and no others that count. */

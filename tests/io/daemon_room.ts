@@ -1,7 +1,7 @@
 /** Runs the daemon from source as a single node, in a temporary directory. */
 import { assert } from "@std/assert";
-import { request } from "../../src/io/mod.ts";
-import type { StatusDocument } from "../../src/status/mod.ts";
+import { request } from "../../src/daemon/mod.ts";
+import type { StatusDocument } from "../../src/views/status/mod.ts";
 
 const ROOM_NEEDS = Deno.uid() === 0 &&
   await Deno.stat("/usr/lib/ocf/resource.d/heartbeat/Dummy").then(() => true, () => false);

@@ -1,8 +1,8 @@
 /** The whole daemon, as a process: one node, no network, a real OCF agent. */
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { userWords } from "../../src/io/facts/host.ts";
-import { request } from "../../src/io/mod.ts";
-import { nagios, type StatusDocument } from "../../src/status/mod.ts";
+import { userWords } from "../../src/host/facts/host.ts";
+import { request } from "../../src/daemon/mod.ts";
+import { nagios, type StatusDocument } from "../../src/views/status/mod.ts";
 import { CONFIG, ending, inRoom, runs, saidBy } from "./daemon_room.ts";
 
 inRoom(

@@ -1,8 +1,8 @@
 /** The end of processes that are no children of this one. */
 import { assert, assertEquals } from "@std/assert";
-import { libc } from "../../src/io/host/libc.ts";
-import { Deaths } from "../../src/io/process/deaths.ts";
-import { until } from "../../src/lab/mod.ts";
+import { libc } from "../../src/host/system/libc.ts";
+import { Deaths } from "../../src/host/process/deaths.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { testInOwnProcess } from "../own_process.ts";
 
 const F_DUPFD = 0;

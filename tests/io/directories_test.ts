@@ -1,7 +1,7 @@
 /** Modes below the runtime directory are what the code says, whatever the umask. */
 import { assertEquals } from "@std/assert";
-import { makeAgentTools } from "../../src/io/agent/tools.ts";
-import { makeDirectory } from "../../src/io/file/stat.ts";
+import { makeAgentTools } from "../../src/daemon/agent/tools.ts";
+import { makeDirectory } from "../../src/host/file/stat.ts";
 import { testInOwnProcess } from "../own_process.ts";
 
 const modeOf = async (path: string) => (await Deno.stat(path)).mode! & 0o7777;

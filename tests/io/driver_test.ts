@@ -1,10 +1,11 @@
 import { assert, assertEquals } from "@std/assert";
-import { Driver, type Engine, type World } from "../../src/io/daemon/driver.ts";
-import { workQueue } from "../../src/io/host/work_queue.ts";
-import type { Operation } from "../../src/agent/mod.ts";
-import type { FenceOperation } from "../../src/fencing/mod.ts";
-import { Bug, type Instant, instant, nodeName } from "../../src/model/mod.ts";
-import type { Datagram, Effect, Input, SavedState, Snapshot } from "../../src/node/mod.ts";
+import { Driver, type Engine, type World } from "../../src/daemon/core/driver.ts";
+import { workQueue } from "../../src/host/system/work_queue.ts";
+import type { Operation } from "../../src/engine/executor/mod.ts";
+import type { FenceOperation } from "../../src/engine/fencing/mod.ts";
+import { Bug } from "../../src/base/mod.ts";
+import { type Instant, instant, nodeName } from "../../src/model/mod.ts";
+import type { Datagram, Effect, Input, SavedState, Snapshot } from "../../src/engine/node/mod.ts";
 
 /** A world whose clock is set by hand, and which writes down what it is asked for. */
 class Stage {

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { writeTogether } from "../../src/io/file/durable_file.ts";
+import { writeTogether } from "../../src/host/file/durable_file.ts";
 
 const FILES = [
   { name: "a", text: "new a", mode: 0o640 },

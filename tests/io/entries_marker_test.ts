@@ -1,8 +1,8 @@
 /** Node entries on the disk are trusted only if the last write of the state succeeded. */
 import { assert, assertEquals } from "@std/assert";
-import { openState } from "../../src/io/state/state.ts";
+import { openState } from "../../src/daemon/state/state.ts";
 import { nodeName } from "../../src/model/mod.ts";
-import type { SavedState } from "../../src/node/mod.ts";
+import type { SavedState } from "../../src/engine/node/mod.ts";
 
 const N1 = nodeName("n1");
 const stateOf = (nodes: SavedState["nodes"]): SavedState => ({

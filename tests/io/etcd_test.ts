@@ -1,8 +1,8 @@
 /** etcd as the arbiter's store: a real one, of the package etcd-server. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import type { ArbiterAnswer, ArbiterRequest } from "../../src/arbiter/mod.ts";
-import { EtcdStore } from "../../src/io/arbiter/etcd.ts";
-import { WriteChecker } from "../../src/io/arbiter/write_check.ts";
+import type { ArbiterAnswer, ArbiterRequest } from "../../src/engine/arbiter/mod.ts";
+import { EtcdStore } from "../../src/daemon/arbiter/etcd.ts";
+import { WriteChecker } from "../../src/daemon/arbiter/write_check.ts";
 import { type ArbiterConfig, nodeName } from "../../src/model/mod.ts";
 import { arbiterConfig, EtcdMembers, eventually, HAS_ETCD, type Tls } from "./etcd_members.ts";
 

@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { EventLog } from "../../src/io/log/event_log.ts";
+import { EventLog } from "../../src/daemon/log/event_log.ts";
 import { nodeName } from "../../src/model/mod.ts";
 import { eventually } from "./etcd_members.ts";
 

@@ -1,10 +1,10 @@
 /** Agents that cannot be executed, or not be asked just now: which says nothing of the service. */
 import { assertEquals } from "@std/assert";
-import { invocationOf, meaningOf, type Outcome } from "../../src/agent/mod.ts";
-import { wasAwaitingSystemd } from "../../src/agent/systemd_scripts.ts";
+import { invocationOf, meaningOf, type Outcome } from "../../src/engine/executor/mod.ts";
+import { wasAwaitingSystemd } from "../../src/engine/executor/agent/systemd_scripts.ts";
 import type { AgentAction } from "../../src/model/mod.ts";
-import { runProgram } from "../../src/io/process/program.ts";
-import { runOperation } from "../../src/io/agent/run_agent.ts";
+import { runProgram } from "../../src/host/process/program.ts";
+import { runOperation } from "../../src/daemon/agent/run_agent.ts";
 import { HOST, operation } from "../agent/agents.ts";
 
 async function inFolder(act: (dir: string) => Promise<void>): Promise<void> {

@@ -1,14 +1,15 @@
 /** External health checks on two real engines, with scripted check results. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { firewallAdvice } from "../../src/io/external_check/firewall_advice.ts";
-import { Rounds } from "../../src/io/external_check/rounds.ts";
-import { externalTargets } from "../../src/io/external_check/targets.ts";
-import { readFirewall } from "../../src/io/facts/firewalld.ts";
-import { type CheckResult, type NodeName, ok, refuse } from "../../src/model/mod.ts";
-import type { Snapshot } from "../../src/node/mod.ts";
-import { alertOf } from "../../src/status/alert.ts";
-import { renderMetrics } from "../../src/status/metrics.ts";
-import { nagios } from "../../src/status/nagios.ts";
+import { firewallAdvice } from "../../src/daemon/checks/external/firewall_advice.ts";
+import { Rounds } from "../../src/daemon/checks/external/rounds.ts";
+import { externalTargets } from "../../src/daemon/checks/external/targets.ts";
+import { readFirewall } from "../../src/host/facts/firewalld.ts";
+import { ok, refuse } from "../../src/base/mod.ts";
+import type { CheckResult, NodeName } from "../../src/model/mod.ts";
+import type { Snapshot } from "../../src/engine/node/mod.ts";
+import { alertOf } from "../../src/views/status/events/alert.ts";
+import { renderMetrics } from "../../src/views/status/metrics/metrics.ts";
+import { nagios } from "../../src/views/status/text/nagios.ts";
 import { clusterConfig, type Shape } from "../cluster_config.ts";
 import { Rig, WEB } from "../node/rig.ts";
 import { documentOf, n1, n2, web } from "../status/documents.ts";

@@ -1,8 +1,8 @@
 /** A failed health check, from the real attempt to the status and the alert agent. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { Alerts } from "../../src/io/alert/alerts.ts";
-import { runCheck } from "../../src/io/check/run_check.ts";
-import { alertOf, renderText } from "../../src/status/mod.ts";
+import { Alerts } from "../../src/daemon/alert/alerts.ts";
+import { runCheck } from "../../src/daemon/checks/probe/run_check.ts";
+import { alertOf, renderText } from "../../src/views/status/mod.ts";
 import { dummy, ExecutorRig, OK } from "../agent/executor_rig.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { documentOf, n1, on, resource, snapshotOf, unit } from "../status/documents.ts";

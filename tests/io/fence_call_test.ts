@@ -1,6 +1,6 @@
 /** What people see of what fence agents say. The texts are those of the real agents. */
 import { assertEquals } from "@std/assert";
-import { lineOf } from "../../src/io/fence/call.ts";
+import { lineOf } from "../../src/daemon/fence/call.ts";
 
 const CASES: Readonly<Record<string, { readonly output: string; readonly line: string }>> = {
   "fencing.py's reason stands before its advice": {

@@ -1,8 +1,8 @@
 /** The same cases against every kind of fence device, with real agents. */
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
-import type { FenceOutcome } from "../../src/fencing/mod.ts";
-import type { FenceHost } from "../../src/io/fence/call.ts";
-import { runFence } from "../../src/io/fence/run_fence.ts";
+import type { FenceOutcome } from "../../src/engine/fencing/mod.ts";
+import type { FenceHost } from "../../src/daemon/fence/call.ts";
+import { runFence } from "../../src/daemon/fence/run_fence.ts";
 import {
   COMMAND,
   FENCE_AGENT,

@@ -6,8 +6,8 @@ import {
   nodeName,
 } from "../../src/model/mod.ts";
 import { fenceDevice } from "../fence_device.ts";
-import type { FenceOperation } from "../../src/fencing/mod.ts";
-import type { FenceHost } from "../../src/io/fence/call.ts";
+import type { FenceOperation } from "../../src/engine/fencing/mod.ts";
+import type { FenceHost } from "../../src/daemon/fence/call.ts";
 
 export const n2: NodeName = nodeName("n2");
 const PATH = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];

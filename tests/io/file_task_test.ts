@@ -1,7 +1,7 @@
 /** Staging and installing cluster.toml in a real directory. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { hashOfText } from "../../src/config/mod.ts";
-import { runFileTask } from "../../src/io/daemon/file_task.ts";
+import { runFileTask } from "../../src/daemon/core/file_task.ts";
 
 const LOADER = { validate: () => Promise.resolve(null), reload: () => Promise.resolve(null) };
 const STAGE = { action: "stage", text: "new", replaces: [hashOfText("old")] } as const;

@@ -1,14 +1,14 @@
 /** When a new life may speak before it has read its files, and when it may not. */
 import { assert, assertEquals } from "@std/assert";
-import { bootId } from "../../src/io/host/clock.ts";
-import { pathsOf } from "../../src/io/daemon/paths.ts";
-import { markOf } from "../../src/io/file/stat.ts";
-import { takeOverLastLife } from "../../src/io/daemon/first_word.ts";
-import { LeaseFile } from "../../src/io/state/lease_file.ts";
-import { libc } from "../../src/io/host/libc.ts";
-import { leaveNextLife } from "../../src/io/state/next_life.ts";
-import { openState } from "../../src/io/state/state.ts";
-import { lockDirectory } from "../../src/io/state/own_directory.ts";
+import { bootId } from "../../src/host/system/clock.ts";
+import { pathsOf } from "../../src/daemon/core/paths.ts";
+import { markOf } from "../../src/host/file/stat.ts";
+import { takeOverLastLife } from "../../src/daemon/core/early_heartbeat.ts";
+import { LeaseFile } from "../../src/daemon/state/lease_file.ts";
+import { libc } from "../../src/host/system/libc.ts";
+import { leaveNextLife } from "../../src/daemon/state/restart_hint.ts";
+import { openState } from "../../src/daemon/state/state.ts";
+import { lockDirectory } from "../../src/daemon/state/own_directory.ts";
 import { nodeName } from "../../src/model/mod.ts";
 
 /** It stays open until the process ends; opened within a test, it would be taken for a leak. */

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { FLOOD_LASTS, FloodGuard } from "../../src/io/link/flood_guard.ts";
+import { FLOOD_LASTS, FloodGuard } from "../../src/daemon/link/flood_guard.ts";
 import { instant } from "../../src/model/mod.ts";
 
 /** How many foreign datagrams at one moment are a flood; null: not even many. */

@@ -1,9 +1,9 @@
 /** Files that one life of the daemon leaves to the next, a little wrong. */
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { LeaseFile } from "../../src/io/state/lease_file.ts";
-import { printSavedState, readSavedState } from "../../src/io/state/saved_state.ts";
-import { openState } from "../../src/io/state/state.ts";
+import { LeaseFile } from "../../src/daemon/state/lease_file.ts";
+import { printSavedState, readSavedState } from "../../src/daemon/state/saved_state.ts";
+import { openState } from "../../src/daemon/state/state.ts";
 import { MOST_GENERATION, MOST_SAVED_EPOCH, MOST_SAVED_STAMP } from "../../src/model/mod.ts";
 import { mutated, mutatedData, runs } from "../fuzz.ts";
 

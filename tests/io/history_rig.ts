@@ -1,6 +1,6 @@
 /** A real configuration history in a temporary directory. */
-import { libc } from "../../src/io/host/libc.ts";
-import { ConfigHistory } from "../../src/io/state/config_history.ts";
+import { libc } from "../../src/host/system/libc.ts";
+import { ConfigHistory } from "../../src/daemon/state/config_history.ts";
 import { nodeName, type Revision } from "../../src/model/mod.ts";
 
 // The library stays open, which would count as a leak inside a test.

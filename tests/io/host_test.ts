@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { groupId, hostFacts, hostname } from "../../src/io/facts/host.ts";
+import { groupId, hostFacts, hostname } from "../../src/host/facts/host.ts";
 
 Deno.test("this host's facts are those of its kernel", async () => {
   const keys = await Deno.makeTempFile();

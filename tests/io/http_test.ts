@@ -1,7 +1,7 @@
 /** The HTTP server, over real connections: what it reads, what it refuses, and what it bounds. */
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
-import { HttpServer, NOBODY, type ServerOptions } from "../../src/io/http/server.ts";
-import { bootNow } from "../../src/io/host/clock.ts";
+import { HttpServer, NOBODY, type ServerOptions } from "../../src/daemon/http/server.ts";
+import { bootNow } from "../../src/host/system/clock.ts";
 
 const HERE = "127.0.0.1";
 

@@ -1,6 +1,6 @@
 /** The lease on /run: what one life of the daemon leaves to the next, also of another version. */
 import { assertEquals } from "@std/assert";
-import { LeaseFile } from "../../src/io/state/lease_file.ts";
+import { LeaseFile } from "../../src/daemon/state/lease_file.ts";
 import { instant, type LeaseLeft, NEVER } from "../../src/model/mod.ts";
 
 const BOOT = "3f6c2f0e-8f1c-4c0e-9d5a-1f3f8d0a7b11";

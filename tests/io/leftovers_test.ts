@@ -1,9 +1,9 @@
 /** Agents that outlive the daemon that ran them, and what the next life makes of them. */
 import { assert, assertEquals } from "@std/assert";
-import { AgentRunner } from "../../src/io/agent/run_agent.ts";
-import { bootNow } from "../../src/io/host/clock.ts";
-import { startTimeOf } from "../../src/io/process/start_time.ts";
-import { LeftoverAgents } from "../../src/io/agent/leftovers.ts";
+import { AgentRunner } from "../../src/daemon/agent/run_agent.ts";
+import { bootNow } from "../../src/host/system/clock.ts";
+import { startTimeOf } from "../../src/host/process/start_time.ts";
+import { LeftoverAgents } from "../../src/daemon/agent/leftovers.ts";
 import { later, resourceId } from "../../src/model/mod.ts";
 import { HOST, operation } from "../agent/agents.ts";
 

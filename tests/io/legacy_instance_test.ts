@@ -1,8 +1,8 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { withLegacyDirectories } from "../../src/io/daemon/legacy_instance.ts";
-import { type DaemonPaths, pathsOf } from "../../src/io/daemon/paths.ts";
-import { wallNow } from "../../src/io/host/clock.ts";
-import { openState } from "../../src/io/state/state.ts";
+import { withLegacyDirectories } from "../../src/daemon/core/legacy_instance.ts";
+import { type DaemonPaths, pathsOf } from "../../src/daemon/core/paths.ts";
+import { wallNow } from "../../src/host/system/clock.ts";
+import { openState } from "../../src/daemon/state/state.ts";
 // The executable of 0af3ec1 wrote these files after `hb standby n1`.
 import config from "../upgrade/state_0af3ec1/config.json.txt" with { type: "text" };
 import generation from "../upgrade/state_0af3ec1/generation.txt" with { type: "text" };

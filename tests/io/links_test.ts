@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { type LinkConfig, linkName, type NodeName, nodeName } from "../../src/model/mod.ts";
-import { libc } from "../../src/io/host/libc.ts";
-import { Links } from "../../src/io/link/links.ts";
+import { libc } from "../../src/host/system/libc.ts";
+import { Links } from "../../src/daemon/link/links.ts";
 import { Child, type Said } from "./child.ts";
 import { eventually, Namespaces, namespaceTest } from "./namespaces.ts";
 

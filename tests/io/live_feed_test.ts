@@ -1,7 +1,7 @@
 /** The stream of changes, over real connections. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { LiveFeed } from "../../src/io/http/live_feed.ts";
-import { HttpServer, NOBODY } from "../../src/io/http/server.ts";
+import { LiveFeed } from "../../src/daemon/http/live_feed.ts";
+import { HttpServer, NOBODY } from "../../src/daemon/http/server.ts";
 import { eventually } from "./etcd_members.ts";
 
 const UPDATE = { version: "1", time: "now", state: "ok", title: "t", icon: "i", main: "web on n1" };

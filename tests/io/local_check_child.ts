@@ -1,5 +1,5 @@
 /** Runs in a network namespace that has the address 192.0.2.1 but not 192.0.2.2. */
-import { runLocalCheck } from "../../src/io/check/local_check.ts";
+import { runLocalCheck } from "../../src/daemon/checks/probe/local_check.ts";
 
 const [present, absent] = ["192.0.2.1", "192.0.2.2"];
 const virtualIps = new Set([present, absent]);

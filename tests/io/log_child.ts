@@ -1,5 +1,5 @@
 /** Logs for a test: the first argument is a LogConfig, each line of standard input an event. */
-import { openLogger } from "../../src/io/log/log.ts";
+import { openLogger } from "../../src/daemon/log/log.ts";
 import { nodeName } from "../../src/model/mod.ts";
 
 if (import.meta.main) {

@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { LineWriter } from "../../src/io/log/line_writer.ts";
+import { LineWriter } from "../../src/daemon/log/line_writer.ts";
 import type { LogConfig } from "../../src/model/mod.ts";
 import { eventually } from "./namespaces.ts";
 

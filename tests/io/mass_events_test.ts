@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { MassEventLog, subjectOf } from "../../src/io/log/mass_events.ts";
+import { MassEventLog, subjectOf } from "../../src/daemon/log/mass_events.ts";
 import { nodeName, resourceId } from "../../src/model/mod.ts";
 
 function logStarts(resources: readonly string[]): readonly string[] {

@@ -1,10 +1,10 @@
 import { assertEquals } from "@std/assert";
-import { internetChecksum, parseIpv6 } from "../../src/io/net/ip.ts";
+import { internetChecksum, parseIpv6 } from "../../src/host/net/ip.ts";
 import {
   advertiserIn,
   neighbourAnnouncement,
   neighbourQuestion,
-} from "../../src/io/vip/neighbour_discovery.ts";
+} from "../../src/daemon/vip/neighbour_discovery.ts";
 
 const MAC = Uint8Array.of(2, 0xfc, 0, 0, 0, 1);
 const ADDRESS = parseIpv6("fd00::12:3456")!;

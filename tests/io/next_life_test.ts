@@ -1,6 +1,6 @@
 /** What the running daemon leaves so that its next life can speak at once. */
 import { assertEquals } from "@std/assert";
-import { leaveNextLife, type NextLife, takeNextLife } from "../../src/io/state/next_life.ts";
+import { leaveNextLife, type NextLife, takeNextLife } from "../../src/daemon/state/restart_hint.ts";
 import { linkName, type NodeName, nodeName } from "../../src/model/mod.ts";
 
 const VERSION = "1.2.3";

@@ -1,10 +1,10 @@
 /** Notify scripts as real processes, driven by snapshots. The sequences are keepalived 2.2.7's. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { parseConfig } from "../../src/config/mod.ts";
-import { Notifier } from "../../src/io/notify/notifier.ts";
-import { until } from "../../src/lab/mod.ts";
+import { Notifier } from "../../src/daemon/notify/notifier.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 import { resourceId, type ResourceState } from "../../src/model/mod.ts";
-import type { Snapshot } from "../../src/node/mod.ts";
+import type { Snapshot } from "../../src/engine/node/mod.ts";
 import { n1, on, ownView, resource, snapshotOf, unit } from "../status/documents.ts";
 
 const CLUSTER = `cluster = { name = "c" }

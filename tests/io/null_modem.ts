@@ -1,5 +1,12 @@
 /** A null-modem cable between two serial lines, as pseudo-terminals (pty(7)), at the speed of real ones. */
-import { cString, libc, O_CLOEXEC, O_NOCTTY, O_NONBLOCK, O_RDWR } from "../../src/io/host/libc.ts";
+import {
+  cString,
+  libc,
+  O_CLOEXEC,
+  O_NOCTTY,
+  O_NONBLOCK,
+  O_RDWR,
+} from "../../src/host/system/libc.ts";
 
 /** ioctl_tty(2) */
 const TIOCGPTN = 0x80045430n;

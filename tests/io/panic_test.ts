@@ -1,6 +1,6 @@
 /** Ending this host at once: what is tried. What would really end one is never called here. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { type HostPower, panic, runPanicCommand } from "../../src/io/fence/panic.ts";
+import { type HostPower, panic, runPanicCommand } from "../../src/daemon/fence/panic.ts";
 import { hostIn } from "./fence_devices.ts";
 
 /** A host that lives on, whatever is done to it. */

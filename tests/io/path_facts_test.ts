@@ -1,6 +1,6 @@
 /** The way to a file over folders and links. */
 import { assertEquals } from "@std/assert";
-import { wayTo } from "../../src/io/facts/path.ts";
+import { wayTo } from "../../src/host/facts/path.ts";
 
 Deno.test("each folder and link on the way is seen, and that of what a link leads to", async () => {
   const room = await Deno.realPath(await Deno.makeTempDir());

@@ -1,9 +1,9 @@
 /** The transfer of a peer's events, over a link that loses messages. */
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { whyNoTransfer } from "../../src/io/daemon/cluster_history.ts";
-import { PeerEvents } from "../../src/io/daemon/peer_events.ts";
+import { whyNoTransfer } from "../../src/daemon/core/cluster_history.ts";
+import { PeerEvents } from "../../src/daemon/core/peer_events.ts";
 import type { ClusterConfig } from "../../src/model/mod.ts";
-import { LEVELS } from "../../src/wire/mod.ts";
+import { LEVELS } from "../../src/engine/wire/mod.ts";
 import { eth0, n1, n2, peerView } from "../status/documents.ts";
 
 const LINES = Array.from({ length: 1000 }, (_, index) => `événement ${index ** 4}`);

@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { echoRequest, readEchoReply } from "../../src/io/ping/icmp_echo.ts";
+import { echoRequest, readEchoReply } from "../../src/daemon/ping/icmp_echo.ts";
 import { type PingConfig, pingName } from "../../src/model/mod.ts";
 import { Child } from "./child.ts";
 import { eventually, Namespaces, namespaceTest } from "./namespaces.ts";

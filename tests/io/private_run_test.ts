@@ -1,7 +1,7 @@
 /** A preflight whose isolation fails after the first probe has passed. */
 import { assertMatch } from "@std/assert";
-import { runPreflight } from "../../src/io/readiness/preflight.ts";
-import { WRAPPER } from "../../src/io/readiness/private_run.ts";
+import { runPreflight } from "../../src/daemon/checks/readiness/preflight.ts";
+import { WRAPPER } from "../../src/daemon/checks/readiness/private_run.ts";
 import { namespaceTest } from "./namespaces.ts";
 
 async function verdict(prefix: readonly string[], ...command: readonly string[]): Promise<string> {

@@ -1,6 +1,6 @@
 /** The standard input of fence agents and sendmail. */
 import { assertEquals } from "@std/assert";
-import { runProgram } from "../../src/io/process/program.ts";
+import { runProgram } from "../../src/host/process/program.ts";
 
 Deno.test("a program reads its whole input from a pipe, which SELinux permits", async () => {
   const args = ["-c", "test -p /dev/stdin && wc -c"];

@@ -1,10 +1,10 @@
 /** Only webhooks obey the proxy variables. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { Webhooks } from "../../src/io/alert/webhook.ts";
-import { EtcdGateway } from "../../src/io/arbiter/etcd_gateway.ts";
-import { bootNow } from "../../src/io/host/clock.ts";
-import { getText } from "../../src/io/net/client.ts";
-import { proxyFor } from "../../src/io/net/proxy.ts";
+import { Webhooks } from "../../src/daemon/alert/webhook.ts";
+import { EtcdGateway } from "../../src/daemon/arbiter/etcd_gateway.ts";
+import { bootNow } from "../../src/host/system/clock.ts";
+import { getText } from "../../src/host/net/client.ts";
+import { proxyFor } from "../../src/host/net/proxy.ts";
 import type { AlertConfig } from "../../src/model/mod.ts";
 import { testInOwnProcess } from "../own_process.ts";
 import { arbiterConfig } from "./etcd_members.ts";

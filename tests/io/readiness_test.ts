@@ -1,11 +1,11 @@
 /** Readiness verification against real files and programs. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { hostFacts } from "../../src/io/facts/host.ts";
-import { PrivateRun } from "../../src/io/readiness/private_run.ts";
-import { ReadinessVerifier } from "../../src/io/readiness/verifier.ts";
-import { verifyInterfaces, verifyPrograms } from "../../src/io/readiness/verify.ts";
+import { hostFacts } from "../../src/host/facts/host.ts";
+import { PrivateRun } from "../../src/daemon/checks/readiness/private_run.ts";
+import { ReadinessVerifier } from "../../src/daemon/checks/readiness/verifier.ts";
+import { verifyInterfaces, verifyPrograms } from "../../src/daemon/checks/readiness/verify.ts";
 import { nodeName } from "../../src/model/mod.ts";
-import { classify } from "../../src/node/readiness/findings.ts";
+import { classify } from "../../src/engine/node/readiness/findings.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { replaced } from "./replaced.ts";
 

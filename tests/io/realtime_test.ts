@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
-import { bootId, bootNow } from "../../src/io/host/clock.ts";
-import { libc } from "../../src/io/host/libc.ts";
-import { lockableRanges } from "../../src/io/host/realtime.ts";
+import { bootId, bootNow } from "../../src/host/system/clock.ts";
+import { libc } from "../../src/host/system/libc.ts";
+import { lockableRanges } from "../../src/host/system/realtime.ts";
 
 /** It stays open until the process ends; opened within a test, it would be taken for a leak. */
 libc();
@@ -25,9 +25,9 @@ Deno.test("files, the heap and the stack are locked; V8's own memory and guards 
 async function policies(prefix: readonly string[] = []) {
   const script = `
     import { becomeRealtime, stayInMemory } from "${
-    import.meta.resolve("../../src/io/host/realtime.ts")
+    import.meta.resolve("../../src/host/system/realtime.ts")
   }";
-    import { runProgram } from "${import.meta.resolve("../../src/io/process/program.ts")}";
+    import { runProgram } from "${import.meta.resolve("../../src/host/process/program.ts")}";
     const readFiles = (length) =>
       Promise.all(Array.from({ length }, () => Deno.readTextFile("/proc/self/maps")));
     // The runtime starts worker threads before and after the change.
@@ -81,7 +81,7 @@ Deno.test("agents do not keep real-time priority without CAP_SYS_NICE", async ()
 
 Deno.test("the whole program is in memory, used or not", async () => {
   const script = `
-    import { readWholeProgram } from "${import.meta.resolve("../../src/io/host/realtime.ts")}";
+    import { readWholeProgram } from "${import.meta.resolve("../../src/host/system/realtime.ts")}";
     const missing = () => {
       const parts = Deno.readTextFileSync("/proc/self/smaps").split(/^(?=[0-9a-f]+-[0-9a-f]+ )/m);
       const own = parts.filter((part) => part.split("\\n")[0].endsWith(Deno.execPath()));

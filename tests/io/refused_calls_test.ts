@@ -1,8 +1,8 @@
 /** The daemon logs the tool calls of agents that it refuses. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { AgentLog } from "../../src/agent/mod.ts";
-import { type Asker, NOBODY } from "../../src/io/http/server.ts";
-import { withTools } from "../../src/io/http/tool_endpoint.ts";
+import { AgentLog } from "../../src/engine/executor/mod.ts";
+import { type Asker, NOBODY } from "../../src/daemon/http/server.ts";
+import { withTools } from "../../src/daemon/http/tool_endpoint.ts";
 import type { Instant } from "../../src/model/mod.ts";
 import { SCENE } from "../legacy_commands/desk.ts";
 import { documentOf } from "../status/documents.ts";

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
-import { Reloader } from "../../src/io/daemon/reloader.ts";
-import type { Logger } from "../../src/io/log/log.ts";
+import { Reloader } from "../../src/daemon/core/reloader.ts";
+import type { Logger } from "../../src/daemon/log/log.ts";
 
 const ignore = (): void => {};
 const LOGGER: Logger = {

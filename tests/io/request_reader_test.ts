@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { RequestReader } from "../../src/io/http/request.ts";
+import { RequestReader } from "../../src/daemon/http/request.ts";
 import { REQUEST_BYTES } from "../../src/model/mod.ts";
 
 const post = (body: string): string =>

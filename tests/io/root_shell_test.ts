@@ -1,7 +1,7 @@
 /** An interrupted command leaves no SSH control directory. A script stands in for ssh. */
 import { assert } from "@std/assert";
 import { existsSync } from "node:fs";
-import { until } from "../../src/lab/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
 
 const SSH = `#!/bin/sh
 while [ "$1" != -S ]; do shift; done
@@ -13,7 +13,7 @@ case $3 in *"id -u"*) ;; *) eval "$3" ;; esac
 /** A terminal that closes after Ctrl-C sends SIGHUP during the cleanup. */
 const RM = '#!/bin/sh\nkill -HUP $$; exec /bin/rm "$@"';
 
-const MODULE = import.meta.resolve("../../src/io/process/root_shell.ts");
+const MODULE = import.meta.resolve("../../src/host/process/root_shell.ts");
 const CLIENT = `import { openRootShell } from ${JSON.stringify(MODULE)};
 console.log((await openRootShell("localhost")).ok);`;
 

@@ -1,10 +1,15 @@
 /** Agents run for real: those of the package resource-agents, and scripts that the test writes. */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
-import { type AgentHost, meaningOf, type Operation, type Outcome } from "../../src/agent/mod.ts";
+import {
+  type AgentHost,
+  meaningOf,
+  type Operation,
+  type Outcome,
+} from "../../src/engine/executor/mod.ts";
 import type { AgentAction } from "../../src/model/mod.ts";
-import { AgentRunner, runInquiry, runOperation } from "../../src/io/agent/run_agent.ts";
-import { AgentCatalog } from "../../src/io/agent/metadata.ts";
-import { runProgram } from "../../src/io/process/program.ts";
+import { AgentRunner, runInquiry, runOperation } from "../../src/daemon/agent/run_agent.ts";
+import { AgentCatalog } from "../../src/daemon/agent/metadata.ts";
+import { runProgram } from "../../src/host/process/program.ts";
 import { HOST, operation, resource } from "../agent/agents.ts";
 import { testInOwnProcess } from "../own_process.ts";
 

@@ -1,9 +1,9 @@
 /** Single health check attempts against real sockets and programs. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { trial } from "../../src/agent/mod.ts";
-import { resumeService } from "../../src/io/agent/resume_service.ts";
-import { runCheck } from "../../src/io/check/run_check.ts";
-import { within } from "../../src/io/host/time_limit.ts";
+import { trial } from "../../src/engine/executor/mod.ts";
+import { resumeService } from "../../src/daemon/agent/resume_service.ts";
+import { runCheck } from "../../src/daemon/checks/probe/run_check.ts";
+import { within } from "../../src/host/system/time_limit.ts";
 import type { CheckRequest } from "../../src/model/mod.ts";
 import { dummy } from "../agent/executor_rig.ts";
 import { withCertificate } from "./certificate.ts";

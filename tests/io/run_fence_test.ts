@@ -1,9 +1,9 @@
 /** How fence agents are called: scripts of the test's own write down what they were given. */
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
-import type { FenceOperation, FenceOutcome } from "../../src/fencing/mod.ts";
-import { FenceAgents } from "../../src/io/fence/agents.ts";
-import type { FenceHost } from "../../src/io/fence/call.ts";
-import { FenceRunner, runFence } from "../../src/io/fence/run_fence.ts";
+import type { FenceOperation, FenceOutcome } from "../../src/engine/fencing/mod.ts";
+import { FenceAgents } from "../../src/daemon/fence/agents.ts";
+import type { FenceHost } from "../../src/daemon/fence/call.ts";
+import { FenceRunner, runFence } from "../../src/daemon/fence/run_fence.ts";
 import type { FenceDeviceConfig } from "../../src/model/mod.ts";
 import { deviceOf, hostIn, operationOf } from "./fence_devices.ts";
 

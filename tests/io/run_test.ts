@@ -1,8 +1,8 @@
 /** The programs of [[run]] as real processes: as whom they run, how they end, and that there is one of each. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { pauseAfter } from "../../src/io/run/kept_program.ts";
-import { KeptPrograms } from "../../src/io/run/kept_programs.ts";
-import { startTimeOf } from "../../src/io/process/start_time.ts";
+import { pauseAfter } from "../../src/daemon/programs/kept_program.ts";
+import { KeptPrograms } from "../../src/daemon/programs/kept_programs.ts";
+import { startTimeOf } from "../../src/host/process/start_time.ts";
 import type { RunConfig } from "../../src/model/mod.ts";
 import { eventually } from "./etcd_members.ts";
 

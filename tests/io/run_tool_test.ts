@@ -1,6 +1,6 @@
 /** Programs that hb needs besides agents. */
 import { assertEquals } from "@std/assert";
-import { runTool } from "../../src/io/process/run_tool.ts";
+import { runTool } from "../../src/host/process/run_tool.ts";
 
 Deno.test("a program whose file is still being written is run once it is complete", async () => {
   const path = await Deno.makeTempFile();

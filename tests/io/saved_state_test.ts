@@ -1,14 +1,18 @@
 /** State files of other versions of hb, and numbers that no cluster counts to. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { openState } from "../../src/io/state/state.ts";
-import { newerFormat, printSavedState, readSavedState } from "../../src/io/state/saved_state.ts";
+import { openState } from "../../src/daemon/state/state.ts";
+import {
+  newerFormat,
+  printSavedState,
+  readSavedState,
+} from "../../src/daemon/state/saved_state.ts";
 import {
   MOST_GENERATION,
   MOST_SAVED_EPOCH,
   MOST_SAVED_STAMP,
   nodeName,
 } from "../../src/model/mod.ts";
-import type { SavedState } from "../../src/node/mod.ts";
+import type { SavedState } from "../../src/engine/node/mod.ts";
 import { withMore } from "../with_more.ts";
 
 const WALL = 1_700_000_000_000;

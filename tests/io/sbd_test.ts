@@ -1,8 +1,8 @@
 /** The checks of sbd, on a directory that imitates /proc and the sbd command. */
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
-import { runFence } from "../../src/io/fence/run_fence.ts";
-import { checkSbd } from "../../src/io/fence/sbd_check.ts";
-import { SbdMonitor } from "../../src/io/fence/sbd_monitor.ts";
+import { runFence } from "../../src/daemon/fence/run_fence.ts";
+import { checkSbd } from "../../src/daemon/fence/sbd_check.ts";
+import { SbdMonitor } from "../../src/daemon/fence/sbd_monitor.ts";
 import { type FencingConfig, nodeName } from "../../src/model/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { hostIn, operationOf } from "./fence_devices.ts";

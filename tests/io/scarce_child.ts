@@ -2,8 +2,8 @@
  * A process that has no file descriptor left, for as long as it is told: arguments are the time and
  * an operation; what came of it is said in the end.
  */
-import { runOperation } from "../../src/io/agent/run_agent.ts";
-import { libc } from "../../src/io/host/libc.ts";
+import { runOperation } from "../../src/daemon/agent/run_agent.ts";
+import { libc } from "../../src/host/system/libc.ts";
 
 if (import.meta.main) {
   const [lacking = "", operation = "", host = ""] = Deno.args;

@@ -1,7 +1,7 @@
 /** The form of the files that one hb leaves to the next, or to the one before. */
-import { FORMAT } from "../../src/io/state/saved_state.ts";
+import { FORMAT } from "../../src/daemon/state/saved_state.ts";
 import { LEASE_LEFT } from "../../src/model/mod.ts";
-import { SAVED_STATE } from "../../src/node/mod.ts";
+import { SAVED_STATE } from "../../src/engine/node/mod.ts";
 import { assertSchema } from "../schema_golden.ts";
 
 /** Raised where an earlier hb had better find no lease than this one. */

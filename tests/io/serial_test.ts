@@ -1,10 +1,10 @@
 /** Serial links: what comes over a slow line, and what noise does to it. */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
-import { frame, FrameReader } from "../../src/io/link/serial_frames.ts";
-import type { MessageKind } from "../../src/io/link/medium.ts";
-import { SerialLink } from "../../src/io/link/serial_link.ts";
-import { libc } from "../../src/io/host/libc.ts";
+import { frame, FrameReader } from "../../src/daemon/link/serial_frames.ts";
+import type { MessageKind } from "../../src/daemon/link/medium.ts";
+import { SerialLink } from "../../src/daemon/link/serial_link.ts";
+import { libc } from "../../src/host/system/libc.ts";
 import { NullModem } from "./null_modem.ts";
 import { linkName, nodeName } from "../../src/model/mod.ts";
 import { eventually } from "./namespaces.ts";

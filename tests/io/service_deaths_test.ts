@@ -1,7 +1,7 @@
 /** The death of a service that systemd knows nothing of is told at once, by the service's own pid file. */
 import { assertEquals } from "@std/assert";
-import { AgentRunner } from "../../src/io/agent/run_agent.ts";
-import { ServiceDeaths } from "../../src/io/agent/service_deaths.ts";
+import { AgentRunner } from "../../src/daemon/agent/run_agent.ts";
+import { ServiceDeaths } from "../../src/daemon/agent/service_deaths.ts";
 import { HOST, operation } from "../agent/agents.ts";
 
 /** An init script whose service is a sleep. */

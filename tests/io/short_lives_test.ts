@@ -1,7 +1,7 @@
 /** How long a daemon waits before it begins, by how its last lives ended. */
 import { assertEquals } from "@std/assert";
 import { instant } from "../../src/model/mod.ts";
-import { type LastLife, turnAfter } from "../../src/io/state/short_lives.ts";
+import { type LastLife, turnAfter } from "../../src/daemon/state/crash_loop.ts";
 
 /** The waits, in seconds, of lives that each last so long and end with `why`. */
 function waits(lives: number, lasting: number, why: string | null): readonly number[] {

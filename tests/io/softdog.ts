@@ -5,7 +5,7 @@
  *
  * Run as a program it serves the file `DIR/watchdog`, and lives in a mount namespace of its own.
  */
-import { cString } from "../../src/io/host/libc.ts";
+import { cString } from "../../src/host/system/libc.ts";
 
 const DEVICE = "watchdog";
 

@@ -1,7 +1,7 @@
 /** The time before which a start treats a running systemd service as stale. */
 import { assertEquals } from "@std/assert";
-import type { Meaning } from "../../src/agent/mod.ts";
-import { StartSequence } from "../../src/io/agent/start_sequence.ts";
+import type { Meaning } from "../../src/engine/executor/mod.ts";
+import { StartSequence } from "../../src/daemon/agent/start_sequence.ts";
 import { type AgentAction, resourceId } from "../../src/model/mod.ts";
 import { operation, resource } from "../agent/agents.ts";
 

@@ -1,9 +1,9 @@
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { libc } from "../../src/io/host/libc.ts";
-import { openState } from "../../src/io/state/state.ts";
-import { printSavedState, readSavedState } from "../../src/io/state/saved_state.ts";
+import { libc } from "../../src/host/system/libc.ts";
+import { openState } from "../../src/daemon/state/state.ts";
+import { printSavedState, readSavedState } from "../../src/daemon/state/saved_state.ts";
 import { fenceDeviceName, type Instant, nodeName, resourceId } from "../../src/model/mod.ts";
-import type { SavedState } from "../../src/node/mod.ts";
+import type { SavedState } from "../../src/engine/node/mod.ts";
 import { resource } from "../agent/agents.ts";
 import { CONTROL } from "../model/foreign_text.ts";
 import { testInOwnProcess } from "../own_process.ts";

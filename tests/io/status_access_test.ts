@@ -1,8 +1,8 @@
 /** The status port with a certificate and a token: who gets what, and that TLS takes no descriptors. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { StatusEndpoint } from "../../src/io/http/status_endpoint.ts";
+import { StatusEndpoint } from "../../src/daemon/http/status_endpoint.ts";
 import type { StatusConfig } from "../../src/model/mod.ts";
-import { statusApp } from "../../src/status/mod.ts";
+import { statusApp } from "../../src/views/status/mod.ts";
 import { documentOf } from "../status/documents.ts";
 import { type Certificate, withCertificate } from "./certificate.ts";
 import { eventually } from "./etcd_members.ts";

@@ -1,9 +1,9 @@
 /** The scan for virtual IPs, and the resources that it covers. tests/hosts covers systemd's units. */
 import { assertEquals } from "@std/assert";
-import type { Interface } from "../../src/io/net/interfaces.ts";
-import { parseIpv4, parseIpv6 } from "../../src/io/net/ip.ts";
-import { addressOwners, findAddresses } from "../../src/io/strays/addresses.ts";
-import { UnitScanner } from "../../src/io/strays/units.ts";
+import type { Interface } from "../../src/host/net/interfaces.ts";
+import { parseIpv4, parseIpv6 } from "../../src/host/net/ip.ts";
+import { addressOwners, findAddresses } from "../../src/daemon/checks/strays/addresses.ts";
+import { UnitScanner } from "../../src/daemon/checks/strays/units.ts";
 import { singleInstanceResources } from "../../src/model/mod.ts";
 import { resource } from "../agent/agents.ts";
 import { clusterConfig } from "../cluster_config.ts";

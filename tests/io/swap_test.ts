@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { swapWarning } from "../../src/io/daemon/swap.ts";
+import { swapWarning } from "../../src/daemon/core/swap.ts";
 
 const NO_SWAP = "Filename\t\t\t\tType\t\tSize\t\tUsed\t\tPriority\n";
 const SWAP = `${NO_SWAP}/dev/dm-1  partition\t2097148\t\t0\t\t-2\n`;

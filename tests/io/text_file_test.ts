@@ -4,7 +4,7 @@ import {
   readPackedText,
   readText,
   readTextSync,
-} from "../../src/io/file/text_file.ts";
+} from "../../src/host/file/text_file.ts";
 
 const MIB = 1024 * 1024;
 

@@ -1,7 +1,7 @@
 /** What comes faster than it may waits in line. */
 import { assertEquals } from "@std/assert";
 import { instant } from "../../src/model/mod.ts";
-import { Throttle } from "../../src/io/http/throttle.ts";
+import { Throttle } from "../../src/daemon/http/throttle.ts";
 
 Deno.test("after a burst each waits for its turn, and a silence allows another burst", () => {
   const throttle = new Throttle(10, 3);

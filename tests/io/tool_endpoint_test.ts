@@ -1,7 +1,7 @@
 /** Whose word a tool's is, that somebody or an agent has called. */
 import { assertEquals } from "@std/assert";
-import { type Asker, NOBODY } from "../../src/io/http/server.ts";
-import { withTools } from "../../src/io/http/tool_endpoint.ts";
+import { type Asker, NOBODY } from "../../src/daemon/http/server.ts";
+import { withTools } from "../../src/daemon/http/tool_endpoint.ts";
 import { SCENE } from "../legacy_commands/desk.ts";
 import { documentOf } from "../status/documents.ts";
 

@@ -1,7 +1,7 @@
 /** Trials of health checks, with real programs. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { tryChecks } from "../../src/io/check/try_checks.ts";
-import type { CheckTrial } from "../../src/node/mod.ts";
+import { tryChecks } from "../../src/daemon/checks/probe/try_checks.ts";
+import type { CheckTrial } from "../../src/engine/node/mod.ts";
 
 const trial = (command: readonly string[], fall = 1, timeout = 60_000): CheckTrial => ({
   check: { command, interval: 1000, timeout, rise: 1, fall },

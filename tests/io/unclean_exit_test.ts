@@ -1,8 +1,8 @@
 /** After a daemon is killed, the next process either monitors its resources or stops them. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { request } from "../../src/io/mod.ts";
-import { until } from "../../src/lab/mod.ts";
-import { nagios } from "../../src/status/mod.ts";
+import { request } from "../../src/daemon/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
+import { nagios } from "../../src/views/status/mod.ts";
 import { CONFIG, ending, inRoom, type Room, runs } from "./daemon_room.ts";
 
 const dummy = (name: string): string =>

@@ -1,8 +1,8 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { libc } from "../../src/io/host/libc.ts";
-import { notify } from "../../src/io/log/systemd.ts";
-import { sendToSyslog } from "../../src/io/log/syslog.ts";
-import { sendToUnixSocket } from "../../src/io/net/socket.ts";
+import { libc } from "../../src/host/system/libc.ts";
+import { notify } from "../../src/daemon/log/systemd.ts";
+import { sendToSyslog } from "../../src/daemon/log/syslog.ts";
+import { sendToUnixSocket } from "../../src/host/net/socket.ts";
 import { testInOwnProcess } from "../own_process.ts";
 
 /** It stays open until the process ends; opened within a test, it would be taken for a leak. */

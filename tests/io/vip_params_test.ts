@@ -1,8 +1,8 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import type { Interface } from "../../src/io/net/interfaces.ts";
-import { formatIpv4, formatIpv6, parseIpv4, parseIpv6 } from "../../src/io/net/ip.ts";
-import { vipAddress } from "../../src/io/vip/address.ts";
-import { findPlace, type Ipv4Vip, newAddress, readVipParams } from "../../src/io/vip/params.ts";
+import type { Interface } from "../../src/host/net/interfaces.ts";
+import { formatIpv4, formatIpv6, parseIpv4, parseIpv6 } from "../../src/host/net/ip.ts";
+import { vipAddress } from "../../src/daemon/vip/address.ts";
+import { findPlace, type Ipv4Vip, newAddress, readVipParams } from "../../src/daemon/vip/params.ts";
 
 function host(...interfaces: readonly [string, ...string[]][]): Map<string, Interface> {
   return new Map(interfaces.map(([name, ...addresses], index): [string, Interface] => [name, {

@@ -1,10 +1,10 @@
 /** The removal of a virtual IP's routes. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseRoutes } from "../../src/config/mod.ts";
-import { refusalOf } from "../../src/io/host/libc.ts";
-import { interfaceCache } from "../../src/io/net/interfaces.ts";
-import { removeRoutes } from "../../src/io/vip/vip_routes.ts";
-import { refuse } from "../../src/model/mod.ts";
+import { refusalOf } from "../../src/host/system/libc.ts";
+import { interfaceCache } from "../../src/host/net/interfaces.ts";
+import { removeRoutes } from "../../src/daemon/vip/vip_routes.ts";
+import { refuse } from "../../src/base/mod.ts";
 import { Child } from "./child.ts";
 import { eventually, Namespaces, namespaceTest } from "./namespaces.ts";
 import { replaced } from "./replaced.ts";

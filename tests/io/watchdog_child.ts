@@ -1,6 +1,6 @@
 /** A process that opens and feeds a watchdog device as a test tells it: one word of a line each. */
 import { instant } from "../../src/model/mod.ts";
-import { Watchdog } from "../../src/io/fence/watchdog.ts";
+import { Watchdog } from "../../src/daemon/fence/watchdog.ts";
 
 const say = (said: unknown) => console.log(JSON.stringify(said));
 

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { takeWatchdogReset } from "../../src/io/fence/watchdog_reset.ts";
+import { takeWatchdogReset } from "../../src/daemon/fence/watchdog_reset.ts";
 import { type Event, nodeName } from "../../src/model/mod.ts";
-import { describe, storiesOf } from "../../src/status/mod.ts";
+import { describe, storiesOf } from "../../src/views/status/mod.ts";
 
 Deno.test("a watchdog reset is reported once per boot, and begins the last incident", async () => {
   const runtime = await Deno.makeTempDir();

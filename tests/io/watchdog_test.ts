@@ -1,8 +1,9 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { refusalOf } from "../../src/io/host/libc.ts";
-import { Watchdog } from "../../src/io/fence/watchdog.ts";
-import type { OpenWatchdog, WatchdogDevice } from "../../src/io/fence/watchdog_device.ts";
-import { instant, ok, refuse } from "../../src/model/mod.ts";
+import { refusalOf } from "../../src/host/system/libc.ts";
+import { Watchdog } from "../../src/daemon/fence/watchdog.ts";
+import type { OpenWatchdog, WatchdogDevice } from "../../src/daemon/fence/watchdog_device.ts";
+import { ok, refuse } from "../../src/base/mod.ts";
+import { instant } from "../../src/model/mod.ts";
 import { Softdog, whyNoSoftdog } from "./softdog.ts";
 
 /** A device that is another than softdog in some of its ways, and what was done with it. */

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { priorityOf, WorkQueue } from "../../src/io/host/work_queue.ts";
+import { priorityOf, WorkQueue } from "../../src/host/system/work_queue.ts";
 import { instant } from "../../src/model/mod.ts";
 
 /** A queue with a manual clock, in which each task costs one millisecond. */

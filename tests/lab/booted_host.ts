@@ -2,12 +2,12 @@
  * A host that boots: systemd as PID 1, with its own journal, D-Bus, network and disk. Its programs are
  * this machine's, whose files it sees and cannot change (an overlay); its disk is in memory.
  */
-import { ClusterNode } from "../../src/lab/cluster_node.ts";
-import { type Ended, LabProblem, must, run } from "../../src/lab/command.ts";
-import { type Namespace, processesIn } from "../../src/lab/namespace.ts";
-import type { Ground, Site } from "../../src/lab/site.ts";
-import { labNow, until } from "../../src/lab/until.ts";
-import { shellWord } from "../../src/model/mod.ts";
+import { ClusterNode } from "../../src/cli/demo/lab/cluster_node.ts";
+import { type Ended, LabProblem, must, run } from "../../src/cli/demo/lab/command.ts";
+import { type Namespace, processesIn } from "../../src/cli/demo/lab/namespace.ts";
+import type { Ground, Site } from "../../src/cli/demo/lab/site.ts";
+import { labNow, until } from "../../src/cli/demo/lab/until.ts";
+import { shellWord } from "../../src/base/mod.ts";
 import { HOST_ROOT } from "./debian_13.ts";
 import { REAL_HOST } from "./real_host.ts";
 

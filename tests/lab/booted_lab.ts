@@ -1,11 +1,11 @@
 /** Hosts that boot, and a client on their network. */
-import { type Ended, run } from "../../src/lab/command.ts";
-import { Holding } from "../../src/lab/holding.ts";
-import type { Namespace } from "../../src/lab/namespace.ts";
-import type { HbCommand } from "../../src/lab/part.ts";
-import { type Outlet, PowerSwitch } from "../../src/lab/power_switch.ts";
-import { Probe } from "../../src/lab/probe.ts";
-import { addClient, Site } from "../../src/lab/site.ts";
+import { type Ended, run } from "../../src/cli/demo/lab/command.ts";
+import { Holding } from "../../src/cli/demo/lab/holding.ts";
+import type { Namespace } from "../../src/cli/demo/lab/namespace.ts";
+import type { HbCommand } from "../../src/cli/demo/lab/part.ts";
+import { type Outlet, PowerSwitch } from "../../src/cli/demo/lab/power_switch.ts";
+import { Probe } from "../../src/cli/demo/lab/probe.ts";
+import { addClient, Site } from "../../src/cli/demo/lab/site.ts";
 import { BootedHost, SHARED_MOUNT } from "./booted_host.ts";
 
 export class BootedLab {

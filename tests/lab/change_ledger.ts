@@ -2,8 +2,8 @@
  * Records the reported result of each configuration change, and checks configurations against it.
  * Each change adds its own node attribute, so no later change can hide that it was lost.
  */
-import type { ClusterNode } from "../../src/lab/cluster_node.ts";
-import type { Ended } from "../../src/lab/mod.ts";
+import type { ClusterNode } from "../../src/cli/demo/lab/cluster_node.ts";
+import type { Ended } from "../../src/cli/demo/lab/mod.ts";
 
 /**
  * unknown: the command was interrupted or timed out, so the change may take effect or not.

@@ -2,7 +2,7 @@
  * A Debian 13 root file system for the booted hosts. With systemd 257, cgroup v2 and current firewalld
  * and NetworkManager, it is the closest available stand-in for RHEL 10.
  */
-import { must } from "../../src/lab/command.ts";
+import { must } from "../../src/cli/demo/lab/command.ts";
 
 /** The variable that makes hosts boot this directory instead of the machine's own root. */
 export const HOST_ROOT = "HB_HOST_ROOT";

@@ -1,6 +1,6 @@
 /** Adapts the manual's examples to the lab's namespaces, which have no systemd. */
 import { assert } from "@std/assert";
-import type { Lab } from "../../src/lab/mod.ts";
+import type { Lab } from "../../src/cli/demo/lab/mod.ts";
 
 /** Each key must occur in the text. */
 export const replaceEach = (text: string, changes: Record<string, string>): string =>

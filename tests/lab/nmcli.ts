@@ -1,7 +1,7 @@
 /** Puts booted hosts under NetworkManager, with the lab's client as their router. */
-import { networkPrefix } from "../../src/lab/cluster_file.ts";
-import { LabProblem } from "../../src/lab/command.ts";
-import { pause } from "../../src/lab/until.ts";
+import { networkPrefix } from "../../src/cli/demo/lab/cluster_file.ts";
+import { LabProblem } from "../../src/cli/demo/lab/command.ts";
+import { pause } from "../../src/cli/demo/lab/until.ts";
 import type { BootedHost } from "./booted_host.ts";
 import type { BootedLab } from "./booted_lab.ts";
 

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { PartProcess } from "../../src/lab/part.ts";
+import { PartProcess } from "../../src/cli/demo/lab/part.ts";
 
 Deno.test("a test whose event loop was blocked sees all reports of a lab process", async () => {
   const marker = await Deno.makeTempFile();

@@ -4,9 +4,9 @@
  *     client ── eth0 ── n3 ┬ eth1 ── n1 ┬ eth3, the management network
  *                          └ eth2 ── n2 ┘
  */
-import { type Lab, type LabNode, until } from "../../src/lab/mod.ts";
-import { must } from "../../src/lab/command.ts";
-import { inRealTime } from "../../src/lab/part.ts";
+import { type Lab, type LabNode, until } from "../../src/cli/demo/lab/mod.ts";
+import { must } from "../../src/cli/demo/lab/command.ts";
+import { inRealTime } from "../../src/cli/demo/lab/part.ts";
 import { configureExample, readExample, replaceEach } from "./examples.ts";
 
 export const ROUTED_LAB = { nodes: 3, networks: 4 } as const;

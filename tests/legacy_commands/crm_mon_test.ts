@@ -4,7 +4,7 @@ import { unitName } from "../../src/model/mod.ts";
 import { FAILED_MONITOR, n1, n2, on, resource, unit } from "../status/documents.ts";
 import { FENCING } from "../status/fencing.ts";
 import { ALL_SAFEGUARDS } from "../status/guarded.ts";
-import { ctime } from "../../src/legacy_commands/mon/view.ts";
+import { ctime } from "../../src/interop/tools/mon/view.ts";
 import { call } from "./desk.ts";
 
 /** `web` has failed on n2. */

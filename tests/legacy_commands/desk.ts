@@ -1,7 +1,8 @@
 /** A tool called by an agent on n1, with a daemon that answers from a document. */
-import { runTool } from "../../src/legacy_commands/mod.ts";
-import { ok, refuse, unitName } from "../../src/model/mod.ts";
-import type { Snapshot } from "../../src/node/mod.ts";
+import { runTool } from "../../src/interop/tools/mod.ts";
+import { ok, refuse } from "../../src/base/mod.ts";
+import { unitName } from "../../src/model/mod.ts";
+import type { Snapshot } from "../../src/engine/node/mod.ts";
 import { documentOf, on, ownView, peerView, resource, unit } from "../status/documents.ts";
 
 const N1 = ownView().name;

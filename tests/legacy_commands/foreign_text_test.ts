@@ -1,8 +1,8 @@
 /** What is kept in attributes is told by Pacemaker's tools on one line, and not obeyed. */
 import { assertEquals, assertNotMatch } from "@std/assert";
 import fc from "fast-check";
-import { type Outcome, runTool, TOOL_NAMES } from "../../src/legacy_commands/mod.ts";
-import { ok } from "../../src/model/mod.ts";
+import { type Outcome, runTool, TOOL_NAMES } from "../../src/interop/tools/mod.ts";
+import { ok } from "../../src/base/mod.ts";
 import { CONTROL, foreignText } from "../model/foreign_text.ts";
 import { documentOf, ownView, peerView } from "../status/documents.ts";
 import { call, CONFIG } from "./desk.ts";

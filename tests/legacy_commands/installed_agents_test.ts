@@ -1,7 +1,7 @@
 /** hb answers every tool call in the installed resource agents, or the manual lists it. */
 import { assert, assertEquals } from "@std/assert";
-import { statOf } from "../../src/io/file/stat.ts";
-import { AGENT_TOOLS, isRefusal } from "../../src/legacy_commands/mod.ts";
+import { statOf } from "../../src/host/file/stat.ts";
+import { AGENT_TOOLS, isRefusal } from "../../src/interop/tools/mod.ts";
 import { call } from "./desk.ts";
 import { extractCalls } from "./extract_calls.ts";
 

@@ -1,6 +1,6 @@
 /** Administrators' old commands: what they say, how they end, and which command of hb does the same. */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { TOOL_NAMES } from "../../src/legacy_commands/mod.ts";
+import { TOOL_NAMES } from "../../src/interop/tools/mod.ts";
 import { n2, ownView } from "../status/documents.ts";
 import { FENCING } from "../status/fencing.ts";
 import { call, type Circumstances } from "./desk.ts";

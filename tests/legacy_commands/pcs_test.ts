@@ -1,12 +1,13 @@
 /** The pcs tool, against a configuration and batch files in memory. */
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { createHash } from "node:crypto";
-import { parseMetadata } from "../../src/agent/mod.ts";
+import { parseMetadata } from "../../src/engine/executor/mod.ts";
 import { parseConfig } from "../../src/config/mod.ts";
-import type { PcsAgent } from "../../src/convert/pcs/agents.ts";
-import { type EditRequest, type HbCommands, runTool } from "../../src/legacy_commands/mod.ts";
-import { type ClusterConfig, NO_WISHES, nodeName, ok, refuse } from "../../src/model/mod.ts";
-import { parseXml } from "../../src/xml/mod.ts";
+import type { PcsAgent } from "../../src/interop/convert/pcs/agents.ts";
+import { type EditRequest, type HbCommands, runTool } from "../../src/interop/tools/mod.ts";
+import { ok, refuse } from "../../src/base/mod.ts";
+import { type ClusterConfig, NO_WISHES, nodeName } from "../../src/model/mod.ts";
+import { parseXml } from "../../src/base/xml/mod.ts";
 import { documentOf } from "../status/documents.ts";
 import { CONFIG, SCENE } from "./desk.ts";
 

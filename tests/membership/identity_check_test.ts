@@ -2,9 +2,9 @@
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
 import { instant, nodeName } from "../../src/model/mod.ts";
-import type { Heard, Keepalive } from "../../src/wire/mod.ts";
-import { IdentityCheck } from "../../src/membership/identity_check.ts";
-import { type Alive, newlyHeard, type Peer } from "../../src/membership/peer.ts";
+import type { Heard, Keepalive } from "../../src/engine/wire/mod.ts";
+import { IdentityCheck } from "../../src/engine/membership/identity_check.ts";
+import { type Alive, newlyHeard, type Peer } from "../../src/engine/membership/peer.ts";
 import { keepalive, LEASE, received } from "./talk.ts";
 
 const N1 = nodeName("n1");

@@ -9,7 +9,12 @@
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { type Absences, isPair, LEASE_PART, type Membership } from "../../src/membership/mod.ts";
+import {
+  type Absences,
+  isPair,
+  LEASE_PART,
+  type Membership,
+} from "../../src/engine/membership/mod.ts";
 import type { NodeName } from "../../src/model/mod.ts";
 import { SkewedTalk } from "./skewed_talk.ts";
 import { voters } from "./voters.ts";

@@ -1,9 +1,9 @@
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { Membership } from "../../src/membership/mod.ts";
+import { Membership } from "../../src/engine/membership/mod.ts";
 import { instant, type LeaseLeft, linkName, NEVER, nodeName } from "../../src/model/mod.ts";
-import type { Keepalive, Received } from "../../src/wire/mod.ts";
+import type { Keepalive, Received } from "../../src/engine/wire/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { ETH0, keepalive, LEASE, received } from "./talk.ts";
 

@@ -3,7 +3,7 @@ import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { type Instant, instant } from "../../src/model/mod.ts";
-import { ageOf, type ClockOffset } from "../../src/membership/message_age.ts";
+import { ageOf, type ClockOffset } from "../../src/engine/membership/message_age.ts";
 
 const rate = fc.double({ min: 0.95, max: 1.05, noNaN: true });
 const gaps = fc.array(fc.double({ min: 1, max: 400, noNaN: true }), {

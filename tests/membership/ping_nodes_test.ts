@@ -1,7 +1,7 @@
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { PingNodes } from "../../src/membership/mod.ts";
+import { PingNodes } from "../../src/engine/membership/mod.ts";
 import { instant, type PingConfig, pingName } from "../../src/model/mod.ts";
 
 const GATE = pingName("gate");

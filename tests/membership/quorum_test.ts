@@ -1,7 +1,7 @@
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { hasQuorum, isPair, votesOf } from "../../src/membership/mod.ts";
+import { hasQuorum, isPair, votesOf } from "../../src/engine/membership/mod.ts";
 import { voters } from "./voters.ts";
 
 const quorate = (here: number, of: number) => hasQuorum({ here, of, survivor: false });

@@ -1,6 +1,6 @@
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
-import { RecentGaps } from "../../src/membership/recent_gaps.ts";
+import { RecentGaps } from "../../src/engine/membership/recent_gaps.ts";
 import { instant } from "../../src/model/mod.ts";
 
 const MINUTE = 60_000;

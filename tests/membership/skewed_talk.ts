@@ -2,7 +2,8 @@
  * Memberships whose clocks go at rates of their own, over links that lose, delay and double, on hosts
  * that sleep and whose daemons start anew; each judges of each other whether it could take over from it.
  */
-import { Absences, hasQuorum, LENT_PART, Membership } from "../../src/membership/mod.ts";
+import { Absences, hasQuorum, LENT_PART, Membership } from "../../src/engine/membership/mod.ts";
+import { Random } from "../../src/base/mod.ts";
 import {
   type ClusterConfig,
   earliest,
@@ -11,10 +12,9 @@ import {
   later,
   type LeaseLeft,
   type NodeName,
-  Random,
   since,
 } from "../../src/model/mod.ts";
-import type { Received, SenderPhase } from "../../src/wire/mod.ts";
+import type { Received, SenderPhase } from "../../src/engine/wire/mod.ts";
 import { ETH0, keepalive, received } from "./talk.ts";
 
 export interface SkewedShape {

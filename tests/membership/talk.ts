@@ -1,7 +1,7 @@
 /** Memberships that talk to each other over links that can be cut, each by a clock of its own. */
 import { type Instant, instant, linkName, type NodeName } from "../../src/model/mod.ts";
-import { Membership } from "../../src/membership/mod.ts";
-import type { Keepalive, Received, SenderPhase } from "../../src/wire/mod.ts";
+import { Membership } from "../../src/engine/membership/mod.ts";
+import type { Keepalive, Received, SenderPhase } from "../../src/engine/wire/mod.ts";
 import { clusterConfig, nodes } from "../cluster_config.ts";
 
 export const KEEPALIVE = 200;

@@ -1,9 +1,9 @@
 /** Who has quorum and who may hold on, where votes differ, with an arbiter, and while it waits for all. */
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
-import { hasQuorum, Membership } from "../../src/membership/mod.ts";
+import { hasQuorum, Membership } from "../../src/engine/membership/mod.ts";
 import { type ClusterConfig, instant, type LeaseLeft, nodeName } from "../../src/model/mod.ts";
-import type { Leads } from "../../src/wire/mod.ts";
+import type { Leads } from "../../src/engine/wire/mod.ts";
 import { ETH0, keepalive, LEASE, received } from "./talk.ts";
 import { voters } from "./voters.ts";
 

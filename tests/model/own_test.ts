@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { own } from "../../src/model/mod.ts";
+import { own } from "../../src/base/mod.ts";
 
 Deno.test("a name that every object inherits is found only where it was set", () => {
   for (const name of ["toString", "constructor", "__proto__", "hasOwnProperty"]) {

@@ -6,7 +6,7 @@ import {
   printableJson,
   printableLines,
   withoutCodes,
-} from "../../src/model/mod.ts";
+} from "../../src/base/mod.ts";
 import { CONTROL, foreignText } from "./foreign_text.ts";
 
 Deno.test("what a terminal would obey is shown instead", () => {

@@ -2,7 +2,7 @@
 import "../pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { later } from "../../src/model/mod.ts";
-import type { Request } from "../../src/node/mod.ts";
+import type { Request } from "../../src/engine/node/mod.ts";
 import { FENCING, FULL, n1, n2, n3, RecordRig } from "./record_rig.ts";
 
 const BAN: Request = {

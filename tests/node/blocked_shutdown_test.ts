@@ -2,7 +2,7 @@
 import "../pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { type NodeName, nodeName, resourceId } from "../../src/model/mod.ts";
-import { describe } from "../../src/status/mod.ts";
+import { describe } from "../../src/views/status/mod.ts";
 import { Rig } from "./rig.ts";
 
 const [n1, n2] = [nodeName("n1"), nodeName("n2")];

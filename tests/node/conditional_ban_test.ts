@@ -1,7 +1,7 @@
 /** A conditional ban is a compare-and-set across the cluster. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { NodeName } from "../../src/model/mod.ts";
-import type { Request } from "../../src/node/mod.ts";
+import type { Request } from "../../src/engine/node/mod.ts";
 import { engineOf, hb, isolate, submit } from "../cli/simulated_cluster.ts";
 import { clusterConfig, nodes, type Shape } from "../cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";

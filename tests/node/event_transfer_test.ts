@@ -2,7 +2,7 @@
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
 import { nodeName } from "../../src/model/mod.ts";
-import { EVENT_CHUNK_LENGTH, type EventChunk } from "../../src/wire/mod.ts";
+import { EVENT_CHUNK_LENGTH, type EventChunk } from "../../src/engine/wire/mod.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const [n1, n2] = [nodeName("n1"), nodeName("n2")];

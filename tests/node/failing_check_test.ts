@@ -1,13 +1,13 @@
 /** A failing health check moves a service, but never stops its last copy. */
 import "../pure.ts";
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import type { Operation } from "../../src/agent/mod.ts";
+import type { Operation } from "../../src/engine/executor/mod.ts";
 import { type CheckResult, type NodeName, resourceId, unitName } from "../../src/model/mod.ts";
-import type { Request } from "../../src/node/mod.ts";
-import { firstInput, forecast } from "../../src/scheduler/mod.ts";
-import { explain } from "../../src/simulation/explain.ts";
-import { headlineOf } from "../../src/status/headline.ts";
-import { healthy } from "../../src/status/probes.ts";
+import type { Request } from "../../src/engine/node/mod.ts";
+import { firstInput, forecast } from "../../src/engine/scheduler/mod.ts";
+import { explain } from "../../src/views/simulation/explain.ts";
+import { headlineOf } from "../../src/views/status/headline.ts";
+import { healthy } from "../../src/views/status/http/health_endpoints.ts";
 import { clusterConfig, type Shape } from "../cluster_config.ts";
 import { exited } from "../sim/world.ts";
 import { MINUTE, n1, n2, n3, ServiceRig } from "./service_rig.ts";

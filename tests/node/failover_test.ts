@@ -2,10 +2,10 @@
 import { assert, assertEquals, assertMatch, assertNotMatch, assertStrictEquals } from "@std/assert";
 import { main } from "../../src/cli/mod.ts";
 import { cableAttribute, type NodeName, resourceId, unitName } from "../../src/model/mod.ts";
-import { type Event, FailoverTracker, type Request } from "../../src/node/mod.ts";
-import { headlineOf } from "../../src/status/headline.ts";
-import { renderMetrics } from "../../src/status/metrics.ts";
-import { alertOf, nagios, type StatusDocument } from "../../src/status/mod.ts";
+import { type Event, FailoverTracker, type Request } from "../../src/engine/node/mod.ts";
+import { headlineOf } from "../../src/views/status/headline.ts";
+import { renderMetrics } from "../../src/views/status/metrics/metrics.ts";
+import { alertOf, nagios, type StatusDocument } from "../../src/views/status/mod.ts";
 import { engineOf } from "../cli/simulated_cluster.ts";
 import { fakeWorld } from "../cli/fake_world.ts";
 import type { Shape } from "../cluster_config.ts";

@@ -1,7 +1,7 @@
 /** A running cluster whose fence devices would switch the wrong node. */
 import "../pure.ts";
 import { assertEquals, assertMatch } from "@std/assert";
-import { nagios } from "../../src/status/mod.ts";
+import { nagios } from "../../src/views/status/mod.ts";
 import { documentOf, n1, n2 } from "../status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
 

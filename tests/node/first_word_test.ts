@@ -2,8 +2,8 @@
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { instant, later, type NodeName } from "../../src/model/mod.ts";
-import { Node } from "../../src/node/mod.ts";
-import { MessageCodec, openEnvelope } from "../../src/wire/mod.ts";
+import { Node } from "../../src/engine/node/mod.ts";
+import { MessageCodec, openEnvelope } from "../../src/engine/wire/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { KEYS, LINK, randomOf } from "../sim/daemon.ts";
 import { RELEASE } from "../sim/cluster.ts";

@@ -5,11 +5,11 @@
 import "../pure.ts";
 import { assert } from "@std/assert";
 import fc from "fast-check";
-import { printSavedState, readSavedState } from "../../src/io/state/saved_state.ts";
+import { printSavedState, readSavedState } from "../../src/daemon/state/saved_state.ts";
 import type { NodeName } from "../../src/model/mod.ts";
-import type { SavedState } from "../../src/node/mod.ts";
-import { statusApp } from "../../src/status/mod.ts";
-import { type Message, sealEnvelope } from "../../src/wire/mod.ts";
+import type { SavedState } from "../../src/engine/node/mod.ts";
+import { statusApp } from "../../src/views/status/mod.ts";
+import { type Message, sealEnvelope } from "../../src/engine/wire/mod.ts";
 import { nodes } from "../cluster_config.ts";
 import { mutated, mutatedData, runs } from "../fuzz.ts";
 import { KEYS, LINK } from "../sim/cluster.ts";

@@ -2,7 +2,7 @@
 import "../pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { type Keys, type NodeName } from "../../src/model/mod.ts";
-import { sealEnvelope } from "../../src/wire/mod.ts";
+import { sealEnvelope } from "../../src/engine/wire/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { KEYS, LINK } from "../sim/cluster.ts";
 import { Rig, WEB } from "./rig.ts";

@@ -2,9 +2,14 @@
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { instant, type NodeName, nodeName, type Settings } from "../../src/model/mod.ts";
-import { Lifetimes } from "../../src/node/lifetimes.ts";
-import type { Request } from "../../src/node/mod.ts";
-import { setOverride, setStandby, setTimeLimit, standbyKey } from "../../src/settings/mod.ts";
+import { Lifetimes } from "../../src/engine/node/requests/setting_expiry.ts";
+import type { Request } from "../../src/engine/node/mod.ts";
+import {
+  setOverride,
+  setStandby,
+  setTimeLimit,
+  standbyKey,
+} from "../../src/engine/settings/mod.ts";
 import { nodes } from "../cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
 

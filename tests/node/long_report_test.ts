@@ -1,7 +1,7 @@
 /** A report of many datagrams arrives over a link that loses some of them. */
 import "../pure.ts";
 import { assert } from "@std/assert";
-import { Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { Lossy } from "./lossy.ts";
 

@@ -1,7 +1,7 @@
 /** A rig that loses chosen messages, and a watch for two holders. */
 import type { ClusterConfig, NodeName } from "../../src/model/mod.ts";
-import type { Input } from "../../src/node/mod.ts";
-import type { Message } from "../../src/wire/mod.ts";
+import type { Input } from "../../src/engine/node/mod.ts";
+import type { Message } from "../../src/engine/wire/mod.ts";
 import type { Daemon } from "../sim/daemon.ts";
 import { Stranger } from "../sim/stranger.ts";
 import { Rig } from "./rig.ts";

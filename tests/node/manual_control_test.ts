@@ -2,7 +2,7 @@
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { instant, type NodeName, resourceId } from "../../src/model/mod.ts";
-import { LocalStop, type Request } from "../../src/node/mod.ts";
+import { LocalStop, type Request } from "../../src/engine/node/mod.ts";
 import { nodes, type Shape } from "../cluster_config.ts";
 import { Rig } from "./rig.ts";
 

@@ -2,7 +2,7 @@
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { instant, type NodeName, nodeName, resourceId, unitName } from "../../src/model/mod.ts";
-import { Node } from "../../src/node/mod.ts";
+import { Node } from "../../src/engine/node/mod.ts";
 import { clusterConfig, nodes } from "../cluster_config.ts";
 import { KEYS, randomOf, RELEASE } from "../sim/cluster.ts";
 import { textOf } from "../sim/given_file.ts";

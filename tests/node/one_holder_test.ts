@@ -1,7 +1,8 @@
 /** Of three and more nodes none ever runs what another runs, however links come and go. */
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
-import { type NodeName, Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import type { NodeName } from "../../src/model/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
 

@@ -1,8 +1,8 @@
 /** What is too long for one message. */
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import type { Executor } from "../../src/agent/mod.ts";
-import type { Membership } from "../../src/membership/mod.ts";
+import type { Executor } from "../../src/engine/executor/mod.ts";
+import type { Membership } from "../../src/engine/membership/mod.ts";
 import {
   instant,
   later,
@@ -11,9 +11,9 @@ import {
   resourceId,
   unitName,
 } from "../../src/model/mod.ts";
-import type { AddressedMessage, Message, MessageCodec, Order } from "../../src/wire/mod.ts";
-import { Outbox } from "../../src/node/outbox.ts";
-import type { OwnState } from "../../src/node/own_state.ts";
+import type { AddressedMessage, Message, MessageCodec, Order } from "../../src/engine/wire/mod.ts";
+import { Outbox } from "../../src/engine/node/messaging/outbox.ts";
+import type { OwnState } from "../../src/engine/node/messaging/own_state.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { STOPPED } from "../scheduler/story.ts";
 import { Rig, WEB } from "./rig.ts";

@@ -1,7 +1,7 @@
 /** The ban of DRBD's fence-peer handler must last as long as the replica is outdated. */
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { NodeName } from "../../src/model/mod.ts";
-import { promotedOn } from "../../src/status/standing.ts";
+import { promotedOn } from "../../src/views/status/queries.ts";
 import { engineOf, hb, isolate } from "../cli/simulated_cluster.ts";
 import { clusterConfig, nodes, type Shape } from "../cluster_config.ts";
 import { Rig } from "./rig.ts";

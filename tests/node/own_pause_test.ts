@@ -1,7 +1,8 @@
 /** A node that did not run for a while: it releases all, then listens, and only then may start anything. */
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { type NodeName, Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import type { NodeName } from "../../src/model/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
 

@@ -2,7 +2,7 @@
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
 import { DEFAULT_OPTIONS, instant } from "../../src/model/mod.ts";
-import { Pace } from "../../src/node/pace.ts";
+import { Pace } from "../../src/engine/node/load_throttle.ts";
 
 const CONFIG = { keepalive: 200, deadtime: 1000, options: DEFAULT_OPTIONS };
 

@@ -1,10 +1,10 @@
 /** When plans are made: one for each result, and large ones between keepalives. */
 import "../pure.ts";
 import { assert, assertEquals, assertStrictEquals } from "@std/assert";
-import { Planner } from "../../src/coordinator/planner.ts";
+import { Planner } from "../../src/engine/coordinator/planner.ts";
 import { instant, later, NEVER, nodeName, unitName } from "../../src/model/mod.ts";
-import type { Node } from "../../src/node/mod.ts";
-import { schedule, type Transition } from "../../src/scheduler/mod.ts";
+import type { Node } from "../../src/engine/node/mod.ts";
+import { schedule, type Transition } from "../../src/engine/scheduler/mod.ts";
 import { readStory } from "../scheduler/story.ts";
 import { Rig, WEB } from "./rig.ts";
 

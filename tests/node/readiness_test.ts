@@ -7,9 +7,9 @@ import {
   resourceId,
   unitName,
 } from "../../src/model/mod.ts";
-import type { Request } from "../../src/node/mod.ts";
-import { renderMetrics } from "../../src/status/metrics.ts";
-import { alertOf, nagios, type StatusDocument } from "../../src/status/mod.ts";
+import type { Request } from "../../src/engine/node/mod.ts";
+import { renderMetrics } from "../../src/views/status/metrics/metrics.ts";
+import { alertOf, nagios, type StatusDocument } from "../../src/views/status/mod.ts";
 import type { Shape } from "../cluster_config.ts";
 import { documentOf, n1, n2, web } from "../status/documents.ts";
 import { Rig, WEB } from "./rig.ts";

@@ -1,7 +1,7 @@
 /** A simulated cluster for the tests of the cluster record. */
 import type { ClusterConfig, NodeName } from "../../src/model/mod.ts";
 import { nodeName } from "../../src/model/mod.ts";
-import type { Effect, Request, Snapshot } from "../../src/node/mod.ts";
+import type { Effect, Request, Snapshot } from "../../src/engine/node/mod.ts";
 import { clusterConfig, type Shape } from "../cluster_config.ts";
 import { Lossy } from "./lossy.ts";
 

@@ -2,8 +2,8 @@
 import "../pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { type NodeName, nodeName, REQUEST_BYTES } from "../../src/model/mod.ts";
-import { COMMITTED } from "../../src/reconfiguration/records.ts";
-import { warnOfRevisions } from "../../src/status/warn_of_revisions.ts";
+import { COMMITTED } from "../../src/engine/reconfiguration/records.ts";
+import { warnOfRevisions } from "../../src/views/status/warnings/revisions.ts";
 import { KEYS } from "../sim/cluster.ts";
 import { textOf } from "../sim/given_file.ts";
 import { Cast } from "./config_cast.ts";

@@ -1,7 +1,7 @@
 /** Failures do not outlive their cause: retries with back-off, new definitions and verifications. */
 import "../pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import type { Outcome } from "../../src/agent/mod.ts";
+import type { Outcome } from "../../src/engine/executor/mod.ts";
 import type { NodeName } from "../../src/model/mod.ts";
 import { clusterConfig, type Shape } from "../cluster_config.ts";
 import { exited } from "../sim/world.ts";

@@ -1,13 +1,8 @@
 /** The simulator's cluster in calm weather, with every step of its nodes written down. */
-import {
-  type ClusterConfig,
-  type Event,
-  type Instant,
-  type NodeName,
-  Random,
-} from "../../src/model/mod.ts";
-import type { Effect, Input, Request } from "../../src/node/mod.ts";
-import type { Message } from "../../src/wire/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import type { ClusterConfig, Event, Instant, NodeName } from "../../src/model/mod.ts";
+import type { Effect, Input, Request } from "../../src/engine/node/mod.ts";
+import type { Message } from "../../src/engine/wire/mod.ts";
 import { clusterConfig, type Shape } from "../cluster_config.ts";
 import { Cluster, type Daemon, KEYS } from "../sim/cluster.ts";
 import { Stranger } from "../sim/stranger.ts";

@@ -1,8 +1,9 @@
 /** Two hosts that are the same node: a clone that was not renamed, a machine put back or copied with its memory. */
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { type NodeName, Random } from "../../src/model/mod.ts";
-import { Node } from "../../src/node/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import type { NodeName } from "../../src/model/mod.ts";
+import { Node } from "../../src/engine/node/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { HostClock } from "../sim/clock.ts";
 import { KEYS, randomOf, RELEASE } from "../sim/cluster.ts";

@@ -2,7 +2,7 @@
 import "../pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { fenceDeviceName, nodeName, type SbdReport } from "../../src/model/mod.ts";
-import { warnOfSafeguards } from "../../src/status/warn_of_safeguards.ts";
+import { warnOfSafeguards } from "../../src/views/status/warnings/safeguards.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
 

@@ -1,7 +1,7 @@
 /** Counts the engine's work with many virtual IPs. */
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { Executor } from "../../src/agent/mod.ts";
+import { Executor } from "../../src/engine/executor/mod.ts";
 import { Digests } from "../../src/config/mod.ts";
 import {
   cableAttribute,
@@ -11,7 +11,7 @@ import {
   nodeName,
   resourceId,
 } from "../../src/model/mod.ts";
-import type { Input } from "../../src/node/mod.ts";
+import type { Input } from "../../src/engine/node/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { dummy, ExecutorRig } from "../agent/executor_rig.ts";
 import { type Daemon, LINK } from "../sim/cluster.ts";

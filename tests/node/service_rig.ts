@@ -1,8 +1,8 @@
 /** A simulated cluster in which a test decides the results of the agents and the health checks. */
-import type { Operation, Outcome } from "../../src/agent/mod.ts";
+import type { Operation, Outcome } from "../../src/engine/executor/mod.ts";
 import { type CheckResult, type NodeName, nodeName } from "../../src/model/mod.ts";
-import { FailoverTracker, type Input } from "../../src/node/mod.ts";
-import { nagios, type StatusDocument } from "../../src/status/mod.ts";
+import { FailoverTracker, type Input } from "../../src/engine/node/mod.ts";
+import { nagios, type StatusDocument } from "../../src/views/status/mod.ts";
 import { clusterConfig, type Shape } from "../cluster_config.ts";
 import type { Daemon } from "../sim/cluster.ts";
 import { documentOf } from "../status/documents.ts";

@@ -1,9 +1,9 @@
 /** A split brain remains a warning on every node until it is acknowledged. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { NodeName } from "../../src/model/mod.ts";
-import type { Input } from "../../src/node/mod.ts";
-import { renderMetrics } from "../../src/status/metrics.ts";
-import { nagios } from "../../src/status/mod.ts";
+import type { Input } from "../../src/engine/node/mod.ts";
+import { renderMetrics } from "../../src/views/status/metrics/metrics.ts";
+import { nagios } from "../../src/views/status/mod.ts";
 import { activeOn, engineOf, hb, isolate } from "../cli/simulated_cluster.ts";
 import { clusterConfig, type Shape } from "../cluster_config.ts";
 import type { Daemon } from "../sim/cluster.ts";

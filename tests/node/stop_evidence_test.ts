@@ -2,7 +2,7 @@
 import "../pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { type NodeName, resourceId } from "../../src/model/mod.ts";
-import type { Request } from "../../src/node/mod.ts";
+import type { Request } from "../../src/engine/node/mod.ts";
 import { clusterConfig, nodes, type Shape } from "../cluster_config.ts";
 import { Rig } from "./rig.ts";
 

@@ -1,9 +1,9 @@
 /** Strays on real engines, with scripted scans of the host. */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { type NodeName, resourceId, type Stray } from "../../src/model/mod.ts";
-import { alertOf } from "../../src/status/alert.ts";
-import { renderMetrics } from "../../src/status/metrics.ts";
-import { nagios } from "../../src/status/nagios.ts";
+import { alertOf } from "../../src/views/status/events/alert.ts";
+import { renderMetrics } from "../../src/views/status/metrics/metrics.ts";
+import { nagios } from "../../src/views/status/text/nagios.ts";
 import { documentOf, n1, n2, web } from "../status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
 

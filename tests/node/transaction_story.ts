@@ -1,8 +1,8 @@
 /** Changes the configuration of a simulated cluster by command and by reload. */
 import { hashOfText } from "../../src/config/mod.ts";
 import type { ClusterConfig, NodeName } from "../../src/model/mod.ts";
-import type { ChangeRequest, Snapshot } from "../../src/node/mod.ts";
-import { ACCEPTED } from "../../src/reconfiguration/records.ts";
+import type { ChangeRequest, Snapshot } from "../../src/engine/node/mod.ts";
+import { ACCEPTED } from "../../src/engine/reconfiguration/records.ts";
 import { textOf } from "../sim/given_file.ts";
 import { Rig, WEB } from "./rig.ts";
 

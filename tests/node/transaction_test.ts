@@ -3,7 +3,7 @@ import "../pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { hashOfText, openText } from "../../src/config/mod.ts";
 import { nodeName, REQUEST_BYTES } from "../../src/model/mod.ts";
-import { COMMITTED, PROPOSAL } from "../../src/reconfiguration/records.ts";
+import { COMMITTED, PROPOSAL } from "../../src/engine/reconfiguration/records.ts";
 import { textOf } from "../sim/given_file.ts";
 import { Story } from "./transaction_story.ts";
 

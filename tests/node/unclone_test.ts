@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { describe } from "../../src/status/describe.ts";
+import { describe } from "../../src/views/status/events/describe.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { Rig } from "./rig.ts";
 

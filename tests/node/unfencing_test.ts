@@ -1,8 +1,9 @@
 /** Storage fencing leaves its victim running. The victim must stay off the disk until it has rejoined. */
 import "../pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { fenceDeviceName, type NodeName, nodeName, Random } from "../../src/model/mod.ts";
-import { warnOfSafeguards } from "../../src/status/warn_of_safeguards.ts";
+import { Random } from "../../src/base/mod.ts";
+import { fenceDeviceName, type NodeName, nodeName } from "../../src/model/mod.ts";
+import { warnOfSafeguards } from "../../src/views/status/warnings/safeguards.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { PLAIN } from "../sim/cluster.ts";
 import { Rig, WEB } from "./rig.ts";

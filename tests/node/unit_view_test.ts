@@ -8,7 +8,7 @@ import {
   type ResourceReport,
   unitsOf,
 } from "../../src/model/mod.ts";
-import { viewUnits } from "../../src/node/mod.ts";
+import { viewUnits } from "../../src/engine/node/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { STOPPED } from "../scheduler/story.ts";
 

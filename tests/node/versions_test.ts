@@ -2,7 +2,7 @@
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { Event, NodeName } from "../../src/model/mod.ts";
-import { LEVELS, sealEnvelope } from "../../src/wire/mod.ts";
+import { LEVELS, sealEnvelope } from "../../src/engine/wire/mod.ts";
 import { clusterConfig, nodes } from "../cluster_config.ts";
 import { KEYS, LINK } from "../sim/cluster.ts";
 import { Rig, WEB } from "./rig.ts";

@@ -2,8 +2,8 @@
 import "../pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { type NodeName, nodeName, unitName } from "../../src/model/mod.ts";
-import type { Request } from "../../src/node/mod.ts";
-import { type Message, MessageCodec } from "../../src/wire/mod.ts";
+import type { Request } from "../../src/engine/node/mod.ts";
+import { type Message, MessageCodec } from "../../src/engine/wire/mod.ts";
 import { clusterConfig, nodes } from "../cluster_config.ts";
 import { KEYS, LINK, RELEASE } from "../sim/cluster.ts";
 import { Rig, WEB } from "./rig.ts";

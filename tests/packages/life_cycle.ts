@@ -3,8 +3,8 @@
  * hosts under a client. EXECUTABLE is the last release. CI runs only tests/hosts/package_test.ts.
  */
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { must } from "../../src/lab/command.ts";
-import { clusterFile, labNow, type Probe, until } from "../../src/lab/mod.ts";
+import { must } from "../../src/cli/demo/lab/command.ts";
+import { clusterFile, labNow, type Probe, until } from "../../src/cli/demo/lab/mod.ts";
 import { giveUp } from "../../tools/command.ts";
 import { inTemporaryDirectory } from "../../tools/package/contents.ts";
 import { needBinary, ROOT } from "../../tools/suite.ts";

@@ -1,9 +1,9 @@
 /** `hb explain` and `hb simulate` judge as the coordinator does: by the picture that it plans from. */
 import { assertEquals } from "@std/assert";
 import type { ClusterPicture, Instant } from "../../src/model/mod.ts";
-import type { Node } from "../../src/node/mod.ts";
-import { firstInput, forecast } from "../../src/scheduler/mod.ts";
-import { placementsOf } from "../../src/scheduler/live/placements.ts";
+import type { Node } from "../../src/engine/node/mod.ts";
+import { firstInput, forecast } from "../../src/engine/scheduler/mod.ts";
+import { placementsOf } from "../../src/engine/scheduler/planner/output/placements.ts";
 
 /** Each unit's score for each node, as text and back as it comes over the control socket. */
 function explained(picture: ClusterPicture): readonly string[] {

@@ -23,17 +23,17 @@
  *     status · events (since the last time) · forget (all events until now)
  *     why n2 (the last story, as n2 knows it)
  */
+import { Random } from "../../src/base/mod.ts";
 import {
   fenceDeviceName,
   type NodeName,
   nodeName,
-  Random,
   resourceId,
   unitName,
   unitsOf,
 } from "../../src/model/mod.ts";
-import type { Request } from "../../src/node/mod.ts";
-import { describe, storiesOf } from "../../src/status/mod.ts";
+import type { Request } from "../../src/engine/node/mod.ts";
+import { describe, storiesOf } from "../../src/views/status/mod.ts";
 import { assertExplained } from "./explained.ts";
 import { clusterConfig, type Shape } from "../cluster_config.ts";
 import { Cluster, LINK, PLAIN } from "../sim/cluster.ts";

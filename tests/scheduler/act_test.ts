@@ -6,14 +6,14 @@ import {
   clearPastFailures,
   scheduleFencingAndShutdowns,
   scheduleProbes,
-} from "../../src/scheduler/act/mod.ts";
-import { newAction } from "../../src/scheduler/graph/new_action.ts";
-import { createPrimitiveActions } from "../../src/scheduler/act/primitive.ts";
-import type { SchedulerInput } from "../../src/scheduler/input.ts";
-import type { GraphAction } from "../../src/scheduler/state/action.ts";
-import type { Primitive } from "../../src/scheduler/state/resource.ts";
-import { unpack } from "../../src/scheduler/unpack/mod.ts";
-import type { WorkingSet } from "../../src/scheduler/state/working_set.ts";
+} from "../../src/engine/scheduler/act/mod.ts";
+import { newAction } from "../../src/engine/scheduler/graph/new_action.ts";
+import { createPrimitiveActions } from "../../src/engine/scheduler/act/primitive.ts";
+import type { SchedulerInput } from "../../src/engine/scheduler/input.ts";
+import type { GraphAction } from "../../src/engine/scheduler/state/action.ts";
+import type { Primitive } from "../../src/engine/scheduler/state/resource.ts";
+import { unpack } from "../../src/engine/scheduler/unpack/mod.ts";
+import type { WorkingSet } from "../../src/engine/scheduler/state/working_set.ts";
 import { aCluster, aFact, aNode, aPrimitive, OPTIONS } from "./small_cluster.ts";
 
 const TWO = [aNode("n1"), aNode("n2")];

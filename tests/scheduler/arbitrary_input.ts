@@ -11,7 +11,7 @@ import {
   type Unit,
   unitName,
 } from "../../src/model/mod.ts";
-import { holdersOf, isMultipleActive, type ScheduleInput } from "../../src/scheduler/mod.ts";
+import { holdersOf, isMultipleActive, type ScheduleInput } from "../../src/engine/scheduler/mod.ts";
 import { nodes } from "../cluster_config.ts";
 import { configOf, fencingOf, member, STOPPED, withWitnesses } from "./story.ts";
 import { DEFAULT_NODE, DEFAULT_PICTURE } from "./default_picture.ts";

@@ -9,10 +9,10 @@ import {
   applyNodeCriteria,
   assignAll,
   unpackPlacement,
-} from "../../src/scheduler/assign/mod.ts";
-import type { SchedulerInput } from "../../src/scheduler/input.ts";
-import { unpack } from "../../src/scheduler/unpack/mod.ts";
-import type { WorkingSet } from "../../src/scheduler/state/working_set.ts";
+} from "../../src/engine/scheduler/assign/mod.ts";
+import type { SchedulerInput } from "../../src/engine/scheduler/input.ts";
+import { unpack } from "../../src/engine/scheduler/unpack/mod.ts";
+import type { WorkingSet } from "../../src/engine/scheduler/state/working_set.ts";
 import { aClone, aColocation, aGroup, aLocation, withConstraints } from "./input_builder.ts";
 import { aCluster, aFact, aNode, aPrimitive, OPTIONS } from "./small_cluster.ts";
 

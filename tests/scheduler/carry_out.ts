@@ -1,6 +1,6 @@
 /** Plans, carried out one after the other as a cluster without failures would. */
 import { assertEquals } from "@std/assert";
-import { LastActiveNodes } from "../../src/coordinator/active_nodes.ts";
+import { LastActiveNodes } from "../../src/engine/coordinator/active_nodes.ts";
 import type { NodePicture, OrderAction, ResourceReport } from "../../src/model/mod.ts";
 import {
   type Action,
@@ -10,7 +10,7 @@ import {
   schedule,
   type ScheduleInput,
   type Transition,
-} from "../../src/scheduler/mod.ts";
+} from "../../src/engine/scheduler/mod.ts";
 import { STOPPED, tellPlan } from "./story.ts";
 import { verify } from "./verify.ts";
 

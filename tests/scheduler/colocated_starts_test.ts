@@ -1,7 +1,7 @@
 /** A unit that must run beside another one does not start before that one can. */
 import { assertEquals } from "@std/assert";
 import { INFINITY, reasonText } from "../../src/model/mod.ts";
-import { schedule, type ScheduleInput } from "../../src/scheduler/mod.ts";
+import { schedule, type ScheduleInput } from "../../src/engine/scheduler/mod.ts";
 import { verify } from "./verify.ts";
 import { readStory } from "./story.ts";
 

@@ -10,7 +10,7 @@ import {
   unitName,
   unitsOf,
 } from "../../src/model/mod.ts";
-import { schedule, type ScheduleInput } from "../../src/scheduler/mod.ts";
+import { schedule, type ScheduleInput } from "../../src/engine/scheduler/mod.ts";
 import { runs } from "../fuzz.ts";
 import { drawCluster } from "./drawn_cluster.ts";
 import { carryOut } from "./carry_out.ts";

@@ -1,14 +1,14 @@
 /** Only hb's own successful actions form a cycle, and a paused plan is retried with back-off. */
 import "../pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { Planner } from "../../src/coordinator/planner.ts";
+import { Planner } from "../../src/engine/coordinator/planner.ts";
 import { instant, later, NEVER, reasonText } from "../../src/model/mod.ts";
 import {
   isPaused,
   nextInput,
   type ScheduleInput,
   type Transition,
-} from "../../src/scheduler/mod.ts";
+} from "../../src/engine/scheduler/mod.ts";
 import { readStory } from "./story.ts";
 
 const GROUP = "group web: vip nginx prefer n1";

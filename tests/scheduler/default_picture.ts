@@ -1,6 +1,6 @@
 /** The parts of a picture, and of a plan's input, that most tests have no need to set. */
 import { NO_WISHES } from "../../src/model/mod.ts";
-import { NO_HISTORY } from "../../src/scheduler/live/schedule_input.ts";
+import { NO_HISTORY } from "../../src/engine/scheduler/planner/input/schedule_input.ts";
 
 export const DEFAULT_PICTURE = {
   coordinator: null,

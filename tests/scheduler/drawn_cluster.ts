@@ -1,8 +1,9 @@
 /** What the simulator draws for a cluster to run, with some of it running, as the scheduler's input. */
-import { instancesOf } from "../../src/agent/mod.ts";
+import { instancesOf } from "../../src/engine/executor/mod.ts";
 import { parseConfig } from "../../src/config/mod.ts";
-import { type NodePicture, Random, type ResourceReport, unitsOf } from "../../src/model/mod.ts";
-import type { ScheduleInput } from "../../src/scheduler/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import { type NodePicture, type ResourceReport, unitsOf } from "../../src/model/mod.ts";
+import type { ScheduleInput } from "../../src/engine/scheduler/mod.ts";
 import { drawMixture, withOverlaps } from "../sim/draw_mixture.ts";
 import { STOPPED } from "./story.ts";
 import { DEFAULT_NODE, DEFAULT_PICTURE } from "./default_picture.ts";

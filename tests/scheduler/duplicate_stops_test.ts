@@ -1,7 +1,7 @@
 /** The stops that end a split brain follow the order constraints. */
 import { assertEquals } from "@std/assert";
 import { type OrderConstraint, resourceId } from "../../src/model/mod.ts";
-import { schedule } from "../../src/scheduler/mod.ts";
+import { schedule } from "../../src/engine/scheduler/mod.ts";
 import { readStory } from "./story.ts";
 
 const order = (first: string, then: string): OrderConstraint => ({

@@ -9,9 +9,9 @@ import {
   type ResourceReport,
   unitsOf,
 } from "../../src/model/mod.ts";
-import { schedule, type ScheduleInput } from "../../src/scheduler/mod.ts";
+import { schedule, type ScheduleInput } from "../../src/engine/scheduler/mod.ts";
 import { verify } from "./verify.ts";
-import { simulateLive, simulationLines } from "../../src/simulation/mod.ts";
+import { simulateLive, simulationLines } from "../../src/views/simulation/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { fencingOf, STOPPED } from "./story.ts";
 import { DEFAULT_NODE, DEFAULT_PICTURE } from "./default_picture.ts";

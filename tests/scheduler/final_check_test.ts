@@ -2,9 +2,9 @@
 import "../pure.ts";
 import { assertEquals, assertStrictEquals } from "@std/assert";
 import { nodeName } from "../../src/model/mod.ts";
-import { finalCheck } from "../../src/scheduler/live/final_check.ts";
-import { liveInput } from "../../src/scheduler/live/live_input.ts";
-import { type Action, schedule, type ScheduleInput } from "../../src/scheduler/mod.ts";
+import { finalCheck } from "../../src/engine/scheduler/planner/output/final_check.ts";
+import { liveInput } from "../../src/engine/scheduler/planner/input/scheduler_input.ts";
+import { type Action, schedule, type ScheduleInput } from "../../src/engine/scheduler/mod.ts";
 import { readStory } from "./story.ts";
 import { verify } from "./verify.ts";
 

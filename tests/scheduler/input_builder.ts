@@ -10,7 +10,7 @@ import type {
   GroupInput,
   PrimitiveInput,
   SchedulerInput,
-} from "../../src/scheduler/input.ts";
+} from "../../src/engine/scheduler/input.ts";
 import { aPrimitive } from "./small_cluster.ts";
 
 export const aGroup = (

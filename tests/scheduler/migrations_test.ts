@@ -8,7 +8,7 @@ import {
   type ResourceReport,
   unitName,
 } from "../../src/model/mod.ts";
-import { schedule, type ScheduleInput } from "../../src/scheduler/mod.ts";
+import { schedule, type ScheduleInput } from "../../src/engine/scheduler/mod.ts";
 import { verify } from "./verify.ts";
 import { readStory, STOPPED } from "./story.ts";
 

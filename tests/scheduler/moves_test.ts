@@ -5,10 +5,10 @@
 import "../pure.ts";
 import fc from "fast-check";
 import { assert, assertEquals } from "@std/assert";
-import { endMoves, settleMoves } from "../../src/coordinator/moves_and_restarts.ts";
+import { endMoves, settleMoves } from "../../src/engine/coordinator/moves_and_restarts.ts";
 import type { NodeName, NodePicture, Settings, Unit } from "../../src/model/mod.ts";
-import type { ScheduleInput, Transition } from "../../src/scheduler/mod.ts";
-import { askMove, pendingMoves } from "../../src/settings/mod.ts";
+import type { ScheduleInput, Transition } from "../../src/engine/scheduler/mod.ts";
+import { askMove, pendingMoves } from "../../src/engine/settings/mod.ts";
 import { runs } from "../fuzz.ts";
 import { carryOut } from "./carry_out.ts";
 import { drawCluster } from "./drawn_cluster.ts";

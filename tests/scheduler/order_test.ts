@@ -2,17 +2,21 @@
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
 import type { OrderConstraint, ResourceMeta } from "../../src/model/mod.ts";
-import { applyConfigChanges, createActions } from "../../src/scheduler/act/mod.ts";
-import type { CloneInput, GroupInput, PrimitiveInput } from "../../src/scheduler/input.ts";
-import type { ResourceFact, ResourceInput, SchedulerInput } from "../../src/scheduler/input.ts";
+import { applyConfigChanges, createActions } from "../../src/engine/scheduler/act/mod.ts";
+import type { CloneInput, GroupInput, PrimitiveInput } from "../../src/engine/scheduler/input.ts";
+import type {
+  ResourceFact,
+  ResourceInput,
+  SchedulerInput,
+} from "../../src/engine/scheduler/input.ts";
 import {
   applyOrderings,
   internalConstraints,
   markPlan,
   unpackOrders,
-} from "../../src/scheduler/order/mod.ts";
-import { unpack } from "../../src/scheduler/unpack/mod.ts";
-import type { WorkingSet } from "../../src/scheduler/state/working_set.ts";
+} from "../../src/engine/scheduler/order/mod.ts";
+import { unpack } from "../../src/engine/scheduler/unpack/mod.ts";
+import type { WorkingSet } from "../../src/engine/scheduler/state/working_set.ts";
 import { aCluster, aFact, aNode, aPrimitive } from "./small_cluster.ts";
 
 const TWO = [aNode("n1"), aNode("n2")];

@@ -2,7 +2,12 @@
 import { assert, assertEquals } from "@std/assert";
 import { parseConfig } from "../../src/config/mod.ts";
 import { nodeName, resourceId, STOPPED_REPORT } from "../../src/model/mod.ts";
-import { firstInput, forecast, schedule, type ScheduleInput } from "../../src/scheduler/mod.ts";
+import {
+  firstInput,
+  forecast,
+  schedule,
+  type ScheduleInput,
+} from "../../src/engine/scheduler/mod.ts";
 import { DEFAULT_NODE, DEFAULT_PICTURE } from "./default_picture.ts";
 
 /** "booting" means that the virtual IP is not probed either. */

@@ -1,6 +1,6 @@
 /** How each node was judged, as the status tells it. */
 import { assertEquals } from "@std/assert";
-import { schedule } from "../../src/scheduler/mod.ts";
+import { schedule } from "../../src/engine/scheduler/mod.ts";
 import type { NodeName } from "../../src/model/mod.ts";
 import { readStory } from "./story.ts";
 

@@ -1,6 +1,6 @@
 /** Where there is not room for all: a plan that is half done gives the room to the same resource. */
 import { assertEquals } from "@std/assert";
-import { schedule, type ScheduleInput } from "../../src/scheduler/mod.ts";
+import { schedule, type ScheduleInput } from "../../src/engine/scheduler/mod.ts";
 import { verify } from "./verify.ts";
 import { readStory } from "./story.ts";
 

@@ -15,8 +15,8 @@ import {
   schedule,
   type ScheduleInput,
   type Transition,
-} from "../../src/scheduler/mod.ts";
-import { copiesIn, overlappingUnits } from "../../src/scheduler/live/copies.ts";
+} from "../../src/engine/scheduler/mod.ts";
+import { copiesIn, overlappingUnits } from "../../src/engine/scheduler/planner/rules/overlap.ts";
 import { verify } from "./verify.ts";
 import { arbitraryInput, tidyInput } from "./arbitrary_input.ts";
 import { STOPPED, tellPlan } from "./story.ts";

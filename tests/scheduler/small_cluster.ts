@@ -7,7 +7,7 @@ import type {
   ResourceFact,
   ResourceInput,
   SchedulerInput,
-} from "../../src/scheduler/input.ts";
+} from "../../src/engine/scheduler/input.ts";
 
 export const OPTIONS: ClusterOptions = {
   clusterName: null,

@@ -1,6 +1,6 @@
 /** The scheduler's stories: tests/golden/scheduler, one file a case. */
 import { assertEquals } from "@std/assert";
-import { schedule } from "../../src/scheduler/mod.ts";
+import { schedule } from "../../src/engine/scheduler/mod.ts";
 import { verify } from "./verify.ts";
 import { replay } from "../replay.ts";
 import { readStory, tellPlan } from "./story.ts";

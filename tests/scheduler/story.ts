@@ -44,7 +44,7 @@ import {
   unitName,
 } from "../../src/model/mod.ts";
 import { fenceDevice } from "../fence_device.ts";
-import { type ScheduleInput, type Transition } from "../../src/scheduler/mod.ts";
+import { type ScheduleInput, type Transition } from "../../src/engine/scheduler/mod.ts";
 import { DEFAULT_PICTURE } from "./default_picture.ts";
 import { clusterConfig } from "../cluster_config.ts";
 

@@ -2,7 +2,7 @@
  * A linter for the running cluster's plans. It knows what no plan may say, and nothing of how plans
  * are made. The simulator and the scheduler's tests check every plan with it.
  */
-import { instancesOf } from "../../src/agent/mod.ts";
+import { instancesOf } from "../../src/engine/executor/mod.ts";
 import {
   INFINITY,
   isMember,
@@ -18,7 +18,7 @@ import {
   stripNumber,
   type Unit,
 } from "../../src/model/mod.ts";
-import { isActive, lastHolderOf, statusOn } from "../../src/scheduler/live/mod.ts";
+import { isActive, lastHolderOf, statusOn } from "../../src/engine/scheduler/planner/mod.ts";
 import {
   type Action,
   type ActionId,
@@ -27,7 +27,7 @@ import {
   instancesIn,
   type ScheduleInput,
   type Transition,
-} from "../../src/scheduler/mod.ts";
+} from "../../src/engine/scheduler/mod.ts";
 
 /** One sentence for each mistake; none for a good plan. */
 export function verify(transition: Transition, input: ScheduleInput): readonly string[] {

@@ -22,7 +22,7 @@ import {
   setStandby,
   setTimeLimit,
   standbyKey,
-} from "../../src/settings/mod.ts";
+} from "../../src/engine/settings/mod.ts";
 
 const N1 = nodeName("n1");
 const N2 = nodeName("n2");

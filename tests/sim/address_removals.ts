@@ -1,5 +1,6 @@
 /** Another program removes virtual IPs, and the daemon restores them if its engine agrees. */
-import { type NodeName, Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import type { NodeName } from "../../src/model/mod.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Struck } from "./fault.ts";
 import { drawFocused } from "./focus.ts";

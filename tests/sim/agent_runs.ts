@@ -1,5 +1,5 @@
 /** Agents at work on the hosts: how long they take, what they leave behind when they are killed. */
-import type { Operation, Outcome } from "../../src/agent/mod.ts";
+import type { Operation, Outcome } from "../../src/engine/executor/mod.ts";
 import { later, type NodeName } from "../../src/model/mod.ts";
 import type { Cluster, Daemon } from "./cluster.ts";
 import { attemptOn } from "./frozen_services.ts";

@@ -1,5 +1,5 @@
 /** The arbiter's store: of each key a record with a lease on the store's own clock, one request after another. */
-import type { ArbiterAnswer, ArbiterRecord, ArbiterRequest } from "../../src/arbiter/mod.ts";
+import type { ArbiterAnswer, ArbiterRecord, ArbiterRequest } from "../../src/engine/arbiter/mod.ts";
 import type { Instant, Millis, NodeName } from "../../src/model/mod.ts";
 
 interface Lease {

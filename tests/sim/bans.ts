@@ -1,13 +1,13 @@
 /** Draws bans, submits them as the control socket does, and checks their guarantees. */
+import type { Random } from "../../src/base/mod.ts";
 import {
   bansNode,
   type Instant,
   type NodeName,
   partsOf,
-  type Random,
   type ResourceId,
 } from "../../src/model/mod.ts";
-import type { Request } from "../../src/node/mod.ts";
+import type { Request } from "../../src/engine/node/mod.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Fault, Struck } from "./fault.ts";
 import { Violation } from "./violation.ts";

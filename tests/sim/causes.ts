@@ -1,7 +1,7 @@
 /** The scope of each fault and command: the stops and the fencing that it can require. */
-import { LEASE_PART } from "../../src/membership/mod.ts";
+import { LEASE_PART } from "../../src/engine/membership/mod.ts";
 import type { Millis, NodeName } from "../../src/model/mod.ts";
-import type { Request } from "../../src/node/mod.ts";
+import type { Request } from "../../src/engine/node/mod.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Fault } from "./fault.ts";
 

@@ -1,5 +1,5 @@
 /** What must be so after every event, and what must come to be once the faults are over. */
-import type { Operation, Outcome } from "../../src/agent/mod.ts";
+import type { Operation, Outcome } from "../../src/engine/executor/mod.ts";
 import {
   compareEpochs,
   type Epoch,

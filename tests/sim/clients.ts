@@ -11,7 +11,7 @@ import {
   type ResourceId,
   unitsOf,
 } from "../../src/model/mod.ts";
-import type { Operation, Outcome } from "../../src/agent/mod.ts";
+import type { Operation, Outcome } from "../../src/engine/executor/mod.ts";
 import type { Cluster } from "./cluster.ts";
 import { RETRY_LIMIT } from "./draw_outages.ts";
 import { Violation } from "./violation.ts";

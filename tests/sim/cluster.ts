@@ -1,4 +1,5 @@
 /** N real nodes over a simulated world: one queue of events, one seed, a clock for each host. */
+import type { Random } from "../../src/base/mod.ts";
 import {
   type ClusterConfig,
   type Instant,
@@ -6,11 +7,10 @@ import {
   later,
   type Millis,
   type NodeName,
-  type Random,
   type ResourceId,
 } from "../../src/model/mod.ts";
-import type { Operation, Outcome } from "../../src/agent/mod.ts";
-import type { Effect, Input } from "../../src/node/mod.ts";
+import type { Operation, Outcome } from "../../src/engine/executor/mod.ts";
+import type { Effect, Input } from "../../src/engine/node/mod.ts";
 import { AgentRuns } from "./agent_runs.ts";
 import { HostClock } from "./clock.ts";
 import { ConfigAdmin } from "./config_admin.ts";

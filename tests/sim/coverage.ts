@@ -1,8 +1,8 @@
 /** Counts how often what is hard to come by was seen from outside: what was never seen was not tried. */
-import type { Operation } from "../../src/agent/mod.ts";
+import type { Operation } from "../../src/engine/executor/mod.ts";
 import { digestOfTerms } from "../../src/config/mod.ts";
 import { compareEpochs, type Event, type NodeName } from "../../src/model/mod.ts";
-import type { Effect, Snapshot } from "../../src/node/mod.ts";
+import type { Effect, Snapshot } from "../../src/engine/node/mod.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Letter } from "./mail.ts";
 

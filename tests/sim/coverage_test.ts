@@ -1,7 +1,7 @@
 /** What counts has to see: a counter that cannot rise says that nothing was tried. */
 import { assertEquals } from "@std/assert";
 import { nodeName } from "../../src/model/mod.ts";
-import { encodeMessage } from "../../src/wire/addressed_message.ts";
+import { encodeMessage } from "../../src/engine/wire/addressed_message.ts";
 import { orderOf } from "./coverage.ts";
 
 Deno.test("an order is told by its epoch and by the life that it is for, as it stands on the wire", () => {

@@ -1,5 +1,6 @@
 /** One life of hb on a host, and how it begins. */
-import type { Operation } from "../../src/agent/mod.ts";
+import type { Operation } from "../../src/engine/executor/mod.ts";
+import { Random } from "../../src/base/mod.ts";
 import {
   type ClusterConfig,
   type Instant,
@@ -7,9 +8,8 @@ import {
   linkName,
   type Millis,
   type NodeName,
-  Random,
 } from "../../src/model/mod.ts";
-import { type Input, Node, resumeConfig } from "../../src/node/mod.ts";
+import { type Input, Node, resumeConfig } from "../../src/engine/node/mod.ts";
 import { textOf } from "./given_file.ts";
 import { type Pace, PROMPT } from "./outside.ts";
 import { releaseOf } from "./versions.ts";

@@ -1,6 +1,7 @@
 /** The load `deaf`: one node of a pair receives nothing, while hosts reboot and daemons restart. */
-import { LEASE_PART } from "../../src/membership/mod.ts";
-import { detectsIsolation, later, type NodeName, nodeName, Random } from "../../src/model/mod.ts";
+import { LEASE_PART } from "../../src/engine/membership/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import { detectsIsolation, later, type NodeName, nodeName } from "../../src/model/mod.ts";
 import type { Cluster } from "./cluster.ts";
 import { drawGroups, readConfig } from "./draw_config.ts";
 import type { Fault, Struck } from "./fault.ts";

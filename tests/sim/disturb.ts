@@ -1,12 +1,7 @@
 /** One fault after another, drawn from the scene's seed. */
-import {
-  type ClusterConfig,
-  later,
-  type NodeName,
-  type Random,
-  unitsOf,
-} from "../../src/model/mod.ts";
-import type { Request } from "../../src/node/mod.ts";
+import type { Random } from "../../src/base/mod.ts";
+import { type ClusterConfig, later, type NodeName, unitsOf } from "../../src/model/mod.ts";
+import type { Request } from "../../src/engine/node/mod.ts";
 import type { Cluster } from "./cluster.ts";
 import { SITES } from "./draw_mixture.ts";
 import type { Scene } from "./scene.ts";

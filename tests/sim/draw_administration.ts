@@ -2,8 +2,9 @@
  * Draws ordinary administration: a running service is added to cluster.toml, daemons are stopped
  * during start-up, and maintenance and bans begin and end across partitions and shutdowns.
  */
-import { type NodeName, nodeName, Random, resourceId } from "../../src/model/mod.ts";
-import type { Request } from "../../src/node/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import { type NodeName, nodeName, resourceId } from "../../src/model/mod.ts";
+import type { Request } from "../../src/engine/node/mod.ts";
 import { drawBans } from "./bans.ts";
 import { PLAIN } from "./cluster.ts";
 import { drawGroups, readConfig } from "./draw_config.ts";

@@ -2,9 +2,10 @@
  * Draws changes of the configuration while a cluster runs: files that come to one host after the other, to
  * some never, are taken back, or changed again while that is under way; with trouble in between.
  */
-import { votesOf } from "../../src/membership/mod.ts";
+import { votesOf } from "../../src/engine/membership/mod.ts";
 import { type Fault as PromisedFault, promisesOf } from "../../src/config/mod.ts";
-import { type ClusterConfig, type NodeName, nodeName, Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import { type ClusterConfig, type NodeName, nodeName } from "../../src/model/mod.ts";
 import { drawGroups, readConfig } from "./draw_config.ts";
 import { drawFile, withoutNode } from "./draw_files.ts";
 import { type Fault, promisedFaults, type Struck } from "./fault.ts";

@@ -1,6 +1,7 @@
 /** Draws what a cluster is to run: groups alone, or all that the scheduler knows. */
 import { parseConfig } from "../../src/config/mod.ts";
-import type { ClusterConfig, Random } from "../../src/model/mod.ts";
+import type { Random } from "../../src/base/mod.ts";
+import type { ClusterConfig } from "../../src/model/mod.ts";
 import { drawMixture } from "./draw_mixture.ts";
 import { clusterTable, LINK, type Shape } from "./shape.ts";
 

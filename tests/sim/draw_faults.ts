@@ -1,13 +1,8 @@
 /** Draws the faults of a run: a few kinds that go together, at times close upon each other. */
 import { type Fault as PromisedFault, promisesOf } from "../../src/config/mod.ts";
-import {
-  type ClusterConfig,
-  type Millis,
-  type NodeName,
-  type Random,
-  unitsOf,
-} from "../../src/model/mod.ts";
-import type { Request } from "../../src/node/mod.ts";
+import type { Random } from "../../src/base/mod.ts";
+import { type ClusterConfig, type Millis, type NodeName, unitsOf } from "../../src/model/mod.ts";
+import type { Request } from "../../src/engine/node/mod.ts";
 import { SITES } from "./draw_mixture.ts";
 import type { Fault, Struck, Way } from "./fault.ts";
 import { BEHAVIOURS } from "./power.ts";

@@ -1,11 +1,7 @@
 /** Draws what cluster.toml is changed to, while a cluster runs. */
 import { ETCD } from "../cluster_config.ts";
-import {
-  type ClusterConfig,
-  type Millis,
-  type NodeName,
-  type Random,
-} from "../../src/model/mod.ts";
+import type { Random } from "../../src/base/mod.ts";
+import type { ClusterConfig, Millis, NodeName } from "../../src/model/mod.ts";
 
 type Change = (file: ClusterConfig) => ClusterConfig;
 

@@ -2,7 +2,8 @@
  * harsh: a story of `world` in worse weather, on clocks wrong by a twentieth, with two links that fail each
  * for itself. many: clusters of up to 32 nodes, with little that goes wrong.
  */
-import { linkName, type Millis, nodeName, Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import { linkName, type Millis, nodeName } from "../../src/model/mod.ts";
 import { drawGroups, readConfig } from "./draw_config.ts";
 import type { Fault, Struck } from "./fault.ts";
 import { drawStory, type Story } from "./story.ts";

@@ -1,10 +1,10 @@
 /** Draws clusters of which a majority hears each other for good, while links besides are broken. */
+import { Random } from "../../src/base/mod.ts";
 import {
   type ClusterConfig,
   type Millis,
   type NodeName,
   nodeName,
-  Random,
   unitsOf,
 } from "../../src/model/mod.ts";
 import { drawGroups, readConfig } from "./draw_config.ts";

@@ -3,13 +3,8 @@
  * too. astray: single messages are lost or late as links are mended. wipes: memory is lost. reverts:
  * machines are put back. twins: a host is there twice. sleeps: a witness sleeps for about a lease.
  */
-import {
-  type ClusterConfig,
-  type NodeName,
-  nodeName,
-  Random,
-  unitsOf,
-} from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import { type ClusterConfig, type NodeName, nodeName, unitsOf } from "../../src/model/mod.ts";
 import { drawGroups, readConfig } from "./draw_config.ts";
 import { type Fault, type Struck, type Way, WIPED } from "./fault.ts";
 import { MAIL_KINDS } from "./mail.ts";

@@ -1,5 +1,6 @@
 /** Draws clusters with a bit of all that the scheduler knows, as lines of cluster.toml. */
-import type { ClusterConfig, Random } from "../../src/model/mod.ts";
+import type { Random } from "../../src/base/mod.ts";
+import type { ClusterConfig } from "../../src/model/mod.ts";
 import { clusterTable, LINK, type Shape } from "./shape.ts";
 
 type Kind = "lone" | "group" | "clone" | "promotable" | "unique" | "cloned group";

@@ -1,5 +1,5 @@
 /** Draws MTU black holes, which pass keepalives and drop reports, around network partitions. */
-import { Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
 import type { Struck } from "./fault.ts";
 import { drawFocused } from "./focus.ts";
 import type { Story } from "./story.ts";

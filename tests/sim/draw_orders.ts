@@ -1,5 +1,5 @@
 /** Draws resources that really depend on each other, on nodes that repeatedly lose quorum. */
-import { Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
 import { readConfig } from "./draw_config.ts";
 import { drawFocused } from "./focus.ts";
 import { clusterTable, LINK } from "./shape.ts";

@@ -2,12 +2,12 @@
  * The loads `outages` and `restarts`: clusters like those of `hb setup`, with one incident at a time.
  * No failure expires, and no operator runs `hb cleanup`.
  */
+import { Random } from "../../src/base/mod.ts";
 import {
   type ClusterConfig,
   type Millis,
   type NodeName,
   nodeName,
-  Random,
   resourceId,
 } from "../../src/model/mod.ts";
 import { PLAIN } from "./cluster.ts";

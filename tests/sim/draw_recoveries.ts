@@ -1,5 +1,6 @@
 /** Stories in which groups stop halfway and must start again: short network partitions and cleanups. */
-import { type ClusterConfig, type Millis, Random, unitsOf } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import { type ClusterConfig, type Millis, unitsOf } from "../../src/model/mod.ts";
 import type { Struck } from "./fault.ts";
 import { cutOff, drawFocused } from "./focus.ts";
 import type { Story } from "./story.ts";

@@ -1,5 +1,5 @@
 /** Draws what guards against two holders: votes, witness, fencing, watchdog, arbiter, ping nodes. */
-import type { Random } from "../../src/model/mod.ts";
+import type { Random } from "../../src/base/mod.ts";
 import type { Spice } from "./draw_mixture.ts";
 import type { Shape } from "./shape.ts";
 

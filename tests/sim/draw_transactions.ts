@@ -1,5 +1,6 @@
 /** Draws concurrent configuration changes, and the faults and manual edits that interrupt them. */
-import { type Millis, type NodeName, nodeName, Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import { type Millis, type NodeName, nodeName } from "../../src/model/mod.ts";
 import { PLAIN } from "./cluster.ts";
 import { drawGroups, readConfig } from "./draw_config.ts";
 import type { Fault, Struck } from "./fault.ts";

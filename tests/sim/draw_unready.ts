@@ -1,5 +1,5 @@
 /** Adds failing readiness verifications around the faults of another story. */
-import { Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
 import type { Struck } from "./fault.ts";
 import type { Story } from "./story.ts";
 

@@ -39,28 +39,28 @@ Deno.test("enumeration: sequences that once failed now pass", () => {
 const PLANTED: readonly (Mutation & { readonly sequence: string; readonly finds: RegExp })[] = [
   {
     bug: "a node starts a resource from a superseded configuration",
-    file: "src/node/see_nodes.ts",
+    file: "src/engine/node/node_states.ts",
     guards: [["parts.transactions.installationOn(name)", "null"]],
     sequence: "three/stop:n1,fill:n1,set",
     finds: /^lost: .* a later revision$/m,
   },
   {
     bug: "a node that missed an addition assumes that the new node runs nothing",
-    file: "src/node/node.ts",
+    file: "src/engine/node/node.ts",
     guards: [["added: isJoint ? added : [],", "added: config.nodes.map(({ name }) => name),"]],
     sequence: "two-fenced/stop:n1,add:n3,move:n3",
     finds: /^split brain:/m,
   },
   {
     bug: "a restarted daemon forgets a clean shutdown",
-    file: "src/node/node_entries.ts",
+    file: "src/engine/node/node_entries.ts",
     guards: [["this.#entries = saved;", "this.#entries = {};"]],
     sequence: "two-fenced/maintenance:n1,stop:n1,upgrade",
     finds: /^needless: .* known to be off$/m,
   },
   {
     bug: "node maintenance ends without new probes",
-    file: "src/node/manual_control.ts",
+    file: "src/engine/node/resources/manual_control.ts",
     guards: [["active.length === 0 && !this.#inMaintenance.has(node)", "true"]],
     sequence: "three-fenced/maintenance:all,manual-move:n2",
     finds: /^split brain:/m,

@@ -1,5 +1,6 @@
 /** The exit statuses with which simulated agents fail. */
-import type { AgentAction, Random } from "../../src/model/mod.ts";
+import type { Random } from "../../src/base/mod.ts";
+import type { AgentAction } from "../../src/model/mod.ts";
 
 /** All failures of OCF 1.1, and one status that it does not define. */
 const STATUSES: readonly number[] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 99, 190, 191];

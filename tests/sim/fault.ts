@@ -9,7 +9,7 @@ import type {
   PingName,
   ResourceId,
 } from "../../src/model/mod.ts";
-import type { Request } from "../../src/node/mod.ts";
+import type { Request } from "../../src/engine/node/mod.ts";
 import type { MailKind } from "./mail.ts";
 import type { Behaviour } from "./power.ts";
 import { describeServiceFault, type ServiceFault } from "./service_faults.ts";

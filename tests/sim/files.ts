@@ -1,5 +1,5 @@
 /** What a story's configurations are to each other. */
-import { isPair, votesOf } from "../../src/membership/mod.ts";
+import { isPair, votesOf } from "../../src/engine/membership/mod.ts";
 import { type ClusterConfig, type NodeName, sharedTerms } from "../../src/model/mod.ts";
 import type { Struck } from "./fault.ts";
 

@@ -1,11 +1,6 @@
 /** Stories about one thing: small clusters on which one kind of trouble comes again and again. */
-import {
-  type ClusterConfig,
-  type NodeName,
-  nodeName,
-  Random,
-  unitsOf,
-} from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import { type ClusterConfig, type NodeName, nodeName, unitsOf } from "../../src/model/mod.ts";
 import { drawGroups, readConfig } from "./draw_config.ts";
 import type { Fault, Struck } from "./fault.ts";
 import type { Story } from "./story.ts";

@@ -1,12 +1,7 @@
 /** Services that freeze: their agent's monitor succeeds, and only a health check fails. */
-import { baseOf, type Operation } from "../../src/agent/mod.ts";
-import {
-  type CheckResult,
-  type Instant,
-  type Millis,
-  Random,
-  type ResourceConfig,
-} from "../../src/model/mod.ts";
+import { baseOf, type Operation } from "../../src/engine/executor/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import type { CheckResult, Instant, Millis, ResourceConfig } from "../../src/model/mod.ts";
 import type { Struck } from "./fault.ts";
 import type { Stage } from "./scene.ts";
 import { drawStory, type Story } from "./story.ts";

@@ -1,7 +1,7 @@
 /** `hb apply` in the simulator: an operator gives a file to all nodes, and hosts look at it and take it. */
 import { hashOfText, parseConfig, printConfig } from "../../src/config/mod.ts";
 import { type ClusterConfig, later, type Millis, type NodeName } from "../../src/model/mod.ts";
-import type { Effect } from "../../src/node/mod.ts";
+import type { Effect } from "../../src/engine/node/mod.ts";
 import type { Cluster, Daemon } from "./cluster.ts";
 import { has } from "./files.ts";
 

@@ -6,10 +6,10 @@
  * not explain a stop on a node that keeps quorum. A quick restart of a daemon explains nothing.
  * Causes expire once the cluster has had time to react to the last of them.
  */
-import { baseOf, type Operation, type Outcome } from "../../src/agent/mod.ts";
-import { isPair } from "../../src/membership/mod.ts";
+import { baseOf, type Operation, type Outcome } from "../../src/engine/executor/mod.ts";
+import { isPair } from "../../src/engine/membership/mod.ts";
 import { type Millis, type NodeName, type ResourceId, unitsOf } from "../../src/model/mod.ts";
-import type { Effect } from "../../src/node/mod.ts";
+import type { Effect } from "../../src/engine/node/mod.ts";
 import { type Cause, causeOf } from "./causes.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Fault } from "./fault.ts";

@@ -1,5 +1,5 @@
 /** Network faults that stay broken: what of a cluster is left whole, and can go on. */
-import { isPair } from "../../src/membership/mod.ts";
+import { isPair } from "../../src/engine/membership/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../src/model/mod.ts";
 import { promisesOf } from "../../src/config/mod.ts";
 import type { Cluster } from "./cluster.ts";

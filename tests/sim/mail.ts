@@ -1,5 +1,6 @@
 /** The way of datagrams between hosts: over every link, and what happens to chosen ones on it. */
-import { later, type LinkName, type Millis, type NodeName, Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import { later, type LinkName, type Millis, type NodeName } from "../../src/model/mod.ts";
 import type { Cluster } from "./cluster.ts";
 import { LINK } from "./daemon.ts";
 

@@ -1,6 +1,7 @@
 /** The simulator's own ways: kinds of datagrams, links, what is broken, what is put back. */
 import { assert, assertEquals } from "@std/assert";
-import { linkName, Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import { linkName } from "../../src/model/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { Cluster } from "./cluster.ts";
 import { coreOf } from "./lasting.ts";

@@ -1,5 +1,6 @@
 /** Datagrams between hosts: delayed, lost, doubled, overtaken, cut off in one direction or both. */
-import type { LinkName, Random } from "../../src/model/mod.ts";
+import type { Random } from "../../src/base/mod.ts";
+import type { LinkName } from "../../src/model/mod.ts";
 
 export interface Weather {
   readonly loss: number;

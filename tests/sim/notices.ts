@@ -1,5 +1,5 @@
 /** What clones' instances are told around operations (notify = true), as their agents see it. */
-import type { Operation, Outcome } from "../../src/agent/mod.ts";
+import type { Operation, Outcome } from "../../src/engine/executor/mod.ts";
 import type { Instant, NodeName, ResourceId } from "../../src/model/mod.ts";
 import { Violation } from "./violation.ts";
 

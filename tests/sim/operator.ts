@@ -1,5 +1,5 @@
 /** The commands that an operator must run after the faults, according to the manual. */
-import { baseOf, type Operation, type Outcome } from "../../src/agent/mod.ts";
+import { baseOf, type Operation, type Outcome } from "../../src/engine/executor/mod.ts";
 import {
   type NodeName,
   type OnFail,
@@ -7,7 +7,7 @@ import {
   type ResourceId,
   unitsOf,
 } from "../../src/model/mod.ts";
-import type { Request } from "../../src/node/mod.ts";
+import type { Request } from "../../src/engine/node/mod.ts";
 import type { Stage } from "./scene.ts";
 
 /** These policies keep a failed resource down until a cleanup. */

@@ -1,6 +1,7 @@
 /** Lives that ought not to be: memory lost, a machine put back to a snapshot, a second host of a name. */
-import { type Millis, type NodeName, nodeName, Random } from "../../src/model/mod.ts";
-import type { Effect } from "../../src/node/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import { type Millis, type NodeName, nodeName } from "../../src/model/mod.ts";
+import type { Effect } from "../../src/engine/node/mod.ts";
 import { HostClock } from "./clock.ts";
 import type { Cluster } from "./cluster.ts";
 import { type Daemon, daemonOf } from "./daemon.ts";

@@ -1,14 +1,9 @@
 /** What hosts reach besides each other: fence devices, the arbiter's store, watchdogs, ping nodes. */
-import type { ArbiterAnswer, ArbiterRequest } from "../../src/arbiter/mod.ts";
-import type { FenceOperation, FenceOutcome } from "../../src/fencing/mod.ts";
-import {
-  later,
-  type NodeName,
-  type PingName,
-  type Random,
-  type ResourceConfig,
-} from "../../src/model/mod.ts";
-import type { Effect } from "../../src/node/mod.ts";
+import type { ArbiterAnswer, ArbiterRequest } from "../../src/engine/arbiter/mod.ts";
+import type { FenceOperation, FenceOutcome } from "../../src/engine/fencing/mod.ts";
+import type { Random } from "../../src/base/mod.ts";
+import { later, type NodeName, type PingName, type ResourceConfig } from "../../src/model/mod.ts";
+import type { Effect } from "../../src/engine/node/mod.ts";
 import { ArbiterStore } from "./arbiter_store.ts";
 import type { Cluster, Daemon } from "./cluster.ts";
 import { Devices } from "./power.ts";

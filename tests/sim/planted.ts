@@ -31,7 +31,7 @@ export interface Planted extends Mutation {
 export const PLANTED: readonly Planted[] = [
   {
     bug: "a node takes over after half of deadtime",
-    file: "src/membership/peer.ts",
+    file: "src/engine/membership/peer.ts",
     guards: [[
       "if (now >= later(heardAt, deadtime)) {",
       "if (now >= later(heardAt, deadtime / 2)) {",
@@ -41,7 +41,7 @@ export const PLANTED: readonly Planted[] = [
   },
   {
     bug: "a node holds on for longer than deadtime",
-    file: "src/membership/majority.ts",
+    file: "src/engine/membership/majority.ts",
     guards: [[
       "until: endOf(name, peer),",
       "until: later(endOf(name, peer), this.#config.deadtime * 0.55),",
@@ -51,7 +51,7 @@ export const PLANTED: readonly Planted[] = [
   },
   {
     bug: "a node never releases all",
-    file: "src/node/lifecycle.ts",
+    file: "src/engine/node/lifecycle.ts",
     guards: [[
       "if (this.#releasing !== null || this.mayRun(config, now)) return [];",
       "if (now > 0) return [];",
@@ -61,7 +61,7 @@ export const PLANTED: readonly Planted[] = [
   },
   {
     bug: "a silent node counts as off before it is fenced",
-    file: "src/node/see_nodes.ts",
+    file: "src/engine/node/node_states.ts",
     guards: [[
       "if (!fencesNodes(config.fencing)) return timedOut(name, sources);",
       "if (config.nodes.length > 0) return timedOut(name, sources);",
@@ -71,7 +71,7 @@ export const PLANTED: readonly Planted[] = [
   },
   {
     bug: "a fencing counts for every later generation",
-    file: "src/node/node_entries.ts",
+    file: "src/engine/node/node_entries.ts",
     guards: [
       [
         "if (isNew) this.#set(node, { generation });",
@@ -85,7 +85,7 @@ export const PLANTED: readonly Planted[] = [
   },
   {
     bug: "the arbiter's vote counts long after the others may have it",
-    file: "src/arbiter/arbiter_lease.ts",
+    file: "src/engine/arbiter/arbiter_lease.ts",
     guards: [[
       "this.#until = later(sentAt, ttl * COUNTED_PART);",
       "this.#until = later(now, ttl * 3);",
@@ -95,7 +95,7 @@ export const PLANTED: readonly Planted[] = [
   },
   {
     bug: "what is not known of a node counts as nothing there",
-    file: "src/model/stop_evidence.ts",
+    file: "src/model/state/stop_evidence.ts",
     guards: [[
       'if (standing === "unclean") return null;',
       'if (standing === "unclean" || resources === null) return "assumed";',
@@ -105,7 +105,7 @@ export const PLANTED: readonly Planted[] = [
   },
   {
     bug: "a release ignores order constraints",
-    file: "src/agent/stop_order.ts",
+    file: "src/engine/executor/stop_order.ts",
     guards: [["if (!predecessors.has(first)) first.after.push(last);", ""]],
     focus: "orders",
     seed: 1,
@@ -119,7 +119,7 @@ export const PLANTED: readonly Planted[] = [
   },
   {
     bug: "a node takes its new file at once",
-    file: "src/reconfiguration/config_change.ts",
+    file: "src/engine/reconfiguration/config_change.ts",
     guards: [[
       "if (this.#number === 0 || this.#isInForce",
       "if (this.#number >= 0 || this.#isInForce",
@@ -129,7 +129,7 @@ export const PLANTED: readonly Planted[] = [
   },
   {
     bug: "the next configuration is in force without the joint stage",
-    file: "src/reconfiguration/config_change.ts",
+    file: "src/engine/reconfiguration/config_change.ts",
     guards: [[
       'if (isDue || joint.some(({ next }) => this.#isNext(next))) this.#enter("keeping");',
       "if (this.#next !== null) return this.#commit();",
@@ -140,7 +140,7 @@ export const PLANTED: readonly Planted[] = [
   {
     bug:
       "in the joint stage leases are of the longer deadtime, and silence is judged by the shorter",
-    file: "src/reconfiguration/active_config.ts",
+    file: "src/engine/reconfiguration/active_config.ts",
     guards: [
       [
         "({ ...of, digest: digestOfTerms(of) })",
@@ -156,7 +156,7 @@ export const PLANTED: readonly Planted[] = [
   },
   {
     bug: "a node that runs something becomes a witness",
-    file: "src/reconfiguration/config_agreement.ts",
+    file: "src/engine/reconfiguration/config_agreement.ts",
     guards: [[
       "(node === self ? null : obstacleOf(node, agreement)) ??\n      obstacleToWitness(node, agreement);",
       "node === self ? null : obstacleOf(node, agreement);",
@@ -166,7 +166,7 @@ export const PLANTED: readonly Planted[] = [
   },
   {
     bug: "a change is accepted although its base is outdated",
-    file: "src/reconfiguration/change_requests.ts",
+    file: "src/engine/reconfiguration/change_requests.ts",
     guards: [["base !== this.loaded.saved.hash || ", ""], [
       ": [base, hash];",
       ": [this.loaded.saved.hash, hash];",
@@ -176,70 +176,70 @@ export const PLANTED: readonly Planted[] = [
   },
   {
     bug: "every change is forced over manual edits",
-    file: "src/reconfiguration/change_requests.ts",
+    file: "src/engine/reconfiguration/change_requests.ts",
     guards: [["expects: force ? null : expects,", "expects: null,"]],
     focus: "transactions",
     seed: 1,
   },
   {
     bug: "a committed revision replaces any file",
-    file: "src/reconfiguration/installer.ts",
+    file: "src/engine/reconfiguration/installer.ts",
     guards: [['"install", text, replaces, backup', '"install", text, replaces: null, backup']],
     focus: "transactions",
     seed: 11,
   },
   {
     bug: "a change is reported as refused after it was accepted",
-    file: "src/reconfiguration/proposer.ts",
+    file: "src/engine/reconfiguration/proposer.ts",
     guards: [['round.accepted === null ? state : "unknown"', "state"]],
     focus: "transactions",
     seed: 73,
   },
   {
     bug: "the loser of a fork keeps no backup",
-    file: "src/reconfiguration/installer.ts",
+    file: "src/engine/reconfiguration/installer.ts",
     guards: [["const isUnique = isFork || ", "const isUnique = "]],
     focus: "transactions",
     seed: 2124,
   },
   {
     bug: "the loser of a fork logs no warning",
-    file: "src/reconfiguration/installer.ts",
+    file: "src/engine/reconfiguration/installer.ts",
     guards: [["const isLost = isFork && passed.hash !== known[0];", "const isLost = false;"]],
     focus: "transactions",
     seed: 2124,
   },
   {
     bug: "a restart of the last of two nodes stops its resources",
-    file: "src/membership/majority.ts",
+    file: "src/engine/membership/majority.ts",
     guards: [["return this.#left?.peers[name] === NEVER &&", "return false &&"]],
     focus: "restarts",
     seed: 1,
   },
   {
     bug: "a node is fenced after a clean shutdown",
-    file: "src/node/see_nodes.ts",
+    file: "src/engine/node/node_states.ts",
     guards: [["if (hasLastReport(name, peer, sources)) {", "if (false) {"]],
     focus: "restarts",
     seed: 11,
   },
   {
     bug: "a start fails if its health check never passes",
-    file: "src/agent/check_failures.ts",
+    file: "src/engine/executor/monitoring/check_failures.ts",
     guards: [['(record.config?.onFail[action] ?? "restart") !== "restart" ||', "true ||"]],
     focus: "outages",
     seed: 7,
   },
   {
     bug: "a failed start is never retried",
-    file: "src/scheduler/live/retries.ts",
+    file: "src/engine/scheduler/planner/rules/retries.ts",
     guards: [["if (!input.config.retryFailed) return input;", "return input;"]],
     focus: "outages",
     seed: 2,
   },
   {
     bug: "a probe bans a standby although its agent was installed later",
-    file: "src/agent/failure_clearing.ts",
+    file: "src/engine/executor/failure/failure_clearing.ts",
     guards: [
       ["isExplained && mayRecoverAutomatically(record)", "false"],
       ['!isFinal(meaning) && meaning.verdict !== "failed"', "false"],

@@ -1,11 +1,11 @@
 /** Plays a lasting fault and one further event, and counts who has the resource. */
-import { isPair } from "../../src/membership/mod.ts";
+import { isPair } from "../../src/engine/membership/mod.ts";
+import { Random } from "../../src/base/mod.ts";
 import {
   type ClusterConfig,
   type Instant,
   later,
   type NodeName,
-  Random,
   unitName,
 } from "../../src/model/mod.ts";
 import { Cluster, PLAIN } from "./cluster.ts";

@@ -1,5 +1,6 @@
 /** Plays a story to its end: its faults, then the mending of all, then whether all comes right. */
-import { later, type NodeName, Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import { later, type NodeName } from "../../src/model/mod.ts";
 import { BanWatch } from "./bans.ts";
 import { mend, Watch } from "./checks.ts";
 import { ClientWatch } from "./clients.ts";

@@ -1,6 +1,7 @@
 /** Fence devices: what comes of a call of one, and when. What they do to hosts, they really do. */
-import type { FenceOperation, FenceOutcome } from "../../src/fencing/mod.ts";
-import type { FenceDeviceName, Millis, NodeName, Random } from "../../src/model/mod.ts";
+import type { FenceOperation, FenceOutcome } from "../../src/engine/fencing/mod.ts";
+import type { Random } from "../../src/base/mod.ts";
+import type { FenceDeviceName, Millis, NodeName } from "../../src/model/mod.ts";
 
 /**
  * works. fails: at once, and does nothing. dead: does not answer. late: acts, and answers after its

@@ -1,5 +1,5 @@
 /** What may never be so on the hosts together, whatever the daemons believe. */
-import { baseOf, instancesOf } from "../../src/agent/mod.ts";
+import { baseOf, instancesOf } from "../../src/engine/executor/mod.ts";
 import type { NodeName, OrderConstraint, ResourceId, Unit } from "../../src/model/mod.ts";
 import { overlappingIn, unitsOf } from "../../src/model/mod.ts";
 import type { Stage } from "./scene.ts";

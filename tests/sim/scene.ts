@@ -1,5 +1,6 @@
 /** Draws a cluster and its weather from a seed; its faults come as it goes (`disturb`). */
-import { type ClusterConfig, Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import type { ClusterConfig } from "../../src/model/mod.ts";
 import { Cluster } from "./cluster.ts";
 import { drawConfig, type Load, type OldLoad } from "./draw_config.ts";
 import { slowestStopFor } from "./stop_time.ts";

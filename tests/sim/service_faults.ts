@@ -1,5 +1,5 @@
 /** Faults of a service's surroundings: its backend, its start-up and its installation. */
-import { baseOf } from "../../src/agent/mod.ts";
+import { baseOf } from "../../src/engine/executor/mod.ts";
 import type { Millis, NodeName, ResourceId } from "../../src/model/mod.ts";
 
 export type ServiceFault =

@@ -1,5 +1,5 @@
 /** What must have come to be once the faults are over. */
-import { baseOf } from "../../src/agent/mod.ts";
+import { baseOf } from "../../src/engine/executor/mod.ts";
 import {
   type Millis,
   type NodeName,
@@ -7,7 +7,7 @@ import {
   type Unit,
   unitsOf,
 } from "../../src/model/mod.ts";
-import type { Node } from "../../src/node/mod.ts";
+import type { Node } from "../../src/engine/node/mod.ts";
 import { describeFile } from "./files.ts";
 import { stillFrozen } from "./frozen_services.ts";
 import type { Stage } from "./scene.ts";

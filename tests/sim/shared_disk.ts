@@ -1,5 +1,5 @@
 /** A disk with SCSI persistent reservations, as fence_scsi operates it. Keys survive a reboot. */
-import type { FenceOperation, FenceOutcome } from "../../src/fencing/mod.ts";
+import type { FenceOperation, FenceOutcome } from "../../src/engine/fencing/mod.ts";
 import type { NodeName } from "../../src/model/mod.ts";
 
 export class SharedDisk {

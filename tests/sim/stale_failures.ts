@@ -4,7 +4,7 @@
  * Constraints may keep a resource down for good reasons, and the plan's own explanation cannot be
  * trusted. So the simulator runs an experiment: a cleanup must not start anything that was down.
  */
-import { baseOf } from "../../src/agent/mod.ts";
+import { baseOf } from "../../src/engine/executor/mod.ts";
 import type { Watch } from "./checks.ts";
 import type { Cluster } from "./cluster.ts";
 import { RETRY_LIMIT } from "./draw_outages.ts";

@@ -1,5 +1,6 @@
 /** While some faults last: what is left whole runs, within a bound, all that it can, each on one host. */
-import { type NodeName, type Random, unitsOf } from "../../src/model/mod.ts";
+import type { Random } from "../../src/base/mod.ts";
+import { type NodeName, unitsOf } from "../../src/model/mod.ts";
 import { mend, Violation, type Watch } from "./checks.ts";
 import { coreOf, type Lasting, promisedUnder } from "./lasting.ts";
 import type { Stage } from "./scene.ts";

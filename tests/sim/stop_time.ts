@@ -1,5 +1,5 @@
 /** Without fencing, hb prevents split brain only if a node stops its resources in a quarter of deadtime. */
-import { instancesOf, stopOrder, type StopStep } from "../../src/agent/mod.ts";
+import { instancesOf, stopOrder, type StopStep } from "../../src/engine/executor/mod.ts";
 import type { ClusterConfig, Millis } from "../../src/model/mod.ts";
 
 /** Shortens `usual` so that the longest chain of ordered stops takes at most a fifth of deadtime. */

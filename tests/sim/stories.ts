@@ -1,6 +1,6 @@
 /** All that draws a story from a seed, by name. */
 import { drawRemovals } from "./address_removals.ts";
-import { Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
 import { drawDeaf } from "./deaf_node.ts";
 import { drawAdministration } from "./draw_administration.ts";
 import { drawChanges } from "./draw_changes.ts";

@@ -1,6 +1,7 @@
 /** A run as it is drawn from a seed: a cluster, its weather, its hosts, and each fault with its time. */
 import { promisesOf } from "../../src/config/mod.ts";
-import { type ClusterConfig, type Millis, type NodeName, Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import type { ClusterConfig, Millis, NodeName } from "../../src/model/mod.ts";
 import type { Clients } from "./clients.ts";
 import type { Make } from "./cluster.ts";
 import { readConfig } from "./draw_config.ts";

@@ -1,8 +1,8 @@
 /** A stranger's ear: reads what nodes say, to whomever they say it, and believes every life of theirs. */
 import type { Keys, NodeName } from "../../src/model/mod.ts";
-import { keepaliveOf, type Whole } from "../../src/wire/beat.ts";
-import { decodeMessage, LEVELS, type Message, openEnvelope } from "../../src/wire/mod.ts";
-import { readRelayed } from "../../src/wire/relayed.ts";
+import { keepaliveOf, type Whole } from "../../src/engine/wire/beat.ts";
+import { decodeMessage, LEVELS, type Message, openEnvelope } from "../../src/engine/wire/mod.ts";
+import { readRelayed } from "../../src/engine/wire/relayed.ts";
 import { KEYS } from "./cluster.ts";
 
 export interface Overheard {

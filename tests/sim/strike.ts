@@ -8,7 +8,7 @@ import {
   type NodeName,
   resourceId,
 } from "../../src/model/mod.ts";
-import type { Input, Request } from "../../src/node/mod.ts";
+import type { Input, Request } from "../../src/engine/node/mod.ts";
 import type { Cluster } from "./cluster.ts";
 import { expectPeerToServe } from "./deaf_node.ts";
 import { describeFault, type Fault } from "./fault.ts";

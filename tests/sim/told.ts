@@ -1,7 +1,7 @@
 /** What happened, one aligned line an event, so that two runs can be compared line by line. */
 import type { Instant } from "../../src/model/mod.ts";
-import type { Event } from "../../src/node/mod.ts";
-import { describe } from "../../src/status/mod.ts";
+import type { Event } from "../../src/engine/node/mod.ts";
+import { describe } from "../../src/views/status/mod.ts";
 
 /** One line of a log. */
 export interface Told {

@@ -4,8 +4,8 @@
  * a kind that the older does not know.
  */
 import type { ClusterConfig, Keys, NodeName, Release } from "../../src/model/mod.ts";
-import { bodyCapacity, LEVELS, openEnvelope, sealEnvelope } from "../../src/wire/mod.ts";
-import { readRelayed } from "../../src/wire/relayed.ts";
+import { bodyCapacity, LEVELS, openEnvelope, sealEnvelope } from "../../src/engine/wire/mod.ts";
+import { readRelayed } from "../../src/engine/wire/relayed.ts";
 import { withMore } from "../with_more.ts";
 
 export const RELEASE: Release = { version: "0.1.0", ...LEVELS };

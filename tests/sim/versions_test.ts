@@ -1,6 +1,7 @@
 /** That the load of two versions shows what it is for; `spread_test` plays more of it. */
 import { assert, assertEquals } from "@std/assert";
-import { nodeName, Random } from "../../src/model/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import { nodeName } from "../../src/model/mod.ts";
 import { clusterConfig } from "../cluster_config.ts";
 import { Cluster, PLAIN, RELEASE } from "./cluster.ts";
 import { NEWER, releaseOf } from "./versions.ts";

@@ -1,16 +1,16 @@
 /** What is really so on a host, whatever the daemon on it believes: processes, disk, power, clock. */
-import type { Operation, Outcome } from "../../src/agent/mod.ts";
-import {
-  type AgentAction,
-  type ClusterConfig,
-  type Instant,
-  type LeaseLeft,
-  type Millis,
-  Random,
-  type Release,
-  type ResourceId,
+import type { Operation, Outcome } from "../../src/engine/executor/mod.ts";
+import { Random } from "../../src/base/mod.ts";
+import type {
+  AgentAction,
+  ClusterConfig,
+  Instant,
+  LeaseLeft,
+  Millis,
+  Release,
+  ResourceId,
 } from "../../src/model/mod.ts";
-import type { KeptConfig, SavedState } from "../../src/node/mod.ts";
+import type { KeptConfig, SavedState } from "../../src/engine/node/mod.ts";
 import type { HostClock } from "./clock.ts";
 import { drawFailureStatus } from "./exit_statuses.ts";
 import { ServiceFaults } from "./service_faults.ts";

@@ -1,7 +1,7 @@
 /** Resources that follow others: their node (shutdown-lock), what they come after, what they run in. */
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
-import { simulate, simulationLines } from "../../src/simulation/mod.ts";
+import { simulate, simulationLines } from "../../src/views/simulation/mod.ts";
 import {
   type CibParts,
   dummy,

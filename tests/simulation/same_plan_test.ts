@@ -2,15 +2,20 @@
 import "../pure.ts";
 import fc from "fast-check";
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { knownBy } from "../../src/cli/cluster_source.ts";
+import { knownBy } from "../../src/cli/inspect/cluster_source.ts";
 import { type NodePicture, stripNumber } from "../../src/model/mod.ts";
-import { allBefore, instancesIn, schedule, type ScheduleInput } from "../../src/scheduler/mod.ts";
+import {
+  allBefore,
+  instancesIn,
+  schedule,
+  type ScheduleInput,
+} from "../../src/engine/scheduler/mod.ts";
 import {
   explain,
   type Simulation,
   simulationDocument,
   simulationLines,
-} from "../../src/simulation/mod.ts";
+} from "../../src/views/simulation/mod.ts";
 import { runs } from "../fuzz.ts";
 import { arbitraryInput } from "../scheduler/arbitrary_input.ts";
 import { drawCluster } from "../scheduler/drawn_cluster.ts";

@@ -1,7 +1,7 @@
 /** Whole simulations of small clusters: tests/golden/simulation, as crm_simulate tells them. */
 import { assert } from "@std/assert";
-import { readCib } from "../../src/cib/mod.ts";
-import { simulate, simulationLines } from "../../src/simulation/mod.ts";
+import { readCib } from "../../src/interop/cib/mod.ts";
+import { simulate, simulationLines } from "../../src/views/simulation/mod.ts";
 import { replay } from "../replay.ts";
 
 replay("golden/simulation", (given) => {

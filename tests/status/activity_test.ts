@@ -1,6 +1,6 @@
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
-import { type Activity, withLook } from "../../src/status/mod.ts";
+import { type Activity, withLook } from "../../src/views/status/mod.ts";
 import { documentOf, n1, n2, on, peerView, unit, WALL, webOn } from "./documents.ts";
 
 const PATIENCE = 30_000;

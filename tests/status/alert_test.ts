@@ -1,8 +1,8 @@
 /** What programs are told of events, and by which node. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { nodeName, resourceId } from "../../src/model/mod.ts";
-import type { Event } from "../../src/node/mod.ts";
-import { type Alert, alertOf, mailOf, webhookBody } from "../../src/status/mod.ts";
+import type { Event } from "../../src/engine/node/mod.ts";
+import { type Alert, alertOf, mailOf, webhookBody } from "../../src/views/status/mod.ts";
 import { dummy, ExecutorRig, exited } from "../agent/executor_rig.ts";
 import { resource } from "../agent/agents.ts";
 import { documentOf, n1, n2, ownView, peerView } from "./documents.ts";

@@ -1,6 +1,6 @@
 /** A status that also produces the metrics which are normally absent. */
 import { resourceId } from "../../src/model/mod.ts";
-import type { StatusDocument } from "../../src/status/mod.ts";
+import type { StatusDocument } from "../../src/views/status/mod.ts";
 import { n1, n2, web } from "./documents.ts";
 import { ALL_SAFEGUARDS } from "./guarded.ts";
 

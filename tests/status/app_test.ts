@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
-import { statusApp } from "../../src/status/mod.ts";
-import type { StatusDocument } from "../../src/status/mod.ts";
+import { statusApp } from "../../src/views/status/mod.ts";
+import type { StatusDocument } from "../../src/views/status/mod.ts";
 import {
   documentOf,
   eth0,

@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { nagios, statusApp, type StatusDocument } from "../../src/status/mod.ts";
+import { nagios, statusApp, type StatusDocument } from "../../src/views/status/mod.ts";
 import { documentOf, textOf } from "./documents.ts";
 
 const DAY = 86_400_000;

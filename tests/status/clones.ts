@@ -1,7 +1,7 @@
 /** Clones of each kind on three nodes, and what operators have left, for tests of the views. */
 import { NO_WISHES, resourceId, unitName } from "../../src/model/mod.ts";
-import type { CloneView, ResourceView, UnitView } from "../../src/node/mod.ts";
-import type { StatusDocument } from "../../src/status/mod.ts";
+import type { CloneView, ResourceView, UnitView } from "../../src/engine/node/mod.ts";
+import type { StatusDocument } from "../../src/views/status/mod.ts";
 import { documentOf, n1, n2, n3, on, ownView, peerView, resource, unit } from "./documents.ts";
 
 export const THREE = [ownView(), peerView(), peerView({ name: n3 })];

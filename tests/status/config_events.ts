@@ -1,6 +1,6 @@
 /** What becomes of a new configuration, as events and the sentences that tell them. */
 import type { Event } from "../../src/model/mod.ts";
-import type { Level } from "../../src/status/mod.ts";
+import type { Level } from "../../src/views/status/mod.ts";
 import { n2 } from "./documents.ts";
 
 /** Of each kind what is told, how loudly, and in which words. */

@@ -1,13 +1,13 @@
 /** What is told of a configuration that is not the same, or not in force, everywhere. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import type { Snapshot } from "../../src/node/mod.ts";
+import type { Snapshot } from "../../src/engine/node/mod.ts";
 import {
   nagios,
   renderHtml,
   statusApp,
   type StatusDocument,
   warningsOf,
-} from "../../src/status/mod.ts";
+} from "../../src/views/status/mod.ts";
 import { documentOf, n1, n2, n3, ownView, peerView, textOf } from "./documents.ts";
 import { assertGolden } from "./golden.ts";
 

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
-import { controlApp, statusApp } from "../../src/status/mod.ts";
-import type { Request } from "../../src/node/mod.ts";
+import { controlApp, statusApp } from "../../src/views/status/mod.ts";
+import type { Request } from "../../src/engine/node/mod.ts";
 import { documentOf } from "./documents.ts";
 
 interface Answer {

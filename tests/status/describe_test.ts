@@ -7,7 +7,7 @@ import {
   pingName,
   resourceId,
 } from "../../src/model/mod.ts";
-import { describe } from "../../src/status/mod.ts";
+import { describe } from "../../src/views/status/mod.ts";
 import { CONFIG_EVENTS, type Told } from "./config_events.ts";
 import { n1, n2, web } from "./documents.ts";
 

@@ -11,8 +11,13 @@ import {
   type ResourceState,
   unitName,
 } from "../../src/model/mod.ts";
-import type { NodeView, ResourceOnNode, ResourceView, Snapshot } from "../../src/node/mod.ts";
-import { renderText, type StatusDocument } from "../../src/status/mod.ts";
+import type {
+  NodeView,
+  ResourceOnNode,
+  ResourceView,
+  Snapshot,
+} from "../../src/engine/node/mod.ts";
+import { renderText, type StatusDocument } from "../../src/views/status/mod.ts";
 
 /** Sun Nov 22 2026 08:52:13 UTC */
 export const WALL = Date.UTC(2026, 10, 22, 8, 52, 13);

@@ -1,6 +1,6 @@
 /** A cluster that fences: devices of two kinds, what they have done and what they have yet to do. */
 import { type FenceAttempt, fenceDeviceName } from "../../src/model/mod.ts";
-import type { FencingView } from "../../src/node/mod.ts";
+import type { FencingView } from "../../src/engine/node/mod.ts";
 import { n1, n2, n3, WALL } from "./documents.ts";
 
 export const ipmi = fenceDeviceName("ipmi-n2");

@@ -2,8 +2,8 @@
 import { assertEquals, assertNotMatch } from "@std/assert";
 import fc from "fast-check";
 import { fenceDeviceName, linkName, nodeName, resourceId, unitName } from "../../src/model/mod.ts";
-import { nagios, renderFencing, renderHtml, statusApp } from "../../src/status/mod.ts";
-import type { StatusDocument } from "../../src/status/mod.ts";
+import { nagios, renderFencing, renderHtml, statusApp } from "../../src/views/status/mod.ts";
+import type { StatusDocument } from "../../src/views/status/mod.ts";
 import { CONTROL, foreignText } from "../model/foreign_text.ts";
 import {
   documentOf,

@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import type { ResourceOnNode } from "../../src/node/mod.ts";
-import { warningsOf } from "../../src/status/warnings.ts";
+import type { ResourceOnNode } from "../../src/engine/node/mod.ts";
+import { warningsOf } from "../../src/views/status/warnings/warnings.ts";
 import { DBS } from "./clones.ts";
 import { documentOf, entry, FAILED_MONITOR, n1, n2, on, resource } from "./documents.ts";
 

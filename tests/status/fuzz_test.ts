@@ -2,10 +2,10 @@
 import "../pure.ts";
 import { assert } from "@std/assert";
 import fc from "fast-check";
-import { NOBODY } from "../../src/io/http/server.ts";
-import { withTools } from "../../src/io/http/tool_endpoint.ts";
-import { TOOL_NAMES } from "../../src/legacy_commands/mod.ts";
-import { controlApp, statusApp } from "../../src/status/mod.ts";
+import { NOBODY } from "../../src/daemon/http/server.ts";
+import { withTools } from "../../src/daemon/http/tool_endpoint.ts";
+import { TOOL_NAMES } from "../../src/interop/tools/mod.ts";
+import { controlApp, statusApp } from "../../src/views/status/mod.ts";
 import { mutated, mutatedData, ODD, runs } from "../fuzz.ts";
 import { documentOf } from "./documents.ts";
 

@@ -1,6 +1,6 @@
 /** A cluster with every safeguard: two votes, a witness, fencing, an arbiter, watchdogs, ping nodes. */
 import { pingName } from "../../src/model/mod.ts";
-import type { ArbiterView, FencingView, NodeView } from "../../src/node/mod.ts";
+import type { ArbiterView, FencingView, NodeView } from "../../src/engine/node/mod.ts";
 import { documentOf, n3, ownView, peerView } from "./documents.ts";
 import { FENCING } from "./fencing.ts";
 

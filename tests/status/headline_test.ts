@@ -2,8 +2,8 @@
 import "../pure.ts";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { NO_WISHES } from "../../src/model/mod.ts";
-import type { UnitFailover } from "../../src/node/mod.ts";
-import { renderHtml, type StatusDocument } from "../../src/status/mod.ts";
+import type { UnitFailover } from "../../src/engine/node/mod.ts";
+import { renderHtml, type StatusDocument } from "../../src/views/status/mod.ts";
 import { documentOf, n1, n2, on, ownView, peerView, unit, web, webOn } from "./documents.ts";
 
 const silent = peerView({

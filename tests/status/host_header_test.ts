@@ -1,6 +1,6 @@
 /** By which names the status port may be asked. */
 import { assertEquals } from "@std/assert";
-import { isOwnHost } from "../../src/status/mod.ts";
+import { isOwnHost } from "../../src/views/status/mod.ts";
 
 Deno.test("addresses, localhost and the cluster's names are its own; all others are not", () => {
   const names = ["n1", "Web.Example.org"];

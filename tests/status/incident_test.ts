@@ -1,8 +1,8 @@
 /** The summary of an incident: its cause, hb's actions, and only a downtime that was measured. */
 import { assertEquals } from "@std/assert";
 import { nodeName } from "../../src/model/mod.ts";
-import { buildTimeline, latestIncident } from "../../src/status/mod.ts";
-import { IncidentCache } from "../../src/io/http/incident_cache.ts";
+import { buildTimeline, latestIncident } from "../../src/views/status/mod.ts";
+import { IncidentCache } from "../../src/daemon/http/incident_cache.ts";
 import type { Instant } from "../../src/model/mod.ts";
 
 type Recorded = readonly [at: number, event: Readonly<Record<string, unknown>>];

@@ -1,6 +1,6 @@
 /** Metrics as Prometheus reads them, and that the rules and the board that come with hb go by them. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { statusApp, type StatusDocument } from "../../src/status/mod.ts";
+import { statusApp, type StatusDocument } from "../../src/views/status/mod.ts";
 import { ALL_METRICS as full } from "./all_metrics.ts";
 import { documentOf } from "./documents.ts";
 

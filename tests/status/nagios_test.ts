@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { nagios } from "../../src/status/mod.ts";
+import { nagios } from "../../src/views/status/mod.ts";
 import { documentOf, entry, n1, n2, on, ownView, peerView, unit, webOn } from "./documents.ts";
 
 Deno.test("a well cluster is OK, with figures", () => {

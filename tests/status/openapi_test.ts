@@ -1,8 +1,8 @@
 /** That the description of the HTTP answers is true: real answers are held against it. */
 import { Ajv2020 } from "ajv/2020";
 import { assert, assertEquals } from "@std/assert";
-import { statusApp, type StatusDocument } from "../../src/status/mod.ts";
-import { openApi } from "../../src/status/openapi.ts";
+import { statusApp, type StatusDocument } from "../../src/views/status/mod.ts";
+import { openApi } from "../../src/views/status/http/openapi.ts";
 import { CLONES, THREE } from "./clones.ts";
 import { documentOf, n1, on, unit, webOn } from "./documents.ts";
 import { ALL_SAFEGUARDS } from "./guarded.ts";

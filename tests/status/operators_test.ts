@@ -7,7 +7,7 @@ import {
   statusApp,
   type StatusDocument,
   warningsOf,
-} from "../../src/status/mod.ts";
+} from "../../src/views/status/mod.ts";
 import { CLONES, DBS, LEFT, THREE } from "./clones.ts";
 import {
   documentOf,

@@ -1,5 +1,5 @@
 import { assert, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
-import { renderHtml } from "../../src/status/mod.ts";
+import { renderHtml } from "../../src/views/status/mod.ts";
 import { resourceId } from "../../src/model/mod.ts";
 import { documentOf, FAILED_MONITOR, n1, n2, on, unit, WALL, webOn } from "./documents.ts";
 

@@ -1,6 +1,6 @@
 /** What the status shows of the programs of [[run]]. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { type ProgramView, warningsOf } from "../../src/status/mod.ts";
+import { type ProgramView, warningsOf } from "../../src/views/status/mod.ts";
 import { documentOf, textOf } from "./documents.ts";
 
 const program = (changes: Partial<ProgramView>): ProgramView => ({

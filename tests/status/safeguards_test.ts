@@ -14,7 +14,7 @@ import {
   type StatusDocument,
   type Warning,
   warningsOf,
-} from "../../src/status/mod.ts";
+} from "../../src/views/status/mod.ts";
 import { documentOf, n1, n2, n3, on, ownView, peerView, textOf, unit, webOn } from "./documents.ts";
 import { attempt, FENCING } from "./fencing.ts";
 import { ALL_SAFEGUARDS, ARBITER, GUARDED } from "./guarded.ts";

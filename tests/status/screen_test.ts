@@ -1,5 +1,5 @@
 import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
-import { type ScreenFlags, type StatusDocument } from "../../src/status/mod.ts";
+import { type ScreenFlags, type StatusDocument } from "../../src/views/status/mod.ts";
 import {
   documentOf,
   entry,

@@ -1,7 +1,7 @@
 /** Nodes with different versions of hb, in every view: MIXED-VERSION is crm_mon's word for it. */
 import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
-import type { NodeView } from "../../src/node/mod.ts";
-import { nagios, renderHtml, statusApp, warningsOf } from "../../src/status/mod.ts";
+import type { NodeView } from "../../src/engine/node/mod.ts";
+import { nagios, renderHtml, statusApp, warningsOf } from "../../src/views/status/mod.ts";
 import { documentOf, n3, ownView, peerView, textOf } from "./documents.ts";
 import { assertGolden } from "./golden.ts";
 

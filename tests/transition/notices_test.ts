@@ -8,8 +8,8 @@ import {
   resourceId,
   type ResourceReport,
 } from "../../src/model/mod.ts";
-import type { Action, Transition } from "../../src/scheduler/mod.ts";
-import { Notices } from "../../src/transition/mod.ts";
+import type { Action, Transition } from "../../src/engine/scheduler/mod.ts";
+import { Notices } from "../../src/engine/transition/mod.ts";
 import { STOPPED } from "../scheduler/story.ts";
 
 const [N1, N2] = [nodeName("n1"), nodeName("n2")] as const;

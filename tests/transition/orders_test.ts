@@ -1,8 +1,8 @@
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
 import { type Epoch, nodeName, resourceId } from "../../src/model/mod.ts";
-import type { Action, Transition } from "../../src/scheduler/mod.ts";
-import { Orders } from "../../src/transition/mod.ts";
+import type { Action, Transition } from "../../src/engine/scheduler/mod.ts";
+import { Orders } from "../../src/engine/transition/mod.ts";
 import { STOPPED } from "../scheduler/story.ts";
 
 const N1 = nodeName("n1");

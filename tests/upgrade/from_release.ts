@@ -4,8 +4,8 @@
  */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import { editToml } from "../../src/config/mod.ts";
-import { must } from "../../src/lab/command.ts";
-import { labNow, until } from "../../src/lab/mod.ts";
+import { must } from "../../src/cli/demo/lab/command.ts";
+import { labNow, until } from "../../src/cli/demo/lab/mod.ts";
 import { giveUp } from "../../tools/command.ts";
 import { needBinary } from "../../tools/suite.ts";
 import { CONFIG_PATH } from "../blackbox/workload.ts";

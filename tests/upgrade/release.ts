@@ -1,5 +1,5 @@
 /** Provides the executable of the last release. */
-import { must } from "../../src/lab/command.ts";
+import { must } from "../../src/cli/demo/lab/command.ts";
 import { ROOT } from "../../tools/suite.ts";
 
 /** The commit of each release. */

@@ -1,7 +1,7 @@
 /** mariadb-drbd.toml with the DRBD 8.4 module, its handlers and MariaDB loses no committed row. */
 import { assert, assertEquals, assertNotMatch } from "@std/assert";
-import { until } from "../../src/lab/mod.ts";
-import type { Snapshot } from "../../src/node/mod.ts";
+import { until } from "../../src/cli/demo/lab/mod.ts";
+import type { Snapshot } from "../../src/engine/node/mod.ts";
 import { EVENTUALLY, type Guest } from "./lab/guest.ts";
 import { example, installHb, scenario, startHb, VIP } from "./lab/scenario.ts";
 import type { VmLab } from "./lab/vm_lab.ts";

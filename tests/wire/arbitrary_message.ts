@@ -1,6 +1,6 @@
 /** Messages of every kind, for properties. */
 import fc from "fast-check";
-import type { AddressedMessage, Message, SentMessage } from "../../src/wire/mod.ts";
+import type { AddressedMessage, Message, SentMessage } from "../../src/engine/wire/mod.ts";
 
 /** As cluster.toml allows them, and some that would hurt a careless record. */
 const name = fc.oneof(

@@ -1,7 +1,7 @@
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
 import { nodeName } from "../../src/model/mod.ts";
-import { Assembler } from "../../src/wire/assembler.ts";
+import { Assembler } from "../../src/engine/wire/assembler.ts";
 
 /** The part `part` of `parts` of the message that begins with `seq`. */
 const piece = (seq: number, part: number, parts: number) => ({

@@ -3,7 +3,7 @@ import "../pure.ts";
 import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
 import { type Keys, linkName, nodeName } from "../../src/model/mod.ts";
-import { type Keepalive, LEVELS, MessageCodec } from "../../src/wire/mod.ts";
+import { type Keepalive, LEVELS, MessageCodec } from "../../src/engine/wire/mod.ts";
 import { messages } from "./arbitrary_message.ts";
 
 const KEYS: Keys = [{ id: "key", secret: new Uint8Array(32).fill(1) }];

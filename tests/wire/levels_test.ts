@@ -3,8 +3,8 @@ import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { type Keys, type Levels, linkName, type NodeName } from "../../src/model/mod.ts";
-import { CommonLevel, haveCommon } from "../../src/wire/levels.ts";
-import { type Message, MessageCodec } from "../../src/wire/mod.ts";
+import { CommonLevel, haveCommon } from "../../src/engine/wire/levels.ts";
+import { type Message, MessageCodec } from "../../src/engine/wire/mod.ts";
 import { nodes } from "../cluster_config.ts";
 import { messages } from "./arbitrary_message.ts";
 

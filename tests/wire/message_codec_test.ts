@@ -12,7 +12,7 @@ import {
   MessageCodec,
   type ReportMessage,
   sealEnvelope,
-} from "../../src/wire/mod.ts";
+} from "../../src/engine/wire/mod.ts";
 import { anyMessage } from "./arbitrary_message.ts";
 
 const key = (id: string, fill: number) => ({ id, secret: new Uint8Array(32).fill(fill) });

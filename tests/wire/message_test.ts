@@ -1,7 +1,7 @@
 import "../pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { decodeMessage, encodeMessage, LEVELS, type Message } from "../../src/wire/mod.ts";
+import { decodeMessage, encodeMessage, LEVELS, type Message } from "../../src/engine/wire/mod.ts";
 import { withMore } from "../with_more.ts";
 import { anyMessage, letterOf, messages, sentMessages } from "./arbitrary_message.ts";
 

@@ -1,7 +1,7 @@
 import "../pure.ts";
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { ReplayWindow } from "../../src/wire/mod.ts";
+import { ReplayWindow } from "../../src/engine/wire/mod.ts";
 
 /** The same with everything remembered. */
 class NaiveWindow {

@@ -1,7 +1,7 @@
 /** The form of each message: what hb reads of it, and what a change of that asks for. */
 import { assertEquals } from "@std/assert";
-import { LEVELS } from "../../src/wire/levels.ts";
-import { MESSAGE } from "../../src/wire/message.ts";
+import { LEVELS } from "../../src/engine/wire/levels.ts";
+import { MESSAGE } from "../../src/engine/wire/message.ts";
 import { assertSchema, breaksOf, goldenSchemas } from "../schema_golden.ts";
 
 const kinds = MESSAGE.options.map((schema) => ({ schema, kind: schema.entries.kind.literal }));

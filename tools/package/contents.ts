@@ -1,7 +1,7 @@
 /** The files, scripts and description that both packages share. */
 import { dirname } from "node:path";
 import { gzipSync } from "node:zlib";
-import { EXECUTABLE, PACKAGED, supportFiles } from "../../src/cli/installed_files.ts";
+import { EXECUTABLE, PACKAGED, supportFiles } from "../../src/cli/install/installed_files.ts";
 import { allCommands } from "../../src/cli/mod.ts";
 import { type Target, targetOf } from "../target.ts";
 import functions from "./scripts.sh" with { type: "text" };

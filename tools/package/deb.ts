@@ -1,5 +1,5 @@
 /** Builds the deb with dpkg-deb. */
-import { must } from "../../src/lab/command.ts";
+import { must } from "../../src/cli/demo/lab/command.ts";
 import {
   DESCRIPTION,
   inTemporaryDirectory,

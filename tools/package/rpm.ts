@@ -1,5 +1,5 @@
 /** Builds the RPM with rpmbuild. */
-import { must } from "../../src/lab/command.ts";
+import { must } from "../../src/cli/demo/lab/command.ts";
 import {
   DESCRIPTION,
   inTemporaryDirectory,

@@ -1,6 +1,7 @@
 /** How the steps of `hb setup` and `hb node` fail. */
 import { formatProblem, parseConfig } from "../../config/mod.ts";
-import type { ClusterConfig, Result } from "../../model/mod.ts";
+import type { Result } from "../../base/mod.ts";
+import type { ClusterConfig } from "../../model/mod.ts";
 
 /** An expected failure. The message may have several lines. */
 export class SetupFailure extends Error {}

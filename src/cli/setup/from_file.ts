@@ -1,8 +1,8 @@
 /** `hb setup --config`: deploys an existing configuration file. */
 import { formatProblem, parseConfig, parseKeys, promisesOf } from "../../config/mod.ts";
 import type { ClusterConfig, Millis } from "../../model/mod.ts";
-import { nagios } from "../../status/mod.ts";
-import { protectionLines } from "../check.ts";
+import { nagios } from "../../views/status/mod.ts";
+import { protectionLines } from "../check/check.ts";
 import { CONFIG_FILE } from "../command.ts";
 import type { World } from "../world.ts";
 import { abort, forAll } from "./failure.ts";

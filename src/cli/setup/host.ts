@@ -1,6 +1,7 @@
 /** A host that hb administers through a root shell. */
-import type { RootShell, ScriptInput } from "../../io/mod.ts";
-import { type NodeName, shellWord } from "../../model/mod.ts";
+import type { RootShell, ScriptInput } from "../../daemon/mod.ts";
+import { shellWord } from "../../base/mod.ts";
+import type { NodeName } from "../../model/mod.ts";
 import { abort } from "./failure.ts";
 
 /** A template tag that quotes each value as one shell word. */

@@ -1,6 +1,6 @@
 /** Inspects a host without changing it. */
 import { CONFIG_FILE } from "../command.ts";
-import { exampleAt } from "../installed_files.ts";
+import { exampleAt } from "../install/installed_files.ts";
 import { type Host, sh } from "./host.ts";
 
 const STATE_DIRECTORY = "/var/lib/hb";

@@ -1,10 +1,10 @@
 /** `hb key rotate`: replaces the shared key on all nodes. */
 import { generateKey, parseKeys } from "../../config/mod.ts";
 import { formatMillis, type Key, type Keys, type Millis } from "../../model/mod.ts";
-import type { StatusDocument } from "../../status/mod.ts";
-import { timeoutOf } from "../await_effect.ts";
+import type { StatusDocument } from "../../views/status/mod.ts";
+import { timeoutOf } from "../control/await_effect.ts";
 import { type Command, CONFIG_FILE } from "../command.ts";
-import { askStatus, fail } from "../daemon.ts";
+import { askStatus, fail } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { abort, forAll, validConfig } from "./failure.ts";

@@ -1,13 +1,13 @@
 /** The running cluster that `hb node` changes through this host's daemon. */
 import { differenceOf, parseConfig } from "../../config/mod.ts";
-import { ok, refuse } from "../../model/mod.ts";
-import type { Snapshot } from "../../node/mod.ts";
-import { CURRENT_STATUS_PATH, type StatusDocument } from "../../status/mod.ts";
-import { changeConfig } from "../change_config.ts";
+import { ok, refuse } from "../../base/mod.ts";
+import type { Snapshot } from "../../engine/node/mod.ts";
+import { CURRENT_STATUS_PATH, type StatusDocument } from "../../views/status/mod.ts";
+import { changeConfig } from "../config/change_config.ts";
 import type { Given } from "../command.ts";
-import { askConfig, askStatus } from "../daemon.ts";
+import { askConfig, askStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import { newFenceConflicts } from "../fence_guard.ts";
+import { newFenceConflicts } from "../config/fence_guard.ts";
 import type { World } from "../world.ts";
 import { abort, validConfig } from "./failure.ts";
 import type { Step } from "./procedure.ts";

@@ -1,6 +1,6 @@
 /** Discovers and tests the network of the hosts. */
 import { isInNetwork, parseNetwork } from "../../config/mod.ts";
-import { ok, refuse, type Result } from "../../model/mod.ts";
+import { ok, refuse, type Result } from "../../base/mod.ts";
 import { forAll } from "./failure.ts";
 import { type Host, sh } from "./host.ts";
 import type { HostAddress, Inventory } from "./inventory.ts";

@@ -13,8 +13,8 @@ import {
   type LinkConfig,
   linkInterface,
 } from "../../model/mod.ts";
-import type { Snapshot } from "../../node/mod.ts";
-import { protectionLines } from "../check.ts";
+import type { Snapshot } from "../../engine/node/mod.ts";
+import { protectionLines } from "../check/check.ts";
 import { type Command, CONFIG_FILE, type Given } from "../command.ts";
 import type { World } from "../world.ts";
 import { abort, forAll, validConfig, valueOf } from "./failure.ts";

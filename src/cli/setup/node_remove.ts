@@ -1,11 +1,11 @@
 /** `hb node remove`: stops hb on a node and removes the node from the running cluster. */
 import { parseConfig, promisesOf, removeNode } from "../../config/mod.ts";
-import { suggestion } from "../../model/mod.ts";
-import { cannotFailOver, type NodeView } from "../../node/mod.ts";
-import { partlyActiveOn, type StatusDocument, upkeepOf } from "../../status/mod.ts";
-import { awaitIdle } from "../await_idle.ts";
-import { protectionLines } from "../check.ts";
-import { hasStopped } from "../check_against.ts";
+import { suggestion } from "../../base/mod.ts";
+import { cannotFailOver, type NodeView } from "../../engine/node/mod.ts";
+import { partlyActiveOn, type StatusDocument, upkeepOf } from "../../views/status/mod.ts";
+import { awaitIdle } from "../control/await_idle.ts";
+import { protectionLines } from "../check/check.ts";
+import { hasStopped } from "../check/against.ts";
 import { type Command, CONFIG_FILE, type Given } from "../command.ts";
 import type { World } from "../world.ts";
 import { abort, SetupFailure, validConfig, valueOf } from "./failure.ts";

@@ -1,14 +1,14 @@
 /** `pcs host auth`, and the `pcs cluster` commands that control hb's service on nodes. */
 import { parseConfig } from "../../config/mod.ts";
-import type { RootShell } from "../../io/mod.ts";
-import type { NodesRequest } from "../../legacy_commands/mod.ts";
+import type { RootShell } from "../../daemon/mod.ts";
+import type { NodesRequest } from "../../interop/tools/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
-import type { Snapshot } from "../../node/mod.ts";
-import { CURRENT_STATUS_PATH } from "../../status/mod.ts";
+import type { Snapshot } from "../../engine/node/mod.ts";
+import { CURRENT_STATUS_PATH } from "../../views/status/mod.ts";
 import { CONFIG_FILE, type Given } from "../command.ts";
-import { askStatus } from "../daemon.ts";
+import { askStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import { exampleAt } from "../installed_files.ts";
+import { exampleAt } from "../install/installed_files.ts";
 import type { World } from "../world.ts";
 import { abort, forAll, SetupFailure } from "./failure.ts";
 import { type Host, sh } from "./host.ts";

@@ -1,8 +1,8 @@
 /** `pcs cluster setup`: creates a cluster without resources. */
 import { promisesOf, tomlValue } from "../../config/mod.ts";
-import type { SetupRequest } from "../../legacy_commands/mod.ts";
+import type { SetupRequest } from "../../interop/tools/mod.ts";
 import { formatMillis } from "../../model/mod.ts";
-import { protectionLines } from "../check.ts";
+import { protectionLines } from "../check/check.ts";
 import type { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { forAll, validConfig } from "./failure.ts";

@@ -1,7 +1,7 @@
 /** The flow that `hb setup` and `hb node` share: connect, plan, confirm, execute. */
-import type { RootShell } from "../../io/mod.ts";
+import type { RootShell } from "../../daemon/mod.ts";
 import { formatMillis, type Millis, nodeName } from "../../model/mod.ts";
-import { timeoutOf, WAITING } from "../await_effect.ts";
+import { timeoutOf, WAITING } from "../control/await_effect.ts";
 import type { Given, Option } from "../command.ts";
 import { ExitCode, misused } from "../exit_code.ts";
 import type { World } from "../world.ts";

@@ -1,6 +1,6 @@
 /** The options of `hb setup`. */
 import { parseNetwork, shortIpv6 } from "../../config/mod.ts";
-import { ok, refuse, type Result } from "../../model/mod.ts";
+import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Given } from "../command.ts";
 
 export interface SetupRequest {

@@ -6,18 +6,15 @@ import {
   commandLine,
   portOptions,
 } from "../../config/mod.ts";
-import { readFirewall, type ScriptResult } from "../../io/mod.ts";
+import { readFirewall, type ScriptResult } from "../../daemon/mod.ts";
+import { ok, refuse, shellWord, suggestion } from "../../base/mod.ts";
 import {
   type CheckEndpoint,
   checkEndpoint,
   type ClusterConfig,
-  ok,
-  refuse,
   type ResourceConfig,
-  shellWord,
-  suggestion,
 } from "../../model/mod.ts";
-import { findSlowStops } from "../slow_stop.ts";
+import { findSlowStops } from "../check/slow_stop.ts";
 import { forAll } from "./failure.ts";
 import { type Host, sh, type Unit } from "./host.ts";
 import type { Inventory } from "./inventory.ts";

@@ -1,7 +1,7 @@
 /** `hb setup`: creates a cluster on hosts that it reaches by SSH. */
 import { addressesOf, parseConfig, promisesOf } from "../../config/mod.ts";
 import { checkEndpoint, type ClusterConfig, type ResourceConfig } from "../../model/mod.ts";
-import { protectionLines } from "../check.ts";
+import { protectionLines } from "../check/check.ts";
 import { type Command, CONFIG_FILE, type Given } from "../command.ts";
 import { type ExitCode, misused } from "../exit_code.ts";
 import type { World } from "../world.ts";

@@ -1,16 +1,9 @@
 /** Verifies a cluster after its nodes have started. */
-import {
-  checkEndpoint,
-  checkName,
-  type Millis,
-  ok,
-  refuse,
-  type ResourceConfig,
-  type Result,
-} from "../../model/mod.ts";
-import type { NodeView, Snapshot } from "../../node/mod.ts";
-import type { StatusDocument } from "../../status/mod.ts";
-import { readStatus } from "../daemon.ts";
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import { checkEndpoint, checkName, type Millis, type ResourceConfig } from "../../model/mod.ts";
+import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
+import type { StatusDocument } from "../../views/status/mod.ts";
+import { readStatus } from "../daemon_client.ts";
 import type { World } from "../world.ts";
 import type { Host } from "./host.ts";
 import { answersPing } from "./network.ts";

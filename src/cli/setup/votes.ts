@@ -1,5 +1,5 @@
 /** Predicts quorum before nodes stop. */
-import type { NodeView, Snapshot } from "../../node/mod.ts";
+import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
 
 /** Whether `remaining` keep quorum after the other nodes have shut down cleanly. */
 export function haveQuorum(

@@ -1,5 +1,5 @@
 /** Drafts in which nothing was refused, and their keys as the configuration calls them. */
-import { assert } from "../../model/mod.ts";
+import { assert } from "../../base/mod.ts";
 import type { Field, Schema } from "../schema/decode.ts";
 import { type ModelName, modelName } from "../schema/model_names.ts";
 

@@ -1,5 +1,5 @@
 /** The names in a draft: what each stands for, and which group, clone or template it belongs to. */
-import { suggestion } from "../../model/mod.ts";
+import { suggestion } from "../../base/mod.ts";
 import type { CloneDraft, GroupDraft } from "../schema/resource_schema.ts";
 import type { Draft } from "../schema/cluster_schema.ts";
 import type { Path } from "../toml/tree.ts";

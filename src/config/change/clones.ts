@@ -1,5 +1,5 @@
 /** Clones and unclones a resource or group. Constraints and `prefer` follow the outermost object. */
-import { ok } from "../../model/mod.ts";
+import { ok } from "../../base/mod.ts";
 import { isTable, itemsOf } from "../toml/document.ts";
 import { inSequence, setValue, unsetValue } from "../toml/edits.ts";
 import type { TomlTable, TomlValue } from "../toml/toml_text.ts";

@@ -1,5 +1,5 @@
 /** An edit of cluster.toml. */
-import type { Result } from "../../model/mod.ts";
+import type { Result } from "../../base/mod.ts";
 
 /** Returns the new text or a problem. It must be pure, because hb repeats it after a conflict. */
 export type ConfigEdit = (text: string) => Result<string, string>;

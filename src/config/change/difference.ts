@@ -13,7 +13,7 @@ import {
   SHARED_TERMS,
   sharedTerms,
 } from "../../model/mod.ts";
-import { type FaultPromise, promisesOf } from "../promises/promises.ts";
+import { type FaultPromise, promisesOf } from "../guarantees/guarantees.ts";
 import { fileKey } from "../schema/model_names.ts";
 
 export interface Difference {

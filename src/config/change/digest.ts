@@ -8,12 +8,12 @@
  */
 import { Buffer } from "node:buffer";
 import { createHash, createHmac } from "node:crypto";
+import { getOrInsertComputed } from "../../base/mod.ts";
 import {
   type ClusterConfig,
   DEFAULT_OPTIONS,
   DIGEST_JOINT,
   formatAgentRef,
-  getOrInsertComputed,
   type Key,
   type Keys,
   NO_FENCING,

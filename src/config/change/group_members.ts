@@ -1,5 +1,5 @@
 /** Changes the members of a group in cluster.toml. */
-import { refuse } from "../../model/mod.ts";
+import { refuse } from "../../base/mod.ts";
 import { inSequence, removeItems, setValue } from "../toml/edits.ts";
 import type { ConfigEdit } from "./config_edit.ts";
 import { addObject, childrenOf, findObject, listObjects } from "./objects.ts";

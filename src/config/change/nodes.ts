@@ -1,5 +1,5 @@
 /** Adds a node to cluster.toml, or removes it together with the references to it. */
-import { ok, own, refuse } from "../../model/mod.ts";
+import { ok, own, refuse } from "../../base/mod.ts";
 import { nodeInterfaces } from "../schema/vip_params.ts";
 import { isTable, itemsOf, readTables, readValue } from "../toml/document.ts";
 import { inSequence, insertItem, removeItems, setValue, unsetValue } from "../toml/edits.ts";

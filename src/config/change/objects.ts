@@ -1,5 +1,5 @@
 /** The named objects of cluster.toml: resources, groups, clones, constraints and fence devices. */
-import { ok, refuse, type Result, suggestion } from "../../model/mod.ts";
+import { ok, refuse, type Result, suggestion } from "../../base/mod.ts";
 import { readConstraints } from "../build/constraints.ts";
 import { Directory, KINDS } from "../build/directory.ts";
 import { readFile } from "../schema/cluster_schema.ts";

@@ -1,5 +1,5 @@
 /** Removes an object from cluster.toml, together with the references to it, as pcs does. */
-import { ok, refuse } from "../../model/mod.ts";
+import { ok, refuse } from "../../base/mod.ts";
 import { isArray, isTable, itemsOf } from "../toml/document.ts";
 import { inSequence, removeItems, setValue, unsetValue } from "../toml/edits.ts";
 import type { TomlValue } from "../toml/toml_text.ts";

@@ -9,7 +9,8 @@
 import { Buffer } from "node:buffer";
 import { createCipheriv, createDecipheriv, createHash, createHmac } from "node:crypto";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
-import { type Key, type Keys, ok, refuse, type Result } from "../../model/mod.ts";
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import type { Key, Keys } from "../../model/mod.ts";
 
 /** Characters of a cluster.toml that can be given to all nodes. */
 export const LONGEST_FILE = 1024 * 1024;

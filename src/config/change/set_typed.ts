@@ -8,7 +8,8 @@
  *
  * The schema decides where a name with dots ends, and which type the value has.
  */
-import { ok, own, refuse, type Result, TIMED_ACTIONS } from "../../model/mod.ts";
+import { ok, own, refuse, type Result } from "../../base/mod.ts";
+import { TIMED_ACTIONS } from "../../model/mod.ts";
 import { parseConfig } from "../parse.ts";
 import { FILE_FORM } from "../schema/cluster_schema.ts";
 import type { Reader, Schema } from "../schema/decode.ts";

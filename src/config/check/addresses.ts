@@ -1,5 +1,5 @@
 /** Addresses that resources bring up: well-formed, and nobody else's. */
-import { own, suggestion } from "../../model/mod.ts";
+import { own, suggestion } from "../../base/mod.ts";
 import { isIpv6, isLinkLocalIpv6, shortIpv6 } from "../schema/address.ts";
 import { type Check, numbered } from "./checking.ts";
 import type { WholeResource } from "../build/templates.ts";

@@ -1,5 +1,6 @@
 /** Clones: what they copy, how often, and whether that can be promoted. */
-import { MOST_INSTANCES, suggestion, TESTED_INSTANCES } from "../../model/mod.ts";
+import { suggestion } from "../../base/mod.ts";
+import { MOST_INSTANCES, TESTED_INSTANCES } from "../../model/mod.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
 import type { CloneDraft } from "../schema/resource_schema.ts";
 import type { Path } from "../toml/tree.ts";

@@ -1,5 +1,5 @@
 /** Each constraint by itself: its resources and nodes exist, and can do what it asks. */
-import { suggestion } from "../../model/mod.ts";
+import { suggestion } from "../../base/mod.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
 import type { SetDraft, Target } from "../schema/constraint_values.ts";
 import { nodesNamedIn } from "../rule/decided.ts";

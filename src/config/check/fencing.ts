@@ -1,11 +1,11 @@
 /** `[[fence]]`: the nodes that a device fences, the nodes that use it, and its parameters. */
+import { suggestion } from "../../base/mod.ts";
 import {
   type ClusterConfig,
   describeFenceConflict,
   type FenceAgentRef,
   fenceConflicts,
   formatMillis,
-  suggestion,
 } from "../../model/mod.ts";
 import { targetsOf } from "../build/fencing.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";

@@ -1,5 +1,5 @@
 /** Nodes, and the links between them. */
-import { own } from "../../model/mod.ts";
+import { own } from "../../base/mod.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
 import { tomlValue } from "../toml/toml_text.ts";
 import type { LinkDraft } from "../schema/cluster_schema.ts";

@@ -1,5 +1,5 @@
 /** Each [[notify]] names a program, an uncloned resource or group, and existing nodes. */
-import { suggestion } from "../../model/mod.ts";
+import { suggestion } from "../../base/mod.ts";
 import { type Check, numbered } from "./checking.ts";
 
 export const checkNotify: Check = (checking) => {

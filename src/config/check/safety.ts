@@ -7,8 +7,8 @@ import {
   latestReset,
 } from "../../model/mod.ts";
 import type { Checking } from "./checking.ts";
-import { type Grounds, groundsOf } from "../promises/promise_grounds.ts";
-import { slowStops, timeToStop } from "../promises/slow_stops.ts";
+import { type Grounds, groundsOf } from "../guarantees/promise_grounds.ts";
+import { slowStops, timeToStop } from "../guarantees/slow_stops.ts";
 
 type SafetyCheck = (checking: Checking, config: ClusterConfig, grounds: Grounds) => void;
 

@@ -1,5 +1,6 @@
 /** Templates and tags: they exist, and give their resources what these need. */
-import { formatMillis, suggestion } from "../../model/mod.ts";
+import { suggestion } from "../../base/mod.ts";
+import { formatMillis } from "../../model/mod.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
 
 export const checkTemplates: Check = (checking) => {

@@ -1,5 +1,5 @@
 /** Names that must differ; members of groups; nodes in `prefer`. */
-import { suggestion } from "../../model/mod.ts";
+import { suggestion } from "../../base/mod.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
 import { KINDS } from "../build/directory.ts";
 import type { GroupDraft } from "../schema/resource_schema.ts";

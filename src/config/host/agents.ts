@@ -1,4 +1,5 @@
 /** Whether a configuration fits what the agents of this host say of themselves (their meta-data). */
+import { type Result, suggestion } from "../../base/mod.ts";
 import {
   type ClusterConfig,
   formatAgentRef,
@@ -6,8 +7,6 @@ import {
   type Millis,
   type NodeName,
   type ResourceConfig,
-  type Result,
-  suggestion,
 } from "../../model/mod.ts";
 import { OWN_PARAMS } from "../schema/fence_schema.ts";
 import { type HostProblem, warning } from "./host_safety.ts";

@@ -1,11 +1,11 @@
 /** Whether the configuration fits the host that it is on. */
+import { suggestion } from "../../base/mod.ts";
 import {
   type LinkConfig,
   linkInterface,
   LOOPBACK,
   type NodeName,
   type ResourceConfig,
-  suggestion,
 } from "../../model/mod.ts";
 import { isIpv6, isWithin, parseAddress, shortIpv6 } from "../schema/address.ts";
 import { addressWords, vipInterface } from "../schema/vip_params.ts";

@@ -1,5 +1,6 @@
 /** The inverse of `parseRule`. */
-import { assert, type AttributeRule, type DateRule, type Rule } from "../../model/mod.ts";
+import { assert } from "../../base/mod.ts";
+import type { AttributeRule, DateRule, Rule } from "../../model/mod.ts";
 import { printDate } from "./rule_dates.ts";
 import { RULE_WORDS } from "./rule_text.ts";
 

@@ -9,15 +9,8 @@
  *
  * What is in quotes is never one of these words. What does not fit is told with its offset.
  */
-import {
-  type AttributeRule,
-  type DateRule,
-  ok,
-  refuse,
-  type Result,
-  type Rule,
-  suggestion,
-} from "../../model/mod.ts";
+import { ok, refuse, type Result, suggestion } from "../../base/mod.ts";
+import type { AttributeRule, DateRule, Rule } from "../../model/mod.ts";
 import { DATE_UNITS, explainRange, isDateUnit, parseDate } from "./rule_dates.ts";
 
 export interface RuleFault {

@@ -1,9 +1,9 @@
 /** Readers of the cluster's own words: names, addresses, agents, where the status listens. */
+import { isWordOfObjects } from "../../base/mod.ts";
 import {
   type AgentRef,
   type FenceAgentRef,
   formatAgentRef,
-  isWordOfObjects,
   parseAgentRef,
   type StatusConfig,
 } from "../../model/mod.ts";

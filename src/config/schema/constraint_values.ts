@@ -1,12 +1,6 @@
 /** Readers of the values that only constraints have: targets, sets, rules. */
-import {
-  isWordOfObjects,
-  type OrderedAction,
-  type ResourceSet,
-  type Role,
-  type Rule,
-  type Score,
-} from "../../model/mod.ts";
+import { isWordOfObjects } from "../../base/mod.ts";
+import type { OrderedAction, ResourceSet, Role, Rule, Score } from "../../model/mod.ts";
 import {
   complain,
   type Decoded,

@@ -2,7 +2,7 @@
  * A table's schema is a record of fields. It reads the file's tree into a draft, and it writes a
  * configuration as tables.
  */
-import { nearest, suggestion } from "../../model/mod.ts";
+import { nearest, suggestion } from "../../base/mod.ts";
 import type { ProblemList } from "../toml/problem.ts";
 import { foreignWord } from "./foreign_names.ts";
 import { modelName } from "./model_names.ts";

@@ -1,5 +1,5 @@
 /** Keys and values of Heartbeat, Pacemaker and keepalived, and their names in cluster.toml. */
-import { own } from "../../model/mod.ts";
+import { own } from "../../base/mod.ts";
 
 const PCMK_ACTIONS = ["reboot", "off", "on", "status", "monitor", "list"];
 

@@ -1,5 +1,5 @@
 /** Keys of cluster.toml and their names in `ClusterConfig`: `auto_failback`, `autoFailback`. */
-import { own } from "../../model/mod.ts";
+import { own } from "../../base/mod.ts";
 
 /** Names that are not only spelled otherwise. */
 const OTHERWISE = {

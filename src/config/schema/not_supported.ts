@@ -2,7 +2,7 @@
  * Tables, keys and values that belong to the format, but are not supported yet. The message says so
  * instead of calling them unknown. They are never ignored: a setting without effect is worse.
  */
-import { own } from "../../model/mod.ts";
+import { own } from "../../base/mod.ts";
 
 /** By the table as messages name it. */
 const NOT_SUPPORTED: Readonly<Record<string, readonly string[]>> = {

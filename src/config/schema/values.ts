@@ -1,12 +1,6 @@
 /** Readers of single values, with the reasons for which they refuse. */
-import {
-  formatMillis,
-  formatScore,
-  INFINITY,
-  type Millis,
-  type Score,
-  suggestion,
-} from "../../model/mod.ts";
+import { suggestion } from "../../base/mod.ts";
+import { formatMillis, formatScore, INFINITY, type Millis, type Score } from "../../model/mod.ts";
 import { complain, formed, type Reader, writtenBy } from "./decode.ts";
 import { foreignValue } from "./foreign_names.ts";
 

@@ -1,6 +1,7 @@
 /** The parameters of the built-in agent `hb:vip`. */
 import { parseTime } from "./values.ts";
-import { type Millis, suggestion } from "../../model/mod.ts";
+import { suggestion } from "../../base/mod.ts";
+import type { Millis } from "../../model/mod.ts";
 import { explainUnusable, isIpv6, isLinkLocalIpv6, parseAddress } from "./address.ts";
 import { parseRoutes } from "./vip_routes.ts";
 

@@ -1,5 +1,5 @@
 /** The `routes` parameter of `hb:vip`: routes in the syntax of `ip route add`, separated by commas. */
-import { ok, refuse, type Result } from "../../model/mod.ts";
+import { ok, refuse, type Result } from "../../base/mod.ts";
 import { parseNetwork } from "./address.ts";
 
 const TYPES = ["unicast", "blackhole", "unreachable", "prohibit"] as const;

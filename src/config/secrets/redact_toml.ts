@@ -1,5 +1,5 @@
 /** Redacts the source text of cluster.toml, which also has comments and templates. */
-import { assert, own } from "../../model/mod.ts";
+import { assert, own } from "../../base/mod.ts";
 import type { AgentsSay } from "../host/agents.ts";
 import { FILE_FORM } from "../schema/cluster_schema.ts";
 import type { Schema } from "../schema/decode.ts";

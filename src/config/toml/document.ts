@@ -1,6 +1,6 @@
 /** A TOML text as plain values, together with the syntax nodes that define each value. */
 import type { AST } from "toml-eslint-parser";
-import { ok, own, refuse, type Result } from "../../model/mod.ts";
+import { ok, own, refuse, type Result } from "../../base/mod.ts";
 import { outline } from "./outline.ts";
 import { parse } from "./parser.ts";
 import type { TomlTable, TomlValue } from "./toml_text.ts";

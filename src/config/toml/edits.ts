@@ -6,7 +6,7 @@
  *     ["resource", "web", "params", "port"]   a key of the [[resource]] with the name web
  *     ["link", 0]                             the first [[link]]
  */
-import { nearest, ok, refuse, type Result } from "../../model/mod.ts";
+import { nearest, ok, refuse, type Result } from "../../base/mod.ts";
 import {
   definitionsUnder,
   isArray,

@@ -1,5 +1,6 @@
 /** A problem in a file that an administrator wrote, with its place. */
-import { isSecretName, printable } from "../../model/mod.ts";
+import { printable } from "../../base/mod.ts";
+import { isSecretName } from "../../model/mod.ts";
 
 export interface Problem {
   /** Errors keep hb from using the file; warnings say what it risks. */

@@ -4,7 +4,7 @@
  * All paths are resolved paths.
  */
 import type { AST } from "toml-eslint-parser";
-import { assert } from "../../model/mod.ts";
+import { assert } from "../../base/mod.ts";
 import {
   type Definition,
   definitionsUnder,

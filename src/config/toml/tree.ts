@@ -1,6 +1,6 @@
 /** A TOML file as a tree whose every part knows where it stands. */
 import type { AST } from "toml-eslint-parser";
-import { assert } from "../../model/mod.ts";
+import { assert } from "../../base/mod.ts";
 import type { Position } from "./problem.ts";
 
 export type Tree = TableTree | ArrayTree | ScalarTree;

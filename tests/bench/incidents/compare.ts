@@ -3,7 +3,7 @@
  * `hb setup` builds, with keepalived and with Pacemaker. See docs/benchmarks.md.
  */
 import { parseArgs } from "node:util";
-import { findProgram, type HbCommand, pause } from "../../../src/lab/mod.ts";
+import { findProgram, type HbCommand, pause } from "../../../src/cli/demo/lab/mod.ts";
 import { giveUp } from "../../../tools/command.ts";
 import { bootProblem } from "../../lab/booted_host.ts";
 import { BootedLab } from "../../lab/booted_lab.ts";

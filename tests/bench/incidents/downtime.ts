@@ -1,5 +1,5 @@
 /** Derives a client's downtime from the times of its successful responses. */
-import type { Answer } from "../../../src/lab/probe.ts";
+import type { Answer } from "../../../src/cli/demo/lab/probe.ts";
 
 /** A shorter pause between two responses is jitter. The client sends a request every 10 ms. */
 const MIN_GAP = 100;

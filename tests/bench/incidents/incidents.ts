@@ -1,5 +1,5 @@
 /** The faults of the incident benchmark. docs/benchmarks.md describes them. */
-import { pause } from "../../../src/lab/mod.ts";
+import { pause } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../lab/booted_host.ts";
 import type { BootedLab } from "../../lab/booted_lab.ts";
 import { enableNetworkManager, moveClientBehindRouter } from "../../lab/nmcli.ts";

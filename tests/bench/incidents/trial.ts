@@ -1,5 +1,5 @@
 /** Runs one incident against one cluster manager, on a new pair of booted hosts. */
-import { labNow, pause, type Probe, until } from "../../../src/lab/mod.ts";
+import { labNow, pause, type Probe, until } from "../../../src/cli/demo/lab/mod.ts";
 import { enableSsh } from "../../hosts/ssh_access.ts";
 import type { BootedHost } from "../../lab/booted_host.ts";
 import type { BootedLab } from "../../lab/booted_lab.ts";

@@ -2,7 +2,7 @@
 import "../../pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
-import { type Conversion, convert } from "../../../src/convert/mod.ts";
+import { type Conversion, convert } from "../../../src/interop/convert/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
 
 const section = (name: string, ...lines: readonly string[]): string =>

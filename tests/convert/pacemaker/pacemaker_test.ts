@@ -2,7 +2,7 @@
 import "../../pure.ts";
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
-import { convert, type OldFile } from "../../../src/convert/mod.ts";
+import { convert, type OldFile } from "../../../src/interop/convert/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
 
 const NODES = "node 1: n1\nnode 2: n2\n";

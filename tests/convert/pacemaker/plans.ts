@@ -1,14 +1,14 @@
 /** What a cluster would do in which nothing runs yet, by a CIB and by what has been made of it. */
-import { readCib } from "../../../src/cib/mod.ts";
-import { knownBy, pictureFrom } from "../../../src/cli/cluster_source.ts";
+import { readCib } from "../../../src/interop/cib/mod.ts";
+import { knownBy, pictureFrom } from "../../../src/cli/inspect/cluster_source.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import type {
   NodeInput,
   PrimitiveInput,
   ResourceInput,
   SchedulerInput,
-} from "../../../src/scheduler/mod.ts";
-import { simulate, type Simulation, simulationLines } from "../../../src/simulation/mod.ts";
+} from "../../../src/engine/scheduler/mod.ts";
+import { simulate, type Simulation, simulationLines } from "../../../src/views/simulation/mod.ts";
 import { parseSections } from "../../conformance/sections.ts";
 
 const NOW = 1_700_000_000;

@@ -3,7 +3,7 @@
  * Pacemaker's own regression suite; beside each is what crmsh 4.4.1 prints of it.
  */
 import { assert, assertEquals } from "@std/assert";
-import { convert } from "../../../src/convert/mod.ts";
+import { convert } from "../../../src/interop/convert/mod.ts";
 import { randomCib } from "../../conformance/random_cib.ts";
 import { type Tree, walk, writeTree } from "../../conformance/tree.ts";
 import { planOfCib, planOfConfig } from "./plans.ts";

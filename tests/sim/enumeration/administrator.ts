@@ -1,7 +1,7 @@
 /** Runs commands as the CLI does, and records which changes hb has acknowledged. */
 import { hashOfText } from "../../../src/config/mod.ts";
 import { bansNode, type Millis, type NodeName } from "../../../src/model/mod.ts";
-import type { Effect, Request, Snapshot } from "../../../src/node/mod.ts";
+import type { Effect, Request, Snapshot } from "../../../src/engine/node/mod.ts";
 import { textOf } from "../given_file.ts";
 import { Violation } from "../violation.ts";
 import { type Contents, contentsOf, DB, fileWith } from "./shapes.ts";

@@ -1,5 +1,5 @@
 /** Lists and plays sequences: all of them up to a length, or a seeded sample. */
-import { Random } from "../../../src/model/mod.ts";
+import { Random } from "../../../src/base/mod.ts";
 import { play, type Played } from "./play.ts";
 import { type Contents, SHAPES } from "./shapes.ts";
 

@@ -6,11 +6,11 @@
  * - `needless`: see `harm.ts`; or hb fences a node that it knew to be off.
  * - `unavailable`: the database does not run, although a node could run it.
  */
-import type { Operation, Outcome } from "../../../src/agent/mod.ts";
+import type { Operation, Outcome } from "../../../src/engine/executor/mod.ts";
 import { type Fault as TableFault, promisesOf } from "../../../src/config/mod.ts";
-import { isPair } from "../../../src/membership/mod.ts";
+import { isPair } from "../../../src/engine/membership/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../../src/model/mod.ts";
-import type { Effect } from "../../../src/node/mod.ts";
+import type { Effect } from "../../../src/engine/node/mod.ts";
 import type { Fault } from "../fault.ts";
 import { has } from "../files.ts";
 import { HarmWatch } from "../harm.ts";

@@ -1,12 +1,7 @@
 /** The hosts of one sequence: their true state, and the faults and host operations of the steps. */
-import {
-  type ClusterConfig,
-  type FenceDeviceName,
-  type Millis,
-  type NodeName,
-  Random,
-} from "../../../src/model/mod.ts";
-import type { Snapshot } from "../../../src/node/mod.ts";
+import { Random } from "../../../src/base/mod.ts";
+import type { ClusterConfig, FenceDeviceName, Millis, NodeName } from "../../../src/model/mod.ts";
+import type { Snapshot } from "../../../src/engine/node/mod.ts";
 import { Cluster, type Make, PLAIN } from "../cluster.ts";
 import type { Fault } from "../fault.ts";
 import type { Weather } from "../network.ts";

@@ -1,7 +1,7 @@
 /** One QEMU guest. Guest N has eth0 192.168.1.N, eth1 192.168.2.N and a BMC at 192.168.9.N. */
-import { type Ended, LabProblem, must, run } from "../../../src/lab/command.ts";
-import { until } from "../../../src/lab/mod.ts";
-import type { Namespace } from "../../../src/lab/namespace.ts";
+import { type Ended, LabProblem, must, run } from "../../../src/cli/demo/lab/command.ts";
+import { until } from "../../../src/cli/demo/lab/mod.ts";
+import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
 
 export const POWER = new URL("power.sh", import.meta.url).pathname;
 /** The deadline for anything that must happen eventually. Emulated guests are slow. */

@@ -1,6 +1,6 @@
 /** The cached disk image, and saved copies of booted guests that resume in seconds. */
-import { LabProblem, must } from "../../../src/lab/command.ts";
-import { until } from "../../../src/lab/mod.ts";
+import { LabProblem, must } from "../../../src/cli/demo/lab/command.ts";
+import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, type Guest } from "./guest.ts";
 import { VmLab } from "./vm_lab.ts";
 

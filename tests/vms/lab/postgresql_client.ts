@@ -1,6 +1,6 @@
 /** A PostgreSQL client on the gateway that records each acknowledged commit. */
 import { assertEquals } from "@std/assert";
-import { until } from "../../../src/lab/mod.ts";
+import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY } from "./guest.ts";
 import type { VmLab } from "./vm_lab.ts";
 

@@ -1,7 +1,7 @@
 /** Registers a test that runs dist/hb on virtual machines, and starts clusters from the examples. */
 import { assert } from "@std/assert";
-import { must } from "../../../src/lab/command.ts";
-import { until } from "../../../src/lab/mod.ts";
+import { must } from "../../../src/cli/demo/lab/command.ts";
+import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { startBmc } from "./bmc.ts";
 import { EVENTUALLY, type Guest } from "./guest.ts";
 import { IMAGE, savedGuest } from "./image.ts";

@@ -3,8 +3,8 @@
  * their gateway, 192.168.1.254, and runs the clients. Each guest has a watchdog, an empty private
  * disk (/dev/vdb) and an empty shared disk (/dev/vdc).
  */
-import { type Ended, must, run } from "../../../src/lab/command.ts";
-import { Namespace } from "../../../src/lab/namespace.ts";
+import { type Ended, must, run } from "../../../src/cli/demo/lab/command.ts";
+import { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
 import { Guest, type Machine } from "./guest.ts";
 
 export class VmLab implements Machine {

@@ -1,0 +1,12 @@
+/** General-purpose helpers that know nothing about clusters. They are pure and import no module. */
+export * from "./bug.ts";
+export * from "./command_line.ts";
+export * from "./computed.ts";
+export * from "./one_of.ts";
+export * from "./own.ts";
+export * from "./paint.ts";
+export * from "./printable.ts";
+export * from "./random.ts";
+export * from "./result.ts";
+export * from "./shell_word.ts";
+export * from "./spelling.ts";

@@ -1,0 +1,174 @@
+/** `hb check --against`: which of a file's changes are safe as they are, and which need another order. */
+import { isReloadable } from "../../engine/executor/mod.ts";
+import { type Difference, differenceOf, FAULT_WORDS, holdersIn } from "../../config/mod.ts";
+import { type Lines, ok, refuse, type Result } from "../../base/mod.ts";
+import { type ClusterConfig, type NodeName, resourceId, stripNumber } from "../../model/mod.ts";
+import type { NodeView } from "../../engine/node/mod.ts";
+import { firstInput } from "../../engine/scheduler/mod.ts";
+import { afterChange, simulateLive, simulationDocument } from "../../views/simulation/mod.ts";
+import type { StatusDocument } from "../../views/status/mod.ts";
+import { pictureFrom } from "../inspect/cluster_source.ts";
+import type { Given } from "../command.ts";
+import { configInForce, readConfig } from "../config_file.ts";
+import { askStatus, fail, type Failure } from "../daemon_client.ts";
+import { ExitCode } from "../exit_code.ts";
+import type { World } from "../world.ts";
+
+export const RUNNING = "running";
+
+/** What a file is compared with. */
+interface Other {
+  readonly name: string;
+  readonly config: ClusterConfig;
+  /** How the cluster stands that goes by it; null: all nodes are there. */
+  readonly document: StatusDocument | null;
+}
+
+/** Prints the comparison. @returns `done` where all of it is safe as it is. */
+export async function checkAgainst(
+  config: ClusterConfig,
+  against: string,
+  given: Given,
+  world: World,
+  withoutQuorum = false,
+): Promise<ExitCode> {
+  const other = await readOther(against, given, world);
+  if (!other.ok) return fail(other.problem, world);
+  const { name, config: before, document } = other.value;
+  const difference = differenceOf(before, config);
+  const notStopped = difference.removed.filter((node) => !isStopped(node, document));
+  const needsOrder = orderLines(difference.problem, withoutQuorum ? [] : notStopped);
+  const sections: readonly (readonly [string, readonly string[]])[] = [
+    [
+      "Pending change, which this file replaces unless all nodes load that change first:",
+      document?.snapshot.config.next?.changes ?? [],
+    ],
+    ["Applied cluster-wide after all nodes have reloaded, without downtime:", [
+      ...difference.added.map(addedLine),
+      ...difference.removed.filter((node) => isStopped(node, document)).map((node) =>
+        `${node} is removed: hb is already stopped on it`
+      ),
+      ...difference.together,
+    ]],
+    [
+      "Applied without quorum:",
+      (withoutQuorum ? notStopped : []).map((node) =>
+        `${node} is removed: it must stay powered off and requires hb fence confirm ${node}`
+      ),
+    ],
+    ["Applied on each node as soon as it reloads:", difference.atOnce],
+    [
+      document === null
+        ? "Resource actions, assuming that all nodes are online and healthy:"
+        : "Resource actions, based on the current cluster state:",
+      resourceLines(other.value, config, difference, world.wallClock()),
+    ],
+    ["Weaker guarantees:", difference.weaker.flatMap(weakerLines)],
+    ["NOT safe to apply with a reload alone:", needsOrder],
+  ];
+  const same = against === RUNNING
+    ? "All active settings keep their values; only comments or formatting can differ."
+    : `No difference from ${name}.`;
+  const filled = sections.filter(([, lines]) => lines.length > 0);
+  world.print([
+    filled.length === 0 ? same : `Compared with ${name}:`,
+    ...filled.flatMap(([title, lines]) => [`  ${title}`, ...lines.map((line) => `    ${line}`)]),
+  ]);
+  return needsOrder.length === 0 ? ExitCode.done : ExitCode.otherOrder;
+}
+
+async function readOther(
+  against: string,
+  given: Given,
+  world: World,
+): Promise<Result<Other, Failure<Lines>>> {
+  if (against !== RUNNING) {
+    const config = await readConfig(against, world);
+    return config.ok ? ok({ name: against, config: config.value, document: null }) : config;
+  }
+  const inForce = await configInForce(given, world);
+  if (!inForce.ok) return inForce;
+  const document = await askStatus(given, world);
+  if (!document.ok) return document;
+  const config = inForce.value;
+  if (config === null) {
+    const why = "this version of hb cannot parse it; use --against FILE instead";
+    return refuse({
+      text: `Cannot compare with the active configuration: ${why}`,
+      code: ExitCode.couldNot,
+    });
+  }
+  return ok({ name: "the active configuration", config, document: document.value });
+}
+
+const addedLine = (node: NodeName): string =>
+  `${node} is added: start hb on it at any time; it joins after the other nodes have reloaded`;
+
+/** What cannot be done by a reload of one node after the other. */
+function orderLines(problem: string | null, notStopped: readonly NodeName[]): readonly string[] {
+  return [
+    ...problem === null ? [] : [problem],
+    ...notStopped.map((node) =>
+      `${node} is removed: run systemctl stop hb on ${node} first, then reload the other nodes`
+    ),
+  ];
+}
+
+/** The node shut down cleanly, or a fence device or an administrator confirmed that it is off. */
+export const hasStopped = ({ because, state, stopEvidence }: NodeView): boolean =>
+  because === "left" || (because !== "heard" && state === "offline" && stopEvidence === "fenced");
+
+const isStopped = (node: NodeName, document: StatusDocument | null): boolean =>
+  document?.snapshot.nodes.some((view) => view.name === node && hasStopped(view)) ?? false;
+
+/** Each that something is done with, of those that are there. */
+function resourceLines(
+  { config: before, document }: Other,
+  after: ClusterConfig,
+  { redefined }: Difference,
+  now: number,
+): readonly string[] {
+  const isRedefined = (resource: string) => redefined.has(resourceId(stripNumber(resource)));
+  const changed = afterChange(
+    firstInput(pictureFrom(before, document, now)),
+    firstInput(pictureFrom(after, document, now)),
+    (resource) => isRedefined(resource) ? changeOf(resource, before, after) : null,
+  );
+  const { resources, actions } = simulationDocument(simulateLive(changed));
+  // Clone instances may be renumbered in the resulting state, so only the action has the right node.
+  const starts = new Map(
+    actions.filter(({ task }) => task === "start").map(({ resource, node }) => [resource, node]),
+  );
+  return resources.flatMap(({ id, change, because, before, after }) => {
+    if (change === null) return [];
+    const from = before.nodes.join(" ");
+    const to = starts.get(id) ?? after.nodes.join(" ");
+    const where = from === to || to === "" ? from : from === "" ? to : `${from} -> ${to}`;
+    const reload = change === "Restart" && isRedefined(id)
+      ? ", or reload if the agent supports it"
+      : "";
+    const why = because === null ? "" : ` (${because})`;
+    return [`${id}: ${change.toLowerCase()} ${where}${reload}${why}`];
+  });
+}
+
+/** What a new definition asks for, as far as that is known without asking the agents. */
+function changeOf(
+  resource: string,
+  before: ClusterConfig,
+  after: ClusterConfig,
+): "reload" | "restart" {
+  const [old, wanted] = [before, after].map(({ resources }) =>
+    resources.find(({ id }) => id === resourceId(stripNumber(resource)))
+  );
+  return old && wanted && isReloadable(old, wanted, new Map()) ? "reload" : "restart";
+}
+
+function weakerLines({ before, after }: Difference["weaker"][number]): readonly string[] {
+  const said = (promise: typeof after) =>
+    `${holdersIn(promise)}${promise.provided === null ? "" : `, if ${promise.provided}`}`;
+  return [
+    `${FAULT_WORDS[after.fault]}: ${said(before)} -> ${said(after)}`,
+    `    because ${after.because}`,
+  ];
+}

@@ -1,0 +1,236 @@
+/** `hb agent`: which agents this host has, and whether they do what the cluster will rely on. */
+import { type AgentHost, meaningOf, trial as asked } from "../../engine/executor/mod.ts";
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import {
+  type AgentAction,
+  formatAgentRef,
+  INFINITY,
+  type Millis,
+  nodeName,
+  parseAgentRef,
+  type ResourceConfig,
+  resourceId,
+} from "../../model/mod.ts";
+import { parseTime, VIP_PARAMS } from "../../config/mod.ts";
+import type { Command, Given } from "../command.ts";
+import { ExitCode, misused } from "../exit_code.ts";
+import { inColumns, inLines } from "../help/help.ts";
+import type { World } from "../world.ts";
+
+/** Pacemaker's, for agents that name none. */
+const DEFAULT_TIMEOUT = "20s";
+
+const OCF_ERR_UNIMPLEMENTED = 3;
+
+export const agent: Command = {
+  name: "agent",
+  operands: "WHAT [AGENT…]",
+  summary: "List, describe or test the resource agents on this host",
+  details: "WHAT is one of:\n" +
+    "  list                          List the installed agents (systemd units also work).\n" +
+    "  meta AGENT                    Show the metadata of hb:vip or an OCF agent.\n" +
+    "  validate AGENT [NAME=VALUE…]  Check that an OCF agent accepts the parameters on this host.\n" +
+    "  test AGENT [NAME=VALUE…]      Validate the parameters, if supported, and run a probe.\n\n" +
+    "Write AGENT as in cluster.toml, for example lsb:nginx. OCF metadata lists the agent's\n" +
+    "parameters, actions and timeouts.\n\n" +
+    "test --cycle really starts the resource twice and stops it twice, and checks its status\n" +
+    "after each step. This is the ClusterLabs compliance test for init scripts. hb refuses to\n" +
+    "run the cycle if the resource is already running.",
+  examples: [
+    { args: "meta ocf:heartbeat:Filesystem", purpose: "Show the parameters of an agent" },
+    { args: "test systemd:nginx --cycle", purpose: "Check that nginx starts and stops correctly" },
+  ],
+  options: [
+    { name: "cycle", help: "With test: also start and stop the resource" },
+    {
+      name: "timeout",
+      value: "TIME",
+      help: `Timeout for each step (default: ${DEFAULT_TIMEOUT})`,
+    },
+  ],
+  run: async (given, world) => {
+    if (given.operands[0] === "list") return await list(world);
+    const trial = readTrial(given, world);
+    if (!trial.ok) return misused("agent", trial.problem, world);
+    if (given.operands[0] === "meta") return await showMetadata(trial.value, world);
+    const rows = given.operands[0] === "validate"
+      ? await validate(trial.value, world)
+      : await tryOut(trial.value, given.flags.has("cycle"), world);
+    if (rows.length === 0) {
+      world.complain("Cannot validate the parameters: only OCF agents support validation");
+      return ExitCode.couldNot;
+    }
+    const table = rows.map(({ step, status, meaning, took, wrong }) => [
+      step,
+      status === null ? "-" : String(status),
+      `${Math.round(took)} ms`,
+      `${meaning}${wrong === null ? "" : `  ← ${wrong}`}`,
+    ]);
+    world.print(inColumns([["STEP", "STATUS", "TIME", "MEANING"], ...table]));
+    const wrong = rows.filter((row) => row.wrong !== null).length;
+    if (wrong === 0) return ExitCode.done;
+    world.complain(`${wrong} of ${rows.length} steps failed`);
+    return ExitCode.couldNot;
+  },
+};
+
+interface Trial {
+  readonly resource: ResourceConfig;
+  readonly host: AgentHost;
+  readonly timeout: Millis;
+}
+
+interface Row {
+  readonly step: string;
+  readonly status: number | null;
+  readonly meaning: string;
+  readonly took: Millis;
+  /** What was expected instead; null: all is well. */
+  readonly wrong: string | null;
+}
+
+function readTrial(given: Given, world: World): Result<Trial, string> {
+  const [verb, name = "", ...params] = given.operands;
+  if (verb !== "test" && verb !== "meta" && verb !== "validate") {
+    return refuse(`unknown subcommand ${verb}; expected test, validate, meta or list`);
+  }
+  const ref = parseAgentRef(name);
+  if (!ref.ok) return refuse(`${JSON.stringify(name)} is not a valid agent: ${ref.problem}`);
+  const odd = params.find((param) => !/^[^=]+=/.test(param));
+  if (odd !== undefined) return refuse(`${JSON.stringify(odd)} is not of the form NAME=VALUE`);
+  const timeout = parseTime(given.values.get("timeout") ?? DEFAULT_TIMEOUT);
+  if (timeout === null) return refuse("--timeout requires a duration with a unit, e.g. 20s");
+  const values = Object.fromEntries(params.map((param) => {
+    const at = param.indexOf("=");
+    return [param.slice(0, at), param.slice(at + 1)];
+  }));
+  const host = world.agentHost(nodeName(world.hostname()));
+  return ok({ resource: trialResource(ref.value, values), host, timeout });
+}
+
+/** A resource for running an agent outside the cluster. */
+export const trialResource = (
+  agent: ResourceConfig["agent"],
+  params: ResourceConfig["params"],
+): ResourceConfig => ({
+  id: resourceId("test"),
+  agent,
+  params,
+  prefer: [],
+  monitors: [],
+  timeouts: {},
+  onFail: {},
+  meta: {},
+  utilization: {},
+  migrationThreshold: INFINITY,
+  failureTimeout: 0,
+  stickiness: 0,
+});
+
+async function list(world: World): Promise<ExitCode> {
+  world.print(await installedAgents(world));
+  return ExitCode.done;
+}
+
+/** As cluster.toml names them. */
+export async function installedAgents(world: World): Promise<readonly string[]> {
+  const { ocfRoot, initDir, heartbeatDir } = world.agentHost(nodeName(world.hostname()));
+  const namesIn = async (directory: string) => {
+    const names = await world.namesIn(directory);
+    return names.ok ? names.value.filter((name) => /^\w[\w-]*$/.test(name)).toSorted() : [];
+  };
+  const ocf = `${ocfRoot}/resource.d`;
+  const agents = ["hb:vip"];
+  for (const provider of await namesIn(ocf)) {
+    const names = await namesIn(`${ocf}/${provider}`);
+    agents.push(...names.map((name) => `ocf:${provider}:${name}`));
+  }
+  agents.push(...(await namesIn(initDir)).map((name) => `lsb:${name}`));
+  agents.push(...(await namesIn(heartbeatDir)).map((name) => `heartbeat:${name}`));
+  return agents;
+}
+
+async function showMetadata({ resource, host, timeout }: Trial, world: World): Promise<ExitCode> {
+  if (resource.agent.class === "hb") {
+    world.print(["hb:vip: manages one or more virtual IP addresses", ""]);
+    for (const [name, { help }] of Object.entries(VIP_PARAMS)) {
+      world.print([`  ${name}`, ...inLines(help.split(" "), "      ")]);
+    }
+    return ExitCode.done;
+  }
+  const outcome = resource.agent.class === "ocf"
+    ? await world.runInquiry(resource, "meta-data", host, timeout)
+    : null;
+  if (outcome?.kind === "exited" && outcome.status === 0) {
+    world.print(outcome.output.trimEnd().split("\n"));
+    return ExitCode.done;
+  }
+  const why = outcome === null
+    ? "only hb:vip and OCF agents provide metadata"
+    : meaningOf(resource.agent, "start", outcome).reason || "the agent returned no metadata";
+  world.complain(`Cannot show the metadata of ${formatAgentRef(resource.agent)}: ${why}`);
+  return ExitCode.couldNot;
+}
+
+/** A step of the cycle: what is asked, and what must come of it. */
+type Step = readonly [step: string, action: AgentAction, expected: "running" | "stopped" | "done"];
+
+/** Source: Pacemaker Administration, "LSB compliance". */
+const CYCLE: readonly Step[] = [
+  ["start", "start", "done"],
+  ["monitor", "monitor", "running"],
+  ["start again", "start", "done"],
+  ["monitor", "monitor", "running"],
+  ["stop", "stop", "done"],
+  ["monitor", "probe", "stopped"],
+  ["stop again", "stop", "done"],
+  ["monitor", "probe", "stopped"],
+];
+
+async function tryOut(trial: Trial, cycle: boolean, world: World): Promise<readonly Row[]> {
+  const validated = await validate(trial, world);
+  const { row, verdict, hard } = await take(["probe", "probe", "stopped"], trial, world);
+  const rows = (wrong: string | null): readonly Row[] => [...validated, { ...row, wrong }];
+  if (hard) return rows("the resource cannot run on this host");
+  if (!cycle) return rows(verdict === "running" ? null : row.wrong);
+  if (verdict === "running") {
+    return rows("cycle skipped because it would stop the running resource");
+  }
+  if (row.wrong !== null) return rows(row.wrong);
+  const steps: Row[] = [];
+  for (const step of CYCLE) steps.push((await take(step, trial, world)).row);
+  return [...rows(null), ...steps];
+}
+
+async function validate(
+  { resource, host, timeout }: Trial,
+  world: World,
+): Promise<readonly Row[]> {
+  const start = world.now();
+  const outcome = await world.runInquiry(resource, "validate-all", host, timeout);
+  if (outcome === null) return [];
+  const { status, text, reason, verdict } = meaningOf(resource.agent, "start", outcome);
+  // OCF resource agent API 1.1: validate-all is optional, and 3 says that an agent lacks an action.
+  const isLacking = status === OCF_ERR_UNIMPLEMENTED;
+  const wrong = verdict === "done" || isLacking ? null : "parameter validation failed";
+  const meaning = reason === "" ? text : `${text} (${reason})`;
+  return [{ step: "validate", status, meaning, took: world.now() - start, wrong }];
+}
+
+async function take([step, action, expected]: Step, trial: Trial, world: World) {
+  const { resource, host, timeout } = trial;
+  const operation = asked(resource, action, timeout);
+  const start = world.now();
+  const meaning = meaningOf(resource.agent, action, await world.runOperation(operation, host));
+  const { status, text, reason, verdict, severity } = meaning;
+  const row: Row = {
+    step,
+    status,
+    meaning: reason === "" ? text : `${text} (${reason})`,
+    took: world.now() - start,
+    wrong: verdict === expected ? null : `expected: ${WORDS[expected]}`,
+  };
+  return { row, verdict, hard: severity === "hard" || severity === "fatal" };
+}
+
+const WORDS = { running: "ok (running)", stopped: "not running", done: "ok" } as const;

@@ -1,0 +1,69 @@
+/** What the agents of a configuration say of themselves on this host: for `hb check`. */
+import { type AgentMetadata, METADATA_TIMEOUT, metadataFrom } from "../../engine/executor/mod.ts";
+import { agentPath, type HostFacts } from "../../config/mod.ts";
+import { refuse, type Result } from "../../base/mod.ts";
+import {
+  type AgentRef,
+  type ClusterConfig,
+  formatAgentRef,
+  type Millis,
+  type NodeName,
+  type ResourceConfig,
+} from "../../model/mod.ts";
+import type { World } from "../world.ts";
+
+/** The time limit for a fence agent's metadata. */
+const ANSWER_TIME: Millis = 10_000;
+
+type Answer = Result<AgentMetadata, string>;
+/** By what the configuration calls them. The problem is a clause. */
+export type AgentsAnswer = ReadonlyMap<string, Answer>;
+
+/** Each once; those that are not there, and those that cannot be asked, are left out. */
+export async function askAgents(
+  { nodes, resources, fencing: { devices } }: ClusterConfig,
+  node: NodeName,
+  facts: HostFacts,
+  world: World,
+): Promise<AgentsAnswer> {
+  const isWitness = nodes.some(({ name, witness }) => name === node && witness);
+  const questions = new Map<string, () => Promise<Answer | null>>();
+  for (const resource of isWitness ? [] : resources) {
+    const path = agentPath(resource.agent, facts);
+    if (path === null) continue;
+    questions.set(formatAgentRef(resource.agent), () => ask(resource, path, node, world));
+  }
+  for (const { agent, from } of devices) {
+    if (agent.kind !== "fence" || !from.includes(node) || !facts.commandPath(agent.name)) continue;
+    questions.set(agent.name, () => world.askFenceAgent(agent.name, ANSWER_TIME));
+  }
+  const answers: [string, Answer][] = [];
+  for (const [name, question] of questions) {
+    const answer = await question();
+    if (answer !== null) answers.push([name, answer]);
+  }
+  return new Map(answers);
+}
+
+async function ask(
+  resource: ResourceConfig,
+  path: string,
+  node: NodeName,
+  world: World,
+): Promise<Answer | null> {
+  const host = world.agentHost(node);
+  const outcome = await world.runInquiry(resource, "meta-data", host, METADATA_TIMEOUT);
+  if (outcome === null) {
+    const why = isScript(resource.agent) ? await world.whyNotRun(path) : null;
+    return why === null ? null : refuse(why);
+  }
+  // An agent need not implement meta-data, and systemd does not run while an image is built.
+  if (outcome.kind === "exited" && outcome.status !== 0) return null;
+  const metadata = metadataFrom(resource.agent, outcome);
+  return !metadata.ok && outcome.kind === "timedOut"
+    ? refuse(`${metadata.problem}; the timeouts shown ignore the agent's recommendations`)
+    : metadata;
+}
+
+/** It has no meta-data; but whether it could be run can be told. */
+const isScript = ({ class: kind }: AgentRef): boolean => kind === "lsb" || kind === "heartbeat";

@@ -1,0 +1,35 @@
+/** Finds the mistyped agent names and parameters that a configuration change introduces. */
+import { checkHost, type ParsedConfig, type Problem } from "../../config/mod.ts";
+import type { NodeName } from "../../model/mod.ts";
+import { askAgents } from "./agent_metadata.ts";
+import type { World } from "../world.ts";
+
+/** Queries only the local agents of changed resources and devices. The daemons report errors. */
+export async function newAgentWarnings(
+  before: ParsedConfig,
+  after: ParsedConfig,
+  file: string,
+  node: NodeName,
+  world: World,
+): Promise<readonly Problem[]> {
+  const { config } = after;
+  if (config === null) return [];
+  const resources = changed(config.resources, before.config?.resources);
+  const devices = changed(config.fencing.devices, before.config?.fencing.devices);
+  if (resources.length + devices.length === 0) return [];
+  const host = world.hostFacts(config.keysFile);
+  const subset = { ...config, resources, fencing: { ...config.fencing, devices } };
+  const facts = { ...host, agents: await askAgents(subset, node, host, world) };
+  const known = new Set(checkHost(before, node, facts, file).map(({ message }) => message));
+  return checkHost(after, node, facts, file)
+    .filter(({ severity, message }) => severity === "warning" && !known.has(message));
+}
+
+function changed<Item extends { readonly agent: unknown; readonly params: unknown }>(
+  items: readonly Item[],
+  before: readonly Item[] = [],
+): readonly Item[] {
+  const keyOf = ({ agent, params }: Item): string => JSON.stringify([agent, params]);
+  const known = new Set(before.map(keyOf));
+  return items.filter((item) => !known.has(keyOf(item)));
+}

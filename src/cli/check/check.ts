@@ -1,0 +1,290 @@
+/** `hb check`: every problem of a configuration at once, before it can do harm. */
+import {
+  checkHost,
+  FAULT_WORDS,
+  type FaultPromise,
+  FAULTS,
+  formatProblem,
+  holdersIn,
+  parseConfig,
+  type ParsedConfig,
+  parseKeys,
+  type Problem,
+  promisesOf,
+} from "../../config/mod.ts";
+import { type ClusterConfig, type NodeName, nodeName, sbdDevicesFor } from "../../model/mod.ts";
+import { type AgentsAnswer, askAgents } from "./agent_metadata.ts";
+import { traitsOf } from "../../engine/executor/mod.ts";
+import { keeperOf, readEvents } from "../inspect/event_file.ts";
+import { failoverLines } from "./failover_time.ts";
+import { configLines } from "../config/config.ts";
+import { checkAgainst, RUNNING } from "./against.ts";
+import { firewallProblems } from "./firewall.ts";
+import { checkDrbd } from "./drbd.ts";
+import { checkTwoNodePeer } from "./two_node_peer.ts";
+import { checkEnabledUnits } from "./units.ts";
+import { type Command, CONFIG_FILE, type Given } from "../command.ts";
+import { SOCKET } from "../daemon_client.ts";
+import { readConfigText } from "../config_file.ts";
+import { ExitCode } from "../exit_code.ts";
+import { NODE_NAME_FILE } from "../../daemon/mod.ts";
+import { count, describeChangedHostName } from "../../views/status/mod.ts";
+import { findSlowStops, slowStopWarning } from "./slow_stop.ts";
+import type { World } from "../world.ts";
+
+export const check: Command = {
+  name: "check",
+  operands: "[FILE]",
+  summary: "Check a configuration for errors and split-brain risks",
+  details: "Prints errors, then warnings, as file:line:column. If there are no errors, a verdict " +
+    "on\n" +
+    `split-brain protection follows. FILE defaults to ${CONFIG_FILE}. On a cluster node, ` +
+    "the\n" +
+    "command also checks the network interfaces, the keys file and the agents.\n" +
+    "--against previews a rolling reload: which changes apply immediately, which wait for " +
+    "all nodes,\n" +
+    "which resources restart and which guarantees become weaker. The exit status is 75 if " +
+    "the change\n" +
+    "requires other steps first or cannot be applied to a running cluster.\n" +
+    "With --print, the configuration goes to standard output and all messages to standard " +
+    "error.",
+  examples: [
+    { args: "", purpose: "Check the installed configuration" },
+    { args: "new.toml --against running", purpose: "Preview the effect of a change" },
+  ],
+  options: [
+    { name: "node", value: "NODE", help: "Check this host as NODE (default: the host name)" },
+    { name: "keys", value: "FILE", help: "Check FILE in place of the configured keys file" },
+    { name: "verbose", help: "Also show the guarantee for each fault, and failover times" },
+    { name: "strict", help: "Treat warnings as errors" },
+    {
+      name: "against",
+      value: `FILE|${RUNNING}`,
+      help: `Compare with another file, or with the active configuration (${RUNNING})`,
+    },
+    { name: "print", help: "Print the configuration, with every default filled in" },
+    SOCKET,
+  ],
+  run: async (given, outside) => {
+    const isPrinted = given.flags.has("print");
+    const world = isPrinted ? { ...outside, print: outside.complain } : outside;
+    const file = given.operands[0] ?? CONFIG_FILE;
+    const text = await readConfigText(file, world);
+    if (!text.ok) {
+      world.complain(`Cannot read ${file}: ${text.problem}`);
+      return ExitCode.badConfig;
+    }
+    const parsed = parseConfig(text.value, file);
+    const named = nodeOf(given, parsed.config, world);
+    const former = named === null ? await formerName(parsed, file, world) : null;
+    const node = named ?? former?.node ?? null;
+    const config = parsed.config &&
+      { ...parsed.config, keysFile: given.values.get("keys") ?? parsed.config.keysFile };
+    const host = config === null || node === null
+      ? { problems: [], agents: new Map() }
+      : await lookAtHost({ ...parsed, config }, config, node, world, file);
+    const running = node === null ? [] : await checkTwoNodePeer(parsed, file, given, world);
+    const problems = [...parsed.problems, ...former?.problems ?? [], ...host.problems, ...running];
+    const { error: errors = [], warning: warnings = [] } = Object.groupBy(
+      problems,
+      ({ severity }) => severity,
+    );
+    [...errors, ...warnings].forEach((problem) => world.print(formatProblem(problem)));
+    if (parsed.config !== null && isPrinted) outside.print(configLines(parsed.config));
+    else if (parsed.config !== null) {
+      const promises = promisesOf(parsed.config);
+      if (errors.length === 0) world.print(protectionLines(promises));
+      if (given.flags.has("verbose")) {
+        const time = await timeLines(parsed.config, host.agents, given, world);
+        world.print([...promiseLines(promises), ...time, ...wireLines(parsed.config)]);
+      } else if (errors.length === 0) {
+        world.print(
+          "Add --verbose for each guarantee's conditions and reasons, and failover times.",
+        );
+      }
+    }
+    const against = given.values.get("against");
+    const compared = against === undefined || parsed.config === null
+      ? ExitCode.done
+      : await checkAgainst(parsed.config, against, given, world);
+    world.print(verdict(file, parsed.config, node, problems));
+    return hasFailed(problems, given) ? ExitCode.badConfig : compared;
+  },
+};
+
+/** Null: this host is none of the nodes, so there is nothing to check on it. */
+function nodeOf(given: Given, config: ClusterConfig | null, world: World): NodeName | null {
+  const named = given.values.get("node");
+  if (named !== undefined) return nodeName(named);
+  const own = nodeName(world.hostname());
+  return config?.nodes.some(({ name }) => name === own) ? own : null;
+}
+
+/** The node that this host was before it was renamed in this boot, or null. */
+async function formerName(
+  { config, locate }: ParsedConfig,
+  file: string,
+  world: World,
+): Promise<{ readonly node: NodeName; readonly problems: readonly Problem[] } | null> {
+  const kept = await world.readFile(`/run/hb/${NODE_NAME_FILE}`);
+  const index = config?.nodes.findIndex(({ name }) => kept.ok && name === kept.value) ?? -1;
+  const node = config?.nodes[index]?.name;
+  if (node === undefined) return null;
+  const message = describeChangedHostName(node, world.hostname());
+  const position = locate(["node", index, "name"]);
+  return { node, problems: [{ severity: "warning", file, ...position, message }] };
+}
+
+interface HostFindings {
+  readonly problems: readonly Problem[];
+  readonly agents: AgentsAnswer;
+}
+
+async function lookAtHost(
+  parsed: ParsedConfig,
+  config: ClusterConfig,
+  node: NodeName,
+  world: World,
+  file: string,
+): Promise<HostFindings> {
+  const facts = world.hostFacts(config.keysFile);
+  const agents = await askAgents(config, node, facts, world);
+  const slow = await findSlowStops(
+    config,
+    node,
+    async (argv) => (await world.runTool(argv)).output,
+  );
+  const problems = [
+    ...checkHost(parsed, node, { ...facts, agents }, file),
+    ...await checkDrbd(parsed, node, file, world),
+    ...await checkEnabledUnits(parsed, node, file, world),
+    ...slow.map((stop) => slowStopWarning(stop, parsed, file)),
+    ...await keyProblems(config.keysFile, world),
+    ...await sbdProblems(parsed, config, node, world, file),
+    ...await firewallProblems(parsed, node, file, world),
+  ];
+  return { problems, agents };
+}
+
+async function sbdProblems(
+  { locate }: ParsedConfig,
+  { fencing }: ClusterConfig,
+  node: NodeName,
+  world: World,
+  file: string,
+): Promise<readonly Problem[]> {
+  const problems: Problem[] = [];
+  for (const device of sbdDevicesFor(fencing, node)) {
+    const checked = await world.checkSbd(device, node);
+    if (checked.ok) continue;
+    const position = locate(["fence", fencing.devices.indexOf(device), "agent"]);
+    const message = `SBD not ready: ${device.name} cannot fence ${node}: ${checked.problem}`;
+    problems.push({ severity: "warning", file, ...position, message });
+  }
+  return problems;
+}
+
+/** What was measured here is known where this node has kept its events. */
+async function timeLines(
+  config: ClusterConfig,
+  agents: AgentsAnswer,
+  given: Given,
+  world: World,
+): Promise<readonly string[]> {
+  const traits = new Map(
+    [...agents].flatMap(([name, said]) => said.ok ? [[name, traitsOf(said.value)] as const] : []),
+  );
+  const events = await readEvents(given, world);
+  const kept = events.ok ? events.value : [];
+  return failoverLines(config, traits, kept, keeperOf(kept, world));
+}
+
+/** Whether the file can be read at all is told by `checkHost`, at the line that names it. */
+async function keyProblems(keysFile: string, world: World): Promise<readonly Problem[]> {
+  const text = await world.readFile(keysFile);
+  return text.ok ? parseKeys(text.value, keysFile).problems : [];
+}
+
+const hasFailed = (problems: readonly Problem[], given: Given): boolean =>
+  problems.some(({ severity }) => severity === "error" || given.flags.has("strict"));
+
+function verdict(
+  file: string,
+  config: ClusterConfig | null,
+  node: NodeName | null,
+  problems: readonly Problem[],
+): string {
+  const [errors, warnings] = (["error", "warning"] as const).map((severity) =>
+    problems.reduce((sum, one) => sum + (one.severity === severity ? one.count ?? 1 : 0), 0)
+  ) as [number, number];
+  const found = [
+    ...(errors === 0 ? [] : [count(errors, "error")]),
+    ...(warnings === 0 ? [] : [count(warnings, "warning")]),
+  ].join(", ");
+  if (config === null || errors > 0) return `${file}: ${found}`;
+  const contents = [
+    count(config.nodes.length, "node"),
+    count(config.links.length, "link"),
+    count(config.resources.length, "resource"),
+  ].join(", ");
+  const where = node === null
+    ? "; host checks skipped because this host is not a cluster node"
+    : "";
+  return `${file}: good (${contents}${found === "" ? "" : `; ${found}`}${where})`;
+}
+
+/** Lists the faults that can cause a split brain, with the preferred remedies. */
+export function protectionLines(promises: readonly FaultPromise[]): readonly string[] {
+  const risks = promises.filter(({ atMostOne }) => !atMostOne);
+  if (risks.length === 0) {
+    return [`Split-brain protection: covers all ${promises.length} types of fault.`];
+  }
+  const remedies = new Set(risks.flatMap(({ strengthen }) => strengthen.slice(0, 1)));
+  return [
+    "Split-brain protection: incomplete. A resource may run on two nodes if:",
+    ...risks.map(({ fault }) => `  - ${FAULT_WORDS[fault]}`),
+    `Recommended: ${[...remedies].join("; ")}.`,
+  ];
+}
+
+/** How many nodes hold a resource while something is wrong, why, and what would promise more. */
+const promiseLines = (promises: readonly FaultPromise[]): readonly string[] => [
+  "Number of nodes that run a resource (or a clone instance) during each fault:",
+  ...promises.flatMap(linesOf),
+];
+
+/** What anyone who listens on the links can read. */
+function wireLines({ heartbeat, encrypt }: ClusterConfig): readonly string[] {
+  if (heartbeat !== null) return HEARTBEAT_LINES;
+  return encrypt ? SECRET_LINES : PLAIN_LINES;
+}
+
+const SECRET_LINES: readonly string[] = [
+  "Messages between nodes are signed and encrypted. An eavesdropper can see the cluster name,",
+  "  node names, key name and traffic volume.",
+];
+
+const PLAIN_LINES: readonly string[] = [
+  "Messages between nodes are signed but not encrypted. An eavesdropper can read node, resource",
+  "  and device names, resource locations, node attributes and agent error messages (with",
+  "  secret parameters redacted). Parameters are sent only as keyed digests.",
+  "  To encrypt messages, set encrypt = true in [cluster].",
+];
+
+/** The same where Heartbeat's protocol is spoken. */
+const HEARTBEAT_LINES: readonly string[] = [
+  "Messages between nodes use Heartbeat's protocol: signed as set in authkeys (crc does not",
+  "  authenticate), not encrypted. An eavesdropper can read node names and resource locations.",
+];
+
+const WIDTH = Math.max(...FAULTS.map((fault) => FAULT_WORDS[fault].length)) + 2;
+
+function linesOf(promise: FaultPromise): readonly string[] {
+  const { fault, provided, because, strengthen } = promise;
+  const condition = provided === null ? "" : `, if ${provided}`;
+  return [
+    `  ${FAULT_WORDS[fault].padEnd(WIDTH)}${holdersIn(promise)}${condition}`,
+    `      because ${because}`,
+    ...strengthen.length === 0 ? [] : [`      improve with ${strengthen.join("; or ")}`],
+  ];
+}

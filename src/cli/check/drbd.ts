@@ -1,0 +1,106 @@
+/** Warns if DRBD cannot report an outdated replica to hb, which could then promote that replica. */
+import type { ParsedConfig, Problem } from "../../config/mod.ts";
+import {
+  type DrbdOptions,
+  type DrbdResource,
+  drbdResourceOf,
+  handlerToolsProblem,
+  readDrbdOptions,
+} from "../../daemon/mod.ts";
+import { type ClusterConfig, fencesNodes, isPair, type NodeName } from "../../model/mod.ts";
+import type { World } from "../world.ts";
+
+type Host = Pick<World, "runTool">;
+
+const DATA_LOSS = "hb can promote an outdated replica and lose committed writes";
+
+export async function checkDrbd(
+  { config, locate }: ParsedConfig,
+  node: NodeName,
+  file: string,
+  host: Host,
+): Promise<readonly Problem[]> {
+  if (config === null || config.nodes.some(({ name, witness }) => name === node && witness)) {
+    return [];
+  }
+  const problems: Problem[] = [];
+  for (const [index, resource] of config.resources.entries()) {
+    const drbd = drbdResourceOf(resource);
+    if (drbd === null) continue;
+    const { line, column } = locate(["resource", index, "params", "drbd_resource"]);
+    for (
+      const message of [...await warningsFor(drbd, host), ...quorumWarnings(drbd.name, config)]
+    ) {
+      problems.push({ severity: "warning", file, line, column, message });
+    }
+  }
+  return problems;
+}
+
+/** Only nodes store a ban, so it can be missed if two quorums need not have a node in common. */
+function quorumWarnings(name: string, config: ClusterConfig): readonly string[] {
+  const warning = (cause: string, remedy: string): string =>
+    `DRBD ban can be missed for ${name}: ${cause} while the primary is down, so ${DATA_LOSS}. ${remedy}`;
+  if (config.noQuorum === "ignore") {
+    return [warning("a secondary can run without quorum", 'Set no_quorum = "stop" in [cluster]')];
+  }
+  const votes = config.nodes.reduce((sum, node) => sum + node.votes, 0);
+  const isHalfQuorate = isPair(config) || (config.arbiter !== null && votes % 2 === 0);
+  if (!isHalfQuorate) return [];
+  const warnings: string[] = [];
+  if (!config.waitForAll) {
+    warnings.push(
+      warning(
+        "a secondary that was offline can gain quorum",
+        "Set wait_for_all = true in [cluster], or add a witness",
+      ),
+    );
+  }
+  if (!fencesNodes(config.fencing)) {
+    warnings.push(
+      warning("an isolated secondary can gain quorum", "Configure node fencing, or add a witness"),
+    );
+  }
+  return warnings;
+}
+
+async function warningsFor(drbd: DrbdResource, host: Host): Promise<readonly string[]> {
+  const { name } = drbd;
+  const read = await readDrbdOptions(drbd, host.runTool);
+  if (!read.ok) return [`Cannot check the fencing of DRBD resource ${name}: ${read.problem}`];
+  const options = read.value;
+  const policy = (options.get("fencing") ?? "dont-care") !== "dont-care" ? [] : [
+    `No DRBD fencing policy for ${name}: DRBD never calls its fence-peer handler, so ${DATA_LOSS}. ` +
+    'Add "fencing resource-and-stonith;" to its net section (DRBD 8.4: disk section)',
+  ];
+  return [...policy, ...await handlerWarnings(name, options, host)];
+}
+
+async function handlerWarnings(
+  name: string,
+  options: DrbdOptions,
+  host: Host,
+): Promise<readonly string[]> {
+  const fence = options.get("fence-peer");
+  if (!fence) {
+    return [
+      `No DRBD fence-peer handler for ${name}: ${DATA_LOSS}. Set fence-peer in its handlers ` +
+      "section to /usr/lib/drbd/crm-fence-peer.9.sh (DRBD 8.4: crm-fence-peer.sh)",
+    ];
+  }
+  if (!fence.includes("crm-fence-peer.") || /\s(-a|--fencing-attribute)\b/.test(fence)) {
+    return [
+      `Unsupported DRBD fence-peer handler for ${name}: ${fence}. hb supports crm-fence-peer.9.sh ` +
+      `and crm-fence-peer.sh without --fencing-attribute. If the handler fails, ${DATA_LOSS}`,
+    ];
+  }
+  const warnings: string[] = [];
+  if (!options.values().some((command) => command.includes("crm-unfence-peer."))) {
+    warnings.push(
+      `No DRBD unfence handler for ${name}: the ban remains after a resync and prevents a failover. ` +
+        "Set unfence-peer to /usr/lib/drbd/crm-unfence-peer.9.sh (DRBD 8.4: after-resync-target to crm-unfence-peer.sh)",
+    );
+  }
+  const tools = await handlerToolsProblem(name, options, host.runTool);
+  return tools === null ? warnings : [...warnings, tools];
+}

@@ -1,0 +1,173 @@
+/**
+ * The time line of a failover, for `hb check`: how long each step takes at worst, by the timeouts of the
+ * file, and how long it took here the last time, by this node's own events.
+ */
+import { type Agents, timeoutOf } from "../../engine/executor/mod.ts";
+import { promisesOf } from "../../config/mod.ts";
+import {
+  type ClusterConfig,
+  fencesNodes,
+  isWitness,
+  latestReset,
+  type Millis,
+  type NodeName,
+  type ResourceId,
+  type Unit,
+  unitsOf,
+} from "../../model/mod.ts";
+import { type RecordedEvent, storiesOf } from "../../views/status/mod.ts";
+import { inSeconds } from "../format.ts";
+
+/** Of more units the first are told. */
+const MOST_UNITS = 8;
+
+interface Step {
+  readonly name: string;
+  /** Null: nothing bounds it. */
+  readonly most: Millis | null;
+  /** Null: it has not been measured here. */
+  readonly last: Millis | null;
+  readonly remark: string;
+}
+
+/** Empty where nobody takes over by itself. @param agents what is known of their timeouts. */
+export function failoverLines(
+  config: ClusterConfig,
+  agents: Agents,
+  events: readonly RecordedEvent[],
+  self: NodeName,
+): readonly string[] {
+  const crash = promisesOf(config).find(({ fault }) => fault === "crash");
+  if (config.heartbeat !== null || crash?.atLeastOne !== true) return [];
+  const units = unitsOf(config).filter(({ clone }) => clone === null || clone.meta.promotable);
+  if (units.length === 0) return [];
+  const measured = measure(events);
+  const common = commonSteps(config, measured);
+  const gaps = new Map(
+    storiesOf(events, self).flatMap(({ gaps }) => gaps)
+      .filter(({ cause }) => cause === "peerDead")
+      .map(({ unit, length }) => [unit, length]),
+  );
+  const more = units.length - MOST_UNITS;
+  return [
+    "Worst-case failover time after a node crash, based on the configured timeouts:",
+    ...common.map(lineOf),
+    ...units.slice(0, MOST_UNITS).flatMap((unit) => {
+      const starts = startsOf(unit, agents, measured.starts);
+      const whole = [...common, ...starts].map(({ most }) => most);
+      const last = gaps.get(unit.name);
+      const most = whole.includes(null)
+        ? null
+        : whole.reduce<Millis>((sum, one) => sum + (one ?? 0), 0);
+      const took = last === undefined ? "" : `; last measured: ${inSeconds(last)}`;
+      const within = most === null ? "after these steps complete" : `within ${inSeconds(most)}`;
+      return [...starts.map(lineOf), `      total: ${unit.name} recovers ${within}${took}`];
+    }),
+    ...more > 0 ? [`  (${more} more resources, groups or clones not shown)`] : [],
+  ];
+}
+
+function lineOf({ name, most, last, remark }: Step): string {
+  const bound = most === null ? "no limit" : `${inSeconds(most)} at most`;
+  const took = last === null ? "" : `, last measured: ${inSeconds(last)}`;
+  return `  ${name.padEnd(WIDTH)}${bound}${took}${remark === "" ? "" : ` (${remark})`}`;
+}
+
+const WIDTH = 28;
+
+function commonSteps(config: ClusterConfig, measured: Measured): readonly Step[] {
+  const { arbiter, deadtime, keepalive } = config;
+  const fence = fencesNodes(config.fencing) ? [fenceStep(config, measured.fence)] : [];
+  // The store ends a lease after half of its time, and whoever wants it next waits the whole of it.
+  const vote = arbiter === null ? 0 : arbiter.ttl * 1.5;
+  return [
+    {
+      name: "failure detection",
+      most: Math.max(deadtime + keepalive, vote),
+      last: measured.silence,
+      remark: vote > deadtime + keepalive ? "expiry of the arbiter lease" : "deadtime + keepalive",
+    },
+    {
+      name: "scheduling",
+      most: deadtime,
+      last: measured.decision,
+      remark: "the DC waits for joining nodes",
+    },
+    ...fence,
+  ];
+}
+
+/** By the devices that are tried first; of all nodes that may run anything the longest. */
+function fenceStep(config: ClusterConfig, last: Millis | null): Step {
+  const { fencing: { devices, priorityDelay }, watchdog } = config;
+  let most: Millis = 0;
+  let isByHand = false;
+  for (const { name } of config.nodes.filter((node) => !isWitness(config, node.name))) {
+    const able = devices.filter(({ targets }) => Object.hasOwn(targets, name));
+    const level = Math.min(...able.map((device) => device.level));
+    let sum = priorityDelay;
+    for (const device of able.filter((one) => one.level === level)) {
+      const { agent, delay, randomDelay, retries, timeout, verify } = device;
+      isByHand ||= agent.kind === "manual";
+      sum += (delay[name] ?? 0) + randomDelay;
+      sum += agent.kind === "watchdog"
+        ? latestReset(watchdog?.timeout ?? 0)
+        : timeout * (retries + 1) * (verify ? 2 : 1);
+    }
+    most = Math.max(most, sum);
+  }
+  return {
+    name: "fencing",
+    most: isByHand ? null : most,
+    last,
+    remark: isByHand ? "until an administrator runs hb fence confirm" : "first fencing level",
+  };
+}
+
+const startsOf = (
+  { clone, members }: Unit,
+  agents: Agents,
+  measured: Measured["starts"],
+): readonly Step[] => {
+  const action = clone === null ? "start" : "promote";
+  return members.map((resource) => ({
+    name: `${action} of ${resource.id}`,
+    most: timeoutOf(resource, action, agents),
+    last: measured.get(`${action} ${resource.id}`) ?? null,
+    remark: "",
+  }));
+};
+
+interface Measured {
+  readonly silence: Millis | null;
+  /** From the end of the silence to the first order. */
+  readonly decision: Millis | null;
+  readonly fence: Millis | null;
+  /** By action and resource. */
+  readonly starts: ReadonlyMap<`${string} ${ResourceId}`, Millis>;
+}
+
+/** The last of each. */
+function measure(events: readonly RecordedEvent[]): Measured {
+  const starts = new Map<`${string} ${ResourceId}`, Millis>();
+  let fence: Millis | null = null;
+  for (const { event } of events) {
+    if (event.kind === "operation" && event.good) {
+      starts.set(`${event.action} ${event.resource}`, event.took);
+    }
+    if (event.kind === "fenceEnded" && event.good && event.action !== "on") fence = event.took;
+  }
+  const at = events.findLastIndex(({ event }) =>
+    event.kind === "peerDead" && event.silent !== null
+  );
+  const dead = events[at];
+  const next = at < 0 ? undefined : events.slice(at).find(({ event }) => event.kind === "action");
+  const decision = next === undefined || dead === undefined ? null : next.wall - dead.wall;
+  return {
+    silence: dead?.event.kind === "peerDead" ? dead.event.silent : null,
+    // What was ordered much later had another reason.
+    decision: decision !== null && decision < 5000 ? decision : null,
+    fence,
+    starts,
+  };
+}

@@ -1,0 +1,23 @@
+/** Warns if the file's guarantees do not hold yet, because a node of the running cluster lacks it. */
+import type { ParsedConfig, Problem } from "../../config/mod.ts";
+import { isPair } from "../../model/mod.ts";
+import { describeTwoNodePeer } from "../../engine/node/mod.ts";
+import type { Given } from "../command.ts";
+import { askStatus } from "../daemon_client.ts";
+import type { World } from "../world.ts";
+
+export async function checkTwoNodePeer(
+  { config, locate }: ParsedConfig,
+  file: string,
+  given: Given,
+  world: World,
+): Promise<readonly Problem[]> {
+  if (config === null || config.nodes.length < 2 || isPair(config)) return [];
+  // The file is also checked before hb has started.
+  const status = await askStatus(given, world);
+  const peer = status.ok ? status.value.snapshot.revisions?.twoNodePeer : undefined;
+  const index = config.nodes.findIndex(({ name }) => name === peer);
+  if (peer === undefined || index < 0) return [];
+  const { line, column } = locate(["node", index, "name"]);
+  return [{ severity: "warning", file, line, column, message: describeTwoNodePeer(peer) }];
+}

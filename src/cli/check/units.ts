@@ -1,0 +1,38 @@
+/** Warns of managed systemd units that start at boot. */
+import type { ParsedConfig, Problem } from "../../config/mod.ts";
+import { scanUnits } from "../../daemon/mod.ts";
+import {
+  metaOf,
+  NO_WISHES,
+  type NodeName,
+  partsOf,
+  type ResourceId,
+  singleInstanceResources,
+  startsAtBoot,
+} from "../../model/mod.ts";
+import { describeStray } from "../../views/status/mod.ts";
+import type { World } from "../world.ts";
+
+export async function checkEnabledUnits(
+  { config, locate }: ParsedConfig,
+  node: NodeName,
+  file: string,
+  { runTool }: Pick<World, "runTool">,
+): Promise<readonly Problem[]> {
+  if (config === null) return [];
+  const [watched, parts] = [singleInstanceResources(config, node), partsOf(config)];
+  const isManaged = (id: ResourceId): boolean => {
+    const part = parts.get(id);
+    return part !== undefined && metaOf(part, config.defaults, NO_WISHES).managed !== false;
+  };
+  const found = await scanUnits(config.resources, runTool);
+  // systemd does not run while an image is built. The daemon logs a query that fails.
+  if (!found.ok) return [];
+  return found.value.filter(startsAtBoot)
+    .filter(({ resource }) => watched.has(resource) && isManaged(resource))
+    .map((stray) => {
+      const index = config.resources.findIndex(({ id }) => id === stray.resource);
+      const { line, column } = locate(["resource", index, "agent"]);
+      return { severity: "warning", file, line, column, message: describeStray({ node, stray }) };
+    });
+}

@@ -1,0 +1,82 @@
+/** `hb apply` and `hb set`: one cluster.toml for all nodes, which take it together or not at all. */
+import { type ConfigEdit, editToml } from "../../config/mod.ts";
+import { ok } from "../../base/mod.ts";
+import { CHANGE_OPTIONS, changeConfig, FORCE_CHECKS } from "./change_config.ts";
+import type { Command } from "../command.ts";
+import { readConfigText } from "../config_file.ts";
+import { ExitCode } from "../exit_code.ts";
+
+const HOW =
+  "Every online node validates the file first, and tries each new or changed health check\n" +
+  "against the resources that it runs. If any node rejects the file, nothing changes.\n" +
+  "Otherwise, each node saves its cluster.toml as cluster.toml.old, installs the new file\n" +
+  "and loads it. Unchanged resources are not affected. An offline node receives the file\n" +
+  "when it rejoins. This command requires root because the file specifies commands to run.";
+
+export const apply: Command = {
+  name: "apply",
+  operands: "FILE",
+  summary: "Apply a cluster.toml to all nodes, or to none if one rejects it",
+  details: `${HOW}\n\n` +
+    "If the file is already active, hb reports that and changes nothing.\n\n" +
+    "If most nodes are lost permanently, power them off and run hb fence confirm for each.\n" +
+    "Then apply a file that lists only the remaining nodes, with --without-quorum. If the\n" +
+    "lost nodes are still running, or start again, this causes a split brain.",
+  examples: [
+    { args: "new.toml --dry-run", purpose: "Preview the changes" },
+    { args: "new.toml", purpose: "Apply the file to all nodes" },
+  ],
+  options: [
+    { name: "force", help: "Overwrite manual edits (with a backup); accept failing health checks" },
+    { name: "without-quorum", help: "Remove a majority of nodes that is lost permanently" },
+    ...CHANGE_OPTIONS,
+  ],
+  run: async (given, world) => {
+    const file = given.operands[0] ?? "";
+    const text = await readConfigText(file, world);
+    if (!text.ok) {
+      world.complain(`Cannot read ${file}: ${text.problem}`);
+      return ExitCode.badConfig;
+    }
+    return await changeConfig(
+      {
+        what: `apply ${file}`,
+        edit: () => ok(text.value),
+        file,
+        force: given.flags.has("force"),
+        withoutQuorum: given.flags.has("without-quorum"),
+      },
+      given,
+      world,
+    );
+  },
+};
+
+export const set: Command = {
+  name: "set",
+  operands: "PATH [VALUE]",
+  takesScores: true,
+  summary: "Change one value in cluster.toml on all nodes",
+  details: "PATH is TABLE.KEY, such as defaults.stickiness, or TABLE.NAME.KEY, such as\n" +
+    "resource.nginx.monitor or resource.vip.params.address. hb preserves the file's comments\n" +
+    "and order, and distributes the edited file in the same way as hb apply.\n\n" +
+    HOW,
+  examples: [
+    { args: "resource.nginx.monitor 5s", purpose: "Monitor nginx every 5 seconds" },
+    { args: "defaults.stickiness --unset", purpose: "Restore the default stickiness" },
+  ],
+  options: [
+    { name: "unset", help: "Remove the key so that its default applies" },
+    FORCE_CHECKS,
+    ...CHANGE_OPTIONS,
+  ],
+  run: async (given, world) => {
+    const [path = "", typed] = given.operands;
+    if ((typed === undefined) !== given.flags.has("unset")) {
+      world.complain(`Cannot set ${path}: specify either a value or --unset`);
+      return ExitCode.usage;
+    }
+    const edit: ConfigEdit = (text) => editToml(text, path, typed ?? null);
+    return await changeConfig({ what: `set ${path}`, edit }, given, world);
+  },
+};

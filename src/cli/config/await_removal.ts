@@ -1,0 +1,49 @@
+/** Waits for the stop of the resources that a configuration change has removed. */
+import { type ClusterPicture, type Millis, stripNumber } from "../../model/mod.ts";
+import type { Given } from "../command.ts";
+import { askPicture, askStatus, fail } from "../daemon_client.ts";
+import { ExitCode } from "../exit_code.ts";
+import { IdleWatch } from "../control/pending_work.ts";
+import type { World } from "../world.ts";
+
+const POLL: Millis = 100;
+
+/** Fails if a stop fails or times out. A resource that hb must not stop causes only a warning. */
+export async function awaitRemoval(
+  removed: readonly string[],
+  deadline: Millis,
+  given: Given,
+  world: World,
+): Promise<ExitCode> {
+  const watch = new IdleWatch(removed, world.now());
+  for (;; await world.pause(POLL)) {
+    const [status, picture] = [await askStatus(given, world), await askPicture(given, world)];
+    if (!status.ok) return fail(status.problem, world);
+    if (!picture.ok) return fail(picture.problem, world);
+    const active = activeIn(picture.value, removed);
+    if (active.length === 0) return ExitCode.done;
+    const places = active.map(({ id, node }) => `${id} on ${node}`).join(", ");
+    const isIdle = active.every(({ busy }) => busy === null) && watch.isDue(world.now()) &&
+      watch.isIdle({ document: status.value, picture: picture.value }, world.now());
+    if (isIdle && active.every(({ state }) => state !== "stopFailed")) {
+      world.complain(
+        `Warning: removed resources keep running: ${places}. hb does not stop them during ` +
+          "maintenance, or on a node where hb is not running",
+      );
+      return ExitCode.done;
+    }
+    if (isIdle || world.now() >= deadline) {
+      const text = isIdle
+        ? `Cannot stop removed resources: ${places}. Stop them manually, then run: hb cleanup`
+        : `Removed resources have not stopped yet: ${places}. Check their progress with hb status`;
+      return fail({ code: ExitCode.couldNot, text }, world);
+    }
+  }
+}
+
+const activeIn = (picture: ClusterPicture | null, names: readonly string[]) =>
+  (picture?.nodes ?? []).flatMap(({ name: node, resources }) =>
+    Object.entries(resources ?? {}).flatMap(([id, { state, busy }]) =>
+      state !== "stopped" && names.includes(stripNumber(id)) ? [{ id, node, state, busy }] : []
+    )
+  );

@@ -1,0 +1,241 @@
+/** Changes cluster.toml on all nodes. Every command that edits the configuration ends here. */
+import {
+  type ChangedCheck,
+  changedChecks,
+  type ConfigEdit,
+  formatProblem,
+  hashOfText,
+  parseConfig,
+} from "../../config/mod.ts";
+import { nodesLacking } from "../../model/mod.ts";
+import {
+  type ChangeRequest,
+  describeTwoNodePeer,
+  isRejected,
+  type Snapshot,
+} from "../../engine/node/mod.ts";
+import { listOf, type StatusDocument } from "../../views/status/mod.ts";
+import { newAgentWarnings } from "../check/agent_warnings.ts";
+import { timeoutOf, WAITING } from "../control/await_effect.ts";
+import { checkAgainst, RUNNING } from "../check/against.ts";
+import { printTrials, warnNotTried, warnOfUntried } from "./check_trials.ts";
+import type { Given, Option } from "../command.ts";
+import { commitChange, type CommitResult } from "./commit_change.ts";
+import { askConfig, askStatus, fail } from "../daemon_client.ts";
+import { CHECK_OPTION, ExitCode } from "../exit_code.ts";
+import { newFenceConflicts } from "./fence_guard.ts";
+import { inSeconds } from "../format.ts";
+import type { World } from "../world.ts";
+
+/** For the commands that can change the health check of a running resource. */
+export const FORCE_CHECKS: Option = {
+  name: "force",
+  help: "Accept a new or changed health check that does not pass",
+};
+
+export const CHANGE_OPTIONS: readonly Option[] = [
+  { name: "dry-run", help: "Show the changes and resulting actions without applying them" },
+  CHECK_OPTION,
+  ...WAITING.filter(({ name }) => name !== "no-wait"),
+];
+
+export interface Change {
+  /** Completes "Cannot …", for example "set defaults.stickiness". It contains no secret. */
+  readonly what: string;
+  readonly edit: ConfigEdit;
+  /** Names the source if the edit replaces the whole text. Such an edit is not repeated. */
+  readonly file?: string;
+  /** The caller has already printed the new text's warnings. */
+  readonly hasWarned?: boolean;
+  /** Runs after the preview. False cancels the change. */
+  readonly approve?: () => boolean;
+  /** Overwrites files that differ between the nodes. */
+  readonly force?: boolean;
+  /** Accepts health checks that fail their trial. The default is the flag --force. */
+  readonly forceChecks?: boolean;
+  /** Removes a majority that is lost permanently. */
+  readonly withoutQuorum?: boolean;
+}
+
+interface Prepared {
+  readonly text: string;
+  readonly checks: readonly ChangedCheck[];
+  readonly removedResources: readonly string[];
+  /** The status before the change. */
+  readonly document: StatusDocument;
+  /** The exit status of --dry-run or --check, unless a health check fails. Absent for a real change. */
+  readonly previewStatus?: number;
+}
+
+/**
+ * Edits the loaded configuration, then validates, previews and commits the result. If another change
+ * commits first, the edit is repeated on the new text.
+ */
+export async function changeConfig(change: Change, given: Given, world: World): Promise<number> {
+  const { what, force = false, withoutQuorum = false } = change;
+  const timeout = timeoutOf(given, world);
+  if (timeout === null) return ExitCode.usage;
+  const id = hashOfText(world.randomBytes(16).join());
+  const login = world.environment("SUDO_USER") || null;
+  const forceChecks = !force && (change.forceChecks ?? given.flags.has("force"));
+  let edited: Prepared & { readonly base: string } | undefined;
+  let start: number | undefined;
+  for (;;) {
+    const before = await askConfig(given, world, "loaded");
+    if (!before.ok) return fail(before.problem, world);
+    const base = hashOfText(before.value);
+    if (edited?.base !== base) {
+      if (edited !== undefined) {
+        // A whole file would undo the other change, which its author has not seen.
+        if (change.file !== undefined && before.value !== edited.text) {
+          const why = "the configuration changed in the meantime; see hb config history";
+          return report(what, { kind: "conflict", why }, 0, world);
+        }
+        world.print("The configuration changed in the meantime; repeating the edit");
+      }
+      const prepared = await prepare(change, before.value, given, world);
+      if (typeof prepared === "number") return prepared;
+      edited = { ...prepared, base };
+    }
+    start ??= world.now();
+    const { text, checks, removedResources, document, previewStatus } = edited;
+    const olderNodes = nodesLacking("checkTrials", document.snapshot.nodes);
+    const request: ChangeRequest = {
+      ...{ id, base, text, what, login, force, withoutQuorum },
+      // An older daemon refuses these fields.
+      ...forceChecks && !olderNodes.includes(document.madeBy) && { forceChecks },
+      ...previewStatus !== undefined && { dryRun: true },
+    };
+    const result = await commitChange(request, start + timeout, given, world);
+    const elapsed = world.now() - start;
+    if (result.kind !== "conflict" || elapsed >= timeout) {
+      const { trials = [] } = result;
+      printTrials(trials, world);
+      if (["active", "committed", "validated"].includes(result.kind)) {
+        warnOfUntried(checks, trials, document, world);
+      }
+      if (previewStatus !== undefined) {
+        return reportDryRun(what, result, checks, world) ?? previewStatus;
+      }
+      const status = report(what, result, elapsed, world);
+      if (status !== ExitCode.done || removedResources.length === 0) return status;
+      const { awaitRemoval } = await import("./await_removal.ts");
+      return await awaitRemoval(removedResources, start + timeout, given, world);
+    }
+    // A random pause keeps two clients from colliding again.
+    await world.pause(50 + (world.randomBytes(1)[0] ?? 0));
+  }
+}
+
+/** Returns the exit status if there is nothing to send to the nodes. */
+async function prepare(
+  change: Change,
+  before: string,
+  given: Given,
+  world: World,
+): Promise<Prepared | number> {
+  const { what, edit, file = "cluster.toml", approve = () => true, force, withoutQuorum } = change;
+  const edited = edit(before);
+  if (!edited.ok) {
+    world.complain(`Cannot ${what}: ${edited.problem}`);
+    return ExitCode.couldNot;
+  }
+  const text = edited.value;
+  const [previous, parsed] = [parseConfig(before, file), parseConfig(text, file)];
+  const { config, problems } = parsed;
+  const conflicts = config === null ? [] : newFenceConflicts(previous.config, config);
+  if (conflicts.length > 0) {
+    world.complain([...conflicts.map((one) => `Cannot ${what}: ${one}`), "Nothing was changed"]);
+    return ExitCode.badConfig;
+  }
+  const known = previous.problems.map(({ message }) => message);
+  const news = problems.filter(({ message }) => !known.includes(message));
+  if (!change.hasWarned) news.forEach((problem) => world.complain(formatProblem(problem)));
+  if (config === null) {
+    world.complain(`Cannot apply ${file}: fix the errors above; nothing was changed`);
+    return ExitCode.badConfig;
+  }
+  const status = await askStatus(given, world);
+  if (!status.ok) return fail(status.problem, world);
+  const overwrites = force && !given.flags.has("check");
+  if (before === text && !overwrites && isConverged(status.value.snapshot)) {
+    world.print("No changes: this configuration is already active on all online nodes");
+    return ExitCode.done;
+  }
+  const warnings = await newAgentWarnings(
+    previous,
+    parsed,
+    file,
+    status.value.snapshot.node,
+    world,
+  );
+  warnings.forEach((problem) => world.complain(formatProblem(problem)));
+  const compared = await checkAgainst(config, RUNNING, given, world, withoutQuorum);
+  const checks = previous.config === null ? [] : changedChecks(previous.config, config);
+  const remaining = new Set(config.resources.map(({ id }) => id));
+  const removedResources =
+    previous.config?.resources.flatMap(({ id }) => remaining.has(id) ? [] : id) ?? [];
+  const prepared = { text, checks, removedResources, document: status.value };
+  if (given.flags.has("check") || given.flags.has("dry-run")) {
+    const previewStatus = given.flags.has("check") ? ExitCode.wouldChange : compared;
+    const needsTrial = checks.length > 0 && compared === ExitCode.done;
+    return needsTrial ? { ...prepared, previewStatus } : previewStatus;
+  }
+  if (compared !== ExitCode.done) return compared;
+  return approve() ? prepared : ExitCode.couldNot;
+}
+
+/** Only a rejected health check fails a preview, which needs neither root nor quorum otherwise. */
+function reportDryRun(
+  what: string,
+  result: CommitResult,
+  checks: readonly ChangedCheck[],
+  world: World,
+): ExitCode | null {
+  if (result.kind === "validated" || result.kind === "active") return null;
+  const { trials = [], why } = result;
+  if (trials.some(({ results }) => results.some(isRejected))) return report(what, result, 0, world);
+  if (trials.length === 0) warnNotTried(checks, why, world);
+  else world.complain(`Warning: ${why}`);
+  return null;
+}
+
+/** A node without quorum cannot know whether the others have a later revision. */
+const isConverged = ({ nodes, config, quorum }: Snapshot): boolean =>
+  quorum.held && config.next === null && nodes.every(({ sameConfig }) => sameConfig !== false);
+
+function report(what: string, result: CommitResult, elapsed: number, world: World): ExitCode {
+  switch (result.kind) {
+    case "active":
+      world.print([
+        `The configuration is active on ${listOf(result.online)} after ${inSeconds(elapsed)} ` +
+        `(revision ${result.number})`,
+        ...result.offline.map((name) => `${name} is offline and will receive it after rejoining`),
+      ].join("; "));
+      if (result.twoNodePeer !== undefined) {
+        world.complain(`Warning: ${describeTwoNodePeer(result.twoNodePeer)}`);
+      }
+      if (result.rival !== null) {
+        world.complain(
+          `Warning: ${result.rival} is unreachable and may still be running. A configuration ` +
+            "change made there before the nodes rejoin can supersede this one",
+        );
+      }
+      return ExitCode.done;
+    case "committed":
+      world.complain([
+        `Revision ${result.number} is committed, but is not active on all online nodes: ${result.why}`,
+        "Check the nodes with hb status and hb config history",
+      ]);
+      break;
+    case "unknown":
+      world.complain([
+        `Outcome unknown (${what}): ${result.why}`,
+        "The change may still take effect; check with hb config history on a node with quorum",
+      ]);
+      break;
+    default:
+      world.complain([`Cannot ${what}: ${result.why}`, "Nothing was changed"]);
+  }
+  return ExitCode.couldNot;
+}

@@ -1,0 +1,56 @@
+/** Prints the results of trying the health checks that a configuration change adds or changes. */
+import type { ChangedCheck } from "../../config/mod.ts";
+import { nodesLacking } from "../../model/mod.ts";
+import { describeTrial, type NodeTrials, type TrialResult } from "../../engine/node/mod.ts";
+import { listFew, listOf, type StatusDocument } from "../../views/status/mod.ts";
+import { runsOn, targetOf } from "../target.ts";
+import type { World } from "../world.ts";
+
+const EXCUSES: Readonly<Record<NonNullable<TrialResult["excuse"]>, string>> = {
+  inconclusive: "the trial was inconclusive",
+  altersService: "the same change restarts the service or changes its address",
+  unmanaged: "the resource is unmanaged or in maintenance",
+  alreadyFailing: "the active check does not pass either",
+  forced: "the change is forced",
+};
+
+/** Prints every result except a rejection, which is the reason for the refusal. */
+export function printTrials(trials: readonly NodeTrials[], world: World): void {
+  for (const { node, results, omitted } of trials) {
+    for (const result of results) {
+      const text = `On ${node}, ${describeTrial(result)}`;
+      if (result.verdict === "passed") world.print(text);
+      if (result.excuse === null) continue;
+      world.complain(`Warning: ${text}. hb accepts it because ${EXCUSES[result.excuse]}`);
+    }
+    if (omitted > 0) world.print(`On ${node}, hb tried ${omitted} more health checks`);
+  }
+}
+
+/** Warns of the changed checks that no node has tried, or that an older hb has skipped. */
+export function warnOfUntried(
+  changed: readonly ChangedCheck[],
+  trials: readonly NodeTrials[],
+  document: StatusDocument,
+  world: World,
+): void {
+  const older = nodesLacking("checkTrials", document.snapshot.nodes);
+  const tried = new Set(trials.flatMap(({ results }) => results.map(({ resource }) => resource)));
+  const isComplete = trials.every(({ omitted }) => omitted === 0);
+  const reasonFor = ({ resource, check: { role } }: ChangedCheck): string | null => {
+    const target = targetOf(resource, document);
+    const running = target === null ? [] : runsOn(target, document);
+    const skipping = older.filter((node) => running.includes(node) || node === document.madeBy);
+    if (skipping.length > 0) return `an older hb runs on ${listOf(skipping)}`;
+    if (tried.has(resource) || !isComplete) return null;
+    return `the resource is not running${role === undefined ? "" : ` in the ${role} role`}`;
+  };
+  for (const [reason, checks] of Map.groupBy(changed, reasonFor)) {
+    if (reason !== null) warnNotTried(checks, reason, world);
+  }
+}
+
+export function warnNotTried(checks: readonly ChangedCheck[], reason: string, world: World): void {
+  const names = listFew(checks.map(({ resource }) => resource));
+  world.complain(`Warning: the new health check of ${names} was not tried: ${reason}`);
+}

@@ -1,0 +1,121 @@
+/** Submits one configuration transaction to the daemon and waits for its outcome. */
+import { jsonBytes, type Millis, type NodeName, REQUEST_BYTES } from "../../model/mod.ts";
+import type { ChangeRequest, NodeTrials, Snapshot } from "../../engine/node/mod.ts";
+import { cannotBeRunning, CHANGE_PATH, listOf } from "../../views/status/mod.ts";
+import type { Given } from "../command.ts";
+import { askStatus, problemIn, socketOf } from "../daemon_client.ts";
+import type { World } from "../world.ts";
+
+const POLL: Millis = 25;
+
+export type CommitResult = Outcome & { readonly trials?: readonly NodeTrials[] };
+
+type Outcome =
+  | {
+    readonly kind: "active";
+    readonly number: number;
+    readonly online: readonly NodeName[];
+    readonly offline: readonly NodeName[];
+    /** The other node of two, if it may be running with a quorum of its own. */
+    readonly rival: NodeName | null;
+    /** The offline node that still has the two-node configuration. */
+    readonly twoNodePeer?: NodeName;
+  }
+  /** The revision is durable, but it is not active on every online node. */
+  | { readonly kind: "committed"; readonly number: number; readonly why: string }
+  /** validated: every online node would accept a dry run's text. */
+  | { readonly kind: "validated" | "refused" | "conflict" | "unknown"; readonly why: string };
+
+/** The result so far. Waiting can change it unless it is final. */
+type Progress = Outcome & { readonly isFinal: boolean };
+
+export async function commitChange(
+  request: ChangeRequest,
+  deadline: Millis,
+  given: Given,
+  world: World,
+): Promise<CommitResult> {
+  if (jsonBytes(request) > REQUEST_BYTES) {
+    const why = "the file is too large for a command (about 64 KiB). Copy it to each host and " +
+      "run: systemctl reload hb";
+    return { kind: "refused", why };
+  }
+  const answer = await world.request(socketOf(given, world), "POST", CHANGE_PATH, request);
+  if (!answer.ok) return { kind: "unknown", why: answer.problem.why };
+  const { status } = answer.value;
+  if (status === 400 || status === 404 || status === 405) {
+    const why = "this needs all nodes upgraded; the daemon on this node is an older hb. Run: " +
+      "systemctl reload hb";
+    return { kind: "refused", why };
+  }
+  if (status !== 200) {
+    return { kind: status < 500 ? "refused" : "unknown", why: problemIn(answer.value) };
+  }
+  let committed: number | null = null;
+  for (;;) {
+    const document = await askStatus(given, world);
+    if (!document.ok) {
+      const why = document.problem.text;
+      return committed === null
+        ? { kind: "unknown", why }
+        : { kind: "committed", number: committed, why };
+    }
+    const { snapshot } = document.value;
+    const progress: Progress = committed === null
+      ? decisionOn(request.id, snapshot)
+      : activationOf(committed, snapshot);
+    if (progress.isFinal || world.now() >= deadline) {
+      const trials = snapshot.revisions?.changes.find(({ id }) => id === request.id)?.trials;
+      return { ...progress, trials };
+    }
+    if (progress.kind === "committed") committed = progress.number;
+    await world.pause(POLL);
+  }
+}
+
+function decisionOn(id: string, snapshot: Snapshot): Progress {
+  const change = snapshot.revisions?.changes.find((one) => one.id === id);
+  if (change === undefined) {
+    return { kind: "unknown", why: "the daemon has no record of the request", isFinal: true };
+  }
+  const { state, why, number } = change;
+  if (state === "validated" || state === "refused" || state === "conflict") {
+    return { kind: state, why, isFinal: true };
+  }
+  if (state === "committed" && number !== null) return activationOf(number, snapshot);
+  return { kind: "unknown", why: why || "not all nodes have responded", isFinal: false };
+}
+
+function activationOf(number: number, snapshot: Snapshot): Progress {
+  const { revisions, nodes, config: { next } } = snapshot;
+  const online = nodes.filter(({ because }) => because === "self" || because === "heard")
+    .map(({ name }) => name);
+  const installs = (revisions?.installs ?? [])
+    .filter((install) => install.number >= number && online.includes(install.node));
+  const late = online.filter((name) => !installs.some(({ node }) => node === name));
+  const failures = installs.filter(({ state }) => state !== "installed")
+    .map(({ node, state, why }) =>
+      state === "failed"
+        ? `${node} cannot install it: ${why} (hb keeps trying)`
+        : `${node} has loaded a different cluster.toml in the meantime`
+    );
+  const obstacles = [
+    ...failures,
+    ...late.length === 0 ? [] : [`${listOf(late)} did not confirm the installation`],
+    ...next === null ? [] : ["the nodes have not agreed on the new quorum configuration"],
+    ...next?.awaited.map(({ node, why }) => node === null ? why : `${node}: ${why}`) ?? [],
+  ];
+  if (obstacles.length > 0) {
+    return { kind: "committed", number, why: obstacles.join("; "), isFinal: failures.length > 0 };
+  }
+  const offline = nodes.map(({ name }) => name).filter((name) => !online.includes(name));
+  const [rival, twoNodePeer] = [rivalIn(snapshot), revisions?.twoNodePeer];
+  return { kind: "active", number, online, offline, rival, twoNodePeer, isFinal: true };
+}
+
+function rivalIn({ nodes, quorum, fencing }: Snapshot): NodeName | null {
+  if (nodes.length !== 2 || quorum.votes * 2 > quorum.of) return null;
+  return nodes.filter((node) => !cannotBeRunning(node)).find(({ because, standing }) =>
+    (because === "silent" || because === "unseen") && !(fencing.enabled && standing === "offline")
+  )?.name ?? null;
+}

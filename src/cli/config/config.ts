@@ -1,0 +1,47 @@
+/** `hb config`: the configuration in force, by the daemon on this host. */
+import { printConfig, redactConfig } from "../../config/mod.ts";
+import { type ClusterConfig, nodeName } from "../../model/mod.ts";
+import { askAgents } from "../check/agent_metadata.ts";
+import type { Command, Option } from "../command.ts";
+import { configInForce } from "../config_file.ts";
+import { fail, SOCKET } from "../daemon_client.ts";
+import { ExitCode } from "../exit_code.ts";
+
+export const SECRETS: Option = { name: "secrets", help: "Print secrets instead of redacting them" };
+
+export const config: Command = {
+  name: "config",
+  operands: "",
+  summary: "Print the active configuration, including all defaults",
+  details:
+    "The output has the format of cluster.toml. Passwords and other agent secrets appear as\n" +
+    "****.\n\n" +
+    "A change that affects quorum waits for the other nodes, and hb status shows it as\n" +
+    "pending. To print a file that is not active, run hb check FILE --print.\n\n" +
+    "See also hb config edit, hb config history, hb config diff and hb config rollback.\n\n" +
+    "hb help config KEY describes one key. hb help config and man cluster.toml describe all\n" +
+    "keys.",
+  examples: [{ args: "", purpose: "Print the configuration with secrets redacted" }],
+  options: [SECRETS, SOCKET],
+  run: async (given, world) => {
+    const inForce = await configInForce(given, world);
+    if (!inForce.ok) return fail(inForce.problem, world);
+    const config = inForce.value;
+    if (config === null) {
+      const why = "this version of hb cannot parse it; use the same version as the daemon";
+      return fail(
+        { code: ExitCode.couldNot, text: `Cannot print the active configuration: ${why}` },
+        world,
+      );
+    }
+    const facts = world.hostFacts(config.keysFile);
+    const told = given.flags.has("secrets")
+      ? config
+      : redactConfig(config, await askAgents(config, nodeName(world.hostname()), facts, world));
+    world.print(configLines(told));
+    return ExitCode.done;
+  },
+};
+
+export const configLines = (config: ClusterConfig): readonly string[] =>
+  printConfig(config).trimEnd().split("\n");

@@ -1,0 +1,111 @@
+/** `hb config edit`: changes the active configuration in a text editor. */
+import { formatProblem, parseConfig } from "../../config/mod.ts";
+import type { Draft } from "../../daemon/mod.ts";
+import { ok, refuse } from "../../base/mod.ts";
+import { CHANGE_OPTIONS, changeConfig, FORCE_CHECKS } from "./change_config.ts";
+import type { Command, Given } from "../command.ts";
+import { SECRETS } from "./config.ts";
+import { askConfig, fail } from "../daemon_client.ts";
+import { ExitCode } from "../exit_code.ts";
+import { printDiff } from "./unified_diff.ts";
+import type { World } from "../world.ts";
+
+const CONFLICT = "the active configuration changed while you were editing. Run hb config history " +
+  "to see that change, then repeat your edit; applying your file would undo it";
+
+export const configEdit: Command = {
+  name: "config edit",
+  operands: "",
+  summary: "Edit the active configuration and apply it to all nodes",
+  details:
+    "hb opens a private copy in $VISUAL, $EDITOR or vi. It validates the result and prints the\n" +
+    "differences and the resulting actions. On a terminal, it offers to reopen an invalid file\n" +
+    "and asks for confirmation. Then it applies the file in the same way as hb apply.\n\n" +
+    "hb refuses the edit if the configuration changed in the meantime. If an edit is not\n" +
+    "applied, hb keeps your file and prints its path.",
+  examples: [{ args: "", purpose: "Edit the configuration" }],
+  options: [
+    { name: "yes", help: "Apply the edit without confirmation" },
+    SECRETS,
+    FORCE_CHECKS,
+    ...CHANGE_OPTIONS,
+  ],
+  run: async (given, world) => {
+    const active = await askConfig(given, world, "loaded");
+    if (!active.ok) return fail(active.problem, world);
+    const created = await world.createDraft("cluster.toml", active.value);
+    if (!created.ok) {
+      world.complain(`Cannot create a temporary file: ${created.problem}`);
+      return ExitCode.couldNot;
+    }
+    const draft = created.value;
+    const code = await editAndApply(draft, active.value, given, world);
+    const isApplied = code === ExitCode.done && !given.flags.has("dry-run") &&
+      !given.flags.has("check");
+    const saved = await world.readFile(draft.path);
+    if (isApplied || (saved.ok && saved.value === active.value)) {
+      const problem = await draft.remove();
+      if (problem !== null) world.complain(`Cannot remove ${draft.path}: ${problem}`);
+    } else world.complain(`Your edited file is kept as ${draft.path}`);
+    return code;
+  },
+};
+
+async function editAndApply(
+  draft: Draft,
+  original: string,
+  given: Given,
+  world: World,
+): Promise<number> {
+  const editor = world.environment("VISUAL")?.trim() || world.environment("EDITOR")?.trim() || "vi";
+  do {
+    const status = await draft.edit(editor);
+    if (status !== 0) {
+      world.complain(
+        `Editor failed: ${editor} exited with status ${status}; nothing was changed. ` +
+          "To use another editor, set VISUAL or EDITOR",
+      );
+      return ExitCode.couldNot;
+    }
+    const text = await world.readFile(draft.path);
+    if (!text.ok) {
+      world.complain(`Cannot read ${draft.path}: ${text.problem}`);
+      continue;
+    }
+    if (text.value === original) {
+      world.print("No changes: the file was not modified");
+      return ExitCode.done;
+    }
+    const { config, problems } = parseConfig(text.value, draft.path);
+    if (config !== null) return await applyEdit(original, text.value, draft.path, given, world);
+    world.complain(problems.filter(({ severity }) => severity === "error").map(formatProblem));
+  } while (world.confirm("Edit the file again?"));
+  world.complain("Cannot apply the edit: the file has errors; nothing was changed");
+  return ExitCode.badConfig;
+}
+
+async function applyEdit(
+  original: string,
+  text: string,
+  file: string,
+  given: Given,
+  world: World,
+): Promise<number> {
+  const shown = await printDiff(
+    { name: "active configuration", text: original },
+    { name: file, text },
+    given,
+    world,
+  );
+  if (shown !== ExitCode.done) return shown;
+  return await changeConfig(
+    {
+      what: "edit the configuration",
+      file,
+      edit: (active) => active === original ? ok(text) : refuse(CONFLICT),
+      approve: () => given.flags.has("yes") || (world.confirm("Apply these changes?") ?? true),
+    },
+    given,
+    world,
+  );
+}

@@ -1,0 +1,177 @@
+/** `hb config history`, `diff` and `rollback`. */
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import { CHANGE_OPTIONS, changeConfig, FORCE_CHECKS } from "./change_config.ts";
+import type { Command, Given } from "../command.ts";
+import { SECRETS } from "./config.ts";
+import { askConfig, fail, type Failure, SOCKET } from "../daemon_client.ts";
+import { formatMoment } from "../inspect/event_file.ts";
+import { ExitCode, misused } from "../exit_code.ts";
+import { jsonLines } from "../format.ts";
+import { inColumns } from "../help/help.ts";
+import {
+  askHistory,
+  askRevision,
+  type History,
+  isRevisionLabel,
+  missingIn,
+  TRY_ANOTHER_NODE,
+} from "./revisions.ts";
+import { type NamedText, printDiff } from "./unified_diff.ts";
+import type { World } from "../world.ts";
+
+export const configHistory: Command = {
+  name: "config history",
+  operands: "",
+  summary: "List the configuration revisions, with author and time",
+  details:
+    "Each node stores the last 100 revisions that it loaded, up to 16 MiB. The list starts with\n" +
+    "the oldest and names the revisions that this node lacks, for example because it was offline.",
+  examples: [{ args: "", purpose: "Show who changed the configuration, and when" }],
+  options: [{ name: "json", help: "Print the history as JSON" }, SOCKET],
+  run: async (given, world) => {
+    const history = await askHistory(given, world);
+    if (!history.ok) return fail(history.problem, world);
+    const revisions = history.value.entries.map(({ label, superseded, revision }) => ({
+      label,
+      ...revision,
+      superseded,
+    }));
+    world.print(
+      given.flags.has("json")
+        ? jsonLines({ revisions, missing: missingIn(history.value) })
+        : historyLines(history.value),
+    );
+    return ExitCode.done;
+  },
+};
+
+function historyLines(history: History): readonly string[] {
+  if (history.entries.length === 0) return ["No revisions are stored on this node"];
+  const rows = history.entries.map(({ label, superseded, revision: { when, who, node, what } }) => [
+    label,
+    formatMoment(when).replace(/\.\d+$/, ""),
+    who ?? "-",
+    node,
+    superseded ? `${what} (superseded by a conflicting change)` : what,
+  ]);
+  const missing = missingIn(history).map(({ from, to }) => from === to ? from : `${from}-${to}`);
+  return [
+    ...inColumns([["REV", "TIME", "USER", "NODE", "CHANGE"], ...rows]).map((row) =>
+      row.trimStart()
+    ),
+    ...missing.length === 0
+      ? []
+      : [`Revisions missing on this node: ${missing.join(", ")}`, TRY_ANOTHER_NODE],
+  ];
+}
+
+export const configDiff: Command = {
+  name: "config diff",
+  operands: "[REV [REV]]",
+  summary: "Compare revisions, the active configuration or the file",
+  details:
+    'REV is a revision from hb config history, "active", or "file" for this node\'s cluster.toml.\n' +
+    "With one REV, hb compares it with the active configuration. With none, hb compares the\n" +
+    "active configuration with the file.\n\n" +
+    "Secrets appear as ****, so a changed password shows as two identical lines. The exit\n" +
+    "status is 0 even if there are differences. Only root may read stored revisions.",
+  examples: [
+    { args: "", purpose: "Show manual edits that are not active" },
+    { args: "4", purpose: "Show all changes since revision 4" },
+    { args: "4 5", purpose: "Show the change that revision 5 made" },
+  ],
+  options: [SECRETS, SOCKET],
+  run: async (given, world) => {
+    const { operands } = given;
+    const invalid = operands.find((word) =>
+      !isRevisionLabel(word) && word !== "active" && word !== "file"
+    );
+    if (invalid !== undefined) {
+      return misused(
+        "config diff",
+        `expected a revision number, active or file, not "${invalid}"`,
+        world,
+      );
+    }
+    const [from = "active", to = operands.length === 0 ? "file" : "active"] = operands;
+    const history = await askHistory(given, world);
+    if (!history.ok) return fail(history.problem, world);
+    const before = await readOperand(from, history.value, given, world);
+    if (!before.ok) return fail(before.problem, world);
+    const after = await readOperand(to, history.value, given, world);
+    if (!after.ok) return fail(after.problem, world);
+    return await printDiff(before.value, after.value, given, world);
+  },
+};
+
+async function readOperand(
+  operand: string,
+  history: History,
+  given: Given,
+  world: World,
+): Promise<Result<NamedText, Failure>> {
+  if (operand === "active") {
+    const text = await askConfig(given, world);
+    return text.ok ? ok({ name: "active configuration", text: text.value }) : text;
+  }
+  if (operand !== "file") return await askRevision(operand, history, given, world);
+  const text = await world.readFile(history.file);
+  return text.ok
+    ? ok({ name: history.file, text: text.value })
+    : refuse({ code: ExitCode.couldNot, text: `Cannot read ${history.file}: ${text.problem}` });
+}
+
+export const configRollback: Command = {
+  name: "config rollback",
+  operands: "[REV]",
+  summary: "Restore an earlier revision of the configuration",
+  details:
+    "hb applies the text of REV as a new revision, in the same way as hb apply. Without REV, it\n" +
+    "undoes the latest change, so a second rollback undoes the first. Runtime settings, such as\n" +
+    "standby and stopped resources, are not rolled back.",
+  examples: [
+    { args: "", purpose: "Undo the latest change" },
+    { args: "4 --dry-run", purpose: "Preview a return to revision 4" },
+  ],
+  options: [FORCE_CHECKS, ...CHANGE_OPTIONS],
+  run: async (given, world) => {
+    const [typed] = given.operands;
+    if (typed !== undefined && !isRevisionLabel(typed)) {
+      return misused("config rollback", `expected a revision number, not "${typed}"`, world);
+    }
+    const original = await askConfig(given, world, "loaded");
+    if (!original.ok) return fail(original.problem, world);
+    const history = await askHistory(given, world);
+    if (!history.ok) return fail(history.problem, world);
+    const label = typed === undefined ? parentLabel(history.value) : ok(typed);
+    if (!label.ok) {
+      return fail({ code: ExitCode.couldNot, text: `Cannot roll back: ${label.problem}` }, world);
+    }
+    const target = await askRevision(label.value, history.value, given, world);
+    if (!target.ok) return fail(target.problem, world);
+    const { name, text } = target.value;
+    world.print(`Rollback target: ${name}`);
+    return await changeConfig(
+      {
+        what: `roll back to ${name}`,
+        file: name,
+        edit: (active) =>
+          active === original.value
+            ? ok(text)
+            : refuse("the configuration changed in the meantime; see hb config history"),
+      },
+      given,
+      world,
+    );
+  },
+};
+
+/** The previous entry may not be the parent: using it would also undo the changes that this node missed. */
+function parentLabel({ entries }: History): Result<string, string> {
+  const latest = entries.at(-1)?.revision;
+  if (latest === undefined || latest.parent === null) return refuse("there is no earlier revision");
+  const parent = entries.slice(0, -1).findLast(({ revision }) => revision.digest === latest.parent);
+  return parent === undefined
+    ? refuse(`the revision before ${latest.number} is not stored on this node. ${TRY_ANOTHER_NODE}`)
+    : ok(parent.label);
+}

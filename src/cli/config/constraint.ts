@@ -1,0 +1,118 @@
+/** `hb constraint`: adds, removes and lists location, colocation and order constraints. */
+import {
+  addObject,
+  CONSTRAINT_KINDS,
+  inSequence,
+  isConstraint,
+  listObjects,
+  removeObjects,
+  setTyped,
+  tomlValue,
+} from "../../config/mod.ts";
+import { ok, refuse } from "../../base/mod.ts";
+import type { Command, Given } from "../command.ts";
+import { askConfig, fail, SOCKET } from "../daemon_client.ts";
+import { editCommand, type Prepared, setOption, withSettings } from "./edit_command.ts";
+import { ExitCode } from "../exit_code.ts";
+import { jsonLines } from "../format.ts";
+import { inColumns } from "../help/help.ts";
+
+/** The keys that the two operands set, and the text between them in the default name. */
+const OPERANDS = {
+  location: ["resource", "node", "-"],
+  colocation: ["resource", "with", "-with-"],
+  order: ["first", "then", "-then-"],
+} as const;
+
+function prepareConstraint(given: Given): Prepared {
+  const { operands: [word, first = "", second, extra], values } = given;
+  const kind = CONSTRAINT_KINDS.find((each) => each === word);
+  if (kind === undefined) return refuse(`expected location, colocation or order, not ${word}`);
+  if (extra !== undefined) return refuse(`too many arguments: ${JSON.stringify(extra)}`);
+  const rule = values.get("rule");
+  if (kind === "location") {
+    if ((second === undefined) === (rule === undefined)) {
+      return refuse("specify either a node or --rule");
+    }
+  } else if (second === undefined) return refuse(`${kind} constraints need two resources`);
+  else if (rule !== undefined) return refuse("--rule applies only to location constraints");
+  if (kind === "order" && values.has("score")) {
+    return refuse("order constraints have no score; use --set kind=optional");
+  }
+  const needsScore = kind === "location" &&
+    !given.lists.get("set")?.some((pair) => pair.startsWith("score_attribute="));
+  const score = values.get("score") ?? (needsScore ? "INFINITY" : null);
+  const [firstKey, secondKey, joint] = OPERANDS[kind];
+  const name = values.get("name") ??
+    `${kind}-${first}${joint}${second ?? "rule"}`.replaceAll(":", "-");
+  const table = {
+    name,
+    [firstKey]: first,
+    ...rule === undefined ? { [secondKey]: second ?? "" } : { rule },
+  };
+  const edits = [
+    addObject(kind, table),
+    score === null ? ok : setTyped([kind, name, "score"], score),
+  ];
+  return withSettings(inSequence(edits), kind, name, given);
+}
+
+export const constraintAdd: Command = editCommand({
+  name: "constraint add",
+  operands: "KIND TARGET…",
+  takesScores: true,
+  summary: "Add a location, colocation or order constraint",
+  details: "  location RESOURCE NODE     Prefer NODE, or avoid it if the score is negative.\n" +
+    "  colocation RESOURCE OTHER  Run RESOURCE with OTHER, or apart if the score is negative.\n" +
+    "  order FIRST THEN           Start THEN after FIRST, and stop them in reverse order.\n\n" +
+    "A resource can have a role (db:promoted) or, in an order, an action (db:promote).",
+  examples: [
+    { args: "location web node1 --score 100", purpose: "Prefer node1" },
+    { args: "location web node3 --score -INFINITY", purpose: "Never run web on node3" },
+    { args: "colocation vip db:promoted", purpose: "Run vip with the promoted db" },
+    { args: "order db:promote vip:start", purpose: "Start vip after the promotion" },
+  ],
+  options: [
+    { name: "score", value: "SCORE", help: "A number, INFINITY (default) or -INFINITY" },
+    { name: "rule", value: "RULE", help: "Select the nodes of a location by a rule" },
+    { name: "name", value: "NAME", help: "The constraint's name (default: from the operands)" },
+    setOption("KIND"),
+  ],
+  prepare: prepareConstraint,
+});
+
+export const constraintRemove: Command = editCommand({
+  name: "constraint remove",
+  operands: "CONSTRAINT…",
+  summary: "Remove constraints",
+  details: "hb constraint list shows the names of the constraints.",
+  examples: [{ args: "location-web-node1", purpose: "Remove a location constraint" }],
+  options: [],
+  prepare: ({ operands }) => ok(removeObjects(operands, CONSTRAINT_KINDS)),
+});
+
+export const constraintList: Command = {
+  name: "constraint list",
+  operands: "",
+  summary: "List the constraints with their names",
+  details:
+    "A constraint without a name in cluster.toml has a generated name. hb constraint remove\n" +
+    "and hb set accept both. Bans are not part of the file; hb status shows them.",
+  examples: [{ args: "", purpose: "List the constraints of the active configuration" }],
+  options: [{ name: "json", help: "Print JSON" }, SOCKET],
+  run: async (given, world) => {
+    const text = await askConfig(given, world);
+    if (!text.ok) return fail(text.problem, world);
+    const constraints = listObjects(text.value).filter(isConstraint)
+      .map(({ kind, name, table: { name: _, ...settings } }) => ({ name, kind, settings }));
+    const rows = constraints.map(({ name, kind, settings }) => [
+      name,
+      kind,
+      Object.entries(settings).map(([key, value]) => `${key}=${tomlValue(value)}`).join(" "),
+    ]);
+    if (given.flags.has("json")) world.print(jsonLines({ constraints }));
+    else if (rows.length === 0) world.print("No constraints are configured");
+    else world.print(inColumns([["NAME", "KIND", "SETTINGS"], ...rows]).map((line) => line.trim()));
+    return ExitCode.done;
+  },
+};

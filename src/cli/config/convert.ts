@@ -1,0 +1,133 @@
+/** `hb convert` */
+import {
+  agentsInScripts,
+  type Conversion,
+  convert,
+  convertible,
+  type OldFile,
+  type Remark,
+} from "../../interop/convert/mod.ts";
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import type { Command } from "../command.ts";
+import { ExitCode } from "../exit_code.ts";
+import { findAgents } from "../pcs_agents.ts";
+import { LARGEST_CIB } from "../inspect/simulation_source.ts";
+import type { World } from "../world.ts";
+
+export const convertFiles: Command = {
+  name: "convert",
+  operands: "DIR|FILE…",
+  summary: "Convert a Heartbeat, Pacemaker or keepalived configuration",
+  details: "DIR is a configuration directory such as /etc/ha.d. FILE is ha.cf, haresources,\n" +
+    "authkeys, cib.xml, keepalived.conf, the output of crm configure show, or a shell script\n" +
+    "of pcs commands.\n\n" +
+    "hb prints the new cluster.toml to standard output. With -o, it writes cluster.toml and a\n" +
+    "new keys file to a directory. Use the same two files on all nodes. Run the command on an\n" +
+    "existing cluster node so that hb can detect addresses that ha.cf omits. Settings that hb\n" +
+    "cannot convert are reported and noted in the new file.\n\n" +
+    "The exit status is 0 if the conversion is complete, 1 if a setting needs your decision,\n" +
+    "and 78 if the input has errors. hb generates the new file in all three cases.",
+  examples: [
+    { args: "/etc/ha.d -o converted", purpose: "Convert a Heartbeat configuration" },
+    { args: "cib.xml", purpose: "Print a Pacemaker CIB as cluster.toml" },
+  ],
+  options: [
+    { name: "output", letter: "o", value: "DIR", help: "Write cluster.toml and keys to DIR" },
+    { name: "force", letter: "f", help: "With -o: overwrite existing files" },
+  ],
+  run: async (given, world) => {
+    const files = await readAll(given.operands, world);
+    if (!files.ok) {
+      world.complain(files.problem);
+      return ExitCode.couldNot;
+    }
+    const agents = await findAgents(agentsInScripts(files.value), world);
+    const made = convert(files.value, world.randomBytes, world.hostFacts(""), agents);
+    const directory = given.values.get("output");
+    if (made.config === "") {
+      world.complain(made.open);
+      return ExitCode.couldNot;
+    }
+    if (directory === undefined) world.print(made.config.split("\n"));
+    const problem = directory === undefined
+      ? null
+      : await write(made, directory, given.flags.has("force"), world);
+    const told = made.remarks.filter(({ fate }) => fate !== "needless");
+    const unwritten = directory === undefined ? made.attachments : [];
+    const open = [
+      ...made.open,
+      ...unwritten.map(({ path }) => `The cluster also needs ${path}; add -o DIR to generate it`),
+    ];
+    const said = [...told.map(formatRemark), ...open];
+    if (said.length > 0) world.complain(said);
+    if (problem !== null) {
+      world.complain(problem);
+      return ExitCode.couldNot;
+    }
+    if (made.remarks.some(({ fate }) => fate === "refused")) return ExitCode.badConfig;
+    const isOpen = open.length > 0 || made.remarks.some(({ fate }) => fate === "left");
+    return isOpen ? ExitCode.couldNot : ExitCode.done;
+  },
+};
+
+/** @returns why it could not. */
+async function write(
+  { config, keys, attachments }: Conversion,
+  directory: string,
+  replace: boolean,
+  world: World,
+): Promise<string | null> {
+  const problem = await world.writeFiles(directory, [
+    // Fence devices have passwords.
+    { name: "cluster.toml", text: `${config}\n`, mode: 0o640 },
+    { name: "keys", text: keys, mode: 0o600 },
+    ...attachments.map(({ path, text, mode }) => ({ name: baseName(path), text, mode })),
+  ], replace);
+  if (problem === null) {
+    world.print([
+      `Wrote ${directory}/cluster.toml and ${directory}/keys. Next steps:`,
+      `  hb check ${directory}/cluster.toml`,
+      ...attachments.map(({ path }) =>
+        `  copy ${directory}/${baseName(path)} to ${path} on each node`
+      ),
+      `  hb setup --config ${directory}/cluster.toml HOST... --no-start`,
+    ]);
+    return null;
+  }
+  return `Cannot write cluster.toml and keys to ${directory}: ${problem.why}` +
+    (problem.exists ? "; choose another directory, or add --force" : "");
+}
+
+const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
+
+const WORDS = { changed: "changed", left: "to be decided", refused: "error" } as const;
+
+function formatRemark({ statement, fate, text }: Remark): string {
+  const { file, line, column } = statement;
+  const word = fate === "needless" ? "not needed" : WORDS[fate];
+  return `${file}:${line}:${column}: ${word}: ${statement.text}: ${text}`;
+}
+
+async function readAll(
+  paths: readonly string[],
+  world: World,
+): Promise<Result<readonly OldFile[], string>> {
+  const files: OldFile[] = [];
+  for (const path of paths) {
+    const directory = path.replace(/(?<=.)\/+$/, "");
+    const names = await world.namesIn(directory);
+    const inside = names.ok ? convertible(names.value) : [];
+    if (names.ok && inside.length === 0) {
+      return refuse(
+        `Cannot convert ${path}: the directory contains no ha.cf, haresources, authkeys, cib.xml, ` +
+          "*.crm or keepalived.conf",
+      );
+    }
+    for (const name of names.ok ? inside.map((each) => `${directory}/${each}`) : [path]) {
+      const text = await world.readOldFile(name, LARGEST_CIB);
+      if (!text.ok) return refuse(`Cannot read ${name}: ${text.problem}`);
+      files.push({ name, text: text.value });
+    }
+  }
+  return ok(files);
+}

@@ -1,0 +1,84 @@
+/** The common part of the commands that add objects to cluster.toml or remove them. */
+import {
+  addObject,
+  type ConfigEdit,
+  inSequence,
+  type ObjectKind,
+  setTyped,
+  type TomlTable,
+} from "../../config/mod.ts";
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import { CHANGE_OPTIONS, changeConfig } from "./change_config.ts";
+import type { Command, Given, Option } from "../command.ts";
+import { misused } from "../exit_code.ts";
+
+/** The problem is a usage error. */
+export type Prepared = Result<ConfigEdit, string>;
+
+interface EditCommand extends Omit<Command, "run"> {
+  /** The number of operands that identify the change in the history. Later ones may be secret. */
+  readonly publicOperands?: number;
+  readonly prepare: (given: Given) => Prepared;
+}
+
+export const editCommand = ({ prepare, publicOperands, ...command }: EditCommand): Command => ({
+  ...command,
+  details: `${command.details}\n\n` +
+    "This command edits cluster.toml on all nodes, like hb apply, and requires root.",
+  options: [...command.options, ...CHANGE_OPTIONS],
+  run: (given, world) => {
+    const edit = prepare(given);
+    if (!edit.ok) return misused(command.name, edit.problem, world);
+    const [noun, verb] = command.name.split(" ");
+    const what = [verb, noun, ...given.operands.slice(0, publicOperands)].join(" ");
+    return changeConfig({ what, edit: edit.value }, given, world);
+  },
+});
+
+export const setOption = (table: string): Option => ({
+  name: "set",
+  value: "KEY=VALUE",
+  many: true,
+  help: `Set a key of the table; repeatable (see hb help config ${table})`,
+});
+
+/** Error messages do not repeat the words, because they may be passwords. */
+function readPairs(
+  words: readonly string[],
+  noun: string,
+): Result<ReadonlyMap<string, string>, string> {
+  const pairs = new Map<string, string>();
+  for (const [index, word] of words.entries()) {
+    const [, key, value = ""] = /^([^=]+)=(.*)$/s.exec(word) ?? [];
+    if (key === undefined) return refuse(`${noun} ${index + 1} must have the form KEY=VALUE`);
+    if (pairs.has(key)) return refuse(`${key} is specified twice`);
+    pairs.set(key, value);
+  }
+  return ok(pairs);
+}
+
+/** Runs `edit`, and then applies the --set options to the named object. */
+export function withSettings(
+  edit: ConfigEdit,
+  kind: ObjectKind,
+  name: string,
+  given: Given,
+): Prepared {
+  const pairs = readPairs(given.lists.get("set") ?? [], "--set option");
+  if (!pairs.ok) return pairs;
+  if (pairs.value.has("name")) return refuse("--set cannot change the name");
+  const settings = [...pairs.value].map(([key, value]) =>
+    setTyped([kind, name, ...key.split(".")], value)
+  );
+  return ok(inSequence([edit, ...settings]));
+}
+
+/** Reads the operands NAME AGENT [PARAM=VALUE…]. */
+export function addWithAgent(kind: "resource" | "fence", given: Given): Prepared {
+  const [name = "", agent = "", ...words] = given.operands;
+  if (/^[\w-]+=/.test(agent)) return refuse("the name and the agent must precede the parameters");
+  const pairs = readPairs(words, "parameter");
+  if (!pairs.ok) return pairs;
+  const params: TomlTable = words.length === 0 ? {} : { params: Object.fromEntries(pairs.value) };
+  return withSettings(addObject(kind, { name, agent, ...params }), kind, name, given);
+}

@@ -1,0 +1,158 @@
+/** `hb resource`, `hb group` and `hb clone`: add and remove these objects in cluster.toml. */
+import {
+  addClone,
+  addToGroup,
+  type ConfigEdit,
+  dissolve,
+  inSequence,
+  removeClone,
+  removeFromGroup,
+  removeObjects,
+} from "../../config/mod.ts";
+import { ok, refuse } from "../../base/mod.ts";
+import { FORCE_CHECKS } from "./change_config.ts";
+import type { Command, Given, Option } from "../command.ts";
+import {
+  addWithAgent,
+  editCommand,
+  type Prepared,
+  setOption,
+  withSettings,
+} from "./edit_command.ts";
+
+const POSITION: readonly Option[] = [
+  { name: "before", value: "RESOURCE", help: "Insert before this member of the group" },
+  { name: "after", value: "RESOURCE", help: "Insert after this member (default: the last)" },
+];
+
+const PROMOTABLE: Option = { name: "promotable", help: "Create a promotable clone" };
+
+function joinGroup(group: string, members: readonly string[], { values }: Given): Prepared {
+  const [before, after] = [values.get("before"), values.get("after")];
+  return before !== undefined && after !== undefined
+    ? refuse("specify either --before or --after")
+    : ok(addToGroup(group, members, { before, after }));
+}
+
+const cloneOf = (of: string, name: string, { flags }: Given): ConfigEdit =>
+  addClone(name, of, flags.has("promotable") ? { promotable: true } : {});
+
+/** Puts a new resource into the group or clone that the options request. */
+function addToParent(name: string, given: Given): Prepared {
+  const { flags, values } = given;
+  const group = values.get("group");
+  const isCloned = flags.has("clone") || flags.has("promotable");
+  if (group !== undefined) {
+    return isCloned
+      ? refuse(`a group member cannot be cloned; to clone the group, run: hb clone add ${group}`)
+      : joinGroup(group, [name], given);
+  }
+  if (values.has("before") || values.has("after")) {
+    return refuse("--before and --after require --group");
+  }
+  return ok(isCloned ? cloneOf(name, `${name}-clone`, given) : ok);
+}
+
+export const resourceAdd: Command = editCommand({
+  name: "resource add",
+  operands: "NAME AGENT [PARAM…]",
+  publicOperands: 1,
+  summary: "Add a resource",
+  details:
+    "Each PARAM is an agent parameter in the form KEY=VALUE. hb agent list shows the agents,\n" +
+    "and hb agent meta AGENT shows their parameters. The resource starts immediately, unless\n" +
+    "you add --set target_role=stopped. Use hb set to change it later.",
+  examples: [
+    { args: "vip hb:vip address=10.0.0.9/24 interface=eth0", purpose: "Add a virtual IP" },
+    { args: "nginx systemd:nginx --group web --set monitor=5s", purpose: "Add nginx to a group" },
+  ],
+  options: [
+    setOption("resource"),
+    { name: "group", value: "GROUP", help: "Add it to this group, which is created if necessary" },
+    ...POSITION,
+    { name: "clone", help: "Run it on all nodes, as the clone NAME-clone" },
+    PROMOTABLE,
+  ],
+  prepare: (given) => {
+    const resource = addWithAgent("resource", given);
+    if (!resource.ok) return resource;
+    const parent = addToParent(given.operands[0] ?? "", given);
+    return parent.ok ? ok(inSequence([resource.value, parent.value])) : parent;
+  },
+});
+
+export const resourceRemove: Command = editCommand({
+  name: "resource remove",
+  operands: "RESOURCE…",
+  summary: "Stop resources and remove them",
+  details:
+    "hb also removes their constraints, and any group, clone or tag that becomes empty. If you\n" +
+    "name a group or a clone, hb removes all its resources. To keep those, use hb group remove\n" +
+    "or hb clone remove.",
+  examples: [{ args: "nginx --dry-run", purpose: "Preview the removal of nginx" }],
+  options: [],
+  prepare: ({ operands }) => ok(removeObjects(operands, ["resource", "group", "clone"])),
+});
+
+export const groupAdd: Command = editCommand({
+  name: "group add",
+  operands: "GROUP RESOURCE…",
+  summary: "Create a group, or add resources to it",
+  details:
+    "The members of a group run on one node and start in order. A resource that is already in\n" +
+    "a group moves to the new group or position.",
+  examples: [
+    { args: "web vip nginx", purpose: "Group two resources" },
+    { args: "web disk --before nginx", purpose: "Start disk before nginx" },
+  ],
+  options: [...POSITION, setOption("group")],
+  prepare: (given) => {
+    const [group = "", ...members] = given.operands;
+    const joined = joinGroup(group, members, given);
+    return joined.ok ? withSettings(joined.value, "group", group, given) : joined;
+  },
+});
+
+export const groupRemove: Command = editCommand({
+  name: "group remove",
+  operands: "GROUP [RESOURCE…]",
+  summary: "Ungroup all or some members of a group",
+  details:
+    "The resources stay configured, but no longer inherit the group's settings. If no member\n" +
+    "remains, hb removes the group and the constraints that name it.",
+  examples: [
+    { args: "web nginx", purpose: "Remove nginx from the group" },
+    { args: "web", purpose: "Remove the group and keep its resources" },
+  ],
+  options: [],
+  prepare: ({ operands: [group = "", ...members] }) =>
+    ok(members.length === 0 ? dissolve(group, ["group"]) : removeFromGroup(group, members)),
+});
+
+export const cloneAdd: Command = editCommand({
+  name: "clone add",
+  operands: "RESOURCE [NAME]",
+  summary: "Run a resource or a group on several nodes",
+  details: "The default NAME is RESOURCE-clone. The resource's constraints move to the clone.",
+  examples: [
+    { args: "nginx", purpose: "Run nginx on all nodes" },
+    { args: "db --promotable --set notify=true", purpose: "Create a promotable clone" },
+  ],
+  options: [PROMOTABLE, setOption("clone")],
+  prepare: (given) => {
+    const [of = "", name = `${of}-clone`] = given.operands;
+    return withSettings(cloneOf(of, name, given), "clone", name, given);
+  },
+});
+
+export const cloneRemove: Command = editCommand({
+  name: "clone remove",
+  operands: "RESOURCE",
+  summary: "Remove a clone and run its resource on one node",
+  details:
+    "Name the clone, or the resource or group in it. The clone's constraints move to that\n" +
+    "resource or group. hb removes those that depend on promotion.",
+  examples: [{ args: "nginx-clone", purpose: "Run nginx on one node again" }],
+  options: [FORCE_CHECKS],
+  prepare: ({ operands: [name = ""] }) => ok(removeClone(name)),
+});

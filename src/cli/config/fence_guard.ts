@@ -1,0 +1,18 @@
+/** Keeps commands from creating a fence device that would switch the wrong node. */
+import {
+  type ClusterConfig,
+  describeFenceConflict,
+  type FenceConflict,
+  fenceConflicts,
+} from "../../model/mod.ts";
+
+/** Existing conflicts block no change, so that an administrator can repair them one at a time. */
+export function newFenceConflicts(
+  before: ClusterConfig | null,
+  after: ClusterConfig,
+): readonly string[] {
+  const keyOf = ({ device, target, plug }: FenceConflict): string => [device, target, plug].join();
+  const known = before === null ? [] : fenceConflicts(before.fencing).map(keyOf);
+  return fenceConflicts(after.fencing).filter((conflict) => !known.includes(keyOf(conflict)))
+    .map(describeFenceConflict);
+}

@@ -1,0 +1,21 @@
+/** `hb keygen` */
+import { generateKeys } from "../../config/mod.ts";
+import type { Command } from "../command.ts";
+import { ExitCode } from "../exit_code.ts";
+
+export const keygen: Command = {
+  name: "keygen",
+  operands: "",
+  summary: "Generate a keys file and print it to standard output",
+  details:
+    "All nodes need the same keys file, owned by root and with mode 0600. To create it, run:\n" +
+    "  umask 077; hb keygen > /etc/hb/keys\n\n" +
+    "Each new key has a unique name, so one file can contain both the old and the new key\n" +
+    "during a key rotation.",
+  examples: [{ args: "", purpose: "Print a new key" }],
+  options: [],
+  run: (_given, world) => {
+    world.print(generateKeys(world.randomBytes).trimEnd().split("\n"));
+    return ExitCode.done;
+  },
+};

@@ -1,0 +1,86 @@
+/** Queries the daemon's configuration history and resolves the REV operands of `hb config`. */
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import { type HistoryEntry, type HistoryListing, REVISIONS_PATH } from "../../views/status/mod.ts";
+import type { Given } from "../command.ts";
+import { askJson, type Failure } from "../daemon_client.ts";
+import { ExitCode } from "../exit_code.ts";
+import type { NamedText } from "./unified_diff.ts";
+import type { World } from "../world.ts";
+
+export const TRY_ANOTHER_NODE =
+  "A node stores only the recent revisions that it loaded; try another node";
+
+export interface LabelledEntry extends HistoryEntry {
+  /** The REV operand: the number, or NUMBER.ID if the revision is superseded. */
+  readonly label: string;
+  /** True if the cluster continued from a conflicting revision, as after a split brain. */
+  readonly superseded: boolean;
+}
+
+export interface History extends HistoryListing {
+  readonly entries: readonly LabelledEntry[];
+}
+
+/** Also reports unreadable history files. */
+export async function askHistory(given: Given, world: World): Promise<Result<History, Failure>> {
+  const listing = await askJson<HistoryListing>(
+    "read the configuration history",
+    REVISIONS_PATH,
+    given,
+    world,
+  );
+  if (!listing.ok) return listing;
+  for (const problem of listing.value.problems) {
+    world.complain(`Configuration history is incomplete: ${problem}`);
+  }
+  return ok({ ...listing.value, entries: labelled(listing.value.entries) });
+}
+
+/** Follows the ancestry backwards from the latest revision. */
+function labelled(entries: readonly HistoryEntry[]): readonly LabelledEntry[] {
+  let child: HistoryEntry["revision"] | null = null;
+  return entries.toReversed().map((entry): LabelledEntry => {
+    const { number, digest } = entry.revision;
+    const superseded = child !== null && (number >= child.number ||
+      (number + 1 === child.number && digest !== child.parent && digest !== child.digest));
+    if (!superseded) child = entry.revision;
+    return { ...entry, superseded, label: superseded ? `${number}.${entry.id}` : `${number}` };
+  }).reverse();
+}
+
+/** Returns the ranges of revision numbers below the latest one that this node has not stored. */
+export function missingIn(
+  { entries }: History,
+): readonly { readonly from: number; readonly to: number }[] {
+  const numbers = entries.flatMap(({ superseded, revision }) =>
+    superseded ? [] : [revision.number]
+  );
+  return numbers.map((number, index) => ({ from: (numbers[index - 1] ?? 0) + 1, to: number - 1 }))
+    .filter(({ from, to }) => from <= to);
+}
+
+export const isRevisionLabel = (operand: string): boolean => /^\d+(\.\d+)?$/.test(operand);
+
+export async function askRevision(
+  label: string,
+  { entries }: History,
+  given: Given,
+  world: World,
+): Promise<Result<NamedText, Failure>> {
+  const name = `revision ${label}`;
+  const entry = entries.find((candidate) => candidate.label === label);
+  if (entry === undefined) {
+    const latest = entries.at(-1)?.revision.number ?? Infinity;
+    const why = parseInt(label) > latest
+      ? `the latest revision on this node is ${latest}`
+      : `it is not stored on this node. ${TRY_ANOTHER_NODE}`;
+    return refuse({ code: ExitCode.couldNot, text: `Cannot read ${name}: ${why}` });
+  }
+  const stored = await askJson<{ readonly text: string }>(
+    `read ${name}`,
+    `${REVISIONS_PATH}/${entry.id}`,
+    given,
+    world,
+  );
+  return stored.ok ? ok({ name, text: stored.value.text }) : stored;
+}

@@ -1,0 +1,76 @@
+/** Prints the differences between two texts of cluster.toml in the format of `diff -u`. */
+import { structuredPatch } from "diff";
+import { parseConfig, redactToml } from "../../config/mod.ts";
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import { nodeName } from "../../model/mod.ts";
+import { askAgents } from "../check/agent_metadata.ts";
+import type { Given } from "../command.ts";
+import { SECRETS } from "./config.ts";
+import { ExitCode } from "../exit_code.ts";
+import type { World } from "../world.ts";
+
+export interface NamedText {
+  readonly name: string;
+  readonly text: string;
+}
+
+/** Compares the real lines and prints the redacted ones, so a changed password still shows. */
+export async function printDiff(
+  before: NamedText,
+  after: NamedText,
+  { flags }: Given,
+  world: World,
+): Promise<ExitCode> {
+  if (before.text === after.text) {
+    world.print(`No differences between ${before.name} and ${after.name}`);
+    return ExitCode.done;
+  }
+  const visible: string[][] = [];
+  for (const { name, text } of [before, after]) {
+    const shown: Result<string, string> = flags.has(SECRETS.name)
+      ? ok(text)
+      : await redacted({ name, text }, world);
+    if (!shown.ok) {
+      world.complain(
+        `Cannot redact secrets: ${shown.problem}. hb check explains errors in a file. ` +
+          "Use --secrets to print the differences unredacted",
+      );
+      return ExitCode.badConfig;
+    }
+    visible.push(shown.value.split("\n"));
+  }
+  const [oldText = [], newText = []] = visible;
+  const { hunks } = structuredPatch("", "", before.text, after.text, "", "", { context: 3 });
+  const body = hunks.flatMap(({ oldStart, oldLines, newStart, newLines, lines }) => {
+    let [oldIndex, newIndex] = [oldStart - 1, newStart - 1];
+    return [
+      `@@ -${rangeOf(oldStart, oldLines)} +${rangeOf(newStart, newLines)} @@`,
+      ...lines.map((line) => {
+        if (line.startsWith("\\")) return line;
+        if (line.startsWith("-")) return `-${oldText[oldIndex++]}`;
+        if (line.startsWith("+")) return `+${newText[newIndex++]}`;
+        // An unchanged line may contain a value that only one side identifies as a secret.
+        const [old, current] = [oldText[oldIndex++], newText[newIndex++]];
+        return ` ${current === line.slice(1) ? old : current}`;
+      }),
+    ];
+  });
+  world.tabulate([`--- ${before.name}`, `+++ ${after.name}`, ...body]);
+  return ExitCode.done;
+}
+
+/** Refuses an invalid configuration, whose secrets are unknown. */
+async function redacted({ name, text }: NamedText, world: World): Promise<Result<string, string>> {
+  const { config, problems } = parseConfig(text, name);
+  if (config === null) {
+    // The message is omitted because it may quote a secret.
+    const error = problems.find(({ severity }) => severity === "error");
+    return refuse(`${name} has an error at line ${error?.line}, column ${error?.column}`);
+  }
+  const facts = world.hostFacts(config.keysFile);
+  return ok(redactToml(text, await askAgents(config, nodeName(world.hostname()), facts, world)));
+}
+
+/** An empty range names the line before it. */
+const rangeOf = (start: number, count: number): string =>
+  `${count === 0 ? start - 1 : start},${count}`;

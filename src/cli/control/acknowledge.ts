@@ -1,0 +1,32 @@
+/** `hb acknowledge`: clears the warning about a past split brain. */
+import type { StatusDocument } from "../../views/status/mod.ts";
+import { ordering, SPREADING, WAITING } from "./await_effect.ts";
+import type { Command } from "../command.ts";
+
+export const acknowledge: Command = {
+  name: "acknowledge",
+  operands: "[RESOURCE]",
+  summary: "Clear the warning about a past split brain",
+  details:
+    "After a split brain, every node shows a warning until you run this command. hb does not\n" +
+    "repair data, so check file systems and replication first. By default, the command clears\n" +
+    "the warnings of all resources.",
+  examples: [{ args: "web", purpose: "Acknowledge the split brain of web" }],
+  options: WAITING,
+  run: ordering(({ operands: [resource = null] }, before) => {
+    const pending = ({ snapshot: { splitBrains = [] } }: StatusDocument): readonly string[] =>
+      splitBrains.filter(({ unit }) => unit === (resource ?? unit))
+        .map(({ unit }) => unit ?? "further resources");
+    const cleared = pending(before);
+    const text = cleared.length === 0
+      ? "no split brain was recorded"
+      : `acknowledged the split brain of ${cleared.join(", ")}`;
+    return {
+      what: `acknowledge ${resource ?? "all split brains"}`,
+      path: "/control/acknowledge",
+      body: { resource },
+      asked: "acknowledgement requested",
+      judge: (document) => pending(document).length === 0 ? { kind: "done", text } : SPREADING,
+    };
+  }),
+};

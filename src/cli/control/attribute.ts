@@ -1,0 +1,114 @@
+/** `hb attribute`: what rules and agents go by of a node, looked at and changed. */
+import { ok, own, refuse, type Result } from "../../base/mod.ts";
+import type { NodeView } from "../../engine/node/mod.ts";
+import { namesUp, type StatusDocument } from "../../views/status/mod.ts";
+import { confirm } from "./await_effect.ts";
+import type { Command, Given } from "../command.ts";
+import { ask, askStatus, fail, type Failure, SOCKET } from "../daemon_client.ts";
+import { ExitCode, misused } from "../exit_code.ts";
+import { inColumns } from "../help/help.ts";
+import type { World } from "../world.ts";
+
+type Kind = "permanent" | "transient" | "utilization";
+
+export const attribute: Command = {
+  name: "attribute",
+  operands: "NODE [NAME [VALUE]]",
+  summary: "Show or set node attributes",
+  details:
+    "Rules and resource agents read node attributes. Omit VALUE to print the value of NAME.\n" +
+    "Omit NAME to list all attributes of the node.\n\n" +
+    "A value that you set overrides cluster.toml until you delete it. With --transient, it\n" +
+    "lasts until the node leaves the cluster. Put -- before a value that starts with a dash.",
+  examples: [
+    { args: "node1", purpose: "List the attributes of node1" },
+    { args: "node1 rack 2", purpose: "Set the attribute rack to 2" },
+    { args: "node1 db -- -5", purpose: "Set a negative value" },
+  ],
+  options: [
+    {
+      name: "transient",
+      letter: "t",
+      help: "Use a transient attribute, which lasts until the node leaves",
+    },
+    {
+      name: "utilization",
+      letter: "z",
+      help: "Use a utilization attribute (node capacity, such as cpu)",
+    },
+    { name: "delete", letter: "d", help: "Delete the value that was set at runtime" },
+    SOCKET,
+  ],
+  run: async (given, world) => {
+    const [node = "", name, value] = given.operands;
+    if (value === undefined && !given.flags.has("delete")) return await show(given, world);
+    if (name === undefined || (value !== undefined && given.flags.has("delete"))) {
+      return misused("attribute", "--delete needs a NAME and no VALUE", world);
+    }
+    const scope = { permanent: "forever", transient: "reboot", utilization: "utilization" };
+    const body = { node, name, value: value ?? null, scope: scope[kindOf(given)] };
+    const what = value === undefined ? `delete ${name} of ${node}` : `set ${name} of ${node}`;
+    if (kindOf(given) === "transient") {
+      const reachable = await checkReachable(what, node, given, world);
+      if (!reachable.ok) return fail(reachable.problem, world);
+    }
+    const taken = await ask(what, "/control/attribute", body, given, world);
+    return taken.ok ? ExitCode.done : fail(taken.problem, world);
+  },
+};
+
+/** A node stores its own transient attributes, and a write to an unreachable node is discarded. */
+async function checkReachable(
+  what: string,
+  node: string,
+  given: Given,
+  world: World,
+): Promise<Result<null, Failure>> {
+  const document = await askStatus(given, world);
+  if (!document.ok) return document;
+  const { snapshot } = document.value;
+  const name = nodeOf(node, document.value)?.name;
+  if (name === undefined || name === snapshot.node) return ok(null);
+  return namesUp(snapshot).has(name)
+    ? await confirm({ what }, document.value, given, world)
+    : refuse({ code: ExitCode.couldNot, text: `Cannot ${what}: ${node} is unreachable` });
+}
+
+function kindOf({ flags }: Given): Kind {
+  if (flags.has("utilization")) return "utilization";
+  return flags.has("transient") ? "transient" : "permanent";
+}
+
+async function show(given: Given, world: World): Promise<number> {
+  const [node = "", name] = given.operands;
+  const document = await askStatus(given, world);
+  if (!document.ok) return fail(document.problem, world);
+  const view = nodeOf(node, document.value);
+  if (view === undefined) {
+    world.complain(`Cannot show the attributes of ${node}: there is no such node`);
+    return ExitCode.couldNot;
+  }
+  return name === undefined ? showAll(view, world) : showOne(view, name, kindOf(given), world);
+}
+
+const nodeOf = (name: string, { snapshot }: StatusDocument): NodeView | undefined =>
+  snapshot.nodes.find((node) => (node.name as string) === name);
+
+function showAll({ attributes }: NodeView, world: World): ExitCode {
+  const kinds: readonly Kind[] = ["permanent", "transient", "utilization"];
+  const rows = kinds.flatMap((kind) =>
+    Object.entries(attributes[kind]).map(([name, value]) => [name, value, kind])
+  );
+  for (const line of inColumns(rows)) world.print(line.trimEnd());
+  return ExitCode.done;
+}
+
+function showOne({ name: node, attributes }: NodeView, name: string, kind: Kind, world: World) {
+  const value = own(attributes[kind], name);
+  if (value === undefined) {
+    world.complain(`Cannot show ${name} of ${node}: no ${kind} attribute of this name is set`);
+    return ExitCode.couldNot;
+  }
+  world.print(value);
+  return ExitCode.done;
+}

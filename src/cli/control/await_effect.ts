@@ -1,0 +1,266 @@
+/** Waiting for what a command has asked for, and saying what came of it. */
+import { parseTime } from "../../config/mod.ts";
+import { ok, type Result } from "../../base/mod.ts";
+import { type Millis, type NodeName, nodesLacking } from "../../model/mod.ts";
+import type { ResourceView } from "../../engine/node/mod.ts";
+import {
+  possibleSplitBrain,
+  type StatusDocument,
+  unconfirmedNodes,
+  withoutQuorum,
+} from "../../views/status/mod.ts";
+import { ask, askPicture, askStatus, fail, type Failure, SOCKET } from "../daemon_client.ts";
+import { describeCheck } from "./check_outcome.ts";
+import type { Given, Option } from "../command.ts";
+import { ExitCode } from "../exit_code.ts";
+import { inSeconds } from "../format.ts";
+import type { IdleWatch } from "./pending_work.ts";
+import { whyStuck } from "../target.ts";
+import type { World } from "../world.ts";
+
+const DEFAULT_BOUND = "60s";
+
+/** The options of all commands that order something. */
+export const WAITING: readonly Option[] = [
+  {
+    name: "timeout",
+    value: "TIME",
+    help: `Maximum time to wait for the result (default: ${DEFAULT_BOUND})`,
+  },
+  { name: "no-wait", help: "Submit the request without waiting for the result" },
+  SOCKET,
+];
+
+/** Between two looks at the status. */
+const POLL: Millis = 50;
+
+/** Most commands finish within this time, and never load the planner. */
+const FAST_PATH: Millis = 250;
+
+/** How an effect stands. */
+export type Progress =
+  /** `text` goes on with "after 0.4 s", then comes what else is to be told. */
+  | { readonly kind: "done"; readonly text: string; readonly more?: readonly string[] }
+  /** `what` stands in the way, or is still to come. */
+  | { readonly kind: "waiting"; readonly what: string }
+  | { readonly kind: "failed"; readonly text: string };
+
+export const SPREADING: Progress = { kind: "waiting", what: "the request has not propagated yet" };
+export const GONE: Progress = { kind: "failed", text: "it is no longer in the configuration" };
+
+/** Waits while the resources may run unreported on `node`, or by default on any node. */
+export function awaitingReports(
+  resources: readonly ResourceView[],
+  { snapshot }: StatusDocument,
+  node?: NodeName,
+): Progress | null {
+  const unknown = unconfirmedNodes(resources, snapshot).filter((one) => one === (node ?? one));
+  return unknown.length === 0
+    ? null
+    : { kind: "waiting", what: `the resource state on ${unknown.join(", ")} is unknown` };
+}
+
+/** The result of a command that has nothing to wait for, according to this node's status. */
+interface Conclusion
+  extends Pick<AwaitedOrder, "what">, Partial<Pick<AwaitedOrder, "path" | "body">> {
+  readonly code: ExitCode;
+  readonly text: string;
+}
+
+/** Succeeds if a quorum responds. An older daemon and a Heartbeat 3 member cannot check that. */
+export async function confirm(
+  { what, path = "/control/check-quorum", body = {} }: Omit<Conclusion, "code" | "text">,
+  { snapshot }: StatusDocument,
+  given: Given,
+  world: World,
+): Promise<Result<null, Failure>> {
+  const canConfirm = snapshot.properties["cluster-infrastructure"] === "hb" &&
+    !nodesLacking("confirmedCommands", snapshot.nodes).includes(snapshot.node);
+  return canConfirm ? await ask(what, path, body, given, world) : ok(null);
+}
+
+/** Prints a conclusion only after confirmation, because an isolated node's status is stale. */
+export async function conclude(
+  conclusion: Conclusion,
+  document: StatusDocument,
+  given: Given,
+  world: World,
+): Promise<ExitCode> {
+  const { code, text } = conclusion;
+  const confirmed = await confirm(conclusion, document, given, world);
+  if (!confirmed.ok) return fail(confirmed.problem, world);
+  if (code !== ExitCode.done) return fail({ code, text }, world);
+  world.print(text);
+  return code;
+}
+
+export interface AwaitedOrder {
+  /** For messages: `move web`. */
+  readonly what: string;
+  readonly path: string;
+  readonly body: unknown;
+  /** Said under `--no-wait`. */
+  readonly asked: string;
+  /** This node can observe the effect even without quorum. */
+  readonly isLocal?: boolean;
+  /**
+   * The resources or units whose actions bring about the effect. If the cluster has no more work
+   * for them, the command fails without waiting for its timeout.
+   */
+  readonly affects?: readonly string[];
+  /** The command succeeds only if the health checks of `affects` pass. Others mention a failure. */
+  readonly needsChecks?: boolean;
+  /** The DC drops the request if it cannot carry it out. Other requests remain in effect. */
+  readonly isOneShot?: boolean;
+  /** Called for each new status, in the order of time. */
+  readonly judge: (document: StatusDocument) => Progress;
+}
+
+/** What is ordered of a resource, group or clone: `stop web`. */
+export const orderOn = (name: string, verb: string) => ({
+  what: `${verb} ${name}`,
+  path: `/control/${verb}`,
+  body: { resource: name },
+});
+
+/**
+ * Runs a command whose order depends on how the cluster stands. Where there is nothing to order
+ * `orderOf` says so itself, and returns the exit status.
+ */
+export const ordering = (
+  orderOf: (
+    given: Given,
+    before: StatusDocument,
+    world: World,
+  ) => AwaitedOrder | Conclusion | ExitCode,
+): (given: Given, world: World) => Promise<number> =>
+async (given, world) => {
+  const before = await askStatus(given, world);
+  if (!before.ok) return fail(before.problem, world);
+  const order = orderOf(given, before.value, world);
+  if (typeof order === "number") return order;
+  return "code" in order
+    ? await conclude(order, before.value, given, world)
+    : await orderAndWait(order, given, world);
+};
+
+/** The value of --timeout. Prints an error and returns null if it is invalid. */
+export function timeoutOf(given: Given, world: World): Millis | null {
+  const typed = given.values.get("timeout") ?? DEFAULT_BOUND;
+  const bound = parseTime(typed);
+  if (bound === null) {
+    world.complain(`Invalid timeout ${typed}: specify a number with a unit, e.g. 30s, 2m`);
+  }
+  return bound;
+}
+
+/** Gives an order to the daemon and waits until it has been carried out. */
+export async function orderAndWait(
+  order: AwaitedOrder,
+  given: Given,
+  world: World,
+): Promise<ExitCode> {
+  const bound = timeoutOf(given, world);
+  if (bound === null) return ExitCode.usage;
+  const start = world.now();
+  const taken = await ask(order.what, order.path, order.body, given, world);
+  if (!taken.ok) return fail(taken.problem, world);
+  if (given.flags.has("no-wait")) {
+    world.print(order.asked);
+    return ExitCode.done;
+  }
+  return await awaitEffect(order, start, bound, given, world);
+}
+
+async function awaitEffect(
+  order: AwaitedOrder,
+  start: Millis,
+  bound: Millis,
+  given: Given,
+  world: World,
+): Promise<ExitCode> {
+  let watch: IdleWatch | undefined;
+  for (;;) {
+    const document = await askStatus(given, world);
+    if (!document.ok) return fail(document.problem, world);
+    const { affects = [], needsChecks = false } = order;
+    const effect = progressOf(order, document.value);
+    const pendingCheck = effect.kind === "done" && needsChecks
+      ? describeCheck("pending", affects, document.value)
+      : null;
+    const progress: Progress = pendingCheck === null
+      ? effect
+      : { kind: "waiting", what: pendingCheck };
+    const passed = world.now() - start;
+    if (progress.kind === "done") {
+      const text = `${progress.text} after ${inSeconds(passed)}`;
+      world.print([text, ...progress.more ?? []].join("; "));
+      const failing = describeCheck("failing", affects, document.value);
+      if (failing !== null) world.complain(`Warning: ${failing}`);
+      return failing !== null && needsChecks ? ExitCode.couldNot : ExitCode.done;
+    }
+    if (progress.kind === "failed") {
+      world.complain(`Cannot ${order.what}: ${progress.text}`);
+      return ExitCode.couldNot;
+    }
+    if (passed >= bound) {
+      world.complain([
+        `Cannot ${order.what} within ${inSeconds(bound)}: ${progress.what}`,
+        "The request remains in effect; check its progress with hb status",
+      ]);
+      return ExitCode.couldNot;
+    }
+    if (affects.length > 0 && pendingCheck === null && passed >= FAST_PATH) {
+      watch ??= new (await import("./pending_work.ts")).IdleWatch(affects, world.now());
+      if (await isIdle(watch, document.value, given, world)) {
+        world.complain(explainIdle(order, progress.what, document.value));
+        return ExitCode.couldNot;
+      }
+    }
+    await world.pause(POLL);
+  }
+}
+
+async function isIdle(
+  watch: IdleWatch,
+  document: StatusDocument,
+  given: Given,
+  world: World,
+): Promise<boolean> {
+  if (!watch.isDue(world.now())) return false;
+  const answer = await askPicture(given, world);
+  // Without quorum the picture is stale. The next status request reports an unreachable daemon.
+  const picture = answer.ok && withoutQuorum(document.snapshot) === null ? answer.value : null;
+  return watch.isIdle({ document, picture }, world.now());
+}
+
+/** The cause may be a failed stop in another unit, which `obstacle` does not mention. */
+function explainIdle(
+  { what, affects = [], isOneShot }: AwaitedOrder,
+  obstacle: string,
+  { snapshot }: StatusDocument,
+): readonly string[] {
+  const others = snapshot.units.filter((unit) =>
+    unit.blocked !== null && whyStuck(unit) !== null && !obstacle.includes(unit.blocked)
+  );
+  const subject =
+    snapshot.units.find(({ name, blocked }) => blocked !== null && affects.includes(name))?.name ??
+      affects[0];
+  const remains = isOneShot ? "" : "The request remains in effect. ";
+  return [
+    `Cannot ${what}: ${obstacle}`,
+    ...others.map(({ name, blocked }) => `${name} is blocked: ${blocked}`),
+    `${remains}For details, run: hb explain ${subject}`,
+  ];
+}
+
+/** Without quorum, the status shows neither the success nor the failure of a cluster-wide command. */
+function progressOf({ judge, isLocal }: AwaitedOrder, document: StatusDocument): Progress {
+  const isolated = withoutQuorum(document.snapshot);
+  if (isolated !== null && !isLocal) return { kind: "waiting", what: isolated };
+  const progress = judge(document);
+  const unknown = isolated ?? possibleSplitBrain(document.snapshot);
+  return progress.kind === "done" && unknown !== null
+    ? { ...progress, more: [...progress.more ?? [], unknown] }
+    : progress;
+}

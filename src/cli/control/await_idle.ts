@@ -1,0 +1,35 @@
+/** Waits until the cluster has no running or planned actions, for `pcs --wait`. */
+import { formatMillis, type Millis } from "../../model/mod.ts";
+import type { Given } from "../command.ts";
+import { askPicture, askStatus } from "../daemon_client.ts";
+import { pendingWork } from "./pending_work.ts";
+import { runsOn, targetOf } from "../target.ts";
+import type { World } from "../world.ts";
+
+const POLL: Millis = 200;
+
+/** Returns the problem. Unless it is disabled, the resource `started` must run in the end. */
+export async function awaitIdle(
+  timeout: Millis,
+  started: string | undefined,
+  given: Given,
+  world: World,
+): Promise<string | null> {
+  for (const end = world.now() + timeout;; await world.pause(POLL)) {
+    const picture = await askPicture(given, world);
+    if (!picture.ok) return picture.problem.text;
+    const status = await askStatus(given, world);
+    if (!status.ok) return status.problem.text;
+    const document = status.value;
+    const pending = pendingWork({ document, picture: picture.value });
+    if (pending === null) {
+      const target = started === undefined ? null : targetOf(started, document);
+      const isDown = target !== null && runsOn(target, document).length === 0 &&
+        [target.unit, ...target.resources].every(({ targetRole }) => targetRole !== "stopped");
+      return isDown ? `${started} is not running on any node; see hb explain ${started}` : null;
+    }
+    if (world.now() >= end) {
+      return `the cluster is still waiting for ${pending} after ${formatMillis(timeout)}`;
+    }
+  }
+}

@@ -1,0 +1,161 @@
+/** `hb ban` and `hb clear`. */
+import { ok, refuse } from "../../base/mod.ts";
+import {
+  describeBan,
+  type NodeName,
+  nodeName,
+  stripNumber,
+  whyBansUnsupported,
+} from "../../model/mod.ts";
+import {
+  bansOf,
+  banText,
+  holderOf,
+  nodeToBan,
+  noNodeLeft,
+  promotedOn,
+  type StatusDocument,
+} from "../../views/status/mod.ts";
+import {
+  awaitingReports,
+  GONE,
+  orderAndWait,
+  ordering,
+  type Progress,
+  WAITING,
+} from "./await_effect.ts";
+import type { Command } from "../command.ts";
+import { fail } from "../daemon_client.ts";
+import { ExitCode, misused } from "../exit_code.ts";
+import { FORCE_MOVE, forced } from "./force_move.ts";
+import { nowOn } from "../format.ts";
+import { FOR, lastsOf, limited, withEnd } from "./for_option.ts";
+import { placesOf, targetOf, underWay, whyLeftAlone, whyStuck } from "../target.ts";
+
+export const ban: Command = {
+  name: "ban",
+  operands: "RESOURCE [NODE]",
+  summary: "Keep a resource, group or clone off a node",
+  details: "NODE defaults to the node that runs the resource, or its promoted instance. A group\n" +
+    "member moves with its group, and a cloned resource stands for its clone. The ban\n" +
+    "persists until you run hb clear or the --for period expires, even if no other node can\n" +
+    "run the resource. It replaces an earlier ban of the same resource from the same node.",
+  examples: [
+    { args: "web node1 --for 2h", purpose: "Keep web off node1 for two hours" },
+    { args: "db --promoted", purpose: "Demote db, and promote it on another node" },
+  ],
+  options: [FOR, { name: "promoted", help: "Ban only the promoted role" }, FORCE_MOVE, ...WAITING],
+  run: ordering((given, before, world) => {
+    const [typed = "", named] = given.operands;
+    const name = stripNumber(typed);
+    const lasts = lastsOf(given);
+    if (!lasts.ok) return misused("ban", lasts.problem, world);
+    const cannot = (why: string): ExitCode =>
+      fail({ code: ExitCode.couldNot, text: `Cannot ban ${name}: ${why}` }, world);
+    // An older local daemon cannot explain its refusal, or report the features of its peers.
+    const local = before.snapshot.nodes.filter((node) => node.name === before.madeBy);
+    const unsupported = whyBansUnsupported(local);
+    if (unsupported !== null) return cannot(unsupported);
+    const unit = targetOf(name, before)?.unit;
+    const current = unit === undefined
+      ? refuse(`there is no resource, group or clone ${name}`)
+      : nodeToBan(unit, before.snapshot);
+    const chosen = named === undefined ? current : ok(nodeName(named));
+    if (!chosen.ok) return cannot(chosen.problem);
+    const node = chosen.value;
+    const promoted = given.flags.has("promoted");
+    const moves = unit !== undefined && unit.clone?.promotable !== false &&
+      holderOf(unit, before.snapshot) === node;
+    const awaited = { name: unit?.clone ? unit.name : name, node, promoted, moves };
+    return {
+      what: `ban ${name} from ${node}`,
+      path: "/control/ban",
+      body: {
+        resource: name,
+        nodes: [node],
+        promoted,
+        ...limited(lasts.value),
+        ...forced(given, before),
+      },
+      asked: `ban from ${node} requested for ${name}`,
+      affects: [name],
+      judge: (document) => withEnd(judgeBan(awaited, document), lasts.value),
+    };
+  }),
+};
+
+export const clear: Command = {
+  name: "clear",
+  operands: "RESOURCE [NODE]",
+  summary: "Lift the bans of a resource and cancel its pending move",
+  details: "If you omit NODE, hb lifts the bans from all nodes. A group name also selects the\n" +
+    "members. Constraints in cluster.toml remain. To clear failures, use hb cleanup.",
+  examples: [{ args: "web node1", purpose: "Allow web to run on node1 again" }],
+  options: [
+    { name: "promoted", help: "Lift only bans of the promoted role" },
+    { name: "id", value: "ID", help: "Lift the ban that a program created with this ID" },
+    ...WAITING,
+  ],
+  run: async (given, world) => {
+    const [name = "", node = null] = given.operands;
+    const id = given.values.get("id") ?? null;
+    const promoted = given.flags.has("promoted");
+    if (id !== null && (node !== null || promoted)) {
+      return misused("clear", "--id cannot be combined with NODE or --promoted", world);
+    }
+    const what = `${name}${node === null ? "" : ` on ${node}`}`;
+    const order = {
+      what: `clear ${what}`,
+      path: "/control/clear",
+      body: { resource: name, node, promoted, id },
+      asked: `cleared ${what}`,
+      judge: (document: StatusDocument): Progress => {
+        const unit = targetOf(stripNumber(name), document)?.unit;
+        const left = unit === undefined ? [] : bansOf(unit, document.snapshot);
+        const more = left.map((one) => `a ban remains: ${banText(one)}`);
+        return { kind: "done", text: `cleared ${what}`, more };
+      },
+    };
+    return await orderAndWait(order, given, world);
+  },
+};
+
+interface AwaitedBan {
+  readonly name: string;
+  readonly node: NodeName;
+  readonly promoted: boolean;
+  /** Another node must take over the resource or its promoted role. */
+  readonly moves: boolean;
+}
+
+function judgeBan({ name, node, promoted, moves }: AwaitedBan, document: StatusDocument): Progress {
+  const { snapshot } = document;
+  const target = targetOf(name, document);
+  if (target === null) return GONE;
+  const { unit, resources } = target;
+  if (!bansOf(unit, snapshot).some(({ nodes }) => nodes.includes(node))) {
+    return { kind: "failed", text: "the ban has already expired or been lifted" };
+  }
+  const done = (...more: readonly string[]): Progress => ({
+    kind: "done",
+    text: describeBan(name, { nodes: [node], except: false, promoted }),
+    more: [...more, noNodeLeft(unit, snapshot) ?? `to lift the ban, run: hb clear ${name} ${node}`],
+  });
+  if ((promoted ? promotedOn(target, snapshot) : placesOf(target, document)).includes(node)) {
+    const unmanaged = whyLeftAlone(target, document);
+    if (unmanaged !== null) return done(`it stays on ${node} because ${unmanaged}`);
+    const stuck = snapshot.fencing.enabled ? null : whyStuck(target);
+    return stuck === null
+      ? { kind: "waiting", what: unit.blocked ?? `it still runs on ${node}` }
+      : { kind: "failed", text: `the ban is set, but ${stuck}` };
+  }
+  const unknown = awaitingReports(resources, document, node);
+  if (unknown !== null) return unknown;
+  if (!moves || noNodeLeft(unit, snapshot) !== null) return done();
+  const holder = holderOf(unit, snapshot);
+  if (holder !== null) return done(nowOn(unit, holder));
+  const [busy] = underWay(unit.resources, document);
+  return busy === undefined && unit.blocked !== null
+    ? done(`no other node has taken over: ${unit.blocked}`)
+    : { kind: "waiting", what: busy ?? "no other node has taken over yet" };
+}

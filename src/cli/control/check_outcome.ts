@@ -1,0 +1,22 @@
+/** The health checks of the resources that a command has started or moved. */
+import type { CheckStatus } from "../../model/mod.ts";
+import { namesUp, type StatusDocument } from "../../views/status/mod.ts";
+import { targetOf } from "../target.ts";
+
+/** Describes the first check in this state among the named resources and units; null: there is none. */
+export function describeCheck(
+  wanted: Extract<CheckStatus["state"], "pending" | "failing">,
+  names: readonly string[],
+  document: StatusDocument,
+): string | null {
+  const up = namesUp(document.snapshot);
+  const verb = wanted === "failing" ? "fails" : "has not passed yet";
+  const resources = names.flatMap((name) => targetOf(name, document)?.resources ?? []);
+  return resources.flatMap(({ id, on }) =>
+    on.flatMap(({ node, check }) =>
+      up.has(node) && check?.state === wanted
+        ? `the health check of ${id} ${verb} on ${node} (${check.name}: ${check.detail})`
+        : []
+    )
+  )[0] ?? null;
+}

@@ -1,0 +1,69 @@
+/** `hb cleanup`: failures are forgotten, and what they stood in the way of is tried again. */
+import type { NodeName, ResourceId, UnitName } from "../../model/mod.ts";
+import { everywhere, namesUp, type StatusDocument } from "../../views/status/mod.ts";
+import type { Command } from "../command.ts";
+import { ordering, type Progress, WAITING } from "./await_effect.ts";
+
+export const cleanup: Command = {
+  name: "cleanup",
+  operands: "[RESOURCE]",
+  summary: "Clear failures so that a resource can run where it failed",
+  details:
+    "By default, hb clears the failures of all resources on all nodes. A group name selects\n" +
+    "all members of the group.",
+  examples: [{ args: "nginx --node node1", purpose: "Clear the failures of nginx on node1" }],
+  options: [
+    { name: "node", value: "NODE", help: "Clear only the failures on NODE" },
+    ...WAITING,
+  ],
+  run: ordering(({ operands: [resource = null], values }, before) => {
+    const node = values.get("node") ?? null;
+    const failed = failuresOf(resource, node, before);
+    const forgotten = failed.length === 0
+      ? "no failures were recorded; cleanup requested anyway"
+      : `cleared the failures of ${failed.map(inWords).join(", ")}`;
+    return {
+      what: `clean up ${resource ?? "all resources"}`,
+      path: "/control/cleanup",
+      body: { resource, node },
+      isLocal: node === before.madeBy,
+      asked: `cleanup requested for ${resource ?? "all resources"}`,
+      judge: (document) => judgeCleanup(resource, node, forgotten, document),
+    };
+  }),
+};
+
+function judgeCleanup(
+  resource: string | null,
+  node: string | null,
+  forgotten: string,
+  document: StatusDocument,
+): Progress {
+  const up = namesUp(document.snapshot);
+  const more = document.snapshot.nodes.filter(({ name }) =>
+    !up.has(name) && name === (node ?? name)
+  )
+    .map(({ name }) => `${name} is unreachable and clears its failures when it rejoins`);
+  const left = failuresOf(resource, node, document);
+  return left.length === 0
+    ? { kind: "done", text: forgotten, more }
+    : { kind: "waiting", what: `failures remain for ${left.map(inWords).join(", ")}` };
+}
+
+type Place = ReturnType<typeof everywhere>[number];
+
+/** Where failures are counted, on nodes that are up: the others can forget nothing now. */
+function failuresOf(
+  resource: string | null,
+  node: string | null,
+  { snapshot }: StatusDocument,
+): readonly Place[] {
+  const up = namesUp(snapshot);
+  return everywhere(snapshot).filter(({ unit, resource: one, here }) =>
+    up.has(here.node) && (here.failcount > 0 || here.state === "stopFailed") &&
+    (node === null || here.node === node as NodeName) &&
+    (resource === null || one.id === resource as ResourceId || unit.name === resource as UnitName)
+  );
+}
+
+const inWords = ({ resource, here }: Place): string => `${resource.id} on ${here.node}`;

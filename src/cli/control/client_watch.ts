@@ -1,0 +1,96 @@
+/** A client of a group, as `hb drill` plays it: asks again and again, and knows for how long nobody answered. */
+import {
+  formatAgentRef,
+  isAddress,
+  type Millis,
+  type ResourceConfig,
+  type Unit,
+} from "../../model/mod.ts";
+import type { World } from "../world.ts";
+
+export interface Service {
+  readonly address: string;
+  readonly port: number;
+}
+
+/** Ports by the names of services, where their parameters say none. */
+const PORTS: Readonly<Record<string, number>> = {
+  apache: 80,
+  apache2: 80,
+  httpd: 80,
+  nginx: 80,
+  mariadb: 3306,
+  mysql: 3306,
+  mysqld: 3306,
+  pgsql: 5432,
+  postgresql: 5432,
+  redis: 6379,
+};
+
+/** What a client connects to; null: the unit has no address, or no port is known. */
+export function serviceOf(unit: Unit | undefined, port: number | null): Service | null {
+  const members = unit?.members ?? [];
+  const address = members.flatMap(({ params, agent }) => {
+    if (!isAddress(agent)) return [];
+    const first = agent.class === "heartbeat" ? agent.args[0] : undefined;
+    return (params["address"] ?? params["ip"] ?? params["ipv6addr"] ?? first)?.split(/[/\s]/, 1) ??
+      [];
+  })[0];
+  const found = port ?? members.flatMap((one) => portOf(one) ?? [])[0];
+  return address === undefined || found === undefined ? null : { address, port: found };
+}
+
+function portOf({ agent, params }: ResourceConfig): number | undefined {
+  const given = Number(params["port"] ?? params["pgport"]);
+  if (Number.isInteger(given) && given > 0 && given < 65_536) return given;
+  const [name = ""] = /[\w.-]+$/.exec(formatAgentRef(agent)) ?? [];
+  return PORTS[name.replace(/\.service$/, "")];
+}
+
+export const unitNamed = (units: readonly Unit[], name: string): Unit | undefined =>
+  units.find((unit) => unit.name as string === name);
+
+/** Asks until it is ended. */
+export class ClientWatch {
+  #last: Millis;
+  #longest: Millis = 0;
+  #ended = false;
+  readonly #asking: Promise<void>;
+
+  /** @param isServed one question; it may be answered after the next has been asked. */
+  constructor(
+    private readonly isServed: () => Promise<boolean>,
+    private readonly interval: Millis,
+    private readonly world: World,
+  ) {
+    this.#last = world.now();
+    this.#asking = this.#ask();
+  }
+
+  /** The longest time without an answer until now. */
+  async end(): Promise<Millis> {
+    this.#ended = true;
+    const longest = Math.max(this.#longest, this.world.now() - this.#last);
+    await this.#asking;
+    return longest;
+  }
+
+  /** Whether an answer has come to what was asked after `moment`. */
+  isServedSince(moment: Millis): boolean {
+    return this.#last > moment;
+  }
+
+  async #ask(): Promise<void> {
+    while (!this.#ended) {
+      const asked = this.world.now();
+      void this.isServed().then((served) => served && this.#note(asked), () => {});
+      await this.world.pause(this.interval);
+    }
+  }
+
+  #note(asked: Millis): void {
+    if (this.#ended || asked <= this.#last) return;
+    this.#longest = Math.max(this.#longest, asked - this.#last);
+    this.#last = asked;
+  }
+}

@@ -1,0 +1,157 @@
+/** `hb fence`: nodes fenced by hand, an operator's word that one is off, devices looked at and tried. */
+import * as v from "valibot";
+import { FENCE_ACTION, type NodeName } from "../../model/mod.ts";
+import { fencingOf, renderFencing } from "../../views/status/mod.ts";
+import { type Command, CONFIG_FILE, type Given } from "../command.ts";
+import { ask, askStatus, fail } from "../daemon_client.ts";
+import { orderAndWait, ordering, timeoutOf, WAITING } from "./await_effect.ts";
+import { ExitCode, misused } from "../exit_code.ts";
+import { isCallable, judgeConfirmed, judgeFenced, whatItMeans } from "./fence_effect.ts";
+import { jsonLines } from "../format.ts";
+import { tryDevice } from "./fence_trial.ts";
+import { overrideQuorum } from "./override_quorum.ts";
+import type { World } from "../world.ts";
+
+export const fence: Command = {
+  name: "fence",
+  operands: "[confirm|test|list] NAME…",
+  summary: "Fence a node, confirm that it is off, or inspect fence devices",
+  details: "hb fence NODE fences the node immediately, even if it is running resources.\n\n" +
+    "hb fence confirm NODE declares that the node is powered off or isolated from all shared\n" +
+    "storage and networks. Its resources start on other nodes immediately. Check the node\n" +
+    "first: if it is still running, two nodes can write to the same disks and corrupt data.\n\n" +
+    "If too few nodes are left for quorum, name all unreachable nodes and add --override-quorum.\n" +
+    "This node then casts their votes until a majority is online or it reboots. Start those\n" +
+    "nodes only if they can reach this node, or they can run the resources too.\n\n" +
+    "hb fence list [NODE] shows the fence devices, pending actions and fencing history.\n" +
+    "hb fence add and hb fence remove configure the devices.\n\n" +
+    "hb fence test DEVICE checks from this host that a device in cluster.toml works, and\n" +
+    "queries the power state of its nodes. hb calls the device with monitor, then with status\n" +
+    "and each node name. This fences no node, unless the device is a custom command that\n" +
+    "ignores the requested action.",
+  examples: [
+    { args: "node2", purpose: "Reboot node2 through its fence device" },
+    { args: "confirm node2 --yes", purpose: "Confirm that you have powered off node2" },
+    {
+      args: "confirm node2 node3 --override-quorum --yes",
+      purpose: "Run the resources on the last of three nodes",
+    },
+    { args: "test ipmi", purpose: "Test the fence device named ipmi" },
+  ],
+  options: [
+    { name: "action", value: "ACTION", help: "Fencing action: reboot (default), off or on" },
+    { name: "json", help: "With list: print JSON" },
+    { name: "yes", help: "With confirm: state that you have verified that the node is off" },
+    { name: "override-quorum", help: "With confirm: run the resources without a majority" },
+    {
+      name: "config",
+      value: "FILE",
+      help: `With test: configuration file (default: ${CONFIG_FILE})`,
+    },
+    ...WAITING,
+  ],
+  run: async (given, world) => {
+    const [first = "", ...names] = given.operands;
+    const [second, ...extra] = names;
+    if (first !== "confirm" && extra.length > 0) {
+      const words = extra.map((word) => JSON.stringify(word)).join(" ");
+      return misused("fence", `too many arguments: ${words}`, world);
+    }
+    if (first !== "confirm" && given.flags.has("override-quorum")) {
+      return misused("fence", "--override-quorum applies only to hb fence confirm", world);
+    }
+    switch (first) {
+      case "list":
+        return await list(second ?? null, given, world);
+      case "confirm":
+        return second === undefined
+          ? misused("fence", "confirm needs the node's name", world)
+          : await confirm([...new Set(names)] as NodeName[], given, world);
+      case "test":
+        return second === undefined
+          ? misused("fence", "test needs the device's name", world)
+          : await tryDevice(second, given.values.get("config") ?? CONFIG_FILE, world);
+    }
+    return second === undefined ? await order(first as NodeName, given, world) : misused(
+      "fence",
+      `unknown subcommand ${first}; expected add, confirm, list, remove or test`,
+      world,
+    );
+  },
+};
+
+async function list(node: string | null, given: Given, world: World): Promise<ExitCode> {
+  const document = await askStatus(given, world);
+  if (!document.ok) return fail(document.problem, world);
+  const { nodes } = document.value.snapshot;
+  if (node !== null && !nodes.some(({ name }) => name as string === node)) {
+    world.complain(
+      `Cannot show fencing for ${node}: there is no such node; the nodes are ${
+        nodes.map(({ name }) => name).join(", ")
+      }`,
+    );
+    return ExitCode.couldNot;
+  }
+  if (given.flags.has("json")) {
+    world.print(jsonLines(fencingOf(node as NodeName | null, document.value.snapshot.fencing)));
+    return ExitCode.done;
+  }
+  world.draw(renderFencing(document.value, node as NodeName | null, { colour: world.colour }));
+  return ExitCode.done;
+}
+
+async function order(node: NodeName, given: Given, world: World): Promise<number> {
+  const action = given.values.get("action") ?? "reboot";
+  if (!v.is(FENCE_ACTION, action)) {
+    return misused("fence", `--action must be reboot, off or on, not ${action}`, world);
+  }
+  return await ordering((_, before) => {
+    const own = before.snapshot.fencing.devices.filter(({ targets }) => targets.includes(node));
+    if (own.length > 0 && !own.some(isCallable)) {
+      const kinds = own.map(({ name, agent }) => `${name} is ${agent.kind}`).join(", ");
+      world.complain([
+        `Cannot fence ${node}: none of its fence devices can be triggered on demand (${kinds})`,
+        `Power off the node manually, then run: hb fence confirm ${node}`,
+      ]);
+      return ExitCode.couldNot;
+    }
+    return {
+      what: action === "on" ? `power on ${node}` : `fence ${node}`,
+      path: "/control/fence",
+      body: { node, action },
+      asked: `fencing requested for ${node} (${action})`,
+      isLocal: true,
+      judge: judgeFenced(node, action, before),
+    };
+  })(given, world);
+}
+
+async function confirm(nodes: readonly NodeName[], given: Given, world: World): Promise<number> {
+  if (given.flags.has("override-quorum")) return await overrideQuorum(nodes, given, world);
+  const before = await askStatus(given, world);
+  if (!before.ok) return fail(before.problem, world);
+  if (!given.flags.has("yes")) {
+    world.complain(nodes.flatMap((node) => whatItMeans(node, before.value)));
+    return ExitCode.usage;
+  }
+  if (timeoutOf(given, world) === null) return ExitCode.usage;
+  const requestFor = (node: NodeName) => ({
+    what: `confirm that ${node} is off`,
+    path: "/control/fence-confirm",
+    body: { node },
+  });
+  // The partition may wait for all of these nodes, so only the last request waits for the result.
+  for (const { what, path, body } of nodes.slice(0, -1).map(requestFor)) {
+    const taken = await ask(what, path, body, given, world);
+    if (!taken.ok) return fail(taken.problem, world);
+  }
+  const order = {
+    ...requestFor(nodes.at(-1) as NodeName),
+    asked: `submitted the confirmation that ${nodes.join(", ")} ${
+      nodes.length === 1 ? "is" : "are"
+    } off`,
+    isLocal: true,
+    judge: judgeConfirmed(nodes),
+  };
+  return await orderAndWait(order, given, world);
+}

@@ -1,0 +1,138 @@
+/** What has come of a fencing by hand, and of an operator's word that a node is off. */
+import type { Lines } from "../../base/mod.ts";
+import {
+  compareEpochs,
+  describeFenceConflict,
+  type FenceAction,
+  type FenceAgentRef,
+  type FenceAttempt,
+  type InstructionId,
+  type Millis,
+  type NodeName,
+} from "../../model/mod.ts";
+import type { NodeView } from "../../engine/node/mod.ts";
+import { namesUp, partlyActiveOn, type StatusDocument } from "../../views/status/mod.ts";
+import { GONE, type Progress, SPREADING } from "./await_effect.ts";
+import { inSeconds } from "../format.ts";
+
+/** Whether it has an agent that can be told what to do. */
+export const isCallable = ({ agent }: { readonly agent: FenceAgentRef }): boolean =>
+  agent.kind !== "manual" && agent.kind !== "watchdog";
+
+/** Where nothing has been called for so long although nothing is to be done any more, nothing could be. */
+const NOT_CALLED: Millis = 3000;
+
+/** Nothing is wanted any more as soon as it has been done, or every device has failed. */
+export function judgeFenced(
+  node: NodeName,
+  action: FenceAction,
+  before: StatusDocument,
+): (document: StatusDocument) => Progress {
+  const latest = latestFor(node, before);
+  return (document) => {
+    const attempt = latestFor(node, document);
+    const news = attempt !== null && isLater(attempt.id, latest?.id ?? null) ? attempt : null;
+    const pending = document.snapshot.fencing.pending.find((one) => one.node === node);
+    if (pending !== undefined || news?.state === "underWay") {
+      return { kind: "waiting", what: pending?.problem ?? tell(news) };
+    }
+    if (news === null) {
+      return document.madeAt - before.madeAt < NOT_CALLED
+        ? SPREADING
+        : { kind: "failed", text: whyNotCalled(node, document) };
+    }
+    if (news.state === "failed") return { kind: "failed", text: tell(news) };
+    // That it is off is asked by status, after off.
+    const last = news.action === "status" ? "off" : news.action;
+    const done = action === "on" ? "powered on" : `fenced (${last})`;
+    return { kind: "done", text: `${node} is ${done} by ${news.device} on ${news.by}` };
+  };
+}
+
+function whyNotCalled(node: NodeName, { snapshot }: StatusDocument): string {
+  const conflict = snapshot.fencing.devices.flatMap(({ conflicts = [] }) => conflicts)
+    .find(({ target }) => target === node);
+  return conflict === undefined
+    ? `no fence device could be called; check hb fence list ${node}`
+    : describeFenceConflict(conflict);
+}
+
+/** The last call that the coordinator asked for. */
+function latestFor(node: NodeName, { snapshot }: StatusDocument): FenceAttempt | null {
+  const own = snapshot.fencing.history.filter(({ target }) => target === node);
+  return own.reduce<FenceAttempt | null>(
+    (last, attempt) => isLater(attempt.id, last?.id ?? null) ? attempt : last,
+    null,
+  );
+}
+
+const isLater = (one: InstructionId, other: InstructionId | null): boolean =>
+  other === null || (compareEpochs(one.epoch, other.epoch) || one.serial - other.serial) > 0;
+
+function tell(attempt: FenceAttempt | null): string {
+  if (attempt === null) return "no device has been called yet";
+  const { device, action, by, state, why } = attempt;
+  return state === "failed"
+    ? `fence device ${device} failed on ${by}: ${why}`
+    : `${by} is calling ${device} (${action})`;
+}
+
+/** Said before an operator's word is taken: what is known of the node, and what will be done. */
+export function whatItMeans(node: NodeName, document: StatusDocument): Lines {
+  const { snapshot } = document;
+  const view = snapshot.nodes.find(({ name }) => name === node);
+  const heardAgo = view?.heardAgo ?? null;
+  const last = heardAgo === null ? "never" : `${inSeconds(heardAgo)} ago`;
+  const had = snapshot.units.filter((unit) =>
+    namesUp(snapshot).has(node)
+      ? partlyActiveOn(unit, snapshot).includes(node)
+      : unit.resources.some(({ id, on }) =>
+        view?.mayRun?.includes(id) || on.some((one) => one.node === node && one.state !== "stopped")
+      )
+  );
+  const names = had.map(({ name }) => name).join(", ");
+  return [
+    `Cannot confirm that ${node} is off: --yes is required`,
+    `Last heartbeat from ${node}: ${last}. Resources: ${names === "" ? "none known" : names}.`,
+    "If you confirm, its resources start on other nodes immediately. If the node still runs them,",
+    "two nodes will write to the same disks and use the same virtual IPs (split brain).",
+    "Check the node's console or disconnect its power, then run:",
+    `  hb fence confirm ${node} --yes`,
+  ];
+}
+
+/** Waits until the cluster has accepted the confirmations, and no resource waits for the nodes. */
+export const judgeConfirmed =
+  (nodes: readonly NodeName[]) => (document: StatusDocument): Progress => {
+    const [obstacle] = nodes.flatMap((node) => obstacleTo(node, document) ?? []);
+    const text = `${nodes.join(", ")} ${nodes.length === 1 ? "is" : "are"} confirmed off`;
+    return obstacle ?? { kind: "done", text };
+  };
+
+function obstacleTo(node: NodeName, { snapshot }: StatusDocument): Progress | null {
+  const view = snapshot.nodes.find(({ name }) => name === node);
+  if (view === undefined) return GONE;
+  if (view.because === "heard") {
+    return { kind: "failed", text: `${node} is sending heartbeats again` };
+  }
+  const isUnclean = view.standing === "unclean" || view.unclean !== null ||
+    view.mayRun !== undefined;
+  // Without quorum the confirmation stays stored, which `hb apply --without-quorum` requires.
+  if (!snapshot.quorum.held) {
+    return isUnclean
+      ? { kind: "waiting", what: "no node can take over its resources without quorum" }
+      : null;
+  }
+  if (!isUnclean && isAccepted(view)) return null;
+  const state = isUnclean
+    ? `the node is still unclean (${view.unclean ?? "resources may still run there"})`
+    : "the DC has not accepted the confirmation";
+  return {
+    kind: "waiting",
+    what: `${state}; if this lasts, repeat the command on the node where hb has run longest`,
+  };
+}
+
+/** A daemon of release 0.1.0 reports an offline node without evidence. */
+const isAccepted = ({ state, stopEvidence }: NodeView): boolean =>
+  stopEvidence === undefined ? state === "offline" : stopEvidence === "fenced";

@@ -1,0 +1,106 @@
+/** `hb fence test`: does this host reach a device, and does the device know its nodes? */
+import type { FenceOperation, FenceOutcome } from "../../engine/fencing/mod.ts";
+import {
+  type ClusterConfig,
+  type FenceDeviceConfig,
+  fenceRefusal,
+  type Millis,
+  type NodeName,
+} from "../../model/mod.ts";
+import { readConfig } from "../config_file.ts";
+import { fail } from "../daemon_client.ts";
+import { ExitCode } from "../exit_code.ts";
+import { isCallable } from "./fence_effect.ts";
+import { inColumns } from "../help/help.ts";
+import type { World } from "../world.ts";
+
+interface Row {
+  readonly step: string;
+  readonly took: Millis;
+  readonly said: string;
+  readonly wrong: boolean;
+}
+
+export async function tryDevice(name: string, file: string, world: World): Promise<ExitCode> {
+  const config = await readConfig(file, world);
+  if (!config.ok) return fail(config.problem, world);
+  const { devices } = config.value.fencing;
+  const device = devices.find((each) => each.name as string === name);
+  if (device === undefined) {
+    const names = devices.map((each) => each.name).join(", ") || "none";
+    world.complain(
+      `Cannot test ${name}: ${file} has no such [[fence]] device; configured devices: ${names}`,
+    );
+    return ExitCode.couldNot;
+  }
+  if (!isCallable(device)) {
+    world.complain(`Cannot test ${name}: a ${device.agent.kind} device has no fence agent to call`);
+    return ExitCode.couldNot;
+  }
+  const rows: Row[] = [...await questionMetadata(device, world)];
+  for (const operation of operationsOf(device)) {
+    rows.push(await take(operation, config.value, world));
+  }
+  const table = rows.map(({ step, took, said }) => [step, `${Math.round(took)} ms`, said]);
+  world.print(inColumns([["STEP", "TIME", "RESULT"], ...table]));
+  const wrong = rows.filter((row) => row.wrong).length;
+  if (wrong === 0) return ExitCode.done;
+  world.complain(`${wrong} of ${rows.length} steps failed`);
+  return ExitCode.couldNot;
+}
+
+/** Worth a line only where it cannot be understood: then hb has to guess what the agent can be told. */
+async function questionMetadata(
+  { agent, timeout }: FenceDeviceConfig,
+  world: World,
+): Promise<readonly Row[]> {
+  if (agent.kind !== "fence") return [];
+  const start = world.now();
+  const metadata = await world.askFenceAgent(agent.name, timeout);
+  if (metadata.ok) return [];
+  const said = `${metadata.problem}; assuming the standard fence agent interface`;
+  return [{ step: "metadata", took: world.now() - start, said, wrong: false }];
+}
+
+/** A STONITH plugin is not asked about nodes: it knows nothing of them. */
+function operationsOf(device: FenceDeviceConfig): readonly FenceOperation[] {
+  const { timeout } = device;
+  const monitor: FenceOperation = { id: 0, device, action: "monitor", target: null, timeout };
+  if (device.agent.kind === "stonith") return [monitor];
+  const targets = Object.keys(device.targets) as NodeName[];
+  return [
+    // fence_scsi's monitor fails until the node is unfenced, and the daemon does not use it.
+    ...device.unfencing ? [] : [monitor],
+    ...targets.map((target, index): FenceOperation => ({
+      ...{ id: index + 1, device, target, timeout },
+      action: "status",
+    })),
+  ];
+}
+
+async function take(operation: FenceOperation, config: ClusterConfig, world: World): Promise<Row> {
+  const start = world.now();
+  const { action, device, target } = operation;
+  const refusal = target === null ? null : fenceRefusal(config.fencing, device.name, target);
+  const outcome: FenceOutcome = refusal === null
+    ? await world.runFence(operation, config.name)
+    : { kind: "failed", why: refusal };
+  return {
+    step: target === null ? action : `${action} of ${target}`,
+    took: world.now() - start,
+    said: answerOf(operation, outcome),
+    wrong: outcome.kind === "failed",
+  };
+}
+
+function answerOf({ action, device }: FenceOperation, outcome: FenceOutcome): string {
+  switch (outcome.kind) {
+    case "done":
+      if (device.unfencing) return "has storage access";
+      return action === "status" ? "powered on" : "ok";
+    case "isOff":
+      return device.unfencing ? "no storage access" : "powered off";
+    case "failed":
+      return `failed: ${outcome.why}`;
+  }
+}

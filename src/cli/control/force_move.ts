@@ -1,0 +1,11 @@
+/** The --force option of the commands that move resources. */
+import { forceField, type StatusDocument } from "../../views/status/mod.ts";
+import type { Given, Option } from "../command.ts";
+
+export const FORCE_MOVE: Option = {
+  name: "force",
+  help: "Move resources even to a node that is not ready",
+};
+
+export const forced = (given: Given, status: StatusDocument): { readonly force?: true } =>
+  forceField(given.flags.has("force"), status.snapshot);

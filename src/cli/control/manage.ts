@@ -1,0 +1,137 @@
+/** `hb unmanage`, `hb manage` and `hb maintenance`: what the cluster is to leave alone for a while. */
+import {
+  type StatusDocument,
+  unacknowledgedMaintenance,
+  warnOfUnknownState,
+} from "../../views/status/mod.ts";
+import type { Command } from "../command.ts";
+import { GONE, orderAndWait, orderOn, type Progress, SPREADING, WAITING } from "./await_effect.ts";
+import { misused } from "../exit_code.ts";
+import { FOR, lastsOf, limited, withEnd } from "./for_option.ts";
+import { targetOf, underWay } from "../target.ts";
+
+export const unmanage: Command = {
+  name: "unmanage",
+  operands: "RESOURCE",
+  summary: "Stop managing a resource, group or clone",
+  details:
+    "The cluster does not start or stop the resource until you run hb manage. Monitors keep\n" +
+    "running and report failures, but hb does not recover the resource. For manual work,\n" +
+    "consider hb maintenance, which also pauses the monitors.",
+  examples: [{ args: "nginx", purpose: "Prevent the cluster from starting or stopping nginx" }],
+  options: WAITING,
+  run: (given, world) => {
+    const name = given.operands[0] ?? "";
+    const asked = `unmanaged mode requested for ${name}`;
+    const judge = (document: StatusDocument) => judgeManaged(name, false, document);
+    return orderAndWait({ ...orderOn(name, "unmanage"), asked, judge }, given, world);
+  },
+};
+
+export const manage: Command = {
+  name: "manage",
+  operands: "RESOURCE",
+  summary: "Resume managing a resource after hb unmanage",
+  details: "A group or clone name selects all of its members. This command also overrides the\n" +
+    "setting managed = false in cluster.toml.",
+  examples: [{ args: "nginx", purpose: "Return nginx to cluster control" }],
+  options: WAITING,
+  run: (given, world) => {
+    const name = given.operands[0] ?? "";
+    const asked = `managed mode requested for ${name}`;
+    const judge = (document: StatusDocument) => judgeManaged(name, true, document);
+    return orderAndWait({ ...orderOn(name, "manage"), asked, judge }, given, world);
+  },
+};
+
+export const maintenance: Command = {
+  name: "maintenance",
+  operands: "on|off [NODE]",
+  summary: "Turn maintenance mode on or off for the cluster or a node",
+  details: "In maintenance mode, hb does not start, stop or monitor resources. You can stop and\n" +
+    "start hb itself while the resources keep running. When maintenance ends, hb probes the\n" +
+    "resources before it takes any action.\n\n" +
+    "Cluster-wide maintenance protects resources only after a majority of nodes has\n" +
+    "acknowledged it; the command waits for that. If only one node is in maintenance mode,\n" +
+    "that node still stops its resources when it loses quorum.",
+  examples: [
+    { args: "on --for 2h", purpose: "Put the cluster in maintenance mode for two hours" },
+    { args: "off node1", purpose: "End maintenance mode on node1" },
+  ],
+  options: [FOR, ...WAITING],
+  run: async (given, world) => {
+    const [how, node = null] = given.operands;
+    if (how !== "on" && how !== "off") {
+      return misused("maintenance", `expected on or off, not ${how}`, world);
+    }
+    const on = how === "on";
+    const lasts = lastsOf(given);
+    if (!lasts.ok) return misused("maintenance", lasts.problem, world);
+    if (!on && lasts.value !== null) {
+      return misused("maintenance", "--for is valid only with hb maintenance on", world);
+    }
+    const what = node ?? "the cluster";
+    return await orderAndWait(
+      {
+        what: `${on ? "put" : "take"} ${what} ${on ? "into" : "out of"} maintenance`,
+        path: "/control/maintenance",
+        body: { on, node, ...limited(lasts.value) },
+        asked: `${on ? "maintenance" : "end of maintenance"} requested for ${what}`,
+        judge: (document) => withEnd(judgeMaintenance(node, on, document), lasts.value),
+      },
+      given,
+      world,
+    );
+  },
+};
+
+function awaitingPeers({ snapshot }: StatusDocument): Progress | null {
+  const what = unacknowledgedMaintenance(snapshot);
+  return what === null ? null : { kind: "waiting", what };
+}
+
+const unknownStates = ({ snapshot }: StatusDocument): readonly string[] =>
+  warnOfUnknownState(snapshot).map(({ text }) => text);
+
+function judgeManaged(name: string, managed: boolean, document: StatusDocument): Progress {
+  const target = targetOf(name, document);
+  if (target === null) return GONE;
+  const { unit, resources } = target;
+  const so = name === unit.name as string ? unit : resources[0] ?? unit;
+  // In maintenance nothing is managed, whatever is wanted of it.
+  if (so.managed !== managed && !so.maintenance) return SPREADING;
+  if (managed) {
+    const more = so.maintenance ? ["it is still in maintenance"] : unknownStates(document);
+    return { kind: "done", text: `${name} is managed again`, more };
+  }
+  const [busy] = underWay(resources, document);
+  if (busy !== undefined) return { kind: "waiting", what: `${busy} is in progress` };
+  return awaitingPeers(document) ??
+    { kind: "done", text: `${name} is unmanaged`, more: ["its monitors keep running"] };
+}
+
+function judgeMaintenance(node: string | null, on: boolean, document: StatusDocument): Progress {
+  const { nodes, units, maintenance } = document.snapshot;
+  const view = nodes.find(({ name }) => name as string === node);
+  const set = node === null ? maintenance : view?.maintenance;
+  if (set !== on) return SPREADING;
+  const here = units.flatMap((unit) => unit.resources).map((resource) => ({
+    ...resource,
+    on: resource.on.filter((one) => node === null || one.node as string === node),
+  }));
+  const [busy] = underWay(here, document);
+  if (busy !== undefined) return { kind: "waiting", what: `${busy} is in progress` };
+  const what = node ?? "the cluster";
+  if (on) {
+    return awaitingPeers(document) ??
+      {
+        kind: "done",
+        text: `${what} is in maintenance`,
+        more: ["hb will not start, stop or monitor its resources"],
+      };
+  }
+  const more = node !== null && maintenance
+    ? ["the whole cluster is still in maintenance"]
+    : unknownStates(document);
+  return { kind: "done", text: `${what} is no longer in maintenance`, more };
+}

@@ -1,0 +1,124 @@
+/** `hb move`: once, leaving nothing behind. */
+import type { NodeName, ResourceId, UnitName } from "../../model/mod.ts";
+import type { UnitView } from "../../engine/node/mod.ts";
+import {
+  holderOf,
+  partlyActiveOn,
+  promotedOn,
+  type StatusDocument,
+} from "../../views/status/mod.ts";
+import type { Command } from "../command.ts";
+import { GONE, ordering, type Progress, WAITING } from "./await_effect.ts";
+import { ExitCode } from "../exit_code.ts";
+import { FORCE_MOVE, forced } from "./force_move.ts";
+import { membersOf, nowOn } from "../format.ts";
+import { whyStuck } from "../target.ts";
+
+export const move: Command = {
+  name: "move",
+  operands: "RESOURCE [NODE]",
+  summary: "Move a group or resource to another node",
+  details:
+    "A group member moves with its whole group. For a promotable clone, the promoted role\n" +
+    "moves. If you omit NODE, hb chooses the best other node. The move leaves no location\n" +
+    "constraint, so later events can move the resource again.",
+  examples: [{ args: "web node2", purpose: "Move the group web to node2" }],
+  options: [FORCE_MOVE, ...WAITING],
+  run: ordering((given, before) => {
+    const [resource = "", node] = given.operands;
+    const unit = unitOf(resource, before);
+    const from = unit === undefined ? null : holderOf(unit, before.snapshot);
+    if (unit !== undefined && from !== null && from === node) {
+      const text = `${unit.name} already runs on ${node}${membersOf(unit)}`;
+      return { what: `move ${unit.name}`, code: ExitCode.done, text };
+    }
+    const name = unit?.name ?? resource;
+    return {
+      what: `move ${name}${node === undefined ? "" : ` to ${node}`}`,
+      path: "/control/move",
+      body: { resource: name, node: node ?? null, ...forced(given, before) },
+      asked: `move requested for ${name}`,
+      affects: [name],
+      needsChecks: true,
+      isOneShot: true,
+      judge: judgeMove(before, name as UnitName, from, node as NodeName | undefined),
+    };
+  }),
+};
+
+const unitOf = (name: string, { snapshot: { units } }: StatusDocument): UnitView | undefined =>
+  units.find((unit) => unit.name === name as UnitName) ??
+    units.find((unit) => unit.resources.some(({ id }) => id === name as ResourceId));
+
+/** Where the unit, or a part of it, is active. */
+const placesOf = (unit: UnitView, { snapshot }: StatusDocument): readonly NodeName[] =>
+  unit.clone?.promotable ? promotedOn(unit, snapshot) : partlyActiveOn(unit, snapshot);
+
+/** Remembers whether the move has begun, so that one that is over is told from one that waits. */
+function judgeMove(
+  before: StatusDocument,
+  name: UnitName,
+  from: NodeName | null,
+  to: NodeName | undefined,
+): (document: StatusDocument) => Progress {
+  let hasLeft = from === null;
+  let isTried = hasLeft;
+  const asked = before.snapshot.units.find((one) => one.name === name);
+  const failedBefore = asked === undefined ? 0 : lastFailureBeside(asked, from);
+  /** The unit may still be on its way from there, or a report of that be late. */
+  let leftOvers = asked === undefined ? [] : placesOf(asked, before);
+  return (document) => {
+    const { snapshot } = document;
+    const unit = snapshot.units.find((one) => one.name === name);
+    if (unit === undefined) return GONE;
+    const holder = holderOf(unit, snapshot);
+    const arrived = to === undefined ? holder !== from : holder === to;
+    if (holder !== null && arrived) return { kind: "done", text: nowOn(unit, holder) };
+    // Fencing may still complete the move, and a clone can be promoted beside a failed instance.
+    const stuck = snapshot.fencing.enabled || unit.clone !== null ? null : whyStuck(unit);
+    if (stuck !== null) return { kind: "failed", text: stuck };
+    const places = placesOf(unit, document);
+    leftOvers = leftOvers.filter((node) => places.includes(node));
+    hasLeft ||= holder !== from && !places.includes(from as NodeName);
+    isTried ||= hasLeft || places.some((node) => node !== from && !leftOvers.includes(node)) ||
+      lastFailureBeside(unit, from) > failedBefore;
+    // What may run on two nodes starts on the new one while the old one still has all of it.
+    const isPrepared = places.some((node) => node !== holder);
+    if (isTried && holder !== null && !isPrepared) {
+      const came = holder !== from
+        ? `moved to ${holder} instead`
+        : hasLeft
+        ? `moved back to ${holder}`
+        : `stayed on ${holder}`;
+      return { kind: "failed", text: `it ${came}${whyNot(unit, to)}` };
+    }
+    const where = places.join(", ") || "no node";
+    return {
+      kind: "waiting",
+      what: unit.blocked ?? `it ${unit.clone?.promotable ? "is promoted" : "runs"} on ${where}`,
+    };
+  };
+}
+
+/** When one of its resources last failed on another node; 0: never. */
+const lastFailureBeside = ({ resources }: UnitView, from: NodeName | null): number =>
+  Math.max(
+    0,
+    ...resources.flatMap(({ on }) =>
+      on.map(({ node, lastFailure }) => node === from ? 0 : lastFailure?.wall ?? 0)
+    ),
+  );
+
+/** The last thing that went wrong with it on the node where it should have gone. */
+function whyNot(unit: UnitView, to: NodeName | undefined): string {
+  const failures = unit.resources.flatMap(({ id, on }) =>
+    on.filter(({ node }) => to === undefined || node === to)
+      .flatMap(({ node, lastFailure }) =>
+        lastFailure === null ? [] : [{ id, node, ...lastFailure }]
+      )
+  );
+  const last = failures.toSorted((one, other) => other.wall - one.wall)[0];
+  if (last === undefined) return "";
+  const reason = last.reason === "" ? "" : ` (${last.reason})`;
+  return `; ${last.action} of ${last.id} on ${last.node} returned '${last.meaning}'${reason}`;
+}

@@ -1,0 +1,88 @@
+/** `hb fence confirm --override-quorum`: runs the resources in a partition without a majority. */
+import type { Lines } from "../../base/mod.ts";
+import type { NodeName } from "../../model/mod.ts";
+import { overrideCommand, type StatusDocument, withoutQuorum } from "../../views/status/mod.ts";
+import { orderAndWait, type Progress, timeoutOf } from "./await_effect.ts";
+import type { Given } from "../command.ts";
+import { askStatus, fail } from "../daemon_client.ts";
+import { ExitCode } from "../exit_code.ts";
+import { judgeConfirmed } from "./fence_effect.ts";
+import { inSeconds } from "../format.ts";
+import { isToStop, judgeStart } from "./start_stop.ts";
+import type { World } from "../world.ts";
+
+export async function overrideQuorum(
+  nodes: readonly NodeName[],
+  given: Given,
+  world: World,
+): Promise<ExitCode> {
+  if (timeoutOf(given, world) === null) return ExitCode.usage;
+  const before = await askStatus(given, world);
+  if (!before.ok) return fail(before.problem, world);
+  const { node: self, quorum: { overrideDelay }, units } = before.value.snapshot;
+  if (!given.flags.has("yes")) {
+    world.complain([
+      "Cannot override quorum: --yes is required",
+      "The resources start in this partition. If one of the named nodes still runs them, two nodes",
+      "will write to the same disks and use the same virtual IPs (split brain).",
+      ...risks(self),
+      "Check the console of each node or disconnect its power, then run:",
+      `  ${overrideCommand(nodes)} --yes`,
+    ]);
+    return ExitCode.usage;
+  }
+  if (overrideDelay !== undefined) {
+    world.print(`hb has just started; listening for heartbeats for ${inSeconds(overrideDelay)}`);
+    await world.pause(overrideDelay);
+  }
+  const order = {
+    what: "override quorum",
+    path: "/control/override-quorum",
+    body: { nodes },
+    asked: `submitted the confirmation for ${nodes.join(", ")} and the quorum override`,
+    isLocal: true,
+    affects: units.map(({ name }) => name),
+    judge: (document: StatusDocument) => judgeOverride(nodes, document),
+  };
+  const code = await orderAndWait(order, given, world);
+  const after = await askStatus(given, world);
+  const override = after.ok ? after.value.snapshot.quorum.override : undefined;
+  if (override !== undefined) {
+    world.complain([
+      `Warning: quorum is overridden until a majority is online, or until ${override.proxy} reboots.`,
+      ...risks(override.proxy),
+    ]);
+  }
+  return code;
+}
+
+const risks = (proxy: NodeName): Lines => [
+  `Start the confirmed nodes only if they can reach ${proxy}. Otherwise they can form a majority and`,
+  `start the resources too. If they have recorded that ${proxy} was shut down, they do not fence it.`,
+  `${proxy} may lack configuration changes, bans and replicated data from the time when it was down.`,
+];
+
+/** Waits for quorum, then for the confirmations, then for the resources. */
+function judgeOverride(nodes: readonly NodeName[], document: StatusDocument): Progress {
+  const { snapshot } = document;
+  const confirmed = judgeConfirmed(nodes)(document);
+  if (confirmed.kind === "failed") return confirmed;
+  const isolated = withoutQuorum(snapshot);
+  if (isolated !== null) return { kind: "waiting", what: isolated };
+  if (confirmed.kind === "waiting") return confirmed;
+  const more = [];
+  for (const unit of snapshot.units) {
+    const { name, resources, lacks } = unit;
+    if (lacks !== null || isToStop({ name, unit, resources })) continue;
+    const started = judgeStart(name, document);
+    if (started.kind === "done") more.push(started.text, ...started.more ?? []);
+    else {
+      const why = started.kind === "waiting" ? started.what : started.text;
+      return {
+        kind: "waiting",
+        what: `this partition has quorum, but ${name} is not running (${why})`,
+      };
+    }
+  }
+  return { kind: "done", text: `${confirmed.text}, and this partition has quorum`, more };
+}

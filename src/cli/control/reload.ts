@@ -1,0 +1,62 @@
+/** `hb reload`: a service reads its own files again, by its agent, without a restart. */
+import { meaningOf, timeoutOf, trial } from "../../engine/executor/mod.ts";
+import { formatAgentRef } from "../../model/mod.ts";
+import { listOf } from "../../views/status/mod.ts";
+import type { Command } from "../command.ts";
+import { configInForce } from "../config_file.ts";
+import { askStatus, fail, SOCKET } from "../daemon_client.ts";
+import { ExitCode } from "../exit_code.ts";
+import { inSeconds } from "../format.ts";
+import { runsOn, targetOf } from "../target.ts";
+
+export const reload: Command = {
+  name: "reload",
+  operands: "RESOURCE",
+  summary: "Reload a service on this node without restarting it",
+  details:
+    "hb calls the agent's reload action; for systemd:nginx, that is systemctl reload nginx.\n" +
+    "The resource must be running on this node.\n\n" +
+    "To make hb itself reload cluster.toml, run: systemctl reload hb",
+  examples: [{ args: "nginx", purpose: "Make nginx reload its configuration files" }],
+  options: [SOCKET],
+  run: async (given, world) => {
+    const [name = ""] = given.operands;
+    const cannot = (why: string) => {
+      world.complain(`Cannot reload ${name}: ${why}`);
+      return ExitCode.couldNot;
+    };
+    const inForce = await configInForce(given, world);
+    if (!inForce.ok) return fail(inForce.problem, world);
+    const status = await askStatus(given, world);
+    if (!status.ok) return fail(status.problem, world);
+    const resources = inForce.value?.resources ?? [];
+    const resource = resources.find(({ id }) => id as string === name);
+    const target = targetOf(name, status.value);
+    if (resource === undefined || target === null) {
+      return cannot(
+        `there is no such resource; the resources are ${listOf(resources.map(({ id }) => id))}`,
+      );
+    }
+    if (resource.agent.class === "hb") return cannot("a virtual IP does not support reload");
+    const { madeBy } = status.value;
+    const places = runsOn(target, status.value);
+    const others = places.filter((node) => node !== madeBy);
+    if (!places.includes(madeBy)) {
+      return cannot(
+        others.length === 0
+          ? "it is not running"
+          : `it runs on ${listOf(others)}; run hb reload there`,
+      );
+    }
+    const start = world.now();
+    const operation = trial(resource, "reload", timeoutOf(resource, "reload", new Map()));
+    const outcome = await world.runOperation(operation, world.agentHost(madeBy));
+    const { verdict, text: meaning, reason } = meaningOf(resource.agent, "reload", outcome);
+    if (verdict !== "done") {
+      return cannot(`${formatAgentRef(resource.agent)} reported: ${reason || meaning}`);
+    }
+    world.print(`${name} was reloaded on ${madeBy} after ${inSeconds(world.now() - start)}`);
+    if (others.length > 0) world.print(`It runs on ${listOf(others)} too; run hb reload there`);
+    return ExitCode.done;
+  },
+};

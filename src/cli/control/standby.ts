@@ -1,0 +1,131 @@
+/** `hb standby` and `hb online`: what runs on a node goes elsewhere, and may come again. */
+import type { NodeName, UnitName } from "../../model/mod.ts";
+import type { UnitView } from "../../engine/node/mod.ts";
+import type { StatusDocument } from "../../views/status/mod.ts";
+import {
+  holderOf,
+  partlyActiveOn,
+  promotedOn,
+  upkeepOf,
+  withoutQuorum,
+} from "../../views/status/mod.ts";
+import type { Command, Given } from "../command.ts";
+import { misused } from "../exit_code.ts";
+import { FORCE_MOVE, forced } from "./force_move.ts";
+import { awaitingReports, ordering, type Progress, SPREADING, WAITING } from "./await_effect.ts";
+import { FOR, lastsOf, limited, withEnd } from "./for_option.ts";
+import { membersOf, nowOn } from "../format.ts";
+
+export const standby: Command = {
+  name: "standby",
+  operands: "[NODE]",
+  summary: "Put a node in standby and move its resources to other nodes",
+  details:
+    "NODE defaults to this node. A standby node remains a cluster member and keeps its quorum\n" +
+    "vote. Standby persists across restarts until you run hb online or the --for period\n" +
+    "expires.",
+  examples: [
+    { args: "", purpose: "Put this node in standby" },
+    { args: "node2 --for 30m", purpose: "Put node2 in standby for 30 minutes" },
+  ],
+  options: [FOR, FORCE_MOVE, ...WAITING],
+  run: ordering((given, before, world) => {
+    const node = nodeOf(given, before);
+    const lasts = lastsOf(given);
+    if (!lasts.ok) return misused("standby", lasts.problem, world);
+    const moving = before.snapshot.units.filter((unit) => isToMove(unit, node, before));
+    const names = new Set(moving.map(({ name }) => name));
+    return {
+      what: `set ${node} to standby`,
+      path: "/control/standby",
+      body: { node, ...limited(lasts.value), ...forced(given, before) },
+      isLocal: node === before.madeBy,
+      asked: `standby requested for ${node}`,
+      affects: unitsOn(node, before).map(({ name }) => name),
+      judge: (document) => withEnd(judgeStandby(node, names, document), lasts.value),
+    };
+  }),
+};
+
+export const online: Command = {
+  name: "online",
+  operands: "[NODE]",
+  summary: "Take a node out of standby so that it can run resources",
+  details:
+    "NODE defaults to this node. Resources move back to the node only if auto_failback is\n" +
+    "enabled.",
+  examples: [{ args: "node2", purpose: "Take node2 out of standby" }],
+  options: WAITING,
+  run: ordering((given, before) => {
+    const node = nodeOf(given, before);
+    return {
+      what: `set ${node} online`,
+      path: "/control/online",
+      body: { node },
+      isLocal: node === before.madeBy,
+      asked: `end of standby requested for ${node}`,
+      judge: (document) => judgeOnline(node, document),
+    };
+  }),
+};
+
+const nodeOf = (given: Given, document: StatusDocument): NodeName =>
+  given.operands[0] as NodeName | undefined ?? document.madeBy;
+
+const unitsOn = (node: NodeName, { snapshot }: StatusDocument) =>
+  snapshot.units.filter((unit) => partlyActiveOn(unit, snapshot).includes(node));
+
+/** Of a clone there are others already; what is promoted is to be so elsewhere. */
+const isToMove = (unit: UnitView, node: NodeName, { snapshot }: StatusDocument): boolean =>
+  unit.clone === null
+    ? partlyActiveOn(unit, snapshot).includes(node)
+    : unit.clone.promotable && promotedOn(unit, snapshot).includes(node);
+
+function judgeStandby(
+  node: NodeName,
+  moving: ReadonlySet<UnitName>,
+  document: StatusDocument,
+): Progress {
+  const { snapshot } = document;
+  const view = snapshot.nodes.find(({ name }) => name === node);
+  if (view?.standby !== true) return SPREADING;
+  const here = unitsOn(node, document);
+  const alone = here.filter((unit) => isLeftAlone(unit, node, document));
+  const left = here.filter((unit) => !alone.includes(unit));
+  if (left.length > 0) {
+    const stuck = left.find(({ blocked }) => blocked !== null)?.blocked;
+    const names = left.map((unit) => `${unit.name}${membersOf(unit)}`).join(", ");
+    return { kind: "waiting", what: `${names} still on ${node}${stuck ? `: ${stuck}` : ""}` };
+  }
+  const visible = withoutQuorum(snapshot) === null ? snapshot.units : [];
+  const moved = visible.filter((unit) => moving.has(unit.name) && !alone.includes(unit))
+    .map((unit) => ({ unit, holder: holderOf(unit, snapshot) }));
+  const late = moved.find(({ unit, holder }) => holder === null && unit.blocked === null);
+  if (late !== undefined) {
+    return { kind: "waiting", what: `${late.unit.name} has not started on another node yet` };
+  }
+  const unknown = awaitingReports(snapshot.units.flatMap((unit) => unit.resources), document, node);
+  const more = moved.map(({ unit, holder }) =>
+    holder === null ? `${unit.name} is not running: ${unit.blocked}` : nowOn(unit, holder)
+  );
+  const staying = alone.map(({ name }) => `${name} stays on ${node} because it is not managed`);
+  return {
+    kind: "done",
+    text: `${node} is in standby`,
+    more: [...more, ...staying, ...unknown?.kind === "waiting" ? [unknown.what] : []],
+  };
+}
+
+const isLeftAlone = (unit: UnitView, node: NodeName, { snapshot }: StatusDocument): boolean =>
+  [unit, ...unit.resources].some((one) => upkeepOf(one, [node], snapshot) !== null);
+
+function judgeOnline(node: NodeName, { snapshot }: StatusDocument): Progress {
+  const view = snapshot.nodes.find(({ name }) => name === node);
+  if (view === undefined || view.standby || view.standing === "standby") return SPREADING;
+  if (withoutQuorum(snapshot) !== null || view.standing === "unclean") {
+    return { kind: "done", text: `${node} is no longer in standby` };
+  }
+  return view.standing === "offline"
+    ? { kind: "done", text: `${node} is no longer in standby`, more: ["the node is still OFFLINE"] }
+    : { kind: "done", text: `${node} is online and may run resources again` };
+}

@@ -1,0 +1,174 @@
+/** `hb start`, `hb stop` and `hb restart`: of a resource, group or clone. */
+import { promotedOn, type StatusDocument } from "../../views/status/mod.ts";
+import { describeCheck } from "./check_outcome.ts";
+import type { Command } from "../command.ts";
+import {
+  awaitingReports,
+  GONE,
+  ordering,
+  orderOn,
+  type Progress,
+  SPREADING,
+  WAITING,
+} from "./await_effect.ts";
+import { ExitCode } from "../exit_code.ts";
+import {
+  membersOf,
+  placesOf,
+  runsOn,
+  stoppedBesides,
+  type Target,
+  targetOf,
+  underWay,
+  whyLeftAlone,
+  whyStuck,
+} from "../target.ts";
+
+export const stop: Command = {
+  name: "stop",
+  operands: "RESOURCE",
+  summary: "Stop a resource, group or clone, and keep it stopped",
+  details: "hb also stops the resources that depend on it. The resource stays stopped across\n" +
+    "restarts and node failures until you run hb start.",
+  examples: [{ args: "web", purpose: "Stop all members of the group web" }],
+  options: WAITING,
+  run: ordering(({ operands: [name = ""] }, before) => ({
+    ...orderOn(name, "stop"),
+    asked: `stop requested for ${name}`,
+    affects: [name],
+    judge: (document) => judgeStop(name, before, document),
+  })),
+};
+
+export const start: Command = {
+  name: "start",
+  operands: "RESOURCE",
+  summary: "Start a resource, group or clone after hb stop",
+  details: "A group or clone name selects all of its members. This command also overrides the\n" +
+    'setting target_role = "stopped" in cluster.toml.',
+  examples: [{ args: "web", purpose: "Start all members of the group web" }],
+  options: WAITING,
+  run: ordering(({ operands: [name = ""] }, before) => {
+    const target = targetOf(name, before);
+    if (target !== null && !isToStop(target) && runsOn(target, before).length > 0) {
+      // The request still overrides an earlier stop that an unreachable node may have stored.
+      const failing = describeCheck("failing", [name], before);
+      const text = `${tellRunning(target, before)} already${
+        failing === null ? "" : `, but ${failing}`
+      }`;
+      return { ...orderOn(name, "start"), code: ExitCode.done, text };
+    }
+    return {
+      ...orderOn(name, "start"),
+      asked: `start requested for ${name}`,
+      affects: [name],
+      needsChecks: true,
+      judge: (document) => judgeStart(name, document),
+    };
+  }),
+};
+
+export const restart: Command = {
+  name: "restart",
+  operands: "RESOURCE",
+  summary: "Restart a resource, group or clone in place",
+  details: "hb stops dependent resources first and starts them again afterwards.",
+  examples: [{ args: "nginx", purpose: "Restart nginx on its current node" }],
+  options: WAITING,
+  run: ordering(({ operands: [name = ""] }, before) => {
+    const target = targetOf(name, before);
+    if (target !== null && !isToStop(target) && runsOn(target, before).length === 0) {
+      const why = target.unit.blocked === null ? "" : ` (${target.unit.blocked})`;
+      const text = `Cannot restart ${name}: it is not running${why}`;
+      return { what: `restart ${name}`, code: ExitCode.couldNot, text };
+    }
+    return {
+      ...orderOn(name, "restart"),
+      asked: `restart requested for ${name}`,
+      affects: [name],
+      needsChecks: true,
+      judge: (document) => judgeRestart(name, before, document),
+    };
+  }),
+};
+
+/** Any of it. */
+export const isToStop = ({ unit, resources }: Target): boolean =>
+  unit.targetRole === "stopped" || resources.some(({ targetRole }) => targetRole === "stopped");
+
+function judgeStop(name: string, before: StatusDocument, document: StatusDocument): Progress {
+  const target = targetOf(name, document);
+  if (target === null) return GONE;
+  if (!isToStop(target)) return SPREADING;
+  const places = placesOf(target, document);
+  if (places.length === 0) {
+    const besides = stoppedBesides(target, before, document);
+    return awaitingReports(target.resources, document) ?? {
+      kind: "done",
+      text: `${name} is stopped${membersOf(target)}`,
+      more: besides.length === 0 ? [] : [`also stopped: ${besides.join(", ")}`],
+    };
+  }
+  const alone = whyLeftAlone(target, document);
+  if (alone !== null) return { kind: "done", text: `stop requested for ${name}`, more: [alone] };
+  const stuck = whyStuck(target);
+  if (stuck !== null) return { kind: "failed", text: stuck };
+  return { kind: "waiting", what: target.unit.blocked ?? `it runs on ${places.join(", ")}` };
+}
+
+export function judgeStart(name: string, document: StatusDocument): Progress {
+  const target = targetOf(name, document);
+  if (target === null) return GONE;
+  if (target.resources.every(({ targetRole }) => targetRole === "stopped")) return SPREADING;
+  if (isSettled(target, document)) return { kind: "done", text: tellRunning(target, document) };
+  const alone = whyLeftAlone(target, document);
+  if (alone !== null) return { kind: "done", text: `start requested for ${name}`, more: [alone] };
+  const { lacks } = target.unit;
+  if (lacks !== null) {
+    const text =
+      `it depends on ${lacks}, whose target role is stopped; first run: hb start ${lacks}`;
+    return { kind: "failed", text };
+  }
+  return { kind: "waiting", what: target.unit.blocked ?? busyText(target, document) };
+}
+
+function judgeRestart(name: string, before: StatusDocument, document: StatusDocument): Progress {
+  const target = targetOf(name, document);
+  if (target === null) return GONE;
+  const stuck = whyStuck(target);
+  if (stuck !== null) return { kind: "failed", text: stuck };
+  const old = targetOf(name, before);
+  if (document.snapshot.wishes.restarting.includes(name)) {
+    const what = target.unit.blocked ?? `it runs on ${placesOf(target, document).join(", ")}`;
+    return { kind: "waiting", what };
+  }
+  const again = old === null || startsOf(target) !== startsOf(old);
+  if (again && isSettled(target, document)) {
+    return { kind: "done", text: `${name} has restarted`, more: [tellRunning(target, document)] };
+  }
+  return { kind: "waiting", what: target.unit.blocked ?? busyText(target, document) };
+}
+
+/** When its resources were started, as far as is remembered: the same means that none has been since. */
+const startsOf = ({ resources }: Target): string =>
+  resources.flatMap(({ id, on }) =>
+    on.flatMap(({ node, history }) =>
+      history.filter(({ action }) => action === "start")
+        .map(({ wall }) => `${id} ${node} ${wall}`)
+    )
+  ).join();
+
+/** It runs; of what runs in several places nothing is about to change. */
+const isSettled = (target: Target, document: StatusDocument): boolean =>
+  runsOn(target, document).length > 0 &&
+  (target.unit.clone === null || underWay(target.resources, document).length === 0);
+
+const busyText = ({ resources }: Target, document: StatusDocument): string =>
+  underWay(resources, document)[0] ?? "it has not started yet";
+
+/** `web runs on n1 (vip, nginx)`, `dbs runs on n1, n2, promoted on n1`. */
+function tellRunning(target: Target, document: StatusDocument): string {
+  const promoted = promotedOn(target, document.snapshot);
+  const role = promoted.length === 0 ? "" : `, promoted on ${promoted.join(", ")}`;
+  return `${target.name} runs on ${runsOn(target, document).join(", ")}${role}${membersOf(target)}`;
+}

@@ -1,0 +1,40 @@
+/** `hb takeover`: hb_takeover's way to say `hb move`. */
+import { holderOf } from "../../views/status/mod.ts";
+import { conclude, WAITING } from "./await_effect.ts";
+import type { Command } from "../command.ts";
+import { askStatus, fail } from "../daemon_client.ts";
+import { ExitCode } from "../exit_code.ts";
+import { FORCE_MOVE } from "./force_move.ts";
+
+export const takeover: Command = {
+  name: "takeover",
+  operands: "[GROUP…]",
+  summary: "Move the named groups, or all groups, to this node",
+  details: "hb moves the groups one at a time. Like hb move, this leaves no location constraint.",
+  examples: [{ args: "web", purpose: "Move the group web to this node" }],
+  options: [FORCE_MOVE, ...WAITING],
+  run: async (given, world, { run }) => {
+    const status = await askStatus(given, world);
+    if (!status.ok) return fail(status.problem, world);
+    const { madeBy, snapshot } = status.value;
+    const elsewhere = snapshot.units.filter((unit) => {
+      const holder = holderOf(unit, snapshot);
+      return unit.clone === null && holder !== null && holder !== madeBy;
+    });
+    const names = given.operands.length > 0 ? given.operands : elsewhere.map(({ name }) => name);
+    if (names.length === 0) {
+      const text = `No resources on other nodes can move to ${madeBy}`;
+      const result = { what: "take over resources", code: ExitCode.done, text };
+      return await conclude(result, status.value, given, world);
+    }
+    const options = [
+      ...[...given.flags].map((flag) => `--${flag}`),
+      ...[...given.values].map(([name, value]) => `--${name}=${value}`),
+    ];
+    let worst: number = ExitCode.done;
+    for (const name of names) {
+      worst = Math.max(worst, await run(["move", name, madeBy, ...options], world));
+    }
+    return worst;
+  },
+};

@@ -1,0 +1,168 @@
+/** How commands speak with the daemon on this host: over its control socket. */
+import type { NoAnswer } from "../daemon/mod.ts";
+import { type Lines, ok, refuse, type Result } from "../base/mod.ts";
+import type { ClusterPicture } from "../model/mod.ts";
+import { CONFIG_PATH, PICTURE_PATH, type StatusDocument } from "../views/status/mod.ts";
+import type { Given, Option } from "./command.ts";
+import { ExitCode } from "./exit_code.ts";
+import type { World } from "./world.ts";
+
+const DEFAULT_SOCKET = "/run/hb/hb.sock";
+
+export const SOCKET: Option = {
+  name: "socket",
+  value: "PATH",
+  help: `Control socket (default: $HB_SOCKET or ${DEFAULT_SOCKET})`,
+};
+
+/** Why a command cannot go on, and the exit status that says so. */
+export interface Failure<Text extends Lines = string> {
+  readonly code: ExitCode;
+  /** "Cannot …: …", and what to do. */
+  readonly text: Text;
+  /** No daemon listens on the socket. `code` is the same if this user may not connect. */
+  readonly isStopped?: boolean;
+}
+
+/** The daemon's status, whole. */
+export async function askStatus(
+  given: Given,
+  world: World,
+  path = "/api/v1/status",
+): Promise<Result<StatusDocument, Failure>> {
+  const body = await askText(path, given, world);
+  if (!body.ok) return body;
+  const document = readStatus(body.value);
+  return document === null
+    ? refuse({
+      code: ExitCode.couldNot,
+      text: `Cannot read the daemon's status: unexpected response from ${socketOf(given, world)}`,
+    })
+    : ok(document);
+}
+
+/** The text of the active configuration, or of the loaded revision, which a change builds on. */
+export async function askConfig(
+  given: Given,
+  world: World,
+  which: "inForce" | "loaded" = "inForce",
+): Promise<Result<string, Failure>> {
+  const body = await askText(CONFIG_PATH, given, world);
+  if (!body.ok) return body;
+  const texts = (read(body.value) ?? {}) as Readonly<Record<string, unknown>>;
+  const text = texts[which] ?? texts.inForce;
+  return typeof text === "string" ? ok(text) : refuse({
+    code: ExitCode.couldNot,
+    text: `Cannot read the active configuration: unexpected response from ${
+      socketOf(given, world)
+    }`,
+  });
+}
+
+/** All that plans are made from, as the daemon has it; null: it makes none (Heartbeat's member). */
+export async function askPicture(
+  given: Given,
+  world: World,
+): Promise<Result<ClusterPicture | null, Failure>> {
+  const body = await askText(PICTURE_PATH, given, world);
+  if (!body.ok) return body;
+  const { picture } = (read(body.value) ?? {}) as { readonly picture?: ClusterPicture | null };
+  return picture === undefined
+    ? refuse({
+      code: ExitCode.couldNot,
+      text: `Cannot read the cluster state: unexpected response from ${socketOf(given, world)}`,
+    })
+    : ok(picture);
+}
+
+/** null: the text is not a status. */
+export function readStatus(json: string): StatusDocument | null {
+  const document = read(json) as Partial<StatusDocument> | null | undefined;
+  const whole = document?.snapshot !== undefined && document.madeAt !== undefined;
+  return whole ? document as StatusDocument : null;
+}
+
+/** The body of a GET. */
+export async function askText(
+  path: string,
+  given: Given,
+  world: World,
+): Promise<Result<string, Failure>> {
+  const socket = socketOf(given, world);
+  const answer = await world.request(socket, "GET", path);
+  if (!answer.ok) return refuse(failureOf(answer.problem));
+  if (answer.value.status === 200) return ok(answer.value.body);
+  const text = `Cannot read ${path}: the daemon returned HTTP status ${answer.value.status}`;
+  return refuse({ code: ExitCode.couldNot, text });
+}
+
+/** The JSON body of a GET that an older daemon may not support. @param what completes "Cannot …". */
+export async function askJson<Body>(
+  what: string,
+  path: string,
+  given: Given,
+  world: World,
+): Promise<Result<Body, Failure>> {
+  const answer = await world.request(socketOf(given, world), "GET", path);
+  if (!answer.ok) return refuse(failureOf(answer.problem));
+  const { status } = answer.value;
+  const body = read(answer.value.body) as (Body & { readonly problem?: string }) | null | undefined;
+  if (status === 200 && body) return ok(body);
+  const problem = body?.problem ??
+    (status === 404
+      ? "the daemon runs an older hb; upgrade it with: systemctl reload hb"
+      : `unexpected response with HTTP status ${status}`);
+  return refuse({ code: ExitCode.couldNot, text: `Cannot ${what}: ${problem}` });
+}
+
+/** Asks the daemon to do something. @param what for the refusal: `move web` */
+export async function ask(
+  what: string,
+  path: string,
+  body: unknown,
+  given: Given,
+  world: World,
+): Promise<Result<null, Failure>> {
+  const socket = socketOf(given, world);
+  const answer = await world.request(socket, "POST", path, body);
+  if (!answer.ok) return refuse(failureOf(answer.problem));
+  if (answer.value.status !== 200) {
+    return refuse({ code: ExitCode.couldNot, text: sentence(what, problemIn(answer.value)) });
+  }
+  const { warning } = (read(answer.value.body) ?? {}) as { readonly warning?: string };
+  if (warning !== undefined) world.complain(`Warning: ${warning}`);
+  return ok(null);
+}
+
+/** The reason in an error response. */
+export const problemIn = ({ status, body }: { status: number; body: string }): string =>
+  (read(body) as { problem?: string } | undefined)?.problem ??
+    `the daemon returned HTTP status ${status}`;
+
+/** Some refusals name what was asked themselves. */
+const sentence = (what: string, problem: string): string =>
+  problem.startsWith("Cannot ") ? problem : `Cannot ${what}: ${problem.replace(/^There/, "there")}`;
+
+/** Says a failure. @returns the exit status. */
+export function fail(failure: Failure<Lines>, world: World): ExitCode {
+  world.complain(failure.text);
+  return failure.code;
+}
+
+export const socketOf = (given: Given, world: World): string =>
+  given.values.get("socket") ?? world.environment("HB_SOCKET") ?? DEFAULT_SOCKET;
+
+/** `why` is a whole sentence already. */
+const failureOf = ({ kind, why }: NoAnswer): Failure => ({
+  code: kind === "broken" ? ExitCode.couldNot : ExitCode.noDaemon,
+  text: why,
+  isStopped: kind === "noDaemon",
+});
+
+function read(json: string): unknown {
+  try {
+    return JSON.parse(json);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,220 @@
+/** `hb demo`: the newcomer's first minute. A real cluster in namespaces, watched by a client. */
+import {
+  clusterFile,
+  type HbCommand,
+  Lab,
+  labNow,
+  LabProblem,
+  labProblem,
+  pause,
+  playPart,
+  type Probe,
+  until,
+} from "./lab/mod.ts";
+import { BUILD } from "../build_info.ts";
+import type { Command } from "../command.ts";
+import { keepDemo } from "./keep.ts";
+import { bad, bold, DemoScreen, dim, good } from "./screen.ts";
+import { ExitCode } from "../exit_code.ts";
+
+const ADDRESS = "10.77.0.200";
+const UNIT = "web";
+/** How long each step may take before the demo gives up and says so. */
+const BOUND = 30_000;
+/** Long enough that the strip shows what was before and after. */
+const LOOK = 1200;
+
+export const demo: Command = {
+  name: "demo",
+  operands: "",
+  summary: "Demonstrate a two-node failover on this machine",
+  details:
+    "The demo creates two nodes and a client in network namespaces, crashes the active node,\n" +
+    "and measures the client's downtime. It removes everything that it created when it exits.\n" +
+    "It requires root or unprivileged user namespaces.",
+  examples: [{ args: "--keep", purpose: "Run the demo, then explore the cluster" }],
+  options: [{ name: "keep", help: "Keep the cluster running until you press Ctrl-C" }],
+  run: ({ flags }) => play(flags.has("keep")),
+};
+
+/** @returns the exit code. */
+async function play(isKept: boolean): Promise<ExitCode> {
+  if (await playPart()) return ExitCode.done;
+  const problem = await labProblem();
+  if (problem !== null) {
+    console.error(`Cannot run the demo: ${problem}.`);
+    return ExitCode.couldNot;
+  }
+  const hb = hbCommand();
+  let lab: Lab | null = null;
+  // Whoever gets impatient leaves nothing behind; the lab is emptied even if this fails.
+  const interrupted = Promise.withResolvers<"interrupted">();
+  const onSignal = () => interrupted.resolve("interrupted");
+  for (const signal of ["SIGINT", "SIGTERM"] as const) Deno.addSignalListener(signal, onSignal);
+  try {
+    const screen = new DemoScreen(6);
+    introduce(screen);
+    const began = labNow();
+    lab = await Lab.open({ hb, nodes: 2 });
+    const ended = await Promise.race([show(lab, screen, began), interrupted.promise]);
+    if (ended === "interrupted") return ExitCode.couldNot;
+    if (isKept) await keepDemo(lab, screen, ADDRESS, interrupted.promise);
+    return ExitCode.done;
+  } catch (cause) {
+    if (!(cause instanceof LabProblem)) throw cause;
+    console.error(`\nThe demo failed: ${cause.message}`);
+    return ExitCode.couldNot;
+  } finally {
+    for (const signal of ["SIGINT", "SIGTERM"] as const) {
+      Deno.removeSignalListener(signal, onSignal);
+    }
+    await lab?.close();
+    console.log(dim("\nCleaned up: nothing is left running."));
+  }
+}
+
+/** How this hb is run again: the executable, or Deno with the sources. */
+function hbCommand(): HbCommand {
+  if (BUILD.commit !== "source") return [Deno.execPath()];
+  const root = new URL("../../../", import.meta.url).pathname;
+  return [
+    Deno.execPath(),
+    "run",
+    "--allow-all",
+    "--quiet",
+    "--config",
+    `${root}deno.json`,
+    `${root}main.ts`,
+  ];
+}
+
+function introduce(screen: DemoScreen): void {
+  screen.print(`${bold("hb demo")}: two nodes, one virtual IP, one web server. \
+Nothing on this machine is changed.
+
+     n1 10.77.0.1 ──┐
+                    ├── switch ── client: GET http://${ADDRESS}/ every 10 ms
+     n2 10.77.0.2 ──┘
+
+     The bar shows the responses: each mark is 50 ms, colored by the node that responded.
+     A dot means no response. A node is declared dead after 1 s without a heartbeat (deadtime).`);
+}
+
+interface Measured {
+  readonly what: string;
+  readonly gap: number;
+}
+
+async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> {
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  const measured: Measured[] = [];
+
+  screen.step(
+    "Create the nodes",
+    "each node has its own network interface, host name, init scripts and web server",
+  );
+  await lab.configure(clusterFile({
+    nodes: lab.names,
+    room: lab.room,
+    groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],
+  }));
+  screen.result(
+    `ready after ${seconds(labNow() - began)}; web server: ${
+      lab.service === "nginx" ? "nginx" : "built-in (nginx is not installed)"
+    }`,
+  );
+
+  screen.step("Start hb on both nodes", "both nodes use the same cluster.toml; n1 is preferred");
+  const probe = lab.probe(ADDRESS);
+  const started = labNow();
+  n1.start();
+  n2.start();
+  await until(
+    "the client receives its first response",
+    BOUND,
+    () => probe.last !== null,
+    () => n1.lastWords(),
+  );
+  await n2.sees(UNIT, "n1", BOUND);
+  screen.result(`serving ${seconds((probe.answers[0]?.at ?? 0) - started)} after the start`);
+  screen.command("hb status -1", (await n2.hb("status", "-1")).output);
+
+  screen.step("n1 loses power", "all its processes are killed and its link goes down");
+  measured.push(
+    await watch(screen, probe, "crash of the active node", async () => {
+      await n1.crash();
+      await n2.sees(UNIT, "n2", BOUND);
+    }),
+  );
+
+  screen.step("n1 rejoins the cluster", "the resources stay on n2 (no automatic failback)");
+  measured.push(
+    await watch(screen, probe, "return of the crashed node", async () => {
+      await n1.powerOn();
+      await n1.sees(UNIT, "n2", BOUND);
+    }),
+  );
+
+  screen.step(
+    "Planned move",
+    "hb stops the resources on n2 and starts them on n1 without waiting for deadtime",
+  );
+  measured.push(
+    await watch(screen, probe, "planned move", async () => {
+      const { output } = await n2.hb("standby", "n2");
+      screen.command("hb standby n2", output);
+      await n1.sees(UNIT, "n1", BOUND);
+    }),
+  );
+  await n2.hb("online", "n2");
+
+  screen.step("The web server crashes", "kill -9 on n1; the monitor runs every 500 ms");
+  measured.push(
+    await watch(screen, probe, "crash of the web server", async () => {
+      const died = labNow();
+      n1.killService();
+      await until("the client receives a response again", BOUND, async () => {
+        await pause(300);
+        return (probe.last?.at ?? 0) > died + 200 && probe.longestGap(labNow() - 200) < 200;
+      });
+    }),
+  );
+  screen.command("hb status -1f", (await n2.hb("status", "-1f")).output);
+  summarise(screen, measured);
+}
+
+/** Runs one event under the client's eyes. */
+async function watch(
+  screen: DemoScreen,
+  probe: Probe,
+  what: string,
+  event: () => Promise<void>,
+): Promise<Measured> {
+  await pause(LOOK);
+  const live = screen.live(() => probe.answers, labNow);
+  const since = labNow();
+  try {
+    await event();
+    await pause(LOOK);
+  } finally {
+    live.stop();
+  }
+  const gap = probe.longestGap(since);
+  screen.strip(probe.answers, labNow());
+  screen.result(
+    `longest gap between responses: ${gap < 100 ? good(millis(gap)) : bold(millis(gap))}; ` +
+      `active node: ${probe.last?.from ?? bad("none")}`,
+  );
+  return { what, gap };
+}
+
+function summarise(screen: DemoScreen, measured: readonly Measured[]): void {
+  screen.print(`\n${bold("Downtime measured by the client")}`);
+  const width = Math.max(...measured.map(({ what }) => what.length));
+  for (const { what, gap } of measured) {
+    screen.result(`${what.padEnd(width)}  ${millis(gap).padStart(8)}`);
+  }
+}
+
+const seconds = (length: number): string => `${(length / 1000).toFixed(2)} s`;
+const millis = (length: number): string => `${Math.round(length)} ms`;

@@ -1,0 +1,109 @@
+/** `hb completion`: what a shell offers after `hb` and a tab. */
+import { CONSTRAINT_KINDS, isConstraint, listObjects } from "../../config/mod.ts";
+import type { Command, Option } from "../command.ts";
+import { askConfig, askStatus, fail, SOCKET } from "../daemon_client.ts";
+import { ExitCode, misused } from "../exit_code.ts";
+
+export const completion: Command = {
+  name: "completion",
+  operands: "WHAT",
+  summary: "Print the bash completion script, or the names that it completes",
+  details: "WHAT is one of:\n" +
+    "  bash         Print the completion script. hb install installs it for all users.\n" +
+    "  nodes        Query the daemon for the node names and print one per line.\n" +
+    "  resources    Query the daemon for the resource names and print one per line.\n" +
+    "  constraints  Print the constraint names in the same way.\n" +
+    "  devices      Print the fence device names in the same way.\n\n" +
+    "To enable completion in the current shell only, run:\n" +
+    "  . <(hb completion bash)",
+  examples: [{ args: "resources", purpose: "List the resource names" }],
+  options: [SOCKET],
+  run: async (given, world, commands) => {
+    const [what = ""] = given.operands;
+    if (what === "bash") {
+      world.print(bashCompletion(await commands.all()).trimEnd().split("\n"));
+      return ExitCode.done;
+    }
+    if (what === "constraints" || what === "devices") {
+      const text = await askConfig(given, world);
+      if (!text.ok) return fail(text.problem, world);
+      const objects = listObjects(text.value).filter((each) =>
+        what === "devices" ? each.kind === "fence" : isConstraint(each)
+      );
+      world.print(objects.map(({ name }) => name).filter((name) => HARMLESS.test(name)));
+      return ExitCode.done;
+    }
+    if (what !== "nodes" && what !== "resources") {
+      return misused(
+        "completion",
+        `expected bash, nodes, resources, constraints or devices, not ${what}`,
+        world,
+      );
+    }
+    const status = await askStatus(given, world);
+    if (!status.ok) {
+      world.complain(status.problem.text);
+      return status.problem.code;
+    }
+    const { nodes, units } = status.value.snapshot;
+    const resources = units.flatMap(({ name, resources }) => [name, ...resources.map(idOf)]);
+    const names = what === "nodes" ? nodes.map(({ name }) => name) : resources;
+    world.print([...new Set<string>(names)].filter((name) => HARMLESS.test(name)));
+    return ExitCode.done;
+  },
+};
+
+/** compgen expands what it is given, as the shell does. */
+const HARMLESS = /^[\w.:-]+$/;
+
+const idOf = ({ id }: { readonly id: string }): string => id;
+
+/** A script for bash: all commands and options; nodes and resources are asked of the daemon. */
+export function bashCompletion(commands: readonly Command[]): string {
+  const firstWords = [...new Set(commands.map(({ name }) => name.replace(/ .*/, "")))];
+  const caseOf = (typed: string): string => {
+    const words = commands.flatMap(({ name, operands, options }) => {
+      if (name === typed) return [...wordsFor(operands), ...options.map(spelled)];
+      return name.startsWith(`${typed} `) ? [name.slice(typed.length + 1)] : [];
+    });
+    return `    "${typed} "*) words="${[...words, "--help"].join(" ")}" ;;`;
+  };
+  const subcommands = commands.map(({ name }) => name).filter((name) => name.includes(" "));
+  const cases = [...subcommands, ...firstWords].map(caseOf);
+  return `# bash completion for hb
+_hb() {
+  local current=\${COMP_WORDS[COMP_CWORD]} words=""
+  if [ "$COMP_CWORD" = 1 ]; then
+    words="${firstWords.join(" ")}"
+  else
+    case "\${COMP_WORDS[*]:1:COMP_CWORD-1} " in
+${cases.join("\n")}
+    esac
+  fi
+  COMPREPLY=($(compgen -W "$words" -- "$current"))
+}
+complete -o default -F _hb hb
+`;
+}
+
+/** The names that complete each operand. */
+const NAMES_FOR: Readonly<Record<string, string>> = {
+  RESOURCE: "resources",
+  GROUP: "resources",
+  NODE: "nodes",
+  CONSTRAINT: "constraints",
+  DEVICE: "devices",
+};
+
+const spelled = ({ name }: Option): string => `--${name}`;
+
+/** `RESOURCE [NODE]`: the daemon's names. `on|off [NODE]`: the words themselves. */
+function wordsFor(operands: string): readonly string[] {
+  return operands.split(/[\s[\]|]+/).flatMap((word) => {
+    if (word === "KIND") return CONSTRAINT_KINDS;
+    if (word === "TARGET…") return wordsFor("RESOURCE NODE");
+    const what = NAMES_FOR[word.replace("…", "")];
+    if (what !== undefined) return [`$(hb completion ${what} 2>/dev/null)`];
+    return /^[a-z]+$/.test(word) ? [word] : [];
+  });
+}

@@ -1,0 +1,94 @@
+/** `hb help config`: the keys of cluster.toml, as the schema that reads the file has them. */
+import {
+  configReference,
+  foreignWord,
+  type KeyReference,
+  type TableReference,
+  tomlValue,
+} from "../../config/mod.ts";
+import { ok, refuse, type Result, suggestion } from "../../base/mod.ts";
+import { inLines } from "./help.ts";
+
+/** Every table and key. */
+export const helpOnKeys = (): readonly string[] =>
+  configReference().flatMap((table) => ["", ...tableLines(table)]);
+
+/**
+ * One table (`node`, `[[node]]`) or one key in each table that has it (`keepalive`, `node.votes`).
+ * The problem is a sentence.
+ */
+export function helpOnKey(topic: string): Result<readonly string[], string> {
+  const wanted = nameOf(topic);
+  const tables = configReference();
+  const whole = tables.filter(({ header }) =>
+    nameOf(header) === wanted || nameOf(header).startsWith(`${wanted}.`)
+  );
+  if (whole.length > 0) return ok(apart(whole.map((table) => tableLines(table))));
+  const found = tables.flatMap(({ header, keys }) =>
+    keys.filter(({ key }) => key === wanted || `${nameOf(header)}.${key}` === wanted)
+      .map((key) => ({ header, key }))
+  );
+  const explained = found.filter(({ key }) =>
+    key.like === null || !found.some(({ header }) => header === key.like)
+  );
+  if (found.length === 0) return refuse(unknown(wanted, tables));
+  return ok(apart(explained.map(({ header, key }) => {
+    const alike = found.filter((other) => other.key.like === header).map(({ header }) => header);
+    return [[header, ...alike].join(", "), ...keyLines(key), ...exampleLines(key)];
+  })));
+}
+
+/** What is to be said of a key, in sentences. */
+export function sentencesOn({ about, form, usual, needed }: KeyReference): readonly string[] {
+  const kind = `${form.slice(0, 1).toUpperCase()}${form.slice(1)}.`;
+  if (needed !== null) return [about, `${kind} Required: ${needed}`];
+  return [about, usual === null ? kind : `${kind} Default: ${usual.text}`];
+}
+
+/** The keys that an earlier table has explained, by that table. */
+export function keysLike({ keys }: TableReference): readonly (readonly [string, string])[] {
+  const headers = new Set(keys.flatMap(({ like }) => like ?? []));
+  return [...headers].map((header) =>
+    [header, keys.filter(({ like }) => like === header).map(({ key }) => key).join(", ")] as const
+  );
+}
+
+const tableLines = (table: TableReference): readonly string[] => [
+  table.header,
+  ...wrapped(table.about, "  "),
+  ...table.keys.filter(({ like }) => like === null).flatMap(keyLines),
+  ...keysLike(table).flatMap(([header, keys]) => wrapped(`Same as in ${header}: ${keys}`, "  ")),
+];
+
+const keyLines = (key: KeyReference): readonly string[] => [
+  `  ${key.key}`,
+  ...sentencesOn(key).flatMap((sentence) => wrapped(sentence, "      ")),
+];
+
+/** An example assignment, or null if `sentencesOn` already shows a value. */
+export const exampleOf = ({ key, needed, usual, example }: KeyReference): string | null =>
+  needed !== null || usual?.isValue || example === undefined
+    ? null
+    : `${key} = ${tomlValue(example)}`;
+
+function exampleLines(key: KeyReference): readonly string[] {
+  const example = exampleOf(key);
+  return example === null ? [] : [`      Example: ${example}`];
+}
+
+const wrapped = (text: string, indent: string): readonly string[] =>
+  inLines(text.split(" "), indent);
+
+const apart = (parts: readonly (readonly string[])[]): readonly string[] =>
+  parts.flatMap((lines, at) => at === 0 ? lines : ["", ...lines]);
+
+const nameOf = (header: string): string => header.replaceAll(/[[\]]/g, "");
+
+function unknown(topic: string, tables: readonly TableReference[]): string {
+  const known = tables.flatMap(({ header, keys }) => [
+    nameOf(header),
+    ...keys.map(({ key }) => key),
+  ]);
+  const hint = foreignWord(topic) ?? suggestion(topic, known);
+  return `cluster.toml has no table or key ${JSON.stringify(topic)}${hint}`;
+}

@@ -1,0 +1,90 @@
+/** `hb help`: made of the commands themselves, so that it names all that exists and nothing else. */
+import type { Command, Option } from "../command.ts";
+
+export const EXIT_STATUS: readonly string[] = [
+  "Exit status: 0 success, 1 failure, 64 usage error, 69 daemon unreachable, 70 internal error,",
+  "75 configuration change is unsafe to apply in one step, 78 invalid configuration.",
+];
+
+/** Every command with one line. */
+export function helpOnAll(
+  commands: readonly Command[],
+  oldNames: readonly string[],
+): readonly string[] {
+  const rows = commands.map((command) => [usageOf(command), command.summary] as const);
+  return [
+    "hb: high availability for Linux hosts",
+    "",
+    "Usage: hb COMMAND [OPTIONS]",
+    "",
+    ...inColumns(rows),
+    "",
+    "Run hb help COMMAND for details, options and examples.",
+    "",
+    "hb emulates these commands when you run it through a symlink with that name:",
+    ...inLines(oldNames),
+    "Example: ln -s /usr/local/bin/hb /usr/local/sbin/crm_mon (see hb help tool)",
+    "",
+    ...EXIT_STATUS,
+  ];
+}
+
+/** One command in full. */
+export function helpOn(command: Command): readonly string[] {
+  const options = command.options.map((option) => [spellingOf(option), option.help] as const);
+  return [
+    `Usage: hb ${usageOf(command)}${options.length > 0 ? " [OPTIONS]" : ""}`,
+    "",
+    `${command.summary}.`,
+    ...(command.details === "" ? [] : ["", ...command.details.split("\n")]),
+    ...(options.length === 0 ? [] : ["", "Options:", ...inColumns(options)]),
+    "",
+    ...exampleLines(command),
+  ];
+}
+
+const TERMINAL_WIDTH = 100;
+
+/**
+ * The purpose is a shell comment, so the whole example can be pasted. The comments precede their
+ * commands if a line would otherwise wrap.
+ */
+export function exampleLines({ name, examples }: Command): readonly string[] {
+  const rows = examples.map((
+    { args, purpose },
+  ) => [`hb ${name} ${args}`.trimEnd(), `# ${purpose}`]);
+  const aligned = inColumns(rows);
+  const fits = aligned.every(({ length }) => length <= TERMINAL_WIDTH);
+  return [
+    examples.length === 1 ? "Example:" : "Examples:",
+    ...fits ? aligned : rows.flatMap(([command, comment]) => [`  ${comment}`, `  ${command}`]),
+  ];
+}
+
+export const usageOf = ({ name, operands }: Command): string =>
+  operands === "" ? name : `${name} ${operands}`;
+
+export function spellingOf({ name, letter, value }: Option): string {
+  const long = value === undefined ? `--${name}` : `--${name} ${value}`;
+  return letter === undefined ? `    ${long}` : `-${letter}, ${long}`;
+}
+
+/** Each column as wide as its widest word; the last as it is. */
+export function inColumns(rows: readonly (readonly string[])[]): readonly string[] {
+  const widths =
+    rows[0]?.slice(0, -1).map((_, column) =>
+      Math.max(...rows.map((row) => row[column]?.length ?? 0))
+    ) ?? [];
+  return rows.map((row) => "  " + row.map((word, at) => word.padEnd(widths[at] ?? 0)).join("  "));
+}
+
+/** Words one after the other, in lines that a terminal shows whole. */
+export function inLines(words: readonly string[], indent = "  "): readonly string[] {
+  const lines: string[] = [];
+  for (const word of words) {
+    const longer = `${lines.at(-1) ?? ""} ${word}`;
+    if (lines.length === 0 || longer.length > 78) lines.push(`${indent}${word}`);
+    else lines[lines.length - 1] = longer;
+  }
+  return lines;
+}

@@ -1,0 +1,77 @@
+/**
+ * hb(8), made of the commands themselves as `hb help` is, and cluster.toml(5), made of the schema that
+ * reads the file. Source of their form: groff_man(7).
+ */
+import { configReference, type TableReference } from "../../config/mod.ts";
+import type { Command } from "../command.ts";
+import { keysLike, sentencesOn } from "./config_help.ts";
+import { exampleLines, EXIT_STATUS, spellingOf, usageOf } from "./help.ts";
+
+export function manPage(commands: readonly Command[], version: string): string {
+  return [
+    `.TH HB 8 "" "hb ${version}"`,
+    ".SH NAME",
+    "hb \\- high availability for Linux hosts",
+    ".SH SYNOPSIS",
+    ".B hb",
+    "COMMAND [OPTIONS]",
+    ".SH COMMANDS",
+    ...commands.flatMap(describe),
+    ".SH EXIT STATUS",
+    ...EXIT_STATUS.map(plain),
+    ".SH FILES",
+    ...entry("/etc/hb/cluster.toml", "The configuration file. It must be identical on all nodes."),
+    ...entry("/etc/hb/keys", "The shared keys that authenticate cluster messages."),
+    ...entry("/var/lib/hb", "Persistent state and the event history."),
+    ...entry("/run/hb/hb.sock", "The control socket, accessible to root and the group haclient."),
+    ".SH SEE ALSO",
+    "cluster.toml(5)",
+    "",
+  ].join("\n");
+}
+
+export const configManPage = (version: string): string =>
+  [
+    `.TH CLUSTER.TOML 5 "" "hb ${version}"`,
+    ".SH NAME",
+    "cluster.toml \\- the configuration of hb",
+    ".SH DESCRIPTION",
+    "/etc/hb/cluster.toml is a TOML file that must be identical on all nodes.",
+    "Durations require a unit: 200ms, 2s, 1m.",
+    "hb check reports the problems in a file. hb config prints the active configuration.",
+    ".SH TABLES",
+    ...configReference().flatMap(describeTable),
+    ".SH SEE ALSO",
+    "hb(8)",
+    "",
+  ].join("\n");
+
+const describeTable = (table: TableReference): readonly string[] => [
+  `.SS ${plain(table.header)}`,
+  plain(table.about),
+  ...table.keys.filter(({ like }) => like === null).flatMap((key) => [
+    ".TP",
+    plain(key.key),
+    ...sentencesOn(key).map(plain),
+  ]),
+  ...keysLike(table).flatMap(([header, keys]) => [".PP", plain(`As in ${header}: ${keys}`)]),
+];
+
+const describe = (command: Command): readonly string[] => [
+  `.SS ${plain(`hb ${usageOf(command)}`)}`,
+  plain(`${command.summary}.`),
+  ...(command.details === ""
+    ? []
+    : [".PP", ".nf", ...command.details.split("\n").map(plain), ".fi"]),
+  ...command.options.flatMap((option) => entry(spellingOf(option).trim(), option.help)),
+  ".PP",
+  ".nf",
+  ...exampleLines(command).map(plain),
+  ".fi",
+];
+
+const entry = (term: string, text: string): readonly string[] => [".TP", plain(term), plain(text)];
+
+/** Text that troff is to print as it is; a line must not look like a request. */
+const plain = (text: string): string =>
+  text.replaceAll("\\", "\\e").replaceAll("-", "\\-").replace(/^(?=[.'])/, "\\&");

@@ -1,0 +1,75 @@
+/** Reads the cluster's timeline for `hb why` and `hb history`. */
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import type { Millis, WallTime } from "../../model/mod.ts";
+import {
+  buildTimeline,
+  EVENTS_PATH,
+  formatAge,
+  type OwnHistory,
+  type PeerHistory,
+  type Timeline,
+  type TimelineSource,
+  withRecentLines,
+} from "../../views/status/mod.ts";
+import type { Given, Option } from "../command.ts";
+import { askJson, SOCKET } from "../daemon_client.ts";
+import { formatMoment, keeperOf, readEvents, STATE_DIR } from "./event_file.ts";
+import type { World } from "../world.ts";
+
+export const TIMELINE_OPTIONS: readonly Option[] = [
+  { name: "local", help: "Use only the events of this node" },
+  { ...STATE_DIR, help: "Read only the files in this state directory, such as one from hb report" },
+  SOCKET,
+];
+
+/** A smaller offset is corrected without a note. */
+const NOTABLE_OFFSET: Millis = 500;
+
+/** The problem, and each problem in `missing`, is a whole sentence. */
+export async function readTimeline(given: Given, world: World): Promise<Result<Timeline, string>> {
+  const own = given.values.has("state")
+    ? null
+    : await askJson<OwnHistory>("query the daemon's events", EVENTS_PATH, given, world);
+  const stored = await readEvents(given, world, own?.ok ? own.value.stateDirectory : undefined);
+  if (!own?.ok) {
+    if (own !== null) world.complain(own.problem.text);
+    if (!stored.ok) return stored;
+    const self = keeperOf(stored.value, world);
+    if (own !== null) world.complain(`Using only the events in the history file of ${self}`);
+    const sources = [{ node: self, completeSince: -Infinity, clockOffset: 0 }];
+    return ok({ self, events: stored.value, sources, missing: [] });
+  }
+  const { node: self, peers, lines } = own.value;
+  // Only root can read the files, which reach further back than the daemon's response.
+  const history = stored.ok
+    ? { lines: withRecentLines(stored.value.map(({ line }) => line), lines), truncated: false }
+    : own.value;
+  return ok(
+    await buildTimeline(self, history, given.flags.has("local") ? [] : peers, async (node) => {
+      const what = `include the events of ${node}`;
+      const peer = await askJson<PeerHistory>(what, `${EVENTS_PATH}/${node}`, given, world);
+      return peer.ok ? peer : refuse(peer.problem.text);
+    }),
+  );
+}
+
+/** Reports what the timeline lacks from `since` on, and the clocks that differ. */
+export function reportCaveats({ sources, missing }: Timeline, since: WallTime, world: World): void {
+  for (const { problem } of missing) world.complain(problem);
+  for (const source of sources) {
+    if (since <= source.completeSince) world.complain(describeTruncation(source));
+    if (Math.abs(source.clockOffset) >= NOTABLE_OFFSET) world.complain(describeOffset(source));
+  }
+}
+
+function describeTruncation({ node, completeSince }: TimelineSource): string {
+  const range = completeSince === Infinity
+    ? ""
+    : ` before ${formatMoment(completeSince).slice(0, 19)}`;
+  return `Incomplete history: the events of ${node}${range} are not included. To see them, run ` +
+    `this command as root on ${node}`;
+}
+
+const describeOffset = ({ node, clockOffset }: TimelineSource): string =>
+  `Clock offset: ${node} is ${formatAge(Math.abs(clockOffset))} ` +
+  `${clockOffset > 0 ? "ahead" : "behind"}. Its events are ordered by this node's clock`;

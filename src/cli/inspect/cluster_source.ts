@@ -1,0 +1,117 @@
+/**
+ * A cluster as a simulation takes it: by the daemon's own picture, or put together from a cluster.toml
+ * and what `hb status --json` has said.
+ */
+import { type Lines, ok, type Result } from "../../base/mod.ts";
+import {
+  type ClusterConfig,
+  type ClusterPicture,
+  NO_WISHES,
+  type NodeName,
+  type NodeState,
+  type ResourceId,
+  type ResourceReport,
+} from "../../model/mod.ts";
+import {
+  describedState,
+  firstInput,
+  type SchedulerInput,
+  suppose,
+  type Supposition,
+} from "../../engine/scheduler/mod.ts";
+import { simulateLive, type Simulation } from "../../views/simulation/mod.ts";
+import type { StatusDocument } from "../../views/status/mod.ts";
+import { readConfig } from "../config_file.ts";
+import type { Failure } from "../daemon_client.ts";
+import type { World } from "../world.ts";
+
+type NodeView = StatusDocument["snapshot"]["nodes"][number];
+
+/** A cluster as it is known, which can be asked what would be if. */
+export interface KnownCluster {
+  readonly input: SchedulerInput;
+  /** After changes, each of a node or resource that is there. */
+  readonly simulate: (changes: readonly Supposition[], explain: boolean) => Simulation;
+}
+
+export function knownBy(picture: ClusterPicture): KnownCluster {
+  const known = firstInput(picture);
+  return {
+    input: describedState(known),
+    simulate: (changes) => simulateLive(suppose(known, changes)),
+  };
+}
+
+/** `document` null: all nodes are there, and nothing runs yet. */
+export async function readCluster(
+  file: string,
+  document: StatusDocument | null,
+  world: World,
+): Promise<Result<KnownCluster, Failure<Lines>>> {
+  const config = await readConfig(file, world);
+  return config.ok ? ok(knownBy(pictureFrom(config.value, document, world.wallClock()))) : config;
+}
+
+/** @param now seconds since 1970. */
+export function pictureFrom(
+  config: ClusterConfig,
+  document: StatusDocument | null,
+  now: number,
+): ClusterPicture {
+  const snapshot = document?.snapshot;
+  return {
+    config,
+    coordinator: snapshot?.coordinator ?? null,
+    nodes: config.nodes.map(({ name, attributes }) => {
+      const view = snapshot?.nodes.find((node) => node.name === name);
+      return {
+        name,
+        standing: snapshot === undefined ? "online" : stateOf(view),
+        sameConfig: true,
+        resources: snapshot === undefined ? {} : reportsOf(name, snapshot),
+        unclean: view?.unclean ? { kind: "told", text: view.unclean } : null,
+        fenceProblem: null,
+        reach: null,
+        attributes: { ...attributes, ...view?.attributes.permanent, ...view?.attributes.transient },
+        ordered: {},
+      };
+    }),
+    quorum: snapshot?.quorum.held ?? true,
+    hadQuorum: true,
+    now,
+    definitions: {},
+    wishes: snapshot?.wishes ?? NO_WISHES,
+    bans: snapshot?.bans ?? [],
+    moves: {},
+    kept: {},
+    lastHolders: {},
+    announce: [],
+  };
+}
+
+/** What an earlier hb has said has no `state`. */
+function stateOf(view: NodeView | undefined): NodeState {
+  if (view === undefined) return "offline";
+  return view.state ?? (view.standing === "pending" ? "joining" : view.standing);
+}
+
+function reportsOf(
+  node: NodeName,
+  { units }: StatusDocument["snapshot"],
+): Record<ResourceId, ResourceReport> {
+  const reports: Record<ResourceId, ResourceReport> = {};
+  for (const { id, on } of units.flatMap((unit) => unit.resources)) {
+    const here = on.find((one) => one.node === node);
+    if (here === undefined) continue;
+    reports[id] = {
+      ...here,
+      migration: null,
+      instruction: null,
+      definition: null,
+      reloadsTo: null,
+      startedFor: null,
+      remark: null,
+    };
+  }
+  return reports;
+}

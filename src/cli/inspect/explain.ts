@@ -1,0 +1,94 @@
+/** `hb explain`: why a resource is to be where it is to be, why not elsewhere, what that would take. */
+import { formatScore, type Role } from "../../model/mod.ts";
+import {
+  explain as explainResource,
+  type Explanation,
+  type Place,
+} from "../../views/simulation/mod.ts";
+import { type Command, CONFIG_FILE } from "../command.ts";
+import { fail, SOCKET } from "../daemon_client.ts";
+import { ExitCode } from "../exit_code.ts";
+import { jsonLines } from "../format.ts";
+import { readSource, SOURCE, SUPPOSED, unknownNode, unknownResource } from "./simulation_source.ts";
+
+export const explain: Command = {
+  name: "explain",
+  operands: "RESOURCE [NODE]",
+  summary: "Explain why a resource is placed on a node",
+  details: "The output breaks down the score of each node and shows what must change for the\n" +
+    "resource to run elsewhere. For a group or clone, it covers every member or instance.\n\n" +
+    "hb reads the cluster state from the local daemon unless you specify --state or --cib.",
+  examples: [
+    { args: "web node2", purpose: "Show why web does or does not run on node2" },
+    { args: "web --node-down node1", purpose: "Show where web would run if node1 failed" },
+  ],
+  options: [
+    {
+      name: "config",
+      value: "FILE",
+      help: `Configuration file for --state (default: ${CONFIG_FILE})`,
+    },
+    SOCKET,
+    ...SOURCE,
+    ...SUPPOSED,
+    { name: "json", help: "Print the explanation as JSON" },
+  ],
+  run: async (given, world) => {
+    const [resource = "", node] = given.operands;
+    const file = given.values.get("config") ?? CONFIG_FILE;
+    const source = await readSource(given, world, { file, running: true });
+    if (!source.ok) return fail(source.problem, world);
+    const { plan } = source.value.simulate(true);
+    const stranger = node === undefined ? null : unknownNode(plan.input, node);
+    const found = explainResource(plan, resource);
+    const problem = found.length === 0 ? unknownResource(plan, resource) : stranger;
+    if (problem !== null) {
+      world.complain(`Cannot explain ${resource}: ${problem}`);
+      return ExitCode.usage;
+    }
+    const asked = found.map((one) => ({
+      ...one,
+      places: one.places.filter((place) => node === undefined || place.node === node),
+    }));
+    world.print(
+      given.flags.has("json")
+        ? jsonLines(asked)
+        : asked.flatMap((one, index) => [...index === 0 ? [] : [""], ...linesOf(one)]),
+    );
+    return ExitCode.done;
+  },
+};
+
+const linesOf = (one: Explanation): readonly string[] => [
+  `${one.resource}: ${nowText(one)}; ${nextText(one)}`,
+  ...one.remarks.map((remark) => `  ${remark}`),
+  ...one.places.flatMap(placeLines),
+  ...one.blocked.map(({ action, because }) =>
+    `  cannot ${action}${because === "" ? "" : `: ${because}`}`
+  ),
+];
+
+const wordOf = (role: Role): string => role === "unknown" ? "not probed yet" : role;
+
+const nowText = ({ role, runsOn }: Explanation): string =>
+  runsOn.length === 0 ? wordOf(role) : `${wordOf(role)} on ${runsOn.join(", ")}`;
+
+function nextText({ change, node, nextRole, because }: Explanation): string {
+  const why = because === null ? "" : ` (${because})`;
+  if (change === null) return node === null ? "no change planned" : "stays there";
+  if (node === null || nextRole === "stopped") return `will be stopped${why}`;
+  return `${change.toLowerCase()}: will be ${wordOf(nextRole)} on ${node}${why}`;
+}
+
+function placeLines({ node, chosen, score, parts, against, takes }: Place): readonly string[] {
+  const named = parts.map((part) => `      ${formatScore(part.score).padStart(9)}  ${part.name}`);
+  return [
+    `  ${chosen ? "→" : " "} ${node}: ${formatScore(score)}${
+      chosen
+        ? ""
+        : `; not chosen: ${against.join("; ") || "the resource is not placed on any node"}`
+    }`,
+    ...named,
+    ...(takes.length === 0 ? [] : [`      requires: ${takes.join("; ")}`]),
+  ];
+}

@@ -1,0 +1,93 @@
+/** `hb failcount`: how often what has failed where, since that was last forgotten. */
+import { nearest } from "../../base/mod.ts";
+import { formatScore, stripNumber } from "../../model/mod.ts";
+import {
+  everywhere,
+  formatTask,
+  formatWall,
+  resourceNames,
+  type StatusDocument,
+} from "../../views/status/mod.ts";
+import type { Command, Given } from "../command.ts";
+import { askStatus, fail, SOCKET } from "../daemon_client.ts";
+import { ExitCode } from "../exit_code.ts";
+import { jsonLines } from "../format.ts";
+import { inColumns } from "../help/help.ts";
+import type { World } from "../world.ts";
+
+export const failcount: Command = {
+  name: "failcount",
+  operands: "[RESOURCE]",
+  summary: "Show fail counts by resource, node and operation",
+  details:
+    "By default, hb shows the fail counts of all resources on all nodes. A group or clone\n" +
+    "name selects all of its members.\n\n" +
+    "A resource moves off a node when its fail count reaches LIMIT (migration_threshold).\n" +
+    "Fail counts expire after failure_timeout passes without a new failure. hb cleanup clears\n" +
+    "them immediately.",
+  examples: [{ args: "nginx", purpose: "Show the fail counts of nginx on all nodes" }],
+  options: [
+    { name: "node", value: "NODE", help: "Show only the failures on NODE" },
+    { name: "json", help: "Print JSON, with times in milliseconds since the Unix epoch" },
+    SOCKET,
+  ],
+  run: async (given, world) => {
+    const document = await askStatus(given, world);
+    return document.ok ? show(document.value, given, world) : fail(document.problem, world);
+  },
+};
+
+function show(document: StatusDocument, given: Given, world: World): number {
+  const { snapshot } = document;
+  const [name = null] = given.operands;
+  const node = given.values.get("node") ?? null;
+  const problem = unknown(name, resourceNames(snapshot), "resource, group or clone") ??
+    unknown(node, snapshot.nodes.map((one) => one.name), "node");
+  if (problem !== null) {
+    world.complain(`Cannot show fail counts: ${problem}`);
+    return ExitCode.couldNot;
+  }
+  const found = everywhere(snapshot).flatMap(({ unit, resource, here }) => {
+    const named = [unit.name, unit.clone?.of, resource.id, stripNumber(resource.id)];
+    if (name !== null && !(named as readonly unknown[]).includes(name)) return [];
+    if (node !== null && here.node as string !== node) return [];
+    const last = Math.max(...here.failures.map(({ wall }) => wall));
+    const { failureTimeout: timeout = 0, migrationThreshold: limit } = resource;
+    const forgottenAt = timeout === 0 ? null : last + timeout;
+    return here.failures.map((failures) => ({
+      resource: resource.id,
+      node: here.node,
+      ...failures,
+      limit,
+      forgottenAt,
+    }));
+  });
+  if (given.flags.has("json")) {
+    world.print(jsonLines(found));
+    return ExitCode.done;
+  }
+  const rows = found.map(({ resource, node, action, interval, role, count, limit, ...times }) => [
+    resource,
+    node,
+    `${formatTask(action, interval)}${role === null ? "" : ` (${role})`}`,
+    formatScore(count),
+    formatScore(limit),
+    formatWall(times.wall),
+    times.forgottenAt === null ? "never" : formatWall(times.forgottenAt),
+  ]);
+  if (rows.length === 0) {
+    world.print("there are no failures");
+    return ExitCode.done;
+  }
+  const titles = ["RESOURCE", "NODE", "OPERATION", "COUNT", "LIMIT", "LAST", "EXPIRES"];
+  for (const line of inColumns([titles, ...rows])) world.print(line.trim());
+  return ExitCode.done;
+}
+
+/** Null: it is not named, or is known. */
+function unknown(name: string | null, known: readonly string[], what: string): string | null {
+  if (name === null || known.includes(name)) return null;
+  const meant = nearest(name, known);
+  const question = meant === null ? `valid names: ${known.join(", ")}` : `did you mean ${meant}?`;
+  return `there is no ${what} ${name}; ${question}`;
+}

@@ -1,0 +1,55 @@
+/** `hb history`: the events of all nodes. */
+import type { WallTime } from "../../model/mod.ts";
+import type { Timeline } from "../../views/status/mod.ts";
+import { readTimeline, reportCaveats, TIMELINE_OPTIONS } from "./cluster_events.ts";
+import type { Command } from "../command.ts";
+import { formatMoment, momentOf } from "./event_file.ts";
+import { ExitCode, misused } from "../exit_code.ts";
+
+export const history: Command = {
+  name: "history",
+  operands: "",
+  summary: "Show the event history of the cluster",
+  details:
+    "The history lists events and administrator commands, oldest first. Each node stores its\n" +
+    "own events for some weeks. The daemon adds about 1,000 recent events of each peer, and hb\n" +
+    "names the missing peers on standard error. If the daemon is not running, root can still\n" +
+    "read this node's events. To see the timeline of one incident, use hb why.",
+  examples: [{ args: "--since 2h", purpose: "Show the events of the last two hours" }],
+  options: [
+    {
+      name: "since",
+      value: "TIME",
+      help: "Start time: 30m or 2h (ago), 03:10 (last 24 hours) or 2026-12-23T03:10",
+    },
+    { name: "json", help: "Print each event as a line of JSON, with all its fields" },
+    ...TIMELINE_OPTIONS,
+  ],
+  run: async (given, world) => {
+    const typed = given.values.get("since");
+    const since = typed === undefined ? 0 : momentOf(typed, world.wallClock() * 1000);
+    if (since === null) return misused("history", `${typed} is not a valid time`, world);
+    const timeline = await readTimeline(given, world);
+    if (!timeline.ok) {
+      world.complain(timeline.problem);
+      return ExitCode.couldNot;
+    }
+    const lines = linesOf(timeline.value, since, given.flags.has("json"));
+    if (lines.length > 0) world.print(lines);
+    reportCaveats(timeline.value, since, world);
+    return ExitCode.done;
+  },
+};
+
+function linesOf(
+  { self, sources, events }: Timeline,
+  since: WallTime,
+  asJson: boolean,
+): readonly string[] {
+  const width = Math.max(...sources.map(({ node }) => node.length));
+  return events.filter(({ wall }) => wall >= since).map(({ wall, node, level, text, line }) => {
+    const recorder = sources.length === 1 ? "" : `${(node ?? self).padEnd(width)}  `;
+    const mark = level === "info" ? "" : `${level}: `;
+    return asJson ? line : `${formatMoment(wall)}  ${recorder}${mark}${text}`;
+  });
+}

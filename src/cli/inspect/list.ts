@@ -1,0 +1,72 @@
+/** `hb resource list` and `hb node list`: one row for each object, from the status. */
+import type { Lines } from "../../base/mod.ts";
+import { formatAgentRef } from "../../model/mod.ts";
+import type { Snapshot } from "../../engine/node/mod.ts";
+import { partlyActiveOn } from "../../views/status/mod.ts";
+import type { Command } from "../command.ts";
+import { askStatus, fail, SOCKET } from "../daemon_client.ts";
+import { ExitCode } from "../exit_code.ts";
+import { jsonLines } from "../format.ts";
+import { inColumns } from "../help/help.ts";
+
+type Cell = string | number | boolean | null | readonly string[];
+
+interface Listing<Row> extends Pick<Command, "summary" | "details"> {
+  readonly noun: string;
+  /** The heading for each JSON field. */
+  readonly columns: Readonly<Record<keyof Row, string>>;
+  readonly rowsOf: (snapshot: Snapshot) => readonly Row[];
+  readonly jsonOf: (rows: readonly Row[]) => Lines;
+}
+
+const listCommand = <Row extends Readonly<Record<string, Cell>>>(
+  { noun, columns, rowsOf, jsonOf, ...help }: Listing<Row>,
+): Command => ({
+  ...help,
+  name: `${noun} list`,
+  operands: "",
+  examples: [{ args: "", purpose: `List the ${noun}s of the running cluster` }],
+  options: [{ name: "json", help: "Print JSON" }, SOCKET],
+  run: async (given, world) => {
+    const status = await askStatus(given, world);
+    if (!status.ok) return fail(status.problem, world);
+    const rows = rowsOf(status.value.snapshot);
+    const cells = rows.map((row) => Object.keys(columns).map((field) => cellText(row[field])));
+    if (given.flags.has("json")) world.print(jsonOf(rows));
+    else if (rows.length === 0) world.print(`No ${noun}s are configured`);
+    else world.print(inColumns([Object.values(columns), ...cells]).map((line) => line.trim()));
+    return ExitCode.done;
+  },
+});
+
+const cellText = (cell: Cell | undefined): string =>
+  typeof cell === "boolean" ? (cell ? "yes" : "no") : [cell].flat().join(",") || "-";
+
+export const resourceList: Command = listCommand({
+  noun: "resource",
+  summary: "List the resources with their agents and nodes",
+  details:
+    "ACTIVE ON names the reachable nodes on which a resource is running, starting, stopping or\n" +
+    "failed. hb status shows the states, and the nodes that are unreachable.",
+  columns: { name: "NAME", agent: "AGENT", parent: "GROUP OR CLONE", activeOn: "ACTIVE ON" },
+  rowsOf: (snapshot) =>
+    snapshot.units.flatMap(({ name, isGroup, clone, resources }) =>
+      resources.map((resource) => ({
+        name: resource.id,
+        agent: formatAgentRef(resource.agent),
+        parent: isGroup || clone !== null ? name : null,
+        activeOn: partlyActiveOn({ resources: [resource] }, snapshot),
+      }))
+    ),
+  jsonOf: (resources) => jsonLines({ resources }),
+});
+
+export const nodeList: Command = listCommand({
+  noun: "node",
+  summary: "List the nodes with their states and votes",
+  details: "The states are those that the local node observes.",
+  columns: { name: "NAME", state: "STATE", votes: "VOTES", witness: "WITNESS" },
+  rowsOf: ({ nodes }) =>
+    nodes.map(({ name, state, votes, witness }) => ({ name, state, votes, witness })),
+  jsonOf: (nodes) => jsonLines({ nodes }),
+});

@@ -1,0 +1,228 @@
+/** Where a cluster to be simulated comes from, and what is supposed of it. */
+import { type CibProblem, readCib, readTime } from "../../interop/cib/mod.ts";
+import { type Lines, nearest, ok, refuse, type Result } from "../../base/mod.ts";
+import { stripNumber } from "../../model/mod.ts";
+import type {
+  ResourceFact,
+  SchedulerInput,
+  Supposition,
+  WorkingSet,
+} from "../../engine/scheduler/mod.ts";
+import { simulate, type Simulation } from "../../views/simulation/mod.ts";
+import { knownBy, type KnownCluster, readCluster } from "./cluster_source.ts";
+import type { Given, Option } from "../command.ts";
+import { bad } from "../config_file.ts";
+import { askPicture, askStatus, type Failure } from "../daemon_client.ts";
+import { ExitCode } from "../exit_code.ts";
+import { readState } from "./state_file.ts";
+import type { World } from "../world.ts";
+
+/** Options that say which cluster is meant. */
+export const SOURCE: readonly Option[] = [
+  {
+    name: "state",
+    value: "STATE",
+    help: "Read the cluster state from saved hb status --json output",
+  },
+  {
+    name: "cib",
+    value: "FILE",
+    help: "Read a Pacemaker CIB with status (XML or .bz2; - for standard input)",
+  },
+  {
+    name: "at",
+    value: "TIME",
+    help: "Evaluate the CIB at TIME (ISO 8601; default: its own time, or now)",
+  },
+];
+
+/** Options that change what is known of it. */
+export const SUPPOSED: readonly Option[] = [
+  { name: "node-down", value: "NODE", many: true, help: "Assume that NODE has failed" },
+  { name: "node-up", value: "NODE", many: true, help: "Assume that NODE is online" },
+  { name: "node-standby", value: "NODE", many: true, help: "Assume that NODE is in standby" },
+  {
+    name: "fail",
+    value: "RESOURCE@NODE",
+    many: true,
+    help: "Assume that RESOURCE has failed on NODE",
+  },
+];
+
+/** In MiB. Ten thousand resources on 32 nodes have a CIB of 60 with all of its history. */
+export const LARGEST_CIB = 128;
+
+export interface SimulationSource {
+  /** `explain`: the named parts of every score are needed. */
+  readonly simulate: (explain: boolean) => Simulation;
+  /** What is said of the moment from which it is looked at; null: it is now. */
+  readonly date: string | null;
+}
+
+/** `cluster`: the configuration, for a cluster that is not one of Pacemaker's; null: there must be a CIB. */
+export async function readSource(
+  given: Given,
+  world: World,
+  cluster: ClusterSource | null,
+): Promise<Result<SimulationSource, Failure<Lines>>> {
+  const at = given.values.get("at");
+  const moment = at === undefined ? null : readTime(at);
+  if (at !== undefined && moment === null) {
+    return wrong(`Invalid time ${at}: use the format 2026-01-31 12:00:00`);
+  }
+  const file = given.values.get("cib");
+  if (file === undefined) {
+    return cluster === null
+      ? wrong("Cannot simulate: specify a cluster.toml, or a Pacemaker CIB with --cib FILE")
+      : await readOwn(cluster, given, world);
+  }
+  const text = await world.readFile(file === "-" ? "/dev/stdin" : file, LARGEST_CIB);
+  if (!text.ok) return bad(`Cannot read ${file}: ${text.problem}`);
+  const read = readCib(text.value, moment === null ? { now: world.wallClock() } : { at: moment });
+  if (!read.ok) return bad(problemLines(file, read.problem));
+  const { supposing, warnings, ...input } = read.value;
+  if (warnings.length > 0) world.complain(problemLines(file, warnings));
+  const supposed = suppose({
+    input,
+    simulate: (changes, explain) =>
+      simulate(changes.length === 0 ? input : supposing(changes), explain),
+  }, given);
+  if (!supposed.ok) return supposed;
+  return ok({ simulate: supposed.value, date: dateText(at, text.value) });
+}
+
+export interface ClusterSource {
+  readonly file: string;
+  /** Without --state the daemon on this host is asked what it knows. */
+  readonly running: boolean;
+}
+
+async function readOwn(
+  { file, running }: ClusterSource,
+  given: Given,
+  world: World,
+): Promise<Result<SimulationSource, Failure<Lines>>> {
+  const cluster = running && !given.values.has("state")
+    ? await askCluster(file, given, world)
+    : await readStated(file, given, world);
+  if (!cluster.ok) return cluster;
+  const supposed = suppose(cluster.value, given);
+  return supposed.ok ? ok({ simulate: supposed.value, date: null }) : supposed;
+}
+
+/** By the daemon's own picture; where it has none, by its status. */
+async function askCluster(
+  file: string,
+  given: Given,
+  world: World,
+): Promise<Result<KnownCluster, Failure<Lines>>> {
+  const picture = await askPicture(given, world);
+  if (!picture.ok) return picture;
+  if (picture.value !== null) return ok(knownBy(picture.value));
+  const document = await askStatus(given, world);
+  if (!document.ok) return document;
+  return await readCluster(file, document.value, world);
+}
+
+/** `--state`, or else with all nodes there and nothing running yet. */
+async function readStated(
+  file: string,
+  given: Given,
+  world: World,
+): Promise<Result<KnownCluster, Failure<Lines>>> {
+  const state = given.values.get("state");
+  const text = state === undefined
+    ? null
+    : await world.readFile(state === "-" ? "/dev/stdin" : state, LARGEST_CIB);
+  if (text?.ok === false) return bad(`Cannot read ${state}: ${text.problem}`);
+  const document = text === null ? null : readState(text.value);
+  if (text !== null && document === null) {
+    return bad(`Cannot use ${state} as the cluster state: expected the output of hb status --json`);
+  }
+  return await readCluster(file, document, world);
+}
+
+const wrong = (text: string) => refuse({ text, code: ExitCode.usage });
+
+/** So many of one kind are told in full. */
+const FEW = 3;
+const MOST_NAMES = 10;
+
+/** A line each; of many of one kind the first few, and the names of others. */
+function problemLines(file: string, problems: readonly CibProblem[]): readonly string[] {
+  const kinds = Map.groupBy(problems, kindOf);
+  return [...kinds.values()].flatMap((alike) => {
+    const first = alike.slice(0, FEW).map((one) => `${file}: ${sentenceOf(one)}`);
+    const more = alike.slice(FEW).map(({ where }) => where.split(" ").at(-1));
+    if (more.length === 0) return first;
+    const names = more.slice(0, MOST_NAMES).join(", ");
+    const rest = more.length > MOST_NAMES ? ", …" : "";
+    return [...first, `${file}: and ${more.length} more like these: ${names}${rest}`];
+  });
+}
+
+/** What a whole document lacks is a sentence of its own. */
+const sentenceOf = ({ where, text }: CibProblem): string =>
+  /^[A-Z]/.test(text) ? text : `${where} ${text}`;
+
+const kindOf = ({ kind, text }: CibProblem): string => kind ?? text;
+
+/** In crm_simulate's words. */
+function dateText(at: string | undefined, xml: string): string | null {
+  if (at !== undefined) return `Setting effective cluster time: ${at}`;
+  const found = /<cib\b[^>]*\sexecution-date="(\d+)"/.exec(xml)?.[1];
+  if (found === undefined || found === "0") return null;
+  const moment = new Date(Number(found) * 1000);
+  if (Number.isNaN(moment.getTime())) return null;
+  const date = moment.toISOString();
+  return `Using the original execution date of: ${date.replace("T", " ").replace(".000", "")}`;
+}
+
+function suppose(
+  { input, simulate }: KnownCluster,
+  given: Given,
+): Result<SimulationSource["simulate"], Failure<Lines>> {
+  const changes: Supposition[] = [];
+  for (const kind of ["down", "up", "standby"] as const) {
+    for (const node of given.lists.get(`node-${kind}`) ?? []) {
+      const problem = unknownNode(input, node);
+      if (problem !== null) return wrong(`Cannot simulate --node-${kind} ${node}: ${problem}`);
+      changes.push({ kind, node });
+    }
+  }
+  for (const what of given.lists.get("fail") ?? []) {
+    const [resource = "", node = ""] = what.split("@");
+    const problem = unknownNode(input, node);
+    if (problem !== null) return wrong(`Cannot simulate --fail ${what}: ${problem}`);
+    const running = runningFact(input, resource, node);
+    if (running === undefined) {
+      return wrong(`Cannot simulate --fail ${what}: ${resource} does not run on ${node}`);
+    }
+    changes.push({ kind: "failed", resource: running.resource, node });
+  }
+  return ok((explain) => simulate(changes, explain));
+}
+
+/** Instances that are alike are known by the name of what is cloned. */
+const runningFact = ({ facts }: SchedulerInput, resource: string, node: string) =>
+  facts.find((fact) =>
+    fact.node === node && [resource, stripNumber(resource)].includes(fact.resource) &&
+    RUNNING.has(fact.role)
+  );
+
+const RUNNING: ReadonlySet<ResourceFact["role"]> = new Set(["started", "unpromoted", "promoted"]);
+
+/** Null: there is such a node. */
+export function unknownNode({ nodes }: SchedulerInput, name: string): string | null {
+  const names = nodes.map((node) => node.name);
+  if (names.includes(name)) return null;
+  const meant = nearest(name, names);
+  const question = meant === null ? `the nodes are ${names.join(", ")}` : `did you mean ${meant}?`;
+  return `there is no node ${JSON.stringify(name)}; ${question}`;
+}
+
+/** What is wrong with the name of a resource. */
+export function unknownResource({ byId }: WorkingSet, name: string): string {
+  const meant = nearest(name, [...byId.keys()]);
+  return `there is no such resource${meant === null ? "" : `; did you mean ${meant}?`}`;
+}

@@ -1,0 +1,65 @@
+/** A file with what `hb status --json` has said: what is simulated from must have its form. */
+import * as v from "valibot";
+import {
+  HISTORY_ENTRY,
+  OPERATOR_WISHES,
+  RESOURCE_BAN,
+  RESOURCE_REPORT,
+  WHOLE,
+} from "../../model/mod.ts";
+import type { StatusDocument } from "../../views/status/mod.ts";
+import { readStatus } from "../daemon_client.ts";
+
+/** Null: it is not what `hb status --json` prints. */
+export function readState(json: string): StatusDocument | null {
+  const document = readStatus(json);
+  return v.is(STATE, document) ? document : null;
+}
+
+const { state, promoted, busy, failcount } = RESOURCE_REPORT.entries;
+const { action, interval, wall, status, took } = HISTORY_ENTRY.entries;
+const operation = { action, interval, wall };
+
+const onNode = v.object({
+  node: v.string(),
+  state,
+  promoted,
+  busy,
+  failcount,
+  failures: v.array(v.object({ ...operation, count: WHOLE })),
+  lastFailure: v.nullable(v.object({ ...operation, status, took })),
+  history: v.array(v.object(operation)),
+});
+
+const node = v.object({
+  name: v.string(),
+  standing: v.picklist([
+    "online",
+    "standby",
+    "maintenance",
+    "leaving",
+    "witness",
+    "pending",
+    "unclean",
+    "offline",
+  ]),
+  unclean: v.nullable(v.string()),
+  attributes: v.object({
+    permanent: v.record(v.string(), v.string()),
+    transient: v.record(v.string(), v.string()),
+  }),
+});
+
+/** As far as a simulation reads it, so that an earlier hb's status will do. */
+const STATE = v.object({
+  snapshot: v.object({
+    coordinator: v.nullable(v.string()),
+    quorum: v.object({ held: v.boolean() }),
+    nodes: v.array(node),
+    units: v.array(
+      v.object({ resources: v.array(v.object({ id: v.string(), on: v.array(onNode) })) }),
+    ),
+    wishes: OPERATOR_WISHES,
+    bans: v.optional(v.array(RESOURCE_BAN)),
+  }),
+});

@@ -1,0 +1,106 @@
+/** `hb status`: crm_mon's screen and letters. */
+import {
+  CURRENT_STATUS_PATH,
+  formatAge,
+  nagios,
+  nagiosWithout,
+  renderText,
+  type ScreenFlags,
+} from "../../views/status/mod.ts";
+import type { Command, Given } from "../command.ts";
+import { askStatus, askText, fail, readStatus, SOCKET, socketOf } from "../daemon_client.ts";
+import { ExitCode } from "../exit_code.ts";
+import { jsonLines } from "../format.ts";
+import type { World } from "../world.ts";
+
+/** Between two screens of `--watch`, in milliseconds. */
+const REFRESH = 1000;
+
+export const status: Command = {
+  name: "status",
+  operands: "",
+  summary: "Show the state of nodes and resources, and any warnings",
+  details: "The layout and the short options match crm_mon. You can combine short options.",
+  examples: [
+    { args: "-1Afr", purpose: "Include attributes, fail counts and inactive resources" },
+    { args: "--watch", purpose: "Refresh the status every second" },
+  ],
+  options: [
+    { name: "once", letter: "1", help: "Print the status once and exit (default)" },
+    { name: "attributes", letter: "A", help: "Show node attributes" },
+    { name: "failcounts", letter: "f", help: "Show fail counts" },
+    {
+      name: "inactive",
+      letter: "r",
+      help: "Also show inactive resources and recent events",
+    },
+    { name: "by-node", letter: "n", help: "Group resources by node" },
+    { name: "operations", letter: "o", help: "Show the operations of each resource" },
+    { name: "timing", letter: "t", help: "Show operations with timing details" },
+    { name: "fencing", letter: "m", help: "Show fence devices and the fencing history" },
+    { name: "json", help: "Print the full status as JSON" },
+    { name: "nagios", help: "Print one line and exit with 0 OK, 1 WARN, 2 CRIT or 3 UNKNOWN" },
+    { name: "watch", help: "Refresh every second until interrupted" },
+    SOCKET,
+  ],
+  run: async (given, world) => {
+    if (given.flags.has("nagios")) return await showNagios(given, world);
+    const show = given.flags.has("json") ? showJson : showScreen;
+    if (!given.flags.has("watch")) return await show(given, world);
+    for (;;) {
+      if (world.colour) world.clear();
+      await show(given, world);
+      await world.pause(REFRESH);
+    }
+  },
+};
+
+async function showScreen(given: Given, world: World): Promise<ExitCode> {
+  const document = await askStatus(given, world, CURRENT_STATUS_PATH);
+  if (!document.ok) {
+    if (document.problem.code === ExitCode.noDaemon) await showLast(given, world);
+    return fail(document.problem, world);
+  }
+  world.draw(renderText(document.value, flagsOf(given), { colour: world.colour }));
+  return ExitCode.done;
+}
+
+/** What the daemon said before it ended, with its age on top: the cluster may have gone on without it. */
+async function showLast(given: Given, world: World): Promise<void> {
+  const text = await world.readFile(socketOf(given, world).replace(/[^/]*$/, "status.json"));
+  const last = text.ok ? readStatus(text.value) : null;
+  if (last === null) return;
+  const age = formatAge(world.wallClock() * 1000 - last.madeAt);
+  world.print([
+    `hb is not running on this node. This status was saved ${age} ago and may be out of date:`,
+    "",
+  ]);
+  world.draw(renderText(last, flagsOf(given), { colour: world.colour }));
+}
+
+async function showJson(given: Given, world: World): Promise<ExitCode> {
+  const body = await askText(CURRENT_STATUS_PATH, given, world);
+  if (!body.ok) return fail(body.problem, world);
+  world.print(jsonLines(JSON.parse(body.value)));
+  return ExitCode.done;
+}
+
+/** Anything is answered with a line, for monitoring understands nothing else. */
+async function showNagios(given: Given, world: World): Promise<number> {
+  const document = await askStatus(given, world, CURRENT_STATUS_PATH);
+  const { code, line } = document.ok
+    ? nagios(document.value)
+    : nagiosWithout(document.problem.text);
+  world.print(line);
+  return code;
+}
+
+const flagsOf = ({ flags }: Given): ScreenFlags => ({
+  attributes: flags.has("attributes"),
+  failcounts: flags.has("failcounts"),
+  inactive: flags.has("inactive"),
+  byNode: flags.has("by-node"),
+  operations: flags.has("operations"),
+  timing: flags.has("timing"),
+  fencing: flags.has("fencing"),
+});

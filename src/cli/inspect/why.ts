@@ -1,0 +1,104 @@
+/** `hb why`: the last failure or move as a story, from its first sign until all was served again. */
+import type { NodeName, WallTime } from "../../model/mod.ts";
+import { listOf, storiesOf, type Story, type Timeline } from "../../views/status/mod.ts";
+import { readTimeline, reportCaveats, TIMELINE_OPTIONS } from "./cluster_events.ts";
+import type { Command } from "../command.ts";
+import { formatMoment, momentOf } from "./event_file.ts";
+import { ExitCode } from "../exit_code.ts";
+import { jsonLines } from "../format.ts";
+
+/** Of a longer story the beginning and the end are printed. */
+const MOST_STEPS = 60;
+
+export const why: Command = {
+  name: "why",
+  operands: "[TIME|GROUP]",
+  summary: "Show the timeline of the last failure or move",
+  details: "Specify TIME to select the incident closest to that time: 2h (two hours ago), 03:12\n" +
+    "(within the last 24 hours) or 2026-12-23T03:12. Specify a group or resource to select\n" +
+    "its last failure or move.\n\n" +
+    "hb builds the timeline from the events of all reachable nodes (see hb history), and names\n" +
+    "the missing nodes on standard error. If the daemon is not running, root can still see\n" +
+    "this node's part of the timeline.",
+  examples: [
+    { args: "web", purpose: "Show why web last failed or moved" },
+    { args: "03:12", purpose: "Show the incident closest to 03:12" },
+  ],
+  options: [{ name: "json", help: "Print the timeline as JSON" }, ...TIMELINE_OPTIONS],
+  run: async (given, world) => {
+    const timeline = await readTimeline(given, world);
+    if (!timeline.ok) {
+      world.complain(timeline.problem);
+      return ExitCode.couldNot;
+    }
+    const { self, sources, events } = timeline.value;
+    const nodes = sources.map(({ node }) => node).sort();
+    const stories = storiesOf(events, self);
+    const [typed] = given.operands;
+    const story = choose(stories, typed, world.wallClock() * 1000);
+    const outage = given.flags.has("json") ? null : startWithoutQuorum(timeline.value);
+    if (outage !== null) world.print(outage);
+    if (story === undefined) {
+      const isGroup = typed !== undefined && stories.length > 0;
+      world.complain(
+        `No failure or move${isGroup ? ` of ${typed}` : ""} is recorded on ${listOf(nodes)}`,
+      );
+    } else {world.print(
+        given.flags.has("json") ? jsonLines(story) : storyLines(story, nodes),
+      );}
+    reportCaveats(timeline.value, story?.from ?? 0, world);
+    return story === undefined ? ExitCode.couldNot : ExitCode.done;
+  },
+};
+
+/** A daemon that has never had quorum records no failure, although its resources are down. */
+function startWithoutQuorum({ self, events: all }: Timeline): string | null {
+  const events = all.filter(({ node }) => (node ?? self) === self);
+  const [start, ...rest] = events.slice(
+    events.findLastIndex(({ event }) => event.kind === "started"),
+  );
+  if (start?.event.kind !== "started") return null;
+  const missing = rest.flatMap(({ event }) => event.kind === "peerDead" ? event.node : []);
+  if (missing.length === 0 || rest.some(({ event }) => event.kind === "quorum")) return null;
+  return `${self} has had no quorum since hb started at ${
+    formatMoment(start.wall).slice(0, 19)
+  }, ` +
+    `and received no heartbeats from ${
+      listOf([...new Set(missing)])
+    }. For the remedy, run: hb status`;
+}
+
+function choose(
+  stories: readonly Story[],
+  typed: string | undefined,
+  now: WallTime,
+): Story | undefined {
+  if (typed === undefined) return stories.at(-1);
+  const ofName = stories.findLast(({ about }) => about.includes(typed));
+  const moment = ofName === undefined ? momentOf(typed, now) : null;
+  if (moment === null) return ofName;
+  const distance = ({ from, to }: Story) => Math.max(0, from - moment, moment - to);
+  return stories.toSorted((one, other) => distance(one) - distance(other))[0];
+}
+
+function storyLines(story: Story, nodes: readonly NodeName[]): readonly string[] {
+  const { from, steps, coordinator } = story;
+  const lines = steps.map(({ at, text }, index) =>
+    `${String(index + 1).padStart(2)}. ${formatMoment(at).slice(11)}  ${text}.`
+  );
+  const left = lines.length - MOST_STEPS;
+  const half = MOST_STEPS / 2;
+  const shown = left <= 0 ? lines : [
+    ...lines.slice(0, half),
+    `    … ${left} more: hb history --since ${formatMoment(from).slice(0, 19).replace(" ", "T")}`,
+    ...lines.slice(-half),
+  ];
+  const more = coordinator === null || nodes.includes(coordinator)
+    ? []
+    : [`${coordinator} was the DC. Run hb why there to see the reasons and the recovery time.`];
+  return [
+    `${formatMoment(from).slice(0, 10)}, as recorded on ${listOf(nodes)}:`,
+    ...shown,
+    ...more,
+  ];
+}

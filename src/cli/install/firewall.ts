@@ -1,0 +1,107 @@
+/**
+ * Opens and closes the heartbeat ports in firewalld. A reload would discard the administrator's
+ * runtime rules, and firewalld loads a new service only at a reload, so hb opens plain ports.
+ */
+import {
+  closedScopes,
+  type Firewall,
+  linkPorts,
+  parseConfig,
+  portOptions,
+  type Scope,
+  SCOPES,
+  type ZonePort,
+} from "../../config/mod.ts";
+import { firewallCmd, readFirewall } from "../../daemon/mod.ts";
+import { nodeName } from "../../model/mod.ts";
+import { CONFIG_FILE } from "../command.ts";
+import { type Job, type Problem, report } from "./job.ts";
+import type { World } from "../world.ts";
+
+const DEFAULT_PORT = 694;
+
+/** Lists the permanent rules that hb added, so that uninstalling removes no other rules. */
+const RECORD = "/etc/hb/firewall-ports";
+
+const describe = ({ zone, port }: ZonePort): string => `${port}/udp in zone ${zone}`;
+
+export async function openFirewall(job: Job): Promise<Problem> {
+  const firewall = await readFirewall(job.world, "udp");
+  if (firewall === null) return null;
+  if (!firewall.ok) return `Cannot read the firewall: ${firewall.problem}`;
+  const ports = await neededPorts(firewall.value, job);
+  for (const [name, needed] of new Map(ports.map((port) => [describe(port), port]))) {
+    const closed = closedScopes(firewall.value, needed);
+    const problem = await change(job, closed, portOptions("add", needed)) ??
+      (closed.includes("permanent") && !job.isTrial ? await record(needed, job.world) : null);
+    if (problem !== null) return problem;
+    if (closed.length === 0) job.world.print(`already open: firewalld: ${name}`);
+    else report(job, "opened", `firewalld: ${name}`);
+  }
+  return null;
+}
+
+/** A host without a configuration of its own gets the default port in the default zone. */
+async function neededPorts(
+  firewall: Firewall,
+  { world, changed }: Job,
+): Promise<readonly ZonePort[]> {
+  const text = changed.includes(CONFIG_FILE) ? null : await world.readFile(CONFIG_FILE);
+  const config = text?.ok ? parseConfig(text.value, CONFIG_FILE).config : null;
+  const node = nodeName(world.hostname());
+  return config?.nodes.some(({ name }) => name === node)
+    ? linkPorts(firewall, config, node, world.hostFacts(config.keysFile))
+    : [{ zone: firewall.defaultZone, port: DEFAULT_PORT }];
+}
+
+export async function closeFirewall(job: Job): Promise<Problem> {
+  const { world, isTrial } = job;
+  const [firewall, opened] = [await readFirewall(world, "udp"), await recordedPorts(world)];
+  if (firewall === null) {
+    for (const port of opened) world.print(`kept (firewalld is not running): ${describe(port)}`);
+    return null;
+  }
+  if (!firewall.ok) return `Cannot read the firewall: ${firewall.problem}`;
+  for (const scope of SCOPES) {
+    for (const { name, services } of firewall.value[scope]) {
+      const rules = opened.filter(({ zone }) => zone === name)
+        .map((port) => ({ what: describe(port), options: portOptions("remove", port) }));
+      if (services.includes("hb")) {
+        const options = [`--zone=${name}`, "--remove-service=hb"];
+        rules.push({ what: `service hb in zone ${name}`, options });
+      }
+      for (const { what, options } of rules) {
+        const problem = await change(job, [scope], options);
+        if (problem !== null) return problem;
+        report(job, "closed", `firewalld: ${what} (${scope})`);
+      }
+    }
+  }
+  const problem = isTrial || opened.length === 0 ? null : await world.removeFile(RECORD);
+  return problem === null ? null : `Cannot remove ${RECORD}: ${problem}`;
+}
+
+async function change(
+  { world, isTrial }: Job,
+  scopes: readonly Scope[],
+  options: readonly string[],
+): Promise<Problem> {
+  for (const scope of isTrial ? [] : scopes) {
+    const changed = await firewallCmd(world, scope, ...options);
+    if (!changed.ok) return `Cannot change the firewall: ${changed.problem}`;
+  }
+  return null;
+}
+
+async function recordedPorts(world: World): Promise<readonly ZonePort[]> {
+  const text = await world.readFile(RECORD);
+  const lines = text.ok ? [...text.value.matchAll(/^([^#\s]+) (\d+)$/gm)] : [];
+  return lines.map(([, zone = "", port]) => ({ zone, port: Number(port) }));
+}
+
+async function record(added: ZonePort, world: World): Promise<Problem> {
+  const lines = [...await recordedPorts(world), added].map(({ zone, port }) => `${zone} ${port}\n`);
+  const text = ["# hb install --uninstall closes these UDP ports.\n", ...new Set(lines)].join("");
+  const problem = await world.putInPlace({ path: RECORD, mode: 0o644, text });
+  return problem === null ? null : `Cannot write ${RECORD}: ${problem}`;
+}

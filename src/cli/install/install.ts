@@ -1,0 +1,254 @@
+/** `hb install`: this executable and all that a host needs beside it, in their places. */
+import { type InstalledFile, TOOL_CLIENT_DIRECTORY } from "../../daemon/mod.ts";
+import { BUILD } from "../build_info.ts";
+import { type Command, type Commands, CONFIG_FILE } from "../command.ts";
+import { CHECK_OPTION, ExitCode } from "../exit_code.ts";
+import { closeFirewall, openFirewall } from "./firewall.ts";
+import { exists, type Job, keepOld, type Problem, remove, report } from "./job.ts";
+import { createLinks, removeLinks } from "./links.ts";
+import { conflictWithPackage, hasPackage, removeRedirect, replaceStandalone } from "./package.ts";
+import { printManagedUnits } from "./units.ts";
+import { exampleAt, EXECUTABLE, PACKAGED, STANDALONE, supportFiles } from "./installed_files.ts";
+import type { World } from "../world.ts";
+
+const KEYS_FILE = "/etc/hb/keys";
+const GROUP = "haclient";
+/** RHEL reserves this ID for the group, and Pacemaker's packages use it. */
+const GROUP_ID = "189";
+const SBD_REQUIREMENT = "/etc/systemd/system/hb.service.requires/hb-sbd.service";
+
+export const install: Command = {
+  name: "install",
+  operands: "",
+  summary: "Install hb, its systemd units and its support files",
+  details:
+    "hb writes and lists the files that are missing or out of date. It first backs up a text\n" +
+    `file with different contents as FILE.old. It creates ${CONFIG_FILE} only if that file\n` +
+    "does not exist. It does not start the daemon.\n\n" +
+    "hb links itself and the emulated Pacemaker commands into /usr/sbin, except for names that\n" +
+    "another program has. If firewalld runs, hb opens the port of each link in its zone.\n\n" +
+    "If the hb package is installed, the package manager owns the executable and the support\n" +
+    "files. hb install then performs only the other steps.\n\n" +
+    "To use one host as the witness of several clusters, run one hb@NAME service per cluster.\n" +
+    "Each service reads /etc/hb/NAME.toml.",
+  examples: [
+    { args: "--dry-run", purpose: "Preview the installation" },
+    { args: "--check", purpose: "Test whether the installation is up to date" },
+    { args: "", purpose: "Install or update hb on this host" },
+  ],
+  options: [
+    { name: "dry-run", help: "Show the changes without making them" },
+    CHECK_OPTION,
+    { name: "uninstall", help: "Remove hb, but keep the configuration and state" },
+    { name: "from-package", help: "Run only the steps that the package's scripts need" },
+  ],
+  run: async (given, world, commands) => {
+    if (BUILD.commit === "source") {
+      world.complain("Cannot install hb from source: run deno task build, then dist/hb install");
+      return ExitCode.couldNot;
+    }
+    const layout = await hasPackage(world) ? PACKAGED : STANDALONE;
+    const isCheck = given.flags.has("check");
+    const isTrial = isCheck || given.flags.has("dry-run");
+    const job: Job = { world, layout, isTrial, changed: [], hasChanges: false };
+    const run = given.flags.has("from-package") ? runForPackage : runForAdministrator;
+    const problem = await run(job, commands, given.flags.has("uninstall"));
+    if (problem === null) return isCheck && job.hasChanges ? ExitCode.wouldChange : ExitCode.done;
+    world.complain(problem);
+    return ExitCode.couldNot;
+  },
+};
+
+async function runForAdministrator(
+  job: Job,
+  commands: Commands,
+  isRemoval: boolean,
+): Promise<Problem> {
+  const conflict = job.layout === PACKAGED ? await conflictWithPackage(job.world, isRemoval) : null;
+  return conflict ?? await (isRemoval ? takeOut : putIn)(job, commands);
+}
+
+/** The package's scripts control systemd themselves, and a package opens no port. */
+async function runForPackage(job: Job, commands: Commands, isRemoval: boolean): Promise<Problem> {
+  if (job.layout !== PACKAGED) return "Cannot use --from-package: the hb package is not installed";
+  if (isRemoval) {
+    // The package manager continues after a failure, so the firewall, which can fail, comes last.
+    const problem = await refuseIfRunning(job) ?? await removeLinks(job) ??
+      await removeToolClients(job) ?? await removeRedirect(job) ?? await closeFirewall(job);
+    if (problem === null) await printManagedUnits(job.world);
+    return problem;
+  }
+  const problem = await prepareHost(job, commands);
+  if (problem === null && job.changed.includes(CONFIG_FILE)) {
+    job.world.print("To open the firewall and list the next steps, run: hb install");
+  }
+  return problem;
+}
+
+async function prepareHost(job: Job, commands: Commands): Promise<Problem> {
+  const files = await filesOf(job, commands);
+  const example = await exists(CONFIG_FILE, job.world) ? [] : [exampleAt(CONFIG_FILE)];
+  const placed = job.layout === PACKAGED
+    ? await replaceStandalone(job, files)
+    : await putFiles(job, [EXECUTABLE, ...files]);
+  const problem = placed ?? await putFiles(job, example) ?? await makeGroup(job) ??
+    await detachSbd(job);
+  if (problem === null) await createLinks(job);
+  return problem;
+}
+
+async function refuseIfRunning(job: Job): Promise<Problem> {
+  const running = await job.world.runTool(["systemctl", "is-active", "hb", "hb@*"]);
+  // In a chroot, systemctl ignores the command and exits with status 0.
+  if (running.status === 0 && /^(active|reloading|refreshing)$/m.test(running.output)) {
+    return "Cannot uninstall hb while it is running; first run: systemctl disable --now hb";
+  }
+  return null;
+}
+
+async function putIn(job: Job, commands: Commands): Promise<Problem> {
+  const { world, isTrial } = job;
+  const problem = await prepareHost(job, commands) ?? await readUnits(job);
+  if (problem !== null) return problem;
+  const blocked = await openFirewall(job);
+  if (blocked !== null || isTrial) return blocked;
+  const config = await world.whatIsInPlace(exampleAt(CONFIG_FILE));
+  world.print([
+    "",
+    ...job.layout === PACKAGED ? [] : await fapolicydAdvice(world),
+    ...await nextSteps(job, config.ok && config.value === "same"),
+  ]);
+  return null;
+}
+
+async function takeOut(job: Job, commands: Commands): Promise<Problem> {
+  const { world } = job;
+  // First: firewalld refuses a zone that names a service without a file.
+  const closed = await refuseIfRunning(job) ?? await closeFirewall(job) ?? await removeLinks(job) ??
+    await removeToolClients(job);
+  if (closed !== null) return closed;
+  for (const file of [...await filesOf(job, commands), EXECUTABLE]) {
+    const found = await world.whatIsInPlace(file);
+    if (!found.ok) return `Cannot read ${file.path}: ${found.problem}`;
+    if (found.value === "absent") continue;
+    if (found.value === "other" && file !== EXECUTABLE) {
+      world.print(`kept (locally modified): ${file.path}`);
+      continue;
+    }
+    const problem = await remove(job, file.path);
+    if (problem !== null) return problem;
+  }
+  const problem = await readUnits(job);
+  if (problem !== null) return problem;
+  world.print(`Kept: /etc/hb, /var/lib/hb and the group ${GROUP}`);
+  await printManagedUnits(world);
+  return null;
+}
+
+const filesOf = async ({ world }: Job, { all }: Commands): Promise<readonly InstalledFile[]> =>
+  supportFiles(
+    STANDALONE,
+    await all(),
+    BUILD.version,
+    async (directory) => (await world.namesIn(directory)).ok,
+  );
+
+async function putFiles(job: Job, files: readonly InstalledFile[]): Promise<Problem> {
+  const { world, isTrial, changed } = job;
+  for (const file of files) {
+    const { path, text } = file;
+    const found = await world.whatIsInPlace(file);
+    if (!found.ok) return `Cannot read ${path}: ${found.problem}`;
+    if (found.value === "same") {
+      world.print(`unchanged: ${path}`);
+      continue;
+    }
+    const isKept = found.value === "other" && text !== null;
+    const problem = isTrial ? null : await (isKept ? keepOld(path, world) : null) ??
+      await world.putInPlace(file);
+    if (problem !== null) return `Cannot write ${path}: ${problem}`;
+    changed.push(path);
+    report(job, "written", isKept ? `${path} (backup: ${path}.old)` : path);
+  }
+  return null;
+}
+
+/** Its members command hb without being root. */
+async function makeGroup(job: Job): Promise<Problem> {
+  const { world, isTrial } = job;
+  const isThere = (await world.runTool(["getent", "group", GROUP])).status === 0;
+  if (!isThere && !isTrial) {
+    const isFree = (await world.runTool(["getent", "group", GROUP_ID])).status !== 0;
+    const id = isFree ? ["--gid", GROUP_ID] : [];
+    const made = await world.runTool(["groupadd", "--system", ...id, GROUP]);
+    if (made.status !== 0) return `Cannot create the group ${GROUP}: ${made.output}`;
+  }
+  if (isThere) world.print(`unchanged: group ${GROUP}`);
+  else report(job, "created", `group ${GROUP}`);
+  return null;
+}
+
+/** Release 0.2.0 made hb.service require sbd. The link is in /etc, so the new unit does not remove it. */
+async function detachSbd(job: Job): Promise<Problem> {
+  if (await job.world.readLink(SBD_REQUIREMENT) === null) return null;
+  if (!job.isTrial) {
+    const { status, output } = await job.world.runTool([
+      "systemctl",
+      "--no-reload",
+      "enable",
+      "hb-sbd",
+    ]);
+    if (status !== 0) return `Cannot enable hb-sbd.service: ${output}`;
+  }
+  return await remove(job, SBD_REQUIREMENT);
+}
+
+async function readUnits({ world, isTrial, changed }: Job): Promise<Problem> {
+  if (isTrial || !changed.some((path) => path.startsWith("/etc/systemd/"))) return null;
+  const { status, output } = await world.runTool(["systemctl", "daemon-reload"]);
+  return status === 0 ? null : `Cannot reload the systemd units: ${output}`;
+}
+
+/** The daemon writes these scripts if /run is mounted `noexec`. */
+async function removeToolClients(job: Job): Promise<Problem> {
+  const names = await job.world.namesIn(TOOL_CLIENT_DIRECTORY);
+  for (const name of names.ok ? names.value.filter((name) => name.startsWith("client-")) : []) {
+    const path = `${TOOL_CLIENT_DIRECTORY}/${name}`;
+    const problem = await remove(job, path);
+    if (problem !== null) return problem;
+  }
+  return null;
+}
+
+/** fapolicyd identifies a trusted file by its size and hash, so each upgrade needs an update. */
+async function fapolicydAdvice(world: World): Promise<readonly string[]> {
+  if ((await world.runTool(["systemctl", "is-active", "fapolicyd"])).status !== 0) return [];
+  const { path } = EXECUTABLE;
+  return [
+    "fapolicyd is running. Mark this executable as trusted before you start or reload hb:",
+    `  fapolicyd-cli --file add ${path}; fapolicyd-cli --file update ${path}`,
+    "  fapolicyd-cli --update",
+  ];
+}
+
+/** What is left for the administrator, in its order. */
+async function nextSteps({ world, changed }: Job, isNew: boolean): Promise<readonly string[]> {
+  const isRunning = (await world.runTool(["systemctl", "is-active", "hb"])).status === 0;
+  if (isRunning) {
+    return changed.includes(EXECUTABLE.path)
+      ? ["The daemon is still running the previous executable. To switch, run: systemctl reload hb"]
+      : ["hb is running."];
+  }
+  const hasKeys = world.hostFacts(KEYS_FILE).keysFile.exists;
+  return [
+    "Next steps:",
+    ...(isNew
+      ? [`  edit ${CONFIG_FILE}: set the values marked (*), then copy the file to every node`]
+      : []),
+    ...(hasKeys ? [] : [
+      `  (umask 077; hb keygen > ${KEYS_FILE})    # once, on one node; then copy it to the others`,
+    ]),
+    `  hb check ${CONFIG_FILE}`,
+    "  systemctl enable --now hb",
+  ];
+}

@@ -1,0 +1,125 @@
+/** The files that `hb install` writes and that the packages contain. */
+import exampleConfig from "../../../config/cluster.toml" with { type: "text" };
+import cleanupUnit from "../../../config/hb-cleanup.service" with { type: "text" };
+import sbdUnit from "../../../config/hb-sbd.service" with { type: "text" };
+import unit from "../../../config/hb.service" with { type: "text" };
+import type { InstalledFile } from "../../daemon/mod.ts";
+import type { Command } from "../command.ts";
+import { bashCompletion } from "../help/completion.ts";
+import { configManPage, manPage } from "../help/man_page.ts";
+
+export interface Layout {
+  readonly executable: string;
+  readonly units: string;
+  readonly share: string;
+  readonly firewalld: string;
+}
+
+/** The layout of `hb install`. */
+export const STANDALONE: Layout = {
+  executable: "/usr/local/bin/hb",
+  units: "/etc/systemd/system",
+  share: "/usr/local/share",
+  firewalld: "/etc/firewalld",
+};
+
+/** The layout of the RPM and the deb. SELinux's default file contexts cover these directories. */
+export const PACKAGED: Layout = {
+  executable: "/usr/bin/hb",
+  units: "/usr/lib/systemd/system",
+  share: "/usr/share",
+  firewalld: "/usr/lib/firewalld",
+};
+
+/** Every release installs this unit, so it identifies an installation. */
+export const resourcesTarget = ({ units }: Layout): string => `${units}/hb-resources.target`;
+
+export const EXECUTABLE: InstalledFile = { path: STANDALONE.executable, mode: 0o755, text: null };
+
+/** Written where there is none. It may have passwords of fence devices. */
+export const exampleAt = (path: string): InstalledFile => ({
+  path,
+  mode: 0o640,
+  text: exampleConfig,
+});
+
+const LOGROTATE = "/etc/logrotate.d";
+
+/** @param isThere checks for the directories of logrotate and firewalld, which are optional. */
+export async function supportFiles(
+  layout: Layout,
+  commands: readonly Command[],
+  version: string,
+  isThere: (directory: string) => Promise<boolean>,
+): Promise<readonly InstalledFile[]> {
+  const { executable, units, share, firewalld } = layout;
+  const relocate = (text: string): string => text.replaceAll(STANDALONE.executable, executable);
+  const texts: Readonly<Record<string, string>> = {
+    [`${units}/hb.service`]: relocate(unit),
+    [`${units}/hb@.service`]: relocate(oneOfMany(unit)),
+    [`${units}/hb-cleanup.service`]: relocate(cleanupUnit),
+    [`${units}/hb-cleanup@.service`]: relocate(oneOfMany(cleanupUnit)),
+    [`${units}/hb-sbd.service`]: sbdUnit,
+    [resourcesTarget(layout)]: TARGET,
+    [`${share}/bash-completion/completions/hb`]: bashCompletion(commands),
+    [`${share}/man/man8/hb.8`]: manPage(commands, version),
+    [`${share}/man/man5/cluster.toml.5`]: configManPage(version),
+    ...await isThere(LOGROTATE) ? { [`${LOGROTATE}/hb`]: ROTATION } : {},
+    ...await isThere(firewalld) ? { [`${firewalld}/services/hb.xml`]: FIREWALL_SERVICE } : {},
+  };
+  return Object.entries(texts).map(([path, text]) => ({ path, mode: 0o644, text }));
+}
+
+/**
+ * The unit of one cluster of several on this host: `hb@web` reads /etc/hb/web.toml. It has a state
+ * directory, a control socket and a name in the journal of its own.
+ */
+const oneOfMany = (text: string): string =>
+  text
+    .replaceAll("/etc/hb/cluster.toml", "/etc/hb/%i.toml")
+    .replaceAll("hb-cleanup.service", "hb-cleanup@%i.service")
+    .replace(/request=\/run\/hb(\S+)/, "request=/run/hb-%i$1 [ -d /run/hb-%i/reload ] || $&")
+    .replaceAll(/^(ExecStop\w*)=(.*)$/gm, "$1=/usr/bin/env sh -c 'exec $2'")
+    .replaceAll(`exec ${EXECUTABLE.path}`, (exec) => `${INSTANCE_DIRECTORIES}; ${exec}`)
+    .replace(/^(Description=.*)$/m, "$1: %i")
+    .replaceAll(/^(SyslogIdentifier|StateDirectory|RuntimeDirectory)=hb$/gm, "$1=hb-%i");
+
+/** systemd sets these variables itself, except on RHEL before 8.7; see `legacy_instance.ts`. */
+const INSTANCE_DIRECTORIES = '[ -n "$$STATE_DIRECTORY" ] || export HB_OLD_SYSTEMD=1; ' +
+  'export STATE_DIRECTORY="$${STATE_DIRECTORY:-/var/lib/hb-%i}" ' +
+  'RUNTIME_DIRECTORY="$${RUNTIME_DIRECTORY:-/run/hb-%i}"';
+
+/**
+ * All of hb's services stop before this target, so they share its dependencies. The target stays
+ * active, so a pending job of a dependency cannot delay the restart of a killed daemon.
+ */
+const TARGET = `[Unit]
+Description=Shutdown ordering for services managed by hb
+# Agents and administrators add iSCSI, multipath, libvirt and similar units to this target.
+Wants=resource-agents-deps.target
+After=resource-agents-deps.target
+After=dbus.service remote-fs.target rsyslog.service
+`;
+
+/**
+ * For files that [log] names. The file is emptied in its place: a signal would make hb read its
+ * configuration, too, at any hour.
+ */
+const ROTATION = `/var/log/hb*.log {
+    weekly
+    rotate 8
+    compress
+    delaycompress
+    missingok
+    notifempty
+    copytruncate
+}
+`;
+
+const FIREWALL_SERVICE = `<?xml version="1.0" encoding="utf-8"?>
+<service>
+  <short>hb</short>
+  <description>hb cluster nodes exchange heartbeats on this port.</description>
+  <port protocol="udp" port="694"/>
+</service>
+`;

@@ -1,0 +1,45 @@
+/** The state and the file operations that the steps of `hb install` share. */
+import type { Layout } from "./installed_files.ts";
+import type { World } from "../world.ts";
+
+export interface Job {
+  readonly world: World;
+  readonly layout: Layout;
+  /** True for --dry-run and --check. */
+  readonly isTrial: boolean;
+  /** The paths that were written or removed. */
+  readonly changed: string[];
+  /** Whether any step has reported a change, including a link, the group or a firewall rule. */
+  hasChanges: boolean;
+}
+
+/** The error message of a failed step, or null. */
+export type Problem = string | null;
+
+/** Every step calls this for each change that it makes, or would make. */
+export function report(job: Job, done: string, what: string): void {
+  job.hasChanges = true;
+  job.world.print(`${job.isTrial ? `would be ${done}` : done}: ${what}`);
+}
+
+/** A path that cannot be read counts as existing. */
+export async function exists(path: string, world: World): Promise<boolean> {
+  const found = await world.whatIsInPlace({ path, mode: 0, text: "" });
+  return !found.ok || found.value !== "absent";
+}
+
+export async function remove(job: Job, path: string): Promise<Problem> {
+  const problem = job.isTrial ? null : await job.world.removeFile(path);
+  if (problem !== null) return `Cannot remove ${path}: ${problem}`;
+  job.changed.push(path);
+  report(job, "removed", path);
+  return null;
+}
+
+/** Backs up a file that an administrator may have changed. */
+export async function keepOld(path: string, world: World): Promise<Problem> {
+  const old = await world.readFile(path);
+  return old.ok
+    ? await world.putInPlace({ path: `${path}.old`, mode: 0o644, text: old.value })
+    : old.problem;
+}

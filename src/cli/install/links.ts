@@ -1,0 +1,59 @@
+/**
+ * Symlinks to hb in /usr/sbin. /usr/local is on neither RHEL's sudo path nor the PATH that the
+ * kernel gives to DRBD's handlers.
+ */
+import { COMMAND_PATH } from "../../daemon/mod.ts";
+import { TOOL_NAMES } from "../../interop/tools/mod.ts";
+import { exists, type Job, type Problem, remove, report } from "./job.ts";
+import { PACKAGED } from "./installed_files.ts";
+
+const DIRECTORY = "/usr/sbin";
+
+/**
+ * Heartbeat keeps most of its commands outside the PATH and may still be running, and scripts take
+ * pacemakerd as proof that Pacemaker is installed.
+ */
+const NOT_LINKED = /^(cl_status|haresources2cib|hb_.*|heartbeat|pacemakerd)$/;
+const NAMES: readonly string[] = ["hb", ...TOOL_NAMES.filter((name) => !NOT_LINKED.test(name))];
+
+/** A failure is only a warning, because /usr may be read-only and the daemon needs no link. */
+export async function createLinks(job: Job): Promise<void> {
+  const { world, isTrial, layout: { executable } } = job;
+  const linked: string[] = [];
+  const taken: string[] = [];
+  for (const name of NAMES) {
+    if (name === "hb" && job.layout === PACKAGED) continue;
+    const path = `${DIRECTORY}/${name}`;
+    if (await isHb(path, job)) continue;
+    if (await hasOtherProgram(name, job)) {
+      taken.push(name);
+      continue;
+    }
+    const problem = isTrial ? null : await world.createLink(executable, path);
+    if (problem === null) linked.push(name);
+    else world.complain(`warning: Cannot link ${path} to ${executable}: ${problem}`);
+  }
+  if (linked.length > 0) report(job, `linked in ${DIRECTORY}`, linked.join(", "));
+  if (taken.length > 0) world.print(`not linked (another program exists): ${taken.join(", ")}`);
+}
+
+export async function removeLinks(job: Job): Promise<Problem> {
+  for (const path of NAMES.map((name) => `${DIRECTORY}/${name}`)) {
+    if (!await isHb(path, job)) continue;
+    const problem = await remove(job, path);
+    if (problem !== null) return problem;
+  }
+  return null;
+}
+
+const isHb = async (path: string, { world, layout: { executable } }: Job): Promise<boolean> =>
+  path === executable || await world.readLink(path) === executable;
+
+/** Searches the whole PATH, because a link could hide a program in another directory. */
+async function hasOtherProgram(name: string, job: Job): Promise<boolean> {
+  for (const directory of COMMAND_PATH) {
+    const path = `${directory}/${name}`;
+    if (await exists(path, job.world) && !await isHb(path, job)) return true;
+  }
+  return false;
+}

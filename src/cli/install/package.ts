@@ -1,0 +1,106 @@
+/** The steps of `hb install` on a host that has the RPM or the deb. */
+import type { InstalledFile } from "../../daemon/mod.ts";
+import { exists, type Job, keepOld, type Problem, remove, report } from "./job.ts";
+import { EXECUTABLE, PACKAGED, resourcesTarget, STANDALONE } from "./installed_files.ts";
+import type { World } from "../world.ts";
+
+export const hasPackage = async (world: World): Promise<boolean> =>
+  await exists(PACKAGED.executable, world) && await exists(resourcesTarget(PACKAGED), world);
+
+/** Only the package manager may replace or remove the package's files. */
+export async function conflictWithPackage(world: World, isRemoval: boolean): Promise<Problem> {
+  const path = PACKAGED.executable;
+  if (isRemoval) {
+    return `Cannot uninstall hb: ${path} belongs to a package; run dnf remove hb or apt remove hb`;
+  }
+  const found = await world.whatIsInPlace({ ...EXECUTABLE, path });
+  if (!found.ok) return `Cannot read ${path}: ${found.problem}`;
+  if (found.value === "same") return null;
+  return `Cannot install this executable: it would hide ${path}, which belongs to a package; ` +
+    "upgrade the hb package, or remove it first";
+}
+
+/**
+ * Removes the `files` of an earlier `hb install`, which would hide the package's files. The old
+ * executable becomes a symlink, because a running daemon executes that path when it reloads, and
+ * drop-ins and scripts may name it. The steps are ordered so that a failed run can be repeated.
+ */
+export async function replaceStandalone(
+  job: Job,
+  files: readonly InstalledFile[],
+): Promise<Problem> {
+  const { world } = job;
+  const [old, target] = [STANDALONE.executable, resourcesTarget(STANDALONE)];
+  if (!await exists(old, world) || await isRedirected(world)) return null;
+  if (!await exists(target, world)) {
+    world.complain(`warning: ${old} hides ${PACKAGED.executable}; remove or rename it`);
+    return null;
+  }
+  // firewalld may drop a service from its zones when the file disappears, so that file stays.
+  const obsolete = files.filter(({ path }) => isUnit(path) || path.startsWith(STANDALONE.share));
+  return await removeFiles(job, obsolete.filter(({ path }) => path !== target)) ??
+    await redirectLinks(job, "/usr/sbin", old, PACKAGED.executable) ??
+    await redirect(job, old, PACKAGED.executable) ??
+    await removeFiles(job, obsolete.filter(({ path }) => path === target));
+}
+
+/** Removes the symlink that `replaceStandalone` created. */
+export const removeRedirect = async (job: Job): Promise<Problem> =>
+  await isRedirected(job.world) ? await remove(job, STANDALONE.executable) : null;
+
+const isRedirected = async (world: World): Promise<boolean> =>
+  await world.readLink(STANDALONE.executable) === PACKAGED.executable;
+
+const isUnit = (path: string): boolean => path.startsWith(STANDALONE.units);
+
+async function removeFiles(job: Job, files: readonly InstalledFile[]): Promise<Problem> {
+  for (const file of files) {
+    const { path } = file;
+    // A masked unit is a symlink, and must stay masked.
+    if (!await exists(path, job.world) || await job.world.readLink(path) !== null) continue;
+    const problem = (isUnit(path) ? await preserveUnit(job, file) : null) ??
+      await remove(job, path);
+    if (problem !== null) return problem;
+  }
+  return null;
+}
+
+/** Backs up a unit that may have local changes, and keeps the unit and its instances enabled. */
+async function preserveUnit(job: Job, file: InstalledFile): Promise<Problem> {
+  const { path } = file;
+  const found = await job.world.whatIsInPlace(file);
+  if (!found.ok || found.value !== "same") {
+    const problem = job.isTrial ? null : await keepOld(path, job.world);
+    if (problem !== null) return `Cannot back up ${path}: ${problem}`;
+    report(job, "saved", `${path}.old`);
+  }
+  const packaged = path.replace(STANDALONE.units, PACKAGED.units);
+  return await redirectLinks(job, STANDALONE.units, path, packaged);
+}
+
+/** Redirects every symlink below `directory` that points to `from`. */
+async function redirectLinks(
+  job: Job,
+  directory: string,
+  from: string,
+  to: string,
+): Promise<Problem> {
+  if (job.isTrial) return null;
+  const { status, output } = await job.world.runTool(
+    ["find", `${directory}/`, "-lname", from, "-exec", "sh", "-ec", RELINK, to, "{}", "+"],
+  );
+  return status === 0 ? null : `Cannot update the links to ${from}: ${output}`;
+}
+
+async function redirect(job: Job, path: string, to: string): Promise<Problem> {
+  if (!job.isTrial) {
+    const { status, output } = await job.world.runTool(["sh", "-ec", RELINK, to, path]);
+    if (status !== 0) return `Cannot link ${path} to ${to}: ${output}`;
+  }
+  job.changed.push(path);
+  report(job, "replaced", `${path} (by a link to ${to})`);
+  return null;
+}
+
+/** Atomically replaces each argument with a symlink to $0. */
+const RELINK = 'for path; do ln -sfT "$0" "$path.hb-new"; mv -fT "$path.hb-new" "$path"; done';

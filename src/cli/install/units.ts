@@ -1,0 +1,24 @@
+/** Names the systemd units that nothing starts once hb is uninstalled. */
+import { parseConfig } from "../../config/mod.ts";
+import { shellWord } from "../../base/mod.ts";
+import { CONFIG_FILE } from "../command.ts";
+import type { World } from "../world.ts";
+
+/** hb does not enable them itself, because another node may still run them. */
+export async function printManagedUnits(world: World): Promise<void> {
+  const text = await world.readFile(CONFIG_FILE);
+  const resources = text.ok ? parseConfig(text.value, CONFIG_FILE).config?.resources ?? [] : [];
+  const disabled: string[] = [];
+  for (const { agent } of resources) {
+    if (agent.class !== "systemd" && agent.class !== "lsb") continue;
+    // For an init script, systemctl first prints a line about systemd-sysv-install.
+    const { output } = await world.runTool(["systemctl", "is-enabled", agent.type]);
+    if (/^disabled$/m.test(output)) disabled.push(agent.type);
+  }
+  if (disabled.length === 0) return;
+  world.print([
+    `Managed units stay disabled: nothing starts ${disabled.join(", ")} on this host now.`,
+    "To run them without hb, make sure that no other node runs them, then run:",
+    `  systemctl enable --now ${disabled.map(shellWord).join(" ")}`,
+  ]);
+}

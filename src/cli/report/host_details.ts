@@ -1,0 +1,61 @@
+/** What a report says of its host: by the host's own programs, whose answers are kept as they are. */
+import type { World } from "../world.ts";
+
+/** A megabyte of the journal's end. */
+const MOST_BYTES = 1024 * 1024;
+
+type CommandLine = readonly [string, ...string[]];
+
+/** By the file's name; all that belongs together is in one. */
+const FILES: Readonly<Record<string, readonly CommandLine[]>> = {
+  "network.txt": [
+    ["ip", "-details", "address"],
+    ["ip", "route", "show", "table", "all"],
+    ["ip", "neighbour"],
+    ["ss", "-tulpn"],
+  ],
+  "clock.txt": [
+    ["date", "--iso-8601=ns"],
+    ["timedatectl"],
+    ["chronyc", "tracking"],
+    ["uptime"],
+  ],
+  "selinux.txt": [["getenforce"], [
+    "ls",
+    "-lZ",
+    "/usr/local/bin/hb",
+    "/usr/bin/hb",
+    "/etc/hb",
+    "/var/lib/hb",
+  ]],
+  "unit.txt": [["systemctl", "status", "hb", "--no-pager", "--lines=0"], [
+    "systemctl",
+    "cat",
+    "hb",
+  ]],
+  "journal.txt": [
+    ["journalctl", "--unit=hb", "--lines=5000", "--no-pager", "--output=short-iso-precise"],
+  ],
+  "space.txt": [["df", "--human-readable", "/var/lib/hb", "/run", "/var/log"], ["free", "--mega"]],
+};
+
+export const hostFiles = (world: World): Promise<readonly (readonly [string, string])[]> =>
+  Promise.all(
+    Object.entries(FILES).map(async ([name, lines]) =>
+      [name, await answers(lines, world)] as const
+    ),
+  );
+
+export async function versionsOf(world: World): Promise<string> {
+  const release = await world.readFile("/etc/os-release");
+  const kernel = await answers([["uname", "-a"], ["systemctl", "--version"]], world);
+  return `\n${kernel}\n${release.ok ? release.value : `/etc/os-release: ${release.problem}`}`;
+}
+
+async function answers(lines: readonly CommandLine[], world: World): Promise<string> {
+  const texts = await Promise.all(lines.map(async (line) => {
+    const { status, output } = await world.runTool(line, MOST_BYTES);
+    return `$ ${line.join(" ")}\n${output}\n${status === 0 ? "" : `(exit status ${status})\n`}`;
+  }));
+  return texts.join("\n");
+}

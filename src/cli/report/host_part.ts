@@ -1,0 +1,57 @@
+/** One host's part of a report, as `hb report` fetches it from the other nodes by ssh. */
+import { redactText } from "../../config/mod.ts";
+import * as v from "valibot";
+import { ok, printableJson, refuse, type Result } from "../../base/mod.ts";
+import type { NodeName } from "../../model/mod.ts";
+import type { World } from "../world.ts";
+
+/** By their paths. */
+type Files = ReadonlyMap<string, string>;
+
+const PART = v.object({ hbReport: v.record(v.string(), v.string()) });
+
+const MOST_BYTES = 64 * 1024 * 1024;
+
+/** For standard output: one line. */
+export const partOf = (files: Files, secrets: readonly string[]): string =>
+  printableJson({
+    hbReport: Object.fromEntries(
+      [...files].map(([path, text]) => [path, redactText(text, secrets)]),
+    ),
+  });
+
+/** Runs `hb report --here` there, if ssh needs to ask for nothing. The problem is a clause. */
+export async function askBySsh(node: NodeName, world: World): Promise<Result<Files, string>> {
+  const { status, output } = await world.runTool([
+    "ssh",
+    "-o",
+    "BatchMode=yes",
+    "-o",
+    "ConnectTimeout=5",
+    "--",
+    node,
+    "PATH=$PATH:/usr/local/bin hb report --here",
+  ], MOST_BYTES);
+  const part = output.split("\n").map(read).find((one) => one !== null);
+  if (part === undefined || part === null) {
+    const said = output.trim().split("\n").at(-1) ?? "";
+    return refuse(`ssh: ${said || `exit status ${status}`}`);
+  }
+  const own = Object.entries(part)
+    .filter(([path]) => path !== "README.txt" && /^\w[\w.-]*(\/\w[\w.-]*)?$/.test(path));
+  return ok(new Map(own.map(([path, text]) => [placeOf(path, node), text])));
+}
+
+function read(line: string): Readonly<Record<string, string>> | null {
+  if (!line.startsWith('{"hbReport":')) return null;
+  try {
+    const part = v.safeParse(PART, JSON.parse(line));
+    return part.success ? part.output.hbReport : null;
+  } catch {
+    return null;
+  }
+}
+
+/** What says whose it is stays where it is. */
+const placeOf = (path: string, node: NodeName): string =>
+  path.startsWith(`${node}/`) ? path : `${node}/${path}`;

@@ -1,0 +1,234 @@
+/** `hb report`: all that somebody needs who is to find out what was wrong, in one archive. */
+import { parseConfig, redactForReport, redactText } from "../../config/mod.ts";
+import { type Lines, refuse, type Result } from "../../base/mod.ts";
+import { type ClusterConfig, type NodeName, nodeName } from "../../model/mod.ts";
+import { count, renderText } from "../../views/status/mod.ts";
+import { askAgents } from "../check/agent_metadata.ts";
+import { type Command, type Commands, CONFIG_FILE, type Given, passOn } from "../command.ts";
+import { configLines } from "../config/config.ts";
+import { configInForce } from "../config_file.ts";
+import { askText, readStatus, SOCKET } from "../daemon_client.ts";
+import { formatMoment, readEvents, STATE_DIR } from "../inspect/event_file.ts";
+import { ExitCode } from "../exit_code.ts";
+import { askBySsh, partOf } from "./host_part.ts";
+import { hostFiles, versionsOf } from "./host_details.ts";
+import { knownSecrets, withoutQuotedLines } from "./secrets.ts";
+import { packed } from "./tar.ts";
+import type { World } from "../world.ts";
+
+const README = [
+  "hb report collected this data from the cluster nodes. Keys, passwords, tokens, command arguments",
+  "and URL paths are replaced with ****. Host names, IP addresses and failure details are not.",
+  "",
+  "  why.txt           timeline of the last failure or move; use hb why for earlier incidents",
+  "  NODE/status.txt   cluster status reported by that node; read this first",
+  "  NODE/status.json  full status; input for hb simulate FILE --state",
+  "  NODE/events.json  recent events from that node's daemon",
+  "  NODE/history.jsonl  event history of recent weeks; input for hb why|history --state DIR",
+  "  config/           parsed cluster.toml, active configuration and hb check output",
+  "  host/             this host: versions, network, clock, SELinux, systemd unit and journal",
+  "  missing.txt       data that could not be collected, with the reasons",
+  "  NODE/why.txt, NODE/config/, NODE/host/, NODE/missing.txt  the same data from other nodes (ssh)",
+  "",
+];
+
+export const report: Command = {
+  name: "report",
+  operands: "",
+  summary: "Collect diagnostic data from all nodes into one archive",
+  details: "The archive contains the status, events, configuration and host information. Its\n" +
+    "README.txt describes the files. Only root can read the archive. The command also works\n" +
+    "if the daemon is not running.\n\n" +
+    "Like crm report, hb collects data from other nodes over passwordless ssh. If ssh fails,\n" +
+    "hb queries their status ports, which must accept requests from this host (see [status]\n" +
+    "in cluster.toml). If neither method works, run hb report on each node.",
+  examples: [{ args: "-o report.tar.gz", purpose: "Write the archive to report.tar.gz" }],
+  options: [
+    {
+      name: "output",
+      letter: "o",
+      value: "FILE",
+      help: "Archive to write (default: ./hb-report-NODE-TIME.tar.gz)",
+    },
+    { name: "config", value: "FILE", help: `Configuration file (default: ${CONFIG_FILE})` },
+    { name: "here", help: "Print only this host's data, as JSON on standard output" },
+    STATE_DIR,
+    SOCKET,
+  ],
+  run: async (given, world, commands) => {
+    const self = nodeName(world.hostname());
+    const file = given.values.get("config") ?? CONFIG_FILE;
+    const text = await world.readFile(file);
+    const config = text.ok ? parseConfig(text.value, file).config : null;
+    const loaded = await configInForce(given, world);
+    const active = loaded.ok ? loaded.value : null;
+    const socket = passOn(given, "socket");
+    const said = (args: readonly string[]) => saidBy(args, world, commands);
+    const files = new Map([
+      ["README.txt", README.join("\n")],
+      ["why.txt", await said(["why", ...passOn(given, "state"), ...socket])],
+      ["config/check.txt", await said(["check", file, "--verbose", ...socket])],
+      ["host/versions.txt", `${await said(["version"])}${await versionsOf(world)}`],
+    ]);
+    // Without an active configuration, hb config prints the reason.
+    if (active === null) files.set("config/in_force.toml", await said(["config", ...socket]));
+    const secrets: string[] = [];
+    for (const [name, each] of [["cluster", config], ["in_force", active]] as const) {
+      if (each === null) continue;
+      const agents = await askAgents(each, self, world.hostFacts(each.keysFile), world);
+      secrets.push(...await knownSecrets(each, agents, world));
+      files.set(`config/${name}.toml`, configLines(redactForReport(each, agents)).join("\n"));
+    }
+    for (const [name, facts] of await hostFiles(world)) files.set(`host/${name}`, facts);
+    const isAll = !given.flags.has("here");
+    const nodes = await addNodes(files, self, isAll ? config ?? active : null, given, world);
+    for (const [path, content] of files) {
+      // The secrets of a file that parses are known, so its errors stay readable.
+      const isSafe = path === "config/check.txt" && config !== null;
+      if (!isSafe) files.set(path, withoutQuotedLines(path, content));
+    }
+    if (isAll) return await write(files, secrets, nodes, given, world);
+    if (nodes.missing.length > 0) files.set("missing.txt", nodes.missing.join("\n"));
+    world.print(partOf(files, secrets));
+    return ExitCode.done;
+  },
+};
+
+/** What a command prints and complains of, in the order of time. */
+async function saidBy(
+  args: readonly string[],
+  world: World,
+  { run }: Commands,
+): Promise<string> {
+  const said: string[] = [];
+  const hear = (lines: Lines) => void said.push(...[lines].flat());
+  await run(args, { ...world, print: hear, complain: hear });
+  return `${said.join("\n")}\n`;
+}
+
+/** Nodes whose status is in it, and why that of the others is not. */
+interface Asked {
+  readonly found: readonly NodeName[];
+  readonly missing: readonly string[];
+}
+
+async function addNodes(
+  files: Map<string, string>,
+  self: NodeName,
+  config: ClusterConfig | null,
+  given: Given,
+  world: World,
+): Promise<Asked> {
+  const found: NodeName[] = [];
+  const missing: string[] = [];
+  const others = config?.nodes.map(({ name }) => name).filter((name) => name !== self) ?? [];
+  const ownText: GetText = async (path) => {
+    const own = await askText(path, given, world);
+    return own.ok ? own : refuse(own.problem.text);
+  };
+  await Promise.all([self, ...others].map(async (node) => {
+    const why = node === self
+      ? await addStatus(files, node, ownText)
+      : await addOther(files, node, config, world);
+    if (why === null) found.push(node);
+    else missing.push(`${node}: ${why}`);
+  }));
+  const kept = await readEvents(given, world);
+  if (kept.ok) files.set(`${self}/history.jsonl`, kept.value.map(({ line }) => line).join("\n"));
+  else missing.push(`${self}: ${kept.problem}`);
+  return { found, missing };
+}
+
+type GetText = (path: string) => Promise<Result<string, string>>;
+
+/** By ssh, else by its status port. @returns why its status is missing; null: it is there. */
+async function addOther(
+  files: Map<string, string>,
+  node: NodeName,
+  config: ClusterConfig | null,
+  world: World,
+): Promise<string | null> {
+  const part = await askBySsh(node, world);
+  if (!part.ok) {
+    const why = await addStatus(files, node, (path) => getFrom(node, path, config, world));
+    return why === null ? null : `${part.problem}: ${why}`;
+  }
+  part.value.forEach((text, path) => files.set(path, text));
+  return files.has(`${node}/status.txt`)
+    ? null
+    : `daemon status unavailable; see ${node}/missing.txt`;
+}
+
+/** @returns why there is none; null: it is there. */
+async function addStatus(
+  files: Map<string, string>,
+  node: NodeName,
+  get: GetText,
+): Promise<string | null> {
+  const status = await get("/api/v1/status");
+  if (!status.ok) return status.problem;
+  const document = readStatus(status.value);
+  if (document === null) return "the response is not a valid status document";
+  const screen = renderText(document, { attributes: true, failcounts: true, inactive: true });
+  files.set(`${node}/status.txt`, screen.join("\n"));
+  files.set(`${node}/status.json`, status.value);
+  const events = await get("/api/v1/events");
+  if (events.ok) files.set(`${node}/events.json`, events.value);
+  return null;
+}
+
+/** By the node's name, else by its addresses on the links. */
+async function getFrom(
+  node: NodeName,
+  path: string,
+  config: ClusterConfig | null,
+  world: World,
+): Promise<Result<string, string>> {
+  const listen = config?.status.listen;
+  if (listen === undefined) return refuse("its status port is disabled (see listen in [status])");
+  if (/^(127\.|localhost$|::1$|\[::1\]$)/.test(listen.hostname)) {
+    return refuse(
+      `its status port accepts only local connections (see listen in [status]); run hb report there`,
+    );
+  }
+  const addresses =
+    config?.links.flatMap((link) => link.kind === "ucast" ? link.addresses[node] ?? [] : []) ?? [];
+  let last: Result<string, string> = refuse("the node has no address");
+  for (const host of [...addresses, node]) {
+    last = await world.getText(`http://${host}:${listen.port}${path}`);
+    if (last.ok) return last;
+  }
+  return last;
+}
+
+async function write(
+  files: Map<string, string>,
+  secrets: readonly string[],
+  { found, missing }: Asked,
+  given: Given,
+  world: World,
+): Promise<ExitCode> {
+  const now = world.wallClock();
+  const stamp = formatMoment(now * 1000).slice(0, 19).replace(" ", "T").replaceAll(/[-:]/g, "");
+  const name = `hb-report-${world.hostname()}-${stamp}`;
+  const path = given.values.get("output") ?? `${name}.tar.gz`;
+  if (missing.length > 0) files.set("missing.txt", missing.join("\n"));
+  const clean = new Map(
+    [...files].map(([file, text]) => [`${name}/${file}`, redactText(text, secrets)]),
+  );
+  const problem = await world.writeBytes(path, packed(clean, now));
+  if (problem !== null) {
+    world.complain(`Cannot write ${path}: ${problem}`);
+    return ExitCode.couldNot;
+  }
+  missing.forEach((one) => world.complain(`Not collected: ${one}`));
+  const whose = found.length === 0
+    ? "without the status of any node"
+    : `with the status of ${found.toSorted().join(", ")}`;
+  world.print(
+    `${path}: ${
+      count(clean.size, "file")
+    }, ${whose}; known secrets are redacted, but review the archive before you share it`,
+  );
+  return ExitCode.done;
+}

@@ -1,0 +1,33 @@
+/** Finds the secrets that must not appear in a report. */
+import { secretsForReport } from "../../config/mod.ts";
+import { type ClusterConfig, secretsAmong } from "../../model/mod.ts";
+import type { AgentsAnswer } from "../check/agent_metadata.ts";
+import type { World } from "../world.ts";
+
+/** The values of keys, passwords and other secrets in the configuration and in the files that it names. */
+export async function knownSecrets(
+  config: ClusterConfig,
+  agents: AgentsAnswer,
+  world: World,
+): Promise<readonly string[]> {
+  const { keysFile, arbiter, heartbeat } = config;
+  const files = [keysFile, arbiter?.passwordFile ?? [], heartbeat?.authkeys ?? []].flat();
+  const texts = await Promise.all(files.map((path) => world.readFile(path)));
+  // In a line of keys the secret comes last; a file with a password has nothing else.
+  const words = texts.flatMap((text) => text.ok ? text.value.split("\n") : [])
+    .map((line) => line.trim()).filter((line) => !line.startsWith("#"))
+    .flatMap((line) => [line, line.split(/\s+/).at(-1) ?? ""]);
+  const secrets = [
+    ...words.flatMap((secret) => secretsAmong({ secret })),
+    ...secretsForReport(config, agents),
+  ];
+  return [...new Set(secrets)];
+}
+
+/** A configuration error may quote a line that hb could not parse, so its secrets are unknown. */
+const ERROR_IN_TEXT = /(:\d+:\d+: error: ).*/g;
+const ERROR_IN_JSON = /(:\d+:\d+: error: )(?:[^"\\\n]|\\.)*/g;
+
+/** Keeps only the position of each configuration error. */
+export const withoutQuotedLines = (path: string, text: string): string =>
+  text.replace(/\.jsonl?$/.test(path) ? ERROR_IN_JSON : ERROR_IN_TEXT, "$1****");

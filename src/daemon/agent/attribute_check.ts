@@ -1,0 +1,163 @@
+/**
+ * Executes `ocf:hb:check`. The first result counts immediately, and later ones after `rise`
+ * successes or `fall` failures. A state file holds the counter across daemon restarts.
+ */
+import {
+  type AgentHost,
+  checkAttribute,
+  checkParamsProblem,
+  checkTimeout,
+  fileWeight,
+  invocationOf,
+  type Operation,
+  type Outcome,
+} from "../../engine/executor/mod.ts";
+import {
+  type CheckCount,
+  type CheckResult,
+  type CheckStatus,
+  countResult,
+  type ResourceConfig,
+} from "../../model/mod.ts";
+import { runCheck } from "../checks/probe/run_check.ts";
+import { checkFile, fileFault, initializeFile } from "../checks/probe/tracked_file.ts";
+import { within } from "../../host/system/time_limit.ts";
+
+const OCF = { success: 0, unimplemented: 3, notInstalled: 5, notConfigured: 6, notRunning: 7 };
+
+const exited = (status: number, reason = ""): Outcome & { kind: "exited" } => ({
+  kind: "exited",
+  status,
+  output: reason && `ocf-exit-reason:${reason}`,
+  notes: [],
+});
+
+export async function runAttributeCheck(
+  operation: Operation,
+  host: AgentHost,
+  signal: AbortSignal,
+): Promise<Outcome> {
+  const { action, resource } = operation;
+  const { params } = resource;
+  const path = `${host.stateDir}/check-${resource.id}`;
+  const name = checkAttribute(resource);
+  if (action === "stop") {
+    await Deno.remove(path).catch(ignoreMissing);
+    return { ...exited(OCF.success), attribute: { name, value: null } };
+  }
+  if (action === "start") {
+    const validation = await validateAttributeCheck(resource);
+    if (validation.status !== OCF.success) return validation;
+    if (params["file"] && params["init_file"]) {
+      await initializeFile(params["file"], params["init_file"], params["overwrite"] === "true");
+    }
+  } else if (action !== "probe" && action !== "monitor") return exited(OCF.unimplemented);
+
+  const before = action === "start" ? null : readState(path);
+  if (action !== "start" && before === null) return exited(OCF.notRunning);
+  const hasScore = fileWeight(params) !== 0;
+  if (action === "probe" && !hasScore) {
+    const healthy = before?.healthy === true;
+    const checkStatus = statusOf(resource, healthy, "saved result");
+    return { ...exited(OCF.success), attribute: { name, value: healthy ? "1" : "0" }, checkStatus };
+  }
+  const { result, score } = await attempt(operation, host, signal);
+  if (result.cause === "exhausted" || signal.aborted) {
+    return { kind: "notSpawned", why: result.detail, transient: true };
+  }
+  const countsImmediately = hasScore || (before === null && params["init_fail"] !== "true");
+  const needed = (param: string): number => countsImmediately ? 1 : Number(params[param] || 1);
+  const count = countResult(
+    before ?? { healthy: false, streak: 0 },
+    // A check that cannot run must not keep the node eligible.
+    { verdict: result.verdict === "passed" ? "passed" : "failed" },
+    { rise: needed("rise"), fall: needed("fall") },
+  );
+  if (count.healthy !== before?.healthy || count.streak !== before.streak) writeState(path, count);
+  const value = String(hasScore ? score : Number(count.healthy));
+  const checkStatus = count.streak === 0
+    ? statusOf(resource, count.healthy, result.detail)
+    : undefined;
+  return { ...exited(OCF.success), attribute: { name, value }, checkStatus };
+}
+
+function statusOf(
+  { params }: ResourceConfig,
+  healthy: boolean,
+  detail: string,
+): CheckStatus | undefined {
+  if (params["warn"] === "false") return undefined;
+  // Arguments and variable assignments may contain secrets.
+  const program = /^[\w./-]+(?=\s|$)/.exec(params["command"] ?? "")?.[0] ?? "command";
+  return { name: params["file"] || program, state: healthy ? "passing" : "failing", detail };
+}
+
+export async function validateAttributeCheck(
+  { params }: ResourceConfig,
+): Promise<Outcome & { kind: "exited" }> {
+  const problem = checkParamsProblem(params);
+  if (problem !== null) return exited(OCF.notConfigured, problem);
+  const { user } = params;
+  const lookup = user ? await lookUpUser(user) : null;
+  return lookup?.cause === "exit"
+    ? exited(OCF.notInstalled, `user ${user} does not exist`)
+    : exited(OCF.success);
+}
+
+const lookUpUser = (user: string): Promise<CheckResult> =>
+  runCheck({ command: ["id", "--", user], timeout: 5000 });
+
+const userExists = new Map<string, boolean>();
+
+/** Looks up `default_user` once for each start. An inconclusive lookup does not grant root. */
+async function userOf({ action, resource: { params } }: Operation): Promise<string | undefined> {
+  const { user, default_user: fallback } = params;
+  if (user || !fallback) return user || undefined;
+  if (action === "start" || !userExists.has(fallback)) {
+    const { cause } = await lookUpUser(fallback);
+    if (cause === null || cause === "exit") userExists.set(fallback, cause === null);
+  }
+  return userExists.get(fallback) === false ? undefined : fallback;
+}
+
+async function attempt(
+  operation: Operation,
+  host: AgentHost,
+  signal: AbortSignal,
+): Promise<{ readonly result: CheckResult; readonly score?: number }> {
+  const { params } = operation.resource;
+  const timeout = checkTimeout(operation);
+  if (params["file"]) {
+    return await within(timeout, checkFile(params["file"], fileWeight(params)), signal) ??
+      fileFault("reading the file timed out");
+  }
+  // The text is in the environment, because `pgrep -f` would find it in the shell's arguments.
+  const command = ["/bin/sh", "-c", 'eval "$OCF_RESKEY_command"'];
+  const env = { ...invocationOf(operation, host)?.env, LC_ALL: "" };
+  return {
+    result: await runCheck({ command, user: await userOf(operation), timeout }, {
+      env,
+      signal,
+    }),
+  };
+}
+
+/** Earlier versions use the same format. The file is in /run, so access does not block. */
+function readState(path: string): CheckCount | null {
+  try {
+    const [result, streak] = Deno.readTextFileSync(path).split(" ");
+    return { healthy: result === "1", streak: Number(streak) || 0 };
+  } catch (error) {
+    return ignoreMissing(error);
+  }
+}
+
+function writeState(path: string, { healthy, streak }: CheckCount): void {
+  Deno.writeTextFileSync(`${path}~`, `${Number(healthy)} ${streak}\n`);
+  Deno.renameSync(`${path}~`, path);
+}
+
+function ignoreMissing(error: unknown): null {
+  if (error instanceof Deno.errors.NotFound) return null;
+  throw error;
+}

@@ -1,0 +1,175 @@
+/**
+ * Collects the agents' traits: from OCF meta-data, systemd's unit properties and the text of scripts.
+ *
+ * The traits contain the default timeouts, and a host is busiest when it boots. So a slow query must
+ * neither shorten timeouts nor hold up the node. It continues in the background, while the agent has
+ * its last saved traits or long provisional timeouts. Failed queries are repeated.
+ */
+import {
+  type AgentHost,
+  type Agents,
+  type AgentTraits,
+  hasMetadata,
+  invocationOf,
+  METADATA_TIMEOUT,
+  metadataFrom,
+  PROVISIONAL_TIMEOUT,
+  PROVISIONAL_TRAITS,
+  traitsOf,
+  traitsOfScript,
+  trial,
+} from "../../engine/executor/mod.ts";
+import { formatAgentRef, formatMillis, type Millis, type ResourceConfig } from "../../model/mod.ts";
+import { readText } from "../../host/file/text_file.ts";
+import { within } from "../../host/system/time_limit.ts";
+import { runInquiry } from "./run_agent.ts";
+import { areSameTraits, readSavedTraits, saveTraits } from "./saved_traits.ts";
+
+/** How many agents run at the same time. They are shell scripts, and a start is busy anyway. */
+const AT_ONCE = 4;
+
+interface Timing {
+  /** How long `load` waits for the queries. */
+  readonly wait: Millis;
+  /** The interval for repeating failed queries, and those of units, which may have been edited. */
+  readonly repeat: Millis;
+}
+
+const NONE: AgentTraits = { timeouts: {}, reload: null };
+
+export class AgentCatalog {
+  /** Includes agents that are no longer configured: their resources may still have to stop. */
+  readonly #traits = new Map<string, AgentTraits>();
+  /** The last valid answers. */
+  readonly #saved = new Map<string, AgentTraits>();
+  /** The agents whose last query is overdue or has failed, with the warning that was logged. */
+  readonly #failed = new Map<string, string>();
+  /** Reads and writes the file, one access at a time. */
+  #disk: Promise<void> | null = null;
+  #timer: ReturnType<typeof setInterval> | undefined;
+  #isLoading = false;
+  #isClosed = false;
+
+  /** @param changed receives all traits if one changes after `load` has returned. */
+  constructor(
+    private readonly stateDirectory: string,
+    private readonly changed: (agents: Agents) => void,
+    private readonly warn: (text: string) => void,
+    private readonly timing: Timing = { wait: 5000, repeat: 60_000 },
+  ) {}
+
+  /** Queries each agent of these resources once. */
+  async load(resources: readonly ResourceConfig[], host: AgentHost): Promise<Agents> {
+    this.#isLoading = true;
+    if (this.#disk === null) await (this.#disk = this.#restore());
+    const external = resources.filter(({ agent }) => agent.class !== "hb");
+    const distinct = [...new Map(external.map((each) => [nameOf(each), each])).values()];
+    const pending = new Set(distinct);
+    await within(this.timing.wait, this.#queryAll(pending, host));
+    const problem = `no response within ${formatMillis(this.timing.wait)}`;
+    for (const resource of pending) {
+      if (hasMetadata(resource.agent)) this.#fallBack(nameOf(resource), problem, true);
+    }
+    this.#repeat(distinct, host);
+    this.#isLoading = false;
+    return new Map(this.#traits);
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    clearInterval(this.#timer);
+    await this.#disk;
+  }
+
+  async #restore(): Promise<void> {
+    for (const [name, traits] of await readSavedTraits(this.stateDirectory)) {
+      this.#saved.set(name, traits);
+      this.#traits.set(name, traits);
+    }
+  }
+
+  #repeat(resources: readonly ResourceConfig[], host: AgentHost): void {
+    clearInterval(this.#timer);
+    if (this.#isClosed) return;
+    let pending = new Set<ResourceConfig>();
+    this.#timer = setInterval(() => {
+      if (pending.size > 0) return;
+      pending = new Set(
+        resources.filter((each) =>
+          each.agent.class === "systemd" || this.#failed.has(nameOf(each))
+        ),
+      );
+      void this.#queryAll(pending, host);
+    }, this.timing.repeat);
+  }
+
+  /** Removes each resource from `pending` when its query has ended. */
+  async #queryAll(pending: Set<ResourceConfig>, host: AgentHost): Promise<void> {
+    const queue = [...pending].values();
+    const work = async (): Promise<void> => {
+      for (const resource of queue) {
+        await this.#query(resource, host);
+        pending.delete(resource);
+      }
+    };
+    await Promise.all(Array.from({ length: AT_ONCE }, work));
+  }
+
+  async #query(resource: ResourceConfig, host: AgentHost): Promise<void> {
+    const name = nameOf(resource);
+    const outcome = await runInquiry(resource, "meta-data", host, METADATA_TIMEOUT);
+    if (this.#isClosed) return;
+    if (outcome === null) return this.#use(name, await readScript(resource, host));
+    const metadata = metadataFrom(resource.agent, outcome);
+    if (!metadata.ok) {
+      // An OCF agent that exits without meta-data advises no timeouts.
+      const hasNone = outcome.kind === "exited" && resource.agent.class === "ocf";
+      return this.#fallBack(name, metadata.problem, !hasNone);
+    }
+    const traits = traitsOf(metadata.value);
+    this.#failed.delete(name);
+    this.#save(name, traits);
+    this.#use(name, traits);
+  }
+
+  #fallBack(name: string, problem: string, isProvisional: boolean): void {
+    const saved = this.#saved.get(name);
+    const [traits, timeouts]: [AgentTraits, string] = saved !== undefined
+      ? [saved, "its last known timeouts"]
+      : isProvisional
+      ? [{ ...PROVISIONAL_TRAITS, problem }, `timeouts of ${formatMillis(PROVISIONAL_TIMEOUT)}`]
+      : [NONE, "the default timeouts"];
+    const warning = `Agent meta-data unavailable: ${name}: ${problem}. Using ${timeouts} for ` +
+      `actions without a configured timeout, and retrying every ${
+        formatMillis(this.timing.repeat)
+      }`;
+    if (this.#failed.get(name) !== warning) this.warn(warning);
+    this.#failed.set(name, warning);
+    this.#use(name, traits);
+  }
+
+  #use(name: string, traits: AgentTraits): void {
+    if (areSameTraits(this.#traits.get(name), traits)) return;
+    this.#traits.set(name, traits);
+    if (!this.#isLoading) this.changed(new Map(this.#traits));
+  }
+
+  #save(name: string, traits: AgentTraits): void {
+    if (areSameTraits(this.#saved.get(name), traits)) return;
+    this.#saved.set(name, traits);
+    this.#disk = Promise.resolve(this.#disk)
+      .then(() => saveTraits(this.stateDirectory, this.#saved))
+      .catch(({ message }: Error) => this.warn(`Cannot save agent meta-data: ${message}`));
+  }
+}
+
+const nameOf = ({ agent }: ResourceConfig): string => formatAgentRef(agent);
+
+async function readScript(resource: ResourceConfig, host: AgentHost): Promise<AgentTraits> {
+  const monitor = trial(resource, "monitor", METADATA_TIMEOUT);
+  for (const path of invocationOf(monitor, host)?.programs ?? []) {
+    const text = await readText(path);
+    if (text.ok) return traitsOfScript(text.value);
+  }
+  return NONE;
+}

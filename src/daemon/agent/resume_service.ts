@@ -1,0 +1,47 @@
+/** Sends SIGCONT to a service. After SIGSTOP it would ignore its stop command until a timeout. */
+import type { Operation } from "../../engine/executor/mod.ts";
+import { wholeUnit } from "../../model/mod.ts";
+import { MARK } from "../../host/process/kill.ts";
+import { runTool } from "../../host/process/run_tool.ts";
+
+/**
+ * Without systemd, the service consists of the processes in its pid files, the processes that
+ * inherited the mark of its start, and their descendants.
+ */
+export async function resumeService(
+  { resource: { agent }, pidFiles = [] }: Operation,
+  mark: string | undefined,
+): Promise<void> {
+  if (agent.class === "hb") return;
+  if (agent.class === "systemd") {
+    await runTool(["systemctl", "kill", "--signal=SIGCONT", "--", wholeUnit(agent.type)]);
+    return;
+  }
+  const roots = new Set((await Promise.all(pidFiles.map(read))).map((text) => parseInt(text)));
+  for await (const { name } of Deno.readDir("/proc")) {
+    const pid = Number(name);
+    if (!(pid > 1) || (await statOf(pid)).state !== "T") continue;
+    if (!await belongs(pid, roots, mark)) continue;
+    try {
+      Deno.kill(pid, "SIGCONT");
+    } catch {
+      // The process has exited.
+    }
+  }
+}
+
+async function belongs(pid: number, roots: ReadonlySet<number>, mark?: string): Promise<boolean> {
+  for (; pid > 1; pid = (await statOf(pid)).parent) {
+    if (roots.has(pid)) return true;
+    if (mark && (await read(`/proc/${pid}/environ`)).includes(`${MARK}=${mark}`)) return true;
+  }
+  return false;
+}
+
+async function statOf(pid: number): Promise<{ readonly state: string; readonly parent: number }> {
+  const text = await read(`/proc/${pid}/stat`);
+  const [state = "", parent] = text.slice(text.lastIndexOf(")") + 2).split(" ");
+  return { state, parent: Number(parent) };
+}
+
+const read = (path: string): Promise<string> => Deno.readTextFile(path).catch(() => "");

@@ -1,0 +1,270 @@
+/** Runs the operations of agents of all classes, and reports their results. */
+import {
+  type AgentHost,
+  AgentLog,
+  type AgentMessage,
+  CHECK_METADATA,
+  type Inquiry,
+  inquiryOf,
+  invocationOf,
+  isCheckAgent,
+  isDoubtfulStop,
+  judgeStopByStatus,
+  meaningOf,
+  type Operation,
+  type Outcome,
+  type RefusedCall,
+} from "../../engine/executor/mod.ts";
+import {
+  type AgentAction,
+  later,
+  type Millis,
+  type ResourceConfig,
+  type ResourceId,
+  secretsAmong,
+  since,
+} from "../../model/mod.ts";
+import type { Child } from "../../host/process/child.ts";
+import { type ProcessOptions, runProgram, untilBegun } from "../../host/process/program.ts";
+import { runLocalCheck } from "../checks/probe/local_check.ts";
+import { resumeService } from "./resume_service.ts";
+import { bootNow, monotonicNow } from "../../host/system/clock.ts";
+import { runAttributeCheck, validateAttributeCheck } from "./attribute_check.ts";
+import { LeftoverAgents } from "./leftovers.ts";
+import { killEscaped, newMark } from "../../host/process/kill.ts";
+import { ServiceDeaths } from "./service_deaths.ts";
+import { StartSequence } from "./start_sequence.ts";
+import { batchVip, runVip } from "../vip/vip.ts";
+import { within } from "../../host/system/time_limit.ts";
+import { priorityOf, workQueue } from "../../host/system/work_queue.ts";
+
+export class AgentRunner {
+  readonly #running = new Map<number, AbortController>();
+  readonly #leftovers: LeftoverAgents;
+  /** The marks of runs that have timed out, by resource: their children may be the service. */
+  readonly #spared = new Map<ResourceId, readonly string[]>();
+  readonly #startMarks = new Map<ResourceId, string>();
+  readonly #services: ServiceDeaths;
+  readonly #starts = new StartSequence(monotonicNow);
+  readonly #output = new AgentLog();
+  readonly #lastOperations = new Map<ResourceId, Operation>();
+
+  /**
+   * @param finished called once for each operation, but never within `run`.
+   * @param died called when a process that a resource needs has ended.
+   * @param log receives the agent's output, before `finished` is called.
+   */
+  constructor(
+    private readonly host: AgentHost,
+    private readonly finished: (id: number, outcome: Outcome, took: Millis) => void,
+    died: (id: ResourceId) => void = () => {},
+    private readonly log: (message: AgentMessage) => void = () => {},
+  ) {
+    this.#leftovers = new LeftoverAgents(host.stateDir);
+    this.#services = new ServiceDeaths(died);
+  }
+
+  /** Ignores a call for a resource whose agent this daemon has never run. */
+  logRefusal(call: RefusedCall): void {
+    const operation = this.#lastOperations.get(call.resource);
+    if (operation === undefined) return;
+    const secrets = secretsOf(operation.resource, operation.secrets);
+    for (const message of this.#output.refusal(call, secrets, bootNow())) this.log(message);
+  }
+
+  run(operation: Operation): void {
+    const controller = new AbortController();
+    this.#running.set(operation.id, controller);
+    const start = bootNow();
+    this.#execute(operation, controller.signal).then((outcome) => {
+      this.#running.delete(operation.id);
+      // All nodes keep it in each report, so it is short.
+      this.finished(operation.id, outcome, Math.round(10 * (bootNow() - start)) / 10);
+    });
+  }
+
+  async #execute(operation: Operation, signal: AbortSignal): Promise<Outcome> {
+    const { attempt, resource: { id } } = operation;
+    if (attempt !== undefined) {
+      const checkResult = await workQueue.run(
+        "monitor",
+        () => runLocalCheck(attempt, signal),
+        signal,
+      );
+      if (checkResult === null) return CANCELLED;
+      return { kind: "exited", status: 0, output: "", notes: [], checkResult };
+    }
+    this.#lastOperations.set(id, operation);
+    if (operation.resumesService) {
+      resumeService(operation, this.#startMarks.get(id)).catch((error) =>
+        this.log({ level: "warning", text: `Cannot send SIGCONT to ${id}: ${error}` })
+      );
+    }
+    const isVip = operation.resource.agent.class === "hb";
+    if (isVip) batchVip(operation, signal, this.host.node);
+    // A built-in agent has no processes to track.
+    const outcome = isVip
+      ? await this.#runQueued(operation, { signal })
+      : await this.#runAlone(operation, signal);
+    for (const message of this.#output.messages(operation, outcome, bootNow())) this.log(message);
+    return outcome;
+  }
+
+  /** The operation's timeout begins when it leaves the queue. */
+  async #runQueued(
+    operation: Operation,
+    options: RunOptions & { signal: AbortSignal },
+  ): Promise<Outcome> {
+    const begin = (): Promise<Outcome> => runOperation(operation, this.host, options);
+    return await workQueue.run(priorityOf(operation.action), begin, options.signal) ?? CANCELLED;
+  }
+
+  /** After the end of an agent that an earlier life of the daemon has left running. */
+  async #runAlone(operation: Operation, signal: AbortSignal): Promise<Outcome> {
+    const { resource: { id }, action } = operation;
+    await this.#leftovers.settle(id, signal);
+    const spared = LEAVES_SERVICE.has(action) ? { sparedMark: newMark() } : {};
+    const changes = CHANGES_STATE.has(action);
+    const spawned = (child: Child) =>
+      changes ? this.#leftovers.note(id, child, later(bootNow(), operation.timeout)) : undefined;
+    const outcome = await this.#runQueued(this.#starts.begin(operation), {
+      signal,
+      spawned,
+      ...spared,
+    });
+    if (changes) this.#leftovers.forget(id);
+    const { sparedMark: mark } = spared;
+    if (action === "start" && mark !== undefined) this.#startMarks.set(id, mark);
+    if (outcome.kind === "timedOut" && mark !== undefined) {
+      this.#spared.set(id, [...this.#spared.get(id) ?? [], mark]);
+    }
+    const { verdict } = meaningOf(operation.resource.agent, action, outcome);
+    this.#starts.end(operation, verdict);
+    const runs = verdict === "running" || (verdict === "done" && action === "start");
+    if (runs) void this.#services.learn(operation, outcome);
+    if (action === "stop" && verdict === "done") await this.#endSpared(id);
+    return outcome;
+  }
+
+  /** The resource is stopped, so children of earlier runs are not the service. */
+  async #endSpared(id: ResourceId): Promise<void> {
+    const marks = this.#spared.get(id) ?? [];
+    this.#spared.delete(id);
+    for (const mark of marks) await killEscaped(mark);
+  }
+
+  /** Ends an operation as after a timeout, if it still runs. */
+  cancel(id: number): void {
+    this.#running.get(id)?.abort();
+  }
+}
+
+/** After these actions the service may run as a process outside of the agent's process group. */
+const LEAVES_SERVICE: ReadonlySet<AgentAction> = new Set([
+  "start",
+  "promote",
+  "reload",
+  "migrate_from",
+]);
+
+/** A probe proves nothing while one of these actions is still running. */
+const CHANGES_STATE: ReadonlySet<AgentAction> = new Set([
+  ...LEAVES_SERVICE,
+  "stop",
+  "demote",
+  "migrate_to",
+]);
+
+/** Runs one operation to its end. Never rejects. */
+export const runOperation = (
+  operation: Operation,
+  host: AgentHost,
+  options: RunOptions = {},
+): Promise<Outcome> =>
+  untilBegun(() => runOnce(operation, host, options), operation.timeout, options.signal);
+
+type RunOptions = Pick<ProcessOptions, "signal" | "spawned" | "sparedMark">;
+
+async function runOnce(
+  operation: Operation,
+  host: AgentHost,
+  options: RunOptions,
+): Promise<Outcome> {
+  if (operation.resource.agent.class === "hb") {
+    return await runBuiltIn(
+      operation,
+      (one, signal) => runVip(one, signal, host.node),
+      options.signal,
+    );
+  }
+  if (isCheckAgent(operation.resource.agent)) {
+    return await runBuiltIn(
+      operation,
+      (one, signal) => runAttributeCheck(one, host, signal),
+      options.signal,
+    );
+  }
+  const invocation = invocationOf(operation, host);
+  if (invocation === null) return DONE;
+  const { timeout, resource, secrets: named } = operation;
+  const secrets = secretsOf(resource, named);
+  const start = bootNow();
+  const outcome = await runProgram(invocation, { timeout, secrets, ...options });
+  const question = isDoubtfulStop(operation, outcome)
+    ? invocationOf({ ...operation, action: "probe" }, host)
+    : null;
+  if (question === null) return outcome;
+  const left = Math.max(0, timeout - since(start, bootNow()));
+  const { signal } = options;
+  const answer = await runProgram(question, { timeout: left, secrets, signal });
+  return judgeStopByStatus(resource.agent, outcome, answer);
+}
+
+/**
+ * Asks an OCF agent for its meta-data or to check its parameters; null: agents of that class cannot
+ * be asked. Of `meta-data` only standard output is kept, up to 1 MiB.
+ */
+export async function runInquiry(
+  resource: ResourceConfig,
+  inquiry: Inquiry,
+  host: AgentHost,
+  timeout: Millis,
+): Promise<Outcome | null> {
+  if (isCheckAgent(resource.agent)) {
+    return inquiry === "meta-data"
+      ? { kind: "exited", status: 0, output: CHECK_METADATA, notes: [] }
+      : await validateAttributeCheck(resource);
+  }
+  const invocation = inquiryOf(resource, inquiry, host);
+  if (invocation === null) return null;
+  if (inquiry !== "meta-data") {
+    return await runProgram(invocation, { timeout, secrets: secretsOf(resource) });
+  }
+  return await runProgram(invocation, { timeout, keep: "stdout", keptBytes: 1024 * 1024 });
+}
+
+const secretsOf = ({ agent, params }: ResourceConfig, named: readonly string[] = []) =>
+  secretsAmong(
+    agent.class === "heartbeat" ? { ...params, args: agent.args.join(" ") } : params,
+    named,
+  );
+
+const CANCELLED: Outcome = { kind: "timedOut", after: 0, output: "" };
+const DONE: Outcome = { kind: "exited", status: 0, output: "", notes: [] };
+
+async function runBuiltIn(
+  operation: Operation,
+  run: (operation: Operation, signal: AbortSignal) => Promise<Outcome>,
+  signal?: AbortSignal,
+): Promise<Outcome> {
+  const controller = new AbortController();
+  const start = bootNow();
+  // The abort must be synchronous, because the next queued task may belong to this operation.
+  signal?.addEventListener("abort", () => controller.abort());
+  const running = run(operation, controller.signal)
+    .catch((error): Outcome => ({ kind: "exited", status: 1, output: String(error), notes: [] }));
+  const outcome = await within(operation.timeout, running, signal);
+  if (outcome !== null) return outcome;
+  controller.abort();
+  return { kind: "timedOut", after: bootNow() - start, output: "" };
+}

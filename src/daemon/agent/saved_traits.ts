@@ -1,0 +1,40 @@
+/** The agents' last valid meta-data, kept in the state directory across restarts and reboots. */
+import * as v from "valibot";
+import type { Agents, AgentTraits } from "../../engine/executor/mod.ts";
+import { TIMED_ACTIONS } from "../../model/mod.ts";
+import { writeDurably } from "../../host/file/durable_file.ts";
+import { readText } from "../../host/file/text_file.ts";
+
+const FILE = "agents.json";
+
+const NAMES = v.array(v.string());
+
+const TRAITS = v.object({
+  timeouts: v.record(v.picklist(TIMED_ACTIONS), v.pipe(v.number(), v.minValue(1))),
+  reload: v.nullable(v.object({
+    action: v.picklist(["reload", "reload-agent"]),
+    parameters: v.pipe(NAMES, v.transform((names) => new Set(names))),
+  })),
+  secrets: v.exactOptional(NAMES),
+  pidFiles: v.exactOptional(NAMES),
+  signalsReadiness: v.exactOptional(v.boolean()),
+});
+
+const CONTENT = v.pipe(v.string(), v.parseJson(), v.record(v.string(), TRAITS));
+
+/** Empty if the file is missing or damaged: the agents are queried in any case. */
+export async function readSavedTraits(directory: string): Promise<Agents> {
+  const text = await readText(`${directory}/${FILE}`);
+  const parsed = v.safeParse(CONTENT, text.ok ? text.value : "{}");
+  return new Map(parsed.success ? Object.entries(parsed.output) as [string, AgentTraits][] : []);
+}
+
+/** @throws the file system's error. */
+export const saveTraits = (directory: string, agents: Agents): Promise<void> =>
+  writeDurably(directory, FILE, serialize(Object.fromEntries(agents)));
+
+export const areSameTraits = (one: AgentTraits | undefined, other: AgentTraits): boolean =>
+  serialize(one) === serialize(other);
+
+const serialize = (data: unknown): string =>
+  JSON.stringify(data, (_, value) => value instanceof Set ? [...value] : value);

@@ -1,0 +1,44 @@
+/**
+ * Decides which copies of a systemd service a start may adopt.
+ *
+ * A copy that was started outside of hb has missed every reload on the active node, so the start
+ * restarts it. But hb's own starts also activate units, as dependencies or through a socket.
+ * Restarting such a unit would restart the running services that require it. So a start adopts a
+ * unit that became active during the current sequence of starts on this node, such as a takeover.
+ */
+import type { Meaning, Operation } from "../../engine/executor/mod.ts";
+import type { Millis, ResourceId } from "../../model/mod.ts";
+
+/** A longer pause between two starts ends the sequence, and so does a stop. */
+const MAX_PAUSE: Millis = 30_000;
+
+export class StartSequence {
+  /** A repeated start order must not restart a service that hb already runs. */
+  readonly #stopped = new Set<ResourceId>();
+  readonly #starting = new Set<number>();
+  #beganAt: Millis = 0;
+  #expiresAt: Millis = -Infinity;
+
+  /** @param now reads CLOCK_MONOTONIC, like systemd's timestamps. */
+  constructor(private readonly now: () => Millis) {}
+
+  /** Returns the operation, with `staleBefore` if it starts a stopped resource. */
+  begin(operation: Operation): Operation {
+    const { id, action, resource } = operation;
+    if (action === "stop") this.#expiresAt = -Infinity;
+    if (action !== "start") return operation;
+    const now = this.now();
+    if (this.#starting.size === 0 && now > this.#expiresAt) this.#beganAt = now;
+    this.#starting.add(id);
+    return this.#stopped.delete(resource.id)
+      ? { ...operation, staleBefore: this.#beganAt }
+      : operation;
+  }
+
+  end({ id, action, resource }: Operation, verdict: Meaning["verdict"]): void {
+    if (this.#starting.delete(id)) this.#expiresAt = this.now() + MAX_PAUSE;
+    if (action !== "probe" && action !== "stop") return;
+    if (verdict === "stopped" || verdict === "done") this.#stopped.add(resource.id);
+    else this.#stopped.delete(resource.id);
+  }
+}

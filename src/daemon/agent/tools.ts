@@ -1,0 +1,180 @@
+/**
+ * Pacemaker's tools for agents, as programs that ask this node's daemon.
+ *
+ * Some agents call a dozen tools in each monitor, and sleep for a second if one takes longer than
+ * 100 ms. With perl, which each Debian has, a tool is one request to the control socket and takes
+ * 10 ms. Without perl, or without an answer, hb itself runs under the tool's name, which takes 100
+ * ms.
+ *
+ * Each tool is a symbolic link to one client script. The kernel applies `noexec` to the target of a
+ * link, so only that script has to move if /run is mounted `noexec`.
+ */
+import { createHash } from "node:crypto";
+import { AGENT_TOOLS } from "../../interop/tools/mod.ts";
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import { TOOL_CLIENT_DIRECTORY } from "./client_directory.ts";
+import { makeDirectory, statOf } from "../../host/file/stat.ts";
+import { readTextSync } from "../../host/file/text_file.ts";
+import { cString, libc } from "../../host/system/libc.ts";
+import { runTool } from "../../host/process/run_tool.ts";
+
+/** The agents nfsnotify and clvm expect these programs in HA_SBIN_DIR, next to Pacemaker's tools. */
+const SYSTEM_PROGRAMS: readonly string[] = [
+  "sm-notify",
+  "clvmd",
+  "cmirrord",
+  "lvmconf",
+  "vgchange",
+  "vgdisplay",
+  "vgscan",
+];
+
+/** Source: access(2). */
+const X_OK = 1;
+
+const PERL = "/usr/bin/perl";
+
+/** The directories that agents need. */
+export interface AgentPlaces {
+  readonly runtime: string;
+  readonly agents: string;
+  readonly tools: string;
+  readonly socket: string;
+}
+
+/**
+ * Installs the tools in `directory`, for the running executable.
+ * @returns warnings.
+ * @throws the file system's error.
+ */
+export function makeAgentTools(
+  directory: string,
+  socket: string,
+  fallback: string = TOOL_CLIENT_DIRECTORY,
+): readonly string[] {
+  // Also for agents that go on as another user.
+  makeDirectory(directory, 0o755, true);
+  const script = statOf(PERL)?.isFile ? inPerl(socket) : inShell();
+  const client = installClient(script, [directory, fallback]);
+  const target = client.ok ? client.value : Deno.execPath();
+  for (const tool of AGENT_TOOLS) link(target, `${directory}/${tool}`);
+  for (const name of SYSTEM_PROGRAMS) link(`/usr/sbin/${name}`, `${directory}/${name}`);
+  return client.ok ? [] : [
+    `Cannot install the tool client for resource agents: ${client.problem}. Agents run ${target} ` +
+    "for each call instead, which is slower. Make one of these directories writable and " +
+    "executable, then restart hb",
+  ];
+}
+
+/** Writes the script to the first directory in which it can be executed, and returns its path. */
+function installClient(script: string, directories: readonly string[]): Result<string, string> {
+  // The clusters of one host share the fallback directory, and their scripts differ.
+  const name = `client-${createHash("sha256").update(script).digest("hex").slice(0, 16)}`;
+  const problems: string[] = [];
+  for (const directory of directories) {
+    const path = `${directory}/${name}`;
+    try {
+      makeDirectory(directory.replace(/[^/]*$/, ""), 0o755);
+      makeDirectory(directory, 0o755);
+      writeScript(path, script);
+      if (libc().access(cString(path), X_OK) === 0) return ok(path);
+      problems.push(`a noexec mount or a security policy forbids programs in ${directory}`);
+    } catch (error) {
+      problems.push((error as Error).message);
+    }
+  }
+  return refuse(problems.join("; "));
+}
+
+function writeScript(path: string, script: string): void {
+  // Skipping an unchanged script lets the daemon restart while the file system is full.
+  const installed = readTextSync(path);
+  const isExecutable = ((statOf(path)?.mode ?? 0) & 0o777) === 0o755;
+  if (installed.ok && installed.value === script && isExecutable) return;
+  replaceAtomically(path, (temporary) => {
+    Deno.writeTextFileSync(temporary, script);
+    Deno.chmodSync(temporary, 0o755);
+  });
+}
+
+function link(target: string, path: string): void {
+  try {
+    if (Deno.readLinkSync(path) === target) return;
+  } catch {
+    // The path is missing, or is a script that an older version wrote.
+  }
+  replaceAtomically(path, (temporary) => Deno.symlinkSync(target, temporary));
+}
+
+/** Uses a rename, because an agent may be about to run the old file. */
+function replaceAtomically(path: string, create: (temporary: string) => void): void {
+  const temporary = `${path}.${crypto.randomUUID()}`;
+  try {
+    create(temporary);
+    Deno.renameSync(temporary, path);
+  } finally {
+    if (statOf(temporary) !== null) Deno.removeSync(temporary);
+  }
+}
+
+/** @returns warnings if the directories and tools are ready. */
+export function makeAgentDirectories(
+  { runtime, agents, tools, socket }: AgentPlaces,
+): Result<readonly string[], string> {
+  try {
+    makeDirectory(runtime, 0o755);
+    makeDirectory(agents, 0o755, true);
+    return ok(makeAgentTools(tools, socket));
+  } catch (error) {
+    const { message } = error as Error;
+    return refuse(`Cannot create the resource agent directories in ${runtime}: ${message}`);
+  }
+}
+
+/** Runs one tool, to detect a broken Perl or a security policy. @returns a warning, or null. */
+export async function testAgentTools(directory: string): Promise<string | null> {
+  const command = [`${directory}/crm_attribute`, "--version"] as const;
+  const { status, output } = await runTool(command);
+  if (status === 0) return null;
+  return `Resource agents cannot run hb's tools: ${command.join(" ")} exited with ${status} ` +
+    `(${output}). Agents cannot set node attributes or promotion scores until you fix this`;
+}
+
+const inShell = (): string =>
+  `#!/bin/sh\nexec ${ownCommand().map(quoted).join(" ")} tool "\${0##*/}" "$@"\n`;
+
+/** The format is described in `http/tool_endpoint.ts`. */
+const inPerl = (socket: string): string =>
+  `#!${PERL}
+use strict;
+use Socket;
+my ($name) = $0 =~ m{([^/]+)$};
+sub by_itself { exec ${ownCommand().map(perlQuoted).join(", ")}, "tool", $name, @ARGV }
+my $body = join("\\0", $name, $ENV{HB_NODE} // "", $ENV{OCF_RESOURCE_INSTANCE} // "", @ARGV);
+socket(my $daemon, PF_UNIX, SOCK_STREAM, 0) or by_itself();
+connect($daemon, sockaddr_un($ENV{HB_SOCKET} || ${perlQuoted(socket)})) or by_itself();
+my $request = "POST /tool HTTP/1.1\\r\\nhost: hb\\r\\nconnection: close\\r\\ncontent-length: "
+  . length($body) . "\\r\\n\\r\\n" . $body;
+$SIG{PIPE} = "IGNORE";
+syswrite($daemon, $request) == length($request) or by_itself();
+my $answer = "";
+while (sysread($daemon, $answer, 65536, length($answer))) {}
+my ($status, $said) = $answer =~ m{^HTTP/1.1 200 .*?\\r\\n\\r\\n(\\d+)\\n(.*)$}s;
+defined($status) or by_itself();
+for my $line (split(/^/, $said)) {
+  my ($to, $text) = (substr($line, 0, 1), substr($line, 1));
+  if ($to eq "1") { print STDOUT $text } else { print STDERR $text }
+}
+exit($status);
+`;
+
+/** What runs this process: the executable, or Deno with the source. */
+function ownCommand(): readonly string[] {
+  const program = Deno.execPath();
+  if (Deno.build.standalone) return [program];
+  return [program, "run", "-A", "--no-check", new URL(Deno.mainModule).pathname];
+}
+
+const quoted = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
+
+const perlQuoted = (word: string): string => `'${word.replace(/[\\']/g, "\\$&")}'`;

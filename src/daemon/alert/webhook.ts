@@ -1,0 +1,107 @@
+/** Posts to the webhooks of `[[alert]]`, again and again while they do not answer. */
+import { getOrInsertComputed } from "../../base/mod.ts";
+import { type AlertConfig, blotted, type Instant, type Millis, since } from "../../model/mod.ts";
+import { readText } from "../../host/file/text_file.ts";
+import { bootNow } from "../../host/system/clock.ts";
+import { within } from "../../host/system/time_limit.ts";
+import { CA_BUNDLES } from "../../host/net/ca_bundles.ts";
+import { createClient, proxyFor, type SelectedProxy } from "../../host/net/proxy.ts";
+
+/** Between two tries. A takeover may cut this host off for a while. */
+const PAUSES: readonly Millis[] = [1000, 4000, 15_000, 60_000, 60_000, 60_000];
+
+/** News that have waited for longer get one try, or a webhook that is gone would hold up all others. */
+const OLD_AFTER: Millis = 300_000;
+
+export interface WebhookOptions {
+  readonly pauses?: readonly Millis[];
+  readonly authorities?: readonly string[];
+}
+
+export class Webhooks {
+  readonly #end = new AbortController();
+  /** By the label of their proxy. */
+  readonly #clients = new Map<string | undefined, Promise<Deno.HttpClient>>();
+
+  constructor(private readonly options: WebhookOptions = {}) {}
+
+  /** @param since when it happened. @returns why it was not taken; null: it was. */
+  async post(alert: AlertConfig, body: string, happened: Instant): Promise<string | null> {
+    const pauses = this.options.pauses ?? PAUSES;
+    for (let nth = 0;; nth++) {
+      const refusal = await this.#tryOnce(alert, body);
+      if (refusal === null || !refusal.again) return refusal?.why ?? null;
+      const pause = pauses[nth];
+      const isOld = since(happened, bootNow()) > OLD_AFTER;
+      if (pause === undefined || isOld || this.#end.signal.aborted) return refusal.why;
+      await within(pause, new Promise(() => {}), this.#end.signal);
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#end.abort();
+    for (const client of this.#clients.values()) (await client.catch(() => null))?.close();
+  }
+
+  async #tryOnce(alert: AlertConfig, body: string): Promise<Refusal | null> {
+    const { webhook, headers, timeout } = alert;
+    const signal = AbortSignal.any([this.#end.signal, AbortSignal.timeout(timeout)]);
+    let route = "";
+    try {
+      const url = new URL(webhook ?? "");
+      const proxy = proxyFor(url);
+      if (proxy !== null) route = ` (through the ${proxy.label})`;
+      const open = () => openClient(this.options.authorities ?? CA_BUNDLES, proxy);
+      const answer = await fetch(url, {
+        method: "POST",
+        body,
+        headers: { "content-type": "application/json", "user-agent": "hb", ...headers },
+        redirect: "manual",
+        signal,
+        client: await getOrInsertComputed(this.#clients, proxy?.label, open),
+      });
+      await answer.body?.cancel();
+      if (answer.ok) return null;
+      const { status } = answer;
+      return { why: `the server returned HTTP status ${status}${route}`, again: isPassing(status) };
+    } catch (error) {
+      const why = signal.aborted
+        ? `no response within ${timeout / 1000} s`
+        : reasonOf(error as Error);
+      return { why: blotted(why, secretsOf(alert)) + route, again: true };
+    }
+  }
+}
+
+interface Refusal {
+  readonly why: string;
+  /** It may be taken the next time. */
+  readonly again: boolean;
+}
+
+/** Request Timeout, Too Many Requests, and what is the server's own fault. */
+const isPassing = (status: number): boolean => status === 408 || status === 429 || status >= 500;
+
+async function openClient(
+  authorities: readonly string[],
+  proxy: SelectedProxy | null,
+): Promise<Deno.HttpClient> {
+  const options = proxy === null ? {} : { proxy: proxy.options };
+  const texts = await Promise.all(authorities.map((path) => readText(path)));
+  const caCerts = texts.flatMap((text) => text.ok ? [text.value] : []);
+  try {
+    return createClient({ ...options, caCerts });
+  } catch {
+    // One that cannot be read spoils all; what Deno brings itself is left.
+    return createClient(options);
+  }
+}
+
+/** The innermost cause. The outer ones repeat the address. */
+const reasonOf = (error: Error): string =>
+  error.cause instanceof Error ? reasonOf(error.cause) : error.message;
+
+const secretsOf = ({ webhook, headers }: AlertConfig): readonly string[] => [
+  ...webhook === null ? [] : [webhook],
+  ...Object.values(headers),
+];

@@ -1,0 +1,63 @@
+/** Checks periodically that etcd would grant its vote, because an idle cluster only reads from it. */
+import type { ArbiterConfig, Millis } from "../../model/mod.ts";
+import { type ArbiterWriteCheck, describeUnwritableArbiter } from "../../views/status/mod.ts";
+import { EtcdStore } from "./etcd.ts";
+
+const CHECK_EVERY: Millis = 60_000;
+
+/** Longer than a leader election in etcd, so that an election fails only one check. */
+const RETRY_AFTER: Millis = 5000;
+
+const FAILURES_REPORTED = 2;
+
+export class WriteChecker {
+  #store: EtcdStore | null = null;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #result: ArbiterWriteCheck | null = null;
+
+  constructor(
+    private readonly log: (level: "info" | "warning", text: string) => void,
+    private readonly every: Millis = CHECK_EVERY,
+  ) {}
+
+  /** Null: there is no arbiter, it is unreachable, or the first check has not finished. */
+  get result(): ArbiterWriteCheck | null {
+    return this.#result;
+  }
+
+  /** Checks immediately. The last result stays until there is a new one. */
+  configure(config: ArbiterConfig | null): void {
+    void this.close();
+    if (config === null) {
+      this.#result = null;
+      return;
+    }
+    this.#store = new EtcdStore(config);
+    void this.#check(this.#store, 1);
+  }
+
+  async close(): Promise<void> {
+    clearTimeout(this.#timer);
+    const store = this.#store;
+    this.#store = null;
+    await store?.close();
+  }
+
+  async #check(store: EtcdStore, attempt: number): Promise<void> {
+    const result = await store.checkWrite();
+    if (store !== this.#store) return;
+    const isRefused = result !== null && result.problem !== null;
+    if (!isRefused || attempt >= FAILURES_REPORTED) this.#record(result);
+    const pause = result?.problem === null ? this.every : Math.min(this.every, RETRY_AFTER);
+    this.#timer = setTimeout(() => void this.#check(store, isRefused ? attempt + 1 : 1), pause);
+  }
+
+  #record(result: ArbiterWriteCheck | null): void {
+    const hadProblem = (this.#result?.problem ?? null) !== null;
+    this.#result = result;
+    // The engine reports an unreachable arbiter.
+    if (result === null || hadProblem === (result.problem !== null)) return;
+    if (result.problem === null) this.log("info", "Arbiter writable again");
+    else this.log("warning", describeUnwritableArbiter(result.problem));
+  }
+}

@@ -1,0 +1,102 @@
+/**
+ * One node's part in the external check of one service.
+ *
+ * A failure on a standby node proves little: the service may be moving, or it may be down, which
+ * the active node's own check handles. So the standby only reports its consecutive failures. The
+ * active node then repeats the check locally, and warns if it keeps passing while that count
+ * rises. The rule uses no clock, so a slow node cannot cause a false alarm.
+ */
+import {
+  type CheckEndpoint,
+  checkName,
+  type CheckResult,
+  clip,
+  type ExternalFailure,
+  type HealthCheck,
+  type NodeName,
+  type UnreachableService,
+} from "../../../model/mod.ts";
+import type { NodeView } from "../../../engine/node/mod.ts";
+import type { Target } from "./targets.ts";
+
+export interface CheckHost {
+  run(check: HealthCheck): Promise<CheckResult>;
+  advise(endpoint: CheckEndpoint): Promise<string>;
+}
+
+/** The first new failure may belong to an attempt that began before the local check passed. */
+const MIN_FAILURES = 2;
+const MAX_DETAIL = 200;
+const MAX_ADVICE = 500;
+
+export class ExternalCheck {
+  failure: ExternalFailure | null = null;
+  unreachable: UnreachableService | null = null;
+  /** Each standby's failure count when the local check began to pass. Null: it is not passing. */
+  #baseline: ReadonlyMap<NodeName, number> | null = null;
+
+  constructor(
+    readonly target: Target,
+    private readonly self: NodeName,
+    private readonly host: CheckHost,
+  ) {}
+
+  /** @param serving the node that serves the target now, if any. */
+  async update(serving: NodeName | null, nodes: readonly NodeView[]): Promise<void> {
+    const active = nodes.find(({ name, maintenance }) => name === serving && !maintenance);
+    if (this.failure?.active !== active?.name) this.failure = null;
+    if (active?.name === this.self) return await this.#confirm(nodes);
+    this.#withdraw();
+    if (active !== undefined) await this.#observe(active);
+  }
+
+  async #observe({ name: active, externalChecks }: NodeView): Promise<void> {
+    const { resource, check } = this.target;
+    const { verdict, cause, detail } = await this.host.run(check);
+    const isConfirmed = this.failure !== null &&
+      externalChecks?.unreachable.some((one) => one.resource === resource);
+    if (verdict === "passed") this.failure = null;
+    else if (!isConfirmed && (verdict === "failed" || cause === "setup")) {
+      const attempts = (this.failure?.attempts ?? 0) + 1;
+      this.failure = { resource, active, detail: clip(detail, MAX_DETAIL), attempts };
+    }
+  }
+
+  async #confirm(nodes: readonly NodeView[]): Promise<void> {
+    const { resource, check, endpoint } = this.target;
+    const failures = nodes.flatMap(({ name: from, externalChecks }) =>
+      (externalChecks?.failures ?? [])
+        .filter((one) => one.resource === resource && one.active === this.self)
+        .map((one) => ({ ...one, from }))
+    );
+    if (failures.length === 0) return this.#withdraw();
+    const { verdict } = await this.host.run(check);
+    if (verdict === "unknown") return;
+    if (verdict === "failed") return this.#withdraw();
+    const before = this.#baseline;
+    // `nodes` is older than the first pass, so the counts are taken at the next update.
+    this.#baseline = new Map(
+      before &&
+        failures.map((
+          { from, attempts },
+        ) => [from, Math.min(attempts, before.get(from) ?? attempts)]),
+    );
+    const confirmed = failures.find(({ from, attempts }) =>
+      this.unreachable !== null ||
+      attempts - (before?.get(from) ?? attempts) >= Math.max(MIN_FAILURES, check.fall)
+    );
+    if (confirmed === undefined) return;
+    this.unreachable = {
+      resource,
+      check: clip(checkName(check), MAX_DETAIL),
+      from: confirmed.from,
+      detail: confirmed.detail,
+      advice: clip(await this.host.advise(endpoint), MAX_ADVICE),
+    };
+  }
+
+  #withdraw(): void {
+    this.unreachable = null;
+    this.#baseline = null;
+  }
+}

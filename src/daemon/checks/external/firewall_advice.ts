@@ -1,0 +1,45 @@
+/** Explains why other hosts may be unable to reach a TCP port of this host. */
+import {
+  clientZones,
+  closedScopes,
+  commandLine,
+  type Firewall,
+  type InterfaceFacts,
+  portOptions,
+} from "../../../config/mod.ts";
+import type { Result } from "../../../base/mod.ts";
+import type { CheckEndpoint, NodeName } from "../../../model/mod.ts";
+
+/** @param firewall the TCP rules; null if firewalld is not running. */
+export function firewallAdvice(
+  node: NodeName,
+  { host, port }: CheckEndpoint,
+  firewall: Result<Firewall, string> | null,
+  interfaces: readonly InterfaceFacts[],
+): string {
+  const otherCauses = "Check other packet filters, the service's access rules and the network";
+  const place = interfaces.find(({ addresses }) =>
+    addresses.some((one) => one.startsWith(`${host}/`))
+  );
+  if (place === undefined) {
+    return `No interface of ${node} has ${host}. Check for an address conflict`;
+  }
+  if (firewall === null) return `firewalld is not running on ${node}. ${otherCauses}`;
+  if (!firewall.ok) return `Cannot check the firewall on ${node}: ${firewall.problem}`;
+  const subnet = place.addresses.find((one) => one.startsWith(`${host}/`)) ?? host;
+  const zones = clientZones(firewall.value, place.name, subnet);
+  const zone = zones.findLast((zone) =>
+    closedScopes(firewall.value, { zone, port }).includes("runtime")
+  );
+  if (zone === undefined) {
+    const where = `in firewalld zone ${zones.join(" and ")}`;
+    return `Port ${port}/tcp has an accept rule ${where} on ${node}. ${otherCauses}`;
+  }
+  const closed = closedScopes(firewall.value, { zone, port });
+  const commands = closed.map((scope) =>
+    commandLine(scope, ...portOptions("add", { zone, port }, "tcp")).join(" ")
+  );
+  return `Port ${port}/tcp is closed in firewalld zone ${zone}. On ${node}, run: ${
+    commands.join(" && ")
+  }`;
+}

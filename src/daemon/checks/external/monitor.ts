@@ -1,0 +1,75 @@
+/** Connects the external checks to this host's timers, sockets and firewalld. */
+import type { CheckEndpoint, ClusterConfig, Millis, NodeName } from "../../../model/mod.ts";
+import { runCheck } from "../probe/run_check.ts";
+import { readFirewall } from "../../../host/facts/firewalld.ts";
+import { hostFacts } from "../../../host/facts/host.ts";
+import { readText } from "../../../host/file/text_file.ts";
+import { bootNow } from "../../../host/system/clock.ts";
+import { runTool } from "../../../host/process/run_tool.ts";
+import { firewallAdvice } from "./firewall_advice.ts";
+import { type RoundEngine, Rounds } from "./rounds.ts";
+
+/** firewall-cmd is slow, so its output is reused for this long while a warning lasts. */
+const REREAD_AFTER: Millis = 60_000;
+
+type Adviser = (endpoint: CheckEndpoint) => string;
+
+export class ExternalMonitor {
+  readonly #rounds: Rounds;
+  readonly #closed = new AbortController();
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #isRunning = false;
+  #cached: { readonly expires: number; readonly adviser: Promise<Adviser> } | null = null;
+
+  constructor(private readonly self: NodeName, private config: ClusterConfig, engine: RoundEngine) {
+    this.#rounds = new Rounds(self, {
+      snapshot: () => engine.snapshot(),
+      report: (report) => {
+        if (report.unreachable.length === 0) this.#cached = null;
+        engine.report(report);
+      },
+    }, {
+      run: (check) => runCheck(check, { signal: this.#closed.signal }),
+      advise: (endpoint) => this.#advise(endpoint),
+    });
+  }
+
+  configure(config: ClusterConfig): void {
+    this.config = config;
+    this.#rounds.configure(config);
+    this.#schedule();
+  }
+
+  close(): void {
+    this.#closed.abort();
+    clearTimeout(this.#timer);
+  }
+
+  #schedule(): void {
+    clearTimeout(this.#timer);
+    const { pause } = this.#rounds;
+    if (this.#isRunning || this.#closed.signal.aborted || pause === Infinity) return;
+    this.#timer = setTimeout(async () => {
+      this.#isRunning = true;
+      await this.#rounds.run();
+      this.#isRunning = false;
+      this.#schedule();
+    }, pause);
+  }
+
+  async #advise(endpoint: CheckEndpoint): Promise<string> {
+    if (this.#cached === null || bootNow() > this.#cached.expires) {
+      this.#cached = { expires: bootNow() + REREAD_AFTER, adviser: this.#inspectHost() };
+    }
+    return (await this.#cached.adviser)(endpoint);
+  }
+
+  async #inspectHost(): Promise<Adviser> {
+    const { interfaces } = hostFacts(this.config.keysFile);
+    const firewall = await readFirewall({
+      runTool: (argv, keptBytes) => runTool(argv, undefined, keptBytes),
+      readFile: readText,
+    }, "tcp");
+    return (endpoint) => firewallAdvice(this.self, endpoint, firewall, interfaces);
+  }
+}

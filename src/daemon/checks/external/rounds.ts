@@ -1,0 +1,76 @@
+/** Runs the external checks in rounds, and passes changed results to the engine. */
+import type { ClusterConfig, ExternalCheckReport, Millis, NodeName } from "../../../model/mod.ts";
+import type { Snapshot } from "../../../engine/node/mod.ts";
+import { type CheckHost, ExternalCheck } from "./external_check.ts";
+import { externalTargets, servingNode } from "./targets.ts";
+
+/** Each round takes a snapshot, whose cost grows with the number of resources. */
+const MIN_PAUSE: Millis = 2000;
+const CONCURRENCY = 8;
+/** Every report repeats the results, so their number is limited. */
+const MAX_REPORTED = 16;
+
+export interface RoundEngine {
+  snapshot(): Snapshot;
+  report(report: ExternalCheckReport): void;
+}
+
+export class Rounds {
+  #checks: readonly ExternalCheck[] = [];
+  #count = 0;
+  #reported: string = JSON.stringify(this.#results());
+
+  constructor(
+    private readonly self: NodeName,
+    private readonly engine: RoundEngine,
+    private readonly host: CheckHost,
+  ) {}
+
+  /** The time between two rounds; infinite if there are no checks. */
+  get pause(): Millis {
+    return Math.max(
+      MIN_PAUSE,
+      Math.min(...this.#checks.map(({ target }) => target.check.interval)),
+    );
+  }
+
+  /** An unchanged check keeps its results. */
+  configure(config: ClusterConfig): void {
+    const known = new Map(this.#checks.map((check) => [JSON.stringify(check.target), check]));
+    this.#checks = externalTargets(config, this.self).map((target) =>
+      known.get(JSON.stringify(target)) ?? new ExternalCheck(target, this.self, this.host)
+    );
+    this.#publish();
+  }
+
+  async run(): Promise<void> {
+    const { nodes, units } = this.engine.snapshot();
+    const views = new Map(units.flatMap(({ resources }) => resources).map((one) => [one.id, one]));
+    const [round, pause] = [this.#count++, this.pause];
+    const due = this.#checks.filter(({ target }) =>
+      round % Math.ceil(target.check.interval / pause) === 0
+    ).values();
+    await Promise.all(Array.from({ length: CONCURRENCY }, async () => {
+      for (const check of due) await check.update(servingNode(check.target, views), nodes);
+    }));
+    this.#publish();
+  }
+
+  #results(): ExternalCheckReport {
+    return {
+      failures: this.#checks.flatMap(({ failure }) => failure ?? []).slice(0, MAX_REPORTED),
+      unreachable: this.#checks.flatMap(({ unreachable }) => unreachable ?? []).slice(
+        0,
+        MAX_REPORTED,
+      ),
+    };
+  }
+
+  #publish(): void {
+    const results = this.#results();
+    const text = JSON.stringify(results);
+    if (text === this.#reported) return;
+    this.#reported = text;
+    this.engine.report(results);
+  }
+}

@@ -1,0 +1,52 @@
+/** Selects the health checks that name a virtual IP, and finds the node that serves each. */
+import { addressesOf } from "../../../config/mod.ts";
+import {
+  type CheckEndpoint,
+  checkEndpoint,
+  type ClusterConfig,
+  type HealthCheck,
+  type NodeName,
+  type ResourceId,
+} from "../../../model/mod.ts";
+import type { ResourceOnNode, ResourceView } from "../../../engine/node/mod.ts";
+
+export interface Target {
+  readonly resource: ResourceId;
+  readonly vip: ResourceId;
+  readonly check: HealthCheck;
+  readonly endpoint: CheckEndpoint;
+}
+
+/** A witness has no targets, because it may be outside the clients' network. */
+export function externalTargets(
+  { nodes, resources }: ClusterConfig,
+  self: NodeName,
+): readonly Target[] {
+  if (nodes.some(({ name, witness }) => name === self && witness)) return [];
+  const owners = new Map(
+    resources.flatMap((one, index) =>
+      addressesOf(one, index).map(({ address }) => [address, one.id] as const)
+    ),
+  );
+  return resources.flatMap(({ id: resource, check }) => {
+    const endpoint = check && checkEndpoint(check);
+    const vip = endpoint && owners.get(endpoint.host);
+    return check && endpoint && vip ? [{ resource, vip, check, endpoint }] : [];
+  });
+}
+
+const isRunning = ({ state, busy }: ResourceOnNode): boolean =>
+  state === "started" && busy !== "stop";
+
+/** Returns null unless one node runs both the service and the virtual IP, outside maintenance. */
+export function servingNode(
+  { resource, vip }: Target,
+  views: ReadonlyMap<ResourceId, ResourceView>,
+): NodeName | null {
+  const service = views.get(resource);
+  const [active, other] = views.get(vip)?.on.filter(isRunning) ?? [];
+  if (service === undefined || service.maintenance || active === undefined || other) return null;
+  return service.on.some((here) => here.node === active.node && isRunning(here))
+    ? active.node
+    : null;
+}

@@ -1,0 +1,23 @@
+/**
+ * Deno keeps the socket of a closed TLS connection until its handshake ends. A frozen server would
+ * therefore cost one file descriptor for each attempt.
+ */
+import { AF_INET, AF_INET6, libc } from "../../../host/system/libc.ts";
+import { ownSockets, socketOption } from "../../../host/net/socket.ts";
+
+const SO_PEERNAME = 28;
+const SHUT_RDWR = 2;
+
+/** Shuts down the socket, which it identifies by its two ports. */
+export function abortHandshake({ localAddr, remoteAddr }: Deno.Conn<Deno.NetAddr>): void {
+  const [socket, another] = ownSockets().filter(({ fd, address }) =>
+    portOf(new DataView(address.buffer)) === localAddr.port &&
+    portOf(socketOption(fd, SO_PEERNAME, 4)) === remoteAddr.port
+  );
+  if (socket !== undefined && another === undefined) libc().shutdown(socket.fd, SHUT_RDWR);
+}
+
+const portOf = (sockaddr: DataView | null): number | null =>
+  sockaddr !== null && [AF_INET, AF_INET6].includes(sockaddr.getUint16(0, true))
+    ? sockaddr.getUint16(2)
+    : null;

@@ -1,0 +1,72 @@
+/**
+ * Reads the validity period of the certificates that HTTPS checks receive.
+ *
+ * Deno 2.4.2 verifies a peer's certificate but does not expose it, and Deno 2.9.6 does so only in
+ * node:tls. `openssl s_client` therefore fetches it on a second connection. That happens in the
+ * background, so it can neither delay nor fail a check.
+ */
+import { ok, refuse, type Result } from "../../../base/mod.ts";
+import { type CertificateValidity, type Instant, type Millis, since } from "../../../model/mod.ts";
+import { bootNow } from "../../../host/system/clock.ts";
+import { runTool } from "../../../host/process/run_tool.ts";
+
+export interface TlsServer {
+  readonly address: string;
+  readonly port: number;
+  /** The name that the check requested. It selects the certificate, unless it is an address. */
+  readonly name: string;
+}
+
+type Reading = Result<CertificateValidity, string>;
+
+/** The warning ends within this time after a renewal. */
+const MAX_AGE: Millis = 5 * 60_000;
+const READ_TIMEOUT: Millis = 5000;
+const MAX_OUTPUT_BYTES = 64 * 1024;
+
+export class CertificateCache {
+  /** `readAt` is null while a read is pending. */
+  readonly #entries = new Map<string, { reading: Reading | null; readAt: Instant | null }>();
+  /** One read runs at a time, so that many checks do not start many processes. */
+  #queue: Promise<void> = Promise.resolve();
+
+  constructor(private readonly now: () => Instant = bootNow) {}
+
+  /** Returns the last reading, or null before the first. Begins a new one if that is due. */
+  lookUp(server: TlsServer): Reading | null {
+    const key = `${server.address} ${server.port} ${server.name}`;
+    const entry = this.#entries.get(key);
+    const reading = entry?.reading ?? null;
+    if (entry && (entry.readAt === null || since(entry.readAt, this.now()) < MAX_AGE)) {
+      return reading;
+    }
+    this.#entries.set(key, { reading, readAt: null });
+    this.#queue = this.#queue.then(async () => {
+      const reading = await readValidity(server).catch((error: Error) => refuse(error.message));
+      this.#entries.set(key, { reading, readAt: this.now() });
+    });
+    return reading;
+  }
+}
+
+async function readValidity({ address, port, name }: TlsServer): Promise<Reading> {
+  const target = `${address.includes(":") ? `[${address}]` : address}:${port}`;
+  const sni = /^[\d.]+$|:/.test(name) ? ["-noservername"] : ["-servername", name];
+  const { status, output } = await runTool(
+    ["openssl", "s_client", "-connect", target, ...sni],
+    READ_TIMEOUT,
+    MAX_OUTPUT_BYTES,
+  );
+  const pem = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/.exec(output)?.[0];
+  if (pem === undefined) {
+    return refuse(
+      status === 127 ? "cannot run openssl" : "openssl s_client received no certificate",
+    );
+  }
+  const { X509Certificate } = await import("node:crypto");
+  const { validFrom, validTo } = new X509Certificate(pem);
+  const [notBefore, notAfter] = [Date.parse(validFrom), Date.parse(validTo)];
+  return Number.isNaN(notBefore + notAfter)
+    ? refuse(`cannot parse the validity period ${validFrom} to ${validTo}`)
+    : ok({ notBefore, notAfter });
+}

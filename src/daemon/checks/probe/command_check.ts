@@ -1,0 +1,66 @@
+/** A health check that runs a program. Wrappers use exec, so `pgrep -f` cannot match them. */
+import { type Invocation, reasonIn } from "../../../engine/executor/mod.ts";
+import {
+  type CheckRequest,
+  type CheckResult,
+  formatMillis,
+  secretsAmong,
+} from "../../../model/mod.ts";
+import { COMMAND_PATH } from "../../../host/facts/host.ts";
+import { EXEC_AS_USER, NO_USER } from "../../../host/process/as_user.ts";
+import { runProgram } from "../../../host/process/program.ts";
+
+export interface CommandOptions {
+  readonly signal?: AbortSignal;
+  /** Additional environment variables. */
+  readonly env?: Invocation["env"];
+  /** Reduces the output of a failed command to one line. The default is its last line. */
+  readonly summarize?: (output: string) => string;
+}
+
+export async function runCommandCheck(
+  { command = [], user, timeout }: CheckRequest,
+  { signal, env = {}, summarize = reasonIn }: CommandOptions,
+): Promise<CheckResult> {
+  const secrets = secretsAmong({ ...env, words: command.join(" ") });
+  const outcome = await runProgram(invocationOf(command, user, env), { timeout, signal, secrets });
+  if (outcome.kind === "notSpawned") {
+    const cause = outcome.transient ? "exhausted" : "setup";
+    return { verdict: "unknown", cause, detail: outcome.why };
+  }
+  if (outcome.kind === "timedOut") {
+    const detail = `timed out after ${formatMillis(timeout)}`;
+    return { verdict: "failed", cause: "timeout", detail };
+  }
+  const { status } = outcome;
+  if (status === 0) return { verdict: "passed", cause: null, detail: "exit status 0" };
+  const line = summarize(outcome.output);
+  const wrapperFailed = user !== undefined && [NO_USER, 126, 127].includes(status) &&
+    /^(id|setpriv|hb-check): /.test(line);
+  return wrapperFailed
+    ? { verdict: "unknown", cause: "setup", detail: line }
+    : { verdict: "failed", cause: "exit", detail: `exit status ${status}${line && `: ${line}`}` };
+}
+
+function invocationOf(
+  command: readonly string[],
+  user: string | undefined,
+  extra: Invocation["env"],
+): Invocation {
+  const env = {
+    PATH: COMMAND_PATH.join(":"),
+    LC_ALL: "C",
+    HOME: "/root",
+    USER: user ?? "root",
+    LOGNAME: user ?? "root",
+    ...extra,
+  };
+  if (user !== undefined) {
+    return { programs: ["/bin/sh"], args: ["-c", EXEC_AS_USER, "hb-check", ...command], env };
+  }
+  const [program = "", ...args] = command;
+  const [first = program, ...others] = program.includes("/")
+    ? []
+    : COMMAND_PATH.map((directory) => `${directory}/${program}`);
+  return { programs: [first, ...others], args, env };
+}

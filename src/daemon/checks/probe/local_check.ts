@@ -1,0 +1,86 @@
+/**
+ * Runs a health check against this node's instance of a service.
+ *
+ * The check may name a virtual IP that is not on this node: the service starts before the address,
+ * uses `overlap`, or is a clone. Connecting to it would test another node, so hb uses loopback.
+ */
+import { Buffer } from "node:buffer";
+import type { CheckAttempt } from "../../../engine/executor/mod.ts";
+import { checkEndpoint, type CheckResult } from "../../../model/mod.ts";
+import { AF_INET, AF_INET6, type Bytes, isScarcity } from "../../../host/system/libc.ts";
+import { ipv4Bytes, parseIpv4, parseIpv6 } from "../../../host/net/ip.ts";
+import { query, withAttributes } from "../../../host/net/netlink.ts";
+import { CertificateCache, type TlsServer } from "./certificate_cache.ts";
+import { runCheck } from "./run_check.ts";
+
+const certificates = new CertificateCache();
+
+export async function runLocalCheck(
+  { check, virtualIps }: CheckAttempt,
+  signal?: AbortSignal,
+): Promise<CheckResult> {
+  const absent: string[] = [];
+  const redirect = (address: string): string => {
+    if (!virtualIps.has(address) || isLocal(bytesOf(address))) return address;
+    absent.push(address);
+    return address.includes(":") ? "::1" : "127.0.0.1";
+  };
+  const servers: TlsServer[] = [];
+  const onHandshake = (server: TlsServer): void => void servers.push(server);
+  const result = withCertificate(
+    await runCheck(check, { signal, redirect, onHandshake }),
+    servers[0],
+  );
+  const [address] = absent;
+  if (address === undefined) return result;
+  const why = `${address} is not on this node`;
+  const port = checkEndpoint(check)?.port ?? 0;
+  return result.verdict === "failed" && await isListening(bytesOf(address), port).catch(() => false)
+    ? { verdict: "passed", cause: null, detail: `listening; no request sent because ${why}` }
+    : { ...result, detail: `${result.detail} on loopback; ${why}` };
+}
+
+function withCertificate(result: CheckResult, server: TlsServer | undefined): CheckResult {
+  if (server === undefined || result.verdict !== "passed") return result;
+  const reading = certificates.lookUp(server);
+  if (reading === null) return result;
+  return reading.ok
+    ? { ...result, certificate: reading.value }
+    : { ...result, detail: `${result.detail}; certificate expiry unknown: ${reading.problem}` };
+}
+
+const bytesOf = (address: string): Bytes =>
+  address.includes(":") && parseIpv6(address) || ipv4Bytes(parseIpv4(address) ?? 0);
+
+/** Source: rtnetlink(7). */
+const RTM_GETROUTE = 26;
+const RTA_DST = 1;
+const RTN_LOCAL = 2;
+const RTM_TYPE_OFFSET = 7;
+
+function isLocal(address: Bytes): boolean {
+  const rtmsg = new Uint8Array(12);
+  rtmsg.set([address.length === 4 ? AF_INET : AF_INET6, 8 * address.length]);
+  const route = query(RTM_GETROUTE, withAttributes(rtmsg, [[RTA_DST, address]]));
+  // If descriptors are exhausted, the connection attempt reports it.
+  if (!route.ok) return isScarcity(route.problem.name);
+  return route.value[0]?.body.getUint8(RTM_TYPE_OFFSET) === RTN_LOCAL;
+}
+
+/** Finds a socket that is bound to an absent address (ip_nonlocal_bind), which nothing can reach. */
+async function isListening(address: Bytes, port: number): Promise<boolean> {
+  const hex = Buffer.from(address).swap32().toString("hex");
+  const wanted = `${hex}:${port.toString(16).padStart(4, "0")}`.toUpperCase();
+  const file = await Deno.open(address.length === 4 ? "/proc/net/tcp" : "/proc/net/tcp6");
+  let rest = "";
+  for await (const part of file.readable) {
+    const lines = (rest + Buffer.from(part).toString()).split("\n");
+    rest = lines.pop() ?? "";
+    for (const [, local, , state] of lines.map((line) => line.trim().split(/ +/))) {
+      // The kernel lists the header, then all listening sockets, then the connections.
+      if (state !== "0A" && state !== "st") return false;
+      if (local === wanted) return true;
+    }
+  }
+  return false;
+}

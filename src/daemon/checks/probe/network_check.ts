@@ -1,0 +1,175 @@
+/**
+ * TCP and HTTP health checks. Each attempt opens a new connection, as a new client would. They do
+ * not use fetch(), which pools connections and obeys proxy variables.
+ */
+import {
+  type CheckEndpoint,
+  type CheckRequest,
+  type CheckResult,
+  formatMillis,
+  type Millis,
+} from "../../../model/mod.ts";
+import { readText } from "../../../host/file/text_file.ts";
+import { bootNow } from "../../../host/system/clock.ts";
+import { SharedCalls } from "../../../host/system/shared_calls.ts";
+import { within } from "../../../host/system/time_limit.ts";
+import { CA_BUNDLES } from "../../../host/net/ca_bundles.ts";
+import { abortHandshake } from "./abort_handshake.ts";
+import type { TlsServer } from "./certificate_cache.ts";
+import { exchangeHttp } from "./http_exchange.ts";
+import { resolveHost } from "./resolve.ts";
+import { describeTlsProblem } from "./tls_problem.ts";
+
+export interface NetworkOptions {
+  readonly signal?: AbortSignal;
+  /** Maps a resolved address to the address to connect to. */
+  readonly redirect?: (address: string) => string;
+  /** Called after a successful TLS handshake. */
+  readonly onHandshake?: (server: TlsServer) => void;
+}
+
+/** If a timeout fires this late, hb itself was stalled and may have missed the response. */
+const STALL: Millis = 1000;
+
+/** ENOMEM, ENFILE, EMFILE, EADDRNOTAVAIL (no free source port) and ENOBUFS. */
+const EXHAUSTION = /\(os error (12|23|24|99|105)\)/;
+
+const caReads = new SharedCalls<string[]>();
+
+export async function runNetworkCheck(
+  check: CheckRequest,
+  endpoint: CheckEndpoint,
+  { signal, redirect = (address) => address, onHandshake = () => {} }: NetworkOptions,
+): Promise<CheckResult> {
+  const attempt = new Attempt(check, endpoint, redirect, onHandshake);
+  const start = bootNow();
+  const result = await within(check.timeout, attempt.run(), signal);
+  attempt.close();
+  if (result !== null) return result;
+  return bootNow() - start > check.timeout + STALL
+    ? { verdict: "unknown", cause: "exhausted", detail: "hb was stalled during the check" }
+    : attempt.timedOut();
+}
+
+class Attempt {
+  #phase: "dns" | "setup" | "connect" | "tls" | "protocol" = "dns";
+  #connection: Deno.Conn<Deno.NetAddr> | null = null;
+  #closed = false;
+  readonly #connecting = new AbortController();
+
+  constructor(
+    private readonly check: CheckRequest,
+    private readonly endpoint: CheckEndpoint,
+    private readonly redirect: (address: string) => string,
+    private readonly onHandshake: (server: TlsServer) => void,
+  ) {}
+
+  async run(): Promise<CheckResult> {
+    try {
+      return await this.#exchange();
+    } catch (error) {
+      return this.#failure(error as Error);
+    } finally {
+      this.close();
+    }
+  }
+
+  async #exchange(): Promise<CheckResult> {
+    const { check, endpoint } = this;
+    const addresses = await resolveHost(endpoint.host);
+    const url = check.http === undefined ? null : new URL(check.http);
+    this.#phase = "setup";
+    const caCerts = url?.protocol === "https:"
+      ? await caReads.run(check.caFile ?? "", () => readAuthorities(check.caFile))
+      : null;
+    this.#phase = "connect";
+    const tcp = this.#own(await this.#connect(addresses));
+    if (url === null) return { verdict: "passed", cause: null, detail: "connected" };
+    const connection = caCerts === null ? tcp : await this.#startTls(tcp, caCerts);
+    this.#phase = "protocol";
+    return await exchangeHttp(connection, url, check);
+  }
+
+  /** Tries each address, because a service on "localhost" may listen on only one of them. */
+  async #connect(addresses: readonly string[]): Promise<Deno.TcpConn> {
+    const [{ port }, { signal }] = [this.endpoint, this.#connecting];
+    const errors: unknown[] = [];
+    for (const address of addresses) {
+      try {
+        return await Deno.connect({ hostname: this.redirect(address), port, signal });
+      } catch (error) {
+        errors.push(error);
+      }
+    }
+    throw errors.find((error) => error instanceof Deno.errors.ConnectionRefused) ?? errors[0];
+  }
+
+  async #startTls(tcp: Deno.TcpConn, caCerts: string[]): Promise<Deno.TlsConn> {
+    const hostname = this.check.host ?? this.endpoint.host;
+    const { hostname: address, port } = tcp.remoteAddr;
+    this.#phase = "setup";
+    const tls = this.#own(await Deno.startTls(tcp, { hostname, caCerts }));
+    this.#phase = "tls";
+    await tls.handshake();
+    this.onHandshake({ address, port, name: hostname });
+    return tls;
+  }
+
+  #own<Connection extends Deno.Conn<Deno.NetAddr>>(connection: Connection): Connection {
+    this.#connection = connection;
+    if (this.#closed) throw new Error("the attempt has ended");
+    return connection;
+  }
+
+  close(): void {
+    if (!this.#closed && this.#connection === null) this.#connecting.abort();
+    if (this.#phase === "tls" && this.#connection !== null) abortHandshake(this.#connection);
+    this.#closed = true;
+    try {
+      this.#connection?.close();
+    } catch {
+      // A failed startTls() has already closed the TCP connection.
+    }
+    this.#connection = null;
+  }
+
+  timedOut(): CheckResult {
+    const limit = `within ${formatMillis(this.check.timeout)}`;
+    return this.#phase === "tls" || this.#phase === "protocol"
+      ? { verdict: "failed", cause: "timeout", detail: `no complete response ${limit}` }
+      : this.#failure(new Error(`no response ${limit}`));
+  }
+
+  #failure(error: Error): CheckResult {
+    const detail = error.message.replace(/ \(os error \d+\)/, "");
+    if (EXHAUSTION.test(error.message)) return { verdict: "unknown", cause: "exhausted", detail };
+    const cause = this.#phase;
+    switch (cause) {
+      case "dns":
+        return { verdict: "unknown", cause, detail: `cannot resolve the host name: ${detail}` };
+      case "setup":
+        return { verdict: "unknown", cause, detail: `cannot set up TLS: ${detail}` };
+      case "connect":
+        return error instanceof Deno.errors.ConnectionRefused
+          ? { verdict: "failed", cause: "refused", detail: "connection refused" }
+          : { verdict: "failed", cause: "unreachable", detail: `cannot connect: ${detail}` };
+      case "tls":
+        return {
+          verdict: "failed",
+          cause,
+          detail: `TLS handshake failed: ${describeTlsProblem(detail)}`,
+        };
+      case "protocol":
+        return { verdict: "failed", cause, detail };
+    }
+  }
+}
+
+async function readAuthorities(caFile: string | undefined): Promise<string[]> {
+  const paths = caFile === undefined ? CA_BUNDLES : [caFile];
+  for (const path of paths) {
+    const text = await readText(path);
+    if (text.ok && text.value.includes("-----BEGIN CERTIFICATE-----")) return [text.value];
+  }
+  throw new Error(`cannot read a PEM certificate from ${paths.join(" or ")}`);
+}

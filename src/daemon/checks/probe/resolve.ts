@@ -1,0 +1,14 @@
+/** Resolves the host of a health check. */
+import { SharedCalls } from "../../../host/system/shared_calls.ts";
+
+const lookups = new SharedCalls<readonly string[]>();
+
+export function resolveHost(host: string): Promise<readonly string[]> {
+  if (/^[\d.]+$|:/.test(host)) return Promise.resolve([host]);
+  return lookups.run(host, () => lookUp(host));
+}
+
+async function lookUp(host: string): Promise<readonly string[]> {
+  const { lookup } = await import("node:dns/promises");
+  return (await lookup(host, { all: true })).map(({ address }) => address);
+}

@@ -1,0 +1,18 @@
+/** Runs one attempt of a health check. */
+import { checkEndpoint, type CheckRequest, type CheckResult } from "../../../model/mod.ts";
+import { type CommandOptions, runCommandCheck } from "./command_check.ts";
+import { type NetworkOptions, runNetworkCheck } from "./network_check.ts";
+
+/** Never rejects. The attempt ends after `check.timeout`, or when the signal is aborted. */
+export async function runCheck(
+  check: CheckRequest,
+  options: NetworkOptions & CommandOptions = {},
+): Promise<CheckResult> {
+  const endpoint = checkEndpoint(check);
+  const result = endpoint === null
+    ? await runCommandCheck(check, options)
+    : await runNetworkCheck(check, endpoint, options);
+  return options.signal?.aborted
+    ? { verdict: "unknown", cause: "cancelled", detail: "the check was cancelled" }
+    : result;
+}

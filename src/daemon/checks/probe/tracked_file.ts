@@ -1,0 +1,58 @@
+/** Reads a number from a file with the rules of keepalived's `track_file`. */
+import type { CheckResult } from "../../../model/mod.ts";
+import { SharedCalls } from "../../../host/system/shared_calls.ts";
+
+export interface FileResult {
+  readonly result: CheckResult;
+  /** Ten times the change of the VRRP priority. */
+  readonly score: number;
+}
+
+const FAULT = -254;
+const reads = new SharedCalls<number>();
+
+export const fileFault = (detail: string): FileResult => ({
+  result: { verdict: "failed", cause: "body", detail },
+  score: 10 * FAULT,
+});
+
+/** With weight 0, every number except 0 is a fault. Never rejects. */
+export async function checkFile(path: string, weight: number): Promise<FileResult> {
+  let number = 0;
+  try {
+    number = await reads.run(path, () => readNumber(path));
+  } catch (error) {
+    if (!(error instanceof Deno.errors.NotFound)) return fileFault((error as Error).message);
+  }
+  const detail = `the value is ${number}`;
+  if (weight === 0 ? number !== 0 : number * weight <= FAULT) return fileFault(detail);
+  const score = 10 * Math.min(number * weight, 253);
+  return { result: { verdict: "passed", cause: null, detail }, score };
+}
+
+/** Like strtol with base 0: accepts octal and hexadecimal numbers, and reads other text as 0. */
+async function readNumber(path: string): Promise<number> {
+  // Opening a FIFO would block.
+  if (!(await Deno.stat(path)).isFile) throw new Error("not a regular file");
+  const file = await Deno.open(path);
+  const bytes = new Uint8Array(127);
+  await file.read(bytes).finally(() => file.close());
+  const [, sign, digits = "0"] =
+    /^\s*([+-]?)(0x[\da-f]+|0[0-7]*|\d+)/i.exec(new TextDecoder().decode(bytes)) ?? [];
+  return (sign === "-" ? -1 : 1) * Number(digits.replace(/^0(?=\d)/, "0o"));
+}
+
+/** Never writes through a symbolic link, because tracked files are often in shared directories. */
+export async function initializeFile(
+  path: string,
+  number: string,
+  overwrite: boolean,
+): Promise<void> {
+  const existing = await Deno.lstat(path).catch(() => null);
+  if (existing !== null && !overwrite) return;
+  if (existing !== null) {
+    if (!existing.isFile) throw new Error(`Cannot initialize ${path}: not a regular file`);
+    await Deno.remove(path);
+  }
+  await Deno.writeTextFile(path, `${number}\n`, { createNew: true });
+}

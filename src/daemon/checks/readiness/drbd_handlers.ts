@@ -1,0 +1,79 @@
+/** Reads a DRBD resource's options, and verifies that its fencing handlers would call hb's tools. */
+import { ok, refuse, type Result } from "../../../base/mod.ts";
+import type { ResourceConfig } from "../../../model/mod.ts";
+import type { ToolEnd } from "../../../host/process/run_tool.ts";
+
+type RunTool = (argv: readonly [string, ...string[]], keptBytes?: number) => Promise<ToolEnd>;
+export type DrbdOptions = ReadonlyMap<string, string>;
+
+/** The PATH that the DRBD module gives to its handlers. */
+const KERNEL_PATH = "/sbin:/usr/sbin:/bin:/usr/bin";
+const TOOLS_8: readonly string[] = ["cibadmin", "crmadmin"];
+const TOOLS_9: readonly string[] = [...TOOLS_8, "crm_diff", "crm_mon", "crm_node"];
+const MAX_DUMP = 4 * 1024 * 1024;
+
+export interface DrbdResource {
+  readonly name: string;
+  readonly conf: string;
+}
+
+/** Null for a resource of another agent. */
+export function drbdResourceOf({ agent, params }: ResourceConfig): DrbdResource | null {
+  const { drbd_resource: name, drbdconf: conf = "/etc/drbd.conf" } = params;
+  return agent.class === "ocf" && agent.type === "drbd" && name !== undefined
+    ? { name, conf }
+    : null;
+}
+
+export async function readDrbdOptions(
+  { name, conf }: DrbdResource,
+  runTool: RunTool,
+): Promise<Result<DrbdOptions, string>> {
+  const { status, output } = await runTool(["drbdadm", "-c", conf, "dump", "all"], MAX_DUMP);
+  if (status !== 0) {
+    return refuse(`drbdadm dump failed: ${output.slice(-300).replace(/\s+/g, " ")}`);
+  }
+  const options = optionsOf(name, output);
+  return options === null ? refuse(`${conf} does not define it`) : ok(options);
+}
+
+/** drbdadm prints one option per line. A resource's options override those in `common`. */
+function optionsOf(name: string, dump: string): DrbdOptions | null {
+  const sections = [...dump.matchAll(/^(?:common|resource "?([^"\n]+?)"?) \{$(.*?)^\}/gms)];
+  const [common = "", own] = [undefined, name].map((title) =>
+    sections.find((one) => one[1] === title)?.[2]
+  );
+  if (own === undefined) return null;
+  const lines = [...`${common}${own}`.matchAll(/^ +([\w-]+)[ \t]+"?(.*?)"?;$/gm)];
+  return new Map(lines.map(([, option = "", value = ""]) => [option, value]));
+}
+
+/** Null if the handlers find hb. Pacemaker's packages replace hb's links without a warning. */
+export async function handlerToolsProblem(
+  name: string,
+  options: DrbdOptions,
+  runTool: RunTool,
+): Promise<string | null> {
+  const handlers = [...options.values()].filter((command) => /crm-(un)?fence-peer\./.test(command));
+  const missing = new Set<string>();
+  for (const command of handlers) {
+    for (const tool of await missingTools(command, runTool)) missing.add(tool);
+  }
+  if (missing.size === 0) return null;
+  const tools = [...missing].join(", ");
+  return `DRBD handlers cannot find hb's tools for ${name}: ${tools} must be symlinks to hb on the ` +
+    "handlers' PATH, or a failover will fail. Remove Pacemaker's command-line tools, then run: hb install";
+}
+
+/** A handler is a shell command, so it can set its own PATH. */
+async function missingTools(command: string, runTool: RunTool): Promise<readonly string[]> {
+  const path = /(?:^|\s)PATH=([^\s;]+)/.exec(command)?.[1]?.replace("$PATH", KERNEL_PATH) ??
+    KERNEL_PATH;
+  const missing: string[] = [];
+  for (const tool of command.includes(".9.sh") ? TOOLS_9 : TOOLS_8) {
+    const candidates = path.split(":").map((directory) => `${directory}/${tool}`);
+    const { output } = await runTool(["readlink", "-e", "--", ...candidates]);
+    if (!output.split("\n")[0]?.endsWith("/hb")) missing.push(tool);
+  }
+  return missing;
+}

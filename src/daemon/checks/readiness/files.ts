@@ -1,0 +1,82 @@
+/** Verifies the files that a resource needs: its agent, or its systemd unit and the unit's programs. */
+import { dirname, resolve } from "node:path";
+import { agentPath, explainAgent, type HostFacts } from "../../../config/mod.ts";
+import { type AgentRef, type Millis, wholeUnit } from "../../../model/mod.ts";
+import type { ReadinessProblem } from "../../../engine/node/mod.ts";
+import { COMMAND_PATH } from "../../../host/facts/host.ts";
+import { execProblem } from "../../../host/process/exec_problem.ts";
+import { runTool } from "../../../host/process/run_tool.ts";
+
+type Host = Pick<HostFacts, "fileExists" | "commandPath">;
+
+const SYSTEMCTL_TIMEOUT: Millis = 10_000;
+const PROPERTIES = "--property=LoadState,RootDirectory,RootImage,ExecStartPre,ExecStart";
+/** The kernel's limit; see path_resolution(7). */
+const MOST_LINKS = 40;
+
+export async function verifyAgent(agent: AgentRef, host: Host): Promise<ReadinessProblem | null> {
+  // Only systemd knows its generated and masked units.
+  const systemctl = agent.class === "systemd" ? host.commandPath("systemctl") : null;
+  if (systemctl !== null) return await verifyUnit(wholeUnit(agent.type), systemctl, host);
+  const absent = explainAgent(agent, host);
+  const path = agentPath(agent, absent === null ? host : { ...host, fileExists: () => true });
+  if (path === null) return null;
+  return absent === null ? await verifyProgram(path, host) : await fileProblem(path, absent);
+}
+
+async function verifyUnit(
+  unit: string,
+  systemctl: string,
+  host: Host,
+): Promise<ReadinessProblem | null> {
+  const { output } = await runTool(
+    [systemctl, "show", PROPERTIES, "--", unit],
+    SYSTEMCTL_TIMEOUT,
+    65_536,
+  );
+  const state = /^LoadState=(.*)$/m.exec(output)?.[1];
+  if (state === undefined) {
+    return { kind: "inconclusive", reason: `systemctl show failed: ${output.split("\n")[0]}` };
+  }
+  if (state !== "loaded") {
+    const reason = state === "not-found"
+      ? `${unit} is not installed`
+      : `${unit} cannot be loaded (${state})`;
+    return await fileProblem(`/etc/systemd/system/${unit}`, reason);
+  }
+  // The programs of such a unit are in another file system tree.
+  if (/^Root(Directory|Image)=./m.test(output)) return null;
+  for (
+    const [, program = ""] of output.matchAll(/^Exec\w+=\{ path=(.+?) ; .* ignore_errors=no /gm)
+  ) {
+    const problem = await verifyProgram(program, host);
+    if (problem !== null) return problem;
+  }
+  return null;
+}
+
+export async function verifyProgram(name: string, host: Host): Promise<ReadinessProblem | null> {
+  const path = name.includes("/") ? resolve("/", name) : host.commandPath(name);
+  if (path === null) return { kind: "file", path: name, reason: `${name} is not installed` };
+  const problem = await execProblem(path, COMMAND_PATH.join(":"));
+  return problem && await fileProblem(path, problem.why);
+}
+
+const fileProblem = async (path: string, reason: string): Promise<ReadinessProblem> => ({
+  kind: "file",
+  path: await followLinks(path, MOST_LINKS),
+  reason,
+});
+
+/** Unlike realpath(3), this follows a link whose target is missing, as on unmounted storage. */
+async function followLinks(path: string, limit: number): Promise<string> {
+  for (let prefix = path; prefix !== "/" && limit > 0; prefix = dirname(prefix)) {
+    const target = await Deno.readLink(prefix).catch(() => null);
+    if (target === null) continue;
+    return await followLinks(
+      resolve(dirname(prefix), target + path.slice(prefix.length)),
+      limit - 1,
+    );
+  }
+  return path;
+}

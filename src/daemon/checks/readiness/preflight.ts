@@ -1,0 +1,59 @@
+/** Runs a resource's preflight command. */
+import type { Millis } from "../../../model/mod.ts";
+import type { ReadinessProblem } from "../../../engine/node/mod.ts";
+import { runCheck } from "../probe/run_check.ts";
+import { isWrapperFailure, type PrivateRun } from "./private_run.ts";
+
+const TIMEOUT: Millis = 20_000;
+
+/** @param lateAddresses the virtual IPs that are assigned before the resource starts. */
+export async function runPreflight(
+  command: readonly string[],
+  lateAddresses: ReadonlySet<string>,
+  privateRun: Pick<PrivateRun, "wrap">,
+  signal: AbortSignal,
+): Promise<ReadinessProblem | null> {
+  const check = { command: await privateRun.wrap(command), timeout: TIMEOUT };
+  let output = "";
+  const { verdict, detail } = await runCheck(check, {
+    signal,
+    summarize: (text) => {
+      output = text;
+      return summarize(text);
+    },
+  });
+  if (verdict === "passed") return null;
+  // The arguments may contain a password, and every user can read the status.
+  const name = `preflight ${command[0]}`;
+  if (isWrapperFailure(output)) {
+    return { kind: "inconclusive", reason: `${name} did not run: ${detail}` };
+  }
+  const address = unassignedAddresses(detail).find((one) => lateAddresses.has(one));
+  if (address === undefined) {
+    const kind = verdict === "failed" ? "preflight" : "inconclusive";
+    return { kind, reason: `${name} failed: ${detail}` };
+  }
+  const setting = `net.${address.includes(":") ? "ipv6" : "ipv4"}.ip_nonlocal_bind`;
+  return {
+    kind: "inconclusive",
+    reason: `${name} cannot bind to the virtual IP ${address} on a standby node; set the sysctl ` +
+      `${setting} to 1`,
+  };
+}
+
+/**
+ * Configuration tests print the cause before a final summary line. The timestamps and process IDs of
+ * nginx and HAProxy are removed, so that an unchanged failure does not cause a new report.
+ */
+const summarize = (output: string): string =>
+  output.split("\n")
+    .map((line) =>
+      line.replaceAll(/^[\d/]{10} [\d:]{8} |(?<=\]) +(\d+#\d+:|\(\d+\) :)/g, "").trim()
+    )
+    .filter((line) => line !== "").slice(-3).join("; ");
+
+/** `nginx -t` binds its listen addresses after it has parsed the configuration. */
+const unassignedAddresses = (detail: string): readonly string[] =>
+  /Cannot assign requested address/i.test(detail)
+    ? detail.match(/\d+(\.\d+){3}|(?<=\[)[\da-f:]+(?=\])/g) ?? []
+    : [];

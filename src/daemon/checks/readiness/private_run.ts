@@ -1,0 +1,69 @@
+/**
+ * Gives a command a private copy of /run, in which every existing entry is the host's own.
+ *
+ * `nginx -t` creates /run/nginx.pid. If hb runs it, the file gets an SELinux label that nginx may not
+ * write, and the next start fails. An empty /run would hide the sockets and resolv.conf from other
+ * commands, and so would an overlay, so each entry is bind-mounted.
+ */
+import { readTextSync } from "../../../host/file/text_file.ts";
+import { runTool } from "../../../host/process/run_tool.ts";
+
+type Command = readonly [string, ...string[]];
+
+const MOUNTS_FAILED = "hb-preflight: cannot mount a private /run";
+
+/** The copy is assembled on /tmp, and then moved. An entry may vanish meanwhile. */
+const SCRIPT = `set -e
+trap 'echo "${MOUNTS_FAILED}" >&2' EXIT
+label=$(stat -c %C /run 2>/dev/null) && label=",rootcontext=\\"$label\\"" || label=
+mount -n -t tmpfs -o "mode=755,nosuid,nodev$label" hb-preflight /tmp
+for entry in /run/*; do
+  copy=/tmp/\${entry#/run/}
+  if [ -L "$entry" ]; then cp -a "$entry" "$copy" || :; continue; fi
+  if [ -d "$entry" ]; then mkdir "$copy"; else : >"$copy"; fi
+  mount -n --rbind "$entry" "$copy" || [ ! -e "$entry" ]
+done
+mount -n --move /tmp /run
+trap - EXIT
+exec "$@"`;
+
+export const WRAPPER: Command = [
+  "unshare",
+  "--mount",
+  "--propagation=slave",
+  "sh",
+  "-c",
+  SCRIPT,
+  "hb",
+];
+
+/** True if this is the output of a wrapper that ended before it ran the command. */
+export function isWrapperFailure(output: string): boolean {
+  const last = output.trimEnd().split("\n").at(-1) ?? "";
+  return last === MOUNTS_FAILED || last.startsWith("unshare: ");
+}
+
+export class PrivateRun {
+  #isAvailable: Promise<boolean> | null = null;
+
+  constructor(private readonly warn: (problem: string) => void) {}
+
+  /** Returns the command unchanged if this host cannot isolate it, and warns once. */
+  async wrap(command: readonly string[]): Promise<readonly string[]> {
+    this.#isAvailable ??= whyUnavailable().then((why) => {
+      if (why !== null) this.warn(`Preflight not isolated: it can leave files in /run: ${why}`);
+      return why === null;
+    });
+    return await this.#isAvailable ? [...WRAPPER, ...command] : command;
+  }
+}
+
+async function whyUnavailable(): Promise<string | null> {
+  // Unless an unmount propagates, the namespace would keep a shared disk mounted after its stop.
+  const mounts = readTextSync("/proc/self/mountinfo");
+  if (!mounts.ok || !/^(\S+ ){4}\/ \S+ shared:/m.test(mounts.value)) {
+    return "/ is not a shared mount, as it is under systemd";
+  }
+  const { status, output } = await runTool([...WRAPPER, "true"]);
+  return status === 0 ? null : output;
+}

@@ -1,0 +1,65 @@
+/** Runs the engine's readiness verifications. One is due every minute and after an interface changes. */
+import type { HostFacts } from "../../../config/mod.ts";
+import type { Millis, NodeName, ResourceConfig } from "../../../model/mod.ts";
+import type { Input, ReadinessFinding } from "../../../engine/node/mod.ts";
+import type { PrivateRun } from "./private_run.ts";
+import { verifyInterfaces, verifyPrograms } from "./verify.ts";
+
+const INTERVAL: Millis = 60_000;
+/** Interface events arrive in bursts. */
+const DEBOUNCE: Millis = 200;
+
+export class ReadinessVerifier {
+  readonly #closed = new AbortController();
+  #interval: ReturnType<typeof setInterval> | undefined;
+  #debounce: ReturnType<typeof setTimeout> | undefined;
+  #resources: readonly ResourceConfig[] = [];
+  #interfaceFindings: readonly ReadinessFinding[] = [];
+
+  constructor(
+    private readonly self: NodeName,
+    private readonly host: () => HostFacts,
+    private readonly privateRun: Pick<PrivateRun, "wrap">,
+    private readonly turn: (input: Input) => void,
+  ) {}
+
+  start(): void {
+    this.#interval = setInterval(() => this.turn({ kind: "readinessDue" }), INTERVAL);
+    this.turn({ kind: "readinessDue" });
+  }
+
+  async verify(resources: readonly ResourceConfig[]): Promise<void> {
+    const { signal } = this.#closed;
+    const programs = await verifyPrograms(resources, this.host(), this.privateRun, signal);
+    if (signal.aborted) return;
+    this.#resources = resources;
+    this.#interfaceFindings = this.#verifyInterfaces();
+    this.turn({ kind: "readinessVerified", findings: [...programs, ...this.#interfaceFindings] });
+  }
+
+  noteInterfaceChange(): void {
+    if (this.#resources.length === 0 || this.#closed.signal.aborted) return;
+    clearTimeout(this.#debounce);
+    this.#debounce = setTimeout(() => {
+      const [before, now] = [this.#interfaceFindings, this.#verifyInterfaces()]
+        .map((findings) => findings.map(({ resource }) => resource).join());
+      if (before !== now) this.turn({ kind: "readinessDue" });
+    }, DEBOUNCE);
+  }
+
+  close(): void {
+    this.#closed.abort();
+    clearInterval(this.#interval);
+    clearTimeout(this.#debounce);
+  }
+
+  /** Every host has a loopback interface, so an empty list means that the query failed. */
+  #verifyInterfaces(): readonly ReadinessFinding[] {
+    const { interfaces } = this.host();
+    return verifyInterfaces(this.#resources, this.self, interfaces).map((finding) =>
+      interfaces.length > 0
+        ? finding
+        : { ...finding, kind: "inconclusive", reason: "the network interfaces cannot be listed" }
+    );
+  }
+}

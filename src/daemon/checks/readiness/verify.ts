@@ -1,0 +1,127 @@
+/** Verifies that this host could start resources, without starting them. */
+import { addressWords, explainVip, type HostFacts, shortIpv6 } from "../../../config/mod.ts";
+import {
+  formatAgentRef,
+  isAddress,
+  type Millis,
+  type NodeName,
+  type ResourceConfig,
+} from "../../../model/mod.ts";
+import type { ReadinessFinding, ReadinessProblem } from "../../../engine/node/mod.ts";
+import { SharedCalls } from "../../../host/system/shared_calls.ts";
+import { within } from "../../../host/system/time_limit.ts";
+import { runTool } from "../../../host/process/run_tool.ts";
+import {
+  type DrbdResource,
+  drbdResourceOf,
+  handlerToolsProblem,
+  readDrbdOptions,
+} from "./drbd_handlers.ts";
+import { verifyAgent, verifyProgram } from "./files.ts";
+import { runPreflight } from "./preflight.ts";
+import type { PrivateRun } from "./private_run.ts";
+
+type Test = () => Promise<ReadinessProblem | null>;
+
+const TOOL_TIMEOUT: Millis = 10_000;
+/** Every command has a shorter timeout, so only a blocked file access takes this long. */
+const BLOCKED_AFTER: Millis = 30_000;
+const BLOCKED: ReadinessProblem = {
+  kind: "inconclusive",
+  reason: "a file system does not respond",
+};
+
+const tests = new SharedCalls<ReadinessProblem | null>();
+
+/** Runs one program at a time. Resources with the same agent or command share its result. */
+export async function verifyPrograms(
+  resources: readonly ResourceConfig[],
+  host: Pick<HostFacts, "fileExists" | "commandPath">,
+  privateRun: Pick<PrivateRun, "wrap">,
+  signal: AbortSignal,
+): Promise<readonly ReadinessFinding[]> {
+  const results = new Map<string, ReadinessProblem | null>();
+  const once = async (key: string, test: Test): Promise<ReadinessProblem | null> => {
+    if (!results.has(key) && !signal.aborted) {
+      const ended = await within(
+        BLOCKED_AFTER,
+        tests.run(key, test).then((problem) => ({ problem })),
+      );
+      results.set(key, ended === null ? BLOCKED : ended.problem);
+    }
+    return results.get(key) ?? null;
+  };
+  const addresses = virtualIps(resources);
+  const findings: ReadinessFinding[] = [];
+  for (const resource of resources) {
+    const { id, agent, preflight, overlap } = resource;
+    let problem = await once(formatAgentRef(agent), () => verifyAgent(agent, host));
+    const drbd = drbdResourceOf(resource);
+    if (drbd !== null) problem ??= await once(JSON.stringify(drbd), () => verifyDrbdTools(drbd));
+    if (problem === null && preflight !== undefined) {
+      // With `overlap`, the service must be able to start without its virtual IP.
+      problem = await once(
+        JSON.stringify([preflight, overlap]),
+        async () =>
+          await verifyProgram(preflight[0] ?? "", host) ??
+            await runPreflight(preflight, overlap ? new Set() : addresses, privateRun, signal),
+      );
+    }
+    if (problem !== null) findings.push({ ...problem, resource: id });
+  }
+  return findings;
+}
+
+async function verifyDrbdTools(drbd: DrbdResource): Promise<ReadinessProblem | null> {
+  const run = (argv: readonly [string, ...string[]], keptBytes?: number) =>
+    runTool(argv, TOOL_TIMEOUT, keptBytes);
+  const options = await readDrbdOptions(drbd, run);
+  if (!options.ok) {
+    return { kind: "inconclusive", reason: `DRBD resource ${drbd.name}: ${options.problem}` };
+  }
+  const reason = await handlerToolsProblem(drbd.name, options.value, run);
+  return reason === null ? null : { kind: "file", path: "/usr/sbin/cibadmin", reason };
+}
+
+export function verifyInterfaces(
+  resources: readonly ResourceConfig[],
+  node: NodeName,
+  interfaces: HostFacts["interfaces"],
+): readonly ReadinessFinding[] {
+  // A virtual IP must not vouch for its own subnet.
+  const virtual = virtualIps(resources);
+  const all = interfaces.map((one) => ({
+    ...one,
+    addresses: one.addresses.filter((address) => !virtual.has(hostPart(address))),
+  }));
+  const up = all.filter((one) => one.up);
+  return resources.flatMap((resource): readonly ReadinessFinding[] => {
+    const vip = asBuiltIn(resource);
+    if (explainVip(vip, node, up) === null) return [];
+    const reason = explainVip(vip, node, all)?.reason ?? "its network interface is down";
+    return [{ kind: "interface", resource: resource.id, reason }];
+  });
+}
+
+/** The `nic` parameter of IPaddr2 may include a label, as in `eth0:1`. */
+function asBuiltIn(resource: ResourceConfig): ResourceConfig {
+  const nic = isAddress(resource.agent) ? resource.params["nic"]?.split(":")[0] : undefined;
+  return nic
+    ? { ...resource, agent: { class: "hb", type: "vip" }, params: { interface: nic } }
+    : resource;
+}
+
+/** The addresses that the resources add, without their prefix lengths. */
+export const virtualIps = (resources: readonly ResourceConfig[]): ReadonlySet<string> =>
+  new Set(
+    resources.filter(({ agent }) => isAddress(agent)).flatMap(({ agent, params }) =>
+      agent.class === "heartbeat"
+        ? agent.args.slice(0, 1)
+        : addressWords(params["address"] ?? params["ip"] ?? params["ipv6addr"] ?? "")
+    ).map(hostPart),
+  );
+
+function hostPart(text: string): string {
+  const [address = ""] = text.split("/");
+  return URL.canParse(`http://[${address}]`) ? shortIpv6(address) : address;
+}

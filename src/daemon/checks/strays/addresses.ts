@@ -1,0 +1,44 @@
+/** Finds the virtual IPs that this host has. */
+import { addressesOf, shortIpv6 } from "../../../config/mod.ts";
+import type { ResourceConfig, ResourceId, Stray } from "../../../model/mod.ts";
+import type { Interface, Interfaces } from "../../../host/net/interfaces.ts";
+import { formatIpv4, formatIpv6 } from "../../../host/net/ip.ts";
+
+interface Owner {
+  readonly resource: ResourceId;
+  /** The interface that the resource's parameters specify. */
+  readonly device: string | undefined;
+}
+
+/** By address. A link-local address ends with `%` and its interface. */
+export type AddressOwners = ReadonlyMap<string, Owner>;
+
+export const addressOwners = (resources: readonly ResourceConfig[]): AddressOwners =>
+  new Map(resources.flatMap((config, index) => {
+    const { id: resource, params } = config;
+    const device = (params["interface"] ?? params["nic"])?.split(":")[0];
+    return addressesOf(config, index).map(({ address }) => [address, { resource, device }]);
+  }));
+
+export const findAddresses = (owners: AddressOwners, interfaces: Interfaces): readonly Stray[] =>
+  owners.size === 0
+    ? []
+    : [...interfaces.values()].flatMap((link) =>
+      [...link.addresses, ...link.ipv6Addresses].flatMap(
+        ({ address, prefix }): readonly Stray[] => {
+          const text = typeof address === "number"
+            ? formatIpv4(address)
+            : shortIpv6(formatIpv6(address));
+          const owner = owners.get(text) ?? owners.get(`${text}%${link.name}`);
+          if (owner === undefined || (isForDirectRouting(link) && link.name !== owner.device)) {
+            return [];
+          }
+          const name = `${text}/${prefix}`;
+          return [{ resource: owner.resource, kind: "address", name, interface: link.name }];
+        },
+      )
+    );
+
+/** The real servers of LVS keep the virtual IP on an interface that does not answer ARP. */
+const isForDirectRouting = ({ name, mac, isInfiniBand }: Interface): boolean =>
+  name === "lo" || (mac === null && isInfiniBand !== true);

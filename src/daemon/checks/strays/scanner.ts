@@ -1,0 +1,85 @@
+/** Scans this host for the units and virtual IPs of resources. The engine decides which are strays. */
+import {
+  type ClusterConfig,
+  type Millis,
+  type NodeName,
+  type ResourceConfig,
+  type ResourceId,
+  singleInstanceResources,
+  type Stray,
+} from "../../../model/mod.ts";
+import { statOf } from "../../../host/file/stat.ts";
+import { readInterfaces } from "../../../host/net/interfaces.ts";
+import { runTool } from "../../../host/process/run_tool.ts";
+import { type AddressOwners, addressOwners, findAddresses } from "./addresses.ts";
+import { UnitScanner } from "./units.ts";
+
+const INTERVAL: Millis = 10_000;
+/** The engine needs two scans to confirm a finding, so a change is scanned again sooner. */
+const RECHECK: Millis = 2000;
+const SYSTEMCTL_TIMEOUT: Millis = 10_000;
+
+export class StrayScanner {
+  readonly #units = new UnitScanner((argv, kept) => runTool(argv, SYSTEMCTL_TIMEOUT, kept));
+  #resources: readonly ResourceConfig[] = [];
+  #watched: ReadonlySet<ResourceId> = new Set();
+  #owners: AddressOwners = new Map();
+  /** A failed query keeps the last findings, because unknown is not stopped. */
+  #found: Record<"units" | "addresses", readonly Stray[]> = { units: [], addresses: [] };
+  #lastReport = "[]";
+  #isFailing = false;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #isClosed = false;
+
+  constructor(
+    private readonly self: NodeName,
+    private readonly report: (findings: readonly Stray[]) => void,
+    private readonly warn: (problem: string) => void,
+  ) {}
+
+  start(config: ClusterConfig): void {
+    this.configure(config);
+    this.#schedule(RECHECK);
+  }
+
+  configure(config: ClusterConfig): void {
+    this.#watched = singleInstanceResources(config, this.self);
+    this.#resources = this.#watched.size === 0 ? [] : config.resources;
+    this.#owners = addressOwners(this.#resources);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+  }
+
+  #schedule(delay: Millis): void {
+    this.#timer = setTimeout(() => void this.#scan(), delay);
+  }
+
+  async #scan(): Promise<void> {
+    // Without systemd there is no such directory (sd_booted(3)).
+    if (statOf("/run/systemd/system") !== null) await this.#scanUnits();
+    if (this.#isClosed) return;
+    const interfaces = readInterfaces();
+    if (interfaces.ok) this.#found.addresses = findAddresses(this.#owners, interfaces.value);
+    const findings = [...this.#found.addresses, ...this.#found.units]
+      .filter(({ resource }) => this.#watched.has(resource));
+    const text = JSON.stringify(findings);
+    const hasChanged = text !== this.#lastReport;
+    this.#lastReport = text;
+    this.#schedule(hasChanged ? RECHECK : INTERVAL);
+    if (hasChanged || findings.length > 0) this.report(findings);
+  }
+
+  async #scanUnits(): Promise<void> {
+    const units = await this.#units.scan(this.#resources);
+    if (units.ok) this.#found.units = units.value;
+    else if (!this.#isFailing && !this.#isClosed) {
+      this.warn(
+        `Cannot check for units that are active or enabled outside of hb: ${units.problem}`,
+      );
+    }
+    this.#isFailing = !units.ok;
+  }
+}

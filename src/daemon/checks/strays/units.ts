@@ -1,0 +1,93 @@
+/** Finds the active and the enabled systemd units of resources, and the units that activate them. */
+import { unitProperties } from "../../../engine/executor/mod.ts";
+import { ok, refuse, type Result } from "../../../base/mod.ts";
+import { type ResourceConfig, type ResourceId, type Stray, wholeUnit } from "../../../model/mod.ts";
+import type { ToolEnd } from "../../../host/process/run_tool.ts";
+
+type RunTool = (argv: readonly [string, ...string[]], keptBytes: number) => Promise<ToolEnd>;
+type Properties = ReadonlyMap<string, string>;
+
+const PROPERTIES = "--property=Id,ActiveState,UnitFileState,WantedBy,RequiredBy,TriggeredBy";
+const MAX_OUTPUT = 4 * 1024 * 1024;
+
+export class UnitScanner {
+  /** The activation units of the last scan. The next scan includes them in its only query. */
+  #triggers: readonly string[] = [];
+
+  constructor(private readonly runTool: RunTool) {}
+
+  /** @param resources all resources of the cluster, which may include an activation unit. */
+  async scan(resources: readonly ResourceConfig[]): Promise<Result<readonly Stray[], string>> {
+    const managed = resources.flatMap(({ id, agent }) =>
+      agent.class === "systemd" ? [{ id, unit: wholeUnit(agent.type) }] : []
+    );
+    if (managed.length === 0) return ok([]);
+    const names = new Set(managed.map(({ unit }) => unit));
+    const known = await this.#show([...names.union(new Set(this.#triggers))]);
+    if (!known.ok) return known;
+    const triggersOf = (unit: string): readonly string[] =>
+      listOf(known.value.get(unit), "TriggeredBy").filter((trigger) => !names.has(trigger));
+    this.#triggers = [...new Set([...names].flatMap(triggersOf))];
+    const added = await this.#show(this.#triggers.filter((trigger) => !known.value.has(trigger)));
+    if (!added.ok) return added;
+    const units = new Map([...known.value, ...added.value]);
+    return ok(managed.flatMap(({ id, unit }) => [
+      ...findingsOf(id, "unit", units.get(unit)),
+      ...triggersOf(unit).flatMap((trigger) => findingsOf(id, "trigger", units.get(trigger))),
+    ]));
+  }
+
+  /** systemctl prints one paragraph for each unit, in the order of its arguments. */
+  async #show(units: readonly string[]): Promise<Result<ReadonlyMap<string, Properties>, string>> {
+    if (units.length === 0) return ok(new Map());
+    const { status, output } = await this.runTool(
+      ["systemctl", "show", PROPERTIES, "--", ...units],
+      MAX_OUTPUT,
+    );
+    const paragraphs = output.split("\n\n").map(unitProperties);
+    if (status !== 0 || paragraphs.length !== units.length) {
+      return refuse(`systemctl show failed: ${output.split("\n").at(-1)}`);
+    }
+    return ok(new Map(paragraphs.map((properties, index) => [units[index] ?? "", properties])));
+  }
+}
+
+/** A single scan, for a command. */
+export const scanUnits = (
+  resources: readonly ResourceConfig[],
+  runTool: RunTool,
+): Promise<Result<readonly Stray[], string>> => new UnitScanner(runTool).scan(resources);
+
+function findingsOf(
+  resource: ResourceId,
+  kind: "unit" | "trigger",
+  unit: Properties | undefined,
+): readonly Stray[] {
+  const name = unit?.get("Id");
+  if (unit === undefined || name === undefined) return [];
+  const isActive = /^(active|activating|reloading|refreshing)$/.test(unit.get("ActiveState") ?? "");
+  const kinds = [...isActive ? [kind] : [], ...bootKinds(name, unit)];
+  return kinds.map((kind) => ({ resource, kind, name }));
+}
+
+/** A unit with only an alias is "enabled" too, but no other unit pulls it in. */
+function bootKinds(name: string, unit: Properties): readonly Stray["kind"][] {
+  const dependents = [...listOf(unit, "WantedBy"), ...listOf(unit, "RequiredBy")];
+  switch (unit.get("UnitFileState")) {
+    case "enabled":
+      return dependents.length > 0 ? ["enabled"] : [];
+    case "generated":
+      // The generators for /etc/fstab and for init scripts link their units to a target.
+      if (!dependents.some((dependent) => BOOT_TARGET.test(dependent))) return [];
+      return /\.(mount|automount|swap)$/.test(name) ? ["fstab"] : ["enabled"];
+    default:
+      return [];
+  }
+}
+
+const BOOT_TARGET = /^(local-fs|remote-fs|swap|multi-user|graphical)\.target$/;
+
+/** systemctl quotes a name with a backslash, such as an escaped mount point, as a shell would. */
+const listOf = (unit: Properties | undefined, property: string): readonly string[] =>
+  (unit?.get(property) ?? "").split(" ").filter((word) => word !== "")
+    .map((word) => /^".*"$/.test(word) ? word.slice(1, -1).replaceAll("\\\\", "\\") : word);

@@ -1,0 +1,141 @@
+/** Reads cluster.toml and the keys file. */
+import {
+  checkHost,
+  formatProblem,
+  parseConfig,
+  type ParsedConfig,
+  parseKeys,
+  type Problem,
+  problemOf,
+} from "../../config/mod.ts";
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import { type ClusterConfig, type Keys, type NodeName, nodeName } from "../../model/mod.ts";
+import { readPreviousRun } from "../state/state.ts";
+import { type DaemonOptions, mayHaveResources, pathsOf } from "./paths.ts";
+import { type FileMark, markOf } from "../../host/file/stat.ts";
+import { hostFacts, hostname } from "../../host/facts/host.ts";
+import { readText } from "../../host/file/text_file.ts";
+
+export interface ClusterFiles {
+  readonly config: ClusterConfig;
+  /** The text of cluster.toml. */
+  readonly text: string;
+  readonly keys: Keys;
+  /** This node. */
+  readonly self: NodeName;
+  /** Problems that do not stop the cluster, a line each, as compilers write them. */
+  readonly warnings: readonly string[];
+  /** The state of both files before they were read. */
+  readonly marks: ClusterFileMarks;
+  /** True if cluster.toml is unusable, and `text` is the saved configuration instead. */
+  readonly isFallback: boolean;
+}
+
+export interface ClusterFileMarks {
+  readonly config: FileMark;
+  readonly keys: FileMark;
+}
+
+/**
+ * Reads both files, or returns all errors, a line each.
+ *
+ * At the `start` of the daemon a problem with this host, such as a missing interface, is only a
+ * warning: a node with a dead network card must start all the same. At a `reload` it is an error,
+ * and the old configuration stays.
+ */
+export async function readClusterFiles(
+  path: string,
+  node: string | undefined,
+  when: "start" | "reload",
+): Promise<Result<ClusterFiles, readonly string[]>> {
+  const mark = markOf(path);
+  const text = await readText(path);
+  if (!text.ok) return refuse([`Cannot read ${path}: ${text.problem}`]);
+  return await clusterFilesOf(text.value, mark, path, node, when);
+}
+
+/**
+ * Reads the files for a start. If resources may still be running, they need a daemon, so the saved
+ * configuration replaces a cluster.toml that is invalid, or that a running cluster cannot change to.
+ */
+export async function readFilesForStart(
+  options: DaemonOptions,
+): Promise<Result<ClusterFiles, readonly string[]>> {
+  const { config: path, node } = options;
+  const paths = pathsOf(options);
+  const files = await readClusterFiles(path, node, "start");
+  if (!mayHaveResources(paths)) return files;
+  const { configText } = await readPreviousRun(paths.state, paths.copies);
+  if (configText === null || (files.ok && files.value.text === configText)) return files;
+  const saved = await clusterFilesOf(configText, null, path, node, "start");
+  if (!saved.ok) return files;
+  const conflict = files.ok ? problemOf(saved.value.config, files.value.config) : null;
+  if (files.ok && conflict === null) return files;
+  const problems = files.ok ? [`${path}: ${conflict}`] : files.problem;
+  const notice = `Configuration file refused: ${path} has errors, so hb starts from the saved ` +
+    "configuration. Fix the errors above, run hb check, then: systemctl reload hb";
+  const warnings = [...problems, notice, ...saved.value.warnings];
+  return ok({ ...saved.value, warnings, isFallback: true });
+}
+
+/** As `readClusterFiles`, with this text in the place of cluster.toml's. @param mark of the file that has it. */
+async function clusterFilesOf(
+  text: string,
+  mark: FileMark,
+  path: string,
+  node: string | undefined,
+  when: "start" | "reload",
+): Promise<Result<ClusterFiles, readonly string[]>> {
+  const parsed = parseConfig(text, path);
+  if (parsed.config === null) return refuse(errorsOf(parsed.problems));
+  const self = nodeName(node ?? hostname());
+  const found = checkHost(parsed, self, hostFacts(parsed.config.keysFile), path);
+  const fatal = when === "reload" ? found : strangerOrKeys(parsed, parsed.config, self, path);
+  const problems = [...parsed.problems, ...found];
+  if (errorsOf(fatal).length > 0) return refuse(errorsOf(problems));
+  const keysMark = markOf(parsed.config.keysFile);
+  const keys = await readKeys(parsed.config.keysFile);
+  if (!keys.ok) return refuse([...errorsOf(problems), ...keys.problem]);
+  const marks = { config: mark, keys: keysMark };
+  const { config } = parsed;
+  return ok({
+    config,
+    text,
+    keys: keys.value,
+    self,
+    warnings: problems.map(formatProblem),
+    marks,
+    isFallback: false,
+  });
+}
+
+/** Who is refused reads what stands in the way, and no warning. */
+const errorsOf = (problems: readonly Problem[]): readonly string[] =>
+  problems.filter(({ severity }) => severity === "error").map(formatProblem);
+
+/** Returns null if this host could reload the text as its cluster.toml, else the problem. */
+export async function validateText(
+  text: string,
+  { config: path, node }: DaemonOptions,
+): Promise<string | null> {
+  const files = await clusterFilesOf(text, null, path, node, "reload");
+  return files.ok ? null : files.problem.join("; ");
+}
+
+/** The problems with which no node can run: it is not in the configuration, or has no keys. */
+function strangerOrKeys(
+  parsed: ParsedConfig,
+  config: ClusterConfig,
+  self: NodeName,
+  path: string,
+): readonly Problem[] {
+  const bare = { ...parsed, config: { ...config, links: [], resources: [], status: {} } };
+  return checkHost(bare, self, hostFacts(config.keysFile), path);
+}
+
+async function readKeys(path: string): Promise<Result<Keys, readonly string[]>> {
+  const text = await readText(path);
+  if (!text.ok) return refuse([`Cannot read ${path}: ${text.problem}`]);
+  const { keys, problems } = parseKeys(text.value, path);
+  return keys === null ? refuse(problems.map(formatProblem)) : ok(keys);
+}

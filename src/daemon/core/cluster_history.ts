@@ -1,0 +1,61 @@
+/** The event histories of all nodes, for `hb why`, `hb history` and the status page. */
+import { refuse, type Result } from "../../base/mod.ts";
+import { type ClusterConfig, type NodeName, nodesLacking } from "../../model/mod.ts";
+import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
+import {
+  buildTimeline,
+  type EventSource,
+  type OwnHistory,
+  type PeerHistory,
+  type Timeline,
+} from "../../views/status/mod.ts";
+import { MAX_PEER_HISTORY, PeerEvents, type PeerEventsHost } from "./peer_events.ts";
+
+/** Bytes of all histories together, which the daemon parses for the page: about 500 events. */
+const PAGE_HISTORY = 128 * 1024;
+
+export interface ClusterHistoryHost extends PeerEventsHost {
+  readonly config: () => ClusterConfig;
+  readonly snapshot: () => Snapshot;
+}
+
+export class ClusterHistory implements EventSource {
+  readonly transfers: PeerEvents;
+
+  constructor(private readonly stateDirectory: string, private readonly host: ClusterHistoryHost) {
+    this.transfers = new PeerEvents(host);
+  }
+
+  async own(bytes?: number): Promise<OwnHistory> {
+    const { node, nodes } = this.host.snapshot();
+    const peers = nodes.map(({ name }) => name).filter((name) => name !== node);
+    return { node, peers, stateDirectory: this.stateDirectory, ...await this.host.tail(bytes) };
+  }
+
+  async ofPeer(node: NodeName, bytes = MAX_PEER_HISTORY): Promise<Result<PeerHistory, string>> {
+    const peer = this.host.snapshot().nodes.find(({ name }) => name === node);
+    const why = whyNoTransfer(peer, this.host.config());
+    return why === null ? await this.transfers.fetch(node, bytes) : refuse(why);
+  }
+
+  async recent(): Promise<Timeline> {
+    const bytes = Math.floor(PAGE_HISTORY / this.host.config().nodes.length);
+    const own = await this.own(bytes);
+    return await buildTimeline(own.node, own, own.peers, (peer) => this.ofPeer(peer, bytes));
+  }
+}
+
+/** Null if the peer can send its events. A relay is not used, because it may forward on a serial link. */
+export function whyNoTransfer(
+  peer: NodeView | undefined,
+  { links, heartbeat }: Pick<ClusterConfig, "links" | "heartbeat">,
+): string | null {
+  if (peer === undefined || peer.because === "self") return "it is not a peer of this node";
+  if (peer.because !== "heard") return "it is offline or unreachable";
+  if (heartbeat) return "the Heartbeat 3 protocol cannot transfer them";
+  if (nodesLacking("peerEvents", [peer]).length > 0) return "it runs an older hb";
+  const hasNetworkLink = links.some(({ name, kind }) =>
+    kind !== "serial" && peer.links.some(({ link, up }) => up && link === name)
+  );
+  return hasNetworkLink ? null : "it has no direct network link to this node";
+}

@@ -1,0 +1,521 @@
+/**
+ * The daemon: connects the engine to this host's clocks, links, agents, files and sockets.
+ *
+ *     cluster.toml, keys ─► state (lock, generation) ─► engine ─► links
+ *       ─► control socket, status port ─► systemd: READY ─► agents' meta-data
+ *
+ * A problem at the start ends the daemon before it sends anything but its first word
+ * (`early_heartbeat.ts`). After that only the engine ends it, or a bug.
+ */
+import type { Agents } from "../../engine/executor/mod.ts";
+import { type FaultPromise, promisesOf } from "../../config/mod.ts";
+import { describeBug } from "../../base/mod.ts";
+import type { ClusterConfig, LogConfig, NodeName } from "../../model/mod.ts";
+import {
+  type Effect,
+  type Event,
+  type ExitCode,
+  Node,
+  resumeConfig,
+} from "../../engine/node/mod.ts";
+import {
+  addEventRoutes,
+  addHistoryRoutes,
+  controlApp,
+  CURRENT_STATUS_PATH,
+  liveUpdate,
+  statusApp,
+  type StatusDocument,
+} from "../../views/status/mod.ts";
+import { AgentCatalog } from "../agent/metadata.ts";
+import { ExternalMonitor } from "../checks/external/monitor.ts";
+import { onUncaught } from "../../host/system/own_process.ts";
+import type { Signals } from "../../host/system/signals.ts";
+import { bootId, bootNow, wallNow } from "../../host/system/clock.ts";
+import { type ClusterFiles, validateText } from "./cluster_files.ts";
+import { type ControlServer, openControl } from "../http/control_server.ts";
+import { agentHost, type DaemonOptions, type DaemonPaths, fenceHost, fromRoot } from "./paths.ts";
+import { Chronicle } from "./node_history.ts";
+import { ClusterHistory } from "./cluster_history.ts";
+import { Driver } from "./driver.ts";
+import { FailoverMonitor } from "./failover_monitor.ts";
+import { runFileTask } from "./file_task.ts";
+import { IncidentCache } from "../http/incident_cache.ts";
+import { LiveFeed } from "../http/live_feed.ts";
+import { type Logger, openLogger } from "../log/log.ts";
+import { MassEventLog, subjectOf } from "../log/mass_events.ts";
+import { workQueue } from "../../host/system/work_queue.ts";
+import type { FirstWord } from "./early_heartbeat.ts";
+import type { HeartbeatLife } from "../state/heartbeat_files.ts";
+import { ConfigTexts, NOT_RESUMED } from "../state/kept_config.ts";
+import { ConfigHistory } from "../state/config_history.ts";
+import { LeaseFile } from "../state/lease_file.ts";
+import { Links } from "../link/links.ts";
+import { Notifier } from "../notify/notifier.ts";
+import { makeEngine } from "./make_engine.ts";
+import { Reloader } from "./reloader.ts";
+import { awaitWrites, restartOf, updateOf } from "./restart.ts";
+import { feedSystemdWatchdog, notify } from "../log/systemd.ts";
+import { hostPower, panic } from "../fence/panic.ts";
+import { readWholeProgram } from "../../host/system/realtime.ts";
+import { testAgentTools } from "../agent/tools.ts";
+import { AgentRunner } from "../agent/run_agent.ts";
+import { FenceRunner } from "../fence/run_fence.ts";
+import { takeWatchdogReset } from "../fence/watchdog_reset.ts";
+import { ShortLives } from "../state/crash_loop.ts";
+import type { StateOpened, StateStore } from "../state/state.ts";
+import { StatusEndpoint } from "../http/status_endpoint.ts";
+import { withTools } from "../http/tool_endpoint.ts";
+import { repairs } from "../vip/vip.ts";
+import { changedHostName } from "./node_name.ts";
+import { Succession } from "./restart_hint_writer.ts";
+import { Surroundings } from "./services.ts";
+import { UnloadedFile } from "./unloaded_file.ts";
+
+/** EX_SOFTWARE of sysexits(3): the engine has a bug. */
+export const BUG = 70;
+
+export class Daemon {
+  readonly #self: NodeName;
+  readonly #store: StateStore;
+  readonly #driver: Driver;
+  readonly #catalog: AgentCatalog;
+  readonly #runner: AgentRunner;
+  readonly #links: Links;
+  readonly #around: Surroundings;
+  readonly #notifier: Notifier;
+  readonly #external: ExternalMonitor | null;
+  /** Null in a Heartbeat 3 cluster, which has no planner. */
+  readonly #failover: FailoverMonitor | null;
+  readonly #lease: LeaseFile;
+  readonly #succession: Succession;
+  readonly #endpoint: StatusEndpoint;
+  readonly #chronicle: Chronicle;
+  readonly #clusterHistory: ClusterHistory;
+  readonly #history: ConfigHistory;
+  readonly #reloader: Reloader;
+  readonly #unloadedFile: UnloadedFile;
+  readonly #events = new MassEventLog((level, text) => {
+    this.#logger[level](text);
+    if (level !== "debug") notify("STATUS", text);
+  });
+  readonly #texts = new ConfigTexts();
+  readonly #end = Promise.withResolvers<number>();
+  #config: ClusterConfig;
+  /** For `#config`. Computed once, because agents ask for the status a dozen times at once. */
+  #promises: readonly FaultPromise[];
+  #logger: Logger;
+  #control: ControlServer | null = null;
+  /** Why the engine refused the file that is being loaded; null: it did not. */
+  #refusal: string | null = null;
+  /** Resolves when the status port follows the configuration in force. */
+  #configured: Promise<void> = Promise.resolve();
+
+  constructor(
+    private readonly options: DaemonOptions,
+    private readonly paths: DaemonPaths,
+    private files: ClusterFiles,
+    { store, generation, saved, config: kept }: StateOpened,
+    private readonly lives: ShortLives,
+    private readonly signals: Signals,
+    word: FirstWord | null,
+    heartbeat: HeartbeatLife | null,
+  ) {
+    const { config: file, text, keys, self } = files;
+    this.#self = self;
+    this.#texts.note(file, text);
+    const before = kept === null ? null : this.#texts.parse(kept, self);
+    const resumed = resumeConfig(file, before);
+    const { config } = resumed;
+    this.#config = config;
+    this.#promises = promisesOf(config);
+    this.#store = store;
+    this.#logger = openLogger(config.log, self);
+    this.#chronicle = new Chronicle(
+      paths,
+      self,
+      config,
+      () => this.#document(),
+      (warning) => this.#logger.warning(warning),
+    );
+    this.#clusterHistory = new ClusterHistory(paths.state, {
+      config: () => this.#config,
+      snapshot: () => this.#driver.snapshot(),
+      send: (to, message) => this.#driver.turn({ kind: "sendTransfer", to, message }),
+      tail: (bytes) => this.#chronicle.tail(bytes),
+      wall: wallNow,
+    });
+    this.#history = new ConfigHistory(
+      paths.state,
+      fromRoot(options.config),
+      (warning) => this.#logger.warning(warning),
+    );
+    if (kept !== null && before === null) this.#logger.warning(NOT_RESUMED);
+    this.#links = word?.links ?? new Links();
+    this.#around = new Surroundings(
+      self,
+      config,
+      (input) => this.#driver.turn(input),
+      (input) => this.#driver.post(input),
+      (level, text) => this.#logger[level](text),
+      paths.runtime,
+    );
+    this.#notifier = new Notifier(
+      self,
+      `${paths.runtime}/notify-states`,
+      () => this.#driver.snapshot(),
+      (level, text) => this.#logger[level](text),
+    );
+    repairs.supervisor = {
+      mayClaim: (resource) => this.#driver.mayClaimAddress(resource),
+      hasOnlinePeer: () =>
+        this.#driver.snapshot().nodes.some(({ name, standing }) =>
+          name !== self && standing === "online"
+        ),
+      onLost: (resource) =>
+        this.#driver.post({ kind: "addressInterface", resource, state: "down" }),
+      log: (text, subject) => this.#events.log("warning", text, subject),
+    };
+    this.#links.watchInterfaces((interfaces) => this.#around.review(interfaces));
+    this.#external = heartbeat !== null ? null : new ExternalMonitor(self, config, {
+      snapshot: () => this.#driver.snapshot(),
+      report: (report) => this.#driver.turn({ kind: "externalChecks", report }),
+    });
+    this.#catalog = new AgentCatalog(
+      paths.state,
+      (agents) => this.#driver.turn({ kind: "agents", agents }),
+      (warning) => this.#logger.warning(warning),
+    );
+    this.#runner = new AgentRunner(
+      agentHost(config.name, self, paths),
+      (operation, outcome, took) =>
+        this.#driver.post({ kind: "agentFinished", operation, outcome, wall: wallNow(), took }),
+      (resource) => this.#driver.post({ kind: "processEnded", resource }),
+      ({ level, text }) => this.#logger[level](text),
+    );
+    const fencer = new FenceRunner(
+      fenceHost(config.name, self),
+      (operation, outcome, took) =>
+        this.#driver.turn({ kind: "fenceFinished", operation, outcome, wall: wallNow(), took }),
+    );
+    this.#lease = new LeaseFile(paths.runtime, bootId());
+    this.#succession = new Succession(store, paths.runtime, options.version);
+    this.#reloader = new Reloader(options, paths.runtime, {
+      logger: () => this.#logger,
+      upgrade: (beforeExec) => this.#upgrade(beforeExec),
+      load: (files) => this.#load(files),
+    });
+    this.#unloadedFile = new UnloadedFile(options.config, () => this.files.text);
+    const engine = makeEngine({
+      resumed,
+      text,
+      self,
+      generation,
+      keys,
+      version: options.version,
+      saved,
+      lease: this.#lease.read(),
+      spokenAt: word?.at ?? null,
+      heartbeat,
+    });
+    this.#driver = new Driver(engine, {
+      now: bootNow,
+      wall: wallNow,
+      send: (datagram, to, says) => this.#links.send(datagram, to, says),
+      waiting: () => this.#links.waiting(),
+      runAgent: (operation) => this.#runner.run(operation),
+      cancelAgent: (operation) => this.#runner.cancel(operation),
+      runFence: (operation) => fencer.run(operation),
+      askArbiter: (request) => this.#around.arbiter.ask(request),
+      feedWatchdog: () => this.#around.watchdog.feed(),
+      ping: () => this.#around.pings.askAll(),
+      pingVirtualIps: (resources) => this.#around.virtualIpPings.ask(resources),
+      verifyReadiness: (resources) => void this.#around.readiness.verify(resources),
+      transferReceived: (from, message) => this.#clusterHistory.transfers.receive(from, message),
+      panic: (why) => this.#panic(why),
+      persist: (state) => store.save(state),
+      keepsEntries: () => store.marker.mayExist,
+      config: (effect) => this.#takeOver(effect),
+      file: (task) =>
+        runFileTask(task, options.config, {
+          validate: (text) => validateText(text, options),
+          reload: () => this.#reloader.apply(),
+        }),
+      revision: (revision, text) => this.#history.record(revision, text),
+      lease: (left) => this.#lease.write(left),
+      report: (event) => this.#report(event),
+      exit: (code) => void this.#finish(code),
+      crash: (error) => this.#crash(error),
+    });
+    this.#failover = engine instanceof Node ? this.#monitorFailover(engine) : null;
+    this.#links.listen({
+      onDatagram: (link, bytes) => {
+        const { accepted } = engine;
+        this.#driver.turn({ kind: "datagram", link, bytes });
+        return engine.accepted > accepted;
+      },
+      onFlood: (says) => this.#logger.warning(says),
+      onState: (link, state, why) => this.#driver.turn({ kind: "linkState", link, state, why }),
+    });
+    const incidents = new IncidentCache(() => this.#clusterHistory.recent());
+    const feed = new LiveFeed(() => liveUpdate(this.#document(), incidents.peek()));
+    this.#endpoint = new StatusEndpoint(
+      statusApp(() => this.#document(), [], () => feed.open(), () => incidents.get()).fetch,
+      (problem) => this.#logger.error(problem),
+    );
+  }
+
+  #monitorFailover(engine: Node): FailoverMonitor {
+    return new FailoverMonitor(this.#self, {
+      input: () => {
+        const input = engine.failoverInput(bootNow());
+        return this.#around.arbiterWrites.result?.problem ? { ...input, hasArbiter: false } : input;
+      },
+      report: (event) => this.#report(event),
+      warn: (text) => this.#logger.warning(text),
+    });
+  }
+
+  /** The exit status, once all is over. */
+  get ended(): Promise<number> {
+    return this.#end.promise;
+  }
+
+  /** Null: the daemon runs; else why it cannot. */
+  async start(warnings: readonly string[]): Promise<string | null> {
+    for (const warning of warnings) this.#logger.warning(warning);
+    const app = controlApp(
+      () => this.#document(),
+      (request, by) => this.#driver.request(request, by),
+      {
+        config: () => this.#texts.of(this.#config),
+        loaded: () => this.files.text,
+        picture: () => this.#driver.picture(),
+        uid: Deno.uid(),
+      },
+    );
+    addHistoryRoutes(app, this.#history, Deno.uid());
+    addEventRoutes(app, this.#clusterHistory);
+    const handler = withTools(
+      (request, asker) => {
+        if (request.url.endsWith(CURRENT_STATUS_PATH)) this.#failover?.refresh();
+        return app.fetch(request, asker);
+      },
+      () => this.#document(),
+      (call) => this.#runner.logRefusal(call),
+    );
+    const control = await openControl(this.paths.socket, handler);
+    if (!control.ok) return control.problem;
+    this.#control = control.value;
+    this.#links.configure(this.#config.links, this.#self);
+    onUncaught((text) => this.#logger.warning(text), (error) => this.#crash(error));
+    this.#store.saveAccepted(this.files.text);
+    this.#driver.start();
+    workQueue.beforeSlice = () => this.#driver.wakeIfDue();
+    const reset = takeWatchdogReset(this.paths.runtime);
+    if (reset !== null) this.#report(reset);
+    void readWholeProgram();
+    this.#reloader.start(this.files, this.#learnAgents());
+    this.#around.start();
+    this.#notifier.configure(this.#config);
+    this.#external?.configure(this.#config);
+    this.#failover?.start();
+    this.#unloadedFile.start();
+    this.#chronicle.follow(() => this.#driver.snapshot());
+    feedSystemdWatchdog(() => this.#driver.turnedAgo() < this.#config.deadtime);
+    await this.#configureStatus(this.#config);
+    notify("READY");
+    void this.signals.shutdown.then(() => this.#leave());
+    this.signals.onReload(() => void this.#reloader.reload());
+    void this.#succession.prepare(this.#config, this.files);
+    void this.#testTools();
+    return null;
+  }
+
+  /**
+   * Reads the agents' meta-data. After the first keepalive, because it takes long: a daemon that
+   * was killed must be back before its peers miss it.
+   */
+  async #learnAgents(): Promise<void> {
+    const resources = [...this.#config.resources, ...this.files.config.resources];
+    const agents = await this.#askAgents({ ...this.#config, resources });
+    this.#driver.turn({ kind: "agents", agents });
+  }
+
+  async #testTools(): Promise<void> {
+    if (!this.#config.resources.some(({ agent }) => agent.class === "ocf")) return;
+    const problem = await testAgentTools(this.paths.tools);
+    if (problem !== null) this.#logger.warning(problem);
+  }
+
+  #askAgents({ name, resources }: ClusterConfig): Promise<Agents> {
+    return this.#catalog.load(resources, agentHost(name, this.#self, this.paths));
+  }
+
+  #document(): StatusDocument {
+    const snapshot = this.#driver.snapshot();
+    return {
+      madeAt: wallNow(),
+      madeBy: this.#self,
+      version: this.options.version,
+      snapshot: {
+        ...snapshot,
+        counters: {
+          ...snapshot.counters,
+          ...this.#links.counters(),
+          "turnedOut.status": this.#endpoint.rejected,
+          "turnedOut.control": this.#control?.rejected ?? 0,
+        },
+      },
+      ...this.#chronicle.told,
+      loopTurnedAgo: this.#driver.turnedAgo(),
+      deadtime: this.#config.deadtime,
+      promises: this.#promises,
+      addressRepairs: Object.fromEntries(repairs.counts),
+      programs: this.#around.programs,
+      rejected: this.#reloader.rejected,
+      hasUnloadedFile: this.#unloadedFile.exists,
+      changedHostName: changedHostName(this.options),
+      ...this.#failover && { failover: this.#failover.view },
+      arbiterWriteCheck: this.#around.arbiterWrites.result,
+    };
+  }
+
+  #report(event: Event): void {
+    if (event.kind === "configRefused") this.#refusal = event.why;
+    const { level, text } = this.#chronicle.add(event);
+    this.#around.tell(event, () => this.#driver.snapshotOfStep());
+    this.#events.log(level, text, subjectOf(event));
+    if (level !== "debug") this.#notifier.onEvent(event);
+  }
+
+  async #leave(): Promise<void> {
+    notify("STOPPING");
+    const restart = await restartOf(this.options, this.#config, this.#lease.read());
+    if (restart !== null) {
+      const why = restart.why ?? await this.#prepareRestart();
+      if (why === null) Deno.exit(0);
+      this.#logger.warning(`Restart requires moving resources off this node first: ${why}`);
+    }
+    this.#driver.turn({ kind: "leave" });
+  }
+
+  /** Null: the process may end without a handover. Writing the event also tests the disk. */
+  #prepareRestart(): Promise<string | null> {
+    this.#events.flush();
+    this.#report({ kind: "restarting" });
+    this.lives.forget();
+    return awaitWrites([
+      this.#store.idle(),
+      this.#chronicle.idle(),
+      this.#history.idle(),
+      this.#logger.idle(),
+    ]);
+  }
+
+  async #upgrade(beforeExec: () => void): Promise<string | null> {
+    const update = await updateOf(this.options, this.#config, this.#lease.read());
+    if (update === null) return null;
+    return update.why ?? await this.#prepareRestart() ?? await this.signals.reexec(beforeExec);
+  }
+
+  async #load(files: ClusterFiles): Promise<string | null> {
+    const { config, text, keys, warnings } = files;
+    this.#texts.note(config, text);
+    const agents = await this.#askAgents(config);
+    for (const warning of warnings) this.#logger.warning(warning);
+    this.#refusal = null;
+    this.#driver.turn({ kind: "reconfigure", config, keys, agents, text });
+    if (this.#refusal !== null) return this.#refusal;
+    this.files = files;
+    this.#store.saveAccepted(text);
+    this.#succession.note(this.#config, this.files);
+    await this.#configured;
+    return null;
+  }
+
+  /**
+   * Takes the configuration that the engine has put in force. `working` has the links and arbiters
+   * of the next one, too.
+   */
+  #takeOver(effect: Effect & { kind: "config" }): Promise<string | null> {
+    const { working, inForce } = effect;
+    this.#links.configure(working.links, this.#self);
+    this.#around.arbiter.configure(working.arbiter);
+    if (inForce !== this.#config) this.#configure(inForce);
+    return this.#store.saveConfig(this.#texts.print(effect));
+  }
+
+  #configure(config: ClusterConfig): void {
+    this.#logAs(config.log);
+    this.#config = config;
+    this.#promises = promisesOf(config);
+    this.#succession.note(this.#config, this.files);
+    this.#around.configure(config);
+    this.#notifier.configure(config);
+    this.#external?.configure(config);
+    this.#chronicle.configure(config);
+    this.#configured = this.#configured.then(() => this.#configureStatus(config));
+  }
+
+  #configureStatus({ status, nodes }: ClusterConfig): Promise<void> {
+    return this.#endpoint.configure(status, nodes.map(({ name }) => name));
+  }
+
+  #logAs(log: LogConfig): void {
+    if (JSON.stringify(log) === JSON.stringify(this.#config.log)) return;
+    this.#logger.close();
+    this.#logger = openLogger(log, this.#self);
+  }
+
+  #panic(why: string): void {
+    const complain = (problem: string) => this.#logger.error(problem);
+    complain(`Self-fencing this host now: ${why}`);
+    panic(
+      this.#config.fencing.panic,
+      hostPower(fenceHost(this.#config.name, this.#self)),
+      complain,
+    );
+  }
+
+  /** The links close last, after the good-bye was sent. */
+  async #finish(code: ExitCode): Promise<void> {
+    this.#external?.close();
+    this.#failover?.close();
+    this.#unloadedFile.close();
+    this.#events.flush();
+    this.#chronicle.close();
+    await this.#configured;
+    await Promise.all([
+      this.#control?.close(),
+      this.#endpoint.close(),
+      this.#catalog.close(),
+      this.#store.close(code !== "again"),
+      awaitWrites([this.#history.idle()]),
+      this.#around.leave(),
+    ]);
+    this.#links.close();
+    this.#lease.close();
+    this.#around.close(code !== 1);
+    // The watchdog is disarmed by now, so a slow script cannot reset the host.
+    await this.#notifier.close();
+    this.lives.forget();
+    if (code !== "again") return this.#end.resolve(code);
+    this.#logger.error(`Cannot re-execute the daemon: ${await this.signals.reexec()}`);
+    this.#end.resolve(1);
+  }
+
+  /** No clean-up: after a bug the engine cannot be trusted. The other nodes take over. */
+  #crash(error: unknown): never {
+    this.#logger.error(
+      `Internal error: ${describeBug(error)}. hb is exiting without stopping its resources. ` +
+        `Please report this bug with this line, the hb version (${this.options.version}) and ` +
+        "the preceding log",
+    );
+    if (Deno.env.get("HB_DEBUG") === "1" && error instanceof Error) {
+      this.#logger.error(error.stack ?? error.message);
+    }
+    this.lives.note(`internal error in hb: ${describeBug(error)}`);
+    Deno.exit(BUG);
+  }
+}

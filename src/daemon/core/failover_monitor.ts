@@ -1,0 +1,78 @@
+/** Runs the assessment of failover readiness in the background, and reports its changes. */
+import { describeBug } from "../../base/mod.ts";
+import { type Event, type Millis, since } from "../../model/mod.ts";
+import { type FailoverInput, FailoverTracker, type FailoverView } from "../../engine/node/mod.ts";
+import { bootNow } from "../../host/system/clock.ts";
+import { workQueue } from "../../host/system/work_queue.ts";
+
+const POLL_INTERVAL: Millis = 1000;
+/** The pause after a stage, as a multiple of its duration. An assessment uses a fifth of a processor. */
+const PAUSE_FACTOR = 4;
+/** Resources times nodes. A smaller cluster is assessed in a few milliseconds. */
+const MAX_IMMEDIATE_SIZE = 100;
+
+export interface FailoverHost {
+  readonly input: () => FailoverInput;
+  /** Receives events only while this node is the DC, so that each alert is sent once. */
+  readonly report: (event: Event) => void;
+  readonly warn: (text: string) => void;
+}
+
+export class FailoverMonitor {
+  #tracker = new FailoverTracker();
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #isClosed = false;
+  #lastBug: string | null = null;
+
+  constructor(private readonly self: string, private readonly host: FailoverHost) {}
+
+  get view(): FailoverView | null {
+    return this.#tracker.view;
+  }
+
+  start(): void {
+    this.#schedule(POLL_INTERVAL);
+  }
+
+  /** Updates the result of a small cluster immediately, so that `hb status` reflects the last command. */
+  refresh(): void {
+    const input = this.host.input();
+    const { resources, nodes } = input.picture.config;
+    if (resources.length * nodes.length > MAX_IMMEDIATE_SIZE) return;
+    while (this.#advance(input));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+  }
+
+  #schedule(delay: Millis): void {
+    this.#timer = setTimeout(() => workQueue.add("background", () => this.#poll()), delay);
+  }
+
+  #poll(): void {
+    if (this.#isClosed) return;
+    const began = bootNow();
+    const input = this.host.input();
+    if (this.#advance(input)) return this.#schedule(PAUSE_FACTOR * since(began, bootNow()));
+    this.#schedule(POLL_INTERVAL);
+    const event = this.#tracker.takeEvent(began);
+    if (event !== null && input.picture.coordinator === this.self) this.host.report(event);
+  }
+
+  /** All nodes assess the same state, so a bug in a hypothetical plan must not end the daemon. */
+  #advance(input: FailoverInput): boolean {
+    try {
+      return this.#tracker.advance(input, bootNow());
+    } catch (error) {
+      this.#tracker = new FailoverTracker();
+      const bug = describeBug(error);
+      if (bug !== this.#lastBug) {
+        this.host.warn(`Cannot assess failover readiness: ${bug}. Please report this bug`);
+      }
+      this.#lastBug = bug;
+      return false;
+    }
+  }
+}

@@ -1,0 +1,67 @@
+/** Executes the engine's operations on cluster.toml. */
+import { hashOfText } from "../../config/mod.ts";
+import type { FileResult, FileTask } from "../../engine/node/mod.ts";
+import { tryChecks } from "../checks/probe/try_checks.ts";
+import { StagedFile } from "../../host/file/staged_file.ts";
+import { readText } from "../../host/file/text_file.ts";
+
+/** Both functions return null on success, else the problem. */
+export interface ConfigLoader {
+  /** Checks whether this host can use the text. */
+  validate(text: string): Promise<string | null>;
+  reload(): Promise<string | null>;
+}
+
+export async function runFileTask(
+  task: FileTask,
+  path: string,
+  loader: ConfigLoader,
+): Promise<FileResult> {
+  if (task.action === "discard") {
+    await new StagedFile(path).discard();
+    return { problem: null, found: null };
+  }
+  const before = await readText(path);
+  if (!before.ok) return { problem: `cannot read ${path}: ${before.problem}`, found: null };
+  const found = hashOfText(before.value);
+  if (task.replaces?.includes(found) === false) return { problem: manualEdit(path), found };
+  try {
+    const problem = await loader.validate(task.text) ??
+      await write(task, path, before.value, loader);
+    // Validation comes first, because it rejects commands that other users can modify.
+    const trials = problem === null && task.action === "stage" ? task.trials ?? [] : [];
+    return { problem, found, ...trials.length > 0 && { checks: await tryChecks(trials) } };
+  } catch (error) {
+    return { problem: `cannot write ${path}: ${(error as Error).message}`, found };
+  }
+}
+
+const manualEdit = (path: string): string =>
+  `${path} has a manual edit, which hb does not overwrite. Undo the edit, or choose the file ` +
+  "for all nodes with: hb apply FILE --force";
+
+async function write(
+  task: Exclude<FileTask, { action: "discard" }>,
+  path: string,
+  before: string,
+  loader: ConfigLoader,
+): Promise<string | null> {
+  const file = new StagedFile(path);
+  const contains = async (text: string): Promise<boolean> => {
+    const current = await readText(path);
+    return current.ok && current.value === text;
+  };
+  if (before === task.text) return task.action === "stage" ? null : await loader.reload();
+  await file.stage(task.text);
+  if (task.action === "stage") return null;
+  await file.backUp(task.backup, before);
+  // An editor may have saved the file during those writes.
+  if (!await contains(before)) return manualEdit(path);
+  await file.commit();
+  const problem = await loader.reload();
+  if (problem !== null && await contains(task.text)) {
+    await file.stage(before);
+    await file.commit();
+  }
+  return problem;
+}

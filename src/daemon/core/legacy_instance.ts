@@ -1,0 +1,62 @@
+/**
+ * Before RHEL 8.7, systemd does not pass a unit its directories, so one hb@NAME instance of release
+ * 0af3ec1 used /var/lib/hb and /run/hb. That instance keeps both. Nothing is moved, because running
+ * agents have files there and a downgrade needs them. /var/lib/hb/instance records the owner.
+ */
+import { writeTogether } from "../../host/file/durable_file.ts";
+import { statOf } from "../../host/file/stat.ts";
+import { readTextSync } from "../../host/file/text_file.ts";
+import { GENERATION } from "../state/own_directory.ts";
+import type { DaemonOptions, DaemonPaths } from "./paths.ts";
+
+const OWNER = "instance";
+
+const hasState = (directory: string): boolean => statOf(`${directory}/${GENERATION}`) !== null;
+
+/** @param paths the instance's own directories. */
+export async function withLegacyDirectories(
+  options: DaemonOptions,
+  paths: DaemonPaths,
+  isOldSystemd: boolean,
+  log: (text: string) => void,
+): Promise<DaemonOptions> {
+  const [, state, name] = /^(.*\/hb)-([^/]+)$/.exec(paths.state) ?? [];
+  if (state === undefined || name === undefined || options.state !== undefined) return options;
+  if (hasState(paths.state) || !hasState(state)) return options;
+  const socket = options.socket ?? paths.socket.replace(`/hb-${name}/hb.sock`, "/hb/hb.sock");
+  const legacy = { ...options, state, socket };
+  const recorded = (): DaemonOptions | null => {
+    const owner = readTextSync(`${state}/${OWNER}`);
+    return !owner.ok ? null : owner.value.trim() === name ? legacy : options;
+  };
+  const known = recorded();
+  if (known !== null || !isOldSystemd) return known ?? options;
+
+  // The configuration parser loads too slowly to precede the first heartbeat of every restart.
+  const { likelyOwners } = await import("../state/state_owner.ts");
+  const owners = likelyOwners(state, [options.config, ...otherConfigs(options.config, state)]);
+  if (!owners.includes(options.config)) return options;
+  if (owners.length > 1) {
+    log(
+      `Ambiguous state directory: ${state} matches ${owners.join(" and ")}. ` +
+        `hb@${name} leaves it unchanged and uses ${paths.state}`,
+    );
+    return options;
+  }
+  try {
+    await writeTogether(state, [{ name: OWNER, text: `${name}\n`, mode: 0o644 }], false);
+    log(`Existing state found: hb@${name} continues to use ${state} and ${socket}`);
+  } catch (error) {
+    log(`Cannot save ${state}/${OWNER}: ${(error as Error).message}`);
+  }
+  return recorded() ?? legacy;
+}
+
+/** The files of hb.service, and of the instances that systemd has started but that have no state. */
+function otherConfigs(config: string, state: string): readonly string[] {
+  const instances = [...Deno.readDirSync(state.replace(/hb$/, ""))]
+    .flatMap(({ name }) => /^hb-(.+)$/.exec(name)?.[1] ?? [])
+    .filter((name) => !hasState(`${state}-${name}`));
+  return ["cluster", ...instances].map((name) => `${config.replace(/[^/]*$/, "")}${name}.toml`)
+    .filter((path) => path !== config);
+}

@@ -1,0 +1,70 @@
+/** What has happened on this node, as it is kept: events, who was active when, and the last status. */
+import { baseOf } from "../../engine/executor/mod.ts";
+import { type ClusterConfig, type NodeName, type Part, partsOf } from "../../model/mod.ts";
+import type { Event, Snapshot } from "../../engine/node/mod.ts";
+import type { Description, HistoryTail, StatusDocument } from "../../views/status/mod.ts";
+import { wallNow } from "../../host/system/clock.ts";
+import { ActivityLog } from "../log/activity_log.ts";
+import { EventLog } from "../log/event_log.ts";
+import { LastStatus } from "../state/last_status.ts";
+import type { DaemonPaths } from "./paths.ts";
+
+export class Chronicle {
+  readonly #events: EventLog;
+  readonly #activity: ActivityLog;
+  readonly #last: LastStatus;
+  #parts: ReadonlyMap<string, Part>;
+
+  constructor(
+    { state, runtime }: DaemonPaths,
+    self: NodeName,
+    config: ClusterConfig,
+    document: () => StatusDocument,
+    warn: (warning: string) => void,
+  ) {
+    this.#parts = partsOf(config);
+    this.#events = new EventLog(state, self, warn);
+    this.#activity = new ActivityLog(state);
+    this.#last = new LastStatus(runtime, document);
+  }
+
+  /** Looks from now on who is active. */
+  follow(snapshot: () => Snapshot): void {
+    this.#activity.follow(snapshot);
+  }
+
+  /** Another configuration is in force. */
+  configure(config: ClusterConfig): void {
+    this.#parts = partsOf(config);
+  }
+
+  /** Keeps an event. @returns how it is told. */
+  add(event: Event): Description {
+    this.#last.note();
+    return this.#events.add(event, wallNow(), this.#unitsIn(event));
+  }
+
+  #unitsIn(event: Event): readonly string[] | undefined {
+    if (!("resource" in event)) return undefined;
+    return this.#parts.get(baseOf(event.resource))?.around.map(({ name }) => name);
+  }
+
+  /** For the status. */
+  get told(): Pick<StatusDocument, "events" | "activity"> {
+    return { events: this.#events.list(), activity: this.#activity.list() };
+  }
+
+  tail(bytes?: number): Promise<HistoryTail> {
+    return this.#events.tail(bytes);
+  }
+
+  /** Resolves when all events are written. */
+  idle(): Promise<void> {
+    return this.#events.idle();
+  }
+
+  /** The daemon ends. */
+  close(): void {
+    this.#last.write();
+  }
+}

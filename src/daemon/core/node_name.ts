@@ -1,0 +1,36 @@
+/**
+ * Keeps a node's name while its resources may be running. NetworkManager can rename a host that has no
+ * static name, and a daemon that restarts after a crash must still find itself in cluster.toml.
+ *
+ * The name is kept for one boot only. A renamed copy of a node's disk must not join as that node.
+ */
+import { hostname } from "../../host/facts/host.ts";
+import { readTextSync } from "../../host/file/text_file.ts";
+import { type DaemonOptions, type DaemonPaths, mayHaveResources, NODE_NAME_FILE } from "./paths.ts";
+
+/** Fixes the node's name for the life of this process, unless --node has set it. */
+export function withNodeName(options: DaemonOptions, paths: DaemonPaths): DaemonOptions {
+  if (options.node !== undefined) return options;
+  const kept = mayHaveResources(paths) ? readTextSync(`${paths.runtime}/${NODE_NAME_FILE}`) : null;
+  return { ...options, node: (kept?.ok && kept.value) || hostname(), isNamedByHost: true };
+}
+
+/** Must be called only for a name that cluster.toml contains. Returns the warnings. */
+export function keepNodeName(
+  { node, isNamedByHost }: DaemonOptions,
+  { runtime }: DaemonPaths,
+): readonly string[] {
+  if (node === undefined || !isNamedByHost) return [];
+  const path = `${runtime}/${NODE_NAME_FILE}`;
+  try {
+    Deno.writeTextFileSync(`${path}~`, node);
+    Deno.renameSync(`${path}~`, path);
+    return [];
+  } catch (error) {
+    return [`Cannot save ${path}: ${(error as Error).message}`];
+  }
+}
+
+/** The host's current name, or null if it is still the node's name or --node has set that. */
+export const changedHostName = ({ node, isNamedByHost }: DaemonOptions): string | null =>
+  isNamedByHost && hostname() !== node ? hostname() : null;

@@ -1,0 +1,92 @@
+/** The daemon's directories and sockets: by its options, else by systemd, else the usual ones. */
+import type { AgentHost } from "../../engine/executor/mod.ts";
+import type { NodeName } from "../../model/mod.ts";
+import type { FenceHost } from "../fence/call.ts";
+import { statOf } from "../../host/file/stat.ts";
+
+export interface DaemonOptions {
+  /** cluster.toml. */
+  readonly config: string;
+  /** Of hb, for the status. */
+  readonly version: string;
+  /** This node's name; absent: this host's. */
+  readonly node?: string;
+  /** True if `node` was the host's name, rather than the value of --node. */
+  readonly isNamedByHost?: true;
+  /** The state directory. */
+  readonly state?: string;
+  /** The control socket. */
+  readonly socket?: string;
+  /**
+   * Only stop the resources that a previous daemon left running. `handover` joins the cluster and
+   * leaves it in an orderly way; `local` does not contact other nodes.
+   */
+  readonly cleanup?: "handover" | "local";
+}
+
+export interface DaemonPaths {
+  readonly state: string;
+  readonly socket: string;
+  /** The socket's directory. Its files survive the daemon, but not a reboot. */
+  readonly runtime: string;
+  /** Copies of the saved state. A clean shutdown removes this directory. */
+  readonly copies: string;
+  /** HA_RSCTMP: the agents' files there must not survive a reboot. */
+  readonly agents: string;
+  /** Pacemaker's tools for agents, as hb implements them. First on the agents' PATH. */
+  readonly tools: string;
+}
+
+/** In the runtime directory; see `node_name.ts`. */
+export const NODE_NAME_FILE = "node-name";
+
+export function pathsOf(options: DaemonOptions): DaemonPaths {
+  const socket = options.socket ?? (Deno.env.get("HB_SOCKET") ||
+    `${ofSystemd("RUNTIME_DIRECTORY") ?? "/run/hb"}/hb.sock`);
+  return {
+    state: options.state ?? ofSystemd("STATE_DIRECTORY") ?? "/var/lib/hb",
+    socket,
+    runtime: directoryOf(socket),
+    copies: `${directoryOf(socket)}/kept`,
+    agents: `${directoryOf(socket)}/agents`,
+    tools: `${directoryOf(socket)}/bin`,
+  };
+}
+
+/** True if a daemon has started in this boot and has not shut down cleanly. */
+export const mayHaveResources = ({ copies }: DaemonPaths): boolean => statOf(copies) !== null;
+
+const directoryOf = (path: string): string => fromRoot(path).replace(/\/[^/]*$/, "");
+
+/** Agents are run there. */
+export const fromRoot = (path: string): string =>
+  path.startsWith("/") ? path : `${Deno.cwd()}/${path}`;
+
+/** systemd gives several directories with colons between. */
+const ofSystemd = (variable: string): string | undefined =>
+  Deno.env.get(variable)?.split(":")[0] || undefined;
+
+/** Where agents are found, and how they find the daemon. @param paths null: there is no daemon. */
+export const agentHost = (
+  cluster: string,
+  node: NodeName,
+  paths: DaemonPaths | null,
+): AgentHost => ({
+  cluster,
+  node,
+  stateDir: paths?.agents ?? "/run/resource-agents",
+  ocfRoot: "/usr/lib/ocf",
+  initDir: "/etc/init.d",
+  heartbeatDir: "/etc/ha.d/resource.d",
+  tools: paths?.tools ?? null,
+  socket: paths === null ? null : fromRoot(paths.socket),
+});
+
+/** Where this host has its fence agents. */
+export const fenceHost = (cluster: string, node: NodeName): FenceHost => ({
+  cluster,
+  node,
+  path: ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"],
+  plugins: ["/usr/lib/stonith/plugins/external", "/usr/lib64/stonith/plugins/external"],
+  pluginScripts: "/usr/share/cluster-glue",
+});

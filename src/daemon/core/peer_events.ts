@@ -1,0 +1,149 @@
+/**
+ * Fetches the recent events of a peer over the cluster links, and serves this node's to its peers.
+ *
+ * A transfer is stop-and-wait: the requester asks for one datagram at a time and pauses between
+ * them. It therefore cannot fill a socket's queue ahead of a heartbeat. A node runs one transfer
+ * per peer at a time.
+ */
+import { Buffer } from "node:buffer";
+import { deflateRawSync, inflateRawSync } from "node:zlib";
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
+import type { HistoryTail, PeerHistory } from "../../views/status/mod.ts";
+import {
+  EVENT_CHUNK_LENGTH,
+  type EventChunk,
+  type EventTransfer,
+  type GetEvents,
+} from "../../engine/wire/mod.ts";
+import { within } from "../../host/system/time_limit.ts";
+
+/** About 1,000 events, which take about 25 datagrams. */
+export const MAX_PEER_HISTORY = 256 * 1024;
+const PAUSE: Millis = 5;
+const RETRY_AFTER: Millis = 250;
+/** For each chunk. The attempts outlast the peer's wait for a hung disk. */
+const ATTEMPTS = 8;
+/** A command waits 10 s for the daemon's response. */
+const TRANSFER_TIMEOUT: Millis = 7000;
+
+export interface PeerEventsHost {
+  readonly send: (to: NodeName, message: EventTransfer) => void;
+  readonly tail: (bytes?: number) => Promise<HistoryTail>;
+  readonly wall: () => WallTime;
+}
+
+interface Packed {
+  readonly data: string;
+  readonly truncated: boolean;
+}
+
+interface Reply {
+  readonly chunk: EventChunk;
+  readonly roundTrip: Millis;
+  readonly clockOffset: Millis;
+}
+
+export class PeerEvents {
+  /** The last transfer to each peer. */
+  readonly #served = new Map<NodeName, { readonly id: number; readonly packed: Promise<Packed> }>();
+  readonly #awaited = new Map<NodeName, (chunk: EventChunk) => void>();
+  /** The end of the queue of transfers from each peer. */
+  readonly #queues = new Map<NodeName, Promise<unknown>>();
+
+  constructor(private readonly host: PeerEventsHost) {}
+
+  receive(from: NodeName, message: EventTransfer): void {
+    if (message.kind === "events") this.#awaited.get(from)?.(message);
+    else void this.#serve(from, message);
+  }
+
+  fetch(node: NodeName, bytes: number): Promise<Result<PeerHistory, string>> {
+    const deadline = performance.now() + TRANSFER_TIMEOUT;
+    const result = Promise.resolve(this.#queues.get(node))
+      .then(() => this.#transfer(node, bytes, deadline));
+    this.#queues.set(node, result.then(() => {}));
+    return result;
+  }
+
+  async #serve(to: NodeName, { id, bytes, offset }: GetEvents): Promise<void> {
+    let served = this.#served.get(to);
+    if (served?.id !== id) {
+      // A later chunk of an unknown transfer would not fit the earlier chunks.
+      if (offset > 0) return;
+      served = { id, packed: this.host.tail(Math.min(bytes, MAX_PEER_HISTORY)).then(pack) };
+      this.#served.set(to, served);
+    }
+    const { data, truncated } = await served.packed;
+    this.host.send(to, {
+      kind: "events",
+      id,
+      offset,
+      data: data.slice(offset, offset + EVENT_CHUNK_LENGTH),
+      truncated,
+      wall: this.host.wall(),
+    });
+  }
+
+  async #transfer(
+    node: NodeName,
+    bytes: number,
+    deadline: Millis,
+  ): Promise<Result<PeerHistory, string>> {
+    const [id = 0] = crypto.getRandomValues(new Uint32Array(1));
+    const replies: Reply[] = [];
+    let data = "";
+    do {
+      if (performance.now() > deadline) return refuse("the transfer timed out");
+      const reply = await this.#request(node, {
+        kind: "getEvents",
+        id,
+        bytes,
+        offset: data.length,
+      });
+      if (reply === null) return refuse("it did not respond");
+      replies.push(reply);
+      data += reply.chunk.data;
+      await new Promise((resolve) => setTimeout(resolve, PAUSE));
+    } while (replies.at(-1)?.chunk.data !== "");
+    const fastest = replies.reduce((best, each) => each.roundTrip < best.roundTrip ? each : best);
+    const lines = unpack(data);
+    if (lines === null) return refuse("its response is damaged");
+    const { chunk: { truncated }, clockOffset, roundTrip } = fastest;
+    // Both clocks have a resolution of 1 ms.
+    const isMeasurable = Math.abs(clockOffset) > roundTrip / 2 + 1;
+    return ok({ lines, truncated, clockOffset: isMeasurable ? Math.round(clockOffset) : 0 });
+  }
+
+  async #request(node: NodeName, request: GetEvents): Promise<Reply | null> {
+    const { promise, resolve } = Promise.withResolvers<Reply>();
+    const start = performance.now();
+    this.#awaited.set(node, (chunk) => {
+      if (chunk.id !== request.id || chunk.offset !== request.offset) return;
+      const roundTrip = performance.now() - start;
+      resolve({ chunk, roundTrip, clockOffset: chunk.wall + roundTrip / 2 - this.host.wall() });
+    });
+    let reply: Reply | null = null;
+    for (let attempt = 0; attempt < ATTEMPTS && reply === null; attempt += 1) {
+      this.host.send(node, request);
+      reply = await within(RETRY_AFTER, promise);
+    }
+    this.#awaited.delete(node);
+    return reply;
+  }
+}
+
+const pack = ({ lines, truncated }: HistoryTail): Packed => ({
+  data: deflateRawSync(Buffer.from(lines.join("\n"))).toString("base64"),
+  truncated,
+});
+
+function unpack(data: string): readonly string[] | null {
+  try {
+    // The limit counts characters, and a character has at most three bytes.
+    const options = { maxOutputLength: 3 * MAX_PEER_HISTORY };
+    return inflateRawSync(Buffer.from(data, "base64"), options).toString().split("\n");
+  } catch {
+    return null;
+  }
+}

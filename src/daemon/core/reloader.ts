@@ -1,0 +1,122 @@
+/** Runs reloads one at a time, and records for the status which files the daemon has rejected. */
+import { changedChecks } from "../../config/mod.ts";
+import type { ClusterConfig } from "../../model/mod.ts";
+import { listFew, type RejectedFile } from "../../views/status/mod.ts";
+import type { Logger } from "../log/log.ts";
+import { workQueue } from "../../host/system/work_queue.ts";
+import { notify } from "../log/systemd.ts";
+import { type ClusterFiles, readClusterFiles } from "./cluster_files.ts";
+import type { DaemonOptions } from "./paths.ts";
+import { ReloadRequests } from "./reload_requests.ts";
+
+export interface ReloadTarget {
+  logger(): Logger;
+  /** Switches to a new executable. Returns null if there is none, else the reason for the failure. */
+  upgrade(beforeExec: () => void): Promise<string | null>;
+  /** Passes valid files to the engine. Returns null, or the reason why the engine refused them. */
+  load(files: ClusterFiles): Promise<string | null>;
+}
+
+export class Reloader {
+  readonly #requests: ReloadRequests;
+  readonly #rejected = new Set<RejectedFile>();
+  #queue: Promise<unknown> = Promise.resolve();
+  #loaded: ClusterConfig | null = null;
+
+  constructor(
+    private readonly options: DaemonOptions,
+    runtime: string,
+    private readonly target: ReloadTarget,
+  ) {
+    this.#requests = new ReloadRequests(runtime, (text) => target.logger().warning(text));
+  }
+
+  get rejected(): readonly RejectedFile[] {
+    return [...this.#rejected];
+  }
+
+  /** @param startUp reloads wait for this part of the daemon's start-up. */
+  start({ config, isFallback }: ClusterFiles, startUp: Promise<unknown>): void {
+    if (isFallback) this.#rejected.add("configuration");
+    this.#loaded = config;
+    this.#queue = startUp;
+    this.#requests.open();
+  }
+
+  /** Handles SIGHUP. */
+  reload(): Promise<void> {
+    return this.#enqueue(async () => {
+      const requests = this.#requests.pending();
+      const before = this.#loaded;
+      if (await this.#run({ mayUpgrade: true }) !== null) this.#rejected.add("configuration");
+      this.#warnOfUntriedChecks(before);
+      this.#requests.answer(requests, this.#rejected.size === 0);
+    });
+  }
+
+  /**
+   * Loads the file of a transaction. It keeps the executable, because all nodes would otherwise
+   * upgrade at once. A problem is not recorded: the caller restores the previous file.
+   */
+  apply(): Promise<string | null> {
+    return this.#enqueue(() => this.#run({ mayUpgrade: false }));
+  }
+
+  /** One node cannot refuse a file that the others load separately, so a reload tries no check. */
+  #warnOfUntriedChecks(before: ClusterConfig | null): void {
+    const changed = before && this.#loaded ? changedChecks(before, this.#loaded) : [];
+    if (changed.length === 0) return;
+    this.target.logger().warning(
+      `Health check not tried: the reload changed the check of ${
+        listFew(changed.map(({ resource }) => resource))
+      }, ` +
+        "and a wrong check can restart or move a healthy service. See the result in hb status. To " +
+        "try a file before you copy it, run: hb apply FILE --dry-run",
+    );
+  }
+
+  #enqueue<Value>(task: () => Promise<Value>): Promise<Value> {
+    return this.#queue = this.#queue.then(task, task);
+  }
+
+  /** @returns null if the configuration was loaded, else the problem. */
+  async #run({ mayUpgrade }: { readonly mayUpgrade: boolean }): Promise<string | null> {
+    notify("RELOADING");
+    this.target.logger().reopen();
+    if (mayUpgrade) await this.#upgrade();
+    const problem = await this.#load();
+    if (problem === null) this.#rejected.delete("configuration");
+    notify("READY");
+    return problem;
+  }
+
+  async #upgrade(): Promise<void> {
+    let isClosed = false;
+    const problem = await this.target.upgrade(() => {
+      this.#requests.close();
+      isClosed = true;
+    });
+    if (isClosed) this.#requests.open();
+    if (problem === null) return void this.#rejected.delete("executable");
+    this.#rejected.add("executable");
+    this.target.logger().error(`New executable not loaded: ${problem}; the old one keeps running`);
+  }
+
+  async #load(): Promise<string | null> {
+    const { config: path, node } = this.options;
+    const files = await readClusterFiles(path, node, "reload");
+    // A heartbeat may be due between parsing a large file and applying it.
+    if (files.ok) {
+      const problem = await workQueue.run("change", () => this.target.load(files.value));
+      if (problem === null) this.#loaded = files.value.config;
+      return problem;
+    }
+    const logger = this.target.logger();
+    for (const problem of files.problem) logger.error(problem);
+    logger.error(
+      `Reload refused: ${path} has errors, so the active configuration is unchanged. Fix the ` +
+        "errors above, run hb check, then reload again",
+    );
+    return files.problem.join("; ");
+  }
+}

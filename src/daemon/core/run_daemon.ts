@@ -1,0 +1,42 @@
+/**
+ * The daemon's first milliseconds: priority and first word. The rest of the program is loaded after
+ * that (`start_daemon.ts`), because loading takes longer than both.
+ */
+import { type DaemonOptions, mayHaveResources, pathsOf } from "./paths.ts";
+import { sayFirstWord } from "./early_heartbeat.ts";
+import { withLegacyDirectories } from "./legacy_instance.ts";
+import { withNodeName } from "./node_name.ts";
+import { becomeRealtime, stayInMemory } from "../../host/system/realtime.ts";
+import { Signals } from "../../host/system/signals.ts";
+import { ShortLives } from "../state/crash_loop.ts";
+
+const printLater = (text: string): void =>
+  void import("../log/log.ts").then(({ printError }) => printError(text));
+
+/** Runs the daemon. @returns its exit status. */
+export async function runDaemon(given: DaemonOptions): Promise<number> {
+  // First of all: a life that succeeds a killed one must be heard in time.
+  const refusal = becomeRealtime();
+  const signals = new Signals();
+  const isOldSystemd = Deno.env.has("HB_OLD_SYSTEMD");
+  const located = await withLegacyDirectories(given, pathsOf(given), isOldSystemd, printLater);
+  const paths = pathsOf(located);
+  const options = withNodeName(located, paths);
+  if (options.cleanup !== undefined && !mayHaveResources(paths)) return 0;
+  if (options.cleanup === "local") {
+    const { stopAbandoned } = await import("./stop_abandoned.ts");
+    return await stopAbandoned(options, paths) ? 0 : 1;
+  }
+  if (options.cleanup === "handover") signals.requestShutdown();
+  const lives = new ShortLives(paths.runtime);
+  const delay = lives.begin();
+  if (delay !== null) {
+    const { backOff } = await import("./start_daemon.ts");
+    const status = await backOff(delay, { options, paths, lives, signals });
+    if (status !== null) return status;
+  }
+  const word = sayFirstWord(options, paths);
+  const refusals = [...refusal === null ? [] : [refusal], ...stayInMemory()];
+  const { startDaemon } = await import("./start_daemon.ts");
+  return await startDaemon({ options, paths, lives, signals, word, refusals });
+}

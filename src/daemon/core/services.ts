@@ -1,0 +1,189 @@
+/** What the daemon keeps beside the engine, for as long as the configuration in force asks for it. */
+import {
+  type ClusterConfig,
+  connectivityAttributes,
+  type Event,
+  type NodeName,
+} from "../../model/mod.ts";
+import type { Input, Snapshot } from "../../engine/node/mod.ts";
+import { alertOf, type ProgramView } from "../../views/status/mod.ts";
+import { UnitOverrides } from "../agent/unit_overrides.ts";
+import { Alerts } from "../alert/alerts.ts";
+import { wallNow } from "../../host/system/clock.ts";
+import { swapWarning } from "./swap.ts";
+import { ArbiterClient } from "../arbiter/etcd.ts";
+import { WriteChecker } from "../arbiter/write_check.ts";
+import { SbdMonitor } from "../fence/sbd_monitor.ts";
+import { Watchdog } from "../fence/watchdog.ts";
+import { Pings } from "../ping/pings.ts";
+import { VirtualIpPings } from "../ping/virtual_ip_pings.ts";
+import type { Interfaces } from "../../host/net/interfaces.ts";
+import { closedLinkPorts } from "../../host/facts/closed_link_ports.ts";
+import { readText } from "../../host/file/text_file.ts";
+import { runTool } from "../../host/process/run_tool.ts";
+import { hostFacts } from "../../host/facts/host.ts";
+import { PrivateRun } from "../checks/readiness/private_run.ts";
+import { ReadinessVerifier } from "../checks/readiness/verifier.ts";
+import { virtualIps } from "../checks/readiness/verify.ts";
+import { KeptPrograms } from "../programs/kept_programs.ts";
+import { StrayScanner } from "../checks/strays/scanner.ts";
+import { AddressInterfaces } from "../vip/address_interfaces.ts";
+import { hostAddresses, repairs, reviewAddresses } from "../vip/vip.ts";
+
+export class Surroundings {
+  readonly arbiter: ArbiterClient;
+  readonly arbiterWrites: WriteChecker;
+  readonly watchdog: Watchdog;
+  readonly pings: Pings;
+  readonly virtualIpPings: VirtualIpPings;
+  readonly readiness: ReadinessVerifier;
+  readonly #sbd: SbdMonitor;
+  readonly #alerts: Alerts;
+  readonly #units: UnitOverrides;
+  readonly #strays: StrayScanner;
+  readonly #programs: KeptPrograms;
+  readonly #addresses: AddressInterfaces;
+
+  /**
+   * @param turn hands the engine an input.
+   * @param post does the same for inputs that may arrive for all resources together.
+   * @param say writes a sentence into the log.
+   * @param runtime a directory that survives the daemon, but not a reboot.
+   */
+  constructor(
+    private readonly self: NodeName,
+    private config: ClusterConfig,
+    turn: (input: Input) => void,
+    post: (input: Input) => void,
+    private readonly say: (level: "info" | "warning" | "error", text: string) => void,
+    runtime: string,
+  ) {
+    const complain = (problem: string) => say("warning", problem);
+    this.arbiter = new ArbiterClient(
+      config.arbiter,
+      (request, answer) => turn({ kind: "arbiterAnswered", request, answer }),
+    );
+    this.arbiterWrites = new WriteChecker(say);
+    this.watchdog = new Watchdog({
+      onState: (state) => turn({ kind: "watchdog", state }),
+      onWarning: complain,
+    });
+    this.watchdog.configure(config.watchdog);
+    this.#sbd = new SbdMonitor(self, (reports) => turn({ kind: "sbd", reports }));
+    this.pings = new Pings({
+      onAnswer: (ping) => turn({ kind: "pingAnswered", ping }),
+      onProblem: complain,
+    });
+    this.virtualIpPings = new VirtualIpPings(
+      self,
+      (address) => turn({ kind: "virtualIpAnswered", address }),
+      complain,
+    );
+    this.readiness = new ReadinessVerifier(
+      self,
+      () => hostFacts(this.config.keysFile),
+      new PrivateRun(complain),
+      turn,
+    );
+    this.#alerts = new Alerts(complain);
+    this.#units = new UnitOverrides(complain);
+    this.#strays = new StrayScanner(
+      self,
+      (findings) => turn({ kind: "hostScanned", findings }),
+      complain,
+    );
+    this.#programs = new KeptPrograms(`${runtime}/run`, say);
+    hostAddresses.configure(virtualIps(config.resources), config.links, self);
+    this.#addresses = new AddressInterfaces(self, hostAddresses, repairs, {
+      onSwitch: (resource, isOn) =>
+        post({ kind: "addressInterface", resource, state: isOn ? "up" : "down" }),
+      onConnectivity: (resource, connectivity) => {
+        for (const write of connectivityAttributes(resource, connectivity)) {
+          const request = { kind: "attribute", node: self, scope: "reboot", ...write } as const;
+          post({ kind: "request", id: 0, request, wall: wallNow() });
+        }
+      },
+    });
+  }
+
+  /** Begins what the engine may already be told of. The watchdog is armed before that. */
+  start(): void {
+    this.pings.configure(this.config.pings);
+    this.#sbd.configure(this.config.fencing);
+    this.arbiterWrites.configure(this.config.arbiter);
+    void this.#units.configure(this.config.resources);
+    this.#programs.start(this.config.runs);
+    this.readiness.start();
+    this.#strays.start(this.config);
+    const swap = swapWarning();
+    if (swap !== null) this.say("warning", swap);
+    void this.#warnOfFirewall();
+  }
+
+  /** firewall-cmd is slow, so the start does not wait for it. */
+  async #warnOfFirewall(): Promise<void> {
+    const closed = await closedLinkPorts(this.config, this.self, {
+      runTool: (argv, keptBytes) => runTool(argv, undefined, keptBytes),
+      readFile: readText,
+      hostFacts,
+    });
+    for (const { message } of closed) this.say("warning", message);
+  }
+
+  /** The programs of [[run]] on this node. */
+  get programs(): readonly ProgramView[] {
+    return this.#programs.views;
+  }
+
+  /** The arbiter is configured apart: while configurations change it is that of both. */
+  configure(config: ClusterConfig): void {
+    this.config = config;
+    hostAddresses.configure(virtualIps(config.resources), config.links, this.self);
+    this.pings.configure(config.pings);
+    this.#sbd.configure(config.fencing);
+    this.arbiterWrites.configure(config.arbiter);
+    this.watchdog.configure(config.watchdog);
+    void this.#units.configure(config.resources);
+    this.#strays.configure(config);
+    this.#programs.configure(config.runs);
+  }
+
+  /** @param snapshot is asked for only where somebody is to be told. */
+  tell(event: Event, snapshot: () => Snapshot): void {
+    const { alerts } = this.config;
+    const alert = alerts.length === 0 ? null : alertOf(event, snapshot());
+    if (alert !== null) this.#alerts.tell(alert, alerts);
+  }
+
+  /** To be called when this host's interfaces may have changed. */
+  review(interfaces: Interfaces): void {
+    reviewAddresses(interfaces);
+    this.readiness.noteInterfaceChange();
+    this.#addresses.review(interfaces, this.config);
+  }
+
+  /** What takes its time: the arbiter's vote is given back, and programs end. */
+  async leave(): Promise<void> {
+    this.readiness.close();
+    this.#strays.close();
+    await Promise.all([this.arbiter.close(), this.#programs.close()]);
+  }
+
+  /** @param isIdle false: a resource could not be stopped, and nobody monitors it from now on. */
+  close(isIdle: boolean): void {
+    this.pings.close();
+    this.virtualIpPings.close();
+    this.#sbd.close();
+    void this.arbiterWrites.close();
+    this.#units.close();
+    this.#addresses.close();
+    void this.#alerts.close();
+    if (isIdle) return this.watchdog.disarm();
+    if (!this.watchdog.isArmed) return;
+    this.say(
+      "error",
+      "Watchdog left armed: some resources could not be stopped, so the watchdog will reset " +
+        "this host soon",
+    );
+  }
+}

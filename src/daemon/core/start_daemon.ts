@@ -1,0 +1,118 @@
+/** The start of the daemon: opens what it needs, or says why it cannot run. */
+import { describeBug, ok, refuse, type Result } from "../../base/mod.ts";
+import { makeAgentDirectories } from "../agent/tools.ts";
+import { wallNow } from "../../host/system/clock.ts";
+import { type ClusterFiles, readFilesForStart } from "./cluster_files.ts";
+import { BUG, Daemon } from "./daemon.ts";
+import { type DaemonOptions, type DaemonPaths, fromRoot } from "./paths.ts";
+import type { FirstWord } from "./early_heartbeat.ts";
+import { keepNodeName } from "./node_name.ts";
+import { awaitInherited } from "../../host/process/child.ts";
+import { beginHeartbeatLife } from "../state/heartbeat_files.ts";
+import type { BackOff, ShortLives } from "../state/crash_loop.ts";
+import { openState, type StateOpened } from "../state/state.ts";
+import type { Signals } from "../../host/system/signals.ts";
+import { within } from "../../host/system/time_limit.ts";
+import { printError } from "../log/log.ts";
+import { stopAbandoned } from "./stop_abandoned.ts";
+
+const BAD_CONFIGURATION = 78;
+const COULD_NOT = 1;
+
+export interface Begun {
+  readonly options: DaemonOptions;
+  readonly paths: DaemonPaths;
+  readonly lives: ShortLives;
+  readonly signals: Signals;
+  /** The first word of this life; null: none was sent. */
+  readonly word: FirstWord | null;
+  /** What the host has refused, a sentence each. */
+  readonly refusals: readonly string[];
+}
+
+interface StartFailure {
+  readonly problems: readonly string[];
+  readonly status: number;
+}
+
+/**
+ * Delays a start after repeated crashes. The peers may take over meanwhile, so the resources stop first.
+ * @returns the exit status if a shutdown was requested, else null.
+ */
+export async function backOff(
+  { wait, text }: BackOff,
+  { options, paths, lives, signals }: Omit<Begun, "word" | "refusals">,
+): Promise<number | null> {
+  printError(text);
+  const [isStopped, isShutDown] = await Promise.all([
+    stopAbandoned(options, paths),
+    within(wait, signals.shutdown),
+  ]);
+  if (!isShutDown) return null;
+  lives.forget();
+  return isStopped ? 0 : COULD_NOT;
+}
+
+/** Runs the daemon. @returns its exit status. */
+export async function startDaemon(begun: Begun): Promise<number> {
+  const { options, paths, word } = begun;
+  awaitInherited();
+  const files = await readFilesForStart(options);
+  if (!files.ok) {
+    word?.unlock();
+    return await refuseStart({ problems: files.problem, status: BAD_CONFIGURATION }, begun);
+  }
+  const state = await openState(paths.state, wallNow(), word, paths.copies);
+  if (!state.ok) return await refuseStart({ problems: [state.problem], status: COULD_NOT }, begun);
+  const daemon = await launch(begun, files.value, state.value);
+  if (daemon.ok) return await daemon.value.ended;
+  state.value.store.abandon();
+  return await refuseStart(daemon.problem, begun);
+}
+
+async function launch(
+  { options, paths, lives, signals, word, refusals }: Begun,
+  files: ClusterFiles,
+  state: StateOpened,
+): Promise<Result<Daemon, StartFailure>> {
+  const fail = (problem: string, status: number) => refuse({ problems: [problem], status });
+  const tools = makeAgentDirectories({ ...paths, socket: fromRoot(paths.socket) });
+  if (!tools.ok) return fail(tools.problem, COULD_NOT);
+  const { heartbeat: config } = files.config;
+  const heartbeat = config && await beginHeartbeatLife(config, paths.state, wallNow());
+  if (heartbeat?.ok === false) return fail(heartbeat.problem, BAD_CONFIGURATION);
+  // Saved state of hb's own cluster means nothing in a Heartbeat cluster.
+  const opened = heartbeat === null ? state : { ...state, saved: null, config: null };
+  const life = heartbeat?.value ?? null;
+  let daemon: Daemon;
+  try {
+    daemon = new Daemon(options, paths, files, opened, lives, signals, word, life);
+  } catch (error) {
+    return fail(
+      `Cannot start because of a bug in hb: ${describeBug(error)}; please report it`,
+      BUG,
+    );
+  }
+  const warnings = [
+    ...files.warnings,
+    ...state.problems,
+    ...refusals,
+    ...tools.value,
+    ...keepNodeName(options, paths),
+  ];
+  const problem = await daemon.start(warnings);
+  return problem === null ? ok(daemon) : fail(problem, COULD_NOT);
+}
+
+async function refuseStart(
+  { problems, status }: StartFailure,
+  { options, paths, lives }: Begun,
+): Promise<number> {
+  problems.forEach(printError);
+  lives.note(problems[0] ?? "");
+  await stopAbandoned(options, paths);
+  // systemd does not restart it then (RestartPreventExitStatus). The next start by hand is not
+  // delayed.
+  if (status === BAD_CONFIGURATION) lives.forget();
+  return status;
+}

@@ -1,0 +1,128 @@
+/**
+ * Stops the resources of a daemon that exited uncleanly, if no new daemon can adopt them. This needs
+ * no keys, no network, no valid cluster.toml and no writable disk.
+ */
+import { parseConfig } from "../../config/mod.ts";
+import { type ClusterConfig, type NodeName, nodeName } from "../../model/mod.ts";
+import { LocalStop } from "../../engine/node/mod.ts";
+import { describe } from "../../views/status/mod.ts";
+import { AgentCatalog } from "../agent/metadata.ts";
+import { AgentRunner } from "../agent/run_agent.ts";
+import { hostname } from "../../host/facts/host.ts";
+import { statOf } from "../../host/file/stat.ts";
+import { readText } from "../../host/file/text_file.ts";
+import { bootId, bootNow, wallNow } from "../../host/system/clock.ts";
+import { type Logger, openLogger, printError } from "../log/log.ts";
+import { lockDirectory } from "../state/own_directory.ts";
+import { readPreviousRun, StateStore } from "../state/state.ts";
+import { agentHost, type DaemonOptions, type DaemonPaths, mayHaveResources } from "./paths.ts";
+
+/** The peers are about to take over, so a slow agent stops with its saved timeouts. */
+const METADATA_TIMING = { wait: 300, repeat: 60_000 } as const;
+
+/** Does nothing while another daemon runs. @returns false if managed resources may still be running. */
+export async function stopAbandoned(options: DaemonOptions, paths: DaemonPaths): Promise<boolean> {
+  if (!mayHaveResources(paths)) return true;
+  const lock = statOf(paths.state)?.isDirectory ? lockDirectory(paths.state) : null;
+  if (lock?.ok === false) return cannotStop(`the state directory ${paths.state} is locked`);
+  try {
+    if (await mayBeListening(paths.socket)) return cannotStop(`${paths.socket} is in use`);
+    return await stopFromSavedState(options, paths);
+  } finally {
+    lock?.value();
+  }
+}
+
+function cannotStop(reason: string): false {
+  printError(`Resources left unchanged: ${reason}`);
+  return false;
+}
+
+async function mayBeListening(path: string): Promise<boolean> {
+  if (!statOf(path)?.isSocket) return false;
+  try {
+    (await Deno.connect({ transport: "unix", path })).close();
+    return true;
+  } catch (error) {
+    return !(error instanceof Deno.errors.ConnectionRefused);
+  }
+}
+
+async function stopFromSavedState(options: DaemonOptions, paths: DaemonPaths): Promise<boolean> {
+  const { saved, configText } = await readPreviousRun(paths.state, paths.copies);
+  const config = parseConfig(configText ?? "", options.config).config ??
+    await readConfig(options.config);
+  if (config === null) {
+    return cannotStop(
+      `neither the saved configuration nor ${options.config} is valid. Stop this node's ` +
+        "resources manually, because another node may start them",
+    );
+  }
+  const self = nodeName(options.node ?? hostname());
+  const logger = openLogger(config.log, self);
+  logger.warning("Stopping all managed resources: the daemon exited and cannot resume monitoring");
+  const stop = new LocalStop(config, self, saved, bootId(), bootNow());
+  await runStops(stop, config, self, paths, logger);
+  const isStopped = stop.failed.length === 0;
+  if (!isStopped) {
+    logger.error(
+      `Cannot stop resources: ${stop.failed.join(", ")}. Stop them manually, because another ` +
+        "node may start them",
+    );
+  }
+  // The caller owns the lock, and the generation file stays unchanged.
+  const store = new StateStore(paths.state, 0, () => {}, true, paths.copies);
+  const problem = saved && await store.save({ ...saved, resources: stop.saved() });
+  if (problem !== null) logger.warning(problem);
+  await store.close(isStopped);
+  logger.close();
+  return isStopped;
+}
+
+async function readConfig(path: string): Promise<ClusterConfig | null> {
+  const text = await readText(path);
+  return text.ok ? parseConfig(text.value, path).config : null;
+}
+
+async function runStops(
+  stop: LocalStop,
+  config: ClusterConfig,
+  self: NodeName,
+  paths: DaemonPaths,
+  logger: Logger,
+): Promise<void> {
+  const host = agentHost(config.name, self, paths);
+  const done = Promise.withResolvers<void>();
+  const runner = new AgentRunner(
+    host,
+    (operation, outcome, took) => {
+      stop.finished({ operation, outcome, wall: wallNow(), took }, bootNow());
+      step();
+    },
+    undefined,
+    ({ level, text }) => logger[level](text),
+  );
+  const step = (): void => {
+    const { effects, isDone } = stop.step(bootNow());
+    for (const effect of effects) {
+      if (effect.kind === "runAgent") runner.run(effect.operation);
+      else if (effect.kind === "cancelAgent") runner.cancel(effect.operation);
+      else {
+        const { level, text } = describe(effect.event);
+        logger[level](text);
+      }
+    }
+    if (isDone) done.resolve();
+  };
+  step();
+  const catalog = new AgentCatalog(
+    paths.state,
+    (agents) => stop.takeAgents(agents, bootNow()),
+    (warning) => logger.warning(warning),
+    METADATA_TIMING,
+  );
+  stop.takeAgents(await catalog.load(config.resources, host), bootNow());
+  step();
+  await done.promise;
+  await catalog.close();
+}

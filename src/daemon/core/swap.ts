@@ -1,0 +1,18 @@
+/** Detects a host that can swap out the daemon's heap: `MemorySwapMax=0` needs cgroup v2. */
+import { readTextSync } from "../../host/file/text_file.ts";
+
+/** Null: the host has no swap, or does not use the memory controller of cgroup v1. */
+export function swapWarning(
+  cgroups: string = contentOf("/proc/self/cgroup"),
+  swaps: string = contentOf("/proc/swaps"),
+): string | null {
+  if (!/^\d+:[^:]*\bmemory\b/m.test(cgroups) || !/^\//m.test(swaps)) return null;
+  return "Swap protection unavailable: this host uses swap and cgroup v1, so memory pressure may " +
+    "delay heartbeats. Disable swap, or boot with systemd.unified_cgroup_hierarchy=1";
+}
+
+/** The file is missing if the kernel was built without the feature. */
+function contentOf(path: string): string {
+  const text = readTextSync(path);
+  return text.ok ? text.value : "";
+}

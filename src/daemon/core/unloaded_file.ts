@@ -1,0 +1,41 @@
+/** Detects a cluster.toml that was changed on disk but not loaded. */
+import type { Millis } from "../../model/mod.ts";
+import { readText } from "../../host/file/text_file.ts";
+
+/** A difference must last for two polls, so the pause between a copy and its reload is no warning. */
+const POLL_INTERVAL: Millis = 3000;
+
+export class UnloadedFile {
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #isClosed = false;
+  /** The loaded text from which the file differed, and in how many consecutive polls. */
+  #difference: { readonly loaded: string; readonly polls: number } | null = null;
+
+  constructor(private readonly path: string, private readonly loadedText: () => string) {}
+
+  get exists(): boolean {
+    return this.#pollsWith(this.loadedText()) >= 2;
+  }
+
+  start(): void {
+    if (!this.#isClosed) this.#timer = setTimeout(() => void this.#poll(), POLL_INTERVAL);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+  }
+
+  /** A missing or unreadable file also differs, because hb could not start with it. */
+  async #poll(): Promise<void> {
+    const loaded = this.loadedText();
+    const file = await readText(this.path);
+    const isSame = file.ok && file.value === loaded;
+    this.#difference = isSame ? null : { loaded, polls: this.#pollsWith(loaded) + 1 };
+    this.start();
+  }
+
+  #pollsWith(loaded: string): number {
+    return this.#difference?.loaded === loaded ? this.#difference.polls : 0;
+  }
+}

@@ -1,0 +1,164 @@
+/**
+ * How an agent of the fence-agents package is called, and what its meta-data says. It is called by
+ * `name=value` lines on its standard input, where other users cannot read them.
+ *
+ * Sources: FenceAgentAPI.md of ClusterLabs' fence-agents, and the meta-data of fence_* (4.12). If
+ * an agent lacks an action, another one is used as in Pacemaker (fenced, "Remapping").
+ */
+import { createHash } from "node:crypto";
+import type { FenceOperation } from "../../engine/fencing/mod.ts";
+import { type AgentMetadata, parseMetadata } from "../../engine/executor/mod.ts";
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import type { Millis } from "../../model/mod.ts";
+import { runProgram } from "../../host/process/program.ts";
+import { commonEnv, type FenceCall, type FenceHost, plugOf, programsOf } from "./call.ts";
+
+const LARGEST_BYTES = 1024 * 1024;
+
+/** The part of an agent's meta-data that hb uses. */
+interface FenceTraits {
+  /** The names of the parameter that chooses the target; empty: the device has only one. */
+  readonly plug: readonly string[];
+  /** The agent's actions; null: unknown, so none is refused beforehand. */
+  readonly actions: readonly string[] | null;
+  readonly canDisableTimeouts: boolean;
+}
+
+/** For an agent without meta-data. Unknown options do no harm. */
+const UNKNOWN_TRAITS: FenceTraits = {
+  plug: ["plug", "port"],
+  actions: null,
+  canDisableTimeouts: false,
+};
+
+/** Reads the meta-data of each agent once. */
+export class FenceAgents {
+  readonly #known = new Map<string, FenceTraits>();
+
+  constructor(private readonly host: FenceHost) {}
+
+  /** An agent that does not answer within `bound` is asked again the next time. */
+  async traitsOf(name: string, bound: Millis, signal?: AbortSignal): Promise<FenceTraits> {
+    const known = this.#known.get(name);
+    if (known !== undefined) return known;
+    const metadata = await askFenceAgent(name, this.host, bound, signal);
+    if (!metadata.ok) return UNKNOWN_TRAITS;
+    const traits = traitsIn(metadata.value);
+    this.#known.set(name, traits);
+    return traits;
+  }
+}
+
+/** The agent's meta-data. The problem is a clause, or a sentence of `parseMetadata`. */
+export async function askFenceAgent(
+  name: string,
+  host: FenceHost,
+  timeout: Millis,
+  signal?: AbortSignal,
+): Promise<Result<AgentMetadata, string>> {
+  const outcome = await runProgram(agentQuestion(name, host), {
+    timeout,
+    keep: "stdout",
+    keptBytes: LARGEST_BYTES,
+    input: linesOf([["action", "metadata"]]),
+    signal,
+  });
+  switch (outcome.kind) {
+    case "exited":
+      return outcome.status === 0
+        ? parseMetadata(outcome.output)
+        : refuse(`${name} did not return its metadata: exit status ${outcome.status}`);
+    case "timedOut":
+      return refuse(`${name} did not return its metadata in time`);
+    case "notSpawned":
+      return refuse(outcome.why);
+  }
+}
+
+/** `plug` is the new name of `port`. */
+function traitsIn({ parameters, actions }: AgentMetadata): FenceTraits {
+  const names = parameters.map(({ name }) => name);
+  const plug = ["plug", "port"].filter((name) => names.includes(name)).slice(0, 1);
+  return {
+    plug,
+    actions: actions.length === 0 ? null : actions.map(({ name }) => name),
+    canDisableTimeouts: names.includes("disable_timeout"),
+  };
+}
+
+/** The problem is why the agent cannot do the action. */
+export function fenceAgentCall(
+  name: string,
+  operation: FenceOperation,
+  traits: FenceTraits,
+  host: FenceHost,
+): Result<FenceCall, string> {
+  const { device, target } = operation;
+  const action = actionOf(name, operation.action, traits);
+  if (!action.ok) return action;
+  const plugs = traits.plug.map((option) => [option, plugOf(operation)]);
+  const ofTarget = target === null ? {} : { nodename: target, ...Object.fromEntries(plugs) };
+  const options = Object.entries<string>({
+    ...ofTarget,
+    ...name === "fence_scsi" && target !== null
+      ? { key: reservationKey(host.cluster, target) }
+      : {},
+    ...traits.canDisableTimeouts && !Object.keys(device.params).some(isTimeoutParam)
+      ? { disable_timeout: "true" }
+      : {},
+    ...device.params,
+    action: action.value,
+  });
+  const broken = options.find(([, value]) => value.includes("\n"));
+  if (broken !== undefined) return refuse(`the value of ${broken[0]} has more than one line`);
+  return ok({ ...agentQuestion(name, host), input: linesOf(options) });
+}
+
+/**
+ * The agents' own timeouts would end a call before the device's `timeout`, so hb disables them as
+ * Pacemaker does. That would also override the values of these parameters.
+ */
+const isTimeoutParam = (name: string): boolean =>
+  /^(disable|power|shell|login)[_-]timeout$/.test(name);
+
+/**
+ * Without a key, fence_scsi queries Corosync. This formula must never change, because a node would
+ * consider a peer with another key already fenced.
+ */
+const reservationKey = (cluster: string, node: string): string =>
+  `1${createHash("sha256").update(`${cluster}\n${node}`).digest("hex").slice(0, 15)}`;
+
+const agentQuestion = (name: string, host: FenceHost) => ({
+  programs: programsOf(name, host),
+  args: [],
+  env: commonEnv(host),
+});
+
+const linesOf = (options: readonly (readonly [string, string])[]): string =>
+  options.map(([name, value]) => `${name}=${value}\n`).join("");
+
+/**
+ * An agent without `reboot` switches the target off, and not on again. With some agents `on` would
+ * give the disk back to a node that has just lost it (fence_scsi, fence_brocade).
+ */
+function actionOf(
+  name: string,
+  action: FenceOperation["action"],
+  { actions }: FenceTraits,
+): Result<string, string> {
+  if (actions === null) return ok(action);
+  if (!actions.includes("off") && !actions.includes("reboot")) {
+    return refuse(`${name} supports neither off nor reboot; use another fence agent`);
+  }
+  if (action === "monitor" || actions.includes(action)) return ok(action);
+  switch (action) {
+    case "reboot":
+      return ok("off");
+    case "status":
+      return refuse(`${name} does not support the status action; set verify = false`);
+    case "on":
+      return refuse(`${name} does not support the on action`);
+    case "off":
+      return refuse(`${name} does not support the off action; set action = "reboot"`);
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * How a STONITH plugin of cluster-glue is called, as Heartbeat did.
+ *
+ * An `external/` plugin is a program, with its parameters in its environment, where other users
+ * cannot read them. All others are libraries, called by cluster-glue's `stonith`; -E tells it to
+ * read the environment, too. Sources: README.external and external.c of cluster-glue 1.0.12,
+ * fence_legacy of Pacemaker.
+ */
+import type { FenceOperation } from "../../engine/fencing/mod.ts";
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import { commonEnv, type FenceCall, type FenceHost, plugOf, programsOf } from "./call.ts";
+
+const EXTERNAL = "external/";
+
+/** The problem is why the plugin cannot do the action. */
+export function fencePluginCall(
+  name: string,
+  operation: FenceOperation,
+  host: FenceHost,
+): Result<FenceCall, string> {
+  const { action, device } = operation;
+  // A plugin's `status` is that of the device, and not of a target.
+  if (action === "status") {
+    return refuse("a STONITH plugin cannot report a node's power state; set verify = false");
+  }
+  const common = commonEnv(host);
+  const env = {
+    // external/sbd fails if it cannot query Pacemaker's timeout. sbd_check.ts checks hb's instead.
+    ...name === "external/sbd" && { timeout_bypass: "yes" },
+    ...device.params,
+    ...LOGGING,
+    ...common,
+    PATH: `${host.pluginScripts}:${common["PATH"]}`,
+  };
+  const call = name.startsWith(EXTERNAL)
+    ? {
+      programs: pluginPaths(name.slice(EXTERNAL.length), host),
+      args: action === "monitor" ? ["status"] : [VERB[action], plugOf(operation)],
+    }
+    : {
+      programs: programsOf("stonith", host),
+      args: [
+        ...["-t", name, "-E"],
+        ...action === "monitor" ? ["-S"] : ["-T", VERB[action], plugOf(operation)],
+      ],
+    };
+  return ok({ ...call, env });
+}
+
+const VERB = { off: "off", reboot: "reset", on: "on" } as const;
+
+/** ha_log.sh prints to standard error, and must not print everything twice. */
+const LOGGING = {
+  HA_LOGD: "no",
+  HA_LOGFACILITY: "none",
+  HA_LOGFILE: "/dev/stderr",
+  HA_LOGTAG: "",
+  HA_DATEFMT: "",
+  HA_debug: "0",
+};
+
+function pluginPaths(name: string, { plugins }: FenceHost): readonly [string, ...string[]] {
+  const [first = name, ...others] = plugins.map((directory) => `${directory}/${name}`);
+  return [first, ...others];
+}

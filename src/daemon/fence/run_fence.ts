@@ -1,0 +1,151 @@
+/**
+ * Calls the agents of fence devices, and reports the results.
+ *
+ * The caller (`FenceExecutor`) lets a device do one thing at a time, with one exception: fencing
+ * ends a monitor that is under way. A monitor that hangs must not delay a takeover, and many
+ * devices allow one login only.
+ */
+import type { FenceOperation, FenceOutcome } from "../../engine/fencing/mod.ts";
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import {
+  type FenceDeviceConfig,
+  type FenceDeviceName,
+  isSbd,
+  type Millis,
+  secretsAmong,
+  since,
+} from "../../model/mod.ts";
+import { runProgram } from "../../host/process/program.ts";
+import { bootNow } from "../../host/system/clock.ts";
+import { fenceAgentCall, FenceAgents } from "./agents.ts";
+import {
+  commonEnv,
+  failed,
+  type FenceCall,
+  type FenceHost,
+  fenceOutcomeOf,
+  plugOf,
+  programsOf,
+} from "./call.ts";
+import { fencePluginCall } from "./plugin_call.ts";
+
+interface Monitor {
+  readonly controller: AbortController;
+  readonly ended: Promise<FenceOutcome>;
+}
+
+export class FenceRunner {
+  readonly #agents: FenceAgents;
+  readonly #monitors = new Map<FenceDeviceName, Monitor>();
+
+  /** @param finished called once for each operation, but never within `run`. */
+  constructor(
+    private readonly host: FenceHost,
+    private readonly finished: (id: number, outcome: FenceOutcome, took: Millis) => void,
+  ) {
+    this.#agents = new FenceAgents(host);
+  }
+
+  run(operation: FenceOperation): void {
+    const start = bootNow();
+    const ended = operation.action === "monitor"
+      ? this.#monitor(operation)
+      : this.#fence(operation);
+    ended.then((outcome) => this.finished(operation.id, outcome, since(start, bootNow())));
+  }
+
+  async #monitor(operation: FenceOperation): Promise<FenceOutcome> {
+    const { name } = operation.device;
+    const controller = new AbortController();
+    const ended = runFence(operation, this.host, this.#agents, controller.signal);
+    this.#monitors.set(name, { controller, ended });
+    const outcome = await ended;
+    if (this.#monitors.get(name)?.controller === controller) this.#monitors.delete(name);
+    return controller.signal.aborted
+      ? failed("monitor cancelled because the device is needed to fence a node")
+      : outcome;
+  }
+
+  async #fence(operation: FenceOperation): Promise<FenceOutcome> {
+    const monitor = this.#monitors.get(operation.device.name);
+    monitor?.controller.abort();
+    await monitor?.ended;
+    return await runFence(operation, this.host, this.#agents);
+  }
+}
+
+/** The part of an operation's time for the agent's meta-data. */
+const METADATA_SHARE = 0.25;
+
+/** Runs one operation to its end. Never rejects. */
+export async function runFence(
+  operation: FenceOperation,
+  host: FenceHost,
+  agents = new FenceAgents(host),
+  signal?: AbortSignal,
+): Promise<FenceOutcome> {
+  const start = bootNow();
+  const call = await callOf(operation, host, agents, signal);
+  if (!call.ok) return failed(call.problem);
+  const outcome = await runProgram(call.value, {
+    timeout: Math.max(0, operation.timeout - since(start, bootNow())),
+    secrets: secretsOf(operation.device),
+    input: call.value.input,
+    signal,
+  });
+  if (isSbd(operation.device) && outcome.kind === "exited" && /Already OFF/.test(outcome.output)) {
+    // fence_sbd found the pill of an interrupted call and skipped msgwait, which the timeout covers.
+    await new Promise((resolve) =>
+      setTimeout(resolve, Math.max(0, operation.timeout - since(start, bootNow())))
+    );
+  }
+  return fenceOutcomeOf(operation, outcome);
+}
+
+const secretsOf = ({ agent, params }: FenceDeviceConfig): readonly string[] =>
+  secretsAmong(
+    agent.kind === "command" ? { ...params, command: agent.command.join(" ") } : params,
+  );
+
+/** The problem is why nothing can be called. */
+async function callOf(
+  operation: FenceOperation,
+  host: FenceHost,
+  agents: FenceAgents,
+  signal?: AbortSignal,
+): Promise<Result<FenceCall, string>> {
+  const { agent } = operation.device;
+  switch (agent.kind) {
+    case "fence": {
+      const bound = operation.timeout * METADATA_SHARE;
+      const traits = await agents.traitsOf(agent.name, bound, signal);
+      return fenceAgentCall(agent.name, operation, traits, host);
+    }
+    case "stonith":
+      return fencePluginCall(agent.name, operation, host);
+    case "command":
+      return commandCall(agent.command, operation, host);
+    case "manual":
+      return refuse("manual fencing requires an administrator to run: hb fence confirm NODE");
+    case "watchdog":
+      return refuse("watchdog fencing has no agent to call; the target node resets itself");
+  }
+}
+
+/**
+ * How a device that is a command is called: `COMMAND… off|on|reboot|status NODE`, with the device's
+ * own name for the node; to monitor it: `COMMAND… monitor`. The environment has its parameters.
+ */
+function commandCall(
+  [program, ...args]: readonly string[],
+  operation: FenceOperation,
+  host: FenceHost,
+): Result<FenceCall, string> {
+  if (program === undefined) return refuse("the fence command is empty");
+  const { action, device, target } = operation;
+  return ok({
+    programs: programsOf(program, host),
+    args: [...args, action, ...target === null ? [] : [plugOf(operation)]],
+    env: { ...device.params, ...commonEnv(host) },
+  });
+}

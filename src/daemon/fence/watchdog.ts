@@ -1,0 +1,154 @@
+/**
+ * The watchdog device. It resets this host if the engine does not feed it any more.
+ *
+ * It is opened at the first `feed`, and fed by nothing else. So a hung engine, a stopped process
+ * and a dead one all end in a reset. Only `disarm` stops it.
+ */
+import {
+  type Instant,
+  later,
+  type Millis,
+  type WatchdogConfig,
+  type WatchdogReport,
+} from "../../model/mod.ts";
+import { bootNow } from "../../host/system/clock.ts";
+import { openWatchdogDevice, type WatchdogDevice } from "./watchdog_device.ts";
+
+export interface WatchdogEvents {
+  /** Called after each change. */
+  onState(state: WatchdogReport): void;
+  /** A sentence about what the device cannot do, when it is armed or disarmed. */
+  onWarning(warning: string): void;
+}
+
+/** The pause after a device could not be used. Each try lets it run for a moment. */
+const RETRY_AFTER: Millis = 10_000;
+
+const stopsWithDaemon = (device: WatchdogDevice | null): boolean =>
+  device !== null && !device.survivesClose && !device.nowayout;
+
+const NO_MAGIC_CLOSE = "the driver lacks magic close, so the watchdog stops if hb crashes; load " +
+  "the driver with nowayout=1, or use another watchdog";
+
+export class Watchdog {
+  #config: WatchdogConfig | null = null;
+  #device: WatchdogDevice | null = null;
+  /** The timeout that the device has taken. */
+  #timeout: Millis = 0;
+  #retryAt: Instant | null = null;
+  /** The state that was reported last. */
+  #told = "";
+
+  constructor(
+    private readonly events: WatchdogEvents,
+    private readonly open = openWatchdogDevice,
+    private readonly now = bootNow,
+  ) {}
+
+  /**
+   * @param config null: no watchdog. A device that is armed, and is not wanted so any more, is
+   * disarmed.
+   */
+  configure(config: WatchdogConfig | null): void {
+    const isSame = config?.device === this.#config?.device &&
+      config?.timeout === this.#config?.timeout;
+    this.#config = config;
+    if (isSame) return;
+    this.disarm();
+    this.#retryAt = null;
+    this.#told = "";
+  }
+
+  /** All is well: starts the device's time anew. Arms it at the first call. */
+  feed(): void {
+    if (this.#config === null) return;
+    if (this.#device === null && !this.#arm(this.#config)) return;
+    const refusal = this.#device?.feed() ?? null;
+    if (refusal === null) return this.#tell(stopsWithDaemon(this.#device) ? NO_MAGIC_CLOSE : null);
+    this.#tell(
+      `Cannot feed watchdog ${this.#config.device}: ${refusal.text}; it may reset this host`,
+    );
+  }
+
+  get isArmed(): boolean {
+    return this.#device !== null;
+  }
+
+  /** After a planned stop. After any other end the device is to reset the host. */
+  disarm(): void {
+    const device = this.#device;
+    this.#device = null;
+    if (device !== null) this.#stop(device, this.#timeout / 1000);
+  }
+
+  #arm(config: WatchdogConfig): boolean {
+    const now = this.now();
+    if (this.#retryAt !== null && now < this.#retryAt) return false;
+    const opened = this.open(config.device);
+    const problem = opened.ok ? this.#set(opened.value, config) : opened.problem;
+    this.#retryAt = problem === null ? null : later(now, RETRY_AFTER);
+    if (problem !== null) {
+      this.#tell(`Cannot arm watchdog ${config.device}: ${problem}`);
+      return false;
+    }
+    if (opened.ok) this.#warn(opened.value, config);
+    return true;
+  }
+
+  /** Null: the device has the wanted timeout, or the nearest possible one. */
+  #set(device: WatchdogDevice, { timeout }: WatchdogConfig): string | null {
+    const wanted = timeout / 1000;
+    const set = device.setTimeout(wanted);
+    const own = device.timeout();
+    if (set.ok || own.ok && own.value === wanted) {
+      this.#timeout = (set.ok ? set.value : wanted) * 1000;
+      this.#device = device;
+      return null;
+    }
+    this.#stop(device, own.ok ? own.value : wanted);
+    const advice = own.ok ? `; its current timeout is ${own.value} s` : "";
+    return `${device.identity} rejected a timeout of ${wanted} s: ${set.problem.text}${advice}`;
+  }
+
+  #stop(device: WatchdogDevice, seconds: number): void {
+    device.disarm();
+    if (!device.nowayout) return;
+    this.events.onWarning(
+      `Cannot disarm watchdog ${device.identity}: its driver was loaded with nowayout; it ` +
+        `will reset this host within ${seconds} s unless it is fed again`,
+    );
+  }
+
+  #warn(device: WatchdogDevice, { timeout }: WatchdogConfig): void {
+    const warnings = [
+      !stopsWithDaemon(device)
+        ? null
+        : "it is disarmed when hb exits, so it resets this host if hb hangs but not if hb crashes",
+      device.nowayout
+        ? "its driver was loaded with nowayout, so it resets this host even after a clean stop " +
+          "of hb"
+        : null,
+      this.#timeout === timeout
+        ? null
+        : `the driver set a timeout of ${this.#timeout / 1000} s instead of ${timeout / 1000} s`,
+    ];
+    for (const warning of warnings) {
+      if (warning !== null) this.events.onWarning(`Watchdog ${device.identity}: ${warning}`);
+    }
+  }
+
+  #tell(problem: string | null): void {
+    const requested = this.#config?.timeout ?? 0;
+    const timeout = this.#device === null ? requested : this.#timeout;
+    const state: WatchdogReport = {
+      armed: problem === null,
+      timeout,
+      problem,
+      ...timeout > requested && { requested },
+    };
+    const told = JSON.stringify(state);
+    if (told === this.#told) return;
+    this.#told = told;
+    this.events.onState(state);
+  }
+}

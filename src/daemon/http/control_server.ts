@@ -1,0 +1,120 @@
+/** The control socket. Whoever may open it may command the cluster, so its mode protects it. */
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import { makeDirectory } from "../../host/file/stat.ts";
+import { groupId, userWords } from "../../host/facts/host.ts";
+import { type Asker, type Client, type Handler, HttpServer, NOBODY } from "./server.ts";
+import { PeerCredentials } from "./peer_credentials.ts";
+
+/** Members of this group may use the socket. Heartbeat and Pacemaker have the same group. */
+const GROUP = "haclient";
+
+const MODE = 0o660;
+
+/** Agents run as root, and ask a dozen things at once. No other user can take their connections. */
+const BOUNDS = {
+  most: 64,
+  mostOf: (peer: string) => peer === ROOT ? 40 : 12,
+};
+
+const ROOT = "0";
+
+export interface ControlServer {
+  /** Connections that were closed or refused. */
+  readonly rejected: number;
+  close(): Promise<void>;
+}
+
+/**
+ * Listens on `path`. The socket has mode 0660 from the beginning, and the group haclient if there
+ * is one. The socket of a dead daemon is replaced. That of a living one, or a file that is no
+ * socket, stays.
+ */
+export async function openControl(
+  path: string,
+  handler: Handler,
+): Promise<Result<ControlServer, string>> {
+  const cannot = `Cannot listen on control socket ${path}`;
+  try {
+    if (path.includes("/")) makeDirectory(path.replace(/\/[^/]*$/, "") || "/", 0o755);
+    const obstacle = await clearWay(path);
+    if (obstacle !== null) return refuse(`${cannot}: ${obstacle}`);
+    return ok(serve(path, listen(path), handler));
+  } catch (error) {
+    return refuse(`${cannot}: ${(error as Error).message}`);
+  }
+}
+
+/** Null: the path is free. */
+async function clearWay(path: string): Promise<string | null> {
+  const found = await Deno.lstat(path).catch((error) => {
+    if (error instanceof Deno.errors.NotFound) return null;
+    throw error;
+  });
+  if (found === null) return null;
+  if (!found.isSocket) return "the path exists and is not a socket; remove it";
+  try {
+    (await Deno.connect({ transport: "unix", path })).close();
+    return "another hb daemon is using it; stop that daemon, or choose another path with --socket";
+  } catch (error) {
+    // Any other error may mean that a daemon is alive: this process may lack descriptors, or the
+    // other one may be busy.
+    if (!(error instanceof Deno.errors.ConnectionRefused)) throw error;
+    await Deno.remove(path);
+    return null;
+  }
+}
+
+/** With mode and group from its first moment, so that nobody else can open it in between. */
+function listen(path: string): Deno.UnixListener {
+  const before = Deno.umask(0o177);
+  let listener: Deno.UnixListener;
+  try {
+    listener = Deno.listen({ transport: "unix", path });
+  } finally {
+    Deno.umask(before);
+  }
+  const group = groupId(GROUP);
+  if (group !== null) giveTo(path, group);
+  Deno.chmodSync(path, MODE);
+  return listener;
+}
+
+/** Without the right to change the group (a demo, a test) the socket stays this user's own. */
+function giveTo(path: string, group: number): void {
+  try {
+    Deno.chownSync(path, null, group);
+  } catch {
+    return;
+  }
+}
+
+function serve(path: string, listener: Deno.UnixListener, handler: Handler): ControlServer {
+  const credentials = new PeerCredentials(path);
+  const server = new HttpServer({
+    listener,
+    handler,
+    bounds: BOUNDS,
+    clientOf: () => admissionOf(credentials.uidOfLatest()),
+  });
+  return {
+    get rejected() {
+      return server.rejected;
+    },
+    async close() {
+      await server.close();
+      await Deno.remove(path).catch(() => {});
+    },
+  };
+}
+
+const admissionOf = (uid: number | null): Client =>
+  uid === null ? { peer: "unknown", asker: NOBODY } : { peer: String(uid), asker: new User(uid) };
+
+/** The name is looked up only if it is needed. */
+class User implements Asker {
+  constructor(readonly uid: number) {}
+
+  get by(): string {
+    return userWords(this.uid);
+  }
+}

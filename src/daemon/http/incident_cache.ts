@@ -1,0 +1,54 @@
+/**
+ * The latest incident for the status page. It needs the peers' events, so it is refreshed only while
+ * the page is viewed, and at a rate that does not depend on the number of clients.
+ */
+import { describeBug } from "../../base/mod.ts";
+import type { Instant, Millis } from "../../model/mod.ts";
+import { type Incident, latestIncident, type Timeline } from "../../views/status/mod.ts";
+import { bootNow, wallNow } from "../../host/system/clock.ts";
+import { within } from "../../host/system/time_limit.ts";
+
+const REFRESH_AFTER: Millis = 5000;
+/** An older result is not shown, because a later incident may have occurred. */
+const MAX_AGE: Millis = 30_000;
+/** A page waits no longer for a refresh. */
+const MAX_WAIT: Millis = 500;
+
+export class IncidentCache {
+  #incident: Incident | null = null;
+  #refreshedAt = -Infinity as Instant;
+  #refreshing: Promise<void> | null = null;
+
+  constructor(
+    private readonly timeline: () => Promise<Timeline>,
+    private readonly now: () => Instant = bootNow,
+  ) {}
+
+  /** Returns the cached result, and begins a refresh if one is due. */
+  peek(): Incident | null {
+    const age = this.now() - this.#refreshedAt;
+    if (age >= REFRESH_AFTER) this.#refreshing ??= this.#refresh();
+    return age < MAX_AGE ? this.#incident : null;
+  }
+
+  async get(): Promise<Incident | null> {
+    this.peek();
+    if (this.#refreshing !== null) await within(MAX_WAIT, this.#refreshing);
+    return this.peek();
+  }
+
+  async #refresh(): Promise<void> {
+    this.#incident = await this.timeline().then(latestIncident).catch(unreadable);
+    this.#refreshedAt = this.now();
+    this.#refreshing = null;
+  }
+}
+
+/** A damaged history must not end the daemon. */
+const unreadable = (error: unknown): Incident => ({
+  from: wallNow(),
+  cause: `Cannot summarize the event history: ${describeBug(error)}`,
+  actions: [],
+  downtime: [],
+  missing: [],
+});

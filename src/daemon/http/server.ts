@@ -1,0 +1,176 @@
+/**
+ * An HTTP server on a listener of Deno's. Deno.serve has no bound for connections, and none for the
+ * time in which a request must arrive.
+ *
+ *     listener ─ accept ─► Connections: is there room? ─► request ─► handler ─► answer, each in time
+ *         └ no descriptor left: pause                        └────────── again ◄─────┘
+ */
+import { printable } from "../../base/mod.ts";
+import type { Millis } from "../../model/mod.ts";
+import { answerBytes, refusalAnswer } from "./answer.ts";
+import { isEndless, sendEndless } from "./endless_answer.ts";
+import { type Line, RequestReader } from "./request.ts";
+import { Throttle } from "./throttle.ts";
+import { type Bounds, Connections, type OpenConnection } from "./connections.ts";
+import { writeAll } from "../../host/file/durable_file.ts";
+import { within } from "../../host/system/time_limit.ts";
+import { workQueue } from "../../host/system/work_queue.ts";
+
+/** The sender of a request. */
+export interface Asker {
+  /** `alice (uid 1001)`; null: unknown. */
+  readonly by: string | null;
+  readonly uid: number | null;
+}
+
+export const NOBODY: Asker = { by: null, uid: null };
+
+/** Answers a request. */
+export type Handler = (request: Request, asker: Asker) => Response | Promise<Response>;
+
+/** The time for a whole request to arrive. A connection may be without one for as long. */
+const ARRIVES_WITHIN: Millis = 10_000;
+
+/** The time for the client to read an answer. */
+const READ_WITHIN: Millis = 10_000;
+
+/** The pause if the host has no descriptors left. */
+const ACCEPTS_AGAIN_AFTER: Millis = 200;
+
+/** Faster connections wait in the kernel. */
+const MOST_A_SECOND = 1000;
+
+/** How long `close` waits for clients that do not read their answers. */
+const CLOSE_WITHIN: Millis = 1000;
+
+type Connection = Line & { close(): void };
+
+interface Listener<Peer extends Connection> {
+  accept(): Promise<Peer>;
+  close(): void;
+}
+
+export interface Client {
+  /** The peer whose bound the connection counts for; null: it may not connect. */
+  readonly peer: string | null;
+  readonly asker: Asker;
+}
+
+export interface ServerOptions<Peer extends Connection> {
+  readonly listener: Listener<Peer>;
+  readonly handler: Handler;
+  readonly bounds: Bounds;
+  readonly clientOf: (connection: Peer) => Client;
+  readonly arrivesWithin?: Millis;
+  /** Requests in a second; absent: as they come. */
+  readonly throttle?: Throttle;
+}
+
+export class HttpServer<Peer extends Connection> {
+  readonly #connections: Connections;
+  readonly #over = Promise.withResolvers<void>();
+  /** Resolves when the port is free again. */
+  readonly #accepting: Promise<void>;
+  #isOpen = true;
+  #forbidden = 0;
+
+  constructor(private readonly options: ServerOptions<Peer>) {
+    this.#connections = new Connections(options.bounds);
+    this.#accepting = this.#acceptAll();
+  }
+
+  /** Connections that were closed or refused, because there were too many or they had no right. */
+  get rejected(): number {
+    return this.#connections.rejected + this.#forbidden;
+  }
+
+  /** Sends the answers that are under way, then closes all connections. */
+  async close(): Promise<void> {
+    if (!this.#isOpen) return;
+    this.#isOpen = false;
+    this.options.listener.close();
+    this.#connections.disconnectIdle();
+    if (this.#connections.count > 0) await within(CLOSE_WITHIN, this.#over.promise);
+    this.#connections.disconnectAll();
+    await this.#accepting;
+  }
+
+  async #acceptAll(): Promise<void> {
+    const throttle = new Throttle(MOST_A_SECOND, MOST_A_SECOND / 10);
+    while (this.#isOpen) {
+      await throttle.turn();
+      const connection = await this.options.listener.accept().catch(() => null);
+      if (connection === null) {
+        if (this.#isOpen) await new Promise((again) => setTimeout(again, ACCEPTS_AGAIN_AFTER));
+      } else if (this.#isOpen) this.#receive(connection);
+      else connection.close();
+    }
+  }
+
+  #receive(connection: Peer): void {
+    const { peer, asker } = this.options.clientOf(connection);
+    if (peer === null) {
+      this.#forbidden += 1;
+      return connection.close();
+    }
+    const client = { peer, disconnect: () => connection.close() };
+    if (!this.#connections.accept(client)) return connection.close();
+    this.#serve(connection, client, asker)
+      // The client has gone, or was disconnected.
+      .catch(() => {})
+      .finally(() => {
+        this.#connections.remove(client);
+        close(connection);
+        if (!this.#isOpen && this.#connections.count === 0) this.#over.resolve();
+      });
+  }
+
+  async #serve(connection: Peer, client: OpenConnection, asker: Asker): Promise<void> {
+    const { handler, throttle, arrivesWithin = ARRIVES_WITHIN } = this.options;
+    const reader = new RequestReader(connection);
+    for (;;) {
+      const read = await within(arrivesWithin, reader.next());
+      if (read === null) return;
+      this.#connections.serve(client);
+      if (!read.ok) return await send(connection, refusalAnswer(read.problem));
+      const { request, keepAlive } = read.value;
+      const again = keepAlive && this.#isOpen;
+      await throttle?.turn();
+      // Most answers need a snapshot of all resources.
+      const answer = await new Promise<Response>((resolve) =>
+        workQueue.add("result", () => resolve(answerOf(request, asker, handler)))
+      );
+      if (isEndless(answer)) {
+        // It makes room for whoever asks for something.
+        this.#connections.await(client);
+        return await sendEndless(connection, answer, (bytes) => send(connection, bytes));
+      }
+      await send(connection, await answerBytes(answer, request.method, again));
+      if (!again || !this.#isOpen) return;
+      this.#connections.await(client);
+    }
+  }
+}
+
+const answerOf = async (request: Request, asker: Asker, handler: Handler): Promise<Response> => {
+  try {
+    return await handler(request, asker);
+  } catch (error) {
+    return new Response(`Internal server error: ${printable(String(error))}\n`, { status: 500 });
+  }
+};
+
+/** @throws if the client has gone, or does not read. */
+async function send(connection: Connection, bytes: Uint8Array): Promise<void> {
+  const sent = await within(READ_WITHIN, writeAll(connection, bytes).then(() => true));
+  if (sent === null) throw new Error("the client is not reading the response");
+}
+
+function close(connection: Connection): void {
+  try {
+    connection.close();
+  } catch {
+    // It was closed already.
+    return;
+  }
+}

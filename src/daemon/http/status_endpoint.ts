@@ -1,0 +1,159 @@
+/** The status port: a read-only HTTP or HTTPS server. It is never fatal if it cannot be opened. */
+import { isInNetwork, type Network, parseNetwork } from "../../config/mod.ts";
+import { printable } from "../../base/mod.ts";
+import type { Millis, StatusConfig } from "../../model/mod.ts";
+import { isOwnHost } from "../../views/status/mod.ts";
+import { type Handler, HttpServer, NOBODY } from "./server.ts";
+import { type Access, answerWith, readAccess } from "./status_access.ts";
+import { Throttle } from "./throttle.ts";
+import { TlsLine, TlsListener } from "./tls_listener.ts";
+
+const RETRY_EVERY: Millis = 5000;
+
+/** Browsers open six. This host and the others have separate bounds. */
+const BOUNDS = { most: 32, mostOf: () => 8 };
+
+/** Answers in a second. The engine's thread makes each of them. */
+const MOST_A_SECOND = 50;
+
+type Port = TlsListener | Deno.TcpListener;
+
+export class StatusEndpoint {
+  /** What the port was opened, or is to be opened, with. */
+  #config: StatusConfig = {};
+  #access: Access | null = null;
+  #names: readonly string[] = [];
+  /** Null: all networks may ask. */
+  #allowed: readonly Network[] | null = null;
+  #listener: Port | null = null;
+  #server: HttpServer<Deno.TcpConn | TlsLine> | null = null;
+  #rejectedBefore = 0;
+  #retry: ReturnType<typeof setTimeout> | undefined;
+  #said = "";
+
+  /** @param complain gets a sentence if the port cannot be opened, once for each reason. */
+  constructor(
+    private readonly handler: Handler,
+    private readonly complain: (problem: string) => void,
+  ) {}
+
+  /**
+   * Listens on the configured address, and tries again while it cannot. Certificate and token are read
+   * anew; where the new ones cannot be used, those that are used stay.
+   * @param nodes names by which the server may be asked, besides the configured ones.
+   */
+  async configure(config: StatusConfig, nodes: readonly string[] = []): Promise<void> {
+    const { hosts = [], allow } = config;
+    this.#names = [...nodes, ...hosts];
+    this.#allowed = allow?.flatMap((text) => parseNetwork(text) ?? []) ?? null;
+    const { listen, tls, tokenFile } = this.#config;
+    const isSame = isEqual([listen, tls, tokenFile], [config.listen, config.tls, config.tokenFile]);
+    if (isSame && this.#server !== null) {
+      const access = readAccess(config);
+      if (!access.ok) {
+        return this.#explain(access.problem, "the previously loaded settings remain in use");
+      }
+      const isRenewed = !isEqual(access.value.tls, this.#access?.tls);
+      this.#access = access.value;
+      if (!isRenewed) return;
+    }
+    await this.close();
+    this.#config = config;
+    this.#open();
+  }
+
+  /** The present address; null: it does not listen. */
+  address(): { readonly hostname: string; readonly port: number } | null {
+    return this.#listener && this.#listener.addr as Deno.NetAddr;
+  }
+
+  /** Connections that were closed or refused. */
+  get rejected(): number {
+    return this.#rejectedBefore + (this.#server?.rejected ?? 0);
+  }
+
+  async close(): Promise<void> {
+    clearTimeout(this.#retry);
+    const server = this.#server;
+    this.#rejectedBefore = this.rejected;
+    this.#server = null;
+    this.#listener = null;
+    this.#config = {};
+    await server?.close();
+  }
+
+  #open(): void {
+    const { listen } = this.#config;
+    if (listen === undefined) return;
+    try {
+      const access = readAccess(this.#config);
+      if (!access.ok) throw new Error(access.problem);
+      this.#access = access.value;
+      const { tls } = access.value;
+      const listener = tls === null ? Deno.listen(listen) : new TlsListener(listen, tls);
+      this.#listener = listener;
+      this.#server = new HttpServer<Deno.TcpConn | TlsLine>({
+        listener,
+        handler: (request, asker) =>
+          this.#refusal(request) ??
+            answerWith(this.#access?.token ?? null, request, asker, this.handler),
+        bounds: BOUNDS,
+        throttle: new Throttle(MOST_A_SECOND, MOST_A_SECOND),
+        clientOf: ({ remoteAddr, localAddr }) => ({
+          peer: peerOf(remoteAddr.hostname, localAddr.hostname, this.#allowed),
+          asker: NOBODY,
+        }),
+      });
+      this.#said = "";
+    } catch (error) {
+      this.#explain((error as Error).message, `retrying every ${RETRY_EVERY / 1000}s`);
+      this.#retry = setTimeout(() => this.#open(), RETRY_EVERY);
+    }
+  }
+
+  #explain(why: string, consequence: string): void {
+    const { hostname, port } = this.#config.listen ?? {};
+    if (why !== this.#said) {
+      this.complain(
+        `Cannot serve the status endpoint on ${hostname}:${port}: ${why}; ${consequence}`,
+      );
+    }
+    this.#said = why;
+  }
+
+  /** Null: the request has a name of this cluster as its host. */
+  #refusal(request: Request): Response | null {
+    const host = request.headers.get("host");
+    // Browsers always send a host. Load balancers with HTTP/1.0 do not.
+    if (host === null || isOwnHost(host, this.#names)) return null;
+    const text =
+      `Unknown host name ${printable(host)}: connect by IP address, or add the name to hosts ` +
+      "in [status]\n";
+    return new Response(text, { status: 421, headers: { "x-content-type-options": "nosniff" } });
+  }
+}
+
+const isEqual = (one: unknown, other: unknown): boolean =>
+  JSON.stringify(one) === JSON.stringify(other);
+
+const LOOPBACK = ["127.0.0.0/8", "::1"].flatMap((text) => parseNetwork(text) ?? []);
+
+/**
+ * The peer whose bound a connection counts for. All addresses of this host are one peer. So is an
+ * IPv6 network of 64 bits, because one host may have all of its addresses. Null: it may not
+ * connect.
+ * @param allowed the networks that may connect, besides this host; null: all.
+ */
+export function peerOf(
+  remote: string,
+  local: string,
+  allowed: readonly Network[] | null,
+): string | null {
+  if (remote === local || LOOPBACK.some((network) => isInNetwork(remote, network))) {
+    return "this host";
+  }
+  if (allowed?.some((network) => isInNetwork(remote, network)) === false) return null;
+  const found = parseNetwork(remote);
+  if (found === null) return remote;
+  return found.width === 32 ? String(found.bits) : `${found.bits >> 64n}/64`;
+}

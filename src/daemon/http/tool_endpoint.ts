@@ -1,0 +1,92 @@
+/**
+ * Runs Pacemaker's tools in the daemon, for requests by the control socket.
+ *
+ *     POST /tool   NAME \0 HB_NODE \0 OCF_RESOURCE_INSTANCE \0 ARGUMENT \0 …
+ *     ◄─           exit status, then one line for each line of output: `1` before it for standard
+ *                  output, `2` for standard error
+ *
+ * The format is so simple that a few lines of perl can use it (`agent/tools.ts`).
+ */
+import * as v from "valibot";
+import { REFUSED_CALL, type RefusedCall } from "../../engine/executor/mod.ts";
+import { AGENT_QUERY, isRefusal, REFUSAL_PATH, runTool } from "../../interop/tools/mod.ts";
+import { ok, printable } from "../../base/mod.ts";
+import { resourceId } from "../../model/mod.ts";
+import type { StatusDocument } from "../../views/status/mod.ts";
+import { type Asker, type Handler, NOBODY } from "./server.ts";
+
+const PATH = "/tool";
+
+/** `handler`, which answers requests for tools as well. */
+export const withTools = (
+  handler: Handler,
+  document: () => StatusDocument,
+  refused: (call: RefusedCall) => void = () => {},
+): Handler =>
+(request, asker) => {
+  if (request.method !== "POST") return handler(request, asker);
+  const { pathname, search } = new URL(request.url);
+  if (pathname === PATH) return answerTool(request, asker, handler, document, refused);
+  if (pathname === REFUSAL_PATH) return acceptRefusal(request, refused);
+  return handler(request, search === AGENT_QUERY ? asAgent(asker) : asker);
+};
+
+/** An agent's change is not logged as an administrator's command. Only root can be an agent. */
+const asAgent = (asker: Asker): Asker => asker.uid === 0 ? NOBODY : asker;
+
+async function acceptRefusal(
+  request: Request,
+  refused: (call: RefusedCall) => void,
+): Promise<Response> {
+  const call = v.safeParse(REFUSED_CALL, await request.json().catch(() => null));
+  if (!call.success) return Response.json({ problem: "the report is malformed" }, { status: 400 });
+  refused(call.output);
+  return Response.json({ problem: null });
+}
+
+async function answerTool(
+  request: Request,
+  asker: Asker,
+  handler: Handler,
+  document: () => StatusDocument,
+  refused: (call: RefusedCall) => void,
+): Promise<Response> {
+  const [name = "", node = "", instance = "", ...args] = (await request.text()).split("\0");
+  const by = instance === "" ? asker : asAgent(asker);
+  const environment = new Map([["HB_NODE", node], ["OCF_RESOURCE_INSTANCE", instance]]);
+  const said: string[] = [];
+  const say = (to: "1" | "2") => (line: string) => void said.push(`${to}${line}\n`);
+  const outcome = await runTool(name, args, {
+    print: say("1"),
+    complain: say("2"),
+    environment: (variable) => environment.get(variable) || undefined,
+    status: () => Promise.resolve(ok(document())),
+    config: null,
+    ask: (path, body) => ask(path, body, by, handler),
+    watched: false,
+  });
+  const errors = said.filter((line) => line.startsWith("2")).map((line) => line.slice(1, -1));
+  if (instance !== "" && typeof outcome === "number" && isRefusal(outcome, errors)) {
+    refused({ resource: resourceId(instance), command: [name, ...args], status: outcome, errors });
+  }
+  // Tools that need a command of hb run where they were called: see `agent/tools.ts`.
+  return typeof outcome === "number"
+    ? new Response(`${outcome}\n${said.join("")}`)
+    : new Response(`the daemon does not implement the command ${printable(name)}\n`, {
+      status: 404,
+    });
+}
+
+/** Null: accepted; else why not. */
+async function ask(
+  path: string,
+  body: unknown,
+  asker: Asker,
+  handler: Handler,
+): Promise<string | null> {
+  const request = new Request(`http://hb${path}`, { method: "POST", body: JSON.stringify(body) });
+  const answer = await handler(request, asker);
+  if (answer.ok) return null;
+  const { problem } = await answer.json() as { readonly problem?: string };
+  return problem ?? `the daemon returned HTTP status ${answer.status}`;
+}

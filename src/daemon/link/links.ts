@@ -1,0 +1,120 @@
+/**
+ * All links of this node.
+ *
+ * Interfaces may be missing at the start, vanish and return, lose their cable or their address.
+ * After each change, and now and then, each link is compared with the kernel's state and
+ * adapted. No problem is fatal, and no send throws: errors are counted.
+ */
+import { isAtLink, type LinkConfig, type LinkName, type NodeName } from "../../model/mod.ts";
+import type { Datagram } from "../../engine/node/mod.ts";
+import { type Interfaces, readInterfaces } from "../../host/net/interfaces.ts";
+import type { LinkEvents, Medium, MessageKind } from "./medium.ts";
+import { NetworkLink } from "./network_link.ts";
+import { SerialLink } from "./serial_link.ts";
+import { LinkMonitor } from "./monitor.ts";
+
+/** How many datagrams are kept before `listen`, about as many as the kernel keeps. */
+const MOST_KEPT = 1000;
+
+export class Links {
+  readonly #monitor: LinkMonitor;
+  #events: LinkEvents | null = null;
+  /** Datagrams and states from before `listen`. */
+  readonly #untold: ((events: LinkEvents) => void)[] = [];
+  #links: ReadonlyMap<LinkName, Medium> = new Map();
+  #self: NodeName | null = null;
+  #watch: (interfaces: Interfaces) => void = () => {};
+
+  constructor() {
+    this.#monitor = new LinkMonitor(() => this.#review());
+  }
+
+  /** Delivers everything from now on, first what was kept. */
+  listen(events: LinkEvents): void {
+    this.#events = events;
+    for (const tell of this.#untold.splice(0)) tell(events);
+  }
+
+  /** Calls `watch` whenever this host's interfaces may have changed. */
+  watchInterfaces(watch: (interfaces: Interfaces) => void): void {
+    this.#watch = watch;
+  }
+
+  /**
+   * Opens these links, and closes all others. An unchanged link stays open. The state of each new
+   * link is reported before this returns.
+   */
+  configure(links: readonly LinkConfig[], self: NodeName): void {
+    const before = this.#links;
+    const kept = (config: LinkConfig): Medium => {
+      const known = before.get(config.name);
+      const isSame = self === this.#self && known !== undefined && isEqual(known.config, config);
+      if (isSame) return known;
+      return config.kind === "serial"
+        ? new SerialLink(config, self, this.#teller)
+        : new NetworkLink(config, self, this.#teller);
+    };
+    const own = links.filter((config) => isAtLink(config, self));
+    this.#links = new Map(own.map((config) => [config.name, kept(config)]));
+    this.#self = self;
+    for (const [name, link] of before) if (this.#links.get(name) !== link) link.close();
+    this.#review();
+  }
+
+  /** Sends on all links: on ucast to `to`, or to all peers if it is null; on others to everyone. */
+  send(bytes: Uint8Array, to: NodeName | null, says: MessageKind): void {
+    for (const link of this.#links.values()) link.send(bytes, to, says);
+  }
+
+  /** Datagrams that have arrived on any link and were not delivered yet. */
+  waiting(): readonly Datagram[] {
+    return [...this.#links.values()].flatMap((link) =>
+      link.waiting().map((bytes) => ({ link: link.config.name, bytes }))
+    );
+  }
+
+  /** By link: `bcast:eth0.sentPackets`, `.receivedBytes`, `.sendErrors.ENETUNREACH`, … */
+  counters(): Record<string, number> {
+    const all = [...this.#links].flatMap(([name, link]) => {
+      link.countDrops();
+      return link.counters.entries().map(([what, count]) => [`${name}.${what}`, count] as const);
+    });
+    return Object.fromEntries(all);
+  }
+
+  close(): void {
+    this.#monitor.close();
+    for (const link of this.#links.values()) link.close();
+    this.#links = new Map();
+  }
+
+  readonly #teller: LinkEvents = {
+    onDatagram: (link, bytes) => {
+      if (this.#events !== null) return this.#events.onDatagram(link, bytes);
+      if (this.#untold.length < MOST_KEPT) {
+        this.#untold.push((events) => events.onDatagram(link, bytes));
+      }
+      return false;
+    },
+    onFlood: (says) => this.#tell((events) => events.onFlood(says)),
+    onState: (link, state, why) => this.#tell((events) => events.onState(link, state, why)),
+  };
+
+  #tell(tell: (events: LinkEvents) => void): void {
+    if (this.#events === null) this.#untold.push(tell);
+    else tell(this.#events);
+  }
+
+  #review(): void {
+    const interfaces = readInterfaces();
+    // If the kernel does not answer, the last known interfaces count.
+    if (!interfaces.ok) return;
+    for (const link of this.#links.values()) link.review(interfaces.value);
+    this.#watch(interfaces.value);
+  }
+}
+
+/** The same key for the same link, whatever the order of its fields. */
+const isEqual = (one: LinkConfig, other: LinkConfig): boolean => textOf(one) === textOf(other);
+
+const textOf = (link: LinkConfig): string => JSON.stringify(Object.entries(link).toSorted());

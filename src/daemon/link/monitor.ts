@@ -1,0 +1,72 @@
+/**
+ * Notices changes of the interfaces and their addresses: cables, new or deleted interfaces.
+ * The listener reads the new state itself, so lost or doubled messages of the kernel do no harm.
+ */
+import { libc, POLLIN } from "../../host/system/libc.ts";
+import { workQueue } from "../../host/system/work_queue.ts";
+import { interfaceCache } from "../../host/net/interfaces.ts";
+
+const EFD_CLOEXEC = 0o2000000;
+
+/** For changes that the kernel does not report. Each look costs a millisecond. */
+const PERIOD_MS = 10_000;
+/** Where it reports none. */
+const ALONE_MS = 2000;
+/** The shortest time between two calls during a burst of changes. */
+const BATCH_MS = 25;
+const LONGEST_BATCH_MS = 200;
+
+export class LinkMonitor {
+  readonly #timer: ReturnType<typeof setInterval>;
+  /** An eventfd that ends the waiting. */
+  #ending = -1;
+  #isOpen = true;
+  #pending: ReturnType<typeof setTimeout> | undefined;
+  #quietUntil = 0;
+
+  /** Calls `changed` after each change, and now and then. */
+  constructor(private readonly changed: () => void) {
+    const { socket } = interfaceCache;
+    this.#timer = setInterval(changed, socket === null ? ALONE_MS : PERIOD_MS);
+    if (socket === null) return;
+    this.#ending = libc().eventfd(0, EFD_CLOEXEC);
+    interfaceCache.listeners.add(this.#schedule);
+    this.#listen(socket);
+  }
+
+  close(): void {
+    if (!this.#isOpen) return;
+    this.#isOpen = false;
+    clearInterval(this.#timer);
+    clearTimeout(this.#pending);
+    interfaceCache.listeners.delete(this.#schedule);
+    libc().write(this.#ending, new Uint8Array(new BigUint64Array([1n]).buffer), 8n);
+  }
+
+  async #listen(socket: number): Promise<void> {
+    const waited = new Uint8Array(new Int32Array([socket, POLLIN, this.#ending, POLLIN]).buffer);
+    while (this.#isOpen) {
+      await libc().pollBeside(waited, 2n, -1);
+      interfaceCache.update();
+    }
+    libc().close(this.#ending);
+  }
+
+  /** The call waits for a batch of addresses, which would otherwise pause for its own changes. */
+  readonly #schedule = (): void => {
+    this.#pending ??= setTimeout(
+      () => workQueue.add("review", this.#review),
+      Math.max(0, this.#quietUntil - performance.now()),
+    );
+  };
+
+  readonly #review = (): void => {
+    if (!this.#isOpen) return;
+    this.#pending = undefined;
+    const began = performance.now();
+    this.changed();
+    // A call visits every virtual IP, so it gets at most a tenth of the time.
+    const ended = performance.now();
+    this.#quietUntil = ended + Math.min(Math.max(BATCH_MS, 9 * (ended - began)), LONGEST_BATCH_MS);
+  };
+}

@@ -1,0 +1,213 @@
+/** A link over an interface, by UDP: its socket, its targets, its state. */
+import { linkInterface, LOOPBACK, type NetworkLinkConfig, type NodeName } from "../../model/mod.ts";
+import type { Interface, Interfaces } from "../../host/net/interfaces.ts";
+import {
+  broadcastOf,
+  formatIpv6,
+  ipv4SocketAddress,
+  ipv6SocketAddress,
+  parseIpv4,
+  parseIpv6,
+  type SocketAddress,
+} from "../../host/net/ip.ts";
+import { bootNow } from "../../host/system/clock.ts";
+import { LinkCounters } from "./counters.ts";
+import { FLOOD_LASTS, FloodGuard } from "./flood_guard.ts";
+import type { LinkEvents, Medium } from "./medium.ts";
+import { LinkSocket } from "./socket.ts";
+
+/** More than any cluster sends in some seconds. The rest is delivered as usual. */
+const MOST_WAITING = 1000;
+
+/** 255.255.255.255: everyone on the network, whatever addresses they have. */
+const EVERYONE = 0xffffffff;
+
+export class NetworkLink implements Medium {
+  readonly counters = new LinkCounters();
+  #socket: LinkSocket | null = null;
+  readonly #isIpv6: boolean;
+  /** Where all hear it: the broadcast address, or the group's. */
+  #everyone: SocketAddress | null = null;
+  #peers: ReadonlyMap<NodeName, SocketAddress> = new Map();
+  readonly #guard: FloodGuard;
+  /** Set while a flood is held off. */
+  #flood: ReturnType<typeof setTimeout> | undefined;
+  /** The kernel's own count, as it was last seen. */
+  #dropped = 0;
+  /** Why the link is down; empty: it is up; null: not known yet. */
+  #why: string | null = null;
+
+  constructor(
+    readonly config: NetworkLinkConfig,
+    private readonly self: NodeName,
+    private readonly events: LinkEvents,
+  ) {
+    const { [self]: _, ...peers } = config.kind === "ucast" ? config.addresses : {};
+    this.#guard = new FloodGuard(Object.values(peers));
+    this.#isIpv6 = config.kind === "mcast"
+      ? config.group.includes(":")
+      : config.kind === "ucast" && Object.values(config.addresses).some((one) => one.includes(":"));
+  }
+
+  review(interfaces: Interfaces): void {
+    const at = this.#interfaceIn(interfaces);
+    const why = this.#open(at) ?? this.#whyUseless(at);
+    if (why === this.#why) return;
+    this.#why = why;
+    this.events.onState(this.config.name, why === "" ? "up" : "down", why);
+  }
+
+  /** On a link by broadcast or multicast everyone hears everything. */
+  send(bytes: Uint8Array, to: NodeName | null): void {
+    for (const address of this.#targets(to)) {
+      if (this.#socket === null) {
+        this.counters.notSent("ENODEV");
+        continue;
+      }
+      const refusal = this.#socket.send(bytes, address);
+      if (refusal === null) this.counters.sent(bytes.length);
+      else this.counters.notSent(refusal.name);
+    }
+  }
+
+  /** Datagrams that have arrived and were not delivered yet. */
+  waiting(): readonly Uint8Array[] {
+    const found = this.#socket?.waiting(MOST_WAITING) ?? [];
+    for (const { length } of found) this.counters.received(length);
+    return found;
+  }
+
+  countDrops(): void {
+    const dropped = this.#socket?.drops() ?? 0;
+    const more = (dropped - this.#dropped) >>> 0;
+    this.#dropped = dropped;
+    if (this.#flood === undefined) this.counters.receiveDrops += more;
+    else this.counters.filteredPackets += more;
+  }
+
+  close(): void {
+    this.countDrops();
+    this.#dropped = 0;
+    clearTimeout(this.#flood);
+    this.#flood = undefined;
+    this.#socket?.close();
+    this.#socket = null;
+  }
+
+  #hear(bytes: Uint8Array, sender: string): void {
+    this.counters.received(bytes.length);
+    const isPeers = this.events.onDatagram(this.config.name, bytes);
+    const isFlood = this.#guard.note(sender, isPeers, bootNow());
+    if (isFlood && this.#flood === undefined) this.#holdOff();
+  }
+
+  /** Of a flood the kernel brings only what the peers send, until it is over. */
+  #holdOff(): void {
+    const { senders } = this.#guard;
+    if (this.#socket?.hearOnly(senders) !== null) return;
+    this.countDrops();
+    const { name } = this.config;
+    const heard = senders.join(", ");
+    this.events.onFlood(
+      `Packet flood on ${name}: until it ends, hb accepts datagrams only from ${heard}`,
+    );
+    const look = () => {
+      const before = this.counters.filteredPackets;
+      this.#flood = setTimeout(() => {
+        this.countDrops();
+        if (!this.#guard.isOver(this.counters.filteredPackets - before)) return look();
+        this.#flood = undefined;
+        this.#socket?.hearOnly(null);
+        this.events.onFlood(
+          `Packet flood ended on ${name}: hb accepts datagrams from all hosts again`,
+        );
+      }, FLOOD_LASTS);
+    };
+    look();
+  }
+
+  /** A socket on the named interface could not use an address on lo, so that address takes precedence. */
+  #interfaceIn(interfaces: Interfaces): Interface | undefined {
+    const loopback = interfaces.get(LOOPBACK);
+    const own = this.#ownAddress;
+    const isRouted = own !== undefined && loopback !== undefined && whyNotOwn(own, loopback) === "";
+    return isRouted ? loopback : interfaces.get(linkInterface(this.config, this.self));
+  }
+
+  get #ownAddress(): string | undefined {
+    return this.config.kind === "ucast" ? this.config.addresses[this.self] : undefined;
+  }
+
+  /** Null: the socket is open; else why it cannot be. */
+  #open(at: Interface | undefined): string | null {
+    if (this.#socket !== null && this.#socket.index === at?.index) return null;
+    this.close();
+    const { config } = this;
+    if (at === undefined) return `interface ${linkInterface(config, this.self)} does not exist`;
+    const routedFrom = at.name === LOOPBACK ? this.#ownAddress ?? null : null;
+    const opened = LinkSocket.open(
+      at,
+      { port: config.port, isIpv6: this.#isIpv6, routedFrom },
+      (bytes, sender) => this.#hear(bytes, sender),
+    );
+    if (!opened.ok) return whyNotOwn(routedFrom ?? undefined, at) || opened.problem;
+    this.#socket = opened.value;
+    // An address of a link's own network needs the interface with it.
+    this.#peers = peerAddresses(config, this.self, at);
+    if (config.kind !== "mcast") return null;
+    this.#everyone = socketAddress(config.group, config.port, at);
+    return opened.value.join(config.group, config.ttl, at);
+  }
+
+  /** Why no peer would hear this host on the interface; empty: peers can. */
+  #whyUseless(at: Interface | undefined): string {
+    if (!at?.up) return `interface ${linkInterface(this.config, this.self)} is down`;
+    if (!at.carrier) return `no carrier on ${at.name}`;
+    const [first] = at.addresses;
+    if (this.#isIpv6 && at.ipv6Addresses.length === 0) return `${at.name} has no IPv6 address`;
+    if (!this.#isIpv6 && first === undefined) return `${at.name} has no IPv4 address`;
+    if (this.config.kind === "ucast") return whyNotOwn(this.#ownAddress, at);
+    if (this.config.kind === "mcast" || first === undefined) return "";
+    const broadcast = first.prefix <= 30 ? broadcastOf(first.address, first.prefix) : EVERYONE;
+    this.#everyone = ipv4SocketAddress(first.broadcast ?? broadcast, this.config.port);
+    return "";
+  }
+
+  #targets(to: NodeName | null): Iterable<SocketAddress> {
+    if (this.config.kind !== "ucast") return this.#everyone === null ? [] : [this.#everyone];
+    if (to === null) return this.#peers.values();
+    const peer = this.#peers.get(to);
+    return peer === undefined ? [] : [peer];
+  }
+}
+
+/** Of a ucast link; never this node's own. */
+function peerAddresses(
+  config: NetworkLinkConfig,
+  self: NodeName,
+  at: Interface,
+): ReadonlyMap<NodeName, SocketAddress> {
+  const addresses = config.kind === "ucast" ? config.addresses : {};
+  const known = Object.entries(addresses) as [NodeName, string][];
+  return new Map(known.flatMap(([node, text]) => {
+    const address = socketAddress(text, config.port, at);
+    return node === self || address === null ? [] : [[node, address]];
+  }));
+}
+
+/** Null: the text is no address. */
+function socketAddress(text: string, port: number, at: Interface): SocketAddress | null {
+  const ipv4 = parseIpv4(text);
+  if (ipv4 !== null) return ipv4SocketAddress(ipv4, port);
+  const ipv6 = parseIpv6(text);
+  return ipv6 === null ? null : ipv6SocketAddress(ipv6, at.index, port);
+}
+
+function whyNotOwn(own: string | undefined, at: Interface): string {
+  const [ipv4, ipv6] = own === undefined ? [null, null] : [parseIpv4(own), parseIpv6(own)];
+  const has = ipv4 !== null
+    ? at.addresses.some(({ address }) => address === ipv4)
+    : ipv6 === null ||
+      at.ipv6Addresses.some(({ address }) => formatIpv6(address) === formatIpv6(ipv6));
+  return has ? "" : `${at.name} does not have this node's address ${own}`;
+}

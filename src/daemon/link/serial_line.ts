@@ -1,0 +1,123 @@
+/** A serial line (termios(3)): raw bytes at a speed, without flow control, whatever the modem lines say. */
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import {
+  cString,
+  lastRefusal,
+  libc,
+  O_CLOEXEC,
+  O_NOCTTY,
+  O_NONBLOCK,
+  O_RDWR,
+  POLLIN,
+} from "../../host/system/libc.ts";
+
+/** struct termios of glibc. */
+const TERMIOS = { size: 60, cflag: 8 } as const;
+const CLOCAL = 0o4000;
+const CREAD = 0o200;
+const CRTSCTS = 0o20000000000;
+const TCSANOW = 0;
+/** ioctl_tty(2): nobody else may open the line, a login program for example. */
+const TIOCEXCL = 0x540cn;
+
+/** Source: the kernel's asm-generic/termbits.h. */
+const SPEEDS: Readonly<Record<number, number>> = {
+  1200: 0o11,
+  2400: 0o13,
+  4800: 0o14,
+  9600: 0o15,
+  19200: 0o16,
+  38400: 0o17,
+  57600: 0o10001,
+  115200: 0o10002,
+  230400: 0o10003,
+  460800: 0o10004,
+  921600: 0o10007,
+};
+
+const CHUNK = 4096;
+
+export class SerialLine {
+  #isOpen = true;
+
+  private constructor(private readonly fd: number, private readonly ending: number) {}
+
+  /**
+   * @param onEnd the device is gone, as a USB adapter that was pulled out.
+   * The problem is a sentence's end.
+   */
+  static open(
+    device: string,
+    baud: number,
+    onBytes: (bytes: Uint8Array) => void,
+    onEnd: () => void,
+  ): Result<SerialLine, string> {
+    const c = libc();
+    const fd = c.open(cString(device), O_RDWR | O_NOCTTY | O_NONBLOCK | O_CLOEXEC, 0);
+    if (fd < 0) return refuse(`cannot open ${device}: ${lastRefusal().text}`);
+    const problem = setUp(fd, baud);
+    if (problem !== null) {
+      c.close(fd);
+      return refuse(`cannot set up ${device}: ${problem}`);
+    }
+    const line = new SerialLine(fd, c.eventfd(0, O_CLOEXEC));
+    line.#read(onBytes, onEnd);
+    return ok(line);
+  }
+
+  /** @returns whether the kernel took all of it. */
+  write(bytes: Uint8Array): boolean {
+    const lent = Uint8Array.from(bytes);
+    return this.#isOpen && libc().write(this.fd, lent, BigInt(lent.length)) === BigInt(lent.length);
+  }
+
+  /** Reads the bytes that the kernel has queued, without waiting. */
+  queued(): Uint8Array {
+    const buffer = new Uint8Array(CHUNK);
+    const length = this.#isOpen ? Number(libc().read(this.fd, buffer, BigInt(CHUNK))) : 0;
+    return buffer.slice(0, Math.max(0, length));
+  }
+
+  close(): void {
+    if (!this.#isOpen) return;
+    this.#isOpen = false;
+    libc().write(this.ending, new Uint8Array(new BigUint64Array([1n]).buffer), 8n);
+  }
+
+  async #read(onBytes: (bytes: Uint8Array) => void, onEnd: () => void): Promise<void> {
+    const c = libc();
+    const waited = new Uint8Array(
+      new Int32Array([this.fd, POLLIN, this.ending, POLLIN]).buffer,
+    );
+    const buffer = new Uint8Array(CHUNK);
+    while (this.#isOpen) {
+      await c.pollBeside(waited, 2n, -1);
+      if (!this.#isOpen) break;
+      const length = Number(c.read(this.fd, buffer, BigInt(CHUNK)));
+      if (length > 0) onBytes(buffer.slice(0, length));
+      else if (length === 0 || lastRefusal().name !== "EAGAIN") {
+        this.#isOpen = false;
+        onEnd();
+      }
+    }
+    c.close(this.fd);
+    c.close(this.ending);
+  }
+}
+
+/** Null: the line is ready. */
+function setUp(fd: number, baud: number): string | null {
+  const c = libc();
+  const settings = new Uint8Array(TERMIOS.size);
+  if (c.tcgetattr(fd, settings) !== 0) return lastRefusal().text;
+  c.cfmakeraw(settings);
+  const flags = new DataView(settings.buffer);
+  const before = flags.getUint32(TERMIOS.cflag, true);
+  flags.setUint32(TERMIOS.cflag, ((before | CLOCAL | CREAD) & ~CRTSCTS) >>> 0, true);
+  const speed = SPEEDS[baud];
+  if (speed === undefined || c.cfsetspeed(settings, speed) !== 0) {
+    return `unsupported baud rate ${baud}`;
+  }
+  if (c.tcsetattr(fd, TCSANOW, settings) !== 0) return lastRefusal().text;
+  return c.ioctl(fd, TIOCEXCL, null) === 0 ? null : lastRefusal().text;
+}

@@ -1,0 +1,255 @@
+/**
+ * A UDP socket on one interface.
+ *
+ * Deno opens and reads it, because it waits without a thread. libc binds it to the interface and
+ * sends. So several links can share a port, each receives from its own network only, and a failed
+ * send has its error at once.
+ *
+ * The socket of a routed link is bound to an address instead, so the routing table selects the interface.
+ */
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import type { Interface } from "../../host/net/interfaces.ts";
+import { ipv4Bytes, parseIpv4, parseIpv6, type SocketAddress } from "../../host/net/ip.ts";
+import {
+  attachFilter,
+  IN_IP_HEADER,
+  type Instruction,
+  JUMP_IF_EQUAL,
+  LEAVE,
+  LOAD_WORD,
+  TAKE,
+} from "../../host/net/socket_filter.ts";
+import { ownSockets, sendOn, socketOption, takeArrived } from "../../host/net/socket.ts";
+import {
+  AF_INET,
+  AF_INET6,
+  type Bytes,
+  cInt,
+  cString,
+  IPPROTO_IP,
+  IPPROTO_IPV6,
+  lastRefusal,
+  libc,
+  type Refusal,
+  SO_BINDTODEVICE,
+  SO_MEMINFO,
+  SO_PRIORITY,
+  SO_RCVBUF,
+  SO_RCVBUFFORCE,
+  SO_TYPE,
+  SOCK_DGRAM,
+  SOL_SOCKET,
+} from "../../host/system/libc.ts";
+
+const RECEIVE_BUFFER = 1 << 20;
+
+/** TC_PRIO_INTERACTIVE: before bulk traffic in this host's own queue (socket(7)). */
+const QUEUE_PRIORITY = 6;
+
+/** More than any UDP datagram has. */
+const DATAGRAM = 65536;
+
+/** The pause after a failed receive. Only a closed or vanished interface is known to cause one. */
+const RETRY_MS = 100;
+
+export interface Binding {
+  readonly port: number;
+  readonly isIpv6: boolean;
+  /** The local address of a routed link. Null: the socket uses all addresses of one interface. */
+  readonly routedFrom: string | null;
+}
+
+export class LinkSocket {
+  #isOpen = true;
+
+  private constructor(
+    /** The interface's index. If the interface is deleted and made again, it has another one. */
+    readonly index: number,
+    private readonly socket: Deno.DatagramConn,
+    private readonly fd: number,
+  ) {}
+
+  /** The problem is a sentence. */
+  static open(
+    at: Interface,
+    { port, isIpv6, routedFrom }: Binding,
+    onDatagram: (bytes: Uint8Array, sender: string) => void,
+  ): Result<LinkSocket, string> {
+    const opened = listen(routedFrom ?? (isIpv6 ? "::" : "0.0.0.0"), port);
+    if (!opened.ok) return opened;
+    const { socket, fd } = opened.value;
+    const name = cString(routedFrom === null ? at.name : "");
+    if (libc().setsockopt(fd, SOL_SOCKET, SO_BINDTODEVICE, name, name.length) !== 0) {
+      const why = lastRefusal().text;
+      socket.close();
+      return refuse(`Cannot bind UDP port ${port} to ${at.name}: ${why}; run as root`);
+    }
+    tune(fd);
+    // Datagrams of other interfaces, from before the socket was bound to its own.
+    takeArrived(fd, 1, 1000);
+    const made = new LinkSocket(at.index, socket, fd);
+    made.#receive(onDatagram);
+    return ok(made);
+  }
+
+  /** Takes part in a multicast group. Null: it does; else the problem, a sentence. */
+  join(group: string, ttl: number, at: Interface): string | null {
+    const ipv4 = parseIpv4(group);
+    const options = ipv4 === null ? ipv6Group(group, ttl, at) : ipv4Group(ipv4, ttl, at);
+    for (const [level, option, value] of options) {
+      if (libc().setsockopt(this.fd, level, option, value, value.length) === 0) continue;
+      return `Cannot join multicast group ${group} on ${at.name}: ${lastRefusal().text}`;
+    }
+    return null;
+  }
+
+  /** Sends one datagram now. Null: it is on its way. */
+  send(bytes: Uint8Array, to: SocketAddress): Refusal | null {
+    return sendOn(this.fd, bytes, to);
+  }
+
+  /** Datagrams that the kernel threw away because the buffer was full (SK_MEMINFO_DROPS). */
+  drops(): number {
+    return socketOption(this.fd, SO_MEMINFO, 36)?.getUint32(32, true) ?? 0;
+  }
+
+  /** Takes up to `most` datagrams that have arrived and were not delivered yet. */
+  waiting(most: number): readonly Uint8Array[] {
+    return takeArrived(this.fd, DATAGRAM, most);
+  }
+
+  close(): void {
+    this.#isOpen = false;
+    this.socket.close();
+  }
+
+  /**
+   * Has the kernel throw away all that others than these send; null: nothing.
+   * @param senders addresses of the socket's own kind, 200 at most.
+   */
+  hearOnly(senders: readonly string[] | null): Refusal | null {
+    return attachFilter(this.fd, senders === null ? [TAKE] : sentBy(senders));
+  }
+
+  async #receive(onDatagram: (bytes: Uint8Array, sender: string) => void): Promise<void> {
+    const buffer = new Uint8Array(DATAGRAM);
+    while (this.#isOpen) {
+      const received = await this.socket.receive(buffer).catch(() => null);
+      if (!this.#isOpen) return;
+      if (received !== null) {
+        const [bytes, sender] = received;
+        onDatagram(bytes.slice(), "hostname" in sender ? sender.hostname : "");
+      } else await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+    }
+  }
+}
+
+/** Of IPv6 addresses the last 32 bits are compared. A flood is held off, and nobody is proven by it. */
+function sentBy(senders: readonly string[]): readonly Instruction[] {
+  const [SOURCE, SOURCE_IPV6] = [12, 8 + 12];
+  const known = senders.map((sender) => {
+    const ipv4 = parseIpv4(sender);
+    const bytes = ipv4 === null ? parseIpv6(sender) ?? new Uint8Array(16) : ipv4Bytes(ipv4);
+    return Uint8Array.from(bytes.slice(-4));
+  });
+  const isIpv6 = senders.some((sender) => parseIpv4(sender) === null);
+  return [
+    [LOAD_WORD, 0, 0, IN_IP_HEADER + (isIpv6 ? SOURCE_IPV6 : SOURCE)],
+    ...known.map((last, at): Instruction => [
+      JUMP_IF_EQUAL,
+      known.length - at,
+      0,
+      new DataView(last.buffer).getUint32(0),
+    ]),
+    LEAVE,
+    TAKE,
+  ];
+}
+
+type SocketOption = readonly [level: number, option: number, value: Bytes];
+
+/** ip(7). Own datagrams are not wanted back, nor those of groups that other programs have joined. */
+function ipv4Group(group: number, ttl: number, at: Interface): readonly SocketOption[] {
+  // struct ip_mreqn
+  const membership = new Uint8Array(12);
+  membership.set(ipv4Bytes(group));
+  new DataView(membership.buffer).setInt32(8, at.index, true);
+  const [IP_MULTICAST_IF, IP_MULTICAST_TTL, IP_MULTICAST_LOOP] = [32, 33, 34];
+  const [IP_ADD_MEMBERSHIP, IP_MULTICAST_ALL] = [35, 49];
+  return [
+    [IPPROTO_IP, IP_MULTICAST_ALL, cInt(0)],
+    [IPPROTO_IP, IP_MULTICAST_LOOP, cInt(0)],
+    [IPPROTO_IP, IP_MULTICAST_TTL, cInt(ttl)],
+    [IPPROTO_IP, IP_MULTICAST_IF, membership],
+    [IPPROTO_IP, IP_ADD_MEMBERSHIP, membership],
+  ];
+}
+
+/** ipv6(7) */
+function ipv6Group(group: string, ttl: number, at: Interface): readonly SocketOption[] {
+  // struct ipv6_mreq
+  const membership = new Uint8Array(20);
+  membership.set(parseIpv6(group) ?? []);
+  new DataView(membership.buffer).setInt32(16, at.index, true);
+  const [IPV6_MULTICAST_IF, IPV6_MULTICAST_HOPS, IPV6_MULTICAST_LOOP, IPV6_JOIN_GROUP] = [
+    17,
+    18,
+    19,
+    20,
+  ];
+  return [
+    [IPPROTO_IPV6, IPV6_MULTICAST_LOOP, cInt(0)],
+    [IPPROTO_IPV6, IPV6_MULTICAST_HOPS, cInt(ttl)],
+    [IPPROTO_IPV6, IPV6_MULTICAST_IF, cInt(at.index)],
+    [IPPROTO_IPV6, IPV6_JOIN_GROUP, membership],
+  ];
+}
+
+interface Listening {
+  readonly socket: Deno.DatagramConn;
+  readonly fd: number;
+}
+
+/** Deno does not tell a socket's descriptor. It is the one that was not there before. */
+function listen(hostname: string, port: number): Result<Listening, string> {
+  const before = new Set(udpDescriptors(port));
+  let socket: Deno.DatagramConn;
+  try {
+    socket = Deno.listenDatagram({ transport: "udp", hostname, port, reuseAddress: true });
+  } catch (error) {
+    return refuse(`Cannot listen on UDP port ${port}: ${whyNotListening(error, port)}`);
+  }
+  const fd = udpDescriptors(port).find((each) => !before.has(each));
+  if (fd !== undefined) return ok({ socket, fd });
+  socket.close();
+  return refuse(`Cannot listen on UDP port ${port}: /proc/self/fd does not show the socket`);
+}
+
+function whyNotListening(error: unknown, port: number): string {
+  if (error instanceof Deno.errors.PermissionDenied && port < 1024) {
+    return "ports below 1024 need root or CAP_NET_BIND_SERVICE";
+  }
+  if (error instanceof Deno.errors.AddrInUse) {
+    return "the port is in use by another program; see: ss -ulpn";
+  }
+  return error instanceof Error ? error.message : String(error);
+}
+
+/** This process's UDP sockets on `port`. */
+const udpDescriptors = (port: number): readonly number[] =>
+  ownSockets().filter(({ fd, address }) => {
+    const name = new DataView(address.buffer);
+    const family = name.getUint16(0, true);
+    return (family === AF_INET || family === AF_INET6) && name.getUint16(2) === port &&
+      socketOption(fd, SO_TYPE, 4)?.getInt32(0, true) === SOCK_DGRAM;
+  }).map(({ fd }) => fd);
+
+/** Settings for a busy host. The link works without them, too. */
+function tune(fd: number): void {
+  const c = libc();
+  const size = cInt(RECEIVE_BUFFER);
+  if (c.setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, size, size.length) !== 0) {
+    c.setsockopt(fd, SOL_SOCKET, SO_RCVBUF, size, size.length);
+  }
+  c.setsockopt(fd, SOL_SOCKET, SO_PRIORITY, cInt(QUEUE_PRIORITY), 4);
+}

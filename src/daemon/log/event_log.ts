@@ -1,0 +1,98 @@
+/**
+ * The events that this node has told: the last ones for the status, and a file that outlives the daemon.
+ *
+ *     /var/lib/hb/history.jsonl     {"at":1798036362205,"node":"n1","level":"info",…}, one a line
+ *     …/history.jsonl.old           the file before it, so that both together stay small
+ */
+import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
+import type { Event } from "../../engine/node/mod.ts";
+import {
+  describe,
+  type HistoryTail,
+  type RecordedEvent,
+  withRecentLines,
+} from "../../views/status/mod.ts";
+import { statOf } from "../../host/file/stat.ts";
+import { within } from "../../host/system/time_limit.ts";
+import { limitTail, readTail } from "./history_tail.ts";
+import { appendTo } from "./line_file.ts";
+import type { LineWriter } from "./line_writer.ts";
+
+/** So many are kept in memory. */
+const KEPT = 500;
+
+/** Bytes after which a new file is begun: some ten thousand events. */
+const LARGEST = 4 * 1024 * 1024;
+
+/** The most that `tail` returns: about 2,000 events. More would delay the engine. */
+const MAX_TAIL = 512 * 1024;
+
+/** After this time the disk counts as hung, and `tail` uses only the lines in memory. */
+const READ_TIMEOUT: Millis = 1000;
+
+export class EventLog {
+  readonly #events: RecordedEvent[] = [];
+  /** The last lines of the file, including those that a full disk has dropped. */
+  readonly #lines: string[] = [];
+  /** Shared by concurrent calls, so that a hung disk blocks only one thread. */
+  #reading: Promise<HistoryTail> | null = null;
+  readonly #path: string;
+  readonly #file: LineWriter;
+  #size: number;
+
+  /** @param warn is told where the file cannot be written, which stops nothing. */
+  constructor(
+    directory: string,
+    private readonly self: NodeName,
+    warn: (text: string) => void,
+  ) {
+    this.#path = `${directory}/history.jsonl`;
+    this.#file = appendTo(this.#path, "history", warn);
+    this.#size = statOf(this.#path)?.size ?? 0;
+    globalThis.addEventListener("unload", () => this.#file.flushAtExit());
+  }
+
+  /**
+   * @param units the groups and clones of the resource in it; absent: it has none.
+   * @returns the event in words.
+   */
+  add(event: Event, wall: WallTime, units?: readonly string[]): ReturnType<typeof describe> {
+    this.#events.push({ wall, event });
+    if (this.#events.length > KEPT) this.#events.shift();
+    const said = describe(event);
+    const { self: node } = this;
+    if (said.level !== "debug") {
+      this.#write(JSON.stringify({ at: wall, node, ...said, event, units }));
+    }
+    return said;
+  }
+
+  /** Resolves when no write is in progress. */
+  idle(): Promise<void> {
+    return this.#file.idle();
+  }
+
+  /** Oldest first. */
+  list(): readonly RecordedEvent[] {
+    return [...this.#events];
+  }
+
+  /** The most recent part of the history, also if the disk is full or hung. */
+  async tail(bytes = MAX_TAIL): Promise<HistoryTail> {
+    this.#reading ??= readTail(this.#path, MAX_TAIL).finally(() => this.#reading = null);
+    const { lines = [], truncated = true } = await within(READ_TIMEOUT, this.#reading) ?? {};
+    return limitTail({ lines: withRecentLines(lines, this.#lines), truncated }, bytes);
+  }
+
+  #write(line: string): void {
+    this.#lines.push(line);
+    if (this.#lines.length > KEPT) this.#lines.shift();
+    if (this.#size > LARGEST) {
+      // Not on this thread: a busy disk may take long. What cannot be moved grows on.
+      this.#file.reopen(() => Deno.rename(this.#path, `${this.#path}.old`));
+      this.#size = 0;
+    }
+    this.#size += line.length + 1;
+    this.#file.write(line);
+  }
+}

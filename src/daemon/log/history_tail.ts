@@ -1,0 +1,34 @@
+/** Reads the end of the event history. Files are read on another thread. */
+import type { HistoryTail } from "../../views/status/mod.ts";
+
+const NEWLINE = 0x0a;
+
+/** The whole lines within the last `bytes` of the file and its predecessor. */
+export async function readTail(path: string, bytes: number): Promise<HistoryTail> {
+  let lines: readonly string[] = [];
+  let room = bytes;
+  for (const file of [path, `${path}.old`]) {
+    let content: Uint8Array;
+    try {
+      content = await Deno.readFile(file);
+    } catch (error) {
+      if (error instanceof Deno.errors.NotFound) continue;
+      return { lines, truncated: true };
+    }
+    const truncated = content.length > room;
+    const start = truncated
+      ? content.indexOf(NEWLINE, content.length - room - 1) + 1 || content.length
+      : 0;
+    lines = [...new TextDecoder().decode(content.subarray(start)).split("\n"), ...lines];
+    if (truncated) return { lines, truncated };
+    room -= content.length;
+  }
+  return { lines, truncated: false };
+}
+
+/** Drops the oldest lines until the others fit into `bytes`. */
+export function limitTail({ lines, truncated }: HistoryTail, bytes: number): HistoryTail {
+  let room = bytes;
+  const dropped = lines.findLastIndex((line) => (room -= line.length + 1) < 0) + 1;
+  return { lines: lines.slice(dropped), truncated: truncated || dropped > 0 };
+}

@@ -1,0 +1,26 @@
+/** One event as one line of a log. */
+import { printable } from "../../base/mod.ts";
+import { formatLocalTime, type NodeName, type WallTime } from "../../model/mod.ts";
+
+export type LogLevel = "debug" | "info" | "warning" | "error";
+
+/** Severities as syslog numbers them. Source: RFC 5424, 6.2.1. */
+export const SEVERITIES: Readonly<Record<LogLevel, number>> = {
+  error: 3,
+  warning: 4,
+  info: 6,
+  debug: 7,
+};
+
+/** `2026-03-05T12:00:00.123+01:00 node1 warning: text` */
+export function formatLogLine(
+  wall: WallTime,
+  node: NodeName,
+  level: LogLevel,
+  text: string,
+): string {
+  return `${formatLocalTime(wall)} ${node} ${level}: ${oneLine(text)}`;
+}
+
+/** Joins lines with ` | `, so that an agent's output cannot look like further events. */
+export const oneLine = (text: string): string => printable(text.trim().replace(/[\r\n]+/g, " | "));

@@ -1,0 +1,31 @@
+/** Files that grow by lines. */
+import { made } from "../../host/file/new_file.ts";
+import { LineWriter } from "./line_writer.ts";
+
+/** Readable by the administrators' group only: agents may print secrets. */
+const FILE_MODE = 0o640;
+
+/** @param what the file is, for the warning that lines are lost: `log`. */
+export function appendTo(path: string, what: string, warn: (text: string) => void): LineWriter {
+  const options = { append: true, create: true, mode: FILE_MODE };
+  return new LineWriter({
+    async open() {
+      // Deno opens on this thread, and O_CREAT blocks on a frozen file system.
+      const exists = await made(path, FILE_MODE);
+      return await Deno.open(path, { ...options, create: !exists });
+    },
+    writeNow(bytes) {
+      using file = Deno.openSync(path, options);
+      file.writeSync(bytes);
+    },
+    onProblem(why) {
+      if (why === null) warn(`Logging resumed: the ${what} file ${path} is writable again`);
+      else {
+        warn(
+          `Cannot write the ${what} file ${path}: ${why}; dropping its messages until it is ` +
+            "writable",
+        );
+      }
+    },
+  });
+}

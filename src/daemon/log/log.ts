@@ -1,0 +1,125 @@
+/**
+ * The daemon's log: standard error, and a file and syslog if [log] asks for them. One event is one
+ * line. A failure of one of them is told once on standard error, and stops nothing.
+ */
+import { configureSync, getLogger, type LogRecord, type Sink } from "@logtape/logtape";
+import { printable } from "../../base/mod.ts";
+import type { LogConfig, NodeName, WallTime } from "../../model/mod.ts";
+import { wallNow } from "../../host/system/clock.ts";
+import { type Bytes, libc, POLLOUT } from "../../host/system/libc.ts";
+import { appendTo } from "./line_file.ts";
+import { LAST_WRITE_MS, LineWriter } from "./line_writer.ts";
+import { formatLogLine, type LogLevel, oneLine, SEVERITIES } from "./line.ts";
+import { sendToSyslog } from "./syslog.ts";
+
+export interface Logger {
+  debug(message: string): void;
+  info(message: string): void;
+  warning(message: string): void;
+  error(message: string): void;
+  /** After logrotate has moved the file away. */
+  reopen(): void;
+  /** Resolves when no write to the log file is in progress. */
+  idle(): Promise<void>;
+  /** Never blocks: the waiting lines are written in the background, or when the process exits. */
+  close(): void;
+}
+
+/** Only one logger at a time: close the old one before. */
+export function openLogger(config: LogConfig, node: NodeName): Logger {
+  const say = sayOn(STANDARD_ERROR, node);
+  const warn = (text: string) => say(wallNow(), "warning", text);
+  const file = config.file === undefined ? null : appendTo(config.file, "log", warn);
+  const sinks: Record<string, Sink> = { console: toSink(say) };
+  if (file !== null) sinks.file = toSink(inFullOn(file, node));
+  if (config.facility !== undefined) sinks.syslog = toSink(toSyslog(config.facility, warn));
+  configureSync({
+    reset: true,
+    sinks,
+    loggers: [
+      { category: "hb", sinks: Object.keys(sinks), lowestLevel: config.level },
+      { category: ["logtape", "meta"], sinks: ["console"], lowestLevel: "warning" },
+    ],
+  });
+  if (file !== null) openFiles.add(file);
+  const logger = getLogger("hb");
+  return {
+    debug: (message) => logger.debug(message),
+    info: (message) => logger.info(message),
+    warning: (message) => logger.warning(message),
+    error: (message) => logger.error(message),
+    reopen: () => file?.reopen(),
+    idle: async () => await file?.idle(),
+    close: () => void file?.close().then(() => openFiles.delete(file)),
+  };
+}
+
+/** Writes a line to standard error without blocking, for use while no logger is open. */
+export const printError = (text: string): void => STANDARD_ERROR.write(printable(text));
+
+const openFiles = new Set<LineWriter>();
+
+globalThis.addEventListener("unload", () => {
+  // Standard error is last, because it reports the errors of the files.
+  for (const writer of [...openFiles, STANDARD_ERROR]) writer.flushAtExit();
+});
+
+type Say = (wall: WallTime, level: LogLevel, text: string) => void;
+
+/** Without logtape's place-holders: a message may hold braces of its own. */
+function toSink(say: Say): Sink {
+  return ({ timestamp, level, rawMessage }: LogRecord) => {
+    const text = typeof rawMessage === "string" ? rawMessage : rawMessage.join("");
+    say(timestamp, level === "trace" ? "debug" : level === "fatal" ? "error" : level, text);
+  };
+}
+
+const inFullOn = (writer: LineWriter, node: NodeName): Say => (wall, level, text) =>
+  writer.write(formatLogLine(wall, node, level, text));
+
+/** The journal stamps lines itself and reads `<4>` as their priority (sd-daemon(3)). */
+function sayOn(console: LineWriter, node: NodeName): Say {
+  if (!isJournal()) return inFullOn(console, node);
+  return (_, level, text) => console.write(`<${SEVERITIES[level]}>${oneLine(text)}`);
+}
+
+/** Child processes inherit $JOURNAL_STREAM, so it is compared with standard error itself. */
+function isJournal(): boolean {
+  try {
+    const { dev, ino } = Deno.statSync("/proc/self/fd/2");
+    return Deno.env.get("JOURNAL_STREAM") === `${dev}:${ino}`;
+  } catch {
+    return false;
+  }
+}
+
+/** A writable pipe accepts this many bytes without blocking (pipe(7)). */
+const PIPE_BUF = 4096;
+
+/** Shared by all loggers, so that lines stay in order when the log configuration changes. */
+const STANDARD_ERROR = new LineWriter({
+  open: () =>
+    Promise.resolve({ write: (bytes: Uint8Array) => Deno.stderr.write(bytes), close: () => {} }),
+  // Not by Deno's function, which refuses while another write is under way.
+  writeNow: (bytes: Uint8Array) => {
+    const pollfd = new Uint8Array(new Int32Array([2, POLLOUT]).buffer);
+    for (let at = 0; at < bytes.length; at += PIPE_BUF) {
+      // A stalled reader must not prevent the exit: systemd is waiting to restart the daemon.
+      if (libc().poll(pollfd, 1n, LAST_WRITE_MS) === 0) return;
+      const chunk = bytes.subarray(at, at + PIPE_BUF);
+      libc().write(2, chunk as Bytes, BigInt(chunk.length));
+    }
+  },
+  onProblem: () => {},
+});
+
+function toSyslog(facility: string, warn: (text: string) => void): Say {
+  let isLosing = false;
+  return (wall, level, text) => {
+    const why = sendToSyslog(facility, wall, level, text);
+    if (why !== null && !isLosing) {
+      warn(`Cannot write to syslog: /dev/log: ${why}; dropping its messages until it is writable`);
+    }
+    isLosing = why !== null;
+  };
+}

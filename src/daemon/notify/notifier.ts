@@ -1,0 +1,153 @@
+/**
+ * Watches the local state of the resources in `[[notify]]` and queues their scripts.
+ *
+ * The engine never waits for a script and never receives its result. The last states are saved in
+ * /run, so a daemon restart that leaves the resources running calls no script again.
+ */
+import {
+  type ClusterConfig,
+  type Event,
+  type Millis,
+  type NodeName,
+  NOTIFY_STATES,
+  type NotifyScript,
+  type NotifyState,
+  type Part,
+  partsOf,
+} from "../../model/mod.ts";
+import {
+  notifyObserver,
+  type NotifyProgress,
+  notifyTransitions,
+  type Snapshot,
+} from "../../engine/node/mod.ts";
+import { readTextSync } from "../../host/file/text_file.ts";
+import { wallNow } from "../../host/system/clock.ts";
+import { type Log, ScriptQueue } from "./script_queue.ts";
+
+/** Node attributes change without an event. */
+const POLL_INTERVAL: Millis = 1000;
+/** A burst of events shares one snapshot. */
+const EVENT_DELAY: Millis = 20;
+
+export class Notifier {
+  readonly #queue: ScriptQueue;
+  readonly #states = new Map<string, NotifyProgress>();
+  readonly #scores = new Map<string, number>();
+  /** Unmanaged active resources. A STOP script would disrupt a service that outlives the daemon. */
+  readonly #leftRunning = new Set<string>();
+  #scripts: ReadonlyMap<string, readonly NotifyScript[]> = new Map();
+  #parts: ReadonlyMap<string, Part> = new Map();
+  #locations: ClusterConfig["locations"] = [];
+  #poll: ReturnType<typeof setInterval> | undefined;
+  #pending: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(
+    private readonly self: NodeName,
+    private readonly stateFile: string,
+    private readonly snapshot: () => Snapshot,
+    private readonly log: Log,
+  ) {
+    this.#queue = new ScriptQueue(log, () => this.#save());
+    const saved = readTextSync(stateFile);
+    for (const line of saved.ok ? saved.value.split("\n") : []) {
+      const [resource = "", word] = line.split(" ");
+      const state = NOTIFY_STATES.find((each) => each === word);
+      if (state !== undefined && state !== "STOP") this.#states.set(resource, state);
+    }
+  }
+
+  configure(config: ClusterConfig): void {
+    const isWitness = config.nodes.some(({ name, witness }) => name === this.self && witness);
+    const local = config.notifyScripts.filter(({ nodes }) =>
+      !isWitness && (nodes.length === 0 || nodes.includes(this.self))
+    );
+    this.#scripts = Map.groupBy(local, ({ resource }) => resource);
+    for (const resource of this.#states.keys()) {
+      if (!this.#scripts.has(resource)) this.#states.delete(resource);
+    }
+    clearInterval(this.#poll);
+    if (local.length === 0) return;
+    this.#parts = partsOf(config);
+    this.#locations = config.locations;
+    this.#poll = setInterval(() => this.refresh(), POLL_INTERVAL);
+  }
+
+  onEvent(event: Event): void {
+    // A fast first start can finish before any snapshot has shown the resource as stopped.
+    const isStart = event.kind === "operation" && event.action === "start";
+    const part = isStart ? this.#parts.get(event.resource) : undefined;
+    for (const { name } of part === undefined ? [] : [part, ...part.around]) {
+      if (this.#scripts.has(name) && !this.#states.has(name)) this.#states.set(name, "INIT");
+    }
+    this.refresh();
+  }
+
+  /** Schedules a comparison of the states, outside the engine's current step. */
+  refresh(): void {
+    if (this.#scripts.size > 0) this.#pending ??= setTimeout(() => this.#update(), EVENT_DELAY);
+  }
+
+  /** Enters STOP, and waits a limited time for the remaining scripts. */
+  async close(): Promise<void> {
+    clearInterval(this.#poll);
+    clearTimeout(this.#pending);
+    for (const [resource, state] of this.#states) {
+      if (state !== "STOP" && !this.#leftRunning.has(resource)) this.#enter(resource, "STOP");
+    }
+    if (this.#states.size > 0) this.#save();
+    this.#scripts = new Map();
+    await this.#queue.close();
+  }
+
+  #update(): void {
+    this.#pending = undefined;
+    const snapshot = this.snapshot();
+    const observe = notifyObserver(snapshot, this.#locations, wallNow() / 1000);
+    let changed = false;
+    for (const resource of this.#scripts.keys()) {
+      const part = this.#parts.get(resource);
+      if (part === undefined) continue;
+      const observed = observe(part);
+      if (observed.state === "MASTER" && !observed.managed) this.#leftRunning.add(resource);
+      else this.#leftRunning.delete(resource);
+      // A shutdown stops the checks, which must not change the priority.
+      if (snapshot.phase !== "leaving") this.#scores.set(resource, observed.score);
+      for (const state of notifyTransitions(this.#states.get(resource), observed)) {
+        this.#enter(resource, state);
+        changed = true;
+      }
+    }
+    if (changed) this.#save();
+  }
+
+  #enter(resource: string, state: NotifyProgress): void {
+    this.#states.set(resource, state);
+    if (state === "INIT") return;
+    for (const script of this.#scripts.get(resource) ?? []) {
+      if (!script.on.includes(state)) continue;
+      this.#queue.add({ script, state, command: this.#commandOf(script, state) });
+    }
+  }
+
+  #commandOf(script: NotifyScript, state: NotifyState): readonly string[] {
+    if (!script.appendState) return script.command;
+    const base = script.priority[this.self];
+    const weight = Math.trunc((this.#scores.get(script.resource) ?? 0) / 10);
+    // VRRP reserves 255 for the address owner.
+    const highest = base === 255 && weight === 0 ? 255 : 254;
+    const priority = base === undefined ? 0 : Math.max(1, Math.min(base + weight, highest));
+    return [...script.command, state, String(priority)];
+  }
+
+  /** Omits resources with unfinished scripts, so that a restarted daemon runs those again. */
+  #save(): void {
+    const lines = [...this.#states].filter(([resource]) => !this.#queue.has(resource))
+      .map(([resource, state]) => `${resource} ${state}\n`);
+    try {
+      Deno.writeTextFileSync(this.stateFile, lines.join(""));
+    } catch (error) {
+      this.log("warning", `Cannot save notify states: ${error}. A restart may repeat scripts`);
+    }
+  }
+}

@@ -1,0 +1,98 @@
+/** Runs notify scripts: sequentially for each resource, and for a few resources concurrently. */
+import { type Millis, type NotifyScript, type NotifyState, secretsAmong } from "../../model/mod.ts";
+import { COMMAND_PATH } from "../../host/facts/host.ts";
+import { within } from "../../host/system/time_limit.ts";
+import { EXEC_AS_USER } from "../../host/process/as_user.ts";
+import { newMark } from "../../host/process/kill.ts";
+import { runProgram, untilBegun } from "../../host/process/program.ts";
+
+export type Log = (level: "info" | "warning", text: string) => void;
+
+interface Call {
+  readonly script: NotifyScript;
+  readonly state: NotifyState;
+  readonly command: readonly string[];
+}
+
+const MAX_CONCURRENT = 8;
+const MAX_QUEUED = 100;
+const SHUTDOWN_WAIT: Millis = 5000;
+
+export class ScriptQueue {
+  /** A resource has an entry until its last script has finished. */
+  readonly #queued = new Map<string, Call[]>();
+  readonly #running = new Set<string>();
+  readonly #drained = Promise.withResolvers<true>();
+  #isClosing = false;
+
+  /** @param onIdle called whenever the last queued script has finished. */
+  constructor(private readonly log: Log, private readonly onIdle: () => void) {}
+
+  has(resource: string): boolean {
+    return this.#queued.has(resource);
+  }
+
+  add(call: Call): void {
+    const { resource } = call.script;
+    const calls = this.#queued.get(resource) ?? [];
+    this.#queued.set(resource, calls);
+    // The newest call describes the current state, so the oldest is dropped.
+    const dropped = calls.push(call) > MAX_QUEUED ? calls.shift() : undefined;
+    if (dropped !== undefined) {
+      this.log("warning", `Notify script skipped: ${labelOf(dropped)}: the queue is full`);
+    }
+    this.#dispatch();
+  }
+
+  async close(): Promise<void> {
+    this.#isClosing = true;
+    if (this.#queued.size === 0 || await within(SHUTDOWN_WAIT, this.#drained.promise)) return;
+    const resources = [...this.#queued.keys()].join(", ");
+    this.log("warning", `Notify scripts unfinished at shutdown: ${resources}`);
+  }
+
+  #dispatch(): void {
+    for (const [resource, calls] of this.#queued) {
+      if (this.#running.size >= MAX_CONCURRENT) return;
+      if (!this.#running.has(resource)) void this.#drain(resource, calls);
+    }
+  }
+
+  async #drain(resource: string, calls: Call[]): Promise<void> {
+    this.#running.add(resource);
+    for (let call = calls.shift(); call !== undefined; call = calls.shift()) {
+      const problem = await runScript(call);
+      if (problem === null) this.log("info", `Notify script completed: ${labelOf(call)}`);
+      else this.log("warning", `Notify script failed: ${labelOf(call)}: ${problem}`);
+    }
+    this.#running.delete(resource);
+    this.#queued.delete(resource);
+    if (this.#queued.size > 0) return this.#dispatch();
+    this.onIdle();
+    if (this.#isClosing) this.#drained.resolve(true);
+  }
+}
+
+const labelOf = ({ script, state, command }: Call): string =>
+  `${command[0]} (${script.resource} entered ${state})`;
+
+/** Source: keepalived.conf(5), script_user. */
+const DEFAULT_USER = '[ -n "$USER" ] || USER=$(id -un keepalived_script 2>/dev/null || id -un)';
+
+/** Returns the problem, or null if the script succeeded. */
+async function runScript({ script, command }: Call): Promise<string | null> {
+  const { user, group, timeout } = script;
+  const invocation = {
+    programs: ["/bin/sh"] as const,
+    args: ["-c", `${DEFAULT_USER}\n${EXEC_AS_USER}`, "notify", ...command],
+    env: { PATH: COMMAND_PATH.join(":"), LANG: "C.UTF-8", USER: user ?? "", GROUP: group ?? "" },
+  };
+  const secrets = secretsAmong({ words: command.join(" ") });
+  // A timeout must not kill a daemon that the script has started.
+  const options = { timeout, secrets, sparedMark: newMark() };
+  const outcome = await untilBegun(() => runProgram(invocation, options), timeout);
+  if (outcome.kind === "notSpawned") return outcome.why;
+  if (outcome.kind === "timedOut") return `killed after ${timeout / 1000} s`;
+  if (outcome.status === 0) return null;
+  return [`exit status ${outcome.status}`, outcome.output.trim()].filter(Boolean).join("; ");
+}

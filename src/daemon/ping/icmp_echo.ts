@@ -1,0 +1,34 @@
+/** ICMP echo requests and replies, as they stand in a datagram (RFC 792, RFC 4443). */
+import { internetChecksum } from "../../host/net/ip.ts";
+import type { Bytes } from "../../host/system/libc.ts";
+
+export type IpVersion = 4 | 6;
+
+/** Two pings may have the same identifier by chance, but never the same token. */
+export interface Echo {
+  readonly sequence: number;
+  readonly token: Bytes;
+}
+
+export const ECHO_REPLY: Readonly<Record<IpVersion, number>> = { 4: 0, 6: 129 };
+const ECHO_REQUEST: Readonly<Record<IpVersion, number>> = { 4: 8, 6: 128 };
+const HEADER = 8;
+
+/** For ICMPv6 the kernel adds the checksum, which covers the addresses. */
+export function echoRequest(version: IpVersion, identifier: number, echo: Echo): Bytes {
+  const bytes = new Uint8Array(HEADER + echo.token.length);
+  const view = new DataView(bytes.buffer);
+  view.setUint8(0, ECHO_REQUEST[version]);
+  view.setUint16(4, identifier);
+  view.setUint16(6, echo.sequence);
+  bytes.set(echo.token, HEADER);
+  if (version === 4) view.setUint16(2, internetChecksum(bytes));
+  return bytes;
+}
+
+/** Null: it is something else. `bytes` begin with the ICMP header. */
+export function readEchoReply(version: IpVersion, bytes: Bytes): Echo | null {
+  if (bytes.length < HEADER || bytes[0] !== ECHO_REPLY[version] || bytes[1] !== 0) return null;
+  const sequence = new DataView(bytes.buffer, bytes.byteOffset).getUint16(6);
+  return { sequence, token: bytes.slice(HEADER) };
+}

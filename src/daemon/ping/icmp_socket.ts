@@ -1,0 +1,124 @@
+/**
+ * A socket for ICMP echo. Nothing waits for it: replies stay in its buffer until they are read.
+ *
+ * A raw socket if permitted (root, CAP_NET_RAW). Raw sockets receive the replies to all pings of
+ * this host, so a filter in the kernel lets in only those with its own identifier. Else a ping
+ * socket (icmp(7), net.ipv4.ping_group_range), for which the kernel chooses the identifier.
+ */
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import { type Echo, ECHO_REPLY, echoRequest, type IpVersion, readEchoReply } from "./icmp_echo.ts";
+import {
+  AF_INET,
+  AF_INET6,
+  cString,
+  libc,
+  type Refusal,
+  SOCK_DGRAM,
+  SOCK_RAW,
+} from "../../host/system/libc.ts";
+import { openSocket, sendOn, takeArrived } from "../../host/net/socket.ts";
+import {
+  attachFilter,
+  type Instruction,
+  JUMP_IF_EQUAL,
+  LEAVE,
+  LOAD_BYTE,
+  LOAD_BYTE_AT_X,
+  LOAD_HALF,
+  LOAD_HALF_AT_X,
+  TAKE,
+  X_IS_IPV4_HEADER_LENGTH,
+} from "../../host/net/socket_filter.ts";
+import {
+  ipv4SocketAddress,
+  ipv6SocketAddress,
+  parseIpv4,
+  parseIpv6,
+  type SocketAddress,
+} from "../../host/net/ip.ts";
+
+const FAMILY: Readonly<Record<IpVersion, number>> = { 4: AF_INET, 6: AF_INET6 };
+/** IPPROTO_ICMP, IPPROTO_ICMPV6 */
+const PROTOCOL: Readonly<Record<IpVersion, number>> = { 4: 1, 6: 58 };
+
+/** More than an IP header with all its options and a reply. */
+const REPLY = 256;
+
+export class IcmpSocket {
+  /** Whether what is received begins with the IPv4 header. */
+  readonly #hasHeader: boolean;
+
+  private constructor(
+    private readonly version: IpVersion,
+    private readonly fd: number,
+    private readonly identifier: number,
+    isRaw: boolean,
+  ) {
+    this.#hasHeader = isRaw && version === 4;
+  }
+
+  /** `identifier`: 16 bits that no other ping of this host is likely to have. */
+  static open(version: IpVersion, identifier: number): Result<IcmpSocket, Refusal> {
+    const raw = openSocket(FAMILY[version], SOCK_RAW, PROTOCOL[version]);
+    if (!raw.ok) {
+      const ping = openSocket(FAMILY[version], SOCK_DGRAM, PROTOCOL[version]);
+      return ping.ok ? ok(new IcmpSocket(version, ping.value, identifier, false)) : raw;
+    }
+    const refusal = attachFilter(raw.value, repliesTo(version, identifier));
+    if (refusal === null) return ok(new IcmpSocket(version, raw.value, identifier, true));
+    libc().close(raw.value);
+    return refuse(refusal);
+  }
+
+  /** Null: it is on its way. */
+  send(echo: Echo, to: SocketAddress): Refusal | null {
+    return sendOn(this.fd, echoRequest(this.version, this.identifier, echo), to);
+  }
+
+  /** The replies that have come since the last look. */
+  receive(): readonly Echo[] {
+    return takeArrived(this.fd, REPLY).flatMap((bytes) => {
+      const begin = this.#hasHeader ? 4 * ((bytes[0] ?? 0) & 15) : 0;
+      return readEchoReply(this.version, bytes.subarray(begin)) ?? [];
+    });
+  }
+
+  close(): void {
+    libc().close(this.fd);
+  }
+}
+
+/** A raw socket's filter sees the IPv4 header, but not that of IPv6. */
+function repliesTo(version: IpVersion, identifier: number): readonly Instruction[] {
+  const [first, byte, half]: [Instruction[], number, number] = version === 4
+    ? [[[X_IS_IPV4_HEADER_LENGTH, 0, 0, 0]], LOAD_BYTE_AT_X, LOAD_HALF_AT_X]
+    : [[], LOAD_BYTE, LOAD_HALF];
+  return [
+    ...first,
+    [byte, 0, 0, 0],
+    [JUMP_IF_EQUAL, 0, 3, ECHO_REPLY[version]],
+    [half, 0, 0, 4],
+    [JUMP_IF_EQUAL, 0, 1, identifier],
+    TAKE,
+    LEAVE,
+  ];
+}
+
+/** The target of a ping. */
+export interface PingAddress {
+  readonly version: IpVersion;
+  readonly to: SocketAddress;
+}
+
+/** Null: `text` is no address. `fe80::1%eth0` is one if there is an interface `eth0`. */
+export function pingAddress(text: string): PingAddress | null {
+  const ipv4 = parseIpv4(text);
+  if (ipv4 !== null) return { version: 4, to: ipv4SocketAddress(ipv4, 0) };
+  const [address = "", zone] = text.split("%");
+  const scope = zone === undefined ? 0 : libc().if_nametoindex(cString(zone));
+  const bytes = parseIpv6(address);
+  if (bytes === null) return null;
+  return zone !== undefined && scope === 0
+    ? null
+    : { version: 6, to: ipv6SocketAddress(bytes, scope) };
+}

@@ -1,0 +1,153 @@
+/**
+ * Pings all addresses of the ping nodes once an interval, and reports those that answer.
+ *
+ * The replies are read a moment after the requests, and again before the next ones. Seconds are
+ * precise enough for the engine, and an idle host wakes only twice an interval.
+ */
+import {
+  type Instant,
+  type Millis,
+  type PingConfig,
+  type PingName,
+  since,
+} from "../../model/mod.ts";
+import { bootNow } from "../../host/system/clock.ts";
+import type { IpVersion } from "./icmp_echo.ts";
+import { IcmpSocket, pingAddress } from "./icmp_socket.ts";
+import type { Bytes, Refusal } from "../../host/system/libc.ts";
+
+export interface PingEvents {
+  /** An address of it has answered just now. */
+  onAnswer(ping: PingName): void;
+  /** A sentence, once for each reason why an address cannot be pinged. */
+  onProblem(problem: string): void;
+}
+
+/** The time for a reply. On a local network it takes less. */
+const LOOK_AFTER: Millis = 50;
+
+type Target = Omit<PingConfig, "deadping">;
+
+/** One request. */
+interface Asked {
+  readonly config: Target;
+  readonly at: Instant;
+}
+
+const SEQUENCES = 0x10000;
+
+export class Pings {
+  readonly #token: Bytes = crypto.getRandomValues(new Uint8Array(16));
+  readonly #identifier = crypto.getRandomValues(new Uint16Array(1))[0] ?? 0;
+  readonly #sockets = new Map<IpVersion, IcmpSocket>();
+  /** By sequence number. */
+  readonly #asked = new Map<number, Asked>();
+  #timers: ReturnType<typeof setInterval>[] = [];
+  #look: ReturnType<typeof setTimeout> | undefined;
+  #configs: readonly PingConfig[] = [];
+  #sequence = 0;
+  /** Why an address cannot be asked, as told. */
+  readonly #problems = new Map<string, string>();
+
+  constructor(private readonly events: PingEvents) {}
+
+  /** Asks these, and no others, from now on. */
+  configure(configs: readonly PingConfig[]): void {
+    if (JSON.stringify(configs) === JSON.stringify(this.#configs)) return;
+    this.close();
+    this.#configs = configs;
+    this.#timers = configs.map((config) =>
+      setInterval(() => {
+        // In Deno 2.4 a timer that is due rings once more after it was cleared.
+        if (this.#configs.includes(config)) this.ask(config);
+      }, config.interval)
+    );
+    this.askAll();
+  }
+
+  /** Pings all ping nodes now. */
+  askAll(): void {
+    for (const config of this.#configs) this.ask(config);
+  }
+
+  close(): void {
+    for (const timer of this.#timers) clearInterval(timer);
+    clearTimeout(this.#look);
+    for (const socket of this.#sockets.values()) socket.close();
+    this.#timers = [];
+    this.#configs = [];
+    this.#look = undefined;
+    this.#sockets.clear();
+    this.#asked.clear();
+    this.#problems.clear();
+  }
+
+  /** Sends one request to each address. */
+  ask(config: Target): void {
+    this.#readReplies();
+    this.#forget();
+    for (const address of config.addresses) this.#note(address, this.#send(config, address));
+    this.#look ??= setTimeout(() => {
+      this.#look = undefined;
+      this.#readReplies();
+    }, Math.min(LOOK_AFTER, config.interval / 2));
+  }
+
+  /** Null: asked; else why not. */
+  #send(config: Target, text: string): string | null {
+    const address = pingAddress(text);
+    if (address === null) return "invalid IP address or unknown interface";
+    const socket = this.#open(address.version);
+    if (!(socket instanceof IcmpSocket)) {
+      return `cannot open an ICMP socket: ${socket.text}; run as root, or with CAP_NET_RAW`;
+    }
+    const sequence = this.#sequence++ % SEQUENCES;
+    const refusal = socket.send({ sequence, token: this.#token }, address.to);
+    if (refusal !== null) return refusal.text;
+    this.#asked.set(sequence, { config, at: bootNow() });
+    return null;
+  }
+
+  #open(version: IpVersion): IcmpSocket | Refusal {
+    const known = this.#sockets.get(version);
+    if (known !== undefined) return known;
+    const opened = IcmpSocket.open(version, this.#identifier);
+    if (!opened.ok) return opened.problem;
+    this.#sockets.set(version, opened.value);
+    return opened.value;
+  }
+
+  #readReplies(): void {
+    const answered = new Set<PingName>();
+    const replies = [...this.#sockets.values()].flatMap((socket) => socket.receive());
+    for (const { sequence, token } of replies) {
+      const asked = this.#asked.get(sequence);
+      if (asked === undefined || String(token) !== String(this.#token)) continue;
+      this.#asked.delete(sequence);
+      if (isFresh(asked)) answered.add(asked.config.name);
+    }
+    for (const ping of answered) this.events.onAnswer(ping);
+  }
+
+  #forget(): void {
+    for (const [sequence, asked] of this.#asked) {
+      if (!isFresh(asked)) this.#asked.delete(sequence);
+    }
+  }
+
+  #note(address: string, problem: string | null): void {
+    if (problem === null) {
+      this.#problems.delete(address);
+      return;
+    }
+    if (this.#problems.get(address) === problem) return;
+    this.#problems.set(address, problem);
+    this.events.onProblem(`Cannot ping ${address}: ${problem}`);
+  }
+}
+
+/**
+ * A reply proves only that the ping node was alive when it answered. If this process was stopped
+ * meanwhile, or the way is so slow, that says nothing about now.
+ */
+const isFresh = ({ config, at }: Asked): boolean => since(at, bootNow()) <= 2 * config.interval;

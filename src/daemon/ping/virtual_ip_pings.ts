@@ -1,0 +1,61 @@
+/** Pings the virtual IPs that this host does not have, for `engine/node/safeguards/address_hold.ts`. */
+import { isLinkLocalIpv6 } from "../../config/mod.ts";
+import { type NodeName, pingName, type ResourceConfig } from "../../model/mod.ts";
+import { ADDRESS_PING_INTERVAL } from "../../engine/node/mod.ts";
+import { type Interfaces, readInterfaces } from "../../host/net/interfaces.ts";
+import { findPlace, heldOn, nameOf, readVipParams, type VipParams } from "../vip/params.ts";
+import { Pings } from "./pings.ts";
+
+/** One reply is enough, and each request for an unused address causes broadcasts. */
+const MAX_ADDRESSES = 16;
+
+export class VirtualIpPings {
+  readonly #pings: Pings;
+  #problem: string | null = null;
+
+  constructor(
+    private readonly self: NodeName,
+    onAnswer: (address: string) => void,
+    private readonly warn: (problem: string) => void,
+  ) {
+    this.#pings = new Pings({ onAnswer, onProblem: (problem) => this.#warn(problem) });
+  }
+
+  ask(resources: readonly ResourceConfig[]): void {
+    const interfaces = readInterfaces();
+    if (!interfaces.ok) {
+      const problem = `Cannot list this host's addresses: ${interfaces.problem.text}`;
+      if (problem !== this.#problem) this.#warn(problem);
+      this.#problem = problem;
+      return;
+    }
+    const places = [...interfaces.value.values()];
+    const vips = resources.flatMap(({ params }) => {
+      const read = readVipParams(params, this.self);
+      return read.ok ? read.value : [];
+    }).filter(({ address }) => places.every((place) => heldOn(place, address).length === 0));
+    for (const vip of vips.slice(0, MAX_ADDRESSES)) {
+      const address = targetOf(vip, interfaces.value);
+      this.#pings.ask({
+        name: pingName(address),
+        addresses: [address],
+        interval: ADDRESS_PING_INTERVAL,
+      });
+    }
+  }
+
+  close(): void {
+    this.#pings.close();
+  }
+
+  #warn(problem: string): void {
+    this.warn(`${problem}. hb cannot check if the peer has a virtual IP before it takes over`);
+  }
+}
+
+/** A link-local IPv6 address needs its interface. */
+function targetOf(vip: VipParams, interfaces: Interfaces): string {
+  const name = nameOf(vip);
+  const zone = isLinkLocalIpv6(name) ? findPlace(vip, interfaces)?.name : undefined;
+  return zone === undefined ? name : `${name}%${zone}`;
+}

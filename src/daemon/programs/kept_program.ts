@@ -1,0 +1,215 @@
+/**
+ * One program of [[run]], from when it is wanted until it is not.
+ *
+ *     start ─► runs ─► has ended ─► pause, longer each time ─► start …
+ *       └── stop: SIGTERM to its process group, after a while SIGKILL to all that it has started
+ *
+ * What runs is noted on /run, so that the next life of the daemon ends it before it starts its own. So
+ * there are never two.
+ */
+import {
+  blotted,
+  type Instant,
+  type Millis,
+  type RunConfig,
+  secretsAmong,
+  since,
+} from "../../model/mod.ts";
+import type { ProgramView } from "../../views/status/mod.ts";
+import { COMMAND_PATH } from "../../host/facts/host.ts";
+import { bootNow } from "../../host/system/clock.ts";
+import { within } from "../../host/system/time_limit.ts";
+import { type Child, startChild } from "../../host/process/child.ts";
+import { execProblem } from "../../host/process/exec_problem.ts";
+import { killEscaped, killGroup, MARK } from "../../host/process/kill.ts";
+import { EXEC_AS_USER, NO_USER } from "../../host/process/as_user.ts";
+import { runTool } from "../../host/process/run_tool.ts";
+import { startTimeOf } from "../../host/process/start_time.ts";
+import { LinePipe } from "./line_pipe.ts";
+
+/** A program that has run for so long is well: its next end counts as the first one. */
+const STEADY_AFTER: Millis = 60_000;
+const LONGEST_PAUSE: Millis = 300_000;
+
+/** Before the next start, after so many ends in a row: 1 s, 2 s, 4 s … 5 min. */
+export const pauseAfter = (ends: number): Millis => Math.min(1000 * 2 ** (ends - 1), LONGEST_PAUSE);
+
+/** Between SIGTERM and SIGKILL. */
+const ENDS_WITHIN: Millis = 5000;
+const LOOK_EVERY: Millis = 50;
+const READ_EVERY: Millis = 250;
+
+/** By this a program says that it is not to be started again. Source: ha.cf(5), respawn. */
+const NOT_WANTED = 100;
+
+/** As the user with all its groups; not protected from the OOM killer as the daemon is. */
+const AS_USER = `umask 022
+cd /
+read -r score </proc/self/oom_score_adj
+case $score in -*) echo 0 >/proc/self/oom_score_adj ;; esac
+${EXEC_AS_USER}`;
+
+export type Say = (level: "info" | "warning", text: string) => void;
+
+export class KeptProgram {
+  readonly #end = new AbortController();
+  readonly #over: Promise<void>;
+  readonly #secrets: readonly string[];
+  #since: Instant = bootNow();
+  #state: ProgramView["state"] = "waits";
+  #ends = 0;
+  #why: string | null = null;
+
+  /**
+   * @param note the path of the file that tells the next life of it.
+   * @param free resolves when nothing of this name runs any more.
+   */
+  constructor(
+    readonly config: RunConfig,
+    private readonly note: string,
+    free: Promise<void>,
+    private readonly say: Say,
+  ) {
+    this.#secrets = secretsAmong({ words: config.command.join(" ") });
+    this.#over = free.then(() => this.#keepRunning());
+  }
+
+  get view(): ProgramView {
+    const { name, user } = this.config;
+    const age = since(this.#since, bootNow());
+    const ends = this.#state === "runs" && age >= STEADY_AFTER ? 0 : this.#ends;
+    return { name, user, state: this.#state, for: age, ends, why: this.#why };
+  }
+
+  /** Resolves when nothing of it runs any more. */
+  stop(): Promise<void> {
+    this.#end.abort();
+    return this.#over;
+  }
+
+  async #keepRunning(): Promise<void> {
+    const { signal } = this.#end;
+    while (!signal.aborted) {
+      const why = await this.#runOnce();
+      if (signal.aborted) break;
+      this.#ends = this.view.ends + 1;
+      this.#why = why.text;
+      this.#since = bootNow();
+      this.#state = why.isFinal ? "over" : "waits";
+      const { name } = this.config;
+      if (why.isFinal) {
+        return this.say(
+          "info",
+          `[[run]] program ${name} exited and will not be restarted: ${why.text}`,
+        );
+      }
+      const pause = pauseAfter(this.#ends);
+      this.say(
+        "warning",
+        `[[run]] program ${name} exited: ${why.text}; restarting in ${pause / 1000} s`,
+      );
+      await within(pause, new Promise(() => {}), signal);
+    }
+  }
+
+  async #runOnce(): Promise<Ending> {
+    const { command, user } = this.config;
+    const output = new LinePipe();
+    const tell = (isLast = false) => {
+      for (const line of output.read(isLast)) {
+        this.say("info", `${this.config.name}: ${blotted(line, this.#secrets)}`);
+      }
+    };
+    const reading = setInterval(tell, READ_EVERY);
+    try {
+      const path = COMMAND_PATH.join(":");
+      const child = await startChild({
+        script: AS_USER,
+        operands: ["sh", ...command],
+        env: { PATH: path, LANG: "C.UTF-8", USER: user, LOGNAME: user, [MARK]: this.note },
+        stdin: "/dev/null",
+        stdout: output.path,
+        stderr: output.path,
+      });
+      if (!child.ok) return { text: `it cannot be started: ${child.problem.text}`, isFinal: false };
+      writeNote(this.note, child.value);
+      this.#since = bootNow();
+      this.#state = "runs";
+      const status = await this.#ending(child.value);
+      tell(true);
+      return await explain(status, this.config, path);
+    } finally {
+      clearInterval(reading);
+      output.close();
+    }
+  }
+
+  /** The exit status, once all that it has started is gone, too. */
+  async #ending({ pid, ended }: Child): Promise<number> {
+    const { signal } = this.#end;
+    const { promise: unwanted, resolve } = Promise.withResolvers<null>();
+    const stop = (): void => resolve(null);
+    signal.addEventListener("abort", stop);
+    if (signal.aborted) stop();
+    if (await Promise.race([ended, unwanted]) === null) {
+      killGroup(pid, "SIGTERM");
+      await within(ENDS_WITHIN, ended);
+    }
+    signal.removeEventListener("abort", stop);
+    killGroup(pid);
+    await killEscaped(this.note);
+    const status = await ended;
+    removeNote(this.note);
+    return status;
+  }
+}
+
+interface Ending {
+  readonly text: string;
+  /** It is not to be started again. */
+  readonly isFinal: boolean;
+}
+
+async function explain(
+  status: number,
+  { command: [program = ""], user }: RunConfig,
+  path: string,
+): Promise<Ending> {
+  const text = `exit status ${status}`;
+  if (status === NOT_WANTED) return { text, isFinal: true };
+  if (status === NO_USER && (await runTool(["id", "--", user])).status !== 0) {
+    return { text: `user ${user} does not exist`, isFinal: false };
+  }
+  const known = status === 126 || status === 127 ? await execProblem(program, path) : null;
+  return { text: known?.why ?? text, isFinal: false };
+}
+
+/** `PID STARTED`. Without it the next life finds the program by its mark alone. */
+function writeNote(path: string, { pid, startedAt }: Child): void {
+  try {
+    Deno.writeTextFileSync(path, `${pid} ${startedAt}`);
+  } catch {
+    return;
+  }
+}
+
+function removeNote(path: string): void {
+  try {
+    Deno.removeSync(path);
+  } catch {
+    return;
+  }
+}
+
+/** Ends what an earlier life of the daemon has left running. */
+export async function endLeftover(note: string): Promise<void> {
+  const [pid = "", startedAt] = (await Deno.readTextFile(note).catch(() => "")).split(" ");
+  const runs = () => pid !== "" && startTimeOf(Number(pid)) === startedAt;
+  if (runs()) killGroup(Number(pid), "SIGTERM");
+  for (const begun = bootNow(); runs() && since(begun, bootNow()) < ENDS_WITHIN;) {
+    await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY));
+  }
+  if (runs()) killGroup(Number(pid));
+  await killEscaped(note);
+  removeNote(note);
+}

@@ -1,0 +1,61 @@
+/**
+ * What a program says, line by line, while it runs.
+ *
+ * A pipe that is read now and then, without waiting. Who writes more than that has to wait, so a talkative
+ * program fills neither the memory nor the log. A file in memory, as agents have, would grow for ever.
+ */
+import { type Bytes, libc, O_CLOEXEC, O_NONBLOCK } from "../../host/system/libc.ts";
+
+/** In one reading. */
+const MOST_BYTES = 16 * 1024;
+const MOST_LINES = 40;
+
+/** Characters. A longer line is told in parts. */
+const LONGEST_LINE = 1000;
+
+export class LinePipe {
+  /** A program can open it for writing by this path; `/dev/null`: the host has no descriptor left. */
+  readonly path: string;
+  readonly #ends: readonly [read: number, write: number] | null;
+  readonly #decoder = new TextDecoder();
+  /** The beginning of a line whose end was not written yet. */
+  #begun = "";
+
+  constructor() {
+    const ends = new Int32Array(2);
+    const made = libc().pipe2(new Uint8Array(ends.buffer), O_NONBLOCK | O_CLOEXEC) === 0;
+    this.#ends = made ? [ends[0]!, ends[1]!] : null;
+    this.path = made ? `/proc/${Deno.pid}/fd/${ends[1]}` : "/dev/null";
+  }
+
+  /** Lines that were written since the last time. @param isLast all that is left, of which the end counts. */
+  read(isLast = false): readonly string[] {
+    const lines = (this.#begun + this.#take(isLast)).split("\n").flatMap(inParts);
+    this.#begun = isLast ? "" : lines.pop() ?? "";
+    const said = lines.filter((line) => line.trim() !== "");
+    const left = said.length - MOST_LINES;
+    if (left <= 0) return said;
+    const note = `… ${left} more lines`;
+    return isLast ? [note, ...said.slice(-MOST_LINES)] : [...said.slice(0, MOST_LINES), note];
+  }
+
+  #take(all: boolean): string {
+    if (this.#ends === null) return "";
+    let text = "";
+    for (let count = MOST_BYTES; count === MOST_BYTES && (all || text === "");) {
+      const bytes: Bytes = new Uint8Array(MOST_BYTES);
+      count = Number(libc().read(this.#ends[0], bytes, BigInt(MOST_BYTES)));
+      text += this.#decoder.decode(bytes.subarray(0, Math.max(0, count)), { stream: true });
+    }
+    return text;
+  }
+
+  close(): void {
+    for (const end of this.#ends ?? []) libc().close(end);
+  }
+}
+
+const inParts = (line: string): readonly string[] =>
+  line.length <= LONGEST_LINE
+    ? [line]
+    : line.match(new RegExp(`.{1,${LONGEST_LINE}}`, "gsu")) ?? [];

@@ -1,0 +1,42 @@
+/** What a member of a Heartbeat 3 cluster needs from files: the keys, and which of its lives this is. */
+import { type AuthKeys, parseAuthkeys } from "../../interop/heartbeat3/protocol/mod.ts";
+import type { HeartbeatConfig, WallTime } from "../../model/mod.ts";
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import { writeDurably } from "../../host/file/durable_file.ts";
+import { readText } from "../../host/file/text_file.ts";
+
+export interface HeartbeatLife {
+  readonly authkeys: AuthKeys;
+  /** In seconds since 1970 at first, then one more with each start. */
+  readonly heartbeatGeneration: number;
+}
+
+/** Heartbeat's own directory, so that both ways of a roll go on from the same number. */
+const HEARTBEAT = "/var/lib/heartbeat";
+const GENERATION = "hb_generation";
+
+/** @param state hb's own directory. The problem is a sentence. */
+export async function beginHeartbeatLife(
+  { authkeys: path }: HeartbeatConfig,
+  state: string,
+  wall: WallTime,
+): Promise<Result<HeartbeatLife, string>> {
+  const text = await readText(path);
+  const authkeys = text.ok ? parseAuthkeys(text.value) : text;
+  if (!authkeys.ok) return refuse(`Cannot use authkeys ${path}: ${authkeys.problem}`);
+  const directories = [state, HEARTBEAT];
+  const last = await Promise.all(directories.map(readGeneration));
+  const heartbeatGeneration = Math.max(Math.floor(wall / 1000), ...last.map((one) => one + 1));
+  // What cannot be written is done without: the clock makes the next one greater, too.
+  await Promise.all(
+    directories.map((directory) =>
+      writeDurably(directory, GENERATION, `${heartbeatGeneration}\n`).catch(() => {})
+    ),
+  );
+  return ok({ authkeys: authkeys.value, heartbeatGeneration });
+}
+
+async function readGeneration(directory: string): Promise<number> {
+  const text = await readText(`${directory}/${GENERATION}`);
+  return text.ok && /^\s*\d{1,12}\s*$/.test(text.value) ? Number(text.value) : 0;
+}

@@ -1,0 +1,57 @@
+/** What even the first word needs of the state directory: its lock, and this node's generation. */
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import { MOST_GENERATION } from "../../model/mod.ts";
+import { readTextSync } from "../../host/file/text_file.ts";
+import { O_DIRECTORY } from "../../host/system/architecture.ts";
+import { cString, lastRefusal, libc, O_CLOEXEC } from "../../host/system/libc.ts";
+
+/** The file with the generation: no life of this node has had a greater one. */
+export const GENERATION = "generation";
+
+/** The problem is the rest of a sentence about the file. */
+export function readGeneration(text: string): Result<number, string> {
+  const word = text.trim();
+  if (!/^\d+$/.test(word)) {
+    return refuse(`${JSON.stringify(text.slice(0, 40))} is not a whole number`);
+  }
+  return Number(word) < MOST_GENERATION
+    ? ok(Number(word))
+    : refuse(`${word.slice(0, 40)} is too large: a generation must be below ${MOST_GENERATION}`);
+}
+
+/** Whether `generation` is the number that the last life has kept free (`StateStore.keepFree`). */
+export function isKeptFree(directory: string, generation: number): boolean {
+  const text = readTextSync(`${directory}/${GENERATION}`);
+  const stored = text.ok ? readGeneration(text.value) : text;
+  return stored.ok && stored.value === generation;
+}
+
+/** Source: flock(2). */
+const LOCK_EX = 2;
+const LOCK_NB = 4;
+const LOCK_UN = 8;
+
+/**
+ * Locks the directory for this daemon alone. The lock is on the directory itself: there is no file
+ * to make on a full disk. The kernel releases it when the process ends, however it ends, so nothing
+ * stale is left. The value gives it back. That takes LOCK_UN: a child that has not called exec yet
+ * shares the descriptor, and would keep the lock after a mere close.
+ */
+export function lockDirectory(path: string): Result<() => void, string> {
+  const fd = libc().open(cString(path), O_DIRECTORY | O_CLOEXEC, 0);
+  if (fd < 0) return refuse(`Cannot open state directory ${path}: ${lastRefusal().text}`);
+  if (libc().flock(fd, LOCK_EX | LOCK_NB) === 0) {
+    return ok(() => {
+      libc().flock(fd, LOCK_UN);
+      libc().close(fd);
+    });
+  }
+  const refusal = lastRefusal();
+  libc().close(fd);
+  return refuse(
+    refusal.name === "EAGAIN"
+      ? `Cannot start: another hb daemon is using state directory ${path}; stop that daemon, ` +
+        "or choose another directory with --state"
+      : `Cannot lock state directory ${path}: ${refusal.text}`,
+  );
+}

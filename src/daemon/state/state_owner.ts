@@ -1,0 +1,31 @@
+/** Finds the configuration file that a state directory belongs to. */
+import { parseConfig } from "../../config/mod.ts";
+import type { ClusterConfig } from "../../model/mod.ts";
+import { readTextSync } from "../../host/file/text_file.ts";
+import { readKeptTexts } from "./kept_config.ts";
+
+/** Returns the first file with the saved text, or else the files that match it most closely. */
+export function likelyOwners(state: string, paths: readonly string[]): readonly string[] {
+  const kept = readKeptTexts(textOf(`${state}/config.json`));
+  const texts = kept.ok ? [kept.value.inForce, kept.value.next] : [];
+  const identical = paths.find((path) => texts.includes(textOf(path)));
+  if (identical !== undefined) return [identical];
+  const saved = parseConfig(texts[0] ?? "", state).config;
+  const scores = paths.map((path) => similarity(saved, parseConfig(textOf(path), path).config));
+  return paths.filter((_, index) => scores[index] === Math.max(1, ...scores));
+}
+
+/** Zero means a different cluster. Clusters can share a name, so nodes and links break a tie. */
+function similarity(saved: ClusterConfig | null, file: ClusterConfig | null): number {
+  if (file === null) return 0;
+  // A member of a Heartbeat 3 cluster saves no configuration.
+  if (saved === null) return file.heartbeat === null ? 0 : 1;
+  if (saved.name !== file.name) return 0;
+  return (["name", "nodes", "links"] as const)
+    .filter((key) => JSON.stringify(saved[key]) === JSON.stringify(file[key])).length;
+}
+
+function textOf(path: string): string {
+  const text = readTextSync(path);
+  return text.ok ? text.value : "";
+}

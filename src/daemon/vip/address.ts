@@ -1,0 +1,120 @@
+/**
+ * An address of `hb:vip` on its interface. IPv4 addresses are asked for and announced by ARP, IPv6
+ * addresses by Neighbour Discovery.
+ *
+ * hb itself asks whether another host has an IPv6 address (duplicate address detection, RFC 4862).
+ * The kernel would take a second or two for that, and has no time limit for a takeover.
+ */
+import { ok, type Result } from "../../base/mod.ts";
+import { readTextSync } from "../../host/file/text_file.ts";
+import {
+  addAddress,
+  type Interface,
+  type Interfaces,
+  readInterfaces,
+  removeAddress,
+} from "../../host/net/interfaces.ts";
+import { formatIpv4, type IpAddress } from "../../host/net/ip.ts";
+import type { Bytes, Refusal } from "../../host/system/libc.ts";
+import { arpAnnouncement, arpQuestion, ETH_P_ARP } from "./arp.ts";
+import { ETH_P_IPV6, neighbourAnnouncement, neighbourQuestion } from "./neighbour_discovery.ts";
+import { askWhoHas, formatMac, type Patience, sendFrames } from "./packet_socket.ts";
+import { heldOn, nameOf, newAddress, type VipParams } from "./params.ts";
+
+export interface VipAddress {
+  /** As text: `10.0.0.5`. */
+  readonly name: string;
+  readonly place: Interface;
+  /** The address as the kernel has it now, once for each prefix length. */
+  readonly held: readonly Held[];
+  /** Adds the address. */
+  readonly adding: AddressChange;
+  /** The MAC of another host that has the address; null: no answer, or nobody to ask. */
+  askWhoHas(patience: Patience, signal: AbortSignal): Promise<Result<string | null, Refusal>>;
+  /**
+   * Announces the address to the network. Only if the kernel has it on that interface: anything
+   * else would draw traffic away. `lo` has no such announcement.
+   *
+   * @param isThere the kernel has just said that it has it, and is not asked again.
+   */
+  tellEveryone(isThere?: boolean): Telling;
+}
+
+export type Telling = Refusal | "sent" | "nothing";
+
+export interface AddressChange {
+  /** The arguments of `ip addr add` or `ip addr del`: `["10.0.0.5/24", "brd", "10.0.0.255"]`. */
+  readonly words: readonly string[];
+  make(): Result<null, Refusal>;
+}
+
+export interface Held extends AddressChange {
+  /** The kernel has found another host with the address, and does not use it. */
+  readonly refused: boolean;
+}
+
+export function vipAddress(vip: VipParams, place: Interface, interfaces: Interfaces): VipAddress {
+  const { address } = vip;
+  const { index, mac } = place;
+  const name = nameOf(vip);
+  const wanted = newAddress(vip, place);
+  const { broadcast, label } = wanted;
+  const more = [
+    ...broadcast === null ? [] : ["brd", formatIpv4(broadcast)],
+    ...label === null ? [] : ["label", label],
+    ...vip.version === 6 ? ["nodad"] : [],
+    ...vip.preferredLifetime === Infinity ? [] : ["preferred_lft", String(vip.preferredLifetime)],
+  ];
+  return {
+    name,
+    place,
+    held: heldOn(place, address).map((each) => ({
+      refused: each.refused,
+      words: [`${name}/${each.prefix}`],
+      make: () => removeAddress(place, each),
+    })),
+    adding: {
+      words: [`${name}/${wanted.prefix}`, ...more],
+      make: () => addAddress(index, wanted),
+    },
+    askWhoHas: async (patience, signal) => {
+      if (mac === null) return ok(null);
+      const question = typeof address === "number"
+        ? arpQuestion(address, index, mac)
+        : neighbourQuestion(address, index, mac);
+      const own = [...interfaces.values()].flatMap(({ mac }) => mac === null ? [] : formatMac(mac));
+      return await askWhoHas(question, new Set(own), patience, signal);
+    },
+    tellEveryone: (isThere = false) =>
+      isThere ? announce(address, place) : announceIfHeld(address, place.name),
+  };
+}
+
+/** The interface may have changed meanwhile, or lost the address. */
+function announceIfHeld(address: IpAddress, at: string): Telling {
+  const interfaces = readInterfaces();
+  if (!interfaces.ok) return interfaces.problem;
+  const found = interfaces.value.get(at);
+  const isHeld = found !== undefined && heldOn(found, address).length > 0;
+  return isHeld ? announce(address, found) : "nothing";
+}
+
+const INFINIBAND: Refusal = {
+  name: "EOPNOTSUPP",
+  text: "hb:vip cannot send it on InfiniBand (use ocf:heartbeat:IPaddr2)",
+};
+
+function announce(address: IpAddress, { index, name, mac, isInfiniBand }: Interface): Telling {
+  if (isInfiniBand) return INFINIBAND;
+  if (mac === null) return "nothing";
+  const [protocol, frames]: [number, readonly Bytes[]] = typeof address === "number"
+    ? [ETH_P_ARP, arpAnnouncement(address, mac)]
+    : [ETH_P_IPV6, neighbourAnnouncement(address, mac, isForwarding(name))];
+  return sendFrames(index, protocol, frames) ?? "sent";
+}
+
+/** The kernel's own advertisements follow the same setting. */
+function isForwarding(name: string): boolean {
+  const setting = readTextSync(`/proc/sys/net/ipv6/conf/${name}/forwarding`);
+  return setting.ok && Number(setting.value) !== 0;
+}

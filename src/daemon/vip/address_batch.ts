@@ -1,0 +1,135 @@
+/**
+ * Adds or removes the addresses of all pending `hb:vip` operations before those operations run.
+ *
+ * An operation costs several times as much as the kernel's part of it, and a node that has lost
+ * quorum has a deadline for its last address. So the kernel's part goes first, with many addresses
+ * in each system call. The batch decides no result. Each operation then reads the kernel's state,
+ * makes any change that the batch skipped or the kernel refused, and reports the errors.
+ */
+import type { Result } from "../../base/mod.ts";
+import type { ResourceId } from "../../model/mod.ts";
+import type { Refusal } from "../../host/system/libc.ts";
+import { workQueue } from "../../host/system/work_queue.ts";
+import { resetConnections } from "../../host/net/connections.ts";
+import { addressMessage, RTM_DELADDR, RTM_NEWADDR } from "../../host/net/interface_messages.ts";
+import {
+  type Address,
+  type Interface,
+  type Interfaces,
+  readInterfaces,
+  secondariesOf,
+} from "../../host/net/interfaces.ts";
+import type { IpAddress } from "../../host/net/ip.ts";
+import { changeUnconfirmed, NLM_F_CREATE, NLM_F_EXCL } from "../../host/net/netlink.ts";
+import type { HostAddresses } from "./host_addresses.ts";
+import { findPlace, heldOn, newAddress, type VipParams } from "./params.ts";
+import type { Repairs } from "./repairs.ts";
+import { removeRoutes } from "./vip_routes.ts";
+
+/** The kernel needs about 5 ms for these. */
+const ADDRESSES_PER_CALL = 100;
+
+type Change = "add" | "remove";
+
+interface Pending {
+  readonly resource: ResourceId;
+  readonly vip: VipParams;
+  readonly signal: AbortSignal;
+  readonly isUrgent?: boolean;
+}
+
+export class AddressBatch {
+  readonly #pending: Record<Change, Pending[]> = { add: [], remove: [] };
+  readonly #tasks: Record<Change, () => void> = {
+    add: () => this.#send("add"),
+    remove: () => this.#send("remove"),
+  };
+  /**
+   * The interfaces before the pending additions. Reading the notifications after each call would take
+   * as long as the additions. Removals always read them, because a removal can affect other addresses.
+   */
+  #beforeAdding: Result<Interfaces, Refusal> | null = null;
+
+  constructor(
+    private readonly repairs: Pick<Repairs, "forget" | "supervisor">,
+    private readonly host: HostAddresses,
+  ) {}
+
+  add(resource: ResourceId, vips: readonly VipParams[], signal: AbortSignal): void {
+    const needsProbe = vips.some(({ conflict }) => conflict === "refuse");
+    // An address without a prefix length may inherit that of an earlier address of its resource.
+    const needsOrder = vips.length > 1 && vips.some(({ prefix }) => prefix === null);
+    if (needsProbe || needsOrder) return;
+    this.#beforeAdding = null;
+    for (const vip of vips) this.#pending.add.push({ resource, vip, signal });
+    workQueue.add("add", this.#tasks.add);
+  }
+
+  /** @param isUrgent another node may be about to take over, so there is no time for resets or routes. */
+  remove(
+    resource: ResourceId,
+    vips: readonly VipParams[],
+    signal: AbortSignal,
+    isUrgent = false,
+  ): void {
+    for (const vip of vips) this.#pending.remove.push({ resource, vip, signal, isUrgent });
+    workQueue.add("remove", this.#tasks.remove);
+  }
+
+  #send(change: Change): void {
+    const next = this.#pending[change].splice(0, ADDRESSES_PER_CALL);
+    if (this.#pending[change].length > 0) workQueue.add(change, this.#tasks[change]);
+    const interfaces = change === "add" ? this.#readBeforeAdding() : readInterfaces();
+    if (!interfaces.ok) return;
+    const messages = next.flatMap(({ resource, vip, signal }) => {
+      const place = signal.aborted ? undefined : findPlace(vip, interfaces.value);
+      if (place === undefined) return [];
+      if (change === "remove") this.repairs.forget(resource, vip);
+      const addresses = change === "add" ? addable(vip, place, this.host) : removable(vip, place);
+      return addresses.map((address) => addressMessage(place.index, address));
+    });
+    if (change === "add") changeUnconfirmed(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, messages);
+    else {
+      const planned = next.filter(({ signal, isUrgent }) => !signal.aborted && !isUrgent);
+      // The resets may need the routes. A route must not outlast its address if the daemon dies.
+      this.#resetConnections(planned, interfaces.value);
+      for (const { vip } of planned) {
+        if (vip.routes.length > 0) removeRoutes(vip.routes, findPlace(vip, interfaces.value));
+      }
+      changeUnconfirmed(RTM_DELADDR, 0, messages);
+    }
+  }
+
+  #resetConnections(batch: readonly Pending[], interfaces: Interfaces): void {
+    const held = batch.filter(({ vip }) => {
+      const place = vip.resetsConnections ? findPlace(vip, interfaces) : undefined;
+      return place !== undefined && heldOn(place, vip.address).length > 0;
+    });
+    const problem = held.length === 0 ? null : resetConnections(held.map(({ vip }) => vip.address));
+    if (problem === null) return;
+    const topic = "Connections not reset";
+    for (const resource of new Set(held.map(({ resource }) => resource))) {
+      const text = `${topic}: idle clients of ${resource} may not notice its stop: ${problem}`;
+      this.repairs.supervisor?.log(text, { topic, resource });
+    }
+  }
+
+  /** A failed read is repeated for the next addresses. */
+  #readBeforeAdding(): Result<Interfaces, Refusal> {
+    if (!this.#beforeAdding?.ok) this.#beforeAdding = readInterfaces();
+    return this.#beforeAdding;
+  }
+}
+
+const addable = (
+  vip: VipParams,
+  place: Interface,
+  host: HostAddresses,
+): readonly Address<IpAddress>[] =>
+  place.up && heldOn(place, vip.address).length === 0 && host.obstacle(vip, place) === null
+    ? [newAddress(vip, place)]
+    : [];
+
+/** The kernel may remove secondary addresses with their primary, and only the stop restores them. */
+const removable = (vip: VipParams, place: Interface): readonly Address<IpAddress>[] =>
+  heldOn(place, vip.address).filter((address) => secondariesOf(place, address).length === 0);

@@ -1,0 +1,194 @@
+/**
+ * Watches the interfaces that this node's virtual IPs use, or would use.
+ *
+ * A disabled interface fails the resource, and the failure is cleared when it is enabled again. Lost
+ * connectivity is not a failure, and only makes the scheduler prefer a better node.
+ *
+ * A switch failure affects all nodes and must move nothing. The active node therefore reports a loss
+ * after the others, and a recovery before them.
+ */
+import {
+  attributesReadBy,
+  cableAttribute,
+  type ClusterConfig,
+  CONNECTIVITIES,
+  type Connectivity,
+  type Instant,
+  isAtLink,
+  linkInterface,
+  type Millis,
+  type NodeName,
+  type ResourceId,
+  since,
+} from "../../model/mod.ts";
+import { bootNow } from "../../host/system/clock.ts";
+import type { Interface, Interfaces } from "../../host/net/interfaces.ts";
+import { DefaultRoutes } from "./default_routes.ts";
+import type { HostAddresses } from "./host_addresses.ts";
+import { heldOn, readVipParams, type VipParams } from "./params.ts";
+import type { Repairs } from "./repairs.ts";
+
+export interface InterfaceEvents {
+  /** The interface was enabled or disabled. */
+  onSwitch(id: ResourceId, isOn: boolean): void;
+  /** Also called for the initial state. */
+  onConnectivity(id: ResourceId, connectivity: Connectivity): void;
+}
+
+/** The active node reports a loss this much later than the others. */
+const ACTIVE_NODE_DELAY: Millis = 1000;
+
+/** A standby reports a recovery after this long, or after `deadtime` if the connectivity flaps. */
+const STANDBY_DELAY: Millis = 2000;
+
+/** Connectivity flaps if it is lost again within this time. */
+const FLAP_WINDOW: Millis = 60_000;
+
+interface Watched {
+  readonly isOn: Debounced<boolean>;
+  readonly connectivity: Debounced<Connectivity>;
+  wasEverOn: boolean;
+  /** The last two losses of connectivity, the latest first. */
+  lostAt: readonly Instant[];
+}
+
+interface Placed {
+  readonly vip: VipParams;
+  readonly place: Interface;
+}
+
+export class AddressInterfaces {
+  readonly #watched = new Map<ResourceId, Watched>();
+  readonly #routes = new DefaultRoutes(() => this.#repeatReview());
+  #repeatReview: () => void = () => {};
+
+  constructor(
+    private readonly self: NodeName,
+    private readonly host: HostAddresses,
+    private readonly repairs: Pick<Repairs, "isTracked">,
+    private readonly events: InterfaceEvents,
+  ) {}
+
+  review(interfaces: Interfaces, config: ClusterConfig): void {
+    this.#repeatReview = () => this.review(interfaces, config);
+    const resources = config.resources.flatMap(({ id, agent, params }) => {
+      const vips = agent.class === "hb" ? readVipParams(params, this.self) : null;
+      return vips?.ok ? [{ id, vips: vips.value }] : [];
+    });
+    const versions = resources.flatMap(({ vips }) => vips.map(({ version }) => version));
+    this.#routes.watch(new Set(versions), interfaces);
+    for (const { id, vips } of resources) {
+      const placed = vips.flatMap((vip) => {
+        const place = this.host.placeOf(vip, interfaces);
+        return place?.up ? [{ vip, place }] : [];
+      });
+      const isOn = placed.length === vips.length;
+      const watched = this.#watched.get(id) ?? this.#watch(id, isOn);
+      // An interface that appears after the boot is not flapping.
+      watched.isOn.update(isOn, isOn && watched.wasEverOn ? config.deadtime : 0);
+      watched.wasEverOn ||= isOn;
+      this.#updateConnectivity(id, watched, isOn ? placed : [], config);
+    }
+  }
+
+  #updateConnectivity(
+    id: ResourceId,
+    watched: Watched,
+    placed: readonly Placed[],
+    config: ClusterConfig,
+  ): void {
+    const { deadtime } = config;
+    const { seen, reported } = watched.connectivity;
+    const current = this.#connectivityOf(placed);
+    if (current === "full" && seen === "full" && reported === "full") return;
+    if (current !== "full" && seen === "full") {
+      watched.lostAt = [bootNow(), ...watched.lostAt.slice(0, 1)];
+    }
+    const isActive = placed.some(({ vip, place }) =>
+      this.repairs.isTracked(id, vip) || heldOn(place, vip.address).length > 0
+    );
+    const isLoss = CONNECTIVITIES.indexOf(current) > CONNECTIVITIES.indexOf(reported ?? "full");
+    const [last, previous] = watched.lostAt;
+    const flaps = last !== undefined && previous !== undefined &&
+      since(previous, last) < FLAP_WINDOW;
+    const recovery = flaps ? deadtime : Math.min(STANDBY_DELAY, deadtime);
+    const onActive = (): Millis =>
+      ACTIVE_NODE_DELAY + (this.#awaitsDeadtime(id, placed, config) ? deadtime : 0);
+    const delay = isLoss ? (isActive ? onActive() : 0) : (isActive ? 0 : recovery);
+    watched.connectivity.update(current, delay);
+  }
+
+  /**
+   * If all links have lost their carrier too, only this node would see the report. As the DC, it
+   * would stop the resource for a peer that it cannot reach. A location rule may require that stop.
+   */
+  #awaitsDeadtime(id: ResourceId, placed: readonly Placed[], config: ClusterConfig): boolean {
+    const dead = placed.flatMap(({ place }) => place.carrier ? [] : [place.name]);
+    const isCutOff = config.links.filter((link) => isAtLink(link, this.self))
+      .every((link) => link.kind !== "serial" && dead.includes(linkInterface(link, this.self)));
+    return isCutOff &&
+      !config.locations.some((location) => attributesReadBy(location).includes(cableAttribute(id)));
+  }
+
+  #connectivityOf(placed: readonly Placed[]): Connectivity {
+    const isCutOff = placed.some(({ vip, place }) => {
+      const obstacle = this.host.obstacle(vip, place);
+      return obstacle !== null && obstacle !== "settling";
+    });
+    if (isCutOff) return "none";
+    const lacksRoute = placed.some(({ vip, place }) => this.#routes.isLost(vip.version, place));
+    return lacksRoute ? "subnet" : "full";
+  }
+
+  #watch(id: ResourceId, isOn: boolean): Watched {
+    const { events } = this;
+    const watched = {
+      isOn: new Debounced((value) => events.onSwitch(id, value), isOn),
+      connectivity: new Debounced<Connectivity>((value) => events.onConnectivity(id, value), null),
+      wasEverOn: isOn,
+      lostAt: [],
+    };
+    this.#watched.set(id, watched);
+    return watched;
+  }
+
+  close(): void {
+    this.#routes.close();
+    for (const { isOn, connectivity } of this.#watched.values()) {
+      isOn.close();
+      connectivity.close();
+    }
+  }
+}
+
+/** Reports a value once it has been stable for a delay. */
+class Debounced<Value> {
+  seen: Value | null = null;
+  #seenAt: Instant = bootNow();
+  #delay: Millis = 0;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(private readonly report: (value: Value) => void, public reported: Value | null) {}
+
+  /** The delay counts from the change of the value. A later call can only shorten it. */
+  update(value: Value, delay: Millis): void {
+    if (value === this.seen && delay >= this.#delay) return;
+    if (value !== this.seen) this.#seenAt = bootNow();
+    this.seen = value;
+    this.#delay = delay;
+    clearTimeout(this.#timer);
+    if (value === this.reported) return;
+    const left = delay - since(this.#seenAt, bootNow());
+    if (left <= 0) return this.#settle(value);
+    this.#timer = setTimeout(() => this.#settle(value), left);
+  }
+
+  #settle(value: Value): void {
+    this.reported = value;
+    this.report(value);
+  }
+
+  close(): void {
+    clearTimeout(this.#timer);
+  }
+}

@@ -1,0 +1,174 @@
+/**
+ * Decides if an interface is ready for a virtual IP.
+ *
+ * NetworkManager deactivates a device that has had no carrier for a few seconds. If an inactive
+ * device gains an address, NetworkManager treats it as externally configured and never activates
+ * its profile again, so the host stays without its own address. hb therefore adds a virtual IP only
+ * while the interface has a carrier and the host's own address.
+ *
+ * Some interfaces never have a host address. An address is therefore required only if this process
+ * has seen one there, or if a unicast link names one.
+ */
+import {
+  type Instant,
+  isAtLink,
+  type LinkConfig,
+  linkInterface,
+  type Millis,
+  type NodeName,
+  since,
+} from "../../model/mod.ts";
+import { bootNow } from "../../host/system/clock.ts";
+import type { Address, Interface, Interfaces } from "../../host/net/interfaces.ts";
+import {
+  type IpAddress,
+  isInNetwork,
+  isSameAddress,
+  parseIpv4,
+  parseIpv6,
+} from "../../host/net/ip.ts";
+import { findPlace, heldOn, type VipParams } from "./params.ts";
+
+/** "settling": the carrier has just returned, and the interface may be about to get an address. */
+export type Obstacle = "noCarrier" | "noHostAddress" | "settling";
+
+export const OBSTACLE_TEXTS: Readonly<Record<Obstacle, string>> = {
+  noCarrier: "has no carrier",
+  noHostAddress: "has lost the host's own address",
+  settling: "has only just regained its carrier",
+};
+
+/** An interface without a known host address gets this long for one after its carrier returns. */
+const SETTLING_TIME: Millis = 2000;
+
+type HostAddress = Pick<Address<IpAddress>, "address" | "prefix">;
+
+interface LinkAddress extends HostAddress {
+  readonly interface: string;
+}
+
+export class HostAddresses {
+  /** Never shrinks, because a virtual IP outlives its removal from the configuration. */
+  readonly #virtual = new Set<number | string>();
+  /** One host address for each subnet that an interface has had, by interface name. */
+  readonly #seen = new Map<string, HostAddress[]>();
+  /** By interface name. Null: the interface has no carrier. */
+  readonly #carrierSince = new Map<string, Instant | null>();
+  #current = new WeakMap<Interface, readonly Address<IpAddress>[]>();
+  #links: readonly LinkAddress[] = [];
+  #hasOtherLinks = false;
+
+  configure(virtualIps: Iterable<string>, links: readonly LinkConfig[], self: NodeName): void {
+    for (const address of virtualIps) {
+      const parsed = parseIpv4(address) ?? parseIpv6(address);
+      if (parsed !== null) this.noteVirtual(parsed);
+    }
+    const own = links.filter((link) => isAtLink(link, self));
+    this.#links = own.flatMap((link) => {
+      if (link.kind !== "ucast") return [];
+      const text = link.addresses[self] ?? "";
+      const address = parseIpv4(text) ?? parseIpv6(text);
+      const prefix = typeof address === "number" ? 32 : 128;
+      return address === null ? [] : [{ interface: linkInterface(link, self), address, prefix }];
+    });
+    this.#hasOtherLinks = own.length > this.#links.length;
+  }
+
+  /** Records that the address belongs to the cluster. */
+  noteVirtual(address: IpAddress): void {
+    if (this.#virtual.has(keyOf(address))) return;
+    this.#virtual.add(keyOf(address));
+    this.#current = new WeakMap();
+    for (const [name, seen] of this.#seen) {
+      this.#seen.set(name, seen.filter((one) => !isSameAddress(one.address, address)));
+    }
+  }
+
+  /** Must be called whenever the interfaces may have changed. */
+  observe(interfaces: Interfaces): void {
+    for (const name of this.#carrierSince.keys()) {
+      if (!interfaces.has(name)) this.#carrierSince.delete(name);
+    }
+    for (const place of interfaces.values()) {
+      const { name, carrier } = place;
+      if (!carrier) this.#carrierSince.set(name, null);
+      else if (this.#carrierSince.get(name) === null) this.#carrierSince.set(name, bootNow());
+      // The addresses of lo, dummy and tunnel interfaces come and go with services.
+      if (place.mac === null && !place.isInfiniBand) continue;
+      for (const own of this.on(place)) this.#remember(name, own);
+    }
+  }
+
+  #remember(name: string, own: Address<IpAddress>): void {
+    const seen = this.#seen.get(name) ?? [];
+    const isKnown = seen.some((one) => one.prefix === own.prefix && contains(one, own.address));
+    if (!isKnown && !own.isSecondary) this.#seen.set(name, [...seen, own]);
+  }
+
+  /** The interface's current addresses that are neither virtual nor link-local. */
+  on(place: Interface): readonly Address<IpAddress>[] {
+    const own = this.#current.get(place) ?? [...place.addresses, ...place.ipv6Addresses]
+      .filter(({ address, scope }) => scope === 0 && !this.#virtual.has(keyOf(address)));
+    this.#current.set(place, own);
+    return own;
+  }
+
+  /** Like `findPlace`, but also finds an interface that has lost the virtual IP's subnet. */
+  placeOf(vip: VipParams, interfaces: Interfaces): Interface | undefined {
+    const found = findPlace(vip, interfaces);
+    if (found !== undefined || vip.interface !== null) return found;
+    return [...interfaces.values()].find(({ name }) =>
+      this.#expectedOn(name).some((own) => sharesSubnet(vip, own))
+    );
+  }
+
+  /** Null if the virtual IP may be added to the interface now. */
+  obstacle(vip: VipParams, place: Interface): Obstacle | null {
+    if (!place.carrier) return "noCarrier";
+    const present = relevance(vip, this.on(place));
+    if (present < relevance(vip, this.#expectedOn(place.name))) return "noHostAddress";
+    const returned = this.#carrierSince.get(place.name);
+    const isRecent = returned === null ||
+      (returned !== undefined && since(returned, bootNow()) < SETTLING_TIME);
+    return present === 0 && isRecent ? "settling" : null;
+  }
+
+  /** True if all links of this node are unicast links that have lost their address on `place`. */
+  hasLostAllLinks(place: Interface): boolean {
+    return !this.#hasOtherLinks &&
+      this.#links.every((link) =>
+        link.interface === place.name && heldOn(place, link.address).length === 0
+      );
+  }
+
+  #expectedOn(name: string): readonly HostAddress[] {
+    // A link may use a link-local address, which `on` omits.
+    const links = this.#links.filter((link) => link.interface === name && !isLinkLocal(link));
+    return [...this.#seen.get(name) ?? [], ...links];
+  }
+}
+
+/**
+ * 2: an IPv4 virtual IP has a host address in its subnet, which is then the primary address.
+ * 1: another address shows that the interface is configured. 0: no address does.
+ */
+function relevance(vip: VipParams, addresses: readonly HostAddress[]): number {
+  if (vip.version === 6) return Math.min(1, addresses.length);
+  if (addresses.some((own) => sharesSubnet(vip, own))) return 2;
+  return addresses.some(({ address }) => typeof address === "number") ? 1 : 0;
+}
+
+const sharesSubnet = ({ address, prefix }: VipParams, own: HostAddress): boolean =>
+  contains(own, address) || (prefix !== null && contains({ address, prefix }, own.address));
+
+const contains = (subnet: HostAddress, address: IpAddress): boolean =>
+  typeof address === typeof subnet.address && isInNetwork(address, subnet.address, subnet.prefix);
+
+/** 169.254.0.0/16 or fe80::/10. */
+const isLinkLocal = ({ address }: HostAddress): boolean =>
+  typeof address === "number"
+    ? address >>> 16 === 0xa9fe
+    : address[0] === 0xfe && ((address[1] ?? 0) & 0xc0) === 0x80;
+
+const keyOf = (address: IpAddress): number | string =>
+  typeof address === "number" ? address : String(address);

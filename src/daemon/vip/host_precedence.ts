@@ -1,0 +1,37 @@
+/** Corrects a virtual IP that has taken the place of the host's own address. */
+import {
+  addAddress,
+  type Interface,
+  removeAddress,
+  secondariesOf,
+} from "../../host/net/interfaces.ts";
+import type { HostAddresses } from "./host_addresses.ts";
+import { heldOn, newAddress, type VipParams } from "./params.ts";
+
+/**
+ * True if the host's address was added after the virtual IP. The virtual IP is then the primary
+ * address of the subnet, and the source of the host's connections.
+ */
+export function precedesHost(vip: VipParams, place: Interface, host: HostAddresses): boolean {
+  const secondaries = host.on(place).filter(({ isSecondary }) => isSecondary);
+  return secondaries.length > 0 &&
+    heldOn(place, vip.address).some((held) =>
+      secondariesOf(place, held).some((one) => secondaries.includes(one))
+    );
+}
+
+/**
+ * True if the virtual IP has outlived the address of the node's only link. The node then sends
+ * heartbeats and pings from the virtual IP but receives no heartbeats, so it would neither stop its
+ * resources nor let a peer take them over.
+ */
+export const masksIsolation = (vip: VipParams, place: Interface, host: HostAddresses): boolean =>
+  host.hasLostAllLinks(place) && host.obstacle(vip, place) === "noHostAddress";
+
+/** Returns false if the kernel refuses. */
+export const withdraw = (vip: VipParams, place: Interface): boolean =>
+  heldOn(place, vip.address).every((held) => removeAddress(place, held).ok);
+
+/** Adds the address again, after the other addresses of its subnet. Its connections survive. */
+export const makeSecondary = (vip: VipParams, place: Interface): boolean =>
+  withdraw(vip, place) && addAddress(place.index, newAddress(vip, place)).ok;

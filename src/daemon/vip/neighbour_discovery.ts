@@ -1,0 +1,98 @@
+/** Neighbour Discovery, which is for IPv6 what ARP is for IPv4 (RFC 4861). */
+import { internetChecksum } from "../../host/net/ip.ts";
+import type { Bytes } from "../../host/system/libc.ts";
+import { formatMac, type Question } from "./packet_socket.ts";
+import { JUMP_IF_EQUAL, LEAVE, LOAD_BYTE, LOAD_HALF, TAKE } from "../../host/net/socket_filter.ts";
+
+export const ETH_P_IPV6 = 0x86dd;
+const ICMPV6 = 58;
+const SOLICITATION = 135;
+const ADVERTISEMENT = 136;
+const TARGET_LINK_LAYER_ADDRESS = 2;
+/** The flag Override: replaces the MAC that neighbours know (RFC 4861, 4.4). */
+const OVERRIDE = 0x20;
+/** The flag Router. A client deletes its default route through a router that omits it (7.2.5). */
+const ROUTER = 0x80;
+
+const ETHERNET = 14;
+const IP = 40;
+const ICMP = ETHERNET + IP;
+
+const UNSPECIFIED = new Uint8Array(16);
+/** ff02::1 */
+const ALL_NODES = Uint8Array.of(0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1);
+
+/**
+ * A question for the interface with this index and MAC. It has no sender address, so that it
+ * changes nobody's table (RFC 4862, 5.4.2).
+ */
+export const neighbourQuestion = (address: Bytes, index: number, mac: Bytes): Question => ({
+  index,
+  protocol: ETH_P_IPV6,
+  filter: [
+    [LOAD_HALF, 0, 0, 12],
+    [JUMP_IF_EQUAL, 0, 5, ETH_P_IPV6],
+    [LOAD_BYTE, 0, 0, ETHERNET + 6],
+    [JUMP_IF_EQUAL, 0, 3, ICMPV6],
+    [LOAD_BYTE, 0, 0, ICMP],
+    [JUMP_IF_EQUAL, 0, 1, ADVERTISEMENT],
+    TAKE,
+    LEAVE,
+  ],
+  probe: frame(mac, UNSPECIFIED, solicitedNode(address), message(SOLICITATION, 0, address)),
+  address,
+  offset: ICMP + 8,
+  holderIn: (received) => advertiserIn(received, address),
+});
+
+/** Unsolicited, to all nodes. Source: RFC 4861, 7.2.6. */
+export function neighbourAnnouncement(
+  address: Bytes,
+  mac: Bytes,
+  isRouter: boolean,
+): readonly Bytes[] {
+  const option = Uint8Array.of(TARGET_LINK_LAYER_ADDRESS, 1, ...mac);
+  const flags = isRouter ? ROUTER | OVERRIDE : OVERRIDE;
+  return [frame(mac, address, ALL_NODES, message(ADVERTISEMENT, flags, address, option))];
+}
+
+/** The MAC that has `address` by this frame; null: the frame does not say. */
+export function advertiserIn(received: Bytes, address: Bytes): string | null {
+  if (received.length < ICMP + 24 || received[ETHERNET + 6] !== ICMPV6) return null;
+  if (received[ICMP] !== ADVERTISEMENT) return null;
+  const target = received.subarray(ICMP + 8, ICMP + 24);
+  return String(target) === String(address) ? formatMac(received.subarray(6, 12)) : null;
+}
+
+/** ff02::1:ff00:0 and the last three bytes (RFC 4291, 2.7.1). */
+function solicitedNode(address: Bytes): Bytes {
+  const group = Uint8Array.of(0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0xff, 0, 0, 0);
+  group.set(address.subarray(13), 13);
+  return group;
+}
+
+/** RFC 4861, 4.3 and 4.4; without its checksum. */
+function message(type: number, flags: number, target: Bytes, option = new Uint8Array()): Bytes {
+  const bytes = new Uint8Array(24 + option.length);
+  bytes[0] = type;
+  bytes[4] = flags;
+  bytes.set(target, 8);
+  bytes.set(option, 24);
+  return bytes;
+}
+
+/** An Ethernet frame to a multicast group. Its MAC ends with the last four bytes of the group. */
+function frame(mac: Bytes, from: Bytes, group: Bytes, icmp: Bytes): Bytes {
+  const bytes = new Uint8Array(ICMP + icmp.length);
+  const view = new DataView(bytes.buffer);
+  bytes.set([0x33, 0x33, ...group.subarray(12), ...mac], 0);
+  view.setUint16(12, ETH_P_IPV6);
+  view.setUint8(ETHERNET, 0x60);
+  view.setUint16(ETHERNET + 4, icmp.length);
+  // With 255 the receivers know that no router has passed it on.
+  bytes.set([ICMPV6, 255, ...from, ...group], ETHERNET + 6);
+  bytes.set(icmp, ICMP);
+  const pseudo = Uint8Array.of(...from, ...group, 0, 0, 0, icmp.length, 0, 0, 0, ICMPV6);
+  view.setUint16(ICMP + 2, internetChecksum(pseudo, icmp));
+  return bytes;
+}

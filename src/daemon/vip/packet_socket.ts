@@ -1,0 +1,191 @@
+/** Sends and receives Ethernet frames on one interface (packet(7)); needs root or CAP_NET_RAW. */
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import type { Millis } from "../../model/mod.ts";
+import {
+  AF_PACKET,
+  type Bytes,
+  cInt,
+  lastRefusal,
+  libc,
+  type Refusal,
+  SO_RCVBUFFORCE,
+  SOCK_RAW,
+  SOL_SOCKET,
+} from "../../host/system/libc.ts";
+import { openSocket, sendOn, socketOption, takeArrived } from "../../host/net/socket.ts";
+import { attachFilter, type Instruction } from "../../host/net/socket_filter.ts";
+
+/** How often the network is asked who has an address, and how long each answer may take. */
+export interface Patience {
+  readonly probes: number;
+  readonly wait: Millis;
+}
+
+/** Longer frames are truncated; the addresses are in this part. */
+const LONGEST_FRAME = 128;
+const SO_ERROR = 4;
+const SO_SNDBUFFORCE = 32;
+/** Room for the frames of a thousand addresses. Without the privilege the default size remains. */
+const BUFFER_BYTES = 2 << 20;
+/** An unused receiving socket stays open this long, for the next start of a failover. */
+const LINGER: Millis = 1000;
+
+export interface Question {
+  /** Of the interface. */
+  readonly index: number;
+  /** ETH_P_ARP, ETH_P_IPV6 */
+  readonly protocol: number;
+  /** The socket filter for answers. */
+  readonly filter: readonly Instruction[];
+  readonly probe: Bytes;
+  /** The address in question, and its offset in an answer. */
+  readonly address: Bytes;
+  readonly offset: number;
+  /** The MAC that has the address by this frame; null: the frame does not say. */
+  holderIn(frame: Bytes): string | null;
+}
+
+/**
+ * The MAC of another host that has the address; null: none has answered.
+ * @param own the MACs of this host.
+ */
+export async function askWhoHas(
+  question: Question,
+  own: ReadonlySet<string>,
+  { probes, wait }: Patience,
+  signal: AbortSignal,
+): Promise<Result<string | null, Refusal>> {
+  const receiver = Receiver.for(question);
+  if (!receiver.ok) return receiver;
+  let holder: string | null = null;
+  const unsubscribe = receiver.value.subscribe(question.address, (frame) => {
+    const mac = question.holderIn(frame);
+    if (mac !== null && !own.has(mac)) holder ??= mac;
+  });
+  try {
+    for (let sent = 0; sent < probes && holder === null && !signal.aborted; sent++) {
+      const refusal = sendFrames(question.index, question.protocol, [question.probe]);
+      if (refusal !== null) return refuse(refusal);
+      await new Promise((resolve) => setTimeout(resolve, wait));
+      receiver.value.deliver();
+    }
+    return ok(holder);
+  } finally {
+    unsubscribe();
+  }
+}
+
+type Listener = (frame: Bytes) => void;
+
+/** One socket for all questions of an interface and protocol, because each socket gets every frame. */
+class Receiver {
+  static readonly #open = new Map<string, Receiver>();
+  /** By address. */
+  readonly #listeners = new Map<string, Set<Listener>>();
+  #closing: ReturnType<typeof setTimeout> | undefined;
+
+  private constructor(
+    private readonly key: string,
+    private readonly socket: number,
+    private readonly layout: Pick<Question, "address" | "offset">,
+  ) {}
+
+  static for(question: Question): Result<Receiver, Refusal> {
+    const { index, protocol, filter } = question;
+    const key = `${index} ${protocol}`;
+    const known = Receiver.#open.get(key);
+    if (known !== undefined) return ok(known);
+    const socket = open(index, protocol, filter);
+    if (!socket.ok) return socket;
+    const receiver = new Receiver(key, socket.value, question);
+    Receiver.#open.set(key, receiver);
+    return ok(receiver);
+  }
+
+  /** Returns the function that ends the subscription. */
+  subscribe(address: Bytes, listener: Listener): () => void {
+    clearTimeout(this.#closing);
+    // Queued frames may be from a host that has since released the address. A pending ENETDOWN
+    // would end their removal early, so it is cleared first.
+    socketOption(this.socket, SO_ERROR, 4);
+    this.deliver();
+    const key = String(address);
+    const listeners = this.#listeners.get(key) ?? new Set<Listener>();
+    this.#listeners.set(key, listeners.add(listener));
+    return () => {
+      listeners.delete(listener);
+      if (listeners.size === 0) this.#listeners.delete(key);
+      if (this.#listeners.size > 0) return;
+      this.#closing = setTimeout(() => {
+        Receiver.#open.delete(this.key);
+        close(this.socket);
+      }, LINGER);
+      Deno.unrefTimer(this.#closing);
+    };
+  }
+
+  deliver(): void {
+    const { offset, address: { length } } = this.layout;
+    for (const frame of takeArrived(this.socket, LONGEST_FRAME)) {
+      const key = String(frame.subarray(offset, offset + length));
+      for (const listener of this.#listeners.get(key) ?? []) listener(frame);
+    }
+  }
+}
+
+/** Sends on all interfaces and stays open. It has no protocol, so it receives nothing. */
+let sender: number | null = null;
+
+/** Sends the frames. Null: success. */
+export function sendFrames(
+  index: number,
+  protocol: number,
+  frames: readonly Bytes[],
+): Refusal | null {
+  if (sender === null) {
+    const opened = openSocket(AF_PACKET, SOCK_RAW);
+    if (!opened.ok) return opened.problem;
+    sender = opened.value;
+    libc().setsockopt(sender, SOL_SOCKET, SO_SNDBUFFORCE, cInt(BUFFER_BYTES), 4);
+  }
+  const to = linkAddress(index, protocol);
+  let refusal: Refusal | null = null;
+  for (const frame of frames) refusal ??= sendOn(sender, frame, to);
+  return refusal;
+}
+
+/** `02:fc:00:00:00:01` */
+export const formatMac = (mac: Bytes): string =>
+  [...mac].map((byte) => byte.toString(16).padStart(2, "0")).join(":");
+
+function open(
+  index: number,
+  protocol: number,
+  filter: readonly Instruction[],
+): Result<number, Refusal> {
+  const opened = openSocket(AF_PACKET, SOCK_RAW);
+  if (!opened.ok) return opened;
+  const socket = opened.value;
+  libc().setsockopt(socket, SOL_SOCKET, SO_RCVBUFFORCE, cInt(BUFFER_BYTES), 4);
+  const address = linkAddress(index, protocol);
+  const unfiltered = filter.length === 0 ? null : attachFilter(socket, filter);
+  if (unfiltered === null && libc().bind(socket, address, address.length) === 0) return opened;
+  const refusal = unfiltered ?? lastRefusal();
+  close(socket);
+  return refuse(refusal);
+}
+
+/** Closes on another thread, because the kernel first waits for all processors, about 10 ms. */
+function close(socket: number): void {
+  libc().closeBeside(socket);
+}
+
+/** struct sockaddr_ll (packet(7)) */
+function linkAddress(index: number, protocol: number): Bytes {
+  const address = new Uint8Array(20);
+  const view = new DataView(address.buffer);
+  view.setUint16(0, AF_PACKET, true);
+  view.setUint16(2, protocol);
+  view.setInt32(4, index, true);
+  return address;
+}

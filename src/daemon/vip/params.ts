@@ -1,0 +1,192 @@
+/** The parameters of `hb:vip`: its address, and the interface for it. */
+import {
+  parseGarpRefresh,
+  parseLifetime,
+  parseRoutes,
+  vipInterface,
+  type VipRoute,
+} from "../../config/mod.ts";
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import type { Millis } from "../../model/mod.ts";
+import type { Address, Interface, Interfaces } from "../../host/net/interfaces.ts";
+import {
+  broadcastOf,
+  formatIpv4,
+  formatIpv6,
+  type IpAddress,
+  isInNetwork,
+  isSameAddress,
+  parseIpv4,
+  parseIpv6,
+} from "../../host/net/ip.ts";
+import type { Bytes } from "../../host/system/libc.ts";
+
+export type VipParams = Ipv4Vip | Ipv6Vip;
+
+interface VipBase {
+  /** What stands behind the interface and a colon in the address's label; null: it has none. */
+  readonly label: string | null;
+  /** What this host sends by the interface's default route comes from this address. */
+  readonly isSource: boolean;
+  /** What a start does if another host has the address: takes it all the same, or fails. */
+  readonly conflict: "warn" | "refuse";
+  /** The interval of periodic gratuitous ARP. Infinity disables it. */
+  readonly refresh: Millis;
+  /** In seconds. Infinity for IPv4. */
+  readonly preferredLifetime: number;
+  readonly resetsConnections: boolean;
+  /** The time after a start at which gratuitous ARP is repeated. Infinity disables it. */
+  readonly garpDelay: Millis;
+  /** Only a resource's last address has routes, because they may need the others. */
+  readonly routes: readonly VipRoute[];
+}
+
+export interface Ipv4Vip extends VipBase {
+  readonly version: 4;
+  readonly address: number;
+  /** Null: the prefix of the network that has the address. */
+  readonly prefix: number | null;
+  /** Null: the interface on that network. */
+  readonly interface: string | null;
+}
+
+export interface Ipv6Vip extends VipBase {
+  readonly version: 6;
+  readonly address: Bytes;
+  readonly prefix: number;
+  readonly interface: string | null;
+}
+
+type Params = Readonly<Record<string, string>>;
+type Parsed = Result<readonly VipParams[], string>;
+
+const parsed = new WeakMap<Params, { readonly node: string; readonly vips: Parsed }>();
+
+/** Reads a resource's `params`: one address, or several with spaces. The problem is a sentence. */
+export function readVipParams(params: Params, node: string): Parsed {
+  const known = parsed.get(params);
+  if (known?.node === node) return known.vips;
+  const vips = parseVipParams(params, node);
+  parsed.set(params, { node, vips });
+  return vips;
+}
+
+function parseVipParams(params: Params, node: string): Parsed {
+  const { address = "", conflict = "warn", label = null, source } = params;
+  if (conflict !== "warn" && conflict !== "refuse") {
+    return refuse(`Cannot use params.conflict: got "${conflict}"; expected "warn" or "refuse"`);
+  }
+  const at = vipInterface(params, node) ?? null;
+  const refresh = parseGarpRefresh(params["garp_refresh"]);
+  const garpDelay = parseGarpRefresh(params["garp_delay"] ?? "off");
+  if (refresh === null || garpDelay === null) {
+    const name = refresh === null ? "garp_refresh" : "garp_delay";
+    return refuse(`Cannot use params.${name}: expected "off" or a duration from "1s" to "24h"`);
+  }
+  const routes = parseRoutes(params["routes"]);
+  if (!routes.ok) return refuse(`Cannot use params.routes: ${routes.problem}`);
+  const lifetime = parseLifetime(params["preferred_lft"]);
+  if (lifetime === null) {
+    return refuse('Cannot use params.preferred_lft: expected seconds or "forever"');
+  }
+  const resetsConnections = params["reset_connections"] !== "false";
+  const common = { interface: at, conflict, label, refresh, garpDelay, resetsConnections } as const;
+  const vips: VipParams[] = [];
+  const texts = address.trim().split(/\s+/);
+  for (const text of texts) {
+    const one = readAddress(text);
+    if (one === null) {
+      const said = text === "" ? "it is missing" : `got "${text}"`;
+      return refuse(
+        `Cannot use params.address: ${said}; expected an address such as 10.0.0.5, ` +
+          "10.0.0.5/24 or fd00::5/64",
+      );
+    }
+    const isSource = source === "true" && one.version === 4 && !vips.some((vip) => vip.isSource);
+    const preferredLifetime = one.version === 6 ? lifetime : Infinity;
+    const own = vips.length === texts.length - 1 ? routes.value : [];
+    vips.push({ ...one, ...common, isSource, preferredLifetime, routes: own });
+  }
+  return ok(vips);
+}
+
+type Given = "version" | "address" | "prefix";
+
+function readAddress(text: string): Pick<Ipv4Vip, Given> | Pick<Ipv6Vip, Given> | null {
+  const [alone = "", prefixText, ...more] = text.split("/");
+  const ipv4 = parseIpv4(alone);
+  const ipv6 = ipv4 === null ? parseIpv6(alone) : null;
+  const prefix = prefixText === undefined ? null : readPrefix(prefixText, ipv4 === null ? 128 : 32);
+  if (prefix === undefined || more.length > 0) return null;
+  if (ipv4 !== null) return { version: 4, address: ipv4, prefix };
+  return ipv6 === null ? null : { version: 6, address: ipv6, prefix: prefix ?? 128 };
+}
+
+function readPrefix(text: string, longest: number): number | undefined {
+  return /^\d{1,3}$/.test(text) && Number(text) <= longest ? Number(text) : undefined;
+}
+
+/** The named interface; else that with the narrowest network; else the one with the address. */
+export function findPlace(params: VipParams, interfaces: Interfaces): Interface | undefined {
+  if (params.interface !== null) return interfaces.get(params.interface);
+  const all = [...interfaces.values()];
+  const fitting = all.flatMap((each) => {
+    const prefix = networkPrefix(params, each);
+    return prefix === null ? [] : [{ each, prefix }];
+  });
+  const narrowest = Math.max(...fitting.map(({ prefix }) => prefix));
+  return fitting.find(({ prefix }) => prefix === narrowest)?.each ??
+    all.find((each) => heldOn(each, params.address).length > 0);
+}
+
+/** The address as it is to be added. */
+export function newAddress(params: VipParams, place: Interface): Address<IpAddress> {
+  const { address } = params;
+  const rest = { scope: 0, refused: false, preferredLifetime: params.preferredLifetime };
+  if (params.version === 6) {
+    return { address, prefix: params.prefix, broadcast: null, label: null, ...rest };
+  }
+  const prefix = params.prefix ?? networkPrefix(params, place) ?? 32;
+  const broadcast = prefix <= 30 ? broadcastOf(params.address, prefix) : null;
+  const label = params.label === null ? null : `${place.name}:${params.label}`;
+  return { address, prefix, broadcast, label, ...rest };
+}
+
+/** The address as text. */
+export const nameOf = (params: VipParams): string =>
+  params.version === 4 ? formatIpv4(params.address) : formatIpv6(params.address);
+
+/** Why `findPlace` has found no interface. */
+export function whyNoPlace(params: VipParams): string {
+  if (params.interface !== null) {
+    return `interface ${params.interface} does not exist`;
+  }
+  return `no interface is on a subnet that contains ${nameOf(params)}; set params.interface`;
+}
+
+/** The prefix of the narrowest network on the interface. The address itself does not count. */
+function networkPrefix({ address: wanted }: VipParams, place: Interface): number | null {
+  let longest = -1;
+  for (const { address, prefix } of sameFamily(place, wanted)) {
+    if (prefix <= longest || isSameAddress(address, wanted)) continue;
+    if (isInNetwork(wanted, address, prefix)) longest = prefix;
+  }
+  return longest < 0 ? null : longest;
+}
+
+/** The kernel's entries for an address, one for each prefix length. */
+export function heldOn(place: Interface, address: IpAddress): readonly Address<IpAddress>[] {
+  if (typeof address !== "number") {
+    return place.ipv6Addresses.filter((each) => isSameAddress(each.address, address));
+  }
+  // This runs for every pair of virtual IPs, so it avoids a callback.
+  const held: Address[] = [];
+  for (let at = 0, { addresses } = place; at < addresses.length; at++) {
+    const each = addresses[at];
+    if (each?.address === address) held.push(each);
+  }
+  return held;
+}
+
+const sameFamily = (place: Interface, address: IpAddress): readonly Address<IpAddress>[] =>
+  typeof address === "number" ? place.addresses : place.ipv6Addresses;

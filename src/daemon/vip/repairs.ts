@@ -1,0 +1,262 @@
+/**
+ * Restores virtual IPs that another program, such as NetworkManager, has removed.
+ *
+ * An address waits without a time limit while its interface is not ready (`host_addresses.ts`), and
+ * so does the address of a start. That is no failure, because a switch reboot would then ban the
+ * resource from all nodes. The scheduler moves it if another node has better connectivity.
+ *
+ * Only an address that this process has started or seen on its interface, and has not stopped since,
+ * is added. The engine must agree immediately before the system call. Its refusal is final, because
+ * the address may be on another node by the time that it would agree again. A monitor then reports
+ * the missing address.
+ */
+import { type Instant, type Millis, type ResourceId, since } from "../../model/mod.ts";
+import { bootNow } from "../../host/system/clock.ts";
+import type { Subject } from "../log/mass_events.ts";
+import { type Interface, type Interfaces, readInterfaces } from "../../host/net/interfaces.ts";
+import { type VipAddress, vipAddress } from "./address.ts";
+import { type HostAddresses, type Obstacle, OBSTACLE_TEXTS } from "./host_addresses.ts";
+import { makeSecondary, masksIsolation, precedesHost, withdraw } from "./host_precedence.ts";
+import { heldOn, nameOf, newAddress, type VipParams } from "./params.ts";
+
+/** The daemon's side of repairs. A process without a supervisor repairs nothing. */
+export interface Supervisor {
+  /** The engine's decision, which is valid only until the caller yields. */
+  mayClaim(resource: ResourceId): boolean;
+  hasOnlinePeer(): boolean;
+  /** An address is missing and will not be restored. */
+  onLost(resource: ResourceId): void;
+  log(text: string, subject: Subject): void;
+}
+
+/** The steps that a repair shares with a start. Each returns a problem, or an empty string. */
+interface StartSteps {
+  checkConflict(address: VipAddress): Promise<string>;
+  announce(resource: ResourceId, vip: VipParams, address: VipAddress): string;
+}
+
+interface Tracked {
+  readonly resource: ResourceId;
+  /** Has the actual interface and prefix, because the subnet that selected them may be gone. */
+  readonly vip: VipParams & { readonly interface: string };
+  /** Why the address would be missing. */
+  absence: "removed" | "withdrawn" | "deferred";
+  repairedAt: readonly Instant[];
+}
+
+interface Repair {
+  /** Resolves when the attempt ends, with the obstacle if the address has to wait. */
+  attempt: PromiseWithResolvers<Obstacle | null>;
+  conflictCheck: "due" | "running" | "passed";
+  /** The last obstacle that was logged. */
+  logged: Obstacle | null;
+}
+
+const MAX_REPAIRS = 10;
+const WINDOW: Millis = 60_000;
+
+/** Repairs run for this long, and then leave the thread to the engine for as long. */
+const SLICE: Millis = 10;
+
+export class Repairs {
+  supervisor: Supervisor | null = null;
+  /** The number of restored addresses of each resource that has run in this process. */
+  readonly counts = new Map<ResourceId, number>();
+  readonly #tracked = new Map<string, Tracked>();
+  readonly #pending = new Map<Tracked, Repair>();
+  /** The pending repairs that are due. The others wait for a change of the interfaces. */
+  readonly #due = new Set<Tracked>();
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(private readonly steps: StartSteps, private readonly host: HostAddresses) {}
+
+  /** Records that the address is on this interface, or has just been added to it. */
+  track(resource: ResourceId, wanted: VipParams, place: Interface): void {
+    const { prefix } = heldOn(place, wanted.address)[0] ?? newAddress(wanted, place);
+    this.#track(resource, { ...wanted, prefix, interface: place.name }, "removed");
+  }
+
+  /** Adds the address of a start as soon as its interface is ready. */
+  defer(resource: ResourceId, wanted: VipParams, place: Interface): void {
+    void this.#begin(this.#track(resource, { ...wanted, interface: place.name }, "deferred"));
+  }
+
+  #track(resource: ResourceId, vip: Tracked["vip"], absence: Tracked["absence"]): Tracked {
+    const key = keyOf(resource, vip);
+    const repairedAt = this.#tracked.get(key)?.repairedAt ?? [];
+    const tracked = { resource, vip, absence, repairedAt };
+    this.forget(resource, vip);
+    this.#tracked.set(key, tracked);
+    this.counts.set(resource, this.counts.get(resource) ?? 0);
+    return tracked;
+  }
+
+  isTracked(resource: ResourceId, vip: VipParams): boolean {
+    return this.#tracked.has(keyOf(resource, vip));
+  }
+
+  /** Must precede each intended removal. Cancels a pending repair. */
+  forget(resource: ResourceId, vip: VipParams): void {
+    const key = keyOf(resource, vip);
+    const tracked = this.#tracked.get(key);
+    if (tracked !== undefined) this.#finish(tracked);
+    this.#tracked.delete(key);
+  }
+
+  /** Begins to repair all missing addresses, and those that displace the host's own address. */
+  review(interfaces: Interfaces): void {
+    const { supervisor, host } = this;
+    if (supervisor === null) return;
+    let hasPeer: boolean | undefined;
+    for (const tracked of this.#tracked.values()) {
+      const { resource, vip } = tracked;
+      const place = placeWith(vip, interfaces);
+      if (place === null) void this.#begin(tracked);
+      else if (precedesHost(vip, place, host)) {
+        if (supervisor.mayClaim(resource)) this.#reorder(tracked, place, interfaces);
+      } else if (masksIsolation(vip, place, host) && (hasPeer ??= supervisor.hasOnlinePeer())) {
+        if (supervisor.mayClaim(resource) && withdraw(vip, place)) tracked.absence = "withdrawn";
+      }
+    }
+  }
+
+  /** Begins to repair one address if it is missing. Returns the end of the attempt, or null. */
+  repair(
+    resource: ResourceId,
+    vip: VipParams,
+    interfaces: Interfaces,
+  ): Promise<Obstacle | null> | null {
+    const tracked = this.#tracked.get(keyOf(resource, vip));
+    if (tracked === undefined || this.supervisor === null) return null;
+    return placeWith(tracked.vip, interfaces) === null ? this.#begin(tracked) : null;
+  }
+
+  #reorder({ resource, vip }: Tracked, place: Interface, interfaces: Interfaces): void {
+    const isDone = makeSecondary(vip, place);
+    if (isDone) this.steps.announce(resource, vip, vipAddress(vip, place, interfaces));
+    const topic = isDone ? "Virtual IP made secondary" : "Cannot make virtual IP secondary";
+    const text = `${nameOf(vip)} (${resource}) had become the primary address of ${place.name}`;
+    this.supervisor?.log(`${topic}: ${text}`, { topic, resource });
+  }
+
+  #begin(tracked: Tracked): Promise<Obstacle | null> {
+    const repair: Repair = this.#pending.get(tracked) ??
+      { attempt: Promise.withResolvers(), conflictCheck: firstCheck(tracked), logged: null };
+    this.#pending.set(tracked, repair);
+    this.#due.add(tracked);
+    this.#timer ??= setTimeout(() => this.#work(), 0);
+    return repair.attempt.promise;
+  }
+
+  #work(): void {
+    const began = bootNow();
+    for (const tracked of [...this.#due]) {
+      const repair = this.#pending.get(tracked);
+      if (!this.#due.delete(tracked) || repair === undefined) continue;
+      this.#advance(tracked, repair);
+      if (since(began, bootNow()) > SLICE) break;
+    }
+    this.#timer = this.#due.size > 0 ? setTimeout(() => this.#work(), SLICE) : undefined;
+  }
+
+  #advance(tracked: Tracked, repair: Repair): void {
+    const { supervisor } = this;
+    const { resource, vip } = tracked;
+    const interfaces = readInterfaces();
+    if (!interfaces.ok) return this.#giveUp(tracked, interfaces.problem.text);
+    const place = interfaces.value.get(vip.interface);
+    if (!place?.up) return this.#giveUp(tracked, "the interface is down or missing");
+    const address = vipAddress(vip, place, interfaces.value);
+    if (supervisor === null || address.held.length > 0) return this.#finish(tracked);
+    const now = bootNow();
+    const recent = tracked.repairedAt.filter((at) => since(at, now) < WINDOW);
+    if (recent.length >= MAX_REPAIRS) {
+      return this.#giveUp(tracked, `it was already restored ${MAX_REPAIRS} times within a minute`);
+    }
+    if (!supervisor.mayClaim(resource)) {
+      return this.#giveUp(
+        tracked,
+        "the resource is unmanaged or changing state, or this node may no longer run it",
+      );
+    }
+    const obstacle = this.host.obstacle(vip, place);
+    if (obstacle !== null) return this.#wait(tracked, repair, obstacle);
+    if (repair.conflictCheck === "running") return;
+    if (repair.conflictCheck === "due") return void this.#checkConflict(tracked, repair, address);
+    const added = address.adding.make();
+    if (!added.ok && added.problem.name !== "EEXIST") {
+      return this.#giveUp(tracked, added.problem.text);
+    }
+    const problem = this.steps.announce(resource, vip, address);
+    if (tracked.absence === "removed") {
+      tracked.repairedAt = [...recent, now];
+      this.counts.set(resource, (this.counts.get(resource) ?? 0) + 1);
+    }
+    const topic = tracked.absence === "deferred" ? "Virtual IP added" : "Virtual IP restored";
+    const text = `${topic}: ${describeAbsence(tracked)}${problem && `. ${problem}`}`;
+    supervisor.log(text, { topic, resource });
+    tracked.absence = "removed";
+    this.#finish(tracked);
+  }
+
+  #wait(tracked: Tracked, repair: Repair, obstacle: Obstacle): void {
+    const { resource, vip } = tracked;
+    repair.attempt.resolve(obstacle);
+    repair.attempt = Promise.withResolvers();
+    // Another host may take the address during the wait.
+    repair.conflictCheck = firstCheck(tracked);
+    // No notification marks the end of this obstacle.
+    if (obstacle === "settling") this.#due.add(tracked);
+    if (repair.logged === obstacle) return;
+    repair.logged = obstacle;
+    const why = `${vip.interface} ${OBSTACLE_TEXTS[obstacle]}`;
+    this.supervisor?.log(
+      `Virtual IP waiting: ${why}; hb adds ${
+        nameOf(vip)
+      } (${resource}) when the interface is ready`,
+      { topic: `Virtual IP waiting (${why})`, resource },
+    );
+  }
+
+  async #checkConflict(tracked: Tracked, repair: Repair, address: VipAddress): Promise<void> {
+    repair.conflictCheck = "running";
+    const problem = await this.steps.checkConflict(address);
+    if (this.#pending.get(tracked) !== repair || repair.conflictCheck !== "running") return;
+    if (problem !== "") return this.#giveUp(tracked, problem);
+    repair.conflictCheck = "passed";
+    void this.#begin(tracked);
+  }
+
+  #giveUp(tracked: Tracked, why: string): void {
+    this.forget(tracked.resource, tracked.vip);
+    this.supervisor?.log(`Virtual IP not restored: ${describeAbsence(tracked)}; ${why}`, {
+      topic: `Virtual IP not restored (${why})`,
+      resource: tracked.resource,
+    });
+    this.supervisor?.onLost(tracked.resource);
+  }
+
+  #finish(tracked: Tracked): void {
+    this.#pending.get(tracked)?.attempt.resolve(null);
+    this.#due.delete(tracked);
+    this.#pending.delete(tracked);
+  }
+}
+
+const keyOf = (resource: ResourceId, { address }: VipParams): string => `${resource} ${address}`;
+
+const firstCheck = ({ vip }: Tracked): Repair["conflictCheck"] =>
+  vip.conflict === "refuse" ? "due" : "passed";
+
+/** The address's interface, or null if the address is missing. */
+function placeWith(vip: Tracked["vip"], interfaces: Interfaces): Interface | null {
+  const place = interfaces.get(vip.interface);
+  return place !== undefined && heldOn(place, vip.address).length > 0 ? place : null;
+}
+
+const describeAbsence = ({ resource, vip, absence }: Tracked): string =>
+  `${nameOf(vip)} (${resource}) ` + {
+    removed: `was removed from ${vip.interface} outside hb`,
+    withdrawn: `was withdrawn from ${vip.interface}, which had lost the host's own address`,
+    deferred: `had to wait for ${vip.interface}`,
+  }[absence];

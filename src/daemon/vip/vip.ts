@@ -1,0 +1,455 @@
+/**
+ * The built-in agent `hb:vip`: a virtual IP address on an interface of this host.
+ *
+ * Each action reads the kernel's state first. To start an address that
+ * is there, or to stop one that is not, is a success. The exit codes are OCF's (Resource Agent API
+ * 1.1, 4.3), so the engine treats it like any other agent.
+ */
+import type { Operation, Outcome } from "../../engine/executor/mod.ts";
+import type { Result } from "../../base/mod.ts";
+import {
+  type AgentAction,
+  type Millis,
+  type NodeName,
+  type ResourceId,
+  since,
+} from "../../model/mod.ts";
+import { AddressBatch } from "./address_batch.ts";
+import { Announcer, type Refresh } from "./announcer.ts";
+import { HostAddresses, type Obstacle, OBSTACLE_TEXTS } from "./host_addresses.ts";
+import { bootNow } from "../../host/system/clock.ts";
+import { priorityOf, workQueue } from "../../host/system/work_queue.ts";
+import { interfaceCache, type Interfaces, readInterfaces } from "../../host/net/interfaces.ts";
+import { preferSource } from "../../host/net/routes.ts";
+import { runProgram } from "../../host/process/program.ts";
+import { isScarcity, type Refusal } from "../../host/system/libc.ts";
+import type { Patience } from "./packet_socket.ts";
+import { Repairs } from "./repairs.ts";
+import { type AddressChange, type VipAddress, vipAddress } from "./address.ts";
+import { findPlace, heldOn, nameOf, readVipParams, type VipParams, whyNoPlace } from "./params.ts";
+import { addRoutes, removeRoutes } from "./vip_routes.ts";
+
+const OCF_SUCCESS = 0;
+const OCF_ERR_GENERIC = 1;
+const OCF_ERR_UNIMPLEMENTED = 3;
+const OCF_ERR_PERM = 4;
+const OCF_ERR_CONFIGURED = 6;
+const OCF_NOT_RUNNING = 7;
+
+/**
+ * How long another host may take to answer. A living one needs a fraction of a millisecond, if it is not
+ * busy; RFC 5227 waits for seconds.
+ */
+const PATIENCE: Patience = { probes: 5, wait: 30 };
+
+/**
+ * After a longer question this process was stopped meanwhile. Another host may have the address by
+ * now, so it asks again.
+ */
+const LONGEST_QUESTION: Millis = 400;
+
+/** What an action knows at its beginning. */
+interface Scene {
+  readonly address: VipAddress;
+  readonly vip: VipParams;
+  readonly resource: ResourceId;
+  readonly signal: AbortSignal;
+}
+
+type Exited = Extract<Outcome, { kind: "exited" }>;
+
+/** One for the whole process: a stop must end the announcements of an earlier start. */
+const announcer = new Announcer();
+
+/** A network manager adds its default route some time after it has removed the addresses. */
+const ROUTE_RETRIES: readonly Millis[] = [100, 300, 1000, 3000];
+
+export const hostAddresses: HostAddresses = new HostAddresses();
+
+export const repairs: Repairs = new Repairs({
+  async checkConflict(address) {
+    const other = await askOthersFreshly({ address, signal: new AbortController().signal });
+    if (!other.ok) return whyNotAsked(other.problem);
+    return other.value === null ? "" : inUse(other.value);
+  },
+  announce(resource, vip, address) {
+    for (const delay of vip.isSource || vip.routes.length > 0 ? ROUTE_RETRIES : []) {
+      Deno.unrefTimer(setTimeout(() => mayClaim(resource) && setRoutes(vip, address), delay));
+    }
+    const scene = { resource, vip, address, signal: new AbortController().signal };
+    const { output } = announceHeld(scene);
+    if (vip.conflict === "warn") noteOthers(scene);
+    return output;
+  },
+}, hostAddresses);
+
+const mayClaim = (resource: ResourceId): boolean => repairs.supervisor?.mayClaim(resource) ?? false;
+
+const refreshOf = ({ resource, vip }: Scene): Refresh => ({
+  interval: vip.refresh,
+  delay: vip.garpDelay,
+  isAllowed: () => mayClaim(resource),
+});
+
+/** To be called when the interfaces may have changed. */
+export function reviewAddresses(interfaces: Interfaces): void {
+  hostAddresses.observe(interfaces);
+  announcer.review(interfaces);
+  repairs.review(interfaces);
+}
+
+const batch = new AddressBatch(repairs, hostAddresses);
+
+/** Queues the kernel's part of a start or stop. `runVip` must follow, through the work queue. */
+export function batchVip(
+  { action, resource, isLocal }: Operation,
+  signal: AbortSignal,
+  node: NodeName,
+): void {
+  if (action !== "start" && action !== "stop") return;
+  const vips = readVipParams(resource.params, node);
+  if (!vips.ok) return;
+  if (action === "start") batch.add(resource.id, vips.value, signal);
+  else batch.remove(resource.id, vips.value, signal, isLocal);
+}
+
+/** Runs one action on all of a resource's addresses. After `signal` is aborted it changes nothing more. */
+export async function runVip(
+  operation: Operation,
+  signal: AbortSignal,
+  node: NodeName,
+): Promise<Outcome> {
+  const { action, resource: { id, params }, before } = operation;
+  const vips = readVipParams(params, node);
+  if (!vips.ok) return exited(OCF_ERR_CONFIGURED, vips.problem);
+  // Each looks at the interfaces as those before it have left them.
+  const runAll = async (action: AgentAction, vips: readonly VipParams[]) =>
+    together(
+      await Promise.all(vips.map(async (vip, index) => {
+        const begin = (): Promise<Outcome> => runOne(action, vip, signal, id);
+        const outcome = index === 0 ? begin() : workQueue.run(priorityOf(action), begin, signal);
+        return await outcome ?? exited(OCF_ERR_GENERIC, "cancelled");
+      })),
+    );
+  // Secondary addresses go first, because the kernel moves or drops them with their primary.
+  if (action === "stop") return await runAll(action, vips.value.toReversed());
+  if (action !== "reload") return await runAll(action, vips.value);
+  const had = readVipParams(before?.params ?? params, node);
+  const old = had.ok ? had.value : [];
+  const problems = removeObsoleteRoutes(old, vips.value);
+  const stopped = await runAll("stop", changedVips(old, vips.value));
+  const isStopped = stopped.kind === "exited" && stopped.status === OCF_SUCCESS;
+  if (!isStopped) return stopped;
+  // As at a stop, a leftover route is only reported.
+  return together([
+    exited(OCF_SUCCESS, problems.join("; ")),
+    stopped,
+    await runAll("start", vips.value),
+  ]);
+}
+
+/** Those that were there before, and are not wanted as they were. */
+function changedVips(
+  old: readonly VipParams[],
+  wanted: readonly VipParams[],
+): readonly VipParams[] {
+  // The other parameters apply without removing the address.
+  const asText = (
+    { address, prefix, interface: name, label, isSource, preferredLifetime }: VipParams,
+  ) => JSON.stringify([address, prefix, name, label, isSource, preferredLifetime]);
+  const stay = new Set(wanted.map(asText));
+  return old.filter((vip) => !stay.has(asText(vip)));
+}
+
+function removeObsoleteRoutes(
+  old: readonly VipParams[],
+  wanted: readonly VipParams[],
+): readonly string[] {
+  const stay = new Set(wanted.flatMap(({ routes }) => routes).map(({ text }) => text));
+  return removeRoutes(old.flatMap(({ routes }) => routes).filter(({ text }) => !stay.has(text)));
+}
+
+/** One that fails speaks for all. Some that are there without the others are a failure, too. */
+function together(outcomes: readonly Outcome[]): Outcome {
+  const exits = outcomes.filter((outcome) => outcome.kind === "exited");
+  const isPlain = ({ status }: Exited) => status === OCF_SUCCESS || status === OCF_NOT_RUNNING;
+  const failed = outcomes.find((outcome) => outcome.kind !== "exited" || !isPlain(outcome));
+  if (failed !== undefined) return failed;
+  const gone = exits.filter(({ status }) => status === OCF_NOT_RUNNING);
+  const [first] = gone;
+  if (first !== undefined) {
+    return gone.length === exits.length ? first : exited(
+      OCF_ERR_GENERIC,
+      `${first.output}; other addresses of the resource are still assigned`,
+    );
+  }
+  const said = exits.map(({ output }) => output).filter((output) => output !== "");
+  return { ...exited(OCF_SUCCESS, said.join("; ")), notes: exits.flatMap(({ notes }) => notes) };
+}
+
+async function runOne(
+  action: AgentAction,
+  vip: VipParams,
+  signal: AbortSignal,
+  resource: ResourceId,
+): Promise<Outcome> {
+  // A resource that is no longer configured still gets a probe or a stop.
+  hostAddresses.noteVirtual(vip.address);
+  if (action === "stop") repairs.forget(resource, vip);
+  const interfaces = readInterfacesFor(vip);
+  if (!interfaces.ok) {
+    const { text } = interfaces.problem;
+    return refusedBy(interfaces.problem, `Cannot read this host's network interfaces: ${text}`);
+  }
+  // A monitor that runs between a removal and its repair must not report a failure.
+  const awaitsRepair = action === "monitor" || action === "announce";
+  const repair = awaitsRepair ? repairs.repair(resource, vip, interfaces.value) : null;
+  if (repair !== null) {
+    const obstacle = await repair;
+    if (signal.aborted) return exited(OCF_ERR_GENERIC, "cancelled");
+    if (obstacle !== null) return exited(OCF_SUCCESS);
+    return await runOne(action, vip, signal, resource);
+  }
+  const place = hostAddresses.placeOf(vip, interfaces.value);
+  if (place === undefined) return nowhere(action, vip);
+  const address = vipAddress(vip, place, interfaces.value);
+  return await act(action, { address, vip, resource, signal });
+}
+
+/** Confirms the absence of an IPv6 address with the kernel, which does not report every addition. */
+function readInterfacesFor(vip: VipParams): Result<Interfaces, Refusal> {
+  const interfaces = readInterfaces();
+  if (!interfaces.ok || vip.version === 4) return interfaces;
+  const place = findPlace(vip, interfaces.value);
+  if (place !== undefined && heldOn(place, vip.address).length > 0) return interfaces;
+  interfaceCache.refreshIpv6(place?.index ?? 0, vip.address);
+  return readInterfaces();
+}
+
+async function act(action: AgentAction, scene: Scene): Promise<Outcome> {
+  switch (action) {
+    case "probe":
+    case "monitor":
+      return monitor(scene);
+    case "start":
+      return await start(scene);
+    case "stop":
+      return await stop(scene);
+    case "announce":
+      return scene.address.held.length > 0 ? announceHeld(scene) : monitor(scene);
+    default:
+      return unknown(action);
+  }
+}
+
+/** The result if there is no interface for the address. */
+function nowhere(action: AgentAction, vip: VipParams): Exited {
+  const why = whyNoPlace(vip);
+  switch (action) {
+    case "probe":
+    case "monitor":
+    case "announce":
+      return exited(OCF_NOT_RUNNING, why);
+    case "start": {
+      // A wrong name may be right elsewhere. An address without a network is wrong everywhere.
+      const status = vip.interface === null ? OCF_ERR_CONFIGURED : OCF_ERR_GENERIC;
+      return exited(status, `Cannot start ${nameOf(vip)}: ${why}`);
+    }
+    case "stop":
+      return exited(OCF_SUCCESS, removeRoutes(vip.routes).join("; "));
+    default:
+      return unknown(action);
+  }
+}
+
+function monitor(scene: Scene): Exited {
+  const { address, vip, resource } = scene;
+  const { name, place, held } = address;
+  if (held.length === 0) return exited(OCF_NOT_RUNNING, `${name} is not assigned to ${place.name}`);
+  if (held.every(({ refused }) => refused)) {
+    return exited(OCF_ERR_GENERIC, `${name} on ${place.name} failed duplicate address detection`);
+  }
+  if (!place.up) {
+    return exited(OCF_ERR_GENERIC, `interface ${place.name} with virtual IP ${name} is down`);
+  }
+  announcer.found(address, refreshOf(scene));
+  repairs.track(resource, vip, place);
+  // Another program, such as NetworkManager, may have removed the routes.
+  const problems = setRoutes(vip, address);
+  if (announcer.hasRival(address)) noteOthers(scene);
+  return { ...exited(OCF_SUCCESS, problems.join("; ")), notes: announcer.takeNotes(address) };
+}
+
+async function start(scene: Scene): Promise<Outcome> {
+  const { address: { name, place, held, adding }, vip: { conflict }, signal } = scene;
+  const cannot = `Cannot start ${name}`;
+  if (!place.up) {
+    const advice = `bring it up with: ip link set ${place.name} up`;
+    return exited(OCF_ERR_GENERIC, `${cannot}: interface ${place.name} is down; ${advice}`);
+  }
+  if (held.length > 0) return announceAndAsk(scene);
+  const obstacle = hostAddresses.obstacle(scene.vip, place);
+  if (obstacle !== null) return deferStart(scene, obstacle);
+  if (conflict === "refuse") {
+    const other = await askOthersFreshly(scene);
+    if (signal.aborted) return exited(OCF_ERR_GENERIC, `${cannot}: cancelled`);
+    if (!other.ok) {
+      return refusedBy(other.problem, `${cannot}: ${whyNotAsked(other.problem)}`);
+    }
+    if (other.value !== null) return exited(OCF_ERR_GENERIC, `${cannot}: ${inUse(other.value)}`);
+    const latest = readInterfaces();
+    const now = latest.ok ? latest.value.get(place.name) : undefined;
+    const arisen = hostAddresses.obstacle(scene.vip, now ?? place);
+    if (arisen !== null) return deferStart(scene, arisen);
+  }
+  const added = adding.make();
+  if (!added.ok && added.problem.name !== "EEXIST") {
+    const why = await orByCommand(added.problem, "add", adding, scene);
+    if (why !== null) return refusedBy(added.problem, `${cannot} on ${place.name}: ${why}`);
+  }
+  return announceAndAsk(scene);
+}
+
+/** The start succeeds, and the daemon adds the address later. Without a daemon it fails. */
+function deferStart(
+  { resource, vip, address: { name, place } }: Scene,
+  obstacle: Obstacle,
+): Exited {
+  if (repairs.supervisor === null) {
+    const why = `interface ${place.name} ${OBSTACLE_TEXTS[obstacle]}`;
+    return exited(OCF_ERR_GENERIC, `Cannot start ${name}: ${why}`);
+  }
+  repairs.defer(resource, vip, place);
+  return exited(OCF_SUCCESS);
+}
+
+/** Who else answers changes nothing here, so nobody waits for that: the next monitor tells of it. */
+function announceAndAsk(scene: Scene): Exited {
+  const announced = announceHeld(scene);
+  repairs.track(scene.resource, scene.vip, scene.address.place);
+  announcer.forgetRival(scene.address);
+  if (scene.vip.conflict === "warn") noteOthers(scene);
+  return announced;
+}
+
+/** If nobody can be asked, no other host is known. */
+function noteOthers({ address, signal }: Scene): void {
+  workQueue.add("background", async () => {
+    const other = await address.askWhoHas(PATIENCE, signal);
+    if (other.ok) announcer.noteAnswer(address, other.value);
+  });
+}
+
+/**
+ * Whether another host has the address. If this process did not run during the question, it asks
+ * again: by then the engine could cancel the start.
+ */
+async function askOthersFreshly(
+  { address, signal }: Pick<Scene, "address" | "signal">,
+): Promise<OtherHolder> {
+  for (;;) {
+    const began = bootNow();
+    const other = await address.askWhoHas(PATIENCE, signal);
+    if (signal.aborted || since(began, bootNow()) <= LONGEST_QUESTION) return other;
+  }
+}
+
+/** The MAC of another host that has the address; null: none has answered. */
+type OtherHolder = Result<string | null, Refusal>;
+
+const inUse = (mac: string): string =>
+  `the address is in use by ${mac}; remove it from that host, then run: hb cleanup`;
+
+const whyNotAsked = ({ text }: Refusal): string => `cannot check for a duplicate address: ${text}`;
+
+async function stop(scene: Scene): Promise<Outcome> {
+  const { address } = scene;
+  announcer.stop(address);
+  // If the daemon dies here, the next probe finds the address. It would not find a leftover route.
+  const problems = removeRoutes(scene.vip.routes, address.place);
+  for (const held of address.held) {
+    const removed = held.make();
+    if (removed.ok || ["ENODEV", "EADDRNOTAVAIL"].includes(removed.problem.name)) continue;
+    const why = await orByCommand(removed.problem, "del", held, scene);
+    if (why === null) continue;
+    const cannot = `Cannot stop ${address.name} on ${address.place.name}`;
+    return refusedBy(removed.problem, `${cannot}: ${why}`);
+  }
+  // A failed stop would block the takeover, and a leftover route does not endanger it.
+  return exited(OCF_SUCCESS, problems.join("; "));
+}
+
+/** An address that cannot be announced still works, so this is told, and is no failure. */
+function announceHeld(scene: Scene): Exited {
+  const { address, vip } = scene;
+  const refusal = announcer.announce(address, refreshOf(scene), true);
+  const effect = "neighbors may use the old MAC address until their cache entries expire";
+  const what = `${address.name} on ${address.place.name}`;
+  const unsaid = refusal === null ? [] : [
+    `Cannot send gratuitous ARP or neighbor advertisement for ${what}: ${refusal.text}; ` +
+    `${effect}`,
+  ];
+  return exited(OCF_SUCCESS, [...unsaid, ...setRoutes(vip, address)].join("; "));
+}
+
+/** Returns the problems. They are no failure, because a wrong route would fail on every node. */
+const setRoutes = (vip: VipParams, address: VipAddress): readonly string[] => [
+  ...addRoutes(vip.routes, address.place),
+  ...beSource(vip, address),
+];
+
+/** `source = true`. An address that cannot be the source still works. @returns what is wrong. */
+function beSource(
+  { isSource, address }: VipParams,
+  { name, place }: VipAddress,
+): readonly string[] {
+  if (!isSource || typeof address !== "number") return [];
+  const done = preferSource(place.index, address);
+  if (done.ok && done.value) return [];
+  const why = done.ok ? `no default route uses ${place.name}` : done.problem.text;
+  return [`Cannot set ${name} as the source address: ${why}`];
+}
+
+/** The command `ip` may be allowed to do what netlink refuses to this process. Null: success. */
+async function orByCommand(
+  refusal: Refusal,
+  verb: "add" | "del",
+  { words }: AddressChange,
+  { address: { place }, signal }: Scene,
+): Promise<string | null> {
+  if (!["EPERM", "EACCES", "EOPNOTSUPP"].includes(refusal.name)) return refusal.text;
+  const outcome = await runProgram({
+    programs: ["/usr/sbin/ip", "/sbin/ip"],
+    args: ["addr", verb, ...words, "dev", place.name],
+    env: { PATH: "/usr/sbin:/sbin:/usr/bin:/bin", LANG: "C" },
+  }, { timeout: COMMAND_WITHIN, signal });
+  if (outcome.kind === "exited" && outcome.status === 0) return null;
+  const why = outcome.kind === "exited"
+    ? outcome.output.trim().replaceAll("\n", "; ") || "ip failed"
+    : outcome.kind === "timedOut"
+    ? "ip timed out"
+    : outcome.why;
+  return `${refusal.text}; ip addr ${verb}: ${why}`;
+}
+
+/** `signal` ends it earlier. */
+const COMMAND_WITHIN: Millis = 60_000;
+
+/** Without a descriptor for a socket nothing was done, and nothing is known about the address. */
+const refusedBy = (refusal: Refusal, why: string): Outcome =>
+  isScarcity(refusal.name)
+    ? { kind: "notSpawned", why, transient: true }
+    : exited(statusOf(refusal), why);
+
+const unknown = (action: AgentAction): Exited =>
+  exited(OCF_ERR_UNIMPLEMENTED, `hb:vip does not support the ${action} action`);
+
+const statusOf = ({ name }: Refusal): number =>
+  name === "EPERM" || name === "EACCES" ? OCF_ERR_PERM : OCF_ERR_GENERIC;
+
+const exited = (status: number, output = ""): Exited => ({
+  kind: "exited",
+  status,
+  output,
+  notes: [],
+});

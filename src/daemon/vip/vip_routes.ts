@@ -1,0 +1,43 @@
+/** The routes that move with a virtual IP. Each function returns its problems as sentences. */
+import { isLinkLocalIpv6, type VipRoute } from "../../config/mod.ts";
+import { ok, type Result } from "../../base/mod.ts";
+import type { Refusal } from "../../host/system/libc.ts";
+import { type Interface, readInterfaces } from "../../host/net/interfaces.ts";
+import { addRoute, removeRoute } from "../../host/net/routes.ts";
+
+/** Adds the missing routes. @param place the virtual IP's interface. */
+export const addRoutes = (routes: readonly VipRoute[], place: Interface): readonly string[] =>
+  routes.flatMap((route) => {
+    const index = interfaceOf(route, place);
+    if (!index.ok) return `Cannot add route ${route.text}: ${whyUnknown(index.problem)}`;
+    const added = index.value === undefined ? null : addRoute(route, index.value);
+    if (added?.ok) return [];
+    const why = added?.problem.text ?? `interface ${route.device} does not exist`;
+    return `Cannot add route ${route.text}: ${why}`;
+  });
+
+/** A route has vanished with its interface. Without `place`, the route may be on any interface. */
+export const removeRoutes = (routes: readonly VipRoute[], place?: Interface): readonly string[] =>
+  routes.toReversed().flatMap((route) => {
+    const index = interfaceOf(route, place);
+    if (!index.ok) return `Cannot remove route ${route.text}: ${whyUnknown(index.problem)}`;
+    const removed = index.value === undefined ? null : removeRoute(route, index.value);
+    return removed?.ok === false
+      ? `Cannot remove route ${route.text}: ${removed.problem.text}`
+      : [];
+  });
+
+const whyUnknown = ({ text }: Refusal): string => `cannot read the network interfaces: ${text}`;
+
+/** Null: the route names no interface. Undefined: its interface does not exist. */
+function interfaceOf(
+  { type, device, gateway, isOnLink }: VipRoute,
+  place: Interface | undefined,
+): Result<number | null | undefined, Refusal> {
+  if (device !== null) {
+    const interfaces = readInterfaces();
+    return interfaces.ok ? ok(interfaces.value.get(device)?.index) : interfaces;
+  }
+  const needsInterface = gateway === null || isOnLink || isLinkLocalIpv6(gateway);
+  return ok(type === "unicast" && needsInterface ? place?.index ?? null : null);
+}

@@ -1,0 +1,260 @@
+/**
+ * Holders, as a coordinator remembers them in its epoch: the last holder of each resource, where each unit
+ * runs, and of several holders the one that keeps the unit.
+ */
+import { baseOf } from "../executor/mod.ts";
+import {
+  type ClusterConfig,
+  type Event,
+  type Instant,
+  isHeld,
+  isMember,
+  metaOf,
+  type NodeName,
+  type NodePicture,
+  type OperatorWishes,
+  partsOf,
+  type ResourceId,
+  since,
+  stopEvidence,
+  type Unit,
+  type UnitName,
+} from "../../model/mod.ts";
+import {
+  type Action,
+  holdersOf,
+  type Instance,
+  instancesIn,
+  isMultipleActive,
+} from "../scheduler/mod.ts";
+import { type Holder, keepOne, type Kept } from "./split_brain.ts";
+
+/** Of each resource that may be active once only: the node on which it was last seen or ordered. */
+export class LastActiveNodes {
+  readonly #holders = new Map<ResourceId, NodeName>();
+  /** The nodes that reported each resource active, until there is evidence that it ended there. */
+  readonly #seenOn = new Map<ResourceId, Set<NodeName>>();
+  /** Resources that ran on a node in maintenance, until all members have probed them since. */
+  readonly #mayHaveMoved = new Set<ResourceId>();
+  #config: ClusterConfig | null = null;
+  #instances: readonly Instance[] = [];
+
+  get byResource(): ReadonlyMap<ResourceId, NodeName> {
+    return this.#holders;
+  }
+
+  clear(): void {
+    this.#holders.clear();
+  }
+
+  /** Reads the members' reports. The holder of a promotable resource is the promoted instance. */
+  see(nodes: readonly NodePicture[], config: ClusterConfig, exempt: ReadonlySet<ResourceId>): void {
+    this.#use(config);
+    for (const { resource: { id }, limit } of this.#instances) {
+      const seenOn = this.#seenOn.get(id) ?? new Set();
+      this.#seenOn.set(id, seenOn);
+      const unconfirmed: NodeName[] = [];
+      for (const node of nodes) {
+        const report = node.resources?.[id];
+        // A failed probe, or a failure after a manual move, does not show that the resource ran here.
+        const active = (report?.state === "started" ||
+          (report?.state === "failed" && report.lastFailure?.action !== "probe" &&
+            !exempt.has(id))) &&
+          (limit.promoted === 0 || report.promoted);
+        if (active) seenOn.add(node.name);
+        if (active && isMember(node)) this.#holders.set(id, node.name);
+        else if (seenOn.has(node.name)) {
+          const isDemoted = isMember(node) && report?.state === "started";
+          if (isDemoted || stopEvidence(node, id) !== null) seenOn.delete(node.name);
+          else unconfirmed.push(node.name);
+        }
+      }
+      // After a split brain, the last active node is not the only one that may run the resource.
+      if (unconfirmed.some((name) => name !== this.#holders.get(id))) this.#holders.delete(id);
+      if (nodes.some(({ name, standing }) => standing === "maintenance" && seenOn.has(name))) {
+        this.#mayHaveMoved.add(id);
+      }
+      if (!this.#mayHaveMoved.has(id)) continue;
+      this.#holders.delete(id);
+      const isProbed = ({ resources }: NodePicture) =>
+        resources?.[id]?.state !== "unknown" && resources?.[id]?.busy !== "probe";
+      if (nodes.every(isProbed) && nodes.every(({ standing }) => standing !== "maintenance")) {
+        this.#mayHaveMoved.delete(id);
+      }
+    }
+  }
+
+  /**
+   * An administrator may have moved an unmanaged resource to a node that is unreachable now. So the
+   * last holder proves nothing if the resource disappeared from it outside the cluster's control.
+   */
+  forgetMovedManually(
+    exempt: ReadonlySet<ResourceId>,
+    nodes: readonly NodePicture[],
+    config: ClusterConfig,
+    wishes: OperatorWishes,
+  ): void {
+    const parts = partsOf(config);
+    for (const id of exempt) {
+      const holder = this.#holders.get(id);
+      const node = nodes.find(({ name }) => name === holder);
+      const report = node?.resources?.[id];
+      if (report?.state === "started" || node?.ordered[id] !== undefined) continue;
+      const part = parts.get(baseOf(id));
+      const meta = part === undefined ? {} : metaOf(part, config.defaults, wishes);
+      const isUnmanaged = meta.managed === false || meta.maintenance === true ||
+        (wishes.maintenance ?? config.options.maintenanceMode);
+      const isGoneAtProbe = report?.state === "stopped" &&
+        report.history.at(-1)?.action === "probe";
+      if (isUnmanaged || isGoneAtProbe) this.#holders.delete(id);
+    }
+  }
+
+  /** Reads the orders that are given now. */
+  begin(orders: readonly Action[]): void {
+    if (orders.length === 0) return;
+    const instances = new Map(this.#instances.map((one) => [one.resource.id, one]));
+    for (const { kind, resource, node } of orders) {
+      const instance = instances.get(resource);
+      if (instance === undefined) continue;
+      const gives = instance.limit.promoted > 0 ? ["promote"] : ["start", "migrate_from"];
+      if (gives.includes(kind)) this.#holders.set(resource, node);
+    }
+  }
+
+  #use(config: ClusterConfig): void {
+    if (config === this.#config) return;
+    // A resource that is added again may have been started manually in the meantime.
+    const before = new Set(this.#instances.map(({ resource }) => resource.id));
+    for (const { resource: { id } } of instancesIn(config)) {
+      if (!before.has(id)) this.#holders.delete(id);
+    }
+    this.#config = config;
+    this.#instances = instancesIn(config).filter(({ limit: { active, promoted } }) =>
+      promoted === 1 || (promoted === 0 && active === 1)
+    );
+  }
+}
+
+interface Place {
+  readonly node: NodeName | null;
+  /** False: that node says that it does not hold the unit any more. */
+  readonly holds: boolean;
+}
+
+/** Where each unit runs of which one runs, or is promoted: tells when it runs again, or elsewhere. */
+export class Places {
+  readonly #known = new Map<UnitName, Place>();
+
+  see(units: readonly Unit[], nodes: readonly NodePicture[]): readonly Event[] {
+    return units.flatMap((unit): readonly Event[] => {
+      const { name, clone, members } = unit;
+      const promoted = clone?.meta.promotable === true;
+      if (clone !== null && !promoted) return [];
+      const holds = ({ resources }: NodePicture) =>
+        isHeld(members.map(({ id }) => resources?.[id]), promoted);
+      const known = this.#known.get(name);
+      const last = nodes.find((node) => node.name === known?.node);
+      if (known?.holds === true && last !== undefined && holds(last)) return [];
+      const node = nodes.find((one) => isMember(one) && holds(one))?.name;
+      if (node === undefined) {
+        // A silent node has said nothing of it.
+        const isSilent = known?.holds === true && last !== undefined && !isMember(last);
+        if (!isSilent) this.#known.set(name, { node: known?.node ?? null, holds: false });
+        return [];
+      }
+      this.#known.set(name, { node, holds: true });
+      if (known === undefined || (known.holds && known.node === node)) return [];
+      const resources = members.map(({ id }) => id);
+      return [{ kind: "serves", unit: name, node, promoted, resources }];
+    });
+  }
+}
+
+interface Resolution extends Kept {
+  readonly foundAt: Instant;
+  /** The copies are the instances of a removed clone, so they are not reported as a split brain. */
+  readonly wasCloned: boolean;
+}
+
+export interface SplitBrainView {
+  readonly config: ClusterConfig;
+  readonly quorum: boolean;
+  readonly units: readonly Unit[];
+  /** How long ago the node was cut off from the others; null: never. */
+  readonly cutOffFor: (node: NodeName) => number | null;
+}
+
+/** Units that were found on several nodes: one node keeps each, and announces itself afterwards. */
+export class SplitBrainResolver {
+  readonly #kept = new Map<UnitName, Resolution>();
+  readonly #announce = new Set<UnitName>();
+  #units: readonly Unit[] = [];
+
+  /** The node that keeps each unit, until the others have released it. */
+  get kept(): ReadonlyMap<UnitName, Resolution> {
+    return this.#kept;
+  }
+
+  /** Units whose holder has yet to announce its addresses. */
+  get announce(): ReadonlySet<UnitName> {
+    return this.#announce;
+  }
+
+  /** Chooses a node for each unit that several have, and notices when one holder is left. */
+  resolve(
+    view: SplitBrainView,
+    nodes: readonly NodePicture[],
+    now: Instant,
+  ): readonly Event[] {
+    const cloned = new Set<string | undefined>(this.#units.map(({ clone }) => clone?.of));
+    this.#units = view.units;
+    return view.units.flatMap((unit): readonly Event[] => {
+      const known = this.#kept.get(unit.name);
+      const holders = isMultipleActive(unit, nodes, view) ? holdersOf(unit, nodes) : [];
+      if (known === undefined && holders.length < 2) return [];
+      if (known === undefined) {
+        const kept = keepOne(unit, holders.map((name) => holderOf(name, nodes, view)));
+        const wasCloned = cloned.has(unit.name);
+        this.#kept.set(unit.name, { ...kept, foundAt: now, wasCloned });
+        this.#announce.add(unit.name);
+        if (wasCloned) return [];
+        const { node, rule } = kept;
+        return [{ kind: "severalHolders", unit: unit.name, holders, kept: node, rule }];
+      }
+      if (holders.length > 1 && holders.includes(known.node)) return [];
+      this.#kept.delete(unit.name);
+      if (known.wasCloned) return [];
+      const together = known.together + since(known.foundAt, now);
+      return [{ kind: "oneHolder", unit: unit.name, kept: known.node, together }];
+    });
+  }
+
+  /** Reads the orders that are given now: an announcement is ordered once. */
+  begin(orders: readonly Action[], units: readonly Unit[]): void {
+    const announced = new Set(
+      orders.filter(({ kind }) => kind === "announce").map(({ resource }) => resource),
+    );
+    if (announced.size === 0) return;
+    for (const { name, members } of units) {
+      if (members.some(({ id }) => announced.has(id))) this.#announce.delete(name);
+    }
+  }
+}
+
+function holderOf(
+  name: NodeName,
+  nodes: readonly NodePicture[],
+  { cutOffFor }: SplitBrainView,
+): Holder {
+  const node = nodes.find((one) => one.name === name);
+  const inStandby = node?.standing === "standby";
+  const lacksStorage = node?.unfencing !== undefined;
+  return {
+    node: name,
+    lacksStorage,
+    inStandby,
+    resources: node?.resources ?? {},
+    cutOffFor: cutOffFor(name),
+  };
+}

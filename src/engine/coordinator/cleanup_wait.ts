@@ -1,0 +1,71 @@
+/**
+ * Delays planning while a cleanup has reached only some nodes. A plan made then would move resources
+ * away from a node whose fail count is about to be reset.
+ *
+ * A node performs a cleanup in the step in which it receives the request, and sends its settings with the
+ * next report. The request in those settings is therefore the acknowledgement.
+ */
+import {
+  type Instant,
+  isMember,
+  later,
+  type Millis,
+  NEVER,
+  type NodeName,
+  type NodePicture,
+  type Settings,
+} from "../../model/mod.ts";
+import { dueCleanups } from "../settings/mod.ts";
+
+export interface CleanupView {
+  readonly settings: Settings;
+  /** The settings in the node's last report. */
+  readonly settingsOf: (node: NodeName) => Settings;
+}
+
+export class CleanupWait {
+  #awaited: ReadonlySet<string> = new Set();
+  #settings: Settings = {};
+  #until: Instant = NEVER;
+
+  /** Whether an operator has requested a cleanup since the last call. */
+  hasNewRequest(settings: Settings, nodes: readonly NodePicture[]): boolean {
+    const before = this.#settings;
+    this.#settings = settings;
+    return before !== settings &&
+      nodes.some(({ name }) => newCleanups(settings, before, name).length > 0);
+  }
+
+  deadline(now: Instant): Instant {
+    return this.#awaited.size > 0 && this.#until > now ? this.#until : NEVER;
+  }
+
+  /** Whether planning must wait. Each cleanup delays it for at most `timeout`. */
+  holds(view: CleanupView, nodes: readonly NodePicture[], timeout: Millis, now: Instant): boolean {
+    const awaited = new Set(nodes.filter(isMember).flatMap((node) => outstandingOn(node, view)));
+    const isWaiting = this.deadline(now) !== NEVER;
+    if (!isWaiting && !awaited.isSubsetOf(this.#awaited)) this.#until = later(now, timeout);
+    this.#awaited = awaited;
+    return this.deadline(now) !== NEVER;
+  }
+}
+
+const newCleanups = (
+  settings: Settings,
+  known: Settings,
+  node: NodeName,
+): ReturnType<typeof dueCleanups> =>
+  dueCleanups(settings, node, {}).filter(({ key, counter }) =>
+    (known[key]?.stamp.counter ?? -1) < counter
+  );
+
+/** The cleanups that will reset a fail count on the node. */
+const outstandingOn = (
+  { name, resources }: NodePicture,
+  { settings, settingsOf }: CleanupView,
+): readonly string[] =>
+  newCleanups(settings, settingsOf(name), name).filter(({ resource }) =>
+    Object.entries(resources ?? {}).some(([id, { failcount }]) =>
+      failcount > 0 && (resource === null || resource === id)
+    )
+  ).map(({ key, counter }) => `${key} ${counter}`);

@@ -1,0 +1,71 @@
+/**
+ * The picture of the cluster, as this node has it. A coordinator plans from it. On other nodes it lacks the
+ * last holders and the orders under way, which only the coordinator remembers.
+ */
+import type {
+  ClusterConfig,
+  ClusterPicture,
+  NodeName,
+  NodePicture,
+  OrderAction,
+  ResourceId,
+  Settings,
+  UnitName,
+} from "../../model/mod.ts";
+import { bansIn, overridesIn, pendingMoves } from "../settings/mod.ts";
+
+/** `version` changes whenever the node's resources change. */
+export type SeenNode = Omit<NodePicture, "ordered"> & { readonly version: string };
+
+export interface PictureSources {
+  readonly config: ClusterConfig;
+  readonly definitions: ClusterPicture["definitions"];
+  readonly settings: Settings;
+  readonly coordinator: NodeName | null;
+  readonly quorum: boolean;
+  readonly hadQuorum: boolean;
+  /** The time of day, in seconds since 1970, as this node was last told. */
+  readonly wallSeconds: number;
+}
+
+/** The holders that a coordinator remembers in its epoch; see `active_nodes.ts`. */
+export interface CoordinatorMemory {
+  readonly kept: ReadonlyMap<UnitName, { readonly node: NodeName }>;
+  readonly announce: ReadonlySet<UnitName>;
+  readonly lastHolders: ReadonlyMap<ResourceId, NodeName>;
+  readonly isFailbackDue: boolean;
+}
+
+export const NO_MEMORY: CoordinatorMemory = {
+  kept: new Map(),
+  announce: new Set(),
+  lastHolders: new Map(),
+  isFailbackDue: false,
+};
+
+export const pictureOf = (
+  { config, definitions, settings, coordinator, quorum, hadQuorum, wallSeconds }: PictureSources,
+  nodes: readonly NodePicture[],
+  { kept, announce, lastHolders, isFailbackDue }: CoordinatorMemory,
+): ClusterPicture => ({
+  config,
+  coordinator,
+  nodes,
+  quorum,
+  hadQuorum,
+  now: wallSeconds,
+  definitions,
+  wishes: overridesIn(settings),
+  bans: bansIn(settings, config),
+  moves: Object.fromEntries(pendingMoves(settings).map(({ unit, to }) => [unit, { to }])),
+  kept: Object.fromEntries([...kept].map(([unit, { node }]) => [unit, node])),
+  lastHolders: Object.fromEntries(lastHolders),
+  announce: [...announce],
+  ...isFailbackDue && { isFailbackDue },
+});
+
+export const withOrders = (
+  nodes: readonly SeenNode[],
+  ordered: (node: NodeName) => ReadonlyMap<ResourceId, OrderAction>,
+): readonly (SeenNode & NodePicture)[] =>
+  nodes.map((node) => ({ ...node, ordered: Object.fromEntries(ordered(node.name)) }));

@@ -1,0 +1,208 @@
+/** The coordinator's fencing: the nodes that are to be fenced, how far that is, and what it has proved. */
+import { Fencer, type FencerNeed, type FencerView, provesOff } from "../fencing/mod.ts";
+import type { Random } from "../../base/mod.ts";
+import {
+  type ClusterConfig,
+  type Epoch,
+  type Event,
+  type FenceAction,
+  type FenceOrder,
+  type FencingReport,
+  type Instant,
+  isStorageFencing,
+  NEVER,
+  type NodeName,
+  powerDevicesOf,
+  type Reason,
+  reasonText,
+  type Settings,
+  since,
+} from "../../model/mod.ts";
+import type { FenceNeed } from "../scheduler/mod.ts";
+import {
+  confirmations,
+  endConfirmation,
+  endFence,
+  fenceRequests,
+  type LivesOn,
+} from "../settings/mod.ts";
+
+export interface CoordinatorFencingView extends Omit<FencerView, "fencing"> {
+  readonly self: NodeName;
+  readonly config: ClusterConfig;
+  readonly quorum: boolean;
+  readonly settings: Settings;
+  readonly livesOn: LivesOn;
+  readonly isHeard: (node: NodeName) => boolean;
+  /** No member hears the node, and its lease has surely ended. */
+  readonly isGone: (node: NodeName) => boolean;
+  /** The fencing reports of this node and the other members. */
+  readonly told: readonly (readonly [NodeName, FencingReport])[];
+}
+
+/** A node's life that is known to be over, with all lives before it. */
+export interface EndedLife {
+  readonly node: NodeName;
+  readonly generation: number;
+  /** Only a watchdog or storage fencing proves it. Neither ends resources in maintenance mode. */
+  readonly mayBeRunning?: boolean;
+}
+
+export interface FencingDecision {
+  /** The settings without the requests that are done. */
+  readonly settings: Settings;
+  readonly ended: readonly EndedLife[];
+}
+
+export class CoordinatorFencing {
+  readonly #fencer: Fencer;
+  readonly #sent = new Set<number>();
+  /**
+   * Operators' requests that no device has confirmed. The node may be off all the same. If it must be
+   * fenced later, that is done by the same action, so that no node is switched on against the request.
+   */
+  readonly #unconfirmed = new Map<
+    NodeName,
+    { readonly action: FenceAction; readonly at: Instant }
+  >();
+  #needs: readonly FenceNeed[] = [];
+
+  constructor(epoch: Epoch, random: Random) {
+    this.#fencer = new Fencer(epoch, random);
+  }
+
+  /** Reads what the devices and operators have proved by now, before a plan is made. */
+  conclude(view: CoordinatorFencingView, now: Instant): FencingDecision {
+    const confirmed = this.#takeConfirmations(view);
+    for (const [node, report] of view.told) this.#fencer.confirm(node, report);
+    this.pursue(this.#needs, view, now);
+    const over = [...confirmed.ended];
+    let settings = withoutDone(confirmed.settings, view);
+    for (const result of this.#fencer.drain()) {
+      const { target: node } = result;
+      if (result.kind === "fenced") {
+        const mayBeRunning = result.by.length === 0 ||
+          !powerDevicesOf(view.config.fencing, node).some(({ name }) =>
+            result.devices.includes(name)
+          );
+        over.push({ node, generation: result.generation, mayBeRunning });
+      }
+      settings = endFence(settings, node, view.self);
+      this.#unconfirmed.delete(node);
+    }
+    const failed = this.#fencer.progress.filter(({ problem }) => problem !== null);
+    for (const { node, action } of fenceRequests(settings, view.livesOn)) {
+      if (!failed.some((one) => one.node === node)) continue;
+      settings = endFence(settings, node, view.self);
+      this.#unconfirmed.set(node, { action, at: now });
+    }
+    return { settings, ended: over };
+  }
+
+  /** Fences the nodes that a plan and operators ask for. @param fences by the last plan. */
+  pursue(fences: readonly FenceNeed[], view: CoordinatorFencingView, now: Instant): void {
+    this.#needs = fences;
+    const { fencing, deadtime } = view.config;
+    for (const [node, { at }] of this.#unconfirmed) {
+      // The node has spoken since, so it is not off.
+      if (view.isHeard(node) && since(at, now) >= deadtime) this.#unconfirmed.delete(node);
+    }
+    const meant = fences.map((need) => {
+      const action = this.#unconfirmed.get(need.node)?.action ?? need.action;
+      return action === "on" ? need : { ...need, action };
+    });
+    this.#fencer.want(needsFrom(meant, view), { ...view, fencing }, now);
+  }
+
+  drain(): readonly Event[] {
+    return this.#fencer.drainEvents();
+  }
+
+  /**
+   * Confirmations wait for a quorum, and until the node's lease is over. A confirmation of a node that is
+   * heard is dropped, for it cannot be true.
+   */
+  #takeConfirmations(
+    { settings, quorum, livesOn, isHeard, isGone, self }: CoordinatorFencingView,
+  ): FencingDecision {
+    const asked = quorum
+      ? confirmations(settings, livesOn).filter(({ node }) => isHeard(node) || isGone(node))
+      : [];
+    return {
+      settings: asked.reduce((all, { node }) => endConfirmation(all, node, self), settings),
+      ended: asked.filter(({ node }) => !isHeard(node)),
+    };
+  }
+
+  get progress(): Fencer["progress"] {
+    return this.#fencer.progress;
+  }
+
+  /** Awaits no more answers from a node that is gone. */
+  drop(node: NodeName): void {
+    this.#fencer.drop(node);
+  }
+
+  unacknowledged(node: NodeName): readonly FenceOrder[] {
+    return this.#fencer.unacknowledged(node);
+  }
+
+  /** The orders to send to another node now: the new ones; with `again` all that it has not taken. */
+  toSend(node: NodeName, again: boolean): readonly FenceOrder[] {
+    const orders = this.unacknowledged(node);
+    const news = orders.filter(({ serial }) => !this.#sent.has(serial));
+    for (const { serial } of news) this.#sent.add(serial);
+    return again ? orders : news;
+  }
+
+  /** A call that is due already waits for the next plan. */
+  deadline(now: Instant): Instant {
+    const due = this.#fencer.deadline();
+    return due > now ? due : NEVER;
+  }
+}
+
+/** Strikes out requests that an earlier coordinator has carried out and could not strike out itself. */
+function withoutDone(
+  settings: Settings,
+  { livesOn, told, self, config }: CoordinatorFencingView,
+): Settings {
+  const attempts = told.flatMap(([, report]) => report.attempts);
+  return fenceRequests(settings, livesOn).reduce((all, { node, action, askedAt }) => {
+    const isDone = attempts.some((attempt) =>
+      attempt.target === node && attempt.wall >= askedAt * 1000 &&
+      (attempt.action === action ||
+        (action === "reboot" && isStorageFencing(config.fencing, attempt))) &&
+      provesOff(config.fencing, attempt)
+    );
+    return isDone ? endFence(all, node, self) : all;
+  }, settings);
+}
+
+const FAILURES: readonly Reason["kind"][] = ["notStoppedThere", "failedThere"];
+
+/** Without a quorum a node is fenced only on an operator's request, or with `no_quorum = "ignore"`. */
+function needsFrom(
+  fences: readonly FenceNeed[],
+  view: CoordinatorFencingView,
+): readonly FencerNeed[] {
+  const mayFence = view.quorum || view.config.noQuorum === "ignore";
+  const wishes = fenceRequests(view.settings, view.livesOn);
+  const asked = new Set(wishes.map(({ node }) => node));
+  return [
+    ...wishes.map(({ node, action }) => ({
+      node,
+      action,
+      because: "an administrator requested it",
+      delay: 0,
+      byOperator: true,
+    })),
+    ...fences.filter(({ node, waits }) => mayFence && !waits && !asked.has(node))
+      .map((need) => ({
+        ...need,
+        because: reasonText(need.because),
+        byOperator: false,
+        needsPowerOff: FAILURES.includes(need.because.kind),
+      })),
+  ];
+}

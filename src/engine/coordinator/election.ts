@@ -1,0 +1,154 @@
+/** The coordinator's election: one readable decision, made by each node for itself after every event. */
+import { assert } from "../../base/mod.ts";
+import { type ApartReason, compareEpochs, type Epoch, type NodeName } from "../../model/mod.ts";
+import type { Keepalive, SenderPhase } from "../wire/mod.ts";
+
+export interface ElectionView {
+  readonly self: NodeName;
+  readonly generation: number;
+  readonly phase: SenderPhase;
+  /** The latest epoch that this node has accepted in this life. */
+  readonly accepted: Epoch | null;
+  /** The highest epoch counter that it has ever seen. */
+  readonly highest: number;
+  readonly leading: boolean;
+  /** A majority might follow this node, or it needs none. */
+  readonly able: boolean;
+  /** The nodes in the order of the configuration. */
+  readonly order: readonly NodeName[];
+  /** This node has the arbiter's vote, and would be too few without it. */
+  readonly hasVote: boolean;
+  /** This node has the latest report of each of `peers`. */
+  readonly hasAllReports: boolean;
+  /** This node cannot install the latest configuration revision. */
+  readonly lacksRevision: boolean;
+  /** How many other nodes this one hears. */
+  readonly hears: number;
+  /** The peers that are heard and hear this node, with their latest keepalives. */
+  readonly peers: readonly { readonly name: NodeName; readonly keepalive: Keepalive }[];
+}
+
+export type ElectionResult =
+  /** Go on leading in the epoch accepted. */
+  | { readonly kind: "lead" }
+  | { readonly kind: "claim"; readonly epoch: Epoch }
+  | { readonly kind: "follow"; readonly node: NodeName; readonly epoch: Epoch }
+  | { readonly kind: "apart"; readonly because: ApartReason }
+  /** It would lead, but for want of votes. */
+  | { readonly kind: "unable" };
+
+/**
+ * The claim with the highest epoch wins. If there is none, the connected nodes choose a candidate:
+ *
+ * 1. the node that has the arbiter's vote, because that vote counts only for its own DC;
+ * 2. otherwise, a node that has the latest configuration revision (Raft: election restriction);
+ * 3. otherwise, the node that receives heartbeats from the most peers;
+ * 4. otherwise, the first node in the configuration.
+ *
+ * No node claims while a peer follows a DC that it cannot reach, so one deaf node does not unseat a
+ * working DC. A node without a possible majority never leads, so no node waits for it.
+ */
+export function elect(view: ElectionView): ElectionResult {
+  const verdict = electAble(view);
+  const isLater = !("epoch" in verdict) || compareEpochs(verdict.epoch, view.accepted) >= 0;
+  assert(isLater, "a life goes from one epoch to a later one only");
+  const leads = verdict.kind === "lead" || verdict.kind === "claim";
+  return leads && !view.able ? { kind: "unable" } : verdict;
+}
+
+function electAble(view: ElectionView): ElectionResult {
+  const { accepted, leading, peers } = view;
+  const claims = peers.flatMap(({ name, keepalive: { leads, epoch } }) =>
+    leads !== null && epoch?.node === name ? [{ name, epoch, hasQuorum: leads.quorum }] : []
+  ).sort((one, other) => compareEpochs(other.epoch, one.epoch));
+  const [best] = claims;
+  if (best !== undefined && compareEpochs(best.epoch, accepted) > (leading ? 0 : -1)) {
+    // Its votes count only together with the arbiter's, which this node has, and which counts here.
+    if (view.phase === "ready" && view.hasVote && view.able && !best.hasQuorum) return claim(view);
+    if (shouldReplace(best.name, view)) return claim(view);
+    return { kind: "follow", node: best.name, epoch: best.epoch };
+  }
+  const followers = followersOfOthers(view);
+  const ofStranger = followers.find(({ coordinator }) =>
+    !peers.some(({ name }) => name === coordinator)
+  );
+  if (ofStranger !== undefined && (!leading || isOutdated(view))) {
+    const { follower, coordinator } = ofStranger;
+    return { kind: "apart", because: { kind: "stranger", follower, coordinator } };
+  }
+  // The claim is on its way here, by relays perhaps. To outbid it would be answered alike, without an end.
+  const ofLaterClaim = followers.find(({ coordinator, epoch }) =>
+    epoch?.node === coordinator && compareEpochs(epoch, accepted) > 0
+  );
+  if (ofLaterClaim !== undefined) {
+    return { kind: "apart", because: { kind: "awaitsClaim", node: ofLaterClaim.coordinator } };
+  }
+  if (leading) return isOutdated(view) ? claim(view) : { kind: "lead" };
+  if (best !== undefined) {
+    return { kind: "apart", because: { kind: "oldClaim", node: best.name } };
+  }
+  return electWithoutClaims(view);
+}
+
+/**
+ * A DC cannot plan if it lacks reports or the latest revision, so a node that has both outbids it.
+ * The DC does not resign on its own: it could be elected again, or no other node might do better.
+ */
+function shouldReplace(dc: NodeName, view: ElectionView): boolean {
+  const { self, phase, able, hasAllReports, lacksRevision, peers } = view;
+  const heartbeat = peers.find(({ name }) => name === dc)?.keepalive;
+  const { missingReports = [], leads, lent } = heartbeat ?? {};
+  // The node with the arbiter's vote would claim the role back.
+  const cannotPlan = missingReports.length > 0 || (heartbeat?.lacksRevision && lent === null);
+  return cannotPlan === true && phase === "ready" && able && hasAllReports && !lacksRevision &&
+    [...missingReports, ...leads?.members ?? []].every((node) =>
+      node === self || peers.some(({ name }) => name === node)
+    );
+}
+
+function electWithoutClaims(view: ElectionView): ElectionResult {
+  const { self, phase, order, hasVote, lacksRevision, hears, peers } = view;
+  if (phase === "starting") return { kind: "apart", because: { kind: "starting" } };
+  if (phase === "releasing") {
+    return { kind: "apart", because: { kind: "releasing" } };
+  }
+  // A node that is only to be added has no vote yet, and waits for a claim itself.
+  const candidates = peers
+    .filter(({ name, keepalive }) => keepalive.phase === "ready" && order.includes(name))
+    .map(({ name, keepalive: { lent, hears, lacksRevision = false } }) => ({
+      name,
+      lacksRevision,
+      hasVote: lent !== null,
+      hears: hears.filter(({ alive }) => alive).length,
+    }));
+  if (phase === "ready") candidates.push({ name: self, hasVote, lacksRevision, hears });
+  candidates.sort((one, other) =>
+    Number(other.hasVote) - Number(one.hasVote) ||
+    Number(one.lacksRevision) - Number(other.lacksRevision) || other.hears - one.hears ||
+    order.indexOf(one.name) - order.indexOf(other.name)
+  );
+  const first = candidates[0]?.name ?? self;
+  return first === self
+    ? claim(view)
+    : { kind: "apart", because: { kind: "awaitsClaim", node: first } };
+}
+
+/** The peers that follow neither this node nor themselves. */
+const followersOfOthers = ({ self, peers }: ElectionView) =>
+  peers.flatMap(({ name: follower, keepalive: { coordinator, epoch } }) =>
+    coordinator === null || coordinator === self || coordinator === follower
+      ? []
+      : [{ follower, coordinator, epoch }]
+  );
+
+/** A peer has accepted a later epoch than this node's, whose coordinator is no longer there. */
+function isOutdated({ accepted, peers }: ElectionView): boolean {
+  return peers.some(({ keepalive }) =>
+    keepalive.highest > (accepted?.counter ?? 0) || compareEpochs(keepalive.epoch, accepted) > 0
+  );
+}
+
+function claim({ self, generation, highest, peers }: ElectionView): ElectionResult {
+  const seen = Math.max(highest, ...peers.map(({ keepalive }) => keepalive.highest));
+  return { kind: "claim", epoch: { counter: seen + 1, node: self, generation } };
+}

@@ -1,0 +1,53 @@
+/**
+ * Times `failback_delay`. Until it has passed, the planner treats auto_failback as false.
+ *
+ * One timer serves all resources. It restarts whenever a node may have become a better place for one
+ * of them, so a node that keeps failing attracts nothing. A new DC starts it from the beginning.
+ */
+import {
+  attributesReadBy,
+  type ClusterConfig,
+  type Instant,
+  isConnectivityAttribute,
+  later,
+  NEVER,
+  type NodePicture,
+} from "../../model/mod.ts";
+import { readinessKey } from "../scheduler/mod.ts";
+
+export class FailbackDelay {
+  #conditions = "";
+  #stableSince: Instant = NEVER;
+  #deadline: Instant = NEVER;
+  #isDue = false;
+
+  get isDue(): boolean {
+    return this.#isDue;
+  }
+
+  deadline(now: Instant): Instant {
+    return this.#deadline > now ? this.#deadline : NEVER;
+  }
+
+  observe(config: ClusterConfig, nodes: readonly NodePicture[], now: Instant): void {
+    const delay = config.autoFailback ? config.failbackDelay : null;
+    const conditions = delay ? conditionsOf(config, nodes) : "";
+    if (conditions !== this.#conditions) this.#stableSince = now;
+    this.#conditions = conditions;
+    this.#deadline = delay ? later(this.#stableSince, delay) : NEVER;
+    this.#isDue = now >= this.#deadline;
+  }
+}
+
+/** Omits other attributes, because agents may update them at every monitor. */
+function conditionsOf({ locations }: ClusterConfig, nodes: readonly NodePicture[]): string {
+  const read = new Set(locations.flatMap(attributesReadBy));
+  return JSON.stringify(nodes.map((node) => [
+    node.standing,
+    node.reach,
+    readinessKey(node),
+    Object.entries(node.attributes).filter(([name]) =>
+      read.has(name) || isConnectivityAttribute(name)
+    ),
+  ]));
+}

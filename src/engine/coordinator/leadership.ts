@@ -1,0 +1,343 @@
+/**
+ * The coordinator that this node follows, the votes of their partition, and this node's own coordination.
+ *
+ * Invariants: a node that coordinates follows itself, in an epoch of its present life. Epochs only rise.
+ */
+import { Absences, aliveIn, hasQuorum, lastWord, type Membership } from "../membership/mod.ts";
+import { assert, type Random } from "../../base/mod.ts";
+import {
+  type ClusterConfig,
+  compareEpochs,
+  type Epoch,
+  type Event,
+  type FencePending,
+  type Following,
+  type Instant,
+  isQuorumBound,
+  type NodeName,
+  type Reason,
+  type Settings,
+  since,
+} from "../../model/mod.ts";
+import { confirmations } from "../settings/mod.ts";
+import type { Keepalive, Leads, Life, SenderPhase } from "../wire/mod.ts";
+import { Coordinator } from "./coordinator.ts";
+import { elect, type ElectionResult } from "./election.ts";
+import { MissingReports } from "./missing_reports.ts";
+import type { Reports } from "./reports.ts";
+
+export interface Quorum {
+  readonly held: boolean;
+  readonly votes: number;
+  readonly of: number;
+}
+
+const TWIN: ElectionResult = { kind: "apart", because: { kind: "twin" } };
+
+type MutualPeer = { readonly name: NodeName; readonly keepalive: Keepalive };
+
+export class Leadership {
+  /** The latest epoch that this node has accepted in this life. */
+  accepted: Epoch | null = null;
+  coordinator: NodeName | null = null;
+  quorum: Quorum = { held: false, votes: 0, of: 0 };
+  /** This node's partition has had quorum since the daemon's start. */
+  hadQuorum = false;
+  coordinating: Coordinator | null = null;
+  /** The last DC under which this node had quorum, and when; null: the loss has been reported. */
+  #lastQuorum: { readonly dc: NodeName; readonly at: Instant } | null = null;
+  /** It has had a quorum since before another host with this node's name was heard. */
+  #isEstablished = false;
+  /** The result of the last election. */
+  #verdict: ElectionResult = { kind: "apart", because: { kind: "started" } };
+  /** The nodes that hear each other here have no quorum, and would with one vote more, as of the arbiter. */
+  lacksVote = false;
+  #members: readonly NodeName[] = [];
+  /** As coordinator: which silent nodes have surely released all. */
+  absences: Absences;
+  /** As DC: the absent nodes since whose departure it has read the record from a quorum. */
+  #readSince: ReadonlySet<NodeName> = new Set();
+  /** This node cannot install the latest configuration revision. */
+  lacksRevision = false;
+  readonly missing: MissingReports;
+
+  constructor(
+    private readonly self: NodeName,
+    private generation: number,
+    /** The highest epoch counter ever seen. */
+    public highest: number,
+    private readonly membership: Membership,
+    private readonly reports: Reports,
+    private readonly random: Random,
+  ) {
+    this.absences = new Absences(membership);
+    this.missing = new MissingReports(self, membership, reports);
+  }
+
+  /** The members of this node's partition, by its coordinator's word; empty without a coordinator. */
+  get members(): readonly NodeName[] {
+    return this.coordinator === null ? [] : this.#members;
+  }
+
+  get leads(): Leads | null {
+    return this.coordinating === null ? null : { members: this.#members, quorum: this.quorum.held };
+  }
+
+  /** The peers that are heard and hear this node. */
+  mutualPeers(): readonly MutualPeer[] {
+    return this.membership.names.flatMap((name) => {
+      const peer = this.membership.peer(name);
+      return peer.kind === "alive" && peer.keepalive !== null && peer.hearsUs
+        ? [{ name, keepalive: peer.keepalive }]
+        : [];
+    });
+  }
+
+  /** Why this node follows no coordinator; null: it follows one, or has too few votes to coordinate. */
+  get apart(): Reason | null {
+    return this.#verdict.kind === "apart" ? this.#verdict.because : null;
+  }
+
+  /** Why this node's partition gives no orders; null: it does. */
+  standstill(config: ClusterConfig): Reason | null {
+    const verdict = this.#verdict;
+    if (verdict.kind === "apart") return verdict;
+    const dc = this.coordinator;
+    const isOutdated = dc === this.self
+      ? this.lacksRevision
+      : dc !== null && lastWord(this.membership.peer(dc))?.lacksRevision;
+    if (dc !== null && isOutdated) return { kind: "outdatedDc", node: dc };
+    const isShort = verdict.kind === "unable" || (this.coordinating !== null && !this.quorum.held);
+    return isShort && isQuorumBound(config) ? { kind: "noQuorum", policy: config.noQuorum } : null;
+  }
+
+  /** Elects a coordinator by what is known now, and counts the votes. */
+  settle(phase: SenderPhase, config: ClusterConfig, now: Instant): readonly Event[] {
+    const { self, generation, accepted, highest } = this;
+    const order = config.nodes.map(({ name }) => name);
+    const peers = this.mutualPeers();
+    const leading = this.coordinating !== null;
+    const counting = this.#voters(now);
+    const votes = this.membership.votes(counting, now);
+    const enough = hasQuorum(votes) || this.membership.mayHold(now);
+    const able = enough || !isQuorumBound(config);
+    const hasVote = this.membership.hasArbiter(now) &&
+      !hasQuorum(this.membership.votes(counting, now, false));
+    const hears = this.membership.onlinePeers.length;
+    const overdue = this.missing.update(now);
+    const { lacksRevision } = this;
+    const own = { self, generation, phase, accepted, highest, leading, lacksRevision };
+    const verdict = this.#losesToTwin(now)
+      ? TWIN
+      : elect({ ...own, able, hasVote, hears, order, peers, hasAllReports: this.missing.hasAll });
+    this.#verdict = verdict;
+    const mayLead = verdict.kind === "apart"
+      ? verdict.because.kind === "awaitsClaim"
+      : verdict.kind !== "follow";
+    this.lacksVote = mayLead && !enough && config.arbiter !== null &&
+      hasQuorum(this.membership.votes(counting, now, true));
+    const events = [
+      ...overdue,
+      ...this.#apply(verdict, now),
+      ...this.#countVotes(hasQuorum(votes), now),
+    ];
+    this.#check(phase);
+    return events;
+  }
+
+  #voters(now: Instant): readonly NodeName[] {
+    return this.mutualPeers().map(({ name }) => name)
+      .filter((name) => this.membership.holdsLease(name, now));
+  }
+
+  /** The invariants of this module's header. */
+  #check(phase: SenderPhase): void {
+    if (this.coordinating === null) return;
+    const { node, generation } = this.coordinating.epoch;
+    const isOwn = node === this.self && generation === this.generation;
+    assert(isOwn, "a node coordinates in epochs of its present life only");
+    assert(this.accepted === this.coordinating.epoch, "a node that coordinates accepts its epoch");
+    assert(this.coordinator === this.self, "a node that coordinates follows itself");
+    assert(phase !== "releasing", "a node that releases all resources coordinates nothing");
+  }
+
+  /** Of two hosts with one name, the one that was in the cluster first stays. This is the other one. */
+  #losesToTwin(now: Instant): boolean {
+    const hasRival = this.membership.identity.hasDuplicate(this.membership.deadtime, now);
+    if (this.quorum.held !== hasRival) this.#isEstablished = this.quorum.held;
+    return hasRival && !this.#isEstablished;
+  }
+
+  stepDown(now: Instant): readonly Event[] {
+    return this.#apply({ kind: "apart", because: { kind: "standingDown" } }, now);
+  }
+
+  /** This node begins a new life, which has accepted no epoch yet. */
+  begin(generation: number): void {
+    this.generation = generation;
+    this.accepted = null;
+  }
+
+  /** The coordinator and epoch that this node's reports tell; null: it follows none. */
+  get follows(): Following | null {
+    const { coordinator: node, accepted: epoch } = this;
+    return node === null || epoch === null ? null : { node, epoch };
+  }
+
+  #apply(verdict: ElectionResult, now: Instant): readonly Event[] {
+    switch (verdict.kind) {
+      case "lead":
+        return [];
+      case "claim":
+        this.coordinating = new Coordinator(verdict.epoch, this.random.fork(), now);
+        this.absences = new Absences(this.membership);
+        this.#readSince = new Set();
+        return this.#accept(verdict.epoch, this.self);
+      case "follow":
+        this.coordinating = null;
+        return this.#accept(verdict.epoch, verdict.node);
+      case "apart":
+      case "unable":
+        this.coordinating = null;
+        return this.#follow(null);
+    }
+  }
+
+  #accept(epoch: Epoch, node: NodeName): readonly Event[] {
+    this.accepted = epoch;
+    this.highest = Math.max(this.highest, epoch.counter);
+    return this.#follow(node);
+  }
+
+  #follow(node: NodeName | null): readonly Event[] {
+    if (node === this.coordinator) return [];
+    this.coordinator = node;
+    return [{ kind: "coordinator", node, epoch: this.accepted?.counter ?? 0 }];
+  }
+
+  #countVotes(hasEnoughVotes: boolean, now: Instant): readonly Event[] {
+    this.quorum = this.#votes(now);
+    this.hadQuorum ||= this.quorum.held;
+    const { held } = this.quorum;
+    if (!held && hasEnoughVotes && this.#isPlannedElection(now)) return [];
+    const wasHeld = this.#lastQuorum !== null;
+    this.#lastQuorum = held && this.coordinator !== null ? { dc: this.coordinator, at: now } : null;
+    return wasHeld === held ? [] : [{ kind: "quorum", ...this.quorum }];
+  }
+
+  /** The election after the DC's shutdown is not reported as a loss of quorum, unless it stalls. */
+  #isPlannedElection(now: Instant): boolean {
+    const last = this.#lastQuorum;
+    if (last === null || last.dc === this.self) return false;
+    const dc = this.membership.peer(last.dc);
+    return (dc.kind === "silent" ? dc.cause === "left" : lastWord(dc)?.phase === "leaving") &&
+      since(last.at, now) < this.membership.deadtime;
+  }
+
+  #votes(now: Instant): Quorum {
+    const { of } = this.membership.votes([], now);
+    if (this.coordinator === null || this.accepted === null) {
+      return { held: false, votes: this.membership.presentVotes(this.#voters(now), now), of };
+    }
+    if (this.coordinating === null) {
+      const leads = this.mutualPeers().find(({ name }) => name === this.coordinator)?.keepalive
+        .leads;
+      this.#members = leads?.members ?? [];
+      // The coordinator may not have counted this node yet.
+      const others = this.#members.filter((name) => name !== this.self);
+      return { held: leads?.quorum ?? false, votes: this.membership.presentVotes(others, now), of };
+    }
+    const following = this.followers().filter((name) =>
+      this.membership.mutual(name) && this.membership.holdsLease(name, now)
+    );
+    this.#members = [this.self, ...following];
+    // Within an epoch a quorum lasts as long as no other node can have taken over. So a member that is
+    // restarted, or a peer that comes back, stops no resource while it joins.
+    const counted = hasQuorum(this.membership.votes(following, now));
+    this.coordinating.hasQuorum = counted ||
+      (this.coordinating.hasQuorum && this.membership.mayHold(now));
+    // With a quorum that is only remembered, no silent node counts as gone.
+    if (counted || !this.coordinating.hasQuorum) this.absences.settle(following, counted, now);
+    else this.absences.clear();
+    this.#noteQuorumRead(following, now);
+    const votes = this.membership.presentVotes(following, now);
+    return { held: this.coordinating.hasQuorum, votes, of };
+  }
+
+  /** Reports carry the cluster record, so a quorum's current reports contain every acknowledged change. */
+  #noteQuorumRead(following: readonly NodeName[], now: Instant): void {
+    const { membership, reports } = this;
+    const gone = new Set(membership.names.filter((name) => this.absences.isSure(name)));
+    const isCurrent = (name: NodeName): boolean =>
+      reports.currentOf(name, membership.peer(name)) !== null;
+    const hasRead = gone.isSubsetOf(this.#readSince) ||
+      hasQuorum(membership.votes(following.filter(isCurrent), now));
+    this.#readSince = hasRead ? gone : gone.intersection(this.#readSince);
+  }
+
+  /** As DC: true if the node is absent, and every change that it saw acknowledged has arrived here. */
+  hasRecordOf(name: NodeName): boolean {
+    return this.#readSince.has(name);
+  }
+
+  /** The generation of the node's last life that this node or a peer knows of; 0: none. */
+  generationOf(name: NodeName): number {
+    const peer = this.membership.peer(name);
+    const own = peer.kind === "unseen" ? 0 : peer.generation;
+    const told = this.mutualPeers().flatMap(({ keepalive }) =>
+      aliveIn(keepalive, name)?.generation ?? []
+    );
+    return Math.max(own, ...told);
+  }
+
+  /** Nodes that are to be fenced, as their coordinator has them. */
+  get pendingFences(): readonly FencePending[] {
+    if (this.coordinating !== null) return this.coordinating.fencing.progress;
+    return this.coordinator === null ? [] : this.reports.pendingBy(this.coordinator);
+  }
+
+  /** Whether this node or one that it hears has heard it within deadtime. */
+  isHeard(name: NodeName): boolean {
+    if (name === this.self || this.membership.peer(name).kind === "alive") return true;
+    return this.mutualPeers().some(({ keepalive }) => aliveIn(keepalive, name) !== undefined);
+  }
+
+  /** Nodes that are off by an operator's confirmation. It ends with the life of the node that took it. */
+  confirmedOff(settings: Settings): readonly NodeName[] {
+    return confirmations(settings, (asker) => this.livesOn(asker)).map(({ node }) => node);
+  }
+
+  /** Whether that life of the node goes on, as far as this node can tell. */
+  livesOn({ node, generation }: Life): boolean {
+    if (node === this.self) return generation === this.generation;
+    const peer = this.membership.peer(node);
+    return peer.kind === "alive" && peer.generation === generation;
+  }
+
+  /** The silent node has surely released all resources, by this coordinator's knowledge. */
+  isGone(name: NodeName): boolean {
+    return this.absences.isSure(name);
+  }
+
+  /** Votes are counted by new terms now, and absences were judged by the old ones. */
+  recount(): void {
+    this.absences.clear();
+  }
+
+  /** The peers that obey this coordinator's orders. */
+  followers(): readonly NodeName[] {
+    return this.membership.names.filter((name) => this.isFollowedBy(name));
+  }
+
+  /** By the node's last keepalive. */
+  isFollowedBy(name: NodeName): boolean {
+    if (name === this.self) return true;
+    const keepalive = lastWord(this.membership.peer(name));
+    return keepalive !== null && this.accepted !== null &&
+      saysToFollow(keepalive, this.self, this.accepted);
+  }
+}
+
+/** By its own keepalive the sender follows `coordinator` in this epoch. */
+export const saysToFollow = (keepalive: Keepalive, coordinator: NodeName, epoch: Epoch): boolean =>
+  keepalive.coordinator === coordinator && compareEpochs(keepalive.epoch, epoch) === 0;

@@ -1,0 +1,84 @@
+/**
+ * Detects peers whose keepalives arrive but whose resource reports do not.
+ *
+ * Reports are much larger than keepalives, so the usual cause is an MTU black hole. The DC cannot start a
+ * resource while it lacks a report. Each node lists these peers in its keepalives, which still get through,
+ * so that every node can warn and a node that has all reports can replace the DC.
+ */
+import { lastWord, type Membership } from "../membership/mod.ts";
+import { type Event, type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
+import { PACKET_LIMIT } from "../wire/mod.ts";
+import type { Reports } from "./reports.ts";
+
+/** With a shorter deadtime, a large report may need longer than deadtime on a healthy network. */
+const MINIMUM_WAIT: Millis = 5000;
+
+interface Wait {
+  readonly since: Instant;
+  readonly generation: number;
+  /** The version received last. A newer one restarts the wait, even if it is not the latest. */
+  readonly version: number | undefined;
+}
+
+export class MissingReports {
+  readonly #waits = new Map<NodeName, Wait>();
+  #overdue: readonly NodeName[] = [];
+
+  constructor(
+    private readonly self: NodeName,
+    private readonly membership: Membership,
+    private readonly reports: Reports,
+  ) {}
+
+  /** The peers whose reports have been missing for too long. */
+  get overdue(): readonly NodeName[] {
+    return this.#overdue;
+  }
+
+  /** This node has the latest report of every peer that it exchanges keepalives with. */
+  get hasAll(): boolean {
+    return this.#waits.size === 0;
+  }
+
+  /** Needs no timer: the keepalives of the affected peer cause the calls. */
+  update(now: Instant): readonly Event[] {
+    const { names, deadtime } = this.membership;
+    for (const name of new Set([...names, ...this.#waits.keys()])) {
+      const wait = names.includes(name) ? this.#waitFor(name, now) : null;
+      if (wait === null) this.#waits.delete(name);
+      else this.#waits.set(name, wait);
+    }
+    const before = this.#overdue;
+    this.#overdue = [...this.#waits]
+      .filter(([, wait]) => since(wait.since, now) >= Math.max(deadtime, MINIMUM_WAIT))
+      .map(([name]) => name);
+    return this.#overdue.filter((node) => !before.includes(node))
+      .map((node) => ({ kind: "reportsMissing", node, mtu: PACKET_LIMIT }));
+  }
+
+  #waitFor(name: NodeName, now: Instant): Wait | null {
+    const peer = this.membership.peer(name);
+    if (peer.kind !== "alive" || peer.keepalive === null || !peer.hearsUs) return null;
+    const { generation, keepalive } = peer;
+    if (this.reports.current(name, generation, keepalive.report) !== null) return null;
+    const version = this.reports.of(name)?.version;
+    const wait = this.#waits.get(name);
+    const isUnchanged = wait?.generation === generation && wait.version === version;
+    return isUnchanged ? wait : { since: now, generation, version };
+  }
+
+  /** One warning for each node, local or remote, that lacks reports. */
+  warnings(): readonly string[] {
+    const { self, membership } = this;
+    return [self, ...membership.names].flatMap((receiver) => {
+      const senders = receiver === self
+        ? this.#overdue
+        : lastWord(membership.peer(receiver))?.missingReports ?? [];
+      return senders.length === 0 ? [] : [
+        `Resource reports missing: ${receiver} receives heartbeats but no reports from ` +
+        `${senders.join(", ")}, which can block starts and failover. The network probably drops ` +
+        `large packets; check that the path MTU is at least ${PACKET_LIMIT}`,
+      ];
+    });
+  }
+}

@@ -1,0 +1,138 @@
+/**
+ * Operators' wishes that end by themselves. A move ends once the unit is on its new node, and what must be
+ * near it has followed. A restart asks for a stop until nothing runs any more, then for a start where the
+ * resource was.
+ */
+import { baseOf } from "../executor/mod.ts";
+import {
+  type ClusterConfig,
+  isHeld,
+  type NodeName,
+  type NodePicture,
+  partsOf,
+  type ResourceId,
+  type Settings,
+  type Unit,
+} from "../../model/mod.ts";
+import { type Action, type Placement, tiedTo, type Transition } from "../scheduler/mod.ts";
+import {
+  askMove,
+  endMove,
+  overridesIn,
+  pendingMoves,
+  restartsAt,
+  setOverride,
+} from "../settings/mod.ts";
+
+export interface OperatorWishView {
+  readonly self: NodeName;
+  readonly config: ClusterConfig;
+  readonly units: readonly Unit[];
+}
+
+/** The settings without moves whose target cannot take the unit. */
+export const endMoves = (
+  settings: Settings,
+  { units, self }: OperatorWishView,
+  nodes: readonly NodePicture[],
+): Settings =>
+  pendingMoves(settings).reduce((all, { unit: name, to }) => {
+    const unit = units.find((each) => each.name === name);
+    const target = nodes.find((node) => node.name === to);
+    const canGo = unit !== undefined && (to === null || target?.standing === "online");
+    return canGo ? all : endMove(all, name, self, 0);
+  }, settings);
+
+const hasArrived = ({ members, clone }: Unit, target: NodePicture | undefined): boolean =>
+  isHeld(members.map(({ id }) => target?.resources?.[id]), clone?.meta.promotable === true);
+
+/** Whether the plan promotes an instance on a node that does not have the promoted role now. */
+const gainsPromotedRole = (
+  { members }: Unit,
+  target: NodePicture | undefined,
+  actions: readonly Action[],
+): boolean =>
+  actions.some(({ kind, node, resource }) =>
+    kind === "promote" && node === target?.name && !target.resources?.[resource]?.promoted &&
+    members.some(({ id }) => id === baseOf(resource))
+  );
+
+/**
+ * The settings after a plan. A move ends that is done, or that no node has room for; a move to any node
+ * gets its node. While anything tied to the unit is on its way neither is sure: there may be room in a
+ * moment, and what has not followed yet would draw the unit back.
+ */
+export const settleMoves = (
+  settings: Settings,
+  { placements, actions }: Transition,
+  { units, self, config }: OperatorWishView,
+  nodes: readonly NodePicture[],
+): Settings =>
+  pendingMoves(settings).reduce((all, { unit: name, to }) => {
+    const placement = placements.find((each) => each.unit === name);
+    const candidates = placement?.candidates ?? [];
+    const most = Math.max(1, ...candidates.map(({ room }) => room));
+    const unit = units.find((each) => each.name === name);
+    const isDestination = ({ node, parts }: Placement["candidates"][number]): boolean => {
+      if (to !== null) return node === to;
+      return unit?.clone?.meta.promotable === true
+        ? gainsPromotedRole(unit, nodes.find((each) => each.name === node), actions)
+        : parts.some(({ kind }) => kind === "move");
+    };
+    const able = candidates.filter((one) => one.room === most && isDestination(one))
+      .map(({ node }) => node);
+    const target = nodes.find((node) => node.name === to);
+    if (able.length === 0 || unit === undefined || hasArrived(unit, target)) {
+      const tied = tiedTo(config, [name]);
+      const isTied = (id: string) => tied.has(baseOf(id as ResourceId));
+      const isOnItsWay = actions.some(({ resource }) => isTied(resource)) ||
+        nodes.some(({ ordered }) => Object.keys(ordered).some(isTied));
+      return isOnItsWay ? all : endMove(all, name, self, 0);
+    }
+    if (to !== null) return all;
+    const chosen = able.find((node) => node === placement?.node) ?? able[0] as NodeName;
+    return askMove(all, name, chosen, self, 0);
+  }, settings);
+
+/** The settings without restarts that wait for the start only, and without those of unknown resources. */
+export function endRestarts(
+  settings: Settings,
+  { self, config, units }: OperatorWishView,
+  nodes: readonly NodePicture[],
+): Settings {
+  const { restarting } = overridesIn(settings);
+  if (restarting.length === 0) return settings;
+  const parts = partsOf(config);
+  return restarting.reduce((all, name) => {
+    const resources = new Set(parts.get(name)?.resources);
+    if (nodes.some((node) => isActiveOn(node, resources))) return all;
+    const ended = setOverride(all, { kind: "restart", name, value: null }, self, 0);
+    const place = restartsAt(all, name);
+    const unit = units.find(({ members }) => members.some(({ id }) => resources.has(id)));
+    return place === null || !canReturn(unit, place, nodes)
+      ? ended
+      : askMove(ended, unit.name, place, self, 0);
+  }, settings);
+}
+
+/** The place is online, and the unit has one place: an ordinary clone has several. */
+function canReturn(
+  unit: Unit | undefined,
+  place: NodeName,
+  nodes: readonly NodePicture[],
+): unit is Unit {
+  if (unit === undefined || (unit.clone !== null && unit.clone.meta.promotable !== true)) {
+    return false;
+  }
+  return nodes.some(({ name, standing }) => name === place && standing === "online");
+}
+
+/** A silent node is not waited for: nothing that it may run is started elsewhere. */
+const isActiveOn = (
+  { resources, ordered }: NodePicture,
+  wanted: ReadonlySet<ResourceId>,
+): boolean =>
+  Object.keys(ordered).some((id) => wanted.has(baseOf(id as ResourceId))) ||
+  Object.entries(resources ?? {}).some(([id, { state, busy }]) =>
+    wanted.has(baseOf(id as ResourceId)) && (state !== "stopped" || busy !== null)
+  );

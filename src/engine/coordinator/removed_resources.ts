@@ -1,0 +1,84 @@
+/**
+ * The DC's handling of resources that were removed from the configuration.
+ *
+ * The scheduler stops such orphans concurrently, because their groups and constraints are gone. That
+ * would unmount a file system under a running database, so the DC remembers their former order.
+ * It also clears their runtime settings, which would otherwise apply to a new resource of that name.
+ */
+import { baseOf, stopOrder } from "../executor/mod.ts";
+import {
+  type ClusterConfig,
+  isMember,
+  type NodeName,
+  type NodePicture,
+  partsOf,
+  type ResourceId,
+  type Settings,
+} from "../../model/mod.ts";
+import type { Transition } from "../scheduler/mod.ts";
+import { clearResourceSettings } from "../settings/mod.ts";
+
+interface View {
+  readonly self: NodeName;
+  readonly quorum: boolean;
+  readonly settings: Settings;
+}
+
+export class RemovedResources {
+  #config: ClusterConfig | null = null;
+  #configured: ReadonlySet<string> = new Set();
+  /** The resources, groups and clones whose removal this DC has seen. */
+  #removed: ReadonlySet<string> = new Set();
+  /** For each removed resource, the resources that had to stop before it. */
+  readonly #dependents = new Map<ResourceId, ReadonlySet<ResourceId>>();
+
+  configure(config: ClusterConfig): void {
+    const before = this.#config;
+    if (config === before) return;
+    const configured = new Set(partsOf(config).keys());
+    const removed = this.#configured.difference(configured);
+    this.#config = config;
+    this.#configured = configured;
+    this.#removed = this.#removed.union(removed).difference(configured);
+    for (const { id } of config.resources) this.#dependents.delete(id);
+    if (before === null || removed.size === 0) return;
+    for (const step of stopOrder(before)) {
+      if (step.action !== "stop" || !removed.has(step.resource)) continue;
+      const earlier = new Set(step.after);
+      for (const { after } of earlier) for (const each of after) earlier.add(each);
+      const stops = [...earlier].filter(({ action }) => action === "stop");
+      this.#dependents.set(step.resource, new Set(stops.map(({ resource }) => resource)));
+    }
+  }
+
+  /** Delays an orphan's stop only for stops that are running or can begin, so it never deadlocks. */
+  orderStops(transition: Transition, nodes: readonly NodePicture[]): Transition {
+    if (this.#dependents.size === 0) return transition;
+    const ready = transition.actions.filter(({ after, waits }) => after.length === 0 && !waits);
+    const stopping = new Set([
+      ...ready.map(({ resource, kind }) => [resource, kind]),
+      ...nodes.flatMap(({ ordered }) => Object.entries(ordered)),
+    ].flatMap(([id, kind]) =>
+      kind === "stop" || kind === "demote" ? baseOf(id as ResourceId) : []
+    ));
+    const actions = transition.actions.map((action) =>
+      this.#dependents.get(baseOf(action.resource))?.isDisjointFrom(stopping) === false
+        ? { ...action, waits: true }
+        : action
+    );
+    return { ...transition, actions };
+  }
+
+  /**
+   * A name that only this node lacks is not removed: another node may have a newer file. While a
+   * node is offline, only the removals that this DC has seen are certain.
+   */
+  clearSettings({ self, quorum, settings }: View, nodes: readonly NodePicture[]): Settings {
+    const agrees = (node: NodePicture): boolean =>
+      node.standing === "witness" || (node.sameConfig && node.resources !== null);
+    if (!quorum || !nodes.filter(isMember).every(agrees)) return settings;
+    const isRemoved = (name: string): boolean =>
+      nodes.every(isMember) ? !this.#configured.has(name) : this.#removed.has(name);
+    return clearResourceSettings(settings, isRemoved, self, 0);
+  }
+}

@@ -1,0 +1,37 @@
+/**
+ * Keeps the service of a renamed resource running.
+ *
+ * The scheduler sees a removed resource and a new one with the same agent and parameters. Only a
+ * probe can tell whether they are the same service, because some agents use the resource's name. If
+ * the probe of the new name finds the service, the node drops the old name. Otherwise the old name
+ * stops, and the new name starts after that.
+ */
+import { baseOf } from "../executor/mod.ts";
+import { type ClusterPicture, isMember, successorsOf } from "../../model/mod.ts";
+import { type Action, statusOn, type Transition } from "../scheduler/mod.ts";
+
+export function awaitRenames(
+  transition: Transition,
+  { nodes, definitions }: Pick<ClusterPicture, "nodes" | "definitions">,
+): Transition {
+  const unprobed = new Set<Action>();
+  const successors = new Set<string>();
+  for (const action of transition.actions) {
+    const node = nodes.find(({ name }) => name === action.node);
+    const definition = node?.resources?.[action.resource]?.definition;
+    if (node === undefined || !isMember(node)) continue;
+    for (const id of successorsOf(action.resource, definition, definitions)) {
+      successors.add(id);
+      // A node that shuts down may never load the new name.
+      const isUnknown = statusOn(node, { id }).state === "unknown";
+      if (isUnknown && node.standing !== "leaving") unprobed.add(action);
+    }
+  }
+  if (successors.size === 0) return transition;
+  const actions = transition.actions.map((action) =>
+    unprobed.has(action) || (action.kind === "start" && successors.has(baseOf(action.resource)))
+      ? { ...action, waits: true }
+      : action
+  );
+  return { ...transition, actions };
+}

@@ -1,0 +1,125 @@
+/** The reports of the other nodes, put together from the changes that they send. */
+import type { Peer } from "../membership/mod.ts";
+import {
+  type FencePending,
+  NO_FENCING_REPORT,
+  type NodeName,
+  type NodeReport,
+  type ResourceId,
+  type Settings,
+} from "../../model/mod.ts";
+import type { Blocked, ReportMessage } from "../wire/mod.ts";
+
+interface Known {
+  readonly report: NodeReport;
+  readonly settings: Settings;
+  readonly blocked: readonly Blocked[];
+  readonly pending: readonly FencePending[];
+}
+
+/** The number of a node's reports that may overtake an earlier one without being discarded. */
+const MAX_EARLY = 8;
+
+export class Reports {
+  readonly #known = new Map<NodeName, Known>();
+  readonly #last = new Map<NodeName, NodeReport>();
+  /** Changes that arrived before the version that they build on. */
+  readonly #early = new Map<NodeName, readonly ReportMessage[]>();
+
+  /** Applies a change. Returns false if an earlier one is missing, so the whole report is needed. */
+  take(from: NodeName, generation: number, message: ReportMessage): boolean {
+    if (message.report.node !== from || message.report.generation !== generation) return true;
+    const waiting = [...this.#early.get(from) ?? [], message]
+      .filter(({ report }) => report.generation === generation)
+      .toSorted((one, other) => one.report.version - other.report.version)
+      .filter((each) => !this.#apply(from, each));
+    this.#early.set(from, waiting.slice(0, MAX_EARLY));
+    return !waiting.includes(message);
+  }
+
+  #apply(from: NodeName, message: ReportMessage): boolean {
+    const { report, base, blocked, pending, gone } = message;
+    const { generation } = report;
+    const known = this.of(from);
+    const sameLife = known?.generation === generation;
+    if (sameLife && known.version > report.version) return true;
+    if (base > 0 && (!sameLife || known.version < base)) return false;
+    const before = base > 0 ? known : null;
+    const resources = { ...before?.resources, ...report.resources };
+    for (const id of gone) delete (resources as Record<ResourceId, unknown>)[id];
+    const attributes = Object.fromEntries(
+      Object.entries({ ...before?.attributes, ...report.attributes })
+        .filter((entry): entry is [string, string] => entry[1] !== null),
+    );
+    const fencing = report.fencing ?? known?.fencing ?? NO_FENCING_REPORT;
+    const delays = report.delays ?? before?.delays;
+    const readiness = report.readiness ?? before?.readiness;
+    const whole = {
+      ...report,
+      ...delays && { delays },
+      ...readiness && { readiness },
+      attributes,
+      fencing,
+      resources,
+    };
+    // A partial report carries the settings only if they have changed.
+    const isUnchanged = base > 0 && Object.keys(message.settings).length === 0;
+    const settings = isUnchanged ? this.settingsOf(from) : message.settings;
+    this.#known.set(from, { report: whole, settings, blocked, pending });
+    return true;
+  }
+
+  of(node: NodeName): NodeReport | null {
+    return this.#known.get(node)?.report ?? null;
+  }
+
+  /** Its last report, though that may be true no longer. */
+  lastOf(node: NodeName): NodeReport | null {
+    return this.of(node) ?? this.#last.get(node) ?? null;
+  }
+
+  /** The report, if it belongs to this life and is at least of this version. */
+  current(node: NodeName, generation: number, version: number): NodeReport | null {
+    const report = this.of(node);
+    return report?.generation === generation && report.version >= version ? report : null;
+  }
+
+  /** The report that the peer's latest heartbeat names, or a later one. */
+  currentOf(node: NodeName, peer: Peer): NodeReport | null {
+    return peer.kind === "alive" && peer.keepalive !== null
+      ? this.current(node, peer.generation, peer.keepalive.report)
+      : null;
+  }
+
+  /** The runtime settings that the node had on its disk when it sent its report. */
+  savedSettingsOf(node: NodeName): Settings {
+    const unsaved = this.of(node)?.unsaved;
+    if (unsaved === undefined) return this.settingsOf(node);
+    if (unsaved.settings === undefined) return {};
+    const keys = new Set(unsaved.settings);
+    return Object.fromEntries(
+      Object.entries(this.settingsOf(node)).filter(([key]) => !keys.has(key)),
+    );
+  }
+
+  /** The runtime settings that the node had when it sent its report. */
+  settingsOf(node: NodeName): Settings {
+    return this.#known.get(node)?.settings ?? {};
+  }
+
+  pendingBy(node: NodeName): readonly FencePending[] {
+    return this.#known.get(node)?.pending ?? [];
+  }
+
+  blockedBy(node: NodeName): readonly Blocked[] {
+    return this.#known.get(node)?.blocked ?? [];
+  }
+
+  /** The node is silent: its report may be true no longer. */
+  forget(node: NodeName): void {
+    const report = this.of(node);
+    if (report !== null) this.#last.set(node, report);
+    this.#known.delete(node);
+    this.#early.delete(node);
+  }
+}

@@ -1,0 +1,116 @@
+/**
+ * Records each split brain in the runtime settings, where it stays until it is acknowledged.
+ *
+ * The DC writes a record when it detects the split brain, because it may fail before the end, and
+ * updates the duration when only the allowed number of instances is left.
+ */
+import {
+  type Instant,
+  isKnownToRun,
+  isMember,
+  later,
+  type Millis,
+  type NodeName,
+  type NodePicture,
+  type ResourceReport,
+  type Settings,
+  since,
+  type Unit,
+  type UnitName,
+  type WallTime,
+} from "../../model/mod.ts";
+import { instancesIn } from "../scheduler/mod.ts";
+import { recordSplitBrains } from "../settings/mod.ts";
+import type { SplitBrainResolver } from "./active_nodes.ts";
+import type { PictureSources } from "./cluster_state.ts";
+
+interface RecorderView extends Pick<PictureSources, "config" | "wallSeconds"> {
+  readonly self: NodeName;
+  readonly units: readonly Unit[];
+}
+
+interface Duplicates {
+  readonly nodes: readonly NodeName[];
+  /** How long the instances have been active together. */
+  readonly together: Millis;
+}
+
+export class SplitBrainRecorder {
+  readonly #open = new Map<UnitName, { nodes: readonly NodeName[]; began: Instant }>();
+  /** The promoted instances that each clone may have. It lags while a lowered limit takes effect. */
+  readonly #promotedMax = new Map<UnitName, number>();
+
+  /** Returns `settings` with the split brains that have begun or ended since the last call. */
+  record(
+    settings: Settings,
+    view: RecorderView,
+    resolutions: SplitBrainResolver["kept"],
+    nodes: readonly NodePicture[],
+    now: Instant,
+  ): Settings {
+    const members = nodes.filter(isMember);
+    const wall: WallTime = view.wallSeconds * 1000;
+    const changed: Parameters<typeof recordSplitBrains>[1] = new Map(view.units.flatMap((unit) => {
+      const found = unit.clone?.meta.promotable
+        ? this.#promotedTwice(unit, members, view)
+        : startedTwice(unit, members, resolutions.get(unit.name));
+      const open = this.#open.get(unit.name);
+      const incident = open ??
+        (found && { nodes: found.nodes, began: later(now, -found.together) });
+      if (incident === null || (open !== undefined && found !== null)) return [];
+      if (found === null) this.#open.delete(unit.name);
+      else this.#open.set(unit.name, incident);
+      const duration = Math.round(since(incident.began, now));
+      return [[unit.name, {
+        nodes: incident.nodes,
+        began: Math.max(0, wall - duration),
+        duration,
+      }]];
+    }));
+    return changed.size === 0
+      ? settings
+      : recordSplitBrains(settings, changed, view.self, view.wallSeconds);
+  }
+
+  #promotedTwice(
+    { name, members }: Unit,
+    nodes: readonly NodePicture[],
+    { config, wallSeconds }: RecorderView,
+  ): Duplicates | null {
+    const promoted = nodes.flatMap((node) => {
+      const report = members.map(({ id }) => node.resources?.[id])
+        .find((one) => hasRun(one) && one?.promoted);
+      return report === undefined ? [] : [{ node: node.name, report }];
+    });
+    const limit = instancesIn(config).find(({ resource }) => resource.id === members[0]?.id)
+      ?.limit.promoted ?? Infinity;
+    if (promoted.length <= limit) this.#promotedMax.set(name, limit);
+    const allowed = Math.max(1, limit, this.#promotedMax.get(name) ?? 0);
+    if (promoted.length <= allowed) return null;
+    const times = promoted.map(({ report }) => promotedFor(report, wallSeconds * 1000));
+    return {
+      nodes: promoted.map(({ node }) => node),
+      together: times.toSorted((one, other) => other - one)[allowed] ?? 0,
+    };
+  }
+}
+
+const hasRun = (report: ResourceReport | undefined): boolean =>
+  report !== undefined && isKnownToRun(report);
+
+function startedTwice(
+  { members }: Unit,
+  nodes: readonly NodePicture[],
+  resolution: { readonly together: Millis; readonly wasCloned: boolean } | undefined,
+): Duplicates | null {
+  if (resolution === undefined || resolution.wasCloned) return null;
+  const active = members.map(({ id }) => nodes.filter(({ resources }) => hasRun(resources?.[id])))
+    .find(({ length }) => length > 1);
+  return active ? { nodes: active.map(({ name }) => name), together: resolution.together } : null;
+}
+
+/** Without a promotion in the history, the instance may have been promoted since its start. */
+function promotedFor({ history, startedFor }: ResourceReport, wall: WallTime): Millis {
+  const promotion = history.findLast(({ action }) => action === "promote");
+  return promotion === undefined ? startedFor ?? 0 : Math.max(0, wall - promotion.wall);
+}

@@ -1,0 +1,121 @@
+/** Converts the output of resource agents to log messages, and limits their rate. */
+import { withoutCodes } from "../../../base/mod.ts";
+import { clip, type Instant, type Millis, type ResourceId, since } from "../../../model/mod.ts";
+import { meaningOf } from "./exit_status.ts";
+import type { Operation, Outcome } from "../operation.ts";
+import { EXIT_REASON } from "./output.ts";
+import { describeRefusal, type RefusedCall } from "./refused_call.ts";
+import { hasRestartedStray } from "./systemd_scripts.ts";
+
+type Level = "debug" | "info" | "warning" | "error";
+
+export interface AgentMessage {
+  readonly level: Level;
+  readonly text: string;
+}
+
+const MINUTE: Millis = 60_000;
+const LONGEST_LINE = 1000;
+
+export class AgentLog {
+  /** The limits are separate, so that a noisy monitor cannot hide the output of a failure. */
+  readonly #monitors = new RateLimit({ lines: 20, minutes: 60, dropsRepeats: true });
+  readonly #others = new RateLimit({ lines: 200, minutes: 5, dropsRepeats: false });
+  readonly #refusals = new RateLimit({ lines: 20, minutes: 60, dropsRepeats: true });
+
+  /** Returns the messages for a refused tool call, without the resource's `secrets`. */
+  refusal(call: RefusedCall, secrets: readonly string[], now: Instant): readonly AgentMessage[] {
+    const text = clip(describeRefusal(call, secrets), LONGEST_LINE);
+    return this.#refusals.apply(call.resource, { level: "warning", text }, now)
+      .map((line) => ({ ...line, text: `Agent call refused (${call.resource}): ${line.text}` }));
+  }
+
+  /** Returns the messages of a finished operation. The caller has redacted its output. */
+  messages(operation: Operation, outcome: Outcome, now: Instant): readonly AgentMessage[] {
+    const { resource: { id, agent }, action } = operation;
+    if (outcome.kind === "notSpawned") return [];
+    // A unit logs to the journal itself. The output here is the list of its properties.
+    if (agent.class === "systemd") {
+      const text = `Stray copy restarted: ${id} was already active on this node outside of ` +
+        "hb, and may have an outdated configuration";
+      return hasRestartedStray(outcome.output) ? [{ level: "warning", text }] : [];
+    }
+    const failed = meaningOf(agent, action, outcome).severity !== "none";
+    // The built-in agent prints only problems, and the engine reports those of a failure.
+    const isBuiltIn = agent.class === "hb";
+    if (isBuiltIn && (failed || action === "probe")) return [];
+    const isHealthyMonitor = action === "monitor" && !failed;
+    const limit = isHealthyMonitor ? this.#monitors : this.#others;
+    return outcome.output.split("\n")
+      .map((line) => parseLine(withoutCodes(line), failed || isBuiltIn ? "warning" : "info"))
+      .filter(({ text }) => text !== "")
+      .map((line) => isHealthyMonitor && line.level === "info" ? asDebug(line) : line)
+      .flatMap((line) => line.level === "debug" ? [line] : limit.apply(id, line, now))
+      .map(({ level, text }) => ({ level, text: `Agent output (${id} ${action}): ${text}` }));
+  }
+}
+
+const asDebug = ({ text }: AgentMessage): AgentMessage => ({ level: "debug", text });
+
+/** `ocf_log` prints the time and then the priority. Source: ocf-shellfuncs. */
+const PREFIX = /^(?:.{0,20}?\d\d:\d\d:\d\d\s*)?([A-Z]+):\s*/;
+
+const LEVELS: Readonly<Record<string, Level>> = {
+  CRIT: "error",
+  ERROR: "error",
+  WARN: "warning",
+  WARNING: "warning",
+  NOTICE: "info",
+  INFO: "info",
+  DEBUG: "debug",
+};
+
+function parseLine(line: string, defaultLevel: Level): AgentMessage {
+  const [prefix = "", priority = ""] = line.startsWith(EXIT_REASON)
+    ? [EXIT_REASON, "ERROR"]
+    : PREFIX.exec(line) ?? [];
+  const level = LEVELS[priority];
+  const text = level === undefined ? line : line.slice(prefix.length);
+  return { level: level ?? defaultLevel, text: clip(text.trim(), LONGEST_LINE) };
+}
+
+interface Quota {
+  readonly lines: number;
+  readonly minutes: number;
+  /** Lines that differ only in their numbers count as repeats. */
+  readonly dropsRepeats: boolean;
+}
+
+interface Period {
+  readonly start: Instant;
+  readonly seen: Set<string>;
+  count: number;
+}
+
+/** Lowers the lines that exceed a resource's quota to the debug level. */
+class RateLimit {
+  readonly #periods = new Map<ResourceId, Period>();
+
+  constructor(private readonly quota: Quota) {}
+
+  apply(id: ResourceId, line: AgentMessage, now: Instant): readonly AgentMessage[] {
+    const { lines, minutes, dropsRepeats } = this.quota;
+    const period = this.#periodOf(id, now);
+    const pattern = `${line.level} ${line.text.replace(/\d+/g, "0")}`;
+    if (period.count > lines || period.seen.has(pattern)) return [asDebug(line)];
+    if (dropsRepeats) period.seen.add(pattern);
+    period.count += 1;
+    if (period.count <= lines) return [line];
+    const text = `rate limit of ${lines} lines in ${minutes} minutes exceeded; ` +
+      'set level = "debug" in [log] to see all lines';
+    return [{ level: "warning", text }, asDebug(line)];
+  }
+
+  #periodOf(id: ResourceId, now: Instant): Period {
+    const last = this.#periods.get(id);
+    if (last !== undefined && since(last.start, now) < this.quota.minutes * MINUTE) return last;
+    const period: Period = { start: now, seen: new Set(), count: 0 };
+    this.#periods.set(id, period);
+    return period;
+  }
+}

@@ -1,0 +1,59 @@
+/** Interprets the result of a `meta-data` query, for the daemon and for `hb check`. */
+import { ok, refuse, type Result } from "../../../base/mod.ts";
+import { type AgentRef, formatMillis, type Millis } from "../../../model/mod.ts";
+import { type AdvisedAction, type AgentMetadata, parseMetadata } from "./metadata.ts";
+import type { Outcome } from "../operation.ts";
+import { unitProperties } from "./output.ts";
+
+/** The time limit of one query. */
+export const METADATA_TIMEOUT: Millis = 30_000;
+
+export const hasMetadata = (agent: AgentRef): boolean =>
+  agent.class === "ocf" || agent.class === "systemd";
+
+export function metadataFrom(agent: AgentRef, outcome: Outcome): Result<AgentMetadata, string> {
+  if (outcome.kind === "notSpawned") return refuse(outcome.why);
+  const query = agent.class === "systemd" ? "systemctl show" : "meta-data";
+  if (outcome.kind === "timedOut") {
+    return refuse(`${query} timed out after ${formatMillis(METADATA_TIMEOUT)}`);
+  }
+  if (outcome.status !== 0) return refuse(`${query} exited with status ${outcome.status}`);
+  return agent.class === "systemd"
+    ? ok(unitMetadata(agent.type, outcome.output))
+    : parseMetadata(outcome.output);
+}
+
+/** Mount, swap and socket units have one timeout for both actions. */
+function unitMetadata(name: string, output: string): AgentMetadata {
+  const properties = unitProperties(output);
+  const action = (name: string, property: string): AdvisedAction => ({
+    name,
+    timeout: parseTimespan(properties.get(property) ?? properties.get("TimeoutUSec") ?? ""),
+    interval: null,
+    depth: 0,
+    automatic: false,
+  });
+  return {
+    name,
+    version: "",
+    shortdesc: "",
+    longdesc: "",
+    parameters: [],
+    actions: [action("start", "TimeoutStartUSec"), action("stop", "TimeoutStopUSec")],
+    unitType: properties.get("Type") ?? "",
+  };
+}
+
+const DAY: Millis = 86_400_000;
+
+/** Source: systemd.time(7). */
+const TIME_UNITS: ReadonlyMap<string, Millis> = new Map(Object.entries(
+  { ms: 1, s: 1000, min: 60_000, h: 3_600_000, d: DAY, w: 7 * DAY, month: 30 * DAY, y: 365 * DAY },
+));
+
+/** Parses `1min 30s`, up to a week because timers overflow after 24 days. Null: `infinity`. */
+export function parseTimespan(text: string): Millis | null {
+  const total = [...text.matchAll(/([\d.]+)([a-z]+)/g)]
+    .reduce((sum, [, count, unit = ""]) => sum + Number(count) * (TIME_UNITS.get(unit) ?? 0), 0);
+  return total > 0 ? Math.min(Math.ceil(total), 7 * DAY) : null;
+}

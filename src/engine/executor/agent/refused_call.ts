@@ -1,0 +1,36 @@
+/** A tool call by a resource agent that hb refused. Agents often discard the error message. */
+import * as v from "valibot";
+import {
+  blotted,
+  isSecretName,
+  named,
+  type Read,
+  type ResourceId,
+  secretsAmong,
+} from "../../../model/mod.ts";
+
+export const REFUSED_CALL = v.object({
+  resource: named<ResourceId>(),
+  /** The tool's name and its arguments. */
+  command: v.array(v.string()),
+  status: v.number(),
+  errors: v.array(v.string()),
+});
+export interface RefusedCall extends Read<typeof REFUSED_CALL> {}
+
+/** The options with which the tools receive a value to store. */
+const VALUE_OPTION = /^(?:-[vUB]|--(?:update(?:-both)?|attr-value|parameter-value)=?)/;
+
+/** @param secrets those in the resource's parameters. */
+export function describeRefusal(
+  { command, status, errors }: RefusedCall,
+  secrets: readonly string[],
+): string {
+  const values = command.flatMap((word, index) =>
+    VALUE_OPTION.test(word) ? word.replace(VALUE_OPTION, "") || (command[index + 1] ?? []) : []
+  );
+  const name = command.some(isSecretName) ? "secret" : "value";
+  const passed = values.flatMap((value) => secretsAmong({ [name]: value }));
+  const text = `${command.join(" ")} exited with ${status}: ${errors.join("; ")}`;
+  return blotted(text, [...secrets, ...passed].sort((one, other) => other.length - one.length));
+}

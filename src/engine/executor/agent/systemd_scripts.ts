@@ -1,0 +1,279 @@
+/**
+ * The shell scripts that start, stop and monitor a systemd unit. `$0` is the unit's full name.
+ *
+ * A successful job proves little. A start job succeeds if a condition is not met, and for
+ * Type=simple before the program is executed. A stop job succeeds although processes survive. So
+ * each job is verified: by the unit's control group if that is conclusive, which needs no further
+ * process, and otherwise by `systemctl show`.
+ *
+ * The scripts wait while a unit is in transition and while systemd does not respond (systemctl
+ * daemon-reexec). The operation's timeout ends them; their last line is then the failure's reason.
+ */
+import type { Millis } from "../../../model/mod.ts";
+import type { Operation } from "../operation.ts";
+
+export function systemdScript({ action, signalsReadiness, staleBefore }: Operation): string {
+  switch (action) {
+    case "start": {
+      const restart = staleBefore === undefined ? "" : restartIfStale(staleBefore);
+      return `${FUNCTIONS}job=start\n${restart}${START}${signalsReadiness ? READY : ""}${STARTED}`;
+    }
+    case "stop":
+      return `${FUNCTIONS}job=stop\n${GOING_DOWN}${STOP}`;
+    case "reload":
+      return `${FUNCTIONS}job=reload\nrun_job\n`;
+    case "probe":
+    case "monitor":
+      return `${FUNCTIONS}${MONITOR}`;
+    default:
+      return `echo "systemd units do not support ${action}"; exit 3`;
+  }
+}
+
+/** Lines that hb's own code reads. Each precedes a sentence for people, which may be the last line. */
+const NO_RESPONSE = "Responding=no";
+const RESTARTED_STRAY = "RestartedStray=yes";
+
+/** Whether the script was waiting for a response from systemd when its output ended. */
+export const wasAwaitingSystemd = (output: string): boolean =>
+  output.trimEnd().split("\n").at(-2) === NO_RESPONSE;
+
+/** Whether a start restarted a unit that was active outside of hb. */
+export const hasRestartedStray = (output: string): boolean =>
+  output.split("\n").includes(RESTARTED_STRAY);
+
+/** Without systemd (sd_booted(3)) the agent is not installed: OCF's exit status 5. */
+const SYSTEMD_RUNS = `[ -d /run/systemd/system ] || {
+  echo "this host does not run systemd"; exit 5
+}
+`;
+
+/** If systemctl loses its connection, the job may be done or not. Repeating it does no harm. */
+const RUN_JOB = `no_answer() {
+  echo ${NO_RESPONSE}
+  set -f; echo "systemd is not responding\${1:+:}" $1; set +f
+}
+run_job() {
+  while :; do
+    said=$(systemctl --no-ask-password $job -- "$0" 2>&1) && return
+    status=$?
+    case $said in
+      *"message bus"* | *" to bus"* | *"onnection "* | *"not connected"* | *"receive a reply"*) ;;
+      *) systemctl show --property=ActiveState -- "$0" >/dev/null 2>&1 && break ;;
+    esac
+    no_answer "$said"
+    sleep 0.2
+  done
+  printf '%s\\n' "$said"
+  return $status
+}
+`;
+
+const PROPERTIES: readonly string[] = [
+  ...["Id", "Type", "KillMode", "ControlGroup", "MainPID", "ExecMainPID", "ExecMainStatus"],
+  ...["LoadState", "ActiveState", "SubState", "Result", "Job"],
+  ...["ActiveEnterTimestampMonotonic", "ActiveExitTimestampMonotonic"],
+  ...["InactiveEnterTimestampMonotonic", "InactiveExitTimestampMonotonic"],
+  "StateChangeTimestampMonotonic",
+];
+
+/**
+ * `read_state` sets `state` and one variable for each property. `settle` repeats it until the unit
+ * is not in transition. A unit with a job is in transition, too: between the two halves of
+ * `systemctl restart` it is inactive.
+ */
+const READ_STATE = `read_state() {
+  while :; do
+    if state=$(systemctl show --property=${PROPERTIES.join(",")} -- "$0" 2>&1); then
+      case $state in *ActiveState=[a-z]*) break ;; esac
+    else
+      case $state in *"nit name"* | *mangle*) printf '%s\\n' "$state"; exit 6 ;; esac
+    fi
+    no_answer "$state"
+    sleep 0.2
+  done
+  unset ${PROPERTIES.join(" ")}
+  set -f
+  for pair in $state; do
+    case \${pair%%=*} in ${PROPERTIES.join(" | ")}) export "$pair" ;; esac
+  done
+  set +f
+}
+settle() {
+  set -- 0.02 0.02 0.05 0.05 0.1
+  no_answer
+  read_state
+  while :; do
+    case $SubState,$ActiveState,$Job in
+      auto-restart*) return ;;
+      *activating,* | *,[1-9]*) echo "the unit is still starting or stopping" ;;
+      *) return ;;
+    esac
+    sleep \${1:-0.2}
+    [ $# = 0 ] || shift
+    read_state
+  done
+}
+is_down() { [ "$ActiveState" = inactive ] || [ "$ActiveState" = failed ]; }
+`;
+
+/**
+ * `find_group` sets `group` to the unit's control group. systemd may no longer report the group of
+ * a stopped unit, so the slices are searched for its name, too. `has_processes` sets `pids` to the
+ * processes of the group and its sub-groups.
+ *
+ * `has_survivors` keeps those that must not outlive a stop. With KillMode=process or none that is
+ * only the main process: the others are meant to stay (containers, virtual machines). Source:
+ * systemd.kill(5).
+ */
+const CONTROL_GROUP = `root=/sys/fs/cgroup
+[ -e $root/cgroup.controllers ] || root=$root/systemd
+search_slice() {
+  [ ! -d "$1/$2" ] || { group=$1/$2; return 0; }
+  for slice in "$1"/*.slice; do
+    [ -d "$slice" ] && search_slice "$slice" "$2" && return
+  done
+  return 1
+}
+find_group() {
+  if [ -n "$ControlGroup" ]; then group=$root$ControlGroup; else search_slice $root "\${Id:-$0}"; fi
+}
+collect() {
+  while read -r pid; do [ "$pid" = 0 ] || pids="$pids $pid"; done <"$1/cgroup.procs"
+  for child in "$1"/*/; do [ ! -d "$child" ] || collect "$child"; done
+}
+has_processes() {
+  pids=
+  [ -z "$group" ] || collect "$group" 2>/dev/null
+  [ -n "$pids" ]
+}
+spares_processes() { [ "$KillMode" = process ] || [ "$KillMode" = none ]; }
+has_survivors() {
+  has_processes || return
+  spares_processes || return 0
+  case "$pids " in *" $ExecMainPID "*) pids=" $ExecMainPID" ;; *) return 1 ;; esac
+}
+`;
+
+const FUNCTIONS = `${SYSTEMD_RUNS}${RUN_JOB}${READ_STATE}${CONTROL_GROUP}`;
+
+/**
+ * Restarts a service that was already running before `time`. Other unit types have no configuration
+ * in memory, and a restart would unmount a file system.
+ *
+ * `may_be_active` needs no process, so an ordinary start does not query systemd. systemd keeps an
+ * invocation link while a unit is active, even without processes. The link and the control group
+ * have the unit's real name, so only an alias always needs the query.
+ */
+const restartIfStale = (time: Millis): string =>
+  `may_be_active() {
+  [ -L "/run/systemd/units/invocation:$0" ] && return
+  for directory in /etc /run /usr/lib /lib; do
+    [ -L "$directory/systemd/system/$0" ] && return
+  done
+  find_group && has_processes
+}
+case $0 in *.service) may_be_active && read_state ;; esac
+case $ActiveState in active | reloading | refreshing)
+  if [ "$InactiveExitTimestampMonotonic" -lt ${Math.floor(time * 1000)} ]; then
+    echo ${RESTARTED_STRAY}
+    echo "the unit was already active outside of hb, so hb restarts it"
+    job=restart
+  fi
+esac
+`;
+
+/**
+ * hb's drop-in disables the start limit (`daemon/agent/unit_overrides.ts`), but another can override it.
+ * `Result` keeps the unit's earlier failure if the limit refuses a start. The refusal is then a
+ * change from "failed" to "failed", which otherwise happens only with the result "resources".
+ */
+const START = `run_job || {
+  read_state
+  case $ActiveState,$Result in
+    failed,start-limit*) ;;
+    failed,resources) exit $status ;;
+    failed,*)
+      [ "$StateChangeTimestampMonotonic" != "$InactiveEnterTimestampMonotonic" ] || exit $status ;;
+    *) exit $status ;;
+  esac
+  printf '%s\\n' "systemd's start limit (StartLimitBurst) refused the start; run: systemctl reset-failed $0"
+  exit $status
+}
+`;
+
+/** The job has waited for the service to be ready, unless a condition skipped the start. */
+const READY = `find_group && has_processes && exit 0
+`;
+
+/**
+ * A service that does not signal readiness must execute its program and survive for 0.1 s. Until
+ * the exec, the main process runs one of systemd's executables.
+ */
+const STARTED = `settle
+case $ActiveState,$Type in active,simple | active,exec | active,idle)
+  echo "systemd has not executed the unit's program yet"
+  exe=/proc/$MainPID/exe
+  while [ $exe -ef /proc/1/exe ] || [ $exe -ef /usr/lib/systemd/systemd-executor ]; do
+    sleep 0.02
+  done
+  sleep 0.1
+  settle
+esac
+case $ActiveState in
+  active | reloading | refreshing) exit 0 ;;
+  inactive) why="a condition is not met, or its program has exited" ;;
+  *) why="$Result, status $ExecMainStatus" ;;
+esac
+printf '%s\\n' "the unit is $ActiveState after its start ($why); see: systemctl status $0"
+exit 7
+`;
+
+/**
+ * At shutdown systemd has its own stop job for the unit, which waits for hb to exit
+ * (`daemon/agent/unit_overrides.ts`), and hb's stop is merged into it. This loop releases the job from
+ * that ordering as soon as a shutdown begins.
+ */
+const GOING_DOWN = `while :; do
+  [ "$(systemctl is-system-running)" != stopping ] ||
+    systemctl --no-block --job-mode=ignore-dependencies stop -- "$0"
+  sleep 0.5
+done >/dev/null 2>&1 &
+trap 'kill $!' EXIT
+`;
+
+/**
+ * Surviving processes hold the service's port or write to its disk, so they are killed. systemctl
+ * exits with 5 for a unit that is not loaded; the unit's state decides then.
+ */
+const STOP = `find_group || { read_state; find_group; }
+while :; do
+  echo "systemd is still stopping the unit"
+  if run_job; then
+    [ -z "$group" ] || has_processes || exit 0
+  else
+    [ $status = 5 ] || exit $status
+  fi
+  read_state
+  is_down && break
+  echo "the unit was started again after its stop"
+  sleep 0.2
+done
+find_group
+has_survivors && echo "processes survive the stop of the unit:$pids"
+while has_survivors; do
+  spares_processes || kill -KILL $pids 2>/dev/null
+  sleep 0.02
+done
+exit 0
+`;
+
+/** `Survivor` is not one of systemd's properties. A second reading rules out a concurrent start. */
+const MONITOR = `is_orphaned() { is_down && find_group && has_survivors; }
+settle
+if is_orphaned; then
+  settle
+  is_orphaned && echo "Survivor=\${pids##* }"
+fi
+printf '%s\\n' "$state"
+`;

@@ -1,0 +1,380 @@
+/** What the end of an operation changes in the record of its resource. */
+import {
+  type AgentAction,
+  clip,
+  type Event,
+  type HistoryEntry,
+  type Instant,
+  LONGEST_REASON,
+  type Millis,
+  type WallTime,
+} from "../../model/mod.ts";
+import { noteCheckStatus } from "./monitoring/check_status.ts";
+import { failcountOf, failureAsks, failuresEvent, noteFailure } from "./failure/failures.ts";
+import { isFinal, type Meaning, meaningOf, ocfStatusesOf } from "./agent/exit_status.ts";
+import {
+  clearMonitors,
+  keyOf,
+  rescheduleMonitor,
+  scheduleMonitors,
+} from "./monitoring/monitors.ts";
+import type { Operation, Outcome } from "./operation.ts";
+import { crashedAtStart, reasonIn } from "./agent/output.ts";
+import {
+  isPromotable,
+  noteMigratedAway,
+  noteStopped,
+  remember,
+  type ResourceRecord,
+} from "./resource_record.ts";
+import { checkStopEvidence } from "./stop_evidence.ts";
+import { wasAwaitingSystemd } from "./agent/systemd_scripts.ts";
+
+export interface Conclusion {
+  readonly events: readonly Event[];
+  /** False for a monitor with the same result as the last time. */
+  readonly news: boolean;
+}
+
+interface Ended {
+  readonly wall: WallTime;
+  readonly took: Millis;
+  readonly now: Instant;
+  readonly startFailureIsFatal: boolean;
+}
+
+/** The result of an operation. */
+interface Result {
+  readonly operation: Operation;
+  readonly meaning: Meaning;
+  readonly entry: HistoryEntry;
+  readonly ended: Ended;
+  /** The agent was not even started. */
+  readonly notBegun: boolean;
+}
+
+/** The result of a cancelled operation is unknown: a part of it may have been done. */
+export function concludeCancelled(record: ResourceRecord, action: AgentAction): Conclusion {
+  const changed = PARTIAL_IF_CANCELLED.has(action);
+  if (changed) record.state = "failed";
+  if (action === "promote") record.promoted = true;
+  return { events: [], news: changed };
+}
+
+const PARTIAL_IF_CANCELLED: ReadonlySet<AgentAction> = new Set([
+  "start",
+  "promote",
+  "reload",
+  "migrate_to",
+  "migrate_from",
+]);
+
+export function conclude(
+  record: ResourceRecord,
+  operation: Operation,
+  outcome: Outcome,
+  ended: Ended,
+): Conclusion {
+  const { action, interval, role } = operation;
+  const isQuestion = action === "probe" || action === "monitor";
+  const notLooked = isQuestion ? whyUnanswered(record, operation, outcome) : null;
+  const notBegun = outcome.kind === "notSpawned";
+  if (notLooked !== null) {
+    const isLasting = notBegun && !outcome.transient;
+    return concludeUnanswered(record, operation, notLooked, isLasting, ended);
+  }
+  const wasUnwatched = record.monitorProblem !== null;
+  const said = meaningOf(operation.resource.agent, action, outcome);
+  const proven = checkStopEvidence(record, action, outcome, said);
+  const meaning = checkCrash(
+    record,
+    operation,
+    outcome,
+    checkRole(record, operation, proven),
+    ended,
+  );
+  const { status, text } = meaning;
+  const reason = clip(meaning.reason, LONGEST_REASON);
+  const { wall, took } = ended;
+  const origin = notBegun && !outcome.transient ? { notExecuted: true } : {};
+  const entry = { action, interval, role, status, meaning: text, reason, wall, took, ...origin };
+  const repeated = isRepeated(record, operation, meaning);
+  if (!repeated && action !== "notify") remember(record, entry);
+  const before = failcountOf(record);
+  const state = stateOf(record);
+  const result: Result = { operation, meaning, entry, ended, notBegun };
+  const events = repeated ? [] : eventsOf(record, result);
+  const changes = apply(record, result, repeated);
+  const failcount = failcountOf(record);
+  const answers = noteAnswers(record, outcome);
+  const { check } = record;
+  const checked = outcome.kind === "exited" && outcome.checkStatus !== undefined
+    ? noteCheckStatus(record, outcome.checkStatus)
+    : [];
+  return {
+    events: [
+      ...answers,
+      ...checked,
+      ...events,
+      ...changes,
+      ...failcount > before && action !== "probe" ? [failuresEvent(record)] : [],
+    ],
+    news: !repeated || wasUnwatched || answers.length > 0 || failcount !== before ||
+      stateOf(record) !== state || record.check?.detail !== check?.detail,
+  };
+}
+
+/**
+ * Why a probe or monitor has no result; null: it has one. A running resource has not failed because
+ * its agent cannot be executed any more. Where nothing was started, the software is not installed.
+ */
+function whyUnanswered(
+  { startedAt }: ResourceRecord,
+  { action, resource }: Operation,
+  outcome: Outcome,
+): string | null {
+  if (outcome.kind === "notSpawned") {
+    const isAsItWas = outcome.transient || action === "monitor" || startedAt !== null;
+    return isAsItWas ? outcome.why : null;
+  }
+  const isSilent = outcome.kind === "timedOut" && resource.agent.class === "systemd" &&
+    wasAwaitingSystemd(outcome.output);
+  return isSilent ? reasonIn(outcome.output) : null;
+}
+
+/** The resource goes on without a monitor's result. The event is told once, not each time. */
+function concludeUnanswered(
+  record: ResourceRecord,
+  operation: Operation,
+  why: string,
+  isLasting: boolean,
+  { now }: Ended,
+): Conclusion {
+  const { action } = operation;
+  const isSaid = record.monitorProblem !== null;
+  record.monitorProblem = clip(why, LONGEST_REASON);
+  if (action === "monitor") rescheduleMonitor(record, operation, now);
+  else if (isLasting) record.state = "started";
+  if (action === "probe" && record.state === "started") scheduleMonitors(record, now);
+  return {
+    events: isSaid ? [] : [{ kind: "notLooked", resource: record.id, action, why }],
+    news: !isSaid,
+  };
+}
+
+/** A unit that crashes right after its start has failed to start, though a monitor reports it. */
+function checkCrash(
+  record: ResourceRecord,
+  { action, resource }: Operation,
+  outcome: Outcome,
+  meaning: Meaning,
+  { startFailureIsFatal, now }: Ended,
+): Meaning {
+  const crashed = action === "monitor" && resource.agent.class === "systemd" &&
+    outcome.kind === "exited" && meaning.verdict !== "running" &&
+    (crashedAtStart(outcome.output) || isCrashLoop(record, now));
+  return crashed && startFailureIsFatal
+    ? {
+      ...meaning,
+      severity: "hard",
+      reason: `${meaning.reason || "the unit has stopped"}, right after its start`,
+    }
+    : meaning;
+}
+
+/** Replaces systemd's start limit, whose default is five starts in ten seconds. */
+const CRASH_LOOP: { readonly failures: number; readonly uptime: Millis } = {
+  failures: 5,
+  uptime: 2000,
+};
+
+/** Unlike `crashedAtStart`, this also covers SIGKILL and a clean exit. The failure is not counted yet. */
+const isCrashLoop = (record: ResourceRecord, now: Instant): boolean =>
+  record.startedAt !== null && now - record.startedAt < CRASH_LOOP.uptime &&
+  failcountOf(record) + 1 >= CRASH_LOOP.failures;
+
+const stateOf = ({ state, promoted }: ResourceRecord): string => `${state} ${promoted}`;
+
+/** An instance that is found in the wrong role has failed. */
+function checkRole(record: ResourceRecord, { action }: Operation, meaning: Meaning): Meaning {
+  if (action !== "monitor" || meaning.verdict !== "running" || !isPromotable(record)) {
+    return meaning;
+  }
+  if (meaning.promoted === record.promoted) return meaning;
+  const reason = `it is ${meaning.promoted ? "promoted and should not be" : "not promoted"}`;
+  return { ...meaning, verdict: "failed", severity: "soft", reason: meaning.reason || reason };
+}
+
+function apply(record: ResourceRecord, result: Result, repeated: boolean): readonly Event[] {
+  if (!result.notBegun) record.monitorProblem = null;
+  const { operation: { action }, meaning, entry, ended: { now } } = result;
+  const good = meaning.verdict === "done";
+  switch (action) {
+    case "probe":
+      return applyProbe(record, result);
+    case "monitor":
+      applyMonitor(record, result, repeated);
+      return [];
+    case "start":
+    case "migrate_from":
+      applyStart(record, result);
+      return [];
+    case "stop":
+      applyStop(record, result);
+      return [];
+    case "demote":
+      applyDemote(record, result);
+      return [];
+    case "promote":
+    case "reload":
+      if (action === "promote") record.promoted = true;
+      if (good) applyRole(record, now);
+      else applyFailure(record, result);
+      return [];
+    case "migrate_to":
+      if (good) noteMigratedAway(record);
+      else applyFailure(record, result);
+      return [];
+    case "notify":
+      // As with Pacemaker a failed notification is shown, and has no other effect.
+      if (!good) record.history = [...record.history.filter((old) => old.action !== action), entry];
+      return [];
+    case "announce":
+      return [];
+  }
+}
+
+function applyProbe(record: ResourceRecord, { meaning, entry, ended }: Result): readonly Event[] {
+  const { now } = ended;
+  // A failed probe does not prove a demotion.
+  const staysPromoted = record.promoted && meaning.verdict === "failed";
+  record.promoted = (meaning.promoted || staysPromoted) && isPromotable(record);
+  switch (meaning.verdict) {
+    case "running":
+    case "done":
+      record.state = "started";
+      record.runningAs ??= record.config;
+      record.startedAt ??= now;
+      scheduleMonitors(record, now);
+      return [{ kind: "adopted", resource: record.id }];
+    case "stopped":
+      noteStopped(record);
+      // The software is not installed here. The failure is counted now, and not at a takeover.
+      if (isFinal(meaning)) noteFailure(record, entry, true, now);
+      return [];
+    case "failed":
+      record.state = "failed";
+      record.runningAs ??= record.config;
+      noteFailure(record, entry, isFinal(meaning), now);
+      return [];
+  }
+}
+
+/** A failure that is found again and again counts once. */
+function applyMonitor(record: ResourceRecord, result: Result, repeated: boolean): void {
+  const { operation, meaning, entry, ended: { now } } = result;
+  rescheduleMonitor(record, operation, now);
+  record.monitorSaid.set(keyOf(operation), saidBy(meaning));
+  if (meaning.verdict === "running") {
+    if (!record.failedByCheck) record.state = "started";
+    return;
+  }
+  record.state = "failed";
+  if (meaning.promoted && isPromotable(record)) record.promoted = true;
+  if (!repeated) noteFailure(record, entry, isFinal(meaning), now);
+}
+
+/**
+ * Pacemaker's start-failure-is-fatal: after a failed start the resource is not started here again.
+ * A start whose agent could not be run leaves the resource stopped; where memory was short, it
+ * counts as one failure.
+ */
+function applyStart(record: ResourceRecord, result: Result): void {
+  const { operation, meaning, entry, ended, notBegun } = result;
+  const { now, startFailureIsFatal } = ended;
+  record.promoted = meaning.promoted && isPromotable(record);
+  if (meaning.verdict === "done") {
+    record.state = "started";
+    record.migration = null;
+    record.startedAt = now;
+    return scheduleMonitors(record, now);
+  }
+  // The built-in agent may have added some of its addresses before it ran out of descriptors.
+  const isUntouched = notBegun && operation.resource.agent.class !== "hb";
+  if (isUntouched && operation.action === "start" && record.state === "stopped") {
+    noteStopped(record);
+    return noteFailure(record, entry, isFinal(meaning), now);
+  }
+  record.state = "failed";
+  record.startedAt = null;
+  const fatal = operation.action === "start" && startFailureIsFatal && !notBegun;
+  noteFailure(record, entry, fatal || isFinal(meaning), now);
+}
+
+function applyStop(record: ResourceRecord, { meaning, entry, ended }: Result): void {
+  clearMonitors(record);
+  if (meaning.verdict !== "done") {
+    record.state = "stopFailed";
+    record.promoted ||= meaning.promoted && isPromotable(record);
+    return noteFailure(record, entry, true, ended.now);
+  }
+  noteStopped(record);
+  record.rivals.clear();
+}
+
+/**
+ * After a failed demotion the resource counts as demoted, unless its failure blocks it. It is
+ * stopped next, and would else be demoted for ever. An earlier failure remains, unless a demotion
+ * is all that it asks for.
+ */
+function applyDemote(record: ResourceRecord, result: Result): void {
+  const { meaning, entry, ended: { now } } = result;
+  if (meaning.verdict !== "done") {
+    record.promoted = failureAsks(record, entry) === "block";
+    record.state = "failed";
+    clearMonitors(record);
+    return noteFailure(record, entry, isFinal(meaning), now);
+  }
+  record.promoted = false;
+  const failure = record.state === "failed" ? record.lastFailure : null;
+  if (failure !== null && failureAsks(record, failure) !== "demote") return clearMonitors(record);
+  applyRole(record, now);
+}
+
+function applyRole(record: ResourceRecord, now: Instant): void {
+  record.state = "started";
+  scheduleMonitors(record, now);
+}
+
+function applyFailure(record: ResourceRecord, { meaning, entry, ended }: Result): void {
+  record.state = "failed";
+  noteFailure(record, entry, isFinal(meaning), ended.now);
+}
+
+/** Successful probes and monitors are not logged. */
+function eventsOf(record: ResourceRecord, { operation, meaning, entry }: Result): readonly Event[] {
+  const { action, reason, took, interval } = entry;
+  const good = meaning.verdict === "done" || meaning.verdict === "running";
+  const quiet = action === "probe" || (good && (action === "monitor" || action === "notify"));
+  if (quiet) return [];
+  const told = { resource: record.id, action, good, meaning: meaning.text, reason, took };
+  if (good) return [{ kind: "operation", ...told }];
+  const failure = { ...ocfStatusesOf(operation, meaning, record.promoted), interval };
+  return [{ kind: "operation", ...told, failure }];
+}
+
+function noteAnswers(record: ResourceRecord, outcome: Outcome): readonly Event[] {
+  if (outcome.kind !== "exited") return [];
+  return outcome.notes.map(({ address, mac }) => {
+    if (mac === null) record.rivals.delete(address);
+    else record.rivals.set(address, mac);
+    return { kind: "addressAnswered", resource: record.id, address, mac };
+  });
+}
+
+const saidBy = ({ verdict, status, text }: Meaning): string => `${verdict} ${status} ${text}`;
+
+/** Whether a recurring monitor has the same result again. */
+const isRepeated = (record: ResourceRecord, operation: Operation, meaning: Meaning): boolean =>
+  operation.action === "monitor" &&
+  record.monitorSaid.get(keyOf(operation)) === saidBy(meaning);

@@ -1,0 +1,518 @@
+/** The operations on this node (Pacemaker: local executor), and the report on its resources. */
+import { assert } from "../../base/mod.ts";
+import {
+  type AgentAction,
+  Effects,
+  type Event,
+  type ForgottenWhy,
+  type Instant,
+  instant,
+  type InstructionId,
+  NEVER,
+  type OrderAction,
+  type ResourceConfig,
+  type ResourceId,
+  type ResourceReport,
+} from "../../model/mod.ts";
+import { timeoutOf } from "./agent/agent_traits.ts";
+import { Changes, haveOnlyBegun } from "./changes.ts";
+import { baseOf } from "./clone_traits.ts";
+import { conclude, concludeCancelled, type Conclusion } from "./apply_result.ts";
+import {
+  givesWayTo,
+  lastingMeta,
+  migrationOf,
+  type RequestedAction,
+  takesDefinition,
+  takesMeta,
+} from "./requested_action.ts";
+import { FailureClearing } from "./failure/failure_clearing.ts";
+import { HealthChecks } from "./monitoring/health_checks.ts";
+import { meaningOf } from "./agent/exit_status.ts";
+import {
+  clearMonitors,
+  dueMonitor,
+  hastenMonitor,
+  monitorsDueAt,
+  scheduleMonitors,
+} from "./monitoring/monitors.ts";
+import type { ExecutorEffect, Operation, OperationEnd } from "./operation.ts";
+import { OperationFactory } from "./operation_factory.ts";
+import {
+  busyWith,
+  isActive,
+  isAtRest,
+  isStale,
+  isStuck,
+  isUnpromoted,
+  keepDefinition,
+  newRecord,
+  noteStopped,
+  type ResourceRecord,
+} from "./resource_record.ts";
+import type { ExecutorRules } from "./executor_rules.ts";
+import {
+  reportOf,
+  type ResourceSaved,
+  restore,
+  savedOf,
+  type SavedResources,
+} from "./resource_report.ts";
+import { PausedMonitors, type ResourceFilter } from "./monitoring/paused_monitors.ts";
+import { nextReleaseActions } from "./local_stop.ts";
+import { isFormerName, mayShareService } from "./renames.ts";
+import type { StopStep } from "./stop_order.ts";
+import { Workload } from "./workload.ts";
+
+export class Executor {
+  readonly #records = new Map<ResourceId, ResourceRecord>();
+  readonly #byOperation = new Map<number, ResourceRecord>();
+  readonly #changes = new Changes();
+  readonly #paused = new PausedMonitors();
+  readonly #workload = new Workload();
+  /** How many agents may work at a time. */
+  agentsAtOnce = Infinity;
+  readonly #effects = new Effects<ExecutorEffect>();
+  readonly #checks: HealthChecks = new HealthChecks({
+    run: (record, check) => this.#runBeside(this.#operations.checkAttempt(record, check)),
+    monitor: (record, monitor) => this.#runBeside(this.#operations.monitor(record, monitor)),
+    cancel: (operation) => this.#effects.push({ kind: "cancelAgent", operation }),
+    isPaused: (record) => this.#paused.isPaused(record),
+    changed: (record, events) => this.#noteChange(record, events),
+    finish: (record, end, now) => this.#conclude(record, end, now),
+  });
+  readonly #failures = new FailureClearing({
+    isRetryEnabled: () => this.#rules.retryFailed,
+    changed: (record, events) => this.#noteChange(record, events),
+    save: () => this.#saved += 1,
+  });
+  readonly #operations = new OperationFactory(() => this.#rules);
+  #saved = 0;
+  /** The time of the last tick or result. */
+  #lastInput = instant(0);
+  #rules: ExecutorRules;
+
+  constructor(
+    rules: ExecutorRules,
+    saved: SavedResources,
+    private readonly digest: (resource: ResourceConfig) => string,
+  ) {
+    this.#rules = rules;
+    for (const [config, clone] of rules.instances) {
+      this.#records.set(config.id, newRecord(config, clone));
+    }
+    for (const [id, memory] of Object.entries(saved)) this.#restore(id as ResourceId, memory);
+    this.#checks.configure(this.#records.values());
+  }
+
+  #restore(id: ResourceId, memory: ResourceSaved): void {
+    const record = this.#records.get(id) ?? (memory.running && newRecord(memory.running, null));
+    if (!record) return;
+    if (!this.#records.has(id)) record.config = null;
+    restore(record, memory);
+    this.#records.set(id, record);
+  }
+
+  /** Takes a new configuration. New resources are probed; removed ones wait for their stop. */
+  configure(rules: ExecutorRules, now: Instant): void {
+    this.#rules = rules;
+    const wanted = new Map(rules.instances.map((each) => [each[0].id, each]));
+    for (const record of this.#records.values()) {
+      const before = record.config;
+      const [config, clone] = wanted.get(record.id) ?? [null, record.clone];
+      record.config = config;
+      record.clone = clone;
+      keepDefinition(record, before);
+      // The digests may have changed, and whether a reload is enough.
+      if (record.runningAs !== null) this.#changes.note(record);
+      if (record.config !== before && record.state === "started") scheduleMonitors(record, now);
+    }
+    for (const [id, [config, clone]] of wanted) {
+      if (this.#records.has(id)) continue;
+      const record = newRecord(config, clone);
+      this.#records.set(id, record);
+      this.#changes.noteBack(id);
+      this.#changes.note(record);
+    }
+    this.#dropRemoved(this.#records.values());
+    this.#checks.configure(this.#records.values());
+  }
+
+  /** Rises with each change that the other nodes need. */
+  get version(): number {
+    return this.#changes.version;
+  }
+
+  /** Rises with each change that is saved for the next life. */
+  get savedVersion(): number {
+    return this.#saved;
+  }
+
+  /** Carries out an order once, however often it arrives. */
+  order(
+    id: ResourceId,
+    action: OrderAction,
+    instruction: InstructionId,
+    meta: Readonly<Record<string, string>> = {},
+  ): void {
+    const record = this.#records.get(id);
+    if (record === undefined || isStale(record, instruction)) return;
+    record.instruction = { ...instruction, finished: false };
+    this.#changes.note(record);
+    this.#begin(record, { action, meta });
+  }
+
+  /** Reports an order as finished without executing it, so that the DC plans again. */
+  decline(id: ResourceId, instruction: InstructionId): void {
+    const record = this.#records.get(id);
+    if (record === undefined || isStale(record, instruction)) return;
+    record.instruction = { ...instruction, finished: true };
+    this.#changes.note(record);
+  }
+
+  /** Continues to stop all resources but the spared ones. @returns true once none is left to stop. */
+  release(order: readonly StopStep[], spared: ResourceFilter): boolean {
+    const records = [...this.#records.values()].filter(({ id }) => !spared(id));
+    for (const [record, action] of nextReleaseActions(order, records)) {
+      this.#begin(record, { action, meta: {}, isLocal: true });
+    }
+    return records.every(isAtRest);
+  }
+
+  /** Resources that run, may run, or are being started or stopped. */
+  active(): readonly ResourceId[] {
+    return [...this.#records.values()].filter(isActive).map(({ id }) => id);
+  }
+
+  /** All resources and clone instances that this node knows. */
+  ids(): readonly ResourceId[] {
+    return [...this.#records.keys()];
+  }
+
+  /** The active resources, and those whose probe has not finished. */
+  notStopped(): readonly ResourceId[] {
+    return [...this.#records.values()]
+      .filter((record) => record.state === "unknown" || isActive(record)).map(({ id }) => id);
+  }
+
+  /** Whether the state of some resource is unknown. */
+  get isProbing(): boolean {
+    return this.#records.values().some(({ state }) => state === "unknown");
+  }
+
+  get isStopping(): boolean {
+    return this.#records.values().some((record) => busyWith(record) === "stop");
+  }
+
+  /** Probes stopped resources again, because an administrator may have started them manually. */
+  reprobe(which: (id: ResourceId, manualControl: string | undefined) => boolean): void {
+    for (const record of this.#records.values()) {
+      if (record.state !== "stopped" || record.running !== null) continue;
+      if (!which(record.id, record.manualControl)) continue;
+      record.state = "unknown";
+      this.#changes.note(record);
+    }
+  }
+
+  /** Sets the tag that is reported with each stopped resource (`node/resources/manual_control.ts`). */
+  tagManualControl(tagOf: (id: ResourceId) => string | undefined): void {
+    for (const record of this.#records.values()) {
+      const tag = tagOf(record.id);
+      if (tag !== record.manualControl && record.state === "stopped") this.#changes.note(record);
+      record.manualControl = tag;
+    }
+  }
+
+  /** Marks the started resources whose monitors are paused, and probes each once if it is in doubt. */
+  verifyUnmonitored(isInDoubt: (id: ResourceId) => boolean): void {
+    for (const record of this.#records.values()) {
+      const wasUnmonitored = record.isUnmonitored;
+      const isUnverified = record.state === "started" &&
+        (this.#paused.isPaused(record) || (wasUnmonitored && busyWith(record) === "probe"));
+      record.isUnmonitored = isUnverified && !isInDoubt(record.id);
+      if (record.isUnmonitored === wasUnmonitored) continue;
+      if (wasUnmonitored && isUnverified) record.state = "unknown";
+      this.#changes.note(record);
+    }
+  }
+
+  reportOf(id: ResourceId, now: Instant): ResourceReport | undefined {
+    const record = this.#records.get(id);
+    return record && reportOf(record, this.#rules.agents, this.digest, now);
+  }
+
+  /** Whether it runs well, and is neither promoted nor being promoted. */
+  isUnpromoted(id: ResourceId): boolean {
+    const record = this.#records.get(id);
+    return record !== undefined && isUnpromoted(record);
+  }
+
+  /** Whether the resource is starting or healthy, and no stop or probe is pending. */
+  isMeantToRun(id: ResourceId): boolean {
+    const record = this.#records.get(id);
+    if (record === undefined || this.#paused.isPaused(record)) return false;
+    const busy = busyWith(record);
+    if (busy === "start") return record.next === null;
+    return record.state === "started" && record.running?.operation.action !== "stop" &&
+      (busy === null || busy === "announce" || busy === "notify" || busy === "reload");
+  }
+
+  /** Resources that could not be stopped, and have no operation under way. */
+  stuck(): readonly ResourceId[] {
+    return [...this.#records.values()].filter(isStuck).map(({ id }) => id);
+  }
+
+  /** Forgets failures, and probes what was not well. @param id null: all resources. */
+  cleanUp(id: ResourceId | null, why: ForgottenWhy = "cleanup"): void {
+    const named = id === null ? undefined : this.#records.get(id);
+    if (named !== undefined) return this.#failures.cleanUp(named, why);
+    // The instances of a unique clone have numbered records.
+    for (const record of this.#records.values()) {
+      if (id === null || baseOf(record.id) === id) this.#failures.cleanUp(record, why);
+    }
+  }
+
+  /** A process of the resource has ended: its monitor is due now. */
+  suspect(id: ResourceId, now: Instant): void {
+    const record = this.#records.get(id);
+    if (record === undefined) return;
+    hastenMonitor(record, now);
+    this.#checks.suspect(record, now);
+  }
+
+  /** These resources have passed a readiness verification after they had failed one. */
+  noteReady(resources: ReadonlySet<string>): void {
+    for (const record of this.#records.values()) {
+      if (resources.has(baseOf(record.id))) this.#failures.noteReady(record);
+    }
+  }
+
+  notePeerReports(reports: Readonly<Record<ResourceId, ResourceReport>>): void {
+    for (const [id, report] of Object.entries(reports)) {
+      const record = this.#records.get(id as ResourceId);
+      if (record !== undefined) this.#failures.notePeerReport(record, report);
+    }
+  }
+
+  /** Pauses the monitors of these resources. Those that are no longer paused are probed. */
+  pauseMonitors(which: ResourceFilter): void {
+    const resumed = new Set(this.#paused.pause(which, this.#records.values()).map(({ id }) => id));
+    this.reprobe((id) => resumed.has(id));
+  }
+
+  #begin(record: ResourceRecord, requested: RequestedAction): void {
+    if (record.running === null) return this.#carryOut(record, requested);
+    record.next = requested;
+    this.#changes.note(record);
+    if (givesWayTo(record.running.operation.action, requested.action)) this.#cancel(record);
+  }
+
+  #cancel(record: ResourceRecord): void {
+    if (record.running === null || record.running.cancelled) return;
+    // The agent has succeeded, and only the wait for the health check remains.
+    const succeeded = this.#checks.interrupt(record);
+    if (succeeded !== null) return this.#conclude(record, succeeded, this.#lastInput);
+    record.running.cancelled = true;
+    const { id, action } = record.running.operation;
+    if (this.#workload.withdraw(id)) this.#end(record, action, concludeCancelled(record, action));
+    else this.#effects.push({ kind: "cancelAgent", operation: id });
+  }
+
+  #carryOut(record: ResourceRecord, requested: RequestedAction): void {
+    const { action, meta } = requested;
+    if (action === "start") this.#failures.noteStart(record);
+    if (takesMeta(action)) record.meta = lastingMeta(meta);
+    const operation = this.#operations.action(record, requested);
+    if (takesDefinition(action)) {
+      // The resource may run with this definition as soon as the operation begins.
+      record.runningAs = operation.resource;
+      record.rivals.clear();
+      this.#saved += 1;
+    }
+    record.migration = migrationOf(requested) ?? record.migration;
+    if (action !== "notify" && action !== "announce") {
+      clearMonitors(record);
+      this.#checks.reset(record);
+    }
+    this.#run(record, operation);
+    this.#changes.note(record);
+  }
+
+  #run(record: ResourceRecord, operation: Operation, isRetry = false): void {
+    assert(record.running === null, "a resource has one operation at a time");
+    record.running = { operation, cancelled: false, needsRecheck: false, isRetry };
+    this.#byOperation.set(operation.id, record);
+    this.#workload.submit(operation);
+  }
+
+  /** Runs an operation whose result goes to the health checks. */
+  #runBeside(operation: Operation): number {
+    this.#effects.push({ kind: "runAgent", operation });
+    return operation.id;
+  }
+
+  finished(end: OperationEnd, now: Instant): void {
+    this.#lastInput = now;
+    if (this.#checks.finished(end, now)) return;
+    const { operation, outcome } = end;
+    const record = this.#byOperation.get(operation);
+    if (record === undefined || record.running === null) return;
+    const { operation: done, cancelled, isRetry } = record.running;
+    this.#workload.end(operation);
+    if (isRetry && !cancelled) {
+      this.#byOperation.delete(operation);
+      record.running = null;
+      if (record.config !== null) this.#failures.noteRepeatedProbe(record, end, now);
+      return this.#dropRemoved([record]);
+    }
+    if (cancelled || record.config?.check === undefined) return this.#conclude(record, end, now);
+    const succeeded = meaningOf(done.resource.agent, done.action, outcome).verdict === "done";
+    if (succeeded && this.#checks.withhold(record, done, end, now)) return;
+    // A daemon restart may have interrupted the start. A demotion or reload may restart the service.
+    const mayBeStarting = done.action === "probe"
+      ? record.runningAs !== null && record.startedAt === null
+      : done.action === "demote" || done.action === "reload";
+    this.#conclude(record, end, now);
+    if (mayBeStarting && record.state === "started" && record.running === null) {
+      this.#checks.awaitStartup(record, timeoutOf(done.resource, "start", this.#rules.agents), now);
+    }
+  }
+
+  #conclude(record: ResourceRecord, { outcome, wall, took }: OperationEnd, now: Instant): void {
+    assert(record.running !== null, "only a running operation can finish");
+    const { operation: done, cancelled, needsRecheck } = record.running;
+    const { startFailureIsFatal } = this.#rules;
+    const isAdoption = done.action === "probe" && record.runningAs === null;
+    const conclusion = cancelled
+      ? concludeCancelled(record, done.action)
+      : conclude(record, done, outcome, { wall, took, now, startFailureIsFatal });
+    this.#end(record, done.action, conclusion);
+    if (needsRecheck) hastenMonitor(record, now);
+    const isAdopted = isAdoption && record.state === "started";
+    const isRemoved = done.action === "stop" && record.config === null;
+    if (!isAdopted && !isRemoved) return;
+    for (const other of this.#records.values()) {
+      if (isAdopted && isFormerName(other, done.resource)) this.#dropFormerName(other, record.id);
+      if (isRemoved && mayShareService(other, done.resource)) hastenMonitor(other, now);
+    }
+  }
+
+  /** The service of a removed resource runs under a new name now, so it must not be stopped. */
+  #dropFormerName(record: ResourceRecord, successor: ResourceId): void {
+    this.#cancel(record);
+    clearMonitors(record);
+    noteStopped(record);
+    this.#noteChange(record, [{ kind: "renamed", resource: successor, from: record.id }]);
+    this.#dropRemoved([record]);
+  }
+
+  #noteChange(record: ResourceRecord, events: readonly Event[]): void {
+    this.#effects.tell(...events);
+    this.#changes.note(record);
+    if (events.length > 0) this.#saved += 1;
+  }
+
+  #end(record: ResourceRecord, done: AgentAction, { events, news }: Conclusion): void {
+    keepDefinition(record, record.running?.operation.resource ?? null);
+    if (record.running !== null) this.#byOperation.delete(record.running.operation.id);
+    record.running = null;
+    if (done === "start" || done === "stop") this.#paused.noteProbe(record);
+    this.#effects.tell(...events);
+    if (news || done !== "monitor") {
+      this.#changes.note(record);
+      this.#saved += 1;
+    }
+    this.#goOn(record, done);
+    this.#dropRemoved([record]);
+  }
+
+  /** Begins the waiting operation. Without one the order has been carried out. */
+  #goOn(record: ResourceRecord, done: AgentAction): void {
+    if (record.next !== null) {
+      const next = record.next;
+      record.next = null;
+      // A removed resource that has just stopped has no definition to start with.
+      if ((record.config ?? record.runningAs) !== null) return this.#carryOut(record, next);
+    }
+    if (record.instruction !== null && done !== "monitor" && done !== "probe") {
+      record.instruction = { ...record.instruction, finished: true };
+    }
+  }
+
+  /** Clears outdated failures, and starts the probes and monitors that are due. */
+  tick(now: Instant): void {
+    this.#lastInput = now;
+    for (const record of this.#records.values()) {
+      this.#failures.tick(record, now);
+      // The agents' meta-data has the timeouts of probes and monitors.
+      if (this.#rules.areAgentsKnown) this.#monitorIfDue(record, now);
+    }
+    this.#checks.tick(now);
+  }
+
+  #monitorIfDue(record: ResourceRecord, now: Instant): void {
+    const isUnknown = record.state === "unknown" || this.#paused.needsProbe(record);
+    if (isUnknown && record.running === null) {
+      this.#paused.noteProbe(record);
+      this.#run(record, this.#operations.probe(record));
+      return this.#changes.note(record);
+    }
+    const due = dueMonitor(record, now);
+    const repeatsProbe = record.retry?.cause === "probe" && record.retry.stage === "due" &&
+      record.running === null;
+    if ((due === null && !repeatsProbe) || this.#paused.isPaused(record)) return;
+    if (due !== null) this.#run(record, this.#operations.monitor(record, due));
+    else this.#run(record, this.#operations.probe(record), true);
+  }
+
+  deadline(): Instant {
+    let earliest = NEVER;
+    for (const record of this.#records.values()) {
+      const due = this.#rules.areAgentsKnown ? monitorsDueAt(record) : NEVER;
+      const isNext = due < earliest && !this.#paused.isPaused(record);
+      earliest = Math.min(
+        earliest,
+        this.#failures.deadline(record),
+        isNext ? due : NEVER,
+      ) as Instant;
+    }
+    return Math.min(earliest, this.#workload.deadline, this.#checks.deadline()) as Instant;
+  }
+
+  /** The changes since version `base`; 0: all there is. */
+  changesSince(base: number, now: Instant): {
+    readonly resources: Readonly<Record<ResourceId, ResourceReport>>;
+    readonly gone: readonly ResourceId[];
+  } {
+    const { records, gone } = this.#changes.since(base, this.#records.values());
+    const reports = records.map((record) =>
+      [record.id, reportOf(record, this.#rules.agents, this.digest, now)] as const
+    );
+    return { resources: Object.fromEntries(reports), gone };
+  }
+
+  /** Whether all that has changed since version `base` is that operations have begun. */
+  hasOnlyBegun(base: number): boolean {
+    return haveOnlyBegun(this.#changes.since(base, this.#records.values()));
+  }
+
+  saved(): SavedResources {
+    return savedOf([...this.#records.values()]);
+  }
+
+  drain(now: Instant): readonly ExecutorEffect[] {
+    const begun = this.#workload.begin(this.agentsAtOnce, now);
+    this.#effects.push(...begun.map((operation) => ({ kind: "runAgent", operation } as const)));
+    return this.#effects.drain();
+  }
+
+  /** Forgets resources that are not configured any more and do not run here. */
+  #dropRemoved(records: Iterable<ResourceRecord>): void {
+    for (const record of records) {
+      if (record.config !== null || record.state !== "stopped" || record.running !== null) continue;
+      this.#records.delete(record.id);
+      this.#changes.noteGone(record.id);
+      this.#saved += 1;
+    }
+  }
+}

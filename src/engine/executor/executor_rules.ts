@@ -1,0 +1,39 @@
+/** What the executor needs from the configuration and from the agents' meta-data. */
+import { virtualIpsOf } from "../../config/mod.ts";
+import {
+  type ClusterConfig,
+  formatAgentRef,
+  type NodeName,
+  type ResourceConfig,
+} from "../../model/mod.ts";
+import { type Agents, PROVISIONAL_TRAITS } from "./agent/agent_traits.ts";
+import { type CloneTraits, instancesOf } from "./clone_traits.ts";
+
+export interface ExecutorRules {
+  /** All that can be ordered here, each with the clone that it is an instance of. */
+  readonly instances: readonly (readonly [ResourceConfig, CloneTraits | null])[];
+  readonly agents: Agents;
+  /** No probe runs before the agents' meta-data is known: it has the timeouts. */
+  readonly areAgentsKnown: boolean;
+  readonly startFailureIsFatal: boolean;
+  readonly retryFailed: boolean;
+  readonly virtualIps?: ReadonlySet<string>;
+}
+
+/** A witness runs nothing. @param agents null: their meta-data is not known yet. */
+export const executorRules = (
+  config: ClusterConfig,
+  agents: Agents | null,
+  self: NodeName,
+): ExecutorRules => ({
+  instances: isWitness(config, self) ? [] : instancesOf(config),
+  agents: agents ??
+    new Map(config.resources.map(({ agent }) => [formatAgentRef(agent), PROVISIONAL_TRAITS])),
+  areAgentsKnown: agents !== null,
+  startFailureIsFatal: config.options.startFailureIsFatal,
+  retryFailed: config.retryFailed,
+  virtualIps: virtualIpsOf(config),
+});
+
+const isWitness = ({ nodes }: ClusterConfig, self: NodeName): boolean =>
+  nodes.some(({ name, witness }) => witness && name === self);

@@ -1,0 +1,111 @@
+/** Clears failures whose cause may be gone, and keeps each resource's retry status current. */
+import {
+  earliest,
+  type Event,
+  type ForgottenWhy,
+  type Instant,
+  NEVER,
+  type ResourceReport,
+} from "../../../model/mod.ts";
+import { nextBackoff } from "./backoff.ts";
+import { hasOutlastedFailure, noteStartTime } from "../monitoring/check_failures.ts";
+import { failuresExpireAt, forgetFailures, hasNewDefinition } from "./failures.ts";
+import { isFinal, meaningOf } from "../agent/exit_status.ts";
+import type { OperationEnd } from "../operation.ts";
+import { busyWith, definitionOf, type ResourceRecord } from "../resource_record.ts";
+import { mayRecoverAutomatically, retryStageEndsAt, retryStatusOf } from "./retry_schedule.ts";
+import { cleanupConfirmsStop } from "../stop_evidence.ts";
+
+/** The parts of the executor that this class uses. */
+export interface FailureOwner {
+  isRetryEnabled(): boolean;
+  /** The record has changed. A change with an event is also saved. */
+  changed(record: ResourceRecord, events: readonly Event[]): void;
+  save(): void;
+}
+
+export class FailureClearing {
+  constructor(private readonly owner: FailureOwner) {}
+
+  /** Clears the failures, and probes the resource again unless it is healthy or busy. */
+  cleanUp(record: ResourceRecord, why: ForgottenWhy): void {
+    if (cleanupConfirmsStop(record)) record.startedAt = null;
+    this.#clear(record, why);
+    if (!record.hasFailedCheck) record.backoff = null;
+    if (record.state === "started" || busyWith(record) !== null) return;
+    record.state = "unknown";
+    this.owner.changed(record, []);
+  }
+
+  /** The DC starts a banned resource only to retry it. The back-off continues if that fails. */
+  noteStart(record: ResourceRecord): void {
+    const { cause, stage } = record.retry ?? {};
+    if (cause === "failures" && stage !== "waiting") this.#clear(record, "retry");
+  }
+
+  /** A readiness verification that had failed has passed, so a probe or start may work now. */
+  noteReady(record: ResourceRecord): void {
+    const action = record.lastFailure?.action;
+    const isExplained = action === "probe" || action === "start";
+    if (isExplained && mayRecoverAutomatically(record)) this.cleanUp(record, "verified");
+  }
+
+  notePeerReport(record: ResourceRecord, report: ResourceReport): void {
+    if (report.check?.state !== "passing") return;
+    if (record.backoff?.passedElsewhere === false) {
+      record.backoff = { ...record.backoff, passedElsewhere: true };
+      record.isCauseGone = record.hasFailedCheck && hasOutlastedFailure(record, report);
+      this.owner.save();
+    }
+    noteStartTime(record, report.history);
+  }
+
+  /** A failure keeps the ban and lengthens the back-off. Any other result needs a regular probe. */
+  noteRepeatedProbe(record: ResourceRecord, { outcome, wall }: OperationEnd, now: Instant): void {
+    const meaning = meaningOf(definitionOf(record, "probe").agent, "probe", outcome);
+    if (!isFinal(meaning) && meaning.verdict !== "failed") return this.cleanUp(record, "verified");
+    record.backoff = nextBackoff(record.backoff, wall, now);
+    this.#updateRetry(record, now);
+  }
+
+  tick(record: ResourceRecord, now: Instant): void {
+    if (record.failedAs === null && record.retry === null) return;
+    // A failure that still needs its recovery keeps its `on_fail`, and a failed stop its block.
+    const isSettled = record.state === "started" || record.state === "stopped";
+    if (isSettled && busyWith(record) === null && hasNewDefinition(record)) {
+      record.hasFailedCheck = false;
+      this.cleanUp(record, "redefined");
+    }
+    this.#updateRetry(record, now);
+    const { cause, stage } = record.retry ?? {};
+    if (
+      record.isCauseGone && cause === "check" && stage === "due" &&
+      record.check?.state !== "failing"
+    ) {
+      this.#clear(record, "recovered");
+    } else if (failuresExpireAt(record) <= now) this.#clear(record, "expired");
+    else return;
+    this.#updateRetry(record, now);
+  }
+
+  deadline(record: ResourceRecord): Instant {
+    if (record.failedAs === null) return NEVER;
+    const stageEndsAt = retryStageEndsAt(record, this.owner.isRetryEnabled());
+    return earliest(failuresExpireAt(record), stageEndsAt);
+  }
+
+  #clear(record: ResourceRecord, why: ForgottenWhy): void {
+    const known = record.failures.length > 0 || record.lastFailure !== null;
+    forgetFailures(record);
+    if (known) {
+      this.owner.changed(record, [{ kind: "failuresForgotten", resource: record.id, why }]);
+    }
+  }
+
+  #updateRetry(record: ResourceRecord, now: Instant): void {
+    const retry = retryStatusOf(record, this.owner.isRetryEnabled(), now);
+    if (JSON.stringify(retry) === JSON.stringify(record.retry)) return;
+    record.retry = retry;
+    this.owner.changed(record, []);
+  }
+}

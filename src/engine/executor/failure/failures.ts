@@ -1,0 +1,116 @@
+/** The failures of a resource on this node, counted for each operation (Pacemaker: fail-count). */
+import { digestOfDefinition } from "../../../config/mod.ts";
+import {
+  type Event,
+  type HistoryEntry,
+  INFINITY,
+  type Instant,
+  later,
+  NEVER,
+  type OnFail,
+  type OperationFailures,
+} from "../../../model/mod.ts";
+import { nextBackoff } from "./backoff.ts";
+import { isSameService, type ResourceRecord } from "../resource_record.ts";
+
+type FailedOperation = Pick<HistoryEntry, "action" | "interval" | "role">;
+
+export const failcountOf = ({ failures }: Pick<ResourceRecord, "failures">): number =>
+  Math.min(INFINITY, failures.reduce((sum, { count }) => sum + count, 0));
+
+const thresholdOf = ({ config }: ResourceRecord): number => config?.migrationThreshold || INFINITY;
+
+export const hasReachedThreshold = (record: ResourceRecord): boolean =>
+  failcountOf(record) >= thresholdOf(record);
+
+export const failuresEvent = (record: ResourceRecord): Event => ({
+  kind: "failures",
+  resource: record.id,
+  count: failcountOf(record),
+  threshold: record.config?.migrationThreshold ?? INFINITY,
+});
+
+/**
+ * Counts a failure. One that is configured to be ignored is kept, and not counted.
+ * @param final another try on this node cannot help, so the count is INFINITY at once.
+ * @param mayBan if false, the count stays below migration_threshold.
+ */
+export function noteFailure(
+  record: ResourceRecord,
+  entry: HistoryEntry,
+  final: boolean,
+  now: Instant,
+  { mayBan }: { readonly mayBan: boolean } = { mayBan: true },
+): void {
+  record.failedAt = now;
+  record.lastFailure = entry;
+  record.failedAs = failingDefinition(record);
+  if (!(final || COUNTED.has(entry.action)) || failureAsks(record, entry) === "ignore") return;
+  record.backoff = nextBackoff(record.backoff, entry.wall, now);
+  if (!mayBan && failcountOf(record) + 1 >= thresholdOf(record)) return;
+  const same = (each: OperationFailures) =>
+    each.action === entry.action && each.interval === entry.interval;
+  const count = record.failures.find(same)?.count ?? 0;
+  const { action, interval, role, wall } = entry;
+  record.failures = [
+    ...record.failures.filter((each) => !same(each)),
+    { action, interval, role, wall, count: final ? INFINITY : Math.min(INFINITY, count + 1) },
+  ];
+}
+
+/** The agent keeps the definition of its start, but a changed check applies immediately. */
+export function failingDefinition({ running, runningAs, config }: ResourceRecord): string | null {
+  const used = running?.operation.resource ?? runningAs ?? config;
+  if (used === null) return null;
+  return digestOfDefinition(config !== null && isSameService(used, config) ? config : used);
+}
+
+/** Whether the agent, the parameters or the check have changed since the last failure. */
+export const hasNewDefinition = ({ failedAs, config }: ResourceRecord): boolean =>
+  failedAs !== null && config !== null && failedAs !== digestOfDefinition(config);
+
+/** Pacemaker does not count soft failures of migrations and reloads: a restart follows them. */
+const COUNTED: ReadonlySet<string> = new Set([
+  "probe",
+  "monitor",
+  "start",
+  "stop",
+  "promote",
+  "demote",
+]);
+
+export function forgetFailures(record: ResourceRecord): void {
+  record.failures = [];
+  record.failedAt = null;
+  record.lastFailure = null;
+  // A check that still fails keeps its mark; otherwise this node would look better than it is.
+  if (record.check?.state === "failing" && record.hasFailedCheck) return;
+  record.hasFailedCheck = false;
+  record.failedAs = null;
+}
+
+/** When the failures expire (Pacemaker: failure-timeout); never while one blocks the resource. */
+export function failuresExpireAt(record: ResourceRecord): Instant {
+  const after = record.config?.failureTimeout ?? 0;
+  if (record.failedAt === null || after === 0 || record.state === "stopFailed") return NEVER;
+  // An expiry on a node that has just failed its check would bounce the service between nodes.
+  if (record.retry?.cause === "check" && record.retry.stage === "waiting") return NEVER;
+  const failed = record.lastFailure === null
+    ? record.failures
+    : [...record.failures, record.lastFailure];
+  const blocks = failed.some((each) => failureAsks(record, each) === "block");
+  return blocks ? NEVER : later(record.failedAt, after);
+}
+
+/** The configured `on_fail` of this operation; null: none. */
+export function failureAsks(record: ResourceRecord, failed: FailedOperation): OnFail | null {
+  const config = record.config ?? record.runningAs;
+  if (config === null || failed.action === "announce") return null;
+  if (failed.action === "probe") return config.onFail.monitor ?? null;
+  const monitor = failed.action === "monitor"
+    ? config.monitors.find(({ interval, role }) =>
+      interval === failed.interval && (role === "promoted") === (failed.role === "promoted")
+    )
+    : undefined;
+  return monitor?.onFail ?? config.onFail[failed.action] ?? null;
+}

@@ -1,0 +1,69 @@
+/** Decides which failures a node may retry, and when. */
+import {
+  type Instant,
+  later,
+  type Millis,
+  NEVER,
+  type RetryStatus,
+  type WallTime,
+} from "../../../model/mod.ts";
+import { type Backoff, longDelay, shortDelay } from "./backoff.ts";
+import { failureAsks, hasReachedThreshold } from "./failures.ts";
+import type { ResourceRecord } from "../resource_record.ts";
+
+/** False if the administrator has chosen a recovery with `on_fail`, or must confirm a failed stop. */
+export function mayRecoverAutomatically(record: ResourceRecord): boolean {
+  return record.state === "stopped" &&
+    record.failures.every((failed) =>
+      failed.action !== "stop" && (failureAsks(record, failed) ?? "restart") === "restart"
+    );
+}
+
+interface Schedule {
+  readonly cause: RetryStatus["cause"];
+  readonly backoff: Backoff;
+  /** The delays after the last failure. */
+  readonly due: Millis;
+  readonly overdue: Millis;
+}
+
+function scheduleOf(record: ResourceRecord, isEnabled: boolean): Schedule | null {
+  const { backoff, hasFailedCheck, failures } = record;
+  if (backoff === null) return null;
+  const short = shortDelay(backoff.failures);
+  // Each incident allows one prompt attempt on this node, even if a running service must move.
+  const long = backoff.passedElsewhere ? short : longDelay(backoff.failures);
+  if (hasReachedThreshold(record)) {
+    if (!isEnabled || !mayRecoverAutomatically(record)) return null;
+    // A start cannot replace the probe: an agent that cannot work here would also fail to stop.
+    return failures.some(({ action }) => action === "probe")
+      ? { cause: "probe", backoff, due: short, overdue: Infinity }
+      : { cause: "failures", backoff, due: short, overdue: long };
+  }
+  if (!hasFailedCheck) return null;
+  const due = isEnabled || backoff.passedElsewhere ? long : Infinity;
+  return { cause: "check", backoff, due, overdue: Infinity };
+}
+
+/** Null if the resource has no failure that hb retries. */
+export function retryStatusOf(
+  record: ResourceRecord,
+  isEnabled: boolean,
+  now: Instant,
+): RetryStatus | null {
+  const schedule = scheduleOf(record, isEnabled);
+  if (schedule === null) return null;
+  const { cause, backoff: { at, wall }, due, overdue } = schedule;
+  const wallAfter = (delay: Millis): WallTime | null =>
+    delay === Infinity ? null : Math.round(wall + delay);
+  const stage = now >= later(at, overdue) ? "overdue" : now >= later(at, due) ? "due" : "waiting";
+  return { cause, stage, dueAt: wallAfter(due), overdueAt: wallAfter(overdue) };
+}
+
+/** When the stage in `record.retry` ends. */
+export function retryStageEndsAt(record: ResourceRecord, isEnabled: boolean): Instant {
+  const schedule = scheduleOf(record, isEnabled);
+  const stage = record.retry?.stage ?? "overdue";
+  if (schedule === null || stage === "overdue") return NEVER;
+  return later(schedule.backoff.at, stage === "waiting" ? schedule.due : schedule.overdue);
+}

@@ -1,0 +1,56 @@
+/**
+ * Chooses the next operations of a node that stops its resources without a DC.
+ *
+ * Virtual IPs stop immediately, because another node may be about to start them. Every other resource
+ * follows the stop order. A failed stop does not block the later steps: the other nodes take over
+ * regardless, so this node stops as many resources as it can.
+ */
+import { isAddress } from "../../model/mod.ts";
+import { baseOf } from "./clone_traits.ts";
+import { busyWith, isAtRest, isPromotable, type ResourceRecord } from "./resource_record.ts";
+import { stopSequence, type StopStep } from "./stop_order.ts";
+
+type Action = StopStep["action"];
+
+/** The operations that can begin now. @param records the resources that must stop. */
+export function nextReleaseActions(
+  order: readonly StopStep[],
+  records: readonly ResourceRecord[],
+): ReadonlyMap<ResourceRecord, Action> {
+  // A resource that has not been probed is not at rest, so its dependencies wait for it.
+  const remaining = records.filter((record) => !isAtRest(record));
+  const instances = Map.groupBy(remaining, ({ id }) => baseOf(id));
+  const configured = new Set(order.map(({ resource }) => resource));
+  const removed = [...instances.keys()].filter((id) => !configured.has(id));
+  const ready = new Set(remaining.filter(isVirtualIp));
+  const unfinished = new Set<StopStep>();
+  for (const step of [...order, ...stopSequence(removed)]) {
+    const due = instances.get(step.resource)?.filter((each) => nextAction(each) === step.action);
+    const isBlocked = step.after.some((each) => unfinished.has(each));
+    if (isBlocked || due?.length) unfinished.add(step);
+    if (!isBlocked) due?.forEach((record) => ready.add(record));
+  }
+  return new Map([...ready].filter(canBegin).map((record) => [record, nextAction(record)]));
+}
+
+function nextAction(record: ResourceRecord): Action {
+  const busy = busyWith(record);
+  if (busy === "promote" || busy === "demote" || isProbingRole(record)) return "demote";
+  const demotionFailed = record.state === "failed" && record.lastFailure?.action === "demote";
+  return record.promoted && !demotionFailed ? "demote" : "stop";
+}
+
+function canBegin(record: ResourceRecord): boolean {
+  const busy = busyWith(record);
+  return busy !== "stop" && busy !== "demote" && !isProbingRole(record);
+}
+
+/** The running probe will show whether the instance needs a demotion. It gets one attempt. */
+const isProbingRole = (record: ResourceRecord): boolean =>
+  isPromotable(record) && !record.promoted && busyWith(record) === "probe" &&
+  record.monitorProblem === null;
+
+function isVirtualIp({ runningAs, config }: ResourceRecord): boolean {
+  const agent = (runningAs ?? config)?.agent;
+  return agent !== undefined && isAddress(agent);
+}

@@ -1,0 +1,37 @@
+/**
+ * Resource agents: calling conventions, exit statuses, and the local executor.
+ *
+ *     Operation ─► invocationOf ─► (io runs it) ─► Outcome ─► meaningOf ─► Meaning
+ *     meta-data ─► parseMetadata ─► traitsOf ─► timeoutOf, isReloadable
+ *
+ *     order, monitor due ─► Executor ─► Operation …   Outcome ─► Executor ─► ResourceReport
+ *
+ * Invariants
+ * - A resource has one operation at a time.
+ * - Only the local executor writes the report on this node's resources.
+ * - Every output and exit status of an agent maps to a `Meaning`.
+ *
+ * The rest of the engine does not depend on the agent class (OCF, LSB, systemd and others).
+ */
+export { AgentLog, type AgentMessage } from "./agent/agent_log.ts";
+export * from "./agent/agent_traits.ts";
+export { REFUSED_CALL, type RefusedCall } from "./agent/refused_call.ts";
+export * from "./agent/check_agent.ts";
+export { baseOf, type CloneTraits, instancesOf } from "./clone_traits.ts";
+export * from "./agent/invocation.ts";
+export { Executor } from "./executor.ts";
+export { type ExecutorRules, executorRules } from "./executor_rules.ts";
+export * from "./agent/exit_status.ts";
+export * from "./agent/metadata.ts";
+export * from "./agent/metadata_answer.ts";
+export * from "./operation.ts";
+export {
+  type ResourceSaved,
+  SAVED_RESOURCES,
+  type SavedResources,
+  UNMONITORED,
+} from "./resource_report.ts";
+export { stopOrder, type StopStep } from "./stop_order.ts";
+export type { CheckAttempt } from "./operation.ts";
+export { reasonIn, unitProperties } from "./agent/output.ts";
+export { parseTimespan } from "./agent/metadata_answer.ts";

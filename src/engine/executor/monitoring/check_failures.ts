@@ -1,0 +1,151 @@
+/**
+ * The effect of a failed or recovered health check on the resource's record.
+ *
+ * A check can fail on all nodes at once, for example while a backend is down. By default a failure
+ * therefore never bans a node. It marks the node, and the DC prefers nodes without a mark
+ * (`scheduler/planner/rules/last_resorts.ts`). A configured `on_fail` replaces that rule.
+ */
+import {
+  type CheckResult,
+  clip,
+  type Event,
+  type HealthCheck,
+  type HistoryEntry,
+  type Instant,
+  LONGEST_REASON,
+  type Millis,
+  type OnFail,
+  type ResourceReport,
+  type TimedAction,
+} from "../../../model/mod.ts";
+import { failcountOf, failuresEvent, noteFailure } from "../failure/failures.ts";
+import { isWatched, monitorsOf, roleOf } from "./monitors.ts";
+import { remember, type ResourceRecord } from "../resource_record.ts";
+
+export interface CheckFailure extends Pick<HistoryEntry, "reason" | "interval" | "wall" | "took"> {
+  readonly cause: CheckResult["cause"];
+  /** The service has not passed the check since it started. */
+  readonly isStarting: boolean;
+}
+
+/** The service has responded, so it is neither frozen nor dead, and a restart seldom helps. */
+const WRONG_RESPONSES: ReadonlySet<CheckResult["cause"]> = new Set(["status", "body", "tls"]);
+
+/**
+ * Whether a failed attempt ends the wait for a starting service before the operation's timeout.
+ * Some services respond with errors while they start, so a response counts only after several times
+ * the usual start time. A service that does not respond may be in a long crash recovery.
+ */
+export function endsStartup(
+  record: ResourceRecord,
+  { interval }: HealthCheck,
+  result: CheckResult,
+  waited: Millis,
+): boolean {
+  if (result.verdict !== "failed" || result.isTemporary || !WRONG_RESPONSES.has(result.cause)) {
+    return false;
+  }
+  // Waiting does not repair a certificate.
+  if (result.cause === "tls") return true;
+  return waited >= unusualStartTime(record, interval);
+}
+
+const unusualStartTime = ({ usualStartTime }: ResourceRecord, interval: Millis): Millis =>
+  usualStartTime === null ? Infinity : Math.max(2000, 3 * interval, 4 * usualStartTime);
+
+/**
+ * Whether a peer that now passes the check had failed it too, and has recovered without a restart.
+ * The cause was then probably outside of both nodes, such as a backend.
+ */
+export function hasOutlastedFailure(
+  record: ResourceRecord,
+  { history, lastFailure }: ResourceReport,
+): boolean {
+  const start = history.findLast(({ action }) => action === "start" || action === "promote");
+  if (start === undefined) return false;
+  return (lastFailure?.checkInterval !== undefined && lastFailure.wall >= start.wall) ||
+    start.took >= unusualStartTime(record, record.config?.check?.interval ?? 0);
+}
+
+/** Learns the start time from the history of a node on which the check passes. */
+export function noteStartTime(record: ResourceRecord, history: readonly HistoryEntry[]): void {
+  const starts = history.filter(({ action }) => action === "start" || action === "promote");
+  if (starts.length > 0) record.usualStartTime = Math.max(...starts.map(({ took }) => took));
+}
+
+/** A check counts as the first monitor of the current role. */
+const onFailOf = (record: ResourceRecord): OnFail =>
+  monitorsOf(record)[0]?.onFail ?? record.config?.onFail.monitor ?? "restart";
+
+/** Whether `on_fail` requires that a start or promotion fails if its check never passes. */
+export const failsOperation = (record: ResourceRecord, action: TimedAction): boolean =>
+  (record.config?.onFail[action] ?? "restart") !== "restart" ||
+  !["restart", "ignore", "block"].includes(onFailOf(record));
+
+/**
+ * Whether this start only repeats an attempt that is likely to fail its check again. Dependent
+ * resources do not wait for such a start, because each repetition would cost them a start timeout.
+ */
+export const isRepeatedAttempt = ({ hasFailedCheck, backoff, retry }: ResourceRecord): boolean =>
+  hasFailedCheck && backoff?.passedElsewhere === false &&
+  (retry?.stage === "due" || backoff.failures > 1);
+
+export function concludeCheckFailure(
+  record: ResourceRecord,
+  failure: CheckFailure,
+  now: Instant,
+): readonly Event[] {
+  if (onFailOf(record) !== "restart") {
+    record.failedByCheck = true;
+    if (record.state !== "started") return [];
+    record.state = "failed";
+    return countFailure(record, failure, now, { mayBan: true });
+  }
+  const isKnown = record.hasFailedCheck;
+  if (record.state !== "started" || (isKnown && record.retry?.stage !== "due")) return [];
+  const restarts = !failure.isStarting && (isKnown || !WRONG_RESPONSES.has(failure.cause));
+  if (restarts) record.state = "failed";
+  record.failedByCheck = restarts;
+  record.hasFailedCheck = true;
+  record.isCauseGone = false;
+  record.retry = null;
+  return countFailure(record, failure, now, { mayBan: false });
+}
+
+function countFailure(
+  record: ResourceRecord,
+  check: CheckFailure,
+  now: Instant,
+  limit: { readonly mayBan: boolean },
+): readonly Event[] {
+  const interval = monitorsOf(record)[0]?.interval ?? check.interval;
+  const reason = clip(check.reason, LONGEST_REASON);
+  const result = { action: "monitor", meaning: "error", reason, took: check.took } as const;
+  const entry = {
+    ...result,
+    interval,
+    role: roleOf(record),
+    status: 1,
+    wall: check.wall,
+    checkInterval: check.interval,
+  };
+  const before = failcountOf(record);
+  remember(record, entry);
+  noteFailure(record, entry, false, now, limit);
+  const failure = { rc: 1, targetRc: record.promoted ? 8 : 0, interval };
+  return [
+    { kind: "operation", resource: record.id, good: false, ...result, failure },
+    ...failcountOf(record) > before ? [failuresEvent(record)] : [],
+  ];
+}
+
+/** A pass removes the node's mark. Like a monitor, it ends only a failure that needs no recovery. */
+export function concludeCheckRecovery(record: ResourceRecord): void {
+  if (!isWatched(record)) return;
+  record.hasFailedCheck = false;
+  noteStartTime(record, record.history);
+  if (!record.failedByCheck) return;
+  record.failedByCheck = false;
+  const monitorsPass = record.monitorSaid.values().every((key) => key.startsWith("running "));
+  if (monitorsPass) record.state = "started";
+}

@@ -1,0 +1,363 @@
+/**
+ * Schedules the health checks of the resources on this node, and applies their results.
+ *
+ * An attempt runs beside the resource's agent operations, so neither waits for the other. Probes
+ * never include it: a failed check does not prove that a service is stopped. A successful start or
+ * promotion stays unfinished until the check passes or the operation's timeout expires. During that
+ * wait the agent's monitor runs between the attempts, to notice a service that has exited.
+ */
+import {
+  type CheckCount,
+  checkName,
+  type CheckResult,
+  type CheckStatus,
+  countResult,
+  earliest,
+  type Event,
+  type HealthCheck,
+  type Instant,
+  later,
+  type Millis,
+  type MonitorConfig,
+  NEVER,
+  since,
+} from "../../../model/mod.ts";
+import {
+  concludeCheckFailure,
+  concludeCheckRecovery,
+  endsStartup,
+  failsOperation,
+  isRepeatedAttempt,
+} from "./check_failures.ts";
+import { noteCheckStatus } from "./check_status.ts";
+import { meaningOf } from "../agent/exit_status.ts";
+import { isWatched, shallowestMonitor } from "./monitors.ts";
+import type { Operation, OperationEnd, Outcome } from "../operation.ts";
+import { busyWith, definitionOf, type ResourceRecord } from "../resource_record.ts";
+
+/** The parts of the executor that health checks use. */
+export interface CheckOwner {
+  /** Begins an attempt, and returns its operation id. */
+  run(record: ResourceRecord, check: HealthCheck): number;
+  /** Begins the agent's monitor beside a waiting operation, and returns its operation id. */
+  monitor(record: ResourceRecord, monitor: MonitorConfig): number;
+  cancel(operation: number): void;
+  isPaused(record: ResourceRecord): boolean;
+  changed(record: ResourceRecord, events: readonly Event[]): void;
+  /** Finishes the operation that waited for the check. */
+  finish(record: ResourceRecord, end: OperationEnd, now: Instant): void;
+}
+
+interface Watch {
+  readonly record: ResourceRecord;
+  check: HealthCheck;
+  count: CheckCount;
+  dueAt: Instant;
+  attempt: { readonly id: number; readonly kind: "check" | "monitor" } | null;
+  startup: Startup | null;
+  /** Identifies the reported result. Varying output of a failing command is not reported again. */
+  reported: string;
+}
+
+/** The time in which a starting service may fail its check. */
+interface Startup {
+  readonly from: Instant;
+  readonly until: Instant;
+  /** The operation that waits for the check, and the agent's result. */
+  readonly waiting: { readonly action: CheckedAction; readonly end: OperationEnd } | null;
+  monitorDueAt: Instant;
+}
+
+type CheckedAction = "start" | "migrate_from" | "promote";
+
+/** Attempts begin in batches, so that many checks cannot delay a heartbeat. */
+const BATCH_SIZE = 16;
+const BATCH_PAUSE: Millis = 10;
+
+const NO_RESULT = { cause: null, detail: "no result yet" } as const;
+
+export class HealthChecks {
+  #records: readonly ResourceRecord[] = [];
+  readonly #watches = new Map<ResourceRecord, Watch>();
+  readonly #attempts = new Map<number, Watch>();
+  #nextBatchAt = -Infinity;
+
+  constructor(private readonly owner: CheckOwner) {}
+
+  configure(records: Iterable<ResourceRecord>): void {
+    this.#records = [...records].filter((each) => each.config?.check || this.#watches.has(each));
+  }
+
+  /** Takes over a successful operation that the check applies to. Returns false for any other. */
+  withhold(record: ResourceRecord, done: Operation, end: OperationEnd, now: Instant): boolean {
+    const { action, timeout } = done;
+    if (action !== "start" && action !== "migrate_from" && action !== "promote") return false;
+    const waiting = isRepeatedAttempt(record) ? null : { action, end };
+    if (waiting !== null) return this.awaitStartup(record, timeout - end.took, now, waiting);
+    this.owner.finish(record, end, now);
+    if (record.running === null) this.awaitStartup(record, timeout - end.took, now);
+    return true;
+  }
+
+  /** Gives a starting service time to pass its check. Returns false if no check applies. */
+  awaitStartup(
+    record: ResourceRecord,
+    limit: Millis,
+    now: Instant,
+    waiting: Startup["waiting"] = null,
+  ): boolean {
+    const check = applicableCheck(record);
+    if (check === null) return false;
+    const watch = this.#watch(record, check, now);
+    watch.count = { healthy: false, streak: 0 };
+    const monitor = waiting && shallowestMonitor(record);
+    const monitorDueAt = monitor ? later(now, monitor.interval + (monitor.startDelay ?? 0)) : NEVER;
+    watch.startup = { from: now, until: later(now, Math.max(0, limit)), waiting, monitorDueAt };
+    return true;
+  }
+
+  /** Ends the wait for the check, and returns the agent's result. Null if no operation waits. */
+  interrupt(record: ResourceRecord): OperationEnd | null {
+    const end = this.#watches.get(record)?.startup?.waiting?.end ?? null;
+    if (end !== null) this.reset(record);
+    return end;
+  }
+
+  /** A process of the service has exited. If an operation waits, the agent's monitor runs now. */
+  suspect(record: ResourceRecord, now: Instant): void {
+    const watch = this.#watches.get(record);
+    if (!watch?.startup?.waiting) return;
+    this.#cancelAttempt(watch);
+    watch.startup.monitorDueAt = watch.dueAt = now;
+  }
+
+  /** Discards the check's state, and the result of a running attempt. */
+  reset(record: ResourceRecord): void {
+    const watch = this.#watches.get(record);
+    if (watch === undefined) return;
+    this.#cancelAttempt(watch);
+    this.#watches.delete(record);
+    record.check = null;
+    record.failedByCheck = false;
+    this.owner.changed(record, []);
+  }
+
+  tick(now: Instant): void {
+    const due = this.#records.flatMap((record) => {
+      const watch = this.#update(record, now);
+      return watch?.attempt === null && watch.dueAt <= now ? [watch] : [];
+    });
+    if (now < this.#nextBatchAt) return;
+    if (due.length > BATCH_SIZE) this.#nextBatchAt = later(now, BATCH_PAUSE);
+    due.sort((one, other) => one.dueAt - other.dueAt);
+    for (const watch of due.slice(0, BATCH_SIZE)) this.#beginAttempt(watch, now);
+  }
+
+  deadline(): Instant {
+    let next = NEVER;
+    for (const { attempt, dueAt } of this.#watches.values()) {
+      if (attempt === null) next = earliest(next, dueAt);
+    }
+    return Math.max(next, this.#nextBatchAt) as Instant;
+  }
+
+  /** Returns false if the operation is not a current attempt. */
+  finished(end: OperationEnd, now: Instant): boolean {
+    const watch = this.#attempts.get(end.operation);
+    if (watch === undefined) return false;
+    this.#update(watch.record, now);
+    if (!this.#attempts.delete(end.operation)) return true;
+    const wasMonitor = watch.attempt?.kind === "monitor";
+    watch.attempt = null;
+    if (wasMonitor) {
+      this.#applyMonitor(watch, end, now);
+      return true;
+    }
+    const result = resultOf(end.outcome);
+    watch.count = countResult(watch.count, result, watch.check);
+    if (watch.startup === null) this.#apply(watch, result, end, now);
+    else this.#applyDuringStartup(watch, watch.startup, result, end, now);
+    return true;
+  }
+
+  /** Follows changes of the resource's state, role and configuration. */
+  #update(record: ResourceRecord, now: Instant): Watch | null {
+    const check = applicableCheck(record);
+    const watch = this.#watches.get(record);
+    const waiting = watch?.startup?.waiting;
+    if (check === null || !(waiting || this.#isCheckable(record))) {
+      this.reset(record);
+      if (waiting) this.owner.finish(record, waiting.end, now);
+      return null;
+    }
+    if (watch === undefined) return this.#watch(record, check, now);
+    const isChanged = watch.check !== check &&
+      JSON.stringify(watch.check) !== JSON.stringify(check);
+    watch.check = check;
+    if (isChanged) {
+      this.#cancelAttempt(watch);
+      watch.count = { healthy: watch.startup === null && !record.failedByCheck, streak: 0 };
+      // The same change may also restart the service, for example on another port.
+      if (watch.startup === null) watch.dueAt = later(now, check.interval);
+      watch.reported = "";
+      this.#report(watch, "pending", NO_RESULT);
+    }
+    return watch;
+  }
+
+  #isCheckable(record: ResourceRecord): boolean {
+    const busy = busyWith(record);
+    return (busy === null || busy === "notify" || busy === "announce") &&
+      (isWatched(record) || (record.state === "failed" && record.failedByCheck)) &&
+      !this.owner.isPaused(record);
+  }
+
+  #watch(record: ResourceRecord, check: HealthCheck, now: Instant): Watch {
+    this.reset(record);
+    const count = { healthy: true, streak: 0 };
+    const watch = { record, check, count, dueAt: now, attempt: null, startup: null, reported: "" };
+    this.#watches.set(record, watch);
+    this.#report(watch, "pending", NO_RESULT);
+    return watch;
+  }
+
+  #beginAttempt(watch: Watch, now: Instant): void {
+    const { record, check, startup } = watch;
+    const monitor = startup !== null && startup.monitorDueAt <= now && shallowestMonitor(record);
+    if (monitor) {
+      watch.attempt = { id: this.owner.monitor(record, monitor), kind: "monitor" };
+    } else {
+      const left = startup === null ? Infinity : Math.max(1000, Math.ceil(startup.until - now));
+      const id = this.owner.run(record, { ...check, timeout: Math.min(check.timeout, left) });
+      watch.attempt = { id, kind: "check" };
+      watch.dueAt = later(now, check.interval);
+    }
+    this.#attempts.set(watch.attempt.id, watch);
+  }
+
+  #cancelAttempt(watch: Watch): void {
+    if (watch.attempt === null) return;
+    this.#attempts.delete(watch.attempt.id);
+    this.owner.cancel(watch.attempt.id);
+    watch.attempt = null;
+  }
+
+  /** Fails the waiting operation if the service has exited. Other results may be part of its start. */
+  #applyMonitor({ record, startup }: Watch, end: OperationEnd, now: Instant): void {
+    if (startup === null) return;
+    startup.monitorDueAt = later(now, shallowestMonitor(record)?.interval ?? Infinity);
+    const { agent } = definitionOf(record, "monitor");
+    const { verdict, reason } = meaningOf(agent, "monitor", end.outcome);
+    if (verdict !== "stopped") return;
+    this.reset(record);
+    const detail = reason === "" ? "" : `: ${reason}`;
+    const failure = `the service exited before its health check passed${detail}`;
+    this.#finishWaiting(record, startup, failure, end, now);
+  }
+
+  #applyDuringStartup(
+    watch: Watch,
+    startup: Startup,
+    result: CheckResult,
+    end: OperationEnd,
+    now: Instant,
+  ): void {
+    const { record, check } = watch;
+    const { from, until, waiting } = startup;
+    const cannotRun = result.verdict === "unknown" && result.cause !== "exhausted";
+    const mayStillPass = result.verdict === "passed" ||
+      (now < until && !endsStartup(record, check, result, since(from, now)));
+    if (!watch.count.healthy && !cannotRun && mayStillPass) {
+      watch.dueAt = later(now, Math.min(check.interval, 1000, Math.max(20, since(from, now) / 4)));
+      return this.#report(watch, "pending", result);
+    }
+    // A check that cannot run must not keep the service down on every node.
+    const failed = result.verdict === "failed";
+    watch.count = { healthy: !failed, streak: 0 };
+    watch.startup = null;
+    if (failed && waiting !== null && failsOperation(record, waiting.action)) {
+      this.reset(record);
+      return this.#finishWaiting(record, startup, failureText(check, result), end, now);
+    }
+    this.#finishWaiting(record, startup, null, end, now);
+    // A queued operation may have begun.
+    if (this.#watches.get(record) === watch) this.#apply(watch, result, end, now, true);
+  }
+
+  /** @param failure why the operation has failed; null if the agent's result stands. */
+  #finishWaiting(
+    record: ResourceRecord,
+    { from, waiting }: Startup,
+    failure: string | null,
+    { wall }: OperationEnd,
+    now: Instant,
+  ): void {
+    if (waiting === null) return;
+    const outcome: Outcome = failure === null
+      ? waiting.end.outcome
+      : { kind: "exited", status: 1, output: failure, notes: [] };
+    const took = Math.round(waiting.end.took + since(from, now));
+    this.owner.finish(record, { ...waiting.end, outcome, wall, took }, now);
+  }
+
+  #apply(
+    watch: Watch,
+    result: CheckResult,
+    { wall, took }: OperationEnd,
+    now: Instant,
+    isStarting = false,
+  ): void {
+    const { record, check, count } = watch;
+    if (result.verdict === "unknown") return this.#report(watch, "unknown", result);
+    if (count.streak > 0) return;
+    if (count.healthy) {
+      concludeCheckRecovery(record);
+      return this.#report(watch, "passing", result);
+    }
+    const reason = failureText(check, result);
+    const failure = {
+      reason,
+      cause: result.cause,
+      interval: check.interval,
+      wall,
+      took,
+      isStarting,
+    };
+    this.#report(watch, "failing", result, concludeCheckFailure(record, failure, now));
+  }
+
+  /** @param failure the events of a failed monitor, which already name the check. */
+  #report(
+    watch: Watch,
+    state: CheckStatus["state"],
+    { cause, detail, certificate }:
+      & Pick<CheckResult, "cause" | "detail">
+      & Pick<CheckStatus, "certificate">,
+    failure: readonly Event[] = [],
+  ): void {
+    const key = `${state} ${cause ?? detail} ${certificate?.notAfter}`;
+    if (key === watch.reported && failure.length === 0) return;
+    watch.reported = key;
+    const status = {
+      name: checkName(watch.check),
+      state,
+      detail,
+      ...certificate && { certificate },
+    };
+    const events = noteCheckStatus(watch.record, status);
+    this.owner.changed(watch.record, failure.length > 0 ? failure : events);
+  }
+}
+
+function applicableCheck({ config, promoted, running }: ResourceRecord): HealthCheck | null {
+  const check = config?.check;
+  const role = promoted || running?.operation.action === "promote" ? "promoted" : "unpromoted";
+  return check !== undefined && (check.role ?? role) === role ? check : null;
+}
+
+const resultOf = (outcome: Outcome): CheckResult =>
+  (outcome.kind === "exited" ? outcome.checkResult : undefined) ??
+    { verdict: "unknown", cause: "exhausted", detail: "the check did not run" };
+
+const failureText = (check: HealthCheck, { detail }: CheckResult): string =>
+  `health check ${checkName(check)} failed: ${detail}`;

@@ -1,0 +1,137 @@
+/**
+ * What leaves the executor about a resource: the report to the other nodes, and what is saved for
+ * the next life of the daemon.
+ */
+import * as v from "valibot";
+import {
+  byName,
+  clip,
+  formatAgentRef,
+  historyEntry,
+  type Instant,
+  LONGEST_REASON,
+  migration,
+  named,
+  operationFailures,
+  type Read,
+  RESOURCE_CONFIG,
+  type ResourceConfig,
+  type ResourceId,
+  type ResourceReport,
+  SAVED,
+  since,
+  typed,
+} from "../../model/mod.ts";
+import { type Agents, isReloadable } from "./agent/agent_traits.ts";
+import { nextBackoff } from "./failure/backoff.ts";
+import { failcountOf, failingDefinition } from "./failure/failures.ts";
+import { busyWith, type ResourceRecord } from "./resource_record.ts";
+
+/** The `manualControl` tag of a started resource whose monitors are paused. */
+export const UNMONITORED = "unmonitored";
+
+export function reportOf(
+  record: ResourceRecord,
+  agents: Agents,
+  digest: (resource: ResourceConfig) => string,
+  now: Instant,
+): ResourceReport {
+  const { state, promoted, migration, instruction, failures, lastFailure, history } = record;
+  const { config, runningAs, rivals, monitorProblem, startedAt, manualControl } = record;
+  const reloads = config !== null && runningAs !== null && isReloadable(runningAs, config, agents);
+  return {
+    state,
+    promoted,
+    migration,
+    busy: busyWith(record),
+    instruction,
+    failcount: failcountOf(record),
+    failures,
+    lastFailure,
+    history,
+    definition: runningAs === null ? null : digest(runningAs),
+    reloadsTo: reloads ? digest(config) : null,
+    startedFor: startedAt === null ? null : since(startedAt, now),
+    ...record.check === null ? {} : { check: record.check },
+    ...record.retry === null ? {} : { retry: record.retry },
+    ...state === "stopped" && manualControl !== undefined ? { manualControl } : {},
+    ...record.isUnmonitored ? { manualControl: UNMONITORED } : {},
+    remark: monitorProblem === null
+      ? remarkOn(rivals) ?? metadataRemark(runningAs, agents)
+      : `cannot be monitored: ${monitorProblem}`,
+  };
+}
+
+const moment = typed<Instant>(SAVED.number);
+
+/** What outlives the daemon of one resource. */
+const RESOURCE_SAVED = v.object({
+  failures: v.optional(v.array(operationFailures(SAVED)), []),
+  failedAt: v.nullable(moment),
+  lastFailure: v.nullable(historyEntry(SAVED)),
+  failedAs: v.optional(v.string()),
+  backoff: v.optional(
+    v.object({
+      failures: SAVED.number,
+      at: moment,
+      wall: SAVED.number,
+      passedElsewhere: v.boolean(),
+    }),
+  ),
+  hasFailedCheck: v.optional(v.boolean()),
+  /** The definition it runs with, so that it is stopped as it was started. */
+  running: v.nullable(RESOURCE_CONFIG),
+  startedAt: v.nullable(moment),
+  promoted: v.optional(v.boolean(), false),
+  migration: SAVED.addedLater(migration(SAVED)),
+  /** What its agent was told besides when it was started. */
+  meta: v.optional(byName(v.string()), {}),
+});
+export interface ResourceSaved extends Read<typeof RESOURCE_SAVED> {}
+
+export const SAVED_RESOURCES = byName(RESOURCE_SAVED, named<ResourceId>());
+export type SavedResources = Read<typeof SAVED_RESOURCES>;
+
+/** The resources that run here or have failures. */
+export const savedOf = (records: readonly ResourceRecord[]): SavedResources =>
+  Object.fromEntries(
+    records.filter(({ failures, hasFailedCheck, runningAs }) =>
+      failures.length > 0 || hasFailedCheck || runningAs !== null
+    )
+      .map((record) => [record.id, savedRecord(record)]),
+  );
+
+const savedRecord = (record: ResourceRecord): ResourceSaved => {
+  const { failures, failedAt, lastFailure, runningAs, startedAt, promoted } = record;
+  const { migration, meta, failedAs, backoff, hasFailedCheck } = record;
+  return {
+    ...{ failures, failedAt, lastFailure, running: runningAs },
+    ...{ startedAt, promoted, migration, meta },
+    ...failedAs && { failedAs },
+    ...backoff && { backoff },
+    ...hasFailedCheck && { hasFailedCheck },
+  };
+};
+
+export function restore(record: ResourceRecord, { running, ...rest }: ResourceSaved): void {
+  Object.assign(record, { ...rest, runningAs: running } satisfies Partial<ResourceRecord>);
+  // Earlier versions saved failures without their definition and back-off.
+  if (record.failedAt === null) return;
+  record.failedAs ??= failingDefinition(record);
+  record.backoff ??= nextBackoff(null, record.lastFailure?.wall ?? 0, record.failedAt);
+}
+
+function metadataRemark(running: ResourceConfig | null, agents: Agents): string | null {
+  const problem = running && agents.get(formatAgentRef(running.agent))?.problem;
+  return problem
+    ? clip(`agent meta-data unavailable, using provisional timeouts: ${problem}`, LONGEST_REASON)
+    : null;
+}
+
+function remarkOn(rivals: ReadonlyMap<string, string>): string | null {
+  const found = [...rivals].map(([address, mac]) => `${mac} for ${address}`);
+  return found.length === 0
+    ? null
+    : `duplicate IP address: another host replies (${found.join(", ")}); remove the address ` +
+      "from that host";
+}

@@ -1,0 +1,39 @@
+/**
+ * Decides whether the result of an agent that could not check its service counts as "stopped".
+ *
+ * An agent that is missing, lacks a tool or rejects its parameters reports nothing about the service.
+ * That is normal on a node that never ran the resource. On a node that did, it may still run.
+ */
+import type { AgentAction } from "../../model/mod.ts";
+import { isFinal, isUnavailable, type Meaning } from "./agent/exit_status.ts";
+import type { Outcome } from "./operation.ts";
+import type { ResourceRecord } from "./resource_record.ts";
+
+export function checkStopEvidence(
+  record: ResourceRecord,
+  action: AgentAction,
+  outcome: Outcome,
+  meaning: Meaning,
+): Meaning {
+  const isUnchecked = isFinal(meaning) &&
+    (outcome.kind === "notSpawned" || isUnavailable(meaning.status));
+  if (!isUnchecked) return meaning;
+  if (action === "stop" && record.runningAs === null) {
+    return { ...meaning, verdict: "done", severity: "none" };
+  }
+  return action === "probe" && mayStillRun(record) ? { ...meaning, verdict: "failed" } : meaning;
+}
+
+/**
+ * The resource was running, has a failure that no operator has cleaned up, or was left by the
+ * previous daemon, possibly during its start.
+ */
+const mayStillRun = ({ runningAs, startedAt, lastFailure, history }: ResourceRecord): boolean =>
+  runningAs !== null && (startedAt !== null || lastFailure !== null || history.length === 0);
+
+/**
+ * Whether a cleanup is the operator's confirmation that the resource was stopped manually. This is so
+ * after a failed stop that no agent can verify: the agent is gone, or the resource was removed.
+ */
+export const cleanupConfirmsStop = ({ state, config, lastFailure }: ResourceRecord): boolean =>
+  state === "stopFailed" && (config === null || lastFailure?.notExecuted === true);

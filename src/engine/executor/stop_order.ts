@@ -1,0 +1,123 @@
+/**
+ * The order in which a node demotes and stops its resources when no DC plans the stops.
+ *
+ * The order depends only on the configuration. It has a step for every resource, running or not, so a
+ * dependency also holds across a resource that is already stopped or runs on another node.
+ */
+import {
+  type ClusterConfig,
+  type OrderConstraint,
+  type OrderedAction,
+  type OrderSets,
+  type ResourceId,
+  unitsOf,
+} from "../../model/mod.ts";
+
+export interface StopStep {
+  /** The configured name. For a cloned resource, the step covers every local instance. */
+  readonly resource: ResourceId;
+  readonly action: "demote" | "stop";
+  /** The steps that must finish first. Their own predecessors must have finished too. */
+  readonly after: readonly StopStep[];
+}
+
+interface Step extends StopStep {
+  readonly after: Step[];
+}
+
+/** The demotions and the stops of a resource, group or clone, each in execution order. */
+type Steps = Readonly<Record<StopStep["action"], readonly Step[]>>;
+type Order = Omit<OrderConstraint, "id" | "requireAll">;
+type Configured = Pick<ClusterConfig, "groups" | "resources" | "clones" | "orders" | "orderSets">;
+
+const INVERSE = { start: "stop", stop: "start", promote: "demote", demote: "promote" } as const;
+
+/**
+ * A demote step and a stop step for each resource, sorted so that every step follows its predecessors.
+ * The caller skips the demotion of a resource that is not promoted, and stops virtual IPs immediately.
+ */
+export function stopOrder(config: Configured): readonly StopStep[] {
+  const named = stepsByName(config);
+  const stepsOf = (name: string, action: OrderedAction): readonly Step[] =>
+    action === "stop" || action === "demote" ? named.get(name)?.[action] ?? [] : [];
+  const orders = [...config.orders, ...config.orderSets.flatMap(ordersInSets)];
+  // Optional orders apply because both resources stop. They may form cycles, so mandatory ones go first.
+  for (const kind of ["mandatory", "optional", "serialize"]) {
+    for (const order of orders.filter((each) => each.kind === kind)) {
+      const { first, firstAction, then, thenAction } = order;
+      link(stepsOf(first, firstAction), stepsOf(then, thenAction));
+      if (!order.symmetrical || kind === "serialize") continue;
+      link(stepsOf(then, INVERSE[thenAction]), stepsOf(first, INVERSE[firstAction]));
+    }
+  }
+  return sorted([...named.values()].flatMap(({ stop }) => stop));
+}
+
+/** The steps that demote and then stop these resources, starting with the last resource. */
+export function stopSequence(resources: readonly ResourceId[]): readonly Step[] {
+  const steps: Step[] = [];
+  for (const action of ["demote", "stop"] as const) {
+    for (const resource of resources.toReversed()) {
+      steps.push({ resource, action, after: steps.slice(-1) });
+    }
+  }
+  return steps;
+}
+
+function stepsByName(config: Configured): ReadonlyMap<string, Steps> {
+  const named = new Map<string, Steps>();
+  const add = (name: string, steps: readonly Step[]): void => {
+    const { demote = [], stop = [] } = Object.groupBy(steps, ({ action }) => action);
+    named.set(name, { demote, stop });
+  };
+  for (const { name, clone, members } of unitsOf(config)) {
+    const steps = stopSequence(members.map(({ id }) => id));
+    add(name, steps);
+    if (clone !== null) add(clone.of, steps);
+    for (const [id, own] of Map.groupBy(steps, ({ resource }) => resource)) add(id, own);
+  }
+  return named;
+}
+
+/** `require_all = false` relaxes only the start: every member of a set waits for the next set's stop. */
+function ordersInSets({ sets, kind, symmetrical }: OrderSets): readonly Order[] {
+  return sets.flatMap((set, index) =>
+    set.resources.flatMap((first, at) => {
+      const before = (names: readonly string[], action: OrderedAction | null): Order[] =>
+        names.map((then) => ({
+          first,
+          firstAction: set.action ?? "start",
+          then,
+          thenAction: action ?? "start",
+          kind,
+          symmetrical,
+        }));
+      const next = sets[index + 1];
+      return [
+        ...set.sequential ? before(set.resources.slice(at + 1, at + 2), set.action) : [],
+        ...next === undefined ? [] : before(next.resources, next.action),
+      ];
+    })
+  );
+}
+
+/** Makes `later` wait for `earlier`, unless that closes a cycle in which no resource would ever stop. */
+function link(earlier: readonly Step[], later: readonly Step[]): void {
+  const [last, first] = [earlier.at(-1), later[0]];
+  if (last === undefined || first === undefined) return;
+  const predecessors = new Set([last]);
+  for (const step of predecessors) for (const each of step.after) predecessors.add(each);
+  if (!predecessors.has(first)) first.after.push(last);
+}
+
+/** A topological sort, without recursion because a chain can be as long as the configuration. */
+function sorted(steps: readonly Step[]): readonly Step[] {
+  const done = new Set<Step>();
+  const stack = steps.toReversed();
+  for (let step = stack.pop(); step !== undefined; step = stack.pop()) {
+    const open = step.after.filter((each) => !done.has(each));
+    if (open.length === 0) done.add(step);
+    else stack.push(step, ...open);
+  }
+  return [...done];
+}

@@ -1,0 +1,78 @@
+/**
+ * How many agents run at a time (Pacemaker: node-action-limit), for they share the processors with
+ * all else.
+ *
+ *     submit ─► orders             ┐
+ *               probes, monitors   ┴─► begin, while fewer than the limit are at work ─► end
+ *
+ * Orders go first. Built-in agents run no process and never wait. An agent that has run for a while
+ * waits for something itself, so it does not count any more.
+ */
+import { earliest, type Instant, later, type Millis, NEVER, since } from "../../model/mod.ts";
+import type { Operation } from "./operation.ts";
+
+/** An agent that has run for longer is taken to be waiting. */
+const AT_WORK: Millis = 2000;
+
+export class Workload {
+  readonly #builtIn = new Map<number, Operation>();
+  readonly #orders = new Map<number, Operation>();
+  readonly #monitors = new Map<number, Operation>();
+  /** When each running operation has begun. */
+  readonly #begun = new Map<number, Instant>();
+  #roomAt: Instant = NEVER;
+
+  submit(operation: Operation): void {
+    const limited = isMonitor(operation) ? this.#monitors : this.#orders;
+    (isBuiltIn(operation) ? this.#builtIn : limited).set(operation.id, operation);
+  }
+
+  /** @returns false: it has begun already. */
+  withdraw(id: number): boolean {
+    return [this.#builtIn, this.#orders, this.#monitors].some((queue) => queue.delete(id));
+  }
+
+  end(id: number): void {
+    this.#begun.delete(id);
+  }
+
+  /** The operations that may begin now. @param limit how many may be at work. */
+  begin(limit: number, now: Instant): readonly Operation[] {
+    const free = take(this.#builtIn, Infinity).sort((one, other) =>
+      Number(isMonitor(one)) - Number(isMonitor(other))
+    );
+    let room = limit - this.#atWork(now).length;
+    const begun: Operation[] = [];
+    for (const queue of [this.#orders, this.#monitors]) {
+      const next = take(queue, Math.max(0, room));
+      room -= next.length;
+      begun.push(...next);
+    }
+    for (const { id } of begun) this.#begun.set(id, now);
+    this.#roomAt = this.#orders.size + this.#monitors.size === 0
+      ? NEVER
+      : later(earliest(...this.#atWork(now)), AT_WORK);
+    return [...free, ...begun];
+  }
+
+  /** When a waiting operation may begin though no other has ended. */
+  get deadline(): Instant {
+    return this.#roomAt;
+  }
+
+  #atWork(now: Instant): readonly Instant[] {
+    return [...this.#begun.values()].filter((at) => since(at, now) < AT_WORK);
+  }
+}
+
+function take(queue: Map<number, Operation>, count: number): Operation[] {
+  if (queue.size === 0) return [];
+  const taken = queue.values().take(count).toArray();
+  for (const { id } of taken) queue.delete(id);
+  return taken;
+}
+
+const isMonitor = ({ action }: Operation): boolean => action === "probe" || action === "monitor";
+
+const isBuiltIn = ({ resource, action }: Operation): boolean =>
+  resource.agent.class === "hb" || action === "announce";

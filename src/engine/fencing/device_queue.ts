@@ -1,0 +1,126 @@
+/** One fence device on the node that calls it: one call at a time, the others wait. */
+import type { Random } from "../../base/mod.ts";
+import {
+  type Event,
+  type FenceDeviceConfig,
+  type FenceDeviceReport,
+  type FenceOrder,
+  type Instant,
+  type InstructionId,
+  later,
+  type Millis,
+  NEVER,
+} from "../../model/mod.ts";
+import type { FenceOperation, Judgement } from "./fence_operation.ts";
+
+/** `io` ends a call at its timeout. After this time more its answer counts as lost. */
+export const ANSWER_GRACE: Millis = 5000;
+/** The first monitor of each device runs within this time. */
+const FIRST_MONITOR: Millis = 10_000;
+/** A failed device is monitored at least this often, so that its repair is noticed. */
+const MONITOR_FAILED: Millis = 60_000;
+
+export interface FenceTask {
+  readonly id: InstructionId;
+  readonly order: FenceOrder;
+}
+
+interface Call {
+  readonly operation: FenceOperation;
+  /** Null: a monitor of the device. */
+  readonly task: FenceTask | null;
+  readonly begunAt: Instant;
+  readonly givenUpAt: Instant;
+}
+
+export interface DeviceQueue {
+  device: FenceDeviceConfig;
+  /** Removed from the configuration; the call that is under way is awaited. */
+  isRemoved: boolean;
+  call: Call | null;
+  waiting: readonly FenceTask[];
+  monitorDueAt: Instant;
+  state: FenceDeviceReport["state"];
+  why: string;
+}
+
+export const newQueue = (device: FenceDeviceConfig, random: Random, now: Instant): DeviceQueue => ({
+  device,
+  isRemoved: false,
+  call: null,
+  waiting: [],
+  monitorDueAt: firstMonitor(device, random, now),
+  state: "unknown",
+  why: "",
+});
+
+/** At a random time: all nodes start with all devices, and some devices accept one login. */
+const firstMonitor = (
+  { monitor, unfencing }: FenceDeviceConfig,
+  random: Random,
+  now: Instant,
+): Instant =>
+  // `Unfencer` monitors the devices with unfencing.
+  monitor === 0 || unfencing
+    ? NEVER
+    : later(now, random.between(0, Math.min(monitor, FIRST_MONITOR)));
+
+/** The state is kept unless the device's definition has changed. */
+export function reconfigureQueue(
+  line: DeviceQueue,
+  device: FenceDeviceConfig,
+  random: Random,
+  now: Instant,
+): void {
+  line.isRemoved = false;
+  if (JSON.stringify(line.device) === JSON.stringify(device)) return;
+  line.device = device;
+  line.state = "unknown";
+  line.why = "";
+  line.monitorDueAt = firstMonitor(device, random, now);
+}
+
+/** A new call for `task`; null: a monitor of the device. */
+export function callFor(
+  { device }: DeviceQueue,
+  task: FenceTask | null,
+  id: number,
+  now: Instant,
+): Call {
+  const { timeout } = device;
+  const { action, target } = task?.order ?? { action: "monitor" as const, target: null };
+  const operation: FenceOperation = { id, device, action, target, timeout };
+  return { operation, task, begunAt: now, givenUpAt: later(now, timeout + ANSWER_GRACE) };
+}
+
+/**
+ * What an answer says about the device itself. After any success it works. If it cannot fence one
+ * node, that may be the node's fault.
+ * @returns the event, if its state has changed.
+ */
+export function noteAnswer(
+  line: DeviceQueue,
+  isMonitor: boolean,
+  { good, why }: Judgement,
+  now: Instant,
+): Event | null {
+  const before = line.state;
+  if (good || isMonitor) {
+    line.state = good ? "works" : "failed";
+    line.why = why;
+  }
+  const { name: device, monitor } = line.device;
+  if (isMonitor) {
+    line.monitorDueAt = monitor === 0
+      ? NEVER
+      : later(now, good ? monitor : Math.min(monitor, MONITOR_FAILED));
+  }
+  if (line.state === before || before === "unknown" && good) return null;
+  return { kind: "fenceDevice", device, works: good, why };
+}
+
+/** When the queue needs attention. */
+export function queueDueAt({ call, monitorDueAt, isRemoved }: DeviceQueue): Instant {
+  if (call !== null) return call.givenUpAt;
+  return isRemoved ? NEVER : monitorDueAt;
+}

@@ -1,0 +1,92 @@
+/**
+ * The levels of a target's devices, and the action of each device. Source: Pacemaker Explained,
+ * "Fencing Topologies" and "Remapping Reboots".
+ */
+import {
+  type FenceAction,
+  type FenceAttempt,
+  type FenceDeviceConfig,
+  type FencingConfig,
+  type NodeName,
+  powerDevicesOf,
+} from "../../model/mod.ts";
+
+export interface FenceStep {
+  readonly device: FenceDeviceConfig;
+  readonly action: FenceAction;
+  /** Whether the device must confirm afterwards that the target is off. */
+  readonly verify: boolean;
+}
+
+/** One step after the other. */
+export interface FenceLevel {
+  /** The level has succeeded once all of these have. */
+  readonly proving: readonly FenceStep[];
+  /** Further steps, whose failure does not matter. */
+  readonly after: readonly FenceStep[];
+}
+
+/** In the order in which they are tried; empty: no device is for the target. */
+export function levelsOf(
+  { devices }: FencingConfig,
+  target: NodeName,
+  action: FenceAction,
+): readonly FenceLevel[] {
+  const own = devices.filter(({ targets }) => Object.hasOwn(targets, target));
+  const usable = action === "on" ? own.filter((one) => isCallable(one) && !one.unfencing) : own;
+  const numbers = [...new Set(usable.map(({ level }) => level))].sort((one, other) => one - other);
+  return numbers.map((number) => levelOf(usable.filter(({ level }) => level === number), action));
+}
+
+/** Removes the levels that would leave the target running. */
+export function withPowerLevels(fencing: FencingConfig, target: NodeName): FencingConfig {
+  const levels = powerDevicesOf(fencing, target).map(({ level }) => level);
+  return { ...fencing, devices: fencing.devices.filter(({ level }) => levels.includes(level)) };
+}
+
+/**
+ * A single device does what was asked. With several, a reboot is all off and then all on: a node
+ * with two power supplies would survive a reboot of one after the other.
+ */
+function levelOf(devices: readonly FenceDeviceConfig[], action: FenceAction): FenceLevel {
+  const asked = devices.map((device) => ({ device, action: actionOf(device, action) }));
+  if (devices.length < 2) return { proving: asked.map(stepOf), after: [] };
+  const rebooted = asked.filter((each) => each.action === "reboot" && isCallable(each.device));
+  return {
+    proving: asked.map(({ device, action }) =>
+      stepOf({ device, action: action === "reboot" ? "off" : action })
+    ),
+    after: rebooted.map(({ device }) => stepOf({ device, action: "on" })),
+  };
+}
+
+const actionOf = (device: FenceDeviceConfig, action: FenceAction): FenceAction =>
+  action === "on" ? action : device.unfencing ? "off" : device.action ?? action;
+
+const stepOf = ({ device, action }: Omit<FenceStep, "verify">): FenceStep => ({
+  device,
+  action,
+  verify: action === "off" && device.verify && isCallable(device),
+});
+
+/** Whether the device has an agent that can be called. */
+export const isCallable = ({ agent }: FenceDeviceConfig): boolean =>
+  agent.kind !== "manual" && agent.kind !== "watchdog";
+
+/**
+ * Whether one successful call proves by itself that its target is off.
+ *
+ * Then the node that made the call knows it, too. If it coordinates next, it need not fence the
+ * target again, which may be starting by then.
+ */
+export function provesOff(
+  { devices }: FencingConfig,
+  { state, action, device: name, target }: FenceAttempt,
+): boolean {
+  const device = devices.find((each) => each.name === name);
+  if (state !== "done" || action === "on" || device === undefined) return false;
+  const level = devices.filter((each) =>
+    each.level === device.level && Object.hasOwn(each.targets, target)
+  );
+  return level.length === 1 && (action !== "off" || !device.verify);
+}

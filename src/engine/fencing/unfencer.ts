@@ -1,0 +1,250 @@
+/**
+ * Obtains and monitors this node's access through the devices that have `unfencing`.
+ *
+ *     unknown ── status ──► missing ── on ──► granted ── status is off, or `revoke` ──► missing
+ *        └── status is on, and an earlier daemon unfenced the node in this boot ──► granted
+ *
+ * A key that is registered from an earlier boot is not enough: it may belong to an old SCSI session,
+ * and the agents need the files that `on` writes to /run. The `status` action replaces `monitor`,
+ * because the monitors of fence_scsi and fence_mpath never read the disk.
+ */
+import { createHash } from "node:crypto";
+import {
+  clip,
+  earliest,
+  type Effects,
+  type FenceDeviceConfig,
+  type FenceDeviceName,
+  type FenceDeviceReport,
+  type FencingConfig,
+  type Instant,
+  later,
+  LONGEST_REASON,
+  type Millis,
+  NEVER,
+  type NodeName,
+  unfencingDevicesOf,
+  type UnfencingReport,
+} from "../../model/mod.ts";
+import { ANSWER_GRACE } from "./device_queue.ts";
+import type { FenceExecutorEffect, FenceOutcome } from "./fence_operation.ts";
+
+const RETRY_AFTER: Millis = 5000;
+
+/** A reason why the node must not unfence itself now. */
+export interface UnfencingObstacle {
+  readonly why: string;
+  /** It ends soon without an administrator. */
+  readonly passing: boolean;
+}
+
+interface Call {
+  readonly id: number;
+  readonly action: "on" | "status";
+  readonly givenUpAt: Instant;
+  /** The node may have been fenced during the call, so the result proves nothing. */
+  isOutdated: boolean;
+}
+
+interface Registration {
+  device: FenceDeviceConfig;
+  readonly digest: string;
+  access: "unknown" | "missing" | "granted";
+  call: Call | null;
+  dueAt: Instant;
+  isCheckRequested: boolean;
+  /** The error of the last call. */
+  problem: string | null;
+}
+
+export class Unfencer {
+  #all: readonly Registration[] = [];
+  #obstacle: UnfencingObstacle | null = null;
+  #hasLostAccess = false;
+
+  /** @param saved the digests of the devices with which the node was unfenced in this boot. */
+  constructor(
+    private readonly self: NodeName,
+    public saved: readonly string[],
+    private readonly effects: Effects<FenceExecutorEffect>,
+    private readonly nextId: () => number,
+  ) {}
+
+  configure(fencing: FencingConfig, now: Instant): void {
+    this.#all = unfencingDevicesOf(fencing, this.self).map((device): Registration => {
+      const digest = digestOf(device, this.self);
+      const known = this.#all.find((one) => one.digest === digest);
+      return known === undefined
+        ? { ...UNCHECKED, device, digest, dueAt: now }
+        : { ...known, device, dueAt: now };
+    });
+    this.#keepSaved((digest) => this.#all.some((one) => one.digest === digest));
+  }
+
+  get isConfigured(): boolean {
+    return this.#all.length > 0;
+  }
+
+  get isGranted(): boolean {
+    return this.#all.every(({ access }) => access === "granted");
+  }
+
+  /** The node must stop its resources, and then unfence itself. */
+  get isMissing(): boolean {
+    return this.#all.some(({ access }) => access === "missing");
+  }
+
+  get isRunning(): boolean {
+    return this.#all.some(({ call }) => call !== null);
+  }
+
+  get isChecking(): boolean {
+    return this.#all.some(({ isCheckRequested }) => isCheckRequested);
+  }
+
+  /** The node has access, and the last check of every device succeeded. */
+  get isConfirmed(): boolean {
+    return this.isGranted && this.#all.every(({ problem }) => problem === null);
+  }
+
+  get report(): UnfencingReport {
+    if (this.isGranted) return { state: "done", why: "" };
+    const failed = this.#all.find(({ access, problem }) =>
+      access !== "granted" && problem !== null
+    );
+    const { why, passing } = failed !== undefined
+      ? { why: `${failed.device.name} failed: ${failed.problem}`, passing: false }
+      : (this.isMissing ? this.#obstacle : null) ?? IN_PROGRESS;
+    return { state: passing ? "pending" : "blocked", why: clip(why, LONGEST_REASON) };
+  }
+
+  /** Null if this node does not unfence itself with the device. */
+  healthOf(device: FenceDeviceName): FenceDeviceReport | null {
+    const own = this.#all.find((one) => one.device.name === device);
+    if (own === undefined) return null;
+    if (own.problem !== null) return { device, state: "failed", why: own.problem };
+    return { device, state: own.access === "granted" ? "works" : "unknown", why: "" };
+  }
+
+  /** Another node reports that it has fenced this generation. */
+  revoke(now: Instant): void {
+    for (const one of this.#all) this.#lose(one, now);
+  }
+
+  /** Returns true once after the node has learned that it was fenced. */
+  takeLoss(): boolean {
+    const hasLost = this.#hasLostAccess;
+    this.#hasLostAccess = false;
+    return hasLost;
+  }
+
+  /** Queries the devices again. A call that is already running does not count. */
+  check(now: Instant): void {
+    for (const one of this.#all.filter(({ access }) => access !== "missing")) {
+      if (one.call !== null) one.call.isOutdated = true;
+      one.isCheckRequested = true;
+      one.dueAt = now;
+      this.#beginIfDue(one, now);
+    }
+  }
+
+  /** Begins the calls that are due. `on` counts only if no obstacle appears until it has ended. */
+  advance(obstacle: UnfencingObstacle | null, now: Instant): void {
+    this.#obstacle = obstacle;
+    for (const one of this.#all) {
+      if (one.call?.action === "on" && obstacle !== null) one.call.isOutdated = true;
+      if (one.call !== null && now >= one.call.givenUpAt) {
+        this.finished(one.call.id, { kind: "failed", why: "timed out" }, now);
+      }
+      this.#beginIfDue(one, now);
+    }
+  }
+
+  finished(id: number, outcome: FenceOutcome, now: Instant): void {
+    const one = this.#all.find(({ call }) => call?.id === id);
+    if (!one?.call) return;
+    const { action, isOutdated } = one.call;
+    one.call = null;
+    if (isOutdated) return;
+    one.isCheckRequested = false;
+    this.#noteHealth(one, outcome.kind === "failed" ? outcome.why : null);
+    const wasUnfenced = this.saved.includes(one.digest);
+    if (outcome.kind === "failed") one.dueAt = later(now, RETRY_AFTER);
+    else if (outcome.kind === "done" && (action === "on" || wasUnfenced)) this.#grant(one, now);
+    else if (wasUnfenced) this.#lose(one, now);
+    else one.access = "missing";
+  }
+
+  deadline(): Instant {
+    return earliest(...this.#all.map((one) => one.call?.givenUpAt ?? this.#nextCallAt(one)));
+  }
+
+  #nextCallAt({ access, dueAt }: Registration): Instant {
+    return access === "missing" && this.#obstacle !== null ? NEVER : dueAt;
+  }
+
+  #beginIfDue(one: Registration, now: Instant): void {
+    if (one.call !== null || now < this.#nextCallAt(one)) return;
+    const { device, device: { timeout } } = one;
+    const id = this.nextId();
+    const action = one.access === "missing" ? "on" : "status";
+    one.call = { id, action, givenUpAt: later(now, timeout + ANSWER_GRACE), isOutdated: false };
+    this.effects.push({
+      kind: "runFence",
+      operation: { id, device, action, target: this.self, timeout },
+    });
+  }
+
+  #grant(one: Registration, now: Instant): void {
+    const { name: device, monitor } = one.device;
+    one.access = "granted";
+    one.dueAt = monitor === 0 ? NEVER : later(now, monitor);
+    if (this.saved.includes(one.digest)) return;
+    this.saved = [...this.saved, one.digest];
+    this.effects.tell({ kind: "unfenced", device });
+  }
+
+  #lose(one: Registration, now: Instant): void {
+    if (this.saved.includes(one.digest)) {
+      this.effects.tell({ kind: "storageAccessLost", device: one.device.name });
+    }
+    if (one.call !== null) one.call.isOutdated = true;
+    one.access = "missing";
+    one.isCheckRequested = false;
+    one.dueAt = now;
+    this.#hasLostAccess = true;
+    this.#keepSaved((digest) => digest !== one.digest);
+  }
+
+  /** The array is replaced only if it changes, because each new array is written to disk. */
+  #keepSaved(keeps: (digest: string) => boolean): void {
+    if (!this.saved.every(keeps)) this.saved = this.saved.filter(keeps);
+  }
+
+  #noteHealth(one: Registration, problem: string | null): void {
+    const works = problem === null;
+    if (works !== (one.problem === null)) {
+      this.effects.tell({
+        kind: "fenceDevice",
+        device: one.device.name,
+        works,
+        why: problem ?? "",
+      });
+    }
+    one.problem = problem;
+  }
+}
+
+const UNCHECKED = {
+  access: "unknown",
+  call: null,
+  isCheckRequested: false,
+  problem: null,
+} as const;
+const IN_PROGRESS: UnfencingObstacle = { why: "unfencing is in progress", passing: true };
+
+/** Changes if the definition may name other disks or another key. */
+function digestOf({ agent, params, targets }: FenceDeviceConfig, self: NodeName): string {
+  const definition = [agent, Object.entries(params).toSorted(), targets[self]];
+  return createHash("sha256").update(JSON.stringify(definition)).digest("hex").slice(0, 16);
+}

@@ -1,0 +1,208 @@
+/**
+ * Isolation in a two-node cluster: a node that reaches neither its peer nor a ping node has no quorum.
+ *
+ * To a node that receives nothing, its peer appears to have crashed. It would take over at deadtime, so
+ * the healthy peer would have to stop its resources at ¾ deadtime. Ping nodes distinguish the two cases,
+ * but `deadping` expires too late. So the node sends extra pings once a keepalive is overdue:
+ *
+ *     last contact    ¼ to 0.4        0.6                     ¾                 1 deadtime
+ *          ├─────────────┼─ extra pings ─┼───────────────────────┼─────────────────┤
+ *                                   no reply: isolated      leases expire     a reply: takeover
+ *
+ * A keepalive with `isolated` guarantees that its sender claims no quorum alone for one deadtime. An echo
+ * guarantees the same, so the peer treats that keepalive as a lease (`lease.ts`) and keeps its resources.
+ * The peer never infers isolation: without the flag, as from an older version, it stops them.
+ *
+ * The check ends when this node has become the survivor. To stop the last node because a ping node fails
+ * later would only cause an outage.
+ */
+import {
+  type ClusterConfig,
+  detectsIsolation,
+  earliest,
+  type Event,
+  type Instant,
+  isSurvivorLease,
+  later,
+  type LeaseLeft,
+  type Millis,
+  NEVER,
+  type NodeName,
+  type NodeReport,
+  type PingConfig,
+  type PingName,
+  since,
+} from "../../model/mod.ts";
+import { isOff, type Peer } from "./peer.ts";
+
+/** Extra pings begin after this many keepalive intervals, or this part of deadtime if that is later. */
+const OVERDUE_KEEPALIVES = 1.2;
+const OVERDUE_PART = 0.25;
+/** The interval of extra pings, as a part of deadtime. */
+const PING_PART = 0.05;
+/** The part of deadtime without contact that means isolation. The flag must arrive before ¾. */
+const ISOLATED_PART = 0.6;
+/** A stalled daemon must not conclude anything from pings that it has not sent. */
+const MIN_PINGS = 3;
+
+const LONG_AGO = -Infinity as Instant;
+
+/** The unanswered extra pings since one contact. */
+interface Attempts {
+  readonly contactAt: Instant;
+  readonly count: number;
+  readonly nextAt: Instant;
+}
+
+/** The configuration and the peer, while the isolation check applies. */
+interface Pair {
+  readonly config: ClusterConfig;
+  readonly name: NodeName;
+  readonly peer: Peer;
+}
+
+export class Isolation {
+  readonly #repliedAt = new Map<PingName, Instant>();
+  #config: ClusterConfig | null = null;
+  #attempts: Attempts | null = null;
+  #confirmedOff: readonly NodeName[] = [];
+  #isSurvivor: boolean;
+  #isIsolated = false;
+  #isPingDue = false;
+  /** The time after an isolation in which the peer may still rely on it. */
+  #wait: { readonly from: Instant; readonly until: Instant } | null = null;
+
+  constructor(
+    /** The live map of the `Membership`. */
+    private readonly peers: ReadonlyMap<NodeName, Peer>,
+    left: LeaseLeft | null,
+    private startedAt: Instant,
+  ) {
+    this.#isSurvivor = isSurvivorLease(left);
+  }
+
+  /** The flag in this node's keepalives. */
+  get isIsolated(): boolean {
+    return this.#isIsolated;
+  }
+
+  /** True if this node has quorum only together with its peer. */
+  get needsPeer(): boolean {
+    return this.#isIsolated || this.#wait !== null;
+  }
+
+  /** True if isolation detection is off, or if a ping node has replied to this daemon. */
+  get isRuledOut(): boolean {
+    return this.#config === null || this.#repliedAt.size > 0;
+  }
+
+  noteReply(ping: PingName, now: Instant): void {
+    this.#repliedAt.set(ping, now);
+  }
+
+  assumeOff(nodes: readonly NodeName[]): void {
+    this.#confirmedOff = nodes;
+  }
+
+  startOver(now: Instant): void {
+    this.startedAt = now;
+  }
+
+  /** Returns true once for each extra ping to send. */
+  takePing(): boolean {
+    const isDue = this.#isPingDue;
+    this.#isPingDue = false;
+    return isDue;
+  }
+
+  /** @param pingsOf the state of the ping nodes in a node's last report. */
+  tick(
+    config: ClusterConfig,
+    pingsOf: (node: NodeName) => NodeReport["pings"],
+    now: Instant,
+  ): readonly Event[] {
+    this.#config = detectsIsolation(config) ? config : null;
+    this.#endWait(now);
+    this.#updateSurvivor();
+    const pair = this.#pair;
+    const isolated = pair !== null && this.#isUnanswered(pair, now) &&
+      config.pings.some((ping) => this.#shouldReply(ping, pair.peer, pingsOf(pair.name)));
+    if (isolated === this.#isIsolated) return [];
+    this.#isIsolated = isolated;
+    this.#wait = isolated ? null : { from: now, until: later(now, config.deadtime) };
+    return [{ kind: "isolation", isolated }];
+  }
+
+  deadline(): Instant {
+    const pair = this.#pair;
+    const nextPing = pair === null ? NEVER : this.#currentAttempts(pair).nextAt;
+    return earliest(nextPing, this.#wait?.until ?? NEVER);
+  }
+
+  get #pair(): Pair | null {
+    if (this.#config === null || this.#isSurvivor || this.peers.size !== 1) return null;
+    const [entry] = this.peers;
+    if (entry === undefined) return null;
+    const [name, peer] = entry;
+    const isConfirmed = peer.kind !== "alive" && this.#confirmedOff.includes(name);
+    return isConfirmed ? null : { config: this.#config, name, peer };
+  }
+
+  /** An echo of a later message ends the wait early, because ordinary leases apply again. */
+  #endWait(now: Instant): void {
+    if (this.#wait === null) return;
+    const { from, until } = this.#wait;
+    const isEchoed = [...this.peers.values()].every((peer) =>
+      peer.kind === "alive" && peer.hearsUs && (peer.heardUsAt ?? LONG_AGO) > from
+    );
+    if (isEchoed || now >= until) this.#wait = null;
+  }
+
+  #updateSurvivor(): void {
+    const peers = [...this.peers.values()];
+    if (peers.some(({ kind }) => kind === "alive")) this.#isSurvivor = false;
+    else if (peers.every(isOff) && !this.needsPeer) this.#isSurvivor = true;
+  }
+
+  /** Schedules the extra pings. Returns true once they have all gone unanswered. */
+  #isUnanswered(pair: Pair, now: Instant): boolean {
+    const { contactAt, count, nextAt } = this.#currentAttempts(pair);
+    if (now < nextAt) return nextAt === NEVER;
+    const { deadtime } = pair.config;
+    const limit = later(contactAt, deadtime * ISOLATED_PART);
+    const isOver = count >= MIN_PINGS && now >= limit;
+    const next = earliest(later(now, deadtime * PING_PART), now < limit ? limit : NEVER);
+    this.#attempts = { contactAt, count: count + 1, nextAt: isOver ? NEVER : next };
+    this.#isPingDue = !isOver;
+    return isOver;
+  }
+
+  #currentAttempts(pair: Pair): Attempts {
+    const contactAt = this.#lastContact(pair);
+    if (this.#attempts?.contactAt === contactAt) return this.#attempts;
+    return { contactAt, count: 0, nextAt: later(contactAt, overdueAfter(pair.config)) };
+  }
+
+  /** A reply may predate the fault unless it came after the first extra ping, which collects old ones. */
+  #lastContact({ config, peer }: Pair): Instant {
+    const heardAt = peer.kind === "unseen" ? this.startedAt : peer.heardAt;
+    const repliedAt = Math.max(...this.#repliedAt.values()) as Instant;
+    const staleFor = overdueAfter(config) + config.deadtime * PING_PART / 2;
+    return since(heardAt, repliedAt) > staleFor ? repliedAt : heardAt;
+  }
+
+  /**
+   * False for a ping node that had already failed: its silence proves nothing about this node. It counts
+   * if it replied until the peer was lost, or if the peer still reached it long after this node last did.
+   */
+  #shouldReply(ping: PingConfig, peer: Peer, ofPeer: NodeReport["pings"]): boolean {
+    if (peer.kind === "unseen") return true;
+    const lostEarlierBy = since(this.#repliedAt.get(ping.name) ?? LONG_AGO, peer.heardAt);
+    const slack = 2 * ping.interval;
+    return lostEarlierBy <= slack ||
+      (ofPeer[ping.name] === true && lostEarlierBy > ping.deadping + slack);
+  }
+}
+
+const overdueAfter = ({ keepalive, deadtime }: ClusterConfig): Millis =>
+  Math.max(keepalive * OVERDUE_KEEPALIVES, deadtime * OVERDUE_PART);

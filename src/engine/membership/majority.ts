@@ -1,0 +1,460 @@
+/**
+ * Whose votes count for this node, and until when.
+ *
+ *     peer's lease (`lease.ts`) ──┐
+ *     arbiter's vote, own or lent ┼─► more than half of all votes? ─► mayHold: resources may run here
+ *     `quorum_override.ts` ───────┤        by each of the terms in force
+ *     own votes ──────────────────┘
+ */
+import {
+  type ClusterConfig,
+  earliest,
+  type Instant,
+  isPair,
+  isSameArbiter,
+  later,
+  type LeaseLeft,
+  type Millis,
+  NEVER,
+  type NodeName,
+  type SaidTerms,
+  type Terms,
+  votesBy,
+} from "../../model/mod.ts";
+import {
+  type Grant,
+  heardUsSince,
+  isolationLease,
+  leaseOf,
+  type LeaseTerms,
+  majorityUntil,
+  mayTakeOver,
+} from "./lease.ts";
+import { lastHeardOf } from "./echoes.ts";
+import type { Isolation } from "./isolation.ts";
+import { isOff, lastWord, type Peer } from "./peer.ts";
+import { hasQuorum, type Votes, votesOf } from "./quorum.ts";
+import type { QuorumOverride } from "./quorum_override.ts";
+import { WaitForAll } from "./wait_for_all.ts";
+
+export type MajorityConfig =
+  & Pick<ClusterConfig, "nodes" | "arbiter" | "waitForAll" | "deadtime">
+  & {
+    /**
+     * A majority is needed by each of these terms (Raft: joint consensus). The first ones are in
+     * force. Absent: the terms of the configuration.
+     */
+    readonly terms?: readonly Terms[];
+  };
+
+interface Count extends Terms {
+  readonly votesOf: ReadonlyMap<string, number>;
+  /** Whether the arbiter that this node asks has a vote by these terms. */
+  readonly lends: boolean;
+}
+type Counts = readonly [Count, ...Count[]];
+
+type Granted = Pick<LeaseLeft, "peers" | "arbiter" | "lent" | "proxyFor" | "isPeerFailing">;
+
+export interface MajorityInit {
+  readonly config: MajorityConfig;
+  readonly self: NodeName;
+  /** The live map of the `Membership`. */
+  readonly peers: ReadonlyMap<NodeName, Peer>;
+  readonly isolation: Isolation;
+  readonly override: QuorumOverride;
+  /** What this node's last life had; null: unknown, or nothing. */
+  readonly left: LeaseLeft | null;
+  readonly leasePart: number;
+  readonly now: Instant;
+}
+
+export class Majority {
+  readonly #self: NodeName;
+  readonly #peers: ReadonlyMap<NodeName, Peer>;
+  readonly #isolation: Isolation;
+  readonly #override: QuorumOverride;
+  readonly #leasePart: number;
+  readonly #waiting: WaitForAll;
+  readonly #lastHeard: LeaseLeft["heard"];
+  /** Each peer's loan of the arbiter's vote. */
+  readonly #loans = new Map<NodeName, { readonly generation: number; readonly until: Instant }>();
+  #left: Granted | null;
+  #config: MajorityConfig;
+  #terms: Counts;
+  #startedAt: Instant;
+  /** Until when this life has the arbiter's vote; null: it does not have it. */
+  #arbiterUntil: Instant | null = null;
+
+  constructor({ config, self, peers, isolation, override, left, leasePart, now }: MajorityInit) {
+    this.#self = self;
+    this.#peers = peers;
+    this.#isolation = isolation;
+    this.#override = override;
+    this.#leasePart = leasePart;
+    this.#left = left;
+    this.#lastHeard = left?.heard ?? {};
+    this.#config = config;
+    this.#terms = countsBy(config);
+    this.#startedAt = now;
+    override.begin(left?.proxyFor ?? []);
+    // A last life that still had a majority had waited for all, where that was configured.
+    this.#waiting = new WaitForAll(
+      left !== null && (now <= this.#majorityOf(left) || override.nodes.length > 0 ||
+        Object.keys(left.peers).some((name) => this.#inheritsFailure(name as NodeName))),
+    );
+  }
+
+  configure(config: MajorityConfig): void {
+    if (!isSameArbiter(config.arbiter, this.#config.arbiter)) this.#loseArbiter();
+    this.#config = config;
+    this.#terms = countsBy(config);
+    this.settle();
+  }
+
+  /** A vote of one arbiter does not count for another arbiter. */
+  #loseArbiter(): void {
+    this.#loans.clear();
+    this.#arbiterUntil = null;
+    if (this.#left !== null) this.#left = { ...this.#left, arbiter: null, lent: null };
+  }
+
+  startOver(now: Instant): void {
+    this.#startedAt = now;
+    this.#left = NOTHING;
+    this.#arbiterUntil = null;
+    this.#override.end();
+    this.#waiting.startOver();
+    this.settle();
+  }
+
+  /** Updates the wait for all nodes and the proxy votes. To be called when a peer has changed. */
+  settle(): void {
+    this.#waiting.settle(this.#config.waitForAll, this.#peers);
+    this.#noteLoans();
+    this.#override.update(this.lease);
+  }
+
+  beginOverride(nodes: readonly NodeName[]): void {
+    this.#override.begin(nodes);
+    this.#waiting.cancel();
+  }
+
+  /** Ends the override once this node has leases from a majority without it. */
+  reviewOverride(now: Instant): void {
+    if (this.#override.nodes.length === 0) return;
+    const leaseEnd = (name: NodeName, peer: Peer): Instant => this.leaseEnd(name, peer);
+    if (this.#terms.every((terms) => now < this.#majorityLease(terms, leaseEnd))) {
+      this.#override.end();
+    }
+  }
+
+  /** The end of the peer's lease, or of the vote that a proxy casts for it. */
+  #voteEnd(name: NodeName, peer: Peer, terms: Terms): Instant {
+    const vote = this.#override.voteOf(name);
+    const counts = vote !== undefined && votesFor(this.#peers.get(vote.proxy), terms);
+    return latest(this.leaseEnd(name, peer), counts ? vote.until : null);
+  }
+
+  /** The unreachable nodes whose votes this node or one of `members` casts. */
+  proxied(members: readonly NodeName[], now: Instant): readonly NodeName[] {
+    return [...this.#peers].filter(([name, peer]) => {
+      const vote = this.#override.voteOf(name);
+      return vote !== undefined && peer.kind !== "alive" && now <= vote.until &&
+        (vote.proxy === this.#self || members.includes(vote.proxy));
+    }).map(([name]) => name);
+  }
+
+  assumeOff(nodes: readonly NodeName[]): void {
+    this.#waiting.assumeOff(nodes);
+    this.settle();
+  }
+
+  get waitsFor(): readonly NodeName[] {
+    return this.#waiting.waitsFor;
+  }
+
+  setArbiter(until: Instant | null): void {
+    this.#arbiterUntil = until;
+  }
+
+  hasArbiter(now: Instant): boolean {
+    return now <= this.#arbiterEnd;
+  }
+
+  /** The last life's lease of the arbiter still counts: nobody gives it back before its end. */
+  get #arbiterEnd(): Instant {
+    const left = this.#config.arbiter === null ? null : this.#left?.arbiter ?? null;
+    return latest(this.#arbiterUntil, left);
+  }
+
+  /** The end of the latest loan of the arbiter's vote to this node. */
+  get #lentEnd(): Instant {
+    const left = this.#config.arbiter === null ? null : this.#left?.lent ?? null;
+    return Math.max(left ?? GONE_BY, ...this.#loans.values().map(({ until }) => until)) as Instant;
+  }
+
+  /**
+   * A loan outlasts a restart of the lender's daemon, whose successor does not release the vote
+   * early. It ends if the lender withdraws it or has given this node up.
+   */
+  #noteLoans(): void {
+    for (const [name, peer] of this.#peers) {
+      const said = lastWord(peer);
+      if (peer.kind !== "alive" || peer.heardUsAt === null) this.#loans.delete(name);
+      else if (said !== null && said.lent !== null && this.#asksTheSame(said.terms)) {
+        const until = later(peer.heardUsAt, Math.min(said.lent, this.lease));
+        this.#loans.set(name, { generation: peer.generation, until });
+      } else if (this.#loans.get(name)?.generation === peer.generation) this.#loans.delete(name);
+    }
+  }
+
+  /** Whether the peer has the vote of the same arbiter: that of the terms in force. */
+  #asksTheSame(said: SaidTerms | null): boolean {
+    const [{ digest }] = this.#terms;
+    return said === null || digest === null || said.inForce === digest;
+  }
+
+  /** By the shortest deadtime of all terms. */
+  get lease(): Millis {
+    return Math.min(...this.#terms.map(({ deadtime }) => deadtime)) * this.#leasePart;
+  }
+
+  leaseEnd(name: NodeName, peer: Peer): Instant {
+    return leaseOf(peer, this.#termsOf(name));
+  }
+
+  /** When the grace of a newly heard peer begins. A restart of this daemon does not renew it. */
+  graceStart(name: NodeName, generation: number, now: Instant): Instant {
+    const isInherited = this.#peers.get(name)?.kind === "unseen" &&
+      this.#lastHeard[name]?.generation === generation && !this.#isStillOff(name);
+    return isInherited ? later(this.#firstOf(name), -this.lease) : now;
+  }
+
+  /**
+   * True if the previous daemon was the survivor of two nodes, and the peer has not returned. A peer
+   * that boots waits for `initdead`, whether or not this daemon restarts meanwhile.
+   */
+  #isStillOff(name: NodeName): boolean {
+    return this.#left?.peers[name] === NEVER && this.#peers.get(name)?.kind === "unseen";
+  }
+
+  /**
+   * True if the previous daemon of one of two nodes would have become the survivor, had the peer sent
+   * nothing more. It was already missing the peer's heartbeats, or it had an echo within `deadtime`.
+   */
+  #inheritsFailure(name: NodeName): boolean {
+    const granted = this.#left?.peers[name];
+    return granted !== undefined && this.#lastHeard[name] !== undefined &&
+      this.#terms.every(isPair) &&
+      (this.#left?.isPeerFailing === true ||
+        this.#startedAt <= granted - this.lease + this.#config.deadtime);
+  }
+
+  /**
+   * True if the peer has sent nothing since such a restart. This daemon accepts the same generation
+   * of the peer without an echo, so the first heartbeat over a one-way link ends this state.
+   */
+  #hasJustFailed(name: NodeName): boolean {
+    return this.#peers.get(name)?.kind === "unseen" && this.#inheritsFailure(name);
+  }
+
+  /** The last messages that the next daemon may continue from. */
+  get lastHeard(): LeaseLeft["heard"] {
+    const inherited = Object.entries(this.#lastHeard)
+      .filter(([name]) => this.#hasJustFailed(name as NodeName) && !this.isAlone);
+    return { ...Object.fromEntries(inherited), ...lastHeardOf(this.#peers) };
+  }
+
+  /** True if no peer is running, as far as this daemon or its predecessor knows. */
+  get isAlone(): boolean {
+    const arePairs = this.#terms.every(isPair);
+    return [...this.#peers].every(([name, peer]) =>
+      isOff(peer) || this.#override.nodes.includes(name) || (arePairs && this.#isStillOff(name))
+    );
+  }
+
+  #termsOf(name: NodeName): LeaseTerms {
+    return { lease: this.lease, first: this.#firstOf(name), none: this.#startedAt };
+  }
+
+  /** The last life had no more than one lease, whatever its file says. */
+  #firstOf(name: NodeName): Instant {
+    const left = this.#left?.peers[name] ?? this.#startedAt;
+    return earliest(left, later(this.#startedAt, this.lease));
+  }
+
+  #majorityOf({ peers, arbiter, lent }: LeaseLeft): Instant {
+    const [terms] = this.#terms;
+    const grants = Object.entries(peers).map(([name, until]): Grant => ({
+      votes: votesIn(terms, name),
+      until,
+    }));
+    return this.#untilBy(terms, grants, latest(arbiter, lent)) ?? GONE_BY;
+  }
+
+  /**
+   * The votes by the terms that are hardest to satisfy: all of them must be.
+   *
+   * @param hasArbiter whether the arbiter's vote counts.
+   */
+  votes(members: readonly NodeName[], hasArbiter: boolean, now: Instant): Votes {
+    const all = this.#terms.map((terms) => this.#votesBy(terms, members, hasArbiter, now));
+    return all.reduce((one, other) => isLess(other, one) ? other : one);
+  }
+
+  #votesBy(terms: Count, members: readonly NodeName[], hasArbiter: boolean, now: Instant): Votes {
+    const of = votesOf(terms);
+    if (this.waitsFor.length > 0) return { here: 0, of, survivor: false };
+    const counted = members.filter((name) => votesFor(this.#peers.get(name), terms));
+    const here = this.#sum(terms, [...counted, ...this.proxied(counted, now)], hasArbiter);
+    const isOut = (peer: Peer): boolean => isOff(peer) || now <= this.#isolationEnd(peer);
+    return { here, of, survivor: this.#isPair(terms) && this.#othersOf(terms).every(isOut) };
+  }
+
+  presentVotes(members: readonly NodeName[], hasArbiter: boolean): number {
+    const [terms] = this.#terms;
+    const counted = members.filter((name) => votesFor(this.#peers.get(name), terms));
+    return this.#sum(terms, counted, hasArbiter);
+  }
+
+  #sum(terms: Count, peers: readonly NodeName[], hasArbiter: boolean): number {
+    const arbiter = terms.lends && hasArbiter ? 1 : 0;
+    return [this.#self, ...new Set(peers)].reduce(
+      (sum, name) => sum + votesIn(terms, name),
+      arbiter,
+    );
+  }
+
+  /** During a configuration change, the smaller of the two fractions. */
+  shareOf(nodes: readonly NodeName[]): number {
+    if (this.waitsFor.length > 0) return 0;
+    return Math.min(...this.#terms.map((terms) => {
+      const counted = nodes.filter((name) => votesFor(this.#peers.get(name), terms));
+      return counted.reduce((sum, name) => sum + votesIn(terms, name), 0) / (votesOf(terms) || 1);
+    }));
+  }
+
+  #isolationEnd(peer: Peer): Instant {
+    const counts = this.#terms.every((terms) => this.#isPair(terms) && votesFor(peer, terms));
+    return (counts ? isolationLease(peer, this.lease) : null) ?? GONE_BY;
+  }
+
+  mayHold(now: Instant): boolean {
+    return this.#terms.every((terms) => this.#mayHoldBy(terms, now));
+  }
+
+  #mayHoldBy(terms: Count, now: Instant): boolean {
+    const voteEnd = (name: NodeName, peer: Peer): Instant => this.#voteEnd(name, peer, terms);
+    if (now <= this.#majorityLease(terms, voteEnd)) return true;
+    return this.#isPair(terms) && !terms.nodes.some(({ name }) => {
+      const peer = this.#peers.get(name);
+      return peer !== undefined && !this.#isStillOff(name) &&
+        !(this.#hasJustFailed(name) && this.#isolation.isRuledOut) &&
+        mayTakeOver(peer, this.#termsOf(name), now);
+    });
+  }
+
+  /**
+   * What the next life may count on. Of two nodes the one that is left has no end; a node that
+   * waits for all has nothing.
+   */
+  leaseLeft(): Granted {
+    if (this.waitsFor.length > 0) return NOTHING;
+    const arePairs = this.#terms.every((terms) => this.#isPair(terms));
+    const isLeft = arePairs && this.isAlone;
+    const proxyFor = this.#override.nodes;
+    const endOf = (name: NodeName, peer: Peer): Instant =>
+      proxyFor.includes(name)
+        ? this.#startedAt
+        : latest(this.#voteEnd(name, peer, this.#terms[0]), this.#isolationEnd(peer));
+    const peers = Object.fromEntries(
+      [...this.#peers].map(([name, peer]) => [name, isLeft ? NEVER : endOf(name, peer)]),
+    );
+    const [arbiter, lent] = [ifAny(this.#arbiterEnd), ifAny(this.#lentEnd)];
+    const isPeerFailing = arePairs && !isLeft &&
+      [...this.#peers].some(([name, peer]) =>
+        peer.kind === "alive" ? peer.late : this.#hasJustFailed(name)
+      );
+    return {
+      peers,
+      arbiter,
+      lent,
+      ...proxyFor.length > 0 && { proxyFor },
+      ...isPeerFailing && { isPeerFailing },
+    };
+  }
+
+  /** Of two nodes the one that is left needs no other vote, unless it waits for all or is isolated. */
+  #isPair(terms: Terms): boolean {
+    return isPair(terms) && this.waitsFor.length === 0 && !this.#isolation.needsPeer;
+  }
+
+  #othersOf({ nodes }: Terms): readonly Peer[] {
+    return nodes.flatMap(({ name }) => this.#peers.get(name) ?? []);
+  }
+
+  /** Until when more than half of all votes are surely for this node. */
+  #majorityLease(terms: Count, endOf: (name: NodeName, peer: Peer) => Instant): Instant {
+    const peers = [...this.#peers].filter(([, peer]) => votesFor(peer, terms))
+      .map(([name, peer]): Grant => ({
+        votes: votesIn(terms, name),
+        until: endOf(name, peer),
+      }));
+    const third = terms.lends ? latest(this.#arbiterEnd, this.#lentEnd) : GONE_BY;
+    return this.#untilBy(terms, peers, third) ?? this.#startedAt;
+  }
+
+  #untilBy(terms: Count, peers: readonly Grant[], arbiter: Instant): Instant | null {
+    const own: Grant = { votes: votesIn(terms, this.#self), until: NEVER };
+    const third: Grant = { votes: terms.arbiter === null ? 0 : 1, until: arbiter };
+    return majorityUntil([own, ...peers, third], votesOf(terms));
+  }
+
+  /** The times at which the answer of `mayHold` may change. */
+  ends(): readonly Instant[] {
+    const ofPeers = [...this.#peers].flatMap(([name, peer]) => [
+      this.leaseEnd(name, peer),
+      peer.kind === "alive" ? later(heardUsSince(peer), this.lease) : NEVER,
+    ]);
+    return [
+      ...ofPeers,
+      ...this.#override.ends,
+      ifAny(this.#arbiterEnd) ?? NEVER,
+      ifAny(this.#lentEnd) ?? NEVER,
+    ];
+  }
+}
+
+const NOTHING: Granted = { peers: {}, arbiter: null, lent: null };
+
+/** Before every time of any clock. */
+const GONE_BY = -Infinity as Instant;
+
+const latest = (one: Instant | null, other: Instant | null): Instant =>
+  Math.max(one ?? GONE_BY, other ?? GONE_BY) as Instant;
+
+function countsBy({ terms, nodes, arbiter, deadtime }: MajorityConfig): Counts {
+  const asConfigured = { digest: null, nodes, arbiter, deadtime };
+  const [first = asConfigured, ...others] = terms ?? [];
+  const countOf = (terms: Terms): Count => ({
+    ...terms,
+    votesOf: new Map(terms.nodes.map(({ name, votes }) => [name, votes])),
+    lends: terms.arbiter !== null && isSameArbiter(terms.arbiter, arbiter),
+  });
+  return [countOf(first), ...others.map(countOf)];
+}
+
+const votesIn = ({ votesOf }: Count, node: string): number => votesOf.get(node) ?? 0;
+
+/** A peer that has sent nothing yet counts by what its last life has granted. */
+const votesFor = (peer: Peer | undefined, terms: Terms): boolean =>
+  votesBy(peer === undefined ? null : lastWord(peer)?.terms ?? null, terms);
+
+/** Whether the first votes are further from a majority than the others. */
+const isLess = (one: Votes, other: Votes): boolean =>
+  hasQuorum(one) === hasQuorum(other)
+    ? 2 * one.here - one.of < 2 * other.here - other.of
+    : !hasQuorum(one);
+
+const ifAny = (moment: Instant): Instant | null => moment > GONE_BY ? moment : null;

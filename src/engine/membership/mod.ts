@@ -1,0 +1,38 @@
+/**
+ * Failure detection, votes and leases.
+ *
+ *     unseen ──heartbeat──► alive ──warntime──► late ──deadtime──► silent ──heartbeat──► alive
+ *        └──initdead──► dead  └──────── clean shutdown ───────────►┘
+ *
+ * Each heartbeat echoes the last message that its sender received from each peer. The echo grants
+ * that peer a lease, which starts when the peer sent the message (`heardUsAt`). A node without
+ * leases from a majority stops its resources (`mayHold`) before other nodes can declare it dead.
+ * `Absences` is the DC's side of the same rule. See `docs/safety.md`.
+ *
+ * In a two-node cluster no majority survives the loss of a node. `Isolation` and `TakeoverHold`
+ * handle a node of such a cluster that receives no packets.
+ *
+ * Invariants
+ * - A peer's generation counts only after `IdentityCheck` has verified it.
+ * - A message is dated by its estimated send time, not by its arrival (`message_age.ts`).
+ * - A node uses the deadtime of its own configuration.
+ * - A pause of this process does not count against its peers (`discountPause`).
+ * - A lease expires before the peer that granted it can declare this node dead.
+ */
+export { type Absence, Absences } from "./absences.ts";
+export type { IdentityResult } from "./identity_check.ts";
+export { LENT_PART } from "./lease.ts";
+export { LEASE_PART } from "../../model/mod.ts";
+export { Membership } from "./membership.ts";
+export {
+  type Alive,
+  aliveIn,
+  hearsItself,
+  lastWord,
+  type Peer,
+  type Silent,
+  type Unseen,
+} from "./peer.ts";
+export { PingNodes } from "./ping_nodes.ts";
+export { isPair } from "../../model/mod.ts";
+export { hasQuorum, type Votes, votesOf } from "./quorum.ts";

@@ -1,0 +1,85 @@
+/**
+ * The votes of nodes that an administrator has confirmed to be off (`--override-quorum`).
+ *
+ * Lowering the expected votes on every node would let each fragment of this partition claim quorum.
+ * Instead one node, the proxy, casts the missing votes, so any two majorities still share a voter.
+ * The proxy lists these nodes in its heartbeats, and a peer counts their votes only for as long as
+ * the lease from such a heartbeat. No runtime setting carries the override. See docs/safety.md.
+ */
+import {
+  type Event,
+  type Instant,
+  later,
+  type Millis,
+  NEVER,
+  type NodeName,
+} from "../../model/mod.ts";
+import type { Peer } from "./peer.ts";
+
+interface ProxyVote {
+  readonly proxy: NodeName;
+  /** `NEVER` on the proxy, until the node returns. */
+  readonly until: Instant;
+}
+
+export class QuorumOverride {
+  readonly #votes = new Map<NodeName, ProxyVote>();
+  #logged: readonly NodeName[] = [];
+
+  /** @param peers the live map of the `Membership`. */
+  constructor(
+    private readonly self: NodeName,
+    private readonly peers: ReadonlyMap<NodeName, Peer>,
+  ) {}
+
+  /** Makes this node the proxy of `nodes`. */
+  begin(nodes: readonly NodeName[]): void {
+    for (const node of nodes) this.#votes.set(node, { proxy: this.self, until: NEVER });
+  }
+
+  /** Ends this node's role as a proxy. Votes from another proxy expire with its lease. */
+  end(): void {
+    for (const [node, { proxy }] of this.#votes) if (proxy === this.self) this.#votes.delete(node);
+  }
+
+  /** The nodes whose votes this node casts. */
+  get nodes(): readonly NodeName[] {
+    return [...this.#votes].filter(([, { until }]) => until === NEVER).map(([node]) => node);
+  }
+
+  /** The vote that is cast for `node`, which may have expired. */
+  voteOf(node: NodeName): ProxyVote | undefined {
+    return this.#votes.get(node);
+  }
+
+  get ends(): readonly Instant[] {
+    return [...this.#votes.values()].map(({ until }) => until);
+  }
+
+  update(lease: Millis): void {
+    for (const node of this.nodes) {
+      const peer = this.peers.get(node);
+      if (peer === undefined) this.#votes.delete(node);
+      // The node's own vote counts only after a round trip, and quorum must last until then.
+      else if (peer.kind === "alive") {
+        this.#votes.set(node, { proxy: this.self, until: later(peer.aliveSince, lease) });
+      }
+    }
+    for (const [proxy, peer] of this.peers) {
+      if (peer.kind !== "alive" || !peer.hearsUs || peer.heardUsAt === null) continue;
+      for (const node of peer.keepalive?.proxyFor ?? []) {
+        // If the command ran on two nodes concurrently, the first name remains the proxy.
+        if (this.self < proxy && this.#votes.get(node)?.until === NEVER) continue;
+        this.#votes.set(node, { proxy, until: later(peer.heardUsAt, lease) });
+      }
+    }
+  }
+
+  /** Returns an event if `nodes` has changed since the last call. */
+  drain(): readonly Event[] {
+    const { nodes } = this;
+    if (nodes.join() === this.#logged.join()) return [];
+    this.#logged = nodes;
+    return [{ kind: "quorumOverride", nodes }];
+  }
+}

@@ -1,0 +1,42 @@
+/**
+ * The send times of this node's recent datagrams, which date the peers' echoes by the local clock.
+ *
+ * Consecutive datagrams with the same time share an entry. Otherwise a few long reports would push
+ * out a heartbeat before its echo arrives, and this node would lose its lease.
+ */
+import type { Instant } from "../../model/mod.ts";
+
+const SIZE = 4096;
+
+export class SentLog {
+  /** A ring of entries: the first and last sequence number, and the time. */
+  readonly #first = new Float64Array(SIZE);
+  readonly #last = new Float64Array(SIZE);
+  readonly #at = new Float64Array(SIZE);
+  #entries = 0;
+
+  /** The last sequence number that was sent. */
+  get last(): number {
+    return this.#entries === 0 ? 0 : this.#last[(this.#entries - 1) % SIZE] ?? 0;
+  }
+
+  /** @param seq is greater than all earlier ones. */
+  note(seq: number, at: Instant): void {
+    const extendsLast = this.#entries > 0 && seq === this.last + 1 &&
+      at === this.#at[(this.#entries - 1) % SIZE];
+    if (!extendsLast) this.#first[this.#entries++ % SIZE] = seq;
+    const index = (this.#entries - 1) % SIZE;
+    this.#last[index] = seq;
+    this.#at[index] = at;
+  }
+
+  /** Returns null if the datagram was never sent or has left the log. */
+  sentAt(seq: number): Instant | null {
+    for (let entry = this.#entries - 1; entry >= Math.max(0, this.#entries - SIZE); entry -= 1) {
+      const index = entry % SIZE;
+      if (seq > (this.#last[index] ?? 0)) return null;
+      if (seq >= (this.#first[index] ?? 0)) return this.#at[index] as Instant;
+    }
+    return null;
+  }
+}

@@ -1,0 +1,184 @@
+/**
+ * What this node knows of the whole cluster, and its work as coordinator while it is one.
+ *
+ *     reports, keepalives ─► seeNodes (their states) ─► picture ─► Coordinator.decide ─► orders
+ */
+import {
+  Coordinator,
+  type CoordinatorFencingView,
+  type CoordinatorView,
+  type Decision,
+  NO_MEMORY,
+  pictureOf,
+  type SeenNode,
+  withOrders,
+} from "../coordinator/mod.ts";
+import { Random } from "../../base/mod.ts";
+import {
+  type ClusterConfig,
+  type ClusterPicture,
+  type Event,
+  type Instant,
+  isQuorumBound,
+  isWitness,
+  later,
+  type Millis,
+  type NodeName,
+  since,
+} from "../../model/mod.ts";
+import type { ClusterView } from "../reconfiguration/mod.ts";
+import type { Life } from "../wire/mod.ts";
+import type { FailoverInput } from "./failover/suppositions.ts";
+import type { NodeParts } from "./node_parts.ts";
+import { seeNodes } from "./node_states.ts";
+
+/** In deadtimes: every receiver refuses an order that was sent so long ago, however wrong its clock is. */
+const TOO_OLD = 1.5;
+
+/** V8 forgets the code of functions that have not run for long. */
+const REHEARSE_EVERY: Millis = 300_000;
+
+export class Coordination {
+  #rehearseAt = -Infinity as Instant;
+  /** A large rehearsal advances by one stage in each step. */
+  #rehearsal: Coordinator | null = null;
+
+  constructor(private readonly parts: NodeParts) {}
+
+  /** Forgets what was known of peers that are gone, or begin a new life. @returns the events, to be told. */
+  forgetPeers(events: readonly Event[]): readonly Event[] {
+    const { reports, leadership, attributes } = this.parts;
+    for (const event of events) {
+      if (event.kind !== "peerDead" && event.kind !== "peerAlive" && event.kind !== "peerLeft") {
+        continue;
+      }
+      // The last report of a node that has left stays true.
+      if (event.kind !== "peerLeft") reports.forget(event.node);
+      leadership.coordinating?.drop(event.node);
+      attributes.drop(event.node);
+    }
+    return events;
+  }
+
+  /** All that plans are made from, as this node has it. */
+  picture(view: ClusterView, now: Instant): ClusterPicture {
+    return this.#pictureOf(seeNodes(this.parts, view, now), view, now);
+  }
+
+  failoverInput(view: ClusterView, now: Instant): FailoverInput {
+    const seen = seeNodes(this.parts, view, now);
+    return {
+      view,
+      picture: this.#pictureOf(seen, view, now),
+      versions: seen.map(({ version }) => version),
+      hasArbiter: this.parts.safeguards.arbiterView(now)?.problem === null,
+    };
+  }
+
+  #pictureOf(seen: readonly SeenNode[], view: ClusterView, now: Instant): ClusterPicture {
+    const { coordinating } = this.parts.leadership;
+    const ordered = (name: NodeName) => coordinating?.underWay(name) ?? new Map();
+    const nodes = withOrders(seen, ordered);
+    return pictureOf(this.#common(view, now), nodes, coordinating?.memory ?? NO_MEMORY);
+  }
+
+  #common(view: ClusterView, now: Instant) {
+    const { leadership: { coordinator, quorum, hadQuorum }, wall } = this.parts;
+    const wallSeconds = Math.floor(wall.at(now) / 1000);
+    return { ...view, coordinator, quorum: quorum.held, hadQuorum, wallSeconds };
+  }
+
+  /** While this node coordinates: a plan from all that is known, and the orders that begin now. */
+  coordinate(view: ClusterView, now: Instant): Decision | null {
+    const { leadership } = this.parts;
+    const { coordinating } = leadership;
+    const { config } = view;
+    if (coordinating === null || coordinating.goOn(now)) return null;
+    const nodes = seeNodes(this.parts, view, now);
+    for (const { name, resources } of nodes) {
+      if (resources !== null) coordinating.confirm(name, resources);
+      const hasTurned = resources !== null && !leadership.isFollowedBy(name);
+      if (hasTurned) coordinating.giveUp(name, later(now, -config.deadtime * TOO_OLD));
+    }
+    const isNew = since(coordinating.since, now) < config.deadtime;
+    if (isNew && this.#isGathering(nodes, config)) return null;
+    // Its orders could stop resources that others keep. Each node releases all when its own lease ends.
+    if (isQuorumBound(config) && !leadership.quorum.held) return null;
+    // A plan from a superseded configuration could start a disabled resource, or skip fencing.
+    if (this.parts.transactions.isBehind) return null;
+    return coordinating.decide(this.#decisive(view, nodes, now), now);
+  }
+
+  /**
+   * Works out what to do if the coordinator died now, and forgets it. Code that has never run takes ten times
+   * as long at first, 30 ms, and a node that stands by would have that at a failover. To be called at rest.
+   */
+  rehearse(view: () => ClusterView, now: Instant): void {
+    const { coordinating, coordinator, accepted, quorum } = this.parts.leadership;
+    if (this.#rehearsal?.goOn(now) === false) this.#rehearsal = null;
+    const isStandby = coordinating === null && accepted !== null && quorum.held;
+    if (now < this.#rehearseAt || !isStandby) return;
+    this.#rehearseAt = later(now, REHEARSE_EVERY);
+    const known = view();
+    const nodes = seeNodes(this.parts, known, now).map((node): SeenNode =>
+      node.name === coordinator ? { ...node, standing: "offline", resources: null } : node
+    );
+    this.#rehearsal = new Coordinator(accepted, new Random(0), now);
+    this.#rehearsal.decide(this.#decisive(known, nodes, now), now);
+  }
+
+  #decisive(view: ClusterView, nodes: readonly SeenNode[], now: Instant): CoordinatorView {
+    const { self, reports, lifecycle: { phase } } = this.parts;
+    return {
+      ...this.#common(view, now),
+      ...this.#fencingView(view.config, now),
+      nodes,
+      cutOffFor: (name: NodeName) =>
+        name === self ? view.cutOffFor : reports.of(name)?.cutOffFor ?? null,
+      settingsOf: (name: NodeName) => name === self ? view.settings : reports.settingsOf(name),
+      leaving: phase === "leaving" || phase === "left",
+    };
+  }
+
+  /** Members that are not leaving run the agents of fence devices. */
+  #fencingView(
+    config: ClusterConfig,
+    now: Instant,
+  ): Omit<CoordinatorFencingView, "config" | "quorum" | "settings"> {
+    const { self, membership, reports, leadership, safeguards } = this.parts;
+    const others = leadership.mutualPeers().filter(({ name, keepalive }) =>
+      leadership.members.includes(name) && keepalive.phase === "ready"
+    ).map(({ name }) => name);
+    return {
+      self,
+      usable: [self, ...others],
+      generationOf: (name: NodeName) => leadership.generationOf(name),
+      silentFor: (name: NodeName) => leadership.absences.sureFor(name, now),
+      sbdOf: (name: NodeName) => safeguards.sbdOf(name),
+      watchdogOf: (name: NodeName) => safeguards.watchdogOf(name, config),
+      livesOn: (asker: Life) => leadership.livesOn(asker),
+      isHeard: (name: NodeName) => name === self || membership.peer(name).kind === "alive",
+      isGone: (name: NodeName) => leadership.isGone(name),
+      told: [
+        [self, safeguards.fencing] as const,
+        ...others.flatMap((name) => {
+          const report = reports.of(name);
+          return report === null ? [] : [[name, report.fencing] as const];
+        }),
+      ],
+    };
+  }
+
+  /**
+   * A new coordinator waits until the nodes that hear it have joined, so that resources are spread over
+   * all of them. That takes one exchange of messages, and longer where hosts are busy.
+   */
+  #isGathering(nodes: readonly SeenNode[], config: ClusterConfig): boolean {
+    const peers = this.parts.leadership.mutualPeers();
+    const joining = peers.filter(({ keepalive }) => keepalive.phase !== "releasing");
+    return joining.some(({ name }) =>
+      !isWitness(config, name) &&
+      nodes.some((node) => node.name === name && node.standing === "joining")
+    );
+  }
+}

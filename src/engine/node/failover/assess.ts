@@ -1,0 +1,222 @@
+/**
+ * Failover readiness: could the cluster fail over now?
+ *
+ * A list of conditions (online, not banned, below the migration threshold, ...) would repeat the
+ * scheduler and miss its constraints, promotion scores and quorum policy. So the planner answers.
+ * For each active node:
+ *
+ * 1. Plan the loss of that node. Each resource that is started or promoted now must have the same
+ *    role afterwards, on any node.
+ * 2. If a resource is missing, plan the same loss in a cluster without faults. A resource that is
+ *    missing there too is pinned by the configuration, which deserves no warning.
+ */
+import { baseOf } from "../../executor/mod.ts";
+import { getOrInsertComputed } from "../../../base/mod.ts";
+import {
+  type ClusterPicture,
+  isMember,
+  isWitness,
+  type NodeName,
+  type NodePicture,
+  type Reason,
+  type ResourceId,
+  type Unit,
+  type UnitName,
+} from "../../../model/mod.ts";
+import {
+  instancesIn,
+  type Placement,
+  projectInStages,
+  type Projection,
+  tiedTo,
+} from "../../scheduler/mod.ts";
+import { excludedResources } from "../readiness/exclusions.ts";
+import { defectOf, exclusionOf, quorumLoss, refusalOf, unexplained } from "./obstacles.ts";
+import {
+  afterLoss,
+  type FailoverInput,
+  healthyAfterLoss,
+  healthyAttributes,
+} from "./suppositions.ts";
+import type { FailoverObstacle, FailoverView, UnitFailover } from "./view.ts";
+
+/** A resource in the role that serves clients. */
+interface Service {
+  readonly unit: Unit;
+  readonly id: ResourceId;
+  readonly promoted: boolean;
+}
+
+/** Yields between the stages of each plan. */
+export function* assessFailover(input: FailoverInput): Generator<void, FailoverView> {
+  const services = servicesIn(input);
+  const units: UnitFailover[] = [];
+  for (const node of input.picture.nodes) {
+    // hb does not manage the resources of a node in maintenance.
+    if (node.standing === "maintenance" || !services.some((one) => provides(node, one))) continue;
+    units.push(...yield* assessLoss(node.name, services, input));
+    yield;
+  }
+  return { units };
+}
+
+function servicesIn({ view: { units }, picture: { config, nodes } }: FailoverInput): Service[] {
+  const instances = Map.groupBy(instancesIn(config).map(({ resource }) => resource.id), baseOf);
+  return units.flatMap((unit) => {
+    const ids = unit.members.flatMap(({ id }) => instances.get(id) ?? []);
+    const inRole = (promoted: boolean): Service[] =>
+      ids.map((id) => ({ unit, id, promoted })).filter((one) => providerOf(one, nodes) !== null);
+    const promoted = unit.clone?.meta.promotable ? inRole(true) : [];
+    return promoted.length > 0 ? promoted : inRole(false);
+  });
+}
+
+function provides(node: NodePicture, { id, promoted }: Service): boolean {
+  const report = node.resources?.[id];
+  return isMember(node) && report?.state === "started" && (report.promoted || !promoted);
+}
+
+const providerOf = (service: Service, nodes: readonly NodePicture[]): NodeName | null =>
+  nodes.find((node) => provides(node, service))?.name ?? null;
+
+function* assessLoss(
+  lost: NodeName,
+  services: readonly Service[],
+  input: FailoverInput,
+): Generator<void, readonly UnitFailover[]> {
+  const supposed = afterLoss(lost, input);
+  const actual = yield* project(supposed, services);
+  const missing = new Set(missingIn(actual.outcome, services));
+  const healthy = missing.size === 0
+    ? actual
+    : yield* project(healthyAfterLoss(lost, input), [...missing]);
+  const pinned = new Set(missingIn(healthy.outcome, [...missing]));
+  yield;
+  const loss = new Loss(lost, input, actual);
+  const affected = services.filter((one) =>
+    missing.has(one) || providerOf(one, supposed.nodes) === null
+  );
+  const stranded = loss.explain(new Set([...missing.difference(pinned)].map(({ unit }) => unit)));
+  return [...Map.groupBy(affected, ({ unit }) => unit)].map(([unit, own]): UnitFailover => {
+    const entry = { unit: unit.name, from: lost };
+    const obstacles = stranded.get(unit);
+    if (obstacles !== undefined) return { ...entry, to: null, state: "impossible", obstacles };
+    const moved = own.find((one) => !missing.has(one));
+    const to = moved &&
+      input.picture.nodes.find(({ name }) => name === providerOf(moved, actual.outcome.nodes));
+    return to === undefined
+      ? { ...entry, to: null, state: "pinned", obstacles: [] }
+      : { ...entry, to: to.name, state: stateOf(unit, to), obstacles: loss.nodeObstacles(unit) };
+  });
+}
+
+const missingIn = ({ nodes }: ClusterPicture, services: readonly Service[]): readonly Service[] =>
+  services.filter((one) => providerOf(one, nodes) === null);
+
+/** Some starts and promotions appear only in the plan that follows their prerequisites. */
+const MAX_PLANS = 4;
+
+/** Plans until the services run or nothing is left to do. Returns the last plan. */
+function* project(
+  picture: ClusterPicture,
+  services: readonly Service[],
+): Generator<void, Projection> {
+  let projection = yield* projectInStages(picture);
+  for (let plans = 1; plans < MAX_PLANS; plans++) {
+    const { transition, outcome } = projection;
+    if (transition.actions.length === 0 || missingIn(outcome, services).length === 0) break;
+    yield;
+    projection = yield* projectInStages(outcome);
+  }
+  return projection;
+}
+
+function stateOf(unit: Unit, node: NodePicture): UnitFailover["state"] {
+  if (defectOf(unit, node) !== null) return "unready";
+  const { readiness } = node;
+  const isVerified = readiness?.state === "current" &&
+    unit.members.every(({ id }) => readiness.inconclusive[id] === undefined);
+  return isVerified ? "ready" : "unverified";
+}
+
+/** Collects the obstacles of each unit after the loss of one node. */
+class Loss {
+  readonly #placements: ReadonlyMap<UnitName, Placement>;
+  readonly #excluded = new Map<NodeName, ReadonlySet<ResourceId>>();
+
+  constructor(
+    private readonly lost: NodeName,
+    private readonly input: FailoverInput,
+    private readonly plan: Projection,
+  ) {
+    this.#placements = new Map(plan.transition.placements.map((one) => [one.unit, one]));
+  }
+
+  nodeObstacles(unit: Unit): readonly FailoverObstacle[] {
+    return this.#standbys(unit).flatMap((node) => this.#obstacleOn(node, unit) ?? []);
+  }
+
+  /** A unit without an obstacle of its own gets those of a unit that it is colocated with. */
+  explain(stranded: ReadonlySet<Unit>): ReadonlyMap<Unit, readonly FailoverObstacle[]> {
+    const obstacles = new Map([...stranded].map((unit) => [unit, this.#whyImpossible(unit)]));
+    const dependents = new Set([...stranded].filter((unit) => this.#isOnlyConstrained(unit)));
+    for (const cause of stranded.difference(dependents)) {
+      if (dependents.size === 0) break;
+      const tied = tiedTo(this.input.picture.config, [cause.name]);
+      for (const unit of [...dependents].filter(({ name }) => tied.has(name))) {
+        obstacles.set(unit, obstacles.get(cause) ?? []);
+        dependents.delete(unit);
+      }
+    }
+    return obstacles;
+  }
+
+  #isOnlyConstrained(unit: Unit): boolean {
+    return this.#standbys(unit).every((node) =>
+      this.#obstacleOn(node, unit) === null && this.#objectionTo(node, unit)?.kind === "constraint"
+    );
+  }
+
+  #whyImpossible(unit: Unit): readonly FailoverObstacle[] {
+    const { lost, input, plan: { outcome, transition } } = this;
+    if (!outcome.quorum && outcome.config.noQuorum !== "ignore") {
+      return [quorumLoss(lost, input), ...this.nodeObstacles(unit)];
+    }
+    const standbys = this.#standbys(unit);
+    const obstacles = standbys.flatMap((node) =>
+      this.#obstacleOn(node, unit) ?? refusalOf(unit, node, this.#objectionTo(node, unit), lost) ??
+        []
+    );
+    if (obstacles.length > 0 && obstacles.length === standbys.length) return obstacles;
+    const blocked = transition.blocked.find((one) => one.unit === unit.name);
+    return [unexplained(lost, blocked?.reason), ...obstacles];
+  }
+
+  #obstacleOn(node: NodePicture, unit: Unit): FailoverObstacle | null {
+    const { bans = [] } = this.input.picture;
+    return exclusionOf(unit, node, this.#objectionTo(node, unit), bans) ?? defectOf(unit, node);
+  }
+
+  #objectionTo({ name, departure }: NodePicture, unit: Unit): Reason | null {
+    // The planner treats such a node as offline, but it may be running behind a network partition.
+    if (departure?.evidence === "assumed" || departure?.evidence === "leaseExpired") {
+      return { kind: "standing", node: name, standing: "silent" };
+    }
+    return this.#placements.get(unit.name)?.candidates.find(({ node }) => node === name)?.against ??
+      null;
+  }
+
+  /** The other nodes on which the configuration allows the unit. */
+  #standbys({ members }: Unit): readonly NodePicture[] {
+    const { lost, input } = this;
+    const { config, nodes, now } = input.picture;
+    return nodes.filter(({ name }) => {
+      if (name === lost || isWitness(config, name)) return false;
+      const excluded = getOrInsertComputed(this.#excluded, name, () => {
+        const attributes = healthyAttributes(name, lost, input);
+        return excludedResources({ name, attributes }, { ...input.view, settings: {} }, now);
+      });
+      return members.some(({ id }) => !excluded.has(id));
+    });
+  }
+}

@@ -1,0 +1,149 @@
+/** Explains why a node, or the cluster, could not take over a unit. The planner has made the decision. */
+import { votesOf } from "../../membership/mod.ts";
+import {
+  bansNode,
+  clearCommand,
+  CONNECTIVITY_LOSSES,
+  connectivityOf,
+  describeBan,
+  isMember,
+  isPair,
+  type NodeName,
+  type NodePicture,
+  type Reason,
+  reasonText,
+  type ResourceBan,
+  type Unit,
+} from "../../../model/mod.ts";
+import { type FailoverInput, votesWithout } from "./suppositions.ts";
+import type { FailoverObstacle } from "./view.ts";
+
+/**
+ * A fault or a command that excludes the node, whichever node the planner prefers.
+ *
+ * @param objection the planner's objection to the node.
+ */
+export function exclusionOf(
+  unit: Unit,
+  { name: node }: NodePicture,
+  objection: Reason | null,
+  bans: readonly ResourceBan[],
+): FailoverObstacle | null {
+  if (objection?.kind === "otherConfig") return configMismatch(node, reasonText(objection));
+  const remedy = objection && remedyFor(objection);
+  if (remedy !== null) return { node, reason: reasonText(objection as Reason), remedy };
+  const names: readonly (string | undefined)[] = [unit.name, unit.clone?.of];
+  const ban = bans.find((one) =>
+    bansNode(one, node) &&
+    (names.includes(one.resource) || unit.members.some(({ id }) => id === one.resource))
+  );
+  return ban === undefined
+    ? null
+    : { node, reason: describeBan(ban.resource, ban), remedy: `run: ${clearCommand(ban)}` };
+}
+
+const configMismatch = (node: NodeName | null, reason: string): FailoverObstacle => ({
+  node,
+  reason,
+  remedy: "make the cluster.toml files identical",
+  isConfigMismatch: true,
+});
+
+const cleanup = (resource: string, node: NodeName): string =>
+  `fix the cause, then run: hb cleanup ${resource} --node ${node}`;
+
+function remedyFor(objection: Reason): string | null {
+  switch (objection.kind) {
+    case "failures":
+    case "cannotRun":
+      return cleanup(objection.resource, objection.node);
+    case "standing": {
+      const { node, standing } = objection;
+      if (standing === "standby") return `run: hb online ${node}`;
+      if (standing === "maintenance") return `run: hb maintenance off ${node}`;
+      return `check ${node}, and run there: systemctl status hb`;
+    }
+    default:
+      return null;
+  }
+}
+
+/** A known defect of a node that the planner still uses as a last resort. */
+export function defectOf(unit: Unit, node: NodePicture): FailoverObstacle | null {
+  const { name, attributes, readiness, resources } = node;
+  for (const { id } of unit.members) {
+    if (resources?.[id]?.retry?.cause === "check") {
+      const reason = `the last health check of ${id} on ${name} failed`;
+      return { node: name, reason, remedy: cleanup(id, name) };
+    }
+    if (resources?.[id]?.state === "started") continue;
+    if (readiness?.failed[id] !== undefined) {
+      const reason = `${name} failed the readiness verification of ${id}`;
+      return { node: name, reason, remedy: `fix the cause on ${name}` };
+    }
+    const connectivity = connectivityOf(id, attributes);
+    if (connectivity !== "full") {
+      const reason = `the network interface of ${id} on ${name} ${
+        CONNECTIVITY_LOSSES[connectivity]
+      }`;
+      return { node: name, reason, remedy: `check the network of ${name}` };
+    }
+  }
+  return null;
+}
+
+/** Explains a node that is not excluded, but that the planner did not use although no other remained. */
+export function refusalOf(
+  unit: Unit,
+  { name: node, resources }: NodePicture,
+  objection: Reason | null,
+  lost: NodeName,
+): FailoverObstacle | null {
+  if (objection !== null) return { node, reason: reasonText(objection), remedy: simulate(lost) };
+  if (unit.clone?.meta.promotable !== true) return null;
+  const isStopped = unit.members.some(({ id }) => resources?.[id]?.state === "stopped");
+  return isStopped
+    ? { node, reason: `${unit.name} is stopped on ${node}`, remedy: `run: hb explain ${unit.name}` }
+    : {
+      node,
+      reason: `${unit.name} cannot be promoted on ${node}`,
+      remedy: "check its replication and its promotion score with: hb status -A",
+    };
+}
+
+/** @param blocked the planner's reason, if it has one. */
+export function unexplained(lost: NodeName, blocked: Reason | undefined): FailoverObstacle {
+  if (blocked?.kind === "notConfigured") {
+    const { node, resource } = blocked;
+    return configMismatch(
+      null,
+      `${node} has a different configuration and cannot probe ${resource}`,
+    );
+  }
+  const reason = blocked === undefined
+    ? "the constraints allow no other node"
+    : reasonText(blocked);
+  return { node: null, reason, remedy: simulate(lost) };
+}
+
+const simulate = (lost: NodeName): string => `for details, run: hb simulate --node-down ${lost}`;
+
+export function quorumLoss(lost: NodeName, input: FailoverInput): FailoverObstacle {
+  const { config, nodes } = input.picture;
+  if (isPair(config)) {
+    const reason = "the remaining node reaches no ping node, so it would have no quorum";
+    return { node: null, reason, remedy: "check its network" };
+  }
+  const missing = [
+    ...nodes.filter((node) => !isMember(node)).map(({ name }) => name),
+    ...config.arbiter === null || input.hasArbiter ? [] : ["the arbiter"],
+  ];
+  return {
+    node: null,
+    reason: `the remaining nodes would have no quorum (${votesWithout(lost, input)} of ` +
+      `${votesOf(config)} votes)`,
+    remedy: missing.length === 0
+      ? "add a witness or change the votes in cluster.toml"
+      : `bring ${missing.join(", ")} back online`,
+  };
+}

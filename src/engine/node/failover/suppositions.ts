@@ -1,0 +1,120 @@
+/** Hypothetical cluster states for the planner: after the loss of a node, and without any fault. */
+import type { SeenNode } from "../../coordinator/mod.ts";
+import { hasQuorum, votesOf } from "../../membership/mod.ts";
+import {
+  type ClusterPicture,
+  detectsIsolation,
+  isMember,
+  isPair,
+  isWitness,
+  type NodeName,
+  type NodePicture,
+  type ResourceReport,
+  STOPPED_REPORT,
+} from "../../../model/mod.ts";
+import type { ClusterView } from "../../reconfiguration/mod.ts";
+import { instancesIn } from "../../scheduler/mod.ts";
+import { nodeFacts } from "../../settings/mod.ts";
+
+export interface FailoverInput {
+  readonly view: ClusterView;
+  readonly picture: ClusterPicture;
+  /** The versions of the nodes' reports. */
+  readonly versions: readonly SeenNode["version"][];
+  /** False if there is no arbiter, or if it could not grant its vote now. */
+  readonly hasArbiter: boolean;
+}
+
+/**
+ * The cluster after `lost` has failed and any fencing has succeeded.
+ *
+ * The DC's memory is left out, because the DC may be the lost node. All nodes therefore reach the
+ * same result. Retries are off, because a node that is only tried as a last resort is not ready.
+ */
+export function afterLoss(lost: NodeName, input: FailoverInput): ClusterPicture {
+  const { picture } = input;
+  return {
+    ...picture,
+    config: { ...picture.config, retryFailed: false },
+    coordinator: picture.coordinator === lost ? null : picture.coordinator,
+    nodes: picture.nodes.map((node) =>
+      node.name === lost ? { ...node, standing: "offline", resources: {}, ordered: {} } : node
+    ),
+    quorum: keepsQuorum(lost, input),
+    moves: {},
+    kept: {},
+    lastHolders: {},
+    announce: [],
+  };
+}
+
+function keepsQuorum(lost: NodeName, input: FailoverInput): boolean {
+  const { config, nodes } = input.picture;
+  // A ping node that both nodes have already lost does not show that the survivor is isolated.
+  const isIsolated = detectsIsolation(config) &&
+    nodes.every(({ name, reach }) => name === lost ? reach !== 0 : reach === 0);
+  const here = votesWithout(lost, input);
+  return hasQuorum({ here, of: votesOf(config), survivor: isPair(config) && !isIsolated });
+}
+
+export function votesWithout(lost: NodeName, { picture, hasArbiter }: FailoverInput): number {
+  const members = new Set(picture.nodes.filter(isMember).map(({ name }) => name));
+  return picture.config.nodes.filter(({ name }) => name !== lost && members.has(name))
+    .reduce((sum, { votes }) => sum + votes, hasArbiter ? 1 : 0);
+}
+
+/**
+ * As `afterLoss`, but all other nodes are online and as healthy as `lost` was. A resource that cannot
+ * fail over in this state is held back by the configuration, not by a fault.
+ */
+export function healthyAfterLoss(lost: NodeName, input: FailoverInput): ClusterPicture {
+  const picture = afterLoss(lost, input);
+  const { config } = picture;
+  const nodes = picture.nodes.map((node): NodePicture =>
+    node.name === lost || isWitness(config, node.name) ? node : {
+      name: node.name,
+      standing: "online",
+      sameConfig: true,
+      resources: Object.fromEntries(
+        instancesIn(input.picture.config).map((
+          { resource: { id } },
+        ) => [id, withoutFailures(node.resources?.[id])]),
+      ),
+      unclean: null,
+      fenceProblem: null,
+      reach: null,
+      attributes: healthyAttributes(node.name, lost, input),
+      ordered: {},
+    }
+  );
+  return { ...picture, nodes, quorum: true, bans: [] };
+}
+
+const withoutFailures = (report: ResourceReport | undefined): ResourceReport =>
+  report?.state === "started"
+    ? {
+      ...STOPPED_REPORT,
+      state: "started",
+      promoted: report.promoted,
+      definition: report.definition,
+    }
+    : STOPPED_REPORT;
+
+/**
+ * Permanent attributes describe a node, so it keeps them. Transient attributes and promotion scores
+ * describe its health, so it receives those of the active node.
+ */
+export function healthyAttributes(
+  node: NodeName,
+  active: NodeName,
+  { view: { config, settings }, picture }: FailoverInput,
+): NodePicture["attributes"] {
+  const permanent = (name: NodeName): NodePicture["attributes"] => {
+    const configured = config.nodes.find((one) => one.name === name)?.attributes ?? {};
+    return nodeFacts(settings, "attribute", name, configured);
+  };
+  const fixed = permanent(active);
+  const health = Object.entries(picture.nodes.find(({ name }) => name === active)?.attributes ?? {})
+    .filter(([name]) => name.startsWith("master-") || !Object.hasOwn(fixed, name));
+  return { ...permanent(node), ...Object.fromEntries(health) };
+}

@@ -1,0 +1,133 @@
+/**
+ * Keeps the failover readiness current without delaying the cluster's own work.
+ *
+ * An assessment takes at least one plan for each active node. The tracker therefore repeats it only
+ * if its input has changed, computes it one stage per call, and waits while resources start or stop.
+ * The status shows the previous result in the meantime, so a move causes no warning.
+ */
+import {
+  type ClusterConfig,
+  type ClusterPicture,
+  type Event,
+  type Instant,
+  type Millis,
+  type Rule,
+  since,
+} from "../../../model/mod.ts";
+import { readinessKey } from "../../scheduler/mod.ts";
+import { assessFailover } from "./assess.ts";
+import type { FailoverInput } from "./suppositions.ts";
+import type { FailoverView, UnitFailover } from "./view.ts";
+
+/** One slow operation must not freeze the result, so an assessment is postponed at most this long. */
+const MAX_POSTPONEMENT: Millis = 5000;
+/** A change is logged after it has lasted this long, so that a daemon's restart raises no alert. */
+const REPORT_AFTER: Millis = 10_000;
+
+/** Values that change whenever the result may change. */
+type Basis = readonly unknown[];
+
+export class FailoverTracker {
+  #view: FailoverView | null = null;
+  #basis: Basis = [];
+  #work: { readonly basis: Basis; readonly stages: Generator<void, FailoverView> } | null = null;
+  #outdatedSince: Instant | null = null;
+  #reported = "";
+  #unreportedSince: Instant | null = null;
+
+  /** Null until the first assessment has finished, and while this node has no DC. */
+  get view(): FailoverView | null {
+    return this.#view;
+  }
+
+  /** Performs at most one stage of an assessment. Returns true if another stage is ready to run. */
+  advance(input: FailoverInput, now: Instant): boolean {
+    if (input.picture.coordinator === null) {
+      [this.#view, this.#basis, this.#work, this.#outdatedSince] = [null, [], null, null];
+      return false;
+    }
+    const basis = basisOf(input);
+    if (this.#work === null && isSame(basis, this.#basis)) {
+      this.#outdatedSince = null;
+      return false;
+    }
+    this.#outdatedSince ??= now;
+    if (since(this.#outdatedSince, now) < MAX_POSTPONEMENT) {
+      if (this.#work !== null && !isSame(basis, this.#work.basis)) this.#work = null;
+      if (isInTransition(input.picture)) return false;
+    }
+    this.#work ??= { basis, stages: assessFailover(input) };
+    const { done, value } = this.#work.stages.next();
+    if (!done) return true;
+    [this.#view, this.#basis] = [value, this.#work.basis];
+    [this.#work, this.#outdatedSince] = [null, null];
+    return false;
+  }
+
+  /** Returns an event if the set of units that cannot fail over has changed for long enough. */
+  takeEvent(now: Instant): Event | null {
+    if (this.#view === null) return null;
+    const exposed = this.#view.units.filter(cannotFailOver);
+    const units = [...new Set(exposed.map(({ unit }) => unit))];
+    if (units.join() === this.#reported) {
+      this.#unreportedSince = null;
+      return null;
+    }
+    this.#unreportedSince ??= now;
+    if (since(this.#unreportedSince, now) < REPORT_AFTER) return null;
+    const before = this.#reported.split(",");
+    [this.#reported, this.#unreportedSince] = [units.join(), null];
+    const [first] = exposed;
+    return first === undefined
+      ? { kind: "failoverPossible", units: before }
+      : { kind: "failoverImpossible", units, why: describeObstacles(first) };
+  }
+}
+
+export const cannotFailOver = ({ state }: UnitFailover): boolean =>
+  state === "impossible" || state === "unready";
+
+/** Further obstacles of one unit are left out of a message. */
+const MAX_LISTED = 3;
+
+/** Lists the obstacles, each with its remedy. */
+export const describeObstacles = ({ obstacles }: UnitFailover): string =>
+  obstacles.slice(0, MAX_LISTED).map(({ reason, remedy }) => `${reason}; ${remedy}`).join(
+    "; also, ",
+  );
+
+const isInTransition = ({ nodes, moves }: ClusterPicture): boolean =>
+  Object.keys(moves).length > 0 ||
+  nodes.some(({ ordered, resources }) =>
+    Object.keys(ordered).length > 0 ||
+    Object.values(resources ?? {}).some(({ busy }) => busy !== null && busy !== "monitor")
+  );
+
+const basisOf = ({ view, picture, versions, hasArbiter }: FailoverInput): Basis => [
+  view.config,
+  view.definitions,
+  view.settings,
+  hasArbiter,
+  dependsOnDate(view.config) ? Math.floor(picture.now / 60) : null,
+  ...versions,
+  ...picture.nodes.flatMap((node) => [
+    node.standing,
+    node.sameConfig,
+    node.resources === null,
+    node.reach,
+    node.unfencing,
+    readinessKey(node),
+    node.readiness?.state,
+    Object.keys(node.readiness?.inconclusive ?? {}).join(),
+    JSON.stringify(node.attributes),
+  ]),
+];
+
+const dependsOnDate = ({ locations }: ClusterConfig): boolean =>
+  locations.some(({ where }) => where.kind === "rule" && hasDate(where.rule));
+
+const hasDate = (rule: Rule): boolean =>
+  rule.kind === "date" || ((rule.kind === "all" || rule.kind === "any") && rule.of.some(hasDate));
+
+const isSame = (one: Basis, other: Basis): boolean =>
+  one.length === other.length && one.every((part, index) => part === other[index]);

@@ -1,0 +1,37 @@
+/** Failover readiness in the status: the expected result of losing each active node. */
+import type { NodeName, UnitName } from "../../../model/mod.ts";
+
+export interface FailoverView {
+  /** One entry for each resource, group or clone that the loss of a node would move or stop. */
+  readonly units: readonly UnitFailover[];
+}
+
+export interface UnitFailover {
+  readonly unit: UnitName;
+  /** The node whose loss is supposed. */
+  readonly from: NodeName;
+  /** The node that would start or promote the unit; null if there is none. */
+  readonly to: NodeName | null;
+  /**
+   * - ready: `to` would take over, and has passed its readiness verification.
+   * - unverified: `to` would take over, but its verification is pending or inconclusive.
+   * - unready: `to` would be chosen as a last resort, and is expected to fail.
+   * - impossible: no node would take over.
+   * - pinned: no node would take over in a healthy cluster either, because the unit is unmanaged or
+   *   the configuration allows no other node.
+   */
+  readonly state: "ready" | "unverified" | "unready" | "impossible" | "pinned";
+  /** Also lists the obstacles of other nodes if `to` is ready. */
+  readonly obstacles: readonly FailoverObstacle[];
+}
+
+export interface FailoverObstacle {
+  /** The node that cannot take over; null if the obstacle affects the whole cluster. */
+  readonly node: NodeName | null;
+  /** A clause, for administrators. */
+  readonly reason: string;
+  /** A clause that usually ends with a command. */
+  readonly remedy: string;
+  /** Present if the obstacle is a node whose cluster.toml lacks the resource. */
+  readonly isConfigMismatch?: true;
+}

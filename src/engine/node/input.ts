@@ -1,0 +1,193 @@
+/** All inputs of the engine. */
+import type { Agents, OperationEnd } from "../executor/mod.ts";
+import type { ArbiterAnswer } from "../arbiter/mod.ts";
+import type { FenceOutcome } from "../fencing/mod.ts";
+import type {
+  BanScope,
+  ExternalCheckReport,
+  FenceAction,
+  LinkName,
+  Millis,
+  NodeName,
+  PingName,
+  ResourceId,
+  SbdReport,
+  Stray,
+  UnitName,
+  WallTime,
+  WatchdogReport,
+} from "../../model/mod.ts";
+import type { ConfigInput, FileRequest } from "../reconfiguration/mod.ts";
+import type { EventTransfer } from "../wire/mod.ts";
+import type { ReadinessFinding } from "./readiness/findings.ts";
+
+export interface Datagram {
+  readonly link: LinkName;
+  readonly bytes: Uint8Array;
+}
+
+export type Input =
+  /**
+   * The moment of `deadline()` has come. `heard`: after a late wake the datagrams that came meanwhile, so
+   * that they are read before the silence of any peer is judged.
+   */
+  | { readonly kind: "wake"; readonly heard?: readonly Datagram[] }
+  | { readonly kind: "datagram" } & Datagram
+  /** Inputs from this host that share one step, because each step visits every resource. */
+  | { readonly kind: "batch"; readonly inputs: readonly Input[] }
+  | { readonly kind: "agentFinished" } & OperationEnd
+  /** A process of a resource that runs here has ended, though nobody has stopped it. */
+  | { readonly kind: "processEnded"; readonly resource: ResourceId }
+  /** The interface of an address that runs here, or could, has gone down or is up again. */
+  | {
+    readonly kind: "addressInterface";
+    readonly resource: ResourceId;
+    readonly state: "up" | "down";
+  }
+  | {
+    readonly kind: "fenceFinished";
+    readonly operation: number;
+    readonly outcome: FenceOutcome;
+    readonly wall: WallTime;
+    readonly took: Millis;
+  }
+  | { readonly kind: "arbiterAnswered"; readonly request: number; readonly answer: ArbiterAnswer }
+  /** One address of a ping node or group has answered. */
+  | { readonly kind: "pingAnswered"; readonly ping: PingName }
+  /** Another host has replied to `pingVirtualIps`. */
+  | { readonly kind: "virtualIpAnswered"; readonly address: string }
+  /** The state of the watchdog device, whenever it changes. */
+  | { readonly kind: "watchdog"; readonly state: WatchdogReport }
+  /** The result of each check of this host's sbd daemon. */
+  | { readonly kind: "sbd"; readonly reports: readonly SbdReport[] }
+  /** This node's external health checks have new results. */
+  | { readonly kind: "externalChecks"; readonly report: ExternalCheckReport }
+  /** The active and enabled units and the virtual IPs on this host, including those that hb runs. */
+  | { readonly kind: "hostScanned"; readonly findings: readonly Stray[] }
+  /** This host's readiness must be verified. The engine verifies nothing before the first such input. */
+  | { readonly kind: "readinessDue" }
+  | { readonly kind: "readinessVerified"; readonly findings: readonly ReadinessFinding[] }
+  /** This host's side of a link: whether it can send there. */
+  | {
+    readonly kind: "linkState";
+    readonly link: LinkName;
+    readonly state: "up" | "down";
+    /** Why the link is down: `no carrier`, `interface eth0 does not exist`. */
+    readonly why: string;
+  }
+  | {
+    readonly kind: "request";
+    readonly id: number;
+    readonly request: Request;
+    /** The user who asks, e.g. `alice (uid 1001)`; absent: not known. */
+    readonly by?: string;
+    /** The reply waits for the other nodes' confirmation; see `requests/command_queue.ts`. */
+    readonly confirm?: true;
+    readonly wall: WallTime;
+  }
+  /** A message of an event transfer, which the engine only signs and sends. */
+  | { readonly kind: "sendTransfer"; readonly to: NodeName; readonly message: EventTransfer }
+  | ConfigInput
+  /** The agents' meta-data, where it was not known at the start. */
+  | { readonly kind: "agents"; readonly agents: Agents }
+  /** The answer to a `persist` effect: null, or why the state could not be written. */
+  | {
+    readonly kind: "persisted";
+    readonly problem: string | null;
+    /** After a failed write: the node entries on the disk could not be invalidated either. */
+    readonly keepsEntries?: boolean;
+  }
+  /** SIGTERM: hand all resources over, then exit. */
+  | { readonly kind: "leave" };
+
+/** A request of an operator or an agent. */
+export type Request =
+  | { readonly kind: "standby"; readonly node: NodeName; readonly on: boolean } & Limited & Forced
+  /** Moves a unit once, and leaves no constraint behind. `to` null: to the best other node. */
+  | { readonly kind: "move"; readonly unit: UnitName; readonly to: NodeName | null } & Forced
+  /** Forgets failures. Null: of all resources, on all nodes. */
+  | {
+    readonly kind: "cleanup";
+    readonly resource: ResourceId | null;
+    readonly node: NodeName | null;
+  }
+  /** `value` null: the attribute is removed; `x++` and `x+=2` add to its value. */
+  | {
+    readonly kind: "attribute";
+    readonly node: NodeName;
+    readonly name: string;
+    readonly value: string | null;
+    /** reboot: transient, as long as the node is up. forever: permanent. */
+    readonly scope: "reboot" | "forever" | "utilization";
+    /** The dampening of a transient attribute. Absent if unchanged. */
+    readonly delay?: Millis | undefined;
+  } & FromAgent
+  | WishRequest
+  | BanRequest
+  | ClearRequest
+  /** Clears the record of a split brain; of all split brains if `unit` is null. */
+  | { readonly kind: "acknowledge"; readonly unit: string | null }
+  /** Changes nothing, and succeeds if a quorum is reachable. */
+  | { readonly kind: "checkQuorum" }
+  /** Changes nothing, and waits for the nodes to verify their readiness again. */
+  | { readonly kind: "verifyReadiness" }
+  /** Fences a node, whatever its state. */
+  | { readonly kind: "fence"; readonly node: NodeName; readonly action: FenceAction }
+  /** An operator confirms that the node is off. */
+  | { readonly kind: "fenceConfirm"; readonly node: NodeName }
+  /** Confirms that the nodes are off. If this partition has no quorum, this node casts their votes. */
+  | { readonly kind: "overrideQuorum"; readonly nodes: readonly NodeName[] }
+  | FileRequest
+  /** A property that agents keep for the whole cluster. */
+  | { readonly kind: "property"; readonly name: string; readonly value: string | null } & FromAgent;
+
+/** A wish that holds until it is taken back. `name`: of a resource, group or clone. */
+export type WishRequest =
+  | { readonly kind: "target"; readonly name: string; readonly role: "started" | "stopped" }
+  /** `on: false`: nothing is started or stopped, and monitors go on. */
+  | { readonly kind: "manage"; readonly name: string; readonly on: boolean }
+  /** Stops the resource, then starts it where it was. */
+  | { readonly kind: "restart"; readonly name: string }
+  /** `on: true`: nothing is started, stopped or monitored. `node` null: in the whole cluster. */
+  | { readonly kind: "maintenance"; readonly node: NodeName | null; readonly on: boolean }
+    & Limited;
+
+interface Limited {
+  /** After so long it ends by itself; absent: it holds until it is taken back. */
+  readonly lasts?: Millis | undefined;
+}
+
+interface Forced {
+  /** Allows a move to a node that is not ready. */
+  readonly force?: boolean | undefined;
+}
+
+interface FromAgent {
+  /** A resource agent records its state. Such a request needs no quorum. */
+  readonly fromAgent?: boolean | undefined;
+}
+
+export interface BanRequest extends BanScope, Limited, Forced {
+  readonly kind: "ban";
+  readonly name: string;
+  /** Null selects the default ID, which requires exactly one node. */
+  readonly id: string | null;
+  /** Makes the ban conditional: its ID must have this scope now, or be unused if this is null. */
+  readonly replaces?: BanScope | null | undefined;
+  /** Checks the request locally and stores nothing. */
+  readonly validateOnly?: boolean | undefined;
+}
+
+/** Lifts bans and cancels a pending move. */
+export interface ClearRequest {
+  readonly kind: "clear";
+  readonly name: string;
+  /** Null selects all nodes. */
+  readonly node: NodeName | null;
+  /** If true, only bans of the promoted role are lifted. */
+  readonly promoted: boolean;
+  /** Null selects the bans that have a default ID. */
+  readonly id: string | null;
+  /** One stage of the lift of a ban with `except`; see lift_ban.ts. */
+  readonly stage?: "announce" | "commit" | undefined;
+}

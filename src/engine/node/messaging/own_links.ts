@@ -1,0 +1,63 @@
+/** This host's side of each link, and when this node was last cut off from the others. */
+import {
+  type Event,
+  type Instant,
+  isAtLink,
+  type LinkConfig,
+  type LinkName,
+  type Millis,
+  type NodeName,
+  since,
+} from "../../../model/mod.ts";
+
+interface OwnLink {
+  readonly up: boolean;
+  readonly why: string;
+}
+
+export class OwnLinks {
+  readonly #links = new Map<LinkName, OwnLink>();
+  /** The last moment at which every link was down, or too few nodes heard this one; null: never. */
+  #cutOffAt: Instant | null = null;
+
+  constructor(private readonly self: NodeName, links: readonly LinkConfig[]) {
+    this.configure(links);
+  }
+
+  configure(links: readonly LinkConfig[]): void {
+    const names = links.filter((link) => isAtLink(link, this.self)).map((link) => link.name);
+    for (const name of this.#links.keys()) if (!names.includes(name)) this.#links.delete(name);
+    for (const name of names) {
+      if (!this.#links.has(name)) this.#links.set(name, { up: true, why: "" });
+    }
+  }
+
+  set(link: LinkName, up: boolean, why: string, now: Instant): readonly Event[] {
+    const before = this.#links.get(link);
+    if (before === undefined) return [];
+    this.#noteCutOff(now);
+    this.#links.set(link, { up, why });
+    this.#noteCutOff(now);
+    return before.up === up ? [] : [{ kind: "link", link, node: null, up, why }];
+  }
+
+  /** Too few nodes hear this one now, so others may have taken over its resources. */
+  noteUnheard(now: Instant): void {
+    this.#cutOffAt = now;
+  }
+
+  /** How long ago this node was cut off; 0: it is now; null: never. */
+  cutOffFor(now: Instant): Millis | null {
+    this.#noteCutOff(now);
+    return this.#cutOffAt === null ? null : Math.floor(since(this.#cutOffAt, now));
+  }
+
+  #noteCutOff(now: Instant): void {
+    const links = [...this.#links.values()];
+    if (links.length > 0 && links.every(({ up }) => !up)) this.#cutOffAt = now;
+  }
+
+  all(): readonly (OwnLink & { readonly link: LinkName })[] {
+    return [...this.#links].map(([link, state]) => ({ link, ...state }));
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * The engine: the state machine of one cluster node.
+ *
+ *     Input, now ─► inbox ─► membership ─► leadership ─► coordination ─► instructions ─► executor
+ *                                                                 Effect[] ◄─ outbox ◄──────┘
+ *
+ * `Node` (`node.ts`) passes each input to its components (`node_parts.ts`) in turn. It has no clock
+ * or timer and never waits, so a driver supplies the inputs and executes the effects:
+ *
+ *     const node = new Node(init);
+ *     let input: Input = { kind: "wake" };
+ *     while (true) {
+ *       for (const effect of node.step(input, clock.now())) {
+ *         if (effect.kind === "exit") return effect.code;
+ *         world.carryOut(effect); // A result, such as `agentFinished`, returns as an input.
+ *       }
+ *       const next = await world.nextInput({ until: node.deadline() }); // Null at the deadline.
+ *       input = next ?? { kind: "wake" };
+ *     }
+ *
+ * The daemon's driver is `daemon/core/driver.ts`. The simulator (`tests/sim/cluster.ts`) is a second
+ * driver, with randomized clocks, networks, disks and agents.
+ *
+ * Invariants
+ * - The same inputs at the same times give the same effects. `init.random` is the only source of
+ *   randomness.
+ * - After each step, `deadline()` is later than the time of the step.
+ * - The driver never reuses `init.generation`. Epochs contain it, so they need no disk write.
+ *
+ * `docs/safety.md` explains how the engine prevents split brain.
+ */
+export { ADDRESS_PING_INTERVAL } from "./safeguards/address_hold.ts";
+export * from "./effect.ts";
+export type { Event } from "../../model/mod.ts";
+export type { FailoverInput } from "./failover/suppositions.ts";
+export { cannotFailOver, describeObstacles, FailoverTracker } from "./failover/tracker.ts";
+export type { FailoverView, UnitFailover } from "./failover/view.ts";
+export { takeHostNews } from "./resources/host_events.ts";
+export * from "./input.ts";
+export { Deadlines } from "./deadlines.ts";
+export { JunkLog } from "./messaging/limited_events.ts";
+export { LocalStop } from "./resources/local_stop.ts";
+export { Node } from "./node.ts";
+export type { NodeInit } from "./node_init.ts";
+export type { ReadinessFinding, ReadinessProblem } from "./readiness/findings.ts";
+export type { ReadinessEntry } from "./readiness/view.ts";
+export {
+  type ChangeRequest,
+  type CheckTrial,
+  type ConfigView,
+  describeTrial,
+  describeTwoNodePeer,
+  type FileResult,
+  type FileTask,
+  isRejected,
+  type KeptConfig,
+  type NodeTrials,
+  resumeConfig,
+  type TrialResult,
+} from "../reconfiguration/mod.ts";
+export { OwnLinks } from "./messaging/own_links.ts";
+export * from "./saved_state.ts";
+export * from "./snapshot/snapshot.ts";
+export { viewUnits } from "./snapshot/unit_view.ts";
+export { notifyObserver, type NotifyProgress, notifyTransitions } from "./snapshot/notify_state.ts";

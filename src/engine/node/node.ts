@@ -1,0 +1,602 @@
+/** One node of the cluster: every input comes in here, and every effect goes out. */
+import { executorRules } from "../executor/mod.ts";
+import type { Coordinator } from "../coordinator/mod.ts";
+import { lastWord } from "../membership/mod.ts";
+import {
+  type ClusterPicture,
+  Effects,
+  type Event,
+  type Instant,
+  type LinkName,
+  NEVER,
+  type NodeName,
+  type ResourceId,
+  type Settings,
+  since,
+} from "../../model/mod.ts";
+import {
+  type ActiveConfig,
+  type ClusterView,
+  ConfigMismatches,
+  isFileRequest,
+} from "../reconfiguration/mod.ts";
+import type { Keepalive, Received } from "../wire/mod.ts";
+import { mayClaimAddress } from "./safeguards/address_claim.ts";
+import { CommandQueue } from "./requests/command_queue.ts";
+import { Coordination } from "./coordination.ts";
+import { Deadlines } from "./deadlines.ts";
+import type { Effect } from "./effect.ts";
+import type { FailoverInput } from "./failover/suppositions.ts";
+import { takeHostNews } from "./resources/host_events.ts";
+import type { Input } from "./input.ts";
+import { Instructions } from "./messaging/action_dispatch.ts";
+import { type NodeInit, savedInThisBoot } from "./node_init.ts";
+import { makeParts, type NodeParts } from "./node_parts.ts";
+import { storeAttribute } from "./requests/operation_attribute.ts";
+import { noticePause, startOver } from "./safeguards/own_pause.ts";
+import { type OwnState, ownStateOf } from "./messaging/own_state.ts";
+import { excludedResources } from "./readiness/exclusions.ts";
+import type { ReadinessFinding } from "./readiness/findings.ts";
+import { isPlannedMove, whyTargetUnready } from "./readiness/planned_move.ts";
+import { acceptFrom } from "./requests/requests.ts";
+import { Rest } from "./idle_fast_path.ts";
+import { hasLeftCleanly, seeNodes } from "./node_states.ts";
+import type { Snapshot } from "./snapshot/snapshot.ts";
+import { StorageAccess } from "./safeguards/storage_access.ts";
+import { takeSnapshot } from "./snapshot/take_snapshot.ts";
+
+export class Node {
+  #generation: number;
+  /** The generation of the last life in this boot, which this one continues; null: there was none. */
+  #succeeds: number | null;
+  readonly #parts: NodeParts;
+  readonly #commands: CommandQueue;
+  readonly #coordination: Coordination;
+  readonly #instructions: Instructions;
+  readonly #mismatches = new ConfigMismatches();
+  readonly #deadlines: Deadlines;
+  readonly #rest: Rest;
+  readonly #storage: StorageAccess;
+  /** When the next step is due. By it a late wake is noticed. */
+  #expected: Instant;
+  #now: Instant = NEVER;
+  readonly #out = new Effects<Effect>();
+
+  constructor(init: NodeInit) {
+    const { generation, lease, now } = init;
+    this.#generation = generation;
+    this.#succeeds = lease?.generation ?? savedInThisBoot(init)?.generation ?? null;
+    this.#parts = makeParts(init);
+    this.#commands = new CommandQueue(this.#parts, (command, at) => this.#store(command, at));
+    this.#coordination = new Coordination(this.#parts);
+    this.#instructions = new Instructions(this.#parts);
+    this.#rest = new Rest(this.#parts);
+    this.#storage = new StorageAccess(this.#parts);
+    this.#expected = now;
+    const { attributes, change, executor, leadership, lifecycle } = this.#parts;
+    const { lifetimes, membership, outbox, safeguards, wishes } = this.#parts;
+    this.#deadlines = new Deadlines({
+      keepalive: () => outbox.deadline,
+      report: () => outbox.reportDeadline,
+      configuration: () => change.deadline,
+      dampening: () => attributes.deadline,
+      commands: () => this.#commands.deadline,
+      membership: () => membership.deadline(),
+      lifetimes: () => lifetimes.deadline(this.#now),
+      "virtual IP pings": () => this.#parts.addressHold.deadline,
+      ...safeguards.deadlines,
+      // While this node releases all resources it waits for their agents only.
+      agents: () => lifecycle.phase === "releasing" ? NEVER : executor.deadline(),
+      // A plan that is made in stages goes on at once, after everything else that is due.
+      plan: () => leadership.coordinating?.deadline(this.#now) ?? NEVER,
+      fencing: () => leadership.coordinating?.fencing.deadline(this.#now) ?? NEVER,
+    });
+    this.#tell({ kind: "started", generation }, ...attributes.leftOut, ...wishes.leftOut);
+  }
+
+  /**
+   * Takes one input, and returns the effects, to be carried out in order.
+   *
+   * @param now never goes back.
+   */
+  step(input: Input, now: Instant): readonly Effect[] {
+    this.#now = now;
+    this.#rest.begin(input, now);
+    this.#noticeOwnPause(now);
+    this.#take(input, now);
+    const onlyForwards = this.#rest.hasNoMessage &&
+      this.#out.every(({ kind }) => kind === "send" || kind === "transferReceived");
+    if (onlyForwards && now < this.#expected) return this.#out.drain();
+    const rests = this.#commands.isEmpty && this.#out.isEmpty && this.#rest.lasts(now) &&
+      this.#beat(now);
+    if (!rests) this.#settle(now);
+    const effects = this.#out.drain();
+    this.#expected = this.#rest.end(rests ? null : effects, this.#deadlines, now);
+    return effects;
+  }
+
+  /** When `step` must be called with `wake`, if nothing else happens before. */
+  deadline(): Instant {
+    return this.#expected;
+  }
+
+  /** The part of this node that asks for that, e.g. `membership`; null: no part does. */
+  get nextPart(): string | null {
+    return this.#deadlines.nextPart;
+  }
+
+  /** While this node coordinates: its last plan, and the picture that it was made from. */
+  get lastPlan(): Coordinator["last"] {
+    return this.#parts.leadership.coordinating?.last ?? null;
+  }
+
+  /** All that plans are made from, as this node has it. */
+  picture(now: Instant): ClusterPicture {
+    return this.#coordination.picture(this.#view(now), now);
+  }
+
+  failoverInput(now: Instant): FailoverInput {
+    return this.#coordination.failoverInput(this.#view(now), now);
+  }
+
+  mayClaimAddress(id: ResourceId, now: Instant): boolean {
+    return mayClaimAddress(this.#parts, id, this.#expected, now);
+  }
+
+  get accepted(): number {
+    return this.#parts.inbox.accepted;
+  }
+
+  snapshot(now: Instant): Snapshot {
+    const view = this.#view(now);
+    const seen = seeNodes(this.#parts, view, now);
+    return takeSnapshot({ ...this.#parts, ...view, generation: this.#generation, seen }, now);
+  }
+
+  get #inForce(): ActiveConfig {
+    return this.#parts.change.inForce;
+  }
+
+  #view(now: Instant): ClusterView {
+    const { wishes: { settings }, links } = this.#parts;
+    return { ...this.#inForce, settings, cutOffFor: links.cutOffFor(now) };
+  }
+
+  #noticeOwnPause(now: Instant): void {
+    const expected = this.#expected;
+    if (now <= expected) return;
+    const { pace, lifecycle, outbox: { lastKeepaliveAt } } = this.#parts;
+    const { config } = this.#inForce;
+    const heldUp = pace.note(since(expected, now), config, now);
+    if (lifecycle.mute) return;
+    const paused = noticePause({ ...this.#parts, config, expected, lastKeepaliveAt }, now);
+    this.#tell(...paused.length > 0 ? paused : heldUp);
+  }
+
+  #take(input: Input, now: Instant): void {
+    const { change, executor, lifecycle, links, transactions } = this.#parts;
+    const { persistence, safeguards, wall } = this.#parts;
+    switch (input.kind) {
+      case "wake":
+        return input.heard?.forEach(({ link, bytes }) => this.#receive(bytes, link, now));
+      case "datagram":
+        return this.#receive(input.bytes, input.link, now);
+      case "batch":
+        return input.inputs.forEach((each) => this.#take(each, now));
+      case "agentFinished": {
+        wall.note(input.wall, now);
+        executor.finished(storeAttribute(input, this.#parts.attributes, this.#parts.self), now);
+        // The result is told before its consequences.
+        const effects = executor.drain(now);
+        this.#parts.readiness.noteResults(effects);
+        return void this.#out.push(...effects);
+      }
+      case "processEnded":
+      case "addressInterface":
+        return takeHostNews(input, executor, now);
+      case "fenceFinished":
+      case "arbiterAnswered":
+      case "pingAnswered":
+      case "sbd":
+      case "watchdog":
+        return safeguards.take(input, now);
+      case "virtualIpAnswered":
+        return this.#parts.addressHold.noteReply(input.address);
+      case "externalChecks":
+        return this.#tell(...this.#parts.external.update(input.report));
+      case "hostScanned":
+        return this.#tell(...this.#parts.strays.noteScan(input.findings, now));
+      case "readinessDue":
+        return this.#parts.readiness.schedule();
+      case "readinessVerified":
+        return this.#noteReadiness(input.findings, now);
+      case "linkState":
+        return this.#tell(...links.set(input.link, input.state === "up", input.why, now));
+      case "request":
+        wall.note(input.wall, now);
+        return void this.#out.push(...this.#commands.submit(input, now));
+      case "sendTransfer":
+        if (!lifecycle.mute) {
+          this.#out.push(...this.#parts.outbox.send(input.message, input.to, now));
+        }
+        return;
+      case "reconfigure":
+        return this.#load(input, now);
+      case "fileAnswered":
+        return transactions.finishTask(input, now);
+      case "configKept":
+        return this.#tell(...change.kept(input, now));
+      case "agents":
+        return change.takeAgents(input.agents);
+      case "persisted":
+        return this.#tell(...persistence.note(input, now));
+      case "leave":
+        return this.#tell(...lifecycle.leave());
+    }
+  }
+
+  #noteReadiness(findings: readonly ReadinessFinding[], now: Instant): void {
+    const { self, readiness } = this.#parts;
+    this.#tell(...readiness.finish(findings, () => {
+      const picture = this.picture(now);
+      const attributes = picture.nodes.find(({ name }) => name === self)?.attributes ?? {};
+      return excludedResources({ name: self, attributes }, this.#view(now), picture.now);
+    }, now));
+  }
+
+  #load(input: Input & { kind: "reconfigure" }, now: Instant): void {
+    const { change, transactions } = this.#parts;
+    const events = change.load(input, this.#parts, now);
+    this.#tell(...events);
+    if (events.every(({ kind }) => kind !== "configRefused")) {
+      transactions.noteLoaded(input.text, now);
+    }
+  }
+
+  #receive(bytes: Uint8Array, link: LinkName, now: Instant): void {
+    const { change, inbox, lifecycle, membership } = this.#parts;
+    if (lifecycle.mute) return;
+    const { word, unproven, effects } = inbox.receive(bytes, link, this.#inForce.order, now);
+    this.#out.push(...effects);
+    if (unproven !== undefined) {
+      this.#rest.hear(unproven, null);
+      change.noteUnproven(unproven, now);
+    } else if (word === null) this.#rest.noteDiscarded();
+    else this.#hear(word, link, now);
+    if (membership.identity.isRolledBack) this.#beginNewLife(now);
+  }
+
+  #hear(word: Received, link: LinkName, now: Instant): void {
+    this.#rest.hear(word, lastWord(this.#parts.membership.peer(word.from)));
+    const events = this.#parts.membership.hear(word, link, now);
+    this.#out.push(...this.#parts.outbox.askAgain(word.from, word.lacks, now));
+    if (events === null) return;
+    this.#tell(...this.#coordination.forgetPeers(events));
+    this.#read(word, now);
+  }
+
+  /** Another copy of this host speaks, or has spoken, as this life. So this node begins a new one. */
+  #beginNewLife(now: Instant): void {
+    this.#beginGeneration(null, now);
+    this.#parts.entries.discardEndings();
+    this.#tell(
+      { kind: "putBack" },
+      ...startOver("a snapshot rollback or cloned VM was detected", this.#parts, now),
+    );
+  }
+
+  #beginGeneration(succeeds: number | null, now: Instant): void {
+    const generation = this.#generation += 1 + Math.floor(now * 1000) % 1000;
+    this.#succeeds = succeeds;
+    const { codec, membership, attributes, leadership, readiness } = this.#parts;
+    if (succeeds === null) codec.begin(generation);
+    else codec.continueAs(generation);
+    for (const part of [membership, attributes, leadership, readiness]) {
+      part.begin(generation);
+    }
+  }
+
+  #read(received: Received, now: Instant): void {
+    const { attributes, outbox, reports, wishes } = this.#parts;
+    const { from, generation, message } = received;
+    switch (message?.kind) {
+      case undefined:
+        return;
+      case "keepalive":
+        return this.#readKeepalive(from, generation, message, now);
+      case "report":
+        if (reports.take(from, generation, message)) outbox.noteReport(from);
+        else this.#out.push(...outbox.askForReport(from, this.#inForce.config.keepalive, now));
+        attributes.confirm(message.report);
+        this.#parts.executor.notePeerReports(message.report.resources);
+        this.#parts.readiness.notePeer(reports.of(from));
+        this.#tell(...this.#parts.strays.notePeer(reports.of(from)));
+        return this.#tell(...wishes.take(from, message.settings, now));
+      case "want":
+        return void this.#out.push(...outbox.answer(message, this.#ownState(now), from, now));
+      case "fence":
+      case "instruct":
+        return this.#instructions.obey(received, message, this.#inForce.config, now);
+      case "write":
+        return this.#tell(...attributes.take(from, generation, message.attributes, now));
+      case "getEvents":
+      case "events":
+        return void this.#out.push({ kind: "transferReceived", from, message });
+    }
+  }
+
+  #readKeepalive(from: NodeName, generation: number, keepalive: Keepalive, now: Instant): void {
+    const { change, leadership, outbox, reports } = this.#parts;
+    const { highest, report, phase } = keepalive;
+    leadership.highest = Math.max(leadership.highest, highest);
+    const isMissed = reports.current(from, generation, report) === null;
+    const likeness = change.likenessOf(keepalive);
+    // The report brings the records of a transaction that may explain the difference.
+    const isExpected = likeness === "other" &&
+      (isMissed || this.#parts.transactions.isInstalling(from));
+    if (!isExpected) this.#tell(...this.#mismatches.note(from, likeness));
+    if (!isMissed || phase === "left") return;
+    this.#out.push(...outbox.missReport(from, this.#inForce.config.keepalive, now));
+  }
+
+  /** Returns null, or the reason for the refusal. */
+  #store({ request, by, wall }: Input & { kind: "request" }, now: Instant): string | null {
+    if (isFileRequest(request)) return this.#parts.transactions.request(request, by ?? null, now);
+    let made: Snapshot | undefined;
+    const snapshot = () => made ??= this.snapshot(now);
+    const view = {
+      ...this.#parts,
+      ...this.#view(now),
+      generation: this.#generation,
+      snapshot,
+      now,
+    };
+    const accepted = acceptFrom(by, request, view, wall);
+    if (!accepted.ok) return accepted.problem;
+    const { settings, events } = accepted.value;
+    const after = (): ClusterPicture =>
+      this.#coordination.picture({ ...this.#view(now), settings }, now);
+    const unready = isPlannedMove(request)
+      ? whyTargetUnready(request, view, this.picture(now), after)
+      : null;
+    if (unready === null) this.#adoptSettings(settings, events);
+    return unready;
+  }
+
+  #configure(now: Instant): void {
+    const { self, change, codec, executor, leadership, links, membership, safeguards } =
+      this.#parts;
+    const { config, members, peers } = this.#inForce;
+    codec.configure(change.keys, peers, config.encrypt);
+    membership.configure(members);
+    leadership.recount();
+    links.configure(config.links);
+    executor.configure(executorRules(config, change.agents, self), now);
+    safeguards.configure(config, now);
+  }
+
+  /** Runs every phase. A second run at the same instant changes nothing. */
+  #settle(now: Instant): void {
+    this.#updateConfiguration(now);
+    this.#detectFailures(now);
+    this.#applySettings(now);
+    this.#checkStorageAccess(now);
+    this.#updateRole(now);
+    this.#runTransactions(now);
+    this.#updateEntries(now);
+    this.#updateSafeguards(now);
+    this.#parts.attributes.dampen(this.#inForce.config.nodes, now);
+    this.#runResources(now);
+    this.#out.push(...this.#parts.readiness.settle(this.#inForce.config, now));
+    this.#tell(...this.#parts.strays.settle());
+    // Last, so that peers and the next daemon see the result of the whole step.
+    this.#speak(now);
+    this.#save(now);
+  }
+
+  /** First, because all later phases read the configuration. A change needs the arbiter's current vote. */
+  #updateConfiguration(now: Instant): void {
+    const { change, safeguards, transactions } = this.#parts;
+    safeguards.tick(now);
+    if (transactions.overridesQuorum) this.#tell(...change.overrideQuorum());
+    this.#tell(...change.settle(this.#parts, now));
+    if (change.hasChanged()) this.#configure(now);
+    this.#out.push(...change.drain());
+  }
+
+  /** Before any decision, so that none relies on an expired lease or on a dead peer's report. */
+  #detectFailures(now: Instant): void {
+    const { entries, leadership, membership, wishes } = this.#parts;
+    membership.expectNoHeartbeats([...this.#inForce.added, ...entries.endedAs("added")]);
+    for (const event of this.#coordination.forgetPeers(membership.tick(now))) {
+      // This node may have missed the final heartbeat of a peer whose shutdown is on record.
+      const hasLeft = event.kind === "peerDead" &&
+        entries.endingOf(event.node, this.#inForce.config, now) === "left";
+      this.#tell(hasLeft ? { kind: "peerLeft", node: event.node } : event);
+    }
+    membership.assumeOff([
+      ...leadership.confirmedOff(wishes.settings),
+      ...entries.presumedOff(this.#inForce.config),
+    ]);
+  }
+
+  /** Before the role, because maintenance mode decides which resources survive a loss of quorum. */
+  #applySettings(now: Instant): void {
+    const { self, executor, lifetimes, manualControl, wishes } = this.#parts;
+    this.#out.push(...this.#commands.settle(now));
+    this.#adoptSettings(lifetimes.end(now));
+    wishes.carryOut(self, this.#inForce.config, executor);
+    manualControl.update(this.#inForce.config, now);
+  }
+
+  /** Before the role, because a generation that was fenced must not remain DC. */
+  #checkStorageAccess(now: Instant): void {
+    const { leadership, lifecycle, safeguards } = this.#parts;
+    if (this.#storage.detectFencing(this.#generation, now)) {
+      this.#tell(...leadership.stepDown(now));
+      this.#beginGeneration(this.#generation, now);
+      // The node that fenced this one may be one that it considers off.
+      this.#parts.entries.discardEndings();
+    }
+    if (safeguards.unfencer.isMissing) this.#tell(...lifecycle.stopBeforeUnfencing(now));
+  }
+
+  /** The lifecycle precedes the election, because a node that stops all resources must not be DC. */
+  #updateRole(now: Instant): void {
+    const { leadership, lifecycle, links, membership } = this.#parts;
+    const { config, units } = this.#inForce;
+    this.#tell(...lifecycle.settle(config, units, now));
+    this.#out.push(...lifecycle.drain());
+    leadership.lacksRevision = this.#parts.transactions.staysBehind(now);
+    this.#tell(...leadership.settle(lifecycle.phase, config, now));
+    this.#instructions.settle(config, now);
+    if (!membership.mayHold(now)) links.noteUnheard(now);
+  }
+
+  /** After the role, because a transaction needs the current quorum. */
+  #runTransactions(now: Instant): void {
+    const { persistence, transactions } = this.#parts;
+    this.#out.push(...transactions.settle(persistence.written, now));
+  }
+
+  /** After the role, because only the testimony of members counts. */
+  #updateEntries(now: Instant): void {
+    const { entries, persistence, rejoining } = this.#parts;
+    const { config, added, isJoint } = this.#inForce;
+    this.#tell(...entries.settle({
+      config,
+      added: isJoint ? added : [],
+      hasLeftCleanly: (name) => hasLeftCleanly(name, this.#parts),
+    }, now));
+    rejoining.settle(config, this.#generation, persistence.unsavedReturns(entries.saved));
+  }
+
+  /** The watchdog and the arbiter depend on the role; the plan depends on fencing confirmations. */
+  #updateSafeguards(now: Instant): void {
+    const { executor, lifecycle, safeguards } = this.#parts;
+    const { config } = this.#inForce;
+    const overdue = lifecycle.overdue(config, now);
+    const runs = () => executor.active().length > 0;
+    safeguards.unfence(this.#storage.obstacle(config, now), now);
+    safeguards.settle({ config, overdue, runs, leaves: lifecycle.phase === "left" }, now);
+    this.#out.push(...safeguards.drain(), ...this.#parts.addressHold.settle(config, now));
+  }
+
+  /** Probes begin before the DC plans, so that the plan accounts for them. */
+  #runResources(now: Instant): void {
+    const { executor, lifecycle: { phase }, pace, safeguards } = this.#parts;
+    executor.agentsAtOnce = pace.agentsAtOnce(phase, this.#inForce.config, now);
+    if (phase !== "releasing") {
+      executor.tick(now);
+      this.#coordinate(now);
+    }
+    this.#out.push(...executor.drain(now), ...safeguards.drain());
+  }
+
+  /** What is done at rest. False: something is new, so all must be looked at. */
+  #beat(now: Instant): boolean {
+    const { executor, outbox, safeguards } = this.#parts;
+    const { config } = this.#inForce;
+    executor.tick(now);
+    if (this.#rest.hasNews) return false;
+    this.#out.push(...executor.drain(now));
+    if (outbox.isDue(now)) {
+      this.#out.push(...outbox.beat(safeguards.lend(config, now), config.keepalive, now));
+      this.#save(now);
+    } else this.#coordination.rehearse(() => this.#view(now), now);
+    return true;
+  }
+
+  #coordinate(now: Instant): void {
+    const { entries, exemption, safeguards } = this.#parts;
+    exemption.revoke((peer) => entries.endingOf(peer, this.#inForce.config, now) === "off");
+    const work = this.#coordination.coordinate(this.#view(now), now);
+    if (work === null) return;
+    this.#tell(...work.events);
+    this.#adoptSettings(work.settings);
+    safeguards.note(work.ended, now);
+    this.#out.push(...this.#instructions.give(work.begun, now));
+    // A node that is known to be off now may permit more starts.
+    if (work.ended.length > 0) this.#coordinate(now);
+  }
+
+  #ownState(now: Instant): OwnState {
+    const { self, attributes, change, leadership, lifecycle, links, safeguards, wishes } =
+      this.#parts;
+    const { config, configDigest } = this.#inForce;
+    return ownStateOf(leadership, {
+      self,
+      generation: this.#generation,
+      phase: lifecycle.phase,
+      succeeds: this.#succeeds,
+      lent: safeguards.lend(config, now),
+      ...change.toTell,
+      configDigest,
+      settings: wishes.settings,
+      cutOffFor: links.cutOffFor(now),
+      reported: {
+        attributes: attributes.own,
+        delays: attributes.delays,
+        written: attributes.written,
+        readiness: this.#parts.readiness.of(self),
+        externalChecks: this.#parts.external.report,
+        strays: this.#parts.strays.report,
+        unsaved: this.#parts.persistence.unsaved(wishes.settings, this.#parts.entries.saved),
+        saveProblem: this.#parts.persistence.problem ?? undefined,
+        ...this.#parts.entries.reported,
+        ...safeguards.reported,
+      },
+    });
+  }
+
+  #speak(now: Instant): void {
+    const { self, attributes, executor, lifecycle, outbox } = this.#parts;
+    const { keepalive } = this.#inForce.config;
+    if (lifecycle.mute) return outbox.skip(keepalive, now);
+    const ownState = this.#ownState(now);
+    this.#out.push(...outbox.speak(ownState, attributes, keepalive, now));
+    this.#tell(...outbox.tooLong(self, now));
+    if (lifecycle.phase !== "left") return;
+    // The good-bye is sent three times, for nobody can ask this node again.
+    this.#out.push(...outbox.repeat(ownState, 2, now));
+    this.#out.push({ kind: "exit", code: executor.stuck().length === 0 ? 0 : 1 });
+  }
+
+  /** Writes what the next life needs. A node that has left leaves neither attributes nor a lease. */
+  #save(now: Instant): void {
+    const { attributes, executor, leadership, lifecycle } = this.#parts;
+    const { membership, persistence, safeguards, wishes } = this.#parts;
+    const hasLeft = lifecycle.phase === "left";
+    if (hasLeft) attributes.clear();
+    this.#out.push(
+      ...persistence.save(
+        {
+          generation: this.#generation,
+          epoch: leadership.highest,
+          settings: wishes.settings,
+          cleaned: wishes.carriedOut,
+          attributes: attributes.own,
+          fencing: safeguards.fencing.attempts,
+          unacknowledged: this.#parts.exemption.unacknowledged,
+          nodes: this.#parts.entries.saved,
+          revision: this.#parts.transactions.saved,
+          unfenced: safeguards.unfencer.saved,
+        },
+        executor,
+        now,
+      ),
+      ...persistence.saveLease(
+        hasLeft ? null : membership.leaseLeft,
+        this.#inForce.config.keepalive,
+      ),
+    );
+  }
+
+  #adoptSettings(settings: Settings, why: readonly Event[] = []): void {
+    this.#tell(...this.#parts.wishes.adopt(settings), ...why);
+  }
+
+  #tell(...events: readonly Event[]): void {
+    this.#out.tell(...events);
+  }
+}

@@ -1,0 +1,316 @@
+/**
+ * This node's entries in the cluster record: the last generation of each peer, and how it ended.
+ *
+ * An ending spares an absent node from fencing, so it must outlive this daemon. Saving it is not
+ * enough: the node may return and acquire resources while this daemon is down or partitioned. An
+ * ending is therefore only testimony ("I have not seen the node since") until it is *valid*:
+ *
+ * 1. This node or a member has known it without a gap in its lease, or
+ * 2. the nodes that testify to it could not all have missed the node's return (`canVouch`).
+ *
+ * Testimony that remains on a disk after the node's return would be false, so the node gets no
+ * resources until enough disks are corrected (`resources/rejoining.ts`). docs/safety.md has the argument.
+ */
+import type { Leadership, Reports } from "../coordinator/mod.ts";
+import { type Membership, votesOf } from "../membership/mod.ts";
+import {
+  type ClusterConfig,
+  type Event,
+  fencesNodes,
+  type Instant,
+  later,
+  type Millis,
+  NODE_ENDING,
+  type NodeEnding,
+  type NodeEntry,
+  type NodeName,
+  type NodeReport,
+  since,
+  survivesFencing,
+} from "../../model/mod.ts";
+
+export type SavedEntries = Readonly<Record<NodeName, NodeEntry>>;
+type ReportedEntries = Pick<NodeReport, "endings" | "fenced" | "left" | "unreachable">;
+
+export interface EntriesParts {
+  readonly self: NodeName;
+  readonly membership: Membership;
+  readonly leadership: Leadership;
+  readonly reports: Reports;
+}
+
+export interface EntriesView {
+  readonly config: ClusterConfig;
+  /** The nodes that a configuration change adds with this node's participation. */
+  readonly added: readonly NodeName[];
+  /** True if the node's final report shows nothing that fencing would have to end. */
+  readonly hasLeftCleanly: (node: NodeName) => boolean;
+}
+
+const NOTHING_TO_REPORT: ReportedEntries = { fenced: {} };
+
+/** Messages that a node sent before it was powered off arrive within this part of deadtime. */
+const GRACE_PART = 0.25;
+
+export class NodeEntries {
+  /** Replaced on each change. */
+  #entries: SavedEntries;
+  /** The nodes whose endings are valid. */
+  readonly #valid = new Set<NodeName>();
+  /** When this daemon learned of each fencing. Only a later heartbeat refutes it. */
+  readonly #fencedAt = new Map<NodeName, Instant>();
+  /** Generations that sent heartbeats after their fencing. Members' confirmations do not count. */
+  readonly #refuted = new Map<NodeName, number>();
+  #reported = NOTHING_TO_REPORT;
+
+  constructor(private readonly parts: EntriesParts, saved: SavedEntries, isSameBoot: boolean) {
+    this.#entries = saved;
+    if (!isSameBoot) this.noteInterruption();
+  }
+
+  get saved(): SavedEntries {
+    return this.#entries;
+  }
+
+  /** Each field is the same object until its content changes. */
+  get reported(): ReportedEntries {
+    const { membership } = this.parts;
+    const absent = membership.names.filter((node) => membership.peer(node).kind !== "alive");
+    const isEmpty = absent.length === 0 && this.#valid.size === 0;
+    const current = isEmpty ? NOTHING_TO_REPORT : this.#report(absent);
+    const isSame = current === this.#reported ||
+      JSON.stringify(current) === JSON.stringify(this.#reported);
+    if (!isSame || isEmpty) this.#reported = current;
+    return this.#reported;
+  }
+
+  /** This host rebooted or stalled. One of two nodes may have been fenced by the other meanwhile. */
+  noteInterruption(): void {
+    this.#valid.clear();
+    if (this.parts.membership.names.length === 1) this.discardEndings();
+  }
+
+  /** This node's memory has a gap, as after a snapshot rollback, so it can testify to nothing. */
+  discardEndings(): void {
+    for (const [node, { generation }] of entriesOf(this.#entries)) this.#set(node, { generation });
+  }
+
+  /** Records a fencing or a confirmation, which covers `generation` and all earlier ones. */
+  noteFenced(node: NodeName, generation: number, ending: "fenced" | "off", now: Instant): void {
+    if (generation < this.parts.leadership.generationOf(node)) return;
+    const latest = Math.max(generation, this.#entries[node]?.generation ?? 0);
+    this.#validate(node, { generation: latest, ending }, now);
+  }
+
+  /** The valid ending of the node's last generation, or null. */
+  endingOf(node: NodeName, { keepalive }: ClusterConfig, now: Instant): NodeEnding | null {
+    const entry = this.#entries[node];
+    if (entry === undefined || !this.#valid.has(node)) return null;
+    if (this.parts.leadership.generationOf(node) > entry.generation) return null;
+    // The next heartbeat of a node that sent one a moment ago may still refute its fencing.
+    const peer = this.parts.membership.peer(node);
+    const maySend = peer.kind === "alive" &&
+      (this.#hasSentAfterFencing(node, keepalive) || since(peer.heardAt, now) <= 2 * keepalive);
+    return maySend ? null : entry.ending ?? null;
+  }
+
+  isFenced(node: NodeName, config: ClusterConfig, now: Instant): boolean {
+    return isFencing(this.endingOf(node, config, now));
+  }
+
+  /** True if that generation was fenced, even if it still sends heartbeats. */
+  wasFenced(node: NodeName, generation: number): boolean {
+    const entry = this.#entries[node];
+    return entry !== undefined && this.#valid.has(node) && isFencing(entry.ending) &&
+      generation <= entry.generation;
+  }
+
+  /** The peers with this ending, valid or not. */
+  endedAs(ending: NodeEnding): readonly NodeName[] {
+    return entriesOf(this.#entries).flatMap(([node, entry]) => entry.ending === ending ? node : []);
+  }
+
+  /** The peer of two nodes, if an earlier daemon in this boot knew how it ended. */
+  presumedOff(config: ClusterConfig): readonly NodeName[] {
+    const { self, membership } = this.parts;
+    if (!fencesNodes(config.fencing) || !canVouch([self], config)) return [];
+    return membership.names.filter((node) =>
+      membership.peer(node).kind === "unseen" && this.#entries[node]?.ending !== undefined
+    );
+  }
+
+  /** The latest generation of `node` that this node or a reachable peer knows, or 0. */
+  lastGenerationOf(node: NodeName): number {
+    const { leadership, membership, reports } = this.parts;
+    return Math.max(
+      leadership.generationOf(node),
+      this.#entries[node]?.generation ?? 0,
+      ...membership.names.map((peer) => reports.of(peer)?.unreachable?.[node] ?? 0),
+    );
+  }
+
+  /** Must run after the election, because only the members' reports count. */
+  settle(view: EntriesView, now: Instant): readonly Event[] {
+    const { membership, leadership, reports } = this.parts;
+    const { config } = view;
+    const { names } = membership;
+    for (const [node] of entriesOf(this.#entries)) {
+      if (!names.includes(node)) this.#set(node, undefined);
+    }
+    // A node that fences without a majority must trust its confirmations, or it would never finish.
+    const hasLease = config.noQuorum === "ignore" || membership.mayHold(now);
+    const members = leadership.members.flatMap((name) =>
+      reports.currentOf(name, membership.peer(name)) ?? []
+    );
+    const events = names.filter((node) => !this.#isRunning(node, members)).flatMap((node) => {
+      this.#observe(node, view, now);
+      if (hasLease) this.#adopt(node, members, config, now);
+      return this.#checkFencing(node, config);
+    });
+    if (!hasLease) this.#valid.clear();
+    return events;
+  }
+
+  /** The common case, in which the entry needs no update. */
+  #isRunning(node: NodeName, members: readonly NodeReport[]): boolean {
+    const [peer, entry] = [this.parts.membership.peer(node), this.#entries[node]];
+    return peer.kind === "alive" && entry?.generation === peer.generation &&
+      entry.ending === undefined && members.every(({ fenced }) => fenced[node] === undefined);
+  }
+
+  /** Follows the node's generations and its shutdown. */
+  #observe(node: NodeName, { added, hasLeftCleanly }: EntriesView, now: Instant): void {
+    const peer = this.parts.membership.peer(node);
+    const entry = this.#entries[node];
+    const generation = this.parts.leadership.generationOf(node);
+    if (generation === 0) {
+      if (entry === undefined && added.includes(node) && this.parts.leadership.quorum.held) {
+        this.#validate(node, { generation, ending: "added" }, now);
+      }
+      return;
+    }
+    // A reinstalled node whose clock was set back returns with a lower generation.
+    const isNew = generation > (entry?.generation ?? 0) ||
+      (peer.kind === "alive" && generation !== entry?.generation);
+    if (isNew) this.#set(node, { generation });
+    const isLast = peer.kind === "silent" && peer.generation === this.#entries[node]?.generation;
+    if (isLast && this.#entries[node]?.ending === undefined && hasLeftCleanly(node)) {
+      this.#set(node, { generation, ending: "left" });
+    }
+  }
+
+  /** Takes a member's valid ending, or an ending to which enough nodes testify. */
+  #adopt(
+    node: NodeName,
+    members: readonly NodeReport[],
+    config: ClusterConfig,
+    now: Instant,
+  ): void {
+    const { self, leadership, membership } = this.parts;
+    // A quorum override outlives the daemon, and is a confirmation until the node returns.
+    if (membership.proxyFor.includes(node) && !leadership.isHeard(node)) {
+      this.noteFenced(node, this.lastGenerationOf(node), "off", now);
+    }
+    const fenced = Math.max(...members.map(({ fenced }) => fenced[node] ?? -1));
+    if (fenced > (this.#refuted.get(node) ?? -1)) this.noteFenced(node, fenced, "fenced", now);
+    if (this.#valid.has(node) || !fencesNodes(config.fencing) || leadership.isHeard(node)) {
+      return;
+    }
+    const generation = this.lastGenerationOf(node);
+    if (members.some(({ left }) => left?.[node] === generation)) {
+      return this.#validate(node, { generation, ending: "left" }, now);
+    }
+    const testimony = [
+      { by: self, ...this.#entries[node] },
+      ...members.map(({ node: by, unreachable, endings }) => ({
+        by,
+        generation: unreachable?.[node],
+        ending: endings?.[node],
+      })),
+    ].filter((one) => one.generation === generation && one.ending !== undefined);
+    if (!canVouch(testimony.map(({ by }) => by), config)) return;
+    const ending = NODE_ENDING.options.find((one) =>
+      testimony.some(({ ending }) => ending === one)
+    );
+    this.#validate(node, { generation, ending }, now);
+  }
+
+  /** A fenced generation that still sends heartbeats reveals a fence device that does not work. */
+  #checkFencing(node: NodeName, { fencing, deadtime }: ClusterConfig): readonly Event[] {
+    const peer = this.parts.membership.peer(node);
+    // After storage fencing, the node finds the confirmation in the report and restarts itself.
+    const isRefutable = isFencing(this.#entries[node]?.ending) && !survivesFencing(fencing, node);
+    if (!isRefutable || peer.kind !== "alive") return [];
+    if (!this.#hasSentAfterFencing(node, deadtime * GRACE_PART)) return [];
+    const { generation } = peer;
+    this.#set(node, { generation });
+    this.#refuted.set(node, generation);
+    return [{ kind: "stillThere", node, generation }];
+  }
+
+  #hasSentAfterFencing(node: NodeName, grace: Millis): boolean {
+    const [peer, fencedAt] = [this.parts.membership.peer(node), this.#fencedAt.get(node)];
+    return peer.kind === "alive" &&
+      (fencedAt === undefined || peer.heardAt > later(fencedAt, grace));
+  }
+
+  #validate(node: NodeName, entry: NodeEntry, now: Instant): void {
+    const known = this.#entries[node];
+    const isSame = known?.generation === entry.generation;
+    if (isFencing(entry.ending) && !(isSame && isFencing(known.ending))) {
+      this.#fencedAt.set(node, now);
+    }
+    if (!isSame || strengthOf(entry) > strengthOf(known)) this.#set(node, entry);
+    this.#valid.add(node);
+  }
+
+  #set(node: NodeName, entry: NodeEntry | undefined): void {
+    const { [node]: known, ...others } = this.#entries;
+    this.#valid.delete(node);
+    if (known?.generation === entry?.generation && known?.ending === entry?.ending) return;
+    this.#entries = entry === undefined ? others : { ...others, [node]: entry };
+  }
+
+  #report(absent: readonly NodeName[]): ReportedEntries {
+    const all = entriesOf(this.#entries);
+    const unreachable = all.filter(([node]) => absent.includes(node));
+    const fenced = all.filter(([node, { generation }]) => this.wasFenced(node, generation));
+    const left = unreachable.filter(([node, { ending }]) =>
+      ending === "left" && this.#valid.has(node)
+    );
+    const endings = unreachable.flatMap(([node, { ending }]) => ending ? [[node, ending]] : []);
+    return {
+      fenced: generationsOf(fenced),
+      ...left.length > 0 && { left: generationsOf(left) },
+      ...unreachable.length > 0 && { unreachable: generationsOf(unreachable) },
+      ...endings.length > 0 && { endings: Object.fromEntries(endings) },
+    };
+  }
+}
+
+/** True if an absent node cannot have run resources without one of these other nodes knowing it. */
+export function canVouch(nodes: readonly NodeName[], config: ClusterConfig): boolean {
+  const voters = config.nodes.filter(({ name }) => nodes.includes(name));
+  // One of two nodes runs resources alone only after it has fenced the other. That causes a reboot,
+  // and with it `noteInterruption`, unless the fencing leaves the host running.
+  if (config.nodes.length === 2) {
+    const hasWatchdog = config.fencing.devices.some(({ agent }) => agent.kind === "watchdog");
+    return !hasWatchdog && voters.some(({ name }) => !survivesFencing(config.fencing, name));
+  }
+  const votes = voters.reduce((sum, { votes }) => sum + votes, 0);
+  return config.noQuorum !== "ignore" && 2 * votes >= votesOf(config);
+}
+
+const isFencing = (ending: NodeEnding | null | undefined): boolean =>
+  ending === "fenced" || ending === "off";
+
+const strengthOf = ({ ending }: NodeEntry): number =>
+  ending === undefined ? -1 : NODE_ENDING.options.indexOf(ending);
+
+const entriesOf = (entries: SavedEntries): readonly (readonly [NodeName, NodeEntry])[] =>
+  Object.entries(entries) as [NodeName, NodeEntry][];
+
+const generationsOf = (
+  entries: readonly (readonly [NodeName, NodeEntry])[],
+): Readonly<Record<NodeName, number>> =>
+  Object.fromEntries(entries.map(([node, { generation }]) => [node, generation]));

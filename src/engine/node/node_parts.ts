@@ -1,0 +1,100 @@
+/** The parts of one node, and how they are made. `Node` hands them the inputs, each in its turn. */
+import { Executor, executorRules } from "../executor/mod.ts";
+import { Leadership, Reports } from "../coordinator/mod.ts";
+import { Membership } from "../membership/mod.ts";
+import { WallClock } from "../../model/mod.ts";
+import { ConfigChange, Transactions } from "../reconfiguration/mod.ts";
+import { MessageCodec } from "../wire/mod.ts";
+import { AddressHold } from "./safeguards/address_hold.ts";
+import { Attributes } from "./requests/attributes.ts";
+import { ExternalResults } from "./resources/external_results.ts";
+import { Inbox } from "./messaging/inbox.ts";
+import { LeaseExemption } from "./safeguards/lease_exemption.ts";
+import { Lifecycle } from "./lifecycle.ts";
+import { Lifetimes } from "./requests/setting_expiry.ts";
+import { ManualControl } from "./resources/manual_control.ts";
+import { type NodeInit, savedInThisBoot } from "./node_init.ts";
+import { NodeEntries } from "./node_entries.ts";
+import { Outbox } from "./messaging/outbox.ts";
+import { OwnLinks } from "./messaging/own_links.ts";
+import { Pace } from "./load_throttle.ts";
+import { Persistence } from "./persistence.ts";
+import { Readiness } from "./readiness/readiness.ts";
+import { Rejoining } from "./resources/rejoining.ts";
+import { Safeguards } from "./safeguards/safeguards.ts";
+import { ShutdownProgress } from "./shutdown_progress.ts";
+import { Strays } from "./resources/strays.ts";
+import { Wishes } from "./requests/runtime_settings.ts";
+
+export type NodeParts = Readonly<ReturnType<typeof makeParts>>;
+
+export function makeParts(init: NodeInit) {
+  const { self, generation, saved, lease, boot, random, now } = init;
+  const { resources = {}, attributes: kept = {}, unfenced = [] } = savedInThisBoot(init) ?? {};
+  const change = new ConfigChange(init);
+  const { config, members, peers } = change.inForce;
+  const { name, encrypt } = config;
+  const codec = new MessageCodec(name, self, generation, init.keys, peers, init.release, encrypt);
+  codec.recall(lease?.heard ?? {});
+  const membership = new Membership(members, self, generation, now, lease);
+  const rules = executorRules(config, init.agents, self);
+  const executor = new Executor(
+    rules,
+    resources,
+    (resource) => change.inForce.digests.ofResource(resource),
+  );
+  const reports = new Reports();
+  const epoch = saved?.epoch ?? 0;
+  const leadership = new Leadership(self, generation, epoch, membership, reports, random.fork());
+  const wishes = new Wishes(self, saved?.settings ?? {}, saved?.cleaned ?? {}, now);
+  const exemption = new LeaseExemption(self, membership, reports, executor, wishes, {
+    unacknowledged: saved?.unacknowledged ?? null,
+    shutDownCleanly: lease === null,
+  });
+  const shutdown = new ShutdownProgress(executor, leadership, reports);
+  const wall = new WallClock();
+  wall.note(init.wall, now);
+  const watched = { self, membership, reports, leadership };
+  const entries = new NodeEntries(watched, saved?.nodes ?? {}, savedInThisBoot(init) !== null);
+  return {
+    self,
+    addressHold: new AddressHold(membership, entries),
+    attributes: new Attributes(self, generation, reports, kept, now),
+    change,
+    codec,
+    entries,
+    executor,
+    exemption,
+    external: new ExternalResults(self),
+    inbox: new Inbox(self, codec, membership),
+    leadership,
+    lifetimes: new Lifetimes(self, wishes, leadership, wall),
+    lifecycle: new Lifecycle(membership, executor, leadership, wishes, exemption, shutdown),
+    links: new OwnLinks(self, config.links),
+    manualControl: new ManualControl(self, executor, reports, wishes),
+    membership,
+    outbox: new Outbox(codec, membership, executor, init),
+    pace: new Pace(init.processors),
+    persistence: new Persistence(boot, saved?.nodes ?? {}),
+    readiness: new Readiness(self, generation, membership, reports, executor),
+    rejoining: new Rejoining(watched),
+    reports,
+    safeguards: new Safeguards(
+      config,
+      { ...watched, entries },
+      saved?.fencing ?? [],
+      unfenced,
+      random.fork(),
+      now,
+    ),
+    strays: new Strays(self, executor, wishes),
+    transactions: new Transactions(
+      { ...watched, generation, change, executor, wall, wishes },
+      init.text,
+      saved?.revision ?? null,
+      now,
+    ),
+    wall,
+    wishes,
+  };
+}

@@ -1,0 +1,355 @@
+/**
+ * How this node sees each node: the one place where a node's state is derived.
+ *
+ * Invariant: only `departed` makes a node offline, and it requires evidence (`model/state/stop_evidence.ts`).
+ */
+import { instancesOf } from "../executor/mod.ts";
+import { saysToFollow, type SeenNode } from "../coordinator/mod.ts";
+import { type Absence, type Alive, isPair, type Peer, type Silent } from "../membership/mod.ts";
+import {
+  compareEpochs,
+  fencesNodes,
+  type FencingReport,
+  type Following,
+  type Instant,
+  isQuorumBound,
+  isWitness,
+  type NodeName,
+  type NodeReport,
+  type NodeState,
+  type ResourceId,
+  type ResourceReport,
+  sameDigest,
+  since,
+  type StopEvidence,
+  type UncleanReason,
+  unfencingDevicesOf,
+} from "../../model/mod.ts";
+import type { ClusterView } from "../reconfiguration/mod.ts";
+import { exemptionOf, isInMaintenance, isStandby, nodeFacts } from "../settings/mod.ts";
+import type { Keepalive, SenderPhase } from "../wire/mod.ts";
+import type { NodeParts } from "./node_parts.ts";
+
+/** This node's parts, and all else that is known at the moment. */
+interface Sources extends NodeParts, ClusterView {
+  readonly now: Instant;
+}
+
+export function seeNodes(parts: NodeParts, view: ClusterView, now: Instant): readonly SeenNode[] {
+  const sources = { ...parts, ...view, now };
+  return view.config.nodes.map(({ name }) => {
+    const seen = name === parts.self ? seeSelf(sources) : seePeer(name, sources);
+    const readiness = parts.readiness.of(name);
+    const isDifferent = !seen.sameConfig && seen.departure === undefined;
+    const outdated = isDifferent ? parts.transactions.installationOn(name) : null;
+    return { ...seen, ...readiness && { readiness }, ...outdated && { outdated } };
+  });
+}
+
+function seeSelf(sources: Sources): SeenNode {
+  const { self, lifecycle: { phase }, executor, leadership, safeguards, now } = sources;
+  const standing = leadership.coordinator === null ? "joining" : standingBy(phase, self, sources);
+  const { resources } = executor.changesSince(0, now);
+  const attributes = attributesOf(self, sources);
+  const version = String(executor.version);
+  return {
+    name: self,
+    standing,
+    sameConfig: true,
+    resources,
+    attributes,
+    version,
+    unclean: null,
+    fenceProblem: null,
+    reach: safeguards.reachOf(self),
+    ...seeUnfencing(self, safeguards.fencing, false, sources),
+  };
+}
+
+/** A node that has not learned of its fencing still reports that it is unfenced. */
+function seeUnfencing(
+  name: NodeName,
+  { unfencing }: FencingReport,
+  wasFenced: boolean,
+  { config }: Sources,
+): Pick<SeenNode, "unfencing"> {
+  if (unfencing === undefined && unfencingDevicesOf(config.fencing, name).length === 0) return {};
+  const state = wasFenced ? "blocked" : unfencing?.state ?? "blocked";
+  return state === "done" ? {} : { unfencing: state };
+}
+
+/** Attributes of the configuration; over them those that operators have set; over those the transient ones. */
+function attributesOf(
+  name: NodeName,
+  { config, settings, attributes }: Sources,
+): Readonly<Record<string, string>> {
+  const configured = config.nodes.find((node) => node.name === name)?.attributes ?? {};
+  return { ...nodeFacts(settings, "attribute", name, configured), ...attributes.dampenedOf(name) };
+}
+
+function seePeer(name: NodeName, sources: Sources): SeenNode {
+  const report = sources.reports.of(name);
+  const outdated = report === null ? [] : sources.manualControl.outdatedIn(report);
+  return {
+    unclean: null,
+    fenceProblem: null,
+    ...seeResources(name, sources),
+    ...report &&
+      seeUnfencing(
+        name,
+        report.fencing,
+        sources.entries.wasFenced(name, report.generation),
+        sources,
+      ),
+    reach: sources.safeguards.reachOf(name),
+    attributes: attributesOf(name, sources),
+    version: `${report?.generation} ${report?.version} ${outdated.join()}`,
+  };
+}
+
+type SeenResources =
+  & Pick<SeenNode, "name" | "standing" | "sameConfig" | "resources">
+  & Partial<Pick<SeenNode, "unclean" | "fenceProblem" | "departure">>;
+
+function seeResources(name: NodeName, sources: Sources): SeenResources {
+  const absence = absenceOf(name, sources);
+  const peer = sources.membership.peer(name);
+  // With this policy each part of a divided cluster runs all resources, and waits for no lease.
+  const isSure = absence.isSure ||
+    (sources.config.noQuorum === "ignore" && !isBackElsewhere(name, peer, sources));
+  const report = sources.reports.of(name);
+  const ending = sources.entries.endingOf(name, sources.config, sources.now);
+  if (ending === "fenced" || ending === "off") return absent(name, "fenced", sources);
+  switch (peer.kind) {
+    case "unseen":
+      if (ending === "added") return departed(name, "neverEligible");
+      if (ending === "left") return absent(name, "reported", sources);
+      if (!sources.membership.off(name) || !isSure) return unknown(name, sources);
+      return sources.config.fencing.startup
+        ? gone(name, { kind: "unheard" }, sources)
+        : timedOut(name, sources);
+    case "silent":
+      if (peer.cause === "left") {
+        if (hasLastReport(name, peer, sources)) {
+          const isGone = isSure || absence.hasLeftForGood || !isQuorumBound(sources.config);
+          return isGone ? seeLeft(name, leftBehind(report), sources) : unknown(name, sources);
+        }
+        // The good-bye may have overtaken the report.
+        if (since(peer.heardAt, sources.now) < sources.membership.deadtime) {
+          return unknown(name, sources);
+        }
+      }
+      if (ending === "left") return absent(name, "reported", sources);
+      return isSure ? gone(name, { kind: "silent" }, sources) : unknown(name, sources);
+    case "alive":
+      return seeAlive(name, peer, sources);
+  }
+}
+
+/** A member hears a later life of the node than this one has heard. Soon it will be heard here, too. */
+const isBackElsewhere = (name: NodeName, peer: Peer, { leadership }: Sources): boolean =>
+  leadership.generationOf(name) > (peer.kind === "unseen" ? 0 : peer.generation);
+
+/** A node whose lease has ended: offline, or with fencing unclean until it is proved to be off. */
+function gone(name: NodeName, why: UncleanReason, sources: Sources): SeenResources {
+  const { config, reports, leadership: { pendingFences } } = sources;
+  if (isWitness(sources.config, name)) return departed(name, "neverEligible");
+  if (!fencesNodes(config.fencing)) return timedOut(name, sources);
+  const resources = reports.lastOf(name)?.resources ?? null;
+  const fenceProblem = pendingFences.find(({ node }) => node === name)?.problem ?? null;
+  return { name, standing: "unclean", sameConfig: true, resources, unclean: why, fenceProblem };
+}
+
+/** A node that has left. If a stop had failed there, fencing ends that resource. */
+function seeLeft(
+  name: NodeName,
+  left: Readonly<Record<ResourceId, ResourceReport>>,
+  sources: Sources,
+): SeenResources {
+  const stuck = Object.entries(left).find(([, { state }]) => state === "stopFailed");
+  if (stuck !== undefined && fencesNodes(sources.config.fencing)) {
+    return gone(name, { kind: "leftRunning", resource: stuck[0] as ResourceId }, sources);
+  }
+  return departed(name, "reported", Object.keys(left) as ResourceId[], left);
+}
+
+/** The last report of a node that has left is here. Nothing in it can change any more. */
+const hasLastReport = (
+  name: NodeName,
+  { generation, report }: Silent,
+  sources: Pick<Sources, "reports">,
+) => report !== null && sources.reports.current(name, generation, report) !== null;
+
+/**
+ * A report counts while only this coordinator's orders can make it untrue. So a member's report counts
+ * from when the member followed this coordinator in this epoch. The report of a node that follows no
+ * coordinator counts if it is the latest.
+ */
+function seeAlive(name: NodeName, peer: Alive, sources: Sources): SeenResources {
+  const { keepalive, generation } = peer;
+  const report = sources.reports.of(name);
+  // A report made by another configuration cannot be judged by this one.
+  const sameConfig = [keepalive?.configDigest, report?.configDigest].every((digest) =>
+    digest !== undefined && sameDigest(digest, sources.configDigest)
+  );
+  const notKnown = {
+    ...unknown(name, sources),
+    ...isWitness(sources.config, name) ? {} : { sameConfig },
+  };
+  if (keepalive === null || report?.generation !== generation) return notKnown;
+  const { follows: followed, version } = report;
+  const resources = withoutOutdatedProbes(report, sources);
+  if (isFollower(name, keepalive, sources) && isInThisEpoch(followed, sources)) {
+    const standing = standingBy(keepalive.phase, name, sources);
+    return { name, standing, sameConfig, resources };
+  }
+  const isFree = keepalive.coordinator === null && followed === null;
+  const isLatest = version >= keepalive.report;
+  const isKnown = isFree && isLatest && !isWitness(sources.config, name);
+  return isKnown ? { name, standing: "joining", sameConfig, resources } : notKnown;
+}
+
+/** A "stopped" from before a possible manual start is no evidence. */
+function withoutOutdatedProbes(
+  report: NodeReport,
+  { manualControl }: Sources,
+): NodeReport["resources"] {
+  const outdated = manualControl.outdatedIn(report)
+    .map((id) => [id, { ...report.resources[id], state: "unknown" }]);
+  return outdated.length === 0
+    ? report.resources
+    : { ...report.resources, ...Object.fromEntries(outdated) };
+}
+
+/** The node followed the same coordinator in the same epoch when it reported. */
+const isInThisEpoch = (
+  followed: Following | null,
+  { leadership: { coordinator, accepted } }: Sources,
+): boolean =>
+  followed !== null && followed.node === coordinator &&
+  compareEpochs(followed.epoch, accepted) === 0;
+
+/** The node is a member that follows the same coordinator. */
+const isFollower = (
+  name: NodeName,
+  keepalive: Keepalive,
+  { self, leadership: { coordinating, members }, membership }: Sources,
+): boolean =>
+  coordinating === null
+    ? members.includes(name)
+    : membership.mutual(name) && saysToFollow(keepalive, self, coordinating.epoch);
+
+/** Only the DC judges absence. A member with quorum expects an unreachable node to count as gone soon. */
+function absenceOf(name: NodeName, { leadership, now }: Sources): Absence {
+  const { coordinating, absences, quorum } = leadership;
+  return coordinating === null
+    ? { isSure: quorum.held, hasLeftForGood: quorum.held }
+    : { ...absences.of(name, now), isSure: leadership.hasRecordOf(name) };
+}
+
+function standingBy(
+  phase: SenderPhase,
+  name: NodeName,
+  { settings, config, rejoining }: Sources,
+): NodeState {
+  const maintenance = isInMaintenance(settings, name);
+  const witness = isWitness(config, name);
+  switch (phase) {
+    case "ready":
+      if (witness) return "witness";
+      if (maintenance) return "maintenance";
+      if (isStandby(settings, name)) return "standby";
+      return rejoining.includes(name) ? "joining" : "online";
+    case "leaving":
+      return maintenance ? "maintenance" : "leaving";
+    case "starting":
+    case "releasing":
+    case "left":
+      return "joining";
+  }
+}
+
+/** The resources that a node left running when it said good-bye; empty for all other nodes. */
+export function leftOn(
+  name: NodeName,
+  sources: Pick<Sources, "membership" | "reports">,
+): Readonly<Record<ResourceId, ResourceReport>> {
+  const peer = sources.membership.peer(name);
+  const left = peer.kind === "silent" && peer.cause === "left" &&
+    hasLastReport(name, peer, sources);
+  return left ? leftBehind(sources.reports.of(name)) : {};
+}
+
+/** True if the node's final report shows only resources that it has exempted, and no failed stop. */
+export function hasLeftCleanly(
+  name: NodeName,
+  parts: Pick<NodeParts, "membership" | "reports" | "wishes">,
+): boolean {
+  const peer = parts.membership.peer(name);
+  if (peer.kind !== "silent" || !hasLastReport(name, peer, parts)) return false;
+  const exempt = exemptionOf(parts.wishes.settings, name);
+  return Object.entries(leftOn(name, parts)).every(([id, { state }]) =>
+    state !== "stopFailed" && (exempt === "all" || exempt.includes(id as ResourceId))
+  );
+}
+
+/** The resources that the node's final report does not show as stopped. */
+function leftBehind(report: NodeReport | null): Readonly<Record<ResourceId, ResourceReport>> {
+  const resources = Object.entries(report?.resources ?? {});
+  return Object.fromEntries(
+    resources.filter(([, { state, busy }]) =>
+      state !== "stopped" || busy === "start" || busy === "migrate_from"
+    ),
+  );
+}
+
+/** An unreachable node whose lease has expired and that is not fenced. */
+function timedOut(name: NodeName, sources: Sources): SeenResources {
+  const { config } = sources;
+  return absent(
+    name,
+    isQuorumBound(config) && !isPair(config) ? "leaseExpired" : "assumed",
+    sources,
+  );
+}
+
+/**
+ * The evidence does not cover the resources in the node's lease exemption. An assumption covers no
+ * resource while a virtual IP shows that it is wrong.
+ */
+function absent(name: NodeName, evidence: StopEvidence, sources: Sources): SeenResources {
+  const isRefuted = evidence === "assumed" && sources.addressHold.current?.node === name;
+  const exempt = isRefuted ? "all" : exemptionOf(sources.settings, name);
+  const except = exempt === "all" ? instancesOf(sources.config).map(([{ id }]) => id) : exempt;
+  return departed(name, evidence, except);
+}
+
+function departed(
+  name: NodeName,
+  evidence: StopEvidence,
+  except: readonly ResourceId[] = [],
+  resources: Readonly<Record<ResourceId, ResourceReport>> = {},
+): SeenResources {
+  const standing = except.length === 0 ? "offline" : evidence === "reported" ? "left" : "silent";
+  return { name, standing, sameConfig: false, resources, departure: { evidence, except } };
+}
+
+/** A node whose resources are not known; a witness has none. */
+function unknown(name: NodeName, sources: Sources): SeenResources {
+  const peer = sources.membership.peer(name);
+  const isAwaited = peer.kind === "alive" || (peer.kind === "unseen" && !peer.dead);
+  const standing = isAwaited ? "joining" : "silent";
+  if (isWitness(sources.config, name)) {
+    return { ...departed(name, "neverEligible"), standing: isAwaited ? "joining" : "offline" };
+  }
+  return { name, standing, sameConfig: true, resources: null, unclean: dueFencing(name, sources) };
+}
+
+/** Why a node that is not heard will be fenced unless it comes back soon; null: it will not. */
+function dueFencing(name: NodeName, { membership, config }: Sources): UncleanReason | null {
+  const peer = membership.peer(name);
+  const isMissing = peer.kind === "silent"
+    ? peer.cause !== "left"
+    : peer.kind === "unseen" && peer.dead && config.fencing.startup;
+  return isMissing && fencesNodes(config.fencing) ? { kind: "notFencedYet" } : null;
+}

@@ -1,0 +1,128 @@
+/** The state that outlives the daemon: when to write it, and whether the disk takes it. */
+import type { Executor } from "../executor/mod.ts";
+import {
+  clip,
+  type Event,
+  type Instant,
+  later,
+  type LeaseLeft,
+  LONGEST_REASON,
+  type Millis,
+  NEVER,
+  type NodeName,
+  type Settings,
+  type Unsaved,
+} from "../../model/mod.ts";
+import type { Effect } from "./effect.ts";
+import type { Input } from "./input.ts";
+import type { SavedEntries } from "./node_entries.ts";
+import type { SavedState } from "./saved_state.ts";
+
+/** The pause before a failed write is repeated. */
+const RETRY: Millis = 5000;
+
+/** Each field is the same object until its content changes. */
+type Contents = Required<Omit<SavedState, "boot" | "resources">>;
+
+export class Persistence {
+  /** The contents of the last write that has begun. */
+  #latest: Contents | null = null;
+  #executorVersion = -1;
+  /** Needs no timer, because `save` runs with every heartbeat. */
+  #retryAt: Instant = NEVER;
+  /** The lease as last written; undefined: none was written yet. */
+  #lease: LeaseLeft | null | undefined;
+  /** Why the state could not be saved last; null: it was saved. */
+  problem: string | null = null;
+  /** The writes in progress. They end in the order in which they began. */
+  readonly #writing: Contents[] = [];
+  /** The last write that has ended. */
+  written: { readonly settings: Settings; readonly problem: string | null } | null = null;
+  /** The settings on the disk. Null until this daemon has saved them. */
+  savedSettings: Settings | null = null;
+  #unsaved: { readonly of: readonly unknown[]; readonly value: Unsaved | undefined } | null = null;
+
+  /** @param savedEntries the node entries that the next daemon would read from the disk. */
+  constructor(private readonly boot: string, private savedEntries: SavedEntries) {}
+
+  /** Returns the effect that saves the state, if it has changed or a failed write is due again. */
+  save(contents: Contents, executor: Executor, now: Instant): readonly Effect[] {
+    const isSame = this.#executorVersion === executor.savedVersion &&
+      Object.entries(contents).every(([key, value]) =>
+        this.#latest?.[key as keyof Contents] === value
+      );
+    if (isSame && now < this.#retryAt) return [];
+    this.#retryAt = NEVER;
+    this.#executorVersion = executor.savedVersion;
+    this.#latest = contents;
+    this.#writing.push(contents);
+    return [{
+      kind: "persist",
+      state: { boot: this.boot, ...contents, resources: executor.saved() },
+    }];
+  }
+
+  /** The nodes whose endings no longer hold, but may still be on the disk. */
+  unsavedReturns(entries: SavedEntries): readonly NodeName[] {
+    const onDisk = [this.savedEntries, ...this.#writing.map(({ nodes }) => nodes)];
+    return (Object.keys(entries) as NodeName[]).filter((node) =>
+      entries[node]?.ending === undefined &&
+      onDisk.some((saved) => saved[node]?.ending !== undefined)
+    );
+  }
+
+  /** For the report: the same object until its content changes, or undefined if all is saved. */
+  unsaved(settings: Settings, entries: SavedEntries): Unsaved | undefined {
+    const { savedSettings: saved, written } = this;
+    const returns = this.unsavedReturns(entries);
+    // An earlier failure does not predict the result of the write that is in progress.
+    const problem = written?.settings === settings ? written.problem : null;
+    const of = [settings, saved, returns.join(), problem];
+    if (this.#unsaved?.of.every((part, index) => part === of[index])) return this.#unsaved.value;
+    const keys = Object.keys(settings).filter((key) => saved?.[key] !== settings[key]);
+    const value = keys.length === 0 && returns.length === 0 ? undefined : {
+      ...saved !== null && { settings: keys },
+      returns,
+      problem: problem && clip(problem, LONGEST_REASON),
+    };
+    this.#unsaved = { of, value };
+    return value;
+  }
+
+  /** The effect that writes the lease for the next life, if it is shorter now, or longer by a keepalive. */
+  saveLease(left: LeaseLeft | null, keepalive: Millis): readonly Effect[] {
+    const before = this.#lease;
+    if (before !== undefined && isMuchTheSame(before, left, keepalive)) return [];
+    this.#lease = left;
+    return [{ kind: "lease", left }];
+  }
+
+  note({ problem, keepsEntries }: Input & { kind: "persisted" }, now: Instant): readonly Event[] {
+    const { settings = {}, nodes = {} } = this.#writing.shift() ?? {};
+    this.#retryAt = problem === null ? NEVER : later(now, RETRY);
+    this.written = { settings, problem };
+    if (problem === null) [this.savedSettings, this.savedEntries] = [settings, nodes];
+    else if (!keepsEntries) this.savedEntries = {};
+    const before = this.problem;
+    this.problem = problem && clip(problem, LONGEST_REASON);
+    if (problem !== null && before === null) return [{ kind: "stateNotSaved", problem }];
+    return problem === null && before !== null ? [{ kind: "stateSaved" }] : [];
+  }
+}
+
+/** The written lease ends no later than the present one, and at most a keepalive earlier. */
+function isMuchTheSame(
+  before: LeaseLeft | null,
+  now: LeaseLeft | null,
+  keepalive: Millis,
+): boolean {
+  if (before === null || now === null) return before === now;
+  const fits = (old: Instant | null | undefined, until: Instant | null | undefined) =>
+    old === until || ((old ?? -Infinity) <= (until ?? -Infinity) &&
+      (until ?? -Infinity) < (old ?? -Infinity) + keepalive);
+  const names = Object.keys({ ...before.peers, ...now.peers }) as NodeName[];
+  return before.generation === now.generation && fits(before.arbiter, now.arbiter) &&
+    fits(before.lent, now.lent) && before.isPeerFailing === now.isPeerFailing &&
+    before.proxyFor?.join() === now.proxyFor?.join() &&
+    names.every((name) => fits(before.peers[name], now.peers[name]));
+}

@@ -1,0 +1,61 @@
+/** Finds the resources that a node is not expected to run. Their readiness there is irrelevant. */
+import {
+  bansNode,
+  INFINITY,
+  type LocationConstraint,
+  metaOf,
+  type NodePicture,
+  partsOf,
+  type ResourceId,
+} from "../../../model/mod.ts";
+import type { ClusterView } from "../../reconfiguration/mod.ts";
+import { holds, type RuleContext } from "../../scheduler/mod.ts";
+import { bansIn, overridesIn } from "../../settings/mod.ts";
+
+/** @param now seconds since 1970, for rules with dates. */
+export function excludedResources(
+  { name: node, attributes }: Pick<NodePicture, "name" | "attributes">,
+  { config, units, settings }: ClusterView,
+  now: number,
+): ReadonlySet<ResourceId> {
+  const parts = partsOf(config);
+  const unitOf = (name: string): string => parts.get(name)?.around.at(-1)?.name ?? name;
+  const builtIn = { "#uname": node, "#id": node, "#kind": "cluster", "#cluster-name": config.name };
+  const context = { now, attributes: new Map(Object.entries({ ...attributes, ...builtIn })) };
+  const locations = config.locations.filter((one) => appliesTo(one, context));
+  const allowed = new Set(locations.map(({ resource }) => unitOf(resource)));
+  const banned = new Set([
+    ...locations.filter(({ where }) => where.score === -INFINITY),
+    ...bansIn(settings, config).filter((ban) => !ban.promoted && bansNode(ban, node)),
+    ...config.locations.filter(({ discovery, resource }) =>
+      discovery === "exclusive" && !allowed.has(unitOf(resource))
+    ),
+  ].map(({ resource }) => unitOf(resource)));
+  for (const { name, prefer } of config.options.symmetric ? [] : units) {
+    if (!allowed.has(name) && !prefer.includes(node)) banned.add(name);
+  }
+  const dependents = Map.groupBy(
+    config.colocations.filter(({ score, resourceRole, nodeAttribute }) =>
+      score >= INFINITY && resourceRole !== "promoted" && nodeAttribute === "#uname"
+    ),
+    (colocation) => unitOf(colocation.with),
+  );
+  for (const name of banned) {
+    for (const { resource } of dependents.get(name) ?? []) banned.add(unitOf(resource));
+  }
+  const wishes = { ...overridesIn(settings), restarting: [] };
+  return new Set(units.flatMap(({ name, members }) => {
+    // A disabled group member also stops the members after it.
+    const first = banned.has(name) ? 0 : members.findIndex(({ id }) => {
+      const part = parts.get(id);
+      return part !== undefined && metaOf(part, config.defaults, wishes).targetRole === "stopped";
+    });
+    return first < 0 ? [] : members.slice(first).map(({ id }) => id);
+  }));
+}
+
+const appliesTo = ({ role, where }: LocationConstraint, context: RuleContext): boolean =>
+  role !== "promoted" &&
+  (where.kind === "node"
+    ? where.node === context.attributes?.get("#uname")
+    : holds(where.rule, context));

@@ -1,0 +1,93 @@
+/** Separates real readiness failures from those that are normal on a standby node. */
+import {
+  clip,
+  type ClusterConfig,
+  type ReadinessReport,
+  type ResourceConfig,
+  type ResourceId,
+} from "../../../model/mod.ts";
+import { tiedTo } from "../../scheduler/mod.ts";
+
+/** A verification that did not pass. `path` has its symbolic links resolved. */
+export type ReadinessProblem =
+  & { readonly reason: string }
+  & (
+    | { readonly kind: "file"; readonly path: string }
+    | { readonly kind: "interface" | "preflight" | "inconclusive" }
+  );
+
+export type ReadinessFinding = ReadinessProblem & { readonly resource: ResourceId };
+
+const FILE_SYSTEM = /^(Filesystem|ZFS|symlink)$|\.(auto)?mount$/;
+const BLOCK_DEVICE = /^(LVM|LVM-activate|drbd|drbddisk|iscsi|Raid1|mdraid|crypt)$/;
+const INTERFACE = /^(iface-|openvpn|wg-quick@)/;
+
+/** Characters of one reason, and of all reasons in a report. */
+const REASON_LIMIT = 400;
+const TOTAL_LIMIT = 32 * 1024;
+
+/** A resource that supplies storage or an interface, and is not active on this node. */
+interface Provider {
+  readonly resource: ResourceConfig;
+  readonly related: ReadonlySet<string>;
+}
+
+/** @param active the resources that ran on this node throughout the verification. */
+export function classify(
+  findings: readonly ReadinessFinding[],
+  config: ClusterConfig,
+  active: ReadonlySet<ResourceId>,
+): Pick<ReadinessReport, "failed" | "inconclusive"> {
+  const failed: Record<ResourceId, string> = {};
+  const inconclusive: Record<ResourceId, string> = {};
+  const providers = findings.length === 0 ? [] : absentProviders(config, active);
+  const limit = Math.min(REASON_LIMIT, Math.ceil(TOTAL_LIMIT / findings.length));
+  for (const finding of findings) {
+    const absent = providers.find((provider) => explains(provider, finding))?.resource.id;
+    const prefix = absent === undefined ? "" : `${absent} is not active on that node, and `;
+    const list = absent !== undefined || finding.kind === "inconclusive" ? inconclusive : failed;
+    list[finding.resource] = clip(prefix + finding.reason, limit);
+  }
+  return { failed, inconclusive };
+}
+
+const absentProviders = (
+  config: ClusterConfig,
+  active: ReadonlySet<ResourceId>,
+): readonly Provider[] =>
+  config.resources.filter(({ id, agent }) =>
+    !active.has(id) && [FILE_SYSTEM, BLOCK_DEVICE, INTERFACE].some((one) => one.test(agent.type))
+  ).map((resource) => {
+    const tied = tiedTo(config, [resource.id]);
+    const ordered = config.orders.filter(({ first }) => tied.has(first)).map(({ then }) => then);
+    const inSets = config.orderSets.map(({ sets }) => sets.flatMap(({ resources }) => resources))
+      .filter((names) => names.some((name) => tied.has(name))).flat();
+    return { resource, related: tiedTo(config, [...tied, ...ordered, ...inSets]) };
+  });
+
+function explains({ resource, related }: Provider, finding: ReadinessFinding): boolean {
+  if (resource.id === finding.resource) return false;
+  const isRelated = related.has(finding.resource);
+  switch (finding.kind) {
+    case "file": {
+      if (!FILE_SYSTEM.test(resource.agent.type)) return false;
+      const directory = mountPoint(resource)?.replace(/\/*$/, "/");
+      return directory === undefined ? isRelated : `${finding.path}/`.startsWith(directory);
+    }
+    case "interface":
+      return isRelated && INTERFACE.test(resource.agent.type);
+    // hb cannot know which files a command reads.
+    case "preflight":
+      return isRelated;
+    case "inconclusive":
+      return false;
+  }
+}
+
+/** A mount unit is named after its mount point; see systemd.mount(5). */
+function mountPoint({ agent, params }: ResourceConfig): string | undefined {
+  if (agent.class === "heartbeat") return agent.args[1];
+  if (agent.class !== "systemd") return params["directory"] ?? params["link"];
+  return `/${agent.type.replace(/\.\w+$/, "")}`.replaceAll("-", "/")
+    .replaceAll(/\\x([0-9a-f]{2})/g, (_, code) => String.fromCharCode(parseInt(code, 16)));
+}

@@ -1,0 +1,48 @@
+/** Refuses a command that would move a running resource to a node that is not ready for it. */
+import type { ClusterPicture, NodeName, UnitName } from "../../../model/mod.ts";
+import type { ClusterView } from "../../reconfiguration/mod.ts";
+import { firstInput, holdersOf, schedule } from "../../scheduler/mod.ts";
+import type { Request } from "../input.ts";
+import { viewReadiness } from "./view.ts";
+
+/** A ban with its own ID comes from a program such as DRBD's fence handler, and must take effect. */
+export const isPlannedMove = (request: Request): boolean =>
+  (request.kind === "move" || (request.kind === "standby" && request.on) ||
+    (request.kind === "ban" && request.id === null && !request.validateOnly)) && !request.force;
+
+/** Besides planned moves, these are the commands that can cause a failback. */
+export const needsFreshReadiness = (request: Request): boolean =>
+  isPlannedMove(request) || request.kind === "verifyReadiness" || request.kind === "cleanup" ||
+  (request.kind === "standby" && !request.on) || (request.kind === "clear" && request.id === null);
+
+/**
+ * Compares the plans without and with the command, so colocated resources count too. Returns the
+ * reason for the refusal, or null.
+ */
+export function whyTargetUnready(
+  { kind }: Request,
+  view: ClusterView,
+  before: ClusterPicture,
+  after: () => ClusterPicture,
+): string | null {
+  const failures = before.nodes.flatMap((node) =>
+    viewReadiness(node, view, before.now).readiness?.failed
+      .map((entry) => ({ ...entry, node: node.name })) ?? []
+  );
+  if (failures.length === 0) return null;
+  const [current, planned] = [targetsOf(before), targetsOf(after())];
+  const running = new Set(
+    view.units.filter((unit) => unit.clone === null && holdersOf(unit, before.nodes).length > 0)
+      .map(({ name }) => name),
+  );
+  const failure = failures.find(({ unit, node }) =>
+    running.has(unit) && planned.get(unit) === node && current.get(unit) !== node
+  );
+  return failure === undefined
+    ? null
+    : `${failure.node} is not ready to run ${failure.resource}: ${failure.reason}. Nothing was ` +
+      `changed. Fix the cause, or use hb ${kind} with --force`;
+}
+
+const targetsOf = (picture: ClusterPicture): ReadonlyMap<UnitName, NodeName | null> =>
+  new Map(schedule(firstInput(picture)).placements.map(({ unit, node }) => [unit, node]));

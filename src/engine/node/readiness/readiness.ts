@@ -1,0 +1,171 @@
+/**
+ * Schedules this node's readiness verifications, one at a time, and keeps their result.
+ *
+ * A command that may move resources needs fresh results. Its node increments `request` in its report.
+ * Every node then verifies again and echoes the number in `answered`. Reports are recovered after a
+ * loss, so the exchange needs no retries. An unchanged result causes no traffic.
+ */
+import type { Executor, ExecutorEffect } from "../../executor/mod.ts";
+import type { Reports } from "../../coordinator/mod.ts";
+import type { Membership } from "../../membership/mod.ts";
+import {
+  type ClusterConfig,
+  type Event,
+  type Instant,
+  isHeld,
+  isWitness,
+  type NodeName,
+  type NodeReport,
+  type ReadinessReport,
+  type ResourceId,
+  unitsOf,
+} from "../../../model/mod.ts";
+import type { Effect } from "../effect.ts";
+import { classify, type ReadinessFinding } from "./findings.ts";
+
+interface Verification extends Pick<ReadinessReport, "request" | "answered"> {
+  readonly config: ClusterConfig;
+  readonly active: ReadonlySet<ResourceId>;
+}
+
+/** One missing interface can affect a thousand virtual IPs. Further events wait for the next result. */
+const EVENTS_PER_RESULT = 10;
+
+export class Readiness {
+  /** Undefined until the driver schedules the first verification. */
+  #report: ReadinessReport | undefined;
+  #config: ClusterConfig | null = null;
+  #isDue = false;
+  #running: Verification | null = null;
+  #peerRequests: ReadinessReport["answered"] = {};
+  #ownAnswered = 0;
+  readonly #alarms = new Set<ResourceId>();
+
+  constructor(
+    private readonly self: NodeName,
+    private generation: number,
+    private readonly membership: Membership,
+    private readonly reports: Reports,
+    private readonly executor: Executor,
+  ) {}
+
+  begin(generation: number): void {
+    this.generation = generation;
+  }
+
+  /** The same object until it changes. Undefined if the node is offline or runs an older hb. */
+  of(node: NodeName): ReadinessReport | undefined {
+    if (node === this.self) return this.#report;
+    const peer = this.membership.peer(node);
+    return peer.kind === "alive"
+      ? this.reports.current(node, peer.generation, 0)?.readiness
+      : undefined;
+  }
+
+  schedule(): void {
+    this.#report ??= { state: "starting", failed: {}, inconclusive: {}, request: 0, answered: {} };
+    this.#isDue = true;
+  }
+
+  /** A verification may explain a failed start. The ban then ends when a later one passes. */
+  noteResults(effects: readonly ExecutorEffect[]): void {
+    this.#isDue ||= effects.some((effect) =>
+      effect.kind === "report" && effect.event.kind === "operation" &&
+      effect.event.action === "start" && !effect.event.good
+    );
+  }
+
+  /** Requests a verification on all nodes. Returns its number, or null before `schedule`. */
+  requestAll(): number | null {
+    if (this.#report === undefined) return null;
+    this.#update({ request: this.#report.request + 1 });
+    this.#isDue = true;
+    return this.#report.request;
+  }
+
+  isAnswered(request: number): boolean {
+    return this.#ownAnswered >= request && this.membership.names.every((node) => {
+      const report = this.of(node);
+      const answer = report?.answered[this.self];
+      return report === undefined ||
+        (answer?.generation === this.generation && answer.request >= request);
+    });
+  }
+
+  notePeer(report: NodeReport | null): void {
+    if (!report?.readiness?.request) return;
+    const { node, generation, readiness: { request } } = report;
+    const known = this.#peerRequests[node];
+    if (known?.generation === generation && known.request === request) return;
+    this.#peerRequests = { ...this.#peerRequests, [node]: { generation, request } };
+    this.#isDue = true;
+  }
+
+  settle(config: ClusterConfig, now: Instant): readonly Effect[] {
+    if (this.#report === undefined) return [];
+    if (config !== this.#config) {
+      this.#config = config;
+      this.#isDue = true;
+      if (this.#report.state === "current") this.#update({ state: "outdated" });
+    }
+    if (!this.#isDue || this.#running !== null) return [];
+    this.#isDue = false;
+    const { request } = this.#report;
+    this.#running = {
+      config,
+      request,
+      answered: this.#peerRequests,
+      active: this.#active(config, now),
+    };
+    const resources = isWitness(config, this.self) ? [] : config.resources;
+    return [{ kind: "verifyReadiness", resources }];
+  }
+
+  /** @param excluded returns the resources whose failure raises no alarm. */
+  finish(
+    findings: readonly ReadinessFinding[],
+    excluded: () => ReadonlySet<ResourceId>,
+    now: Instant,
+  ): readonly Event[] {
+    const run = this.#running;
+    this.#running = null;
+    if (run === null || run.config !== this.#config) return [];
+    const result = classify(
+      findings,
+      run.config,
+      run.active.intersection(this.#active(run.config, now)),
+    );
+    const repaired = Object.keys(this.#report?.failed ?? {})
+      .filter((id) => !(id in result.failed) && !(id in result.inconclusive));
+    if (repaired.length > 0) this.executor.noteReady(new Set(repaired));
+    this.#ownAnswered = run.request;
+    this.#update({ ...result, state: "current", answered: run.answered });
+    if (findings.length === 0 && this.#alarms.size === 0) return [];
+    const ignored = excluded();
+    const changed = run.config.resources.map(({ id }) => id).filter((id) =>
+      !ignored.has(id) && !(id in result.inconclusive) &&
+      this.#alarms.has(id) !== (id in result.failed)
+    );
+    return changed.slice(0, EVENTS_PER_RESULT).map((resource) => {
+      if (!this.#alarms.delete(resource)) this.#alarms.add(resource);
+      const problem = result.failed[resource] ?? null;
+      return { kind: "readiness", node: this.self, resource, problem };
+    });
+  }
+
+  #update(changes: Partial<ReadinessReport>): void {
+    const next = this.#report && { ...this.#report, ...changes };
+    if (JSON.stringify(next) !== JSON.stringify(this.#report)) this.#report = next;
+  }
+
+  /** An unpromoted instance does not count, because a DRBD secondary gives no access to its data. */
+  #active(config: ClusterConfig, now: Instant): ReadonlySet<ResourceId> {
+    const { resources } = this.executor.changesSince(0, now);
+    return new Set(
+      unitsOf(config).flatMap(({ members, clone }) =>
+        members.map(({ id }) => id)
+          .filter((id) => isHeld([resources[id]], clone?.meta.promotable === true))
+      ),
+    );
+  }
+}

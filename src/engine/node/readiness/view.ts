@@ -1,0 +1,59 @@
+/** A node's readiness in the status. */
+import type { SeenNode } from "../../coordinator/mod.ts";
+import {
+  CONNECTIVITY_LOSSES,
+  connectivityOf,
+  type ReadinessReport,
+  type ResourceId,
+  type UnitName,
+} from "../../../model/mod.ts";
+import type { ClusterView } from "../../reconfiguration/mod.ts";
+import { excludedResources } from "./exclusions.ts";
+
+export interface ReadinessEntry {
+  readonly unit: UnitName;
+  readonly resource: ResourceId;
+  readonly reason: string;
+}
+
+export interface ReadinessView {
+  /** False until the node has verified its active configuration. */
+  readonly verified: boolean;
+  readonly failed: readonly ReadinessEntry[];
+  readonly inconclusive: readonly ReadinessEntry[];
+  /** Disabled or banned resources, groups and clones, which the other lists omit. */
+  readonly excluded: readonly UnitName[];
+}
+
+/** @param now seconds since 1970. */
+export function viewReadiness(
+  node: Pick<SeenNode, "name" | "attributes" | "readiness" | "standing">,
+  view: ClusterView,
+  now: number,
+): { readonly readiness?: ReadinessView } {
+  if (node.readiness === undefined || node.standing === "witness") return {};
+  const excluded = excludedResources(node, view, now);
+  const entries = (reasons: ReadinessReport["failed"]): readonly ReadinessEntry[] =>
+    view.units.flatMap(({ name: unit, members }) =>
+      members.flatMap(({ id: resource }) => {
+        const reason = reasons[resource];
+        return reason === undefined || excluded.has(resource) ? [] : [{ unit, resource, reason }];
+      })
+    );
+  // Lost connectivity already affects placement, and is not a failure.
+  const disconnected = Object.fromEntries(view.config.resources.flatMap(({ id }) => {
+    const connectivity = connectivityOf(id, node.attributes);
+    return connectivity === "full"
+      ? []
+      : [[id, `its network interface ${CONNECTIVITY_LOSSES[connectivity]}`]];
+  }));
+  return {
+    readiness: {
+      verified: node.readiness.state === "current",
+      failed: entries(node.readiness.failed),
+      inconclusive: entries({ ...disconnected, ...node.readiness.inconclusive }),
+      excluded: view.units.filter(({ members }) => members.every(({ id }) => excluded.has(id)))
+        .map(({ name }) => name),
+    },
+  };
+}

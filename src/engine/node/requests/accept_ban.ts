@@ -1,0 +1,118 @@
+/** Validates the requests of `hb ban` and `hb clear`, and writes them to the runtime settings. */
+import { ok, refuse, type Result } from "../../../base/mod.ts";
+import {
+  defaultBanId,
+  hasDefaultId,
+  isLiftedFor,
+  LONGEST_NAME,
+  LONGEST_TEXT,
+  mergeSettings,
+  type Part,
+  partsOf,
+  type ResourceBan,
+  sameBanScope,
+  type Settings,
+  stripNumber,
+  whyBansUnsupported,
+} from "../../../model/mod.ts";
+import {
+  amendBan,
+  banKey,
+  bansIn,
+  endMove,
+  pendingMoves,
+  setBan,
+  setTimeLimit,
+} from "../../settings/mod.ts";
+import type { WishView } from "./accept_setting.ts";
+import type { BanRequest, ClearRequest } from "../input.ts";
+
+const CONSTRAINT_ID = /^[A-Za-z_][\w.-]*$/;
+
+/** The key of a time limit contains the key of its ban. */
+const isStorable = (ban: Pick<ResourceBan, "resource" | "id">): boolean =>
+  `lifetime/${banKey(ban)}`.length <= LONGEST_NAME;
+
+/** A cloned resource or instance stands for its clone, because agents only know their own name. */
+function partNamed(name: string, { config }: WishView): Part | undefined {
+  const part = partsOf(config).get(stripNumber(name));
+  return part?.around.find((outer) => config.clones.some((one) => one.name === outer.name)) ?? part;
+}
+
+/** Returns null if the resource is not configured. */
+export function acceptBan(
+  { name, id, nodes, except, promoted, legacyRole, lasts, replaces, validateOnly }: BanRequest,
+  view: WishView,
+  seconds: number,
+): Result<Settings, string> | null {
+  const { config, self, settings } = view;
+  const resource = partNamed(name, view)?.name;
+  if (resource === undefined) return null;
+  const unsupported = whyBansUnsupported(view.snapshot().nodes);
+  if (unsupported !== null) return refuse(unsupported);
+  if (promoted && !config.clones.some((one) => one.name === resource && one.meta.promotable)) {
+    return refuse(`${resource} is not a promotable clone, so it has no promoted role`);
+  }
+  if (id === null && (except || nodes.length !== 1)) {
+    return refuse("a ban from more than one node needs a constraint ID");
+  }
+  if (id !== null && (!CONSTRAINT_ID.test(id) || id.startsWith("cli-ban-"))) {
+    return refuse("a constraint ID must be an XML name that does not start with cli-ban-");
+  }
+  const banId = id ?? defaultBanId(resource, nodes.join());
+  const existing = bansIn(settings, config).find((one) =>
+    one.resource === resource && one.id === banId
+  );
+  const ban = existing ?? { resource, id: banId };
+  if (!isStorable(ban)) return refuse(`the constraint ID is too long: ${ban.id}`);
+  const scope = { nodes: [...new Set(nodes)], except, promoted, legacyRole };
+  // The new stamp must exceed that of a lift which another node has committed meanwhile.
+  const base = existing?.lifting ? amendBan(settings, ban, null, self) : settings;
+  const banned = setBan(base, ban, scope, self, seconds);
+  // Peers would reject every report that contains a longer setting.
+  if ((banned[banKey(ban)]?.value ?? "").length > LONGEST_TEXT) {
+    return refuse(`the list of nodes is too long; a ban is limited to ${LONGEST_TEXT} characters`);
+  }
+  if (validateOnly) return ok(settings);
+  const current = existing === undefined || isLiftedFor(existing, self) ? null : existing;
+  // A client repeats a request whose result is unknown, so the ban may have the new scope already.
+  if (replaces !== undefined && !sameBanScope(current, replaces) && !sameBanScope(current, scope)) {
+    return refuse(`another request has created or changed the ban ${ban.id}`);
+  }
+  return ok(setTimeLimit(banned, banKey(ban), lasts ?? null, self, seconds));
+}
+
+/**
+ * A ban with its own ID may protect data, as DRBD's does, so only that ID lifts it. Returns null if
+ * the resource is neither configured nor banned.
+ */
+export function acceptClear(
+  { name, id, node, promoted }: ClearRequest,
+  view: WishView,
+  seconds: number,
+): Result<Settings, string> | null {
+  const { config, self, settings } = view;
+  const part = partNamed(name, view);
+  const resource = part?.name ?? name;
+  const names = [resource, ...part?.within ?? []];
+  const bans = bansIn(settings, config).filter((ban) => names.includes(ban.resource));
+  if (part === undefined && bans.length === 0) return null;
+  const lifted = bans.filter((ban) =>
+    (id === null ? hasDefaultId(ban) : ban.id === id) &&
+    (node === null || ban.nodes.includes(node)) && (ban.promoted || !promoted)
+  );
+  if (id !== null && lifted.length === 0) return refuse(`${resource} has no ban with the ID ${id}`);
+  // An unreachable node may have accepted an earlier ban, which this command must override.
+  const unseen = id !== null || promoted
+    ? []
+    : config.nodes.filter((one) => node === null || one.name === node)
+      .map((one) => ({ resource, id: defaultBanId(resource, one.name) })).filter(isStorable);
+  const unit = part?.around.at(-1)?.name ?? resource;
+  const moves = pendingMoves(settings).filter((move) =>
+    id === null && move.unit === unit && (node === null || move.to === node)
+  );
+  return ok([
+    ...[...lifted, ...unseen].map((ban) => setBan(settings, ban, null, self, seconds)),
+    ...moves.map((move) => endMove(settings, move.unit, self, seconds)),
+  ].reduce(mergeSettings, settings));
+}

@@ -1,0 +1,74 @@
+/** The conditions for a quorum override, and its part of the snapshot. */
+import { isPair, votesOf } from "../../membership/mod.ts";
+import type { ClusterConfig, Instant, NodeName } from "../../../model/mod.ts";
+import type { NodeParts } from "../node_parts.ts";
+import type { Snapshot } from "../snapshot/snapshot.ts";
+
+type Parts = NodeParts & { readonly config: ClusterConfig };
+
+/** Begins the override if this partition needs it. Returns null, or the reason for the refusal. */
+export function overrideQuorum(
+  nodes: readonly NodeName[],
+  parts: Parts,
+  now: Instant,
+): string | null {
+  const { config, leadership, membership } = parts;
+  if (leadership.quorum.held) return null;
+  const problem = whyRunning(nodes, parts, now) ?? whyInsufficient(nodes, parts);
+  if (problem !== null) return problem;
+  // One of two nodes has quorum alone, once it no longer waits for its peer.
+  membership.overrideQuorum(isPair(config) ? [] : nodes);
+  return null;
+}
+
+/** Any sign of life counts, because a node that receives nothing cannot be verified. */
+function whyRunning(nodes: readonly NodeName[], parts: Parts, now: Instant): string | null {
+  const { self, membership, safeguards } = parts;
+  const delay = delayOf(parts, now);
+  if (delay > 0) {
+    return `${self} has not listened for heartbeats for a whole deadtime yet; repeat the command ` +
+      `in ${Math.ceil(delay / 1000)} s`;
+  }
+  const sender = membership.identity.answers().find(({ node }) => nodes.includes(node))?.node;
+  if (sender !== undefined) {
+    return `${sender} is not powered off: it sends heartbeats but does not receive them. Check ` +
+      `the network and the firewall on ${sender}`;
+  }
+  const arbiter = safeguards.arbiterView(now);
+  const holder = nodes.find((node) => arbiter?.problem === null && arbiter.holder === node);
+  return holder === undefined
+    ? null
+    : `${holder} has the arbiter's vote, so it may be running. If it is off, the vote becomes ` +
+      `available to ${self} without an override`;
+}
+
+/** A witness runs no resources, so it needs a confirmation only if its vote is needed. */
+function whyInsufficient(nodes: readonly NodeName[], parts: Parts): string | null {
+  const { self, change, config, leadership } = parts;
+  if (change.view.outdated) {
+    return `other nodes use a newer configuration. Copy their cluster.toml to ${self}, then run: ` +
+      "systemctl reload hb";
+  }
+  const missing = config.nodes.filter(({ name }) => !leadership.isHeard(name));
+  const unconfirmed = missing.filter(({ name }) => !nodes.includes(name));
+  const votes = config.nodes.filter((node) => !unconfirmed.includes(node))
+    .reduce((sum, { votes }) => sum + votes, 0);
+  const needed = unconfirmed.filter(({ witness }) => !witness || votes * 2 <= votesOf(config));
+  return needed.length === 0
+    ? null
+    : `the command must also name ${needed.map(({ name }) => name).join(", ")}. Make sure that ` +
+      "all unreachable nodes are powered off";
+}
+
+const delayOf = ({ membership }: NodeParts, now: Instant): number =>
+  membership.deadtime - membership.listening(now);
+
+export function viewOverride(
+  parts: NodeParts,
+  now: Instant,
+): Pick<Snapshot["quorum"], "override" | "overrideDelay"> {
+  const override = parts.membership.override(now);
+  if (override !== null) return { override };
+  const overrideDelay = Math.ceil(delayOf(parts, now));
+  return overrideDelay > 0 && !parts.leadership.quorum.held ? { overrideDelay } : {};
+}

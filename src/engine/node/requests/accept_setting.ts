@@ -1,0 +1,180 @@
+/** Wishes that hold until they are taken back: start, stop, manage, restart, maintenance. */
+import { baseOf } from "../../executor/mod.ts";
+import { ok, refuse, type Result } from "../../../base/mod.ts";
+import {
+  type ClusterConfig,
+  mergeSettings,
+  metaOf,
+  type NodeName,
+  type Part,
+  partsOf,
+  type ResourceId,
+  type ResourceMeta,
+  type Settings,
+} from "../../../model/mod.ts";
+import {
+  isInMaintenance,
+  maintenanceKey,
+  type Override,
+  overridesIn,
+  setOverride,
+  setTimeLimit,
+} from "../../settings/mod.ts";
+import type { WishRequest } from "../input.ts";
+import type { Snapshot } from "../snapshot/snapshot.ts";
+
+export interface WishView {
+  readonly self: NodeName;
+  readonly config: ClusterConfig;
+  readonly settings: Settings;
+  readonly snapshot: () => Snapshot;
+}
+
+/** Null: there is no resource, group or clone of that name. A node that is named must be configured. */
+export function acceptWish(
+  request: WishRequest,
+  view: WishView,
+  seconds: number,
+): Result<Settings, string> | null {
+  if (request.kind === "maintenance") {
+    const set = write(maintenance(request.node, request.on, view), view, seconds);
+    const key = maintenanceKey(request.node);
+    const { lasts = null } = request;
+    if (lasts !== null && (set[key]?.value ?? null) === null) {
+      return refuse("a time limit has no effect because cluster.toml sets maintenance_mode = true");
+    }
+    return ok(setTimeLimit(set, key, lasts, view.self, seconds));
+  }
+  const part = partsOf(view.config).get(request.name);
+  if (part === undefined) return null;
+  const wishes = wishesFor(request, part, view);
+  return wishes.ok ? ok(write(wishes.value, view, seconds)) : wishes;
+}
+
+/** The settings of one command share a stamp, so that stamps do not run ahead of the clock. */
+const write = (
+  wishes: readonly Override[],
+  { settings, self }: WishView,
+  seconds: number,
+): Settings =>
+  wishes.map((wish) => setOverride(settings, wish, self, seconds)).reduce(mergeSettings, settings);
+
+/** In maintenance nothing is restarted, so maintenance of the cluster ends all restarts. */
+function maintenance(node: NodeName | null, on: boolean, view: WishView): readonly Override[] {
+  if (node !== null) return [{ kind: "nodeMaintenance", node, value: on ? true : null }];
+  const restarts = on ? overridesIn(view.settings).restarting : [];
+  const configured = view.config.options.maintenanceMode;
+  return [
+    { kind: "maintenance", value: on === configured ? null : on },
+    ...restarts.map((name): Override => ({ kind: "restart", name, value: null })),
+  ];
+}
+
+function wishesFor(
+  request: Exclude<WishRequest, { readonly kind: "maintenance" }>,
+  part: Part,
+  view: WishView,
+): Result<readonly Override[], string> {
+  const { name } = part;
+  switch (request.kind) {
+    case "target":
+      return request.role === "stopped"
+        ? ok([{ kind: "target", name, value: "stopped" }])
+        : started(part, view);
+    case "manage":
+      return request.on ? managed(part, view) : ok([
+        { kind: "managed", name, value: false },
+        ...[part, ...part.around].map((one): Override => ({
+          kind: "restart",
+          name: one.name,
+          value: null,
+        })),
+      ]);
+    case "restart":
+      return restart(part, view);
+  }
+}
+
+/** Takes back all stops of the part and of its members, and overrides the file where that says stopped. */
+function started(part: Part, view: WishView): Result<readonly Override[], string> {
+  const stopped = part.around.findLast((outer) => metaIn(outer, view).targetRole === "stopped");
+  if (stopped !== undefined) {
+    return refuse(
+      `it belongs to ${stopped.name}, which is disabled; run: hb start ${stopped.name}`,
+    );
+  }
+  return ok(
+    parts(part, view).map(({ name, configured }): Override => ({
+      kind: "target",
+      name,
+      value: configured.targetRole === "stopped" ? "started" : null,
+    })),
+  );
+}
+
+function managed(part: Part, view: WishView): Result<readonly Override[], string> {
+  const unmanaged = part.around.findLast((outer) => metaIn(outer, view).managed === false);
+  if (unmanaged !== undefined) {
+    return refuse(
+      `it belongs to ${unmanaged.name}, which is unmanaged; run: hb manage ${unmanaged.name}`,
+    );
+  }
+  return ok(
+    parts(part, view).map(({ name, configured }): Override => ({
+      kind: "managed",
+      name,
+      value: configured.managed === false ? true : null,
+    })),
+  );
+}
+
+function restart(part: Part, view: WishView): Result<readonly Override[], string> {
+  const { name } = part;
+  const { targetRole, managed, maintenance } = metaIn(part, view);
+  if (targetRole === "stopped") return refuse(`it is disabled; run: hb start ${name}`);
+  if (managed === false) return refuse(`it is unmanaged; first run: hb manage ${name}`);
+  const all = overridesIn(view.settings).maintenance ?? view.config.options.maintenanceMode;
+  if (all) return refuse("the cluster is in maintenance; first run: hb maintenance off");
+  if (maintenance === true) return refuse("cluster.toml puts it in maintenance mode");
+  const node = placesOf(part, view.snapshot()).find((one) => isInMaintenance(view.settings, one));
+  if (node !== undefined) {
+    return refuse(
+      `it runs on ${node}, which is in maintenance; first run: hb maintenance off ${node}`,
+    );
+  }
+  const unit = view.snapshot().units.find((one) =>
+    part.name === one.name as string || one.resources.some(({ id }) => isIn(part, id))
+  );
+  return ok([{ kind: "restart", name, value: unit?.holder ?? "*" }]);
+}
+
+/** Nodes on which a resource of the part runs, or may run. */
+const placesOf = (part: Part, { units }: Snapshot): readonly NodeName[] =>
+  units.flatMap((unit) => unit.resources)
+    .filter(({ id }) => isIn(part, id))
+    .flatMap(({ on }) => on.filter(({ state }) => state !== "stopped").map(({ node }) => node));
+
+const isIn = ({ resources }: Part, id: ResourceId): boolean => resources.includes(baseOf(id));
+
+const metaIn = (part: Part, { config, settings }: WishView): ResourceMeta =>
+  metaOf(part, config.defaults, overridesIn(settings));
+
+/**
+ * The part and its members, each with the meta attributes to override. Those are the part's own, with all
+ * that it inherits, and those of the resource or group in a clone. A member's own in the file stay.
+ */
+function parts(
+  part: Part,
+  { config }: WishView,
+): readonly { readonly name: string; readonly configured: ResourceMeta }[] {
+  const known = partsOf(config);
+  const own = { ...config.defaults, ...part.around.at(-1)?.meta, ...part.around[0]?.meta };
+  const cloned = config.clones.find(({ name }) => name as string === part.name)?.of as string;
+  return [
+    { name: part.name, configured: { ...own, ...part.meta } },
+    ...part.within.map((name) => ({
+      name,
+      configured: name === cloned ? known.get(name)?.meta ?? {} : {},
+    })),
+  ];
+}

@@ -1,0 +1,246 @@
+/**
+ * Transient attributes: agents set them, and they last as long as their node is up.
+ *
+ *     an agent on A, of A:  write ─► own ─► A's report
+ *     an agent on A, of B:  write ─► pending ─► (sent, repeated) ─► B: take ─► own ─► B's report
+ *
+ * Invariants: only a node itself keeps its attributes, so they end with its life. An accepted write for
+ * another node is repeated until that node's report contains it, and readers here see it at once. A node
+ * never has more attributes than a report can carry.
+ */
+import type { Reports } from "../../coordinator/mod.ts";
+import { own } from "../../../base/mod.ts";
+import {
+  ATTRIBUTE_BYTES,
+  type Event,
+  type Instant,
+  isConnectivityAttribute,
+  jsonBytes,
+  type LastWrite,
+  type Millis,
+  MOST_ATTRIBUTES,
+  MOST_INSTANCES,
+  type NodeName,
+  type NodeReport,
+} from "../../../model/mod.ts";
+import { problemOfAttribute } from "../../settings/mod.ts";
+import type { AttributeWrite } from "../../wire/mod.ts";
+import { Dampening, type Delays } from "./dampening.ts";
+import { OversizeLog } from "../messaging/limited_events.ts";
+
+export type AttributeValues = Readonly<Record<string, string>>;
+
+export class Attributes {
+  #own: AttributeValues = {};
+  #delays: Delays | undefined;
+  readonly #dampening = new Dampening();
+  #written: NodeReport["written"] = {};
+  readonly #pending = new Map<NodeName, readonly AttributeWrite[]>();
+  #serial = 0;
+  readonly #oversize = new OversizeLog("attributes");
+  /** Events on attributes that were saved and are not kept. */
+  readonly leftOut: readonly Event[];
+
+  constructor(
+    private readonly self: NodeName,
+    private generation: number,
+    private readonly reports: Reports,
+    saved: AttributeValues,
+    now: Instant,
+  ) {
+    const writes = Object.entries(saved).map(([name, value]) => ({ serial: 0, name, value }));
+    this.leftOut = this.#oversize.note(self, this.#keep(writes), now);
+  }
+
+  /** This node begins a new life. Its serials go on, so the others accept its writes. */
+  begin(generation: number): void {
+    this.generation = generation;
+  }
+
+  /** This node's own attributes; the same object until one changes. */
+  get own(): AttributeValues {
+    return this.#own;
+  }
+
+  /** The dampening of this node's attributes; the same object until it changes. */
+  get delays(): Delays | undefined {
+    return this.#delays;
+  }
+
+  /** The last write taken from each other node. */
+  get written(): NodeReport["written"] {
+    return this.#written;
+  }
+
+  /** The node's attributes by its report, with the writes that were accepted here. */
+  of(node: NodeName): AttributeValues {
+    if (node === this.self) return this.#own;
+    const reported = this.reports.of(node)?.attributes ?? {};
+    return (this.#pending.get(node) ?? []).reduce(changed, reported);
+  }
+
+  /** The node's attributes for the scheduler. */
+  dampenedOf(node: NodeName): AttributeValues {
+    return { ...this.of(node), ...this.#dampening.published(node) };
+  }
+
+  /** Updates the result of `dampenedOf`. */
+  dampen(nodes: readonly { readonly name: NodeName }[], now: Instant): void {
+    for (const { name } of nodes) {
+      this.#dampening.observe(name, this.of(name), this.#delaysOf(name), now);
+    }
+    this.#dampening.publish(now);
+  }
+
+  /** When `dampen` must run next. */
+  get deadline(): Instant {
+    return this.#dampening.deadline;
+  }
+
+  #delaysOf(node: NodeName): Delays {
+    const reported = node === this.self ? this.#delays : this.reports.of(node)?.delays;
+    return this.pendingFor(node).reduce(changedDelays, reported) ?? {};
+  }
+
+  /**
+   * Writes an attribute of any node. Null: it is accepted; else the reason why not.
+   *
+   * @param there the node is up. A write for a node that is down is forgotten at once.
+   */
+  write(
+    node: NodeName,
+    name: string,
+    value: string | null,
+    there: boolean,
+    newDelay?: Millis,
+  ): string | null {
+    const problem = problemOfAttribute(name, value);
+    if (problem !== null) return problem;
+    if (!there) return null;
+    const known = this.of(node);
+    const oldDelay = own(this.#delaysOf(node), name) ?? 0;
+    const keepsDelay = value === null || (newDelay ?? oldDelay) === oldDelay;
+    if ((own(known, name) ?? null) === value && keepsDelay) return null;
+    // This write replaces a pending one, whose delay must not be lost.
+    const delay = newDelay ?? this.pendingFor(node).find((one) => one.name === name)?.delay;
+    const write = { serial: this.#serial + 1, name, value, delay };
+    const excess = excessOf(known, write);
+    if (excess !== null) return `Cannot store attribute ${name} of ${node}: ${excess}`;
+    const others = this.pendingFor(node).filter((pending) => pending.name !== name);
+    const pending = [...others, write];
+    const isTooMuch = pending.length > 2 * MOST_ATTRIBUTES ||
+      jsonBytes(pending) > 2 * ATTRIBUTE_BYTES;
+    if (node !== this.self && isTooMuch) {
+      return `Too many pending attribute updates: ${node} has not acknowledged the earlier ones; ` +
+        "try again";
+    }
+    this.#serial += 1;
+    if (node === this.self) this.#apply(write);
+    else this.#pending.set(node, pending);
+    return null;
+  }
+
+  /** Takes another node's writes for this one, as many as can be kept. */
+  take(
+    from: NodeName,
+    generation: number,
+    writes: readonly AttributeWrite[],
+    now: Instant,
+  ): readonly Event[] {
+    const last = lastOf(own(this.#written, from), generation);
+    const news = writes.filter(({ serial }) => serial > last)
+      .toSorted((one, other) => one.serial - other.serial);
+    if (news.length === 0) return [];
+    const serial = news.at(-1)?.serial ?? last;
+    this.#written = { ...this.#written, [from]: { generation, serial } };
+    return this.#oversize.note(from, this.#keep(news), now);
+  }
+
+  /** Null: all writes are kept; else why some are not. */
+  #keep(writes: readonly AttributeWrite[]): string | null {
+    const left = writes.flatMap((write) => {
+      const why = problemOfAttribute(write.name, write.value) ?? excessOf(this.#own, write);
+      if (why === null) this.#apply(write);
+      return why === null ? [] : [{ name: write.name, why }];
+    });
+    const [first, ...others] = left;
+    if (first === undefined) return null;
+    const more = others.length === 0 ? "" : `, and ${others.length} more`;
+    return `${first.name}${more}: ${first.why}`;
+  }
+
+  #apply(write: AttributeWrite): void {
+    this.#own = changed(this.#own, write);
+    this.#delays = changedDelays(this.#delays, write);
+  }
+
+  /** Drops the pending writes that a node's report contains. */
+  confirm({ node, written }: Pick<NodeReport, "node" | "written">): void {
+    const pending = this.#pending.get(node);
+    if (pending === undefined) return;
+    const last = lastOf(own(written, this.self), this.generation);
+    const left = pending.filter(({ serial }) => serial > last);
+    if (left.length === 0) this.#pending.delete(node);
+    else this.#pending.set(node, left);
+  }
+
+  /** Forgets the writes for a node that is gone. */
+  drop(node: NodeName): void {
+    this.#pending.delete(node);
+    this.#dampening.drop(node);
+  }
+
+  /** Forgets this node's own attributes, for it leaves. */
+  clear(): void {
+    if (Object.keys(this.#own).length > 0) this.#own = {};
+  }
+
+  /** The writes that the node's report does not contain yet. */
+  pendingFor(node: NodeName): readonly AttributeWrite[] {
+    return this.#pending.get(node) ?? [];
+  }
+}
+
+/** The serial of the last write from the writer's present life; 0: there is none. */
+const lastOf = (last: LastWrite | undefined, generation: number): number =>
+  last?.generation === generation ? last.serial : 0;
+
+function changed(values: AttributeValues, { name, value }: AttributeWrite): AttributeValues {
+  if (value !== null) return { ...values, [name]: value };
+  const { [name]: _, ...rest } = values;
+  return rest;
+}
+
+function changedDelays(
+  delays: Delays | undefined,
+  { name, value, delay }: AttributeWrite,
+): Delays | undefined {
+  const before = own(delays ?? {}, name) ?? 0;
+  const after = value === null ? 0 : delay ?? before;
+  if (after === before) return delays;
+  const { [name]: _, ...rest } = delays ?? {};
+  return after === 0 ? rest : { ...rest, [name]: after };
+}
+
+const isConnectivityMark = ([name, value]: readonly [string, string]): boolean =>
+  value === "out" && isConnectivityAttribute(name);
+
+/** Why `write` would be too much; null: it would not be. A write that makes them shorter always fits. */
+function excessOf(all: AttributeValues, write: AttributeWrite): string | null {
+  if (write.value === null) return null;
+  // One lost carrier marks every virtual IP on the interface, so these marks have their own limit.
+  if (isConnectivityMark([write.name, write.value])) {
+    const hasRoom = Object.keys(all).length < MOST_INSTANCES + MOST_ATTRIBUTES;
+    return hasRoom ? null : `a node is limited to ${MOST_INSTANCES} carrier attributes`;
+  }
+  const values = Object.fromEntries(Object.entries(all).filter((one) => !isConnectivityMark(one)));
+  const after = changed(values, write);
+  if (Object.keys(after).length > MOST_ATTRIBUTES) {
+    return `a node is limited to ${MOST_ATTRIBUTES} attributes`;
+  }
+  const [bytes, before] = [jsonBytes(after), jsonBytes(values)];
+  return bytes <= ATTRIBUTE_BYTES || bytes < before
+    ? null
+    : `the attributes of a node are limited to ${ATTRIBUTE_BYTES} bytes; this change would ` +
+      `need ${bytes}`;
+}

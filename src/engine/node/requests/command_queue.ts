@@ -1,0 +1,254 @@
+/**
+ * Confirms an administrator's command with the other nodes, before and after it is stored.
+ *
+ * Runtime settings merge when a network partition heals, so a command that a minority stores takes
+ * effect at an unexpected time. Checking the quorum flag is not enough, because the flag stays set
+ * until the partition is detected.
+ *
+ * 1. The node requests a heartbeat from its peers, and waits until a quorum has echoed a message
+ *    that it sent after the command arrived. Otherwise it refuses the command and stores nothing.
+ * 2. It stores the command. It has that quorum's current settings, so the new stamp exceeds the
+ *    stamp of every command that was confirmed before, regardless of the clocks.
+ * 3. It replies when a quorum has saved the setting. If the network fails between steps 1 and 3,
+ *    the reply states that the result is unknown.
+ *
+ * A conditional ban is a compare-and-set. It waits for all members, and passes steps 2 and 3 twice.
+ * The first write is tentative and has the lowest possible stamp. If two members race, both have
+ * merged both writes after step 3, so the loser's condition fails at its second write. The winner's
+ * second write also outranks a tentative write that an isolated node delivers later.
+ *
+ * No step waits for a resource action, so an agent can issue a command during a transition.
+ */
+import { hasQuorum } from "../../membership/mod.ts";
+import {
+  earliest,
+  type Instant,
+  later,
+  type Millis,
+  NEVER,
+  type NodeName,
+  type Settings,
+} from "../../../model/mod.ts";
+import {
+  hasReceived,
+  ignoresQuorum,
+  missingParty,
+  type Needs,
+  saveProgress,
+  warnOfAbsentNodes,
+} from "./confirmation.ts";
+import type { Effect } from "../effect.ts";
+import type { Input, Request } from "../input.ts";
+import type { NodeParts } from "../node_parts.ts";
+import { needsFreshReadiness } from "../readiness/planned_move.ts";
+
+type Command = Input & { readonly kind: "request" };
+
+/** Both limits count from the command's arrival. A client waits 10 s for the reply. */
+const CONTACT_WITHIN: Millis = 6000;
+const REPLY_WITHIN: Millis = 9000;
+/** A command whose save is only `advised` waits this long for slow disks. */
+const SAVE_WITHIN: Millis = 1000;
+const RETRY_AFTER: Millis = 250;
+/** After this time, a command proceeds without a peer's outstanding report or readiness result. */
+const PEER_DATA_WITHIN: Millis = 3000;
+
+interface Waiting {
+  readonly command: Command;
+  readonly needs: Needs;
+  readonly arrived: Instant;
+  /** The readiness verification that the command waits for. */
+  readonly verification: number | null;
+}
+
+interface Stored extends Waiting {
+  readonly changes: Settings;
+  readonly storedAt: Instant;
+  readonly isTentative: boolean;
+}
+
+const REQUIRED: Needs = { quorum: true, save: "required" };
+const ADVISED: Needs = { quorum: true, save: "advised" };
+
+/** Returns null for a request that must also work on an isolated node, or has its own protocol. */
+function needsOf(request: Request, { self, leadership }: NodeParts): Needs | null {
+  switch (request.kind) {
+    case "ban":
+      if (request.validateOnly) return null;
+      return {
+        quorum: true,
+        dc: true,
+        save: "required",
+        ...request.replaces === undefined ? {} : { allMembers: true },
+      };
+    case "fence":
+      // Without a DC, validation refuses the request.
+      return leadership.coordinator === null ? null : { dc: true };
+    case "fenceConfirm":
+    case "overrideQuorum":
+      // Only the peers may know the target's last generation.
+      return { reports: true, ...leadership.quorum.held && { save: "advised" } };
+    case "standby":
+      if (request.node !== self) return ADVISED;
+      return leadership.quorum.held ? { save: "advised" } : null;
+    case "cleanup":
+      return request.node === self ? null : ADVISED;
+    // Agents record their state during a stop or demotion, which a refusal would delay or fail.
+    case "attribute":
+      return request.fromAgent || request.scope === "reboot" ? null : REQUIRED;
+    case "property":
+      return request.fromAgent ? null : REQUIRED;
+    case "clear":
+      return request.stage === undefined ? ADVISED : null;
+    case "maintenance":
+    case "manage":
+    case "target":
+      return REQUIRED;
+    case "acknowledge":
+    case "checkQuorum":
+    case "move":
+    case "restart":
+      return ADVISED;
+    default:
+      return null;
+  }
+}
+
+export class CommandQueue {
+  readonly #waiting = new Set<Waiting>();
+  readonly #stored = new Set<Stored>();
+  #retryAt: Instant = NEVER;
+
+  /** @param store validates and stores a command; returns null, or the reason for its refusal. */
+  constructor(
+    private readonly parts: NodeParts,
+    private readonly store: (command: Command, now: Instant) => string | null,
+  ) {}
+
+  get isEmpty(): boolean {
+    return this.#waiting.size === 0 && this.#stored.size === 0;
+  }
+
+  get deadline(): Instant {
+    return this.isEmpty ? NEVER : earliest(
+      this.#retryAt,
+      ...[...this.#waiting].map(({ arrived }) => later(arrived, CONTACT_WITHIN)),
+      ...[...this.#stored].map(({ arrived }) => later(arrived, REPLY_WITHIN)),
+    );
+  }
+
+  submit(command: Command, now: Instant): readonly Effect[] {
+    const needs = command.confirm ? needsOf(command.request, this.parts) : null;
+    const verification = command.confirm && needsFreshReadiness(command.request)
+      ? this.parts.readiness.requestAll()
+      : null;
+    if (needs === null && verification === null) {
+      return [reply(command, this.store(command, now))];
+    }
+    this.#waiting.add({ command, needs: needs ?? {}, arrived: now, verification });
+    this.#retryAt = now;
+    return [];
+  }
+
+  settle(now: Instant): readonly Effect[] {
+    return this.isEmpty ? [] : [
+      ...[...this.#waiting].flatMap((one) => this.#admit(one, now)),
+      ...[...this.#stored].flatMap((one) => this.#finish(one, now)),
+      ...this.#requestHeartbeats(now),
+    ];
+  }
+
+  #admit(waiting: Waiting, now: Instant): readonly Effect[] {
+    const { command, needs, arrived, verification } = waiting;
+    const { self, readiness } = this.parts;
+    const missing = missingParty(this.parts, needs, (peer) => this.#hasEchoed(peer, arrived), now);
+    const isLate = now >= later(arrived, CONTACT_WITHIN);
+    const lacksQuorum = missing !== null && this.#lacksQuorum(now);
+    if (missing !== null && !isLate && !lacksQuorum) return [];
+    const isVerifying = verification !== null && !readiness.isAnswered(verification);
+    const awaitsPeers = isVerifying || (needs.reports && this.#lacksReports());
+    if (awaitsPeers && !lacksQuorum && now < later(arrived, PEER_DATA_WITHIN)) return [];
+    this.#waiting.delete(waiting);
+    if (lacksQuorum || isLate) {
+      const why = lacksQuorum ? "has no quorum" : `cannot reach ${missing ?? "its peers in time"}`;
+      const local = command.request.kind === "cleanup" ? `, or add --node ${self}` : "";
+      const remedy = `Check hb status, and repeat the command on a node that has quorum${local}`;
+      return [reply(command, `${self} ${why}; nothing was changed. ${remedy}`)];
+    }
+    return this.#write(waiting, needs.allMembers === true, now);
+  }
+
+  #write(waiting: Waiting, isTentative: boolean, now: Instant): readonly Effect[] {
+    const { command } = waiting;
+    const { wishes } = this.parts;
+    const before = wishes.settings;
+    const problem = this.store(isTentative ? { ...command, wall: 0 } : command, now);
+    const changed = Object.entries(wishes.settings).filter(([key, one]) => one !== before[key]);
+    // A repeated command changes nothing, but its first attempt may still be unsaved.
+    const isRepeated = changed.length === 0 && waiting.needs.save === "required";
+    if (problem !== null || (changed.length === 0 && !isRepeated)) return [reply(command, problem)];
+    const changes = isRepeated ? before : Object.fromEntries(changed);
+    this.#stored.add({ ...waiting, changes, storedAt: now, isTentative });
+    return [];
+  }
+
+  #finish(stored: Stored, now: Instant): readonly Effect[] {
+    const { command, needs, arrived, changes, storedAt, isTentative } = stored;
+    const { self } = this.parts;
+    const hasChanges = (peer: NodeName): boolean => hasReceived(this.parts, peer, changes);
+    const missing = missingParty(this.parts, needs, hasChanges, now);
+    const save = needs.save && !isTentative ? saveProgress(this.parts, changes, now) : null;
+    const awaitsDisks = save?.isPending &&
+      (needs.save === "required" || now < later(storedAt, SAVE_WITHIN));
+    if ((missing !== null || awaitsDisks) && now < later(arrived, REPLY_WITHIN)) return [];
+    this.#stored.delete(stored);
+    if (missing !== null) {
+      const problem = `the result is unknown: ${self} stored the request, but ${missing} did not ` +
+        "acknowledge it. It can still take effect; check hb status on a node that has quorum";
+      return [reply(command, problem)];
+    }
+    if (isTentative) return this.#write(stored, false, now);
+    if (save === null) return [reply(command, null)];
+    if (needs.save === "advised") return [reply(command, null, save.problem)];
+    return [
+      save.problem === null
+        ? reply(command, null, warnOfAbsentNodes(command.request, save.savedBy, this.parts))
+        : reply(command, save.problem),
+    ];
+  }
+
+  #lacksReports(): boolean {
+    const { membership, reports } = this.parts;
+    return membership.names.some((peer) => membership.mutual(peer) && reports.of(peer) === null);
+  }
+
+  /** A command waits for an election or for the daemon's start, but not for a partition to heal. */
+  #lacksQuorum(now: Instant): boolean {
+    const { leadership, lifecycle, membership } = this.parts;
+    const reachable = membership.names.filter((peer) => !membership.off(peer));
+    return !leadership.quorum.held && !ignoresQuorum(this.parts) &&
+      lifecycle.phase !== "starting" &&
+      !hasQuorum(membership.votes(reachable, now));
+  }
+
+  #hasEchoed(name: NodeName, since: Instant): boolean {
+    const peer = this.parts.membership.peer(name);
+    return peer.kind === "alive" && peer.heardUsAt !== null && peer.heardUsAt >= since &&
+      this.parts.reports.currentOf(name, peer) !== null;
+  }
+
+  /** A heartbeat names its sender's report version, so the exchange also recovers lost reports. */
+  #requestHeartbeats(now: Instant): readonly Effect[] {
+    if (this.isEmpty || now < this.#retryAt) return [];
+    const { lifecycle, membership: { links, names }, outbox } = this.parts;
+    this.#retryAt = later(now, Math.max(RETRY_AFTER, ...names.map((peer) => links.delay(peer))));
+    return lifecycle.mute ? [] : outbox.exchangeHeartbeats(now);
+  }
+}
+
+const reply = ({ id }: Command, problem: string | null, warning: string | null = null): Effect => ({
+  kind: "reply",
+  id,
+  problem,
+  ...warning !== null && { warning },
+});

@@ -1,0 +1,118 @@
+/** Decides whether enough nodes have confirmed a command or a runtime setting. */
+import { isQuorum, meetsEveryQuorum } from "../../coordinator/mod.ts";
+import {
+  fencesNodes,
+  type Instant,
+  isPair,
+  mergeSettings,
+  type NodeName,
+  type Settings,
+} from "../../../model/mod.ts";
+import type { Request } from "../input.ts";
+import type { NodeParts } from "../node_parts.ts";
+
+/** The parties that must confirm a command. */
+export interface Needs {
+  readonly quorum?: true;
+  readonly dc?: true;
+  /** If no quorum saves the change, a `required` save fails the command and an `advised` one warns. */
+  readonly save?: "required" | "advised";
+  /** Every node that could accept a competing command. */
+  readonly allMembers?: true;
+  /** The reports of all reachable peers. The command proceeds without those that are late. */
+  readonly reports?: true;
+}
+
+export const ignoresQuorum = ({ change }: NodeParts): boolean =>
+  change.inForce.config.noQuorum === "ignore";
+
+/** Names the party that has not confirmed yet, or returns null. */
+export function missingParty(
+  parts: NodeParts,
+  needs: Needs,
+  confirms: (peer: NodeName) => boolean,
+  now: Instant,
+): string | null {
+  const { self, leadership: { coordinator, members }, membership } = parts;
+  const alive = membership.onlinePeers;
+  const peers = alive.filter(confirms);
+  if (needs.quorum && !speakForCluster([self, ...peers], parts, now)) return "a quorum of nodes";
+  if (needs.dc && ![self, ...peers].some((node) => node === coordinator)) return "the DC";
+  if (!needs.allMembers) return null;
+  return [...members, ...alive.filter((peer) => membership.mutual(peer))]
+    .find((node) => node !== self && !peers.includes(node)) ?? null;
+}
+
+/** True if the peer has reported these settings, or later ones. */
+export const hasReceived = ({ reports }: NodeParts, peer: NodeName, changes: Settings): boolean =>
+  contains(reports.settingsOf(peer), changes);
+
+export interface SaveProgress {
+  readonly savedBy: readonly NodeName[];
+  /** Null once a quorum has saved the changes. */
+  readonly problem: string | null;
+  /** True while the writes in progress can still complete a quorum. */
+  readonly isPending: boolean;
+}
+
+export function saveProgress(parts: NodeParts, changes: Settings, now: Instant): SaveProgress {
+  const { self, entries, persistence, reports, wishes } = parts;
+  const nodes = [self, ...parts.membership.onlinePeers];
+  const savedBy = nodes.filter((node) =>
+    contains(
+      node === self ? persistence.savedSettings ?? {} : reports.savedSettingsOf(node),
+      changes,
+    )
+  );
+  if (speakForCluster(savedBy, parts, now)) return { savedBy, problem: null, isPending: false };
+  const failureOn = (node: NodeName): string | null => {
+    if (node === self) return persistence.unsaved(wishes.settings, entries.saved)?.problem ?? null;
+    return hasReceived(parts, node, changes) ? reports.of(node)?.unsaved?.problem ?? null : null;
+  };
+  const unsaved = nodes.filter((node) => !savedBy.includes(node));
+  const failures = unsaved.filter(failureOn).map((node) => `${node}: ${failureOn(node)}`);
+  const cause = failures.join("; ") ||
+    (unsaved.length > 0 ? `still writing: ${unsaved.join(", ")}` : "too few nodes are online");
+  const able = nodes.filter((node) => savedBy.includes(node) || failureOn(node) === null);
+  return {
+    savedBy,
+    problem: "the change is in effect, but a quorum of nodes has not saved it, so a reboot can " +
+      `undo it (${cause})`,
+    isPending: speakForCluster(able, parts, now),
+  };
+}
+
+/** Warns if absent nodes could gain quorum without a change that protects a resource. */
+export function warnOfAbsentNodes(
+  request: Request,
+  savedBy: readonly NodeName[],
+  { change, membership, self }: NodeParts,
+): string | null {
+  const { config, order } = change.inForce;
+  const leavesRunning = (request.kind === "maintenance" && request.on) ||
+    (request.kind === "manage" && !request.on);
+  const protects = leavesRunning || request.kind === "ban" || request.kind === "target";
+  if (!protects || config.waitForAll || meetsEveryQuorum(savedBy, membership, config)) return null;
+  const absent = order.filter((node) => !savedBy.includes(node)).join(", ");
+  const risk = leavesRunning && isPair(config) && !fencesNodes(config.fencing)
+    ? "it may start the resources that still run here (split brain)"
+    : "it ignores the change";
+  return `${absent} is offline and does not have this change. If hb starts there while it is ` +
+    `stopped on ${self}, ${risk}. Start hb on ${self} first`;
+}
+
+/** True if this node wrote the setting and no reachable quorum has saved it. */
+export function isUnconfirmed(parts: NodeParts, key: string, now: Instant): boolean {
+  const setting = parts.wishes.settings[key];
+  return setting?.stamp.by === parts.self &&
+    saveProgress(parts, { [key]: setting }, now).problem !== null;
+}
+
+/** With `no_quorum = "ignore"`, every partition acts on its own. */
+const speakForCluster = (nodes: readonly NodeName[], parts: NodeParts, now: Instant): boolean =>
+  isQuorum(nodes, parts, now) ||
+  (ignoresQuorum(parts) &&
+    [parts.self, ...parts.membership.onlinePeers].every((node) => nodes.includes(node)));
+
+const contains = (settings: Settings, changes: Settings): boolean =>
+  mergeSettings(settings, changes) === settings;

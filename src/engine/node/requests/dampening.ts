@@ -1,0 +1,104 @@
+/**
+ * Withholds changes of transient attributes from the scheduler (`attrd_updater --delay`).
+ *
+ * Nodes detect a shared fault, such as a lost gateway, at different times. If each node delayed
+ * only its own value, resources would move to the node that detects the fault last. So nodes report
+ * values immediately, and the receiver keeps one timer per attribute name, as pacemaker-attrd does.
+ * Every node runs these timers, so that they survive a change of the DC.
+ *
+ * Each change restarts the timer. Unlike Pacemaker, hb withholds a change for at most twice the
+ * delay, because a flapping node would otherwise hide another node's failure indefinitely.
+ */
+import { own } from "../../../base/mod.ts";
+import {
+  earliest,
+  type Instant,
+  later,
+  type Millis,
+  NEVER,
+  type NodeName,
+} from "../../../model/mod.ts";
+
+type Values = Readonly<Record<string, string>>;
+
+/** The delays of a node's attributes. An attribute without a value or a delay has no entry. */
+export type Delays = Readonly<Record<string, Millis>>;
+
+/** One attribute of one node. */
+interface Entry {
+  /** The value that the scheduler uses. */
+  published: string;
+  /** Undefined if the attribute was deleted. */
+  latest: string | undefined;
+  delay: Millis;
+  /** Null while the two values are equal. */
+  change: { readonly first: Instant; readonly last: Instant } | null;
+}
+
+export class Dampening {
+  readonly #entries = new Map<string, Map<NodeName, Entry>>();
+
+  get deadline(): Instant {
+    return earliest(NEVER, ...[...this.#entries.values()].map(dueAt));
+  }
+
+  /** Records a node's current attributes. The first value of an attribute is not delayed. */
+  observe(node: NodeName, values: Values, delays: Delays, now: Instant): void {
+    for (const name of Object.keys(delays)) {
+      if (!this.#entries.has(name)) this.#entries.set(name, new Map());
+    }
+    for (const [name, entries] of this.#entries) {
+      const [entry, value, delay] = [entries.get(node), own(values, name), own(delays, name)];
+      if (value !== undefined && delay === undefined) entries.delete(node);
+      else if (entry !== undefined) update(entry, value, delay, now);
+      else if (value !== undefined && delay !== undefined) {
+        entries.set(node, { published: value, latest: value, delay, change: null });
+      }
+    }
+  }
+
+  /** Publishes all nodes' values of each attribute whose timer has expired. */
+  publish(now: Instant): void {
+    for (const [name, entries] of this.#entries) {
+      for (const [node, entry] of dueAt(entries) <= now ? entries : []) {
+        if (entry.latest === undefined) entries.delete(node);
+        else entries.set(node, { ...entry, published: entry.latest, change: null });
+      }
+      if (entries.size === 0) this.#entries.delete(name);
+    }
+  }
+
+  /** The values that the scheduler uses in place of the node's current ones. */
+  published(node: NodeName): Values {
+    return Object.fromEntries([...this.#entries].flatMap(([name, entries]) => {
+      const entry = entries.get(node);
+      return entry === undefined ? [] : [[name, entry.published]];
+    }));
+  }
+
+  drop(node: NodeName): void {
+    for (const entries of this.#entries.values()) entries.delete(node);
+  }
+}
+
+/** A deletion uses the delay of the deleted value. */
+function update(
+  entry: Entry,
+  value: string | undefined,
+  delay: Millis | undefined,
+  now: Instant,
+): void {
+  entry.delay = delay ?? entry.delay;
+  if (value === entry.latest) return;
+  entry.latest = value;
+  const first = entry.change?.first ?? now;
+  entry.change = value === entry.published ? null : { first, last: now };
+}
+
+function dueAt(entries: ReadonlyMap<NodeName, Entry>): Instant {
+  const changes = [...entries.values()]
+    .flatMap(({ change, delay }) => change === null ? [] : [{ ...change, delay }]);
+  if (changes.length === 0) return NEVER;
+  const stable = Math.max(...changes.map(({ last, delay }) => later(last, delay))) as Instant;
+  return earliest(stable, ...changes.map(({ first, delay }) => later(first, 2 * delay)));
+}

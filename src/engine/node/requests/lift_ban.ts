@@ -1,0 +1,39 @@
+/**
+ * Lifts the ban of a DRBD handler in two stages.
+ *
+ * A primary resumes writing if its fence-peer handler finds the ban in the local CIB. A lift that
+ * the primary has not received would then end that ban after the network partition heals.
+ *
+ * 1. "announce" marks the ban. It stays in effect, but the nodes that it exempts omit it from their
+ *    CIB, so their handlers create it again.
+ * 2. "commit" removes the ban if it is still marked and all those nodes have received the mark.
+ *
+ * Each stage has the lowest possible stamp, so a ban that is created again outranks both.
+ */
+import { ok, refuse, type Result } from "../../../base/mod.ts";
+import { bansNode, type Settings } from "../../../model/mod.ts";
+import { amendBan, banKey, bansIn } from "../../settings/mod.ts";
+import { hasReceived } from "./confirmation.ts";
+import type { ClearRequest } from "../input.ts";
+import type { WishView } from "./accept_setting.ts";
+import type { NodeParts } from "../node_parts.ts";
+
+export function acceptLiftStage(
+  { name, id, stage }: ClearRequest,
+  view: NodeParts & WishView,
+): Result<Settings, string> {
+  const { config, self, settings } = view;
+  const ban = bansIn(settings, config).find((one) => one.resource === name && one.id === id);
+  const setting = ban && settings[banKey(ban)];
+  if (ban === undefined || setting === undefined) return ok(settings);
+  if (stage === "announce") {
+    return ok(ban.lifting ? settings : amendBan(settings, ban, { ...ban, lifting: true }, self));
+  }
+  if (!ban.lifting) return refuse(`another request has renewed the ban ${id}`);
+  const missing = config.nodes.find(({ name: node }) =>
+    node !== self && !bansNode(ban, node) && !hasReceived(view, node, { [banKey(ban)]: setting })
+  );
+  return missing === undefined
+    ? ok(amendBan(settings, ban, null, self))
+    : refuse(`${missing.name} has not acknowledged the lift of the ban ${id}`);
+}

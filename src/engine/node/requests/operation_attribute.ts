@@ -1,0 +1,18 @@
+/** Stores the node attribute that a built-in agent returns with its result. */
+import type { OperationEnd } from "../../executor/mod.ts";
+import type { NodeName } from "../../../model/mod.ts";
+import type { Attributes } from "./attributes.ts";
+
+/** The returned operation has failed if the value cannot be stored. */
+export function storeAttribute(
+  end: OperationEnd,
+  attributes: Attributes,
+  self: NodeName,
+): OperationEnd {
+  const { outcome } = end;
+  if (outcome.kind !== "exited" || outcome.attribute === undefined) return end;
+  const { name, value } = outcome.attribute;
+  const problem = attributes.write(self, name, value, true);
+  if (problem === null || value === null) return end;
+  return { ...end, outcome: { ...outcome, status: 1, output: `ocf-exit-reason:${problem}` } };
+}

@@ -1,0 +1,414 @@
+/** Requests of operators: each is refused with a reason, or written into the settings. */
+import { nearest, ok, own, refuse, type Result } from "../../../base/mod.ts";
+import {
+  bansAgainst,
+  clearCommand,
+  describeBan,
+  type Event,
+  explainExcess,
+  type FenceAction,
+  INFINITY,
+  type Instant,
+  type NodeName,
+  partsOf,
+  type ResourceId,
+  type Settings,
+  signSettings,
+  type Unit,
+  type UnitName,
+  type WallTime,
+} from "../../../model/mod.ts";
+import type { ClusterView, FileRequest } from "../../reconfiguration/mod.ts";
+import {
+  acknowledgeSplitBrains,
+  askCleanup,
+  askFence,
+  askMove,
+  bansIn,
+  confirmOff,
+  describeSetting,
+  nodeFacts,
+  properties,
+  setNodeFact,
+  setProperty,
+  setStandby,
+  setTimeLimit,
+  standbyKey,
+} from "../../settings/mod.ts";
+import type { Life } from "../../wire/mod.ts";
+import { acceptBan, acceptClear } from "./accept_ban.ts";
+import { overrideQuorum } from "./accept_override.ts";
+import { acceptWish } from "./accept_setting.ts";
+import type { Request } from "../input.ts";
+import { acceptLiftStage } from "./lift_ban.ts";
+import type { NodeParts } from "../node_parts.ts";
+import { noteReconnection } from "../resources/reconnection.ts";
+import type { Snapshot } from "../snapshot/snapshot.ts";
+
+export interface RequestView extends NodeParts, ClusterView {
+  readonly generation: number;
+  readonly now: Instant;
+  /** Made when it is needed, for it takes time where there are many resources. */
+  readonly snapshot: () => Snapshot;
+}
+
+const HOST_NAME = /^[\w.-]{1,253}$/;
+
+type SettingRequest = Exclude<Request, FileRequest>;
+
+export interface Accepted {
+  /** The settings with the request in them. */
+  readonly settings: Settings;
+  /** Events on changes that no setting holds. */
+  readonly events: readonly Event[];
+}
+
+/** The changes of a request, signed with the user's name; or why it is refused. */
+export function acceptFrom(
+  by: string | undefined,
+  request: SettingRequest,
+  view: RequestView,
+  wall: WallTime,
+): Result<Accepted, string> {
+  const before = transientValue(request, view);
+  const settings = accept(request, view, wall);
+  if (!settings.ok) return settings;
+  const after = transientValue(request, view);
+  if (by === undefined) return ok({ settings: settings.value, events: [] });
+  const isSet = request.kind === "attribute" && after !== before;
+  const events = isSet ? [attributeSet(request, after ?? null, view.self, by)] : [];
+  return ok({ settings: signSettings(settings.value, view.settings, by), events });
+}
+
+const transientValue = (request: Request, { attributes }: RequestView): string | undefined =>
+  request.kind === "attribute" ? attributes.of(request.node)[request.name] : undefined;
+
+/** The event for a transient attribute, in the words that a permanent one has. */
+function attributeSet(
+  { node, name }: AttributeRequest,
+  value: string | null,
+  by: NodeName,
+  user: string,
+): Event {
+  const what = describeSetting(`attribute/${node}/${name}`, value) ?? name;
+  return { kind: "setting", what, by, user };
+}
+
+function accept(
+  request: SettingRequest,
+  view: RequestView,
+  wall: WallTime,
+): Result<Settings, string> {
+  const accepted = acceptOne(request, view, wall);
+  if (!accepted.ok || accepted.value === view.settings) return accepted;
+  const excess = explainExcess(accepted.value);
+  return excess === null ? accepted : refuse(`Cannot store the setting: ${excess}`);
+}
+
+function acceptOne(
+  request: SettingRequest,
+  view: RequestView,
+  wall: WallTime,
+): Result<Settings, string> {
+  const { config, self, settings } = view;
+  const seconds = wall / 1000;
+  switch (request.kind) {
+    case "standby": {
+      const problem = unknownNode(request.node, view);
+      if (problem !== null) return problem;
+      const set = setStandby(settings, request.node, request.on, self, seconds);
+      return ok(setTimeLimit(set, standbyKey(request.node), request.lasts ?? null, self, seconds));
+    }
+    case "move":
+      return acceptMove(request.unit, request.to, view, seconds);
+    case "ban": {
+      // DRBD also exempts its replicas on hosts outside the cluster.
+      const exemptsNode = request.except &&
+        request.nodes.some((node) => unknownNode(node, view) === null);
+      const checked = request.nodes.filter((node) => !exemptsNode || !HOST_NAME.test(node));
+      return checked.map((node) => unknownNode(node, view)).find((one) => one !== null) ??
+        acceptBan(request, view, seconds) ?? refuse(unknownName(request.name, view));
+    }
+    case "clear": {
+      if (request.stage !== undefined) return acceptLiftStage(request, view);
+      // A ban may name a node that was removed from the configuration.
+      const { node } = request;
+      const isKnown = node === null ||
+        bansIn(settings, config).some(({ nodes }) => nodes.includes(node));
+      return (isKnown ? null : unknownNode(node, view)) ??
+        acceptClear(request, view, seconds) ?? refuse(unknownName(request.name, view));
+    }
+    case "checkQuorum":
+    case "verifyReadiness":
+      return ok(settings);
+    case "acknowledge": {
+      const acknowledged = acknowledgeSplitBrains(settings, request.unit, self, seconds);
+      return acknowledged === settings && request.unit !== null
+        ? refuse(`no split brain of ${request.unit} is recorded; see hb status`)
+        : ok(acknowledged);
+    }
+    case "cleanup":
+      return acceptCleanup(request.resource, request.node, view, seconds);
+    case "attribute":
+      return unknownNode(request.node, view) ?? acceptAttribute(request, view, seconds);
+    case "target":
+    case "manage":
+    case "restart":
+    case "maintenance": {
+      const node = request.kind === "maintenance" ? request.node : null;
+      const problem = node === null ? null : unknownNode(node, view);
+      if (problem !== null) return problem;
+      const name = request.kind === "maintenance" ? "" : request.name;
+      return acceptWish(request, view, seconds) ?? refuse(unknownName(name, view));
+    }
+    case "fence": {
+      const { node, action } = request;
+      return unknownNode(node, view) ?? acceptFence(node, action, view, seconds);
+    }
+    case "fenceConfirm":
+      return unknownNode(request.node, view) ?? acceptConfirmation(request.node, view, seconds);
+    case "overrideQuorum":
+      return acceptOverride(request.nodes, view, seconds);
+    case "property": {
+      const value = expanded(request.value, own(properties(view.settings), request.name));
+      if (isRepeatedByAgent(request, value, properties(settings))) return ok(settings);
+      return setProperty(settings, request.name, value, self, seconds);
+    }
+  }
+}
+
+/** Agents repeat a value in every monitor. Only an administrator's repetition gets a new stamp. */
+const isRepeatedByAgent = (
+  { name, fromAgent }: Request & { readonly kind: "attribute" | "property" },
+  value: string | null,
+  stored: Readonly<Record<string, string>>,
+): boolean => fromAgent === true && (own(stored, name) ?? null) === value;
+
+type AttributeRequest = Request & { readonly kind: "attribute" };
+
+/** A permanent attribute becomes a setting; a transient one is written at once. */
+function acceptAttribute(
+  request: AttributeRequest,
+  view: RequestView,
+  seconds: number,
+): Result<Settings, string> {
+  const { node, name, scope } = request;
+  const { self, settings, attributes } = view;
+  const value = expanded(request.value, currentOf(request, view));
+  if (scope !== "reboot") {
+    const kind = scope === "forever" ? "attribute" : "utilization";
+    if (isRepeatedByAgent(request, value, nodeFacts(settings, kind, node, {}))) return ok(settings);
+    return setNodeFact(settings, { kind, node, name, value }, self, seconds);
+  }
+  const isUp = node === self || view.membership.peer(node).kind === "alive";
+  const isDeleted = node === self && value === null && own(attributes.own, name) !== undefined;
+  const problem = attributes.write(node, name, value, isUp, request.delay);
+  if (isDeleted) noteReconnection(name, view.config, view.executor);
+  return problem === null ? ok(settings) : refuse(problem);
+}
+
+function currentOf({ node, name, scope }: AttributeRequest, view: RequestView): string | undefined {
+  const { settings, config, attributes } = view;
+  if (scope === "reboot") return own(attributes.of(node), name);
+  if (scope === "utilization") return own(nodeFacts(settings, "utilization", node, {}), name);
+  const configured = config.nodes.find((each) => each.name === node)?.attributes ?? {};
+  return own(nodeFacts(settings, "attribute", node, configured), name);
+}
+
+/** The value after Pacemaker's `NAME++` and `NAME+=5`. Source: attrd_updater(8), crm_attribute(8). */
+function expanded(value: string | null, current: string | undefined): string | null {
+  const step = value === null ? null : /(\+\+|\+=(-?\d+))$/.exec(value);
+  if (step === null) return value;
+  const before = Number.parseInt(current ?? "0") || 0;
+  return String(Math.min(INFINITY, before + Number(step[2] ?? 1)));
+}
+
+function acceptMove(
+  name: UnitName,
+  to: NodeName | null,
+  view: RequestView,
+  seconds: number,
+): Result<Settings, string> {
+  const unit = view.units.find((each) =>
+    each.name === name || each.members.some(({ id }) => (id as string) === name)
+  );
+  if (unit === undefined) return refuse(unknownName(name, view));
+  const holder = view.snapshot().units.find((each) => each.name === unit.name)?.holder ?? null;
+  const stays = whyImmovable(unit, view);
+  if (stays !== null) return refuse(`Cannot move ${unit.name}: ${stays}`);
+  const problem = to === null ? nowhereElse(unit, holder, view) : badTarget(unit, to, holder, view);
+  if (problem !== null) return refuse(`Cannot move ${unit.name}: ${problem}`);
+  return ok(askMove(view.settings, unit.name, to, view.self, seconds));
+}
+
+/** Why the unit can move to no node at all; null: it can move. */
+function whyImmovable({ name, clone }: Unit, { snapshot }: RequestView): string | null {
+  if (clone !== null && clone.meta.promotable !== true) {
+    return "it is a clone and already runs on every eligible node. To stop it on one node, run: " +
+      "hb standby NODE";
+  }
+  const { units, nodes, maintenance } = snapshot();
+  const seen = units.find((each) => each.name === name);
+  if (maintenance) return "the cluster is in maintenance; first run: hb maintenance off";
+  if (seen?.targetRole === "stopped") return `it is disabled; first run: hb start ${name}`;
+  if (seen?.managed === false) return `it is unmanaged; first run: hb manage ${name}`;
+  const node = nodes.find((each) => each.maintenance && seen?.holders.includes(each.name))?.name;
+  return node === undefined
+    ? null
+    : `it runs on ${node}, which is in maintenance; first run: hb maintenance off ${node}`;
+}
+
+function badTarget(
+  unit: Unit,
+  to: NodeName,
+  holder: NodeName | null,
+  view: RequestView,
+): string | null {
+  const node = view.snapshot().nodes.find(({ name }) => name === to);
+  if (node === undefined) return `there is no node ${to}; the nodes are ${nodesOf(view)}`;
+  if (holder === to) return `it already runs on ${to}`;
+  if (node.standing === "standby") return `${to} is in standby; first run: hb online ${to}`;
+  if (node.standing === "maintenance") {
+    return `${to} is in maintenance; first run: hb maintenance off ${to}`;
+  }
+  if (node.standing !== "online") return `${to} is ${node.standing}`;
+  return whyBanned(unit, to, view) ?? failedTooOften(unit, to, view) ??
+    movesBackAtOnce(unit, to, view);
+}
+
+function whyBanned(unit: Unit, to: NodeName, { config, settings }: RequestView): string | null {
+  const [ban] = bansAgainst(bansIn(settings, config), unit, to);
+  return ban === undefined
+    ? null
+    : `${describeBan(ban.resource, ban)}; first run: ${clearCommand(ban)}`;
+}
+
+/** Why failures keep the unit off the node; null: they do not. */
+function failedTooOften({ name }: Unit, to: NodeName, { snapshot }: RequestView): string | null {
+  const seen = snapshot().units.find((each) => each.name === name);
+  for (const { id, migrationThreshold, on } of seen?.resources ?? []) {
+    const { failcount = 0, lastFailure = null } = on.find(({ node }) => node === to) ?? {};
+    if (failcount < migrationThreshold) continue;
+    const remedy = `hb cleanup ${id} --node ${to}`;
+    if (failcount < INFINITY) {
+      return `${id} has failed on ${to} ${count(failcount)}; first run: ${remedy}`;
+    }
+    const why = lastFailure?.reason || lastFailure?.meaning || "it has failed too often";
+    return `${id} cannot run on ${to} (${why}); fix the cause, then run: ${remedy}`;
+  }
+  return null;
+}
+
+const count = (times: number): string => times === 1 ? "once" : `${times} times`;
+
+/** Why the unit would leave `to` at once; null: it would stay. */
+function movesBackAtOnce(unit: Unit, to: NodeName, view: RequestView): string | null {
+  const isSticky = unit.clone === null && unit.members.some((one) => one.stickiness >= INFINITY);
+  if (!view.config.autoFailback || isSticky) return null;
+  const online = (name: NodeName) =>
+    view.snapshot().nodes.some((node) => node.name === name && node.standing === "online");
+  const isUnready = (name: NodeName): boolean =>
+    unit.clone === null && unit.members.some(({ id }) => view.readiness.of(name)?.failed[id]);
+  const preferred = unit.prefer.find((name) =>
+    online(name) && whyBanned(unit, name, view) === null && (name === to || !isUnready(name))
+  );
+  if (preferred === undefined || preferred === to) return null;
+  return "auto_failback = true would immediately move it back to its preferred node, " +
+    `${preferred}; set auto_failback = false, or run: hb standby ${preferred}`;
+}
+
+function nowhereElse(unit: Unit, holder: NodeName | null, view: RequestView): string | null {
+  const others = view.snapshot().nodes.filter(({ name, standing }) =>
+    name !== holder && standing === "online"
+  );
+  if (others.length === 0) return "no other node is online";
+  const problems = others.map(({ name }) =>
+    whyBanned(unit, name, view) ?? failedTooOften(unit, name, view) ??
+      movesBackAtOnce(unit, name, view)
+  );
+  return problems.every((problem) => problem !== null) ? problems[0] ?? null : null;
+}
+
+function acceptCleanup(
+  name: ResourceId | null,
+  node: NodeName | null,
+  view: RequestView,
+  seconds: number,
+): Result<Settings, string> {
+  const problem = node === null ? null : unknownNode(node, view);
+  if (problem !== null) return problem;
+  const members = name === null ? null : partsOf(view.config).get(name)?.resources;
+  if (members === undefined) return refuse(unknownName(name ?? "", view));
+  return ok(askCleanup(view.settings, members, node, view.self, seconds));
+}
+
+function unknownNode(node: NodeName, view: RequestView): Result<never, string> | null {
+  if (view.config.nodes.some(({ name }) => name === node)) return null;
+  const meant = nearest(node, view.config.nodes.map(({ name }) => name));
+  const question = meant === null ? `the nodes are ${nodesOf(view)}` : `did you mean ${meant}?`;
+  return refuse(`There is no node ${node}; ${question}`);
+}
+
+const nodesOf = ({ config }: RequestView): string =>
+  config.nodes.map(({ name }) => name).join(", ");
+
+function unknownName(name: string, { config }: RequestView): string {
+  const names = [...partsOf(config).keys()];
+  const meant = nearest(name, names);
+  const question = meant === null
+    ? `the configured names are ${names.join(", ")}`
+    : `did you mean ${meant}?`;
+  return `There is no resource, group or clone ${name}; ${question}`;
+}
+
+function acceptFence(
+  node: NodeName,
+  action: FenceAction,
+  view: RequestView,
+  seconds: number,
+): Result<Settings, string> {
+  const { devices } = view.config.fencing;
+  if (!devices.some(({ targets }) => Object.hasOwn(targets, node))) {
+    return refuse(`no [[fence]] device is configured for ${node}`);
+  }
+  // A later coordinator would carry it out when the operator does not expect it any more.
+  if (view.snapshot().coordinator === null) {
+    return refuse(
+      `this partition has no DC to perform fencing. Power off ${node} manually, or run the ` +
+        "command on a node that has quorum",
+    );
+  }
+  return ok(askFence(view.settings, { node, action }, askerIn(view), seconds));
+}
+
+/** An operator has looked, and confirms that the node is off. It cannot be true of a node that is heard. */
+function acceptConfirmation(
+  node: NodeName,
+  view: RequestView,
+  seconds: number,
+): Result<Settings, string> {
+  if (view.leadership.isHeard(node)) {
+    return refuse(`${node} is not powered off: it is still sending heartbeats`);
+  }
+  const generation = view.entries.lastGenerationOf(node);
+  return ok(confirmOff(view.settings, { node, generation }, askerIn(view), seconds));
+}
+
+/** Stores either all confirmations or none. */
+function acceptOverride(
+  nodes: readonly NodeName[],
+  view: RequestView,
+  seconds: number,
+): Result<Settings, string> {
+  let { settings } = view;
+  for (const node of nodes) {
+    const confirmed = unknownNode(node, view) ??
+      acceptConfirmation(node, { ...view, settings }, seconds);
+    if (!confirmed.ok) return confirmed;
+    settings = confirmed.value;
+  }
+  const problem = overrideQuorum(nodes, view, view.now);
+  return problem === null ? ok(settings) : refuse(problem);
+}
+
+const askerIn = ({ self, generation }: RequestView): Life => ({ node: self, generation });

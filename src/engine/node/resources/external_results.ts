@@ -1,0 +1,36 @@
+/** Stores this node's external check results for its report. The planner never reads them. */
+import type {
+  Event,
+  ExternalCheckReport,
+  NodeName,
+  UnreachableService,
+} from "../../../model/mod.ts";
+
+export class ExternalResults {
+  #report: ExternalCheckReport | undefined;
+
+  constructor(private readonly node: NodeName) {}
+
+  /** Undefined if no check fails. */
+  get report(): ExternalCheckReport | undefined {
+    return this.#report;
+  }
+
+  /** Returns an event for each warning that begins or ends. */
+  update(report: ExternalCheckReport): readonly Event[] {
+    const { node } = this;
+    const [before, after] = [this.#report?.unreachable ?? [], report.unreachable];
+    this.#report = report.failures.length + after.length > 0 ? report : undefined;
+    return [
+      ...without(before, after)
+        .map(({ resource }): Event => ({ kind: "externalCheckCleared", node, resource })),
+      ...without(after, before)
+        .map((service): Event => ({ kind: "externalCheckFailed", node, ...service })),
+    ];
+  }
+}
+
+type Services = readonly UnreachableService[];
+
+const without = (services: Services, others: Services): Services =>
+  services.filter(({ resource }) => others.every((other) => other.resource !== resource));

@@ -1,0 +1,41 @@
+/** The resources that stay running when a node stops all others, at a shutdown or without quorum. */
+import { baseOf, type Executor, stopOrder, type StopStep } from "../../executor/mod.ts";
+import { getOrInsertComputed } from "../../../base/mod.ts";
+import type { ClusterConfig, ResourceId } from "../../../model/mod.ts";
+
+/** The active resources that are unmanaged or whose stop has failed, and those that they need. */
+export function leftRunning(
+  config: ClusterConfig,
+  executor: Executor,
+  isUnmanaged: (id: ResourceId) => boolean,
+): readonly ResourceId[] {
+  const active = executor.active();
+  const kept = new Set([...active.filter(isUnmanaged), ...executor.stuck()]);
+  if (kept.size === 0) return [];
+  const needed = dependenciesOf(new Set([...kept].map(baseOf)), config);
+  return active.filter((id) => kept.has(id) || needed.has(baseOf(id)));
+}
+
+/** The resources that must stop after these, by groups and mandatory order constraints. */
+function dependenciesOf(
+  resources: ReadonlySet<ResourceId>,
+  config: ClusterConfig,
+): ReadonlySet<ResourceId> {
+  const found = new Set<ResourceId>();
+  const blocked = new Set<StopStep>();
+  for (const step of getOrInsertComputed(ORDERS, config, mandatoryStopOrder)) {
+    const waits = step.after.some((earlier) => blocked.has(earlier));
+    if (waits) found.add(step.resource);
+    if (waits || (step.action === "stop" && resources.has(step.resource))) blocked.add(step);
+  }
+  return found;
+}
+
+const ORDERS = new WeakMap<ClusterConfig, readonly StopStep[]>();
+
+const mandatoryStopOrder = (config: ClusterConfig): readonly StopStep[] =>
+  stopOrder({
+    ...config,
+    orders: config.orders.filter(({ kind }) => kind === "mandatory"),
+    orderSets: config.orderSets.filter(({ kind }) => kind === "mandatory"),
+  });

@@ -1,0 +1,89 @@
+/**
+ * Stops the resources that a previous daemon left running, without joining the cluster.
+ *
+ * The peers see a silent node, so this follows the rules for a loss of quorum: the same stop order, and
+ * the same exceptions for maintenance mode and unmanaged resources. The saved state may miss the latest
+ * start, so every configured resource gets a stop.
+ */
+import {
+  type Agents,
+  baseOf,
+  Executor,
+  type ExecutorEffect,
+  executorRules,
+  type OperationEnd,
+  type SavedResources,
+  stopOrder,
+  type StopStep,
+} from "../../executor/mod.ts";
+import {
+  type ClusterConfig,
+  type Instant,
+  isAddress,
+  type NodeName,
+  type ResourceId,
+} from "../../../model/mod.ts";
+import { exemptionOf } from "../../settings/mod.ts";
+import type { SavedState } from "../saved_state.ts";
+import { Wishes } from "../requests/runtime_settings.ts";
+
+export class LocalStop {
+  readonly #executor: Executor;
+  readonly #order: readonly StopStep[];
+  readonly #isSpared: (id: ResourceId) => boolean;
+  readonly #before: SavedResources;
+  readonly #virtualIps: ReadonlySet<ResourceId>;
+  #hasMetadata = false;
+
+  constructor(
+    private readonly config: ClusterConfig,
+    private readonly self: NodeName,
+    saved: SavedState | null,
+    boot: string,
+    now: Instant,
+  ) {
+    this.#before = saved?.boot === boot ? saved.resources : {};
+    // Digests appear only in reports to other nodes.
+    this.#executor = new Executor(executorRules(config, null, self), this.#before, () => "");
+    this.#order = stopOrder(config);
+    this.#virtualIps = new Set(
+      config.resources.filter(({ agent }) => isAddress(agent)).map(({ id }) => id),
+    );
+    const { unmanaged, settings } = new Wishes(self, saved?.settings ?? {}, {}, now);
+    unmanaged.update(config, settings, self);
+    const exempt = exemptionOf(settings, self);
+    const isPublished = (id: ResourceId) => exempt === "all" || exempt.includes(id);
+    // The peers take over a resource unless they know that it may still run here (`LeaseExemption`).
+    this.#isSpared = (id) =>
+      (unmanaged.onAllNodes(id) || isPublished(id)) &&
+      !saved?.unacknowledged?.includes(id);
+  }
+
+  /** The meta-data contains the stop timeouts. Only virtual IPs stop before it arrives. */
+  takeAgents(agents: Agents, now: Instant): void {
+    this.#executor.configure(executorRules(this.config, agents, this.self), now);
+    this.#hasMetadata = true;
+  }
+
+  finished(end: OperationEnd, now: Instant): void {
+    this.#executor.finished(end, now);
+  }
+
+  /** Begins the operations that are ready. */
+  step(now: Instant): { readonly effects: readonly ExecutorEffect[]; readonly isDone: boolean } {
+    const mustWait = (id: ResourceId) => !this.#hasMetadata && !this.#virtualIps.has(baseOf(id));
+    const isIdle = this.#executor.release(this.#order, (id) => this.#isSpared(id) || mustWait(id));
+    return { effects: this.#executor.drain(now), isDone: isIdle && this.#hasMetadata };
+  }
+
+  /** The resources whose stop failed. */
+  get failed(): readonly ResourceId[] {
+    return this.#executor.stuck();
+  }
+
+  /** For the next daemon. A precautionary stop adds no fail count: that daemon probes the resource. */
+  saved(): SavedResources {
+    const entries = Object.entries(this.#executor.saved());
+    return Object.fromEntries(entries.filter(([id]) => Object.hasOwn(this.#before, id)));
+  }
+}

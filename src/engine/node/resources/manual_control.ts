@@ -1,0 +1,158 @@
+/**
+ * Decides when a reported state is outdated because an administrator may have changed it.
+ *
+ * No monitor runs for a stopped resource, so hb does not notice a manual start. An administrator may
+ * start a resource anywhere if it is unmanaged, if the cluster is in maintenance, or if it runs on a
+ * node in maintenance (a manual move). On a node in maintenance, they may start any resource.
+ *
+ * 1. Each node derives a tag from these conditions, and reports it with every "stopped".
+ * 2. If the tag changes, the DC may be free to start the resource, so the node probes it again.
+ * 3. The DC may notice the change first. It derives the same tag, and treats a "stopped" with an
+ *    outdated tag as unknown.
+ *
+ * Likewise, maintenance pauses the monitors that would notice a manual stop. Such a "started" holds
+ * until another node runs the resource too. It is then unknown until a probe has told a manual move
+ * from a split brain. An earlier probe would make hb start a service that an administrator has stopped.
+ */
+import { createHash } from "node:crypto";
+import { type Executor, UNMONITORED } from "../../executor/mod.ts";
+import type { Reports } from "../../coordinator/mod.ts";
+import { getOrInsertComputed } from "../../../base/mod.ts";
+import {
+  type ClusterConfig,
+  type Instant,
+  isKnownToRun,
+  type NodeName,
+  type NodeReport,
+  type ResourceId,
+  type ResourceReport,
+  type Settings,
+} from "../../../model/mod.ts";
+import { instancesIn } from "../../scheduler/mod.ts";
+import { currentExemptionOf, isInMaintenance } from "../../settings/mod.ts";
+import type { Wishes } from "../requests/runtime_settings.ts";
+
+/** No node starts the resource, so no probe is needed until this tag ends. */
+const UNMANAGED = "*";
+
+type Resources = NodeReport["resources"];
+
+export class ManualControl {
+  #inputs: readonly unknown[] = [];
+  /** The nodes in maintenance, with their resources. */
+  #inMaintenance: ReadonlyMap<NodeName, Resources> = new Map();
+  /** Caches, which last until an input changes. */
+  #digests = new Map<string, string>();
+  #outdated = new WeakMap<NodeReport, readonly ResourceId[]>();
+
+  readonly #unmonitored = new WeakMap<NodeReport, readonly ResourceId[]>();
+  #hasRival: (node: NodeName, id: ResourceId) => boolean = () => false;
+
+  constructor(
+    private readonly self: NodeName,
+    private readonly executor: Executor,
+    private readonly reports: Reports,
+    private readonly wishes: Wishes,
+  ) {}
+
+  /** Tags this node's resources, and probes those whose state is outdated. */
+  update(config: ClusterConfig, now: Instant): void {
+    this.#hasRival = (node, id) =>
+      this.#hasExclusiveRole(node, id, config, now) &&
+      config.nodes.some(({ name }) =>
+        name !== node && this.#hasExclusiveRole(name, id, config, now)
+      );
+    this.executor.verifyUnmonitored((id) => this.#hasRival(this.self, id));
+    this.#updateTags(config, now);
+  }
+
+  /** The resources that a peer has to probe again. */
+  outdatedIn(report: NodeReport): readonly ResourceId[] {
+    const unmonitored = getOrInsertComputed(
+      this.#unmonitored,
+      report,
+      ({ resources }) =>
+        (Object.keys(resources) as ResourceId[]).filter((id) =>
+          resources[id]?.manualControl === UNMONITORED
+        ),
+    );
+    return [
+      ...this.#outdatedStopsIn(report),
+      ...unmonitored.filter((id) => this.#hasRival(report.node, id)),
+    ];
+  }
+
+  /** Whether the node runs the resource in a role that only one node may have. */
+  #hasExclusiveRole(node: NodeName, id: ResourceId, config: ClusterConfig, now: Instant): boolean {
+    const resource = node === this.self
+      ? this.executor.reportOf(id, now)
+      : this.reports.of(node)?.resources[id];
+    if (!isLastSeenRunning(resource)) return false;
+    const limit = getOrInsertComputed(LIMITS, config, limitsIn).get(id);
+    return limit?.active === 1 || (limit?.promoted === 1 && resource.promoted);
+  }
+
+  #updateTags(config: ClusterConfig, now: Instant): void {
+    const { self, executor, reports, wishes: { settings } } = this;
+    const nodes = config.nodes.map(({ name }) => name)
+      .filter((name) => isInMaintenance(settings, name)).toSorted();
+    const versions = nodes.map((name) => name === self ? executor.version : reports.of(name));
+    const inputs = [config, settings, ...versions];
+    if (inputs.every((input, index) => input === this.#inputs[index])) return;
+    this.#inputs = inputs;
+    this.#inMaintenance = new Map(nodes.map((name) => [
+      name,
+      (name === self ? executor.changesSince(0, now) : reports.of(name))?.resources ?? {},
+    ]));
+    this.#digests.clear();
+    this.#outdated = new WeakMap();
+    executor.reprobe((id, tag) => this.#isOutdated(tag, self, id));
+    executor.tagManualControl((id) => this.#tagOf(self, id));
+  }
+
+  #outdatedStopsIn(report: NodeReport): readonly ResourceId[] {
+    return getOrInsertComputed(this.#outdated, report, ({ node, resources }) => {
+      const isExempt = exemptIn(this.wishes.settings, report);
+      return (Object.keys(resources) as ResourceId[]).filter((id) => {
+        if (resources[id]?.state !== "stopped") return false;
+        const tag = resources[id].manualControl ?? (isExempt(id) ? UNMANAGED : undefined);
+        return this.#isOutdated(tag, node, id);
+      });
+    });
+  }
+
+  #isOutdated(tag: string | undefined, node: NodeName, id: ResourceId): boolean {
+    return tag !== undefined && ![tag, UNMANAGED].includes(this.#tagOf(node, id) ?? "");
+  }
+
+  /** Undefined: only hb may start the resource on the node. */
+  #tagOf(node: NodeName, id: ResourceId): string | undefined {
+    if (this.wishes.unmanaged.onAllNodes(id)) return UNMANAGED;
+    const active = [...this.#inMaintenance]
+      .flatMap(([name, resources]) => isLastSeenRunning(resources[id]) ? name : []);
+    if (active.length === 0 && !this.#inMaintenance.has(node)) return undefined;
+    const conditions = JSON.stringify([[...this.#inMaintenance.keys()], active]);
+    return getOrInsertComputed(this.#digests, conditions, digestOf);
+  }
+}
+
+/** A pending probe must not change the result, or two nodes would probe in turns forever. */
+const isLastSeenRunning = (resource: ResourceReport | undefined): resource is ResourceReport =>
+  resource !== undefined &&
+  (isKnownToRun(resource) || (resource.state === "unknown" && resource.definition !== null));
+
+const limitsIn = (config: ClusterConfig) =>
+  new Map(instancesIn(config).map(({ resource, limit }) => [resource.id, limit]));
+
+const LIMITS = new WeakMap<ClusterConfig, ReturnType<typeof limitsIn>>();
+
+/** Version 0.2.0 reports no tags, but its lease exemption lists the unmanaged resources. */
+function exemptIn(settings: Settings, report: NodeReport): (id: ResourceId) => boolean {
+  const exemption = currentExemptionOf(settings, report);
+  const ids = new Set(exemption === "all" ? Object.keys(report.resources) : exemption);
+  return (id) => ids.has(id);
+}
+
+/** A tag has a fixed length, because a report has one for each resource. */
+const digestOf = (text: string): string =>
+  createHash("sha256").update(text).digest("hex").slice(0, 12);

@@ -1,0 +1,49 @@
+/**
+ * Keeps resources off a node that has returned, while the disks of other nodes still say that it
+ * ended. After a power loss, that testimony could spare the running node from fencing.
+ */
+import { type ClusterConfig, fencesNodes, type NodeName } from "../../../model/mod.ts";
+import { canVouch, type EntriesParts } from "../node_entries.ts";
+
+export class Rejoining {
+  /** The generation of each node whose return has reached enough disks. */
+  readonly #rejoined = new Map<NodeName, number>();
+  #waiting: readonly NodeName[] = [];
+
+  constructor(private readonly parts: EntriesParts) {}
+
+  includes(node: NodeName): boolean {
+    return this.#waiting.includes(node);
+  }
+
+  /**
+   * @param generation this node's.
+   * @param unsavedReturns the nodes that have returned since this node saved their endings.
+   */
+  settle(config: ClusterConfig, generation: number, unsavedReturns: readonly NodeName[]): void {
+    if (!fencesNodes(config.fencing)) return void (this.#waiting = []);
+    const { self, membership, leadership, reports } = this.parts;
+    const connected = new Map([
+      [self, generation],
+      ...membership.names.flatMap((name) => {
+        const peer = membership.peer(name);
+        return peer.kind === "alive" && peer.hearsUs ? [[name, peer.generation] as const] : [];
+      }),
+    ]);
+    const mayTestify = (witness: NodeName, node: NodeName): boolean => {
+      if (witness === self) return unsavedReturns.includes(node);
+      const report = reports.currentOf(witness, membership.peer(witness));
+      return report === null || report.endings?.[node] !== undefined ||
+        report.unsaved?.returns.includes(node) === true;
+    };
+    this.#waiting = [...connected].flatMap(([node, current]) => {
+      if (this.#rejoined.get(node) === current) return [];
+      const outdated = [...connected.keys()].filter((one) => one !== node && mayTestify(one, node));
+      const absent = membership.names.filter((name) => !connected.has(name));
+      if (outdated.length > 0 && canVouch([...outdated, ...absent], config)) return node;
+      // Without quorum, the nodes that are still absent may have outdated disks.
+      if (leadership.quorum.held) this.#rejoined.set(node, current);
+      return [];
+    });
+  }
+}

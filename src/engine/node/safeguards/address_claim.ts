@@ -1,0 +1,18 @@
+/** Decides if this node may restore a virtual IP or send periodic gratuitous ARP for it. */
+import type { Instant, ResourceId } from "../../../model/mod.ts";
+import type { NodeParts } from "../node_parts.ts";
+import { hasStalled } from "./own_pause.ts";
+
+/** Changes nothing, and needs no step before it. `expected` is the engine's deadline. */
+export function mayClaimAddress(
+  parts: NodeParts,
+  id: ResourceId,
+  expected: Instant,
+  now: Instant,
+): boolean {
+  const { change, executor, lifecycle, outbox: { lastKeepaliveAt }, wishes } = parts;
+  const { config } = change.inForce;
+  return lifecycle.phase === "ready" && lifecycle.mayRun(config, now) &&
+    !hasStalled({ ...parts, config, expected, lastKeepaliveAt }, now) &&
+    !wishes.unmanaged.here(id) && executor.isMeantToRun(id);
+}

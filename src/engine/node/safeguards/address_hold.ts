@@ -1,0 +1,99 @@
+/**
+ * Holds back a takeover from a peer that was never seen, while a virtual IP answers pings.
+ *
+ * One of two nodes without fencing assumes after initdead that such a peer runs nothing. That is
+ * wrong if heartbeats are blocked, or if hb left resources running there in maintenance mode. A
+ * reply from a virtual IP that this host does not have refutes the assumption (`node_states.ts`). The
+ * lack of a reply proves nothing, so this is a heuristic.
+ *
+ * The hold counts unanswered requests rather than time, so that a stall of this daemon cannot end it.
+ */
+import type { Membership } from "../../membership/mod.ts";
+import {
+  type ClusterConfig,
+  fencesNodes,
+  type Instant,
+  isPair,
+  isQuorumBound,
+  isWitness,
+  later,
+  type Millis,
+  NEVER,
+  type NodeName,
+  singleInstanceResources,
+} from "../../../model/mod.ts";
+import type { Effect } from "../effect.ts";
+import type { NodeEntries } from "../node_entries.ts";
+
+export const ADDRESS_PING_INTERVAL: Millis = 1000;
+/** The hold ends when this many consecutive requests have had no reply for an interval each. */
+const MAX_UNANSWERED = 3;
+
+interface Hold {
+  readonly node: NodeName;
+  readonly address: string;
+}
+
+export class AddressHold {
+  #nextPing: Instant = NEVER;
+  /** The address that replied last, and the number of requests since then. */
+  #reply: { readonly address: string; requests: number } | null = null;
+  #hold: Hold | null = null;
+
+  constructor(private readonly membership: Membership, private readonly entries: NodeEntries) {}
+
+  /** Null until initdead has passed, because a healthy peer also answers before it is seen. */
+  get current(): Hold | null {
+    return this.#hold;
+  }
+
+  get deadline(): Instant {
+    return this.#nextPing;
+  }
+
+  noteReply(address: string): void {
+    this.#reply = { address, requests: 0 };
+  }
+
+  settle(config: ClusterConfig, now: Instant): readonly Effect[] {
+    const node = this.#unseenPeer(config, now);
+    if (node === undefined) {
+      this.#nextPing = NEVER;
+      this.#reply = null;
+      return this.#setHold(null);
+    }
+    const pings = this.#pingIfDue(node, config, now);
+    const address = this.membership.off(node) ? this.#reply?.address : undefined;
+    return [...this.#setHold(address === undefined ? null : { node, address }), ...pings];
+  }
+
+  /** The peer for which only the assumption would be stop evidence, if there is a virtual IP. */
+  #unseenPeer(config: ClusterConfig, now: Instant): NodeName | undefined {
+    if (!isPair(config) || !isQuorumBound(config) || fencesNodes(config.fencing)) return undefined;
+    return this.membership.names.find((node) =>
+      this.membership.peer(node).kind === "unseen" && !isWitness(config, node) &&
+      this.entries.endingOf(node, config, now) === null &&
+      config.resources.some(({ agent }) => agent.class === "hb")
+    );
+  }
+
+  #pingIfDue(node: NodeName, config: ClusterConfig, now: Instant): readonly Effect[] {
+    if (this.#nextPing !== NEVER && now < this.#nextPing) return [];
+    this.#nextPing = later(now, ADDRESS_PING_INTERVAL);
+    if (this.#reply !== null && ++this.#reply.requests > MAX_UNANSWERED) this.#reply = null;
+    // A cloned address may be an anycast address that other hosts also serve.
+    const single = singleInstanceResources(config, node);
+    const resources = config.resources.filter(({ id, agent }) =>
+      agent.class === "hb" && single.has(id)
+    );
+    return [{ kind: "pingVirtualIps", resources }];
+  }
+
+  #setHold(hold: Hold | null): readonly Effect[] {
+    const changed = hold === null ? this.#hold : this.#hold === null ? hold : null;
+    this.#hold = hold;
+    return changed === null
+      ? []
+      : [{ kind: "report", event: { kind: "addressHold", ...changed, held: hold !== null } }];
+  }
+}

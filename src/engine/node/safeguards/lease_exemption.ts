@@ -1,0 +1,154 @@
+/**
+ * The resources that this node may keep running without a lease.
+ *
+ * A node stops its resources when its lease expires, so the DC treats an expired lease as evidence
+ * that they are stopped. Maintenance mode, unmanaged resources and failed stops are exceptions, with
+ * the resources that they need (`resources/left_running.ts`). Both sides cannot simply read the maintenance
+ * setting: it may change during a network partition, and then they disagree.
+ *
+ * 1. The node publishes the resources that it may leave running: its exemption.
+ * 2. It keeps a resource without a lease only after peers have saved the exemption, enough of them
+ *    that every later quorum contains one of them or this node.
+ * 3. The DC reads the settings of a quorum before it relies on an expired lease. The state of an
+ *    exempt resource on an absent node is unknown (`node_states.ts`).
+ * 4. Only the node itself withdraws its exemption. Other nodes revoke it only after fencing or an
+ *    operator's confirmation.
+ */
+import type { Executor } from "../../executor/mod.ts";
+import { meetsEveryQuorum, type Reports } from "../../coordinator/mod.ts";
+import { isPair, type Membership } from "../../membership/mod.ts";
+import {
+  type ClusterConfig,
+  isQuorumBound,
+  type NodeName,
+  type ResourceId,
+} from "../../../model/mod.ts";
+import {
+  exemptionOf,
+  exemptionRevision,
+  publishExemption,
+  writeExemption,
+} from "../../settings/mod.ts";
+import { leftRunning } from "../resources/left_running.ts";
+import type { Wishes } from "../requests/runtime_settings.ts";
+
+/** The saved facts about the previous run of the daemon. */
+export interface PreviousRun {
+  /** Null: no state was saved, or a version without exemptions saved it. */
+  readonly unacknowledged: readonly ResourceId[] | null;
+  readonly shutDownCleanly: boolean;
+}
+
+export class LeaseExemption {
+  /** Published but not in effect yet. The array is replaced only if its content changes. */
+  unacknowledged: readonly ResourceId[] = [];
+  #published: readonly ResourceId[] = [];
+  #revision: string | null = null;
+  #granted: ReadonlySet<ResourceId> = new Set();
+  /** Null after the first update. */
+  #previous: PreviousRun | null;
+  #isPublishedAsAll = false;
+
+  constructor(
+    private readonly self: NodeName,
+    private readonly membership: Membership,
+    private readonly reports: Reports,
+    private readonly executor: Executor,
+    private readonly wishes: Wishes,
+    previous: PreviousRun,
+  ) {
+    this.#previous = previous;
+  }
+
+  /** Whether the resource may keep running here without a lease. */
+  readonly covers = (id: ResourceId): boolean => this.#granted.has(id);
+
+  /** Follows maintenance mode, unmanaged resources and failed stops while the daemon runs. */
+  update(config: ClusterConfig, hasLease: boolean): void {
+    const { executor, wishes: { unmanaged } } = this;
+    if (this.#previous !== null) this.#restore(this.#previous);
+    // Without a lease, a withdrawal would stop a resource that the other nodes cannot take over.
+    // The exemption also lasts until the probes at the end of maintenance have finished.
+    const retains = this.#granted.size > 0 && (!hasLease || executor.isProbing);
+    const retained = retains ? executor.notStopped().filter(this.covers) : [];
+    const running = leftRunning(config, executor, unmanaged.onAllNodes);
+    // An administrator may start an unmanaged resource manually, so stopped ones are included.
+    const ids = [...executor.ids().filter(unmanaged.onAllNodes), ...running, ...retained];
+    this.#publish([...new Set(ids)], unmanaged.isClusterInMaintenance);
+    this.#countAcknowledgements(config);
+  }
+
+  /** Publishes exactly the resources that the daemon is about to leave running. */
+  updateForShutdown(config: ClusterConfig): void {
+    this.#publish(this.executor.notStopped(), false);
+    this.#countAcknowledgements(config);
+  }
+
+  /** Removes the exemptions of the peers that are known to be off. */
+  revoke(isOff: (peer: NodeName) => boolean): void {
+    const { self, membership, wishes } = this;
+    for (const peer of membership.names) {
+      if (exemptionRevision(wishes.settings, peer) === null || !isOff(peer)) continue;
+      wishes.adopt(writeExemption(wishes.settings, peer, [], self));
+    }
+  }
+
+  /**
+   * A daemon that starts in maintenance mode has no lease yet and must not stop the resources that
+   * it finds. After a crash it keeps only the exemption that was already acknowledged.
+   */
+  #restore({ unacknowledged, shutDownCleanly }: PreviousRun): void {
+    const { executor, wishes: { settings, unmanaged } } = this;
+    const saved = exemptionOf(settings, this.self);
+    const active = executor.active();
+    const trustsOwnFile = shutDownCleanly || unacknowledged === null;
+    const isUpgrade = unacknowledged === null && shutDownCleanly && active.some(unmanaged.here);
+    this.#granted = new Set([
+      ...saved === "all" ? executor.ids() : saved,
+      ...trustsOwnFile ? executor.ids().filter(unmanaged.onAllNodes) : [],
+      ...isUpgrade ? active : [],
+    ]).difference(new Set(unacknowledged));
+    this.#revision = exemptionRevision(settings, this.self);
+    this.#previous = null;
+  }
+
+  #publish(ids: readonly ResourceId[], coversAll: boolean): void {
+    const { self, wishes } = this;
+    const asAll = coversAll && ids.length > 0;
+    const stored = exemptionRevision(wishes.settings, self);
+    const isRevoked = stored === null && this.#revision !== null;
+    if (this.#granted.size > 0) this.#granted = new Set(isRevoked ? [] : ids.filter(this.covers));
+    const isCurrent = ids.length === 0 ? stored === null : stored === this.#revision &&
+      asAll === this.#isPublishedAsAll && isSameList(ids, this.#published);
+    if (!isCurrent) {
+      const author = { node: self, generation: this.membership.leaseLeft.generation };
+      wishes.adopt(publishExemption(wishes.settings, author, asAll ? "all" : ids));
+    }
+    this.#published = ids;
+    this.#isPublishedAsAll = asAll;
+    this.#revision = isCurrent ? stored : exemptionRevision(wishes.settings, self);
+  }
+
+  #countAcknowledgements(config: ClusterConfig): void {
+    if (!this.#published.every(this.covers) && this.#isAcknowledged(config)) {
+      this.#granted = new Set(this.#published);
+    }
+    const waiting = this.#published.filter((id) => !this.covers(id));
+    if (!isSameList(waiting, this.unacknowledged)) this.unacknowledged = waiting;
+  }
+
+  #isAcknowledged(config: ClusterConfig): boolean {
+    const { self, membership, reports } = this;
+    const peers = membership.names.filter((peer) =>
+      exemptionRevision(reports.savedSettingsOf(peer), self) === this.#revision
+    );
+    // The last of two nodes cannot inform its peer. The command that enables maintenance warns of that.
+    const isLast = isPair(config) && membership.waitsFor.length === 0 &&
+      membership.names.every((peer) => membership.off(peer));
+    return meetsEveryQuorum([self, ...peers], membership, config) || isLast ||
+      !isQuorumBound(config);
+  }
+}
+
+const isSameList = (one: readonly ResourceId[], other: readonly ResourceId[]): boolean =>
+  one.length === other.length && one.every((id, index) => id === other[index]);

@@ -1,0 +1,294 @@
+/**
+ * The safeguards beside keepalives: fence devices, the arbiter's vote, ping nodes, the watchdog. Each has
+ * a class of its own; this one hands them their inputs and collects their effects.
+ */
+import { ArbiterLease, type ArbiterView } from "../../arbiter/mod.ts";
+import { type EndedLife, type Leadership, Reach, type Reports } from "../../coordinator/mod.ts";
+import {
+  FenceExecutor,
+  provesOff,
+  type Unfencer,
+  type UnfencingObstacle,
+} from "../../fencing/mod.ts";
+import { isPair, type Membership, PingNodes } from "../../membership/mod.ts";
+import type { Random } from "../../../base/mod.ts";
+import {
+  clip,
+  type ClusterConfig,
+  type Epoch,
+  type Event,
+  type FenceAttempt,
+  type FenceOrder,
+  type FencingReport,
+  type Instant,
+  isQuorumBound,
+  isStorageFencing,
+  latestReset,
+  LONGEST_REASON,
+  type Millis,
+  NEVER,
+  type NodeName,
+  type SbdReport,
+  type WallTime,
+  type WatchdogReport,
+} from "../../../model/mod.ts";
+import { ArbiterNeed, type ArbiterNeedView } from "./arbiter_need.ts";
+import type { DeadlineOf } from "../deadlines.ts";
+import type { Effect } from "../effect.ts";
+import type { Input } from "../input.ts";
+import type { Reported } from "../messaging/own_state.ts";
+import type { NodeEntries } from "../node_entries.ts";
+import { WatchdogFeeding } from "./watchdog_feeding.ts";
+
+export type SafeguardInput = Extract<
+  Input,
+  { readonly kind: "fenceFinished" | "arbiterAnswered" | "pingAnswered" | "watchdog" | "sbd" }
+>;
+
+export interface SafeguardsView extends ArbiterNeedView {
+  /** A resource should have been stopped here by now, and has not been. */
+  readonly overdue: boolean;
+}
+
+interface Parts {
+  readonly self: NodeName;
+  readonly membership: Membership;
+  readonly reports: Reports;
+  readonly leadership: Leadership;
+  readonly entries: NodeEntries;
+}
+
+export class Safeguards {
+  readonly #fenceExecutor: FenceExecutor;
+  readonly #pings: PingNodes;
+  readonly #reach: Reach;
+  readonly #watchdog: WatchdogFeeding;
+  readonly #arbiterNeed: ArbiterNeed;
+  #arbiter: ArbiterLease | null = null;
+  /** The executor's attempts, when they were last looked at. */
+  #seen: readonly FenceAttempt[];
+  #sbd: readonly SbdReport[] = [];
+  #events: Event[] = [];
+  readonly deadlines: DeadlineOf = {
+    "fence executor": () => this.#fenceExecutor.deadline(),
+    "ping nodes": () => this.#pings.deadline(),
+    reach: () => this.#reach.deadline(),
+    arbiter: () => this.#arbiter?.deadline() ?? NEVER,
+    "need of the arbiter": () => this.#arbiterNeed.deadline,
+    watchdog: () => this.#watchdog.deadline,
+  };
+
+  constructor(
+    private config: ClusterConfig,
+    private readonly parts: Parts,
+    attempts: readonly FenceAttempt[],
+    unfenced: readonly string[],
+    random: Random,
+    now: Instant,
+  ) {
+    this.#fenceExecutor = new FenceExecutor(
+      parts.self,
+      config.fencing,
+      attempts,
+      random,
+      now,
+      unfenced,
+    );
+    this.#seen = this.#fenceExecutor.report.attempts;
+    this.#pings = new PingNodes(config.pings, now);
+    this.#reach = new Reach(config);
+    this.#watchdog = new WatchdogFeeding(now);
+    this.#arbiterNeed = new ArbiterNeed(parts.membership, parts.leadership, now);
+    this.#configureArbiter(config, now);
+  }
+
+  configure(config: ClusterConfig, now: Instant): void {
+    this.config = config;
+    this.#fenceExecutor.configure(config.fencing, now);
+    this.#pings.configure(config.pings, now);
+    this.#reach.configure(config, now);
+    this.#configureArbiter(config, now);
+  }
+
+  #configureArbiter({ arbiter }: ClusterConfig, now: Instant): void {
+    if (arbiter === null) this.#arbiter = null;
+    else if (this.#arbiter === null) {
+      const left = this.#arbiterNeed.inheritedUntil(now);
+      this.#arbiter = new ArbiterLease(arbiter, this.parts.self, left, now);
+      this.#tell(...this.#arbiter.tick(now));
+    } else this.#tell(...this.#arbiter.configure(arbiter, now));
+  }
+
+  take(input: SafeguardInput, now: Instant): void {
+    switch (input.kind) {
+      case "fenceFinished": {
+        const { operation, outcome, wall, took } = input;
+        return this.#fenceExecutor.finished(operation, outcome, wall, took, now);
+      }
+      case "arbiterAnswered":
+        return this.#tell(...this.#arbiter?.answered(input.request, input.answer, now) ?? []);
+      case "pingAnswered":
+        this.parts.membership.isolation.noteReply(input.ping, now);
+        return this.#pings.answered(input.ping, now);
+      case "sbd":
+        return this.#noteSbd(input.reports);
+      case "watchdog":
+        this.#watchdog.report = clipped(input.state);
+    }
+  }
+
+  #noteSbd(reports: readonly SbdReport[]): void {
+    if (JSON.stringify(reports) === JSON.stringify(this.#sbd)) return;
+    this.#sbd = reports;
+    for (const { device, problem } of reports) this.#tell({ kind: "sbd", device, problem });
+  }
+
+  /** The state of a node's sbd daemon, by its last report. */
+  sbdOf(node: NodeName): readonly SbdReport[] {
+    return node === this.parts.self ? this.#sbd : this.parts.reports.lastOf(node)?.sbd ?? [];
+  }
+
+  /** A coordinator's orders, be it another node or this one. */
+  order(orders: readonly FenceOrder[], epoch: Epoch, wall: WallTime, now: Instant): void {
+    for (const order of orders) {
+      this.#fenceExecutor.order(order, { epoch, serial: order.serial }, wall, now);
+    }
+  }
+
+  get unfencer(): Unfencer {
+    return this.#fenceExecutor.unfencer;
+  }
+
+  unfence(obstacle: UnfencingObstacle | null, now: Instant): void {
+    this.#fenceExecutor.unfence(obstacle, now);
+  }
+
+  /** This node was paused for `length` and could not listen. */
+  discountPause(length: Millis, now: Instant): void {
+    this.#pings.discountPause(length, now);
+  }
+
+  /** After a long pause, the arbiter's vote may be lost. */
+  startOver(now: Instant): void {
+    this.#tell(...this.#arbiter?.startOver(now) ?? []);
+    this.parts.membership.setArbiter(null);
+  }
+
+  /** Notices the changes that time alone has made, before anything is decided by them. */
+  tick(now: Instant): void {
+    this.#fenceExecutor.tick(now);
+    this.#tell(...this.#pings.tick(now), ...this.#arbiter?.tick(now) ?? []);
+    this.#lendVote();
+    const { membership: { isolation, takeoverHold }, reports } = this.parts;
+    this.#tell(
+      ...isolation.tick(this.config, (node) => reports.lastOf(node)?.pings ?? {}, now),
+      ...takeoverHold.tick(this.config, now),
+    );
+  }
+
+  #lendVote(): void {
+    const until = this.#arbiter?.until ?? null;
+    this.parts.membership.setArbiter(until);
+  }
+
+  /** For how long others may count on the arbiter's vote, which this node has; null: they may not. */
+  lend(config: ClusterConfig, now: Instant): Millis | null {
+    return this.#arbiterNeed.lend(this.#arbiter?.until ?? null, config, now);
+  }
+
+  /** Once it is decided which coordinator this node follows. */
+  settle({ config, leaves, overdue, runs }: SafeguardsView, now: Instant): void {
+    const { leadership } = this.parts;
+    this.#noteOwnProofs(config, now);
+    this.#compareReach(now);
+    const wants = this.#arbiterNeed.settle({ config, leaves, runs }, now);
+    this.#tell(...this.#arbiter?.want(wants, now) ?? []);
+    this.#lendVote();
+    const { quorum: { held: quorum }, hadQuorum } = leadership;
+    this.#watchdog.settle({ config, overdue, quorum, hadQuorum }, now);
+  }
+
+  /** Notes what this node's own calls prove: the coordinator that ordered them may be gone by now. */
+  #noteOwnProofs({ fencing }: ClusterConfig, now: Instant): void {
+    const { attempts } = this.#fenceExecutor.report;
+    if (attempts === this.#seen) return;
+    for (const attempt of attempts) {
+      const isNews = this.#seen.every(({ id, state }) => id !== attempt.id || state === "underWay");
+      if (isNews && provesOff(fencing, attempt)) {
+        const mayBeRunning = isStorageFencing(fencing, attempt);
+        this.note([{ node: attempt.target, generation: attempt.generation, mayBeRunning }], now);
+      }
+    }
+    this.#seen = attempts;
+  }
+
+  #compareReach(now: Instant): void {
+    const { self, membership, reports } = this.parts;
+    this.#reach.note(self, this.#pings.states, now);
+    for (const name of membership.names) {
+      const report = membership.peer(name).kind === "alive" ? reports.of(name) : null;
+      if (report === null) this.#reach.forget(name);
+      else this.#reach.note(name, report.pings, now);
+    }
+    this.#reach.tick(now);
+  }
+
+  /** Takes the proofs of the coordinator's fencing. */
+  note(over: readonly EndedLife[], now: Instant): void {
+    for (const { node, generation, mayBeRunning } of over) {
+      this.parts.entries.noteFenced(node, generation, mayBeRunning ? "fenced" : "off", now);
+    }
+  }
+
+  /**
+   * How long after its lease a node that has not released all is reset by its watchdog, which it feeds no
+   * more. Null: the watchdog was not armed when last heard of, or the node may go on without a lease.
+   */
+  watchdogOf(node: NodeName, config: ClusterConfig): Millis | null {
+    const watchdog = this.parts.reports.lastOf(node)?.watchdog;
+    const goesOn = !isQuorumBound(config) || isPair(config);
+    return goesOn || watchdog?.armed !== true ? null : latestReset(watchdog.timeout);
+  }
+
+  reachOf(node: NodeName): number | null {
+    return this.#reach.of(node);
+  }
+
+  get fencing(): FencingReport {
+    return this.#fenceExecutor.report;
+  }
+
+  get reported(): Pick<Reported, "fencing" | "watchdog" | "sbd" | "pings"> {
+    return {
+      fencing: this.#fenceExecutor.report,
+      watchdog: this.#watchdog.report,
+      ...this.#sbd.length > 0 && { sbd: this.#sbd },
+      pings: this.#pings.states,
+    };
+  }
+
+  arbiterView(now: Instant): ArbiterView | null {
+    return this.#arbiter?.view(now) ?? null;
+  }
+
+  drain(): readonly Effect[] {
+    const events = this.#events.splice(0);
+    return [
+      ...events.map((event) => ({ kind: "report", event }) as const),
+      ...this.#fenceExecutor.drain(),
+      ...(this.#arbiter?.drain() ?? []).map((request) =>
+        ({ kind: "askArbiter", request }) as const
+      ),
+      ...this.#watchdog.drain(),
+      ...this.parts.membership.isolation.takePing() ? [{ kind: "ping" } as const] : [],
+    ];
+  }
+
+  #tell(...events: readonly Event[]): void {
+    this.#events.push(...events);
+  }
+}
+
+/** Receivers refuse longer texts. */
+const clipped = (report: WatchdogReport): WatchdogReport =>
+  report.problem === null ? report : { ...report, problem: clip(report.problem, LONGEST_REASON) };

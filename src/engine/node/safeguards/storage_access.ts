@@ -1,0 +1,85 @@
+/**
+ * Detects that this node was fenced from shared storage, and decides when it may unfence itself.
+ *
+ * A node survives storage fencing. It stops its resources and continues as a new generation, so a
+ * fencing confirmation stays true for the generation that it names. See docs/safety.md, "Unfencing".
+ */
+import type { UnfencingObstacle } from "../../fencing/mod.ts";
+import { isPair } from "../../membership/mod.ts";
+import type {
+  ClusterConfig,
+  FenceAttempt,
+  Instant,
+  NodeName,
+  NodeReport,
+} from "../../../model/mod.ts";
+import type { NodeParts } from "../node_parts.ts";
+
+export class StorageAccess {
+  /** The peers' finished attempts to fence this node, as last seen. */
+  #attempts: ReadonlySet<string> = new Set();
+
+  constructor(private readonly parts: NodeParts) {}
+
+  /** Returns true if this generation was fenced and must end. */
+  detectFencing(generation: number, now: Instant): boolean {
+    const { self, safeguards: { unfencer } } = this.parts;
+    if (!unfencer.isConfigured) return false;
+    if (this.#peerReports().some(({ fenced }) => (fenced[self] ?? -1) >= generation)) {
+      unfencer.revoke(now);
+    }
+    // A failed or abandoned attempt leaves no confirmation, but may have removed the key.
+    const ended = this.#attemptsOnSelf().filter(({ state }) => state !== "underWay");
+    const attempts = new Set(ended.map(({ id }) => JSON.stringify(id)));
+    if (!attempts.isSubsetOf(this.#attempts)) unfencer.check(now);
+    this.#attempts = attempts;
+    return unfencer.takeLoss();
+  }
+
+  /** Null if the node may unfence itself, or does not need to. */
+  obstacle(config: ClusterConfig, now: Instant): UnfencingObstacle | null {
+    const { self, executor, leadership, lifecycle, membership, safeguards } = this.parts;
+    if (!safeguards.unfencer.isMissing) return null;
+    const active = executor.active();
+    if (active.length > 0) return lasting(`${active.join(", ")} must stop on the node first`);
+    if (executor.isProbing) return passing("the node is probing its resources");
+    if (!leadership.quorum.held || !membership.mayHold(now)) {
+      return passing("the node is not in a partition with quorum");
+    }
+    const { members, pendingFences } = leadership;
+    const peers = members.filter((name) => name !== self);
+    const hasJoined = lifecycle.phase === "ready" && members.includes(self) &&
+      peers.every((name) => this.parts.reports.of(name) !== null);
+    if (!hasJoined) return passing("the node is joining or leaving the cluster");
+    const isBeingFenced = pendingFences.some(({ node }) => node === self) ||
+      this.#attemptsOnSelf().some(({ state }) => state === "underWay");
+    if (isBeingFenced) return lasting("the node is being fenced");
+    const rival = isPair(config)
+      ? membership.names.find((name) => this.#mayBeSurvivor(name, config, now))
+      : undefined;
+    return rival === undefined ? null : lasting(
+      `${rival} is unreachable and may be using the storage. If you are sure that ${rival} is ` +
+        `powered off, run: hb fence confirm ${rival}`,
+    );
+  }
+
+  /** Each of two nodes has quorum alone, so quorum does not show which one won the fence race. */
+  #mayBeSurvivor(peer: NodeName, config: ClusterConfig, now: Instant): boolean {
+    const { entries, leadership, membership } = this.parts;
+    const isMember = leadership.members.includes(peer) && membership.holdsLease(peer, now);
+    return !isMember && !entries.isFenced(peer, config, now);
+  }
+
+  #peerReports(): readonly NodeReport[] {
+    const { membership, reports } = this.parts;
+    return membership.names.flatMap((name) => reports.of(name) ?? []);
+  }
+
+  #attemptsOnSelf(): readonly FenceAttempt[] {
+    return this.#peerReports().flatMap(({ fencing }) => fencing.attempts)
+      .filter(({ target }) => target === this.parts.self);
+  }
+}
+
+const passing = (why: string): UnfencingObstacle => ({ why, passing: true });
+const lasting = (why: string): UnfencingObstacle => ({ why, passing: false });

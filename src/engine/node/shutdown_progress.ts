@@ -1,0 +1,57 @@
+/**
+ * Detects a shutdown that the DC cannot complete.
+ *
+ * The DC normally stops the resources of a node that shuts down. Its plan omits a stop that waits
+ * for an impossible action: the stop of a resource whose stop has failed, or a demotion that is
+ * already over. The DC sends no message about an omitted action, so the node watches the reports
+ * instead. The shutdown has stalled if no related operation and no fencing has run for a while.
+ */
+import { baseOf, type Executor } from "../executor/mod.ts";
+import type { Leadership, Reports } from "../coordinator/mod.ts";
+import {
+  type ClusterConfig,
+  type Instant,
+  type Millis,
+  type ResourceId,
+  type ResourceReport,
+  since,
+} from "../../model/mod.ts";
+import { relatedTo } from "../scheduler/mod.ts";
+
+/** The DC may delay a plan for `deadtime`, and a large plan takes seconds at any `deadtime`. */
+const MIN_STALL_TIME: Millis = 5000;
+
+export class ShutdownProgress {
+  #lastProgressAt: Instant | null = null;
+  /** The active resources at the last call, and the resources that their stops can wait for. */
+  #active = "";
+  #related: ReadonlySet<string> = new Set();
+
+  constructor(
+    private readonly executor: Executor,
+    private readonly leadership: Leadership,
+    private readonly reports: Reports,
+  ) {}
+
+  /** Must be called in every step while the node waits for the DC. */
+  hasStalled(config: ClusterConfig, now: Instant): boolean {
+    const active = this.executor.active();
+    const hasChanged = active.join() !== this.#active;
+    if (hasChanged) this.#related = relatedTo(config, active.map(baseOf));
+    this.#active = active.join();
+    if (this.#lastProgressAt === null || hasChanged || this.#isBusy(config, now)) {
+      this.#lastProgressAt = now;
+    }
+    return since(this.#lastProgressAt, now) > Math.max(MIN_STALL_TIME, 2 * config.deadtime);
+  }
+
+  #isBusy({ nodes }: ClusterConfig, now: Instant): boolean {
+    const hasOperation = (resources: Readonly<Record<ResourceId, ResourceReport>>): boolean =>
+      Object.entries(resources).some(([id, { busy }]) =>
+        busy !== null && this.#related.has(baseOf(id as ResourceId))
+      );
+    return this.leadership.pendingFences.some(({ problem }) => problem === null) ||
+      hasOperation(this.executor.changesSince(0, now).resources) ||
+      nodes.some(({ name }) => hasOperation(this.reports.of(name)?.resources ?? {}));
+  }
+}

@@ -1,0 +1,102 @@
+/** Derives keepalived's states for `[[notify]]` scripts from the local node's view. */
+import {
+  cableAttribute,
+  INFINITY,
+  isHeld,
+  type LocationConstraint,
+  type NotifyState,
+  type Part,
+  type Rule,
+} from "../../../model/mod.ts";
+import { holds } from "../../scheduler/mod.ts";
+import type { ResourceView, Snapshot } from "./snapshot.ts";
+
+export interface NotifyObservation {
+  /**
+   * "unchecked": the resource is stopped and a tracked check has no result.
+   * "unsettled": the resource is not probed yet, or is partly running.
+   */
+  readonly state: NotifyState | "unchecked" | "unsettled";
+  /** The sum of the finite scores of the location rules that match this node. */
+  readonly score: number;
+  readonly managed: boolean;
+}
+
+/** Indexes the snapshot once for any number of resources. @param now seconds since 1970. */
+export function notifyObserver(
+  snapshot: Snapshot,
+  locations: readonly LocationConstraint[],
+  now: number,
+): (part: Part) => NotifyObservation {
+  const self = snapshot.nodes.find(({ name }) => name === snapshot.node);
+  const own = self?.attributes;
+  const attributes = new Map<string, string>(
+    Object.entries({ ...own?.permanent, ...own?.transient, "#uname": snapshot.node }),
+  );
+  const views = new Map(
+    snapshot.units.flatMap(({ resources }) => resources).map((view) => [view.id, view]),
+  );
+  const constraints = Map.groupBy(locations, ({ resource }) => resource);
+  const local = (view: ResourceView | undefined) =>
+    view?.on.find(({ node }) => node === snapshot.node);
+  const isFaulty = (view: ResourceView | undefined): boolean =>
+    view !== undefined && (attributes.has(cableAttribute(view.id)) ||
+      (local(view)?.failcount ?? 0) >= (view.migrationThreshold || INFINITY));
+  const isIsolated = snapshot.phase !== "starting" && snapshot.links.every(({ up }) => !up);
+
+  return (part) => {
+    const members = part.resources.map((id) => views.get(id));
+    const matches = [part.name, ...part.within, ...part.around.map(({ name }) => name)]
+      .flatMap((name) => constraints.get(name) ?? [])
+      .flatMap(({ where }) => {
+        if (where.kind !== "rule" || !holds(where.rule, { now, attributes })) return [];
+        const { rule, score } = where;
+        // A finite score for all nodes is an offset, and not a part of any node's priority.
+        if (matchesAllNodes(rule) && score !== -INFINITY) return [];
+        const value = typeof score === "number" ? score : Number(attributes.get(score.attribute));
+        return [{ rule, score: value || 0 }];
+      });
+    const bans = matches.filter(({ score }) => score <= -INFINITY);
+    const stateOf = (): NotifyObservation["state"] => {
+      const reports = members.map(local);
+      if (isHeld(reports, false)) return "MASTER";
+      if (reports.some((report) => report?.state !== "stopped")) return "unsettled";
+      if (snapshot.phase === "leaving") return "STOP";
+      const isBanned = bans.some(({ rule }) => hasValues(rule, attributes));
+      if (isBanned || isIsolated || members.some(isFaulty)) return "FAULT";
+      return bans.length > 0 ? "unchecked" : "BACKUP";
+    };
+    return {
+      state: stateOf(),
+      score: matches.reduce((sum, { score }) => Math.abs(score) < INFINITY ? sum + score : sum, 0),
+      managed: !self?.maintenance && members.every((view) => view?.managed === true),
+    };
+  };
+}
+
+const matchesAllNodes = (rule: Rule): boolean =>
+  rule.kind === "attribute" && rule.operation === "defined" && rule.attribute === "#uname";
+
+function hasValues(rule: Rule, attributes: ReadonlyMap<string, string>): boolean {
+  if ("of" in rule) return rule.of.every((part) => hasValues(part, attributes));
+  return rule.kind !== "attribute" || attributes.has(rule.attribute);
+}
+
+/** "INIT" means that the resource was found stopped, and no script has run yet. */
+export type NotifyProgress = NotifyState | "INIT";
+
+/** The states to enter, in order. As in VRRP, a node passes through BACKUP before MASTER. */
+export function notifyTransitions(
+  previous: NotifyProgress | undefined,
+  { state, managed }: NotifyObservation,
+): readonly NotifyProgress[] {
+  // During a live migration, keepalived still runs the scripts.
+  if (previous === undefined && !managed) return [];
+  if (state === previous || state === "unsettled") return [];
+  if (state === "unchecked") {
+    if (previous === "MASTER") return ["FAULT"];
+    return previous === undefined ? ["INIT"] : [];
+  }
+  const skipsBackup = state === "MASTER" && (previous === "FAULT" || previous === "INIT");
+  return skipsBackup ? ["BACKUP", state] : [state];
+}

@@ -1,0 +1,397 @@
+/** Makes the snapshot from this node's own state and the others' reports. */
+import { baseOf } from "../../executor/mod.ts";
+import type { SeenNode } from "../../coordinator/mod.ts";
+import type { Peer } from "../../membership/mod.ts";
+import {
+  addressHoldText,
+  type ClusterConfig,
+  type FenceAgentRef,
+  fenceConflicts,
+  fencesNodes,
+  type Instant,
+  type NodeEnding,
+  type NodeName,
+  type NodeState,
+  reasonText,
+  type ResourceId,
+  type ResourceReport,
+  sameDigest,
+  sbdDevicesFor,
+  sbdProblem,
+  since,
+} from "../../../model/mod.ts";
+import type { ClusterView } from "../../reconfiguration/mod.ts";
+import {
+  banKey,
+  bansIn,
+  fenceRequests,
+  isInMaintenance,
+  isStandby,
+  nodeFacts,
+  overridesIn,
+  properties,
+  splitBrainsIn,
+} from "../../settings/mod.ts";
+import type { Blocked } from "../../wire/mod.ts";
+import { viewOverride } from "../requests/accept_override.ts";
+import { isUnconfirmed } from "../requests/confirmation.ts";
+import type { NodeParts } from "../node_parts.ts";
+import { toldBlocked } from "../messaging/own_state.ts";
+import { pairWarnings } from "./pair_warnings.ts";
+import { viewReadiness } from "../readiness/view.ts";
+import { leftOn } from "../node_states.ts";
+import type {
+  FencingView,
+  NodeAttributes,
+  NodeView,
+  Phase,
+  Snapshot,
+  Standing,
+} from "./snapshot.ts";
+import { viewUnits } from "./unit_view.ts";
+
+export interface SnapshotSources extends NodeParts, ClusterView {
+  readonly generation: number;
+  /** Each node as this one sees it now. */
+  readonly seen: readonly SeenNode[];
+}
+
+type NodeResources = Readonly<Record<ResourceId, ResourceReport>>;
+
+export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
+  const { self, config, leadership } = sources;
+  const wishes = overridesIn(sources.settings);
+  const maintenance = wishes.maintenance ?? config.options.maintenanceMode;
+  const resources = new Map(
+    config.nodes.map(({ name }) => [name, resourcesOn(name, sources, now)]),
+  );
+  const nodes = sources.seen.map((seen) => ({
+    ...seen.name === self ? viewSelf(seen, sources) : viewPeer(seen, sources, now),
+    ...viewReadiness(seen, sources, sources.wall.at(now) / 1000),
+  }));
+  const bans = bansIn(sources.settings, config)
+    .map((ban) => ({
+      ...ban,
+      left: sources.lifetimes.timeLeft(banKey(ban), now),
+      ...isUnconfirmed(sources, banKey(ban), now) ? { unconfirmed: true as const } : {},
+    }));
+  const unacknowledged = sources.exemption.unacknowledged.filter(sources.wishes.unmanaged.here);
+  const splitBrains = splitBrainsIn(sources.settings);
+  return {
+    cluster: config.name,
+    node: self,
+    generation: sources.generation,
+    phase: phaseOf(sources),
+    coordinator: leadership.coordinator,
+    apart: leadership.apart && reasonText(leadership.apart),
+    epoch: leadership.accepted,
+    quorum: {
+      ...leadership.quorum,
+      waitsFor: sources.membership.waitsFor,
+      ...viewOverride(sources, now),
+    },
+    fencing: viewFencing(sources),
+    arbiter: sources.safeguards.arbiterView(now),
+    configDigest: sources.configDigest,
+    level: sources.inbox.own.level,
+    config: sources.change.view,
+    given: sources.transactions.given(now),
+    revisions: sources.transactions.view,
+    nodes,
+    units: viewUnits({
+      config,
+      units: sources.units,
+      wishes,
+      resources,
+      left: new Map(config.nodes.map(({ name }) => [name, leftRunning(name, sources, now)])),
+      blocked: blockedUnits(sources),
+      placements: leadership.coordinating?.placements ?? [],
+    }),
+    maintenance,
+    wishes,
+    limited: sources.lifetimes.view(now),
+    ...bans.length === 0 ? {} : { bans },
+    ...unacknowledged.length === 0 ? {} : { unacknowledged },
+    ...splitBrains.length === 0 ? {} : { splitBrains },
+    links: sources.links.all(),
+    pace: sources.pace.view(sources.lifecycle.phase, config, now),
+    properties: { ...optionsOf(config, maintenance), ...properties(sources.settings) },
+    warnings: warningsOf(sources, resources, now),
+    counters: {
+      received: sources.inbox.received,
+      sent: sources.outbox.datagrams,
+      ...sources.inbox.counters(),
+    },
+  };
+}
+
+/** Without a coordinator that gives orders, all units are blocked for one reason. */
+function blockedUnits(sources: SnapshotSources): readonly Blocked[] {
+  const { units, config, leadership, reports } = sources;
+  const { coordinator, coordinating } = leadership;
+  const reason = leadership.standstill(config);
+  if (reason !== null) return toldBlocked(units.map(({ name: unit }) => ({ unit, reason })));
+  if (coordinating !== null) return toldBlocked(coordinating.blocked);
+  return coordinator === null
+    ? []
+    : [...reports.blockedBy(coordinator), ...undefinedOn(coordinator, sources)];
+}
+
+/** A DC with an older configuration cannot report a resource that it does not know as blocked. */
+function undefinedOn(node: NodeName, { units, seen }: SnapshotSources): readonly Blocked[] {
+  const dc = seen.find(({ name }) => name === node);
+  if (!dc?.resources || dc.sameConfig || dc.standing === "witness") return [];
+  const known = new Set((Object.keys(dc.resources) as ResourceId[]).map(baseOf));
+  return toldBlocked(units.flatMap(({ name: unit, members }) => {
+    const resource = members.find(({ id }) => !known.has(id))?.id;
+    return resource === undefined
+      ? []
+      : [{ unit, reason: { kind: "notConfigured", resource, node } }];
+  }));
+}
+
+/** Pacemaker's properties that agents ask for, by their names there. */
+const optionsOf = (
+  { name, noQuorum, options, fencing, watchdog }: ClusterConfig,
+  maintenance: boolean,
+): Snapshot["properties"] => ({
+  "cluster-infrastructure": "hb",
+  "cluster-name": name,
+  "have-watchdog": String(watchdog !== null),
+  "maintenance-mode": String(maintenance),
+  "no-quorum-policy": noQuorum,
+  "stonith-enabled": String(fencesNodes(fencing)),
+  "stop-all-resources": String(options.stopAllResources),
+  "symmetric-cluster": String(options.symmetric),
+});
+
+function phaseOf({ lifecycle: { phase }, leadership }: SnapshotSources): Phase {
+  switch (phase) {
+    case "starting":
+    case "releasing":
+    case "leaving":
+      return phase;
+    case "left":
+      return "leaving";
+    case "ready":
+      return leadership.coordinator === null ? "apart" : "joined";
+  }
+}
+
+function resourcesOn(name: NodeName, sources: SnapshotSources, now: Instant): NodeResources {
+  if (name === sources.self) return sources.executor.changesSince(0, now).resources;
+  const peer = sources.membership.peer(name);
+  const report = sources.reports.of(name);
+  const same = peer.kind === "alive" && report?.generation === peer.generation;
+  return same ? report.resources : {};
+}
+
+/** Resources that a node left running when it left. They count until the node is proved to be off. */
+function leftRunning(name: NodeName, sources: SnapshotSources, now: Instant): NodeResources {
+  const { self, entries, config } = sources;
+  return name === self || entries.isFenced(name, config, now) ? {} : leftOn(name, sources);
+}
+
+function viewSelf(seen: SeenNode, sources: SnapshotSources): NodeView {
+  const { self, generation } = sources;
+  return {
+    ...stateOf(seen, sources),
+    because: "self",
+    generation,
+    heardAgo: null,
+    worstSilence: 0,
+    heardFor: null,
+    late: false,
+    hearsUs: null,
+    sameConfig: true,
+    hb: { ...sources.inbox.own.release, understood: true },
+    sameTerms: true,
+    ...ownWords(self, sources),
+    attributes: attributesOf(self, sources),
+    links: [],
+  };
+}
+
+/** A restarted daemon shows a peer that it has not seen as its predecessor did. */
+function contactWith(peer: Peer, ending: NodeEnding | null): NodeView["because"] {
+  if (peer.kind === "alive") return "heard";
+  if (ending === "left" || (peer.kind === "silent" && peer.cause === "left")) return "left";
+  return ending === "fenced" || ending === "off" ? "silent" : peer.kind;
+}
+
+function viewPeer(seen: SeenNode, sources: SnapshotSources, now: Instant): NodeView {
+  const { name } = seen;
+  const { membership } = sources;
+  const peer = membership.peer(name);
+  const keepalive = peer.kind === "alive" ? peer.keepalive : null;
+  const links = membership.links.of(name, now).map(({ link, up, heardAt, gaps }) => ({
+    link,
+    up,
+    heardAgo: heardAt === null ? null : since(heardAt, now),
+    gaps,
+  }));
+  return {
+    ...stateOf(seen, sources),
+    because: contactWith(peer, sources.entries.endingOf(name, sources.config, now)),
+    generation: peer.kind === "unseen" ? null : peer.generation,
+    heardAgo: peer.kind === "unseen" ? null : since(peer.heardAt, now),
+    worstSilence: membership.worstSilence(name, now),
+    heardFor: peer.kind === "alive" ? since(peer.aliveSince, now) : null,
+    late: peer.kind === "alive" && peer.late,
+    hearsUs: peer.kind === "alive" ? peer.hearsUs : null,
+    sameConfig: keepalive === null
+      ? null
+      : sameDigest(keepalive.configDigest, sources.configDigest),
+    hb: keepalive === null
+      ? notUnderstood(name, sources, now)
+      : { ...keepalive.release, understood: true },
+    sameTerms: keepalive === null ? null : sources.change.likenessOf(keepalive) !== "terms",
+    ...ownWords(name, sources),
+    attributes: attributesOf(name, sources),
+    links,
+  };
+}
+
+function notUnderstood(name: NodeName, { inbox, config }: SnapshotSources, now: Instant) {
+  const release = inbox.incompatibleRelease(name, config.deadtime, now);
+  return release === null ? null : { ...release, understood: false };
+}
+
+/** The node's votes by the configuration, and its watchdog and ping nodes by its own report. */
+function ownWords(name: NodeName, sources: SnapshotSources) {
+  const { self, config, safeguards, reports } = sources;
+  const node = config.nodes.find((each) => each.name === name);
+  const { votes = 1, witness = false } = node ?? {};
+  const told = name === self ? safeguards.reported : reports.of(name);
+  const externalChecks = name === self ? sources.external.report : reports.of(name)?.externalChecks;
+  const strays = name === self ? sources.strays.report : reports.of(name)?.strays;
+  const sbdProblems = sbdDevicesFor(config.fencing, name).flatMap((device) => {
+    const problem = sbdProblem(device, name, safeguards.sbdOf(name));
+    return problem === null ? [] : [{ device: device.name, problem }];
+  });
+  return {
+    votes,
+    witness,
+    watchdog: told?.watchdog ?? null,
+    pings: told?.pings ?? {},
+    ...externalChecks && { externalChecks },
+    ...strays && { strays },
+    ...sbdProblems.length > 0 && { sbdProblems },
+  };
+}
+
+function stateOf({ name, standing, unclean, departure }: SeenNode, { settings }: SnapshotSources) {
+  return {
+    name,
+    standing: standing === "silent" && unclean !== null ? "unclean" : SHOWN[standing],
+    state: standing,
+    ...departure === undefined ? {} : { stopEvidence: departure.evidence },
+    ...departure?.except.length ? { mayRun: departure.except } : {},
+    standby: isStandby(settings, name),
+    maintenance: isInMaintenance(settings, name),
+    unclean: unclean && reasonText(unclean),
+  } as const;
+}
+
+/** The states in crm_mon's words, which are fewer. */
+const SHOWN: Readonly<Record<NodeState, Standing>> = {
+  online: "online",
+  standby: "standby",
+  leaving: "standby",
+  maintenance: "maintenance",
+  witness: "online",
+  joining: "pending",
+  silent: "offline",
+  left: "offline",
+  unclean: "unclean",
+  offline: "offline",
+};
+
+/** The fence devices, what was done with them, and what is to be done. */
+function viewFencing(sources: SnapshotSources): FencingView {
+  const { config: { fencing }, settings, leadership: { pendingFences: pending } } = sources;
+  const reports = fencingReports(sources);
+  const notUnfenced = reports.flatMap(([node, { unfencing }]) =>
+    unfencing === undefined || unfencing.state === "done" ? [] : [{ node, why: unfencing.why }]
+  );
+  const conflicts = Map.groupBy(fenceConflicts(fencing), ({ device }) => device);
+  return {
+    ...notUnfenced.length > 0 ? { notUnfenced } : {},
+    enabled: fencesNodes(fencing),
+    devices: fencing.devices.map(({ name, agent, level, targets }) => ({
+      name,
+      agent: withoutArguments(agent),
+      level,
+      targets: Object.keys(targets) as NodeName[],
+      ...conflicts.has(name) && { conflicts: conflicts.get(name) },
+      on: reports.flatMap(([node, { devices }]) =>
+        devices.filter(({ device }) => device === name)
+          .map(({ state, why }) => ({ node, state, why }))
+      ),
+    })),
+    history: reports.flatMap(([, { attempts }]) => attempts)
+      .toSorted((one, other) => other.wall - one.wall),
+    pending: [
+      ...pending,
+      // Requests that have not come to the coordinator yet.
+      ...fenceRequests(settings, () => true)
+        .filter(({ node }) => pending.every((each) => each.node !== node))
+        .map(({ node, action }) => ({
+          node,
+          action,
+          because: "an administrator requested it",
+          problem: null,
+        })),
+    ],
+  };
+}
+
+/** The status is for all to read, and a command's arguments may hold a password. */
+const withoutArguments = (agent: FenceAgentRef): FenceAgentRef =>
+  agent.kind === "command" ? { ...agent, command: agent.command.slice(0, 1) } : agent;
+
+/** By the node whose report it is. */
+const fencingReports = ({ self, config, safeguards, reports }: SnapshotSources) =>
+  config.nodes.flatMap(({ name }) => {
+    const report = name === self ? safeguards.fencing : reports.of(name)?.fencing;
+    return report === undefined ? [] : [[name, report] as const];
+  });
+
+function attributesOf(name: NodeName, sources: SnapshotSources): NodeAttributes {
+  const { config, settings } = sources;
+  const node = config.nodes.find((each) => each.name === name);
+  const room = Object.entries(node?.utilization ?? {}).map(([kind, has]) => [kind, String(has)]);
+  return {
+    transient: sources.attributes.of(name),
+    permanent: nodeFacts(settings, "attribute", name, node?.attributes ?? {}),
+    utilization: nodeFacts(settings, "utilization", name, Object.fromEntries(room)),
+  };
+}
+
+/** Warnings that no other part of the snapshot shows. */
+function warningsOf(
+  { addressHold, persistence, leadership, membership, inbox, reports, config }: SnapshotSources,
+  resources: ReadonlyMap<NodeName, NodeResources>,
+  now: Instant,
+): readonly string[] {
+  const isMissing = membership.names.some((name) => membership.peer(name).kind !== "alive");
+  const saveProblems = membership.names.flatMap((name) => {
+    const peer = membership.peer(name);
+    const problem = peer.kind === "alive" && reports.current(name, peer.generation, 0)?.saveProblem;
+    return problem ? [`Cannot save the state on ${name}: ${problem}`] : [];
+  });
+  const remarks = [...resources].flatMap(([node, reported]) =>
+    Object.entries(reported).flatMap(([id, { remark }]) =>
+      remark === null ? [] : [`Resource warning: ${id} on ${node}: ${remark}`]
+    )
+  );
+  return [
+    ...persistence.problem === null ? [] : [`Cannot save the state: ${persistence.problem}`],
+    ...saveProblems,
+    ...isMissing ? inbox.suspicions(config.deadtime, now) : [],
+    ...leadership.missing.warnings(),
+    ...pairWarnings(membership),
+    ...addressHold.current === null ? [] : [addressHoldText(addressHold.current)],
+    ...remarks,
+  ];
+}

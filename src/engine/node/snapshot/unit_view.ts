@@ -1,0 +1,168 @@
+/** The snapshot's units: where each runs, what stands in its way, and how its resources are on each node. */
+import { baseOf, type CloneTraits, instancesOf } from "../../executor/mod.ts";
+import { redactAgent } from "../../../config/mod.ts";
+import {
+  type ClusterConfig,
+  isHeld,
+  lackingIn,
+  metaOf,
+  type NodeName,
+  type OperatorWishes,
+  overlappingIn,
+  type Part,
+  partsOf,
+  type ResourceConfig,
+  type ResourceId,
+  type ResourceReport,
+  type Unit,
+} from "../../../model/mod.ts";
+import type { Placement } from "../../scheduler/mod.ts";
+import type { Blocked } from "../../wire/mod.ts";
+import type { CloneView, ResourceOnNode, ResourceView, UnitView } from "./snapshot.ts";
+
+export interface UnitSources {
+  readonly config: ClusterConfig;
+  readonly units: readonly Unit[];
+  readonly wishes: OperatorWishes;
+  /** By node its own report. */
+  readonly resources: ReadonlyMap<NodeName, Readonly<Record<ResourceId, ResourceReport>>>;
+  /** By node the resources that it left running when it left. */
+  readonly left: UnitSources["resources"];
+  readonly blocked: readonly Blocked[];
+  readonly placements: readonly Placement[];
+}
+
+export function viewUnits(sources: UnitSources): readonly UnitView[] {
+  const instances = new Map<ResourceId, Instances>();
+  for (const [{ id }, traits] of instancesOf(sources.config)) {
+    const base = traits?.unique ? baseOf(id) : id;
+    const known = instances.get(base);
+    if (known === undefined) instances.set(base, { ids: [id], traits });
+    else known.ids.push(id);
+  }
+  const parts = partsOf(sources.config);
+  const lacking = lackingIn(sources.config, sources.units, sources.wishes);
+  const placements = Map.groupBy(sources.placements, ({ unit }) => unit);
+  const blocked = Map.groupBy(sources.blocked, ({ unit }) => unit);
+  return sources.units.map((unit) => ({
+    ...viewUnit(
+      unit,
+      instances,
+      parts,
+      sources,
+      placements.get(unit.name)?.[0],
+      blocked.get(unit.name)?.[0],
+    ),
+    lacks: lacking(unit.name),
+  }));
+}
+
+/** A resource's names on its nodes: a unique clone has one for each instance. */
+interface Instances {
+  readonly ids: ResourceId[];
+  readonly traits: CloneTraits | null;
+}
+
+function viewUnit(
+  unit: Unit,
+  instances: ReadonlyMap<ResourceId, Instances>,
+  parts: ReadonlyMap<string, Part>,
+  sources: UnitSources,
+  placement: Placement | undefined,
+  obstacle: Blocked | undefined,
+): Omit<UnitView, "lacks"> {
+  const idsOf = ({ id }: ResourceConfig) => instances.get(id)?.ids ?? [id];
+  const [first] = unit.members;
+  const traits = first === undefined ? null : instances.get(first.id)?.traits ?? null;
+  const holders = holdersOf(unit, unit.members.map(idsOf), sources);
+  const overlapping = overlappingIn(unit, sources.config);
+  return {
+    name: unit.name,
+    isGroup: unit.isGroup,
+    clone: viewClone(unit, traits),
+    ...wantedOf(parts.get(unit.name), sources),
+    holders,
+    holder: holders[0] ?? null,
+    blocked: obstacle?.why ?? null,
+    unsureOf: obstacle?.unsureOf ?? null,
+    resources: unit.members.flatMap((member) => {
+      const wanted = wantedOf(parts.get(member.id), sources);
+      const overlaps = overlapping.includes(member) ? { overlaps: true } as const : {};
+      return idsOf(member).map((id) => ({
+        ...viewResource(id, member, wanted, sources),
+        ...overlaps,
+      }));
+    }),
+    scores: placement?.candidates.map(({ node, total, parts }) => ({
+      node,
+      total,
+      parts: parts.map(({ name, score }) => ({ name, score })),
+    })) ?? [],
+  };
+}
+
+/** @param ids of each member the names of its instances. */
+function holdersOf(
+  { clone }: Unit,
+  ids: readonly (readonly ResourceId[])[],
+  { config, resources }: UnitSources,
+): readonly NodeName[] {
+  const promotable = clone?.meta.promotable === true;
+  const instances = ids[0]?.map((_, index) => ids.flatMap((names) => names[index] ?? [])) ?? [];
+  return config.nodes.map(({ name }) => name).filter((name) => {
+    const reports = resources.get(name) ?? {};
+    return instances.some((instance) => isHeld(instance.map((id) => reports[id]), promotable));
+  });
+}
+
+function viewClone({ clone }: Unit, traits: CloneTraits | null): CloneView | null {
+  if (clone === null || traits === null) return null;
+  const { unique, max, notify, promoted } = traits;
+  return {
+    of: clone.of,
+    promotable: promoted !== null,
+    unique,
+    max,
+    promotedMax: promoted?.max ?? 0,
+    notify,
+  };
+}
+
+type Wanted = Pick<UnitView, "targetRole" | "managed" | "maintenance">;
+
+function wantedOf(part: Part | undefined, { config, wishes }: UnitSources): Wanted {
+  const meta = part === undefined ? {} : metaOf(part, config.defaults, wishes);
+  const everywhere = wishes.maintenance ?? config.options.maintenanceMode;
+  const maintenance = everywhere || (meta.maintenance ?? false);
+  const managed = (meta.managed ?? true) && !maintenance;
+  return { targetRole: meta.targetRole ?? null, managed, maintenance };
+}
+
+function viewResource(
+  id: ResourceId,
+  { agent, migrationThreshold, failureTimeout, monitors }: ResourceConfig,
+  wanted: Wanted,
+  { resources, left }: UnitSources,
+): ResourceView {
+  const on = [...resources].flatMap(([node, reports]): readonly ResourceOnNode[] => {
+    const report = reports[id] ?? left.get(node)?.[id];
+    if (report === undefined) return [];
+    const { state, promoted, busy, failcount, lastFailure, failures, history } = report;
+    const { check, retry } = report;
+    const optional = { ...check && { check }, ...retry && { retry } };
+    return [{
+      node,
+      state,
+      promoted,
+      busy,
+      failcount,
+      lastFailure,
+      failures,
+      history,
+      ...optional,
+    }];
+  });
+  const limits = { migrationThreshold, failureTimeout };
+  const unmonitored = monitors.length === 0 ? { unmonitored: true } as const : {};
+  return { id, agent: redactAgent(agent), ...wanted, ...limits, ...unmonitored, on };
+}

@@ -1,0 +1,103 @@
+/** This node's votes (Paxos: acceptor). It votes only on the highest ballot that it has received. */
+import { clip, type Instant, LONGEST_REASON, type Settings } from "../../model/mod.ts";
+import { judgeTrials, planTrials, trialProblem, type TrialReport } from "./check_trials.ts";
+import type { FileTasks } from "./file_tasks.ts";
+import type { LoadedRevision } from "./loaded_revision.ts";
+import {
+  ACCEPTED,
+  ballotName,
+  type Entry,
+  openContent,
+  PROPOSAL,
+  undecidedEntry,
+  type Vote,
+  voteOf,
+} from "./records.ts";
+import { isSameStamp } from "./register.ts";
+import type { Replica } from "./replica.ts";
+
+/** The last completed write of the saved state. */
+export interface Written {
+  readonly settings: Settings;
+  readonly problem: string | null;
+}
+
+const OTHER_FILE = "it has loaded a different cluster.toml. Make the files identical and " +
+  "reload, or overwrite them with: hb apply FILE --force";
+
+interface Checked {
+  /** The entry's id. */
+  readonly id: string;
+  readonly problem: string | null;
+  readonly trials?: TrialReport;
+}
+
+export class Acceptor {
+  #checked: Checked | null = null;
+  /** The id of the entry whose staged file may exist. */
+  #staged: string | null;
+
+  constructor(
+    private readonly replica: Replica,
+    private readonly loaded: LoadedRevision,
+    private readonly tasks: FileTasks,
+  ) {
+    this.#staged = PROPOSAL.read(replica.settings)?.entry?.id ?? loaded.saved.staged?.id ?? null;
+  }
+
+  settle(written: Written | null, now: Instant): void {
+    const { settings, parts: { self } } = this.replica;
+    const [proposal, ballot] = [PROPOSAL.read(settings), PROPOSAL.stamp(settings)];
+    if (proposal === null || ballot === null) return this.#discard();
+    const { entry } = proposal;
+    const vote = (state: Vote["state"], problem = "") => {
+      const why = clip(problem, LONGEST_REASON);
+      const trials = entry === null ? undefined : this.#checked?.trials;
+      this.replica.publish(voteOf(self), { ballot: ballotName(ballot), state, why, trials }, now);
+    };
+    if (entry !== null) {
+      if (this.#checked?.id !== entry.id) this.#stage(entry, now);
+      if (this.#checked?.id !== entry.id) return;
+      if (this.#checked.problem !== null) return vote("rejected", this.#checked.problem);
+    }
+    if (written === null || !isSameStamp(PROPOSAL.stamp(written.settings), ballot)) return;
+    if (written.problem !== null) return vote("rejected", written.problem);
+    vote(isSameStamp(ACCEPTED.stamp(written.settings), ballot) ? "accepted" : "prepared");
+  }
+
+  #stage(entry: Entry, now: Instant): void {
+    if (this.tasks.isBusy) return;
+    const { id } = entry;
+    const conclude = (problem: string | null): void => void (this.#checked = { id, problem });
+    const content = openContent(entry, this.replica.parts.change.keys);
+    if (!content.ok) return conclude(content.problem);
+    const { text, expects, forceChecks = false, fromDisk } = content.value;
+    if (expects !== null && !expects.includes(this.loaded.saved.hash)) return conclude(OTHER_FILE);
+    this.#staged = id;
+    if (fromDisk) {
+      this.loaded.saved = { ...this.loaded.saved, staged: { id, over: this.loaded.saved.hash } };
+      return conclude(null);
+    }
+    const planned = planTrials(text, this.replica.parts, now);
+    const task = { action: "stage", text, replaces: expects, trials: planned } as const;
+    this.tasks.start(task, ({ problem, found, checks = [] }) => {
+      conclude(problem);
+      if (problem !== null || found === null) return;
+      if (planned.length > 0) {
+        const trials = judgeTrials(planned, checks, forceChecks || expects === null);
+        this.#checked = { id, problem: trialProblem(trials), trials };
+      }
+      this.loaded.saved = { ...this.loaded.saved, staged: { id, over: found } };
+    });
+  }
+
+  #discard(): void {
+    if (this.#staged === null) return;
+    const needed = [this.loaded.missing, undecidedEntry(this.replica.settings)];
+    if (needed.some((entry) => entry?.id === this.#staged)) return;
+    this.tasks.start({ action: "discard" }, () => {
+      this.#staged = null;
+      this.loaded.saved = { ...this.loaded.saved, staged: null };
+    });
+  }
+}

@@ -1,0 +1,144 @@
+/**
+ * Tries new and changed health checks before a node votes for a configuration.
+ *
+ * A check with a typo fails a healthy service as soon as it takes effect. So each node runs the
+ * check against the instances that it has now, and rejects the configuration unless it passes. The
+ * result is only a warning if it says nothing about the new check. Otherwise a rollback would be
+ * refused during the very outage that it is meant to end.
+ */
+import * as v from "valibot";
+import { baseOf, type Executor } from "../executor/mod.ts";
+import { type ChangedCheck, changedChecks, parseConfig, virtualIpsOf } from "../../config/mod.ts";
+import {
+  checkName,
+  type CheckResult,
+  clip,
+  type Instant,
+  named,
+  type Read,
+  type ResourceId,
+  type ResourceReport,
+  WHOLE,
+} from "../../model/mod.ts";
+import type { ConfigChange } from "./config_change.ts";
+import type { CheckTrial } from "./config_io.ts";
+
+const TRIAL_RESULT = v.object({
+  resource: named<ResourceId>(),
+  name: v.string(),
+  verdict: v.picklist(["passed", "failed", "unknown"]),
+  detail: v.string(),
+  /** The reason for accepting a check that did not pass. */
+  excuse: v.nullable(
+    v.picklist(["inconclusive", "altersService", "unmanaged", "alreadyFailing", "forced"]),
+  ),
+});
+export interface TrialResult extends Read<typeof TRIAL_RESULT> {}
+
+/** One node's results, the worst first. A template can change thousands of checks. */
+export const TRIAL_REPORT = v.object({ results: v.array(TRIAL_RESULT), omitted: WHOLE });
+export interface TrialReport extends Read<typeof TRIAL_REPORT> {}
+
+const MAX_RESULTS = 8;
+const MAX_TEXT = 200;
+
+export const isRejected = ({ verdict, excuse }: TrialResult): boolean =>
+  verdict !== "passed" && excuse === null;
+
+export interface TrialParts {
+  readonly change: ConfigChange;
+  readonly executor: Executor;
+  readonly wishes: { readonly unmanaged: { here(id: ResourceId): boolean } };
+}
+
+interface PlannedTrial extends CheckTrial, ChangedCheck {
+  /** The state of the active check; null: there is none. */
+  readonly current: NonNullable<ResourceReport["check"]>["state"] | null;
+  readonly isUnmanaged: boolean;
+}
+
+/** The changed checks of the resources that run on this node in the check's role. */
+export function planTrials(
+  text: string,
+  { change, executor, wishes }: TrialParts,
+  now: Instant,
+): readonly PlannedTrial[] {
+  const running = Object.entries(executor.changesSince(0, now).resources)
+    .filter(([, report]) => isTestable(report));
+  const config = running.length === 0 ? null : parseConfig(text, "the file").config;
+  if (config === null) return [];
+  const instances = Map.groupBy(running, ([id]) => baseOf(id as ResourceId));
+  const virtualIps = virtualIpsOf(config);
+  return changedChecks(change.inForce.config, config).flatMap((changed) => {
+    const { resource, check: { role } } = changed;
+    const report = instances.get(resource)?.map(([, report]) => report)
+      .find(({ promoted }) => role === undefined || promoted === (role === "promoted"));
+    if (report === undefined) return [];
+    const current = stateOfActiveCheck(report);
+    return [{ ...changed, virtualIps, current, isUnmanaged: wishes.unmanaged.here(resource) }];
+  });
+}
+
+/** A pending check counts as failing if a start waits for it, or if it has failed here before. */
+function stateOfActiveCheck({ check, busy, retry }: ResourceReport): PlannedTrial["current"] {
+  const isOverdue = check?.state === "pending" && (busy !== null || retry?.cause === "check");
+  return isOverdue ? "failing" : check?.state ?? null;
+}
+
+/** A failing or pending check keeps running, whatever state it has given the resource. */
+const isTestable = ({ state, busy, check }: ResourceReport): boolean =>
+  check?.state === "failing" || check?.state === "pending" ||
+  (state === "started" && (busy === null || busy === "notify"));
+
+/** @param results in the order of `trials`. */
+export function judgeTrials(
+  trials: readonly PlannedTrial[],
+  results: readonly CheckResult[],
+  isForced: boolean,
+): TrialReport {
+  const judged = trials.map((trial, index): TrialResult => {
+    const result = results[index] ?? NOT_RUN;
+    return {
+      resource: trial.resource,
+      name: clip(checkName(trial.check), MAX_TEXT),
+      verdict: result.verdict,
+      detail: clip(result.detail, MAX_TEXT),
+      excuse: result.verdict === "passed"
+        ? null
+        : excuseFor(trial, result) ?? (isForced ? "forced" : null),
+    };
+  });
+  const rank = (one: TrialResult): number => isRejected(one) ? 0 : one.verdict !== "passed" ? 1 : 2;
+  return {
+    results: judged.toSorted((one, other) => rank(one) - rank(other)).slice(0, MAX_RESULTS),
+    omitted: Math.max(0, judged.length - MAX_RESULTS),
+  };
+}
+
+const NOT_RUN: CheckResult = { verdict: "unknown", cause: "cancelled", detail: "it did not run" };
+
+function excuseFor(
+  { altersService, isUnmanaged, current }: PlannedTrial,
+  { verdict, cause }: CheckResult,
+): TrialResult["excuse"] {
+  if (cause === "exhausted" || cause === "cancelled") return "inconclusive";
+  const isNoWorse = current === "failing" ||
+    (current === "unknown" && verdict === "unknown");
+  if (isNoWorse) return "alreadyFailing";
+  // The state of the service does not explain a missing program, user or CA file.
+  if (verdict === "unknown") return null;
+  return altersService ? "altersService" : isUnmanaged ? "unmanaged" : null;
+}
+
+export const describeTrial = ({ resource, name, verdict, detail }: TrialResult): string =>
+  `the new health check of ${resource} (${name}) ` +
+  `${verdict === "unknown" ? "has no result" : verdict}: ${detail}`;
+
+/** The reason for rejecting the configuration, or null. */
+export function trialProblem({ results }: TrialReport): string | null {
+  const [first, ...others] = results.filter(isRejected);
+  if (first === undefined) return null;
+  const more = others.map(({ resource }) => resource).join(", ");
+  return `${describeTrial(first)}${more && ` (also rejected: ${more})`}. Correct the check, or ` +
+    "add --force";
+}

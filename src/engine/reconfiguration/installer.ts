@@ -1,0 +1,121 @@
+/** Installs the committed revision on this node, but only over a file that it is known to follow. */
+import { hashOfText } from "../../config/mod.ts";
+import { clip, type Instant, later, LONGEST_REASON, type Millis } from "../../model/mod.ts";
+import type { FileTasks } from "./file_tasks.ts";
+import type { LoadedRevision, SavedRevision } from "./loaded_revision.ts";
+import { COMMITTED, type Content, type Entry, installOf, openContent } from "./records.ts";
+import type { Replica } from "./replica.ts";
+
+const RETRY_INSTALL: Millis = 3000;
+
+export class Installer {
+  #running: {
+    readonly entry: Entry;
+    readonly text: string;
+    readonly discarded: SavedRevision["discarded"];
+  } | null = null;
+  #failure: { readonly id: string; readonly why: string; readonly retryAt: Instant } | null = null;
+
+  constructor(
+    private readonly replica: Replica,
+    private readonly loaded: LoadedRevision,
+    private readonly tasks: FileTasks,
+  ) {}
+
+  /** The entry that this node must install, or null. */
+  get due(): Entry | null {
+    const head = this.loaded.missing;
+    return head === null || this.#isSuperseded(head) ? null : head;
+  }
+
+  /** The reason why the last attempt to install the due entry failed, or null. */
+  get problem(): string | null {
+    return this.#failure !== null && this.#failure.id === this.due?.id ? this.#failure.why : null;
+  }
+
+  /** Handles a loaded file. Returns false if it is not a committed revision. */
+  recognize(text: string): boolean {
+    const head = this.loaded.missing;
+    if (this.#running?.text === text) {
+      const { entry, discarded } = this.#running;
+      this.#running = null;
+      this.loaded.install(entry, text, discarded);
+      if (discarded !== null) this.replica.out.tell({ kind: "revisionDiscarded", ...discarded });
+    } else if (head !== null && this.replica.contentOf(head)?.text === text) {
+      this.loaded.install(head, text, null);
+    } else return false;
+    const { number, what, who, node } = this.loaded.saved.revision;
+    this.replica.out.tell({ kind: "revisionInstalled", number, what, user: who, by: node });
+    return true;
+  }
+
+  settle(now: Instant): void {
+    if (this.tasks.isBusy) return;
+    this.#passReloaded();
+    this.#report(now);
+    const entry = this.due;
+    if (entry === null || (this.#failure?.id === entry.id && now < this.#failure.retryAt)) return;
+    const content = openContent(entry, this.replica.parts.change.keys);
+    if (content.ok) this.#install(entry, content.value);
+    else this.#fail(entry, content.problem, now);
+  }
+
+  /** A node that has loaded the committed file from disk needs no write, and keeps any later edit. */
+  #passReloaded(): void {
+    const { missing, text, saved: { staged } } = this.loaded;
+    if (missing === null || !this.replica.contentOf(missing)?.fromDisk) return;
+    if (!this.recognize(text) && staged?.id === missing.id) this.loaded.pass(missing);
+  }
+
+  /** Whether uncommitted files have replaced the entry, so that no online node uses it. */
+  #isSuperseded({ id }: Entry): boolean {
+    const { settings, parts: { self, leadership, change } } = this.replica;
+    const nodesThat = (state: string) =>
+      change.inForce.order.filter((node) => {
+        const install = installOf(node).read(settings);
+        return install?.id === id && install.state === state;
+      });
+    return nodesThat("replaced").length > 0 &&
+      !nodesThat("installed").some((node) => node !== self && leadership.isHeard(node));
+  }
+
+  #install(entry: Entry, { text, ancestors, completeFrom, reloaded }: Content): void {
+    const { passed, staged } = this.loaded.saved;
+    const known = [hashOfText(text), ...ancestors.map(({ hash }) => hash), ...reloaded];
+    const agreed = staged?.id === entry.id ? [staged.over] : [];
+    const isFork = passed !== null && passed.number >= completeFrom &&
+      !ancestors.some(({ id }) => id === passed.id);
+    const isUnique = isFork || agreed.some((hash) => !known.includes(hash));
+    const backup = isUnique ? `.before-${entry.revision.number}` : ".old";
+    const replaces = [...known, ...agreed, ...passed === null ? [] : [passed.hash]];
+    const isLost = isFork && passed.hash !== known[0];
+    this.#running = { entry, text, discarded: isLost ? { number: passed.number, backup } : null };
+    this.tasks.start({ action: "install", text, replaces, backup }, ({ problem }, now) => {
+      const isLoaded = this.#running === null;
+      this.#running = null;
+      if (!isLoaded) this.#fail(entry, problem ?? "cluster.toml changed during the reload", now);
+    });
+  }
+
+  #fail({ id, revision: { number } }: Entry, problem: string, now: Instant): void {
+    const why = clip(problem, LONGEST_REASON);
+    if (this.#failure?.id !== id || this.#failure.why !== why) {
+      this.replica.out.tell({ kind: "revisionNotInstalled", number, why });
+    }
+    this.#failure = { id, why, retryAt: later(now, RETRY_INSTALL) };
+  }
+
+  #report(now: Instant): void {
+    const { replica, problem, loaded: { saved: { hash, passed } } } = this;
+    const head = COMMITTED.read(replica.settings);
+    if (head === null) return;
+    const { id, revision: { number } } = head;
+    const register = installOf(replica.parts.self);
+    if (this.due === null) {
+      const state = passed?.id === id && passed.hash === hash ? "installed" : "replaced";
+      replica.publish(register, { id, number, state, why: "" }, now);
+    } else if (problem !== null) {
+      replica.publish(register, { id, number, state: "failed", why: problem }, now);
+    }
+  }
+}

@@ -1,0 +1,122 @@
+/** The revision that this node has loaded. A file from a reload or a restart becomes one too. */
+import * as v from "valibot";
+import { hashOfText } from "../../config/mod.ts";
+import { type Instant, NAME, type Read, REVISION, type Revision, WHOLE } from "../../model/mod.ts";
+import { ANCESTOR, COMMITTED, type Entry, installOf, publicDigest } from "./records.ts";
+import type { Replica } from "./replica.ts";
+
+export const SAVED_REVISION = v.object({
+  revision: REVISION,
+  hash: NAME,
+  /** While the revision is uncommitted: the hashes of the files before it, oldest first. */
+  earlier: v.array(NAME),
+  /** The last committed entry that this node has loaded. */
+  passed: v.nullable(ANCESTOR),
+  /** The entry that this node staged, and the hash of cluster.toml at that time. */
+  staged: v.nullable(v.object({ id: NAME, over: NAME })),
+  /** A revision that lost against a fork, and the suffix of its backup. The next revision clears it. */
+  discarded: v.nullable(v.object({ number: WHOLE, backup: NAME })),
+});
+export interface SavedRevision extends Read<typeof SAVED_REVISION> {}
+
+/** The number of ancestors of each kind that a returning node's file is compared with. */
+export const ANCESTORS_KEPT = 32;
+
+export class LoadedRevision {
+  saved: SavedRevision;
+  /** Whether this daemon found the file at its start, and has loaded no other file from disk since. */
+  isFromStart = true;
+
+  constructor(
+    private readonly replica: Replica,
+    public text: string,
+    saved: SavedRevision | null,
+    now: Instant,
+  ) {
+    const before = this.saved = saved ?? this.#initial(now);
+    const head = this.missing;
+    // The previous daemon may have ended between installing the file and saving its state.
+    if (head !== null && replica.contentOf(head)?.text === text) this.install(head, text, null);
+    else this.#load(text, "restart", now);
+    if (this.saved === before) this.#activate({});
+  }
+
+  /** The committed entry, if this node has never loaded it. */
+  get missing(): Entry | null {
+    const head = COMMITTED.read(this.replica.settings);
+    return head?.id === this.saved.passed?.id ? null : head;
+  }
+
+  /** Whether a reload or a restart has replaced the committed text, or the file of the first start. */
+  get isUncommitted(): boolean {
+    const { earlier, hash, passed } = this.saved;
+    return earlier.length > 0 && hash !== passed?.hash;
+  }
+
+  /** A number above that of every known revision, committed or not. */
+  get nextNumber(): number {
+    const { settings, loadedRecords } = this.replica;
+    const known = [this.saved, COMMITTED.read(settings), ...loadedRecords];
+    return 1 + Math.max(...known.map((record) => record?.revision.number ?? 0));
+  }
+
+  install({ id, revision }: Entry, text: string, discarded: SavedRevision["discarded"]): void {
+    const hash = hashOfText(text);
+    this.text = text;
+    const passed = { id, number: revision.number, hash };
+    this.#activate({ revision, hash, earlier: [], passed, discarded });
+  }
+
+  /** Records that this node had the entry's text, and has loaded another file since. */
+  pass(entry: Entry): void {
+    this.saved = { ...this.saved, passed: this.ancestorOf(entry) };
+  }
+
+  /** Records a reloaded file that is not the committed revision. */
+  reload(text: string, now: Instant): void {
+    this.isFromStart &&= text === this.text;
+    this.#load(text, "reload", now);
+  }
+
+  /** Nodes that load the same file share one revision. */
+  #load(text: string, what: string, now: Instant): void {
+    const before = this.saved;
+    const hash = hashOfText(text);
+    if (hash === before.hash) return;
+    this.text = text;
+    const own = this.#describe(this.nextNumber, before.revision.digest, what, now);
+    const shared = this.replica.loadedRecords.find(({ digest, revision }) =>
+      digest === own.digest && revision.number > before.revision.number
+    );
+    const earlier = [...before.earlier, before.hash].slice(-ANCESTORS_KEPT);
+    this.#activate({ revision: shared?.revision ?? own, hash, earlier, discarded: null });
+  }
+
+  ancestorOf(entry: Entry | null): SavedRevision["passed"] {
+    if (entry === null) return null;
+    const hash = hashOfText(this.replica.contentOf(entry)?.text ?? entry.sealed);
+    return { id: entry.id, number: entry.revision.number, hash };
+  }
+
+  /** An older hb drops the saved revision but keeps the settings, which show what was installed. */
+  #initial(now: Instant): SavedRevision {
+    const { settings, parts: { self } } = this.replica;
+    const [head, own] = [COMMITTED.read(settings), installOf(self).read(settings)];
+    const installed = own?.id === head?.id && own?.state !== "failed" ? head : null;
+    const passed = this.ancestorOf(installed);
+    const revision = installed?.revision ?? this.#describe(1, null, "first start", now);
+    const hash = passed?.hash ?? hashOfText(this.text);
+    return { revision, hash, earlier: [], passed, staged: null, discarded: null };
+  }
+
+  #describe(number: number, parent: string | null, what: string, now: Instant): Revision {
+    const { self: node, change, wall } = this.replica.parts;
+    const digest = publicDigest(this.text, change.keys);
+    return { number, digest, parent, who: null, node, when: Math.round(wall.at(now)), what };
+  }
+
+  #activate(changes: Partial<SavedRevision>): void {
+    this.saved = { ...this.saved, ...changes };
+    this.replica.out.push({ kind: "revision", revision: this.saved.revision, text: this.text });
+  }
+}

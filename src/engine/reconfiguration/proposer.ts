@@ -1,0 +1,165 @@
+/**
+ * Runs one round of a transaction (Paxos: proposer), and cleans up after proposers that have failed.
+ *
+ *     proposal ─ all online nodes prepared ─► accepted ─ a quorum has saved it ─► committed
+ *
+ * A round that ends before the entry is accepted has no effect. After that, only a commit decides.
+ */
+import { isQuorum } from "../coordinator/mod.ts";
+import { type Instant, later, type Millis, type NodeName, type Stamp } from "../../model/mod.ts";
+import {
+  ACCEPTED,
+  ballotName,
+  COMMITTED,
+  committedId,
+  type Entry,
+  PROPOSAL,
+  stampOf,
+  undecidedEntry,
+  type Vote,
+  voteOf,
+} from "./records.ts";
+import { isSameStamp } from "./register.ts";
+import type { Replica } from "./replica.ts";
+
+/** A round may take this long, plus the time to declare an unresponsive node dead. */
+const ROUND_LIMIT: Millis = 20_000;
+
+export const NO_QUORUM = "this partition has no quorum. Run the command on a node that has " +
+  "quorum. If most nodes are lost permanently, see --without-quorum in: hb help apply";
+export const CONCURRENT = "another configuration change was made at the same time";
+
+export type NodeVote = Vote & { readonly node: NodeName };
+
+export interface RoundResult {
+  /** unknown: the entry was accepted, and a later round decides. validated: see `checkOnly`. */
+  readonly state: "committed" | "validated" | "refused" | "conflict" | "unknown";
+  readonly why: string;
+  readonly votes: readonly NodeVote[];
+}
+
+export interface Round {
+  readonly ballot: Stamp;
+  /** Null: the round completes the entry that an earlier round left undecided. */
+  readonly entry: Entry | null;
+  /** Ends the round as soon as all nodes have validated the entry. */
+  readonly checkOnly?: boolean;
+  readonly withoutQuorum?: boolean;
+  readonly onEnd?: (result: RoundResult) => void;
+}
+
+interface RunningRound extends Round {
+  readonly until: Instant;
+  accepted: Entry | null;
+}
+
+export class Proposer {
+  #round: RunningRound | null = null;
+
+  constructor(private readonly replica: Replica) {}
+
+  /** Whether this node or an online peer is running a round. */
+  get isBusy(): boolean {
+    const proposal = PROPOSAL.read(this.replica.settings);
+    return this.#round !== null ||
+      (proposal !== null && this.replica.onlinePeers.includes(proposal.node));
+  }
+
+  begin(round: Round, now: Instant): void {
+    const { settings, parts: { self, membership } } = this.replica;
+    const until = later(now, ROUND_LIMIT + membership.deadtime);
+    this.#round = { ...round, until, accepted: null };
+    this.replica.update(PROPOSAL.write(settings, { node: self, entry: round.entry }, round.ballot));
+  }
+
+  settle(now: Instant): void {
+    const round = this.#round;
+    if (round === null) return this.#recover(now);
+    const { settings, parts: { leadership } } = this.replica;
+    if (!isSameStamp(PROPOSAL.stamp(settings), round.ballot)) {
+      return this.#abort(round, "conflict", CONCURRENT);
+    }
+    if (round.accepted === null) this.#prepare(round, now);
+    else this.#commit(round, round.accepted, now);
+    if (this.#round === null) return;
+    if (!leadership.quorum.held && !round.withoutQuorum) {
+      this.#abort(round, "refused", "this partition lost quorum or its DC during the change");
+    } else if (now >= round.until) {
+      const late = this.#unanswered(round).join(", ") || "a quorum";
+      this.#abort(round, "refused", `${late} did not confirm the change in time`);
+    }
+  }
+
+  #prepare(round: RunningRound, now: Instant): void {
+    const { settings } = this.replica;
+    const undecided = round.withoutQuorum ? null : undecidedEntry(settings);
+    const entry = round.entry ?? undecided;
+    if (entry === null || entry.after !== committedId(settings) || (undecided ?? entry) !== entry) {
+      return this.#abort(round, "conflict", CONCURRENT);
+    }
+    if (round.entry !== null) {
+      if (this.#unanswered(round).length > 0) return;
+      const rejections = this.#votes(round).filter(({ state }) => state === "rejected")
+        .map(({ node, why }) => `${node} rejected the configuration: ${why}`);
+      if (rejections.length > 0) return this.#end(round, "refused", rejections.join("; "));
+    }
+    if (!this.#hasQuorum(round, "prepared", now)) return;
+    if (round.checkOnly) return this.#end(round, "validated", "");
+    round.accepted = entry;
+    this.replica.update(ACCEPTED.write(settings, entry, round.ballot));
+  }
+
+  #commit(round: RunningRound, entry: Entry, now: Instant): void {
+    if (!this.#hasQuorum(round, "accepted", now)) return;
+    const settings = ACCEPTED.clear(this.replica.settings, round.ballot);
+    this.replica.update(COMMITTED.write(settings, entry, stampOf(entry.revision.number, entry.id)));
+    this.#end(round, "committed", "");
+  }
+
+  #abort(round: RunningRound, state: "refused" | "conflict", why: string): void {
+    this.#end(round, round.accepted === null ? state : "unknown", why);
+  }
+
+  #end(round: Round, state: RoundResult["state"], why: string): void {
+    this.#round = null;
+    round.onEnd?.({ state, why, votes: this.#votes(round) });
+    this.replica.update(PROPOSAL.clear(this.replica.settings, round.ballot));
+  }
+
+  /** Withdraws an abandoned proposal. The DC also completes an undecided entry. */
+  #recover(now: Instant): void {
+    const { replica } = this;
+    const { settings, parts: { self, leadership } } = replica;
+    if (this.isBusy) return;
+    const leads = leadership.coordinating !== null && leadership.quorum.held;
+    const [proposal, ballot] = [PROPOSAL.read(settings), PROPOSAL.stamp(settings)];
+    if (leads && undecidedEntry(settings) !== null) {
+      this.begin({ ballot: replica.nextStamp(PROPOSAL, now), entry: null }, now);
+    } else if (proposal !== null && ballot !== null && (leads || proposal.node === self)) {
+      replica.update(PROPOSAL.clear(settings, ballot));
+    }
+  }
+
+  #votes({ ballot }: Round): readonly NodeVote[] {
+    const { settings, parts: { self, membership } } = this.replica;
+    return [self, ...membership.names].flatMap((node) => {
+      const vote = voteOf(node).read(settings);
+      return vote?.ballot === ballotName(ballot) ? [{ ...vote, node }] : [];
+    });
+  }
+
+  #unanswered(round: Round): readonly NodeName[] {
+    const voters = this.#votes(round).map(({ node }) => node);
+    const { onlinePeers, parts: { self } } = this.replica;
+    return [self, ...onlinePeers].filter((node) => !voters.includes(node));
+  }
+
+  #hasQuorum(round: Round, wanted: Vote["state"], now: Instant): boolean {
+    const { onlinePeers, parts } = this.replica;
+    const voters = this.#votes(round).flatMap(({ node, state }) => state === wanted ? node : []);
+    if (!voters.includes(parts.self)) return false;
+    return round.withoutQuorum
+      ? onlinePeers.every((node) => voters.includes(node))
+      : parts.leadership.quorum.held && isQuorum(voters, parts, now);
+  }
+}

@@ -1,0 +1,35 @@
+/** Encrypts the committed entry again after its key is retired, so that a new node can read it. */
+import { openText } from "../../config/mod.ts";
+import { LONGEST_NAME } from "../../model/mod.ts";
+import type { LoadedRevision } from "./loaded_revision.ts";
+import { COMMITTED, type Content, type Entry, sealContent, stampOf } from "./records.ts";
+import type { Replica } from "./replica.ts";
+
+export class Reencryption {
+  /** The entry and keys of the last check. One check each keeps nodes from overwriting in turns. */
+  #checked = "";
+
+  constructor(private readonly replica: Replica, private readonly loaded: LoadedRevision) {}
+
+  settle(): void {
+    const { settings, parts: { change } } = this.replica;
+    const [entry, stamp] = [COMMITTED.read(settings), COMMITTED.stamp(settings)];
+    if (entry === null || stamp === null || stamp.by.length >= LONGEST_NAME) return;
+    const state = `${entry.id} ${change.toTell.keys}`;
+    if (state === this.#checked) return;
+    this.#checked = state;
+    // The decrypted content stays in memory when the key is retired.
+    const content = this.replica.contentOf(entry) ?? this.#rebuild(entry);
+    if (content === null || openText(entry.sealed, change.keys).ok) return;
+    const renewed = { ...entry, sealed: sealContent(content, change.keys) };
+    this.replica.update(COMMITTED.write(settings, renewed, stampOf(stamp.counter, `${stamp.by}!`)));
+  }
+
+  /** After a restart with new keys, this node's file provides the text but not the ancestors. */
+  #rebuild({ id, revision: { number: completeFrom } }: Entry): Content | null {
+    const { text, saved: { hash, passed } } = this.loaded;
+    return passed?.id === id && passed.hash === hash
+      ? { text, expects: [], ancestors: [], completeFrom, reloaded: [], withoutQuorum: false }
+      : null;
+  }
+}

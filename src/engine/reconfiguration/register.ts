@@ -1,0 +1,63 @@
+/**
+ * A JSON value in the replicated settings. The writer chooses the stamp, so the order of the values
+ * follows the protocol and not the time of the write. A long value is split into several settings.
+ */
+import * as v from "valibot";
+import { LONGEST_TEXT, mergeSettings, type Settings, type Stamp } from "../../model/mod.ts";
+
+export class Register<Value> {
+  /** Parsed values by their first setting, which changes with every write. */
+  readonly #parsed = new WeakMap<object, Value | null>();
+
+  constructor(
+    private readonly name: string,
+    private readonly schema: v.GenericSchema<unknown, Value>,
+  ) {}
+
+  /** Returns null if the register is empty or has a form that this version does not know. */
+  read(settings: Settings): Value | null {
+    const first = settings[this.#key(0)];
+    if (first === undefined || first.value === null) return null;
+    if (!this.#parsed.has(first)) this.#parsed.set(first, this.#parse(settings, first.stamp));
+    return this.#parsed.get(first) ?? null;
+  }
+
+  stamp(settings: Settings): Stamp | null {
+    return settings[this.#key(0)]?.stamp ?? null;
+  }
+
+  /** Has no effect if the register already has this stamp or a higher one. */
+  write(settings: Settings, value: Value | null, stamp: Stamp): Settings {
+    const json = value === null ? "" : JSON.stringify(value);
+    const entries: Record<string, Settings[string]> = {};
+    for (let at = 0; at * LONGEST_TEXT < json.length || this.#key(at) in settings; at++) {
+      const piece = json.slice(at * LONGEST_TEXT, (at + 1) * LONGEST_TEXT);
+      entries[this.#key(at)] = { value: piece === "" ? null : piece, stamp };
+    }
+    return mergeSettings(settings, entries);
+  }
+
+  /** Removes the value with this stamp. "!" sorts before any name, so no later value is affected. */
+  clear(settings: Settings, { counter, by }: Stamp): Settings {
+    return this.write(settings, null, { counter, by: `${by}!` as Stamp["by"] });
+  }
+
+  #key(piece: number): string {
+    return `revision/${this.name}/${piece}`;
+  }
+
+  #parse(settings: Settings, stamp: Stamp): Value | null {
+    let json = "";
+    for (let at = 0; isSameStamp(settings[this.#key(at)]?.stamp ?? null, stamp); at++) {
+      json += settings[this.#key(at)]?.value ?? "";
+    }
+    try {
+      return v.parse(this.schema, JSON.parse(json));
+    } catch {
+      return null;
+    }
+  }
+}
+
+export const isSameStamp = (one: Stamp | null, other: Stamp): boolean =>
+  one?.counter === other.counter && one.by === other.by;

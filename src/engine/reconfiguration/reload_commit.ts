@@ -1,0 +1,124 @@
+/**
+ * Commits a file that was loaded from disk, so that offline nodes receive it.
+ *
+ * Committing on the first reload would overwrite the other nodes' files in the middle of a rollout,
+ * and would spread a canary or a restored backup. The round therefore begins only after all online
+ * nodes have loaded the same text, and it changes no file on them.
+ */
+import { type Instant, later, type Millis, type NodeName, REQUEST_BYTES } from "../../model/mod.ts";
+import type { LoadedRevision } from "./loaded_revision.ts";
+import { draftEntry } from "./new_entry.ts";
+import type { Proposer, RoundResult } from "./proposer.ts";
+import { COMMITTED, type Loaded, loadedOf, publicDigest, undecidedEntry } from "./records.ts";
+import type { Replica } from "./replica.ts";
+
+/** Each round sends the whole text, and a full disk can refuse it for days. */
+const RETRY_AFTER_REFUSAL: Millis = 30_000;
+const RETRY_AFTER_CONFLICT: Millis = 1000;
+
+const TOO_LARGE = "the file is too large to distribute (the limit is about 64 KiB)";
+
+export class ReloadCommit {
+  #digest = { of: "", value: "" };
+  /** The last round. Another file or another set of online nodes is tried without delay. */
+  #attempt: { readonly of: string; readonly at: Instant; readonly result: RoundResult } | null =
+    null;
+
+  constructor(
+    private readonly replica: Replica,
+    private readonly loaded: LoadedRevision,
+    private readonly proposer: Proposer,
+  ) {}
+
+  /** The reason why the loaded revision stays uncommitted, or null. */
+  get problem(): string | null {
+    if (!this.loaded.isUncommitted) return null;
+    const result = this.#attempt?.of === this.#subject ? this.#attempt.result : undefined;
+    return this.#obstacle() ?? (result?.state === "refused" ? result.why : null);
+  }
+
+  settle(now: Instant): void {
+    const { replica, loaded } = this;
+    // A cluster in which no node has ever loaded a changed file needs no records.
+    if (!loaded.isUncommitted && replica.loadedRecords.length === 0) return;
+    const { self } = replica.parts;
+    const mayPropose = loaded.isUncommitted && loaded.missing === null && !this.#mayBeRestored();
+    const { revision } = loaded.saved;
+    replica.publish(loadedOf(self), { revision, digest: this.#currentDigest(), mayPropose }, now);
+    if (!mayPropose || this.#obstacle() !== null) return;
+    if (this.proposer.isBusy || undecidedEntry(replica.settings) !== null) return;
+    if (this.#proposerNode === self && !this.#isBackingOff(now)) this.#propose(now);
+  }
+
+  #obstacle(): string | null {
+    const { replica } = this;
+    if (this.loaded.text.length > REQUEST_BYTES) return TOO_LARGE;
+    const old = replica.onlinePeersLacking("reloadCommits");
+    if (old.length > 0) return `an older hb runs on ${old.join(", ")}`;
+    const digest = this.#currentDigest();
+    const others = replica.onlinePeers.filter((node) => this.#recordOf(node)?.digest !== digest);
+    if (others.length > 0) return `cluster.toml is not identical on ${others.join(", ")}`;
+    if (!replica.parts.leadership.quorum.held) return "this partition has no quorum";
+    if (this.#proposerNode !== undefined) return null;
+    const why = this.#mayBeRestored()
+      ? "hb started with the file of an earlier revision, which may come from a backup"
+      : "no online node has loaded the previous revision";
+    return `${why}. To keep the file, run: hb apply FILE --force`;
+  }
+
+  /** An offline node may have the only copy of the file that a restored backup has replaced. */
+  #mayBeRestored(): boolean {
+    const { replica, loaded: { isFromStart, saved: { hash, earlier } } } = this;
+    const { settings, onlinePeers, parts: { membership } } = replica;
+    if (!isFromStart || onlinePeers.length === membership.names.length) return false;
+    const { ancestors = [], reloaded = [] } = replica.contentOf(COMMITTED.read(settings)) ?? {};
+    return [...earlier, ...reloaded, ...ancestors.map((one) => one.hash)].includes(hash);
+  }
+
+  #isBackingOff(now: Instant): boolean {
+    if (this.#attempt?.of !== this.#subject) return false;
+    const { at, result } = this.#attempt;
+    return now < later(at, result.state === "refused" ? RETRY_AFTER_REFUSAL : RETRY_AFTER_CONFLICT);
+  }
+
+  #propose(now: Instant): void {
+    const { replica, loaded, loaded: { text, saved } } = this;
+    // No node's revision number may go back.
+    const latest = this.#online.flatMap((node) => this.#recordOf(node)?.revision ?? [])
+      .reduce((one, other) => other.number > one.number ? other : one, saved.revision);
+    const number = Math.max(latest.number, (saved.passed?.number ?? 0) + 1);
+    const content = { text, expects: [saved.hash], withoutQuorum: false, fromDisk: true };
+    const draft = draftEntry(replica, loaded, content, { ...latest, number }, now);
+    const attempt = { of: this.#subject, at: now };
+    const onEnd = (result: RoundResult): void => void (this.#attempt = { ...attempt, result });
+    if (draft === null) onEnd({ state: "refused", why: TOO_LARGE, votes: [] });
+    else this.proposer.begin({ ...draft, onEnd }, now);
+  }
+
+  /** Sorted, so that all nodes choose the same proposer. */
+  get #online(): readonly NodeName[] {
+    return [this.replica.parts.self, ...this.replica.onlinePeers].toSorted();
+  }
+
+  get #proposerNode(): NodeName | undefined {
+    return this.#online.find((node) => this.#recordOf(node)?.mayPropose);
+  }
+
+  get #subject(): string {
+    return [this.loaded.saved.hash, ...this.#online].join();
+  }
+
+  #recordOf(node: NodeName): Loaded | null {
+    return loadedOf(node).read(this.replica.settings);
+  }
+
+  /** Cached, because it compresses and encrypts the text. */
+  #currentDigest(): string {
+    const { change } = this.replica.parts;
+    const of = `${this.loaded.saved.hash} ${change.toTell.keys}`;
+    if (of !== this.#digest.of) {
+      this.#digest = { of, value: publicDigest(this.loaded.text, change.keys) };
+    }
+    return this.#digest.value;
+  }
+}

@@ -1,0 +1,91 @@
+/** This node's copy of the transaction records, and the cluster state that all roles read. */
+import type { Leadership } from "../coordinator/mod.ts";
+import { lastWord, type Membership } from "../membership/mod.ts";
+import {
+  Effects,
+  type Event,
+  type Instant,
+  MOST_STAMP,
+  type NodeName,
+  nodesLacking,
+  type Settings,
+  type Stamp,
+  type WallClock,
+} from "../../model/mod.ts";
+import type { TrialParts } from "./check_trials.ts";
+import type { ConfigEffect } from "./config_io.ts";
+import {
+  type Content,
+  type Entry,
+  type Loaded,
+  loadedOf,
+  openContent,
+  stampOf,
+} from "./records.ts";
+import type { Register } from "./register.ts";
+
+export interface ReplicaParts extends TrialParts {
+  readonly self: NodeName;
+  readonly generation: number;
+  readonly leadership: Leadership;
+  readonly membership: Membership;
+  readonly wall: WallClock;
+  readonly wishes: TrialParts["wishes"] & {
+    readonly settings: Settings;
+    adopt(settings: Settings): readonly Event[];
+  };
+}
+
+export type TransactionEffect = ConfigEffect | { readonly kind: "report"; readonly event: Event };
+
+export class Replica {
+  readonly out = new Effects<TransactionEffect>();
+
+  constructor(readonly parts: ReplicaParts) {}
+
+  get settings(): Settings {
+    return this.parts.wishes.settings;
+  }
+
+  update(settings: Settings): void {
+    this.out.tell(...this.parts.wishes.adopt(settings));
+  }
+
+  get onlinePeers(): readonly NodeName[] {
+    return this.parts.membership.onlinePeers;
+  }
+
+  /** The `loaded` records of all nodes, including offline ones. */
+  get loadedRecords(): readonly Loaded[] {
+    const { self, membership } = this.parts;
+    return [self, ...membership.names].flatMap((node) => loadedOf(node).read(this.settings) ?? []);
+  }
+
+  onlinePeersLacking(feature: Parameters<typeof nodesLacking>[0]): readonly NodeName[] {
+    const peers = this.onlinePeers.map((name) => ({
+      name,
+      hb: lastWord(this.parts.membership.peer(name))?.release ?? null,
+    }));
+    return nodesLacking(feature, peers);
+  }
+
+  /** Returns null if there is no entry or this node cannot decrypt it. */
+  contentOf(entry: Entry | null): Content | null {
+    const content = entry === null ? null : openContent(entry, this.parts.change.keys);
+    return content?.ok ? content.value : null;
+  }
+
+  /** A stamp above the register's. The generation keeps it unique if a crash loses a write. */
+  nextStamp(register: Register<unknown>, now: Instant): Stamp {
+    const { self, generation, wall } = this.parts;
+    const above = (register.stamp(this.settings)?.counter ?? 0) + 1;
+    const counter = Math.min(MOST_STAMP, Math.max(above, Math.floor(wall.at(now) / 1000)));
+    return stampOf(counter, `${self} ${generation}`);
+  }
+
+  /** Writes one of this node's own registers if the value differs. */
+  publish<Value>(register: Register<Value>, value: Value, now: Instant): void {
+    if (JSON.stringify(register.read(this.settings)) === JSON.stringify(value)) return;
+    this.update(register.write(this.settings, value, this.nextStamp(register, now)));
+  }
+}

@@ -1,0 +1,209 @@
+/** This node's roles in configuration transactions. See docs/configuration-protocol.md. */
+import { parseConfig } from "../../config/mod.ts";
+import { getOrInsertComputed } from "../../base/mod.ts";
+import {
+  type ClusterConfig,
+  type Instant,
+  type NodeName,
+  type Revision,
+  sameDigest,
+  since,
+} from "../../model/mod.ts";
+import { Acceptor, type Written } from "./acceptor.ts";
+import { type ChangeRequest, ChangeRequests, type Outcome } from "./change_requests.ts";
+import type { TrialReport } from "./check_trials.ts";
+import type { FileResult } from "./config_io.ts";
+import { FileTasks } from "./file_tasks.ts";
+import { Installer } from "./installer.ts";
+import { LoadedRevision, type SavedRevision } from "./loaded_revision.ts";
+import { Proposer } from "./proposer.ts";
+import {
+  COMMITTED,
+  committedId,
+  type Entry,
+  type Install,
+  installOf,
+  undecidedEntry,
+} from "./records.ts";
+import { Reencryption } from "./reencryption.ts";
+import { ReloadCommit } from "./reload_commit.ts";
+import { Replica, type ReplicaParts, type TransactionEffect } from "./replica.ts";
+import { TwoNodePeer } from "./two_node_peer.ts";
+import { type GivenFileView, TwoStepRequests } from "./two_step_requests.ts";
+
+export type FileRequest =
+  | { readonly kind: "changeConfig" } & ChangeRequest
+  /** See `two_step_requests.ts`. */
+  | { readonly kind: "giveFile"; readonly text: string }
+  | { readonly kind: "applyFile"; readonly text: string };
+
+export const isFileRequest = (request: { readonly kind: string }): request is FileRequest =>
+  ["changeConfig", "giveFile", "applyFile"].includes(request.kind);
+
+export interface NodeTrials extends TrialReport {
+  readonly node: NodeName;
+}
+
+export interface RevisionsView {
+  readonly loaded: Revision;
+  /** The last committed revision that each node has tried to install. */
+  readonly installs: readonly (Omit<Install, "id"> & { readonly node: NodeName })[];
+  /** The latest requests on this node. `number` is the proposed revision. */
+  readonly changes: readonly (Pick<Outcome, "state" | "why"> & {
+    readonly id: string;
+    readonly number: number | null;
+    /** Absent if no node has tried a health check. */
+    readonly trials?: readonly NodeTrials[];
+  })[];
+  readonly discarded: SavedRevision["discarded"];
+  /** The reason why the loaded revision is not committed. Absent if it is, or is about to be. */
+  readonly uncommitted?: string;
+  /** The node that missed the change from two votes to more, and may still have quorum alone. */
+  readonly twoNodePeer?: NodeName;
+}
+
+export class Transactions {
+  readonly #replica: Replica;
+  readonly #loaded: LoadedRevision;
+  readonly #tasks: FileTasks;
+  readonly #installer: Installer;
+  readonly #acceptor: Acceptor;
+  readonly #proposer: Proposer;
+  readonly #requests: ChangeRequests;
+  readonly #twoStep: TwoStepRequests;
+  readonly #reloadCommit: ReloadCommit;
+  readonly #twoNodePeer: TwoNodePeer;
+  readonly #reencryption: Reencryption;
+  readonly #parsed = new WeakMap<Entry, ClusterConfig | null>();
+  #behindSince: Instant | null = null;
+
+  constructor(parts: ReplicaParts, text: string, saved: SavedRevision | null, now: Instant) {
+    const replica = this.#replica = new Replica(parts);
+    const loaded = this.#loaded = new LoadedRevision(replica, text, saved, now);
+    const tasks = this.#tasks = new FileTasks(replica);
+    this.#installer = new Installer(replica, loaded, tasks);
+    this.#acceptor = new Acceptor(replica, loaded, tasks);
+    this.#proposer = new Proposer(replica);
+    this.#requests = new ChangeRequests(replica, loaded, this.#installer, this.#proposer);
+    this.#twoStep = new TwoStepRequests(replica, loaded, this.#requests);
+    this.#reencryption = new Reencryption(replica, loaded);
+    this.#reloadCommit = new ReloadCommit(replica, loaded, this.#proposer);
+    this.#twoNodePeer = new TwoNodePeer(replica);
+  }
+
+  get saved(): SavedRevision {
+    return this.#loaded.saved;
+  }
+
+  /** True if this node knows of a later revision, without which it must not plan. */
+  get isBehind(): boolean {
+    const { due, problem } = this.#installer;
+    return due !== null && (problem === null || !this.#equalsActive(due));
+  }
+
+  /** An ordinary transaction leaves a node behind for a moment, which must not cause an election. */
+  staysBehind(now: Instant): boolean {
+    this.#behindSince = this.isBehind ? this.#behindSince ?? now : null;
+    if (this.#behindSince === null) return false;
+    const { deadtime } = this.#replica.parts.change.inForce.config;
+    return this.#installer.problem !== null || since(this.#behindSince, now) >= deadtime;
+  }
+
+  /** True if the entry differs from the active configuration only in comments or formatting. */
+  #equalsActive(entry: Entry): boolean {
+    const config = getOrInsertComputed(this.#parsed, entry, () => {
+      const text = this.#replica.contentOf(entry)?.text;
+      return text === undefined ? null : parseConfig(text, "cluster.toml").config;
+    });
+    const { digests, configDigest } = this.#replica.parts.change.inForce;
+    return config !== null && sameDigest(digests.ofConfig(config), configDigest);
+  }
+
+  /** Whether the loaded revision removes a lost majority, whose agreement cannot be awaited. */
+  get overridesQuorum(): boolean {
+    const head = COMMITTED.read(this.#replica.settings);
+    const { passed, revision } = this.saved;
+    return head !== null && head.id === passed?.id && head.revision.number === revision.number &&
+      this.#replica.contentOf(head)?.withoutQuorum === true;
+  }
+
+  /** Whether a transaction explains a difference between this node's configuration and the peer's. */
+  isInstalling(peer: NodeName): boolean {
+    const { settings, parts: { self } } = this.#replica;
+    return undecidedEntry(settings) !== null ||
+      [self, peer].some((node) => this.installationOn(node) === "installing");
+  }
+
+  /** The node's progress with the committed revision. Null if it has nothing left to install. */
+  installationOn(node: NodeName): "installing" | "failed" | null {
+    const { settings } = this.#replica;
+    const [id, install] = [committedId(settings), installOf(node).read(settings)];
+    if (id === null) return null;
+    if (install?.id !== id) return "installing";
+    return install.state === "failed" ? "failed" : null;
+  }
+
+  /** Returns the reason for an immediate refusal, or null. */
+  request(request: FileRequest, by: string | null, now: Instant): string | null {
+    switch (request.kind) {
+      case "changeConfig":
+        return this.#requests.submit(request, by, request.dryRun ?? false, now);
+      case "giveFile":
+        return this.#twoStep.give(request.text, by, now);
+      case "applyFile":
+        return this.#twoStep.apply(request.text, by, now);
+    }
+  }
+
+  noteLoaded(text: string, now: Instant): void {
+    if (!this.#installer.recognize(text)) this.#loaded.reload(text, now);
+  }
+
+  finishTask(result: FileResult, now: Instant): void {
+    this.#tasks.finish(result, now);
+  }
+
+  /** Repeats until nothing changes, because each role reads the records that the others write. */
+  settle(written: Written | null, now: Instant): readonly TransactionEffect[] {
+    for (let before = null; before !== this.#replica.settings;) {
+      before = this.#replica.settings;
+      this.#reencryption.settle();
+      // A node installs the committed revision before it checks a proposal that builds on it.
+      this.#installer.settle(now);
+      this.#acceptor.settle(written, now);
+      this.#proposer.settle(now);
+      this.#reloadCommit.settle(now);
+    }
+    this.#requests.settle();
+    this.#twoNodePeer.settle(now);
+    return this.#replica.out.drain();
+  }
+
+  given(now: Instant): GivenFileView | null {
+    return this.#twoStep.view(now);
+  }
+
+  get view(): RevisionsView {
+    const { settings, parts: { change } } = this.#replica;
+    const installs = change.inForce.order.flatMap((node) => {
+      const install = installOf(node).read(settings);
+      if (install === null) return [];
+      return [{ node, number: install.number, state: install.state, why: install.why }];
+    });
+    const changes = [...this.#requests.outcomes]
+      .map(([id, { state, why, entry, votes }]) => {
+        const trials = votes.flatMap(({ node, trials }) => trials ? { node, ...trials } : []);
+        const number = entry?.revision.number ?? null;
+        return { id, state, why, number, ...trials.length > 0 && { trials } };
+      });
+    const [uncommitted, twoNodePeer] = [this.#reloadCommit.problem, this.#twoNodePeer.outdated];
+    return {
+      loaded: this.saved.revision,
+      installs,
+      changes,
+      discarded: this.saved.discarded,
+      ...uncommitted !== null && { uncommitted },
+      ...twoNodePeer !== null && { twoNodePeer },
+    };
+  }
+}

@@ -1,0 +1,52 @@
+/**
+ * Remembers the peer that was offline when a two-node cluster gained a third vote.
+ *
+ * Joint consensus assumes that an absent node has no quorum under the old configuration. Each of
+ * two nodes has quorum alone, so the new guarantees hold only after that peer has activated the change.
+ */
+import * as v from "valibot";
+import { lastWord } from "../membership/mod.ts";
+import { type Instant, isPair, named, type NodeName } from "../../model/mod.ts";
+import { Register } from "./register.ts";
+import type { Replica } from "./replica.ts";
+
+const TWO_NODE_PEER = new Register("twoNodePeer", v.nullable(named<NodeName>()));
+
+export const describeTwoNodePeer = (peer: NodeName): string =>
+  `Split brain possible: ${peer} still has the two-node configuration, so it can start resources ` +
+  `alone if it boots in a network partition. Start hb on ${peer} while it can reach the cluster`;
+
+export class TwoNodePeer {
+  /** The other node, while the active configuration has two votes. */
+  #peer: NodeName | null;
+
+  constructor(private readonly replica: Replica) {
+    this.#peer = this.#currentPeer();
+  }
+
+  /** The node that may still use the two-node configuration, or null. */
+  get outdated(): NodeName | null {
+    const { settings, parts: { self, change: { inForce: { config, order } } } } = this.replica;
+    const node = TWO_NODE_PEER.read(settings);
+    return node !== null && node !== self && order.includes(node) && !isPair(config) ? node : null;
+  }
+
+  settle(now: Instant): void {
+    const { replica } = this;
+    const former = this.#peer;
+    this.#peer = this.#currentPeer();
+    if (former !== null && this.#peer === null && !replica.onlinePeers.includes(former)) {
+      replica.publish(TWO_NODE_PEER, former, now);
+    }
+    const { outdated } = this;
+    if (outdated === null) return;
+    const { membership, change } = replica.parts;
+    const active = lastWord(membership.peer(outdated))?.terms?.inForce;
+    if (active === change.toTell.terms?.inForce) replica.publish(TWO_NODE_PEER, null, now);
+  }
+
+  #currentPeer(): NodeName | null {
+    const { self, change: { inForce: { config, order } } } = this.replica.parts;
+    return isPair(config) ? order.find((node) => node !== self) ?? null : null;
+  }
+}

@@ -1,0 +1,85 @@
+/**
+ * The routes give-file and apply-file, on top of transactions. The first step only validates, so a
+ * client that never sends the second one blocks nothing. The second uses the first one's base.
+ */
+import type { Instant, NodeName } from "../../model/mod.ts";
+import type { ChangeRequest, ChangeRequests } from "./change_requests.ts";
+import type { LoadedRevision } from "./loaded_revision.ts";
+import { CONCURRENT } from "./proposer.ts";
+import { COMMITTED, committedId, installOf } from "./records.ts";
+import type { Replica } from "./replica.ts";
+
+export interface GivenFileView {
+  readonly digest: string;
+  /** can: the node has validated the file. has: it has installed it. */
+  readonly verdicts: readonly {
+    readonly node: NodeName;
+    readonly word: "can" | "cannot" | "has";
+    /** The reason for "cannot"; otherwise empty. */
+    readonly why: string;
+  }[];
+}
+
+const REQUEST = { id: "give-file", what: "apply", login: null, force: false, withoutQuorum: false };
+
+/** A client polls for its verdicts, so other changes do not replace them for this long. */
+const SHOWN_FOR = 60_000;
+
+export class TwoStepRequests {
+  #given: { readonly request: ChangeRequest; readonly at: Instant } | null = null;
+
+  constructor(
+    private readonly replica: Replica,
+    private readonly loaded: LoadedRevision,
+    private readonly requests: ChangeRequests,
+  ) {}
+
+  give(text: string, by: string | null, now: Instant): string | null {
+    if (this.requests.outcomes.get(REQUEST.id)?.state === "pending") return CONCURRENT;
+    return this.#submit({ ...REQUEST, text, base: this.loaded.saved.hash }, by, true, now);
+  }
+
+  apply(text: string, by: string | null, now: Instant): string | null {
+    const outcome = this.requests.outcomes.get(REQUEST.id);
+    if (outcome === undefined || this.#given?.request.text !== text) {
+      return "another file was sent to the nodes in the meantime";
+    }
+    if (outcome.state === "pending") return "a node has not validated the file yet";
+    if (outcome.state === "validated") return this.#submit(this.#given.request, by, false, now);
+    return outcome.state === "committed" ? null : outcome.why;
+  }
+
+  #submit(request: ChangeRequest, by: string | null, check: boolean, at: Instant): string | null {
+    const problem = this.requests.submit(request, by, check, at);
+    if (problem !== null) return problem;
+    this.#given = { request, at };
+    return this.requests.outcomes.get(REQUEST.id)?.state === "conflict" ? CONCURRENT : null;
+  }
+
+  view(now: Instant): GivenFileView | null {
+    const { settings, onlinePeers, parts: { self } } = this.replica;
+    const outcome = this.requests.outcomes.get(REQUEST.id);
+    if (!outcome?.entry || outcome.state === "committed") return this.#viewCommitted();
+    const { state, votes, entry: { after, revision: { digest } } } = outcome;
+    const isRecent = now - (this.#given?.at ?? 0) < SHOWN_FOR;
+    if (!isRecent && after !== committedId(settings)) return this.#viewCommitted();
+    if (state === "pending" || state === "unknown") return { digest, verdicts: [] };
+    const verdicts = [self, ...onlinePeers].map((node) => {
+      const why = votes.find((vote) => vote.node === node)?.why || outcome.why;
+      return { node, word: state === "validated" ? "can" as const : "cannot" as const, why };
+    });
+    return { digest, verdicts };
+  }
+
+  #viewCommitted(): GivenFileView | null {
+    const { settings, parts: { change } } = this.replica;
+    const head = COMMITTED.read(settings);
+    if (head === null) return null;
+    const verdicts = change.inForce.order.flatMap((node): GivenFileView["verdicts"] => {
+      const install = installOf(node).read(settings);
+      if (install?.id !== head.id) return [];
+      return [{ node, word: install.state === "failed" ? "cannot" : "has", why: install.why }];
+    });
+    return { digest: head.revision.digest, verdicts };
+  }
+}

@@ -1,0 +1,148 @@
+/**
+ * Actions that follow if a resource's definition has changed since it was started
+ * (pcmk__handle_rsc_config_changes).
+ */
+import {
+  cloneOf,
+  effectiveFailcount,
+  findOperation,
+  isAvailable,
+  ORDER,
+  type Primitive,
+  type SchedulerNode,
+  type WorkingSet,
+} from "../state/mod.ts";
+import { getOrInsertComputed } from "../../../base/mod.ts";
+import type { AgentName, RecurringFact, ResourceFact } from "../input.ts";
+import { clearFailcount, scheduleCleanup } from "./cleanup.ts";
+import { newAction, newOrdering, triggerUnfencing } from "../graph/mod.ts";
+import { reschedule, scheduleCancel } from "./recurring.ts";
+
+const BECAUSE = "resource definition change";
+
+/** Compares the records of each node with the configuration. */
+export function applyConfigChanges(working: WorkingSet): void {
+  const primitives = [...working.byId.values()].filter((one) => one.kind === "primitive");
+  const named = Map.groupBy(primitives, ({ id }) => id);
+  for (const primitive of primitives) {
+    const name = recordedName(primitive);
+    if (name !== null) getOrInsertComputed(named, name, () => []).push(primitive);
+  }
+  const facts = Map.groupBy(working.input.facts, ({ node }) => node);
+  for (const node of working.nodes) {
+    // In maintenance, monitors that still run have to end.
+    if (!node.maintenance && !isAvailable(node)) continue;
+    for (const fact of facts.get(node.name) ?? []) {
+      for (const primitive of named.get(fact.resource) ?? []) {
+        applyFact(working, primitive, fact, node);
+      }
+    }
+  }
+}
+
+/** The name in records, where it is not the id. Instances of an anonymous clone share theirs. */
+function recordedName({ id, baseId, recordedAs, unique, facts }: Primitive): string | null {
+  if (recordedAs !== null && recordedAs !== id) return recordedAs;
+  return unique || facts.size === 0 || baseId === id ? null : baseId;
+}
+
+function applyFact(
+  working: WorkingSet,
+  resource: Primitive,
+  fact: ResourceFact,
+  node: SchedulerNode,
+): void {
+  if (resource.orphan && cloneOf(resource) === null) {
+    scheduleCleanup(working, resource, node, false);
+    return;
+  }
+  if (resource.orphan) return;
+  const active = resource.runningOn.includes(node);
+  if (isOtherAgent(fact.agent, resource.input.agent)) replaceAgent(working, resource, active, node);
+  if (!active) return;
+  let changed = false;
+  if (fact.definition !== "same") {
+    changed = true;
+    if (fact.definition === "restart") restart(working, resource, node);
+    else reload(working, resource, node);
+  }
+  for (const recurring of fact.recurring) {
+    if (applyRecurring(working, resource, recurring, node)) changed = true;
+  }
+  if (changed && effectiveFailcount(working, resource, node) > 0) {
+    clearFailcount(working, resource, node, "action definition changed");
+  }
+}
+
+const isOtherAgent = (one: AgentName, other: AgentName): boolean =>
+  one.class !== other.class || one.provider !== other.provider || one.type !== other.type;
+
+/**
+ * The record is of another agent. The old agent stops the resource, the record is deleted, and the
+ * new agent starts it. Source: pcmk__rsc_agent_changed.
+ */
+function replaceAgent(
+  working: WorkingSet,
+  resource: Primitive,
+  active: boolean,
+  node: SchedulerNode,
+): void {
+  triggerUnfencing(working, resource, node, "Device definition changed");
+  if (active) {
+    newAction(working, { resource, node, task: "stop", optional: false });
+    resource.startPending = true;
+  }
+  scheduleCleanup(working, resource, node, false);
+}
+
+/** The start has no node yet, for nothing has been assigned. */
+function restart(working: WorkingSet, resource: Primitive, node: SchedulerNode): void {
+  const start = newAction(working, { resource, node: null, task: "start", optional: false });
+  start.reason = BECAUSE;
+  triggerUnfencing(working, resource, node, "Device parameters changed");
+}
+
+/** A stop or demote that is done anyway makes the reload needless. */
+function reload(working: WorkingSet, resource: Primitive, node: SchedulerNode): void {
+  triggerUnfencing(working, resource, node, "Device parameters changed (reload)");
+  if (!resource.managed || resource.failed) return;
+  if (resource.startPending) {
+    newAction(working, { resource, node, task: "stop", optional: false });
+    return;
+  }
+  resource.reload = true;
+  const action = newAction(working, { resource, node, task: "reload-agent", optional: false });
+  action.reason ??= BECAUSE;
+  for (const task of ["stop", "demote"]) {
+    const flags = ORDER.optional | ORDER.cancelsFirst;
+    newOrdering(working, { action }, { resource, task }, flags);
+  }
+}
+
+/** True: the operation is configured otherwise now, or no more (pcmk__check_action_config). */
+function applyRecurring(
+  working: WorkingSet,
+  resource: Primitive,
+  { name: task, interval, same, again, sinceStop }: RecurringFact,
+  node: SchedulerNode,
+): boolean {
+  if (sinceStop) return false;
+  const recurring = { resource, node, task, interval };
+  if (resource.maintenance || node.maintenance) {
+    scheduleCancel(working, recurring);
+    return false;
+  }
+  const configured = findOperation(resource.input, task, interval);
+  if (configured === undefined || configured.enabled === false) {
+    if (working.input.options.stopOrphanActions) scheduleCancel(working, recurring);
+    return true;
+  }
+  if (same) return false;
+  if (again) {
+    newAction(working, { resource, node: null, task, interval, optional: false }).reason = BECAUSE;
+    triggerUnfencing(working, resource, node, "Device parameters changed");
+    return true;
+  }
+  reschedule(working, recurring);
+  return true;
+}

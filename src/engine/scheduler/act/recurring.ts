@@ -1,0 +1,191 @@
+/**
+ * Recurring operations, which go by the role: started, kept, cancelled, set up again. Source:
+ * pcmk__create_recurring_actions.
+ */
+import {
+  type GraphAction,
+  OCF,
+  ORDER,
+  type Primitive,
+  type SchedulerNode,
+  type WorkingSet,
+} from "../state/mod.ts";
+import {
+  actionsAt,
+  actionsOf,
+  newAction,
+  newOrdering,
+  orderActions,
+  triggerUnfencing,
+} from "../graph/mod.ts";
+import type { Millis, OperationOptions, Role } from "../../../model/mod.ts";
+
+/** A recurring operation on one node. */
+export interface Recurring {
+  readonly resource: Primitive;
+  readonly node: SchedulerNode;
+  readonly task: string;
+  readonly interval: Millis;
+}
+
+/** Makes the operations for the next role, and on other nodes those for the role `stopped`. */
+export function scheduleRecurring(working: WorkingSet, resource: Primitive): void {
+  if (resource.blocked || resource.maintenance) return;
+  const { assignedTo: node, nextRole, managed } = resource;
+  const start = node !== null && !node.maintenance && (nextRole !== "stopped" || !managed)
+    ? newAction(working, { resource, node, task: "start", optional: true })
+    : null;
+  for (const operation of resource.input.operations) {
+    if (!isRecurring(resource, operation)) continue;
+    const { name: task, interval, role } = operation;
+    if (role === "stopped") monitorStopped(working, resource, task, interval);
+    else if (start !== null && node !== null) {
+      monitorActive(working, { resource, node, task, interval }, role, start);
+    }
+  }
+}
+
+const NEVER_RECURRING: ReadonlySet<string> = new Set([
+  "stop",
+  "start",
+  "demote",
+  "promote",
+  "reload-agent",
+  "migrate_to",
+  "migrate_from",
+]);
+
+/** Of two operations with one name and interval neither is used: their results look the same. */
+function isRecurring({ input }: Primitive, operation: OperationOptions): boolean {
+  const { name, interval, enabled } = operation;
+  if (interval <= 0 || enabled === false || NEVER_RECURRING.has(name)) return false;
+  return input.operations.every((one) =>
+    one === operation || one.name !== name || one.interval !== interval
+  );
+}
+
+function monitorActive(
+  working: WorkingSet,
+  recurring: Recurring,
+  role: Role | null,
+  start: GraphAction,
+): void {
+  const { resource, node } = recurring;
+  const { nextRole } = resource;
+  const known = findRecurring(recurring);
+  const optional = start.optional && known !== undefined && !known.reschedule;
+  if (role === null ? nextRole === "promoted" : nextRole !== role) {
+    if (optional) cancelForRole(working, recurring);
+    return;
+  }
+  const monitor = newAction(working, { ...recurring, optional });
+  if (!start.runnable || !node.online || node.unclean) monitor.runnable = false;
+  if (nextRole === "promoted") monitor.expects = OCF.promoted;
+  if (!resource.managed) return;
+  const after = (task: string, flags: number): void =>
+    newOrdering(working, { resource, task }, { action: monitor }, flags);
+  after("start", ORDER.impliesThen | ORDER.needsFirst);
+  after("reload-agent", ORDER.impliesThen | ORDER.needsFirst);
+  if (nextRole === "promoted") after("promote", ORDER.optional | ORDER.needsFirst);
+  else if (resource.role === "promoted") after("demote", ORDER.optional | ORDER.needsFirst);
+}
+
+/** The monitor is for another role, so it ends before the role changes. */
+function cancelForRole(working: WorkingSet, recurring: Recurring): void {
+  const { resource } = recurring;
+  const action = newCancel(working, recurring);
+  const task = changeOfRole(resource);
+  if (task !== null) newOrdering(working, { action }, { resource, task }, ORDER.needsFirst);
+}
+
+function changeOfRole({ role, nextRole }: Primitive): string | null {
+  switch (role) {
+    case "started":
+    case "unpromoted":
+      if (nextRole === "promoted") return "promote";
+      return nextRole === "stopped" ? "stop" : null;
+    case "promoted":
+      return "demote";
+    case "stopped":
+    case "unknown":
+      return null;
+  }
+}
+
+/**
+ * A monitor for the role `stopped` checks on all other nodes that the resource does not run there
+ * (recurring_op_for_inactive).
+ */
+function monitorStopped(
+  working: WorkingSet,
+  resource: Primitive,
+  task: string,
+  interval: Millis,
+): void {
+  // Instances of an anonymous clone run on some nodes and not on others, so the monitor would say
+  // nothing.
+  if (!resource.unique) return;
+  for (const node of working.nodes) {
+    const recurring = { resource, node, task, interval };
+    const known = findRecurring(recurring);
+    if (node === resource.assignedTo) {
+      if (known !== undefined) cancelBeforeStart(working, recurring);
+      continue;
+    }
+    const monitor = newAction(working, { ...recurring, optional: known !== undefined });
+    monitor.expects = OCF.notRunning;
+    if (resource.managed) {
+      for (const probe of actionsAt(resource, "monitor", node)) {
+        orderActions(probe, monitor, ORDER.needsFirst);
+      }
+    }
+    orderAfterStops(working, recurring, monitor);
+    if (!node.online || node.unclean) monitor.runnable = false;
+  }
+}
+
+function cancelBeforeStart(working: WorkingSet, recurring: Recurring): void {
+  const { resource } = recurring;
+  const action = newCancel(working, recurring);
+  if (resource.nextRole !== "started" && resource.nextRole !== "unpromoted") return;
+  newOrdering(working, { action }, { resource, task: "start" }, ORDER.needsFirst);
+}
+
+function orderAfterStops(
+  working: WorkingSet,
+  { resource, node }: Recurring,
+  monitor: GraphAction,
+): void {
+  for (const stop of actionsAt(resource, "stop", node)) {
+    if (!stop.optional && !monitor.optional && !resource.managed) monitor.optional = true;
+    if (!stop.runnable) monitor.runnable = false;
+    if (resource.managed) {
+      const flags = ORDER.impliesThen | ORDER.needsFirst;
+      newOrdering(working, { action: stop }, { action: monitor }, flags);
+    }
+  }
+}
+
+const findRecurring = ({ resource, node, task, interval }: Recurring): GraphAction | undefined =>
+  actionsOf(resource, task, interval).find((one) => one.node === node);
+
+/** Ends a recurring operation on a node. */
+function newCancel(working: WorkingSet, recurring: Recurring): GraphAction {
+  const action = newAction(working, { ...recurring, optional: false });
+  action.turnIntoCancel();
+  return action;
+}
+
+/** Ends an operation that is no longer wanted, after the stop that ends it too. */
+export function scheduleCancel(working: WorkingSet, recurring: Recurring): void {
+  const action = newCancel(working, recurring);
+  const { resource } = recurring;
+  newOrdering(working, { resource, task: "stop" }, { action }, ORDER.optional);
+}
+
+/** Sets up an operation again whose definition has changed (pcmk__reschedule_recurring). */
+export function reschedule(working: WorkingSet, recurring: Recurring): void {
+  const { resource, node } = recurring;
+  triggerUnfencing(working, resource, node, "Device parameters changed (reschedule)");
+  newAction(working, { ...recurring, optional: true }).reschedule = true;
+}

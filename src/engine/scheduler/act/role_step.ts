@@ -1,0 +1,137 @@
+/** One step from a role to the next, with its actions. */
+import type { Role } from "../../../model/mod.ts";
+import {
+  needsUnfencing,
+  ORDER,
+  type Primitive,
+  type SchedulerNode,
+  type WorkingSet,
+} from "../state/mod.ts";
+import {
+  actionsAt,
+  fenceAction,
+  newAction,
+  orderActions,
+  orderAfterUnfencing,
+} from "../graph/mod.ts";
+import { scheduleCleanup } from "./cleanup.ts";
+
+/** The next role on the way to another. Up: start, promote; down: demote, stop. */
+export function nextOnTheWay(from: Role, to: Role): Role {
+  if (from === to) return from;
+  switch (from) {
+    case "unknown":
+      return "stopped";
+    case "stopped":
+      if (to === "unknown") return "stopped";
+      return to === "started" ? "started" : "unpromoted";
+    case "started":
+      return to === "unknown" ? "stopped" : to;
+    case "unpromoted":
+      return to === "promoted" ? "promoted" : "stopped";
+    case "promoted":
+      return to === "unknown" ? "stopped" : "unpromoted";
+  }
+}
+
+/** What stays the same while the actions of one primitive are made. */
+export interface Steps {
+  readonly working: WorkingSet;
+  readonly primitive: Primitive;
+  /** Active on several nodes, it stops on all but one (multiple-active = stop_unexpected). */
+  readonly stopUnexpected: boolean;
+}
+
+/** Makes the actions of one step. False: nothing can be done, and the way ends here. */
+export function takeStep(
+  steps: Steps,
+  from: Role,
+  to: Role,
+  node: SchedulerNode | null,
+  optional: boolean,
+): boolean {
+  if (to === "stopped") {
+    if (from === "stopped") return false;
+    if (from === "promoted") demoteEverywhere(steps, optional);
+    else stopEverywhere(steps, optional);
+    return true;
+  }
+  switch (from) {
+    case "stopped":
+      if (node === null || to === "promoted") return false;
+      start(steps, node, optional);
+      return true;
+    case "started":
+    case "unpromoted":
+      if (to === "promoted") {
+        if (node === null) return false;
+        promote(steps, node, optional);
+        return true;
+      }
+      if (from === "unpromoted" && to === "started") stopEverywhere(steps, optional);
+      return from === "unpromoted" && to === "started";
+    case "promoted":
+      if (to === "promoted") return false;
+      demoteEverywhere(steps, optional);
+      return true;
+    case "unknown":
+      return false;
+  }
+}
+
+/** The node on which a resource that is active on several nodes stays. */
+const isExpected = ({ primitive, stopUnexpected }: Steps, node: SchedulerNode): boolean =>
+  stopUnexpected && primitive.restarting && primitive.nextRole !== "stopped" &&
+  primitive.nextRole !== "unknown" && primitive.assignedTo === node;
+
+function stopEverywhere(steps: Steps, optional: boolean): void {
+  const { working, primitive } = steps;
+  for (const node of primitive.runningOn) {
+    if (isExpected(steps, node)) continue;
+    const target = primitive.partialMigration?.target ?? null;
+    // A migration to this node is under way, and goes on.
+    if (target !== null && node === target && node === primitive.assignedTo) continue;
+    const needless = optional && target === null;
+    const stop = newAction(working, {
+      resource: primitive,
+      node,
+      task: "stop",
+      optional: needless,
+    });
+    if (primitive.assignedTo === null) stop.reason = "node availability";
+    else if (primitive.restarting && steps.stopUnexpected) stop.reason = "being multiply active";
+    if (!primitive.managed) stop.runnable = false;
+    if (working.input.options.removeAfterStop) scheduleCleanup(working, primitive, node, needless);
+    if (needsUnfencing(primitive)) {
+      orderActions(stop, fenceAction(working, node, "on", true, null), ORDER.impliesFirst);
+    }
+  }
+}
+
+function start(steps: Steps, node: SchedulerNode, optional: boolean): void {
+  const { working, primitive } = steps;
+  const action = newAction(working, { resource: primitive, node, task: "start", optional: true });
+  orderAfterUnfencing(working, primitive, node, action, ORDER.impliesThen);
+  if (action.runnable && !optional) action.optional = false;
+  if (isExpected(steps, node)) action.pseudo = true;
+}
+
+/** A resource that cannot start cannot be promoted. */
+function promote(steps: Steps, node: SchedulerNode, optional: boolean): void {
+  const { working, primitive } = steps;
+  const at = (task: string) => actionsAt(primitive, task, node);
+  if (at("start").every((one) => one.runnable)) {
+    const action = newAction(working, { resource: primitive, node, task: "promote", optional });
+    if (isExpected(steps, node)) action.pseudo = true;
+  } else {
+    for (const action of at("promote")) action.runnable = false;
+  }
+}
+
+function demoteEverywhere(steps: Steps, optional: boolean): void {
+  const { working, primitive } = steps;
+  for (const node of primitive.runningOn) {
+    if (isExpected(steps, node)) continue;
+    newAction(working, { resource: primitive, node, task: "demote", optional });
+  }
+}

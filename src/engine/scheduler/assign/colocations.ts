@@ -1,0 +1,95 @@
+/** Colocation constraints, plain and of sets, and those inside groups (pcmk__unpack_colocation). */
+import { constraintResource, type Resource, type WorkingSet } from "../state/mod.ts";
+import {
+  type ColocationConstraint,
+  type ColocationSets,
+  INFINITY,
+  type ResourceSet,
+} from "../../../model/mod.ts";
+import { newColocation } from "./new_colocation.ts";
+
+export function unpackColocations(working: WorkingSet): void {
+  for (const constraint of working.input.constraints.colocations) unpackPlain(working, constraint);
+  for (const constraint of working.input.constraints.colocationSets) {
+    unpackSets(working, constraint);
+  }
+}
+
+function unpackPlain(working: WorkingSet, constraint: ColocationConstraint): void {
+  const dependent = constraintResource(working, constraint.resource);
+  const primary = constraintResource(working, constraint.with);
+  if (dependent === null || primary === null) return;
+  newColocation(working, {
+    id: constraint.id,
+    dependent,
+    primary,
+    dependentRole: constraint.resourceRole,
+    primaryRole: constraint.withRole,
+    score: constraint.score,
+    nodeAttribute: constraint.nodeAttribute,
+    influence: constraint.influence,
+  });
+}
+
+/**
+ * Colocates members in each set, and sets with each other. An unknown member ends the constraint.
+ */
+function unpackSets(working: WorkingSet, constraint: ColocationSets): void {
+  let last: ResourceSet | null = null;
+  for (const set of constraint.sets) {
+    if (set.sequential) unpackSet(working, constraint, set);
+    if (last !== null) relateSets(working, constraint, last, set);
+    last = set;
+  }
+}
+
+function unpackSet(working: WorkingSet, constraint: ColocationSets, set: ResourceSet): void {
+  const { id, role } = set;
+  const { influence } = constraint;
+  const score = set.score ?? constraint.score;
+  const earlier: Resource[] = [];
+  for (const member of set.resources) {
+    const dependent = constraintResource(working, member);
+    if (dependent === null) return;
+    // Where all are to be apart from each other, that takes one colocation for every two.
+    for (const primary of score > 0 ? earlier.slice(-1) : earlier) {
+      const roles = { dependentRole: role, primaryRole: role };
+      newColocation(working, { id, dependent, primary, ...roles, score, influence });
+    }
+    earlier.push(dependent);
+  }
+}
+
+/** Of a sequential set, the first member stands for it as dependent, the last as primary. */
+function relateSets(
+  working: WorkingSet,
+  { id, score, influence }: ColocationSets,
+  dependents: ResourceSet,
+  primaries: ResourceSet,
+): void {
+  const roles = { dependentRole: dependents.role, primaryRole: primaries.role };
+  const from = dependents.sequential ? dependents.resources.slice(0, 1) : dependents.resources;
+  const to = primaries.sequential ? primaries.resources.slice(-1) : primaries.resources;
+  for (const one of from) {
+    const dependent = constraintResource(working, one);
+    if (dependent === null) return;
+    for (const other of to) {
+      const primary = constraintResource(working, other);
+      if (primary === null) return;
+      newColocation(working, { id, dependent, primary, ...roles, score, influence });
+    }
+  }
+}
+
+/** Each member of a group must be with the member before it. */
+export function colocateMembers(working: WorkingSet): void {
+  for (const group of working.byId.values()) {
+    if (group.kind !== "group" || !group.colocated) continue;
+    group.children.forEach((dependent, index) => {
+      const primary = group.children[index - 1];
+      if (primary === undefined) return;
+      const id = `group ${group.id}`;
+      newColocation(working, { id, dependent, primary, score: INFINITY, inGroup: true });
+    });
+  }
+}

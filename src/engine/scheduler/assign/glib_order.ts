@@ -1,0 +1,127 @@
+/**
+ * Orders that Pacemaker gets from GLib, of lists and of hash tables. They decide ties, so that hb
+ * chooses the same node.
+ */
+import type { SchedulerNode } from "../state/mod.ts";
+import { compareNames } from "../../../model/mod.ts";
+
+/**
+ * Sorts as GLib sorts lists: halves are sorted, then merged. Instances can compare in a circle, and
+ * then the way of sorting decides.
+ */
+export function mergeSorted<Item>(
+  items: readonly Item[],
+  compare: (one: Item, other: Item) => number,
+): Item[] {
+  if (items.length < 2) return [...items];
+  const half = Math.floor(items.length / 2);
+  const left = mergeSorted(items.slice(0, half), compare);
+  const right = mergeSorted(items.slice(half), compare);
+  const merged: Item[] = [];
+  let [at, beside] = [0, 0];
+  while (at < left.length && beside < right.length) {
+    const [one, other] = [left[at] as Item, right[beside] as Item];
+    if (compare(one, other) <= 0) {
+      merged.push(one);
+      at += 1;
+    } else {
+      merged.push(other);
+      beside += 1;
+    }
+  }
+  return [...merged, ...left.slice(at), ...right.slice(beside)];
+}
+
+/** For a table of 2^shift slots: the prime by which hashes are divided. Source: GLib 2.74. */
+const MODULI = [1, 2, 3, 7, 13, 31, 61, 127, 251, 509, 1021, 2039, 4093, 8191, 16381, 32749];
+const LEAST_SHIFT = 3;
+
+interface Slot {
+  readonly node: SchedulerNode;
+  readonly hash: number;
+}
+
+interface Table {
+  shift: number;
+  slots: (Slot | null)[];
+  count: number;
+}
+
+const copies = new WeakMap<Int32Array, number>();
+const orders = new WeakMap<readonly SchedulerNode[], (readonly SchedulerNode[])[]>();
+
+/** Notes that Pacemaker copies its hash table here. A copy can have another order. */
+export function noteCopy(scores: Int32Array, copy: Int32Array): void {
+  copies.set(copy, (copies.get(scores) ?? 0) + 1);
+}
+
+/**
+ * All nodes, in the order of the hash table that holds these scores. Pacemaker has this order
+ * wherever it does not sort nodes.
+ */
+export function inTableOrder(
+  nodes: readonly SchedulerNode[],
+  scores: Int32Array,
+): readonly SchedulerNode[] {
+  let known = orders.get(nodes);
+  if (known === undefined) orders.set(nodes, known = [fillTable([...nodes].sort(byName))]);
+  const age = copies.get(scores) ?? 0;
+  while (known.length <= age) known.push(fillTable(known.at(-1) as readonly SchedulerNode[]));
+  return known[age] as readonly SchedulerNode[];
+}
+
+function fillTable(nodes: readonly SchedulerNode[]): readonly SchedulerNode[] {
+  const table: Table = { shift: LEAST_SHIFT, slots: empty(1 << LEAST_SHIFT), count: 0 };
+  for (const node of nodes) insert(table, { node, hash: hashOf(node.input.id) });
+  return table.slots.flatMap((slot) => slot === null ? [] : [slot.node]);
+}
+
+const empty = (size: number): (Slot | null)[] => new Array(size).fill(null);
+
+/** Pacemaker's hash of texts. 0 and 1 mark free slots. */
+function hashOf(text: string): number {
+  let hash = 0;
+  for (const byte of new TextEncoder().encode(text)) {
+    hash = (Math.imul(hash, 31) + (byte << 24 >> 24)) >>> 0;
+  }
+  return hash < 2 ? 2 : hash;
+}
+
+const homeOf = ({ shift }: Table, hash: number): number =>
+  (Math.imul(hash, 11) >>> 0) % (MODULI[shift] ?? 1);
+
+function insert(table: Table, slot: Slot): void {
+  const mask = table.slots.length - 1;
+  let at = homeOf(table, slot.hash);
+  for (let step = 1; table.slots[at] !== null; step += 1) at = (at + step) & mask;
+  table.slots[at] = slot;
+  table.count += 1;
+  if (table.slots.length <= table.count + Math.floor(table.count / 16)) grow(table);
+}
+
+/** Grows in place: a slot that is in the way is moved next. */
+function grow(table: Table): void {
+  const before = table.slots.length;
+  const wanted = Math.trunc(table.count * 1.333);
+  table.shift = Math.max(LEAST_SHIFT, 32 - Math.clz32(wanted));
+  table.slots.push(...empty((1 << table.shift) - before));
+  const mask = table.slots.length - 1;
+  const settled = new Uint8Array(table.slots.length);
+  for (let index = 0; index < before; index += 1) {
+    let moving = table.slots[index] ?? null;
+    if (moving === null || settled[index] === 1) continue;
+    table.slots[index] = null;
+    while (moving !== null) {
+      let at = homeOf(table, moving.hash);
+      for (let step = 1; settled[at] === 1; step += 1) at = (at + step) & mask;
+      settled[at] = 1;
+      const replaced: Slot | null = table.slots[at] ?? null;
+      table.slots[at] = moving;
+      moving = replaced;
+    }
+  }
+}
+
+/** Numbers in names count as numbers. Tables are filled in this order. */
+export const byName = (one: SchedulerNode, other: SchedulerNode): number =>
+  compareNames(one.name, other.name);

@@ -1,0 +1,84 @@
+/**
+ * Ranks nodes before scores are compared (`SchedulerInput.lastResorts`). A resource goes to a node
+ * of a higher rank only if no node of a lower rank can run it. Pacemaker has no such rule.
+ *
+ * A score cannot express this: a negative score forbids a node, and no bonus for the other nodes
+ * outweighs an infinite stickiness.
+ */
+import { INFINITY } from "../../../model/mod.ts";
+import {
+  childrenOf,
+  cloneOf,
+  type Colocation,
+  type Instance,
+  placeOf,
+  type Primitive,
+  type Resource,
+  type SchedulerNode,
+  type WorkingSet,
+} from "../state/mod.ts";
+import { type Assignment, copyScores, isFit } from "./assignment.ts";
+import { hasInfluence } from "./new_colocation.ts";
+
+/** The resource's scores, with a ban for each node that ranks behind the best usable node. */
+export function scoresOfBestRank(a: Assignment, resource: Primitive): Int32Array {
+  const { working } = a;
+  const { scores } = resource.allowed;
+  // An instance that fails its check may still be useful, and has no better node to go to.
+  if (!working.input.lastResorts?.size || cloneOf(resource) !== null) return scores;
+  const rankOn = rankingOf(working, resource);
+  const fit = working.nodes.filter((node) => isFit(a, resource.allowed, node));
+  const best = Math.min(...fit.map(rankOn));
+  const limited = copyScores(a, scores);
+  for (const node of fit) if (rankOn(node) > best) limited[node.index] = -INFINITY;
+  return limited;
+}
+
+/** Whether the node ranks behind the one that the resource was assigned to. */
+export function isOutranked(
+  working: WorkingSet,
+  resource: Primitive,
+  node: SchedulerNode,
+): boolean {
+  if (resource.assignedTo === null || cloneOf(resource) !== null) return false;
+  const rankOn = rankingOf(working, resource);
+  return rankOn(node) > rankOn(resource.assignedTo);
+}
+
+/** The rank of the instance's node for the promoted role. */
+export function promotionRank(working: WorkingSet, instance: Instance): number {
+  const node = placeOf(instance, "next");
+  if (!working.input.lastResorts?.size || node === null) return 0;
+  const followers = instance.parent?.withThis.filter(({ primaryRole }) =>
+    primaryRole === "promoted"
+  );
+  return rankingOf(working, instance, followers)(node);
+}
+
+/** A node ranks as badly as it does for any resource that must share it with `first`. */
+function rankingOf(
+  { input: { lastResorts } }: WorkingSet,
+  first: Resource,
+  more: readonly Colocation[] = [],
+): (node: SchedulerNode) => number {
+  const sharing = new Set([first, ...dependentsIn(more)]);
+  for (const resource of sharing) {
+    if (resource.meta.targetRole === "stopped") continue;
+    const clones = resource.thisWith.filter((one) => isMandatory(one) && one.primaryRole === null)
+      .flatMap(({ primary }) => cloneOf(primary) === null ? [] : childrenOf(primary));
+    for (const other of [...childrenOf(resource), ...dependentsIn(resource.withThis), ...clones]) {
+      sharing.add(other);
+    }
+  }
+  // An unmanaged resource could not follow the others to a better node.
+  if (sharing.values().some(({ managed }) => !managed)) return () => 0;
+  const ranks = [...sharing].filter(({ meta }) => meta.targetRole !== "stopped")
+    .flatMap(({ baseId }) => lastResorts?.get(baseId) ?? []);
+  return ({ name }) => Math.max(0, ...ranks.map((byNode) => byNode.get(name) ?? 0));
+}
+
+const isMandatory = ({ score, nodeAttribute }: Colocation): boolean =>
+  score >= INFINITY && nodeAttribute === "#uname";
+
+const dependentsIn = (colocations: readonly Colocation[]): readonly Resource[] =>
+  colocations.filter((one) => isMandatory(one) && hasInfluence(one)).map((one) => one.dependent);

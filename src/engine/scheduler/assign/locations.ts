@@ -1,0 +1,150 @@
+/** Location constraints, and nodes' health (pcmk__unpack_location, pcmk__apply_node_health). */
+import {
+  ABSENT,
+  childrenOf,
+  constraintResource,
+  type Location,
+  type Primitive,
+  type Resource,
+  type SchedulerNode,
+  type WorkingSet,
+} from "../state/mod.ts";
+import { addScores, type LocationConstraint, type Role, type Score } from "../../../model/mod.ts";
+import { holds } from "../rule.ts";
+import { initialScore } from "./node_order.ts";
+import { healthScores, readScore } from "../score_text.ts";
+
+export function unpackLocations(working: WorkingSet): void {
+  for (const constraint of working.input.constraints.locations) {
+    const resource = constraintResource(working, constraint.resource);
+    const scores = resource === null ? null : scoresOf(working, constraint, resource);
+    if (resource === null || scores === null) continue;
+    resource.locations.push({
+      name: `location ${constraint.id}`,
+      aim: constraint.aim,
+      onlyIfEligible: constraint.onlyIfEligible,
+      role: filterOf(constraint),
+      scores,
+      discovery: constraint.discovery,
+    });
+  }
+}
+
+/** By node index. null: the constraint names an unknown node. */
+function scoresOf(
+  working: WorkingSet,
+  { where }: LocationConstraint,
+  resource: Resource,
+): ReadonlyMap<number, Score> | null {
+  if (where.kind === "node") {
+    const node = working.nodeByName.get(where.node);
+    return node === undefined ? null : new Map([[node.index, where.score]]);
+  }
+  const scores = new Map<number, Score>();
+  const params = resource.kind === "primitive" ? resource.input.params : undefined;
+  for (const node of working.nodes) {
+    const context = { now: working.input.now, attributes: node.attributes };
+    const isMeant = holds(where.rule, params === undefined ? context : { ...context, params });
+    if (!isMeant) continue;
+    const score = ruleScore(working, where.score, node);
+    // For a rule with alternatives, Pacemaker adds the node's own score: no rule helps a node that
+    // is off.
+    const own = where.rule.kind === "any" ? initialScore(node) : 0;
+    scores.set(node.index, addScores(own, score));
+  }
+  return scores;
+}
+
+/** A node without the attribute that holds the score is banned. */
+function ruleScore(
+  working: WorkingSet,
+  score: Score | { readonly attribute: string },
+  node: SchedulerNode,
+): Score {
+  if (typeof score === "number") return score;
+  return scoreOf(working, node.attributes.get(score.attribute) ?? "-INFINITY");
+}
+
+const scoreOf = ({ input: { options } }: WorkingSet, text: string): Score =>
+  readScore(text, healthScores(options.nodeHealth));
+
+/** A resource has to be started before it is promoted, so a lower role means any role. */
+function filterOf({ role, where }: LocationConstraint): Role | null {
+  if (role === "unpromoted" || role === "unknown") return null;
+  return role === "started" && where.kind === "node" ? null : role;
+}
+
+/** Adds nodes' health as a location of each top-level resource. */
+export function addHealth(working: WorkingSet): void {
+  const { strategy, base } = working.input.options.nodeHealth;
+  if (strategy === "none") return;
+  for (const node of working.nodes) {
+    node.health = healthOf(working, node, strategy === "progressive" ? base : 0);
+    if (node.health === 0) continue;
+    for (const resource of working.resources) {
+      if (node.health < 0 && resource.meta.allowUnhealthyNodes) continue;
+      resource.locations.push({
+        name: "health",
+        role: null,
+        scores: new Map([[node.index, node.health]]),
+        discovery: "always",
+      });
+    }
+  }
+}
+
+function healthOf(working: WorkingSet, node: SchedulerNode, base: Score): Score {
+  let health = base;
+  for (const [name, value] of node.attributes) {
+    if (name.startsWith("#health")) health = addScores(scoreOf(working, value), health);
+  }
+  return health;
+}
+
+/** The latest constraint first, as Pacemaker does. */
+export function applyLocations(working: WorkingSet): void {
+  for (const resource of working.byId.values()) {
+    const { locations } = resource;
+    for (let index = locations.length - 1; index >= 0; index -= 1) {
+      applyLocation(working, resource, locations[index] as Location, true);
+    }
+  }
+}
+
+/** `scored`: false for members of a group after the first, which follow that one anyway. */
+function applyLocation(
+  working: WorkingSet,
+  resource: Resource,
+  location: Location,
+  scored: boolean,
+): void {
+  if (location.role === null || location.role === resource.nextRole) {
+    addLocation(working, resource, location, scored);
+  }
+  if (resource.kind === "clone") {
+    for (const child of resource.children) applyLocation(working, child, location, scored);
+  } else {
+    const follows = resource.kind === "group" && resource.colocated;
+    childrenOf(resource).forEach((member, index) =>
+      applyLocation(working, member as Primitive, location, scored && !(follows && index > 0))
+    );
+  }
+}
+
+function addLocation(
+  working: WorkingSet,
+  resource: Resource,
+  location: Location,
+  scored: boolean,
+): void {
+  const { scores } = resource.allowed;
+  for (const [node, score] of location.scores) {
+    const added = scored ? score : 0;
+    const old = scores[node] as number;
+    scores[node] = old === ABSENT ? added : addScores(old, added);
+    if (added === 0 || resource.parts === null) continue;
+    const { name, aim } = location;
+    const part = { node: (working.nodes[node] as SchedulerNode).name, name, score: added };
+    resource.parts.push(aim === undefined ? part : { ...part, kind: aim });
+  }
+}

@@ -1,0 +1,137 @@
+/** Colocations: how they are made, in which order they count, and what they can still change. */
+import { type Colocation, ORDER, rank, type Resource, type WorkingSet } from "../state/mod.ts";
+import { INFINITY, type Role } from "../../../model/mod.ts";
+import { orderTasks } from "../graph/mod.ts";
+
+/** By default it is for any role and for places that are nodes, and `critical` says its influence. */
+interface WantedColocation extends Pick<Colocation, "id" | "dependent" | "primary" | "score"> {
+  readonly dependentRole?: Role | null;
+  readonly primaryRole?: Role | null;
+  readonly nodeAttribute?: string;
+  readonly inGroup?: boolean;
+  readonly influence?: boolean | null;
+}
+
+/** Adds it to both resources, unless its score is 0 (pcmk__new_colocation). */
+export function newColocation(working: WorkingSet, wanted: WantedColocation): void {
+  if (wanted.score === 0) return;
+  const colocation: Colocation = {
+    ...wanted,
+    dependentRole: roleOf(wanted.dependentRole ?? null),
+    primaryRole: roleOf(wanted.primaryRole ?? null),
+    nodeAttribute: wanted.nodeAttribute ?? "#uname",
+    influence: wanted.influence ?? wanted.dependent.meta.critical,
+  };
+  addThisWith(colocation.dependent.thisWith, colocation);
+  addWithThis(colocation.primary.withThis, colocation);
+  if (colocation.score <= -INFINITY) keepApart(working, colocation);
+}
+
+/** Every active resource is started, so the role `started` says nothing. */
+const roleOf = (role: Role | null): Role | null =>
+  role === "started" || role === "unknown" ? null : role;
+
+/** Sorted by the order in which the primaries get their nodes. */
+export const addThisWith = (list: Colocation[], colocation: Colocation): void =>
+  insert(list, colocation, ({ primary }) => primary);
+
+/** Sorted by the order in which the dependents' preferences count. */
+export const addWithThis = (list: Colocation[], colocation: Colocation): void =>
+  insert(list, colocation, ({ dependent }) => dependent);
+
+/** Puts it before all that do not come before it: of equals, the latest is first. */
+function insert(
+  list: Colocation[],
+  colocation: Colocation,
+  side: (colocation: Colocation) => Resource,
+): void {
+  const at = list.findIndex((other) => compareSides(side(colocation), side(other)) <= 0);
+  list.splice(at === -1 ? list.length : at, 0, colocation);
+}
+
+/** By priority, the highest first. Then promotable clones, clones, groups, primitives. */
+function compareSides(one: Resource, other: Resource): number {
+  if (one.priority !== other.priority) return other.priority - one.priority;
+  const levels = levelOf(other) - levelOf(one);
+  if (levels !== 0) return levels;
+  return one.id < other.id ? -1 : one.id === other.id ? 0 : 1;
+}
+
+function levelOf(resource: Resource): number {
+  switch (resource.kind) {
+    case "primitive":
+      return 0;
+    case "group":
+      return 1;
+    case "clone":
+      return resource.promotable ? 3 : 2;
+  }
+}
+
+/** Neither resource gets to a node before the other has left it. */
+function keepApart(working: WorkingSet, colocation: Colocation): void {
+  const { dependent, dependentRole, primary, primaryRole } = colocation;
+  orderApart(working, dependent, dependentRole, primary, primaryRole);
+  orderApart(working, primary, primaryRole, dependent, dependentRole);
+}
+
+function orderApart(
+  working: WorkingSet,
+  first: Resource,
+  firstRole: Role | null,
+  then: Resource,
+  thenRole: Role | null,
+): void {
+  for (const firstTask of losing(firstRole)) {
+    for (const thenTask of gaining(thenRole)) {
+      orderTasks(working, first, firstTask, then, thenTask, ORDER.apart);
+    }
+  }
+}
+
+function losing(role: Role | null): readonly string[] {
+  if (role === "promoted") return ["demote"];
+  return role === "unpromoted" ? ["stop", "promote"] : ["stop"];
+}
+
+function gaining(role: Role | null): readonly string[] {
+  if (role === "promoted") return ["promote"];
+  return role === "unpromoted" ? ["start", "demote"] : ["start"];
+}
+
+/**
+ * Whether the dependent's preferences count for the primary's node: by default until the primary is
+ * active. `primary`: the instance that is meant, of a clone. Source:
+ * pcmk__colocation_has_influence.
+ */
+export const hasInfluence = (
+  colocation: Colocation,
+  primary: Resource = colocation.primary,
+): boolean => colocation.influence || primary.runningOn.length === 0;
+
+type ColocationEffect = "nothing" | "location" | "role";
+
+/**
+ * What the colocation can still change: the node of a dependent that has none yet, then the role of
+ * an instance. `preview`: as if both had none yet. Source: pcmk__colocation_affects.
+ */
+export function effectOf(
+  dependent: Resource,
+  primary: Resource,
+  colocation: Colocation,
+  preview: boolean,
+): ColocationEffect {
+  if (!preview && primary.unassigned) return "nothing";
+  const { dependentRole, primaryRole, score } = colocation;
+  if (
+    dependentRole !== null && rank(dependentRole) >= rank("unpromoted") &&
+    dependent.parent?.kind === "clone" && dependent.parent.promotable && !dependent.unassigned
+  ) return "role";
+  if (!preview && !dependent.unassigned) return "nothing";
+  const dependentFits = dependentRole === null || dependentRole === dependent.nextRole;
+  const primaryFits = primaryRole === null || primaryRole === primary.nextRole;
+  if (score > 0) return dependentFits && primaryFits ? "location" : "nothing";
+  if (dependentRole !== null && dependentFits) return "nothing";
+  if (primaryRole !== null && primaryFits) return "nothing";
+  return "location";
+}

@@ -1,0 +1,122 @@
+/** Scores that each resource has by itself, before others matter (apply_node_criteria). */
+import {
+  ABSENT,
+  addScore,
+  childrenOf,
+  cloneOf,
+  discoveryOf,
+  effectiveFailcount,
+  type Primitive,
+  type Resource,
+  type SchedulerNode,
+  topOf,
+  type WorkingSet,
+} from "../state/mod.ts";
+import { addHealth, applyLocations, unpackLocations } from "./locations.ts";
+import { colocateMembers, unpackColocations } from "./colocations.ts";
+import { unpackTickets } from "./tickets.ts";
+import { addScores, formatScore, INFINITY } from "../../../model/mod.ts";
+import { newAction } from "../graph/mod.ts";
+
+/** Puts constraints on places on the resources that they name, and health on all. */
+export function unpackPlacement(working: WorkingSet): void {
+  addHealth(working);
+  unpackLocations(working);
+  unpackColocations(working);
+  unpackTickets(working);
+  colocateMembers(working);
+}
+
+/** Applies locations, stickiness, failures, shutdown locks, and resource-discovery. */
+export function applyNodeCriteria(working: WorkingSet): void {
+  applyShutdownLocks(working);
+  applyLocations(working);
+  for (const resource of working.byId.values()) {
+    if (resource.kind === "primitive") applyStickiness(resource);
+  }
+  if (working.input.failures.length > 0) banAfterFailures(working);
+  for (const resource of working.byId.values()) {
+    if (discoveryOf(resource)?.exclusive && resource.parent === null) {
+      banUndiscovered(working, resource);
+    }
+  }
+}
+
+/** A resource that is active on one allowed node prefers to stay there. */
+function applyStickiness(resource: Primitive): void {
+  const { managed, stickiness, runningOn, allowed } = resource;
+  const [node] = runningOn;
+  if (!managed || stickiness < 1 || node === undefined || runningOn.length > 1) return;
+  if (allowed.scores[node.index] === ABSENT) return;
+  addScore(resource, node, stickiness, "stickiness");
+}
+
+/**
+ * Bans nodes where the failcount has reached migration-threshold. Failures of what runs inside a
+ * container count for the container, too. Source: pcmk__threshold_reached.
+ */
+function banAfterFailures(working: WorkingSet): void {
+  const primitives = [...working.byId.values()].filter((one) => one.kind === "primitive");
+  const inside = Map.groupBy(primitives, ({ input }) => input.container);
+  for (const resource of primitives) {
+    if (resource.failureIgnored) continue;
+    const threshold = resource.meta.migrationThreshold;
+    if (threshold === 0) continue;
+    for (const node of working.nodes) {
+      if (isToBeForgotten(resource, node)) continue;
+      const failures = [resource, ...inside.get(resource.id) ?? []]
+        .reduce((sum, one) => addScores(sum, effectiveFailcount(working, one, node)), 0);
+      if (failures <= 0 || failures < threshold) continue;
+      const banned = resource.unique ? resource : topOf(resource);
+      const name = `fail count ${formatScore(failures)}, migration threshold ${
+        formatScore(threshold)
+      }`;
+      addScore(banned, node, -INFINITY, name);
+    }
+  }
+}
+
+const isToBeForgotten = ({ actions }: Primitive, node: SchedulerNode): boolean =>
+  actions.some((action) => action.task === "clear_failcount" && action.node === node);
+
+/** With resource-discovery = exclusive, it may run only on nodes that the constraint names. */
+function banUndiscovered(working: WorkingSet, resource: Resource): void {
+  for (const child of childrenOf(resource)) banUndiscovered(working, child);
+  const modes = discoveryOf(resource)?.modes;
+  const { scores } = resource.allowed;
+  for (const { index, name } of working.nodes) {
+    if (scores[index] === ABSENT || modes?.get(index) === "exclusive") continue;
+    scores[index] = -INFINITY;
+    resource.parts?.push({ node: name, name: "resource-discovery", score: -INFINITY });
+  }
+}
+
+/**
+ * A resource waits for its node after a shutdown, and starts nowhere else meanwhile. Clones and
+ * fence devices do not wait. Source: Pacemaker Explained, `shutdown-lock`.
+ */
+function applyShutdownLocks(working: WorkingSet): void {
+  if (working.input.options.shutdownLock === null) return;
+  for (const resource of working.byId.values()) {
+    if (resource.kind !== "primitive" || cloneOf(resource) !== null) continue;
+    if (resource.input.agent.class === "stonith") continue;
+    settleLock(working, resource);
+    if (resource.lockedTo === null) continue;
+    for (const node of working.nodes) {
+      if (node !== resource.lockedTo) addScore(resource, node, -INFINITY, "shutdown-lock");
+    }
+  }
+}
+
+/** A recorded lock ends if the resource runs anyway. A new one begins when its only node leaves. */
+function settleLock(working: WorkingSet, resource: Primitive): void {
+  const { lockedTo, runningOn } = resource;
+  const [node] = runningOn;
+  if (node === undefined) return;
+  if (lockedTo !== null) {
+    newAction(working, { resource, node: lockedTo, task: "lrm_delete", optional: false });
+    resource.lockedTo = null;
+  } else if (runningOn.length === 1 && node.shutdown && !node.unclean) {
+    resource.lockedTo = node;
+  }
+}

@@ -1,0 +1,109 @@
+/** The order of nodes, the best first. */
+import { ABSENT, isAvailable, type SchedulerNode, type WorkingSet } from "../state/mod.ts";
+import { byName, inTableOrder, mergeSorted } from "./glib_order.ts";
+import { INFINITY, type Score } from "../../../model/mod.ts";
+
+/**
+ * Sorted by score, by free capacity (only `balanced`), by how few resources the node has, by
+ * whether it is `active`, by name. With placement-strategy = "minimal" only score and name count.
+ * Nodes that are not allowed are left out. Source: pcmk__sort_nodes.
+ */
+export function sortedNodes(
+  working: WorkingSet,
+  scores: Int32Array,
+  active: SchedulerNode | null,
+): SchedulerNode[] {
+  // With several kinds of capacity A can beat B, B beat C, and C beat A. Then the way of sorting
+  // decides.
+  const isBalanced = working.input.options.placementStrategy === "balanced";
+  const listed = isBalanced ? [...inTableOrder(working.nodes, scores)].reverse() : working.nodes;
+  return sorted(working, listed, scores, active);
+}
+
+/** All nodes, the best first, before anything is assigned. */
+export const initialOrder = (working: WorkingSet): SchedulerNode[] =>
+  sorted(
+    working,
+    [...working.nodes].sort(byName),
+    Int32Array.from(working.nodes, initialScore),
+    null,
+  );
+
+function sorted(
+  { input: { options: { placementStrategy } } }: WorkingSet,
+  nodes: readonly SchedulerNode[],
+  scores: Int32Array,
+  active: SchedulerNode | null,
+): SchedulerNode[] {
+  const effective = (node: SchedulerNode): Score =>
+    isAvailable(node) ? scores[node.index] as number : -INFINITY;
+  const allowed = nodes.filter(({ index }) => scores[index] !== ABSENT);
+  return mergeSorted(
+    allowed,
+    (one, other) =>
+      effective(other) - effective(one) || compareRoom(placementStrategy, one, other, active) ||
+      compareNames(one, other),
+  );
+}
+
+/** The first of `sortedNodes`, found without sorting. null: no node is allowed. */
+export function bestNode(
+  working: WorkingSet,
+  usable: Uint8Array,
+  scores: Int32Array,
+  active: SchedulerNode | null,
+): SchedulerNode | null {
+  const { placementStrategy } = working.input.options;
+  if (placementStrategy === "balanced") return sortedNodes(working, scores, active)[0] ?? null;
+  let best: SchedulerNode | null = null;
+  let highest = -Infinity;
+  for (const node of working.nodes) {
+    const score = scores[node.index] as number;
+    if (score === ABSENT) continue;
+    const effective = usable[node.index] === 1 ? score : -INFINITY;
+    if (effective < highest) continue;
+    const wins = best === null || effective > highest ||
+      (compareRoom(placementStrategy, node, best, active) || compareNames(node, best)) < 0;
+    if (!wins) continue;
+    best = node;
+    highest = effective;
+  }
+  return best;
+}
+
+/** The score of a node for a resource without any constraint. */
+export const initialScore = (node: SchedulerNode): Score =>
+  node.online && !node.shutdown ? node.input.score : -INFINITY;
+
+function compareRoom(
+  strategy: WorkingSet["input"]["options"]["placementStrategy"],
+  one: SchedulerNode,
+  other: SchedulerNode,
+  active: SchedulerNode | null,
+): number {
+  if (strategy === "minimal") return 0;
+  if (strategy === "balanced") {
+    const difference = compareCapacities(one.capacity, other.capacity);
+    if (difference !== 0) return difference;
+  }
+  if (one.count !== other.count) return one.count - other.count;
+  return Number(other === active) - Number(one === active);
+}
+
+/**
+ * Below 0: `one` has more capacity left. A kind that a node does not name counts as 0. Source:
+ * pcmk__compare_node_capacities.
+ */
+export function compareCapacities(
+  one: ReadonlyMap<string, number>,
+  other: ReadonlyMap<string, number>,
+): number {
+  let result = 0;
+  for (const [name, left] of one) result += Math.sign((other.get(name) ?? 0) - left);
+  for (const [name, left] of other) if (!one.has(name)) result += Math.sign(left);
+  return result;
+}
+
+/** By the bytes of the name: the last tie. */
+const compareNames = (one: SchedulerNode, other: SchedulerNode): number =>
+  one.name < other.name ? -1 : one.name === other.name ? 0 : 1;

@@ -1,0 +1,112 @@
+/** Primitives: colocations and bans, then the best node that is left (pcmk__primitive_assign). */
+import { type Assignment, copyScores, isAnyFit, isFit, replaceScores } from "./assignment.ts";
+import {
+  ABSENT,
+  activeNode,
+  addScoreEverywhere,
+  cloneOf,
+  type Colocation,
+  type Primitive,
+  rank,
+  type SchedulerNode,
+} from "../state/mod.ts";
+import { assign } from "./assign.ts";
+import { addDependentScores } from "./colocated_scores.ts";
+import { showScores } from "./score_lines.ts";
+import { INFINITY } from "../../../model/mod.ts";
+import { applyColocation } from "./apply_colocation.ts";
+import { finishAssignment } from "./finish_assignment.ts";
+import { bestNode, initialScore } from "./node_order.ts";
+import { banWithoutRoom } from "./utilization.ts";
+import { intendedNode } from "./intended.ts";
+import { scoresOfBestRank } from "./last_resort.ts";
+
+/** `preferred`: taken if no other node is better. Returns the node that it gets; null: none. */
+export function assignPrimitive(
+  a: Assignment,
+  resource: Primitive,
+  preferred: SchedulerNode | null,
+): SchedulerNode | null {
+  const { parent } = resource;
+  if (parent !== null && !parent.assigning) assign(a, parent, preferred);
+  if (!resource.unassigned) return resource.assignedTo;
+  if (resource.assigning) return null;
+  resource.assigning = true;
+  for (const colocation of [...resource.thisWith]) applyThisWith(a, resource, colocation);
+  for (const colocation of [...resource.withThis]) {
+    addDependentScores(a, resource, colocation, false);
+  }
+  limitRole(a, resource);
+  showScores(a, resource, "pcmk__primitive_assign");
+  place(a, resource, preferred);
+  resource.assigning = false;
+  return resource.assignedTo;
+}
+
+/** The primary gets its node first. An optional colocation that would leave no node is undone. */
+function applyThisWith(a: Assignment, resource: Primitive, colocation: Colocation): void {
+  const { score, dependentRole, primary } = colocation;
+  const revertible = dependentRole === "promoted" || (score < 0 && score > -INFINITY);
+  const before = revertible ? copyScores(a, resource.allowed.scores) : null;
+  assign(a, primary, null);
+  applyColocation(a, resource, primary, colocation);
+  if (before !== null && !isAnyFit(a, resource.allowed.scores)) replaceScores(resource, before);
+}
+
+function limitRole({ working }: Assignment, resource: Primitive): void {
+  if (resource.nextRole === "stopped") {
+    addScoreEverywhere(
+      resource,
+      working.nodes,
+      -INFINITY,
+      resource.nextRoleBecause ?? "target-role",
+    );
+    return;
+  }
+  const frozen = !working.quorum && working.input.options.noQuorumPolicy === "freeze";
+  if (frozen && rank(resource.nextRole) > rank(resource.role)) {
+    resource.nextRole = resource.role;
+    resource.nextRoleBecause = "no-quorum-policy = freeze";
+  }
+}
+
+function place(a: Assignment, resource: Primitive, preferred: SchedulerNode | null): void {
+  const { working } = a;
+  const { fencingEnabled, stopAllResources } = working.input.options;
+  if (fencingEnabled && !working.fencingPossible) resource.managed = false;
+  if (!resource.managed) {
+    resource.nextRole = resource.role;
+    resource.nextRoleBecause = "is not managed";
+    const node = activeNode(resource);
+    return finishAssignment(a, resource, node, true, node === null ? 0 : initialScore(node));
+  }
+  if (stopAllResources) return finishAssignment(a, resource, null, true);
+  const roomiest = banWithoutRoom(a, resource);
+  if (!resource.unassigned) return;
+  const node = chooseNode(a, resource, preferred ?? roomiest);
+  const score = node === null ? 0 : resource.allowed.scores[node.index] as number;
+  finishAssignment(a, resource, node, false, score);
+}
+
+function chooseNode(
+  a: Assignment,
+  resource: Primitive,
+  preferred: SchedulerNode | null,
+): SchedulerNode | null {
+  const scores = scoresOfBestRank(a, resource);
+  const current = activeNode(resource);
+  const best = bestNode(a.working, a.usable, scores, current);
+  if (best === null) return null;
+  const intended = intendedNode(a, resource, [preferred, current]);
+  if (intended !== undefined) return intended;
+  const highest = scores[best.index] as number;
+  if (preferred !== null && scores[preferred.index] !== ABSENT) {
+    const score = scores[preferred.index] as number;
+    if (score >= highest && isFit(a, resource.allowed, preferred)) return preferred;
+  }
+  // Unique instances that could stay on their node have done so already.
+  const unique = resource.parent?.kind === "clone" && cloneOf(resource)?.unique === true;
+  if (unique || highest <= 0 || a.usable[best.index] === 0 || current === null) return best;
+  const stays = a.usable[current.index] === 1 && scores[current.index] === highest;
+  return stays ? current : best;
+}

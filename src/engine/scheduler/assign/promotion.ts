@@ -1,0 +1,216 @@
+/**
+ * Promotion: which instances of a promotable clone are promoted, once all have their nodes. Source:
+ * pcmk__set_instance_roles.
+ */
+import { type Assignment, replaceScores } from "./assignment.ts";
+import {
+  ABSENT,
+  addScoreEverywhere,
+  childrenOf,
+  type Clone,
+  type Instance,
+  type Location,
+  placeOf,
+  rank,
+  type Resource,
+  roleOf,
+  type SchedulerNode,
+} from "../state/mod.ts";
+import { showPromotion } from "./score_lines.ts";
+import { promotionScore } from "./promotion_score.ts";
+import { addScores, INFINITY, type Role } from "../../../model/mod.ts";
+import { applyColocation } from "./apply_colocation.ts";
+import { isGranted } from "./tickets.ts";
+import { sortInstances } from "./instance_order.ts";
+import { isIntendedPromotion } from "./intended.ts";
+import { promotionRank } from "./last_resort.ts";
+import { addScoresOf } from "./colocated_scores.ts";
+import { hasInfluence } from "./new_colocation.ts";
+
+export function chooseRoles(a: Assignment, clone: Clone): void {
+  const promoted = new Int32Array(a.working.nodes.length);
+  clone.allowed.counts = null;
+  for (const instance of clone.children) setWillingness(a, clone, instance);
+  sortByWillingness(a, clone);
+  let count = 0;
+  for (const instance of clone.children) {
+    showPromotion(a, instance, placeOf(instance, "next"), instance.sortIndex);
+    const node = promotionPlace(a, clone, instance, promoted, count);
+    if (node === null) {
+      leaveUnpromoted(instance, whyUnpromoted(a, instance));
+      continue;
+    }
+    promoted[node.index] = (promoted[node.index] as number) + 1;
+    count += 1;
+    promote(instance);
+  }
+}
+
+/** The promotion score with constraints on the promoted role. The priority holds it for now. */
+function setWillingness(a: Assignment, clone: Clone, instance: Instance): void {
+  if (roleOf(instance, "now") === "started") startUnpromoted(instance);
+  const place = placeOf(instance, "next");
+  if (place === null) return;
+  const wanted = roleOf(instance, "next");
+  switch (wanted) {
+    case "started":
+    case "unknown":
+      // -1: it is promoted only if a constraint asks for it.
+      instance.priority = promotionScore(a.working, instance, place) ?? -1;
+      break;
+    case "unpromoted":
+    case "stopped":
+      instance.priority = -INFINITY;
+      break;
+    case "promoted":
+  }
+  addPromotedLocations(instance, instance.locations, place);
+  addPromotedLocations(instance, clone.locations.filter((one) => !one.onlyIfEligible), place);
+  for (const colocation of [...instance.thisWith]) {
+    applyColocation(a, instance, colocation.primary, colocation);
+  }
+  if (instance.priority >= 0) {
+    addPromotedLocations(instance, clone.locations.filter((one) => one.onlyIfEligible), place);
+  }
+  instance.sortIndex = wanted === "promoted" ? INFINITY : instance.priority;
+}
+
+/** A started instance of a promotable clone is unpromoted. */
+function startUnpromoted(resource: Resource): void {
+  if (resource.role === "started") resource.role = "unpromoted";
+  for (const child of childrenOf(resource)) startUnpromoted(child);
+}
+
+function addPromotedLocations(
+  instance: Instance,
+  locations: readonly Location[],
+  place: SchedulerNode,
+): void {
+  for (let index = locations.length - 1; index >= 0; index -= 1) {
+    const { role, scores } = locations[index] as Location;
+    const score = role === "promoted" ? scores.get(place.index) : undefined;
+    if (score !== undefined) instance.priority = addScores(instance.priority, score);
+  }
+}
+
+/**
+ * The highest promotion score first. Colocations of the promoted role change the scores. Source:
+ * sort_promotable_instances.
+ */
+function sortByWillingness(a: Assignment, clone: Clone): void {
+  if (a.ranked.has(clone)) return;
+  a.ranked.add(clone);
+  a.merging[clone.index] = 1;
+  addWillingness(clone);
+  drawToOthers(a, clone);
+  for (const { constraint, state } of clone.tickets) {
+    if (constraint.role === "promoted" && !isGranted(state)) {
+      addScoreEverywhere(clone, a.working.nodes, -INFINITY, `ticket ${constraint.ticket}`);
+    }
+  }
+  for (const instance of clone.children) settleWillingness(clone, instance);
+  sortInstances(
+    a,
+    clone.children,
+    (one, other) =>
+      Number(isIntendedPromotion(a.working, other)) - Number(isIntendedPromotion(a.working, one)) ||
+      promotionRank(a.working, one) - promotionRank(a.working, other) ||
+      other.sortIndex - one.sortIndex || rank(roleOf(other, "now")) - rank(roleOf(one, "now")),
+  );
+  a.merging[clone.index] = 0;
+}
+
+function addWillingness({ children, allowed: { scores } }: Clone): void {
+  for (const instance of children) {
+    const place = placeOf(instance, "next");
+    if (instance.sortIndex < 0 || place === null) continue;
+    const old = scores[place.index] as number;
+    if (old !== ABSENT) scores[place.index] = addScores(instance.sortIndex, old);
+  }
+}
+
+function drawToOthers(a: Assignment, clone: Clone): void {
+  for (const colocation of [...clone.thisWith]) {
+    if (colocation.dependentRole !== "promoted") continue;
+    const revertible = colocation.score < INFINITY;
+    const { scores } = clone.allowed;
+    replaceScores(clone, addScoresOf(a, "primary", colocation, scores, { revertible }));
+  }
+  for (const colocation of [...clone.withThis]) {
+    if (colocation.primaryRole !== "promoted" || !hasInfluence(colocation)) continue;
+    const { scores } = clone.allowed;
+    replaceScores(clone, addScoresOf(a, "dependent", colocation, scores, { revertible: true }));
+  }
+}
+
+function settleWillingness(clone: Clone, instance: Instance): void {
+  const place = placeOf(instance, "next");
+  if (!instance.managed && instance.nextRole === "promoted") {
+    instance.sortIndex = INFINITY;
+  } else if (place !== null && instance.sortIndex >= 0) {
+    const score = clone.allowed.scores[place.index] as number;
+    if (score !== ABSENT) instance.sortIndex = score;
+  }
+}
+
+/** The node where it is promoted. null: it is not promoted. Source: node_to_be_promoted_on. */
+function promotionPlace(
+  { working, usable }: Assignment,
+  clone: Clone,
+  instance: Instance,
+  promoted: Int32Array,
+  count: number,
+): SchedulerNode | null {
+  if (instance.sortIndex < 0) return null;
+  if (count >= clone.meta.promotedMax && clone.managed) return null;
+  const place = eligiblePlace(usable, clone, instance, promoted);
+  const frozen = !working.quorum && working.input.options.noQuorumPolicy === "freeze";
+  return frozen && rank(instance.role) < rank("promoted") ? null : place;
+}
+
+/** All members of a group must be eligible. */
+function eligiblePlace(
+  usable: Uint8Array,
+  clone: Clone,
+  resource: Instance,
+  promoted: Int32Array,
+): SchedulerNode | null {
+  for (const child of childrenOf(resource)) {
+    if (eligiblePlace(usable, clone, child, promoted) === null) return null;
+  }
+  const place = placeOf(resource, "next");
+  if (place === null) return null;
+  if (!resource.managed) {
+    if (roleOf(resource, "now") !== "promoted") return null;
+  } else if (resource.priority < 0 || usable[place.index] === 0) {
+    return null;
+  }
+  if (clone.allowed.scores[place.index] === ABSENT) return null;
+  const full = (promoted[place.index] as number) >= clone.meta.promotedNodeMax;
+  return full && resource.managed ? null : place;
+}
+
+function whyUnpromoted({ working }: Assignment, instance: Instance): string {
+  const place = placeOf(instance, "next");
+  return place !== null && promotionScore(working, instance, place) === null
+    ? `no promotion score has been set on ${place.name}; check the agent's messages in the log`
+    : "is not chosen for promotion";
+}
+
+function leaveUnpromoted(resource: Resource, reason: string): void {
+  const active = hasPlace(resource);
+  resource.nextRole = active ? "unpromoted" : "stopped";
+  resource.nextRoleBecause ??= active ? reason : "no node can run it";
+  for (const child of childrenOf(resource)) leaveUnpromoted(child, reason);
+}
+
+const hasPlace = (resource: Resource): boolean =>
+  resource.kind === "primitive" ? resource.assignedTo !== null : resource.children.some(hasPlace);
+
+function promote(resource: Resource): void {
+  if (resource.nextRole === "unknown") {
+    resource.nextRole = "promoted" satisfies Role;
+    resource.nextRoleBecause = "is chosen for promotion";
+  }
+  for (const child of childrenOf(resource)) promote(child);
+}

@@ -1,0 +1,91 @@
+/**
+ * Promotion scores: node attributes (`master-RESOURCE`) by which agents say how good an instance is
+ * as the promoted one.
+ */
+import type { Assignment } from "./assignment.ts";
+import {
+  ABSENT,
+  type Clone,
+  cloneOf,
+  type Instance,
+  type Primitive,
+  primitivesOf,
+  recordedName,
+  type SchedulerNode,
+  type WorkingSet,
+} from "../state/mod.ts";
+import { addScores } from "../../../model/mod.ts";
+import { healthScores, readScore } from "../score_text.ts";
+
+/**
+ * Adds promotion scores to the instances' scores for nodes, and raises their priorities
+ * (pcmk__add_promotion_scores).
+ */
+export function addPromotionScores(a: Assignment, clone: Clone): void {
+  if (a.scored.has(clone)) return;
+  a.scored.add(clone);
+  for (const instance of clone.children) {
+    const { scores } = instance.allowed;
+    for (const node of a.working.nodes) {
+      const old = scores[node.index] as number;
+      if (old === ABSENT || a.usable[node.index] === 0) continue;
+      const score = promotionScore(a.working, instance, node) ?? 0;
+      if (score > 0) {
+        scores[node.index] = addScores(old, score);
+        instance.parts?.push({ node: node.name, name: "promotion score", score });
+      }
+      if (score > instance.priority) instance.priority = score;
+    }
+  }
+}
+
+/** Of a group, the sum of its members' scores. null: no agent has set one. */
+export function promotionScore(
+  working: WorkingSet,
+  instance: Instance,
+  node: SchedulerNode,
+): number | null {
+  if (instance.kind === "primitive") return scoreOfPrimitive(working, instance, node);
+  let sum: number | null = null;
+  for (const member of instance.children) {
+    const score = scoreOfPrimitive(working, member, node);
+    if (score !== null) sum = (sum ?? 0) + score;
+  }
+  return sum;
+}
+
+function scoreOfPrimitive(
+  working: WorkingSet,
+  instance: Primitive,
+  node: SchedulerNode,
+): number | null {
+  if (!counts(instance, node)) return null;
+  const { attributes } = node;
+  let text = attributes.get(`master-${recordedName(instance) ?? instance.id}`);
+  if (text === undefined && !instance.unique) text = attributes.get(`master-${instance.baseId}`);
+  return text === undefined
+    ? null
+    : readScore(text, healthScores(working.input.options.nodeHealth));
+}
+
+/**
+ * Whether the node's attribute counts for this instance: it does for the one that is active there.
+ * If none is active there, it counts for each that could be. Source: promotion_score_applies.
+ */
+function counts(instance: Primitive, node: SchedulerNode): boolean {
+  const isAllowed = (instance.allowed.scores[node.index] as number) >= 0;
+  if (!instance.unique) {
+    const clone = cloneOf(instance);
+    const alike = clone === null
+      ? []
+      : primitivesOf(clone).filter(({ baseId }) => baseId === instance.baseId);
+    const active = alike.find(({ runningOn }) => runningOn.includes(node));
+    if (active === instance) return isAllowed;
+    if (active === undefined && alike.some(({ known }) => known[node.index] === 1)) {
+      return isAllowed;
+    }
+  }
+  if (instance.runningOn.length === 0 && !instance.known.includes(1)) return isAllowed;
+  const isKnown = instance.known[node.index] === 1 || instance.runningOn.includes(node);
+  return isKnown && isAllowed;
+}

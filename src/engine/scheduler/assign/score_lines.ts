@@ -1,0 +1,41 @@
+/** The lines of `crm_simulate -s`, so that scores can be compared with Pacemaker's. */
+import {
+  ABSENT,
+  childrenOf,
+  type Resource,
+  type SchedulerNode,
+  type WorkingSet,
+} from "../state/mod.ts";
+import type { Assignment } from "./assignment.ts";
+import { byName } from "./glib_order.ts";
+import { formatScore, type Score } from "../../../model/mod.ts";
+
+/** The lines that were collected during assignment. Empty unless scores are collected. */
+export const allocationScores = (working: WorkingSet): readonly string[] => working.scoreLines;
+
+/** A resource's scores for all nodes at this moment, and those of all that is in it. */
+export function showScores(a: Assignment, resource: Resource, when: string): void {
+  if (!a.working.collectScores || resource.orphan) return;
+  const { scores } = resource.allowed;
+  for (const node of [...a.working.nodes].sort(byName)) {
+    const score = scores[node.index] as number;
+    if (score === ABSENT) continue;
+    a.working.scoreLines.push(
+      `${when}: ${resource.id} allocation score on ${node.name}: ${formatScore(score)}`,
+    );
+  }
+  for (const child of childrenOf(resource)) showScores(a, child, when);
+}
+
+/** The promotion score of an instance. */
+export function showPromotion(
+  { working }: Assignment,
+  resource: Resource,
+  node: SchedulerNode | null,
+  score: Score,
+): void {
+  if (!working.collectScores) return;
+  working.scoreLines.push(
+    `${resource.id} promotion score on ${node?.name ?? "none"}: ${formatScore(score)}`,
+  );
+}

@@ -1,0 +1,74 @@
+/**
+ * Ticket constraints: resources that may run, or be promoted, only while the cluster holds a
+ * ticket. Source: pcmk__unpack_rsc_ticket.
+ */
+import {
+  addScoreEverywhere,
+  block,
+  childrenOf,
+  constraintResource,
+  type Resource,
+  type Ticket,
+  type WorkingSet,
+} from "../state/mod.ts";
+import type { TicketInput } from "../input.ts";
+import { fenceNode } from "../graph/mod.ts";
+import { INFINITY } from "../../../model/mod.ts";
+
+export function unpackTickets(working: WorkingSet): void {
+  const states = new Map(working.input.tickets.map((ticket) => [ticket.id, ticket]));
+  for (const constraint of working.input.constraints.tickets) {
+    const resource = constraintResource(working, constraint.resource);
+    if (resource === null) continue;
+    const { fencingEnabled } = working.input.options;
+    const lossPolicy = constraint.lossPolicy === "fence" && !fencingEnabled
+      ? "stop"
+      : constraint.lossPolicy;
+    const role = constraint.role === "started" ? null : constraint.role;
+    const ticket: Ticket = {
+      constraint: { ...constraint, lossPolicy, role },
+      state: states.get(constraint.ticket) ?? null,
+    };
+    resource.tickets.push(ticket);
+    if (!isGranted(ticket.state)) applyMissing(working, resource, ticket);
+  }
+}
+
+/** The ticket is granted, and is not on standby. */
+export const isGranted = (state: TicketInput | null): boolean =>
+  state !== null && state.granted && !state.standby;
+
+function applyMissing(working: WorkingSet, resource: Resource, ticket: Ticket): void {
+  if (resource.kind !== "primitive") {
+    for (const child of childrenOf(resource)) applyMissing(working, child, ticket);
+    return;
+  }
+  const lost = ticket.state?.granted !== true && resource.runningOn.length > 0;
+  if (lost) return applyLoss(working, resource, ticket);
+  const { role, lossPolicy } = ticket.constraint;
+  if (role !== "promoted" || lossPolicy === "stop") ban(working, resource, ticket);
+}
+
+function applyLoss(working: WorkingSet, resource: Resource, ticket: Ticket): void {
+  const { role, lossPolicy } = ticket.constraint;
+  switch (lossPolicy) {
+    case "stop":
+      return ban(working, resource, ticket);
+    case "demote":
+      // For the promoted role, the ban comes when roles are chosen.
+      if (role !== "promoted") ban(working, resource, ticket);
+      return;
+    case "fence":
+      if (role !== null && role !== resource.role) return;
+      ban(working, resource, ticket);
+      for (const node of resource.runningOn) fenceNode(working, node, "deadman ticket was lost");
+      return;
+    case "freeze":
+      if (role !== null && role !== resource.role) return;
+      block(resource);
+  }
+}
+
+function ban(working: WorkingSet, resource: Resource, { constraint }: Ticket): void {
+  addScoreEverywhere(resource, working.nodes, -INFINITY, `ticket ${constraint.ticket}`);
+}

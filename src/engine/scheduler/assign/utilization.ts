@@ -1,0 +1,147 @@
+/** Utilization: the capacity of nodes, what resources take of it, and where there is too little. */
+import { type Assignment, isFit } from "./assignment.ts";
+import {
+  addScore,
+  type Clone,
+  type Group,
+  type Primitive,
+  type Resource,
+  type SchedulerNode,
+} from "../state/mod.ts";
+import { inTableOrder } from "./glib_order.ts";
+import { INFINITY } from "../../../model/mod.ts";
+import { compareCapacities } from "./node_order.ts";
+import { effectOf } from "./new_colocation.ts";
+
+type Amounts = ReadonlyMap<string, number>;
+
+/**
+ * A capacity that the node does not name becomes 0, and only the next resource takes it below
+ * (pcmk__consume_node_capacity).
+ */
+export function consume(capacity: Map<string, number>, used: Amounts): void {
+  for (const [name, amount] of used) {
+    const left = capacity.get(name);
+    capacity.set(name, left === undefined ? 0 : left - amount);
+  }
+}
+
+export function release(capacity: Map<string, number>, used: Amounts): void {
+  for (const [name, amount] of used) capacity.set(name, (capacity.get(name) ?? 0) + amount);
+}
+
+/**
+ * Bans nodes without room for the resource and all that must be with it. If no node has so much
+ * room, it bans those without room for the resource alone, and returns the node with the most room.
+ * Source: pcmk__ban_insufficient_capacity.
+ */
+export function banWithoutRoom(a: Assignment, resource: Primitive): SchedulerNode | null {
+  if (a.working.input.options.placementStrategy === "default") return null;
+  const together = colocatedResources(resource);
+  const needed = sumOf(together);
+  const able = (node: SchedulerNode) => isFit(a, resource.allowed, node);
+  const fit = a.working.nodes.filter(able);
+  const any = fit.some((node) => hasRoom(node, needed));
+  const roomiest = any
+    ? null
+    : roomiestOf(inTableOrder(a.working.nodes, resource.allowed.scores).filter(able));
+  const least = any ? needed : resource.input.utilization;
+  for (const node of fit) {
+    if (!hasRoom(node, least)) addScore(resource, node, -INFINITY, "insufficient capacity");
+  }
+  return roomiest;
+}
+
+const hasRoom = ({ capacity }: SchedulerNode, needed: Amounts): boolean => {
+  for (const [name, amount] of needed) if (amount > (capacity.get(name) ?? 0)) return false;
+  return true;
+};
+
+function roomiestOf(nodes: readonly SchedulerNode[]): SchedulerNode | null {
+  let roomiest: SchedulerNode | null = null;
+  for (const node of nodes) {
+    if (roomiest === null || compareCapacities(node.capacity, roomiest.capacity) < 0) {
+      roomiest = node;
+    }
+  }
+  return roomiest;
+}
+
+/** What all resources without a node need together. */
+function sumOf(resources: ReadonlySet<Resource>): Amounts {
+  const sum = new Map<string, number>();
+  for (const resource of resources) addNeed(resource, resources, sum);
+  return sum;
+}
+
+function addNeed(
+  resource: Resource,
+  all: ReadonlySet<Resource>,
+  sum: Map<string, number>,
+): void {
+  if (!resource.unassigned) return;
+  switch (resource.kind) {
+    case "primitive":
+      return release(sum, resource.input.utilization);
+    case "group":
+      return addGroupNeed(resource, all, sum);
+    case "clone":
+      return addCloneNeed(resource, all, sum);
+  }
+}
+
+function addGroupNeed(group: Group, all: ReadonlySet<Resource>, sum: Map<string, number>): void {
+  const whole = group.colocated || group.parent?.kind === "clone";
+  for (const member of whole ? group.children : group.children.slice(0, 1)) {
+    if (member.unassigned && !all.has(member)) addNeed(member, all, sum);
+  }
+}
+
+/** One instance needs room, unless one of the resources is an instance already. */
+function addCloneNeed(clone: Clone, all: ReadonlySet<Resource>, sum: Map<string, number>): void {
+  let existing = false;
+  for (const child of clone.children) {
+    if (all.has(child)) {
+      existing = true;
+    } else if (child.kind === "group" && child.children.some((member) => all.has(member))) {
+      addNeed(child, all, sum);
+      existing = true;
+    }
+  }
+  const [first] = clone.children;
+  if (!existing && first !== undefined) addNeed(first, all, sum);
+}
+
+/** All resources that must be on one node with this one (pcmk__colocated_resources). */
+function colocatedResources(resource: Resource): ReadonlySet<Resource> {
+  const found = new Set<Resource>();
+  collect(resource, resource, found);
+  return found;
+}
+
+function collect(resource: Resource, origin: Resource, found: Set<Resource>): void {
+  if (resource.kind === "group") {
+    const whole = resource.colocated || resource.parent?.kind === "clone";
+    for (const member of whole ? resource.children : resource.children.slice(0, 1)) {
+      collect(member, origin, found);
+    }
+  }
+  if (found.has(resource)) return;
+  found.add(resource);
+  for (const colocation of resource.thisWith) {
+    const { primary, score } = colocation;
+    if (primary === origin || score < INFINITY) continue;
+    if (effectOf(resource, primary, colocation, true) === "location") {
+      collect(primary, origin, found);
+    }
+  }
+  for (const colocation of resource.withThis) {
+    const { dependent, score } = colocation;
+    if (dependent === origin || score < INFINITY) continue;
+    // Nobody can say yet which instance of the clone the other resource will be with.
+    if (resource.kind === "clone" && dependent.kind !== "clone") continue;
+    if (effectOf(dependent, resource, colocation, true) === "location") {
+      collect(dependent, origin, found);
+    }
+  }
+}

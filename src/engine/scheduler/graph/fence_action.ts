@@ -1,0 +1,133 @@
+/** Actions that fence a node (STONITH), or switch it on again (unfencing). */
+import {
+  ABSENT,
+  type GraphAction,
+  isFenceDevice,
+  isUnfenced,
+  isUnfencingUsed,
+  needsUnfencing,
+  type Resource,
+  type SchedulerNode,
+  type WorkingSet,
+} from "../state/mod.ts";
+import { nodeAction } from "./made_action.ts";
+import { orderActions } from "./edge.ts";
+import type { Millis } from "../../../model/mod.ts";
+
+/** `on` is unfencing; the others make sure that the node runs nothing. */
+type FenceTask = "reboot" | "off" | "on";
+
+/**
+ * The action that fences a node, made if there is none yet. `task` null: as stonith-action says. It
+ * becomes required only where fencing is possible. Source: pe_fence_op.
+ */
+export function fenceAction(
+  working: WorkingSet,
+  node: SchedulerNode,
+  task: FenceTask | null,
+  optional: boolean,
+  because: string | null,
+): GraphAction {
+  const kind = task ?? working.input.options.fencingAction;
+  let action = node.fencing.get(kind);
+  if (action === undefined) {
+    const key = `stonith-${node.name}-${kind}`;
+    action = nodeAction(working, node, "stonith", key);
+    action.meta.set("stonith_action", kind);
+    node.fencing.set(kind, action);
+    // The first reason is why the node became unclean while facts were read.
+    if (kind === working.input.options.fencingAction) action.reason ??= node.uncleanBecause;
+  }
+  if (!optional && canFence(working, node)) action.optional = false;
+  action.reason ??= because;
+  if (!optional && kind !== "on" && working.input.options.priorityFencingDelay > 0) {
+    action.meta.set("priority_fencing_delay", String(fencingDelay(working, node)));
+  }
+  return action;
+}
+
+/** Marks a node as unclean: resources there may run elsewhere only after its fencing. */
+export function fenceNode(working: WorkingSet, node: SchedulerNode, because: string): void {
+  if (node.unclean) return;
+  node.unclean = true;
+  node.uncleanBecause = because;
+  fenceAction(working, node, null, true, because);
+}
+
+/**
+ * Whether this partition may fence the node. Without quorum it may fence only nodes of its own,
+ * unless no-quorum-policy is `ignore`. Source: pe_can_fence.
+ */
+export const canFence = (working: WorkingSet, node: SchedulerNode): boolean =>
+  working.fencingPossible &&
+  (working.quorum || working.input.options.noQuorumPolicy === "ignore" || node.online);
+
+/**
+ * Requires that nodes are unfenced: `node`, or without a usable one all nodes on which the fence
+ * device `resource` may run. Source: trigger_unfencing.
+ */
+export function triggerUnfencing(
+  working: WorkingSet,
+  resource: Resource | null,
+  node: SchedulerNode | null,
+  because: string,
+): void {
+  if (!isUnfencingUsed(working)) return;
+  if (resource !== null && !isFenceDevice(resource)) return;
+  if (node !== null && isUsable(node)) {
+    fenceAction(working, node, "on", false, because);
+    return;
+  }
+  if (resource === null) return;
+  for (const one of working.nodes) {
+    if (resource.allowed.scores[one.index] === ABSENT || !isUsable(one)) continue;
+    fenceAction(working, one, "on", false, because);
+  }
+}
+
+const isUsable = (node: SchedulerNode): boolean => node.online && !node.unclean && !node.shutdown;
+
+/**
+ * Puts an action after the unfencing of its node, for resources with requires = "unfencing" and for
+ * fence devices: agents of fence devices often know too little before. A node that was never
+ * unfenced is to be unfenced now. Source: pcmk__order_vs_unfence.
+ */
+export function orderAfterUnfencing(
+  working: WorkingSet,
+  resource: Resource,
+  node: SchedulerNode,
+  action: GraphAction,
+  flags: number,
+): void {
+  const concerned = isFenceDevice(resource) ? isUnfencingUsed(working) : needsUnfencing(resource);
+  if (!concerned) return;
+  orderActions(fenceAction(working, node, "on", true, null), action, flags);
+  if (!isUnfenced(node)) {
+    triggerUnfencing(working, null, node, `required by ${resource.id} ${action.task}`);
+  }
+}
+
+/**
+ * How long to wait before the node is fenced (priority-fencing-delay). In a split with equal halves
+ * the node with the more important resources has a head start. So there is a delay only without a
+ * majority, and for a node with the highest priority. Source: Pacemaker Explained,
+ * "priority-fencing-delay".
+ */
+function fencingDelay(working: WorkingSet, target: SchedulerNode): Millis {
+  const delay = working.input.options.priorityFencingDelay;
+  if (delay <= 0 || target.online) return 0;
+  const members = working.nodes.filter((node) => node.input.kind === "member");
+  const online = members.filter((node) => node.online).length;
+  if (online > Math.floor(members.length / 2)) return 0;
+  const priorities = members.map(priorityOf);
+  const top = Math.max(...priorities);
+  if (top === Math.min(...priorities)) return 0;
+  return priorityOf(target) < top ? 0 : delay;
+}
+
+/** The priorities of all that runs there and has not failed. A promoted instance adds one. */
+const priorityOf = ({ running }: SchedulerNode): number =>
+  running.reduce((sum, { priority, role, failed }) => {
+    if (priority === 0 || failed) return sum;
+    return sum + priority + (role === "promoted" ? 1 : 0);
+  }, 0);

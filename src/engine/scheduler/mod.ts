@@ -1,0 +1,123 @@
+/**
+ * The scheduler places resources and plans the actions that move them there. It is pure and follows
+ * the rules of Pacemaker 2.1.5.
+ *
+ *     running cluster ─ live/ ─┐                                        ┌─ live/ ─────► Transition
+ *                              ├─► SchedulerInput ─► run ─► WorkingSet ─┤
+ *     Pacemaker's CIB ─ cib ───┘                                        └─ simulation ► text, JSON
+ *
+ * `run.ts` runs these steps on one `WorkingSet`:
+ *
+ *     unpack/  unpack               build nodes and resource trees, with their state and failures
+ *     act/     clearPastFailures    clear expired failures
+ *     assign/  unpackPlacement      attach locations, colocations and tickets to resources
+ *     order/   unpackOrders         turn order constraints into orderings
+ *     assign/  applyNodeCriteria    score nodes by locations, stickiness and failures
+ *     order/   internalConstraints  add orderings inside resources, groups and clones
+ *     act/     applyConfigChanges   restart or reload resources whose definition changed
+ *     assign/  assignAll            choose a node for each resource and a role for each instance
+ *     assign/  keepAlikeInPlace     in a running cluster, avoid swapping identical instances
+ *     act/     scheduleProbes       probe resources whose state is unknown
+ *     act/     clearFailcounts      clear the fail counts of removed resources
+ *     act/     createActions        create the actions from the current role to the next
+ *     run.ts   holdUp               make actions with an obstacle unrunnable
+ *     act/     scheduleFencing…     fence unclean nodes and shut down leaving nodes
+ *     order/   applyOrderings       turn orderings into edges and propagate flags
+ *     order/   markPlan             select the required, runnable actions
+ *
+ * Imports between directories: order ─► assign, act ─► graph ─► state; unpack ─► graph.
+ *
+ * A `GraphAction` is any action that the cluster could run, in the plan or not. An `Action` is a
+ * planned operation on a node of the running cluster, with its prerequisites; `planner/` extracts it.
+ *
+ * Invariants, which `tests/scheduler/verify.ts` checks
+ * - Each plan is computed from the whole cluster state. `nextInput` carries over the previous
+ *   plan's targets, not its actions.
+ * - A healthy resource moves only to a node on which it will stay.
+ * - No resource starts while it may still run elsewhere, unless it allows `overlap`.
+ *   `planner/output/final_check.ts` verifies this on the finished plan.
+ * - `blocked` has a reason for every resource that cannot reach its target.
+ * - The order of nodes and resources in the input only breaks ties.
+ *
+ * Comments name the corresponding Pacemaker function, for example `pcmk__create_graph`.
+ */
+export {
+  describedState,
+  firstInput,
+  forecast,
+  hasChangedOutside,
+  holdersOf,
+  type Instance,
+  instancesIn,
+  isMultipleActive,
+  isPaused,
+  type MadePlan,
+  nextInput,
+  projectInStages,
+  type Projection,
+  readinessKey,
+  relatedTo,
+  retried,
+  retryDelay,
+  schedule,
+  type ScheduleInput,
+  scheduleInStages,
+  statusOn,
+  suppose,
+  tiedTo,
+} from "./planner/mod.ts";
+export {
+  type Action,
+  type ActionId,
+  allBefore,
+  type Blocked,
+  type FenceNeed,
+  type Placement,
+  type Transition,
+} from "./transition_plan.ts";
+
+export type {
+  AgentName,
+  Ban,
+  CloneInput,
+  ClusterOptions,
+  Constraints,
+  FailureInput,
+  GroupInput,
+  Histories,
+  HistoryStep,
+  MigrationFact,
+  NodeInput,
+  PrimitiveInput,
+  Reaction,
+  RecurringFact,
+  ResourceFact,
+  ResourceInput,
+  SchedulerInput,
+  Supposition,
+  TicketInput,
+} from "./input.ts";
+export { run as runScheduler } from "./run.ts";
+export { allocationScores, isOutranked, mergeSorted } from "./assign/mod.ts";
+export { unpack } from "./unpack/mod.ts";
+export { afterPlan } from "./outcome.ts";
+export { type HealthScores, healthScores, readScore } from "./score_text.ts";
+export { compareVersions, holds, type RuleContext } from "./rule.ts";
+export {
+  ABSENT,
+  activeNode,
+  childrenOf,
+  type Clone,
+  type GraphAction,
+  type Group,
+  HistoryNames,
+  type Primitive,
+  primitivesOf,
+  rank,
+  recordedName,
+  type Resource,
+  type SchedulerNode,
+  type ScorePart,
+  topOf,
+  type WorkingSet,
+} from "./state/mod.ts";

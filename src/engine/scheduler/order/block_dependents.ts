@@ -1,0 +1,35 @@
+/** Mandatory colocations: if the primary cannot start, the dependent cannot. */
+import type { Settling } from "./settling.ts";
+import { type GraphAction, type Resource, topOf } from "../state/mod.ts";
+import { clearFlag, latestAction, latestFirst } from "../graph/mod.ts";
+import { INFINITY } from "../../../model/mod.ts";
+
+/** Does nothing if another instance can still do the start or promote. */
+export function blockDependents(s: Settling, action: GraphAction): void {
+  const { resource, task, runnable } = action;
+  if (runnable || resource === null || (task !== "start" && task !== "promote")) return;
+  const top = topOf(resource);
+  if (top.kind !== "primitive") {
+    for (const child of top.children) {
+      const other = latestAction(child, task, null);
+      if (other === null || other.runnable) return;
+    }
+  }
+  for (const colocation of top.withThis) {
+    if (colocation.score < INFINITY) continue;
+    if (task === "promote" && colocation.primaryRole !== "promoted") continue;
+    const blocked = colocation.dependentRole === "promoted" ? "promote" : "start";
+    block(s, colocation.dependent, blocked, `colocation with ${resource.id}`);
+  }
+}
+
+function block(s: Settling, resource: Resource, task: string, because: string): void {
+  latestFirst(resource.actions, (action) => {
+    if (action.task !== task || !clearFlag(action, "runnable", s.touch)) return;
+    action.reason ??= because;
+    blockDependents(s, action);
+    s.update(action);
+  });
+  if (resource.kind === "primitive") return;
+  for (const child of resource.children) block(s, child, task, because);
+}

@@ -1,0 +1,212 @@
+/**
+ * Orderings and colocations that every resource brings with it: between its own actions, inside
+ * groups and clones, and with its container. Source: pcmk__create_internal_constraints.
+ */
+import {
+  ABSENT,
+  byNumber,
+  type Clone,
+  cloneOf,
+  type Group,
+  type Instance,
+  isFenceDevice,
+  isUnfencingUsed,
+  ORDER,
+  type Primitive,
+  rank,
+  type Resource,
+  type WorkingSet,
+} from "../state/mod.ts";
+import { fenceAction, newOrdering, orderTasks } from "../graph/mod.ts";
+import { orderLoad } from "./load_ordering.ts";
+import { newColocation } from "../assign/mod.ts";
+import { INFINITY } from "../../../model/mod.ts";
+
+const { optional, impliesFirst, impliesThen, needsFirst, restart, sameNode } = ORDER;
+const { showsFirst, showsThen, cancelsFirst } = ORDER;
+
+/** Adds them for all resources. */
+export function internalConstraints(working: WorkingSet): void {
+  for (const resource of working.resources) orderInside(working, resource);
+}
+
+/** Adds them for one resource and all that is in it (method `internal_constraints`). */
+function orderInside(working: WorkingSet, resource: Resource): void {
+  switch (resource.kind) {
+    case "primitive":
+      return orderPrimitive(working, resource);
+    case "group":
+      return orderGroup(working, resource);
+    case "clone":
+      return orderClone(working, resource);
+  }
+}
+
+function orderPrimitive(working: WorkingSet, resource: Primitive): void {
+  if (!resource.managed) return;
+  orderTasks(working, resource, "stop", resource, "start", optional | impliesThen | restart);
+  if (isInPromotable(resource) || rank(resource.role) > rank("unpromoted")) {
+    orderTasks(working, resource, "demote", resource, "stop", ORDER.impliesFirstIfPromoted);
+    orderTasks(working, resource, "start", resource, "promote", needsFirst);
+  }
+  // A history that a probe is about to replace need not be deleted first.
+  orderTasks(working, resource, "delete", resource, "monitor", sameNode | cancelsFirst);
+  if (working.input.options.shutdownLock !== null) {
+    orderTasks(working, resource, "lrm_delete", resource, "monitor", sameNode | cancelsFirst);
+  }
+  if (resource.requires === "unfencing" && isUnfencingUsed(working) && !isFenceDevice(resource)) {
+    orderUnfencing(working, resource);
+  }
+  orderLoad(working, resource);
+  tieToContainer(working, resource);
+}
+
+const isInPromotable = (resource: Resource): boolean => cloneOf(resource)?.promotable === true;
+
+/** A node is unfenced after the resource has stopped there, and before it starts there. */
+function orderUnfencing(working: WorkingSet, resource: Primitive): void {
+  for (const node of working.nodes) {
+    if (resource.allowed.scores[node.index] === ABSENT) continue;
+    const action = fenceAction(working, node, "on", true, null);
+    newOrdering(working, { resource, task: "stop" }, { action }, optional | sameNode);
+    const onNode = ORDER.impliesThenThere | sameNode;
+    newOrdering(working, { action }, { resource, task: "start" }, onNode);
+  }
+}
+
+/** It starts beside its container, after it, and stops before it (meta attribute `container`). */
+function tieToContainer(working: WorkingSet, resource: Primitive): void {
+  const container = working.byId.get(resource.input.container ?? "");
+  if (container === undefined) return;
+  orderTasks(working, container, "start", resource, "start", impliesThen | needsFirst);
+  orderTasks(working, resource, "stop", container, "stop", impliesFirst);
+  newColocation(working, {
+    id: "container",
+    dependent: resource,
+    primary: container,
+    score: INFINITY,
+    influence: true,
+  });
+}
+
+/** The group's points stand around its members, and each member starts after the one before it. */
+function orderGroup(working: WorkingSet, group: Group): void {
+  orderTasks(working, group, "stop", group, "stopped", needsFirst);
+  orderTasks(working, group, "stopped", group, "start", optional);
+  orderTasks(working, group, "start", group, "running", needsFirst);
+  let previous: Primitive | null = null;
+  let lastActive: Primitive | null = null;
+  for (const member of group.children) {
+    orderInside(working, member);
+    orderAround(working, group, member, previous === null);
+    if (!group.ordered) {
+      startFromGroup(working, group, member);
+    } else if (previous !== null) {
+      orderAfter(working, previous, member);
+    }
+    if (member.runningOn.length > 0) {
+      // A member between them may be inactive: active ones still stop in order.
+      const gap = group.ordered && previous?.runningOn.length === 0;
+      if (gap && lastActive !== null) {
+        orderTasks(working, member, "stop", lastActive, "stop", optional);
+      }
+      lastActive = member;
+    }
+    previous = member;
+  }
+}
+
+/** The group's point before a task, the member's task, the group's point after it. */
+function orderAround(
+  working: WorkingSet,
+  group: Group,
+  member: Primitive,
+  isFirst: boolean,
+): void {
+  const last = isFirst && group.ordered;
+  const down = last ? showsFirst | optional : showsFirst;
+  const downDone = last ? impliesThen : showsThen;
+  const upDone = needsFirst | impliesThen | showsThen;
+  if (isInPromotable(group)) {
+    orderTasks(working, group, "demote", member, "demote", down);
+    orderTasks(working, member, "demote", group, "demoted", downDone);
+    orderTasks(working, member, "promote", group, "promoted", upDone);
+    orderTasks(working, group, "promote", member, "promote", showsFirst);
+  }
+  orderTasks(working, group, "stop", member, "stop", down);
+  orderTasks(working, member, "stop", group, "stopped", downDone);
+  orderTasks(working, group, "start", member, "start", showsFirst);
+  orderTasks(working, member, "start", group, "running", upDone);
+}
+
+/** Members without an order depend on the group alone. */
+function startFromGroup(working: WorkingSet, group: Group, member: Primitive): void {
+  const flags = impliesThen | needsFirst | showsFirst;
+  orderTasks(working, group, "start", member, "start", flags);
+  if (isInPromotable(group)) orderTasks(working, group, "promote", member, "promote", flags);
+}
+
+function orderAfter(working: WorkingSet, previous: Primitive, member: Primitive): void {
+  orderTasks(working, previous, "start", member, "start", impliesThen | needsFirst);
+  orderTasks(working, member, "stop", previous, "stop", optional | restart);
+  if (!isInPromotable(member)) return;
+  orderTasks(working, previous, "promote", member, "promote", impliesThen | needsFirst);
+  orderTasks(working, member, "demote", previous, "demote", optional);
+}
+
+/** The clone's points stand around its instances. Ordered instances follow each other. */
+function orderClone(working: WorkingSet, clone: Clone): void {
+  orderTasks(working, clone, "stopped", clone, "start", optional);
+  orderTasks(working, clone, "start", clone, "running", needsFirst);
+  orderTasks(working, clone, "stop", clone, "stopped", needsFirst);
+  if (clone.promotable) {
+    orderTasks(working, clone, "demoted", clone, "stop", optional);
+    orderTasks(working, clone, "running", clone, "promote", needsFirst);
+  }
+  if (clone.ordered) clone.children.sort(byNumber);
+  let previous: Instance | null = null;
+  for (const instance of clone.children) {
+    orderInside(working, instance);
+    orderInstance(working, clone, instance, previous);
+    previous = instance;
+  }
+  if (clone.promotable) orderRoles(working, clone);
+}
+
+function orderInstance(
+  working: WorkingSet,
+  clone: Clone,
+  instance: Instance,
+  previous: Instance | null,
+) {
+  const chained = clone.ordered ? previous : null;
+  orderTasks(working, clone, "start", instance, "start", needsFirst | showsFirst);
+  orderTasks(working, instance, "start", clone, "running", showsThen);
+  if (chained !== null) orderTasks(working, chained, "start", instance, "start", optional);
+  orderTasks(working, clone, "stop", instance, "stop", showsFirst);
+  orderTasks(working, instance, "stop", clone, "stopped", showsThen);
+  if (chained !== null) orderTasks(working, instance, "stop", chained, "stop", optional);
+}
+
+/** All demotes and stops come before any start or promote. */
+function orderRoles(working: WorkingSet, clone: Clone): void {
+  orderTasks(working, clone, "stopped", clone, "start", optional);
+  orderTasks(working, clone, "stopped", clone, "promote", optional);
+  orderTasks(working, clone, "demoted", clone, "stop", optional);
+  orderTasks(working, clone, "demoted", clone, "start", optional);
+  orderTasks(working, clone, "demoted", clone, "promote", optional);
+  orderTasks(working, clone, "running", clone, "promote", optional);
+  orderTasks(working, clone, "demote", clone, "demoted", optional);
+  let previous: Instance | null = null;
+  for (const instance of clone.children) {
+    const chained = clone.ordered ? previous : null;
+    orderTasks(working, instance, "demote", instance, "promote", optional);
+    orderTasks(working, clone, "promote", instance, "promote", optional);
+    orderTasks(working, instance, "promote", clone, "promoted", optional);
+    if (chained !== null) orderTasks(working, chained, "promote", instance, "promote", optional);
+    orderTasks(working, clone, "demote", instance, "demote", showsFirst);
+    orderTasks(working, instance, "demote", clone, "demoted", showsThen);
+    if (chained !== null) orderTasks(working, instance, "demote", chained, "demote", optional);
+    previous = instance;
+  }
+}

@@ -1,0 +1,145 @@
+/**
+ * Probes come first: before anything is done with their resource, and before other resources
+ * restart because of it. Source: pcmk__order_probes.
+ */
+import {
+  type GraphAction,
+  ORDER,
+  type Ordering,
+  type Primitive,
+  type Resource,
+  type WorkingSet,
+} from "../state/mod.ts";
+import { getOrInsertComputed } from "../../../base/mod.ts";
+import { actionsOf, orderActions, probesOf } from "../graph/mod.ts";
+import { compatibleInstance } from "../assign/mod.ts";
+
+/** Adds these orderings for all probes that are to be done. */
+export function orderProbes(working: WorkingSet): void {
+  const probes = new Map<Resource, readonly GraphAction[]>();
+  for (const resource of working.byId.values()) {
+    if (resource.kind !== "primitive") continue;
+    const own = probesOf(resource);
+    if (own.length > 0) probes.set(resource, own);
+  }
+  if (probes.size === 0) return;
+  if (working.actions.some(isUndoing)) {
+    for (const [resource, own] of probes) orderBeforeRestarts(working, resource as Primitive, own);
+  }
+  for (const ordering of working.orderings) orderBeforeFollowers(ordering, probes);
+}
+
+const isUndoing = ({ task, pseudo, resource }: GraphAction): boolean =>
+  (task === "stop" || task === "demote") && !pseudo && resource?.kind === "primitive";
+
+/**
+ * Other resources restart if this one starts. They are stopped only after the probe. Source:
+ * add_restart_orderings_for_probe.
+ */
+function orderBeforeRestarts(
+  working: WorkingSet,
+  resource: Primitive,
+  probes: readonly GraphAction[],
+): void {
+  const stopsAfter = new Map<GraphAction, readonly GraphAction[]>();
+  for (const probe of probes) {
+    // Edges that are added meanwhile are not followed.
+    for (let index = probe.after.length - 1; index >= 0; index -= 1) {
+      const then = probe.after[index]?.action as GraphAction;
+      const stops = getOrInsertComputed(
+        stopsAfter,
+        then,
+        () => restartsAfter(working, resource, then),
+      );
+      for (const stop of stops) orderActions(probe, stop, ORDER.optional);
+    }
+  }
+}
+
+/** Stops and demotes of other resources that follow from an action. */
+function restartsAfter(
+  working: WorkingSet,
+  probed: Primitive,
+  start: GraphAction,
+): readonly GraphAction[] {
+  const found: GraphAction[] = [];
+  const seen = new Set<GraphAction>([start]);
+  const open = [start];
+  for (let action = open.pop(); action !== undefined; action = open.pop()) {
+    if (action.resource?.kind === "primitive" && action.resource !== probed) {
+      for (const undone of undoing(action, action.resource)) if (!undone.pseudo) found.push(undone);
+    }
+    for (const { action: next } of followers(working, probed, action)) {
+      if (seen.has(next)) continue;
+      seen.add(next);
+      open.push(next);
+    }
+  }
+  return found;
+}
+
+function undoing({ task }: GraphAction, resource: Primitive): readonly GraphAction[] {
+  if (task === "start") return actionsOf(resource, "stop");
+  if (task === "promote") return actionsOf(resource, "demote");
+  return [];
+}
+
+/**
+ * Actions that are required with this one. For a group or clone also its members' actions; for an
+ * interleaved clone only the one on the same node.
+ */
+function followers(
+  working: WorkingSet,
+  probed: Primitive,
+  action: GraphAction,
+): GraphAction["after"] {
+  const { resource } = action;
+  let only: Resource | null | undefined = undefined;
+  return action.after.filter(({ given, action: next }) => {
+    if ((given & ORDER.impliesThen) !== 0) return true;
+    if (resource === null || resource.kind === "primitive" || probed.parent === resource) {
+      return false;
+    }
+    if (next.resource === null || next.resource.kind === "clone") return false;
+    if (next.resource.parent !== resource) return false;
+    if (resource.kind !== "clone" || !resource.meta.interleave) return true;
+    if (only === undefined) only = compatibleInstance(working, probed, resource, null, "next");
+    return only === next.resource;
+  });
+}
+
+/**
+ * Actions that wait for a stop also wait for the probe: it may find that the stop is needed.
+ * Source: add_probe_orderings_for_stops.
+ */
+function orderBeforeFollowers(
+  ordering: Ordering,
+  probes: ReadonlyMap<Resource, readonly GraphAction[]>,
+): void {
+  const { firstResource, thenResource, type } = ordering;
+  if (type === ORDER.none || firstResource === null || firstResource === thenResource) return;
+  if ((ordering.firstAction?.task ?? ordering.firstTask) !== "stop") return;
+  const own = probes.get(firstResource);
+  if (own === undefined) return;
+  const flags = type === ORDER.apart || type === ORDER.load
+    ? type
+    : ORDER.optional | (type & (ORDER.unlessFirstMigrates | ORDER.sameNode));
+  for (const then of followersOf(ordering)) {
+    for (const probe of own) if (isNeededBefore(probe, then)) orderActions(probe, then, flags);
+  }
+}
+
+function followersOf(ordering: Ordering): readonly GraphAction[] {
+  const { thenAction, thenResource, thenTask, thenInterval } = ordering;
+  if (thenAction !== null) return [thenAction];
+  if (thenResource === null || thenTask === null) return [];
+  return actionsOf(thenResource, thenTask, thenInterval);
+}
+
+/** A node is unfenced before its probes. Its shutdown waits only for its own probes. */
+function isNeededBefore(probe: GraphAction, then: GraphAction): boolean {
+  const elsewhere = probe.node !== null && then.node !== null && probe.node !== then.node;
+  if (then.task === "do_shutdown") return !elsewhere;
+  const unfencing = then.task === "stonith" && then.meta.get("stonith_action") === "on";
+  return !unfencing || elsewhere || probe.node === null || then.node === null;
+}

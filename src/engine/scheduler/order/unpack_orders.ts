@@ -1,0 +1,229 @@
+/** Order constraints become orderings, those of sets included (pcmk__unpack_ordering). */
+import type { OrderConstraint, OrderedAction, OrderSets, ResourceSet } from "../../../model/mod.ts";
+import { constraintResource, ORDER, type Resource, type WorkingSet } from "../state/mod.ts";
+import { newOrdering, orderTasks, pseudoAction } from "../graph/mod.ts";
+
+type Kind = OrderConstraint["kind"];
+
+/** `one-way`: nothing is said of the way down. `inverse`: that way of a symmetrical constraint. */
+type Symmetry = "one-way" | "symmetric" | "inverse";
+
+/** Adds the orderings of all order constraints. */
+export function unpackOrders(working: WorkingSet): void {
+  const { orders, orderSets: several } = working.input.constraints;
+  let done = 0;
+  for (const sets of several) {
+    const before = sets.ordersBefore ?? orders.length;
+    for (; done < before; done += 1) unpackOrder(working, orders[done] as OrderConstraint);
+    orderSets(working, sets);
+  }
+  for (; done < orders.length; done += 1) unpackOrder(working, orders[done] as OrderConstraint);
+}
+
+/** The action that undoes this one: what starts in order stops in the opposite order. */
+function inverse(action: OrderedAction): OrderedAction {
+  switch (action) {
+    case "start":
+      return "stop";
+    case "stop":
+      return "start";
+    case "promote":
+      return "demote";
+    case "demote":
+      return "promote";
+  }
+}
+
+/** `serialize` only keeps two from being done at once, so there is no inverse. */
+const symmetryOf = ({ kind, symmetrical }: OrderConstraint | OrderSets): Symmetry =>
+  symmetrical && kind !== "serialize" ? "symmetric" : "one-way";
+
+/** The flags of an ordering (ordering_flags_for_kind). */
+function flagsOf(kind: Kind, first: OrderedAction, symmetry: Symmetry): number {
+  switch (kind) {
+    case "optional":
+      return ORDER.optional;
+    case "serialize":
+      return ORDER.optional | ORDER.neverTogether;
+    case "mandatory":
+      return ORDER.optional | mandatoryFlags(first, symmetry);
+  }
+}
+
+function mandatoryFlags(first: OrderedAction, symmetry: Symmetry): number {
+  switch (symmetry) {
+    case "one-way":
+      return ORDER.oneWay;
+    case "inverse":
+      return ORDER.impliesFirst;
+    case "symmetric":
+      return first === "start" || first === "promote"
+        ? ORDER.impliesThen | ORDER.needsFirst
+        : ORDER.impliesThen;
+  }
+}
+
+function unpackOrder(working: WorkingSet, order: OrderConstraint): void {
+  const first = constraintResource(working, order.first);
+  const then = constraintResource(working, order.then);
+  if (first === null || then === null) return;
+  const { firstAction, thenAction, kind } = order;
+  const symmetry = symmetryOf(order);
+  const follows = kind === "optional" && then.meta.restartType === "restart";
+  const flags = flagsOf(kind, firstAction, symmetry) | (follows ? ORDER.impliesThen : 0);
+  const enough = enoughInstances(first, order);
+  if (enough > 0) {
+    orderAfterEnough(working, order, first, then, enough, flags);
+  } else {
+    orderTasks(working, first, firstAction, then, thenAction, flags);
+  }
+  if (symmetry !== "symmetric") return;
+  const up = inverse(thenAction);
+  const down = inverse(firstAction);
+  const back = flagsOf(kind, down, "inverse") | (follows ? ORDER.impliesFirst : 0);
+  orderTasks(working, then, up, first, down, back);
+}
+
+/** How many instances of `first` are enough (clone-min, require-all = false). 0: all of them. */
+function enoughInstances(first: Resource, order: OrderConstraint): number {
+  if (first.kind !== "clone") return 0;
+  if (first.meta.cloneMin > 0) return first.meta.cloneMin;
+  return order.requireAll ? 0 : 1;
+}
+
+/** A point in between is reached once so many instances can do the action (clone_min_ordering). */
+function orderAfterEnough(
+  working: WorkingSet,
+  order: OrderConstraint,
+  first: Resource,
+  then: Resource,
+  enough: number,
+  flags: number,
+): void {
+  const point = pseudoAction(working, `clone-one-or-more:${order.id}`);
+  point.requiresAny = true;
+  point.requiredBefore.count = enough;
+  point.runnable = true;
+  const instances = first.kind === "clone" ? first.children : [];
+  for (const instance of instances) {
+    const end = { resource: instance, task: order.firstAction };
+    newOrdering(working, end, { action: point }, ORDER.oneOrMore | ORDER.showsThen);
+  }
+  const end = { resource: then, task: order.thenAction };
+  newOrdering(working, { action: point }, end, flags | ORDER.needsFirst);
+}
+
+interface OrderedSet {
+  readonly input: ResourceSet;
+  readonly action: OrderedAction;
+  readonly members: readonly Resource[];
+}
+
+/** Orders members in each set, and sets after each other. An unknown member ends the constraint. */
+function orderSets(working: WorkingSet, sets: OrderSets): void {
+  let last: OrderedSet | null = null;
+  const symmetry = symmetryOf(sets);
+  for (const input of sets.sets) {
+    const set = unpackSet(working, input);
+    if (set === null) return;
+    orderWithin(working, sets, set, symmetry);
+    if (last !== null) {
+      orderBetween(working, sets, last, set, symmetry);
+      if (symmetry === "symmetric") orderBetween(working, sets, set, last, "inverse");
+    }
+    last = set;
+  }
+}
+
+function unpackSet(working: WorkingSet, input: ResourceSet): OrderedSet | null {
+  const members: Resource[] = [];
+  for (const id of input.resources) {
+    const member = constraintResource(working, id);
+    if (member === null) return null;
+    members.push(member);
+  }
+  return { input, action: input.action ?? "start", members };
+}
+
+function orderWithin(
+  working: WorkingSet,
+  sets: OrderSets,
+  set: OrderedSet,
+  symmetry: Symmetry,
+): void {
+  const { action, members } = set;
+  const flags = flagsOf(sets.kind, action, symmetry);
+  if (sets.kind === "serialize") {
+    for (const [index, first] of members.entries()) {
+      for (const then of members.slice(index + 1)) {
+        orderTasks(working, first, action, then, action, flags);
+      }
+    }
+    return;
+  }
+  if (!set.input.sequential) return;
+  for (const [first, then] of pairs(members)) {
+    orderTasks(working, first, action, then, action, flags);
+  }
+  if (symmetry !== "symmetric") return;
+  const back = inverse(action);
+  const backFlags = flagsOf(sets.kind, back, "inverse");
+  for (const [first, then] of pairs(members)) {
+    orderTasks(working, then, back, first, back, backFlags);
+  }
+}
+
+const pairs = (members: readonly Resource[]): [Resource, Resource][] =>
+  members.slice(1).map((then, index) => [members[index] as Resource, then]);
+
+function orderBetween(
+  working: WorkingSet,
+  sets: OrderSets,
+  first: OrderedSet,
+  then: OrderedSet,
+  symmetry: Symmetry,
+): void {
+  const back = symmetry === "inverse";
+  const firstAction = back ? inverse(first.action) : first.action;
+  const thenAction = back ? inverse(then.action) : then.action;
+  const flags = flagsOf(sets.kind, thenAction, symmetry);
+  // One member is enough only on the way up. On the way down all must wait for the next set.
+  const goesDown = firstAction === "stop" || firstAction === "demote";
+  if (!first.input.requireAll && !goesDown) {
+    orderAfterAny(working, first, firstAction, then, thenAction, flags);
+    return;
+  }
+  for (const one of ends(first, back ? "first" : "last")) {
+    for (const other of ends(then, back ? "last" : "first")) {
+      orderTasks(working, one, firstAction, other, thenAction, flags);
+    }
+  }
+}
+
+/** The members by which the next set is ordered: one end of a sequence, or all. */
+function ends(set: OrderedSet, end: "first" | "last"): readonly Resource[] {
+  if (!set.input.orderedByEnds) return set.members;
+  const member = set.members.at(end === "first" ? 0 : -1);
+  return member === undefined ? [] : [member];
+}
+
+function orderAfterAny(
+  working: WorkingSet,
+  first: OrderedSet,
+  firstAction: OrderedAction,
+  then: OrderedSet,
+  thenAction: OrderedAction,
+  flags: number,
+): void {
+  const point = pseudoAction(working, `one-or-more:${first.input.id}`);
+  point.requiresAny = true;
+  point.runnable = true;
+  for (const member of first.members) {
+    const end = { resource: member, task: firstAction };
+    newOrdering(working, end, { action: point }, ORDER.oneOrMore | ORDER.showsThen);
+  }
+  for (const member of then.members) {
+    const end = { resource: member, task: thenAction };
+    newOrdering(working, { action: point }, end, flags | ORDER.needsFirst);
+  }
+}

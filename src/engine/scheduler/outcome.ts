@@ -1,0 +1,232 @@
+/**
+ * The input of the next plan: what is known once a plan has been carried out and every action has
+ * succeeded.
+ *
+ * Only facts change, as agents' answers change them. An action that merely asks another part of the
+ * cluster for something (a shutdown, a cleanup) changes nothing, for nothing says that it was done.
+ */
+import { getOrInsertComputed } from "../../base/mod.ts";
+import type { HistoryStep, NodeInput, ResourceFact, SchedulerInput } from "./input.ts";
+import {
+  cloneOf,
+  type GraphAction,
+  HistoryNames,
+  OCF,
+  type Primitive,
+  rank,
+  type WorkingSet,
+} from "./state/mod.ts";
+
+/** `order`: the plan's actions, each after the actions that it waits for. */
+export function afterPlan(
+  input: SchedulerInput,
+  working: WorkingSet,
+  order: readonly GraphAction[] = working.actions.filter(({ inPlan }) => inPlan),
+): SchedulerInput {
+  const names = new HistoryNames(working);
+  const fenced = new Set<string>();
+  const histories = input.histories?.after(stepsOf(order, names));
+  const facts = new FactBook(input, names);
+  for (const action of order) {
+    const { resource, node, task } = action;
+    if (node === null) continue;
+    if (task === "stonith") {
+      if (action.meta.get("stonith_action") === "on") continue;
+      fenced.add(node.name);
+      facts.forget(node.name);
+    } else if (!action.pseudo && resource?.kind === "primitive") {
+      facts.change(resource, node.name, (fact) => outcomeOf(action, resource, fact));
+    }
+  }
+  return {
+    ...input,
+    nodes: input.nodes.map((node) => fenced.has(node.name) ? switchedOff(node) : node),
+    facts: histories?.facts() ?? facts.all(),
+    ...(histories === undefined ? {} : { histories }),
+    failures: input.failures.filter(({ node }) => !fenced.has(node)),
+  };
+}
+
+/** The steps that nodes record in their histories. Deletions are not recorded. */
+const stepsOf = (order: readonly GraphAction[], names: HistoryNames): readonly HistoryStep[] =>
+  order.flatMap((action): readonly HistoryStep[] => {
+    const { resource, node, task, interval, meta } = action;
+    if (node === null) return [];
+    if (task === "stonith") {
+      return meta.get("stonith_action") === "on" ? [] : [{ kind: "fenced", node: node.name }];
+    }
+    if (action.pseudo || resource?.kind !== "primitive" || UNRECORDED.has(task)) return [];
+    const [source, target] = [meta.get("migrate_source"), meta.get("migrate_target")];
+    return [{
+      kind: "done",
+      node: node.name,
+      names: [names.shownName(resource), names.newName(resource)],
+      agent: resource.input.agent,
+      task: task === "reload-agent" ? "start" : task,
+      interval,
+      expects: action.expects ?? 0,
+      ...(source === undefined || target === undefined ? {} : { migration: { source, target } }),
+    }];
+  });
+
+const UNRECORDED: ReadonlySet<string> = new Set([
+  "delete",
+  "lrm_delete",
+  "clear_failcount",
+  "notify",
+]);
+
+/** A node that was fenced: its transient attributes are gone. */
+function switchedOff(node: NodeInput): NodeInput {
+  const attributes = node.permanent ?? node.attributes;
+  return {
+    ...node,
+    online: false,
+    unclean: null,
+    pending: false,
+    shutdown: false,
+    seen: true,
+    standby: isTrue(attributes.get("standby")),
+    maintenance: isTrue(attributes.get("maintenance")),
+    attributes,
+  };
+}
+
+const isTrue = (value: string | undefined): boolean =>
+  value !== undefined && ["true", "on", "yes", "y", "1"].includes(value.toLowerCase());
+
+/** null: nodes record nothing of such an action. */
+function outcomeOf(
+  { task, interval, expects }: GraphAction,
+  resource: Primitive,
+  fact: ResourceFact,
+): ResourceFact | null {
+  switch (task) {
+    case "monitor":
+      return interval === 0
+        ? probed(fact, expects)
+        : monitored(fact, interval, expects ?? 0, activeRole(resource));
+    case "start":
+    case "migrate_from":
+      return { ...recovered(fact), role: "started", recurring: [], definition: "same" };
+    case "stop":
+      return {
+        ...recovered(fact),
+        role: "stopped",
+        recurring: fact.recurring.filter((one) => one.expects === OCF.notRunning),
+        definition: "same",
+      };
+    case "promote":
+      return { ...recovered(fact), role: "promoted" };
+    case "demote":
+      return { ...recovered(fact), role: "unpromoted" };
+    case "reload-agent":
+      // Nodes record a reload as a start.
+      return { ...recovered(fact), role: "started", definition: "same" };
+    case "cancel": {
+      // To crm_simulate any successful record is a sign that the resource is active. A real node
+      // would not say so.
+      const role = rank(fact.role) < rank("started") ? activeRole(resource) : fact.role;
+      const recurring = fact.recurring.filter((one) => one.interval !== interval);
+      return { ...fact, role, recurring };
+    }
+    case "migrate_to":
+      return fact;
+    default:
+      return null;
+  }
+}
+
+const activeRole = (resource: Primitive): "started" | "unpromoted" =>
+  cloneOf(resource)?.promotable ? "unpromoted" : "started";
+
+/** A probe finds the state that it expects. */
+function probed(before: ResourceFact, expects: number | null): ResourceFact {
+  const fact = { ...before, pending: null };
+  if (expects === OCF.notRunning) return { ...fact, role: "stopped" };
+  if (expects === OCF.promoted) return { ...fact, role: "promoted" };
+  return { ...fact, role: rank(fact.role) < rank("started") ? "started" : fact.role };
+}
+
+function monitored(
+  fact: ResourceFact,
+  interval: number,
+  expects: number,
+  active: ResourceFact["role"],
+): ResourceFact {
+  const role = expects === OCF.promoted
+    ? "promoted"
+    : expects === 0 && rank(fact.role) < rank("started")
+    ? active
+    : fact.role;
+  const others = fact.recurring.filter((one) => one.interval !== interval);
+  const recurring = { name: "monitor", interval, same: true, expects };
+  return { ...fact, role, pending: null, recurring: [...others, recurring] };
+}
+
+/** Reactions that a later success does not lift. An administrator does. */
+const LASTING: readonly ResourceFact["reaction"][] = ["stop", "fence", "ban", "standby"];
+
+function recovered(fact: ResourceFact): ResourceFact {
+  const lasting = LASTING.includes(fact.reaction);
+  return {
+    ...fact,
+    reaction: lasting ? fact.reaction : null,
+    nextRole: lasting ? fact.nextRole : null,
+    pending: null,
+    migrating: undefined,
+    nextRoleCleared: !lasting,
+  };
+}
+
+/** Facts in the order in which they were recorded, node by node. */
+class FactBook {
+  readonly #byNode = new Map<string, Map<string, ResourceFact>>();
+
+  constructor(
+    { nodes, facts, reported = [] }: SchedulerInput,
+    private readonly names: HistoryNames,
+  ) {
+    for (const name of reported) this.#of(name);
+    for (const fact of facts) this.#of(fact.node).set(fact.resource, fact);
+    for (const { name } of nodes) this.#of(name);
+  }
+
+  #of(node: string): Map<string, ResourceFact> {
+    return getOrInsertComputed(this.#byNode, node, () => new Map());
+  }
+
+  forget(node: string): void {
+    this.#of(node).clear();
+  }
+
+  change(
+    resource: Primitive,
+    node: string,
+    outcome: (fact: ResourceFact) => ResourceFact | null,
+  ): void {
+    const facts = this.#of(node);
+    const shown = this.names.shownName(resource);
+    const name = facts.has(shown) ? shown : this.names.newName(resource);
+    const after = outcome(facts.get(name) ?? unknownFact(resource, name, node));
+    if (after !== null) facts.set(name, after);
+  }
+
+  all(): readonly ResourceFact[] {
+    return [...this.#byNode.values()].flatMap((facts) => [...facts.values()]);
+  }
+}
+
+const unknownFact = (resource: Primitive, name: string, node: string): ResourceFact => ({
+  resource: name,
+  node,
+  agent: resource.input.agent,
+  role: "unknown",
+  failureIgnored: false,
+  reaction: null,
+  nextRole: null,
+  bans: [],
+  pending: null,
+  recurring: [],
+  definition: "same",
+});

@@ -1,0 +1,274 @@
+/**
+ * cluster.toml as the scheduler takes it: resources, constraints and options by Pacemaker's names, with
+ * the operators' wishes laid over them.
+ */
+import { type CloneTraits, instancesOf } from "../../../executor/mod.ts";
+import {
+  type AgentRef,
+  type ClusterConfig,
+  fencesNodes,
+  type GroupConfig,
+  INFINITY,
+  isWitness,
+  type LocationConstraint,
+  type NodeName,
+  type OperationOptions,
+  type OperatorWishes,
+  preferencesOf,
+  type ResourceConfig,
+  type ResourceId,
+  type ResourceMeta,
+  type Score,
+  wishedMeta,
+} from "../../../../model/mod.ts";
+import type {
+  AgentName,
+  AimedLocation,
+  ClusterOptions,
+  Constraints,
+  GroupInput,
+  PrimitiveInput,
+  ResourceInput,
+} from "../../input.ts";
+
+/** How many nodes may have a resource at once. */
+export interface Limit {
+  /** In whatever role. Infinity: all may. */
+  readonly active: number;
+  /** 0: it is never promoted. */
+  readonly promoted: number;
+}
+
+/** A resource that nodes can be ordered to run, by the name that they know it by: `db`, `db:0`. */
+export interface Instance {
+  readonly resource: ResourceConfig;
+  readonly limit: Limit;
+}
+
+export const instancesIn = (config: ClusterConfig): readonly Instance[] => {
+  const known = INSTANCES.get(config);
+  if (known !== undefined) return known;
+  const able = config.nodes.filter(({ name }) => !isWitness(config, name)).length;
+  const instances = instancesOf(config).map(([resource, clone]) => ({
+    resource,
+    limit: limitIn(clone, able),
+  }));
+  INSTANCES.set(config, instances);
+  return instances;
+};
+
+/** Several stages of every plan need the instances. */
+const INSTANCES = new WeakMap<ClusterConfig, readonly Instance[]>();
+
+const ONE: Limit = { active: 1, promoted: 0 };
+
+/** @param able how many nodes can run resources. */
+const limitIn = (clone: CloneTraits | null, able: number): Limit =>
+  clone === null ? ONE : {
+    active: clone.unique ? 1 : clone.max < able ? clone.max : Infinity,
+    promoted: clone.promoted?.max ?? 0,
+  };
+
+export type LimitOf = (id: ResourceId) => Limit;
+
+/** A resource that is not configured any more may be active on one node. */
+export function limitsOf(instances: readonly Instance[]): LimitOf {
+  const limits = new Map(instances.map(({ resource, limit }) => [resource.id, limit]));
+  return (id) => limits.get(id) ?? ONE;
+}
+
+/** What the resources of a plan depend on besides the configuration. */
+export interface Circumstances {
+  readonly wishes: OperatorWishes;
+  /** Whether the resource may leave its node despite its stickiness, as during `hb move`. */
+  readonly mayMove: (id: string) => boolean;
+  /** Pacemaker's `requires`; undefined: as by default. */
+  readonly requiresOf: (id: ResourceId) => ResourceMeta["requires"];
+}
+
+/** In the order of the file: groups, lone resources, clones. */
+export function resourcesOf(
+  config: ClusterConfig,
+  circumstances: Circumstances,
+): readonly ResourceInput[] {
+  const { wishes } = circumstances;
+  const byId = new Map(config.resources.map((resource) => [resource.id as string, resource]));
+  const groups = new Map(config.groups.map((group) => [group.name as string, group]));
+  const primitive = (id: string, around: readonly string[]): PrimitiveInput =>
+    primitiveOf(byId.get(id) as ResourceConfig, around, config, circumstances);
+  const group = (
+    { name, meta, members }: GroupConfig,
+    around: readonly string[],
+  ): GroupInput => ({
+    kind: "group",
+    id: name,
+    // Set here, or it would be inherited from the clone, whose `ordered` is about its instances.
+    meta: { ordered: true, ...wishedMeta(meta, [name, ...around], wishes) },
+    defaults: config.defaults,
+    members: members.map((id) => primitive(id, [name, ...around])),
+  });
+  const inside = new Set<string>([
+    ...config.groups.flatMap(({ members }) => members),
+    ...config.clones.map(({ of }) => of as string),
+  ]);
+  const lone = (id: string) => !inside.has(id);
+  return [
+    ...config.groups.filter(({ name }) => lone(name)).map((one) => group(one, [])),
+    ...config.resources.filter(({ id }) => lone(id)).map(({ id }) => primitive(id, [])),
+    ...config.clones.map(({ name, of, meta }): ResourceInput => {
+      const cloned = groups.get(of);
+      return {
+        kind: "clone",
+        id: name,
+        meta: wishedMeta(meta, [name], wishes),
+        defaults: config.defaults,
+        child: cloned === undefined ? primitive(of, [name]) : group(cloned, [name]),
+      };
+    }),
+  ];
+}
+
+function primitiveOf(
+  resource: ResourceConfig,
+  around: readonly string[],
+  { autoFailback, defaults }: ClusterConfig,
+  { wishes, mayMove, requiresOf }: Circumstances,
+): PrimitiveInput {
+  const { id, agent, migrationThreshold, failureTimeout } = resource;
+  const stickiness = stickinessOf(resource, autoFailback, mayMove);
+  const meta = wishedMeta(resource.meta, [id, ...around], wishes);
+  return {
+    kind: "primitive",
+    id,
+    agent: agentName(agent),
+    meta: {
+      ...meta,
+      migrationThreshold,
+      failureTimeout,
+      stickiness,
+      ...optional({ requires: requiresOf(id) }),
+    },
+    defaults,
+    operations: operationsOf(resource),
+    operationDefaults: () => ({}),
+    utilization: new Map(Object.entries(resource.utilization)),
+    params: new Map(Object.entries(resource.params)),
+  };
+}
+
+export const agentName = (agent: AgentRef): AgentName => ({
+  class: agent.class,
+  provider: agent.class === "ocf" ? agent.provider : null,
+  type: agent.type,
+});
+
+/** Without auto_failback a resource leaves its node only where it must, or where an operator moves it. */
+export function stickinessOf(
+  { id, stickiness }: ResourceConfig,
+  autoFailback: boolean,
+  mayMove: Circumstances["mayMove"],
+): Score {
+  // 1: a node that is only as good is no reason to move.
+  const usual = autoFailback ? stickiness || 1 : INFINITY;
+  return mayMove(id) ? Math.min(usual, LOW_STICKINESS) : usual;
+}
+
+function operationsOf(resource: ResourceConfig): readonly OperationOptions[] {
+  const names = ["start", "stop", "promote", "demote", "migrate_to", "migrate_from"] as const;
+  return names.flatMap((name): readonly OperationOptions[] => {
+    const onFail = resource.onFail[name];
+    return onFail === undefined ? [] : [{ name, interval: 0, role: null, onFail }];
+  });
+}
+
+export function monitorOperationsOf(resource: ResourceConfig): readonly OperationOptions[] {
+  return resource.monitors.map(({ interval, role, onFail, enabled }) => ({
+    name: "monitor",
+    interval,
+    role,
+    ...optional({ onFail: onFail ?? resource.onFail.monitor, enabled }),
+  }));
+}
+
+/** Without fields that are undefined: an optional field may be absent, but not undefined. */
+const optional = <Fields extends object>(fields: Fields) =>
+  Object.fromEntries(
+    Object.entries(fields).filter(([, value]) => value !== undefined),
+  ) as { [Name in keyof Fields]?: Exclude<Fields[Name], undefined> };
+
+/** Above the sum of preferences, below an operator's move. */
+const LOW_STICKINESS: Score = 10_000;
+
+export function constraintsOf(
+  config: ClusterConfig,
+  more: readonly AimedLocation[],
+): Constraints {
+  const preferences = preferencesOf(config)
+    .map(({ resource, node, score }) => atNode("prefer", resource, node, score));
+  return {
+    locations: [...preferences, ...config.locations, ...more],
+    colocations: config.colocations,
+    colocationSets: config.colocationSets,
+    orders: config.orders,
+    orderSets: config.orderSets,
+    tickets: [],
+  };
+}
+
+/** A location constraint; `hb explain` and the status show its score by this name. */
+export const atNode = (
+  name: string,
+  resource: string,
+  node: NodeName,
+  score: Score,
+): LocationConstraint => ({
+  id: name,
+  resource,
+  where: { kind: "node", node, score },
+  role: null,
+  discovery: "always",
+});
+
+export const optionsOf = (
+  config: ClusterConfig,
+  wishes: OperatorWishes,
+): ClusterOptions => ({
+  clusterName: config.name,
+  noQuorumPolicy: config.noQuorum,
+  symmetric: config.options.symmetric,
+  stopAllResources: config.options.stopAllResources,
+  maintenanceMode: wishes.maintenance ?? config.options.maintenanceMode,
+  // In a running cluster each node probes by itself.
+  enableStartupProbes: false,
+  fencingEnabled: fencesNodes(config.fencing),
+  fencingAction: config.fencing.action,
+  startupFencing: config.fencing.startup,
+  concurrentFencing: true,
+  priorityFencingDelay: config.fencing.priorityDelay,
+  watchdogFencing: false,
+  stopOrphanResources: true,
+  stopOrphanActions: true,
+  removeAfterStop: false,
+  nodeHealth: config.options.nodeHealth,
+  placementStrategy: config.options.placementStrategy,
+  shutdownLock: null,
+  unfencing: false,
+});
+
+/** These resources and units, and all that groups, clones and colocations tie to them, however far. */
+export function tiedTo(config: ClusterConfig, first: Iterable<string>): ReadonlySet<string> {
+  const pairs = [
+    ...config.colocations.map((one) => [one.resource, one.with]),
+    ...config.colocationSets.map(({ sets }) => sets.flatMap(({ resources }) => resources)),
+    ...config.groups.map(({ name, members }) => [name as string, ...members]),
+    ...config.clones.map(({ name, of }) => [name as string, of as string]),
+  ];
+  const tied = new Set(first);
+  for (let before = -1; before < tied.size;) {
+    before = tied.size;
+    for (const pair of pairs) {
+      if (pair.some((id) => tied.has(id))) { for (const id of pair) tied.add(id); }
+    }
+  }
+  return tied;
+}

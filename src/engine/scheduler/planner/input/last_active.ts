@@ -1,0 +1,66 @@
+/**
+ * The DC's memory of the node on which each resource was last active or was last told to start.
+ *
+ * Only `mayRunOn` uses it as evidence. All other uses are placement preferences. The memory ends with
+ * the DC's epoch, so a new DC waits for every node whose state is unknown.
+ */
+import type { ClusterPicture, NodeName, ResourceId, Unit } from "../../../../model/mod.ts";
+import type { Action } from "../../transition_plan.ts";
+import { instancesIn } from "./configured_input.ts";
+
+type Memory = Pick<ClusterPicture, "lastHolders">;
+
+export const lastActiveNode = (id: ResourceId, { lastHolders }: Memory): NodeName | undefined =>
+  Object.hasOwn(lastHolders, id) ? lastHolders[id] : undefined;
+
+/** In the order of the unit's members. */
+export const lastActiveNodes = ({ members }: Unit, memory: Memory): readonly NodeName[] =>
+  members.flatMap(({ id }) => lastActiveNode(id, memory) ?? []);
+
+/**
+ * Whether a node with an unknown state may run the resource. Only this DC can have started it since
+ * it was last active, so an unreachable bystander delays no restart or move.
+ */
+export const mayRunOn = (
+  id: ResourceId,
+  node: NodeName,
+  picture: Memory & Pick<ClusterPicture, "nodes">,
+): boolean => (lastHolderOf(id, picture) ?? node) === node;
+
+/**
+ * The only node that may run the resource; undefined if any node may. A resource that has left by
+ * live migration counts as arrived, even before its target has an order.
+ */
+export function lastHolderOf(
+  id: ResourceId,
+  picture: Memory & Pick<ClusterPicture, "nodes">,
+): NodeName | undefined {
+  for (const { standing, resources } of picture.nodes) {
+    if (standing === "offline") continue;
+    const report = resources?.[id];
+    if (report?.state === "stopped" && report.migration?.kind === "to") {
+      return report.migration.node;
+    }
+  }
+  return lastActiveNode(id, picture);
+}
+
+/** The memory after these actions have been dispatched. */
+export function memoryAfter(
+  actions: readonly Action[],
+  picture: Memory & Pick<ClusterPicture, "config">,
+): Memory {
+  const lastHolders: Record<ResourceId, NodeName> = { ...picture.lastHolders };
+  const limits = new Map(
+    instancesIn(picture.config).map(({ resource, limit }) => [resource.id, limit]),
+  );
+  for (const { kind, resource, node } of actions) {
+    const limit = limits.get(resource);
+    if (limit === undefined) continue;
+    const isHolder = limit.promoted > 0
+      ? kind === "promote" && limit.promoted === 1
+      : limit.active === 1 && (kind === "start" || kind === "migrate_from");
+    if (isHolder) lastHolders[resource] = node;
+  }
+  return { lastHolders };
+}

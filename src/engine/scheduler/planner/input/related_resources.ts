@@ -1,0 +1,24 @@
+/** The resources whose actions can wait for each other. */
+import type { ClusterConfig } from "../../../../model/mod.ts";
+import { tiedTo } from "./configured_input.ts";
+
+/**
+ * These resources and units, and all that constraints connect to them directly or indirectly. With a
+ * placement strategy, any resource may have to make room for another.
+ */
+export function relatedTo(config: ClusterConfig, names: Iterable<string>): ReadonlySet<string> {
+  const sharesRoom = config.options.placementStrategy !== "default";
+  const orders = [
+    ...config.orders.map(({ first, then }) => [first, then]),
+    ...config.orderSets.map(({ sets }) => sets.flatMap(({ resources }) => resources)),
+  ];
+  let related = tiedTo(config, [
+    ...names,
+    ...sharesRoom ? config.resources.map(({ id }) => id) : [],
+  ]);
+  for (;;) {
+    const ordered = new Set(orders.filter((order) => order.some((id) => related.has(id))).flat());
+    if (ordered.isSubsetOf(related)) return related;
+    related = tiedTo(config, related.union(ordered));
+  }
+}

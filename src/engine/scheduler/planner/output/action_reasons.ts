@@ -1,0 +1,192 @@
+/** Why each action is in the plan, as an administrator would ask: "because n1 is in standby". */
+import {
+  type ActionReason,
+  bansAgainst,
+  lackingIn,
+  type NodeName,
+  type Reason,
+  type ResourceId,
+  type ResourceReport,
+  type Unit,
+  type UnitName,
+} from "../../../../model/mod.ts";
+import type { GraphAction } from "../../state/action.ts";
+import { type Primitive, type Resource, topOf } from "../../state/resource.ts";
+import type { Placement } from "../../transition_plan.ts";
+import { nodeReachingLess } from "../input/added_locations.ts";
+import { definitionOf } from "../input/reported_facts.ts";
+import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
+
+export class ActionReasons {
+  readonly #lacking: (unit: UnitName) => string | null;
+  readonly #unitOf: ReadonlyMap<string, Unit>;
+  readonly #placements: ReadonlyMap<string | undefined, Placement>;
+
+  constructor(
+    private readonly input: ScheduleInput,
+    placements: readonly Placement[],
+  ) {
+    this.#placements = new Map(placements.map((one) => [one.unit, one]));
+    this.#lacking = lackingIn(input.config, input.units, input.wishes);
+    this.#unitOf = unitsByMember(input);
+  }
+
+  of(action: GraphAction): Reason {
+    const resource = action.resource as Primitive;
+    const node = action.node?.name as NodeName;
+    switch (action.task) {
+      case "stop":
+        return this.#whyStop(resource, node, action);
+      case "start":
+        return this.#whyStart(resource, node, action);
+      case "promote":
+        return { kind: "bestToPromote", of: topOf(resource).id };
+      case "demote":
+        return this.#whyDemote(resource, node, action);
+      case "notify":
+        return {
+          kind: "notice",
+          when: action.meta.get("notify_type") ?? "",
+          operation: action.meta.get("notify_operation") ?? "",
+          of: topOf(resource).id,
+        };
+      case "reload-agent":
+        return { kind: "reload", resource: resource.baseId };
+      case "migrate_to":
+      case "migrate_from":
+        return { kind: "migration", to: resource.assignedTo?.name ?? "" };
+    }
+    return schedulerReason(action) ?? { kind: "plan" };
+  }
+
+  #whyStop(resource: Primitive, node: NodeName, action: GraphAction): Reason {
+    if (resource.orphan) {
+      return resource.parent === null
+        ? { kind: "removed" }
+        : { kind: "tooMany", of: topOf(resource).id };
+    }
+    const kept = this.#kept(resource);
+    if (kept !== null && kept !== node) return { kind: "kept", by: kept };
+    const { quorum, config } = this.input;
+    const again = resource.actions.find((one) => one.task === "start" && !one.optional);
+    if (!quorum && config.noQuorum !== "ignore" && !again?.inPlan) {
+      return { kind: "noQuorum", policy: config.noQuorum };
+    }
+    const target = resource.assignedTo?.name ?? null;
+    if (target === node && resource.nextRole !== "stopped") {
+      return this.#whyRestart(resource, node, action);
+    }
+    return this.#operatorReason(resource) ?? this.#ban(resource, node, false) ??
+      this.#objection(resource, node) ??
+      whyNowhere(resource) ?? this.#moreReach(target) ?? this.#checkFailure(resource, node) ??
+      { kind: "placed", node: target };
+  }
+
+  #whyRestart(resource: Primitive, node: NodeName, action: GraphAction): Reason {
+    // Its own fault, then one of another member: they restart together.
+    const members = this.#unitOf.get(resource.baseId)?.members ?? [];
+    for (const id of [resource.baseId, ...members.map((member) => member.id)]) {
+      const fault = this.#faultOf(id, node);
+      if (fault !== null) return fault;
+    }
+    return schedulerReason(action) ?? { kind: "dependencyRestarts" };
+  }
+
+  /** It has failed there, does not run, or has another definition now; null: nothing of that. */
+  #faultOf(id: string, name: NodeName): ActionReason | null {
+    const node = this.input.nodes.find((one) => one.name === name);
+    const report = node?.resources?.[id as ResourceId];
+    if (node === undefined || report === undefined) return null;
+    if (report.state === "failed") {
+      const meaning = report.lastFailure?.meaning ?? "not running";
+      return { kind: "failed", resource: id, node: name, meaning };
+    }
+    if (report.state === "stopped") return { kind: "notRunning", resource: id, node: name };
+    const definition = definitionOf(id as ResourceId, report, this.input.definitions);
+    return definition === "same" ? null : { kind: "redefined", resource: id };
+  }
+
+  #whyStart(resource: Primitive, node: NodeName, action: GraphAction): Reason {
+    const stop = resource.actions.find((one) => one.task === "stop" && one.inPlan);
+    if (stop?.node?.name === node) return this.#whyRestart(resource, node, action);
+    if (stop?.node) return this.#whyStop(resource, stop.node.name as NodeName, stop);
+    if (this.#reportOf(resource.baseId, node)?.retry?.cause === "failures") {
+      return { kind: "retry", resource: resource.baseId, node };
+    }
+    const unit = this.#unitOf.get(resource.baseId);
+    if (unit?.clone) return { kind: "instance", unit: unit.name, node };
+    return { kind: "runsNowhere", prefers: unit?.prefer.includes(node) ? node : null };
+  }
+
+  #whyDemote(resource: Primitive, node: NodeName, action: GraphAction): Reason {
+    const fault = this.#faultOf(resource.baseId, node);
+    if (fault?.kind === "failed") return fault;
+    if (resource.nextRole === "stopped") return this.#whyStop(resource, node, action);
+    return this.#ban(resource, node, true) ?? this.#objection(resource, node) ??
+      this.#checkFailure(resource, node) ?? { kind: "otherPromoted", of: topOf(resource).id };
+  }
+
+  /** An operator stops or restarts the resource, its group or clone, or something that it needs. */
+  #operatorReason(resource: Primitive): Reason | null {
+    const { targetRoles, restarting } = this.input.wishes;
+    for (let one: Resource | null = resource; one !== null; one = one.parent) {
+      const what = one.baseId === resource.baseId ? "it" : one.baseId;
+      if (restarting.includes(one.baseId)) return { kind: "operator", does: "restarts", what };
+      if (targetRoles[one.baseId] === "stopped") {
+        return { kind: "operator", does: "has stopped", what };
+      }
+    }
+    const members = this.#unitOf.get(resource.baseId)?.members ?? [];
+    const at = members.findIndex(({ id }) => id as string === resource.baseId);
+    const stopped = members.slice(0, at).find(({ id }) => targetRoles[id] === "stopped");
+    if (stopped !== undefined) {
+      return { kind: "operator", does: "has stopped", what: stopped.id };
+    }
+    const lack = this.#lacking(topOf(resource).baseId as UnitName);
+    return lack === null ? null : { kind: "needs", what: lack };
+  }
+
+  #ban({ baseId }: Primitive, node: NodeName, promoted: boolean): Reason | null {
+    const unit = this.#unitOf.get(baseId);
+    const ban = unit &&
+      bansAgainst(this.input.bans ?? [], unit, node).find((one) => one.promoted === promoted);
+    return ban === undefined ? null : { kind: "runtimeBan", ban };
+  }
+
+  #kept({ baseId }: Primitive): NodeName | null {
+    const unit = this.#unitOf.get(baseId);
+    return unit === undefined ? null : this.input.kept[unit.name] ?? null;
+  }
+
+  /** Why its unit cannot run on the node. */
+  #objection({ baseId }: Primitive, node: string): Reason | null {
+    const unit = this.#unitOf.get(baseId);
+    const placement = this.#placements.get(unit?.name);
+    return placement?.candidates.find((one) => one.node === node)?.against ?? null;
+  }
+
+  /** The health check of a member of the resource's unit has failed on the node. */
+  #checkFailure({ baseId }: Primitive, node: NodeName): Reason | null {
+    const members = this.#unitOf.get(baseId)?.members ?? [];
+    const failed = members.find(({ id }) => this.#reportOf(id, node)?.retry?.cause === "check");
+    return failed === undefined ? null : { kind: "checkFailed", resource: failed.id, node };
+  }
+
+  #reportOf(id: string, node: NodeName): ResourceReport | undefined {
+    return this.input.nodes.find(({ name }) => name === node)?.resources?.[id as ResourceId];
+  }
+
+  #moreReach(target: string | null): Reason | null {
+    const than = target === null ? null : nodeReachingLess(target, this.input.nodes);
+    return target === null || than === null ? null : { kind: "moreReach", node: target, than };
+  }
+}
+
+function whyNowhere(resource: Primitive): Reason | null {
+  if (resource.meta.targetRole === "stopped") return { kind: "targetRole" };
+  return resource.assignedTo === null ? { kind: "noPlace" } : null;
+}
+
+/** The scheduler's own reason, in Pacemaker's words. */
+const schedulerReason = ({ reason }: GraphAction): Reason | null =>
+  reason === null ? null : { kind: "told", text: reason };

@@ -1,0 +1,96 @@
+/**
+ * The last stage of planning. It checks the finished plan against the unmodified cluster state: no action
+ * may start or promote a resource on more nodes than its limit allows.
+ *
+ * A violation is a bug in an earlier stage, and the tests and the simulator assert that none occurs. In
+ * production the check withholds the action and reports the resource as blocked.
+ */
+import { baseOf } from "../../../executor/mod.ts";
+import type { NodeName, NodePicture, OrderAction } from "../../../../model/mod.ts";
+import { type Action, allBefore, type Blocked, type Transition } from "../../transition_plan.ts";
+import { overlappingUnits } from "../rules/overlap.ts";
+import type { LiveInput } from "../input/scheduler_input.ts";
+import { followersIn } from "./read_plan.ts";
+import { mayRunOn } from "../input/last_active.ts";
+import { isActive, statusOn } from "../input/resource_status.ts";
+import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
+
+type Rules = Pick<LiveInput, "limitOf" | "fencing">;
+
+/** For each action that adds an instance or a promoted instance, the actions that remove one. */
+const UNDONE_BY: Partial<Record<OrderAction, readonly OrderAction[]>> = {
+  start: ["stop", "migrate_to"],
+  migrate_from: ["stop", "migrate_to"],
+  promote: ["demote", "stop"],
+};
+
+interface Violation {
+  readonly action: Action;
+  /** A node on which the resource may be active, or promoted, when the action begins. */
+  readonly node: NodeName;
+}
+
+/** Returns `plan` itself if it is safe. */
+export function finalCheck(plan: Transition, rules: Rules, input: ScheduleInput): Transition {
+  const violations = violationsIn(plan.actions, rules, input);
+  if (violations.length === 0) return plan;
+  const withheld = followersIn(plan.actions)(violations.map(({ action }) => action.id));
+  const unitOf = unitsByMember(input);
+  const blocked = new Map(plan.blocked.map((one) => [one.unit, one]));
+  for (const { action, node } of violations) {
+    const unit = unitOf.get(baseOf(action.resource))?.name;
+    const reason: Blocked["reason"] = { kind: "unsafePlan", action: action.id, node };
+    if (unit !== undefined) blocked.set(unit, { unit, reason, passing: false });
+  }
+  const actions = plan.actions.filter(({ id }) => !withheld.has(id));
+  return { ...plan, actions, blocked: [...blocked.values()] };
+}
+
+function violationsIn(
+  actions: readonly Action[],
+  rules: Rules,
+  input: ScheduleInput,
+): readonly Violation[] {
+  const gains = actions.filter(({ kind, waits }) => kind in UNDONE_BY && !waits);
+  if (gains.length === 0) return [];
+  const byId = new Map(actions.map((action) => [action.id, action]));
+  const gainsOf = Map.groupBy(gains, ({ resource }) => resource);
+  const overlapping = new Set(
+    overlappingUnits(input).flatMap(({ members }) => members.map(({ id }) => id)),
+  );
+  return gains.flatMap((action): readonly Violation[] => {
+    const { kind, resource } = action;
+    const limit = rules.limitOf(resource)[kind === "promote" ? "promoted" : "active"];
+    if (limit >= input.nodes.length) return [];
+    const planned = (gainsOf.get(resource) ?? [])
+      .filter((one) =>
+        limit === 1 && one !== action && (one.kind === "promote") === (kind === "promote")
+      )
+      .map(({ node }) => node);
+    const present = input.nodes.filter((node) =>
+      node.name !== action.node &&
+      mayConflict(action, node, overlapping.has(resource), rules, input)
+    ).map(({ name }) => name);
+    if (planned.length + present.length < limit) return [];
+    const freed = [...allBefore(action, byId)].flatMap((id) => {
+      const one = byId.get(id);
+      return one?.resource === resource && UNDONE_BY[kind]?.includes(one.kind) ? one.node : [];
+    });
+    const others = [...planned, ...present.filter((name) => !freed.includes(name))];
+    return others.length < limit ? [] : [{ action, node: others[0] ?? action.node }];
+  });
+}
+
+/** Whether the node may have the resource in the role that the action gives it elsewhere. */
+function mayConflict(
+  { kind, resource }: Action,
+  node: NodePicture,
+  mayOverlap: boolean,
+  { fencing }: Rules,
+  input: ScheduleInput,
+): boolean {
+  if (node.standing === "unclean") return fencing.isAwaited(resource, node);
+  const status = statusOn(node, { id: resource });
+  if (status.state === "unknown") return mayRunOn(resource, node.name, input);
+  return kind === "promote" ? status.promoted : isActive(status) && !mayOverlap;
+}

@@ -1,0 +1,139 @@
+/** Where each unit is to run, and how each node was judged for it: for `hb explain` and the status. */
+import {
+  addScores,
+  failsBack,
+  INFINITY,
+  type NodeName,
+  type NodePicture,
+  type ResourceConfig,
+  type ResourceReport,
+  type Score,
+  type StandingReason,
+  type Unit,
+} from "../../../../model/mod.ts";
+import type { Primitive, Resource } from "../../state/resource.ts";
+import type { WorkingSet } from "../../state/working_set.ts";
+import type { Candidate, Placement, PlacementPart } from "../../transition_plan.ts";
+import { cannotStart } from "../rules/other_config.ts";
+import type { ScheduleInput } from "../input/schedule_input.ts";
+
+export const placementsOf = (working: WorkingSet, input: ScheduleInput): readonly Placement[] =>
+  input.units.map((unit) => {
+    const instance = firstInstance(working, unit);
+    const stickiness = stickinessName(input);
+    const candidates = input.nodes.map((node) => judge(unit, instance, node, stickiness));
+    const node = input.quorum ? placeOf(instance) : placeWithoutQuorum(instance);
+    return { unit: unit.name, node, candidates };
+  });
+
+/** The unit's members in the plan; of a clone those of its first instance, a promoted one before others. */
+export function membersIn(working: WorkingSet, unit: Unit): readonly Primitive[] {
+  const instance = firstInstance(working, unit);
+  if (instance === undefined || instance.kind === "clone") return [];
+  return instance.kind === "group" ? instance.children : [instance];
+}
+
+function firstInstance(working: WorkingSet, unit: Unit): Resource | undefined {
+  const top = working.byId.get(unit.name);
+  if (top?.kind !== "clone") return top;
+  const promoted = top.children.find((one) => one.nextRole === "promoted");
+  return promoted ?? top.children.find((one) => placeOf(one) !== null) ?? top.children[0];
+}
+
+const firstMember = (instance: Resource | undefined): Resource | undefined =>
+  instance?.kind === "group" ? instance.children[0] : instance;
+
+const placeOf = (instance: Resource | undefined): NodeName | null =>
+  (firstMember(instance)?.assignedTo?.name ?? null) as NodeName | null;
+
+/** Without quorum a unit has a place only where it runs, and may go on. */
+function placeWithoutQuorum(instance: Resource | undefined): NodeName | null {
+  const isHeld = firstMember(instance)?.actions.some(({ task, runnable }) =>
+    task === "start" && !runnable
+  );
+  return isHeld ? null : placeOf(instance);
+}
+
+function stickinessName(input: ScheduleInput): string {
+  if (failsBack(input)) return "stickiness";
+  return input.config.autoFailback ? "stays (failback_delay)" : "stays (auto_failback = false)";
+}
+
+function judge(
+  unit: Unit,
+  instance: Resource | undefined,
+  node: NodePicture,
+  stickiness: string,
+): Candidate {
+  const members = instance?.kind === "group" ? instance.children : instance ? [instance] : [];
+  let against: Candidate["against"] = null;
+  let room = 0;
+  for (const member of unit.members) {
+    const resource = members.find(({ baseId }) => baseId === member.id);
+    against = objectionTo(member, resource, node);
+    if (against !== null) break;
+    room += 1;
+  }
+  const parts = members[0] === undefined ? [] : partsOf(members[0], node.name, stickiness);
+  return {
+    node: node.name,
+    room,
+    against,
+    total: parts.reduce<Score>((sum, { score }) => addScores(sum, score), 0),
+    parts,
+  };
+}
+
+/**
+ * The parts of a score by the words of cluster.toml, those of one name added up. What comes from the
+ * other members of the group is left out: they have it themselves.
+ */
+function partsOf(
+  resource: Resource,
+  node: NodeName,
+  stickiness: string,
+): readonly PlacementPart[] {
+  const sums = new Map<string, PlacementPart>();
+  for (const { node: where, kind = "other", name: cause, score } of resource.parts ?? []) {
+    if (where !== node || score === 0 || kind === "group") continue;
+    const name = cause === "stickiness" ? stickiness : configuredName(cause);
+    const key = `${kind} ${name}`;
+    sums.set(key, { kind, name, score: addScores(sums.get(key)?.score ?? 0, score) });
+  }
+  return [...sums.values()];
+}
+
+/** Why a member of a unit cannot run on the node; null: it can. */
+function objectionTo(
+  member: ResourceConfig,
+  resource: Resource | undefined,
+  node: NodePicture,
+): StandingReason | null {
+  const { name, standing } = node;
+  if (standing !== "online") return { kind: "standing", node: name, standing };
+  if (cannotStart(node, member.id)) return { kind: "otherConfig", node: name };
+  const report = node.resources?.[member.id];
+  const failed = report === undefined ? null : failuresAgainst(member, report, name);
+  if (failed !== null) return failed;
+  const ban = resource?.parts?.find((part) =>
+    part.node === name && part.score <= -INFINITY && part.kind !== "group"
+  );
+  return ban === undefined
+    ? null
+    : { kind: "constraint", resource: member.id, node: name, name: configuredName(ban.name) };
+}
+
+function failuresAgainst(
+  { id: resource, migrationThreshold: threshold }: ResourceConfig,
+  { failcount: count, lastFailure }: ResourceReport,
+  node: NodeName,
+): StandingReason | null {
+  if (count === 0 || count < threshold) return null;
+  if (count < INFINITY) return { kind: "failures", resource, node, count, threshold };
+  const last = lastFailure && { action: lastFailure.action, meaning: lastFailure.meaning };
+  return { kind: "cannotRun", resource, node, last, said: lastFailure?.reason ?? "" };
+}
+
+/** The scheduler puts the kind of a constraint before its name; made names have it already. */
+const configuredName = (name: string): string =>
+  name.replace(/^location /, "").replace(/^colocation colocation-/, "colocation-");

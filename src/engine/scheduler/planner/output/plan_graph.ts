@@ -1,0 +1,178 @@
+/**
+ * Writes a finished plan back into the scheduler's graph, which simulations print. The stages after the
+ * scheduler remove, add and reorder actions. This file copies their result and decides nothing itself.
+ */
+import { assert } from "../../../../base/mod.ts";
+import { reasonText } from "../../../../model/mod.ts";
+import { GraphAction } from "../../state/action.ts";
+import { ORDER } from "../../state/ordering.ts";
+import { type Primitive, primitivesOf, topOf } from "../../state/resource.ts";
+import type { SchedulerNode } from "../../state/node.ts";
+import type { WorkingSet } from "../../state/working_set.ts";
+import {
+  type Action,
+  type ActionId,
+  allBefore,
+  type FenceNeed,
+  type Transition,
+} from "../../transition_plan.ts";
+import { idOf, isForNode, type NodeAction, reportedAs } from "./read_plan.ts";
+import { statusOn } from "../input/resource_status.ts";
+import type { ScheduleInput } from "../input/schedule_input.ts";
+
+/** Afterwards the graph has exactly the plan's resource actions, with the plan's dependencies. */
+export function conformToPlan(graph: WorkingSet, plan: Transition, input: ScheduleInput): void {
+  const planned = new Map(plan.actions.map((action) => [action.id, action]));
+  const shown = new Map<ActionId, GraphAction>();
+  for (const action of graph.actions.filter(isForNode).filter(({ inPlan }) => inPlan)) {
+    const id = idOf(action);
+    if (planned.has(id) && !shown.has(id)) shown.set(id, action);
+    else remove(action, plan, input);
+  }
+  for (const action of graph.actions) {
+    // Nodes reset their fail counts themselves; the DC never orders that.
+    if (action.task === "clear_failcount") action.inPlan = false;
+  }
+  for (const { before } of graph.actions) {
+    for (const edge of before) if (!edge.action.inPlan) edge.state = "none";
+  }
+  for (const action of plan.actions) {
+    if (!shown.has(action.id)) shown.set(action.id, add(graph, action));
+  }
+  for (const action of plan.actions) reorder(action, planned, shown);
+}
+
+/** Puts the fencing before all actions. It stops the resources that `current` has on the fenced nodes. */
+export function prependFencing(
+  graph: WorkingSet,
+  fences: readonly FenceNeed[],
+  current: WorkingSet,
+): void {
+  const roots = graph.actions.filter(({ inPlan, before }) =>
+    inPlan && before.every(({ state }) => state !== "inPlan")
+  );
+  const steps: GraphAction[] = [];
+  for (const { node: name, action, because, waits } of fences) {
+    const node = graph.nodeByName.get(name) as SchedulerNode;
+    const fence = append(graph, null, node, "stonith", `stonith-${name}-${action}`);
+    fence.meta.set("stonith_action", action);
+    fence.reason = reasonText(because);
+    if (waits) steps.forEach((step) => link(step, fence));
+    steps.push(fence);
+    for (const root of roots) link(fence, root);
+    for (const lost of current.resources.flatMap(primitivesOf)) {
+      if (lost.runningOn.some((one) => one.name === node.name)) {
+        stopByFencing(graph, lost, node, fence);
+      }
+    }
+  }
+}
+
+function stopByFencing(
+  graph: WorkingSet,
+  { id, role, failed }: Primitive,
+  node: SchedulerNode,
+  fence: GraphAction,
+): void {
+  const resource = graph.byId.get(id);
+  if (resource?.kind !== "primitive") return;
+  const stop = append(graph, resource, node, "stop");
+  stop.pseudo = true;
+  stop.added = resource.runningOn.length > 0;
+  if (resource.assignedTo === null) stop.reason = "node availability";
+  link(fence, stop);
+  for (const one of resource.actions) if (one.task === "start" && one.inPlan) link(stop, one);
+  if (stop.added) return;
+  resource.runningOn.push(node);
+  resource.role = role;
+  resource.failed = failed;
+}
+
+function append(
+  graph: WorkingSet,
+  resource: Primitive | null,
+  node: SchedulerNode,
+  task: string,
+  key: string | null = null,
+): GraphAction {
+  const action = new GraphAction(graph.actions.length, resource, node, task, 0, key);
+  action.optional = false;
+  action.inPlan = true;
+  graph.actions.push(action);
+  resource?.actions.push(action);
+  return action;
+}
+
+function link(first: GraphAction, { before }: GraphAction): void {
+  const type = ORDER.optional;
+  before.push({ action: first, given: type, type, state: "inPlan", seenFirst: -1, seenThen: -1 });
+}
+
+function remove(action: NodeAction, { blocked }: Transition, { nodes }: ScheduleInput): void {
+  const { resource, task } = action;
+  const node = nodes.find(({ name }) => name as string === action.node.name);
+  // A resource with `overlap` may already run on its new node.
+  const isDone = task === "start" && node !== undefined &&
+    !resource.runningOn.includes(action.node) &&
+    statusOn(node, { id: reportedAs(resource) }).state === "on";
+  const removed = new Set<GraphAction>([action]);
+  for (const one of removed) {
+    one.inPlan = false;
+    for (const { action: next } of one.after) {
+      if (!next.before.some((edge) => edge.action === one && edge.state === "inPlan")) continue;
+      const isMoot = next.pseudo
+        ? !isDone
+        : next.task === "monitor" && next.interval > 0 && next.resource === resource;
+      if (isMoot && task !== "notify") removed.add(next);
+    }
+  }
+  if (isDone) return;
+  const why = blocked.find(({ unit }) => unit as string === topOf(resource).id);
+  action.runnable = false;
+  if (why !== undefined) action.reason = reasonText(why.reason);
+}
+
+function add(
+  graph: WorkingSet,
+  { kind, resource: id, node: name, meta, because }: Action,
+): GraphAction {
+  const node = graph.nodeByName.get(name);
+  const instances = graph.resources.flatMap(primitivesOf).filter((one) => reportedAs(one) === id);
+  const isThere = (one: Primitive): boolean =>
+    one.assignedTo === node || one.runningOn.some((on) => on === node);
+  const resource = instances.find(isThere) ?? instances[0];
+  assert(resource !== undefined && node !== undefined, "a plan names an unknown resource or node");
+  const task = kind === "reload" ? "reload-agent" : kind;
+  const action = append(graph, resource, node, task);
+  action.added = true;
+  action.reason = reasonText(because);
+  for (const [key, value] of Object.entries(meta)) action.meta.set(key, value);
+  return action;
+}
+
+/** Cuts the edges that the plan does not have, and adds those that the graph lacks. */
+function reorder(
+  action: Action,
+  planned: ReadonlyMap<ActionId, Action>,
+  shown: ReadonlyMap<ActionId, GraphAction>,
+): void {
+  const then = shown.get(action.id) as GraphAction;
+  const allowed = allBefore(action, planned);
+  const missing = new Set(action.after);
+  for (const edge of then.before.filter(({ state }) => state === "inPlan")) {
+    const earlier = upToOrders(edge.action).filter(isForNode).map(idOf);
+    if (earlier.some((id) => !allowed.has(id))) edge.state = "none";
+    else earlier.forEach((id) => missing.delete(id));
+  }
+  for (const id of missing) link(shown.get(id) as GraphAction, then);
+}
+
+/** The action and its predecessors, as far back as the nearest actions that nodes get orders for. */
+function upToOrders(action: GraphAction): readonly GraphAction[] {
+  const found = new Set([action]);
+  for (const one of found) {
+    if (isForNode(one)) continue;
+    for (const edge of one.before) if (edge.state === "inPlan") found.add(edge.action);
+  }
+  return [...found];
+}

@@ -1,0 +1,98 @@
+/**
+ * The daemon's plan for `hb simulate`, `hb explain` and `hb check --against`.
+ *
+ * The daemon plans nothing beyond a probe or a fencing; it plans again when the result arrives. A forecast
+ * supplies those results: fencing succeeds, and a resource that has no report is found stopped. All
+ * resource actions and their order come from the daemon's planner.
+ */
+import { isMember, type NodePicture, STOPPED_REPORT } from "../../../../model/mod.ts";
+import type { SchedulerInput } from "../../input.ts";
+import { drain, run } from "../../run.ts";
+import type { WorkingSet } from "../../state/working_set.ts";
+import type { FenceNeed } from "../../transition_plan.ts";
+import { unpack } from "../../unpack/mod.ts";
+import { carriedOut } from "./state_after_plan.ts";
+import { instancesIn } from "../input/configured_input.ts";
+import { type LiveInput, liveInput, withMonitors } from "../input/scheduler_input.ts";
+import { withPassedChecks } from "../rules/pending_checks.ts";
+import { conformToPlan, prependFencing } from "../output/plan_graph.ts";
+import { checkedPlan } from "../schedule.ts";
+import { lacksDefinition, withTranslatedReports } from "../rules/other_config.ts";
+import type { ScheduleInput } from "../input/schedule_input.ts";
+
+export interface Forecast {
+  /** The state before the plan. */
+  readonly current: SchedulerInput;
+  /** The plan as a graph, with the probes, fencing and monitors that crm_simulate would show. */
+  readonly graph: WorkingSet;
+  /** The cluster after all actions have succeeded. */
+  readonly outcome: ScheduleInput;
+}
+
+export function forecast(input: ScheduleInput): Forecast {
+  let state = afterProbes(input);
+  let plan = drain(checkedPlan(state));
+  const fenced = new Map<string, FenceNeed>();
+  while (plan.fences.some(({ node }) => !fenced.has(node))) {
+    for (const fence of plan.fences.toSorted((a, b) => Number(a.waits) - Number(b.waits))) {
+      fenced.set(fence.node, fence);
+    }
+    const nodes = state.nodes.map((node) => fenced.has(node.name) ? poweredOff(node) : node);
+    state = { ...state, nodes };
+    plan = drain(checkedPlan(state));
+  }
+  const checked = withPassedChecks(plan.actions, state);
+  if (checked !== null) {
+    state = checked;
+    plan = drain(checkedPlan(state));
+  }
+  const graph = run(withMonitors(withProbes(plan.schedulerInput, input), input), true);
+  conformToPlan(graph, plan, state);
+  const described = describedState(input);
+  // Clone instances are numbered in the order of the facts. Survivors must get the same numbers as in the plan.
+  const facts = described.facts.toSorted((a, b) =>
+    Number(fenced.has(a.node)) - Number(fenced.has(b.node))
+  );
+  const current = { ...described, facts };
+  if (fenced.size > 0) prependFencing(graph, [...fenced.values()], unpack(current));
+  return { current, graph, outcome: carriedOut(plan.actions, state) };
+}
+
+/** The current state as the scheduler describes it, including duplicate instances. */
+export const describedState = (input: ScheduleInput): SchedulerInput =>
+  withMonitors(
+    { ...liveInput(withTranslatedReports({ ...input, kept: {} })), obstacles: [] },
+    input,
+  );
+
+/** Only hypothetical nodes and resources lack a report. A reported "unknown" stays unknown. */
+function afterProbes(input: ScheduleInput): ScheduleInput {
+  const ids = instancesIn(input.config).map(({ resource }) => resource.id);
+  const isUnprobed = (node: NodePicture): boolean =>
+    isMember(node) && node.standing !== "witness" && node.resources !== null &&
+    ids.some((id) => node.resources?.[id] === undefined && !lacksDefinition(node, id));
+  if (!input.nodes.some(isUnprobed)) return input;
+  const stopped = Object.fromEntries(ids.map((id) => [id, STOPPED_REPORT]));
+  const nodes = input.nodes.map((node) =>
+    isUnprobed(node) ? { ...node, resources: { ...stopped, ...node.resources } } : node
+  );
+  return { ...input, nodes };
+}
+
+/** Marks the facts that `afterProbes` has supplied. */
+function withProbes(live: LiveInput, { nodes }: ScheduleInput): LiveInput {
+  const reports = new Map(nodes.map(({ name, resources }) => [name as string, resources ?? {}]));
+  const facts = live.facts.map((fact) => ({
+    ...fact,
+    assumed: !Object.hasOwn(reports.get(fact.node) ?? {}, fact.resource),
+  }));
+  return { ...live, facts };
+}
+
+const poweredOff = (node: NodePicture): NodePicture => ({
+  ...node,
+  standing: "offline",
+  unclean: null,
+  resources: {},
+  ordered: {},
+});

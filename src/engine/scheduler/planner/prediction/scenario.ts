@@ -1,0 +1,84 @@
+/** A running cluster as it would be after a change: `hb simulate --down n1`. The plan for it is the daemon's. */
+import {
+  fencesNodes,
+  type HistoryEntry,
+  INFINITY,
+  type MonitorConfig,
+  type NodePicture,
+  type ResourceConfig,
+  type ResourceId,
+  type ResourceReport,
+} from "../../../../model/mod.ts";
+import { baseOf } from "../../../executor/mod.ts";
+import type { Supposition } from "../../input.ts";
+import type { ScheduleInput } from "../input/schedule_input.ts";
+
+export const suppose = (input: ScheduleInput, changes: readonly Supposition[]): ScheduleInput =>
+  changes.reduce(supposeOne, input);
+
+function supposeOne(input: ScheduleInput, change: Supposition): ScheduleInput {
+  const nodes = input.nodes.map((node) =>
+    node.name === change.node ? changed(node, change, input) : node
+  );
+  const isLost = change.kind === "down" && input.coordinator === change.node;
+  return { ...input, nodes, coordinator: isLost ? null : input.coordinator };
+}
+
+function changed(node: NodePicture, change: Supposition, input: ScheduleInput): NodePicture {
+  if (node.standing === "witness") return node;
+  switch (change.kind) {
+    case "down":
+      return lost(node, input);
+    case "up": {
+      const resources = node.standing === "offline" ? {} : node.resources;
+      return { ...node, standing: "online", unclean: null, resources };
+    }
+    case "standby":
+      return { ...node, standing: "standby" };
+    case "failed": {
+      const id = change.resource as ResourceId;
+      const report = node.resources?.[id];
+      if (report === undefined) return node;
+      const config = input.config.resources.find((one) => one.id === baseOf(id));
+      const resources = { ...node.resources, [id]: failed(report, config, input.now) };
+      return { ...node, resources };
+    }
+  }
+}
+
+/** Where nodes are fenced it is to be fenced; else it counts as off. */
+function lost(node: NodePicture, { config }: ScheduleInput): NodePicture {
+  if (node.standing === "offline" || node.standing === "unclean") return node;
+  return fencesNodes(config.fencing)
+    ? { ...node, standing: "unclean", unclean: { kind: "silent" } }
+    : { ...node, standing: "offline", resources: {} };
+}
+
+/** As its node would report it. A failure with `on_fail = "ignore"` is not counted. */
+function failed(
+  report: ResourceReport,
+  config: ResourceConfig | undefined,
+  now: number,
+): ResourceReport {
+  const monitor = config?.monitors.find((one) =>
+    one.enabled !== false && (one.role === "promoted") === report.promoted
+  );
+  const ignored = (monitor?.onFail ?? config?.onFail.monitor) === "ignore";
+  return {
+    ...report,
+    state: "failed",
+    failcount: Math.min(INFINITY, report.failcount + (ignored ? 0 : 1)),
+    lastFailure: failureOf(monitor, now),
+  };
+}
+
+const failureOf = (monitor: MonitorConfig | undefined, now: number): HistoryEntry => ({
+  action: "monitor",
+  interval: monitor?.interval ?? 0,
+  role: monitor?.role ?? null,
+  status: 1,
+  meaning: "error",
+  reason: "supposed",
+  wall: now * 1000,
+  took: 0,
+});

@@ -1,0 +1,163 @@
+/**
+ * Detects scheduling cycles: plans whose actions all succeed and yet return the cluster to an earlier
+ * state. The cluster then pauses in the state of the cycle in which the most resources run.
+ *
+ * A repeated state alone proves nothing. A node that stops a group when its lease expires passes through
+ * the same states as the restart that follows. The history therefore continues only while every change
+ * is the result of an action that was planned within that history. Any other change starts a new one.
+ */
+import {
+  isPending,
+  type Millis,
+  type NodeName,
+  type NodePicture,
+  type OrderAction,
+  type ResourceId,
+  type ResourceReport,
+} from "../../../../model/mod.ts";
+import { type Action, actionId, type Transition } from "../../transition_plan.ts";
+import { servicesOn } from "../prediction/state_after_plan.ts";
+import { type Instance, instancesIn } from "../input/configured_input.ts";
+import { statusOn } from "../input/resource_status.ts";
+import {
+  NO_HISTORY,
+  type NodeSummary,
+  type PlanHistory,
+  type ScheduleInput,
+  type StateSummary,
+} from "../input/schedule_input.ts";
+
+/** A longer cycle is not detected. */
+const MOST_STATES = 1000;
+
+const FIRST_RETRY: Millis = 30_000;
+/** Each retry of a real cycle restarts resources, so retries must become rare. */
+const LONGEST_RETRY: Millis = 86_400_000;
+
+/** A history that begins with the current state. */
+export const newHistory = (input: ScheduleInput): PlanHistory => withState(NO_HISTORY, input);
+
+/** The history after `plan`, which was made for its last state. */
+export function continuedHistory(
+  history: PlanHistory,
+  plan: Transition,
+  input: ScheduleInput,
+): PlanHistory {
+  // A waiting action is not ordered by this plan. It may stand for an order that predates the history.
+  const planned = new Map(
+    [...history.pending, ...plan.actions.filter(({ waits }) => !waits)]
+      .map((action) => [action.id, action]),
+  );
+  const isExplained = input.nodes.every(({ name, resources }) => {
+    const before = history.nodes.get(name)?.resources;
+    if (resources === null || resources === before) return true;
+    return (Object.entries(resources) as [ResourceId, ResourceReport][]).every(([id, report]) =>
+      causesOf(before?.[id], report)?.some((kind) => planned.has(actionId(kind, id, name))) ?? true
+    );
+  });
+  // A node may rejoin in another state, for example online after it was shutting down.
+  const hasRejoinedChanged = input.nodes.some((node) =>
+    !isPending(node) && history.nodes.get(node.name)?.conditions !== conditionsOf(node)
+  );
+  // An order to an unreachable node may be lost, so a return to an earlier state proves nothing.
+  const unreachable = new Set(input.nodes.filter(isPending).map(({ name }) => name));
+  const mayHaveLostOrder = history.pending.some(({ node }) => unreachable.has(node));
+  if (!isExplained || hasRejoinedChanged || mayHaveLostOrder) return newHistory(input);
+  const nodes = new Map(input.nodes.map((node) => [node.name, node]));
+  const pending = [...planned.values()].filter((action) => mayBeRunning(action, nodes));
+  return withState({ ...history, pending }, input);
+}
+
+const conditionsOf = ({ standing, sameConfig, reach, unfencing }: NodePicture): string =>
+  `${standing} ${sameConfig} ${reach} ${unfencing}`;
+
+/** The actions whose success would explain the change; null if nothing has changed. */
+function causesOf(
+  before: ResourceReport | undefined,
+  { state, promoted, failcount }: ResourceReport,
+): readonly OrderAction[] | null {
+  if (before?.failcount !== failcount) return [];
+  if (before.state !== state) {
+    if (state === "started") return ["start", "migrate_from"];
+    return state === "stopped" ? ["stop", "migrate_to"] : [];
+  }
+  if (before.promoted === promoted) return null;
+  return promoted ? ["promote"] : ["demote", "stop"];
+}
+
+function mayBeRunning(action: Action, nodes: ReadonlyMap<NodeName, NodePicture>): boolean {
+  const node = nodes.get(action.node);
+  if (node === undefined) return false;
+  return node.resources === null || statusOn(node, { id: action.resource }).busy;
+}
+
+/** Whether the cluster has completed a cycle and is in its state with the most running resources. */
+export function isBestOfCycle({ history: { states } }: ScheduleInput): boolean {
+  const now = states.at(-1);
+  if (now === undefined) return false;
+  const before = states.findLastIndex(({ hash }, at) =>
+    at < states.length - 1 && hash === now.hash
+  );
+  return before >= 0 && states.slice(before).every(({ services }) => services <= now.services);
+}
+
+/** How long the cluster pauses before it tries the plan again. */
+export const retryDelay = ({ history }: ScheduleInput): Millis =>
+  Math.min(LONGEST_RETRY, FIRST_RETRY * 2 ** history.retries);
+
+/** Whether the plan withholds actions because of a cycle. */
+export const isPaused = ({ blocked }: Transition): boolean =>
+  blocked.some(({ reason }) => reason.kind === "cycle");
+
+/** The input for another attempt, after which the same cycle would cause a longer pause. */
+export const retried = (input: ScheduleInput): ScheduleInput =>
+  isBestOfCycle(input)
+    ? { ...input, history: { ...newHistory(input), retries: input.history.retries + 1 } }
+    : input;
+
+/** Appends the current state if it differs from the last. A node without a report counts as unchanged. */
+function withState(history: PlanHistory, input: ScheduleInput): PlanHistory {
+  const instances = instancesIn(input.config);
+  const nodes = new Map(input.nodes.map((node) => {
+    const before = history.nodes.get(node.name);
+    const summary = (node.resources === null ? before : undefined) ?? summaryOf(node, instances);
+    const conditions = isPending(node) ? before?.conditions ?? null : conditionsOf(node);
+    return [node.name, { ...summary, conditions }] as const;
+  }));
+  const all = [...nodes.values()];
+  const now: StateSummary = {
+    hash: hashOf(all.map(({ hash }) => String(hash))),
+    services: all.reduce((sum, { services }) => sum + services, 0),
+  };
+  const { states } = history;
+  const isSame = states.at(-1)?.hash === now.hash;
+  return { ...history, nodes, states: isSame ? states : [...states.slice(-MOST_STATES), now] };
+}
+
+function summaryOf(
+  node: NodePicture,
+  instances: readonly Instance[],
+): Omit<NodeSummary, "conditions"> {
+  const told = instances.map(({ resource: { id } }) => {
+    const report = node.resources?.[id];
+    return `${report?.state} ${report?.promoted} ${report?.migration?.kind} ${report?.definition}`;
+  });
+  return {
+    resources: node.resources,
+    hash: hashOf([...told, JSON.stringify(node.attributes)]),
+    services: servicesOn(node, instances),
+  };
+}
+
+/** Two FNV-1a hashes of 32 bits with different beginnings, as one number of 53 bits. */
+function hashOf(texts: readonly string[]): number {
+  let [high, low] = [0x811c9dc5, 0x01000193];
+  for (const text of texts) {
+    for (let at = 0; at <= text.length; at += 1) {
+      const code = at === text.length ? 0xffff : text.charCodeAt(at);
+      high = Math.imul(high ^ code, 0x01000193);
+      low = Math.imul(low ^ code, 0x01000193);
+    }
+  }
+  return (high >>> 11) * 2 ** 32 + (low >>> 0);
+}

@@ -1,0 +1,173 @@
+/**
+ * Fencing in a running cluster: the failures that ask for it and the starts that wait for it; then, of a
+ * finished plan, the nodes that it wants fenced.
+ */
+import { baseOf } from "../../../executor/mod.ts";
+import {
+  fencesNodes,
+  isMember,
+  metaOf,
+  type Millis,
+  type NodeName,
+  type NodePicture,
+  partsOf,
+  powerDevicesOf,
+  type Reason,
+  type ResourceId,
+  type ResourceMeta,
+} from "../../../../model/mod.ts";
+import type { BlockReason, SchedulerInput } from "../../input.ts";
+import type { WorkingSet } from "../../state/working_set.ts";
+import type { Blocked, FenceNeed } from "../../transition_plan.ts";
+import { isFencing, type Postponed } from "../output/read_plan.ts";
+import { mayRunOn } from "../input/last_active.ts";
+import { isActive, statusOn } from "../input/resource_status.ts";
+import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
+
+export interface Fencing {
+  /** Whether a failure of the resource there may lead to the fencing of the node. */
+  readonly mayFenceFor: (id: ResourceId, node: NodePicture) => boolean;
+  /** Whether no node may start or promote the resource before this unclean node is off. */
+  readonly isAwaited: (id: ResourceId, node: NodePicture) => boolean;
+  /** Pacemaker's `requires` for the resource, so that its start waits for these nodes only. */
+  readonly requiresOf: (id: ResourceId) => ResourceMeta["requires"];
+}
+
+/**
+ * With `requires = "fencing"` a start waits for all unclean nodes, with `quorum` or `nothing` for none
+ * (Pacemaker Explained, `requires`). By default it waits for those that may have the resource; that of a
+ * clone's instance waits for all.
+ */
+export function fencingIn(input: ScheduleInput): Fencing {
+  const { config, wishes, nodes } = input;
+  const clones = new Set<string>(config.clones.map(({ name }) => name));
+  const parts = partsOf(config);
+  const metas = new Map(config.resources.map(({ id }) => {
+    const part = parts.get(id);
+    const cloned = part?.around.some(({ name }) => clones.has(name)) ?? false;
+    const meta = part === undefined ? {} : metaOf(part, config.defaults, wishes);
+    return [id, { ...meta, cloned }] as const;
+  }));
+  const unclean = nodes.filter(({ standing }) => standing === "unclean");
+  const maintenance = wishes.maintenance ?? config.options.maintenanceMode;
+  const isAwaited = (id: ResourceId, node: NodePicture): boolean => {
+    const { requires, cloned } = metas.get(baseOf(id)) ?? { cloned: false };
+    if (requires === "nothing" || requires === "quorum") return false;
+    return requires === "fencing" || cloned || mayRunOn(id, node.name, input);
+  };
+  return {
+    isAwaited,
+    mayFenceFor: (id, node) => {
+      const { managed = true, maintenance: untouched = maintenance } = metas.get(baseOf(id)) ?? {};
+      return managed && !untouched && node.standing !== "maintenance" &&
+        isFenceable(input, node.name);
+    },
+    requiresOf: (id) => {
+      const { requires } = metas.get(id) ?? {};
+      if (requires !== undefined || unclean.length === 0) return requires;
+      return unclean.some((node) => isAwaited(id, node)) ? undefined : "quorum";
+    },
+  };
+}
+
+/** Storage fencing does not end a failed resource. */
+const isFenceable = ({ config: { fencing } }: ScheduleInput, name: NodeName): boolean =>
+  fencesNodes(fencing) && powerDevicesOf(fencing, name).length > 0;
+
+/**
+ * With `no_quorum = "fence"` a partition that loses quorum fences its own members, the coordinator last.
+ * One that never had quorum stops its resources instead.
+ */
+export const isFencedWithoutQuorum = (node: NodePicture, input: ScheduleInput): boolean =>
+  !input.quorum && noQuorumIn(input) === "fence" && node.standing !== "witness" && isMember(node);
+
+/** `no_quorum`; "stop" where it says "fence" and that cannot be done. */
+export const noQuorumIn = ({ config, hadQuorum }: ScheduleInput) =>
+  config.noQuorum === "fence" && !(fencesNodes(config.fencing) && hadQuorum)
+    ? "stop"
+    : config.noQuorum;
+
+/** A resource that the unclean node may have does not start elsewhere yet. */
+export const uncleanOn = (
+  { name, unclean, fenceProblem }: NodePicture,
+  because: Reason | null = unclean,
+): BlockReason => ({
+  reason: { kind: "unclean", node: name, because, problem: fenceProblem },
+  passing: fenceProblem === null,
+});
+
+/** The nodes that the plan wants fenced: all at once, but the coordinator after the others. */
+export const fencesOf = (
+  working: WorkingSet,
+  live: SchedulerInput,
+  input: ScheduleInput,
+): readonly FenceNeed[] =>
+  working.actions.filter(isFencing).flatMap((action): readonly FenceNeed[] => {
+    const node = input.nodes.find(({ name }) => name === action.node?.name);
+    if (node === undefined) return [];
+    return [{
+      node: node.name,
+      action: input.config.fencing.action,
+      because: whyFenced(node, live),
+      delay: Number(action.meta.get("priority_fencing_delay") ?? 0) || halfDelay(node, input),
+      waits: action.before.some((edge) => edge.state === "inPlan" && isFencing(edge.action)),
+    }];
+  });
+
+/** The node is unclean, has lost quorum, or has a failure that only fencing ends. */
+function whyFenced({ name, unclean, resources }: NodePicture, live: SchedulerInput): Reason {
+  if (unclean !== null) return unclean;
+  const withoutQuorum = live.nodes.find((node) => node.name === name)?.unclean ?? null;
+  if (withoutQuorum !== null) return { kind: "quorumLost" };
+  const resource = live.facts.find(({ node, reaction }) => node === name && reaction === "fence")
+    ?.resource as ResourceId;
+  const isStuck = resources?.[resource]?.state === "stopFailed";
+  return { kind: isStuck ? "notStoppedThere" : "failedThere", resource };
+}
+
+/** Starts and promotions that wait until a node is off: the plan made then has them. */
+export const blockedByFencing = (
+  postponed: readonly Postponed[],
+  live: SchedulerInput,
+  input: ScheduleInput,
+): readonly Blocked[] => {
+  const unitOf = unitsByMember(input);
+  return postponed.flatMap(({ action: { kind, resource, node }, fenced }): readonly Blocked[] => {
+    const unit = unitOf.get(resource);
+    const first = input.nodes.find(({ name }) => name === fenced);
+    const role = kind === "start" ? "started" : kind === "promote" ? "promoted" : null;
+    if (unit === undefined || first === undefined || role === null) return [];
+    const { reason: because, passing } = uncleanOn(first, whyFenced(first, live));
+    const reason = { kind: "unrunnable", resource, role, node, because } as const;
+    return [{ unit: unit.name, reason, passing }];
+  });
+};
+
+/**
+ * Two halves of a cluster that cannot hear each other fence each other. How long this half waits before
+ * it fences a node on which more resources run, so that they stay there. Where as many run, the first
+ * node of the configuration is spared. With priorities the scheduler itself says the delay (Pacemaker:
+ * priority-fencing-delay).
+ */
+function halfDelay(target: NodePicture, input: ScheduleInput): Millis {
+  const { nodes, config: { fencing: { priorityDelay } } } = input;
+  const members = nodes.filter(isMember);
+  const isHalf = members.length * 2 <= nodes.length && target.standing === "unclean";
+  if (priorityDelay === 0 || !isHalf || hasPriorities(input)) return 0;
+  const theirs = runningOn(target, input);
+  const ours = Math.max(0, ...members.map((node) => runningOn(node, input)));
+  if (theirs !== ours) return theirs > ours ? priorityDelay : 0;
+  const first = nodes.findIndex((node) => node === target || isMember(node));
+  return nodes[first] === target ? priorityDelay : 0;
+}
+
+const hasPriorities = ({ config: { defaults, resources, groups, clones } }: ScheduleInput) =>
+  [defaults, ...[...resources, ...groups, ...clones].map(({ meta }) => meta)]
+    .some(({ priority = 0 }) => priority !== 0);
+
+/** How many resources are active there; on a silent node by its last report. */
+const runningOn = (node: NodePicture, { config }: ScheduleInput): number =>
+  config.resources.filter((resource) => {
+    const seen = node.standing === "unclean" ? { ...node, standing: "silent" as const } : node;
+    return isActive(statusOn(seen, resource));
+  }).length;

@@ -1,0 +1,93 @@
+/**
+ * Ranks the nodes on which a resource has failed; `assign/last_resort.ts` applies the ranks.
+ *
+ * A resource whose health check fails moves to each node once per incident, and then stays on the
+ * last of them. No rank forbids a node, so a check that fails everywhere never stops the resource.
+ */
+import { baseOf } from "../../../executor/mod.ts";
+import type { NodeName, NodePicture, ResourceId, RetryStatus } from "../../../../model/mod.ts";
+import type { AimedLocation, SchedulerInput } from "../../input.ts";
+import { nodesReachingFewer, nodesWithoutCable } from "../input/added_locations.ts";
+import { tiedTo } from "../input/configured_input.ts";
+import { lastActiveNode } from "../input/last_active.ts";
+import { isActive, statusOn } from "../input/resource_status.ts";
+import { cloneOf, retriesOn } from "./retries.ts";
+import type { ScheduleInput } from "../input/schedule_input.ts";
+
+const RANK = {
+  healthy: 0,
+  checkFailedEarlier: 1,
+  retryOverdue: 2,
+  /** Staying is better than a move to a node that has just failed too. */
+  checkFailingHere: 3,
+  checkFailedRecently: 4,
+  retry: 5,
+  /** The ranks must not hold a resource on a node that clients cannot reach. */
+  disconnected: 6,
+} as const;
+
+/** @param locations hb's temporary locations. A rank never overrides one that pins a resource. */
+export function lastResortsIn(
+  input: ScheduleInput,
+  locations: readonly AimedLocation[],
+): NonNullable<SchedulerInput["lastResorts"]> {
+  const ranks = new Map<string, Map<NodeName, number>>();
+  const raise = (id: string, node: NodeName, rank: number): void => {
+    const byNode = ranks.get(id) ?? new Map<NodeName, number>();
+    if (rank > (byNode.get(node) ?? RANK.healthy)) ranks.set(id, byNode.set(node, rank));
+  };
+  for (const node of input.nodes) {
+    for (const [id, retry] of retriesOn(node)) {
+      raise(baseOf(id), node.name, rankOf(id, retry, node, input));
+    }
+  }
+  if (ranks.size === 0) return ranks;
+  const affected = tiedTo(input.config, ranks.keys());
+  const reachingFewer = nodesReachingFewer(input.nodes);
+  for (const unit of input.units.filter(({ name }) => affected.has(name))) {
+    for (const node of reachingFewer.union(nodesWithoutCable(unit, input.nodes))) {
+      for (const { id } of unit.members) raise(id, node, RANK.disconnected);
+    }
+  }
+  for (const id of pinnedIn(input, locations)) ranks.delete(id);
+  return ranks;
+}
+
+function rankOf(
+  id: ResourceId,
+  { cause, stage }: RetryStatus,
+  node: NodePicture,
+  input: ScheduleInput,
+): number {
+  const clone = cloneOf(id, input);
+  const report = node.resources?.[id];
+  const status = statusOn(node, { id });
+  if (cause !== "check") {
+    // While the fail count is visible, it bans the node.
+    if (report?.failcount !== 0 || isActive(status)) return RANK.healthy;
+    return stage === "overdue" ? RANK.retryOverdue : RANK.retry;
+  }
+  // Another instance of a promotable clone runs too, but does not serve.
+  const serves = clone?.meta.promotable === true ? status.promoted : isActive(status);
+  if (report?.check?.state === "failing" || status.state === "failed") {
+    return serves ? RANK.checkFailingHere : RANK.checkFailedRecently;
+  }
+  const action = node.ordered[id] ?? report?.busy;
+  const isLeaving = action === "stop" || action === "demote";
+  const isStarting = serves && !isLeaving && (report?.check !== undefined || status.changing);
+  // A starting service gets its time, but a restarted instance attracts nothing before it passes.
+  if (isStarting && (clone === null || clone.meta.promotable === true)) return RANK.healthy;
+  if (stage !== "waiting") return RANK.checkFailedEarlier;
+  return lastActiveNode(id, input) === node.name ? RANK.checkFailingHere : RANK.checkFailedRecently;
+}
+
+/** Resources that an administrator's move, a split brain or a blocked start keeps on one node. */
+const pinnedIn = (
+  { config, moves, kept }: ScheduleInput,
+  locations: readonly AimedLocation[],
+): ReadonlySet<string> =>
+  tiedTo(config, [
+    ...Object.entries(moves).flatMap(([unit, { to }]) => to === null ? [] : unit),
+    ...Object.keys(kept),
+    ...locations.flatMap(({ aim, resource }) => aim === "stay" ? resource : []),
+  ]);

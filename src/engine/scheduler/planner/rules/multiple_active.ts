@@ -1,0 +1,212 @@
+/**
+ * Units that are active on several nodes, though one node may have them: after a cut of all links, for
+ * example. The coordinator chooses the node that keeps the unit (`kept`). Nothing is done to it there.
+ * The duplicates on the other nodes are hidden from the scheduler; their stops are added to its plan.
+ */
+import { baseOf, stopOrder, type StopStep } from "../../../executor/mod.ts";
+import {
+  type ClusterPicture,
+  isMember,
+  type NodeName,
+  type NodePicture,
+  overlappingIn,
+  type ResourceReport,
+  type Unit,
+  wishedMeta,
+} from "../../../../model/mod.ts";
+import { type Action, type ActionId, actionId, allBefore } from "../../transition_plan.ts";
+import { holdersOf, type ResourceStatus, statusOn } from "../input/resource_status.ts";
+import type { ScheduleInput } from "../input/schedule_input.ts";
+
+/**
+ * Whether one and the same resource of the unit is active on two nodes, and must not be. One that may
+ * overlap may be, where a coordinator with quorum moves it.
+ */
+export function isMultipleActive(
+  unit: Unit,
+  nodes: readonly NodePicture[],
+  { config, quorum }: Pick<ClusterPicture, "config" | "quorum">,
+): boolean {
+  if (unit.clone !== null) return false;
+  const twice = unit.members.filter((member) =>
+    holdersOf({ ...unit, members: [member] }, nodes).length > 1
+  );
+  if (twice.length === 0) return false;
+  const overlapping = quorum ? overlappingIn(unit, config) : [];
+  return twice.some((member) => !overlapping.includes(member));
+}
+
+/** The nodes' reports without the duplicates. */
+export const withoutDuplicates = (input: ScheduleInput): readonly NodePicture[] =>
+  input.nodes.map((node) => {
+    const hidden = input.units.filter((unit) => isDuplicateOn(unit, node, input));
+    if (hidden.length === 0 || node.resources === null) return node;
+    const resources = { ...node.resources };
+    for (const { id } of hidden.flatMap(({ members }) => members)) {
+      const report = resources[id];
+      if (report !== undefined) resources[id] = asStopped(report);
+    }
+    return { ...node, resources };
+  });
+
+/** The report as if the resource had been stopped. */
+export const asStopped = (report: ResourceReport): ResourceReport =>
+  report.state === "unknown" ? report : { ...report, state: "stopped", busy: null };
+
+/** False too where `multiple_active` says what to do: then the scheduler does it. */
+function isDuplicateOn(unit: Unit, node: NodePicture, input: ScheduleInput): boolean {
+  const keeper = input.kept[unit.name];
+  const configured = unit.members.some(({ meta }) => meta.multipleActive !== undefined);
+  return keeper !== undefined && keeper !== node.name && !configured && mayStop(unit, node, input);
+}
+
+/** Whether hb may stop the unit there: neither is in maintenance, and it is managed. */
+export function mayStop(
+  unit: Unit,
+  { standing }: NodePicture,
+  { config, wishes }: ScheduleInput,
+): boolean {
+  if (standing === "maintenance" || (wishes.maintenance ?? config.options.maintenanceMode)) {
+    return false;
+  }
+  return unit.members.every(({ id, meta }) =>
+    wishedMeta(meta, [id, unit.name], wishes).managed !== false
+  );
+}
+
+type Conditions = Pick<Action, "after" | "waits">;
+
+interface DuplicateStops {
+  readonly stops: readonly Action[];
+  /** The stops of duplicates that each other stop or demotion on the node must wait for. */
+  readonly awaited: readonly (readonly [ActionId, readonly ActionId[]])[];
+}
+
+/** The stops follow groups and order constraints, like the stops without a DC. */
+function duplicateStopsOn(
+  node: NodePicture,
+  planned: readonly Action[],
+  input: ScheduleInput,
+): DuplicateStops {
+  const keepers = new Map(
+    input.units.filter((unit) => isDuplicateOn(unit, node, input))
+      .flatMap(({ name, members }) => members.map(({ id }) => [id, input.kept[name]] as const)),
+  );
+  if (keepers.size === 0) return { stops: [], awaited: [] };
+  const stops = new Map<ActionId, Action>();
+  const awaited: [ActionId, readonly ActionId[]][] = [];
+  const byId = new Map(planned.map((action) => [action.id, action]));
+  const plannedFor = Map.groupBy(
+    planned,
+    ({ kind, resource, node }) => actionId(kind, baseOf(resource), node),
+  );
+  // A start may wait for a duplicate's stop, so that stop must not wait for anything after a start.
+  const followsStart = (action: Action): boolean =>
+    [...allBefore(action, byId)].some((id) => byId.get(id)?.kind === "start");
+  /** What the successors of each step wait for. A step without a stop passes its conditions on. */
+  const conditions = new Map<StopStep, Conditions>();
+  for (const step of stopOrder(input.config)) {
+    const { resource, action } = step;
+    const earlier = step.after.flatMap((each) => conditions.get(each) ?? []);
+    const after = [...new Set(earlier.flatMap((each) => each.after))];
+    const keeper = action === "stop" ? keepers.get(resource) : undefined;
+    const status = statusOn(node, { id: resource });
+    const waits = earlier.some((each) => each.waits) || (keeper !== undefined && isOpen(status));
+    if (keeper === undefined || (status.state !== "on" && status.state !== "failed")) {
+      const own = plannedFor.get(actionId(action, resource, node.name)) ?? [];
+      const duplicates = after.filter((id) => stops.has(id));
+      for (const { id } of own) awaited.push([id, duplicates]);
+      const more = own.filter((each) => !followsStart(each)).map(({ id }) => id);
+      conditions.set(step, { after: [...after, ...more], waits });
+      continue;
+    }
+    const id = actionId("stop", resource, node.name);
+    const because = { kind: "kept", by: keeper } as const;
+    stops.set(id, { id, kind: "stop", resource, node: node.name, after, waits, meta: {}, because });
+    conditions.set(step, { after: [id], waits });
+  }
+  return { stops: [...stops.values()], awaited };
+}
+
+/** It may still turn out to run. */
+const isOpen = ({ state, busy }: ResourceStatus): boolean => busy || state === "unknown";
+
+/**
+ * The plan with the duplicates' stops. A start of the same resource comes after them. After a migration that has
+ * failed the plan has such a stop already.
+ */
+export function withDuplicateStops(
+  actions: readonly Action[],
+  input: ScheduleInput,
+): readonly Action[] {
+  const onNodes = input.nodes.filter(isMember).map((node) =>
+    duplicateStopsOn(node, actions, input)
+  );
+  const stops = onNodes.flatMap((each) => each.stops);
+  if (stops.length === 0) return actions;
+  const ids = new Set(stops.map(({ id }) => id));
+  const awaited = new Map(onNodes.flatMap((each) => each.awaited));
+  const stopsOf = Map.groupBy(stops, ({ resource }) => resource);
+  const later = actions.filter(({ id }) => !ids.has(id)).map((action) => {
+    const first = action.kind === "start"
+      ? stopsOf.get(action.resource)?.map(({ id }) => id) ?? []
+      : awaited.get(action.id) ?? [];
+    return { ...action, after: [...new Set([...action.after, ...first])] };
+  });
+  return inExecutionOrder([...stops, ...later]);
+}
+
+/** Lists every action after those that it waits for. */
+function inExecutionOrder(actions: readonly Action[]): readonly Action[] {
+  const open = new Map(actions.map((action) => [action.id, action]));
+  const take = (id: ActionId): readonly Action[] => {
+    const action = open.get(id);
+    open.delete(id);
+    return action === undefined ? [] : [...action.after.flatMap(take), action];
+  };
+  return actions.flatMap(({ id }) => take(id));
+}
+
+/** Two nodes have held an address: the one that keeps it tells the network again. */
+export function announcements(
+  actions: readonly Action[],
+  input: ScheduleInput,
+): readonly Action[] {
+  const due = new Set(input.announce);
+  const actionsOf = Map.groupBy(actions, ({ resource }) => resource);
+  return input.units.filter(({ name }) => due.has(name)).flatMap((unit) => {
+    const keeper = input.kept[unit.name] ?? onlyHolder(unit, input);
+    const node = input.nodes.find(({ name }) => name === keeper);
+    if (node === undefined) return [];
+    if (!isMember(node) || node.standing === "maintenance") return [];
+    return unit.members.flatMap((member): readonly Action[] => {
+      if (member.agent.class !== "hb") return [];
+      const { state, busy } = statusOn(node, member);
+      const mine = actionsOf.get(member.id) ?? [];
+      if (state !== "on" || busy || mine.some((one) => one.node === node.name)) return [];
+      const stops = mine.filter(({ kind }) => kind === "stop");
+      const isSoonAlone = input.nodes.every((other) =>
+        other === node || statusOn(other, member).state === "off" ||
+        stops.some((stop) => stop.node === other.name)
+      );
+      if (!isSoonAlone) return [];
+      return [{
+        id: actionId("announce", member.id, node.name),
+        kind: "announce",
+        resource: member.id,
+        node: node.name,
+        after: stops.map(({ id }) => id),
+        waits: false,
+        meta: {},
+        because: { kind: "wasDoubled" },
+      }];
+    });
+  });
+}
+
+function onlyHolder({ members }: Unit, { nodes }: ScheduleInput): NodeName | null {
+  const whole = nodes.filter((node) =>
+    members.every((member) => statusOn(node, member).state === "on")
+  );
+  return whole.length === 1 ? whole[0]?.name ?? null : null;
+}

@@ -1,0 +1,139 @@
+/**
+ * Starts and promotions that must not be begun now, whatever the scores say. "One holder" is kept here:
+ * a resource that another node may have is not started. It waits for operations under way, for probes
+ * without an answer, and for unclean nodes.
+ */
+import { baseOf } from "../../../executor/mod.ts";
+import {
+  isMember,
+  type NodeName,
+  type NodePicture,
+  type ResourceConfig,
+  type ResourceId,
+  type Unit,
+} from "../../../../model/mod.ts";
+import type { BlockReason, Obstacle } from "../../input.ts";
+import type { Instance } from "../input/configured_input.ts";
+import { type Fencing, uncleanOn } from "./fencing.ts";
+import { mayRunOn } from "../input/last_active.ts";
+import { lacksDefinition, outdatedObstacles } from "./other_config.ts";
+import { type ResourceStatus, statusOn } from "../input/resource_status.ts";
+import type { ScheduleInput } from "../input/schedule_input.ts";
+import { unfencingObstacles } from "./unfencing.ts";
+
+export const obstaclesIn = (
+  input: ScheduleInput,
+  instances: readonly Instance[],
+  fencing: Fencing,
+): readonly Obstacle[] => {
+  const unknown = new Map(input.nodes.map((node) => [node.name, unknownInstancesOn(node)]));
+  const own = instances.flatMap((instance) => obstaclesOf(instance, input, fencing, unknown));
+  return [
+    ...own,
+    ...input.units.flatMap((unit) => behindUnknown(unit, input)),
+    ...input.units.flatMap((unit) => withAll(unit, own)),
+    ...unfencingObstacles(input, instances),
+    ...outdatedObstacles(input, instances),
+    ...input.shortLived,
+  ];
+};
+
+function obstaclesOf(
+  { resource, limit }: Instance,
+  input: ScheduleInput,
+  { isAwaited }: Fencing,
+  unknownOf: ReadonlyMap<NodeName, UnknownInstances>,
+): readonly Obstacle[] {
+  const { id } = resource;
+  return input.nodes.flatMap((node): readonly Obstacle[] => {
+    if (node.standing === "unclean") {
+      if (!isAwaited(id, node)) return [];
+      const tasks = limit.promoted > 0 ? ["start", "promote"] : ["start"];
+      return tasks.map((task) => ({ resource: id, task, node: null, ...uncleanOn(node) }));
+    }
+    const status = statusOn(node, resource);
+    const found: Obstacle[] = [];
+    if (limit.active !== Infinity) {
+      const why = whyNowhere(id, status, status.changing && limit.active === 1, node, input);
+      if (why !== null) found.push({ resource: id, task: "start", node: null, ...why });
+    }
+    if (limit.promoted > 0) {
+      const why = whyNowhere(id, status, status.changing && status.promoted, node, input);
+      if (why !== null) found.push({ resource: id, task: "promote", node: null, ...why });
+    }
+    // The node must know this resource, and each instance of a unique clone: one more may be too many.
+    const other = baseOf(id) === id ? undefined : unknownOf.get(node.name)?.get(baseOf(id));
+    const unknown = status.state === "unknown" ? id : other;
+    if (unknown === undefined) return found;
+    return [...found, {
+      resource: id,
+      task: "start",
+      node: node.name,
+      ...unknownOn(unknown, node.name),
+    }];
+  });
+}
+
+/** By resource without number: the first instance that may run on the node, as far as is known. */
+type UnknownInstances = ReadonlyMap<ResourceId, ResourceId>;
+
+const unknownInstancesOn = ({ resources }: NodePicture): UnknownInstances => {
+  const ids = Object.keys(resources ?? {}) as ResourceId[];
+  const unknown = ids.filter((id) => resources?.[id]?.state === "unknown");
+  return new Map(unknown.toReversed().map((id) => [baseOf(id), id]));
+};
+
+/** Why the state of this node keeps the resource from starting on any node; null: it does not. */
+function whyNowhere(
+  id: ResourceId,
+  { state }: ResourceStatus,
+  changing: boolean,
+  node: NodePicture,
+  input: ScheduleInput,
+): BlockReason | null {
+  if (state === "unknown") {
+    if (!mayRunOn(id, node.name, input)) return null;
+    return isMember(node) && lacksDefinition(node, id)
+      ? { reason: { kind: "notConfigured", resource: id, node: node.name }, passing: true }
+      : unknownOn(id, node.name);
+  }
+  return changing ? operationOn(id, node.name) : null;
+}
+
+/**
+ * A member of a group waits until those before it are known on the same node. In a clone with `notify`
+ * all members wait: a plan that stops half way would not have all notices.
+ */
+const behindUnknown = (unit: Unit, { nodes }: ScheduleInput): readonly Obstacle[] =>
+  nodes.flatMap((node) => {
+    const first = unit.members.findIndex((member) => statusOn(node, member).state === "unknown");
+    if (first < 0) return [];
+    const why = unknownOn((unit.members[first] as ResourceConfig).id, node.name);
+    const waiting = unit.clone?.meta.notify === true ? 0 : first + 1;
+    return unit.members.slice(waiting).map(({ id }) => ({
+      resource: id,
+      task: "start",
+      node: node.name,
+      ...why,
+    }));
+  });
+
+/** With `notify` no member of a clone starts anywhere while one of them may not, for the same reason. */
+function withAll({ clone, members }: Unit, own: readonly Obstacle[]): readonly Obstacle[] {
+  if (clone?.meta.notify !== true) return [];
+  const unknown = own.find(({ resource, task, node, reason }) =>
+    task === "start" && node === null && reason.kind === "unknown" &&
+    members.some(({ id }) => id === resource)
+  );
+  return unknown === undefined ? [] : members.map(({ id }) => ({ ...unknown, resource: id }));
+}
+
+export const operationOn = (id: ResourceId, node: NodeName): BlockReason => ({
+  reason: { kind: "operation", resource: id, node },
+  passing: true,
+});
+
+export const unknownOn = (id: ResourceId, node: NodeName): BlockReason => ({
+  reason: { kind: "unknown", resource: id, node },
+  passing: true,
+});

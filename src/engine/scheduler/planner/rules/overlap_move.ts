@@ -1,0 +1,200 @@
+/**
+ * A move of a unit with copies (`overlap.ts`), out of the ordinary one that the scheduler has planned. What may
+ * run on two nodes starts first on the new one, and stops last on the old one. If it cannot start there,
+ * nothing has been stopped.
+ */
+import {
+  isMember,
+  type NodeName,
+  type ResourceConfig,
+  type ResourceId,
+  type Unit,
+} from "../../../../model/mod.ts";
+import type { WorkingSet } from "../../state/working_set.ts";
+import { type Action, type ActionId, actionId, allBefore } from "../../transition_plan.ts";
+import type { Copy, Overlapping } from "./overlap.ts";
+import { mayStop } from "./multiple_active.ts";
+import { inOrder } from "../output/read_plan.ts";
+import { statusOn } from "../input/resource_status.ts";
+import type { ScheduleInput } from "../input/schedule_input.ts";
+
+export function withHandOvers(
+  actions: readonly Action[],
+  overlapping: readonly Overlapping[],
+  copies: readonly Copy[],
+  input: ScheduleInput,
+  working: WorkingSet,
+): readonly Action[] {
+  const changed = overlapping.reduce((plan, { unit, members }) => {
+    const mine = copies.filter((copy) => copy.unit === unit);
+    const moved = handedOver(plan, unit, members, mine, input);
+    return withStops(moved, members, mine, input, working);
+  }, actions);
+  return changed === actions ? actions : inOrder(changed);
+}
+
+/** What becomes of a unit's actions. */
+interface Changes {
+  /** Starts of what runs there already. */
+  readonly done: ReadonlySet<ActionId>;
+  /** Starts that come before all stops. */
+  readonly early: ReadonlySet<ActionId>;
+  /** Stops that come after all starts. */
+  readonly late: ReadonlySet<ActionId>;
+  /** Other stops, and what stops before them since it needs them: they wait for the early starts. */
+  readonly held: ReadonlySet<ActionId>;
+  readonly starts: readonly ActionId[];
+}
+
+function handedOver(
+  plan: readonly Action[],
+  unit: Unit,
+  members: readonly ResourceConfig[],
+  copies: readonly Copy[],
+  input: ScheduleInput,
+): readonly Action[] {
+  const mine = plan.filter(({ resource }) => unit.members.some(({ id }) => id === resource));
+  const changes = changesTo(mine, unit, members, copies, input);
+  if (changes === null) return plan;
+  const byId = new Map(plan.map((action) => [action.id, action]));
+  const held = new Set(
+    [...changes.held].flatMap((id) => [id, ...allBefore(byId.get(id) as Action, byId)]),
+  );
+  return inNewOrder(plan, { ...changes, held }, new Set(mine.map(({ id }) => id)));
+}
+
+/** Null: none. */
+function changesTo(
+  actions: readonly Action[],
+  { members: all }: Unit,
+  members: readonly ResourceConfig[],
+  copies: readonly Copy[],
+  { nodes }: ScheduleInput,
+): Changes | null {
+  const starts = actions.filter(({ kind }) => kind === "start");
+  const to = starts[0]?.node;
+  const stops = actions.filter(({ kind, node }) => kind === "stop" && node !== to);
+  const from = nodes.find(({ name }) => name === stops[0]?.node);
+  const isWhole = from !== undefined && all.every((one) => statusOn(from, one).state === "on");
+  const [done, early] = [new Set<ActionId>(), new Set<ActionId>()];
+  for (const { id, resource, node } of starts) {
+    const copy = copies.find((one) => one.resource === resource && one.node.name === node);
+    if (copy?.isGood) done.add(id);
+    else if (isWhole && members.some((member) => member.id === resource)) early.add(id);
+  }
+  if (to === undefined || done.size + early.size === 0) return null;
+  const isLate = ({ resource }: Action) => {
+    const start = actionId("start", resource, to);
+    return done.has(start) || early.has(start);
+  };
+  return {
+    done,
+    early,
+    late: new Set(stops.filter(isLate).map(({ id }) => id)),
+    held: new Set(stops.map(({ id }) => id)),
+    starts: starts.map(({ id }) => id).filter((id) => !done.has(id)),
+  };
+}
+
+function inNewOrder(
+  plan: readonly Action[],
+  { done, early, late, held, starts }: Changes,
+  own: ReadonlySet<ActionId>,
+): readonly Action[] {
+  const byId = new Map(plan.map((action) => [action.id, action]));
+  /** What comes before, through all that is done, or now has another place in the order. */
+  const before = (action: Action): readonly ActionId[] =>
+    action.after.flatMap((id) => {
+      const earlier = byId.get(id);
+      const isPassed = done.has(id) || early.has(id) || (late.has(id) && own.has(action.id));
+      if (earlier === undefined || !isPassed) return id;
+      return [...early.has(id) ? [id] : [], ...before(earlier)];
+    });
+  return plan.filter(({ id }) => !done.has(id)).map((action): Action => {
+    const { id } = action;
+    if (late.has(id)) return { ...action, after: [...new Set([...action.after, ...starts])] };
+    const after = before(action);
+    if (early.has(id)) return { ...action, after: after.filter((one) => early.has(one)) };
+    return { ...action, after: [...new Set([...after, ...held.has(id) ? early : []])] };
+  });
+}
+
+/** Stops of copies that are not, or no longer, needed: after the unit's starts elsewhere. */
+function withStops(
+  plan: readonly Action[],
+  members: readonly ResourceConfig[],
+  copies: readonly Copy[],
+  input: ScheduleInput,
+  working: WorkingSet,
+): readonly Action[] {
+  const needless = copies.filter(({ unit, resource, node, isGood }) => {
+    const { state } = statusOn(node, { id: resource });
+    const isNeeded = isGood && placeOf(resource, working) === node.name;
+    return (state === "on" || state === "failed") && !isNeeded && isMember(node) &&
+      mayStop(unit, node, input);
+  });
+  if (needless.length === 0) return plan;
+  const stops = needless.map((copy, index) =>
+    stopOf(copy, needless.slice(index + 1), plan, input, working)
+  );
+  const later = plan.map((action) => {
+    const first = stops.filter(({ node, resource }) =>
+      node === action.node && comesBefore(resource, action, members)
+    );
+    return first.length === 0
+      ? action
+      : { ...action, after: [...action.after, ...first.map(({ id }) => id)] };
+  });
+  return [...stops, ...later];
+}
+
+/** Whether the stop of a copy comes before an action on the same node: its own start, or the stop of what it needs. */
+function comesBefore(
+  copy: ResourceId,
+  { kind, resource }: Action,
+  members: readonly ResourceConfig[],
+): boolean {
+  const placeIn = (id: ResourceId) => members.findIndex((member) => member.id === id);
+  if (kind === "start") return resource === copy;
+  return kind === "stop" && placeIn(resource) >= 0 && placeIn(resource) < placeIn(copy);
+}
+
+function stopOf(
+  { unit, resource, node, isGood }: Copy,
+  others: readonly Copy[],
+  plan: readonly Action[],
+  input: ScheduleInput,
+  working: WorkingSet,
+): Action {
+  const mine = plan.filter((one) => unit.members.some(({ id }) => id === one.resource));
+  const isLeft = mine.some((one) => one.kind === "stop" && one.node === node.name);
+  // One that still serves does so until the unit has started elsewhere.
+  const elsewhere = isGood && !isLeft
+    ? mine.filter((one) => one.kind === "start" && one.node !== node.name)
+    : [];
+  const later = others.filter((one) => one.node === node);
+  return {
+    id: actionId("stop", resource, node.name),
+    kind: "stop",
+    resource,
+    node: node.name,
+    after: [
+      ...elsewhere.map(({ id }) => id),
+      ...later.map((one) => actionId("stop", one.resource, node.name)),
+    ],
+    waits: isChanging(unit, input),
+    meta: {},
+    because: { kind: "placed", node: placeOf(resource, working) },
+  };
+}
+
+/** An operation of the unit is under way: its next start may be due after that. */
+const isChanging = ({ members }: Unit, { nodes }: ScheduleInput): boolean =>
+  nodes.some((node) => members.some((member) => statusOn(node, member).changing));
+
+/** Null: it is to run nowhere. */
+function placeOf(id: ResourceId, { byId }: WorkingSet): NodeName | null {
+  const resource = byId.get(id);
+  if (resource?.kind !== "primitive" || resource.nextRole === "stopped") return null;
+  return (resource.assignedTo?.name ?? null) as NodeName | null;
+}

@@ -1,0 +1,96 @@
+/**
+ * The scheduler treats a resource that is still being probed as stopped, so it plans to stop or move
+ * the resources that depend on it. After a daemon restart it is usually running. Those stops
+ * therefore wait for the result of the probe.
+ */
+import { baseOf } from "../../../executor/mod.ts";
+import type { NodeName, ResourceId, ResourceSet, Unit } from "../../../../model/mod.ts";
+import type { BlockReason } from "../../input.ts";
+import type { Action } from "../../transition_plan.ts";
+import { unknownOn } from "./obstacles.ts";
+import { mayRunOn } from "../input/last_active.ts";
+import { willProbe } from "./other_config.ts";
+import { isActive, statusOn } from "../input/resource_status.ts";
+import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
+
+interface Probe {
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+  /** False if the result matters only to dependents on the same node. */
+  readonly affectsAllNodes: boolean;
+}
+
+/** Returns a function that names the probe for which an action must wait, or null. */
+export function probeAwaitedIn(input: ScheduleInput): (action: Action) => BlockReason | null {
+  let probes: ReadonlyMap<string, readonly Probe[]> | undefined;
+  return ({ kind, resource, node: name }) => {
+    if (!input.quorum || (kind !== "stop" && kind !== "demote" && kind !== "migrate_to")) {
+      return null;
+    }
+    const node = input.nodes.find((one) => one.name === name);
+    if (node?.standing !== "online" || statusOn(node, { id: resource }).state !== "on") return null;
+    probes ??= probesByDependent(input);
+    const probe = probes.get(baseOf(resource))?.find((one) =>
+      one.affectsAllNodes || one.node === name
+    );
+    return probe === undefined ? null : unknownOn(probe.resource, probe.node);
+  };
+}
+
+function probesByDependent(input: ScheduleInput): ReadonlyMap<string, readonly Probe[]> {
+  const direct = Map.groupBy(dependencies(input), ([prerequisite]) => prerequisite);
+  const found = new Map<string, Probe[]>();
+  for (const unit of direct.keys()) {
+    const probes = probesOf(unit, input);
+    if (probes.length === 0) continue;
+    const affected = new Set([unit]);
+    for (const one of affected) {
+      direct.get(one)?.forEach(([, dependent]) => affected.add(dependent));
+    }
+    affected.delete(unit);
+    for (const { id } of [...affected].flatMap(({ members }) => members)) {
+      if (!found.has(id)) found.set(id, []);
+      found.get(id)?.push(...probes);
+    }
+  }
+  return found;
+}
+
+/** The unfinished probes that may find the unit running. */
+function probesOf({ members, clone }: Unit, input: ScheduleInput): readonly Probe[] {
+  return members.flatMap(({ id }) => {
+    const isFound = input.nodes.map((node) => statusOn(node, { id }))
+      .some((status) => clone?.meta.promotable ? status.promoted : isActive(status));
+    const isCandidate = (name: NodeName): boolean =>
+      clone !== null || (!isFound && mayRunOn(id, name, input));
+    return input.nodes.filter((node) =>
+      willProbe(node) && statusOn(node, { id }).state === "unknown" && isCandidate(node.name)
+    ).map(({ name }) => ({ resource: id, node: name, affectsAllNodes: !isFound }));
+  });
+}
+
+/** Pairs of a unit and a unit that an order or a colocation makes dependent on it. */
+function dependencies(input: ScheduleInput): readonly (readonly [Unit, Unit])[] {
+  const { orders, orderSets, colocations, colocationSets } = input.config;
+  const names = [
+    ...orders.filter(isMandatory).map(({ first, then }) => [first, then] as const),
+    ...colocations.map((one) => [one.with, one.resource] as const),
+    ...[...orderSets.filter(isMandatory), ...colocationSets].flatMap(({ sets }) => ringOf(sets)),
+  ];
+  const units = new Map([
+    ...unitsByMember(input),
+    ...input.units.map((unit) => [unit.name, unit] as const),
+  ]);
+  return names.flatMap((pair) => {
+    const [prerequisite, dependent] = pair.map((name) => units.get(name));
+    return prerequisite && dependent ? [[prerequisite, dependent] as const] : [];
+  });
+}
+
+const isMandatory = ({ kind }: { readonly kind: string }): boolean => kind === "mandatory";
+
+/** Makes all resources of a set constraint depend on each other. */
+function ringOf(sets: readonly ResourceSet[]): readonly (readonly [string, string])[] {
+  const names = sets.flatMap(({ resources }) => resources);
+  return names.map((name, index) => [names.at(index - 1) ?? name, name]);
+}

@@ -1,0 +1,121 @@
+/**
+ * Retries a resource on nodes that its fail counts ban, if it runs nowhere or fails its check.
+ *
+ * Each node reports the stage of its back-off. This stage hides a fail count whose back-off has
+ * ended, and `last_resorts.ts` ranks that node behind the healthy ones. The node clears the count when
+ * it begins the start. Bans, constraints and promotion scores apply as usual.
+ */
+import { baseOf } from "../../../executor/mod.ts";
+import { getOrInsertComputed } from "../../../../base/mod.ts";
+import {
+  type CloneConfig,
+  failsCheck,
+  INFINITY,
+  isAddress,
+  type NodePicture,
+  type Reason,
+  type ResourceId,
+  type ResourceReport,
+  type RetryStatus,
+} from "../../../../model/mod.ts";
+import { topOf } from "../../state/resource.ts";
+import type { WorkingSet } from "../../state/working_set.ts";
+import { tiedTo } from "../input/configured_input.ts";
+import { isActive, statusOn } from "../input/resource_status.ts";
+import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
+
+export function withRetries(input: ScheduleInput): ScheduleInput {
+  if (!input.config.retryFailed) return input;
+  const nodes = input.nodes.map((node) => {
+    const due = retriesOn(node).filter(([id, { cause, stage }]) => {
+      if (cause !== "failures" || stage === "waiting") return false;
+      if (node.ordered[id] === "start") return true;
+      if (stage === "overdue") return isDown(id, input, failsCheck);
+      return isDown(id, input) && !disturbs(id, node, input);
+    });
+    if (due.length === 0) return node;
+    const hidden = due.map(([id]) => [id, { ...node.resources?.[id], failcount: 0 }]);
+    return { ...node, resources: { ...node.resources, ...Object.fromEntries(hidden) } };
+  });
+  return nodes.every((node, at) => node === input.nodes[at]) ? input : { ...input, nodes };
+}
+
+/** Adds the time of the next attempt to the reason why failures ban a node, if one is planned. */
+export function withNextAttempt(
+  reason: Reason,
+  working: WorkingSet,
+  input: ScheduleInput,
+): Reason {
+  if (reason.kind !== "failures" && reason.kind !== "cannotRun") return reason;
+  const { resource: id } = reason;
+  const node = input.nodes.find(({ name }) => name === reason.node);
+  const retry = node?.resources?.[id]?.retry;
+  if (!node || !retry || !input.config.retryFailed || !isDown(id, input)) return reason;
+  if (isForbidden(id, node, working)) return reason;
+  const at = retry.cause === "failures" && disturbs(id, node, input)
+    ? retry.overdueAt
+    : retry.dueAt;
+  return at === null ? reason : { ...reason, retryAt: at };
+}
+
+/** A location constraint bans the node, so no retry will use it. */
+function isForbidden(
+  id: ResourceId,
+  { name }: NodePicture,
+  { byId, nodeByName }: WorkingSet,
+): boolean {
+  const index = nodeByName.get(name)?.index ?? -1;
+  const resource = byId.get(id) ?? byId.get(`${id}:0`);
+  return resource !== undefined && [...resource.locations, ...topOf(resource).locations]
+    .some(({ role, scores }) => role !== "promoted" && (scores.get(index) ?? 0) <= -INFINITY);
+}
+
+export const retriesOn = (
+  { resources }: NodePicture,
+): readonly (readonly [ResourceId, RetryStatus])[] => {
+  const found: [ResourceId, RetryStatus][] = [];
+  for (const key in resources) {
+    const retry = resources[key as ResourceId]?.retry;
+    if (retry !== undefined) found.push([key as ResourceId, retry]);
+  }
+  return found;
+};
+
+/** No node runs the resource, or has it promoted if it is promotable. `isUseless` copies do not count. */
+function isDown(
+  id: ResourceId,
+  input: ScheduleInput,
+  isUseless?: (copy: ResourceReport) => boolean,
+): boolean {
+  const isPromotable = cloneOf(id, input)?.meta.promotable === true;
+  return input.nodes.every((node) => {
+    const [status, report] = [statusOn(node, { id }), node.resources?.[id]];
+    if (report !== undefined && isUseless?.(report)) return true;
+    return isPromotable ? !status.promoted && !status.changing : !isActive(status);
+  });
+}
+
+/**
+ * Whether an attempt on `target` could take a running resource from another node. A virtual IP
+ * without its service serves nobody, so it moves unless the target is known to be unready.
+ */
+function disturbs(id: ResourceId, target: NodePicture, input: ScheduleInput): boolean {
+  const { config, nodes } = input;
+  const tied = tiedTo(config, [baseOf(id)]);
+  const isReady = target.readiness?.failed[baseOf(id)] === undefined;
+  return config.resources.some((resource) => {
+    if (!tied.has(resource.id) || (isReady && isAddress(resource.agent))) return false;
+    const clone = cloneOf(resource.id, input);
+    return nodes.some((node) => {
+      const status = statusOn(node, resource);
+      return node !== target && (clone === null ? isActive(status) : status.promoted);
+    });
+  });
+}
+
+const UNITS = new WeakMap<object, ReturnType<typeof unitsByMember>>();
+
+/** The clone that the resource or instance belongs to; null if there is none. */
+export const cloneOf = (id: ResourceId, input: ScheduleInput): CloneConfig | null =>
+  getOrInsertComputed(UNITS, input.units, () => unitsByMember(input)).get(baseOf(id))?.clone ??
+    null;

@@ -1,0 +1,105 @@
+/** Failures of a resource on a node: how many, when they expire, and what on-fail asks for. */
+import type { FailureInput, PrimitiveInput } from "../input.ts";
+import { getOrInsertComputed } from "../../../base/mod.ts";
+import { addScores, type Millis, type OnFail, type OperationOptions } from "../../../model/mod.ts";
+import type { WorkingSet } from "./working_set.ts";
+import type { Primitive } from "./resource.ts";
+import type { SchedulerNode } from "./node.ts";
+
+/**
+ * The operation as configured, disabled or not. `migrate` stands for either half of a migration.
+ */
+export function findOperation(
+  input: PrimitiveInput,
+  task: string,
+  interval: Millis,
+): OperationOptions | undefined {
+  const named = (name: string) =>
+    input.operations.find((one) => one.name === name && one.interval === interval);
+  return named(task) ?? (task.startsWith("migrate_") ? named("migrate") : undefined);
+}
+
+/**
+ * What a failure of the operation asks for. Not every on-fail suits every operation: a failed stop
+ * cannot be answered by a stop, and `demote` is only for operations of a promoted instance. Source:
+ * Pacemaker Explained, "Operation Properties".
+ */
+function onFailOf(
+  working: WorkingSet,
+  input: PrimitiveInput,
+  task: string,
+  interval: Millis,
+): OnFail {
+  const options: Partial<OperationOptions> = findOperation(input, task, interval) ??
+    input.operationDefaults(task, interval);
+  let asked = options.onFail;
+  if (task === "stop" && (asked === "standby" || asked === "demote" || asked === "stop")) {
+    asked = undefined;
+  }
+  if (task === "demote" && asked === undefined) asked = promotedMonitor(input)?.onFail;
+  if (asked === "demote" && task !== "promote" && !isPromotedMonitor(options)) asked = undefined;
+  if (asked === "fence" && !working.input.options.fencingEnabled) return "stop";
+  if (asked !== undefined) return asked;
+  if (task !== "stop") return "restart";
+  return working.input.options.fencingEnabled ? "fence" : "block";
+}
+
+const isPromotedMonitor = (one: Partial<OperationOptions>): boolean =>
+  one.name === "monitor" && one.role === "promoted" && (one.interval ?? 0) > 0;
+
+const promotedMonitor = (input: PrimitiveInput): OperationOptions | undefined =>
+  input.operations.find((one) =>
+    isPromotedMonitor(one) && one.enabled !== false && one.onFail !== undefined &&
+    one.onFail !== "demote"
+  );
+
+/** By node and resource. */
+const indexes = new WeakMap<WorkingSet, ReadonlyMap<string, readonly FailureInput[]>>();
+const NONE: readonly FailureInput[] = [];
+
+/** Failures of a resource on a node. Instances of an anonymous clone share them. */
+function failuresOf(
+  working: WorkingSet,
+  resource: Primitive,
+  node: SchedulerNode,
+): readonly FailureInput[] {
+  if (working.input.failures.length === 0) return NONE;
+  const index = getOrInsertComputed(
+    indexes,
+    working,
+    ({ input }) => Map.groupBy(input.failures, (one) => `${one.node} ${one.resource}`),
+  );
+  return index.get(`${node.name} ${resource.unique ? resource.id : resource.baseId}`) ?? NONE;
+}
+
+/** The failcount, expired failures included. */
+export const failcount = (working: WorkingSet, resource: Primitive, node: SchedulerNode): number =>
+  failuresOf(working, resource, node).reduce((sum, { count }) => addScores(sum, count), 0);
+
+/** The failcount; 0 once the last failure is older than failure-timeout (pe_get_failcount). */
+export function effectiveFailcount(
+  working: WorkingSet,
+  resource: Primitive,
+  node: SchedulerNode,
+): number {
+  const failures = failuresOf(working, resource, node);
+  if (failures.length === 0) return 0;
+  const timeout = failureTimeout(working, resource, failures);
+  const last = failures.reduce((latest, one) => Math.max(latest, one.last ?? 0), 0);
+  if (timeout > 0 && last > 0 && working.input.now > last + timeout / 1000) return 0;
+  return failcount(working, resource, node);
+}
+
+/** A failure that blocks the resource (on-fail = "block") does not expire. */
+function failureTimeout(
+  working: WorkingSet,
+  resource: Primitive,
+  failures: readonly FailureInput[],
+): number {
+  const blocks = failures.some(({ operation, lasting }) =>
+    lasting ??
+      (operation !== null &&
+        onFailOf(working, resource.input, operation.name, operation.interval) === "block")
+  );
+  return blocks ? 0 : resource.meta.failureTimeout;
+}

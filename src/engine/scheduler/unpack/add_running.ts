@@ -1,0 +1,55 @@
+/** Notes that a resource is active on a node, and what follows if it is on several. */
+import {
+  addScore,
+  block,
+  needsFencing,
+  type Primitive,
+  type Resource,
+  type SchedulerNode,
+  type WorkingSet,
+} from "../state/mod.ts";
+import { INFINITY } from "../../../model/mod.ts";
+
+export function addRunning(working: WorkingSet, resource: Resource, node: SchedulerNode): void {
+  if (resource.runningOn.includes(node)) return;
+  resource.runningOn.push(node);
+  if (resource.kind === "primitive") {
+    node.running.push(resource);
+    if (node.maintenance) resource.managed = false;
+  }
+  if (!resource.managed) {
+    addScore(resource, node, INFINITY, "is not managed");
+    if (!node.online) return;
+    for (let one = resource.parent; one !== null; one = one.parent as typeof one) {
+      one.runningOn.push(node);
+    }
+    return;
+  }
+  if (resource.kind === "primitive" && isMultiplyActive(resource)) settleSeveral(working, resource);
+  if (resource.parent !== null) addRunning(working, resource.parent, node);
+}
+
+/** A node that is off does not count, nor one that is fenced before anything starts. */
+function isMultiplyActive(resource: Primitive): boolean {
+  const fenced = needsFencing(resource);
+  const counted = resource.runningOn.filter(({ online, unclean }) => unclean ? fenced : online);
+  return counted.length > 1;
+}
+
+function settleSeveral(working: WorkingSet, resource: Primitive): void {
+  switch (resource.meta.multipleActive) {
+    case "stop_only":
+      for (const node of working.nodes) resource.allowed.scores[node.index] = -INFINITY;
+      return;
+    case "block": {
+      block(resource);
+      const { parent } = resource;
+      if (parent?.kind !== "group" || parent.meta.multipleActive !== "block") return;
+      for (const member of parent.children) block(member);
+      return;
+    }
+    case "stop_start":
+    case "stop_unexpected":
+      return;
+  }
+}

@@ -1,0 +1,267 @@
+/** From facts, what is known of each resource on each node, to its role, place and flags. */
+import {
+  addScore,
+  addScoreEverywhere,
+  block,
+  type Primitive,
+  rank,
+  type Resource,
+  type SchedulerNode,
+  topOf,
+  type WorkingSet,
+} from "../state/mod.ts";
+import type { MigrationFact, Reaction, ResourceFact } from "../input.ts";
+import { findRecorded } from "./find_instance.ts";
+import { fenceNode, newAction } from "../graph/mod.ts";
+import { unpackPrimitive, wantedRole } from "./resources.ts";
+import { INFINITY, stripNumber } from "../../../model/mod.ts";
+import { addRunning } from "./add_running.ts";
+
+/**
+ * Nodes that are online come first, so that instances there get the lowest numbers. With fencing or
+ * shutdown locks, facts come in the order in which they were recorded.
+ */
+export function unpackFacts(working: WorkingSet): void {
+  const { options: { fencingEnabled, shutdownLock }, facts } = working.input;
+  const nodeOf = (fact: ResourceFact) => working.nodeByName.get(fact.node);
+  const together = fencingEnabled || shutdownLock !== null;
+  for (const fact of facts) {
+    const node = nodeOf(fact);
+    if (node !== undefined && (together || node.online)) unpackFact(working, fact, node);
+  }
+  if (together) return;
+  for (const fact of facts) {
+    const node = nodeOf(fact);
+    if (node !== undefined && !node.online) unpackFact(working, fact, node);
+  }
+}
+
+function unpackFact(working: WorkingSet, fact: ResourceFact, node: SchedulerNode): void {
+  const resource = findRecorded(working, fact.resource, node) ?? addOrphan(working, fact);
+  if (fact.resource !== resource.id && fact.resource !== resource.baseId) {
+    resource.recordedAs = fact.resource;
+  }
+  noteFact(resource, fact, node);
+  const before = resource.role;
+  resource.role = fact.role;
+  noteNextRole(resource, fact);
+  if (fact.blocked) block(resource);
+  if (fact.shutdownLock === "held") resource.lockedTo = node;
+  else if (fact.shutdownLock === "expired") {
+    newAction(working, { resource, node, task: "lrm_delete", optional: false });
+  }
+  if (fact.pending !== null) notePending(resource, fact.pending, node);
+  for (const { node: banned, why, instance = false, whole = false } of fact.bans) {
+    if (whole) banWhole(working, wholeOf(resource), why);
+    else ban(working, instance ? resource : wholeOf(resource), banned, why);
+  }
+  if (fact.migrating !== undefined) noteMigration(working, resource, fact.migrating, node);
+  noteRecurring(working, resource, fact, node);
+  settle(working, resource, fact, node);
+  const wanted = wantedRole(resource.meta, resource.parent);
+  if (wanted !== null) {
+    if (resource.nextRole === "unknown" || rank(wanted) < rank(resource.nextRole)) {
+      resource.nextRole = wanted;
+      resource.nextRoleBecause = "target-role";
+    }
+  }
+  if (rank(before) > rank(resource.role)) resource.role = before;
+}
+
+/** A recurring operation that is active already is optional. */
+function noteRecurring(
+  working: WorkingSet,
+  resource: Primitive,
+  fact: ResourceFact,
+  node: SchedulerNode,
+): void {
+  if (!node.online) return;
+  for (const { name: task, interval, underWay } of fact.recurring) {
+    if (!underWay) newAction(working, { resource, node, task, interval, optional: true });
+  }
+}
+
+/** An instance can have two histories on a node: by its number now, and by an earlier one. */
+function noteFact(resource: Primitive, fact: ResourceFact, node: SchedulerNode): void {
+  const known = resource.facts.get(node.index);
+  resource.facts.set(
+    node.index,
+    known === undefined ? fact : {
+      ...fact,
+      definition: strictest(known.definition, fact.definition),
+      recurring: [...known.recurring, ...fact.recurring],
+      clearFailures: known.clearFailures ?? fact.clearFailures,
+    },
+  );
+}
+
+function strictest(
+  one: ResourceFact["definition"],
+  other: ResourceFact["definition"],
+): ResourceFact["definition"] {
+  if (one === "restart" || other === "restart") return "restart";
+  return one === "same" ? other : one;
+}
+
+/** There is a record of a resource that is configured no more (process_orphan_resource). */
+function addOrphan(working: WorkingSet, { resource: recorded, agent }: ResourceFact): Primitive {
+  const input = {
+    kind: "primitive",
+    id: recorded,
+    meta: {},
+    defaults: working.input.defaultsOf?.(agent) ?? {},
+    agent,
+    operations: [],
+    operationDefaults: () => ({}),
+    utilization: new Map(),
+    params: new Map(),
+  } as const;
+  const orphan = unpackPrimitive(working, input, null);
+  orphan.orphan = true;
+  working.resources.push(orphan);
+  if (!working.input.options.stopOrphanResources) {
+    orphan.managed = false;
+  } else {
+    addScoreEverywhere(orphan, working.nodes, -INFINITY, "no longer configured");
+  }
+  return orphan;
+}
+
+function notePending(resource: Primitive, task: string, node: SchedulerNode): void {
+  if (task === "start") resource.startPending = true;
+  if (resource.pendingTask !== null || task === "probe") return;
+  resource.pendingTask = task;
+  resource.pendingNode = node;
+}
+
+/** A failure can hold a resource to a role. A later success lifts that. */
+function noteNextRole(resource: Primitive, fact: ResourceFact): void {
+  if (fact.nextRoleCleared) {
+    resource.nextRole = "unknown";
+    resource.nextRoleBecause = null;
+  }
+  if (fact.nextRole === null || rank(fact.nextRole) <= rank(resource.nextRole)) return;
+  resource.nextRole = fact.nextRole;
+  resource.nextRoleBecause = "failure";
+}
+
+/** A migration that is half done also says something of other nodes. */
+function noteMigration(
+  working: WorkingSet,
+  resource: Primitive,
+  { alsoOn, partial, dangling, failed, stopOn }: MigrationFact,
+  node: SchedulerNode,
+): void {
+  const named = (name: string | undefined) =>
+    name === undefined ? undefined : working.nodeByName.get(name);
+  if (dangling) resource.danglingMigrations.unshift(node);
+  const other = named(alsoOn);
+  if (other !== undefined) addRunning(working, resource, other);
+  const source = named(partial?.source);
+  const target = named(partial?.target);
+  if (source !== undefined && target !== undefined) resource.partialMigration = { source, target };
+  if (failed) resource.failed = resource.stopping = true;
+  const stopping = named(stopOn);
+  if (stopping !== undefined) {
+    newAction(working, { resource, node: stopping, task: "stop", optional: false });
+  }
+}
+
+/** The agent says that it can never run there, or anywhere. Nor can its group or clone. */
+function ban(working: WorkingSet, whole: Resource, name: string | null, why: string): void {
+  if (name === null) return addScoreEverywhere(whole, working.nodes, -INFINITY, why);
+  const node = working.nodeByName.get(name);
+  if (node !== undefined) addScore(whole, node, -INFINITY, why);
+}
+
+/** Members and instances keep their scores for now. */
+function banWhole({ nodes }: WorkingSet, { allowed, parts }: Resource, why: string): void {
+  allowed.scores.fill(-INFINITY);
+  for (const { name: node } of nodes) parts?.push({ node, name: why, score: -INFINITY });
+}
+
+/** Instances of an anonymous clone are alike: where one cannot run, none can. */
+function wholeOf(resource: Primitive) {
+  const top = topOf(resource);
+  return top.kind === "clone" && !top.unique ? top : resource;
+}
+
+/** Puts the resource on its node, and begins what its failure asks for. */
+function settle(
+  working: WorkingSet,
+  resource: Primitive,
+  fact: ResourceFact,
+  node: SchedulerNode,
+): void {
+  if (resource.role !== "unknown") resource.known[node.index] = 1;
+  noteUnreachable(working, resource, node);
+  // Fencing answers every failure: the resource may start again after it.
+  const reaction = node.unclean ? "ignore" : fact.reaction ?? "ignore";
+  react(working, resource, reaction, node);
+  if (rank(resource.role) > rank("stopped")) {
+    addRunning(working, resource, node);
+    if (reaction === "demote" || reaction === "block") resource.failed = true;
+    else if (reaction !== "ignore") resource.failed = resource.stopping = true;
+  } else if (resource.recordedAs !== null && resource.recordedAs.includes(":")) {
+    // The number of a stopped instance is free again.
+    resource.recordedAs = null;
+  } else {
+    for (const action of resource.actions) {
+      if (action.task === "stop" && action.node === node) action.optional = true;
+    }
+  }
+  if (fact.failureIgnored) resource.failureIgnored = true;
+  const { partialMigration: moving } = resource;
+  if (resource.role === "stopped" && moving?.source === node && resource.runningOn.length > 0) {
+    resource.role = "started";
+  }
+}
+
+/** It seems to be active on a node that is offline: only fencing makes sure that it is not. */
+function noteUnreachable(working: WorkingSet, resource: Primitive, node: SchedulerNode): void {
+  if (rank(resource.role) <= rank("stopped") || node.online || node.maintenance) return;
+  if (!resource.managed || !working.input.options.fencingEnabled) return;
+  fenceNode(working, node, `${resource.id} is thought to be active there`);
+}
+
+/** Begins what on-fail asks for. */
+function react(
+  working: WorkingSet,
+  resource: Primitive,
+  reaction: Reaction,
+  node: SchedulerNode,
+): void {
+  const active = rank(resource.role) > rank("stopped");
+  switch (reaction) {
+    case "ignore":
+      return;
+    case "demote":
+      resource.failed = true;
+      newAction(working, { resource, node, task: "demote", optional: false });
+      return;
+    case "fence":
+      return fenceNode(working, node, `${resource.id} failed there`);
+    case "standby":
+      node.standby = node.standbyOnFail = true;
+      return;
+    case "block":
+      return block(resource);
+    case "ban":
+      return addScore(resource, node, -INFINITY, `${stripNumber(resource.id)} failed there`);
+    case "stop":
+      resource.nextRole = "stopped";
+      resource.nextRoleBecause = "on-fail = stop";
+      return;
+    case "restart-container": {
+      resource.failed = resource.stopping = true;
+      const container = working.byId.get(resource.input.container ?? "") ?? resource;
+      newAction(working, { resource: container, node, task: "stop", optional: false });
+      return;
+    }
+    case "restart":
+    case "recover":
+      if (!active) return;
+      resource.failed = resource.stopping = true;
+      newAction(working, { resource, node, task: "stop", optional: false });
+  }
+}

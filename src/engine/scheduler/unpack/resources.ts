@@ -1,0 +1,224 @@
+/** Resources, as a plan begins with them: trees of groups and clones, with every instance. */
+import {
+  ABSENT,
+  type Clone,
+  cloneOf,
+  type Group,
+  type Instance,
+  type Meta,
+  newWeights,
+  type Primitive,
+  resolveMeta,
+  type Resource,
+  type WorkingSet,
+} from "../state/mod.ts";
+import type {
+  CloneInput,
+  GroupInput,
+  PrimitiveInput,
+  ResourceInput,
+  SchedulerInput,
+} from "../input.ts";
+import type { ResourceMeta, Role } from "../../../model/mod.ts";
+
+type Parent = Group | Clone | null;
+
+/** By priority, the highest first; of the same, in the order of the configuration. */
+export function unpackResources(w: WorkingSet): void {
+  for (const input of w.input.resources) w.resources.push(unpackResource(w, input, null));
+  w.resources.sort((one, other) => other.priority - one.priority);
+}
+
+function unpackResource(w: WorkingSet, input: ResourceInput, parent: Parent): Resource {
+  switch (input.kind) {
+    case "primitive":
+      return unpackPrimitive(w, input, parent);
+    case "group":
+      return unpackGroup(w, input, parent);
+    case "clone":
+      return unpackClone(w, input);
+  }
+}
+
+export function unpackPrimitive(w: WorkingSet, input: PrimitiveInput, parent: Parent): Primitive {
+  const meta = resolveMeta(input.meta, parent?.meta ?? null, input.defaults);
+  return enlist(w, {
+    ...baseOf(w, input, meta, parent),
+    kind: "primitive",
+    input,
+    facts: new Map(),
+    pendingTask: null,
+    pendingNode: null,
+    recordedAs: null,
+    requires: requirementOf(input, meta, w.input),
+    partialMigration: null,
+    danglingMigrations: [],
+    lockedTo: null,
+    sortIndex: 0,
+  });
+}
+
+function unpackGroup(w: WorkingSet, input: GroupInput, parent: Parent): Group {
+  const meta = resolveMeta(input.meta, parent?.meta ?? null, input.defaults);
+  const group: Group = enlist(w, {
+    ...baseOf(w, input, meta, parent),
+    kind: "group",
+    input,
+    children: [],
+    sortIndex: 0,
+    ordered: meta.ordered ?? true,
+    colocated: meta.colocated,
+  });
+  for (const member of input.members) group.children.push(unpackPrimitive(w, member, group));
+  return group;
+}
+
+function unpackClone(w: WorkingSet, input: CloneInput): Clone {
+  const own = resolveMeta(input.meta, null, input.defaults);
+  const unique = own.globallyUnique && canBeUnique(input.child);
+  // A little stickiness, so that instances do not change places for nothing.
+  const meta = { ...own, globallyUnique: unique, stickiness: own.stickiness ?? 1 };
+  const cloneMax = meta.cloneMax ?? Math.max(1, w.nodes.length);
+  // A clone that cannot have unique instances has one on each node at most.
+  const limit = own.globallyUnique && !unique ? w.nodes.length : Infinity;
+  const clone: Clone = enlist(w, {
+    ...baseOf(w, input, meta, null),
+    kind: "clone",
+    input,
+    children: [],
+    promotable: meta.promotable,
+    ordered: meta.ordered ?? false,
+    cloneMax: Math.min(cloneMax, limit),
+    cloneNodeMax: unique ? meta.cloneNodeMax : Math.min(1, meta.cloneNodeMax),
+    notifications: { start: null, stop: null, promote: null, demote: null },
+  });
+  // Even with clone-max = 0 there is one instance, for anything that is found running.
+  for (let number = 0; number < Math.max(1, clone.cloneMax); number += 1) addInstance(w, clone);
+  return clone;
+}
+
+/** One more instance. Beyond `clone-max` it is an orphan, and is stopped. */
+export function addInstance(w: WorkingSet, clone: Clone): Instance {
+  const instance = unpackResource(w, clone.input.child, clone) as Instance;
+  clone.children.push(instance);
+  if (clone.children.length > clone.cloneMax) {
+    instance.orphan = true;
+    if (instance.kind === "group") { for (const member of instance.children) member.orphan = true; }
+  }
+  return instance;
+}
+
+/** Two init scripts or systemd units on one node have no names that could tell them apart. */
+const canBeUnique = (child: PrimitiveInput | GroupInput): boolean =>
+  child.kind === "group" ? child.members.every(canBeUnique) : UNIQUE_CLASSES.has(child.agent.class);
+
+const UNIQUE_CLASSES: ReadonlySet<string> = new Set(["ocf", "hb", "stonith"]);
+
+/** Its clone was to have unique instances, and cannot. */
+function isForcedAnonymous(parent: Parent): boolean {
+  const clone = parent?.kind === "group" ? parent.parent : parent;
+  if (clone?.kind !== "clone" || clone.unique) return false;
+  const { meta, defaults } = clone.input;
+  return meta.globallyUnique ?? defaults.globallyUnique ?? false;
+}
+
+/** `:N` of an instance, and of the members of a cloned group. Empty: it is in no clone. */
+const numberIn = (parent: Parent): string =>
+  parent?.kind === "clone"
+    ? `:${parent.children.length}`
+    : parent?.id.slice(parent.baseId.length) ?? "";
+
+function baseOf(w: WorkingSet, input: ResourceInput, meta: Meta, parent: Parent) {
+  const { options } = w.input;
+  const maintenance = options.maintenanceMode || meta.maintenance;
+  const size = w.nodes.length;
+  const allowed = newWeights(size, ABSENT);
+  if (options.symmetric) {
+    for (const node of w.nodes) allowed.scores[node.index] = node.input.score;
+  }
+  const number = numberIn(parent);
+  return {
+    id: `${input.id}${number}`,
+    baseId: input.id,
+    index: w.byId.size,
+    parent,
+    meta,
+    priority: meta.priority,
+    stickiness: meta.stickiness ?? 0,
+    managed: meta.managed && !maintenance,
+    blocked: false,
+    failed: false,
+    failureIgnored: false,
+    orphan: false,
+    unique: number !== ""
+      ? meta.globallyUnique && !isForcedAnonymous(parent)
+      : input.kind !== "clone" || meta.globallyUnique,
+    notify: meta.notify,
+    maintenance,
+    unassigned: true,
+    assigning: false,
+    startPending: false,
+    stopping: false,
+    restarting: false,
+    reload: false,
+    role: "stopped" as Role,
+    nextRole: wantedRole(meta, parent) ?? "unknown" as Role,
+    nextRoleBecause: null,
+    runningOn: [],
+    known: new Uint8Array(size),
+    allowed,
+    assignedTo: null,
+    locations: [],
+    thisWith: [],
+    withThis: [],
+    actions: [],
+    tickets: [],
+    discovery: undefined,
+    parts: null,
+  };
+}
+
+/** The role that `target-role` holds it to. null: any. */
+export function wantedRole(meta: ResourceMeta, parent: Parent): Role | null {
+  switch (meta.targetRole) {
+    case undefined:
+    case "started":
+    case "promoted":
+      return null;
+    case "stopped":
+      return "stopped";
+    case "unpromoted":
+      return isPromotable(meta, parent) ? "unpromoted" : null;
+  }
+}
+
+function isPromotable(meta: ResourceMeta, parent: Parent): boolean {
+  const clone = parent === null ? null : cloneOf(parent);
+  return clone?.promotable ?? meta.promotable ?? false;
+}
+
+/** What a resource needs before it may start. Source: Pacemaker Explained, `requires`. */
+function requirementOf(
+  input: PrimitiveInput,
+  { requires }: Meta,
+  { options }: SchedulerInput,
+): Primitive["requires"] {
+  const device = input.agent.class === "stonith";
+  const wanted = requires ?? defaultRequirement(device, options);
+  if (wanted === "unfencing" && (device || !options.fencingEnabled)) return "quorum";
+  return wanted;
+}
+
+function defaultRequirement(
+  device: boolean,
+  { fencingEnabled, noQuorumPolicy, unfencing }: SchedulerInput["options"],
+): Primitive["requires"] {
+  if (device) return "quorum";
+  if (fencingEnabled) return unfencing ? "unfencing" : "fencing";
+  return noQuorumPolicy === "ignore" ? "nothing" : "quorum";
+}
+
+function enlist<One extends Resource>(w: WorkingSet, resource: One): One {
+  w.byId.set(resource.id, resource);
+  return resource;
+}

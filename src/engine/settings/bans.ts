@@ -1,0 +1,67 @@
+/** Reads and writes bans in the runtime settings. */
+import {
+  type BanScope,
+  type ClusterConfig,
+  type NodeName,
+  partsOf,
+  type ResourceBan,
+  type Settings,
+} from "../../model/mod.ts";
+import type { Writer } from "./setting_kind.ts";
+import { KINDS } from "./setting_kinds.ts";
+
+type BanName = Pick<ResourceBan, "resource" | "id" | "storedAs">;
+
+const HANDLER_PREFIX = "drbd-fence-by-handler-";
+
+function storedNames(ban: BanName): [string, string] {
+  const { resource, id } = ban.storedAs ?? ban;
+  return [resource, id];
+}
+
+export const banKey = (ban: BanName): string => KINDS.ban.keyOf(storedNames(ban));
+
+/** Sorted, so that all nodes list the bans in the same order. */
+export const bansIn = (settings: Settings, config: ClusterConfig): readonly ResourceBan[] =>
+  KINDS.ban.entriesIn(settings).toSorted((one, other) => one.key < other.key ? -1 : 1)
+    .map(({ names: [resource, id], value }) => ({
+      ...currentName({ id, resource }, config),
+      ...value,
+    }));
+
+/**
+ * DRBD's handlers name their ban PREFIX-RESOURCE-CLONE. The ban belongs to the clone that manages
+ * that DRBD resource now, because a replica is still outdated after its clone is renamed.
+ */
+function currentName(stored: BanName, config: ClusterConfig): BanName {
+  const suffix = `-${stored.resource}`;
+  if (!stored.id.startsWith(HANDLER_PREFIX) || !stored.id.endsWith(suffix)) return stored;
+  const volume = stored.id.slice(HANDLER_PREFIX.length, -suffix.length);
+  const parts = partsOf(config);
+  const owners = config.resources.filter(({ params }) => params["drbd_resource"] === volume)
+    .flatMap(({ id }) => parts.get(id)?.around.at(-1)?.name ?? [])
+    .filter((name) => config.clones.some((one) => one.name === name && one.meta.promotable));
+  const [resource] = owners;
+  return resource === undefined || owners.includes(stored.resource)
+    ? stored
+    : { id: `${HANDLER_PREFIX}${volume}-${resource}`, resource, storedAs: stored };
+}
+
+/** A null scope lifts the ban. */
+export const setBan: Writer<[name: BanName, scope: BanScope | null]> = (
+  settings,
+  name,
+  scope,
+  ...now
+) => KINDS.ban.write(settings, storedNames(name), scope, ...now);
+
+/** Like `setBan`, but the stamp exceeds only the ban's previous stamp, by one. */
+export function amendBan(
+  settings: Settings,
+  name: BanName,
+  scope: BanScope | null,
+  by: NodeName,
+): Settings {
+  const counter = (settings[banKey(name)]?.stamp.counter ?? 0) + 1;
+  return { ...settings, ...setBan({}, name, scope, by, counter) };
+}

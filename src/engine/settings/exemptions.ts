@@ -1,0 +1,72 @@
+/**
+ * Stores lease exemptions in the runtime settings, which every node replicates and saves. See
+ * `node/safeguards/lease_exemption.ts` for the protocol.
+ *
+ *     exemption/n1/0 = "db vip"      a long list continues in exemption/n1/1
+ */
+import {
+  LONGEST_NAME,
+  LONGEST_TEXT,
+  type NodeName,
+  type ResourceId,
+  type Settings,
+} from "../../model/mod.ts";
+import type { Life } from "../wire/mod.ts";
+import { ANY, KINDS } from "./setting_kinds.ts";
+
+/** The resources that a node may keep running without a lease. */
+export type Exemption = "all" | readonly ResourceId[];
+
+export function exemptionOf(settings: Settings, node: NodeName): Exemption {
+  const names = KINDS.exemption.entriesIn(settings, node).flatMap(({ value }) => value.split(" "));
+  return names.includes(ANY) ? "all" : names as ResourceId[];
+}
+
+/** Identifies one write of the node's exemption; null: the node has no exemption. */
+export function exemptionRevision(settings: Settings, node: NodeName): string | null {
+  const parts = KINDS.exemption.entriesIn(settings, node)
+    .map(({ stamp, value }) => `${stamp.counter} ${value}`);
+  return parts.length === 0 ? null : parts.toSorted().join("\n");
+}
+
+/** Replaces the node's exemption. An empty list removes it. */
+export function writeExemption(
+  settings: Settings,
+  node: NodeName,
+  exemption: Exemption,
+  by: NodeName,
+): Settings {
+  const cleared = KINDS.exemption.entriesIn(settings, node)
+    .reduce((all, { names }) => KINDS.exemption.write(all, names, null, by, 0), settings);
+  return (exemption === "all" ? [ANY] : splitIntoValues(exemption)).reduce(
+    (all, value, index) => KINDS.exemption.write(all, [node, String(index)], value, by, 0),
+    cleared,
+  );
+}
+
+/** Writes the exemption of the node itself. */
+export const publishExemption = (
+  settings: Settings,
+  { node, generation }: Life,
+  exemption: Exemption,
+): Settings =>
+  KINDS.exemptionAuthor.change(
+    writeExemption(settings, node, exemption, node),
+    [node],
+    generation,
+    node,
+    0,
+  );
+
+/** Ignores an earlier generation's exemption, which a downgraded daemon would never withdraw. */
+export const currentExemptionOf = (settings: Settings, { node, generation }: Life): Exemption =>
+  KINDS.exemptionAuthor.valueIn(settings, node) === generation ? exemptionOf(settings, node) : [];
+
+function splitIntoValues(ids: readonly ResourceId[]): readonly string[] {
+  const values: string[] = [];
+  for (const id of ids) {
+    const hasRoom = (values.at(-1)?.length ?? Infinity) < LONGEST_TEXT - LONGEST_NAME;
+    values.push(hasRoom ? `${values.pop()} ${id}` : id);
+  }
+  return values;
+}

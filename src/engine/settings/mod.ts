@@ -1,0 +1,61 @@
+/**
+ * Runtime settings: standby, moves, bans, maintenance, fence requests and permanent node attributes.
+ *
+ * Every node stores them in a last-writer-wins map (`model/state/settings.ts`), which merges in any order,
+ * so they do not depend on a DC. `setting_kinds.ts` defines the keys and values. The other files read
+ * and write one family of settings each.
+ */
+export {
+  nodeFacts,
+  problemOfAttribute,
+  properties,
+  setNodeFact,
+  setProperty,
+} from "./attributes.ts";
+export { amendBan, banKey, bansIn, setBan } from "./bans.ts";
+export {
+  currentExemptionOf,
+  exemptionOf,
+  exemptionRevision,
+  publishExemption,
+  writeExemption,
+} from "./exemptions.ts";
+export {
+  askFence,
+  confirmations,
+  confirmOff,
+  endConfirmation,
+  endFence,
+  fenceRequests,
+  type LivesOn,
+} from "./fence_requests.ts";
+export {
+  askCleanup,
+  askMove,
+  dueCleanups,
+  endMove,
+  isInMaintenance,
+  isStandby,
+  type Override,
+  overridesIn,
+  pendingMoves,
+  restartsAt,
+  setOverride,
+  setStandby,
+} from "./overrides.ts";
+export { clearResourceSettings } from "./resource_settings.ts";
+export { describeSetting } from "./setting_kinds.ts";
+export {
+  acknowledgeSplitBrains,
+  recordSplitBrains,
+  type SplitBrain,
+  splitBrainsIn,
+} from "./split_brains.ts";
+export {
+  expireOverride,
+  maintenanceKey,
+  setTimeLimit,
+  standbyKey,
+  type TimedOverride,
+  timedOverrides,
+} from "./time_limits.ts";

@@ -1,0 +1,256 @@
+/**
+ * The kinds of settings: what operators and agents have asked for, as all nodes share it.
+ *
+ *     cleanup/db/n1 = asked         form cleanup/RESOURCE/NODE, names db and n1
+ *
+ * Keys and values are texts that every version of hb reads. A kind, or a value, of a later hb is kept and
+ * passed on, and nothing is done about it here.
+ */
+import * as v from "valibot";
+import {
+  type BanScope,
+  describeBan,
+  FENCE_ACTION,
+  type FenceAction,
+  formatMillis,
+  GENERATION,
+  type Millis,
+  type NodeName,
+  type ResourceId,
+  TARGET_ROLE,
+  type UnitName,
+  type WallTime,
+} from "../../model/mod.ts";
+import { SettingKind, type ValueForm } from "./setting_kind.ts";
+
+/** In a key: every resource, or every node. In a value: whichever node is best. */
+export const ANY = "*" as const;
+type Any = typeof ANY;
+
+const TEXT: ValueForm<string> = { write: (text) => text, read: (text) => text };
+const FLAG: ValueForm<boolean> = {
+  write: (on) => on ? "on" : "off",
+  read: (text) => text === "on" ? true : text === "off" ? false : null,
+};
+const PLACE: ValueForm<NodeName | Any> = {
+  write: (node) => node,
+  read: (text) => text as NodeName,
+};
+const oneOf = <Word extends string>(words: readonly Word[]): ValueForm<Word> => ({
+  write: (word) => word,
+  read: (text) => words.find((word) => word === text) ?? null,
+});
+/** A number that no life has was written by nobody. */
+const LIFE: ValueForm<number> = {
+  write: String,
+  read: (text) => v.is(GENERATION, Number(text)) ? Number(text) : null,
+};
+
+/** With the life of the node that took the request: see `fence_requests.ts`. */
+const askedIn = <Value>(first: ValueForm<Value>): ValueForm<readonly [Value, number]> => ({
+  write: ([value, life]) => `${first.write(value)} ${LIFE.write(life)}`,
+  read: (text) => {
+    const [one = "", other = ""] = text.split(" ");
+    const [value, life] = [first.read(one), LIFE.read(other)];
+    return value === null || life === null ? null : [value, life];
+  },
+});
+
+/** When a wish ends by itself; over: it has. */
+export type Lifetime = "over" | {
+  /** By the wall clock of the node that took the command. */
+  readonly until: WallTime;
+  readonly length: Millis;
+  /** The counter of the wish's stamp. */
+  readonly of: number;
+};
+
+const LIFETIME: ValueForm<Lifetime> = {
+  write: (lifetime) =>
+    lifetime === "over" ? lifetime : `${lifetime.until} ${lifetime.length} ${lifetime.of}`,
+  read: (text) => {
+    if (text === "over") return text;
+    if (!/^\d{1,15} \d{1,15} \d{1,15}$/.test(text)) return null;
+    const [until = 0, length = 0, of = 0] = text.split(" ").map(Number);
+    return { until, length, of };
+  },
+};
+
+/** `any on n1`, `promoted except n1 n2` */
+/** "ending" replaces "except" during a lift. It has the same length, so the value still fits. */
+const BAN: ValueForm<BanScope> = {
+  write: ({ promoted, legacyRole, except, nodes, lifting }) =>
+    [
+      !promoted ? "any" : legacyRole ? "master" : "promoted",
+      !except ? "on" : lifting ? "ending" : "except",
+      ...nodes,
+    ]
+      .join(" "),
+  read: (text) => {
+    const [, role, where, names] = /^(any|promoted|master) (on|except|ending) (.+)$/.exec(text) ??
+      [];
+    if (names === undefined) return null;
+    const nodes = names.split(" ") as NodeName[];
+    const scope = {
+      nodes,
+      except: where !== "on",
+      promoted: role !== "any",
+      ...where === "ending" ? { lifting: true } : {},
+    };
+    return role === "master" ? { ...scope, legacyRole: true } : scope;
+  },
+};
+
+/** The last split brain of a resource, group or clone. */
+export interface SplitBrainRecord {
+  readonly began: WallTime;
+  readonly duration: Millis;
+  /** The number of split brains since the last acknowledgement. */
+  readonly count: number;
+  readonly nodes: readonly NodeName[];
+}
+
+const SPLIT_BRAIN: ValueForm<SplitBrainRecord> = {
+  write: ({ began, duration, count, nodes }) => [began, duration, count, ...nodes].join(" "),
+  read: (text) => {
+    if (!/^(\d{1,15} ){3}\S/.test(text)) return null;
+    const words = text.split(" ");
+    const [began = 0, duration = 0, count = 0] = words.map(Number);
+    return { began, duration, count, nodes: words.slice(3) as NodeName[] };
+  },
+};
+
+/** `standby/n2`: `standby of n2` */
+const wishInWords = (key: string): string => {
+  const [wish, node = "the cluster"] = key.split("/");
+  return `${wish} of ${node}`;
+};
+
+const isNow = (text: string | null): string => text === null ? "is no longer set" : `is ${text}`;
+
+export const KINDS = {
+  standby: new SettingKind<[NodeName], boolean>(
+    "standby/NODE",
+    FLAG,
+    (text, node) => `${node} is ${text === "on" ? "in standby" : "online"}`,
+  ),
+  move: new SettingKind<[UnitName], NodeName | Any>(
+    "move/UNIT",
+    PLACE,
+    (text, unit) =>
+      text === null ? null : `move ${unit} ${text === ANY ? "elsewhere" : `to ${text}`}`,
+  ),
+  ban: new SettingKind<[string, string], BanScope>(
+    "ban/RESOURCE/ID",
+    BAN,
+    (text, resource, id) => {
+      const scope = BAN.read(text ?? "");
+      if (scope?.lifting) return `lift of ban ${id} is requested`;
+      return scope === null ? `ban ${id} is lifted` : describeBan(resource, scope);
+    },
+  ),
+  cleanup: new SettingKind<[ResourceId | Any, NodeName | Any], string>(
+    "cleanup/RESOURCE/NODE",
+    TEXT,
+    (_text, resource, node) => {
+      const what = resource === ANY ? "everything" : resource;
+      return `cleanup of ${what} on ${node === ANY ? "every node" : node}`;
+    },
+  ),
+  target: new SettingKind<[string], "started" | "stopped">(
+    "target/NAME",
+    oneOf(TARGET_ROLE.options),
+    (text, name) => `${name} ${text === null ? "is enabled" : `has target role ${text}`}`,
+  ),
+  managed: new SettingKind<[string], boolean>(
+    "managed/NAME",
+    FLAG,
+    (text, name) => `${name} is ${text === "off" ? "unmanaged" : "managed"}`,
+  ),
+  /** The value: where it was, and is to be again. */
+  restart: new SettingKind<[string], NodeName | Any>(
+    "restart/NAME",
+    PLACE,
+    (text, name) => text === null ? null : `restart ${name}`,
+  ),
+  maintenance: new SettingKind<[], boolean>(
+    "maintenance",
+    FLAG,
+    (text) =>
+      text === null
+        ? "cluster maintenance mode follows cluster.toml"
+        : `the cluster is ${text === "on" ? "" : "not "}in maintenance`,
+  ),
+  nodeMaintenance: new SettingKind<[NodeName], boolean>(
+    "maintenance/NODE",
+    FLAG,
+    (text, node) => `${node} is ${text === "on" ? "" : "no longer "}in maintenance`,
+  ),
+  /** Of one of the wishes above, by its key. See `time_limits.ts`. */
+  lifetime: new SettingKind<[string], Lifetime>(
+    "lifetime/WISH",
+    LIFETIME,
+    (text, key) => {
+      const lifetime = text === null ? null : LIFETIME.read(text);
+      if (lifetime === null) return null;
+      return lifetime === "over"
+        ? `${wishInWords(key)} has expired`
+        : `${wishInWords(key)} expires after ${formatMillis(lifetime.length)}`;
+    },
+  ),
+  fence: new SettingKind<[NodeName], readonly [FenceAction, number]>(
+    "fence/NODE",
+    askedIn(oneOf(FENCE_ACTION.options)),
+    (text, node) => text === null ? null : `fence ${node} (${text.split(" ")[0]})`,
+  ),
+  /** The value: the life of the node that is over, by an operator's word. */
+  confirmed: new SettingKind<[NodeName], readonly [number, number]>(
+    "confirmed/NODE",
+    askedIn(LIFE),
+    (text, node) => text === null ? null : `${node} is confirmed powered off`,
+  ),
+  /** See `split_brains.ts`. */
+  splitBrain: new SettingKind<[string], SplitBrainRecord>(
+    "splitBrain/UNIT",
+    SPLIT_BRAIN,
+    (text, unit) =>
+      text === null
+        ? `split brain of ${unit === ANY ? "further resources" : unit} is acknowledged`
+        : null,
+  ),
+  /** See `exemptions.ts`. */
+  exemption: new SettingKind<[NodeName, string], string>("exemption/NODE/PART", TEXT, () => null),
+  /** The generation that published the node's exemption. */
+  exemptionAuthor: new SettingKind<[NodeName], number>("exemptionAuthor/NODE", LIFE, () => null),
+  /** For rules. */
+  attribute: new SettingKind<[NodeName, string], string>(
+    "attribute/NODE/NAME",
+    TEXT,
+    (text, node, name) => `attribute ${name} of ${node} ${isNow(text)}`,
+  ),
+  /** What the node has of each kind that resources use. */
+  utilization: new SettingKind<[NodeName, string], string>(
+    "utilization/NODE/NAME",
+    TEXT,
+    (text, node, name) => `utilization ${name} of ${node} ${isNow(text)}`,
+  ),
+  /** See `reconfiguration/records.ts`. */
+  revision: new SettingKind<[string], string>("revision/RECORD", TEXT, () => null),
+  /** What agents keep in the configuration of the whole cluster. */
+  property: new SettingKind<[string], string>(
+    "property/NAME",
+    TEXT,
+    (text, name) => `property ${name} ${isNow(text)}`,
+  ),
+};
+
+/** A change of the settings in words; null for what is only bookkeeping. */
+export function describeSetting(key: string, text: string | null): string | null {
+  for (const kind of Object.values(KINDS)) {
+    const said = kind.describe(key, text);
+    if (said !== undefined) return said;
+  }
+  // Release 0.1.0 distributed cluster.toml in these settings, and saved states still contain them.
+  if (/^(given|givenText|verdict|applied)(\/|$)/.test(key)) return null;
+  return `${key} (a setting of a newer hb version) is ${text ?? "not set"}`;
+}

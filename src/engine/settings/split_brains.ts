@@ -1,0 +1,55 @@
+/**
+ * Split brains that no administrator has acknowledged yet.
+ *
+ * They are runtime settings, because every node saves and forwards those, also an older hb. A record
+ * therefore survives restarts and changes of the DC.
+ */
+import { explainExcess, type Millis, type Settings } from "../../model/mod.ts";
+import type { Writer } from "./setting_kind.ts";
+import { ANY, KINDS, type SplitBrainRecord } from "./setting_kinds.ts";
+
+export interface SplitBrain extends SplitBrainRecord {
+  /** Null stands for all resources beyond the limit of records. */
+  readonly unit: string | null;
+}
+
+/** Every report carries all settings, so a split brain of 1,000 resources must not add 1,000 of them. */
+const MAX_RECORDS = 16;
+/** Keeps a value below the length limit of a setting. */
+const MAX_NODES = 8;
+/** Two DCs can record the same split brain, with slightly different clocks. */
+const CLOCK_TOLERANCE: Millis = 2000;
+
+export const splitBrainsIn = (settings: Settings): readonly SplitBrain[] =>
+  KINDS.splitBrain.entriesIn(settings)
+    .map(({ names: [unit], value }) => ({ unit: unit === ANY ? null : unit, ...value }));
+
+/** Adds the incidents, or updates those that are already recorded. */
+export const recordSplitBrains: Writer<
+  [incidents: ReadonlyMap<string, Omit<SplitBrainRecord, "count">>]
+> = (settings, incidents, ...now) => {
+  const names = new Set(Object.keys(KINDS.splitBrain.valuesIn(settings)));
+  const records = new Map<string, SplitBrainRecord>();
+  for (const [unit, incident] of incidents) {
+    const name = names.has(unit) || names.size < MAX_RECORDS ? unit : ANY;
+    names.add(name);
+    const last = KINDS.splitBrain.valueIn(settings, name);
+    const isNew = last === null || incident.began > last.began + last.duration + CLOCK_TOLERANCE;
+    records.set(name, {
+      began: isNew ? incident.began : Math.min(last.began, incident.began),
+      duration: isNew ? incident.duration : Math.max(last.duration, incident.duration),
+      nodes: incident.nodes.slice(0, MAX_NODES),
+      count: (last?.count ?? 0) + (isNew ? 1 : 0),
+    });
+  }
+  const written = [...records].reduce(
+    (all, [name, record]) => KINDS.splitBrain.change(all, [name], record, ...now),
+    settings,
+  );
+  return explainExcess(written) === null ? written : settings;
+};
+
+/** Removes the record of one unit, or all records if `unit` is null. */
+export const acknowledgeSplitBrains: Writer<[unit: string | null]> = (settings, unit, ...now) =>
+  KINDS.splitBrain.entriesIn(settings).filter(({ names: [name] }) => name === (unit ?? name))
+    .reduce((all, { names }) => KINDS.splitBrain.write(all, names, null, ...now), settings);

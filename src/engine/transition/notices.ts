@@ -1,0 +1,147 @@
+/**
+ * Notifications of clones (notify = true). Each plan is made anew and has all of them; here is kept
+ * which ones before an operation were given, and which ones after it are still due.
+ */
+import type { NodeName, NodeReport, ResourceId } from "../../model/mod.ts";
+import { type Action, type ActionId, allBefore, type Transition } from "../scheduler/mod.ts";
+
+/** The reported resources of a node; null: the node has no valid report now. */
+export type ReportOf = (node: NodeName) => NodeReport["resources"] | null;
+/** Whether an order for the resource is under way on the node. */
+export type IsUnderWay = (resource: ResourceId, node: NodeName) => boolean;
+
+interface Owed {
+  readonly notice: Action;
+  /** The operations that it is about. */
+  readonly told: Action[];
+  given: boolean;
+}
+
+export class Notices {
+  /** The notifications before an operation that were given, with their content. */
+  readonly #given = new Map<ActionId, string>();
+  readonly #owed = new Map<ActionId, Owed>();
+
+  /**
+   * The plan without the notifications that were given, and with those that are due. Actions that
+   * follow a due one wait for it.
+   */
+  prepare(transition: Transition, reportOf: ReportOf, isUnderWay: IsUnderWay): Transition {
+    this.#forget(transition, reportOf, isUnderWay);
+    if (this.#given.size === 0 && this.#owed.size === 0) return transition;
+    const said = new Set(
+      transition.actions.filter((action) =>
+        this.#isGiven(action) && !isUnderWay(action.resource, action.node)
+      ).map(({ id }) => id),
+    );
+    // A node without a valid report does not hold up the others.
+    const owing = new Set(
+      [...this.#owed.values()].filter(({ notice, told }) =>
+        [notice, ...told].every(({ node }) => reportOf(node) !== null)
+      ).map(({ notice }) => notice.resource),
+    );
+    const rest = transition.actions.filter(({ id }) => !said.has(id) && !this.#owed.has(id))
+      .map((action) => ({
+        ...action,
+        after: action.after.filter((id) => !said.has(id)),
+        waits: action.waits || owing.has(action.resource),
+      }));
+    const due = [...this.#owed.values()].filter(({ notice, told, given }) =>
+      !given && reportOf(notice.node) !== null &&
+      !told.some((one) => isOpen(one, reportOf, isUnderWay))
+    );
+    return { ...transition, actions: [...due.map(({ notice }) => notice), ...rest] };
+  }
+
+  /** Notes the actions that have begun. The plan is that from before `prepare`. */
+  begin(begun: readonly Action[], { actions }: Transition): void {
+    const byId = new Map(actions.map((action) => [action.id, action]));
+    const notices = actions.filter(isAfter);
+    for (const action of begun) {
+      const owed = this.#owed.get(action.id);
+      if (owed !== undefined) owed.given = true;
+      else if (isBefore(action)) this.#given.set(action.id, sayingOf(action));
+      else this.#owe(action, notices, byId);
+    }
+  }
+
+  #owe(
+    told: Action,
+    notices: readonly Action[],
+    byId: ReadonlyMap<ActionId, Action>,
+  ): void {
+    for (const notice of notices) {
+      if (notice.meta["notify_operation"] !== told.kind) continue;
+      if (notice.resource !== told.resource || !allBefore(notice, byId).has(told.id)) continue;
+      const known = this.#owed.get(notice.id);
+      this.#owed.set(notice.id, {
+        notice: { ...notice, after: [], waits: false },
+        told: [...known?.told ?? [], told],
+        given: false,
+      });
+    }
+  }
+
+  #isGiven(action: Action): boolean {
+    return isBefore(action) && this.#given.get(action.id) === sayingOf(action);
+  }
+
+  #forget({ actions }: Transition, reportOf: ReportOf, isUnderWay: IsUnderWay): void {
+    const planned = new Set(actions.map(({ id }) => id));
+    for (const id of this.#given.keys()) if (!planned.has(id)) this.#given.delete(id);
+    for (const [id, { notice, told, given }] of this.#owed) {
+      const said = given && !isUnderWay(notice.resource, notice.node);
+      const over = !told.some((one) => isOpen(one, reportOf, isUnderWay));
+      const failed = told.every(({ kind, resource, node }) => {
+        const report = reportOf(node)?.[resource];
+        return report === undefined || !hasCome(kind, report);
+      });
+      const reports = reportOf(notice.node);
+      const deaf = reports !== null && isDeaf(reports[notice.resource]);
+      if (said || (over && (failed || deaf))) this.#owed.delete(id);
+    }
+  }
+}
+
+/** An instance that is not active cannot be notified. */
+const isDeaf = (report: NodeReport["resources"][ResourceId] | undefined): boolean =>
+  report === undefined || (report.state === "stopped" && report.busy === null);
+
+const isBefore = ({ kind, meta }: Action): boolean =>
+  kind === "notify" && meta["notify_type"] === "pre";
+const isAfter = ({ kind, meta }: Action): boolean =>
+  kind === "notify" && meta["notify_type"] === "post";
+
+const sayingOf = ({ meta }: Action): string => JSON.stringify(meta);
+
+/** Whether the result of the operation is still unknown. A node that returns must probe first. */
+function isOpen(
+  { resource, node }: Action,
+  reportOf: ReportOf,
+  isUnderWay: IsUnderWay,
+): boolean {
+  const reports = reportOf(node);
+  if (reports === null || isUnderWay(resource, node)) return true;
+  const report = reports[resource];
+  return report !== undefined &&
+    (report.state === "unknown" || (report.busy !== null && report.busy !== "notify"));
+}
+
+/** Whether an operation has had its effect. */
+function hasCome(
+  kind: Action["kind"],
+  { state, promoted }: NodeReport["resources"][ResourceId],
+): boolean {
+  switch (kind) {
+    case "start":
+      return state === "started";
+    case "stop":
+      return state === "stopped";
+    case "promote":
+      return state === "started" && promoted;
+    case "demote":
+      return !promoted;
+    default:
+      return true;
+  }
+}

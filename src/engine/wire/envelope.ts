@@ -1,0 +1,184 @@
+/**
+ * One datagram: who says it to which cluster, in which life and order, signed.
+ *
+ *     "HB" form | key id | HMAC-SHA256 (32) | cluster | sender | generation u64 | seq u64 | part u16 | parts u16 | body
+ *
+ * Texts have a length byte in front. The signature covers all but itself. The signature is checked
+ * before anything but the two names is looked at; those are read first only to tell a neighbour's
+ * cluster from a forgery. HMAC: RFC 2104 with SHA-256. The form is 1, or 2 where the body is encrypted
+ * (`secret_body.ts`); each node reads both, so that nodes may be set to it one after the other.
+ */
+import { createHmac, timingSafeEqual } from "node:crypto";
+import { hmac } from "@noble/hashes/hmac.js";
+import { sha256 } from "@noble/hashes/sha2.js";
+import { assert, ok, refuse, type Result } from "../../base/mod.ts";
+import { type Key, type Keys, MOST_GENERATION, type NodeName } from "../../model/mod.ts";
+import type { Refusal } from "./addressed_message.ts";
+import { decryptBody, encryptBody, SECRET_OVERHEAD } from "./secret_body.ts";
+import { RELAY_LENGTH } from "./relayed.ts";
+
+export interface Opened extends Envelope {
+  /** A part of the signature: another datagram has another one. */
+  readonly mark: number;
+}
+
+export interface Envelope {
+  readonly cluster: string;
+  readonly from: NodeName;
+  readonly generation: number;
+  readonly seq: number;
+  /** This datagram's place among the `parts` that make one message; from 0. */
+  readonly part: number;
+  readonly parts: number;
+  readonly body: Uint8Array;
+}
+
+/** Why a datagram was thrown away; each kind is counted. */
+export type Junk =
+  | "foreignProtocol"
+  | "truncated"
+  | "oversized"
+  | "foreignCluster"
+  | "unknownKey"
+  | "badSignature"
+  | "unknownNode"
+  | "replayed"
+  | "unproven"
+  | Refusal;
+
+/** The largest IP packet that hb sends: the minimum MTU of IPv6 (RFC 8200), which tunnels also carry. */
+export const PACKET_LIMIT = 1280;
+const IPV6_AND_UDP_HEADERS = 40 + 8;
+
+/** The largest body that hb accepts. Earlier versions send bodies of this size. */
+const BODY_LIMIT = 1200;
+
+/** Nothing longer can be one of hb's datagrams: names and key id at their longest, and a body. */
+export const DATAGRAM_LIMIT = RELAY_LENGTH + 3 + 1 + 255 + 32 + 1 + 255 + 1 + 255 + 20 +
+  SECRET_OVERHEAD +
+  BODY_LIMIT;
+
+const MAGIC = [0x48, 0x42] as const;
+const PLAIN = 1;
+const SECRET = 2;
+const MAC_LENGTH = 32;
+const FIXED_LENGTH = 8 + 8 + 2 + 2;
+
+const text = { encode: new TextEncoder(), decode: new TextDecoder("utf-8", { fatal: true }) };
+
+/** The largest body whose packet fits `PACKET_LIMIT` even if it is encrypted, relayed and sent over IPv6. */
+export function bodyCapacity(cluster: string, from: NodeName, key: Key): number {
+  const texts = 3 + text.encode.encode(key.id + cluster + from).length;
+  const header = MAGIC.length + 1 + texts + MAC_LENGTH + FIXED_LENGTH;
+  return PACKET_LIMIT - IPV6_AND_UDP_HEADERS - RELAY_LENGTH - header - SECRET_OVERHEAD;
+}
+
+/** The signed bytes of `envelope`. @param isSecret whether its body is encrypted. */
+export function sealEnvelope(envelope: Envelope, key: Key, isSecret = false): Uint8Array {
+  const keyId = text.encode.encode(key.id);
+  const cluster = text.encode.encode(envelope.cluster);
+  const from = text.encode.encode(envelope.from);
+  const isShort = [keyId, cluster, from].every(({ length }) => length <= 255);
+  assert(isShort, "a name or key id that was read from a file fits its length byte");
+  const formAt = MAGIC.length;
+  const signedAt = formAt + 2 + keyId.length + MAC_LENGTH;
+  const fixedAt = signedAt + 1 + cluster.length + 1 + from.length;
+  const bodyAt = fixedAt + FIXED_LENGTH;
+  const overhead = isSecret ? SECRET_OVERHEAD : 0;
+  const bytes = new Uint8Array(bodyAt + overhead + envelope.body.length);
+  bytes.set(MAGIC);
+  bytes.set([isSecret ? SECRET : PLAIN, keyId.length, ...keyId], formAt);
+  bytes.set([cluster.length, ...cluster, from.length, ...from], signedAt);
+  const view = new DataView(bytes.buffer);
+  view.setBigUint64(fixedAt, BigInt(envelope.generation));
+  view.setBigUint64(fixedAt + 8, BigInt(envelope.seq));
+  view.setUint16(fixedAt + 16, envelope.part);
+  view.setUint16(fixedAt + 18, envelope.parts);
+  const { body } = envelope;
+  bytes.set(isSecret ? encryptBody(bytes.subarray(signedAt, bodyAt), body, key) : body, bodyAt);
+  bytes.set(macOf(bytes, signedAt, key), signedAt - MAC_LENGTH);
+  return bytes;
+}
+
+/** The inverse of `sealEnvelope`, for `cluster` and with any of `keys`; else why it is junk. */
+export function openEnvelope(
+  bytes: Uint8Array,
+  cluster: string,
+  keys: Keys,
+): Result<Opened, Junk> {
+  if (bytes.length > DATAGRAM_LIMIT) return refuse("oversized");
+  if (MAGIC.some((byte, index) => bytes[index] !== byte)) return refuse("foreignProtocol");
+  const form = bytes[MAGIC.length];
+  if (form !== PLAIN && form !== SECRET) return refuse("foreignProtocol");
+  const reader = new Reader(bytes, MAGIC.length + 1);
+  const keyId = reader.text();
+  const signature = reader.take(MAC_LENGTH);
+  const signedAt = reader.at;
+  const sentTo = reader.text();
+  const from = reader.text();
+  const fixed = reader.take(FIXED_LENGTH);
+  if (keyId === null || signature === null || sentTo === null || from === null || fixed === null) {
+    return refuse("truncated");
+  }
+  if (sentTo !== cluster) return refuse("foreignCluster");
+  // While keys are changed, two may go by one id.
+  const named = keys.filter((known) => known.id === keyId);
+  if (named.length === 0) return refuse("unknownKey");
+  const key = named.find((each) => timingSafeEqual(signature, macOf(bytes, signedAt, each)));
+  if (key === undefined) return refuse("badSignature");
+  const view = new DataView(fixed.buffer, fixed.byteOffset);
+  const [generation, seq] = [Number(view.getBigUint64(0)), Number(view.getBigUint64(8))];
+  const body = bytes.subarray(reader.at);
+  // Nobody could repeat such a number to others.
+  const isGood = generation <= MOST_GENERATION && Number.isSafeInteger(seq) &&
+    (form === PLAIN || body.length >= SECRET_OVERHEAD);
+  if (!isGood) return refuse("malformed");
+  return ok({
+    cluster,
+    from: from as NodeName,
+    generation,
+    seq,
+    part: view.getUint16(16),
+    parts: view.getUint16(18),
+    body: form === SECRET ? decryptBody(body, key) : body,
+    mark: new DataView(signature.buffer, signature.byteOffset).getUint32(0),
+  });
+}
+
+/** Signatures that have taken in their key, which is half the work for a short datagram. */
+const BEGUN = new WeakMap<Key, ReturnType<typeof hmac.create>>();
+
+/** In bytes. The native HMAC takes longer to set up, but signs a full datagram three times as fast. */
+const NATIVE_FROM = 1000;
+
+/** Over the magic, the key id and all that follows the signature. */
+function macOf(bytes: Uint8Array, signedAt: number, key: Key): Uint8Array {
+  let begun = BEGUN.get(key);
+  if (begun === undefined) BEGUN.set(key, begun = hmac.create(sha256, key.secret));
+  const mac = bytes.length < NATIVE_FROM ? begun.clone() : createHmac("sha256", key.secret);
+  return mac
+    .update(bytes.subarray(0, signedAt - MAC_LENGTH))
+    .update(bytes.subarray(signedAt))
+    .digest();
+}
+
+class Reader {
+  constructor(readonly bytes: Uint8Array, public at: number) {}
+
+  take(length: number): Uint8Array | null {
+    if (this.at + length > this.bytes.length) return null;
+    this.at += length;
+    return this.bytes.subarray(this.at - length, this.at);
+  }
+
+  text(): string | null {
+    const length = this.take(1)?.[0];
+    const bytes = length === undefined ? null : this.take(length);
+    if (bytes === null) return null;
+    try {
+      return text.decode.decode(bytes);
+    } catch {
+      return null;
+    }
+  }
+}

@@ -1,0 +1,40 @@
+/**
+ * The messages by which a node fetches a peer's recent events for an administrator. The engine only
+ * forwards them, so no decision depends on them. They are always encrypted, because events contain
+ * user names and configuration changes, and they are never sent on a serial link.
+ */
+import * as v from "valibot";
+import { type Read, upTo, WALL_TIME, WHOLE } from "../../model/mod.ts";
+
+/** Characters. A chunk fits into one datagram unless the cluster and node names are very long. */
+export const EVENT_CHUNK_LENGTH = 880;
+/** Characters of a whole transfer. */
+const MAX_EVENT_TRANSFER = 512 * 1024;
+
+export const GET_EVENTS = v.object({
+  kind: v.literal("getEvents"),
+  /** Identifies the transfer. The peer serves all its chunks from one copy of the history. */
+  id: WHOLE,
+  /** The size of the most recent part of the history that is requested. */
+  bytes: WHOLE,
+  offset: upTo(MAX_EVENT_TRANSFER),
+});
+export interface GetEvents extends Read<typeof GET_EVENTS> {}
+
+export const EVENT_CHUNK = v.object({
+  kind: v.literal("events"),
+  id: WHOLE,
+  offset: upTo(MAX_EVENT_TRANSFER),
+  /** The chunks form the history's lines, deflated and in base64. The last chunk is empty. */
+  data: v.pipe(v.string(), v.maxLength(EVENT_CHUNK_LENGTH)),
+  /** True if the sender has earlier events. */
+  truncated: v.boolean(),
+  /** The sender's wall clock, from which the receiver estimates the clock offset. */
+  wall: WALL_TIME,
+});
+export interface EventChunk extends Read<typeof EVENT_CHUNK> {}
+
+export type EventTransfer = GetEvents | EventChunk;
+
+export const isEventTransfer = (kind: string | undefined): kind is EventTransfer["kind"] =>
+  kind === "getEvents" || kind === "events";

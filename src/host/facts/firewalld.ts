@@ -1,0 +1,91 @@
+/** Runs firewall-cmd and reads firewalld's zones. */
+import {
+  commandLine,
+  type Firewall,
+  type Protocol,
+  type Scope,
+  type Zone,
+} from "../../config/mod.ts";
+import { ok, refuse, type Result } from "../../base/mod.ts";
+
+export interface FirewallHost {
+  readonly runTool: (
+    argv: readonly [string, ...string[]],
+    keptBytes?: number,
+  ) => Promise<{ readonly status: number; readonly output: string }>;
+  readonly readFile: (path: string) => Promise<Result<string, string>>;
+}
+
+const OUTPUT_BYTES = 512 * 1024;
+
+/** The time limit keeps a hung firewalld from failing the `hb check` that precedes an upgrade. */
+export async function firewallCmd(
+  host: FirewallHost,
+  scope: Scope,
+  ...options: readonly string[]
+): Promise<Result<string, string>> {
+  const argv = commandLine(scope, ...options);
+  const { status, output } = await host.runTool(["timeout", "25", ...argv], OUTPUT_BYTES);
+  if (status === 0) return ok(output);
+  return refuse(`${argv.join(" ")}: ${status === 124 ? "timed out" : output}`);
+}
+
+/** Returns null if firewalld is not running. */
+export async function readFirewall(
+  host: FirewallHost,
+  protocol: Protocol,
+): Promise<Result<Firewall, string> | null> {
+  if ((await host.runTool(["systemctl", "is-active", "firewalld"])).status !== 0) return null;
+  const [runtime, permanent, defaultZone] = await Promise.all([
+    firewallCmd(host, "runtime", "--list-all-zones"),
+    firewallCmd(host, "permanent", "--list-all-zones"),
+    firewallCmd(host, "runtime", "--get-default-zone"),
+  ]);
+  if (!runtime.ok) return runtime;
+  if (!permanent.ok) return permanent;
+  if (!defaultZone.ok) return defaultZone;
+  const zones = (listing: string): Promise<Zone[]> =>
+    Promise.all(listing.split(/^(?=\S)/m).map((text) => readZone(text, protocol, host)));
+  return ok({
+    runtime: await zones(runtime.value),
+    permanent: await zones(permanent.value),
+    defaultZone: defaultZone.value,
+  });
+}
+
+const captures = (text: string, pattern: RegExp): readonly string[] =>
+  [...text.matchAll(pattern)].map(([, capture = ""]) => capture);
+
+/** A rich rule counts regardless of its source, so that hb never widens a deliberate restriction. */
+async function readZone(text: string, protocol: Protocol, host: FirewallHost): Promise<Zone> {
+  const field = (name: string): readonly string[] =>
+    new RegExp(`^ +${name}:(.*)$`, "m").exec(text)?.[1]?.match(/\S+/g) ?? [];
+  const rules = captures(text, /^\s+(rule .* accept\b.*)$/gm);
+  const services = [...field("services"), ...captures(rules.join(), / service name="(.*?)"/g)];
+  return {
+    name: text.split(/\s/, 1).join(),
+    interfaces: field("interfaces"),
+    sources: field("sources"),
+    services: field("services"),
+    acceptsAll: field("target").includes("ACCEPT") || field("protocols").includes(protocol),
+    ports: [
+      ...captures(field("ports").join(), new RegExp(`([0-9-]+)/${protocol}`, "g")),
+      ...captures(rules.join(), new RegExp(` port port="([0-9-]+)" protocol="${protocol}"`, "g")),
+      ...(await Promise.all(services.map((name) => servicePorts(name, protocol, host)))).flat(),
+    ],
+  };
+}
+
+/** Reads the definition from its file, because each firewall-cmd call is slow. */
+async function servicePorts(
+  name: string,
+  protocol: Protocol,
+  host: FirewallHost,
+): Promise<readonly string[]> {
+  const port = new RegExp(`<port(?=[^>]*protocol=.${protocol})[^>]*\\sport=.([0-9-]+)`, "g");
+  for (const directory of ["/etc/firewalld", "/usr/lib/firewalld"]) {
+    const xml = await host.readFile(`${directory}/services/${name}.xml`);
+    if (xml.ok) return captures(xml.value, port);
+  }
+  return [];
+}

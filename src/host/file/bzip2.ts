@@ -1,0 +1,62 @@
+/**
+ * Files packed by bzip2, as Pacemaker keeps its scheduler's inputs (pe-input-N.bz2). Unpacked by
+ * the system's libbz2, which rpm and dpkg need anyway.
+ */
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import type { Bytes } from "../system/libc.ts";
+
+const LIBRARY = "libbz2.so.1";
+
+/** Source: bzlib.h, and "Error codes" of bzip2's manual. */
+const BZ_OK = 0;
+const BZ_OUTBUFF_FULL = -8;
+
+/** `BZh` and the size of the blocks. */
+export const isBzip2 = (bytes: Bytes): boolean =>
+  bytes[0] === 0x42 && bytes[1] === 0x5a && bytes[2] === 0x68;
+
+/** @param largest in bytes. The problem is the rest of "Cannot read FILE: …". */
+export function unpackBzip2(packed: Bytes, largest: number): Result<Bytes, string> {
+  const library = open();
+  if (library === null) {
+    return refuse(
+      `it is compressed with bzip2 and ${LIBRARY} is not installed; decompress it with bunzip2`,
+    );
+  }
+  try {
+    // Memory that is not written to costs nothing.
+    const unpacked = new Uint8Array(largest);
+    const length = new Uint32Array([largest]);
+    const status = library.symbols.BZ2_bzBuffToBuffDecompress(
+      unpacked,
+      length,
+      packed,
+      packed.length,
+      0,
+      0,
+    );
+    switch (status) {
+      case BZ_OK:
+        return ok(unpacked.subarray(0, length[0]));
+      case BZ_OUTBUFF_FULL:
+        return refuse(`its decompressed size exceeds ${largest / 1024 / 1024} MiB`);
+      default:
+        return refuse("its bzip2 data is corrupt");
+    }
+  } finally {
+    library.close();
+  }
+}
+
+function open() {
+  try {
+    return Deno.dlopen(LIBRARY, {
+      BZ2_bzBuffToBuffDecompress: {
+        parameters: ["buffer", "buffer", "buffer", "u32", "i32", "i32"],
+        result: "i32",
+      },
+    });
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,30 @@
+/** The addresses of one interface, in the kernel's order. A change modifies the arrays in place. */
+import type { Bytes } from "../system/libc.ts";
+import type { Address } from "./interface_messages.ts";
+import type { IpAddress } from "./ip.ts";
+
+export class AddressTable {
+  readonly ipv4: Address[] = [];
+  readonly ipv6: Address<Bytes>[] = [];
+  readonly #byKey = new Map<string, Address<IpAddress>>();
+
+  /** @param address null removes the entry. */
+  set(key: string, address: Address<IpAddress> | null): void {
+    const old = this.#byKey.get(key) ?? null;
+    if (address === null) this.#byKey.delete(key);
+    else this.#byKey.set(key, address);
+    replace(typeof (address ?? old)?.address === "number" ? this.ipv4 : this.ipv6, old, address);
+  }
+}
+
+type Entry = Address<IpAddress>;
+
+function replace(all: Entry[], old: Entry | null, next: Entry | null): void {
+  if (old && next && rank(old) === rank(next)) return void all.splice(all.indexOf(old), 1, next);
+  if (old !== null) all.splice(all.indexOf(old), 1);
+  if (next !== null) all.splice(all.findLastIndex((each) => rank(each) <= rank(next)) + 1, 0, next);
+}
+
+/** The kernel lists primary IPv4 addresses first, beginning with the narrowest scope. */
+const rank = ({ address, isSecondary, scope }: Entry): number =>
+  typeof address !== "number" || isSecondary ? 1 : -scope;

@@ -1,0 +1,40 @@
+/** This host as a client of others. */
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import type { Millis } from "../../model/mod.ts";
+
+const LARGEST = 64 * 1024 * 1024;
+
+/** Whether somebody takes a TCP connection there in time. */
+export async function answersOn(hostname: string, port: number, limit: Millis): Promise<boolean> {
+  try {
+    (await Deno.connect({ hostname, port, signal: AbortSignal.timeout(limit) })).close();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** The text at `url` on another node. The problem is a clause. */
+export async function getText(url: string, limit: Millis): Promise<Result<string, string>> {
+  const { createClient } = await import("./proxy.ts");
+  const client = createClient({});
+  try {
+    const signal = AbortSignal.timeout(limit);
+    const response = await fetch(url, { signal, redirect: "error", client });
+    if (!response.ok) {
+      await response.body?.cancel();
+      return refuse(`the server returned HTTP status ${response.status}`);
+    }
+    let text = "";
+    for await (const part of response.body?.pipeThrough(new TextDecoderStream()) ?? []) {
+      text += part;
+      if (text.length > LARGEST) return refuse("the response is larger than 64 MiB");
+    }
+    return ok(text);
+  } catch (error) {
+    const { message, cause } = error as Error;
+    return refuse(cause instanceof Error ? cause.message : message);
+  } finally {
+    client.close();
+  }
+}

@@ -1,0 +1,108 @@
+/**
+ * Resets the TCP connections of local addresses, as `ss --kill` does (sock_diag(7)).
+ *
+ * A client that waits on an idle connection sends nothing, so it never learns that the address has
+ * moved. The kernel can send the reset only while the host still has the address.
+ */
+import { type Millis, since } from "../../model/mod.ts";
+import { bootNow } from "../system/clock.ts";
+import { AF_INET, AF_INET6, type Bytes } from "../system/libc.ts";
+import { bytesOf, type IpAddress } from "./ip.ts";
+import {
+  change,
+  changeUnconfirmed,
+  dumpFirst,
+  NETLINK_SOCK_DIAG,
+  type NetlinkMessage,
+  withAttributes,
+} from "./netlink.ts";
+
+const SOCK_DIAG_BY_FAMILY = 20;
+const SOCK_DESTROY = 21;
+const INET_DIAG_REQ_BYTECODE = 1;
+const IPPROTO_TCP = 6;
+const SIZE_OF_SOCKET_ID = 48;
+
+/** ESTABLISHED, SYN_RECV, FIN_WAIT1 and CLOSE_WAIT. In later states the client has seen the end. */
+const STATES = 1 << 1 | 1 << 3 | 1 << 4 | 1 << 8;
+
+/** Small enough that few clients can reconnect before the address goes. */
+const CONNECTIONS_PER_PASS = 500;
+/** The work delays heartbeats. */
+const TIME_LIMIT: Millis = 100;
+
+/** Returns null, or a clause that says why connections remain. */
+export function resetConnections(addresses: readonly IpAddress[]): string | null {
+  const began = bootNow();
+  const filter = sourceFilter(addresses);
+  // An IPv6 socket also accepts IPv4 connections.
+  const hasIpv4 = addresses.some((address) => typeof address === "number");
+  for (const family of hasIpv4 ? [AF_INET, AF_INET6] : [AF_INET6]) {
+    const query = withAttributes(request(family), [[INET_DIAG_REQ_BYTECODE, filter]]);
+    for (let isComplete = false; !isComplete;) {
+      const found = dumpFirst(CONNECTIONS_PER_PASS, SOCK_DIAG_BY_FAMILY, query, NETLINK_SOCK_DIAG);
+      if (!found.ok) return `cannot list them: ${found.problem.text}`;
+      const problem = destroy(family, found.value);
+      if (problem !== null) return problem;
+      isComplete = found.value.length < CONNECTIONS_PER_PASS;
+      if (!isComplete && since(began, bootNow()) > TIME_LIMIT) {
+        return `there are too many to reset within ${TIME_LIMIT} ms`;
+      }
+    }
+  }
+  return null;
+}
+
+/** Only the first request is confirmed. ENOENT means that its connection has just ended. */
+function destroy(family: number, sockets: readonly NetlinkMessage[]): string | null {
+  const [first, ...others] = sockets.map(({ body }) =>
+    request(family, new Uint8Array(body.buffer, body.byteOffset + 4, SIZE_OF_SOCKET_ID))
+  );
+  if (first === undefined) return null;
+  const result = change(SOCK_DESTROY, 0, first, NETLINK_SOCK_DIAG);
+  if (!result.ok && result.problem.name !== "ENOENT") {
+    const { name, text } = result.problem;
+    return name === "EOPNOTSUPP" ? "the kernel lacks CONFIG_INET_DIAG_DESTROY" : text;
+  }
+  changeUnconfirmed(SOCK_DESTROY, 0, others, NETLINK_SOCK_DIAG);
+  return null;
+}
+
+/** struct inet_diag_req_v2 */
+function request(family: number, socketId: ArrayLike<number> = []): Bytes {
+  const bytes = new Uint8Array(8 + SIZE_OF_SOCKET_ID);
+  bytes.set([family, IPPROTO_TCP, 0, 0, STATES, STATES >> 8]);
+  bytes.set(socketId, 8);
+  return bytes;
+}
+
+const INET_DIAG_BC_JMP = 1;
+const INET_DIAG_BC_S_COND = 7;
+const ANY_PORT: readonly number[] = [0xff, 0xff, 0xff, 0xff];
+
+/** struct inet_diag_bc_op, with the number of bytes to skip if the test passes and if it fails. */
+const instruction = (code: number, yes: number, no: number): readonly number[] => [
+  code,
+  yes,
+  no,
+  no >> 8,
+];
+
+/**
+ * A program that accepts a socket by reaching exactly its end, and rejects it by jumping beyond. Each
+ * test is followed by a jump to the end, which a mismatch skips. Source: net/ipv4/inet_diag.c.
+ */
+function sourceFilter(addresses: readonly IpAddress[]): Bytes {
+  const jump = (distance: number) => instruction(INET_DIAG_BC_JMP, 4, distance);
+  const parts = [jump(8)];
+  let remaining = 4;
+  for (const address of addresses) {
+    const bytes = bytesOf(address);
+    const family = typeof address === "number" ? AF_INET : AF_INET6;
+    const condition = [family, 8 * bytes.length, 0, 0, ...ANY_PORT, ...bytes];
+    const test = instruction(INET_DIAG_BC_S_COND, 4 + condition.length, 8 + condition.length);
+    parts.unshift([...test, ...condition, ...jump(4 + remaining)]);
+    remaining += 8 + condition.length;
+  }
+  return Uint8Array.from(parts.flat());
+}

@@ -1,0 +1,114 @@
+/**
+ * A copy of the kernel's interfaces and addresses, updated from netlink notifications.
+ *
+ * A dump for each operation would cost quadratic time with many virtual IPs. The kernel queues a
+ * notification before it acknowledges a change, and every read empties that queue first, so the
+ * copy is as current as a dump. `refreshIpv6` covers the exception.
+ */
+import { ok, type Result } from "../../base/mod.ts";
+import type { Millis } from "../../model/mod.ts";
+import { bootNow } from "../system/clock.ts";
+import type { Bytes, Refusal } from "../system/libc.ts";
+import { AddressTable } from "./address_table.ts";
+import {
+  addressMessage,
+  IFADDRMSG,
+  IFINFOMSG,
+  type Interface,
+  type Interfaces,
+  readAddressEntry,
+  readLink,
+  RTM_DELADDR,
+  RTM_GETADDR,
+  RTM_GETLINK,
+  RTM_NEWADDR,
+  RTM_NEWLINK,
+} from "./interface_messages.ts";
+import { dump, type NetlinkMessage, query, subscribe, takeNotifications } from "./netlink.ts";
+
+const RTMGRP_LINK = 1;
+const RTMGRP_IPV4_IFADDR = 0x10;
+const RTMGRP_IPV6_IFADDR = 0x100;
+
+/** An older copy is replaced by a dump, in case the kernel did not report a change. */
+const MAX_AGE: Millis = 9000;
+
+export class InterfaceCache {
+  /** Called during a read that consumed notifications. A listener must not read synchronously. */
+  readonly listeners = new Set<() => void>();
+  #socket: number | null = null;
+  #expiresAt = 0;
+  #links: readonly Interface[] | null = null;
+  /** By interface index. */
+  readonly #addresses = new Map<number, AddressTable>();
+  #snapshot: Interfaces | null = null;
+
+  /** Becomes readable after a change. Without a subscription it is null, and every read dumps. */
+  get socket(): number | null {
+    return this.#socket ??= subscribe(RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR);
+  }
+
+  read(): Result<Interfaces, Refusal> {
+    this.update();
+    if (bootNow() >= this.#expiresAt) {
+      const addresses = dump(RTM_GETADDR, new Uint8Array(IFADDRMSG));
+      if (!addresses.ok) return addresses;
+      this.#addresses.clear();
+      this.#links = this.#snapshot = null;
+      for (const message of addresses.value) this.#apply(message);
+      // A dump can skip entries during a change, so such a dump serves only this read.
+      if (!this.update()) this.#expiresAt = bootNow() + MAX_AGE;
+    }
+    if (this.#links === null) {
+      const links = dump(RTM_GETLINK, new Uint8Array(IFINFOMSG));
+      if (!links.ok) return links;
+      this.#links = links.value.filter(({ type }) => type === RTM_NEWLINK).map(readLink);
+    }
+    this.#snapshot ??= new Map(this.#links.map((link) => [link.name, this.#withAddresses(link)]));
+    return ok(this.#snapshot);
+  }
+
+  /** Applies the queued notifications. Returns false if nothing has changed. */
+  update(): boolean {
+    const { socket } = this;
+    if (socket === null) return true;
+    const messages = takeNotifications(socket);
+    if (messages?.length === 0) return false;
+    if (messages === null) this.#expiresAt = 0;
+    for (const message of messages ?? []) this.#apply(message);
+    for (const listener of this.listeners) listener();
+    return true;
+  }
+
+  /** The kernel reports a new `nodad` address late, and only once the interface has a carrier. */
+  refreshIpv6(index: number, address: Bytes): void {
+    this.update();
+    const wanted = { address, prefix: 0, scope: 0, broadcast: null, label: null, refused: false };
+    const found = query(RTM_GETADDR, addressMessage(index, wanted));
+    if (found.ok) found.value.forEach((message) => this.#apply(message));
+    else if (found.problem.name !== "EADDRNOTAVAIL") this.#expiresAt = 0;
+  }
+
+  #apply(message: NetlinkMessage): void {
+    this.#snapshot = null;
+    if (message.type !== RTM_NEWADDR && message.type !== RTM_DELADDR) {
+      this.#links = null;
+      return;
+    }
+    const entry = readAddressEntry(message);
+    if (entry === null) return;
+    const { index, key, address } = entry;
+    const known = this.#addresses.get(index) ?? new AddressTable();
+    this.#addresses.set(index, known);
+    known.set(key, message.type === RTM_NEWADDR ? address : null);
+  }
+
+  #withAddresses(link: Interface): Interface {
+    const known = this.#addresses.get(link.index);
+    return {
+      ...link,
+      addresses: known?.ipv4.slice() ?? [],
+      ipv6Addresses: known?.ipv6.slice() ?? [],
+    };
+  }
+}

@@ -1,0 +1,141 @@
+/** Encodes and decodes the netlink messages for interfaces and addresses (rtnetlink(7)). */
+import { AF_INET, AF_INET6, type Bytes, cString } from "../system/libc.ts";
+import { type IpAddress, ipv4Bytes, ipv4FromBytes } from "./ip.ts";
+import { type NetlinkMessage, readAttributes, withAttributes } from "./netlink.ts";
+
+export interface Interface {
+  readonly index: number;
+  readonly name: string;
+  /** Switched on by the administrator: `ip link set NAME up`. */
+  readonly up: boolean;
+  /** The cable is in, and the other end alive. */
+  readonly carrier: boolean;
+  /** Null where the hardware has none of six bytes, or does not speak ARP. */
+  readonly mac: Bytes | null;
+  readonly isInfiniBand?: boolean;
+  /** IPv4, in the kernel's order: the first is what packets are sent from. */
+  readonly addresses: readonly Address[];
+  readonly ipv6Addresses: readonly Address<Bytes>[];
+}
+
+export interface Address<Ip extends IpAddress = number> {
+  readonly address: Ip;
+  readonly prefix: number;
+  /** Null: none. */
+  readonly broadcast: number | null;
+  /** RT_SCOPE_UNIVERSE is 0, RT_SCOPE_LINK 253, RT_SCOPE_HOST 254. */
+  readonly scope: number;
+  /** `eth0:0` and the like, for old tools. */
+  readonly label: string | null;
+  /** The kernel has found another host with the address, and does not use it (IFA_F_DADFAILED). */
+  readonly refused: boolean;
+  /** IPv4 only: an earlier address of the interface is in the same subnet. */
+  readonly isSecondary?: boolean;
+  /** The preferred lifetime in seconds with which the address is added. Default: Infinity. */
+  readonly preferredLifetime?: number;
+}
+
+/** By name. */
+export type Interfaces = ReadonlyMap<string, Interface>;
+
+const ARPHRD_INFINIBAND = 32;
+export const RTM_NEWLINK = 16;
+export const RTM_GETLINK = 18;
+export const RTM_NEWADDR = 20;
+export const RTM_DELADDR = 21;
+export const RTM_GETADDR = 22;
+
+const IFF_UP = 1;
+const IFF_NOARP = 0x80;
+const IFF_LOWER_UP = 0x10000;
+const IFLA_ADDRESS = 1;
+const IFLA_IFNAME = 3;
+
+const IFA_ADDRESS = 1;
+const IFA_LOCAL = 2;
+const IFA_LABEL = 3;
+const IFA_BROADCAST = 4;
+const IFA_CACHEINFO = 6;
+const INFINITY_LIFE_TIME = 0xffffffff;
+const IFA_F_SECONDARY = 1;
+const IFA_F_NODAD = 2;
+const IFA_F_DADFAILED = 8;
+
+/** struct ifinfomsg and struct ifaddrmsg (rtnetlink(7)). */
+export const IFINFOMSG = 16;
+export const IFADDRMSG = 8;
+
+/** Decodes an interface without its addresses. */
+export function readLink({ body }: NetlinkMessage): Interface {
+  const attributes = readAttributes(body, IFINFOMSG);
+  const index = body.getInt32(4, true);
+  const flags = body.getUint32(8, true);
+  const mac = attributes.get(IFLA_ADDRESS);
+  return {
+    index,
+    name: readText(attributes.get(IFLA_IFNAME)) ?? "",
+    up: (flags & IFF_UP) !== 0,
+    carrier: (flags & IFF_LOWER_UP) !== 0,
+    mac: mac?.length === 6 && (flags & IFF_NOARP) === 0 && mac.some(Boolean) ? mac : null,
+    isInfiniBand: body.getUint16(2, true) === ARPHRD_INFINIBAND,
+    addresses: [],
+    ipv6Addresses: [],
+  };
+}
+
+interface AddressEntry {
+  /** The index of the interface. */
+  readonly index: number;
+  /** Identifies the entry on its interface, as the kernel does. */
+  readonly key: string;
+  readonly address: Address<IpAddress>;
+}
+
+/** Returns null for other families than IPv4 and IPv6. */
+export function readAddressEntry({ body }: NetlinkMessage): AddressEntry | null {
+  const [family, prefix, flags] = [body.getUint8(0), body.getUint8(1), body.getUint8(2)];
+  const attributes = readAttributes(body, IFADDRMSG);
+  const peer = attributes.get(IFA_ADDRESS);
+  const local = attributes.get(IFA_LOCAL) ?? peer;
+  const broadcast = attributes.get(IFA_BROADCAST);
+  const isIpv4 = family === AF_INET;
+  if (local === undefined || (!isIpv4 && family !== AF_INET6)) return null;
+  return {
+    index: body.getUint32(4, true),
+    key: isIpv4
+      ? `${ipv4FromBytes(local)} ${peer && ipv4FromBytes(peer)}/${prefix}`
+      : String(local),
+    address: {
+      address: isIpv4 ? ipv4FromBytes(local) : local,
+      prefix,
+      broadcast: broadcast === undefined ? null : ipv4FromBytes(broadcast),
+      scope: body.getUint8(3),
+      label: readText(attributes.get(IFA_LABEL)),
+      refused: (flags & IFA_F_DADFAILED) !== 0,
+      isSecondary: isIpv4 && (flags & IFA_F_SECONDARY) !== 0,
+    },
+  };
+}
+
+const DECODER = new TextDecoder();
+
+function readText(bytes: Bytes | undefined): string | null {
+  return bytes === undefined ? null : DECODER.decode(bytes).replace(/\0.*$/s, "");
+}
+
+export function addressMessage(index: number, wanted: Address<IpAddress>): Bytes {
+  const { address, prefix, scope, broadcast, label, preferredLifetime = Infinity } = wanted;
+  const isIpv4 = typeof address === "number";
+  const header = new Uint8Array(IFADDRMSG);
+  header.set([isIpv4 ? AF_INET : AF_INET6, prefix, isIpv4 ? 0 : IFA_F_NODAD, scope]);
+  header.set([index, index >> 8, index >> 16, index >> 24], 4);
+  const bytes = isIpv4 ? ipv4Bytes(address) : address;
+  const attributes: [number, Bytes][] = [[IFA_LOCAL, bytes], [IFA_ADDRESS, bytes]];
+  if (broadcast !== null) attributes.push([IFA_BROADCAST, ipv4Bytes(broadcast)]);
+  if (label !== null) attributes.push([IFA_LABEL, cString(label)]);
+  if (preferredLifetime !== Infinity) {
+    const lifetimes = Uint32Array.of(preferredLifetime, INFINITY_LIFE_TIME, 0, 0);
+    attributes.push([IFA_CACHEINFO, new Uint8Array(lifetimes.buffer)]);
+  }
+  return withAttributes(header, attributes);
+}

@@ -1,0 +1,244 @@
+/**
+ * Requests to the kernel's netlink sockets for interfaces, addresses and routes (rtnetlink(7)), and for
+ * other processes' sockets (sock_diag(7)).
+ *
+ * They run on the engine's own thread. An answer takes 0.05 ms, less than a message to another
+ * thread and back, which would have ordinary priority besides.
+ */
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import {
+  AF_NETLINK,
+  type Bytes,
+  lastRefusal,
+  libc,
+  MSG_DONTWAIT,
+  type Refusal,
+  refusalOf,
+  SO_RCVTIMEO,
+  SOCK_RAW,
+  SOL_SOCKET,
+} from "../system/libc.ts";
+import { openSocket, sendOn } from "./socket.ts";
+
+export interface NetlinkMessage {
+  /** RTM_NEWLINK, RTM_NEWADDR, … */
+  readonly type: number;
+  /** What follows the header. */
+  readonly body: DataView<ArrayBuffer>;
+}
+
+const NETLINK_ROUTE = 0;
+export const NETLINK_SOCK_DIAG = 4;
+
+export const NLM_F_EXCL = 0x200;
+export const NLM_F_CREATE = 0x400;
+const NLM_F_REQUEST = 1;
+const NLM_F_ACK = 4;
+const NLM_F_DUMP = 0x300;
+const NLM_F_DUMP_INTR = 0x10;
+const NLMSG_ERROR = 2;
+const NLMSG_DONE = 3;
+const HEADER = 16;
+
+/** A dump that was disturbed by a change is repeated, but not for ever. */
+const DUMP_TRIES = 5;
+
+const openNetlink = (protocol: number = NETLINK_ROUTE): Result<number, Refusal> =>
+  openSocket(AF_NETLINK, SOCK_RAW, protocol);
+
+/** Asks for a change. The problem is the kernel's error. */
+export function change(
+  type: number,
+  flags: number,
+  body: Bytes,
+  protocol?: number,
+): Result<null, Refusal> {
+  const answer = exchange(type, NLM_F_REQUEST | NLM_F_ACK | flags, body, protocol);
+  return answer.ok ? ok(null) : answer;
+}
+
+/**
+ * Requests many changes in one system call. The kernel attempts each of them before this returns.
+ * Errors are not reported, so the caller must verify the resulting state.
+ */
+export function changeUnconfirmed(
+  type: number,
+  flags: number,
+  bodies: readonly Bytes[],
+  protocol?: number,
+): void {
+  if (bodies.length === 0) return;
+  const opened = openNetlink(protocol);
+  if (!opened.ok) return;
+  sendOn(opened.value, withHeaders(type, NLM_F_REQUEST | flags, bodies), null);
+  libc().close(opened.value);
+}
+
+/** Requests a single object, e.g. the route to an address. */
+export function query(type: number, body: Bytes): Result<readonly NetlinkMessage[], Refusal> {
+  const answer = exchange(type, NLM_F_REQUEST | NLM_F_ACK, body);
+  return answer.ok ? ok(answer.value.messages) : answer;
+}
+
+/** All objects of a kind, e.g. all links for RTM_GETLINK. */
+export function dump(type: number, body: Bytes): Result<readonly NetlinkMessage[], Refusal> {
+  for (let left = DUMP_TRIES;; left--) {
+    const answer = exchange(type, NLM_F_REQUEST | NLM_F_DUMP, body);
+    if (!answer.ok) return answer;
+    if (!answer.value.isTorn || left === 1) return ok(answer.value.messages);
+  }
+}
+
+/** Like `dump`, but ends after the datagram that brings the count to `limit`. */
+export function dumpFirst(
+  limit: number,
+  type: number,
+  body: Bytes,
+  protocol: number,
+): Result<readonly NetlinkMessage[], Refusal> {
+  const answer = exchange(type, NLM_F_REQUEST | NLM_F_DUMP, body, protocol, limit);
+  return answer.ok ? ok(answer.value.messages) : answer;
+}
+
+/** Opens a socket that receives the notifications of these groups. Null if the kernel refuses. */
+export function subscribe(groups: number): number | null {
+  const opened = openNetlink();
+  if (!opened.ok) return null;
+  // struct sockaddr_nl (netlink(7))
+  const address = new Uint8Array(12);
+  const view = new DataView(address.buffer);
+  view.setUint16(0, AF_NETLINK, true);
+  view.setUint32(8, groups, true);
+  if (libc().bind(opened.value, address, address.length) === 0) return opened.value;
+  libc().close(opened.value);
+  return null;
+}
+
+/** Empties the queue of a subscription. Returns null if notifications were lost. */
+export function takeNotifications(socket: number): readonly NetlinkMessage[] | null {
+  let messages: NetlinkMessage[] | null = [];
+  for (;;) {
+    const length = Number(libc().recv(socket, ARRIVED, BigInt(ARRIVED.length), MSG_DONTWAIT));
+    if (length >= 0) {
+      messages?.push(...messagesIn(ARRIVED.slice(0, length)));
+      continue;
+    }
+    const { name } = lastRefusal();
+    if (name !== "ENOBUFS") return name === "EAGAIN" ? messages : null;
+    messages = null;
+  }
+}
+
+/** Attributes by type: what follows a message's fixed part. */
+export function readAttributes(body: DataView<ArrayBuffer>, offset: number): Map<number, Bytes> {
+  const attributes = new Map<number, Bytes>();
+  while (offset + 4 <= body.byteLength) {
+    const length = body.getUint16(offset, true);
+    if (length < 4 || offset + length > body.byteLength) break;
+    const value = new Uint8Array(body.buffer, body.byteOffset + offset + 4, length - 4);
+    attributes.set(body.getUint16(offset + 2, true), value);
+    offset += align(length);
+  }
+  return attributes;
+}
+
+/** A message's fixed part with attributes behind it. */
+export function withAttributes(fixed: Bytes, attributes: readonly [number, Bytes][]): Bytes {
+  const size = attributes.reduce((sum, [, value]) => sum + align(4 + value.length), fixed.length);
+  const body = new Uint8Array(size);
+  body.set(fixed);
+  let offset = fixed.length;
+  for (const [type, value] of attributes) {
+    const length = 4 + value.length;
+    // A DataView would move this small array out of V8's heap, which takes longer than the rest.
+    body.set([length, length >> 8, type, type >> 8], offset);
+    body.set(value, offset + 4);
+    offset += align(length);
+  }
+  return body;
+}
+
+const align = (length: number): number => (length + 3) & ~3;
+
+interface Answer {
+  readonly messages: readonly NetlinkMessage[];
+  /** Something has changed during the dump. */
+  readonly isTorn: boolean;
+}
+
+function exchange(
+  type: number,
+  flags: number,
+  body: Bytes,
+  protocol?: number,
+  maxMessages: number = Infinity,
+): Result<Answer, Refusal> {
+  const opened = openNetlink(protocol);
+  if (!opened.ok) return opened;
+  const socket = opened.value;
+  try {
+    // The kernel answers within sendto. The limit is for a kernel that does not.
+    const limit = new Uint8Array(new BigInt64Array([1n, 0n]).buffer);
+    libc().setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, limit, limit.length);
+    const refusal = sendOn(socket, withHeaders(type, flags, [body]), null);
+    return refusal === null ? receiveAnswer(socket, maxMessages) : refuse(refusal);
+  } finally {
+    libc().close(socket);
+  }
+}
+
+/** One datagram with a struct nlmsghdr (netlink(7)) before each body. */
+function withHeaders(type: number, flags: number, bodies: readonly Bytes[]): Bytes {
+  const size = bodies.reduce((sum, { length }) => sum + HEADER + align(length), 0);
+  const datagram = new Uint8Array(size);
+  const view = new DataView(datagram.buffer);
+  let offset = 0;
+  for (const body of bodies) {
+    view.setUint32(offset, HEADER + body.length, true);
+    view.setUint16(offset + 4, type, true);
+    view.setUint16(offset + 6, flags, true);
+    view.setUint32(offset + 8, 1, true);
+    datagram.set(body, offset + HEADER);
+    offset += HEADER + align(body.length);
+  }
+  return datagram;
+}
+
+/** Where answers arrive. One is read at a time. */
+const ARRIVED: Bytes = new Uint8Array(65536);
+
+function receiveAnswer(socket: number, maxMessages: number): Result<Answer, Refusal> {
+  const messages: NetlinkMessage[] = [];
+  let isTorn = false;
+  while (messages.length < maxMessages) {
+    const length = Number(libc().recv(socket, ARRIVED, BigInt(ARRIVED.length), 0));
+    if (length < 0) {
+      const refusal = lastRefusal();
+      if (refusal.name === "EINTR") continue;
+      return refuse(refusal);
+    }
+    for (const { type, flags, body } of messagesIn(ARRIVED.slice(0, length))) {
+      if ((flags & NLM_F_DUMP_INTR) !== 0) isTorn = true;
+      if (type === NLMSG_DONE) return ok({ messages, isTorn });
+      if (type === NLMSG_ERROR) {
+        const errno = -body.getInt32(0, true);
+        return errno === 0 ? ok({ messages, isTorn }) : refuse(refusalOf(errno));
+      }
+      messages.push({ type, body });
+    }
+  }
+  return ok({ messages, isTorn });
+}
+
+/** The messages in one datagram. */
+function* messagesIn(bytes: Bytes): Generator<NetlinkMessage & { readonly flags: number }> {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  let offset = 0;
+  while (offset + HEADER <= view.byteLength) {
+    const length = view.getUint32(offset, true);
+    if (length < HEADER || offset + length > view.byteLength) return;
+    const body = new DataView(bytes.buffer, bytes.byteOffset + offset + HEADER, length - HEADER);
+    yield { type: view.getUint16(offset + 4, true), flags: view.getUint16(offset + 6, true), body };
+    offset += align(length);
+  }
+}

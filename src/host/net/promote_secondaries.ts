@@ -1,0 +1,47 @@
+/** The kernel's `promote_secondaries` setting of an interface (ip-sysctl in the kernel's manual). */
+import { AF_INET, type Bytes } from "../system/libc.ts";
+import { IFINFOMSG, type Interface, RTM_GETLINK } from "./interface_messages.ts";
+import { change, query, readAttributes, withAttributes } from "./netlink.ts";
+
+const RTM_SETLINK = 19;
+const IFLA_AF_SPEC = 26;
+const IFLA_INET_CONF = 1;
+const IPV4_DEVCONF_PROMOTE_SECONDARIES = 20;
+
+/**
+ * Runs `remove` while the kernel promotes a secondary address in place of a removed primary one.
+ * Otherwise it would remove the secondary addresses too, with their lifetimes and routes.
+ */
+export function withPromotion<Value>({ index }: Interface, remove: () => Value): Value {
+  const isChanged = isDisabled(index) && set(index, 1);
+  const result = remove();
+  if (isChanged) set(index, 0);
+  return result;
+}
+
+/** False if the setting cannot be read. */
+function isDisabled(index: number): boolean {
+  const link = query(RTM_GETLINK, header(index));
+  const body = link.ok ? link.value[0]?.body : undefined;
+  const families = body && readAttributes(body, IFINFOMSG).get(IFLA_AF_SPEC);
+  const settings = nested(nested(families, AF_INET), IFLA_INET_CONF);
+  // The kernel reports the settings as an array, whose first element is setting 1.
+  return settings?.[4 * (IPV4_DEVCONF_PROMOTE_SECONDARIES - 1)] === 0;
+}
+
+const nested = (bytes: Bytes | undefined, type: number): Bytes | undefined =>
+  bytes && readAttributes(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), 0).get(type);
+
+function set(index: number, value: 0 | 1): boolean {
+  const attribute = [IPV4_DEVCONF_PROMOTE_SECONDARIES, IFLA_INET_CONF, AF_INET].reduce(
+    (inner: Bytes, type) => withAttributes(new Uint8Array(), [[type, inner]]),
+    Uint8Array.of(value, 0, 0, 0),
+  );
+  return change(RTM_SETLINK, 0, withAttributes(header(index), [[IFLA_AF_SPEC, attribute]])).ok;
+}
+
+function header(index: number): Bytes {
+  const bytes = new Uint8Array(IFINFOMSG);
+  new DataView(bytes.buffer).setInt32(4, index, true);
+  return bytes;
+}

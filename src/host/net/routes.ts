@@ -1,0 +1,165 @@
+/** Reads and changes routes (rtnetlink(7)). */
+import type { VipRoute } from "../../config/mod.ts";
+import { ok, type Result } from "../../base/mod.ts";
+import { AF_INET, AF_INET6, type Bytes, cInt, type Refusal } from "../system/libc.ts";
+import { bytesOf, ipv4Bytes, parseIpv4, parseIpv6 } from "./ip.ts";
+import { change, dump, NLM_F_CREATE, query, readAttributes, withAttributes } from "./netlink.ts";
+
+const RTM_NEWROUTE = 24;
+const RTM_DELROUTE = 25;
+const RTM_GETROUTE = 26;
+/** struct rtmsg */
+const RTMSG = 12;
+const RT_TABLE_MAIN = 254;
+const RTN_UNICAST = 1;
+const RTPROT_STATIC = 4;
+const RTA_DST = 1;
+const RTA_OIF = 4;
+const RTA_GATEWAY = 5;
+const RTA_PRIORITY = 6;
+const RTA_PREFSRC = 7;
+const RTA_METRICS = 8;
+const RTA_FLOW = 11;
+const RTA_TABLE = 15;
+const RTA_VIA = 18;
+const RTA_ENCAP_TYPE = 21;
+const RTA_ENCAP = 22;
+const RTNH_F_ONLINK = 4;
+
+/** The attributes that the new route inherits. The metrics include the MTU. */
+const INHERITED = [
+  RTA_OIF,
+  RTA_GATEWAY,
+  RTA_PRIORITY,
+  RTA_METRICS,
+  RTA_FLOW,
+  RTA_VIA,
+  RTA_ENCAP_TYPE,
+  RTA_ENCAP,
+];
+
+interface DefaultRoute {
+  readonly fixed: Bytes;
+  readonly attributes: ReadonlyMap<number, Bytes>;
+}
+
+/**
+ * What leaves by the interface's default route comes from `source` from now on. A second route like the
+ * first is put before it, as `ip route prepend` does. The kernel drops it together with the address, so
+ * this host keeps its own route whatever becomes of hb.
+ *
+ * @returns whether there is such a route.
+ */
+export function preferSource(index: number, source: number): Result<boolean, Refusal> {
+  const routes = defaultRoutes(index);
+  if (!routes.ok) return routes;
+  const [first] = routes.value;
+  if (first === undefined) return ok(false);
+  const wanted = ipv4Bytes(source);
+  if (String(first.attributes.get(RTA_PREFSRC)) === String(wanted)) return ok(true);
+  const kept = INHERITED.flatMap((type): [number, Bytes][] => {
+    const value = first.attributes.get(type);
+    return value === undefined ? [] : [[type, value]];
+  });
+  const fixed = first.fixed.slice();
+  fixed[5] = RTPROT_STATIC;
+  // The other flags report the state of the link, and the kernel rejects them in a request.
+  fixed.set([(fixed[8] ?? 0) & RTNH_F_ONLINK, 0, 0, 0], 8);
+  const body = withAttributes(fixed, [...kept, [RTA_PREFSRC, wanted]]);
+  // Earlier copies may have an outdated gateway, and an identical one would cause EEXIST.
+  for (const { fixed, attributes } of routes.value) {
+    const isCopy = fixed[5] === RTPROT_STATIC &&
+      String(attributes.get(RTA_PREFSRC)) === String(wanted) &&
+      String(attributes.get(RTA_PRIORITY)) === String(first.attributes.get(RTA_PRIORITY));
+    if (isCopy) change(RTM_DELROUTE, 0, withAttributes(fixed, [...attributes]));
+  }
+  const added = change(RTM_NEWROUTE, NLM_F_CREATE, body);
+  return added.ok ? ok(true) : added;
+}
+
+/** The unassigned protocol number of hb's routes. A deletion thereby cannot hit a route of the host. */
+const RTPROT_HB = 104;
+const RT_SCOPE_LINK = 253;
+const ROUTE_TYPES: Readonly<Record<VipRoute["type"], number>> = {
+  unicast: RTN_UNICAST,
+  blackhole: 6,
+  unreachable: 7,
+  prohibit: 8,
+};
+
+/** Puts the route before any other to the same destination, as `ip route prepend` does. */
+export function addRoute(route: VipRoute, index: number | null): Result<null, Refusal> {
+  const added = change(RTM_NEWROUTE, NLM_F_CREATE, routeMessage(route, index));
+  return added.ok || added.problem.name === "EEXIST" ? ok(null) : added;
+}
+
+export function removeRoute(route: VipRoute, index: number | null): Result<null, Refusal> {
+  const removed = change(RTM_DELROUTE, 0, routeMessage(route, index));
+  return removed.ok || removed.problem.name === "ESRCH" ? ok(null) : removed;
+}
+
+/** @param index the outgoing interface. If null, the gateway selects it. */
+function routeMessage(route: VipRoute, index: number | null): Bytes {
+  const { type, version, destination, prefix, gateway, source, metric, table, isOnLink } = route;
+  const scope = type === "unicast" && gateway === null ? RT_SCOPE_LINK : 0;
+  const fixed = new Uint8Array(RTMSG);
+  fixed.set([version === 4 ? AF_INET : AF_INET6, prefix, 0, 0, RT_TABLE_MAIN, RTPROT_HB, scope]);
+  fixed.set([ROUTE_TYPES[type], isOnLink ? RTNH_F_ONLINK : 0], 7);
+  const values: readonly (readonly [number, string | number | null])[] = [
+    [RTA_DST, destination],
+    [RTA_GATEWAY, gateway],
+    [RTA_PREFSRC, source],
+    [RTA_OIF, index],
+    [RTA_PRIORITY, metric],
+    [RTA_TABLE, table],
+  ];
+  const encode = (value: string | number): Bytes =>
+    typeof value === "number" ? cInt(value) : bytesOf(parseIpv4(value) ?? parseIpv6(value) ?? 0);
+  return withAttributes(
+    fixed,
+    values.flatMap(([key, value]): [number, Bytes][] =>
+      value === null ? [] : [[key, encode(value)]]
+    ),
+  );
+}
+
+/** Addresses reserved for documentation (RFC 5737, RFC 3849), which only a default route covers. */
+const REMOTE: Readonly<Record<4 | 6, Bytes>> = {
+  4: Uint8Array.of(203, 0, 113, 251),
+  6: Uint8Array.of(0x20, 0x01, 0x0d, 0xb8, ...new Uint8Array(12).fill(0xfb)),
+};
+
+/** The results for a missing, unreachable, prohibit or blackhole route. */
+const NO_ROUTE: readonly string[] = ["ENETUNREACH", "EHOSTUNREACH", "EACCES", "EINVAL"];
+
+/** The index of the interface that leads to remote hosts, or null. The lookup sends no packet. */
+export function defaultRouteInterface(version: 4 | 6): Result<number | null, Refusal> {
+  const address = REMOTE[version];
+  const asked = new Uint8Array(RTMSG);
+  asked.set([version === 4 ? AF_INET : AF_INET6, 8 * address.length]);
+  const route = query(RTM_GETROUTE, withAttributes(asked, [[RTA_DST, address]]));
+  if (!route.ok) return NO_ROUTE.includes(route.problem.name) ? ok(null) : route;
+  const body = route.value[0]?.body;
+  return ok(body === undefined ? null : interfaceOf(readAttributes(body, RTMSG)));
+}
+
+function interfaceOf(attributes: ReadonlyMap<number, Bytes>): number | null {
+  const out = attributes.get(RTA_OIF);
+  return out === undefined ? null : new DataView(out.buffer, out.byteOffset).getInt32(0, true);
+}
+
+/** Those of IPv4 through the interface in the main table, in the kernel's order. */
+function defaultRoutes(index: number): Result<readonly DefaultRoute[], Refusal> {
+  const asked = new Uint8Array(RTMSG);
+  asked[0] = AF_INET;
+  const routes = dump(RTM_GETROUTE, asked);
+  if (!routes.ok) return routes;
+  return ok(routes.value.flatMap(({ type, body }) => {
+    const [family, prefix, , , table, , , kind] = new Uint8Array(body.buffer, body.byteOffset, 8);
+    const attributes = readAttributes(body, RTMSG);
+    const isWanted = type === RTM_NEWROUTE && family === AF_INET && prefix === 0 &&
+      table === RT_TABLE_MAIN && kind === RTN_UNICAST && interfaceOf(attributes) === index;
+    const fixed = new Uint8Array(body.buffer, body.byteOffset, RTMSG);
+    return isWanted ? [{ fixed, attributes }] : [];
+  }));
+}

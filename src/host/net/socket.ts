@@ -1,0 +1,84 @@
+/** Calls on sockets that Deno has no functions for. None of them waits. */
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import {
+  AF_UNIX,
+  type Bytes,
+  cInt,
+  lastRefusal,
+  libc,
+  MSG_DONTWAIT,
+  MSG_NOSIGNAL,
+  type Refusal,
+  SOCK_CLOEXEC,
+  SOCK_DGRAM,
+  SOL_SOCKET,
+} from "../system/libc.ts";
+
+/** Agents do not inherit it: they would keep it open. */
+export function openSocket(family: number, type: number, protocol = 0): Result<number, Refusal> {
+  const fd = libc().socket(family, type | SOCK_CLOEXEC, protocol);
+  return fd < 0 ? refuse(lastRefusal()) : ok(fd);
+}
+
+/** Sends one datagram now. Null: it is on its way. @param to null: the socket knows it. */
+export function sendOn(fd: number, bytes: Uint8Array, to: Bytes | null): Refusal | null {
+  const [lent, length] = [bytes as Bytes, BigInt(bytes.length)];
+  const flags = MSG_DONTWAIT | MSG_NOSIGNAL;
+  const sent = libc().sendto(fd, lent, length, flags, to, to?.length ?? 0);
+  return sent < 0n ? lastRefusal() : null;
+}
+
+/** Takes up to `most` datagrams that have arrived; of each the first `longest` bytes. */
+export function takeArrived(fd: number, longest: number, most = Infinity): readonly Bytes[] {
+  const buffer = new Uint8Array(longest);
+  const found: Bytes[] = [];
+  while (found.length < most) {
+    const length = libc().recv(fd, buffer, BigInt(longest), MSG_DONTWAIT);
+    if (length < 0n) break;
+    found.push(buffer.slice(0, Number(length)));
+  }
+  return found;
+}
+
+/** getsockopt(2); null: the kernel refuses. */
+export function socketOption(fd: number, name: number, length: number): DataView | null {
+  const value = new Uint8Array(length);
+  return libc().getsockopt(fd, SOL_SOCKET, name, value, cInt(length)) === 0
+    ? new DataView(value.buffer)
+    : null;
+}
+
+/** This process's sockets, each with its own address (struct sockaddr). Deno does not tell them. */
+export function ownSockets(): readonly { readonly fd: number; readonly address: Bytes }[] {
+  try {
+    return [...Deno.readDirSync("/proc/self/fd")].flatMap(({ name }) => {
+      const [fd, address] = [Number(name), new Uint8Array(128)];
+      const isSocket = libc().getsockname(fd, address, cInt(address.length)) === 0;
+      return isSocket ? [{ fd, address }] : [];
+    });
+  } catch {
+    return [];
+  }
+}
+
+/**
+ * Sends `text` to the datagram socket at `path` (systemd's notify socket, /dev/log); `@` at its beginning means an abstract name. Never waits: a
+ * slow reader loses the message. Null: sent.
+ */
+export function sendToUnixSocket(path: string, text: string): Refusal | null {
+  const opened = openSocket(AF_UNIX, SOCK_DGRAM);
+  if (!opened.ok) return opened.problem;
+  const refusal = sendOn(opened.value, new TextEncoder().encode(text), unixAddress(path));
+  libc().close(opened.value);
+  return refusal;
+}
+
+/** struct sockaddr_un (unix(7)). An abstract name begins with a zero byte, and does not end so. */
+function unixAddress(path: string): Bytes {
+  const isAbstract = path.startsWith("@");
+  const name = new TextEncoder().encode(isAbstract ? `\0${path.slice(1)}` : `${path}\0`);
+  const address = new Uint8Array(2 + name.length);
+  address[0] = AF_UNIX;
+  address.set(name, 2);
+  return address;
+}

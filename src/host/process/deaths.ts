@@ -1,0 +1,72 @@
+/**
+ * Tells at once when a process has ended that is no child of this one: pidfd_open(2), epoll(7). One thread
+ * waits for all of them. Without pidfd_open (before Linux 5.3), it polls /proc.
+ */
+import type { Millis } from "../../model/mod.ts";
+import { EPOLL_EVENT } from "../system/architecture.ts";
+import { type Bytes, libc } from "../system/libc.ts";
+import { startTimeOf } from "./start_time.ts";
+
+/** The same on all architectures. */
+const SYS_PIDFD_OPEN = 434n;
+const EPOLL_CLOEXEC = 0o2000000;
+const EPOLL_CTL_ADD = 1;
+const EPOLL_CTL_DEL = 2;
+const EPOLLIN = 1;
+
+const POLL_EVERY: Millis = 250;
+
+const pidfdOpen = (pid: number): number => Number(libc().syscall(SYS_PIDFD_OPEN, pid, 0));
+
+export class Deaths {
+  readonly #watched = new Map<number, () => void>();
+  #epoll = -1;
+
+  constructor(private readonly open: (pid: number) => number = pidfdOpen) {}
+
+  /** Calls `ended` once, when the process exits. Returns false instead if it has already exited. */
+  watch(pid: number, ended: () => void): boolean {
+    const startTime = startTimeOf(pid);
+    if (startTime === null) return false;
+    const process = this.open(pid);
+    if (process < 0) poll(pid, startTime, ended);
+    else this.#add(process, ended);
+    return true;
+  }
+
+  #add(process: number, ended: () => void): void {
+    if (this.#epoll < 0) {
+      this.#epoll = libc().epoll_create1(EPOLL_CLOEXEC);
+      void this.#listen();
+    }
+    const event = new DataView(new ArrayBuffer(EPOLL_EVENT.size));
+    event.setUint32(0, EPOLLIN, true);
+    event.setInt32(EPOLL_EVENT.dataOffset, process, true);
+    this.#watched.set(process, ended);
+    libc().epoll_ctl(this.#epoll, EPOLL_CTL_ADD, process, new Uint8Array(event.buffer));
+  }
+
+  async #listen(): Promise<void> {
+    const event: Bytes = new Uint8Array(EPOLL_EVENT.size);
+    while (true) {
+      if (await libc().epollWaitBeside(this.#epoll, event, 1, -1) < 1) continue;
+      const process = new DataView(event.buffer).getInt32(EPOLL_EVENT.dataOffset, true);
+      const ended = this.#watched.get(process);
+      this.#watched.delete(process);
+      // A child that has not called exec yet holds it, too. Without this it would go on being reported, by
+      // a number that by then is another file's.
+      libc().epoll_ctl(this.#epoll, EPOLL_CTL_DEL, process, event);
+      if (ended === undefined) continue;
+      libc().close(process);
+      ended();
+    }
+  }
+}
+
+function poll(pid: number, startTime: string, ended: () => void): void {
+  const check = (): void => {
+    if (startTimeOf(pid) === startTime) setTimeout(check, POLL_EVERY);
+    else ended();
+  };
+  setTimeout(check, POLL_EVERY);
+}

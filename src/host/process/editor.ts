@@ -1,0 +1,42 @@
+/** A temporary file that the user changes in a text editor. */
+import { ok, refuse, type Result } from "../../base/mod.ts";
+
+export interface Draft {
+  readonly path: string;
+  /**
+   * Runs the editor on the terminal and returns its exit status.
+   * @param editor a shell command, as in git and crontab, so it may include arguments.
+   */
+  readonly edit: (editor: string) => Promise<number>;
+  /** Also removes the editor's backup files. Returns the reason for a failure, or null. */
+  readonly remove: () => Promise<string | null>;
+}
+
+/** The file gets its own directory of mode 0700, which also protects swap and backup files. */
+export async function createDraft(name: string, text: string): Promise<Result<Draft, string>> {
+  try {
+    const directory = await Deno.makeTempDir({ prefix: "hb-edit-" });
+    const path = `${directory}/${name}`;
+    const remove = (): Promise<string | null> =>
+      Deno.remove(directory, { recursive: true }).then(() => null, (error) => error.message);
+    await Deno.writeTextFile(path, text, { mode: 0o600 }).catch(async (error) => {
+      await remove();
+      throw error;
+    });
+    return ok({ path, edit: (editor) => runEditor(editor, path), remove });
+  } catch (error) {
+    return refuse((error as Error).message);
+  }
+}
+
+/** Ctrl-C is a command in some editors, so it must end neither hb nor the shell in between. */
+async function runEditor(editor: string, path: string): Promise<number> {
+  const ignore = (): void => {};
+  Deno.addSignalListener("SIGINT", ignore);
+  try {
+    const args = ["-c", `trap : INT; ${editor} "$@"`, "sh", path];
+    return (await new Deno.Command("/bin/sh", { args }).spawn().status).code;
+  } finally {
+    Deno.removeSignalListener("SIGINT", ignore);
+  }
+}

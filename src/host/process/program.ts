@@ -1,0 +1,213 @@
+/** One run of a program: start, time limit, output, and the end with all its children. */
+import type { Invocation, Outcome } from "../../engine/executor/mod.ts";
+import { blotted, later, type Millis } from "../../model/mod.ts";
+import { KEPT_BYTES, ProgramInput, ProgramOutput } from "./stdio.ts";
+import { type Child, SHELL, type Start, startChild } from "./child.ts";
+import { bootNow } from "../system/clock.ts";
+import { isScarcity } from "../system/libc.ts";
+import { killEscaped, killGroup, MARK, newMark } from "./kill.ts";
+import { execProblem, isFile } from "./exec_problem.ts";
+import { within } from "../system/time_limit.ts";
+
+export interface ProcessOptions {
+  readonly timeout: Millis;
+  /** Called after the start. */
+  readonly spawned?: (child: Child) => void;
+  /**
+   * The run's mark. After a timeout, processes with this mark that have left the process group are
+   * not killed: after a `start` they may be the service. Absent: all are killed.
+   */
+  readonly sparedMark?: string;
+  /** What it reads on its standard input; absent: nothing. */
+  readonly input?: string;
+  /** Aborted: the program ends as after a timeout. */
+  readonly signal?: AbortSignal;
+  /** Which output is kept: all (the default), or standard output alone. */
+  readonly keep?: "all" | "stdout";
+  /** How many bytes at the end of the output are kept; 4 KiB by default. */
+  readonly keptBytes?: number;
+  /** Texts that are blotted out of the output. */
+  readonly secrets?: readonly string[];
+}
+
+const AGAIN_AFTER: Millis = 250;
+
+/**
+ * Tries again while the program could not be begun for a reason that passes: the host lacks memory or
+ * descriptors, or the file is still being written.
+ */
+export async function untilBegun(
+  run: () => Promise<Outcome>,
+  timeout: Millis,
+  signal?: AbortSignal,
+): Promise<Outcome> {
+  const until = later(bootNow(), timeout - AGAIN_AFTER);
+  for (;;) {
+    const outcome = await run();
+    const isBegun = outcome.kind !== "notSpawned" || outcome.transient !== true;
+    if (isBegun || bootNow() >= until) return outcome;
+    await within(AGAIN_AFTER, new Promise<never>(() => {}), signal);
+    if (signal?.aborted) return outcome;
+  }
+}
+
+/**
+ * Runs a program to its end. If it exits in time, its daemons go on running. After a timeout its
+ * process group is killed, and its children that have left the group.
+ */
+export async function runProgram(
+  invocation: Invocation,
+  options: ProcessOptions,
+): Promise<Outcome> {
+  const output = new ProgramOutput();
+  const trimming = setInterval(() => output.trim(), TRIM_EVERY);
+  const input = options.input === undefined ? null : new ProgramInput(options.input);
+  try {
+    if (output.isLacking || input?.isLacking) {
+      return { kind: "notSpawned", why: LACKING, transient: true };
+    }
+    const mark = options.sparedMark ?? newMark();
+    const start = startOf(invocation, options, mark, output.path, input?.path);
+    const child = await startChild(start);
+    if (!child.ok) {
+      const { name, text } = child.problem;
+      const why = `Cannot start ${invocation.programs[0]}: ${text}`;
+      return isScarcity(name)
+        ? { kind: "notSpawned", why: `${why}; ${FREE_SOME}`, transient: true }
+        : { kind: "notSpawned", why };
+    }
+    options.spawned?.(child.value);
+    const outcome = await ending(child.value, invocation, options, output);
+    if (outcome.kind === "timedOut" && options.sparedMark === undefined) await killEscaped(mark);
+    return outcome;
+  } finally {
+    clearInterval(trimming);
+    output.close();
+    input?.close();
+  }
+}
+
+const TRIM_EVERY: Millis = 250;
+
+const FREE_SOME = "check this host's memory, process and open-file limits";
+
+const LACKING = `no file descriptors are available for the agent's input and output; ${FREE_SOME}`;
+
+/** SIGKILL works at once, unless the kernel itself is stuck, e.g. in a dead file server. */
+const DEATH_WITHIN: Millis = 1000;
+
+/**
+ * Resets what agents and services must not inherit from the daemon, such as its protection from the
+ * OOM killer. It has no line break, so a script after it keeps its line numbers.
+ */
+const PREAMBLE = "umask 022; cd /; read -r score </proc/self/oom_score_adj; " +
+  "case $score in -*) echo 0 >/proc/self/oom_score_adj ;; esac; unset score; ";
+
+/**
+ * Searches for the program and executes it. A search by the daemon would block the engine on the disk.
+ *
+ * By a signal to itself it reports that the program is missing, or refused by the kernel. After a
+ * failed exec bash goes on only with execfail; dash runs the trap.
+ */
+const WRAPPER = `${PREAMBLE}program=
+while [ "$1" != -- ]; do
+  [ -n "$program" ] || [ ! -f "$1" ] || program=$1
+  shift
+done
+shift
+trap 'kill -USR2 $$' EXIT
+[ -z "$BASH_VERSION" ] || shopt -s execfail
+[ -n "$program" ] || exit
+exec "$program" "$@"`;
+
+/** 128 + SIGUSR2: the wrapper could not run any of the programs. */
+const NOT_BEGUN = 128 + 12;
+
+/**
+ * The statuses of `env` without its program, and of an interpreter that cannot read `#!/bin/sh -e`
+ * with a carriage return behind it.
+ */
+const isMaybeNotBegun = (status: number, output: string): boolean =>
+  status === 126 || status === 127 || (status === 1 || status === 2) && /\boption\b/i.test(output);
+
+/** A shell script runs in the shell of the preamble, which saves an exec during a move. */
+function scriptOf({ programs, args }: Invocation): Pick<Start, "script" | "operands"> {
+  const [option, script, ...operands] = args;
+  return programs[0] === SHELL && option === "-c" && script !== undefined
+    ? { script: PREAMBLE + script, operands }
+    : { script: WRAPPER, operands: ["sh", ...programs, "--", ...args] };
+}
+
+function startOf(
+  invocation: Invocation,
+  { keep = "all" }: ProcessOptions,
+  mark: string,
+  output: string,
+  input = "/dev/null",
+): Start {
+  return {
+    ...scriptOf(invocation),
+    env: { ...invocation.env, [MARK]: mark },
+    stdin: input,
+    stdout: output,
+    stderr: keep === "all" ? output : "/dev/null",
+  };
+}
+
+async function ending(
+  child: Child,
+  invocation: Invocation,
+  { timeout, signal, keptBytes = KEPT_BYTES, secrets = [] }: ProcessOptions,
+  output: ProgramOutput,
+): Promise<Outcome> {
+  const start = bootNow();
+  const said = (inTime: boolean) => {
+    const text = output.read(keptBytes);
+    return blotted(text, secrets, !inTime || new TextEncoder().encode(text).length >= keptBytes);
+  };
+  const status = await within(timeout, child.ended, signal);
+  if (status !== null) {
+    const output = said(true);
+    const notBegun = await whyNotBegun(status, invocation, output);
+    return notBegun ?? { kind: "exited", status, output, notes: [] };
+  }
+  const after = bootNow() - start;
+  killGroup(child.pid);
+  const died = await within(DEATH_WITHIN, child.ended);
+  const stuck = died === null ? "\nthe process survived SIGKILL: it is blocked in the kernel" : "";
+  return { kind: "timedOut", after, output: said(false) + stuck };
+}
+
+type NotSpawned = Outcome & { readonly kind: "notSpawned" };
+
+/** Null: the program has run, and ended with this status. */
+async function whyNotBegun(
+  status: number,
+  { programs, env }: Invocation,
+  output: string,
+): Promise<NotSpawned | null> {
+  if (status !== NOT_BEGUN && !isMaybeNotBegun(status, output)) return null;
+  const found = await Promise.all(programs.map(isFile));
+  const program = programs[found.indexOf(true)];
+  if (program === undefined) return { kind: "notSpawned", why: whyNowhere(programs) };
+  const known = await execProblem(program, env["PATH"] ?? "");
+  if (known !== null) return { kind: "notSpawned", ...known };
+  // Otherwise the program itself was ended by that signal.
+  const refusal = output.split("\n").find((line) => line.startsWith("sh: "));
+  if (status !== NOT_BEGUN || refusal === undefined) return null;
+  const why = `${program} cannot be executed: ${refusal.slice(refusal.lastIndexOf(": ") + 2)}`;
+  return {
+    kind: "notSpawned",
+    why,
+    ...refusal.endsWith(" busy") ? { transient: true } : {},
+    ...refusal.endsWith(" denied") ? { forbidden: true } : {},
+  };
+}
+
+function whyNowhere(programs: Invocation["programs"]): string {
+  const [first] = programs;
+  if (programs.length === 1) return `${first} does not exist; install it`;
+  const folders = programs.map((program) => program.slice(0, program.lastIndexOf("/")));
+  return `${first.slice(first.lastIndexOf("/") + 1)} was not found in ${folders.join(", ")}; ` +
+    "install it";
+}

@@ -1,0 +1,161 @@
+/** Runs shell scripts as root on this host or, through the system's ssh, on another. */
+import { ok, refuse, type Result, shellWord } from "../../base/mod.ts";
+
+export interface ScriptResult {
+  readonly status: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Standard input: a text, or the running executable. */
+export type ScriptInput = string | { readonly executable: true };
+
+export interface RootShell {
+  /**
+   * The script appears in process lists and in sudo's log, so secrets belong in `input`.
+   * `$input_bytes` is the size of the input, which an interruption may truncate.
+   */
+  readonly run: (script: string, input?: ScriptInput) => Promise<ScriptResult>;
+  readonly close: () => Promise<void>;
+}
+
+interface Login {
+  /** The arguments that precede a shell command. */
+  readonly argv: readonly string[];
+  readonly close: () => Promise<void>;
+}
+
+/** Separates a script's input from the sudo password, and its output from that of login scripts. */
+const MARKER = "hb-script-begins";
+
+const PREAMBLE = `while read -r line && [ "$line" != ${MARKER} ]; do :; done; echo ${MARKER}; ` +
+  "export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; " +
+  "umask 022; cd /; set -e; ";
+
+const SSH_OPTIONS: readonly string[] = [
+  "RequestTTY=no",
+  "RemoteCommand=none",
+  "ClearAllForwardings=yes",
+  "ForwardAgent=no",
+  "ForwardX11=no",
+  "ControlPersist=no",
+  "ConnectTimeout=30",
+  "ServerAliveInterval=15",
+].flatMap((option) => ["-o", option]);
+
+const ASK_PASSWORD = `exec </dev/tty; trap 'stty echo; echo >/dev/tty' EXIT; trap 'exit 1' INT
+stty -echo; printf %s "$0" >/dev/tty; IFS= read -r password && printf '%s\\n' "$password"`;
+
+/** sudo's own default. */
+const MAX_PASSWORD_TRIES = 3;
+
+/** Removes the directory $0 after the command ends, even if a signal has ended hb. */
+const RUN_AND_CLEAN_UP = `signals='HUP INT QUIT PIPE TERM'; trap : $signals; "$@"; status=$?
+trap '' $signals; rm -rf "$0"; exit $status`;
+
+/** May prompt on the terminal. @param destination as for ssh; null selects this host. */
+export async function openRootShell(
+  destination: string | null,
+): Promise<Result<RootShell, string>> {
+  const login: Result<Login, string> = destination === null
+    ? ok({ argv: ["/bin/sh", "-c"], close: () => Promise.resolve() })
+    : await connect(destination).catch((error: Error) => refuse(error.message));
+  if (!login.ok) return login;
+  const { argv, close } = login.value;
+  const root = await becomeRoot(argv, destination ?? "this host");
+  if (!root.ok) {
+    await close();
+    return root;
+  }
+  const { sudo, password } = root.value;
+  const run = async (script: string, input: ScriptInput = ""): Promise<ScriptResult> => {
+    const bytes = typeof input === "string" ? encode(input) : await Deno.readFile(Deno.execPath());
+    const text = `${PREAMBLE}input_bytes=${bytes.length}; ${script}`;
+    const command = `${sudo} sh -c ${shellWord(text)}`;
+    const result = await execute([...argv, command], encode(`${password}${MARKER}\n`), bytes);
+    return { ...result, stdout: result.stdout.replace(new RegExp(`^.*?${MARKER}\n`, "s"), "") };
+  };
+  // Scripts run one at a time, because sshd limits the sessions of a connection.
+  let last: Promise<ScriptResult> | undefined;
+  return ok({
+    run: (script, input) => last = Promise.resolve(last).then(() => run(script, input)),
+    close,
+  });
+}
+
+/** Authenticates once. The master connection ends with its standard input, even if hb is killed. */
+async function connect(destination: string): Promise<Result<Login, string>> {
+  // A socket's path is limited to 107 bytes, which TMPDIR may exceed.
+  const directory = await Deno.makeTempDir({ dir: "/tmp", prefix: "hb-ssh-" });
+  const ssh = (...options: readonly string[]): readonly string[] => [
+    ...["ssh", ...SSH_OPTIONS, "-S", `${directory}/socket`],
+    ...[...options, "--", destination],
+  ];
+  const master = spawn([
+    "/bin/sh",
+    "-c",
+    RUN_AND_CLEAN_UP,
+    directory,
+    ...ssh("-M"),
+    `echo ${MARKER}; exec cat`,
+  ], "inherit");
+  const close = async (): Promise<void> => {
+    await Promise.allSettled([master.stdin.close(), master.status]);
+    await master.stdout.cancel();
+  };
+  let output = "";
+  for await (const chunk of master.stdout.values({ preventCancel: true })) {
+    output += new TextDecoder().decode(chunk);
+    if (output.includes(MARKER)) {
+      return ok({ argv: ssh("-o", "ControlMaster=no", "-o", "BatchMode=yes"), close });
+    }
+  }
+  await close();
+  return refuse(`ssh exited with status ${(await master.status).code}. ${output}`.trim());
+}
+
+async function becomeRoot(
+  argv: readonly string[],
+  host: string,
+): Promise<Result<{ readonly sudo: string; readonly password: string }, string>> {
+  const attempt = (sudo: string, password = ""): Promise<ScriptResult> =>
+    execute([...argv, `${sudo} sh -c 'test "$(id -u)" = 0'`], encode(password));
+  // -k ignores cached credentials, which could expire between two scripts.
+  for (const sudo of ["", "sudo -k -n"]) {
+    const { status, stderr } = await attempt(sudo);
+    if (status === 0) return ok({ sudo, password: "" });
+    if (status !== 1) return refuse(`cannot become root: ${stderr.trim()}`);
+  }
+  const sudo = "sudo -k -S -p ''";
+  let problem = "sudo requires a password; use a terminal, passwordless sudo or root@HOST";
+  for (let tries = 0; tries < MAX_PASSWORD_TRIES; tries++) {
+    const prompt = `${tries === 0 ? "" : "Sorry, try again.\n"}sudo password for ${host}: `;
+    const typed = await execute(["/bin/sh", "-c", ASK_PASSWORD, prompt]);
+    if (typed.status !== 0) break;
+    const { status, stderr } = await attempt(sudo, typed.stdout);
+    if (status === 0) return ok({ sudo, password: typed.stdout });
+    problem = `sudo failed: ${stderr.trim()}`;
+  }
+  return refuse(problem);
+}
+
+const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
+
+/** env reports a missing program with status 127. */
+const spawn = (argv: readonly string[], stderr: "piped" | "inherit"): Deno.ChildProcess =>
+  new Deno.Command("/usr/bin/env", { args: [...argv], stdin: "piped", stdout: "piped", stderr })
+    .spawn();
+
+async function execute(
+  argv: readonly string[],
+  ...chunks: readonly Uint8Array[]
+): Promise<ScriptResult> {
+  const child = spawn(argv, "piped");
+  const [{ code, stdout, stderr }] = await Promise.all([
+    child.output(),
+    // If the program stops reading, its exit status explains more than the broken pipe.
+    ReadableStream.from(chunks).pipeTo(child.stdin).catch(() => {}),
+  ]);
+  const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+  return { status: code, stdout: decoder.decode(stdout), stderr: decoder.decode(stderr) };
+}

@@ -1,0 +1,123 @@
+/**
+ * A program's standard input and output: a pipe and a file in memory.
+ *
+ * The output is not a pipe: a daemon that the agent has started would keep it open, and die of
+ * SIGPIPE once this end is closed. It is not a file on a disk, which may be full. After the agent's
+ * end the file is emptied and sealed. So a talkative daemon gets EPERM, and cannot fill the memory.
+ */
+import {
+  type Bytes,
+  cString,
+  isScarcity,
+  lastRefusal,
+  libc,
+  MFD_CLOEXEC,
+  O_CLOEXEC,
+  O_NONBLOCK,
+} from "../system/libc.ts";
+
+/** How much of the output is kept. */
+export const KEPT_BYTES = 4096;
+
+/** The size above which the beginning of the output is dropped. */
+const LARGEST_BYTES = 1024 * 1024;
+
+/** Sources: memfd_create(2), fcntl(2). */
+const MFD_ALLOW_SEALING = 2;
+const F_SETPIPE_SZ = 1031;
+const F_ADD_SEALS = 1033;
+const F_SEAL_ALL = 0xf;
+
+export class ProgramOutput {
+  /** Any process of this user can append to the file by this path. `/dev/null`: there is none. */
+  readonly path: string;
+  /** The host has no descriptor or memory left, so the output would be lost. */
+  readonly isLacking: boolean;
+  readonly #fd: number;
+  readonly #file: Deno.FsFile | null;
+  #removed: Uint8Array = new Uint8Array();
+  #closed = false;
+
+  constructor() {
+    this.#fd = libc().memfd_create(cString("hb-agent"), MFD_CLOEXEC | MFD_ALLOW_SEALING);
+    const refused = this.#fd < 0 ? lastRefusal().name : "EMFILE";
+    this.#file = this.#fd < 0 ? null : reopen(this.#fd);
+    this.isLacking = this.#file === null && isScarcity(refused);
+    this.path = this.#file === null ? "/dev/null" : `/proc/${Deno.pid}/fd/${this.#fd}`;
+  }
+
+  /**
+   * Drops the beginning of an output that has grown too long. To be called regularly.
+   *
+   * Deno 2.4.2 runs a cleared timer once more if the timer and the end of the child are due in the
+   * same turn of the event loop. So this may be called after `close`.
+   */
+  trim(): void {
+    if (this.#closed || this.#file === null) return;
+    if (this.#file.statSync().size < LARGEST_BYTES) return;
+    this.#removed = this.#end(KEPT_BYTES);
+    this.#file.truncateSync(0);
+  }
+
+  /** The last `limit` bytes of the output, as text. */
+  read(limit: number = KEPT_BYTES): string {
+    const end = this.#end(limit);
+    const before = this.#removed.subarray(Math.max(0, this.#removed.length + end.length - limit));
+    return new TextDecoder().decode(before) + new TextDecoder().decode(end);
+  }
+
+  close(): void {
+    if (this.#fd < 0 || this.#closed) return;
+    this.#closed = true;
+    this.#file?.truncateSync(0);
+    this.#file?.close();
+    libc().fcntl(this.#fd, F_ADD_SEALS, F_SEAL_ALL);
+    libc().close(this.#fd);
+  }
+
+  #end(limit: number): Uint8Array {
+    if (this.#file === null) return new Uint8Array();
+    const { size } = this.#file.statSync();
+    const bytes = new Uint8Array(Math.min(size, limit));
+    this.#file.seekSync(size - bytes.length, Deno.SeekMode.Start);
+    const count = this.#file.readSync(bytes) ?? 0;
+    return bytes.subarray(0, count);
+  }
+}
+
+function reopen(fd: number): Deno.FsFile | null {
+  try {
+    return Deno.openSync(`/proc/self/fd/${fd}`, { read: true, write: true });
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * A pipe that already holds the program's whole input. SELinux lets a confined program, such as
+ * sendmail, read an inherited pipe, but replaces an inherited memory file with /dev/null.
+ */
+export class ProgramInput {
+  readonly path: string;
+  /** The pipe could not be filled. The program must not run without its whole input. */
+  readonly isLacking: boolean;
+  readonly #fd: number;
+
+  constructor(text: string) {
+    const bytes: Bytes = new Uint8Array(new TextEncoder().encode(text));
+    const ends = new Int32Array([-1, -1]);
+    libc().pipe2(new Uint8Array(ends.buffer), O_NONBLOCK | O_CLOEXEC);
+    const [reader = -1, writer = -1] = ends;
+    this.#fd = reader;
+    // If pipe2 failed, these calls fail with EBADF.
+    libc().fcntl(writer, F_SETPIPE_SZ, bytes.length);
+    const written = libc().write(writer, bytes, BigInt(bytes.length));
+    libc().close(writer);
+    this.isLacking = written !== BigInt(bytes.length);
+    this.path = this.isLacking ? "/dev/null" : `/proc/${Deno.pid}/fd/${this.#fd}`;
+  }
+
+  close(): void {
+    if (this.#fd >= 0) libc().close(this.#fd);
+  }
+}

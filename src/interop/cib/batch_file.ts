@@ -1,0 +1,91 @@
+/**
+ * The file format of `pcs cluster cib`, `pcs -f` and `pcs cluster cib-push`.
+ *
+ * Scripts for Pacemaker read and edit the file as a CIB. Scripts for hb 0.2.0 edit it as
+ * cluster.toml, whose comments and own keys a CIB cannot hold. The file therefore has both:
+ *
+ *     <cib>…</cib>
+ *     <!-- hb-batch STAMP
+ *     cluster.toml
+ *     -->
+ *     tables that a script has appended
+ *
+ * The stamp records what hb wrote, so that edits can be found. An XML comment must not contain
+ * `--`, so hb writes `-\-`. A processing instruction would fail an assertion in Pacemaker 2.1.5.
+ */
+import { Buffer } from "node:buffer";
+import { createHash } from "node:crypto";
+import { gunzipSync, gzipSync } from "node:zlib";
+import { ok, refuse, type Result } from "../../base/mod.ts";
+
+export interface Batch {
+  /** The digest of the text that the batch was copied from. */
+  readonly base: string;
+  /** The edited cluster.toml, with its secrets. */
+  readonly text: string;
+  /** The format of hb 0.2.0: a header line and the text, without XML. */
+  readonly isToml?: boolean;
+}
+
+/** Standard output usually cannot contain cluster.toml, so it only identifies the configuration. */
+export interface BatchReference {
+  /** The digests of the printed configuration and of the `<configuration>` element. */
+  readonly shown: string;
+  readonly view: string;
+  readonly hasSecrets: boolean;
+}
+
+/** The digests of the base and of cluster.toml in the file, and the XML that hb wrote. */
+export interface BatchStamp {
+  readonly base: string;
+  readonly source: string;
+  readonly written: string;
+}
+
+export interface XmlBatch<Stamp = BatchStamp | BatchReference> {
+  readonly stamp: Stamp;
+  readonly xml: string;
+  readonly source: string;
+  readonly appended: string;
+}
+
+const TOML_HEADER = "# hb batch file for pcs -f, based on configuration ";
+const TOML_FILE = new RegExp(`^${TOML_HEADER}(\\w{64})\\r?\\n(.*)$`, "s");
+const XML_FILE = /^(<.*?)<!-- hb-batch (\S+)\r?\n(.*?)-->\r?\n?(.*)$/s;
+
+/** Ignores the final newline, which printing may add. */
+export const batchDigest = (text: string): string =>
+  createHash("sha256").update(text.trimEnd()).digest("hex");
+
+export const formatTomlBatch = ({ base, text }: Batch): string => `${TOML_HEADER}${base}\n${text}`;
+
+/** The separators keep a substitution such as `s/30/60/` from matching inside the stamp. */
+const encode = (stamp: XmlBatch["stamp"]): string =>
+  [...gzipSync(JSON.stringify(stamp)).toString("base64")].join("~");
+
+function decode(encoded: string): XmlBatch["stamp"] | null {
+  try {
+    return JSON.parse(gunzipSync(Buffer.from(encoded.replaceAll("~", ""), "base64")).toString());
+  } catch {
+    return null;
+  }
+}
+
+export function formatBatch(xml: readonly string[], batch: Batch | BatchReference): string {
+  const written = xml.join("\n");
+  if (!("text" in batch)) return `${written}\n<!-- hb-batch ${encode(batch)}\n-->`;
+  const stamp = encode({ base: batch.base, source: batchDigest(batch.text), written });
+  return `${written}\n<!-- hb-batch ${stamp}\n${batch.text.replace(/-(?=\\*(?:-|$))/g, "-\\")}-->`;
+}
+
+/** Returns null if the content is not a batch file. */
+export function parseBatch(content: string): Result<Batch | XmlBatch, string> | null {
+  const [, base, text = ""] = TOML_FILE.exec(content) ?? [];
+  if (base !== undefined) return ok({ base, text, isToml: true });
+  const [, xml, encoded = "", source = "", appended = ""] = XML_FILE.exec(content) ?? [];
+  if (xml === undefined) return null;
+  const stamp = decode(encoded);
+  return stamp === null
+    ? refuse("the <!-- hb-batch line is damaged; run pcs cluster cib again")
+    : ok({ stamp, xml, source: source.replace(/-\\(?=\\*(?:-|$))/g, "-"), appended });
+}

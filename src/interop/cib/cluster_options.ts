@@ -1,0 +1,81 @@
+/** The cluster's properties (`crm_config`). Names and defaults: Pacemaker 2.1. */
+import { INFINITY } from "../../model/mod.ts";
+import { type ClusterOptions, healthScores } from "../../engine/scheduler/mod.ts";
+import { descend, type Element } from "./element.ts";
+import { addPairs, type Pairs } from "./nvpairs.ts";
+import type { Reading } from "./reading.ts";
+import { isTrue, readBoolean, readInterval, readScore, readWord } from "./value.ts";
+
+export function readProperties(reading: Reading): Pairs {
+  const element = descend(reading.configuration, "crm_config");
+  const spec = { sets: "cluster_property_set", first: "cib-bootstrap-options" };
+  return addPairs(reading, element, spec, new Map());
+}
+
+/** `unfencing`: whether any resource is to be unfenced, or any device unfences. */
+export function readClusterOptions(
+  cib: Element,
+  properties: Pairs,
+  unfencing: boolean,
+): ClusterOptions {
+  const flag = (name: string, byDefault: boolean): boolean =>
+    readBoolean(properties.get(name)) ?? byDefault;
+  const fencingEnabled = flag("stonith-enabled", true);
+  return {
+    clusterName: properties.get("cluster-name") ?? null,
+    noQuorumPolicy: readNoQuorumPolicy(cib, properties.get("no-quorum-policy"), fencingEnabled),
+    symmetric: flag("symmetric-cluster", true),
+    stopAllResources: flag("stop-all-resources", false),
+    maintenanceMode: flag("maintenance-mode", false),
+    enableStartupProbes: flag("enable-startup-probes", true),
+    fencingEnabled,
+    fencingAction: ["off", "poweroff"].includes(properties.get("stonith-action") ?? "")
+      ? "off"
+      : "reboot",
+    startupFencing: fencingEnabled && flag("startup-fencing", true),
+    concurrentFencing: flag("concurrent-fencing", false),
+    priorityFencingDelay: readInterval(properties.get("priority-fencing-delay") ?? "0"),
+    watchdogFencing: flag("have-watchdog", false),
+    stopOrphanResources: flag("stop-orphan-resources", true),
+    stopOrphanActions: flag("stop-orphan-actions", true),
+    removeAfterStop: flag("remove-after-stop", false),
+    nodeHealth: readNodeHealth(properties),
+    placementStrategy: PLACEMENTS.find((one) => one === properties.get("placement-strategy")) ??
+      "default",
+    shutdownLock: flag("shutdown-lock", false)
+      ? readInterval(properties.get("shutdown-lock-limit") ?? "0")
+      : null,
+    unfencing,
+  };
+}
+
+/** To fence all makes sense only where there was quorum once, and where fencing is on. */
+function readNoQuorumPolicy(
+  cib: Element,
+  value: string | undefined,
+  fencingEnabled: boolean,
+): ClusterOptions["noQuorumPolicy"] {
+  const policy = readWord(value, ["ignore", "freeze", "demote", "suicide"]) ?? "stop";
+  if (policy !== "suicide") return policy;
+  const once = isTrue(cib.attributes["no-quorum-panic"]) || isTrue(cib.attributes["have-quorum"]);
+  return fencingEnabled && once ? "fence" : "stop";
+}
+
+function readNodeHealth(properties: Pairs): ClusterOptions["nodeHealth"] {
+  const score = (name: string, byDefault: number): number => {
+    const value = properties.get(name);
+    return value === undefined ? byDefault : readScore(value);
+  };
+  const strategies = ["only-green", "migrate-on-red", "progressive", "custom"] as const;
+  const health = {
+    strategy: readWord(properties.get("node-health-strategy"), strategies) ?? "none",
+    base: score("node-health-base", 0),
+    red: score("node-health-red", -INFINITY),
+    yellow: score("node-health-yellow", 0),
+    green: score("node-health-green", 0),
+  } as const;
+  return { ...health, ...healthScores(health) };
+}
+
+/** Only in small letters. */
+const PLACEMENTS = ["utilization", "minimal", "balanced"] as const;

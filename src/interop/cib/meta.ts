@@ -1,0 +1,86 @@
+/** Meta attributes of resources as the scheduler has them. What cannot be read counts as not set. */
+import { own } from "../../base/mod.ts";
+import { INFINITY, type ResourceMeta } from "../../model/mod.ts";
+import type { HealthScores } from "../../engine/scheduler/mod.ts";
+import type { Pairs } from "./nvpairs.ts";
+import {
+  isTrue,
+  readBoolean,
+  readInteger,
+  readInterval,
+  readRole,
+  readScore,
+  readWord,
+} from "./value.ts";
+
+export function readMeta(pairs: Pairs, health: HealthScores): ResourceMeta {
+  let meta: ResourceMeta = {};
+  for (const [name, value] of pairs) {
+    const normal = value.toLowerCase() === "default" ? own(NORMAL, name) ?? value : value;
+    const read = own(READERS, name)?.(normal, health);
+    // What has a later name too goes by that one.
+    meta = FORMER.has(name) ? { ...read, ...meta } : { ...meta, ...read };
+  }
+  return meta;
+}
+
+/** What `default` stands for, whatever the cluster's defaults say. */
+const NORMAL: Readonly<Record<string, string>> = {
+  "is-managed": "true",
+  "resource-stickiness": "0",
+  "migration-threshold": "INFINITY",
+};
+
+/** The names of `promoted-max` and `promoted-node-max` before Pacemaker 2.1. */
+const FORMER: ReadonlySet<string> = new Set(["master-max", "master-node-max"]);
+
+type Reader = (value: string, health: HealthScores) => ResourceMeta;
+
+const number = (key: keyof ResourceMeta): Reader => (value) => {
+  const read = readInteger(value);
+  return read === null ? {} : { [key]: Math.max(0, read) };
+};
+
+const flag = (key: keyof ResourceMeta): Reader => (value) => ({ [key]: isTrue(value) });
+
+const READERS: Readonly<Record<string, Reader>> = {
+  priority: (value, health) => ({ priority: readScore(value, health) }),
+  critical: flag("critical"),
+  "target-role": (value) => {
+    const role = readRole(value);
+    return role === null || role === "unknown" ? {} : { targetRole: role };
+  },
+  "is-managed": flag("managed"),
+  maintenance: flag("maintenance"),
+  "resource-stickiness": (value, health) => ({ stickiness: readScore(value, health) }),
+  requires: (value) => {
+    const requires = readWord(value, ["nothing", "quorum", "fencing", "unfencing"]);
+    return requires === null ? {} : { requires };
+  },
+  "migration-threshold": (value, health) => {
+    const threshold = readScore(value, health);
+    return { migrationThreshold: threshold < 0 ? 1 : Math.min(threshold, INFINITY) };
+  },
+  // Pacemaker counts whole seconds.
+  "failure-timeout": (value) => ({ failureTimeout: Math.floor(readInterval(value) / 1000) * 1000 }),
+  "multiple-active": (value) => ({
+    multipleActive: readWord(value, ["stop_only", "block", "stop_unexpected"]) ?? "stop_start",
+  }),
+  "restart-type": (value) => ({ restartType: readWord(value, ["restart"]) ?? "ignore" }),
+  "allow-migrate": flag("allowMigrate"),
+  "allow-unhealthy-nodes": flag("allowUnhealthyNodes"),
+  // Those that only groups and clones look at.
+  "clone-max": number("cloneMax"),
+  "clone-node-max": number("cloneNodeMax"),
+  "clone-min": number("cloneMin"),
+  "promoted-max": number("promotedMax"),
+  "promoted-node-max": number("promotedNodeMax"),
+  "master-max": number("promotedMax"),
+  "master-node-max": number("promotedNodeMax"),
+  "globally-unique": flag("globallyUnique"),
+  notify: flag("notify"),
+  ordered: (value) => ({ ordered: readBoolean(value) ?? false }),
+  collocated: flag("colocated"),
+  interleave: flag("interleave"),
+  promotable: flag("promotable"),
+};

@@ -1,0 +1,201 @@
+/**
+ * What may stand where in a configuration: all that Pacemaker's schemas from 1.0 to 3.9 allow, taken
+ * together. What none of them has would be passed over in silence, or misread; Pacemaker refuses it.
+ */
+import { own } from "../../base/mod.ts";
+import type { Element } from "./element.ts";
+import { type CibProblem, nameOf } from "./reading.ts";
+import { readBoolean } from "./value.ts";
+
+const SET = ["id id-ref score", "nvpair rule"] as const;
+const RESOURCE = "instance_attributes meta_attributes";
+const PRIMITIVE = `${RESOURCE} operations utilization`;
+const CLONE = ["description id", `${RESOURCE} group primitive`] as const;
+const TIMES = "hours id minutes monthdays months moon seconds weekdays weeks weekyears years";
+
+/** Attributes and children. Elements without an entry decide nothing here (ACLs, alerts, bundles' parts). */
+const ELEMENTS: Readonly<Record<string, readonly [attributes: string, children: string]>> = {
+  cib: ["", "configuration status"],
+  configuration: [
+    "",
+    "acls alerts constraints crm_config fencing-topology nodes op_defaults resources " +
+    "rsc_defaults tags",
+  ],
+  crm_config: ["", "cluster_property_set"],
+  nodes: ["", "node"],
+  resources: ["", "bundle clone group master primitive template"],
+  constraints: ["", "rsc_colocation rsc_location rsc_order rsc_ticket"],
+  rsc_defaults: ["", "meta_attributes"],
+  op_defaults: ["", "meta_attributes"],
+  tags: ["", "tag"],
+  "fencing-topology": ["", "fencing-level"],
+  "fencing-level": [
+    "devices id index target target-attribute target-pattern target-value",
+    "",
+  ],
+  tag: ["id", "obj_ref"],
+  obj_ref: ["id", ""],
+  node: ["description id score type uname", "instance_attributes utilization"],
+  primitive: ["class description id provider template type", PRIMITIVE],
+  template: ["class description id provider type", PRIMITIVE],
+  group: ["description id", `${RESOURCE} primitive`],
+  clone: CLONE,
+  master: CLONE,
+  operations: ["id id-ref", "op"],
+  op: [
+    "description enabled id interval interval-origin name on-fail record-pending requires role " +
+    "start-delay timeout",
+    RESOURCE,
+  ],
+  cluster_property_set: SET,
+  instance_attributes: SET,
+  meta_attributes: SET,
+  utilization: SET,
+  nvpair: ["id id-ref name value", ""],
+  rsc_colocation: [
+    "id influence node-attribute rsc rsc-role score score-attribute score-attribute-mangle " +
+    "with-rsc with-rsc-role",
+    "lifetime resource_set",
+  ],
+  rsc_location: [
+    "id node resource-discovery role rsc rsc-pattern score",
+    "lifetime resource_set rule",
+  ],
+  rsc_order: [
+    "first first-action id kind require-all score symmetrical then then-action",
+    "lifetime resource_set",
+  ],
+  rsc_ticket: ["id loss-policy rsc rsc-role ticket", "resource_set"],
+  resource_set: [
+    "action id id-ref kind ordering require-all role score sequential",
+    "resource_ref",
+  ],
+  resource_ref: ["id", ""],
+  lifetime: ["", "rule"],
+  rule: [
+    "boolean-op id id-ref role score score-attribute",
+    "date_expression expression op_expression rsc_expression rule",
+  ],
+  expression: ["attribute id operation type value value-source", ""],
+  rsc_expression: ["class id provider type", ""],
+  op_expression: ["id interval name", ""],
+  date_expression: ["end id operation start", "date_spec duration"],
+  date_spec: [`${TIMES} yeardays yearsdays`, ""],
+  duration: [TIMES, ""],
+};
+
+type Names = ReadonlySet<string>;
+
+const setOf = (names: string): Names => new Set(names.split(" "));
+
+const ALLOWED: ReadonlyMap<string, readonly [attributes: Names, children: Names]> = new Map(
+  Object.entries(ELEMENTS).map(([name, [attributes, children]]) => [
+    name,
+    [setOf(attributes), setOf(children)],
+  ]),
+);
+
+const BOOLEAN = (text: string): boolean => readBoolean(text) !== null;
+const SCORE = (text: string): boolean => /^\s*[+-]?(\d+|INFINITY)\s*$/.test(text);
+const among = (words: string) => {
+  const known = setOf(words);
+  return (text: string): boolean => known.has(text.toLowerCase());
+};
+const ROLE = among("stopped started promoted unpromoted master slave");
+const ACTION = among("start stop promote demote");
+
+/** What the values that decide something must be; in old words too. */
+const VALUES: Readonly<Record<string, (text: string) => boolean>> = {
+  action: ACTION,
+  "boolean-op": among("and or"),
+  enabled: BOOLEAN,
+  "first-action": ACTION,
+  kind: among("optional mandatory serialize"),
+  "loss-policy": among("stop demote fence freeze"),
+  "on-fail": among(
+    "ignore block demote stop restart standby fence restart-container migrate nothing",
+  ),
+  ordering: among("group listed"),
+  "require-all": BOOLEAN,
+  "resource-discovery": among("always never exclusive"),
+  role: ROLE,
+  "rsc-role": ROLE,
+  score: SCORE,
+  sequential: BOOLEAN,
+  symmetrical: BOOLEAN,
+  "then-action": ACTION,
+  "with-rsc-role": ROLE,
+};
+
+/** Elements whose id names another element, or a node. */
+const NAMING: ReadonlySet<string> = new Set(["node", "obj_ref", "resource_ref"]);
+
+/** Schemas before 1.0 had other elements, and "none" allows all, which Pacemaker then ignores. */
+const isChecked = ({ attributes }: Element): boolean =>
+  /^pacemaker-[1-9]/.test(attributes["validate-with"] ?? "");
+
+export function findMisfits(cib: Element): readonly CibProblem[] {
+  const problems: CibProblem[] = [];
+  const seen = new Map<string, Element>();
+  const strict = isChecked(cib);
+  const visit = (element: Element): void => {
+    const allowed = ALLOWED.get(element.name);
+    if (allowed === undefined) return;
+    if (!NAMING.has(element.name)) noteTwin(element, strict, seen, problems);
+    const [attributes, children] = allowed;
+    // Those of the document itself say how old it is, and by whom.
+    if (strict && element !== cib) problems.push(...unfitAttributes(element, attributes));
+    for (const child of element.children) {
+      if (strict && !children.has(child.name)) {
+        const text = `is not allowed in <${element.name}> by the Pacemaker schema`;
+        problems.push({ where: nameOf(child), text });
+      } else visit(child);
+    }
+  };
+  visit(cib);
+  return problems;
+}
+
+function unfitAttributes(element: Element, allowed: Names): readonly CibProblem[] {
+  return Object.entries(element.attributes).flatMap(([name, value]) => {
+    const text = misfitOf(name, value, allowed);
+    return text === null ? [] : [{ where: nameOf(element), text }];
+  });
+}
+
+function misfitOf(name: string, value: string, allowed: Names): string | null {
+  // Attributes of other namespaces say nothing to Pacemaker.
+  if (!allowed.has(name) && !/[:]|^xmlns$/.test(name)) {
+    return `has the attribute ${name}, which the Pacemaker schema does not allow here`;
+  }
+  return own(VALUES, name)?.(value) ?? true
+    ? null
+    : `has the invalid ${name} value ${JSON.stringify(value)}`;
+}
+
+/** Without a schema to keep to, only what is named by its id must have it alone. */
+function noteTwin(
+  element: Element,
+  strict: boolean,
+  seen: Map<string, Element>,
+  problems: CibProblem[],
+): void {
+  const { id } = element.attributes;
+  if (id === undefined || (!strict && !NAMED.has(element.name))) return;
+  const other = seen.get(id);
+  if (other === undefined) seen.set(id, element);
+  else {problems.push({
+      where: nameOf(element),
+      kind: "duplicateId",
+      text: `has an id that is already used by ${nameOf(other)}`,
+    });}
+}
+
+const NAMED: ReadonlySet<string> = new Set([
+  "primitive",
+  "group",
+  "clone",
+  "master",
+  "template",
+  "tag",
+]);

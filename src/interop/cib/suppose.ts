@@ -1,0 +1,141 @@
+/** A CIB as it would be after a change: what crm_simulate writes into it for --node-up, --inject and the like. */
+import { stripNumber } from "../../model/mod.ts";
+import type {
+  PrimitiveInput,
+  ResourceInput,
+  SchedulerInput,
+  Supposition,
+} from "../../engine/scheduler/mod.ts";
+import { childOf, childrenOf, descendantsOf, type Element } from "./element.ts";
+import { readInteger } from "./value.ts";
+
+/** `known`: what the CIB says without the changes. */
+export const suppose = (
+  cib: Element,
+  changes: readonly Supposition[],
+  known: SchedulerInput,
+): Element => changes.reduce((before, change) => supposeOne(before, change, known), cib);
+
+function supposeOne(cib: Element, change: Supposition, known: SchedulerInput): Element {
+  const id = known.nodes.find(({ name }) => name === change.node)?.id ?? change.node;
+  const there = childrenOf(childOf(cib, "status"), "node_state").find(({ attributes }) =>
+    attributes["uname"] === change.node || attributes["id"] === id
+  );
+  const which = there?.attributes ?? { id, uname: change.node };
+  return inside(cib, [["status"], ["node_state", which]], (state) => {
+    switch (change.kind) {
+      case "up":
+        return withAttributes(state, { ...MEMBER, in_ccm: "true" });
+      case "down":
+        return withAttributes(state, { ...MEMBER, in_ccm: "false" });
+      case "standby":
+        return withTransient(state, "standby", () => "true");
+      case "failed":
+        return withFailure(state, change, known);
+    }
+  });
+}
+
+const MEMBER = { crmd: "online", join: "member", expected: "member" };
+
+/** A monitor that ended with 1, counted as attrd would. */
+function withFailure(
+  state: Element,
+  { resource, node }: Supposition & { readonly kind: "failed" },
+  known: SchedulerInput,
+): Element {
+  const promoted = known.facts.some((fact) =>
+    fact.resource === resource && fact.node === node && fact.role === "promoted"
+  );
+  const interval = monitorOf(known.resources, resource, promoted);
+  const operation = `${resource}#monitor_${interval}`;
+  const counted = withTransient(
+    withTransient(state, `last-failure-${operation}`, () => String(known.now)),
+    `fail-count-${operation}`,
+    (before) => before === "INFINITY" ? before : String((readInteger(before) ?? 0) + 1),
+  );
+  const id = `${resource}_last_failure_0`;
+  const path: Path = [["lrm"], ["lrm_resources"], ["lrm_resource", { id: resource }]];
+  return inside(counted, [...path, ["lrm_rsc_op", { id }]], (entry) => ({
+    ...entry,
+    attributes: {
+      id,
+      "operation_key": `${resource}_monitor_${interval}`,
+      "operation": "monitor",
+      "interval": String(interval),
+      "call-id": String(1 + latestCall(state)),
+      "rc-code": "1",
+      "op-status": "0",
+      "last-rc-change": String(known.now),
+      "transition-key": `1:-1:0:${SUPPOSED}`,
+      "transition-magic": `0:1;1:-1:0:${SUPPOSED}`,
+    },
+  }));
+}
+
+const SUPPOSED = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
+
+const latestCall = (state: Element): number =>
+  [...descendantsOf(state)].reduce(
+    (latest, { attributes }) => Math.max(latest, readInteger(attributes["call-id"]) ?? 0),
+    0,
+  );
+
+/** The interval of the monitor that looks after it in its role; 0: it has none. */
+function monitorOf(
+  resources: readonly ResourceInput[],
+  recorded: string,
+  promoted: boolean,
+): number {
+  const id = stripNumber(recorded);
+  const primitive = resources.flatMap(partsOf).find((one) => one.id === recorded || one.id === id);
+  const monitor = primitive?.operations.find(({ name, interval, role, enabled }) =>
+    name === "monitor" && interval > 0 && enabled !== false && role !== "stopped" &&
+    (role === "promoted") === promoted
+  );
+  return monitor?.interval ?? 0;
+}
+
+function partsOf(resource: ResourceInput): readonly PrimitiveInput[] {
+  switch (resource.kind) {
+    case "primitive":
+      return [resource];
+    case "group":
+      return resource.members;
+    case "clone":
+      return partsOf(resource.child);
+  }
+}
+
+const withTransient = (
+  state: Element,
+  name: string,
+  value: (before: string | undefined) => string,
+): Element =>
+  inside(
+    state,
+    [["transient_attributes"], ["instance_attributes"], ["nvpair", { name }]],
+    (pair) => withAttributes(pair, { value: value(pair.attributes["value"]) }),
+  );
+
+const withAttributes = (element: Element, more: Element["attributes"]): Element => ({
+  ...element,
+  attributes: { ...element.attributes, ...more },
+});
+
+/** Each step: the first child of that name and with those attributes; made where there is none. */
+type Path = readonly (readonly [name: string, attributes?: Element["attributes"]])[];
+
+function inside(parent: Element, path: Path, change: (found: Element) => Element): Element {
+  const [step, ...rest] = path;
+  if (step === undefined) return change(parent);
+  const [name, attributes = {}] = step;
+  const wanted = Object.entries(attributes);
+  const index = parent.children.findIndex((child) =>
+    child.name === name && wanted.every(([key, value]) => child.attributes[key] === value)
+  );
+  const child = parent.children[index] ?? { name, attributes, children: [] };
+  const changed = inside(child, rest, change);
+  const children = index < 0 ? [...parent.children, changed] : parent.children.with(index, changed);
+  return { ...parent, children };
+}

@@ -1,0 +1,211 @@
+/** cluster.toml while it is made: tables in their order, keys with their origin. */
+import { parseNetwork, type TomlValue, tomlValue } from "../../config/mod.ts";
+import { isWordOfObjects, printable } from "../../base/mod.ts";
+import type { Account, Statement } from "./statement.ts";
+
+/** The old statements that a value comes from, or a text: why hb convert chose it. */
+export type Origin = Statement | readonly Statement[] | string;
+
+interface Entry {
+  readonly key: string;
+  readonly value: TomlValue;
+  readonly origin: Origin;
+}
+
+/** The order of the tables in the file. */
+const ORDER = [
+  "[cluster]",
+  "[[node]]",
+  "[[link]]",
+  "[defaults]",
+  "[[tag]]",
+  "[[template]]",
+  "[[group]]",
+  "[[clone]]",
+  "[[resource]]",
+  "[[location]]",
+  "[[colocation]]",
+  "[[order]]",
+  "[fencing]",
+  "[[fence]]",
+  "[watchdog]",
+  "[arbiter]",
+  "[[ping]]",
+  "[[notify]]",
+  "[[run]]",
+  "[log]",
+  "[status]",
+] as const;
+
+export type Header = typeof ORDER[number];
+
+/** Tables whose names may not collide. */
+const NAMED: ReadonlySet<string> = new Set<Header>([
+  "[[resource]]",
+  "[[group]]",
+  "[[clone]]",
+  "[[template]]",
+  "[[tag]]",
+]);
+
+/** Leaves room for a number. */
+const LONGEST_NAME = 58;
+
+/** The longest line with a comment behind it. */
+const WIDEST = 100;
+
+/** Another file that the converted cluster needs. */
+export interface Attachment {
+  /** The path at which the administrator installs it on each node. */
+  readonly path: string;
+  readonly text: string;
+  readonly mode: number;
+}
+
+export class Draft {
+  readonly attachments: Attachment[] = [];
+  readonly #tables: Table[] = [];
+
+  constructor(readonly account: Account) {}
+
+  /** A new table. Of `[…]` a file has one, so a second call returns the first. */
+  table(header: Header): Table {
+    const there = header.startsWith("[[") ? undefined : this.tables(header)[0];
+    if (there !== undefined) return there;
+    const table = new Table(header, this.account);
+    this.#tables.push(table);
+    return table;
+  }
+
+  tables(header: Header): readonly Table[] {
+    return this.#tables.filter((table) => table.header === header);
+  }
+
+  /** A free name for a resource, group, clone, template or tag, as near to `wanted` as possible. */
+  freeName(wanted: string): string {
+    const plain = plainName(wanted, LONGEST_NAME);
+    const taken = new Set(
+      this.#tables.flatMap((table) => NAMED.has(table.header) ? table.get("name") ?? [] : []),
+    );
+    const isFree = (name: string) => name !== "" && !taken.has(name) && !isWordOfObjects(name);
+    let name = plain;
+    for (let number = 2; !isFree(name); number += 1) name = `${plain || "resource"}-${number}`;
+    return name;
+  }
+
+  /** The text of all tables that have a key or a comment. */
+  get lines(): readonly string[] {
+    return this.#tables
+      .toSorted((one, other) => placeOf(one) - placeOf(other))
+      .flatMap((table) => table.isEmpty ? [] : [...table.lines, ""]);
+  }
+}
+
+/** `wanted` without the characters that a name cannot have; it may be empty. */
+export const plainName = (wanted: string, longest: number): string =>
+  wanted.replaceAll(/[^A-Za-z0-9_.-]+/g, "-").replace(/^[^A-Za-z0-9]+/, "")
+    .slice(0, longest).replace(/[.-]+$/, "");
+
+/** `255.255.255.0` is 24; undefined: it is no netmask. */
+export function widthOf(netmask: string): number | undefined {
+  const bits = parseNetwork(netmask)?.bits.toString(2) ?? "";
+  return bits.length === 32 ? /^(1+)0*$/.exec(bits)?.[1]?.length : undefined;
+}
+
+const placeOf = ({ header }: Table): number => ORDER.findIndex((each) => each === header);
+
+export class Table {
+  readonly #entries: Entry[] = [];
+  readonly #notes: string[] = [];
+  readonly #inner: Table[] = [];
+
+  constructor(readonly header: string, readonly account: Account) {}
+
+  /** Sets a key. A second value replaces the first, as in the old systems. */
+  set(key: string, value: TomlValue, origin: Origin): this {
+    for (const statement of statementsOf(origin)) this.account.carried(statement);
+    const at = this.#entries.findIndex((entry) => entry.key === key);
+    this.#entries.splice(at === -1 ? this.#entries.length : at, 1, { key, value, origin });
+    return this;
+  }
+
+  /** Sets a key, unless `usual`, hb's default, is the same value. */
+  setUnless(usual: TomlValue, key: string, value: TomlValue, statement: Statement): this {
+    if (value !== usual) return this.set(key, value, statement);
+    this.account.needless(statement, "this is hb's default");
+    return this;
+  }
+
+  get(key: string): TomlValue | undefined {
+    return this.#entries.find((entry) => entry.key === key)?.value;
+  }
+
+  /** A comment above the table's keys. */
+  note(text: string): this {
+    this.#notes.push(text);
+    return this;
+  }
+
+  /** A table within this one: `inner("operation")` of `[[resource]]` is `[[resource.operation]]`. */
+  inner(name: string): Table {
+    const table = new Table(`[[${this.header.replaceAll(/[[\]]/g, "")}.${name}]]`, this.account);
+    this.#inner.push(table);
+    return table;
+  }
+
+  get isEmpty(): boolean {
+    return this.#entries.length + this.#notes.length === 0 &&
+      this.#inner.every((table) => table.isEmpty);
+  }
+
+  /** One comment for several keys in a row with the same origin. */
+  get lines(): readonly string[] {
+    const words = this.#entries.map(({ origin }) => this.#wordsOf(origin));
+    const isOne = words.length > 1 && words.every((each) => each === words[0]);
+    return [
+      ...withComment(this.header, isOne ? words[0] ?? "" : ""),
+      ...this.#notes.flatMap((note) => paragraph(note)),
+      ...this.#entries.flatMap(({ key, value }, at) =>
+        withComment(
+          `${key} = ${tomlValue(value)}`,
+          isOne || words[at] === words[at - 1] ? "" : words[at] ?? "",
+        )
+      ),
+      ...this.#inner.flatMap((table) => table.isEmpty ? [] : table.lines),
+    ];
+  }
+
+  /** The old lines, each with the changes that were made to it. */
+  #wordsOf(origin: Origin): string {
+    if (typeof origin === "string") return origin;
+    return statementsOf(origin)
+      .flatMap((each) => [this.account.quote(each), ...this.account.changesOf(each)])
+      .join("; ");
+  }
+}
+
+/** Behind the line, or above it where there is no room. */
+function withComment(line: string, words: string): readonly string[] {
+  if (words === "") return [line];
+  const behind = `${line}  ${comment(words).join(" ")}`;
+  return behind.length <= WIDEST ? [behind] : [...paragraph(words), line];
+}
+
+const statementsOf = (origin: Origin): readonly Statement[] =>
+  typeof origin === "string" ? [] : [origin].flat();
+
+/** A comment in lines of limited width. @param indent of all lines but the first. */
+export function paragraph(text: string, indent = ""): readonly string[] {
+  const lines: string[] = [];
+  for (const word of text.split(" ")) {
+    const last = lines.at(-1);
+    const fits = last !== undefined && last.length + word.length + "#  ".length <= WIDEST;
+    if (fits) lines.splice(-1, 1, `${last} ${word}`);
+    else lines.push(last === undefined ? word : `${indent}${word}`);
+  }
+  return lines.flatMap(comment);
+}
+
+/** Comment lines. Text of an old file cannot end its comment. */
+export const comment = (text: string): readonly string[] =>
+  text.split("\n").map((line) => `# ${printable(line)}`.trimEnd());

@@ -1,0 +1,182 @@
+/**
+ * Applies changes in Pacemaker's terms to the text of cluster.toml.
+ *
+ * Each change is converted on its own by the rules of `hb convert`, and only the keys that differ
+ * are edited. A setting that hb cannot represent refuses the whole list. A setting that has no
+ * effect in hb, or a different one, produces a note. The caller validates the resulting file.
+ */
+import type { Element } from "../../cib/mod.ts";
+import {
+  addToGroup,
+  type ConfigEdit,
+  dissolve,
+  removeFromGroup,
+  removeObject,
+  type TomlTable,
+} from "../../../config/mod.ts";
+import { ok, own, refuse, type Result } from "../../../base/mod.ts";
+import { MEMBER } from "../pacemaker/crm_commands.ts";
+import { isFence } from "../pacemaker/resources.ts";
+import type { CibChange } from "./cib_change.ts";
+import { putConstraint } from "./constraints.ts";
+import { adaptToClone, containerKeys, redirectConstraints, unclone } from "./containers.ts";
+import { removeDeviceBan } from "./device_bans.ts";
+import { EditedFile, namesIn } from "./edited_file.ts";
+import { putDevice, updateDevice } from "./fence_devices.ts";
+import { addLevel, removeLevels } from "./fence_topology.ts";
+import { addPlaceholders, removeOrphanedPlaceholders } from "./manual_fencing.ts";
+import { removeOperations, setOperation } from "./operations.ts";
+import { primitiveKeys, updateValues } from "./primitives.ts";
+import { Refusal } from "./refusal.ts";
+import { updateDefaults, updateMeta, updateProperties } from "./settings.ts";
+
+export interface Applied {
+  readonly text: string;
+  readonly notes: readonly string[];
+}
+
+/** @param isLive the result becomes active immediately, so no later command can complete it. */
+export function applyCibChanges(
+  text: string,
+  changes: readonly CibChange[],
+  isLive = false,
+): Result<Applied, string> {
+  const file = new EditedFile(text);
+  try {
+    for (const change of changes) applyChange(file, change);
+    const addsDevice = changes.some((one) => one.kind === "add" && isFence(one.element));
+    if (isLive && addsDevice) addPlaceholders(file);
+  } catch (error) {
+    if (error instanceof Refusal) return refuse(error.message);
+    throw error;
+  }
+  return ok({ text: file.text, notes: [...file.notes] });
+}
+
+/** The same for the running cluster, without the notes. */
+export const cibEdit = (changes: readonly CibChange[]): ConfigEdit => (text) => {
+  const applied = applyCibChanges(text, changes, true);
+  return applied.ok ? ok(applied.value.text) : applied;
+};
+
+function applyChange(file: EditedFile, change: CibChange): void {
+  const kind = "id" in change ? file.find(change.id)?.kind : undefined;
+  switch (change.kind) {
+    case "add":
+      return add(file, change.element, change.replace ?? false);
+    case "delete":
+      return remove(file, change.id);
+    case "delete-only":
+      return removeOnly(file, change.ids);
+    case "params":
+    case "utilization":
+      return kind === "fence" && change.kind === "params"
+        ? updateDevice(file, change.id, change.values)
+        : updateValues(file, change.id, change.kind, change.values);
+    case "meta":
+      return updateMeta(file, change.id, change.values);
+    case "op-add":
+    case "op-set":
+      return kind === "fence"
+        ? updateDevice(file, change.id, new Map(), [change.op])
+        : setOperation(file, change.id, change.op, change.kind === "op-set");
+    case "op-remove":
+      return removeOperations(file, change.id, change.op);
+    case "group-add":
+      file.apply(addToGroup(change.id, change.members, change));
+      return adaptToClone(file, change.id);
+    case "group-remove":
+      return file.apply(
+        kind === "group" && change.members.length === 0
+          ? dissolve(change.id)
+          : removeFromGroup(change.id, change.members),
+      );
+    case "unclone":
+      return unclone(file, change.id);
+    case "level-remove":
+      return removeLevels(file, change);
+    case "rsc_defaults":
+    case "op_defaults":
+      return updateDefaults(file, change.kind, change.values);
+    case "property":
+      return updateProperties(file, change.values);
+  }
+}
+
+function remove(file: EditedFile, id: string): void {
+  const kind = file.find(id)?.kind;
+  if (kind === undefined && removeDeviceBan(file, id)) return;
+  file.apply(removeObject(id));
+  if (kind === "fence" || kind === "location") file.putParts(kind, id, []);
+  if (kind === "fence") removeOrphanedPlaceholders(file);
+}
+
+/** Proceeds from the outside in, so that no deletion removes another object of the list first. */
+function removeOnly(file: EditedFile, ids: readonly string[]): void {
+  const depth = (id: string): number =>
+    ["clone", "group", "resource"].indexOf(file.find(id)?.kind ?? "");
+  for (const id of ids.toSorted((one, other) => depth(one) - depth(other))) {
+    const { kind, table = {} } = file.find(id) ?? {};
+    if (kind !== "clone" && kind !== "group") remove(file, id);
+    else {
+      redirectConstraints(file, [id], String(table["of"] ?? namesIn(table["members"])[0]));
+      if (kind === "clone") unclone(file, id);
+      else file.apply(dissolve(id));
+    }
+  }
+}
+
+const KINDS = {
+  primitive: "resource",
+  group: "group",
+  clone: "clone",
+  master: "clone",
+  rsc_location: "location",
+  rsc_colocation: "colocation",
+  rsc_order: "order",
+} as const;
+
+function add(file: EditedFile, element: Element, replace: boolean): void {
+  if (element.name === "fencing-level") return addLevel(file, element);
+  const { id, description } = element.attributes;
+  const kind = isFence(element) ? "fence" : own(KINDS, element.name);
+  if (kind === undefined) throw new Refusal(`hb does not support ${element.name} in commands`);
+  if (id === undefined) throw new Refusal(`the ${element.name} has no id`);
+  const current = file.find(id);
+  if (current !== undefined && (!replace || current.kind !== kind)) {
+    throw new Refusal(`${current.kind} ${id} already exists`);
+  }
+  if (kind === "fence") putDevice(file, element);
+  else if (kind === "resource" || kind === "group" || kind === "clone") {
+    const keys = kind === "resource"
+      ? primitiveKeys(file, element)
+      : containerKeys(file, element, addMembers(file, element, replace));
+    file.put(kind, { ...keys, ...nativeKeys(current?.table ?? {}) });
+    adaptToClone(file, String(keys["of"] ?? id));
+  } else putConstraint(file, kind, element);
+  if (description !== undefined) file.describe(id, description);
+}
+
+/** Pacemaker cannot express these keys, so a replacement keeps them. */
+const nativeKeys = (table: TomlTable): TomlTable =>
+  Object.fromEntries(
+    Object.entries(table).filter(([key]) =>
+      ["prefer", "overlap", "check", "preflight"].includes(key)
+    ),
+  );
+
+/** Returns the ids of the new and the referenced members. */
+function addMembers(file: EditedFile, parent: Element, replace: boolean): readonly string[] {
+  return parent.children.flatMap((child) => {
+    const { name, attributes: { id = "" }, children } = child;
+    if (name === "primitive" || name === "group") add(file, child, replace);
+    else if (name !== "resource_ref" && name !== MEMBER) {
+      if (name === "meta_attributes" || children.length === 0) return [];
+      throw new Refusal(
+        `hb does not support the parameter ${children[0]?.attributes["name"]} on a group or ` +
+          'clone; set it on each resource, or write "meta" before a meta attribute',
+      );
+    }
+    return [id];
+  });
+}

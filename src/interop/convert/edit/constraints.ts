@@ -1,0 +1,97 @@
+/** Adds location, colocation and order constraints. */
+import { descendantsOf, type Element, matchesOf, readScore } from "../../cib/mod.ts";
+import type { TomlTable } from "../../../config/mod.ts";
+import { INFINITY } from "../../../model/mod.ts";
+import { convertConstraint } from "../pacemaker/constraints.ts";
+import { Names } from "../pacemaker/names.ts";
+import { type EditedFile, namesIn, tablesIn } from "./edited_file.ts";
+import { banDevice } from "./device_bans.ts";
+import { Refusal } from "./refusal.ts";
+import { noteFailback } from "./settings.ts";
+import { translate } from "./translate.ts";
+
+export function putConstraint(
+  file: EditedFile,
+  kind: "location" | "colocation" | "order",
+  element: Element,
+): void {
+  const { id = "", rsc = "", node, score, "rsc-pattern": pattern } = element.attributes;
+  if (node !== undefined) file.node(node);
+  if (file.find(rsc)?.kind === "fence" && node !== undefined && readScore(score) <= -INFINITY) {
+    return banDevice(file, rsc, file.node(node), id);
+  }
+  const elements = pattern === undefined ? [element] : expandPattern(file, pattern, element);
+  const tables = elements.flatMap((one) => tablesIn(convertOne(file, one)[kind]));
+  file.putParts(kind, id, tables);
+  if (kind === "location" && tables.some(({ score }) => score !== "-INFINITY")) noteFailback(file);
+}
+
+function convertOne(file: EditedFile, element: Element): TomlTable {
+  const names = namesOf(file, element);
+  return translate(file, "constraints", element, (configuration, copy) => {
+    const none = new Set<string>();
+    const tying = { configuration, names, nodes: file.nodes, ids: none, fences: none };
+    convertConstraint({ ...tying, constraintNames: new Names() }, copy);
+  }, true);
+}
+
+/** Copies a location for each match. As in Pacemaker, only top-level resources can match. */
+function expandPattern(file: EditedFile, pattern: string, element: Element): readonly Element[] {
+  const values = [...descendantsOf(element)].flatMap(({ attributes }) => Object.values(attributes));
+  if (values.some((value) => /%\d/.test(value))) {
+    throw new Refusal(
+      `hb does not support submatches of the pattern ${pattern}; name the resources`,
+    );
+  }
+  const all = file.entries("resource", "group", "clone");
+  const inner = all.flatMap(({ table }) => [table["of"], ...namesIn(table["members"])]);
+  const units = all.map(({ name }) => name).filter((name) => !inner.includes(name));
+  const matches = [...matchesOf(pattern, units)?.keys() ?? []];
+  if (matches.length === 0) {
+    throw new Refusal(`the pattern ${pattern} matches no resource; create the resources first`);
+  }
+  file.note(
+    `The pattern ${pattern} applies to ${
+      matches.join(", ")
+    }, but not to resources that you create later`,
+  );
+  const { "rsc-pattern": _, ...attributes } = element.attributes;
+  return matches.map((rsc) => ({ ...element, attributes: { ...attributes, rsc } }));
+}
+
+const REFERENCES = [
+  ["rsc", "rsc-role"],
+  ["with-rsc", "with-rsc-role"],
+  ["first", "first-action"],
+  ["then", "then-action"],
+] as const;
+
+/** Resolves the resources of a constraint. A cloned resource stands for its clone. */
+function namesOf(file: EditedFile, element: Element): Names {
+  const names = new Names();
+  const parts = [element, ...descendantsOf(element)];
+  const add = (id: string | undefined, qualifiers: readonly (string | undefined)[]): void => {
+    if (id === undefined) return;
+    const found = file.cloneAround(id) ?? file.find(id);
+    if (found?.kind === "tag" || found?.kind === "template") {
+      return names.add(id, { name: id, kind: found.kind, promotable: true });
+    }
+    const { name, kind, table } = file.resourceLike(found?.name ?? id);
+    const promotable = table["promotable"] === true;
+    const role = qualifiers.find((word) => /promote|demote|master|slave/i.test(word ?? ""));
+    if (role !== undefined && !promotable) {
+      throw new Refusal(`${role} requires a promotable clone, but ${id} is not promotable`);
+    }
+    names.add(id, { name, kind, promotable });
+  };
+  const roles = parts.filter(({ name }) => name !== "resource_set")
+    .map(({ attributes }) => attributes["role"]);
+  for (const [key, qualifier] of REFERENCES) {
+    add(element.attributes[key], [element.attributes[qualifier], ...roles]);
+  }
+  for (const { attributes, children } of parts.filter(({ name }) => name === "resource_set")) {
+    const qualifiers = [attributes["role"], attributes["action"], ...roles];
+    for (const member of children) add(member.attributes["id"], qualifiers);
+  }
+  return names;
+}

@@ -1,0 +1,73 @@
+/** Adds and dissolves groups and clones. */
+import type { Element } from "../../cib/mod.ts";
+import {
+  type ConfigEdit,
+  moveToClone,
+  redirectConstraints as redirect,
+  removeClone,
+  type TomlTable,
+} from "../../../config/mod.ts";
+import { type EditedFile, namesIn, tablesIn } from "./edited_file.ts";
+import { makeCloneable } from "./primitives.ts";
+import { Refusal } from "./refusal.ts";
+import { metaKeys } from "./settings.ts";
+
+/** `members` already exist in the file. */
+export function containerKeys(
+  file: EditedFile,
+  element: Element,
+  members: readonly string[],
+): TomlTable {
+  const { id: name = "" } = element.attributes;
+  const [first] = members;
+  if (first === undefined) throw new Refusal(`${name} contains no resource`);
+  for (const member of members) file.resourceLike(member);
+  if (element.name === "group") return { name, members, ...metaKeys(file, "group", element) };
+  const implied: TomlTable = element.name === "master" ? { promotable: true } : {};
+  return { name, of: first, ...implied, ...metaKeys(file, "clone", element, implied) };
+}
+
+function primitivesOf(file: EditedFile, id: string): readonly string[] {
+  const { kind, table } = file.resourceLike(id);
+  return kind === "group" ? namesIn(table["members"]) : [id];
+}
+
+/** If `id` is cloned, its constraints and preferred nodes move to the clone, as hb requires. */
+export function adaptToClone(file: EditedFile, id: string): void {
+  const clone = file.cloneAround(id);
+  if (clone === undefined) return;
+  for (const name of primitivesOf(file, String(clone.table["of"]))) makeCloneable(file, name);
+  applyRedirection(file, moveToClone(clone.name), clone.name);
+}
+
+export function redirectConstraints(
+  file: EditedFile,
+  names: readonly string[],
+  target: string,
+): void {
+  applyRedirection(file, redirect(names, target), target);
+}
+
+function applyRedirection(file: EditedFile, edit: ConfigEdit, target: string): void {
+  const constraints = () => file.entries("location", "colocation", "order");
+  const before = constraints();
+  file.apply(edit);
+  constraints().forEach(({ table }, index) => {
+    if (JSON.stringify(table) === JSON.stringify(before[index]?.table)) return;
+    file.note(`Constraint ${before[index]?.name} now refers to ${target}`);
+  });
+}
+
+export function unclone(file: EditedFile, id: string): void {
+  const clone = file.cloneAround(id) ?? file.resourceLike(id);
+  if (clone.kind !== "clone") throw new Refusal(`${id} is not cloned`);
+  const countOperations = (name: string) =>
+    tablesIn(file.primitive(name).table["operation"]).length;
+  const before = primitivesOf(file, String(clone.table["of"]))
+    .map((name) => [name, countOperations(name)] as const);
+  file.apply(removeClone(clone.name, "remove"));
+  for (const [name, count] of before) {
+    if (countOperations(name) === count) continue;
+    file.note(`Removing the operations of ${name} that apply only to a promotable clone`);
+  }
+}

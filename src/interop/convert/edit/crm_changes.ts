@@ -1,0 +1,134 @@
+/** Parses `crm configure` commands into changes, with the reader of `hb convert`. */
+import type { Element } from "../../cib/mod.ts";
+import { ok, own, refuse, type Result } from "../../../base/mod.ts";
+import { readCommand } from "../pacemaker/crm_commands.ts";
+import { commandsIn, type CrmCommand, CrmFault } from "../pacemaker/crm_tokens.ts";
+import type { Assignments, CibChange } from "./cib_change.ts";
+
+/** In the order in which `load update` applies them, so that a file may contain forward references. */
+const CRM_DEFINITIONS: readonly string[] = [
+  "primitive",
+  "group",
+  "clone",
+  "ms",
+  "master",
+  "monitor",
+  "location",
+  "colocation",
+  "collocation",
+  "order",
+  "fencing_topology",
+  "property",
+  "rsc_defaults",
+  "op_defaults",
+];
+
+const EQUIVALENTS: Readonly<Record<string, string>> = {
+  node: "hb attribute, or a [[node]] in hb config edit",
+  rsc_template: "a [[template]] in hb config edit",
+  tag: "a [[tag]] in hb config edit",
+  alert: "an [[alert]] in hb config edit",
+  bundle: "a clone of ocf:heartbeat:podman",
+  modgroup: "hb group add or hb group remove",
+  set: "crm resource param RESOURCE set NAME VALUE",
+  show: "crm configure show as a separate command",
+  save: "crm configure show > FILE",
+  erase: "hb apply FILE",
+  ptest: "hb simulate",
+  simulate: "hb simulate",
+};
+
+type Parsed = Result<readonly CibChange[], string>;
+
+/** The shell has already split and unquoted the words. */
+export const readCrmArguments = (args: readonly string[]): Parsed =>
+  attempt({ words: args.map((text) => ({ text, at: { line: 1, column: 1 } })), source: "" }, false);
+
+interface Script {
+  readonly file: string;
+  readonly text: string;
+  /** As in `load update`, definitions replace existing objects and may appear in any order. */
+  readonly replace: boolean;
+  /** The `node` lines of `crm configure show`, which a script may repeat but not change. */
+  readonly nodeLines: string;
+}
+
+export function readCrmScript({ file, text, replace, nodeLines }: Script): Parsed {
+  const nodes = commandsIn(nodeLines).map(withoutNodeId);
+  const all = commandsIn(text);
+  const end = all.findIndex((command) => ["quit", "exit", "bye"].includes(nameOf(command)));
+  const commands = (end < 0 ? all : all.slice(0, end)).filter((command) =>
+    !SESSION.includes(wordsOf(command).join(" ")) && !nodes.includes(withoutNodeId(command))
+  );
+  const rank = (command: CrmCommand): number =>
+    replace ? CRM_DEFINITIONS.indexOf(nameOf(command)) : 0;
+  const changes: CibChange[] = [];
+  for (const command of commands.toSorted((one, other) => rank(one) - rank(other))) {
+    const read = attempt(command, replace);
+    const { line = 1, column = 1 } = command.words[0]?.at ?? {};
+    if (!read.ok) return refuse(`${file}:${line}:${column}: ${read.problem}`);
+    changes.push(...read.value);
+  }
+  return ok(changes);
+}
+
+/** A script is validated and committed once, at its end. */
+const SESSION: readonly string[] = ["configure", "verify", "commit", "commit force", "end", "up"];
+
+const wordsOf = ({ words }: CrmCommand): readonly string[] => words.map(({ text }) => text);
+const nameOf = (command: CrmCommand): string => wordsOf(command)[0] ?? "";
+const withoutNodeId = (command: CrmCommand): string =>
+  wordsOf(command).join(" ").replace(/^node \S+: /, "node ");
+
+function attempt(command: CrmCommand, replace: boolean): Parsed {
+  try {
+    return ok(changesOf(command, replace));
+  } catch (fault) {
+    if (fault instanceof CrmFault) return refuse(fault.message);
+    throw fault;
+  }
+}
+
+function changesOf(command: CrmCommand, replace: boolean): readonly CibChange[] {
+  const [name = "", ...rest] = wordsOf(command);
+  if (command.words.at(-1)?.isUnclosed) throw new CrmFault("syntax error: no closing quote");
+  if (["delete", "del", "rm"].includes(name)) {
+    const ids = rest.filter((word) => word !== "--force");
+    if (ids.length === 0) throw new CrmFault("incomplete command: expected a name");
+    return [{ kind: "delete-only", ids, force: ids.length < rest.length }];
+  }
+  if (!CRM_DEFINITIONS.includes(name)) {
+    const instead = own(EQUIVALENTS, name) ?? "hb config edit";
+    throw new CrmFault(`hb does not support crm configure ${name}; use ${instead}`);
+  }
+  if (rest.length === 0) throw new CrmFault(`incomplete command: ${name} needs arguments`);
+  const changes = (readCommand(command) ?? []).map((element): CibChange => {
+    const [child = element] = element.children;
+    switch (name) {
+      case "property":
+        return { kind: name, values: assignmentsIn(element) };
+      case "rsc_defaults":
+      case "op_defaults":
+        return { kind: name, values: assignmentsIn(child) };
+      case "monitor":
+        return { kind: "op-add", id: element.attributes["rsc"] ?? "", op: child };
+      default:
+        return { kind: "add", element, replace };
+    }
+  });
+  // The command defines the whole topology.
+  return name === "fencing_topology" ? [{ kind: "level-remove" }, ...changes] : changes;
+}
+
+function assignmentsIn(set: Element): Assignments {
+  if (set.children.length === 0) throw new CrmFault("incomplete command: expected NAME=VALUE");
+  return new Map(set.children.map(({ name: kind, attributes: { name, value } }) => {
+    if (kind === "rule") {
+      throw new CrmFault("hb does not support rule-based values; set a fixed value");
+    }
+    if (name === undefined || !value) {
+      throw new CrmFault(`${name ?? "a setting"} has no value; write NAME=VALUE`);
+    }
+    return [name, value === "#default" ? null : value];
+  }));
+}

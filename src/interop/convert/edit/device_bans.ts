@@ -1,0 +1,53 @@
+/** Location constraints that forbid a node to run a fence device. hb stores them in `from`. */
+import { deviceBanId } from "../../../model/mod.ts";
+import { type EditedFile, isTable, namesIn, without } from "./edited_file.ts";
+import { readDevice, writeDevice } from "./fence_devices.ts";
+
+const usersOf = (file: EditedFile, id: string): readonly string[] =>
+  namesIn(readDevice(file, id).keys["from"] ?? file.nodes.map(({ name }) => name));
+
+export function banDevice(file: EditedFile, id: string, node: string, constraint: string): void {
+  const device = readDevice(file, id);
+  const from = usersOf(file, id).filter((name) => name !== node);
+  // A node never fences itself, so the only remaining user is no longer a target.
+  const [user = "", ...others] = from;
+  const plugs = new Map(device.plugs);
+  const isNarrowed = others.length === 0 && plugs.size > 1 && plugs.delete(user);
+  const { delay } = device.keys;
+  writeDevice(file, {
+    ...device,
+    keys: {
+      ...device.keys,
+      from,
+      ...isNarrowed && isTable(delay) ? { delay: without(delay, [user]) } : {},
+    },
+    plugs,
+    fencesAll: device.fencesAll && !isNarrowed,
+  });
+  if (isNarrowed) file.note(`${id} no longer fences ${user}, because no other node may use it`);
+  if (constraint !== deviceBanId(id, node)) {
+    file.note(
+      `hb stores this constraint in the "from" key of the fence device ${id}, and lists it as ` +
+        deviceBanId(id, node),
+    );
+  }
+}
+
+/** Returns false if no ban has this id. */
+export function removeDeviceBan(file: EditedFile, constraint: string): boolean {
+  const nodes = file.nodes.map(({ name }) => name);
+  for (const id of file.ids("fence")) {
+    const users = usersOf(file, id);
+    const from = nodes.filter((node) =>
+      users.includes(node) || deviceBanId(id, node) === constraint
+    );
+    if (from.length <= users.length) continue;
+    const device = readDevice(file, id);
+    const keys = from.length < nodes.length
+      ? { ...device.keys, from }
+      : without(device.keys, ["from"]);
+    writeDevice(file, { ...device, keys });
+    return true;
+  }
+  return false;
+}

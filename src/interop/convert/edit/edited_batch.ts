@@ -1,0 +1,57 @@
+/** Applies the edits that a script or an administrator has made to an XML batch file. */
+import {
+  batchDigest,
+  type BatchStamp,
+  childOf,
+  type Element,
+  parseXml,
+  type XmlBatch,
+} from "../../cib/mod.ts";
+import { listObjects } from "../../../config/mod.ts";
+import { ok, refuse, type Result } from "../../../base/mod.ts";
+import { type Applied, applyCibChanges } from "./apply_changes.ts";
+import { canonicalXml, cibDifference } from "./cib_difference.ts";
+import { Refusal } from "./refusal.ts";
+
+function configurationIn(xml: string): Result<Element, string> {
+  const root = parseXml(xml);
+  return root.ok ? ok(childOf(root.value, "configuration") ?? root.value) : root;
+}
+
+/** Identifies the `<configuration>` of a CIB. Returns null if the XML is malformed. */
+export function viewDigest(xml: string): string | null {
+  const configuration = configurationIn(xml);
+  return configuration.ok ? batchDigest(canonicalXml(configuration.value)) : null;
+}
+
+/**
+ * A substitution often matches in both parts. It must have the result that it had in hb 0.2.0,
+ * whose files had no XML, so an edit of cluster.toml takes precedence.
+ */
+export function applyBatchEdits(batch: XmlBatch<BatchStamp>): Result<Applied, string> {
+  const { stamp, xml, source, appended } = batch;
+  const isXmlEdited = xml.trimEnd() !== stamp.written;
+  const applied = isXmlEdited && batchDigest(source) === stamp.source
+    ? applyXmlEdits(source, stamp.written, xml)
+    : ok({
+      text: source,
+      notes: isXmlEdited ? ["Both the XML and the TOML were edited; hb uses only the TOML"] : [],
+    });
+  if (!applied.ok || appended.trim() === "") return applied;
+  return ok({ ...applied.value, text: applied.value.text.replace(/\n?$/, "\n") + appended });
+}
+
+function applyXmlEdits(text: string, written: string, edited: string): Result<Applied, string> {
+  const [before, after] = [configurationIn(written), configurationIn(edited)];
+  if (!before.ok) return before;
+  if (!after.ok) return after;
+  try {
+    const stored = listObjects(text).map(({ name }) => name);
+    const applied = applyCibChanges(text, cibDifference(before.value, after.value, stored));
+    if (!applied.ok) throw new Refusal(applied.problem);
+    return applied;
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error;
+    return refuse(`cannot apply the edit of the XML: ${error.message}`);
+  }
+}

@@ -1,0 +1,173 @@
+/** The text of cluster.toml during a list of changes. Only the final text must be valid. */
+import {
+  addObject,
+  type ConfigEdit,
+  listObjects,
+  readValue,
+  removeObject,
+  setValue,
+  spansOf,
+  type TomlTable,
+  type TomlValue,
+  unsetValue,
+} from "../../../config/mod.ts";
+import { suggestion } from "../../../base/mod.ts";
+import { comment } from "../draft.ts";
+import type { OldNode } from "../pacemaker/nodes.ts";
+import { Refusal } from "./refusal.ts";
+
+export type Entry = ReturnType<typeof listObjects>[number];
+type Kind = Entry["kind"];
+type ResourceLike = Entry & { readonly kind: "resource" | "group" | "clone" };
+type Value = TomlValue | undefined;
+
+export const isTable = (value: Value): value is TomlTable =>
+  typeof value === "object" && !Array.isArray(value);
+export const tableIn = (value: Value): TomlTable => isTable(value) ? value : {};
+export const tablesIn = (value: Value): readonly TomlTable[] =>
+  Array.isArray(value) ? value.filter(isTable) : [];
+export const namesIn = (value: Value): readonly string[] =>
+  Array.isArray(value) ? value.map(String) : [];
+export const without = (table: TomlTable, keys: readonly string[]): TomlTable =>
+  Object.fromEntries(Object.entries(table).filter(([key]) => !keys.includes(key)));
+
+export function valuesOf(text: string): TomlTable {
+  const root = readValue(text, []);
+  if (!isTable(root)) throw new Refusal("the configuration is not valid TOML");
+  return root;
+}
+
+/** An object that needs several tables is stored as ID, ID.part2, ID.part3 and so on. */
+const idOf = ({ name }: Entry): string => name.replace(/\.part\d+$/, "");
+
+export class EditedFile {
+  readonly notes: Set<string> = new Set();
+  #text: string;
+  #entries: readonly Entry[] | undefined;
+  #root: TomlTable | undefined;
+
+  constructor(text: string) {
+    this.#text = text;
+  }
+
+  get text(): string {
+    return this.#text;
+  }
+
+  get root(): TomlTable {
+    return this.#root ??= valuesOf(this.#text);
+  }
+
+  /** Records a difference from Pacemaker that the administrator should see. */
+  note(text: string): void {
+    this.notes.add(text);
+  }
+
+  apply(edit: ConfigEdit): void {
+    const edited = edit(this.#text);
+    if (!edited.ok) throw new Refusal(edited.problem);
+    this.#replaceText(edited.value);
+  }
+
+  #replaceText(text: string): void {
+    if (text === this.#text) return;
+    [this.#text, this.#entries, this.#root] = [text, undefined, undefined];
+  }
+
+  set(path: readonly string[], value: TomlValue): void {
+    this.apply(setValue(path, value));
+  }
+
+  unset(path: readonly string[]): void {
+    this.apply(unsetValue(path));
+  }
+
+  update({ path }: Entry, table: TomlTable): void {
+    this.apply(setValue(path, table));
+  }
+
+  /** Adds a table, or replaces the one of that kind and name. */
+  put(kind: Kind, table: TomlTable): void {
+    const current = this.entries(kind).find(({ name }) => name === table["name"]);
+    if (current === undefined) this.apply(addObject(kind, table));
+    else this.update(current, table);
+  }
+
+  putParts(kind: Kind, id: string, tables: readonly TomlTable[]): void {
+    const named = tables.map((table, at) => ({ ...table, name: at ? `${id}.part${at + 1}` : id }));
+    for (const { name } of this.parts(kind, id)) {
+      if (!named.some((table) => table.name === name)) this.apply(removeObject(name, [kind]));
+    }
+    for (const table of named) this.put(kind, table);
+  }
+
+  /** Writes a comment above the name of an object, unless that comment is already there. */
+  describe(id: string, description: string): void {
+    const wanted = `${this.find(id)?.path},name`;
+    const span = spansOf(this.#text)?.find(({ path }) => path?.join() === wanted);
+    const before = this.#text.slice(0, this.#text.lastIndexOf("\n", span?.range[0] ?? 0) + 1);
+    const ending = before.endsWith("\r\n") ? "\r\n" : "\n";
+    const lines = comment(description).map((line) => line + ending).join("");
+    if (!before.endsWith(lines)) {
+      this.#replaceText(before + lines + this.#text.slice(before.length));
+    }
+  }
+
+  entries(...kinds: readonly Kind[]): readonly Entry[] {
+    this.#entries ??= listObjects(this.#text);
+    return this.#entries.filter(({ kind }) => kinds.length === 0 || kinds.includes(kind));
+  }
+
+  ids(kind: Kind): readonly string[] {
+    return [...new Set(this.entries(kind).map(idOf))];
+  }
+
+  parts(kind: Kind, id: string): readonly Entry[] {
+    return this.entries(kind).filter((entry) => entry.name === id || idOf(entry) === id);
+  }
+
+  find(id: string): Entry | undefined {
+    return this.entries().find(({ name }) => name === id);
+  }
+
+  resourceLike(id: string): ResourceLike {
+    const all = this.entries("resource", "group", "clone") as readonly ResourceLike[];
+    const found = all.find(({ name }) => name === id);
+    if (found !== undefined) return found;
+    throw new Refusal(
+      this.find(id)?.kind === "fence"
+        ? `${id} is a fence device, which is not a resource in hb`
+        : `there is no resource, group or clone ${id}${
+          suggestion(id, all.map(({ name }) => name))
+        }`,
+    );
+  }
+
+  primitive(id: string): Entry {
+    const found = this.resourceLike(id);
+    if (found.kind === "resource") return found;
+    throw new Refusal(`${id} is a ${found.kind}; name one of its resources`);
+  }
+
+  /** The clone that contains a resource or group, directly or through a group. */
+  cloneAround(id: string): Entry | undefined {
+    const group = this.entries("group").find(({ table }) => namesIn(table["members"]).includes(id));
+    return this.entries("clone").find(({ table }) => table["of"] === (group?.name ?? id));
+  }
+
+  get nodes(): readonly OldNode[] {
+    return tablesIn(this.root["node"]).map(({ name, attributes }, index) => ({
+      id: String(index + 1),
+      name: String(name),
+      element: { name: "node", attributes: {}, children: [] },
+      attributes: new Map(Object.entries(tableIn(attributes)).map(([key, one]) => [key, `${one}`])),
+    }));
+  }
+
+  /** Refuses a name that is not exactly that of a node. */
+  node(name: string): string {
+    const names = this.nodes.map((node) => node.name);
+    if (names.includes(name)) return name;
+    throw new Refusal(`there is no node ${name}; the nodes are ${names.join(", ")}`);
+  }
+}

@@ -1,0 +1,176 @@
+/**
+ * Adds and changes fence devices. A [[fence]] table has one level, so a device whose level differs
+ * between nodes is stored as several tables.
+ */
+import { childrenOf, type Element } from "../../cib/mod.ts";
+import type { TomlTable } from "../../../config/mod.ts";
+import { nodeNamedBy } from "../../../model/mod.ts";
+import {
+  convertFences,
+  fenceKeyOf,
+  fixedPlug,
+  hostListParams,
+  listedNodes,
+  plugParams,
+} from "../pacemaker/fences.ts";
+import type { Assignments } from "./cib_change.ts";
+import { type EditedFile, isTable, namesIn, tableIn, tablesIn, without } from "./edited_file.ts";
+import { removePlaceholders } from "./manual_fencing.ts";
+import { Refusal } from "./refusal.ts";
+import { attributeSet, translate, xml } from "./translate.ts";
+
+export interface Device {
+  readonly id: string;
+  /** All keys except `nodes` and `level`. */
+  readonly keys: TomlTable;
+  /** Both by target node. */
+  readonly plugs: ReadonlyMap<string, string>;
+  readonly levels: ReadonlyMap<string, number>;
+  /** The device has no host list, so it also covers nodes that are added later. */
+  readonly fencesAll: boolean;
+}
+
+function deviceOf(file: EditedFile, id: string, tables: readonly TomlTable[]): Device {
+  const targets = tables.flatMap(({ nodes = file.nodes.map(({ name }) => name), level = 1 }) =>
+    (isTable(nodes) ? Object.keys(nodes) : namesIn(nodes))
+      .map((node) => ({ node, plug: String(tableIn(nodes)[node] ?? node), level: Number(level) }))
+  );
+  const delays = tables.flatMap(({ delay }) => Object.entries(tableIn(delay)));
+  return {
+    id,
+    keys: {
+      ...without(tables[0] ?? {}, ["nodes", "level"]),
+      ...delays.length > 0 ? { delay: Object.fromEntries(delays) } : {},
+    },
+    plugs: new Map(targets.map(({ node, plug }) => [node, plug])),
+    levels: new Map(targets.map(({ node, level }) => [node, level])),
+    fencesAll: tables.every(({ nodes }) => nodes === undefined),
+  };
+}
+
+export function readDevice(file: EditedFile, id: string): Device {
+  const parts = file.parts("fence", id);
+  if (parts.length === 0) throw new Refusal(`there is no fence device ${id}`);
+  return deviceOf(file, id, parts.map(({ table }) => table));
+}
+
+export const readDevices = (file: EditedFile): readonly Device[] =>
+  file.ids("fence").map((id) => readDevice(file, id));
+
+export function writeDevice(file: EditedFile, device: Device): void {
+  const { id, keys, plugs, levels, fencesAll } = device;
+  const byLevel = Map.groupBy(plugs, ([node]) => levels.get(node) ?? 1);
+  const tables = [...byLevel].map(([level, targets]): TomlTable => {
+    const names = targets.map(([node]) => node);
+    const isByName = targets.every(([node, plug]) => node === plug);
+    const elsewhere = [...plugs.keys()].filter((node) => !names.includes(node));
+    return {
+      ...keys,
+      ...isTable(keys["delay"]) ? { delay: without(keys["delay"], elsewhere) } : {},
+      ...fencesAll && byLevel.size === 1
+        ? {}
+        : { nodes: isByName ? names : Object.fromEntries(targets) },
+      ...level === 1 ? {} : { level },
+    };
+  });
+  file.putParts("fence", id, tables);
+}
+
+/**
+ * All devices on a level must succeed, whereas Pacemaker without a topology needs only one. A new
+ * target therefore gets a level after those of the other devices. Existing targets keep theirs.
+ */
+function writeWithLevels(file: EditedFile, device: Device): void {
+  const current = readDevices(file).find(({ id }) => id === device.id)?.levels;
+  const targets = [...device.plugs.keys()];
+  const added = targets.filter((node) => !current?.has(node));
+  removePlaceholders(file, added);
+  const used = readDevices(file).flatMap(({ levels }) =>
+    added.flatMap((node) => levels.get(node) ?? [])
+  );
+  const next = Math.max(0, ...used) + 1;
+  const levels = new Map(targets.map((node) => [node, current?.get(node) ?? next]));
+  writeDevice(file, { ...device, levels });
+}
+
+function convertDevice(file: EditedFile, element: Element): Device {
+  const pairs = childrenOf(element, "instance_attributes").flatMap(({ children }) => children);
+  const lists = hostListParams(element.attributes["type"] ?? "");
+  // The converter skips unknown nodes, and a device without any known node would fence all.
+  for (const { attributes: { name = "", value = "" } } of pairs) {
+    const isMap = name === "pcmk_host_map" || (name === "pcmk_delay_base" && value.includes(":"));
+    if (lists.includes(name)) listedNodes(name, value).forEach((node) => file.node(node));
+    if (!isMap) continue;
+    for (const word of value.split(/[\s;]+/).filter(Boolean)) {
+      const [node = "", plug, ...more] = word.split(/[:=]/);
+      if (!plug || more.length > 0) throw new Refusal(`${word} in ${name} must be NODE:VALUE`);
+      file.node(node);
+    }
+  }
+  const tables = translate(file, "resources", element, (configuration, copy) => {
+    for (const set of childrenOf(copy, "operations")) configuration.usual(set, "name");
+    const { action = "reboot" } = tableIn(file.root["fencing"]);
+    convertFences(configuration, file.nodes, [], String(action));
+  });
+  return deviceOf(file, element.attributes["id"] ?? "", tablesIn(tables["fence"]));
+}
+
+export function putDevice(file: EditedFile, element: Element): void {
+  const device = convertDevice(file, element);
+  const kept = Object.entries(file.find(device.id)?.table ?? {})
+    .filter(([key]) => ["from", "verify", "allow_shared_plug"].includes(key));
+  writeWithLevels(file, { ...device, keys: { ...device.keys, ...Object.fromEntries(kept) } });
+}
+
+export function updateDevice(
+  file: EditedFile,
+  id: string,
+  values: Assignments,
+  operations: readonly Element[] = [],
+): void {
+  const current = readDevice(file, id);
+  const { params } = current.keys;
+  const agent = String(current.keys["agent"] ?? "");
+  const changed = convertDevice(
+    file,
+    xml("primitive", { id, class: "stonith", type: agent }, [
+      attributeSet(
+        "instance_attributes",
+        new Map([...targetParams(file, current, values), ...values]),
+      ),
+      xml("operations", {}, operations),
+    ]),
+  );
+  const names = [...values.keys()];
+  const merged = { ...without(tableIn(params), names), ...tableIn(changed.keys["params"]) };
+  const keys = {
+    ...without(current.keys, ["params", ...names.flatMap((name) => fenceKeyOf(name) ?? [])]),
+    ...without(changed.keys, ["agent"]),
+    ...Object.keys(merged).length > 0 ? { params: merged } : {},
+  };
+  const keepsPlugs = ![...plugParams(agent), "pcmk_host_map"].some((name) => values.has(name));
+  if (keepsPlugs && !hostListParams(agent).some((name) => values.has(name))) {
+    return writeDevice(file, { ...current, keys });
+  }
+  const plugs = new Map(
+    [...changed.plugs].map(([node, plug]) => [node, keepsPlugs && current.plugs.get(node) || plug]),
+  );
+  writeWithLevels(file, { ...changed, keys, plugs });
+}
+
+/** The current targets as a parameter, unless `values` names new targets. */
+function targetParams(
+  file: EditedFile,
+  { keys, plugs, fencesAll }: Device,
+  values: Assignments,
+): Assignments {
+  const agent = String(keys["agent"]);
+  const owner = nodeNamedBy(fixedPlug(agent, values) ?? "", file.nodes.map(({ name }) => name));
+  const isListed = [...hostListParams(agent), "pcmk_host_map"].some((name) => values.get(name));
+  if (fencesAll || isListed || owner !== null) return new Map();
+  const isMapped = [...plugs].some(([node, plug]) => node !== plug);
+  const nodes = [...plugs.keys()];
+  return isMapped && values.has("pcmk_host_list")
+    ? new Map([["pcmk_host_map", nodes.map((node) => `${node}:${node}`).join(";")]])
+    : new Map([["pcmk_host_list", nodes.join(" ")]]);
+}

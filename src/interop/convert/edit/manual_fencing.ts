@@ -1,0 +1,52 @@
+/**
+ * Guides create one fence device per node, in separate commands, but an active configuration needs a
+ * device for every node. A manual device stands in until the node gets its own. As in Pacemaker, a
+ * failover from that node waits for an administrator meanwhile.
+ */
+import { addManualFencing, missingFenceDevice } from "../../../config/mod.ts";
+import { type EditedFile, isTable, namesIn, tableIn, tablesIn } from "./edited_file.ts";
+
+/** Recognizes the tables of `addManualFencing`, which `hb node add` also writes. */
+const placeholdersIn = (file: EditedFile): ReadonlyMap<string, string> =>
+  new Map(
+    file.entries("fence").flatMap(({ name, table: { agent, nodes, level } }) => {
+      const node = namesIn(nodes).join();
+      return agent === "manual" && level === 9 && name === `manual-${node}` ? [[node, name]] : [];
+    }),
+  );
+
+function uncoveredNodes(file: EditedFile): readonly string[] {
+  const lists = file.entries("fence").map(({ table }) => table["nodes"]);
+  if (tableIn(file.root["fencing"])["enabled"] === false || lists.includes(undefined)) return [];
+  const covered = lists.flatMap((nodes) => isTable(nodes) ? Object.keys(nodes) : namesIn(nodes));
+  return tablesIn(file.root["node"]).filter(({ witness }) => !witness)
+    .map(({ name }) => String(name)).filter((name) => !covered.includes(name));
+}
+
+export function addPlaceholders(file: EditedFile): void {
+  for (const node of uncoveredNodes(file)) {
+    const name = missingFenceDevice(node, file.text);
+    if (name === null) continue;
+    file.apply(addManualFencing(name, node));
+    file.note(
+      `${node} has no fence device yet, so a failover from it waits for hb fence confirm. The ` +
+        `manual device ${name} stands in until you create one`,
+    );
+  }
+}
+
+export function removePlaceholders(file: EditedFile, nodes: readonly string[]): void {
+  for (const [node, name] of placeholdersIn(file)) {
+    if (!nodes.includes(node)) continue;
+    file.putParts("fence", name, []);
+    file.note(`hb removed the manual fence device ${name}`);
+  }
+}
+
+/** Undoes `addPlaceholders` after the deletion of the device that caused it. */
+export function removeOrphanedPlaceholders(file: EditedFile): void {
+  const placeholders = placeholdersIn(file);
+  if (placeholders.size === file.entries("fence").length && uncoveredNodes(file).length > 0) {
+    removePlaceholders(file, [...placeholders.keys()]);
+  }
+}

@@ -1,0 +1,110 @@
+/** Adds primitives and changes their parameters. */
+import { childrenOf, type Element } from "../../cib/mod.ts";
+import { type TomlTable, VIP_PARAMS } from "../../../config/mod.ts";
+import { own } from "../../../base/mod.ts";
+import { ipaddrParams, setAgent, setParams } from "../pacemaker/agent.ts";
+import { hasDepth, setUtilization, whyUnsupported } from "../pacemaker/resources.ts";
+import type { Assignments } from "./cib_change.ts";
+import { type EditedFile, type Entry, tableIn, tablesIn, without } from "./edited_file.ts";
+import { operationKeys, withoutImplicitMonitor } from "./operations.ts";
+import { Refusal } from "./refusal.ts";
+import { metaKeys } from "./settings.ts";
+import { attributeSet, removedIn, translate, xml } from "./translate.ts";
+
+const VIP = "hb:vip";
+const IPADDR = { class: "ocf", provider: "heartbeat", type: "IPaddr2" };
+
+export function primitiveKeys(file: EditedFile, element: Element): TomlTable {
+  const { id = "", template, description: _, ...agent } = element.attributes;
+  if (template !== undefined) {
+    throw new Refusal(`hb does not support @${template} in commands; use hb config edit`);
+  }
+  // Replacing the agent of an existing resource would restart it.
+  const current = file.find(id)?.table["agent"] ?? VIP;
+  const sets = element.children.filter(({ name }) =>
+    name !== "meta_attributes" && name !== "operations"
+  );
+  const mayBeVip = current === VIP && !hasDepth(element);
+  return withoutImplicitMonitor(file, {
+    name: id,
+    ...agentKeys(file, xml("primitive", { id, ...agent }, sets), mayBeVip),
+    ...metaKeys(file, "resource", element),
+    ...operationKeys(
+      file,
+      childrenOf(element, "operations").flatMap(({ children, attributes }) => {
+        if ("id-ref" in attributes) throw new Refusal("hb does not support operations $id-ref");
+        return children;
+      }),
+    ),
+  });
+}
+
+/** Converts the agent, if the element has one, the parameters and the utilization. */
+function agentKeys(file: EditedFile, element: Element, mayBeVip: boolean): TomlTable {
+  const tables = translate(file, "resources", element, (configuration, copy) => {
+    const table = configuration.task.draft.table("[[resource]]");
+    const params = configuration.pairsIn(copy, "instance_attributes");
+    const { class: standard, type } = copy.attributes;
+    // `crm configure show` prints hb's built-in agents.
+    if (standard === "hb") configuration.set(table, "agent", `hb:${type}`, copy, "class", "type");
+    if (standard === "hb" || standard === undefined) setParams(configuration, table, params);
+    else {
+      const problem = whyUnsupported(copy);
+      if (problem !== null) throw new Refusal(problem);
+      setAgent(configuration, table, copy, params, mayBeVip);
+    }
+    setUtilization(configuration, table, copy);
+  });
+  return tablesIn(tables["resource"])[0] ?? {};
+}
+
+export function updateValues(
+  file: EditedFile,
+  id: string,
+  key: "params" | "utilization",
+  values: Assignments,
+): void {
+  const entry = file.primitive(id);
+  const hasIpaddrName = [...values.keys()].some((name) => own(VIP_PARAMS, name) === undefined);
+  if (key === "params" && entry.table["agent"] === VIP && hasIpaddrName) {
+    return updateVip(file, entry, values, true);
+  }
+  const set = attributeSet(key === "params" ? "instance_attributes" : key, values);
+  const merged = {
+    ...without(tableIn(entry.table[key]), removedIn(values)),
+    ...tableIn(agentKeys(file, xml("primitive", {}, [set]), false)[key]),
+  };
+  const isEmpty = Object.keys(merged).length === 0;
+  file.update(entry, isEmpty ? without(entry.table, [key]) : { ...entry.table, [key]: merged });
+}
+
+/** hb:vip cannot be cloned, but IPaddr2 can. */
+export function makeCloneable(file: EditedFile, id: string): void {
+  const entry = file.primitive(id);
+  if (entry.table["agent"] === VIP) updateVip(file, entry, new Map(), false);
+}
+
+/** Applies IPaddr2's parameters to an hb:vip, which becomes an IPaddr2 if it lacks one of them. */
+function updateVip(file: EditedFile, entry: Entry, values: Assignments, mayBeVip: boolean): void {
+  const current = tableIn(entry.table["params"]);
+  const known = ipaddrParams(current);
+  const native = without(current, ["address", "interface", "label"]);
+  const set = attributeSet("instance_attributes", new Map([...known ?? [], ...values]));
+  const keys = agentKeys(file, xml("primitive", IPADDR, [set]), mayBeVip);
+  const isVip = keys["agent"] === VIP;
+  const isMixed = [...values.keys()].some((name) => own(VIP_PARAMS, name) !== undefined);
+  if (known === null || isMixed || (!isVip && Object.keys(native).length > 0)) {
+    throw new Refusal(
+      `${entry.name} uses parameters of hb:vip that IPaddr2 lacks; see hb agent meta hb:vip`,
+    );
+  }
+  if (!isVip && !/^[\d.]+$|:/.test(String(tableIn(keys["params"])["ip"] ?? ""))) {
+    throw new Refusal(`the ip parameter of ${entry.name} must be an IP address`);
+  }
+  if (!isVip) file.note(`The agent of ${entry.name} changes from hb:vip to ${keys["agent"]}`);
+  file.update(entry, {
+    ...entry.table,
+    ...keys,
+    params: { ...tableIn(keys["params"]), ...native },
+  });
+}

@@ -1,0 +1,89 @@
+/** Directives for nodes, auto_failback and logs. */
+import { LOG_FACILITIES } from "../../../config/mod.ts";
+import type { Draft } from "../draft.ts";
+import { isCalled, readBoolean, readNumber, type Settings } from "./ha_cf.ts";
+
+/** @returns the nodes' names, as ha.cf writes them first. */
+export function convertNodes(settings: Settings, draft: Draft): readonly string[] {
+  const { account } = settings;
+  const names: string[] = [];
+  for (const { values, statement } of settings.all("node")) {
+    for (const name of values) {
+      if (names.some((each) => isCalled(each, name))) {
+        account.needless(statement, `${name} is already listed`);
+        continue;
+      }
+      names.push(name);
+      draft.table("[[node]]").set("name", name, statement);
+    }
+  }
+  return names;
+}
+
+export function convertName(settings: Settings, draft: Draft): void {
+  const said = settings.last("cluster");
+  if (said === null) return;
+  const name = said.values.join(" ");
+  draft.table("[cluster]").set("name", name, said.statement);
+}
+
+/** What says what runs. */
+export type Decider = "haresources" | "CIB" | "CIB that is not there";
+
+/** Without Pacemaker resources go back where ha.cf says nothing; with it stickiness decides. */
+export function convertFailback(settings: Settings, draft: Draft, decider: Decider): void {
+  const { account } = settings;
+  const cluster = draft.table("[cluster]");
+  const read = (word: string) => /^legacy$/i.test(word) ? "legacy" : readBoolean(word);
+  const said = settings.value("auto_failback", read, "on, off or legacy");
+  const nice = settings.value("nice_failback", readBoolean, "on or off");
+  if (nice !== null) {
+    if (said === null) cluster.setUnless(false, "auto_failback", !nice.value, nice.statement);
+    else account.needless(nice.statement, "auto_failback overrides this setting");
+  }
+  if (said !== null) {
+    if (decider === "CIB") {
+      account.needless(said.statement, "with Pacemaker, stickiness controls failback");
+    } else cluster.setUnless(false, "auto_failback", said.value !== false, said.statement);
+  } else if (nice === null && decider === "haresources") {
+    cluster.set("auto_failback", true, "not set in ha.cf; Heartbeat's default is legacy");
+  }
+}
+
+export function convertLogs(settings: Settings, draft: Draft): void {
+  const { account } = settings;
+  const log = draft.table("[log]");
+  const path = (word: string) => word.startsWith("/") ? word : null;
+  const file = settings.value("logfile", path, "an absolute path");
+  const debug = settings.value("debugfile", path, "an absolute path");
+  if (file !== null) log.set("file", file.value, file.statement);
+  if (debug !== null) {
+    if (file === null) log.set("file", debug.value, debug.statement);
+    else {account.needless(
+        debug.statement,
+        'hb has a single log file; set level = "debug" for debug messages',
+      );}
+  }
+  const facility = settings.value("logfacility", facilityOf, "a syslog facility such as local0");
+  if (facility !== null) {
+    if (facility.value !== "none") log.set("facility", facility.value, facility.statement);
+    else account.needless(facility.statement, "hb does not log to syslog by default");
+  }
+  const level = settings.value("debug", readNumber, "a number from 0 to 255");
+  if (level !== null) {
+    log.setUnless("info", "level", level.value === 0 ? "info" : "debug", level.statement);
+  }
+  const daemon = settings.value("use_logd", readBoolean, "yes or no");
+  if (daemon === null) return;
+  if (!daemon.value) account.needless(daemon.statement, "hb does not use a logging daemon");
+  else {
+    account.left(
+      daemon.statement,
+      "hb does not use a logging daemon; copy the log file and " +
+        "facility from /etc/logd.cf to [log]",
+    );
+  }
+}
+
+const facilityOf = (word: string): string | null =>
+  [...LOG_FACILITIES, "none"].find((each) => each === word.toLowerCase()) ?? null;

@@ -1,0 +1,149 @@
+/**
+ * ha.cf as Heartbeat reads it: a directive a line, its values behind it.
+ * Sources: ha.cf(5) of Heartbeat 3.0.6, and what its daemon says of files that are a little wrong.
+ */
+import { suggestion } from "../../../base/mod.ts";
+import type { Account, Statement } from "../statement.ts";
+import type { OldFile } from "../task.ts";
+
+export interface Directive {
+  readonly statement: Statement;
+  readonly name: DirectiveName;
+  /** One at least. */
+  readonly values: readonly string[];
+}
+
+/** All that Heartbeat knows. */
+export const DIRECTIVES = [
+  ...["apiauth", "auto_failback", "autojoin", "baud", "bcast", "cluster", "compression"],
+  ...["compression_threshold", "conn_logd_time", "coredumps", "coreroot", "crm"],
+  ...["crm_daemon_dir", "crmd_spawns_pengine", "deadping", "deadtime", "debug"],
+  ...["debugfile", "enable_config_writes", "env", "hbaping", "hbgenmethod", "hopfudge"],
+  ...["initdead", "keepalive", "log_badpack", "logfacility", "logfile", "max_rexmit_delay"],
+  ...["mcast", "mcast6", "memreserve", "msgfmt", "nice_failback", "node", "pacemaker"],
+  ...["ping", "ping6", "ping_group", "quorum_server", "rds", "realtime"],
+  ...["record_config_changes", "record_pengine_inputs", "respawn", "rtprio", "serial"],
+  ...["stonith", "stonith_host", "syslogmsgfmt", "tipc", "traditional_compression"],
+  ...["ucast", "ucast6", "udp", "udpport", "use_apphbd", "use_logd", "uuidfrom"],
+  ...["warntime", "watchdog"],
+] as const;
+
+export type DirectiveName = typeof DIRECTIVES[number];
+
+/** All directives that have a value, those too that Heartbeat would refuse for how they are written. */
+export function readHaCf({ name: file, text }: OldFile, account: Account): readonly Directive[] {
+  return text.replace(/^\uFEFF/, "").split(/\r?\n/).flatMap((whole, index) => {
+    const content = whole.replace(/#.*/, "");
+    const [written = "", ...values] = content.trim().split(/\s+/);
+    if (written === "") return [];
+    const statement = {
+      file,
+      line: index + 1,
+      column: content.search(/\S/) + 1,
+      text: withoutSecrets(written, values),
+    };
+    account.enter(statement);
+    const found = nameOf(written, values, statement, account);
+    if (found !== null && found.values.length === 0) {
+      account.needless(statement, "Heartbeat ignores a directive without a value");
+    }
+    return found === null || found.values.length === 0 ? [] : [{ statement, ...found }];
+  });
+}
+
+function nameOf(
+  written: string,
+  values: readonly string[],
+  statement: Statement,
+  account: Account,
+): Pick<Directive, "name" | "values"> | null {
+  const [before = "", ...after] = written.split("=");
+  const isAssigned = after.length > 0 || values[0]?.startsWith("=") === true;
+  const name = DIRECTIVES.find((each) => each === before.toLowerCase());
+  if (name === undefined) {
+    account.refused(
+      statement,
+      `Heartbeat has no directive ${before || written}${suggestion(before, DIRECTIVES)}`,
+    );
+    return null;
+  }
+  if (before !== name) {
+    account.refused(statement, `Heartbeat requires lowercase: ${name}`);
+  }
+  if (!isAssigned) return { name, values };
+  account.refused(statement, "Heartbeat requires a space between name and value, not =");
+  const assigned = [after.join("="), ...values].map((word) => word.replace(/^=/, ""));
+  return { name, values: assigned.filter((word) => word !== "") };
+}
+
+/** Passwords of fence devices stand behind their type. */
+const withoutSecrets = (name: string, values: readonly string[]): string =>
+  /^stonith_host/i.test(name) && values.length > 2
+    ? [name, ...values.slice(0, 2), "…"].join(" ")
+    : [name, ...values].join(" ");
+
+/** What is set once for all: Heartbeat lets the last line win. */
+export class Settings {
+  constructor(readonly directives: readonly Directive[], readonly account: Account) {}
+
+  all(...names: readonly DirectiveName[]): readonly Directive[] {
+    return this.directives.filter(({ name }) => names.includes(name));
+  }
+
+  last(...names: readonly DirectiveName[]): Directive | null {
+    const all = this.all(...names);
+    const last = all.at(-1) ?? null;
+    for (const { statement } of all.slice(0, -1)) {
+      const line = last?.statement.line;
+      this.account.needless(statement, `overridden by line ${line}`);
+    }
+    return last;
+  }
+
+  /**
+   * The one value of the last line. Heartbeat takes each word behind the name for a value, so that a
+   * comment without its # is a mistake. @param read null: it is none. @param kind what it should be.
+   */
+  value<Value>(
+    name: DirectiveName,
+    read: (word: string) => Value | null,
+    kind: string,
+  ): { readonly value: Value; readonly statement: Statement } | null {
+    const directive = this.last(name);
+    if (directive === null) return null;
+    const { statement, values: [first = "", ...others] } = directive;
+    const refuse = (why: string) => this.account.refused(statement, why);
+    const joined = read(`${first}${others[0] ?? ""}`);
+    const value = read(first);
+    if (value === null) {
+      refuse(`Heartbeat would not start: "${first}" is not ${kind}`);
+      return null;
+    }
+    if (others.length === 0) return { value, statement };
+    const last = read(others.at(-1) ?? "");
+    if (last !== null && others.every((word) => read(word) !== null)) {
+      refuse(
+        `multiple values; Heartbeat and the new file use the last one, ${others.at(-1)}`,
+      );
+      return { value: last, statement };
+    }
+    if (joined !== null && others.length === 1) {
+      refuse(`Heartbeat does not allow a space inside a value; write ${first}${others[0]}`);
+      return { value: joined, statement };
+    }
+    refuse(`Heartbeat reads "${others.join(" ")}" as additional values; start a comment with #`);
+    return { value, statement };
+  }
+}
+
+/** To Heartbeat N1 is n1. */
+export const isCalled = (node: string, name: string): boolean =>
+  node.toLowerCase() === name.toLowerCase();
+
+/** Words for yes and no, in any case. */
+export function readBoolean(word: string): boolean | null {
+  if (/^(true|on|yes|y|1)$/i.test(word)) return true;
+  return /^(false|off|no|n|0)$/i.test(word) ? false : null;
+}
+
+export const readNumber = (word: string): number | null => /^\d+$/.test(word) ? Number(word) : null;

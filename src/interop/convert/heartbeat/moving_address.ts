@@ -1,0 +1,62 @@
+/**
+ * `IPaddr::ADDRESS[/NETMASK[/CARD[/BROADCAST]]]`, as Heartbeat's scripts IPaddr and IPaddr2 split it:
+ * several `/` in a row are one, and what begins with a digit is no card.
+ */
+import { parseNetwork } from "../../../config/mod.ts";
+import { ok, refuse, type Result } from "../../../base/mod.ts";
+import { widthOf } from "../draft.ts";
+import { cardOf } from "./media.ts";
+
+export interface MovingAddress {
+  readonly address: string;
+  /** Null: that of the network which the address is in. */
+  readonly prefix: number | null;
+  readonly interface: string | null;
+  /** Heartbeat's reading where it cannot have been meant. */
+  readonly mistake: string | null;
+  /** What hb does otherwise. */
+  readonly change: string | null;
+}
+
+/** The problem is why it is none. */
+export function readMovingAddress(word: string): Result<MovingAddress, string> {
+  const [address = "", ...fields] = word.split("/").filter((part) => part !== "");
+  if (parseNetwork(address)?.width !== 32) {
+    return refuse(`${address || word} is not an IPv4 address`);
+  }
+  const [mask, ...behind] = fields;
+  const isCard = mask !== undefined && !/^\d/.test(mask);
+  const prefix = mask === undefined || isCard ? null : prefixOf(mask);
+  if (prefix === undefined) return refuse(`${mask} is not a valid netmask`);
+  const [card, broadcast] = isCard ? fields : /^\d/.test(behind[0] ?? "") ? [, ...behind] : behind;
+  return ok({
+    address,
+    prefix,
+    interface: card === undefined ? null : cardOf(card),
+    mistake: isCard
+      ? `Heartbeat reads ${mask} as the netmask, which must come before ` +
+        `the interface: ${address}/24/${mask}`
+      : null,
+    change: explainBroadcast(broadcast, address, prefix),
+  });
+}
+
+/** `24` or `255.255.255.0`; undefined where it is neither. */
+function prefixOf(mask: string): number | undefined {
+  if (/^\d+$/.test(mask)) return Number(mask) >= 1 && Number(mask) <= 32 ? Number(mask) : undefined;
+  return widthOf(mask);
+}
+
+function explainBroadcast(
+  broadcast: string | undefined,
+  address: string,
+  prefix: number | null,
+): string | null {
+  if (broadcast === undefined || prefix === null) return null;
+  const size = 1n << BigInt(32 - prefix);
+  const last = (parseNetwork(address)?.bits ?? 0n) | (size - 1n);
+  return parseNetwork(broadcast)?.bits === last
+    ? null
+    : `hb uses the last address of the /${prefix} network as the ` +
+      `broadcast address, not ${broadcast}`;
+}

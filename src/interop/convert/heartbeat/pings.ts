@@ -1,0 +1,79 @@
+/** ping, ping_group, deadping → [[ping]] */
+import { parseNetwork, pingTimes } from "../../../config/mod.ts";
+import { formatMillis, type Millis } from "../../../model/mod.ts";
+import type { Draft, Table } from "../draft.ts";
+import type { Settings } from "./ha_cf.ts";
+import { readTime } from "./times.ts";
+
+/** @param times those of the new cluster. */
+export function convertPings(
+  settings: Settings,
+  draft: Draft,
+  times: { readonly keepalive: Millis; readonly deadtime: Millis },
+): void {
+  const { account } = settings;
+  const asked = new Set<string>();
+  const isNew = (host: string) => parseNetwork(host) !== null && !asked.has(host);
+  for (const { name, values, statement } of settings.all("ping", "ping6", "ping_group")) {
+    const hosts = name === "ping_group" ? values.slice(1) : values;
+    const fit = hosts.filter(isNew);
+    for (const host of hosts.filter((each) => !fit.includes(each))) {
+      if (asked.has(host)) account.needless(statement, `${host} is already listed`);
+      else {
+        account.left(
+          statement,
+          "hb does not ping host names, because a DNS outage would look like a link " +
+            `failure; add a [[ping]] with address = "…" for ${host}`,
+        );
+      }
+    }
+    fit.forEach((host) => asked.add(host));
+    if (name === "ping_group") {
+      if (hosts.length === 0) {
+        account.refused(statement, "ping_group requires a name and at least one address");
+      }
+      if (fit.length === 0) continue;
+      draft.table("[[ping]]").set("name", values[0] ?? "", statement)
+        .set("addresses", fit, statement);
+    } else fit.forEach((host) => draft.table("[[ping]]").set("address", host, statement));
+  }
+  const isUsed = settings.all("respawn")
+    .some(({ values }) => /\/(ipfail|pingd)$/.test(values[1] ?? ""));
+  for (const { statement } of isUsed ? [] : settings.all("ping", "ping6", "ping_group")) {
+    if (!account.fatesOf(statement).has("carried")) continue;
+    account.changed(
+      statement,
+      "without ipfail, Heartbeat only monitored this ping node; hb moves " +
+        "resources to the node that reaches more ping nodes",
+    );
+  }
+  setDeadping(settings, draft.tables("[[ping]]"), times);
+}
+
+function setDeadping(
+  settings: Settings,
+  tables: readonly Table[],
+  times: { readonly keepalive: Millis; readonly deadtime: Millis },
+): void {
+  const said = readTime(settings, "deadping");
+  if (said === null) return;
+  const { account } = settings;
+  const { statement } = said;
+  if (tables.length === 0) return account.needless(statement, "no ping node is configured");
+  const usual = pingTimes({ interval: null, deadping: null }, { ...times, ...UNSAID });
+  const isEnough = said.value > 2 * usual.interval;
+  const deadping = isEnough ? Math.round(said.value) : 3 * usual.interval;
+  if (!isEnough) {
+    account.changed(
+      statement,
+      `hb pings every ${formatMillis(usual.interval)}, and ` +
+        "deadping must cover at least three pings",
+    );
+  }
+  const text = formatMillis(deadping);
+  tables.forEach((table) =>
+    table.setUnless(formatMillis(usual.deadping), "deadping", text, statement)
+  );
+}
+
+const UNSAID = { warntime: undefined, initdead: undefined };

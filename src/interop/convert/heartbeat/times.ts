@@ -1,0 +1,140 @@
+/** keepalive, deadtime, warntime, initdead: what Heartbeat accepts, and hb as well. */
+import { CLUSTER_TIMES, KEEPALIVES, parseTime, timesOf } from "../../../config/mod.ts";
+import { formatMillis, type Millis } from "../../../model/mod.ts";
+import type { Table } from "../draft.ts";
+import type { Account, Statement } from "../statement.ts";
+import type { DirectiveName, Settings } from "./ha_cf.ts";
+
+type TimeName = keyof typeof CLUSTER_TIMES;
+
+interface Time {
+  readonly value: Millis;
+  /** Null: nobody has said it, and it is Heartbeat's default. */
+  readonly statement: Statement | null;
+}
+
+/** `heartbeat -D` of 3.0.6. */
+const HEARTBEAT_KEEPALIVE: Time = { value: 1000, statement: null };
+const HEARTBEAT_DEADTIME: Time = { value: 30_000, statement: null };
+/** hb's own. */
+const KEEPALIVE: Millis = 1000;
+const DEADTIME: Millis = 10_000;
+
+/** @returns the times that hb will have. */
+export function convertTimes(settings: Settings, cluster: Table) {
+  const { account } = settings;
+  const read = (name: TimeName) => {
+    const time = readTime(settings, name);
+    return time && { ...time, value: withinRange(name, time, account) };
+  };
+  const deadtime = read("deadtime") ?? HEARTBEAT_DEADTIME;
+  const keepalive = shortEnough(read("keepalive") ?? HEARTBEAT_KEEPALIVE, deadtime, account);
+  const [warntime, initdead] = [read("warntime"), read("initdead")];
+  const usual = timesOf({
+    keepalive: keepalive.value,
+    deadtime: deadtime.value,
+    warntime: null,
+    initdead: null,
+  });
+  setTime(cluster, "keepalive", keepalive, KEEPALIVE);
+  setTime(cluster, "deadtime", deadtime, DEADTIME);
+  if (warntime !== null) {
+    const isOfUse = warntime.value > keepalive.value && warntime.value < deadtime.value;
+    if (isOfUse) setTime(cluster, "warntime", warntime, usual.warntime);
+    else {
+      account.refused(
+        warntime.statement,
+        "warntime must be between keepalive and deadtime to be " +
+          "useful; using hb's default, deadtime / 2",
+      );
+    }
+  }
+  if (initdead !== null) {
+    if (initdead.value >= deadtime.value) setTime(cluster, "initdead", initdead, usual.initdead);
+    else {
+      account.refused(
+        initdead.statement,
+        "Heartbeat would not start: initdead must be at least deadtime; using " +
+          `hb's default, ${formatMillis(usual.initdead ?? 0)}`,
+      );
+    }
+  }
+  return { keepalive: keepalive.value, deadtime: deadtime.value };
+}
+
+function setTime(
+  cluster: Table,
+  name: TimeName,
+  { value, statement }: Time,
+  usual: Millis | undefined,
+): void {
+  const text = formatMillis(value);
+  if (statement !== null) cluster.setUnless(formatMillis(usual ?? 0), name, text, statement);
+  else if (value !== usual) {
+    cluster.set(name, text, "not set in ha.cf; this is Heartbeat's default");
+  }
+}
+
+/** Numbers with or without decimals are seconds; `ms` and `us` are all the units there are. */
+export function readTime(
+  settings: Settings,
+  name: DirectiveName,
+): { readonly value: Millis; readonly statement: Statement } | null {
+  const found = settings.value(name, readMillis, "a duration such as 10 or 1500ms");
+  if (found === null) return null;
+  const { value: { millis, unit }, statement } = found;
+  if (unit !== null) {
+    settings.account.refused(
+      statement,
+      `Heartbeat does not support the unit ${unit}; using ${formatMillis(millis)}`,
+    );
+  }
+  return { value: millis, statement };
+}
+
+/** @returns `unit` where people know it and Heartbeat does not. */
+function readMillis(word: string): { readonly millis: Millis; unit: string | null } | null {
+  const [, number, unit = ""] = /^(\d+\.?\d*|\.\d+)([a-z]*)$/i.exec(word) ?? [];
+  if (number === undefined) return null;
+  if (/^(us|usec)$/i.test(unit)) return { millis: Number(number) / 1000, unit: null };
+  const [, known] = /^(ms|s|m|h)[a-z]*$/i.exec(unit || "s") ?? [];
+  const millis = parseTime(`${Number(number)}${known?.toLowerCase()}`);
+  if (millis === null || millis === 0 || !Number.isFinite(millis)) return null;
+  return { millis, unit: /^(ms|msec|)$/i.test(unit) ? null : unit };
+}
+
+function withinRange(
+  name: TimeName,
+  { value, statement }: { readonly value: Millis; readonly statement: Statement },
+  account: Account,
+): Millis {
+  const [low = 0, high = 0] = CLUSTER_TIMES[name].map((limit) => parseTime(limit) ?? 0);
+  const nearest = Math.min(Math.max(Math.round(value), low), high);
+  if (nearest !== Math.round(value)) {
+    account.changed(
+      statement,
+      `adjusted to the range that hb accepts, ${CLUSTER_TIMES[name].join(" to ")}`,
+    );
+  }
+  return nearest;
+}
+
+/** deadtime says how long a failover takes, so it stays, and a node speaks more often. */
+function shortEnough(keepalive: Time, deadtime: Time, account: Account): Time {
+  const longest = deadtime.value / KEEPALIVES;
+  if (keepalive.value <= longest) return keepalive;
+  const step = longest >= 1000 ? 100 : longest >= 100 ? 10 : 1;
+  const value = Math.max(10, Math.floor(longest / step) * step);
+  if (deadtime.statement !== null && deadtime.value <= 2 * keepalive.value) {
+    account.refused(
+      deadtime.statement,
+      "Heartbeat would not start: deadtime must be more than twice " +
+        `keepalive; using keepalive ${formatMillis(value)}`,
+    );
+  }
+  const statement = keepalive.statement ?? deadtime.statement;
+  if (statement !== null) {
+    account.changed(statement, "hb requires keepalive to be at most deadtime / 3");
+  }
+  return { value, statement };
+}

@@ -1,0 +1,176 @@
+/** Converts `vrrp_script`, `vrrp_track_process` and `track_file` to parameters of `ocf:hb:check`. */
+import { shellWord } from "../../../base/mod.ts";
+import type { Entry } from "./entry.ts";
+import { blocksOf, globalOf } from "./host.ts";
+import type { Judge } from "./judge.ts";
+import { processCommand } from "./process_check.ts";
+import { numberOf, readWeight, type Tracked, type Weight } from "./tracked.ts";
+
+type Params = Readonly<Record<string, string | number>>;
+type Directives = ReadonlyMap<string, Entry>;
+
+export interface Definition {
+  readonly params: Params;
+  /** In seconds. */
+  readonly interval: number;
+  readonly weight: Weight;
+  /** The source lines; an interface has none. */
+  readonly lines: Readonly<Record<"block" | "params" | "interval" | "weight", readonly Entry[]>>;
+}
+
+interface Kind {
+  readonly blocks: readonly string[];
+  readonly words: readonly string[];
+  readonly defaultWeight: number;
+  /** Returns null if the block does not specify what to check. */
+  readonly paramsOf: (directives: Directives, judge: Judge) => Params | null;
+}
+
+/** Sources: keepalived.conf(5), "VRRP script(s)", "VRRP track processes", "Track files". */
+const KINDS: Readonly<Record<Exclude<Tracked["kind"], "track_interface">, Kind>> = {
+  track_script: {
+    blocks: ["vrrp_script"],
+    words: ["script", "interval", "timeout", "weight", "rise", "fall", "user", "init_fail"],
+    defaultWeight: 0,
+    paramsOf: scriptParams,
+  },
+  track_process: {
+    blocks: ["vrrp_track_process"],
+    words: [
+      "process",
+      "param_match",
+      "weight",
+      "quorum",
+      "quorum_max",
+      "delay",
+      "fork_delay",
+      "terminate_delay",
+      "full_command",
+    ],
+    // The manual gives 1, but keepalived uses 0.
+    defaultWeight: 0,
+    paramsOf: processParams,
+  },
+  track_file: {
+    blocks: ["track_file", "vrrp_track_file"],
+    words: ["file", "weight", "init_file"],
+    defaultWeight: 1,
+    paramsOf: fileParams,
+  },
+};
+
+/** Reads the definition in the tracking host's file. Reports an unusable one and returns null. */
+export function definitionOf(
+  { host, kind, name, entry }: Tracked,
+  judge: Judge,
+): Definition | null {
+  if (kind === "track_interface") return interfaceUp(name);
+  const { blocks, words, defaultWeight, paramsOf } = KINDS[kind];
+  const block = blocks.flatMap((one) => blocksOf(host, one)).find(({ args }) => args[0] === name);
+  if (block === undefined) {
+    judge.refused(entry, `${blocks[0]} ${name} is not defined; keepalived ignored this reference`);
+    return null;
+  }
+  const directives = new Map<string, Entry>();
+  for (const line of block.block ?? []) {
+    if (words.includes(line.keyword)) directives.set(line.keyword, line);
+    else judge.byTable(line, new Map(), words);
+  }
+  const user = kind === "track_script"
+    ? directives.get("user") ?? globalOf(host, "script_user")
+    : undefined;
+  if (user !== undefined) directives.set("user", user);
+  const params = paramsOf(directives, judge);
+  if (params === null) {
+    judge.refused(block, `this block does not specify what to check; keepalived ignored ${name}`);
+    return null;
+  }
+  const weight = directives.get("weight");
+  return {
+    params,
+    interval: numberOf(directives, "interval", [1, 86_400], judge) ?? 1,
+    weight: (weight && readWeight(weight, weight.args, judge)) ??
+      { value: defaultWeight, isReversed: false },
+    lines: {
+      block: [block],
+      params: [...directives].flatMap(([word, line]) =>
+        /^(interval|weight)$/.test(word) ? [] : [line]
+      ),
+      interval: [directives.get("interval") ?? []].flat(),
+      weight: [weight ?? []].flat(),
+    },
+  };
+}
+
+function scriptParams(directives: Directives, judge: Judge): Params | null {
+  const script = directives.get("script");
+  const command = script?.args.join(" ");
+  if (!script || !command) return null;
+  if (
+    /\b(stop|killall|pkill)( -(?!0)\w+)* keepalived(\.service)?(?![\w-])|\bkeepalived stop\b/.test(
+      command,
+    )
+  ) {
+    judge.left(script, "this check stops keepalived, which does not affect hb; make it exit 1");
+  } else if (/[|&;]/.test(command.replaceAll(/\\.|"[^"]*"|'[^']*'|>&\d/g, ""))) {
+    judge.left(
+      script,
+      "hb runs this command in a shell, but keepalived 2 passes |, & and ; to the program as " +
+        "arguments; quote them unless you want shell operators",
+    );
+  }
+  const account = directives.get("user");
+  const [user, group = user] = account?.args ?? [];
+  if (account !== undefined && group !== user) {
+    judge.left(
+      account,
+      `hb runs checks with the groups of ${user}; verify that they include ${group}`,
+    );
+  }
+  const integer = (word: string, most: number): Params => {
+    const value = numberOf(directives, word, [1, most], judge);
+    return value === null ? {} : { [word]: Math.ceil(value) };
+  };
+  return {
+    command,
+    ...integer("fall", 1000),
+    ...integer("rise", 1000),
+    ...integer("timeout", 86_400),
+    ...user === undefined ? { default_user: "keepalived_script" } : { user },
+    ...directives.has("init_fail") ? { init_fail: "true" } : {},
+  };
+}
+
+/** hb polls every second, so a delay of N seconds spans N + 1 results. */
+function processParams(directives: Directives, judge: Judge): Params | null {
+  const command = processCommand(directives, judge);
+  const delay = (param: string, word: string): Params => {
+    const seconds = numberOf(directives, directives.has(word) ? word : "delay", [0, 3600], judge);
+    return seconds ? { [param]: Math.ceil(seconds) + 1 } : {};
+  };
+  return command === null
+    ? null
+    : { command, ...delay("fall", "terminate_delay"), ...delay("rise", "fork_delay") };
+}
+
+function fileParams(directives: Directives, judge: Judge): Params | null {
+  const file = directives.get("file")?.args[0];
+  if (!file) return null;
+  const init = directives.get("init_file");
+  if (init === undefined) return { file };
+  const value = init.args.find((word) => word !== "overwrite") ?? "0";
+  const isInteger = /^[+-]?\d{1,10}$/.test(value);
+  if (!isInteger) judge.refused(init, `${value} is not an integer; using 0`);
+  return {
+    file,
+    init_file: isInteger ? Number(value) : 0,
+    ...init.args.includes("overwrite") ? { overwrite: "true" } : {},
+  };
+}
+
+const interfaceUp = (name: string): Definition => ({
+  params: { command: `grep -qx 1 /sys/class/net/${shellWord(name)}/carrier` },
+  interval: 1,
+  weight: { value: 0, isReversed: false },
+  lines: { block: [], params: [], interval: [], weight: [] },
+});

@@ -1,0 +1,67 @@
+/** Collects the checks that an instance or a sync group tracks. */
+import { cableAttribute, resourceId } from "../../../model/mod.ts";
+import type { Table } from "../draft.ts";
+import { blocksOf } from "./host.ts";
+import type { Instance } from "./instance.ts";
+import type { Judge } from "./judge.ts";
+import { namedLocation } from "./priorities.ts";
+import type { Tracked } from "./tracked.ts";
+import type { SyncGroup, Unit } from "./unit.ts";
+
+/** With a single interface, `requireCarrier` replaces the implicit interface checks. */
+export function trackedBy(
+  { routers, groups }: Unit,
+  interfaces: ReadonlySet<string>,
+): readonly Tracked[] {
+  const ofInstances = routers.flat().flatMap((instance) => {
+    const weightsDisabledBy = whyUnweighted(instance, groups);
+    return instance.tracked.map((one) => ({ ...one, weightsDisabledBy }));
+  });
+  return [
+    ...interfaces.size > 1 ? routers.flat().flatMap(implicitlyTracked) : [],
+    ...ofInstances,
+    ...groups.flatMap(({ shared }) => shared.tracked),
+  ];
+}
+
+/** keepalived tracks the interfaces of an instance and of its addresses. */
+function implicitlyTracked(instance: Instance): readonly Tracked[] {
+  const { host, said, addresses } = instance;
+  const primary = said.get("interface");
+  const exempt = tracksPrimary(instance) ? null : primary?.args[0];
+  const weight = { value: 0, isReversed: false };
+  return [...primary ? [{ interface: primary.args[0], entry: primary }] : [], ...addresses]
+    .flatMap(({ interface: name, entry }): readonly Tracked[] =>
+      name && name !== exempt ? [{ host, kind: "track_interface", name, weight, entry }] : []
+    );
+}
+
+const tracksPrimary = ({ host, statement }: Instance): boolean =>
+  !blocksOf(host, "vrrp_instance").find((entry) => entry.statement === statement)?.block
+    ?.some(({ keyword }) => keyword === "dont_track_primary");
+
+/** Without this rule, an unplugged node would run the virtual IP because it has lost its peers. */
+export function requireCarrier({ routers }: Unit, table: Table, { draft }: Judge): void {
+  if (!routers.flat().every(tracksPrimary)) return;
+  const name = String(table.get("name"));
+  const [address] = [table.get("members") ?? name].flat();
+  namedLocation(draft, `${name}-requires-carrier`).set("resource", name, "")
+    .set(
+      "rule",
+      `defined ${cableAttribute(resourceId(String(address)))}`,
+      "the interface has no carrier",
+    )
+    .set("score", "-INFINITY", "");
+}
+
+function whyUnweighted(
+  { host, said }: Instance,
+  groups: readonly SyncGroup[],
+): Tracked["weightsDisabledBy"] {
+  const group = groups.find(({ shared }) => shared.host === host);
+  const allowsWeights = group === undefined ||
+    blocksOf(host, "vrrp_sync_group").find(({ args }) => args[0] === group.shared.name)?.block
+      ?.some(({ keyword }) => ["sync_group_tracking_weight", "global_tracking"].includes(keyword));
+  if (!allowsWeights) return "a sync group";
+  return said.get("priority")?.args[0] === "255" ? "priority 255" : undefined;
+}

@@ -1,0 +1,100 @@
+/** A line of `virtual_ipaddress`: an address with the words of `ip address add`. */
+import { parseNetwork } from "../../../config/mod.ts";
+import type { Entry } from "./entry.ts";
+import type { Judge } from "./judge.ts";
+
+export interface VirtualAddress {
+  /** As `hb:vip` takes it: `10.0.0.5/24`, `fd00::5/64`. */
+  readonly address: string;
+  /** Null: that of the instance. */
+  readonly interface: string | null;
+  /** What stands behind the interface and a colon; null: there is none. */
+  readonly label: string | null;
+  /** Seconds or "forever"; null selects the default of `hb:vip`. */
+  readonly preferredLifetime: string | null;
+  readonly entry: Entry;
+}
+
+const WITH_VALUE = ["dev", "label", "brd", "broadcast", "scope", "peer", "preferred_lft"];
+
+const UNSUPPORTED_FLAGS = ["home", "-nodad", "autojoin", "noprefixroute", "mngtmpaddr"];
+
+/** Null: it is none. */
+export function readAddress(entry: Entry, judge: Judge): VirtualAddress | null {
+  const { keyword, args } = entry;
+  const [plain = "", prefix] = keyword.split("/");
+  const isAddress = parseNetwork(keyword) !== null;
+  // What does not even look like one stands for one: <VIP>, {{ vip }}, KEEPALIVED_VIP.
+  if (!isAddress && /^[\da-fA-F.:/]*$/.test(keyword)) {
+    judge.refused(entry, `${keyword} is not a valid address; keepalived ignores it`);
+    return null;
+  }
+  const options = new Map<string, string>();
+  for (let at = 0; at < args.length; at += 1) {
+    const word = args[at] ?? "";
+    if (WITH_VALUE.includes(word)) options.set(word, args[at += 1] ?? "");
+    else if (word === "use_vmac") options.set(word, "");
+    else if (word === "no_track") {
+      judge.left(entry, "hb restores a removed address despite no_track");
+    } else if (UNSUPPORTED_FLAGS.includes(word)) {
+      judge.left(entry, `hb:vip does not support the address flag ${word}`);
+    } else judge.refused(entry, `hb convert does not recognize the address option ${word}`);
+  }
+  for (const word of WITH_VALUE.filter((each) => options.get(each) === "")) {
+    judge.refused(entry, `the address option ${word} needs a value`);
+    options.delete(word);
+  }
+  const label = /^[^:]+:([\w.-]+)$/.exec(options.get("label") ?? "")?.[1] ?? null;
+  judgeOptions(entry, options, label, judge);
+  // Without a mask keepalived takes the address alone.
+  const isIpv6 = plain.includes(":");
+  const length = prefix ?? (isIpv6 ? "128" : "32");
+  if (!isIpv6 && options.delete("preferred_lft")) {
+    judge.refused(entry, "preferred_lft requires an IPv6 address");
+  }
+  const broadcast = options.get("brd") ?? options.get("broadcast") ?? "+";
+  if (broadcast !== "+" && broadcast !== subnetBroadcast(plain, Number(length))) {
+    judge.left(entry, `hb:vip uses the subnet's broadcast address, not ${broadcast}`);
+  }
+  return {
+    address: isAddress ? `${plain.toLowerCase()}/${length}` : keyword,
+    // keepalived deprecates a /128 address by default.
+    preferredLifetime: options.get("preferred_lft") ?? (length === "128" ? "0" : null),
+    interface: options.get("dev") ?? null,
+    label,
+    entry,
+  };
+}
+
+const subnetBroadcast = (address: string, length: number): string =>
+  address.split(".")
+    .map((octet, index) => Number(octet) | 255 >> Math.min(8, Math.max(0, length - 8 * index)))
+    .join(".");
+
+function judgeOptions(
+  entry: Entry,
+  options: ReadonlyMap<string, string>,
+  label: string | null,
+  judge: Judge,
+): void {
+  if (options.has("label") && label === null) {
+    judge.left(entry, `invalid label ${options.get("label")}; expected INTERFACE:NAME`);
+  }
+  const scope = options.get("scope") ?? "global";
+  if (scope !== "global") {
+    judge.left(entry, `hb adds the address with scope global, not ${scope}`);
+  }
+  if (options.has("peer")) {
+    judge.left(
+      entry,
+      "hb:vip does not support peer addresses; use your own agent for a tunnel endpoint",
+    );
+  }
+  if (options.has("use_vmac")) {
+    judge.left(
+      entry,
+      "hb does not support virtual MAC addresses; the virtual IP uses the " +
+        "interface's MAC address, and hb sends gratuitous ARP",
+    );
+  }
+}

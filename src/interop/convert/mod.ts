@@ -1,0 +1,49 @@
+/**
+ * Converts Heartbeat, Pacemaker and keepalived configurations to cluster.toml and a keys file.
+ *
+ *     files ─ parser ─► Statement[] ─ rules ─► Draft ─► cluster.toml, annotated with source lines
+ *                           └─► Account: carried · changed · needless · left · refused
+ *
+ * Invariants
+ * - Every source statement has at least one outcome. A statement that no rule handles is reported
+ *   as `left`.
+ * - A comment marks each value that is missing from the source or that the converter changed.
+ * - The output passes `parseConfig`, unless the source has errors that cannot be corrected.
+ *
+ * The output is built from a draft instead of a `ClusterConfig`, because administrators will edit
+ * it. The draft keeps only their own settings, in their order, with the origin of each key.
+ */
+export { type Conversion, convert, convertible } from "./convert.ts";
+export type { Remark } from "./statement.ts";
+export type { Host, OldFile } from "./task.ts";
+export type { Assignments, CibChange } from "./edit/cib_change.ts";
+export { applyCibChanges, cibEdit } from "./edit/apply_changes.ts";
+export { applyBatchEdits, viewDigest } from "./edit/edited_batch.ts";
+export { configuredProperties } from "./pacemaker/properties.ts";
+export { defaultOperations, findAgent, type PcsAgent, type PcsAgents } from "./pcs/agents.ts";
+export {
+  checkUsage,
+  type CommandLine,
+  findSubcommand,
+  parseCommandLine,
+  PcsError,
+  readPairs,
+  reject,
+  type Subcommand,
+  type Syntax,
+} from "./pcs/command_line.ts";
+export { readIntermediate } from "./pcs/intermediate.ts";
+export { agentOf } from "./pcs/resources.ts";
+export { agentsInScripts, summaryOf } from "./pcs/script.ts";
+export { type PcsNode, readNodes, readSetup, SETUP_USAGE } from "./pcs/setup.ts";
+export {
+  applyPcs,
+  findListing,
+  PCS_EDITS,
+  PCS_LISTINGS,
+  type PcsEdit,
+  type PcsListing,
+  rejectUnsupported,
+} from "./pcs/subcommands.ts";
+export { readCrmArguments, readCrmScript } from "./edit/crm_changes.ts";
+export { ipaddrParams } from "./pacemaker/agent.ts";

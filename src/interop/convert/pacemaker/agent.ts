@@ -1,0 +1,123 @@
+/** Which agent a primitive has in cluster.toml, and with which parameters. */
+import type { Element } from "../../cib/mod.ts";
+import {
+  explainCorosyncAgent,
+  paramName,
+  tomlKey,
+  type TomlTable,
+  VIP_PARAMS,
+} from "../../../config/mod.ts";
+import { own } from "../../../base/mod.ts";
+import { formatAgentRef, parseAgentRef } from "../../../model/mod.ts";
+import { type Table, widthOf } from "../draft.ts";
+import type { Configuration, Pair } from "./configuration.ts";
+
+/** `class`, `provider`, `type`: what the agent is called, without its arguments. */
+export function agentText({ attributes }: Element): string | null {
+  const { class: standard = "", provider = "", type = "" } = attributes;
+  const text = standard === "ocf"
+    ? `ocf:${provider}:${type}`
+    : `${standard === "service" ? "systemd" : standard}:${type}`;
+  const parsed = parseAgentRef(text);
+  return parsed.ok && parsed.value.class !== "hb" ? formatAgentRef(parsed.value) : null;
+}
+
+/** Whose parameters hb:vip has as well, and what they are called there. */
+const OF_VIP: Readonly<Record<string, string>> = {
+  ip: "address",
+  cidr_netmask: "address",
+  nic: "interface",
+  iflabel: "label",
+};
+
+/** The parameters of an hb:vip under IPaddr2's names, or null unless it has exactly one address. */
+export function ipaddrParams(params: TomlTable): ReadonlyMap<string, string> | null {
+  const [, ip, netmask] = /^([^\s,/]+)(?:\/(\d+))?$/.exec(String(params["address"] ?? "")) ?? [];
+  if (ip === undefined) return null;
+  return new Map(
+    Object.entries(OF_VIP).flatMap(([name, key]) => {
+      const value = key !== "address" ? params[key] : name === "ip" ? ip : netmask;
+      return value === undefined ? [] : [[name, String(value)]];
+    }),
+  );
+}
+
+/** Writes `agent` and `params`. @param alone it is no template's, no clone's, and has no deep monitors. */
+export function setAgent(
+  configuration: Configuration,
+  table: Table,
+  element: Element,
+  params: readonly Pair[],
+  alone: boolean,
+): void {
+  const agent = agentText(element);
+  const said = ["class", "provider", "type"];
+  if (agent === null) return;
+  // The resource stays in the file, so that its dependents cannot start without it.
+  const unsupported = explainCorosyncAgent(agent);
+  if (unsupported !== null) {
+    configuration.task.account.gathered("left", configuration.of(element, "type"), unsupported);
+  }
+  const address = alone && /^ocf:heartbeat:IPaddr2?$/.test(agent) ? addressOf(params) : null;
+  if (address !== null) {
+    configuration.set(table, "agent", "hb:vip", element, ...said);
+    const pairs = params.filter(({ name }) => own(OF_VIP, name) === "address");
+    const places = pairs.flatMap((pair) => configuration.of(pair.element));
+    configuration.setBy(table, "params.address", address, places);
+    for (const { name, value, element } of params) {
+      const here = own(OF_VIP, name);
+      if (here !== "address") configuration.set(table, `params.${here}`, value, element);
+    }
+  } else if (agent.startsWith("heartbeat:")) {
+    const places = params.filter(({ name }) => /^\d+$/.test(name))
+      .toSorted((one, other) => Number(one.name) - Number(other.name));
+    const text = [agent, ...places.map(({ value }) => value)].join("::");
+    const origin = [element, ...places.map((pair) => pair.element)]
+      .flatMap((one) => one === element ? configuration.of(one, ...said) : configuration.of(one));
+    configuration.setBy(table, "agent", text, origin);
+    setParams(configuration, table, params.filter((pair) => !places.includes(pair)));
+  } else {
+    configuration.set(table, "agent", agent, element, ...said);
+    if (element.attributes["class"] === "service") {
+      table.note(
+        "Pacemaker prefers an init script of this name. If one exists, use lsb:NAME instead.",
+      );
+    }
+    setParams(configuration, table, params);
+  }
+}
+
+export function setParams(
+  configuration: Configuration,
+  table: Table,
+  params: readonly Pair[],
+): void {
+  for (const { name, value, element } of params) {
+    if (value === "lrm://") {
+      configuration.tell(
+        "left",
+        element,
+        "copy this value from its file in /var/lib/pacemaker/lrm/secrets",
+      );
+    } else if (paramName(name) === null) {
+      configuration.set(table, `params.${tomlKey(name)}`, value, element);
+    } else configuration.tell("left", element, paramName(name) ?? "");
+  }
+}
+
+/** `10.0.0.5/24`; null: hb:vip cannot say all of it. */
+function addressOf(params: readonly Pair[]): string | null {
+  const values = new Map(params.map(({ name, value }) => [name, value]));
+  const card = values.get("nic");
+  if ([...values.keys()].some((name) => own(OF_VIP, name) === undefined)) return null;
+  if (card !== undefined && !/^[^\s/:]{1,15}$/.test(card)) return null;
+  const label = values.get("iflabel");
+  if (label !== undefined && VIP_PARAMS.label.explain(label, { interface: card })) return null;
+  const ip = values.get("ip") ?? "";
+  const netmask = values.get("cidr_netmask");
+  const isIpv6 = ip.includes(":");
+  if (isIpv6 ? card === undefined : !/^\d+\.\d+\.\d+\.\d+$/.test(ip)) return null;
+  if (netmask === undefined) return isIpv6 ? null : ip;
+  const prefix = /^\d+$/.test(netmask) ? Number(netmask) : widthOf(netmask);
+  return !prefix ? null : `${ip}/${prefix}`;
+}

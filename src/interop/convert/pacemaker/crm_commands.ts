@@ -1,0 +1,312 @@
+/** Each command of `crm configure` → the element that it stands for. Source: crmsh 4.4, crm(8). */
+import { type Element, parseXml } from "../../cib/mod.ts";
+import { own } from "../../../base/mod.ts";
+import {
+  attributeSet,
+  attributeSets,
+  resourceSets,
+  rulesIn,
+  scoreText,
+  settings,
+} from "./crm_parts.ts";
+import { type CrmCommand, CrmFault, element, type Word, Words } from "./crm_tokens.ts";
+
+const SETTINGS = { params: "instance_attributes", meta: "meta_attributes" };
+const OF_PRIMITIVES = { ...SETTINGS, utilization: "utilization" };
+
+/** Null: it is no word of crm's. */
+export function readCommand({ words: all, source }: CrmCommand): readonly Element[] | null {
+  const words = new Words(all);
+  const { at } = words;
+  const name = words.take("a command").toLowerCase();
+  const read = name === "xml" ? [xml(source, at.line)] : readRest(name, words);
+  const [only, ...others] = read ?? [];
+  // Each begins with its command, but those that one command makes several of.
+  return only === undefined || others.length > 0 || name === "xml" || name.startsWith("fencing")
+    ? read
+    : [{ ...only, at }];
+}
+
+function readRest(name: string, words: Words): readonly Element[] | null {
+  if (/^fencing[-_]topology$/.test(name)) return levels(words);
+  const whole = own(WHOLE, name)?.(words, name);
+  if (whole !== undefined && !words.isEnd) {
+    throw new CrmFault(`syntax error: unexpected ${words.peek()}`);
+  }
+  const read = whole ?? own(OTHERS, name)?.(words, name);
+  return read === undefined ? null : [read];
+}
+
+type Reader = (words: Words, name: string) => Element;
+
+/** Commands with an end of their own: words that are left over are a mistake. */
+const WHOLE: Readonly<Record<string, Reader>> = {
+  node,
+  primitive,
+  rsc_template: (words) => primitive(words, "template"),
+  monitor,
+  group: collective,
+  clone: collective,
+  ms: (words) => collective(words, "master"),
+  master: collective,
+  location,
+};
+
+const defaults: Reader = (words, name) =>
+  element(name, words.at, {}, [globalSet(words, "meta_attributes")]);
+
+const OTHERS: Readonly<Record<string, Reader>> = {
+  colocation,
+  collocation: colocation,
+  order,
+  rsc_ticket: ticket,
+  property: (words) => globalSet(words, "cluster_property_set"),
+  rsc_defaults: defaults,
+  op_defaults: defaults,
+  tag,
+  bundle: other,
+  alert: other,
+  user: other,
+  role: other,
+  acl_target: other,
+  acl_group: other,
+};
+
+function node(words: Words): Element {
+  const { at } = words;
+  const id = words.match(/^(?:\$id=(.*)|([^=]+):)$/);
+  const [uname = "", type] = words.take("a node name").split(":");
+  const description = describe(words);
+  const names = { attributes: "instance_attributes", utilization: "utilization" };
+  const sets = attributeSets(words, names, "instance_attributes");
+  return element("node", at, { id: id?.[1] ?? id?.[2], uname, type, description }, sets);
+}
+
+/** Its id may stand before it: `property cib-bootstrap-options: …`. */
+function globalSet(words: Words, name: string): Element {
+  const { at } = words;
+  const id = words.match(/^([^:=]+):$/)?.[1];
+  const set = attributeSet(words, name, at, []);
+  return element(name, at, { ...set.attributes, id: id ?? set.attributes["id"] }, set.children);
+}
+
+const describe = (words: Words): string | undefined => words.match(/^description=(.*)$/s)?.[1];
+
+function primitive(words: Words, kind: string): Element {
+  const { at } = words;
+  const id = words.take("a name");
+  const [, template] = words.match(/^@(.+)$/) ?? [];
+  const agent = template === undefined ? agentOf(words.take("an agent")) : {};
+  const description = describe(words);
+  const [children, operations]: [Element[], Element[]] = [[], []];
+  while (!words.isEnd) {
+    if (words.match(/^operations$/)) {
+      const { at } = words;
+      const [, key = "id", value] = words.match(/^\$(id|id-ref)=(.*)$/) ?? [];
+      if (key === "id-ref") children.push(element("operations", at, { "id-ref": value }));
+    } else if (words.peek() === "op") operations.push(operation(words));
+    else {
+      const first = children.length + operations.length === 0 ? "instance_attributes" : null;
+      const sets = attributeSets(words, OF_PRIMITIVES, first, ["op", "operations"]);
+      if (sets.length === 0) throw new CrmFault(`syntax error: unexpected ${words.peek()}`);
+      children.push(...sets);
+    }
+  }
+  if (operations.length > 0) children.push(element("operations", at, {}, operations));
+  return element(kind, at, { id, ...agent, template, description }, children);
+}
+
+/** Without a class it is `ocf:heartbeat`. */
+function agentOf(text: string): Readonly<Record<string, string | undefined>> {
+  const [one = "", two, ...more] = text.split(":");
+  if (two === undefined) return { class: "ocf", provider: "heartbeat", type: one };
+  if (one !== "ocf") return { class: one, type: [two, ...more].join(":") };
+  return more.length === 0
+    ? { class: one, provider: "heartbeat", type: two }
+    : { class: one, provider: two, type: more.join(":") };
+}
+
+const OF_OPERATIONS = ("id name description interval interval-origin start-delay timeout enabled " +
+  "record-pending role on-fail requires").split(" ");
+
+function operation(words: Words): Element {
+  const { at } = words;
+  words.take("op");
+  const name = words.take("an operation name");
+  const names = { op_params: "instance_attributes", op_meta: "meta_attributes" };
+  const ends = ["params", "meta", "utilization", "operations", "op", ...Object.keys(names)];
+  const { children, attributes } = attributeSet(words, "instance_attributes", at, ends);
+  const isOwn = ({ attributes: { name = "" } }: Element) => OF_OPERATIONS.includes(name);
+  const own = children.filter(isOwn).map(({ attributes: { name = "", value } }) => [name, value]);
+  const params = children.filter((pair) => !isOwn(pair));
+  return element("op", at, { ...attributes, ...Object.fromEntries(own), name }, [
+    ...(params.length > 0 ? [element("instance_attributes", at, {}, params)] : []),
+    ...attributeSets(words, names, null, ends),
+  ]);
+}
+
+/** `monitor RESOURCE[:ROLE] INTERVAL[:TIMEOUT]`: an operation of a resource that is defined elsewhere. */
+function monitor(words: Words): Element {
+  const { at } = words;
+  const [rsc, role] = words.take("a resource").split(":");
+  const [interval, timeout] = words.take("an interval").split(":");
+  return element("monitor", at, { rsc }, [
+    element("op", at, { name: "monitor", role, interval, timeout }),
+  ]);
+}
+
+/** What stands for a resource that is defined by a command of its own. */
+export const MEMBER = "crm-member";
+
+function collective(words: Words, kind: string): Element {
+  const { at } = words;
+  const id = words.take("a name");
+  const members: Element[] = [];
+  while (!words.isEnd && !/=|^(params|meta)$/.test(words.peek())) {
+    const { at } = words;
+    members.push(element(MEMBER, at, { id: words.take("a resource") }));
+    if (kind !== "group") break;
+  }
+  const description = describe(words);
+  const sets = attributeSets(words, SETTINGS, "instance_attributes");
+  return element(kind, at, { id, description }, [...sets, ...members]);
+}
+
+function location(words: Words): Element {
+  const { at } = words;
+  const id = words.take("a name");
+  const [, pattern] = words.match(/^\/(.+)\/$/) ?? [];
+  const sets: Element[] = [];
+  let rsc: string | undefined;
+  if (words.match(/^\{$/)) {
+    const { rest } = words;
+    const end = rest.findIndex(({ text }) => text === "}");
+    if (end < 0) throw new CrmFault("syntax error: the resource set has no closing brace");
+    sets.push(...resourceSets(rest.slice(0, end), "role"));
+    for (let count = 0; count <= end; count++) words.take("}");
+  } else if (pattern === undefined) rsc = words.take("a resource");
+  const before = settings(words);
+  const score = scoreText(words.match(/^([^\s:]+):$/)?.[1]);
+  const node = score === undefined ? undefined : words.take("a node");
+  const given = { ...before, ...settings(words) };
+  const rules = rulesIn(words);
+  return element("rsc_location", at, { id, rsc, "rsc-pattern": pattern, ...given, score, node }, [
+    ...sets,
+    ...rules,
+  ]);
+}
+
+function colocation(before: Words): Element {
+  const { at } = before;
+  const id = before.take("a name");
+  const score = scoreText(before.match(/^([^\s:]+):$/)?.[1]);
+  const [found, words] = before.withoutLast(/^node-attribute=(.+)$/);
+  const { rest } = words;
+  const attributes = { id, score, "node-attribute": found?.[1] };
+  if (areSets(rest)) {
+    return element("rsc_colocation", at, attributes, resourceSets(rest, "role"));
+  }
+  const [[rsc, role], [other, otherRole]] = [namesAt(words), namesAt(words)];
+  return element("rsc_colocation", at, {
+    ...attributes,
+    rsc,
+    "rsc-role": role,
+    "with-rsc": other,
+    "with-rsc-role": otherRole,
+  });
+}
+
+/** crm writes `_rsc_set_` before a set that would look like two resources. */
+const areSets = (rest: readonly Word[]): boolean =>
+  rest.length > 2 || rest[0]?.text === "_rsc_set_";
+
+const namesAt = (words: Words): readonly (string | undefined)[] =>
+  words.take("a resource").split(":");
+
+function order(before: Words): Element {
+  const { at } = before;
+  const id = before.take("a name");
+  const said = before.match(/^([^\s:]+):$/)?.[1];
+  const isKind = /^(mandatory|optional|serialize)$/i.test(said ?? "");
+  const [found, words] = before.withoutLast(/^symmetrical=(.+)$/);
+  const { rest } = words;
+  const attributes = {
+    id,
+    ...(isKind ? { kind: said } : { score: scoreText(said) }),
+    symmetrical: found?.[1],
+  };
+  if (areSets(rest)) return element("rsc_order", at, attributes, resourceSets(rest, "action"));
+  const [[first, action], [then, thenAction]] = [namesAt(words), namesAt(words)];
+  return element("rsc_order", at, {
+    ...attributes,
+    first,
+    "first-action": action,
+    then,
+    "then-action": thenAction,
+  });
+}
+
+function ticket(words: Words): Element {
+  const { at } = words;
+  const [id, of] = [words.take("a name"), words.take("a ticket").replace(/:$/, "")];
+  const members = words.rest.map(({ text, at }) => element("resource_ref", at, { id: text }));
+  return element("rsc_ticket", at, { id, ticket: of }, members);
+}
+
+function tag(words: Words): Element {
+  const { at } = words;
+  const id = words.take("a name").replace(/:$/, "");
+  return element(
+    "tag",
+    at,
+    { id },
+    words.rest.map(({ text, at }) => element("obj_ref", at, { id: text })),
+  );
+}
+
+/** `[NODE:] DEVICE[,DEVICE] …`, the devices of one word together, one word after the other. */
+function levels(words: Words): readonly Element[] {
+  const found: Element[] = [];
+  let target: Readonly<Record<string, string | undefined>> = { "target-pattern": "." };
+  let index = 0;
+  while (!words.isEnd) {
+    const { at } = words;
+    const [, attribute, value] = words.match(/^attr:([^=]+)=(.+?):?$/) ?? [];
+    const pattern = words.match(/^pattern:(.+?):?$/)?.[1];
+    const node = words.match(/^(.+):$/)?.[1];
+    if (attribute !== undefined) target = { "target-attribute": attribute, "target-value": value };
+    else if (pattern !== undefined) target = { "target-pattern": pattern };
+    else if (node !== undefined) target = { target: node };
+    else {
+      const devices = words.take("a device");
+      found.push(element("fencing-level", at, { ...target, index: String(++index), devices }));
+      continue;
+    }
+    index = 0;
+  }
+  return found;
+}
+
+/** XML may stand for any command; its lines are those of the file. */
+function xml(source: string, line: number): Element {
+  const read = parseXml("\n".repeat(line - 1) + source.slice(source.indexOf("<")));
+  if (!read.ok) throw new CrmFault(read.problem);
+  return read.value;
+}
+
+/** What hb has no equivalent for need not be understood, only told of. */
+function other(words: Words, name: string): Element {
+  const { at } = words;
+  const id = words.take("a name");
+  const parts = words.rest.map(({ text, at }, index, all) => {
+    // What runs in a bundle is defined by itself.
+    if (name === "bundle" && all[index - 1]?.text === "primitive") {
+      return element(MEMBER, at, { id: text });
+    }
+    const [, key, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
+    return key === undefined
+      ? element("word", at, { word: text })
+      : element("nvpair", at, { name: key, value });
+  });
+  return element(name, at, { id }, parts);
+}

@@ -1,0 +1,129 @@
+/** The text of `crm configure show`, and commands as they were typed → the CIB that they make. */
+import type { Element } from "../../cib/mod.ts";
+import { own } from "../../../base/mod.ts";
+import type { OldFile, Task } from "../task.ts";
+import { MEMBER, readCommand } from "./crm_commands.ts";
+import { safeText } from "./configuration.ts";
+import { beginOf, commandsIn, type CrmCommand, CrmFault } from "./crm_tokens.ts";
+
+/** Words with which no other system's lines begin. */
+const SURE =
+  /^(?:primitive|rsc_defaults|op_defaults|property|rsc_template|location|colocation|fencing_topology|clone|ms)\s+\S/;
+
+/** Whether a file that is nobody else's holds crm's commands. */
+export const isCrmText = ({ text }: OldFile): boolean =>
+  text.split("\n").some((line) => SURE.test(line.slice(beginOf(line))));
+
+export function readCrmText({ account }: Task, { name: file, text }: OldFile): Element {
+  const elements = commandsIn(text).flatMap((command) => {
+    const [read, problem] = attempt(command);
+    if (read !== null) return read;
+    const [first] = command.words;
+    const statement = {
+      file,
+      ...first?.at ?? { line: 1, column: 1 },
+      text: command.words.slice(0, 3).map((word) => word.text).join(" "),
+    };
+    account.enter(statement);
+    if (SESSION.has(first?.text ?? "")) {
+      account.needless(statement, "this command does not change the configuration");
+    } else account.refused(statement, problem);
+    return [];
+  });
+  return cibOf(elements);
+}
+
+/** More of a line says no more. */
+const LONGEST = 120;
+
+/** How an element is written there: a pair; of anything else the line from where it begins. */
+export function crmTextOf({ text }: OldFile): (element: Element) => string {
+  const lines = text.split(/\r?\n/);
+  return ({ name, attributes, at }) => {
+    const { name: key = "", value } = attributes;
+    if (name === "nvpair" && value !== undefined) return `${key}=${safeText(key, value)}`;
+    const line = lines[(at?.line ?? 1) - 1] ?? "";
+    const rest = safeText("", line.slice((at?.column ?? 1) - 1).replace(/\s*\\$/, ""));
+    return rest.length > LONGEST ? `${rest.slice(0, LONGEST)}…` : rest;
+  };
+}
+
+/** Commands of a session that configure nothing. */
+const SESSION = new Set(["commit", "verify", "show", "quit", "exit", "bye", "end", "up", "crm"]);
+
+function attempt(command: CrmCommand): readonly [readonly Element[] | null, string] {
+  try {
+    const read = readCommand(command);
+    return [read, `unknown crm configure command: ${command.words[0]?.text}`];
+  } catch (fault) {
+    if (fault instanceof CrmFault) return [null, fault.message];
+    throw fault;
+  }
+}
+
+/** The section of a CIB in which an element stands; of others their names say it. */
+const SECTIONS: Readonly<Record<string, string>> = {
+  node: "nodes",
+  cluster_property_set: "crm_config",
+  "fencing-level": "fencing-topology",
+  tag: "tags",
+  alert: "alerts",
+  user: "acls",
+  role: "acls",
+};
+
+function sectionOf({ name }: Element): string {
+  if (name.startsWith("acl_")) return "acls";
+  return own(SECTIONS, name) ?? (name.startsWith("rsc_") ? "constraints" : "resources");
+}
+
+function cibOf(elements: readonly Element[]): Element {
+  const isSection = ({ name }: Element) => ["rsc_defaults", "op_defaults"].includes(name);
+  const others = elements.filter((one) => !isSection(one));
+  const sections = [...Map.groupBy(others, sectionOf)].map(([name, children]) => ({
+    name,
+    attributes: {},
+    children: name === "resources" ? assembled(children) : children,
+  }));
+  const children = [...elements.filter(isSection), ...sections];
+  return {
+    name: "cib",
+    // crm takes the words of every schema.
+    attributes: { "validate-with": "pacemaker-1.2" },
+    children: [{ name: "configuration", attributes: {}, children }],
+  };
+}
+
+/** Members put into what holds them, and monitors to what they watch. */
+function assembled(elements: readonly Element[]): readonly Element[] {
+  const byId = new Map(elements.map((element) => [element.attributes["id"], element]));
+  const holders = new Map<Element, Element>();
+  for (const holder of elements) {
+    for (const { name, attributes } of holder.children) {
+      const meant = name === MEMBER ? byId.get(attributes["id"]) : undefined;
+      if (meant !== undefined && canHold(holder, meant) && !holders.has(meant)) {
+        holders.set(meant, holder);
+      }
+    }
+  }
+  const monitors = elements.filter(({ name }) => name === "monitor");
+  const whole = (element: Element): Element => ({
+    ...element,
+    children: [
+      ...element.children.map((child) => {
+        const meant = child.name === MEMBER ? byId.get(child.attributes["id"]) : undefined;
+        return meant !== undefined && holders.get(meant) === element ? whole(meant) : child;
+      }),
+      ...monitors.filter(({ attributes: { rsc } }) => rsc === element.attributes["id"])
+        .map((monitor) => ({ ...monitor, name: "operations", attributes: {} })),
+    ],
+  });
+  return elements.filter((one) =>
+    !holders.has(one) && !(one.name === "monitor" && byId.has(one.attributes["rsc"]))
+  ).map(whole);
+}
+
+function canHold({ name }: Element, member: Element): boolean {
+  const isLone = member.name === "primitive";
+  return name === "group" || name === "bundle" ? isLone : isLone || member.name === "group";
+}

@@ -1,0 +1,380 @@
+/** Primitives of class stonith, and the order in which they are tried → [[fence]]. */
+import {
+  childrenOf,
+  descendantsOf,
+  type Element,
+  expandTemplate,
+  isTrue,
+  readInteger,
+  readMillis,
+  readScore,
+} from "../../cib/mod.ts";
+import type { TomlValue } from "../../../config/mod.ts";
+import { own } from "../../../base/mod.ts";
+import { INFINITY, isSbdAgent, nodeNamedBy } from "../../../model/mod.ts";
+import type { Table } from "../draft.ts";
+import type { Statement } from "../statement.ts";
+import { setParams } from "./agent.ts";
+import type { Configuration, Pair } from "./configuration.ts";
+import { type Levels, levelsOf, type TriedDevice } from "./fence_levels.ts";
+import { Names } from "./names.ts";
+import type { OldNode } from "./nodes.ts";
+import { isFence } from "./resources.ts";
+import { whereOf } from "./rules.ts";
+import { timeOf } from "./toml_values.ts";
+
+interface Device extends TriedDevice {
+  readonly element: Element;
+  /** Who may use it, where constraints keep it from nodes; null: whoever is there. */
+  readonly users: Users | null;
+}
+
+interface Users {
+  readonly names: readonly string[];
+  readonly said: readonly Statement[];
+}
+
+/**
+ * @param action the cluster's fencing action.
+ * @returns the ids of the devices, which are no resources here.
+ */
+export function convertFences(
+  configuration: Configuration,
+  nodes: readonly OldNode[],
+  properties: readonly Pair[],
+  action: string = String(
+    configuration.task.draft.tables("[fencing]")[0]?.get("action") ?? "reboot",
+  ),
+): ReadonlySet<string> {
+  const devices = devicesIn(configuration, nodes);
+  const levels = levelsOf(configuration, devices, nodes);
+  const names = new Names();
+  for (const device of devices) {
+    const { users } = device;
+    for (const [level, targets] of levels.of(device)) {
+      const table = configuration.task.draft.table("[[fence]]");
+      configuration.set(table, "name", names.make(device.id), device.element, "id");
+      writeDevice(configuration, table, device, { action, targets });
+      writeNodes(configuration, table, device, targets, nodes);
+      const said = levels.said(device, level);
+      if (level > 1 && said.length > 0) configuration.setBy(table, "level", level, said);
+      else if (level > 1) table.set("level", level, "Pacemaker tries the devices in turn");
+      if (users !== null) configuration.setBy(table, "from", users.names, users.said);
+    }
+    tellRest(configuration, device);
+  }
+  for (const element of childrenOf(configuration.section("fencing-topology"), "fencing-level")) {
+    // Level 1 is each device's without being said.
+    configuration.carried(element);
+  }
+  const sbd = devices.filter(({ element }) => isSbdAgent(fenceAgentOf(element)));
+  for (const statement of sbd.flatMap(({ element }) => configuration.of(element, "type"))) {
+    configuration.task.account.changed(statement, SBD_SERVICE);
+  }
+  convertWatchdog(configuration, names, properties, { nodes, levels, hasSbd: sbd.length > 0 });
+  if (configuration.task.draft.tables("[[fence]]").length === 0) tellUnfenced(configuration);
+  const ids = devices.flatMap(({ id, element }) => [id, ...around(configuration, element)]);
+  return new Set(ids);
+}
+
+/** Pacemaker would start nothing before it has a device. */
+function tellUnfenced(configuration: Configuration): void {
+  const pairs = configuration.pairsIn(configuration.section("crm_config"), "cluster_property_set");
+  for (const { name, value, element } of pairs) {
+    if (!/^(stonith|fencing)-enabled$/.test(name) || !isTrue(value)) continue;
+    for (const statement of configuration.of(element)) {
+      configuration.task.account.changed(
+        statement,
+        "fencing is disabled because there is no [[fence]]",
+      );
+    }
+  }
+}
+
+function devicesIn(configuration: Configuration, nodes: readonly OldNode[]): readonly Device[] {
+  const resources = configuration.section("resources");
+  const all = resources === null ? [] : [...descendantsOf(resources)];
+  return all.filter(({ name }) => name === "primitive").flatMap((element): readonly Device[] => {
+    const whole = expandTemplate(configuration.reading, element, resources);
+    if (whole === null || !isFence(whole)) return [];
+    const isMultipath = fenceAgentOf(whole) === "fence_mpath";
+    // `key` is fence_mpath's old name for `plug`.
+    const pairs = configuration.pairsIn(whole, "instance_attributes").map((pair) =>
+      isMultipath && pair.name === "key" ? { ...pair, name: "plug" } : pair
+    );
+    const values = new Map(pairs.map(({ name, value }) => [name, value]));
+    const { id = "" } = element.attributes;
+    const users = usersOf(configuration, id, nodes);
+    const plugs = [...plugsOf(fenceAgentOf(whole), values, nodes)].filter(([node]) =>
+      // A node never fences itself.
+      users === null || users.names.some((name) => name !== node)
+    );
+    const isOnlyItself = users !== null && plugs.length === 1 &&
+      users.names.length === nodes.length - 1 && !users.names.includes(plugs[0]?.[0] ?? "");
+    return [{
+      id,
+      element: { ...whole, at: element.at },
+      pairs,
+      plugs: new Map(plugs),
+      users: isOnlyItself ? null : users,
+    }];
+  });
+}
+
+/** Of what a device says as a resource only little has an effect here. */
+function tellRest(configuration: Configuration, { element }: Device): void {
+  for (const { name, value, element: pair } of configuration.pairsIn(element, "meta_attributes")) {
+    if (name === "target-role" && value.toLowerCase() === "stopped") {
+      configuration.tell(
+        "left",
+        pair,
+        "hb cannot disable an individual fence device; remove its " +
+          "[[fence]] if it must not be used",
+      );
+    }
+  }
+  configuration.tell("needless", element, "fence devices in hb do not need this setting");
+}
+
+/** The group and the clone that a device is in; they may hold more. */
+function around({ root }: Configuration, { attributes: { id } }: Element): readonly string[] {
+  return [...descendantsOf(root)].flatMap(({ name, attributes, children }) =>
+    ["group", "clone", "master"].includes(name) &&
+      children.some((one) => one.attributes["id"] === id)
+      ? attributes["id"] ?? []
+      : []
+  );
+}
+
+/** The parameters that fix the plug. For a cluster-glue plugin, `port` is an ordinary parameter. */
+export const plugParams = (agent: string): readonly string[] =>
+  agent.startsWith("fence_") ? ["port", "plug", "nodename"] : [];
+
+/** The parameters that list the targets. All but the first belong to cluster-glue's plugins. */
+export const hostListParams = (agent: string): readonly string[] => [
+  "pcmk_host_list",
+  "hostlist",
+  "hostname",
+  ...agent.startsWith("fence_") ? [] : ["nodename"],
+];
+
+/** The nodes in a host list. The `hostlist` of external/libvirt has the form NODE:DOMAIN. */
+export const listedNodes = (param: string, list: string): readonly string[] =>
+  list.split(/[\s,;]+/).filter(Boolean)
+    .map((word) => param === "hostlist" ? word.replace(/:.*/s, "") : word);
+
+/** Pacemaker passes this plug for every target, even if pcmk_host_map has another. */
+export const fixedPlug = (
+  agent: string,
+  values: ReadonlyMap<string, string | null>,
+): string | undefined =>
+  plugParams(agent).flatMap((name) => values.get(name) || [])
+    .find((value) => value.toLowerCase() !== "dynamic");
+
+/** Without a host list, a device whose fixed plug is named after a node fences only that node. */
+function plugsOf(
+  agent: string,
+  values: ReadonlyMap<string, string>,
+  nodes: readonly OldNode[],
+): ReadonlyMap<string, string> {
+  const plug = fixedPlug(agent, values);
+  const map = new Map(
+    // A backslash escapes a separator in the plug's name.
+    [...(values.get("pcmk_host_map") ?? "").matchAll(/([^;\s:=]+)[:=]((?:\\.|[^;\s:=])+)/gs)]
+      .map(([, node = "", port = ""]) => [node.toLowerCase(), port.replace(/\\(.)/gs, "$1")]),
+  );
+  const param = hostListParams(agent).find((name) => values.has(name)) ?? "";
+  const listed = listedNodes(param, values.get(param)?.toLowerCase() ?? "");
+  const known = nodes.map(({ name }) => name);
+  const named = [...new Set([...map.keys(), ...listed])]
+    .flatMap((name) => known.find((each) => each.toLowerCase() === name) ?? []);
+  const owner = nodeNamedBy(plug ?? "", known);
+  const fenced = named.length > 0 ? named : owner === null ? known : [owner];
+  return new Map(fenced.map((name) => [name, plug ?? map.get(name.toLowerCase()) ?? name]));
+}
+
+/** As cluster.toml calls it. */
+function fenceAgentOf({ attributes: { type = "" } }: Element): string {
+  if (type === "meatware") return "manual";
+  return type.startsWith("fence_") || type.startsWith("external/") ? type : `stonith:${type}`;
+}
+
+/** Of a device's parameters those that are keys of [[fence]]. */
+const KEYS: Readonly<
+  Record<string, readonly [key: string, read: (value: string) => TomlValue | null]>
+> = {
+  pcmk_delay_base: ["delay", delayOf],
+  pcmk_delay_max: ["random_delay", timeOf],
+  pcmk_reboot_timeout: ["timeout", timeOf],
+  pcmk_off_timeout: ["timeout", timeOf],
+  pcmk_reboot_retries: ["retries", readInteger],
+  pcmk_off_retries: ["retries", readInteger],
+  pcmk_reboot_action: ["action", actionOf],
+};
+
+export const fenceKeyOf = (param: string): string | undefined => own(KEYS, param)?.[0];
+
+/** One for all, or `node1:5s;node2:0`. */
+function delayOf(value: string): TomlValue | null {
+  if (!value.includes(":")) return timeOf(value);
+  const each = value.split(/[;\s]+/).flatMap((part) => {
+    const [node = "", delay = ""] = part.split(":");
+    const time = timeOf(delay);
+    return time === null ? [] : [[node, time]];
+  });
+  return each.length === 0 ? null : Object.fromEntries(each);
+}
+
+function actionOf(value: string): string | null {
+  return value === "off" || value === "reboot" ? value : null;
+}
+
+/** What hb finds out, or says to the agent, by itself. */
+const NEEDLESS =
+  /^(action|pcmk_host_(check|argument)|pcmk_(monitor|list|status|on)_.*|priority|pcmk_action_limit|stonith-timeout)$/;
+
+function writeDevice(
+  configuration: Configuration,
+  table: Table,
+  { element, pairs }: Device,
+  { action, targets }: {
+    readonly action: string;
+    readonly targets: readonly string[];
+  },
+): void {
+  const agent = fenceAgentOf(element);
+  configuration.set(table, "agent", agent, element, "class", "provider", "type");
+  const monitor = childrenOf(element, "operations").flatMap((set) => childrenOf(set, "op"))
+    .find(({ attributes: { name } }) => name === "monitor");
+  const interval = timeOf(monitor?.attributes["interval"]);
+  if (monitor !== undefined && interval !== null) {
+    configuration.set(table, "monitor", interval, monitor, "interval");
+  }
+  for (const meta of configuration.pairsIn(element, "meta_attributes")) {
+    if (meta.name === "provides" && meta.value === "unfencing") {
+      configuration.set(table, "unfencing", true, meta.element);
+    }
+  }
+  const params: Pair[] = [];
+  for (const { name, value, element: pair } of pairs) {
+    const rule = own(KEYS, name);
+    const read = rule === undefined ? null : ofTargets(rule[1](value), targets);
+    const inUse = name.replace(/^pcmk_(?:off|reboot)_(?=timeout|retries)/, `pcmk_${action}_`);
+    if (inUse !== name && pairs.some((other) => other.name === inUse)) {
+      configuration.tell("needless", pair, `the fencing action is ${action}, so ${inUse} applies`);
+    } else if (rule !== undefined && read !== null) configuration.set(table, rule[0], read, pair);
+    else if (
+      rule !== undefined || NEEDLESS.test(name) ||
+      (agent === "fence_scsi" && /^key(_value)?$/.test(name))
+    ) {
+      configuration.tell("needless", pair, "hb handles this automatically");
+    } else if (/^pcmk_/.test(name) && !targetParams(agent).includes(name)) {
+      configuration.tell("left", pair, `hb does not support ${name}`);
+    } else if (!targetParams(agent).includes(name)) {
+      if (agent === "manual") {
+        configuration.tell("needless", pair, "manual fencing has no parameters");
+      } else params.push({ name, value, element: pair });
+    }
+  }
+  setParams(configuration, table, params);
+}
+
+/** Of what is said by node only what is said of these; null: nothing is left. */
+function ofTargets(value: TomlValue | null, targets: readonly string[]): TomlValue | null {
+  if (value === null || typeof value !== "object") return value;
+  const its = Object.entries(value).filter(([node]) => targets.includes(node));
+  return its.length === 0 ? null : Object.fromEntries(its);
+}
+
+/** The parameters that `nodes` replaces. */
+const targetParams = (
+  agent: string,
+): readonly string[] => [...plugParams(agent), "pcmk_host_list", "pcmk_host_map"];
+
+function writeNodes(
+  configuration: Configuration,
+  table: Table,
+  { element, plugs, pairs }: Device,
+  targets: readonly string[],
+  nodes: readonly OldNode[],
+): void {
+  const said = pairs.filter(({ name }) => targetParams(fenceAgentOf(element)).includes(name))
+    .flatMap(({ element }) => configuration.of(element));
+  const isByName = targets.every((name) => plugs.get(name) === name || !plugs.has(name));
+  const isAll = isByName && targets.length === nodes.length;
+  const value = isByName
+    ? targets
+    : Object.fromEntries(targets.map((name) => [name, plugs.get(name) ?? name]));
+  if (!isAll || said.length > 0) {
+    if (said.length > 0) configuration.setBy(table, "nodes", value, said);
+    else table.set("nodes", value, "from the fencing topology");
+  }
+}
+
+/** What constraints leave of the nodes; null: all of them, or nothing that could be used. */
+function usersOf(
+  configuration: Configuration,
+  id: string,
+  nodes: readonly OldNode[],
+): Users | null {
+  const constraints = childrenOf(configuration.section("constraints"), "rsc_location");
+  const bans = constraints.filter(({ attributes }) => attributes["rsc"] === id)
+    .flatMap((element) => {
+      const rule = childrenOf(element, "rule")[0];
+      const where = rule === undefined ? null : whereOf(configuration.reading, rule, nodes);
+      const node = where?.kind === "node" ? where.node : element.attributes["node"];
+      const score = readScore((rule ?? element).attributes["score"]);
+      return node !== undefined && score <= -INFINITY ? [{ node, element }] : [];
+    });
+  const names = nodes.map(({ name }) => name)
+    .filter((name) => !bans.some(({ node }) => node === name));
+  if (names.length === nodes.length || names.length === 0) return null;
+  for (const { element } of bans) {
+    for (const part of [element, ...descendantsOf(element)]) configuration.carried(part);
+  }
+  return { names, said: bans.flatMap(({ element }) => configuration.of(element, "rsc")) };
+}
+
+function convertWatchdog(
+  configuration: Configuration,
+  names: Names,
+  properties: readonly Pair[],
+  { nodes, levels, hasSbd }: {
+    readonly nodes: readonly OldNode[];
+    readonly levels: Levels;
+    readonly hasSbd: boolean;
+  },
+): void {
+  for (const { name, value, element } of properties) {
+    if (!name.endsWith("watchdog-timeout")) {
+      configuration.tell("needless", element, "no fence device is configured");
+    } else if ((readMillis(value) ?? 0) === 0) {
+      configuration.tell(
+        "needless",
+        element,
+        "the watchdog is disabled unless [watchdog] is configured",
+      );
+    } else if (hasSbd) {
+      configuration.tell(
+        "left",
+        element,
+        "sbd uses the watchdog, so hb fences only by poison pill",
+      );
+    } else if (nodes.length < 3) {
+      configuration.tell("left", element, TWO_NODES);
+    } else {
+      const { draft } = configuration.task;
+      configuration.set(draft.table("[watchdog]"), "require_quorum", true, element);
+      const table = draft.table("[[fence]]");
+      configuration.set(table, "name", names.make("watchdog"), element);
+      configuration.set(table, "agent", "watchdog", element);
+      if (levels.last > 0) table.set("level", levels.last + 1, "tried after all other devices");
+    }
+  }
+}
+
+const TWO_NODES = "watchdog fencing does not reset an isolated node in a two-node cluster; add a " +
+  "witness and a [watchdog] as in config/witness.toml";
+
+const SBD_SERVICE = "sbd.service stops with Corosync, and hb cannot fence a node without sbd; " +
+  "after you stop Corosync, run on each node: systemctl enable --now hb-sbd";

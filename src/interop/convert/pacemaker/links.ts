@@ -1,0 +1,77 @@
+/** Links between the nodes. A CIB has none; corosync.conf has some of them. */
+import { parseNetwork } from "../../../config/mod.ts";
+import type { Statement } from "../statement.ts";
+import type { Task } from "../task.ts";
+import { type Corosync, memberOf, sectionsOf } from "./corosync.ts";
+import type { OldNode } from "./nodes.ts";
+
+/** Corosync has eight at most. */
+const RINGS = [0, 1, 2, 3, 4, 5, 6, 7];
+
+const UNNAMED = "corosync.conf does not specify the network interface; set interface in [[link]]";
+const UNKNOWN = "a CIB does not describe the cluster network; edit the [[link]]";
+
+/** @param named where the old files name a node, for the remark that nothing names its links. */
+export function convertLinks(
+  task: Task,
+  corosync: Corosync | null,
+  nodes: readonly OldNode[],
+  named: Statement | undefined,
+): void {
+  const { draft, account } = task;
+  const isOpen = draft.tables("[[link]]").length === 0 && nodes.length > 1;
+  if (corosync !== null && isOpen) writeRings(task, corosync, nodes);
+  if (!isOpen || draft.tables("[[link]]").length > 0) return;
+  draft.table("[[link]]")
+    .note("(*) The input does not describe the cluster network. Two links are recommended.")
+    .set("kind", "bcast", "broadcast; use ucast for unicast")
+    .set("interface", "eth0", "(*) a network interface that exists on all nodes");
+  if (named !== undefined) account.left(named, UNKNOWN);
+}
+
+/** Where there is no CIB, corosync names the nodes. */
+export function nodesOf({ draft }: Task, { root }: Corosync): readonly OldNode[] {
+  return sectionsOf(root, "nodelist", "node").flatMap(({ values }): readonly OldNode[] => {
+    const named = values.get("name") ?? values.get("ring0_addr");
+    if (named === undefined) return [];
+    const { value: name, statement } = named;
+    draft.table("[[node]]").set("name", name, statement);
+    const element = { name: "node", attributes: {}, children: [] };
+    return [{ id: values.get("nodeid")?.value ?? name, name, element, attributes: new Map() }];
+  });
+}
+
+/** A ring in which each node has an address is a link. */
+function writeRings({ draft, account }: Task, corosync: Corosync, nodes: readonly OldNode[]): void {
+  for (const ring of RINGS) {
+    const found = nodes.flatMap((node) => {
+      const address = memberOf(corosync, node)?.get(`ring${ring}_addr`);
+      return address === undefined ? [] : [{ name: node.name, ...address }];
+    });
+    const [first] = found;
+    if (first === undefined || found.length < nodes.length) continue;
+    const hostNames = found.flatMap(({ value }) => parseNetwork(value) ? [] : [value]).join(", ");
+    if (hostNames !== "") {
+      draft.table("[[link]]")
+        .set("kind", "bcast", `(*) or ucast, with the IP addresses of ${hostNames}`)
+        .set("interface", `eth${ring}`, "(*) the network interface of this ring");
+      account.gathered(
+        "left",
+        found.map(({ statement }) => statement),
+        "links need IP addresses instead of host names, so this [[link]] uses broadcast; to keep " +
+          `unicast, set kind = "ucast" and set addresses to the IP addresses of ${hostNames}`,
+      );
+      continue;
+    }
+    const addresses = Object.fromEntries(found.map(({ name, value }) => [name, value]));
+    draft.table("[[link]]")
+      .set("kind", "ucast", "corosync uses unicast")
+      .set(
+        "interface",
+        `eth${ring}`,
+        "(*) the network interface with these addresses; see ip address",
+      )
+      .set("addresses", addresses, found.map(({ statement }) => statement));
+    account.left(first.statement, UNNAMED);
+  }
+}

@@ -1,0 +1,145 @@
+/** Meta attributes → keys of resources, groups, clones and [defaults]. */
+import { readMeta, readOnFail } from "../../cib/mod.ts";
+import { isOfClones, writeMeta } from "../../../config/mod.ts";
+import { own } from "../../../base/mod.ts";
+import { INFINITY, type ResourceMeta } from "../../../model/mod.ts";
+import type { Table } from "../draft.ts";
+import type { Configuration, Pair } from "./configuration.ts";
+import { left, needless, type Reason } from "../reason.ts";
+import { timeOf } from "./toml_values.ts";
+
+export interface MetaSpec {
+  readonly kind: "resource" | "group" | "clone" | "defaults";
+  readonly promotable: boolean;
+}
+
+/** rsc_defaults and op_defaults → [defaults]. */
+export function convertDefaults(configuration: Configuration): void {
+  const table = configuration.task.draft.table("[defaults]");
+  const section = configuration.section("rsc_defaults");
+  const pairs = configuration.pairsIn(section, "meta_attributes");
+  setMeta(configuration, table, pairs, { kind: "defaults", promotable: true });
+  for (const { element } of configuration.pairsIn(section, "instance_attributes")) {
+    configuration.tell(
+      "left",
+      element,
+      "hb does not support default parameters; use a [[template]]",
+    );
+  }
+  const operations = configuration.section("op_defaults");
+  for (const { name, value, element } of configuration.pairsIn(operations, "meta_attributes")) {
+    const timeout = timeOf(value);
+    const onFail = readOnFail(value);
+    if (name === "timeout" && timeout !== null) {
+      configuration.set(table, "operation.timeout", timeout, element);
+    } else if (name === "on-fail" && onFail !== null && onFail !== "ban") {
+      configuration.set(table, "operation.on_fail", onFail, element);
+    } else if (name === "record-pending") {
+      configuration.tell("needless", element, "hb always shows pending operations");
+    } else {configuration.tell(
+        "left",
+        element,
+        `hb does not support ${name} as an operation default`,
+      );}
+  }
+}
+
+export function setMeta(
+  configuration: Configuration,
+  table: Table,
+  pairs: readonly Pair[],
+  spec: MetaSpec,
+): void {
+  for (const { name, value, element } of pairs) {
+    const meta = readOne(name, value);
+    const reason = explain(name, meta, spec);
+    if (reason !== null) {
+      configuration.tell(reason.fate, element, reason.text);
+      continue;
+    }
+    // A clone without any instance is one that is stopped.
+    const said: ResourceMeta = meta.cloneMax === 0
+      ? { targetRole: "stopped" }
+      : meta.migrationThreshold === 0
+      ? { migrationThreshold: INFINITY }
+      : meta.requires === "unfencing" // Every resource waits for unfencing.
+      ? { requires: "fencing" }
+      : meta;
+    for (const [key, value] of Object.entries(writeMeta(said))) {
+      configuration.set(table, key, value, element);
+    }
+  }
+}
+
+/** Heartbeat's own CRM wrote `target_role`, and a CIB of that time may still say so. */
+function readOne(name: string, value: string): ResourceMeta {
+  const meta = readMeta(new Map([[name, value]]), NO_HEALTH);
+  return Object.keys(meta).length > 0
+    ? meta
+    : readMeta(new Map([[name.replaceAll("_", "-"), value]]), NO_HEALTH);
+}
+
+/** Every meta attribute accepts one of these values. */
+const readSample = (name: string): ResourceMeta =>
+  Object.assign({}, ...["quorum", "stopped", "1"].map((value) => readOne(name, value)));
+
+export const isMetaAttribute = (name: string): boolean =>
+  Object.keys(readSample(name)).length > 0 || Object.hasOwn(KNOWN, name);
+
+/** The key of a meta attribute in cluster.toml, if it has one. */
+export const metaKeyOf = (name: string): string | undefined =>
+  Object.keys(writeMeta(readSample(name)))[0];
+
+const NO_HEALTH = { red: 0, yellow: 0, green: 0 };
+
+/** Why it gets no key. */
+function explain(name: string, meta: ResourceMeta, { kind, promotable }: MetaSpec): Reason | null {
+  const [field] = Object.keys(meta);
+  if (field === undefined) {
+    return own(KNOWN, name) ?? needless("this attribute has no effect in Pacemaker");
+  }
+  if (field === "restartType") {
+    return meta.restartType === "restart"
+      ? left(
+        "hb does not support restart-type; the kind of an [[order]] " +
+          "determines whether dependent resources restart",
+      )
+      : needless("this is the default");
+  }
+  if (field === "colocated") {
+    return meta.colocated ? needless("group members are always colocated") : left(
+      "group members are always colocated; replace the group with an [[order]]",
+    );
+  }
+  if (field === "ordered" && kind === "group") {
+    return meta.ordered ? needless("group members always start in order") : left(
+      "group members always start in order; replace the group with a [[colocation]]",
+    );
+  }
+  const role = meta.targetRole;
+  if (kind !== "defaults" && !promotable && (role === "promoted" || role === "unpromoted")) {
+    return needless("the resource is not promotable, so this role means started");
+  }
+  if (kind === "clone" || !isOfClones(meta)) return null;
+  return kind === "defaults"
+    ? left("hb does not support this setting as a default; set it in each [[clone]]")
+    : needless("this setting applies only to clones");
+}
+
+const GUEST = left(
+  "hb does not support guest nodes; manage the guest's services " +
+    "from the host, or install hb in the guest",
+);
+
+/** Those that Pacemaker obeys, and `readMeta` has no field for. */
+const KNOWN: Readonly<Record<string, Reason>> = {
+  "remote-node": GUEST,
+  "remote-addr": GUEST,
+  "remote-port": GUEST,
+  "remote-connect-timeout": GUEST,
+  "remote-allow-migrate": GUEST,
+  "container-attribute-target": left("hb does not support bundles"),
+  container: left(
+    "hb does not support the container attribute; add an [[order]] between the two resources",
+  ),
+};

@@ -1,0 +1,84 @@
+/** Nodes and what they have → [[node]]. */
+import { childrenOf, type Element, isTrue } from "../../cib/mod.ts";
+import { explainAttributeName, tomlKey } from "../../../config/mod.ts";
+import { own } from "../../../base/mod.ts";
+import { compareNames } from "../../../model/mod.ts";
+import type { Table } from "../draft.ts";
+import type { Configuration } from "./configuration.ts";
+import { setUtilization } from "./resources.ts";
+
+export interface OldNode {
+  readonly id: string;
+  readonly name: string;
+  readonly element: Element;
+  readonly attributes: ReadonlyMap<string, string>;
+}
+
+/** In the order in which Pacemaker has them, which breaks ties between them. */
+export function convertNodes(configuration: Configuration): readonly OldNode[] {
+  const elements = childrenOf(configuration.section("nodes"), "node");
+  const nodes = elements.flatMap((element): readonly OldNode[] => {
+    const { id = "", uname = id, type } = element.attributes;
+    if (type === "remote" || type === "ping") {
+      configuration.tell("left", element, LEFT[type]);
+      return [];
+    }
+    if (elements.findIndex((one) => isNamed(one, uname)) < elements.indexOf(element)) {
+      configuration.tell("refused", element, `node ${uname} is already defined`);
+      return [];
+    }
+    const pairs = configuration.pairsIn(element, "instance_attributes");
+    const attributes = new Map(pairs.map(({ name, value }) => [name, value]));
+    return [{ id, name: uname, element, attributes }];
+  });
+  const sorted = nodes.toSorted((one, other) => compareNames(one.name, other.name));
+  for (const node of sorted) convertNode(configuration, node);
+  return sorted;
+}
+
+const isNamed = ({ attributes: { id, uname = id } }: Element, name: string): boolean =>
+  uname?.toLowerCase() === name.toLowerCase();
+
+const LEFT = {
+  remote: "hb does not support remote nodes; install hb on that host and add a [[node]]",
+  ping: "add a [[ping]] with this node's address",
+} as const;
+
+function convertNode(configuration: Configuration, { name, element, attributes }: OldNode): void {
+  const table = tableOf(configuration, name);
+  const said = element.attributes["uname"] === undefined ? "id" : "uname";
+  configuration.set(table, "name", name, element, said);
+  if (element.attributes["score"] !== undefined) {
+    const text = "hb does not support node scores; add a [[location]] for each resource";
+    configuration.tellOf("left", configuration.of(element, "score"), text);
+  }
+  if (element.attributes["type"] !== undefined) configuration.carried(element, "type");
+  // hb exports a witness as a node in standby with this description.
+  const isWitness = element.attributes["description"] === "witness" &&
+    isTrue(attributes.get("standby"));
+  if (isWitness) configuration.set(table, "witness", true, element, "description");
+  for (const pair of configuration.pairsIn(element, "instance_attributes")) {
+    const state = own(STATES, pair.name);
+    const reason = explainAttributeName(pair.name);
+    if (state !== undefined) {
+      const isImplied = isWitness && pair.name === "standby";
+      if (isTrue(pair.value) && !isImplied) configuration.tell("left", pair.element, state(name));
+      else configuration.carried(pair.element);
+    } else if (reason === null) {
+      configuration.set(table, `attributes.${tomlKey(pair.name)}`, pair.value, pair.element);
+    } else configuration.tell("left", pair.element, reason);
+  }
+  setUtilization(configuration, table, element);
+}
+
+/** What operators say of nodes is no part of the file. */
+const STATES: Readonly<Record<string, (name: string) => string>> = {
+  standby: (name: string) => `after starting hb, run: hb standby ${name}`,
+  maintenance: (name: string) => `after starting hb, run: hb maintenance on ${name}`,
+};
+
+/** ha.cf may have named it before. */
+function tableOf({ task: { draft } }: Configuration, name: string): Table {
+  const there = draft.tables("[[node]]").find((table) => table.get("name") === name);
+  return there ?? draft.table("[[node]]");
+}

@@ -1,0 +1,213 @@
+/** `op` elements → `monitor` and `[[resource.operation]]`. */
+import {
+  childrenOf,
+  type Element,
+  readBoolean,
+  readInteger,
+  readMillis,
+  readOnFail,
+  readRole,
+} from "../../cib/mod.ts";
+import { allowsOnFail, type TomlValue } from "../../../config/mod.ts";
+import { formatMillis, type Millis, TIMED_ACTIONS, type TimedAction } from "../../../model/mod.ts";
+import type { Table } from "../draft.ts";
+import type { Statement } from "../statement.ts";
+import type { Configuration } from "./configuration.ts";
+import { left, needless, type Reason } from "../reason.ts";
+import { timeOf } from "./toml_values.ts";
+
+/** What an operation says by attributes of its own, and in sets within it. */
+interface Setting {
+  readonly value: string;
+  readonly said: readonly Statement[];
+}
+
+interface Operation {
+  readonly element: Element;
+  readonly name: string;
+  readonly interval: Millis;
+  readonly settings: ReadonlyMap<string, Setting>;
+}
+
+export class Operations {
+  readonly #keys = new Set<string>();
+  readonly #intervals = new Set<Millis>();
+
+  constructor(
+    readonly configuration: Configuration,
+    readonly table: Table,
+    readonly promotable: boolean,
+  ) {}
+
+  /**
+   * @param sets the `operations` elements that hold for the resource.
+   * @returns whether it is watched while it runs, by a monitor that is not of the promoted role alone.
+   */
+  convert(sets: readonly Element[]): boolean {
+    const { configuration } = this;
+    const all = sets.flatMap((set) => configuration.resolve(set) ?? [])
+      .flatMap((set) => childrenOf(set, "op"))
+      .flatMap((op) => configuration.resolve(op) ?? [])
+      .map((element) => readOperation(configuration, element));
+    // The one without an interval only says how long the first look may take.
+    const recurring = all.filter(({ interval }) => interval > 0);
+    for (const one of [...recurring, ...all.filter(({ interval }) => interval === 0)]) {
+      const reason = this.#write(one);
+      if (reason !== null) configuration.tell(reason.fate, one.element, reason.text);
+    }
+    return recurring.some(({ name, settings }) =>
+      name === "monitor" && depthOf(settings) === 0 &&
+      !["promoted", "stopped"].includes(readRole(settings.get("role")?.value) ?? "")
+    );
+  }
+
+  #write(operation: Operation): Reason | null {
+    const { name, interval, settings } = operation;
+    if (!TIMED_ACTIONS.some((known) => known === name)) {
+      return needless(`hb does not schedule the ${name} operation`);
+    }
+    const isMonitor = name === "monitor";
+    const role = readRole(settings.get("role")?.value);
+    if (isMonitor && role === "stopped") {
+      return left("hb does not monitor stopped resources; it probes them when a node joins");
+    }
+    const ofRole = role === "promoted" || (role === "unpromoted" && this.promotable) ? role : null;
+    if (!this.promotable && (role === "promoted" || name === "promote" || name === "demote")) {
+      return needless("the resource is not promotable");
+    }
+    const depth = depthOf(settings);
+    const key = `${name} ${depth} ${ofRole ?? ""}`;
+    if (this.#keys.has(key)) {
+      return interval === 0
+        ? needless("probes use the timeout of the monitor")
+        : left("hb supports only one monitor for each depth and role");
+    }
+    if (isMonitor && interval === 0 && (depth > 0 || ofRole !== null)) {
+      return needless("probes use the basic monitor, without a depth or role");
+    }
+    const keys = this.#keysOf(operation, { isMonitor, depth, role: ofRole });
+    const [only] = keys;
+    if (only === undefined) return needless("hb runs this operation by default");
+    this.#keys.add(key);
+    this.#fill(name, keys, operation);
+    return null;
+  }
+
+  #fill(name: string, keys: readonly Key[], operation: Operation): void {
+    const [only] = keys;
+    const { configuration, table } = this;
+    if (name === "monitor" && keys.length === 1 && only?.key === "interval") {
+      table.set("monitor", only.value, only.said);
+      configuration.carried(operation.element, "name");
+    } else {
+      const inner = table.inner("operation");
+      configuration.set(inner, "name", name, operation.element, "name");
+      for (const { key, value, said } of keys) inner.set(key, value, said);
+    }
+    this.#tellRest(operation);
+  }
+
+  /** What it says besides, if that is more than what hb does without being told. */
+  #tellRest({ name, settings }: Operation): void {
+    const { configuration } = this;
+    for (const [key, { said, value }] of settings) {
+      if (key === "id") continue;
+      if (isUsual(key, value)) { for (const one of said) configuration.task.account.carried(one); }
+      else if (key === "on-fail" && readOnFail(value) !== "ban") {
+        configuration.tellOf("needless", said, "Pacemaker ignores this setting for this operation");
+      } else {configuration.tellOf(
+          "left",
+          said,
+          `hb does not support this ${key} value for ${name}`,
+        );}
+    }
+  }
+
+  #keysOf(
+    { name: action, settings, interval }: Operation,
+    { isMonitor, depth, role }: { isMonitor: boolean; depth: number; role: MonitorRole },
+  ): readonly Key[] {
+    const keys: Key[] = [];
+    const add = (name: string, key: string, value: TomlValue | null) => {
+      const said = settings.get(name)?.said;
+      if (said !== undefined && value !== null) keys.push({ key, value, said });
+    };
+    if (isMonitor && interval > 0) {
+      const free = this.#freeInterval(interval);
+      add("interval", "interval", formatMillis(free));
+      for (const one of free === interval ? [] : settings.get("interval")?.said ?? []) {
+        this.configuration.task.account.changed(
+          one,
+          "adjusted because each monitor needs a distinct interval",
+        );
+      }
+    }
+    if (depth > 0) add(DEPTH, "depth", depth);
+    if (role !== null) add("role", "role", role);
+    add("timeout", "timeout", timeOf(settings.get("timeout")?.value));
+    const onFail = readOnFail(settings.get("on-fail")?.value);
+    const isAllowed = onFail !== null && onFail !== "ban" && onFail !== "restart-container" &&
+      allowsOnFail(action as TimedAction, role, onFail);
+    add("on-fail", "on_fail", isAllowed ? onFail : null);
+    if (!isMonitor) return keys;
+    add("start-delay", "start_delay", timeOf(settings.get("start-delay")?.value));
+    if (readBoolean(settings.get("enabled")?.value) === false) add("enabled", "enabled", false);
+    return keys;
+  }
+
+  /** Of two monitors with one interval Pacemaker runs one. */
+  #freeInterval(interval: Millis): Millis {
+    let free = interval;
+    while (this.#intervals.has(free)) free += 1000;
+    this.#intervals.add(free);
+    return free;
+  }
+}
+
+type MonitorRole = "promoted" | "unpromoted" | null;
+
+interface Key {
+  readonly key: string;
+  readonly value: TomlValue;
+  readonly said: readonly Statement[];
+}
+
+/** Whether it asks for nothing special. */
+function isUsual(key: string, value: string): boolean {
+  switch (key) {
+    case "interval":
+    case "start-delay":
+    case "depth":
+    case "OCF_CHECK_LEVEL":
+      return (readMillis(value) ?? 1) === 0;
+    case "role":
+      return readRole(value) !== "stopped";
+    case "enabled":
+      return readBoolean(value) === true;
+    default:
+      return key === "record-pending" || key === "description";
+  }
+}
+
+const DEPTH = "OCF_CHECK_LEVEL";
+
+function readOperation(configuration: Configuration, element: Element): Operation {
+  const settings = new Map<string, Setting>();
+  for (const sets of ["instance_attributes", "meta_attributes"]) {
+    for (const { name, value, element: pair } of configuration.pairsIn(element, sets)) {
+      settings.set(name, { value, said: configuration.of(pair) });
+    }
+  }
+  for (const [name, value] of Object.entries(element.attributes)) {
+    settings.set(name, { value, said: configuration.of(element, name) });
+  }
+  return {
+    element,
+    name: element.attributes["name"] ?? "",
+    interval: readMillis(settings.get("interval")?.value) ?? 0,
+    settings,
+  };
+}
+
+const depthOf = (settings: Operation["settings"]): number =>
+  Math.max(0, readInteger(settings.get(DEPTH)?.value) ?? 0);

@@ -1,0 +1,157 @@
+/** Cluster properties → [cluster] and [fencing]. Names and defaults: Pacemaker 1.0 to 3.0. */
+import { isTrue, readBoolean, readInteger } from "../../cib/mod.ts";
+import { keyHere, readValue, type TomlValue } from "../../../config/mod.ts";
+import { own } from "../../../base/mod.ts";
+import type { Configuration, Pair } from "./configuration.ts";
+import { scoreOf, timeOf } from "./toml_values.ts";
+import { Names } from "./names.ts";
+
+/** null: the property has no such value. */
+type Reader = (value: string) => TomlValue | null;
+
+const word = (words: Readonly<Record<string, string>>) => (value: string) =>
+  own(words, value.toLowerCase()) ?? null;
+
+const same = (...words: readonly string[]): Readonly<Record<string, string>> =>
+  Object.fromEntries(words.map((each) => [each, each]));
+
+const count = (value: string): number | null => {
+  const number = readInteger(value);
+  return number === null || number < 0 ? null : number;
+};
+
+const score = (value: string): TomlValue => scoreOf(value);
+
+const ACTION = word({ ...same("reboot", "off"), poweroff: "off" });
+
+/** Which keys these are: `keyOf`. */
+const CARRIED: Readonly<Record<string, Reader>> = {
+  "no-quorum-policy": word({
+    ...same("stop", "freeze", "ignore", "demote", "fence"),
+    suicide: "fence",
+  }),
+  "symmetric-cluster": readBoolean,
+  "stop-all-resources": readBoolean,
+  "maintenance-mode": readBoolean,
+  "enable-startup-probes": readBoolean,
+  "start-failure-is-fatal": readBoolean,
+  "placement-strategy": word(same("default", "utilization", "minimal", "balanced")),
+  "batch-limit": count,
+  "node-action-limit": count,
+  "node-health-strategy": word(
+    same("none", "only-green", "migrate-on-red", "progressive", "custom"),
+  ),
+  "node-health-base": score,
+  "node-health-red": score,
+  "node-health-yellow": score,
+  "node-health-green": score,
+  "stonith-enabled": readBoolean,
+  "fencing-enabled": readBoolean,
+  "stonith-action": ACTION,
+  "fencing-action": ACTION,
+  "stonith-timeout": (value) => timeOf(value),
+  "fencing-timeout": (value) => timeOf(value),
+  "startup-fencing": readBoolean,
+  "priority-fencing-delay": (value) => timeOf(value, 0),
+};
+
+function keyOf(name: string): readonly [header: "[cluster]" | "[fencing]", key: string] {
+  const [, health] = /^node-health-(.+)$/.exec(name) ?? [];
+  if (health !== undefined) return ["[cluster]", `node_health.${health}`];
+  const former = name.replace(/^fencing-/, "stonith-");
+  const { key = former.replaceAll("-", "_"), table } = keyHere(former) ?? {};
+  return [table === "fencing" ? "[fencing]" : "[cluster]", key];
+}
+
+/** The path of a property's key in cluster.toml, or null if it has no optional key. */
+export function propertyPath(name: string): readonly string[] | null {
+  if (!Object.hasOwn(CARRIED, name)) return null;
+  const [header, key] = keyOf(name);
+  return [header.slice(1, -1), ...key.split(".")];
+}
+
+/** The properties that a cluster.toml sets, by their names in Pacemaker 2. */
+export const configuredProperties = (text: string): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    Object.keys(CARRIED).flatMap((name) => {
+      const value = readValue(text, propertyPath(name) ?? []);
+      return value === undefined || name.startsWith("fencing-") ? [] : [[name, String(value)]];
+    }),
+  );
+
+/** Properties that hb does not need. */
+const NEEDLESS: ReadonlySet<string> = new Set(
+  ("dc-version cluster-infrastructure last-lrm-refresh have-watchdog cluster-delay " +
+    "cluster-recheck-interval dc-deadtime election-timeout shutdown-escalation " +
+    "join-integration-timeout join-finalization-timeout crmd-integration-timeout " +
+    "crmd-finalization-timeout crmd-transition-delay transition-delay load-threshold " +
+    "cluster-ipc-limit pe-error-series-max pe-warn-series-max pe-input-series-max " +
+    "concurrent-fencing stonith-max-attempts fencing-max-attempts node-pending-timeout " +
+    "expected-quorum-votes migration-limit shutdown-lock-limit notification-agent " +
+    "notification-recipient fence-remote-without-quorum transition-idle-timeout network-delay")
+    .split(" "),
+);
+
+/** Properties for which hb has one behaviour: its value, and the advice for others. */
+const FIXED: Readonly<Record<string, readonly [value: boolean, text: string]>> = {
+  "stop-orphan-resources": [
+    true,
+    "hb stops resources that are removed from the configuration; to " +
+    "prevent that, run hb unmanage first",
+  ],
+  "stop-removed-resources": [
+    true,
+    "hb stops resources that are removed from the configuration; to " +
+    "prevent that, run hb unmanage first",
+  ],
+  "stop-orphan-actions": [
+    true,
+    "hb always cancels monitors that are removed from the configuration",
+  ],
+  "cancel-removed-actions": [
+    true,
+    "hb always cancels monitors that are removed from the configuration",
+  ],
+  "remove-after-stop": [
+    false,
+    "hb keeps the history of a stopped resource; clear it with hb cleanup",
+  ],
+  "shutdown-lock": [
+    false,
+    "hb moves resources off a node that shuts down; to prevent " +
+    "that, run hb maintenance on first",
+  ],
+  "enable-acl": [false, "only root and members of the haclient group can control hb"],
+};
+
+/** Fencing by watchdog belongs to devices: `fences.ts`. */
+const OF_DEVICES: ReadonlySet<string> = new Set([
+  "stonith-watchdog-timeout",
+  "fencing-watchdog-timeout",
+]);
+
+/** @returns the pairs that belong to fence devices. */
+export function convertProperties(configuration: Configuration): readonly Pair[] {
+  const { task: { draft } } = configuration;
+  const pairs = configuration.pairsIn(configuration.section("crm_config"), "cluster_property_set");
+  for (const { name, value, element } of pairs) {
+    const reader = own(CARRIED, name);
+    const fixed = own(FIXED, name);
+    if (name === "cluster-name") {
+      configuration.set(draft.table("[cluster]"), "name", new Names().make(value), element);
+    } else if (reader !== undefined) {
+      const read = reader(value);
+      const [header, key] = keyOf(name);
+      if (read === null) configuration.tell("refused", element, `invalid value for ${name}`);
+      else configuration.set(draft.table(header), key, read, element);
+    } else if (fixed !== undefined) {
+      const [usual, text] = fixed;
+      configuration.tell(isTrue(value) === usual ? "needless" : "left", element, text);
+    } else if (NEEDLESS.has(name)) {
+      configuration.tell("needless", element, "this property is automatic in hb or does not apply");
+    } else if (!OF_DEVICES.has(name)) {
+      configuration.tell("left", element, `hb does not support the property ${name}`);
+    }
+  }
+  return pairs.filter(({ name }) => OF_DEVICES.has(name));
+}

@@ -1,0 +1,290 @@
+/** Primitives, groups, clones, templates and tags → the tables of those names. */
+import {
+  childrenOf,
+  descendantsOf,
+  type Element,
+  expandTemplate,
+  isTrue,
+  readInteger,
+} from "../../cib/mod.ts";
+import { capacityName, tomlKey } from "../../../config/mod.ts";
+import type { Table } from "../draft.ts";
+import { agentText, setAgent, setParams } from "./agent.ts";
+import type { Configuration, Pair } from "./configuration.ts";
+import { type MetaSpec, setMeta } from "./meta.ts";
+import type { NamedKind, Names } from "./names.ts";
+import { Operations } from "./operations.ts";
+
+export class Resources {
+  readonly #all: Element | null;
+  /** Templates whose operations stand with each resource, since some of them have others. */
+  readonly #opened = new Set<string>();
+  /** Templates with a monitor. */
+  readonly #watching = new Set<string>();
+  #isAllWatched = true;
+
+  constructor(readonly configuration: Configuration, readonly names: Names) {
+    this.#all = configuration.section("resources");
+  }
+
+  convert(): void {
+    const resources = this.#all?.children ?? [];
+    for (const element of childrenOf(this.#all, "template")) this.#template(element);
+    for (const element of resources) {
+      switch (element.name) {
+        case "template":
+          break;
+        case "primitive":
+          this.#primitive(element, []);
+          break;
+        case "group":
+          this.#group(element, []);
+          break;
+        case "clone":
+        case "master":
+          this.#clone(element);
+          break;
+        case "bundle":
+          this.#leave(element, BUNDLE);
+          break;
+        default:
+          this.#leave(element, `hb does not support ${element.name}`);
+      }
+    }
+    for (const tag of childrenOf(this.configuration.section("tags"), "tag")) this.#tag(tag);
+    if (!this.#isAllWatched) {
+      this.configuration.task.draft.table("[defaults]")
+        .set(
+          "monitor",
+          "off",
+          "as in Pacemaker, run only explicit monitors; remove this " +
+            "line to monitor every resource",
+        );
+    }
+  }
+
+  #leave(element: Element, text: string): null {
+    this.configuration.tell("left", element, text);
+    return null;
+  }
+
+  #template(element: Element): void {
+    if (isFence(element)) return;
+    const { id = "" } = element.attributes;
+    if (agentText(element) === null) return void this.#leave(element, noAgent(element));
+    const users = [...descendantsOf(this.#all ?? element)].filter(({ attributes }) =>
+      attributes["template"] === id
+    );
+    const names = operationNames(element);
+    const opened = users.some((user) => operationNames(user).some((name) => names.includes(name)));
+    if (opened) this.#opened.add(id);
+    const table = this.#table("template", element, false);
+    const named = this.names.find(id);
+    if (users.length === 0 && named !== null) this.names.add(id, { ...named, isUnused: true });
+    const params = this.configuration.pairsIn(element, "instance_attributes");
+    setAgent(this.configuration, table, element, params, false);
+    this.#settings(table, element, { kind: "resource", promotable: true });
+    if (!opened && this.#operations(table, element, true)) this.#watching.add(id);
+  }
+
+  #table(kind: NamedKind, element: Element, promotable: boolean): Table {
+    const { id = "" } = element.attributes;
+    const name = this.names.make(id);
+    this.names.add(id, { name, kind, promotable });
+    const table = this.configuration.task.draft.table(`[[${kind}]]`);
+    this.configuration.set(table, "name", name, element, "id");
+    const { description } = element.attributes;
+    if (description !== undefined) {
+      table.note(description);
+      this.configuration.carried(element, "description");
+    }
+    return table;
+  }
+
+  /** @returns its name; null: it is not in the new file. */
+  #primitive(original: Element, around: readonly Element[]): string | null {
+    const element = expandTemplate(this.configuration.reading, original, this.#all);
+    if (element === null) {
+      return this.#leave(original, "the template of this resource does not exist");
+    }
+    if (isFence(element)) return null;
+    const unsupported = whyUnsupported(element);
+    if (unsupported !== null) return this.#leave(original, unsupported);
+    const promotable = around.some((one) => this.#isPromotable(one));
+    const table = this.#table("resource", original, promotable);
+    const template = this.names.find(original.attributes["template"]);
+    const own = this.configuration.pairsIn(original, "instance_attributes");
+    const params = withInherited(
+      own,
+      around.flatMap((one) => this.configuration.pairsIn(one, "instance_attributes")),
+    );
+    if (template === null) {
+      const isPlain = !around.some(isClone) && !hasDepth(element);
+      setAgent(this.configuration, table, element, params, isPlain);
+    } else {
+      this.configuration.set(table, "template", template.name, original, "template");
+      setParams(this.configuration, table, params);
+    }
+    this.#settings(table, original, { kind: "resource", promotable });
+    const isOpened = this.#opened.has(original.attributes["template"] ?? "");
+    const isWatched = this.#operations(table, isOpened ? element : original, promotable);
+    if (!isWatched && !this.#watching.has(original.attributes["template"] ?? "")) {
+      this.#isAllWatched = false;
+    }
+    return this.names.find(original.attributes["id"])?.name ?? null;
+  }
+
+  #settings(table: Table, element: Element, spec: MetaSpec): void {
+    setMeta(
+      this.configuration,
+      table,
+      this.configuration.pairsIn(element, "meta_attributes"),
+      spec,
+    );
+    setUtilization(this.configuration, table, element);
+  }
+
+  #operations(table: Table, element: Element, promotable: boolean): boolean {
+    return new Operations(this.configuration, table, promotable)
+      .convert(childrenOf(element, "operations"));
+  }
+
+  #group(element: Element, around: readonly Element[]): string | null {
+    const members = childrenOf(element, "primitive")
+      .flatMap((member) => this.#primitive(member, [element, ...around]) ?? []);
+    if (members.length === 0) return this.#leaveEmpty(element);
+    const promotable = around.some((one) => this.#isPromotable(one));
+    const table = this.#table("group", element, promotable);
+    this.configuration.set(table, "members", members, element, "id");
+    this.#settings(table, element, { kind: "group", promotable });
+    return this.names.find(element.attributes["id"])?.name ?? null;
+  }
+
+  #clone(element: Element): void {
+    const child = element.children.find(({ name }) => name === "primitive" || name === "group");
+    if (child === undefined) return void this.#leave(element, "the clone contains no resource");
+    const promotable = this.#isPromotable(element);
+    const of = child.name === "group"
+      ? this.#group(child, [element])
+      : this.#primitive(child, [element]);
+    if (of === null) return void this.#leaveEmpty(element);
+    const table = this.#table("clone", element, promotable);
+    this.configuration.set(table, "of", of, element, "id");
+    if (element.name === "master") this.configuration.set(table, "promotable", true, element, "id");
+    const pairs = fittingPairs(
+      this.configuration,
+      this.configuration.pairsIn(element, "meta_attributes"),
+      promotable,
+    );
+    setMeta(this.configuration, table, pairs, { kind: "clone", promotable });
+    const clone = this.names.find(element.attributes["id"]);
+    // Constraints on what is cloned are about the clone.
+    for (const { name, attributes: { id = "" } } of [child, ...child.children]) {
+      if (clone !== null && (name === "group" || name === "primitive")) this.names.add(id, clone);
+    }
+  }
+
+  #isPromotable(element: Element): boolean {
+    return element.name === "master" ||
+      (isClone(element) &&
+        this.configuration.pairsIn(element, "meta_attributes")
+          .some(({ name, value }) => name === "promotable" && isTrue(value)));
+  }
+
+  /** Devices are no resources here, so what held them is not needed. */
+  #leaveEmpty(element: Element): null {
+    const isOfFences = [...descendantsOf(element)].some(isFence);
+    if (!isOfFences) {
+      return this.#leave(element, "none of the contained resources could be converted");
+    }
+    for (const one of element.children.filter(({ name }) => name.endsWith("_attributes"))) {
+      this.configuration.tell("needless", one, "fence devices are not resources in hb");
+    }
+    return null;
+  }
+
+  #tag(element: Element): void {
+    const references = childrenOf(element, "obj_ref");
+    const known = references.flatMap((reference) => {
+      const meant = this.names.find(reference.attributes["id"]);
+      const isMeant = meant !== null && meant.kind !== "tag" && meant.kind !== "template";
+      return isMeant ? [{ reference, name: meant.name }] : [];
+    });
+    if (known.length === 0) return void this.#leave(element, "hb supports tags only for resources");
+    const table = this.#table("tag", element, false);
+    const said = known.flatMap(({ reference }) => this.configuration.of(reference));
+    this.configuration.setBy(table, "members", [...new Set(known.map((one) => one.name))], said);
+    this.configuration.tell("left", element, "hb supports tags only for resources");
+  }
+}
+
+const BUNDLE = "hb does not support bundles; use a [[clone]] of ocf:heartbeat:podman " +
+  "for the container and hb:vip for its address";
+const REMOTE = "hb does not support remote nodes; install hb on that host and add a [[node]]";
+
+const noAgent = ({ attributes: { class: standard, type } }: Element): string =>
+  `hb does not support the agent class ${standard}; use an ` +
+  `ocf, systemd or lsb agent for ${type}`;
+
+/** Returns null if hb can run the agent of this primitive. */
+export function whyUnsupported(element: Element): string | null {
+  const { type, provider } = element.attributes;
+  if (provider === "pacemaker" && type === "remote") return REMOTE;
+  return agentText(element) === null ? noAgent(element) : null;
+}
+
+/** Fence devices are no resources in cluster.toml. */
+export const isFence = ({ attributes }: Element): boolean => attributes["class"] === "stonith";
+
+const isClone = ({ name }: Element): boolean => name === "clone" || name === "master";
+
+/** Without numbers of copies that cannot be: Pacemaker takes as many as there may be. */
+export function fittingPairs(
+  configuration: Configuration,
+  pairs: readonly Pair[],
+  promotable: boolean,
+): readonly Pair[] {
+  const values = new Map(pairs.map(({ name, value }) => [name, value]));
+  const unique = isTrue(values.get("globally-unique"));
+  const most = readInteger(values.get("clone-max")) || Infinity;
+  return pairs.filter(({ name, value, element }) => {
+    const ofPromoted = /^(promoted|master)-(node-)?max$/.test(name);
+    const reason = ofPromoted && !promotable
+      ? "the resource is not promotable"
+      : /-node-max$/.test(name) && !unique
+      ? "an anonymous clone runs at most one instance per node"
+      : ofPromoted && (readInteger(value) ?? 1) > most
+      ? "the value exceeds the number of clone instances"
+      : null;
+    if (reason !== null) configuration.tell("needless", element, reason);
+    return reason === null;
+  });
+}
+
+const operationNames = (element: Element): readonly string[] =>
+  childrenOf(element, "operations").flatMap(({ children }) =>
+    children.flatMap(({ attributes }) => attributes["name"] ?? [])
+  );
+
+export const hasDepth = (element: Element): boolean =>
+  [...descendantsOf(element)].some(({ attributes }) => attributes["name"] === "OCF_CHECK_LEVEL");
+
+function withInherited(own: readonly Pair[], inherited: readonly Pair[]): readonly Pair[] {
+  const all = new Map([...inherited.toReversed(), ...own].map((pair) => [pair.name, pair]));
+  return [...own, ...inherited.filter((pair) => all.get(pair.name) === pair)];
+}
+
+/** What nodes have and resources need. */
+export function setUtilization(
+  configuration: Configuration,
+  table: Table,
+  element: Element,
+): void {
+  for (const { name, value, element: pair } of configuration.pairsIn(element, "utilization")) {
+    const amount = Number.parseInt(value, 10);
+    const reason = amount >= 0 ? capacityName(name) : "the value must be a non-negative integer";
+    if (reason === null) {
+      configuration.set(table, `utilization.${tomlKey(name)}`, amount, pair);
+    } else configuration.tell("left", pair, reason);
+  }
+}

@@ -1,0 +1,98 @@
+/** What pcs derives from an agent's meta-data: valid parameters and default operations. */
+import type { AdvisedAction, AgentMetadata } from "../../../engine/executor/mod.ts";
+import type { Result } from "../../../base/mod.ts";
+import { reject } from "./command_line.ts";
+
+export interface PcsAgent {
+  /** The full name, for example ocf:heartbeat:IPaddr2 or stonith:fence_ipmilan. */
+  readonly name: string;
+  /** Null if agents of this class have no meta-data. */
+  readonly metadata: Result<AgentMetadata, string> | null;
+}
+
+/** The agents on this host that match each name as it was typed. */
+export type PcsAgents = ReadonlyMap<string, readonly PcsAgent[]>;
+
+export function findAgent(typed: string, agents: PcsAgents, force: boolean): PcsAgent {
+  const matches = agents.get(typed) ?? [];
+  const [agent] = matches;
+  if (agent === undefined) {
+    reject(
+      `no installed agent is named '${typed}'; use a full name such as ocf:heartbeat:IPaddr2 or systemd:nginx (see hb agent list)`,
+    );
+  }
+  if (matches.length > 1) {
+    reject(`several agents match '${typed}'; use ${matches.map(({ name }) => name).join(" or ")}`);
+  }
+  if (agent.metadata?.ok === false && !force) {
+    reject(
+      `cannot read the meta-data of ${agent.name}: ${agent.metadata.problem}; install the agent, or use --force`,
+    );
+  }
+  return agent;
+}
+
+/** Parameters that Pacemaker adds to those of the agent. */
+const IMPLICIT = /^(?:pcmk_\w+|priority|provides|trace_ra|trace_file)$/;
+
+export function checkParameterNames({ name, metadata }: PcsAgent, given: readonly string[]): void {
+  if (!metadata?.ok) return;
+  const known = metadata.value.parameters.map((parameter) => parameter.name);
+  const unknown = given.find((key) => !known.includes(key) && !IMPLICIT.test(key));
+  if (unknown === undefined) return;
+  reject(`${name} has no parameter '${unknown}'; use --force, or one of: ${known.join(", ")}`);
+}
+
+export function checkRequiredParameters(
+  { name, metadata }: PcsAgent,
+  given: readonly string[],
+): void {
+  if (!metadata?.ok) return;
+  const present = [...given, ...name.startsWith("stonith:") ? ["action", "port", "plug"] : []];
+  const missing = metadata.value.parameters.find(({ name, oldName, required, deprecated }) =>
+    required && !deprecated && !present.includes(name) && !present.includes(oldName)
+  );
+  if (missing !== undefined) reject(`${name} requires the parameter '${missing.name}'`);
+}
+
+/** The attributes of an operation, including its name. */
+export type Operation = Readonly<Record<string, string>>;
+
+/** Pacemaker's built-in meta-data for the classes that have none. */
+const BUILT_IN: Readonly<Record<string, { timeout: string; interval: string }>> = {
+  systemd: { timeout: "100s", interval: "60s" },
+  service: { timeout: "100s", interval: "60s" },
+  lsb: { timeout: "15s", interval: "15s" },
+};
+
+/** pcs always adds a monitor, even if the agent advises none. */
+export function defaultOperations(
+  { name, metadata }: PcsAgent,
+  isPromotable: boolean,
+): readonly Operation[] {
+  const builtIn = BUILT_IN[name.split(":")[0] ?? ""];
+  if (builtIn !== undefined) {
+    const { timeout } = builtIn;
+    return [{ name: "monitor", ...builtIn }, { name: "start", timeout }, { name: "stop", timeout }];
+  }
+  const all = metadata?.ok ? metadata.value.actions.map(operationOf) : [];
+  // An agent whose monitors all have roles is about to become promotable.
+  const keepsRoles = isPromotable || all.every(({ name, role }) => name !== "monitor" || role);
+  const advised = all.filter(({ name, role }) =>
+    name === "promote" || name === "demote" ? isPromotable : keepsRoles || !role
+  );
+  return advised.some(({ name }) => name === "monitor")
+    ? advised
+    : [...advised, { name: "monitor" }];
+}
+
+const operationOf = (
+  { name, timeout, interval, depth, role, startDelay }: AdvisedAction,
+): Operation => ({
+  name,
+  ...timeout ? { timeout: `${timeout}ms` } : {},
+  ...name === "monitor" && interval !== null ? { interval: `${interval}ms` } : {},
+  ...name === "monitor" && startDelay ? { "start-delay": `${startDelay}ms` } : {},
+  ...depth > 0 ? { OCF_CHECK_LEVEL: String(depth) } : {},
+  ...role ? { role } : {},
+});

@@ -1,0 +1,149 @@
+/** The syntax that all pcs commands share: options, subcommands and NAME=VALUE lists. */
+import { ok, own, refuse, type Result } from "../../../base/mod.ts";
+
+/** A mistake in a command. The message never contains the value of a parameter. */
+export class PcsError extends Error {}
+
+export function reject(message: string): never {
+  throw new PcsError(message);
+}
+
+export function attempt<Value>(read: () => Value): Result<Value, string> {
+  try {
+    return ok(read());
+  } catch (error) {
+    if (error instanceof PcsError) return refuse(error.message);
+    throw error;
+  }
+}
+
+export interface CommandLine {
+  readonly words: readonly string[];
+  /** By name, with dashes. A flag has an empty value. */
+  readonly options: ReadonlyMap<string, string>;
+}
+
+const WITH_VALUE = /^(?:-[fpu]|--(?:group|before|after|node|name|output-format|request-timeout))$/;
+
+export function parseCommandLine(args: readonly string[]): CommandLine {
+  const words: string[] = [];
+  const options = new Map<string, string>();
+  const rest = [...args];
+  for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
+    if (arg === "--") words.push(...rest.splice(0));
+    else if (!/^-./.test(arg) || isScore(arg)) words.push(arg);
+    else {
+      const [, name = arg, attached] = /^(--[^=]*)=(.*)$/s.exec(arg) ?? /^(-\w)(.+)$/s.exec(arg) ??
+        [];
+      if (options.has(name)) reject(`${name} can be used only once`);
+      if (WITH_VALUE.test(name)) {
+        options.set(name, (attached ?? rest.shift()) || reject(`${name} requires a value`));
+      } else if (attached !== undefined && name !== "--wait") reject(`${name} takes no value`);
+      else options.set(name === "--master" ? "--promoted" : name, attached ?? "");
+    }
+  }
+  return { words, options };
+}
+
+export const isScore = (word: string): boolean => /^[+-]?(?:\d+|INFINITY)$/.test(word);
+
+export interface Syntax {
+  /** The operands and options. A command accepts only the options that appear here. */
+  readonly usage: string;
+}
+
+export interface Subcommand<Entry> extends CommandLine {
+  /** For example "resource group add". `words` are the operands after it. */
+  readonly name: string;
+  readonly entry: Entry;
+}
+
+/** Finds the longest subcommand. A key lists alternative spellings: "resource delete|remove". */
+export function findSubcommand<Entry>(
+  table: Readonly<Record<string, Entry>>,
+  { words, options }: CommandLine,
+): Subcommand<Entry> | null {
+  const [found] = Object.entries(table)
+    .map(([key, entry]) => ({ parts: key.split(" "), entry }))
+    .filter(({ parts }) => parts.every((part, at) => part.split("|").includes(words[at] ?? "")))
+    .toSorted((one, other) => other.parts.length - one.parts.length);
+  if (found === undefined) return null;
+  const { parts: { length }, entry } = found;
+  return { name: words.slice(0, length).join(" "), entry, words: words.slice(length), options };
+}
+
+/** Checks options and the number of operands. Returns a warning for each harmless extra option. */
+export function checkUsage(command: Subcommand<Syntax>): readonly string[] {
+  const { name, entry: { usage }, words, options } = command;
+  const operands = usage.replaceAll(/\[-[^\]]*\]/g, "");
+  const count = (text: string): number => text.match(/[^\s…]+/g)?.length ?? 0;
+  const most = operands.includes("…") ? Infinity : count(operands);
+  const fewest = count(operands.replaceAll(/\[[^\]]*\]/g, ""));
+  const known = ["-f", ...usage.match(/--[\w-]+|(?<=\[)-\w/g) ?? []];
+  const warnings = [...options.keys()].filter((option) => !known.includes(option)).map((option) =>
+    ["--all", "--force", "--full", "--wait"].includes(option)
+      ? `${option} has no effect on pcs ${name}`
+      : reject(`hb does not support ${option} here; ${usageOf(command)}`)
+  );
+  if (words.length < fewest || words.length > most) reject(usageOf(command));
+  return warnings;
+}
+
+export const usageOf = ({ name, entry }: Subcommand<Syntax>): string =>
+  `usage: pcs ${name} ${entry.usage}`.trimEnd();
+
+/** @param allowed the valid names; by default, any name is valid. */
+export function readPairs(
+  words: readonly string[],
+  allowed?: readonly string[],
+): ReadonlyMap<string, string> {
+  const pairs = new Map<string, string>();
+  for (const word of words) {
+    const [, name, value = ""] = /^([^=]+)=(.*)$/s.exec(word) ?? [];
+    if (name === undefined) {
+      // The word may be the second half of an unquoted password.
+      const last = [...pairs.keys()].at(-1);
+      reject(`expected NAME=VALUE ${last ? `after the value of ${last}` : `instead of '${word}'`}`);
+    }
+    if (allowed?.includes(name) === false) {
+      reject(`invalid option '${name}'; the options are: ${allowed.join(", ")}`);
+    }
+    if ((pairs.get(name) ?? value) !== value) reject(`'${name}' has two different values`);
+    pairs.set(name, value);
+  }
+  return pairs;
+}
+
+export interface Clause {
+  /** Empty for the words before the first keyword. */
+  readonly keyword: string;
+  readonly words: readonly string[];
+}
+
+export function splitClauses(
+  words: readonly string[],
+  isKeyword: (word: string) => boolean,
+): readonly Clause[] {
+  const clauses = [{ keyword: "", words: [] as string[] }];
+  for (const word of words) {
+    if (isKeyword(word)) clauses.push({ keyword: word, words: [] });
+    else clauses.at(-1)?.words.push(word);
+  }
+  return clauses;
+}
+
+export const wordsAfter = (clauses: readonly Clause[], keyword: string): readonly string[] =>
+  clauses.flatMap((clause) => clause.keyword === keyword ? clause.words : []);
+
+const ROLES: Readonly<Record<string, string>> = {
+  master: "Promoted",
+  promoted: "Promoted",
+  slave: "Unpromoted",
+  unpromoted: "Unpromoted",
+  started: "Started",
+  stopped: "Stopped",
+};
+
+export const roleNamed = (word: string): string =>
+  own(ROLES, word.toLowerCase()) ??
+    reject(`invalid role '${word}'; use Promoted, Unpromoted, Started or Stopped`);

@@ -1,0 +1,277 @@
+/** Reads the `pcs constraint` commands that change the configuration. The ids match pcs 0.11. */
+import type { Element } from "../../cib/mod.ts";
+import { own } from "../../../base/mod.ts";
+import { type ClusterConfig, commandConstraints } from "../../../model/mod.ts";
+import type { CibChange } from "../edit/cib_change.ts";
+import {
+  type CommandLine,
+  isScore,
+  readPairs,
+  reject,
+  roleNamed,
+  splitClauses,
+  usageOf,
+  wordsAfter,
+} from "./command_line.ts";
+import {
+  add,
+  constraintIds,
+  element,
+  type Reader,
+  remove,
+  sanitizeId,
+  uniqueId,
+  validId,
+} from "./context.ts";
+import { readRuleExpression } from "./rule.ts";
+
+type Attributes = Element["attributes"];
+
+const ACTIONS = ["start", "stop", "promote", "demote"];
+
+const validScore = (word: string): string =>
+  isScore(word) ? word : reject(`invalid score '${word}'; use an integer, INFINITY or -INFINITY`);
+
+const oneOf = (...values: readonly string[]) => (word: string): string =>
+  values.find((value) => value.toLowerCase() === word.toLowerCase()) ??
+    reject(`invalid value '${word}'; use one of: ${values.join(", ")}`);
+
+const boolean = oneOf("true", "false");
+
+const VALUES: Readonly<Record<string, (word: string) => string>> = {
+  id: validId,
+  "constraint-id": validId,
+  score: validScore,
+  role: roleNamed,
+  "rsc-role": roleNamed,
+  "with-rsc-role": roleNamed,
+  action: oneOf(...ACTIONS),
+  kind: oneOf("Mandatory", "Optional", "Serialize"),
+  "resource-discovery": oneOf("always", "never", "exclusive"),
+  symmetrical: boolean,
+  sequential: boolean,
+  influence: boolean,
+  "require-all": boolean,
+};
+
+const readOptions = (words: readonly string[], allowed: string): Attributes =>
+  Object.fromEntries(readPairs(words.map(normalized), allowed.split(" ")));
+
+/** Two spellings of one value, such as master and Promoted, must not conflict. */
+const normalized = (word: string): string =>
+  word.replace(
+    /^([^=]+)=(.*)$/s,
+    (_, name, value) => `${name}=${own(VALUES, name)?.(value) ?? value}`,
+  );
+
+/** Older pcs versions take the score without `score=`. */
+const namingScore = (words: readonly string[]): readonly string[] =>
+  words.map((word, at) => at === 0 && !word.includes("=") ? `score=${word}` : word);
+
+function readSubject(word: string): readonly [name: string, attributes: Attributes] {
+  const name = word.replace(/^(?:resource|regexp)%/, "");
+  return [name, { [word.startsWith("regexp%") ? "rsc-pattern" : "rsc"]: name }];
+}
+
+/** Replaces the constraints with the same id, or with the same resource and node. */
+function nodeLocation(attributes: Attributes, { locations }: ClusterConfig): readonly CibChange[] {
+  const { id, rsc, node } = attributes;
+  const replaced = locations.filter((old) =>
+    old.id !== id && old.resource === rsc && old.where.kind === "node" && old.where.node === node
+  );
+  const replace = locations.some((old) => old.id === id);
+  return [...replaced.map(({ id }) => remove(id)), {
+    kind: "add",
+    element: element("rsc_location", attributes),
+    replace,
+  }];
+}
+
+export const addLocation: Reader = (
+  { words: [id = "", subject = "", node = "", ...rest] },
+  { config },
+) => {
+  const options = readOptions(namingScore(rest), "score resource-discovery role");
+  return nodeLocation({
+    id: validId(id),
+    ...readSubject(subject)[1],
+    node,
+    score: "INFINITY",
+    ...options,
+  }, config);
+};
+
+export const location: Reader = (command, { config }) => {
+  const [subject = "", verb, ...rest] = command.words;
+  if (verb === "rule") return [ruleLocation(subject, rest, config)];
+  if (verb !== "prefers" && verb !== "avoids") reject(usageOf(command));
+  const [name, attributes] = readSubject(subject);
+  const scores = readPairs(rest.map((word) => word.includes("=") ? word : `${word}=INFINITY`));
+  return [...scores].flatMap(([node, given]) => {
+    validScore(given);
+    const score = verb === "prefers" ? given : `-${given}`.replace("--", "").replace("+", "");
+    const id = sanitizeId(`location-${name}-${node}-${score}`);
+    return nodeLocation({ id, ...attributes, node, score }, config);
+  });
+};
+
+function ruleLocation(subject: string, words: readonly string[], config: ClusterConfig): CibChange {
+  const [name, attributes] = readSubject(subject);
+  const start = words.findIndex((word) => !/^[\w-]+=/.test(word));
+  if (start < 0) reject("the rule has no expression");
+  const {
+    "constraint-id": id = uniqueId(`location-${name}`, config),
+    "resource-discovery": discovery,
+    ...options
+  } = readOptions(
+    words.slice(0, start),
+    "id constraint-id resource-discovery role score score-attribute",
+  );
+  if ("score" in options && "score-attribute" in options) {
+    reject("specify only one of score and score-attribute");
+  }
+  const score: Attributes = "score-attribute" in options ? {} : { score: "INFINITY" };
+  const rule = readRuleExpression(words.slice(start));
+  return add(
+    element("rsc_location", {
+      id,
+      ...attributes,
+      ...discovery ? { "resource-discovery": discovery } : {},
+    }, [
+      element("rule", { ...rule.attributes, ...score, ...options }, rule.children),
+    ]),
+  );
+}
+
+function rejectDuplicate(
+  duplicate: { readonly id: string } | undefined,
+  { options }: CommandLine,
+): void {
+  if (duplicate === undefined || options.has("--force")) return;
+  reject(`duplicate constraint: ${duplicate.id} already exists; use --force to add another`);
+}
+
+export const addColocation: Reader = (command, { config }) => {
+  const rest = [...command.words];
+  const roles = rest[1] === "with" ? [] : [`rsc-role=${rest.shift()}`];
+  const [rsc = "", keyword] = rest.splice(0, 2);
+  const next = rest[1] ?? "=";
+  if (!isScore(next) && !next.includes("=")) roles.push(`with-rsc-role=${rest.shift()}`);
+  const other = rest.shift();
+  if (keyword !== "with" || other === undefined) reject(usageOf(command));
+  const { score = "INFINITY", ...options } = readOptions(
+    [...namingScore(rest), ...roles],
+    "id score node-attribute influence rsc-role with-rsc-role",
+  );
+  const hasRole = (role: string | null, name: string): boolean =>
+    (role ?? "started") === (options[name]?.toLowerCase() ?? "started");
+  rejectDuplicate(
+    config.colocations.find((old) =>
+      old.resource === rsc && old.with === other && hasRole(old.resourceRole, "rsc-role") &&
+      hasRole(old.withRole, "with-rsc-role")
+    ),
+    command,
+  );
+  const id = uniqueId(`colocation-${rsc}-${other}-${score}`, config);
+  return [add(element("rsc_colocation", { id, rsc, "with-rsc": other, score, ...options }))];
+};
+
+const SYMMETRY = { symmetrical: "symmetrical=true", nonsymmetrical: "symmetrical=false" };
+const ORDER_OPTIONS = "id kind score symmetrical require-all";
+
+export const addOrder: Reader = (command, { config }) => {
+  const rest = [...command.words];
+  const action = (): string => ACTIONS.includes(rest[0] ?? "") && rest.shift() || "start";
+  const firstAction = action();
+  const [first = "", keyword] = rest.splice(0, 2);
+  const thenAction = action();
+  const then = rest.shift();
+  if (keyword !== "then" || then === undefined) reject(usageOf(command));
+  const options = readOptions(rest.map((word) => own(SYMMETRY, word) ?? word), ORDER_OPTIONS);
+  rejectDuplicate(
+    config.orders.find((old) =>
+      old.first === first && old.then === then && old.firstAction === firstAction &&
+      old.thenAction === thenAction
+    ),
+    command,
+  );
+  const id = uniqueId(
+    `order-${first}-${then}-${options["kind"] ?? options["score"] ?? "mandatory"}`,
+    config,
+  );
+  const actions = { "first-action": firstAction, "then-action": thenAction };
+  return [add(element("rsc_order", { id, first, then, ...actions, ...options }))];
+};
+
+export const addSets = (type: "order" | "colocation"): Reader => ({ words }, { config }) => {
+  const clauses = splitClauses(words, (word) => word === "set" || word === "setoptions");
+  const sets = clauses.filter(({ keyword }) => keyword !== "setoptions").map(({ words }) => {
+    const ids = words.filter((word) => !word.includes("="));
+    if (ids.length === 0) reject("a resource set requires a resource");
+    const options = readOptions(
+      words.filter((word) => word.includes("=")),
+      "sequential require-all action role",
+    );
+    return element("resource_set", options, ids.map((id) => element("resource_ref", { id })));
+  });
+  const initials = sets.flatMap(({ children }) => children).slice(0, 3)
+    .map(({ attributes: { id = "" } }) => `${id.at(0)}${id.at(-1)}`).join("");
+  const given = wordsAfter(clauses, "setoptions");
+  const options = type === "order"
+    ? readOptions(given, ORDER_OPTIONS)
+    : { score: "INFINITY", ...readOptions(given, "id score influence") };
+  return [
+    add(
+      element(`rsc_${type}`, { id: uniqueId(`${type}_set_${initials}`, config), ...options }, sets),
+    ),
+  ];
+};
+
+export const removeConstraints: Reader = ({ words }, { config }) =>
+  words.map((id) =>
+    constraintIds(config).includes(id)
+      ? remove(id)
+      : reject(`constraint '${id}' does not exist; see pcs constraint --full`)
+  );
+
+const removeMatches = (matches: readonly { readonly id: string }[]): readonly CibChange[] =>
+  matches.length > 0
+    ? matches.map(({ id }) => remove(id))
+    : reject("no constraint matches; see pcs constraint");
+
+export const removeColocations: Reader = ({ words }, { config }) =>
+  removeMatches(
+    config.colocations.filter((old) => words.includes(old.resource) && words.includes(old.with)),
+  );
+
+export const removeOrders: Reader = ({ words }, { config }) => {
+  const set = config.orderSets.find(({ sets }) =>
+    sets.some(({ resources }) => resources.some((id) => words.includes(id)))
+  );
+  if (set !== undefined) {
+    reject(
+      `hb cannot remove one resource from the set constraint ${set.id}; use hb config edit, or pcs constraint remove ID`,
+    );
+  }
+  return removeMatches(
+    config.orders.filter(({ first, then }) => words.includes(first) || words.includes(then)),
+  );
+};
+
+/** Without a cluster, a ban or move is the location constraint that crm_resource would create. */
+export const banOrMove: Reader = ({ name, words: [rsc = "", node = ""], options }) => {
+  const [id, score] = name === "resource ban"
+    ? [`cli-ban-${rsc}-on-${node}`, "-INFINITY"]
+    : [`cli-prefer-${rsc}`, "INFINITY"];
+  const attributes = {
+    id,
+    rsc,
+    node,
+    score,
+    ...options.has("--promoted") ? { role: "Promoted" } : {},
+  };
+  return [{ kind: "add", element: element("rsc_location", attributes), replace: true }];
+};
+
+export const clearBans: Reader = ({ words: [rsc = "", node], options }, { config }) =>
+  commandConstraints(config, rsc, node, options.has("--promoted")).map((id) => remove(id));

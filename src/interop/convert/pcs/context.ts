@@ -1,0 +1,55 @@
+/** The state that a pcs command is read against, and the CIB elements that it produces. */
+import type { Element } from "../../cib/mod.ts";
+import { type ClusterConfig, deviceBans } from "../../../model/mod.ts";
+import type { CibChange } from "../edit/cib_change.ts";
+import type { PcsAgents } from "./agents.ts";
+import { reject, type Subcommand, type Syntax } from "./command_line.ts";
+
+export interface Context {
+  readonly config: ClusterConfig;
+  readonly agents: PcsAgents;
+}
+
+export type Reader = (command: Subcommand<Syntax>, context: Context) => readonly CibChange[];
+
+export const element = (
+  name: string,
+  attributes: Readonly<Record<string, string>>,
+  children: readonly Element[] = [],
+): Element => ({ name, attributes, children });
+
+export const add = (element: Element): CibChange => ({ kind: "add", element });
+
+export const remove = (id: string): CibChange => ({ kind: "delete", id });
+
+export const resourceIds = (config: ClusterConfig): readonly string[] => [
+  ...config.resources.map(({ id }) => id),
+  ...[...config.groups, ...config.clones, ...config.fencing.devices].map(({ name }) => name),
+];
+
+export const constraintIds = (config: ClusterConfig): readonly string[] =>
+  [
+    config.locations,
+    deviceBans(config),
+    config.colocations,
+    config.orders,
+    config.colocationSets,
+    config.orderSets,
+  ]
+    .flatMap((constraints) => constraints.map(({ id }) => id));
+
+/** Makes an id as pcs does: it drops invalid characters, and appends a number if the id is in use. */
+export function uniqueId(wanted: string, config: ClusterConfig): string {
+  const used = new Set([...resourceIds(config), ...constraintIds(config)]);
+  const base = sanitizeId(wanted);
+  let id = base;
+  for (let count = 1; used.has(id); count++) id = `${base}-${count}`;
+  return id;
+}
+
+export const sanitizeId = (id: string): string => id.replaceAll(/[^\w.-]/g, "");
+
+export const validId = (id: string): string =>
+  /^[A-Za-z_][\w.-]*$/.test(id)
+    ? id
+    : reject(`invalid id '${id}'; start with a letter, and use only letters, digits and . _ -`);

@@ -1,0 +1,39 @@
+/**
+ * Reads the configuration between two pcs commands. It may still lack a fence device for some
+ * nodes, or the location constraint that a resource needs in an opt-in cluster.
+ */
+import {
+  addObject,
+  formatProblem,
+  inSequence,
+  parseConfig,
+  unsetValue,
+} from "../../../config/mod.ts";
+import type { ClusterConfig } from "../../../model/mod.ts";
+import { reject } from "./command_line.ts";
+
+export interface Intermediate {
+  /** For looking up and listing objects. It must never become active. */
+  readonly config: ClusterConfig;
+  /** The errors that later commands must resolve, or null if the configuration is valid. */
+  readonly incomplete: string | null;
+}
+
+const PLACEHOLDER = "missing-fence-device";
+
+const complete = inSequence([
+  unsetValue(["cluster", "symmetric_cluster"]),
+  addObject("fence", { name: PLACEHOLDER, agent: "manual", level: 9 }),
+]);
+
+/** @param file if given, errors include their position in it. */
+export function readIntermediate(text: string, file?: string): Intermediate {
+  const parsed = parseConfig(text, file ?? "");
+  if (parsed.config !== null) return { config: parsed.config, incomplete: null };
+  const errors = parsed.problems.filter(({ severity }) => severity === "error")
+    .map((problem) => file === undefined ? problem.message : formatProblem(problem)).join("; ");
+  const completed = complete(text);
+  const config = (completed.ok ? parseConfig(completed.value, "").config : null) ?? reject(errors);
+  const devices = config.fencing.devices.filter(({ name }) => name !== PLACEHOLDER);
+  return { config: { ...config, fencing: { ...config.fencing, devices } }, incomplete: errors };
+}

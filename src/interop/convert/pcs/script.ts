@@ -1,0 +1,247 @@
+/** Converts a script of pcs commands by applying them in order, as the `pcs` tool would. */
+import { ok } from "../../../base/mod.ts";
+import { type Account, lastName, type Statement } from "../statement.ts";
+import type { OldFile, Task } from "../task.ts";
+import type { PcsAgents } from "./agents.ts";
+import {
+  attempt,
+  checkUsage,
+  type CommandLine,
+  findSubcommand,
+  parseCommandLine,
+  readPairs,
+  reject,
+  type Subcommand,
+} from "./command_line.ts";
+import { agentOf } from "./resources.ts";
+import { convertSetup, guessNodes } from "./setup.ts";
+import { hasPcsCommands, shellCommands, ShellError } from "./shell.ts";
+import {
+  applyPcs,
+  findListing,
+  PCS_EDITS,
+  type PcsEdit,
+  rejectUnsupported,
+} from "./subcommands.ts";
+
+/** A comment in another system's file may mention a pcs command. */
+const OTHER_FILES = /(?:^|\/)(?:ha\.cf|haresources|authkeys)$|\.(?:conf|xml|crm)$/;
+
+export const isPcsScript = ({ name, text }: OldFile): boolean =>
+  !OTHER_FILES.test(name) && hasPcsCommands(text);
+
+/** The output of `pcs config` or of `pcs resource config`. */
+export const isPcsListing = ({ text }: OldFile): boolean =>
+  /^(?:Corosync Nodes:|Pacemaker Nodes:|[ \t]*Resource: \S+ \(class=)/m.test(text);
+
+interface Step extends CommandLine {
+  readonly statement: Statement;
+  readonly program: string;
+  readonly output: string | null;
+}
+
+type Report = (statement: Statement, problem: string) => void;
+
+function readSteps({ name: file, text }: OldFile, report: Report): readonly Step[] {
+  const steps: Step[] = [];
+  try {
+    for (const { at, words, output } of shellCommands(text)) {
+      const start = words[0] === "sudo"
+        ? words.findIndex((word, at) => at > 0 && !word.startsWith("-"))
+        : 0;
+      const [path = "", ...args] = words.slice(start);
+      const program = lastName(path);
+      const line = program === "pcs"
+        ? attempt(() => parseCommandLine(args))
+        : ok({ words: args, options: new Map() });
+      const shown = line.ok && program === "pcs" ? summaryOf(line.value.words) : program;
+      const statement = { file, ...at, text: shown };
+      if (line.ok) steps.push({ ...line.value, statement, program, output });
+      else report(statement, line.problem);
+    }
+  } catch (error) {
+    if (!(error instanceof ShellError)) throw error;
+    report(
+      { file, ...error.at, text: "shell syntax" },
+      `${error.message}. The conversion ends before this command`,
+    );
+  }
+  return steps;
+}
+
+/** The start of a command, without any value that could be a secret. */
+export function summaryOf(words: readonly string[]): string {
+  const end = [...words.slice(0, 6), "="].findIndex((word) => !/^[\w:.@%-]+$/.test(word));
+  return ["pcs", ...words.slice(0, end)].join(" ");
+}
+
+/** The agents whose meta-data the conversion of these files needs. */
+export const agentsInScripts = (files: readonly OldFile[]): readonly string[] =>
+  files.filter(isPcsScript).flatMap((file) => readSteps(file, () => {})).flatMap((step) => {
+    const command = findSubcommand(PCS_EDITS, step);
+    return (command && agentOf(command, null)) ?? [];
+  });
+
+/** Returns the lines of the draft after the scripts have edited it. */
+export function convertPcsScripts(
+  task: Task,
+  scripts: readonly OldFile[],
+  agents: PcsAgents,
+): readonly string[] {
+  const { account, draft } = task;
+  const steps = scripts.flatMap((file) =>
+    readSteps(file, (statement, problem) => account.refused(statement, problem))
+  );
+  const [first] = steps;
+  if (first === undefined) return draft.lines;
+  account.enter(...steps.map(({ statement }) => statement));
+  const hasNodes = (): boolean => draft.tables("[[node]]").length > 0;
+  const setups = steps.filter((step) =>
+    step.program === "pcs" && findSubcommand({ "cluster setup": true }, step)
+  );
+  for (const { statement, words, options } of setups) {
+    if (hasNodes()) {
+      account.left(statement, "the nodes are already defined, so this command was skipped");
+    } else {reporting(account, statement, () =>
+        convertSetup(task, { words: words.slice(2), options }, statement));}
+  }
+  if (!hasNodes()) {
+    const nodes = guessNodes(steps);
+    reporting(
+      account,
+      first.statement,
+      () => convertSetup(task, { words: ["ha", ...nodes], options: new Map() }, first.statement),
+    );
+    account.left(
+      first.statement,
+      `assuming the nodes ${
+        nodes.join(", ")
+      }; add pcs cluster setup to the script, or also convert corosync.conf`,
+    );
+  }
+  const run = new ScriptRun(draft.lines.join("\n"), account, agents);
+  for (const step of steps.filter((step) => !setups.includes(step))) {
+    reporting(account, step.statement, () => run.execute(step));
+  }
+  return [...run.finish().trimEnd().split("\n"), ""];
+}
+
+function reporting(account: Account, statement: Statement, act: () => void): void {
+  const result = attempt(act);
+  if (!result.ok) account.refused(statement, result.problem);
+}
+
+const WITHOUT_EFFECT =
+  /^pcs (?:resource$|stonith$|status|host auth|quorum status|cluster (?:auth|start|stop|enable|disable|status|verify|sync|reload)|(?:resource|stonith) (?:status|show|list|describe|agents|providers|standards|cleanup|refresh|restart|failcount))/;
+
+interface PendingEdit {
+  readonly statement: Statement;
+  readonly command: Subcommand<PcsEdit>;
+}
+
+class ScriptRun {
+  /** The edits of each `-f` file. They take effect when the script pushes the file. */
+  readonly #files = new Map<string, readonly PendingEdit[]>();
+  readonly #pending = new Set<PendingEdit>();
+  #usesCluster = false;
+
+  constructor(
+    private text: string,
+    private readonly account: Account,
+    private readonly agents: PcsAgents,
+  ) {}
+
+  execute(step: Step): void {
+    const { statement, program, words, options } = step;
+    if (program !== "pcs") return this.#otherProgram(step);
+    if (words[0] === "cluster" && /^cib(?:-push)?$/.test(words[1] ?? "")) return this.#batch(step);
+    if (WITHOUT_EFFECT.test(statement.text)) return this.#skip(statement);
+    if (findSubcommand({ "cluster destroy": true }, step)) {
+      return this.account.left(statement, "this command discards a cluster, so it was skipped");
+    }
+    const supported = attempt(() => rejectUnsupported(step));
+    if (!supported.ok) return this.account.left(statement, supported.problem);
+    if (findListing(step) !== null) return this.#skip(statement);
+    const command = findSubcommand(PCS_EDITS, step);
+    if (command === null) {
+      return this.account.left(
+        statement,
+        "this command cannot be converted; if pcs help lists it, run it after starting hb",
+      );
+    }
+    checkUsage(command).forEach((warning) => this.account.needless(statement, warning));
+    // The conversion may run on a host without the agents, which must not lose the resource.
+    const [agent] = this.agents.get(agentOf(command, null) ?? "") ?? [];
+    const isMissing = agent?.metadata?.ok === false;
+    if (isMissing) {
+      this.account.left(
+        statement,
+        `${agent.name} provides no meta-data on this host; check the parameters and operations`,
+      );
+    }
+    const forced = isMissing ? new Map([...options, ["--force", ""]]) : options;
+    const pending = { statement, command: { ...command, options: forced } };
+    const file = options.get("-f");
+    this.#pending.add(pending);
+    if (file === undefined) this.#apply([pending]);
+    else this.#files.set(file, [...this.#files.get(file) ?? [], pending]);
+  }
+
+  finish(): string {
+    // A script that only builds one file describes that file.
+    if (!this.#usesCluster && this.#files.size === 1) this.#apply([...this.#pending]);
+    for (const { statement } of this.#pending) {
+      this.account.left(
+        statement,
+        "the script never pushes this change; add pcs cluster cib-push FILE",
+      );
+    }
+    return this.text;
+  }
+
+  #skip(statement: Statement): void {
+    this.account.needless(statement, "this command does not change the cluster configuration");
+  }
+
+  #otherProgram({ statement, program, words }: Step): void {
+    const [from = "", to = ""] = words.slice(-2);
+    const copied = ["cp", "mv"].includes(program) ? this.#files.get(from) : undefined;
+    if (copied !== undefined) this.#files.set(to, copied);
+    if (copied !== undefined || ["set", "echo", "printf", "sleep", "rm"].includes(program)) {
+      this.#skip(statement);
+    } else {this.account.left(
+        statement,
+        "this is not a pcs command; check whether the nodes still need it",
+      );}
+  }
+
+  #batch({ statement, words: [, verb, ...rest], output }: Step): void {
+    const file = rest.find((word) => !word.includes("=")) ?? output ?? "";
+    const pairs = readPairs(rest.filter((word) => word.includes("=")), ["scope", "diff-against"]);
+    if ((pairs.get("scope") ?? "configuration") !== "configuration") {
+      reject("hb supports only scope=configuration");
+    }
+    const editsOf = (name: string): readonly PendingEdit[] =>
+      this.#files.get(name) ??
+        reject(`the script does not create ${name}; pass that file to hb convert instead`);
+    if (verb === "cib") this.#files.set(file, []);
+    else {
+      const original = pairs.get("diff-against");
+      const unchanged = original === undefined ? [] : editsOf(original);
+      this.#apply(editsOf(file).filter((edit) => !unchanged.includes(edit)));
+    }
+    this.account.carried(statement);
+  }
+
+  #apply(edits: readonly PendingEdit[]): void {
+    this.#usesCluster = true;
+    for (const { statement, command } of edits.filter((edit) => this.#pending.delete(edit))) {
+      const edited = applyPcs(command, this.agents, this.text);
+      if (edited.ok) {
+        this.text = edited.value.text;
+        edited.value.notes.forEach((note) => this.account.changed(statement, note));
+        this.account.carried(statement);
+      } else this.account.refused(statement, edited.problem);
+    }
+  }
+}

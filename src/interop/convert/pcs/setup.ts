@@ -1,0 +1,111 @@
+/** Converts `pcs cluster setup` by way of the corosync settings that it stands for. */
+import { compareNames } from "../../../model/mod.ts";
+import type { Corosync } from "../pacemaker/corosync.ts";
+import { convertSettings } from "../pacemaker/corosync_settings.ts";
+import { convertLinks, nodesOf } from "../pacemaker/links.ts";
+import { Names } from "../pacemaker/names.ts";
+import type { Statement } from "../statement.ts";
+import type { Task } from "../task.ts";
+import {
+  checkUsage,
+  type Clause,
+  type CommandLine,
+  readPairs,
+  reject,
+  splitClauses,
+  wordsAfter,
+} from "./command_line.ts";
+
+export const SETUP_USAGE =
+  "CLUSTER NODE… [addr=ADDRESS…] [--name] [--start] [--enable] [--wait] [--force]";
+
+export interface PcsNode {
+  readonly name: string;
+  /** One address or host name for each link. */
+  readonly addresses: readonly string[];
+}
+
+/** Reads `NODE [addr=ADDRESS]… NODE …`. */
+export function readNodes(words: readonly string[]): readonly PcsNode[] {
+  const [stray, ...nodes] = splitClauses(words, (word) => !word.includes("="));
+  if (stray?.words.length || nodes.length === 0) reject("expected a node name");
+  return nodes.map(({ keyword, words }) => ({
+    name: keyword,
+    addresses: words.map((word) => readPairs([word], ["addr"]).get("addr") ?? ""),
+  }));
+}
+
+interface Setup {
+  readonly name: string;
+  /** Sorted, because Pacemaker breaks ties by name, and hb by the order in the file. */
+  readonly nodes: readonly PcsNode[];
+  /** The transport, totem and quorum options. */
+  readonly clauses: readonly Clause[];
+}
+
+/** @param line without the words "cluster setup". */
+export function readSetup(line: CommandLine): Setup {
+  const words = [line.options.get("--name") ?? [], line.words].flat();
+  checkUsage({ ...line, words, name: "cluster setup", entry: { usage: SETUP_USAGE } });
+  const clauses = splitClauses(words, (word) => /^(?:transport|totem|quorum)$/.test(word));
+  const [name = "", ...members] = wordsAfter(clauses, "");
+  const nodes = readNodes(members).toSorted((one, other) => compareNames(one.name, other.name));
+  return { name, nodes, clauses: clauses.slice(1) };
+}
+
+/** @param line without the words "cluster setup". */
+export function convertSetup(task: Task, line: CommandLine, statement: Statement): void {
+  const { name, nodes, clauses } = readSetup(line);
+  const section = (
+    name: string,
+    values: Iterable<readonly [string, string]>,
+    inner: readonly Corosync["root"][] = [],
+  ): Corosync["root"] => ({
+    name,
+    values: new Map([...values].map(([key, value]) => [key, { value, statement }])),
+    inner,
+  });
+  const nodelist = nodes.map(({ name, addresses }) =>
+    section("node", [
+      ["name", name],
+      ...addresses.map((address, ring) => [`ring${ring}_addr`, address] as const),
+    ])
+  );
+  const quorum = readPairs(wordsAfter(clauses, "quorum"));
+  const root = section("", [], [section("nodelist", [], nodelist), section("quorum", quorum)]);
+  const corosync = { root };
+  task.draft.table("[cluster]")
+    .set("name", new Names().make(name), statement)
+    .set("auto_failback", true, "as in Pacemaker, only scores such as stickiness control failback");
+  const converted = nodesOf(task, corosync);
+  convertLinks(task, corosync, converted, undefined);
+  convertSettings(task, corosync, converted);
+  if (task.draft.tables("[[link]]")[0]?.get("kind") === "bcast") {
+    task.account.left(statement, "the nodes have no IP address in addr=; edit the [[link]]");
+  }
+  if (
+    clauses.some(({ words }) => words.some((word) => !word.startsWith("wait_for_all=")))
+  ) {
+    task.account.left(
+      statement,
+      "hb does not use corosync's options; see [cluster] and [[link]] in hb help config",
+    );
+  }
+}
+
+/** The nodes that a script without `pcs cluster setup` mentions, or placeholders for two nodes. */
+export function guessNodes(lines: readonly CommandLine[]): readonly string[] {
+  const names = new Set(lines.flatMap(({ words }) => {
+    if (words[1] === "auth") return words.slice(2).filter((word) => !word.includes("="));
+    if (/^(?:prefers|avoids)$/.test(words[3] ?? "")) {
+      return words.slice(4).map((word) => word.replace(/=.*/s, ""));
+    }
+    return words.flatMap((word) =>
+      /^pcmk_host_(?:list|map)=(.*)/s.exec(word)?.[1]?.replaceAll(/[:=][^;\s]*/g, "").match(
+        /[^\s,;]+/g,
+      ) ?? []
+    );
+  }));
+  for (let number = 1; names.size < 2; number++) names.add(`node${number}`);
+  return [...names];
+}

@@ -1,0 +1,55 @@
+/** What operators can ask of a Heartbeat cluster: hb_standby and hb_takeover. Nothing lasts. */
+import type { Instant, NodeName } from "../../../model/mod.ts";
+import type { Request } from "../../../engine/node/mod.ts";
+import { ALL } from "./holdings.ts";
+import type { MemberSources } from "./member_view.ts";
+
+/** Null: accepted; else why not. */
+export function answerRequest(
+  request: Request,
+  sources: MemberSources,
+  now: Instant,
+): string | null {
+  const { self, takeover, partner: { name: partner } } = sources;
+  switch (request.kind) {
+    case "standby":
+      if (!request.on) return NOTHING_LASTS;
+      if (request.lasts !== undefined) return NOTHING_ENDS;
+      if (request.node === self) return takeover.give(ALL, now);
+      return request.node === partner ? takeover.take(ALL) : `there is no node ${request.node}`;
+    case "move":
+      return move(request.unit, request.to, sources, now);
+    case "cleanup":
+      if (request.node !== null && request.node !== self) {
+        return `the fail counts of ${partner} can only be cleared on that node`;
+      }
+      sources.executor.cleanUp(request.resource);
+      sources.groups.retryGivenUp();
+      return null;
+    default:
+      return "this operation is not supported in a Heartbeat 3 cluster (heartbeat3 in [compat])";
+  }
+}
+
+const NOTHING_LASTS =
+  "Heartbeat 3 has no persistent standby mode to end. To move a group back, run: hb " +
+  "move GROUP NODE";
+
+const NOTHING_ENDS = "Heartbeat 3 has no persistent standby mode, so --for is not supported";
+
+function move(
+  name: string,
+  to: NodeName | null,
+  { self, partner: { name: partner }, lines, groups, takeover }: MemberSources,
+  now: Instant,
+): string | null {
+  const line = lines.find(({ unit }) =>
+    unit.name === name || unit.members.some(({ id }) => id === name)
+  );
+  if (line === undefined) return `there is no group or resource ${name}`;
+  const isHere = groups.wanted.has(line.unit.name);
+  const target = to ?? (isHere ? partner : self);
+  if (target !== self && target !== partner) return `there is no node ${target}`;
+  if (isHere === (target === self)) return `${name} is already on ${target}`;
+  return isHere ? takeover.give(line.side, now) : takeover.take(line.side);
+}

@@ -1,0 +1,190 @@
+/**
+ * Starts and stops groups as Heartbeat does with haresources: starts from left to right, stops from
+ * right to left. The caller names the groups that are to run here. They are brought there step by
+ * step.
+ */
+import type { Executor } from "../../../engine/executor/mod.ts";
+import {
+  earliest,
+  type Event,
+  type Instant,
+  later,
+  type Millis,
+  NEVER,
+  type NodeName,
+  type OrderAction,
+  type ResourceId,
+  type ResourceReport,
+  type UnitName,
+} from "../../../model/mod.ts";
+import type { Line } from "./lines.ts";
+
+/** A failed stop is repeated until it succeeds: before, the other node must not start the group. */
+const STOP_AGAIN: Millis = 5000;
+
+/** How often the addresses are announced while both nodes may have them. */
+const ANNOUNCE_EVERY: Millis = 1000;
+
+type Reports = Readonly<Record<ResourceId, ResourceReport>>;
+
+export class GroupRunner {
+  #wanted: ReadonlySet<UnitName> = new Set();
+  /** Groups that could not be started here. */
+  readonly #givenUp = new Set<UnitName>();
+  #serial = 0;
+  #stopAgainAt: Instant = NEVER;
+  #announceAt: Instant = NEVER;
+  #announceUntil: Instant = NEVER;
+  #reports: Reports = {};
+
+  constructor(
+    private readonly self: NodeName,
+    private readonly generation: number,
+    private readonly executor: Executor,
+    private lines: readonly Line[],
+  ) {}
+
+  configure(lines: readonly Line[]): void {
+    this.lines = lines;
+  }
+
+  /** Sets the groups that are to run here. All others are stopped. */
+  want(units: Iterable<UnitName>): void {
+    this.#wanted = new Set(units);
+    for (const name of this.#givenUp) if (!this.#wanted.has(name)) this.#givenUp.delete(name);
+  }
+
+  get wanted(): ReadonlySet<UnitName> {
+    return this.#wanted;
+  }
+
+  /** Wanted groups that could not be started. */
+  get givenUp(): readonly UnitName[] {
+    return [...this.#givenUp];
+  }
+
+  get reports(): Reports {
+    return this.#reports;
+  }
+
+  /** Whether all resources have been probed. */
+  get isKnown(): boolean {
+    return this.#all().every((report) => report !== undefined && report.state !== "unknown");
+  }
+
+  /** Groups with a resource that runs here, or may run. */
+  get running(): readonly UnitName[] {
+    return this.lines.filter((line) => this.#of(line).some(({ state }) => state !== "stopped"))
+      .map(({ unit }) => unit.name);
+  }
+
+  /** Whether each group is where it is wanted, as far as possible. */
+  get isDone(): boolean {
+    return this.lines.every((line) => this.isDoneWith(line));
+  }
+
+  isDoneWith(line: Line): boolean {
+    const reports = this.#of(line);
+    if (reports.some(({ busy }) => busy !== null)) return false;
+    const state = this.#isWanted(line) ? "started" : "stopped";
+    return reports.length === line.unit.members.length &&
+      reports.every((report) => report.state === state);
+  }
+
+  /** Announces the addresses here for `length`, or once. The other node has had them, too. */
+  announce(length: Millis, now: Instant): void {
+    this.#announceAt = now;
+    this.#announceUntil = later(now, length);
+  }
+
+  settle(now: Instant): readonly Event[] {
+    this.executor.tick(now);
+    this.#reports = this.executor.changesSince(0, now).resources;
+    const events = this.lines.flatMap((line) => this.#step(line, now));
+    this.#stopRemoved(now);
+    if (this.#stopAgainAt <= now) this.#stopAgainAt = NEVER;
+    if (this.#announceAt <= now) this.#announceAll(now);
+    this.#reports = this.executor.changesSince(0, now).resources;
+    return events;
+  }
+
+  deadline(): Instant {
+    return earliest(this.executor.deadline(), this.#stopAgainAt, this.#announceAt);
+  }
+
+  /** Tries the groups again that could not be started. */
+  retryGivenUp(): void {
+    this.#givenUp.clear();
+  }
+
+  #isWanted({ unit: { name } }: Line): boolean {
+    return this.#wanted.has(name) && !this.#givenUp.has(name);
+  }
+
+  #step(line: Line, now: Instant): readonly Event[] {
+    const states = this.#of(line);
+    const { members } = line.unit;
+    const isIdle = states.every(({ busy, state }) => busy === null && state !== "unknown");
+    if (!isIdle || states.length < members.length) return [];
+    const first = states.findIndex(({ state }) => state !== "started");
+    const last = states.findLastIndex(({ state }) => state !== "stopped");
+    if (this.#isWanted(line)) {
+      if (first < 0) return [];
+      const { state, lastFailure } = states[first] as ResourceReport;
+      if (state === "failed" && lastFailure?.action === "start") return this.#giveUp(line, first);
+      // A failed resource is stopped first, with all that was started after it.
+      if (last < first && state === "stopped") this.#order(members[first]?.id, "start");
+      else this.#stop(members[last]?.id, states[last], now);
+    } else if (last >= 0) this.#stop(members[last]?.id, states[last], now);
+    return [];
+  }
+
+  #giveUp({ unit }: Line, member: number): readonly Event[] {
+    this.#givenUp.add(unit.name);
+    const why = `${
+      unit.members[member]?.id
+    } failed to start on this node, so the whole group is stopped`;
+    return [{ kind: "blocked", unit: unit.name, why }];
+  }
+
+  #stop(id: ResourceId | undefined, report: ResourceReport | undefined, now: Instant): void {
+    if (report?.state === "stopFailed") {
+      if (this.#stopAgainAt === NEVER) this.#stopAgainAt = later(now, STOP_AGAIN);
+      if (this.#stopAgainAt > now) return;
+    }
+    this.#order(id, "stop");
+  }
+
+  /** Stops resources that are not configured any more. */
+  #stopRemoved(now: Instant): void {
+    const known = new Set(this.lines.flatMap(({ unit }) => unit.members.map(({ id }) => id)));
+    for (const [id, report] of Object.entries(this.#reports) as [ResourceId, ResourceReport][]) {
+      const isIdle = report.busy === null && report.state !== "unknown";
+      if (!known.has(id) && isIdle && report.state !== "stopped") this.#stop(id, report, now);
+    }
+  }
+
+  #announceAll(now: Instant): void {
+    const next = later(now, ANNOUNCE_EVERY);
+    this.#announceAt = next <= this.#announceUntil ? next : NEVER;
+    for (const { agent, id } of this.lines.flatMap(({ unit }) => unit.members)) {
+      const { state, busy } = this.#reports[id] ?? {};
+      if (agent.class === "hb" && state === "started" && busy === null) this.#order(id, "announce");
+    }
+  }
+
+  #order(id: ResourceId | undefined, action: OrderAction): void {
+    if (id === undefined) return;
+    this.#serial += 1;
+    const epoch = { counter: 0, node: this.self, generation: this.generation };
+    this.executor.order(id, action, { epoch, serial: this.#serial });
+  }
+
+  #of({ unit }: Line): readonly ResourceReport[] {
+    return unit.members.flatMap(({ id }) => this.#reports[id] ?? []);
+  }
+
+  #all(): readonly (ResourceReport | undefined)[] {
+    return this.lines.flatMap(({ unit }) => unit.members.map(({ id }) => this.#reports[id]));
+  }
+}

@@ -1,0 +1,145 @@
+/**
+ * Takeover with `auto_failback legacy`. A node that starts asks for its own groups, one by one, and
+ * their holder gives them up. There is no other handover.
+ *
+ *     owner   ip-request ipaddr=FIRST RESOURCE ─►       ◄─ ip-request-resp, once it is stopped
+ */
+import { type Heard, valueOf } from "../protocol/mod.ts";
+import { type Instant, later, type Millis, NEVER, type UnitName } from "../../../model/mod.ts";
+import type { GroupRunner } from "./group_runner.ts";
+import { ALL, type Holdings, LOCAL, mirrored, NONE } from "./holdings.ts";
+import { type Line, lineNamed } from "./lines.ts";
+import type { Takeover, TakeoverHost } from "./takeover.ts";
+
+const ASK_AGAIN: Millis = 30_000;
+
+const NO_HANDOVER =
+  "with auto_failback legacy, groups move only when their preferred node starts or " +
+  "their active node stops";
+
+export class LegacyTakeover implements Takeover {
+  #stage: "waiting" | "member" | "leaving" | "left" = "waiting";
+  /** Groups that are being given up, with the key by which the other node has asked. */
+  readonly #owed = new Map<UnitName, string>();
+  /** Own groups that this node has asked for. */
+  readonly #asked = new Set<UnitName>();
+  #askAt: Instant = NEVER;
+  /** Groups taken over from a silent partner, which may still have them. */
+  #taken: readonly UnitName[] = [];
+
+  constructor(
+    private readonly host: TakeoverHost,
+    private readonly groups: GroupRunner,
+    private readonly lines: () => readonly Line[],
+  ) {}
+
+  get isAtRest(): boolean {
+    return this.#stage === "member" && this.#owed.size === 0 && this.#asked.size === 0 &&
+      this.groups.isDone;
+  }
+
+  get hasLeft(): boolean {
+    return this.#stage === "left";
+  }
+
+  /** The partner never says what it holds. So this is what this node does not hold. */
+  get theirs(): Holdings {
+    if (!this.host.isPartnerActive()) return NONE;
+    const missing = this.lines().filter(({ unit }) => !this.groups.wanted.has(unit.name));
+    return mirrored(missing.reduce((all, { side }) => all | side, NONE) & ALL);
+  }
+
+  begin(now: Instant): void {
+    this.#stage = "member";
+    this.groups.want(this.groups.running);
+    for (const { unit, side } of this.lines()) {
+      if (side === LOCAL && !this.groups.wanted.has(unit.name)) this.#asked.add(unit.name);
+    }
+    this.#askAt = now;
+  }
+
+  hear({ type, message }: Heard): void {
+    if (this.#stage === "waiting" || this.#stage === "left") return;
+    const key = valueOf(message, "ipaddr");
+    const unit = key === null ? null : lineNamed(this.lines(), key);
+    if (key === null) return;
+    if (type === "ip-request") {
+      if (unit !== null && this.groups.wanted.has(unit)) {
+        this.#owed.set(unit, key);
+        this.#want([], [unit]);
+      } else this.#answer(key, "no");
+    }
+    if (type !== "ip-request-resp" || unit === null || valueOf(message, "ok") !== "OK") return;
+    this.#asked.delete(unit);
+    if (this.#stage === "member") this.#want([unit]);
+  }
+
+  partnerGone(how: "silent" | "left"): void {
+    this.#owed.clear();
+    this.#asked.clear();
+    if (this.#stage !== "member") return;
+    const missing = this.lines().map(({ unit }) => unit.name)
+      .filter((name) => !this.groups.wanted.has(name));
+    this.#taken = how === "silent" ? missing : [];
+    this.#want(missing);
+  }
+
+  partnerReturned(): void {
+    if (this.#stage === "member") this.#want([], this.#taken);
+    this.#taken = [];
+  }
+
+  partnerRestarted(): void {
+    this.#taken = [];
+  }
+
+  give(): string {
+    return NO_HANDOVER;
+  }
+
+  take(): string {
+    return NO_HANDOVER;
+  }
+
+  leave(): void {
+    if (this.#stage !== "member") return;
+    this.#stage = "leaving";
+    this.groups.want([]);
+  }
+
+  settle(now: Instant): void {
+    if (this.#stage === "leaving" && this.groups.isDone) {
+      this.#stage = "left";
+      return this.host.say({ t: "shutdone", st: "dead" });
+    }
+    for (const line of this.lines()) {
+      const key = this.#owed.get(line.unit.name);
+      if (key === undefined || !this.groups.isDoneWith(line)) continue;
+      this.#owed.delete(line.unit.name);
+      this.#answer(key, "yes");
+    }
+    if (this.#asked.size === 0 || this.#askAt > now) return;
+    this.#askAt = later(now, ASK_AGAIN);
+    for (const { unit, key } of this.lines()) {
+      if (this.#asked.has(unit.name)) this.host.say({ t: "ip-request", ipaddr: key });
+    }
+  }
+
+  deadline(): Instant {
+    return this.#asked.size === 0 ? NEVER : this.#askAt;
+  }
+
+  #want(more: readonly UnitName[], less: readonly UnitName[] = []): void {
+    this.groups.want([...this.groups.wanted, ...more].filter((name) => !less.includes(name)));
+  }
+
+  #answer(key: string, weown: "yes" | "no"): void {
+    this.host.say({
+      t: "ip-request-resp",
+      dest: this.host.partner,
+      ipaddr: key,
+      weown,
+      ok: "OK",
+    });
+  }
+}

@@ -1,0 +1,161 @@
+/** The status of a member of a Heartbeat 3 cluster, in the form of hb's own snapshot. */
+import {
+  type ClusterConfig,
+  type Instant,
+  NO_WISHES,
+  type NodeName,
+  type Release,
+  type ResourceReport,
+  since,
+  STOPPED_REPORT,
+} from "../../../model/mod.ts";
+import {
+  type NodeView,
+  type OwnLinks,
+  type Phase,
+  type Snapshot,
+  viewUnits,
+} from "../../../engine/node/mod.ts";
+import type { Executor } from "../../../engine/executor/mod.ts";
+import type { AuthKeys } from "../protocol/mod.ts";
+import type { GroupRunner } from "./group_runner.ts";
+import { mirrored } from "./holdings.ts";
+import type { Line } from "./lines.ts";
+import type { Partner } from "./partner.ts";
+import type { Takeover } from "./takeover.ts";
+
+/** What the status and the answers to operators are made from. */
+export interface MemberSources {
+  readonly config: ClusterConfig;
+  readonly self: NodeName;
+  readonly heartbeatGeneration: number;
+  readonly release: Release;
+  readonly authkeys: AuthKeys;
+  readonly partner: Partner;
+  readonly lines: readonly Line[];
+  readonly groups: GroupRunner;
+  readonly executor: Executor;
+  readonly takeover: Takeover;
+  readonly links: OwnLinks;
+  readonly phase: Phase;
+  /** What an administrator has to do before this node speaks hb's own protocol; null: nothing. */
+  readonly awaited: string | null;
+  readonly counters: Readonly<Record<string, number>>;
+}
+
+export function viewMember(sources: MemberSources, now: Instant): Snapshot {
+  const { config, self, partner, groups, lines, release } = sources;
+  const isThere = partner.state === "alive";
+  const theirs = Object.fromEntries(
+    lines.filter(({ side }) => isThere && (mirrored(sources.takeover.theirs) & side) !== 0)
+      .flatMap(({ unit }) => unit.members.map(({ id }) => [id, RUNS] as const)),
+  );
+  const blocked = groups.givenUp.map((unit) => ({
+    unit,
+    why: `it failed to start on ${self}; to retry, run: hb cleanup`,
+  }));
+  return {
+    cluster: config.name,
+    node: self,
+    generation: sources.heartbeatGeneration,
+    phase: sources.phase,
+    // Heartbeat has no coordinator: each node decides for itself.
+    apart: null,
+    coordinator: sources.phase === "starting" ? null : self,
+    epoch: null,
+    quorum: { held: true, votes: isThere ? 2 : 1, of: 2, waitsFor: [] },
+    fencing: { enabled: false, devices: [], history: [], pending: [] },
+    arbiter: null,
+    configDigest: "",
+    level: release.highest,
+    config: { outdated: false, next: null, keyless: [] },
+    given: null,
+    nodes: config.nodes.map(({ name }) =>
+      name === self ? viewSelf(sources) : viewPartner(sources, now)
+    ),
+    units: viewUnits({
+      config,
+      units: lines.map(({ unit }) => unit),
+      wishes: NO_WISHES,
+      resources: new Map([[self, groups.reports], [partner.name, theirs]]),
+      left: new Map(),
+      blocked: blocked.map((one) => ({ ...one, unsureOf: null })),
+      placements: [],
+    }),
+    maintenance: false,
+    wishes: NO_WISHES,
+    limited: [],
+    links: sources.links.all(),
+    pace: { worstLateness: 0, agentsAtOnce: 0 },
+    properties: { "cluster-infrastructure": "heartbeat", "cluster-name": config.name },
+    warnings: warningsOf(sources),
+    counters: sources.counters,
+  };
+}
+
+const RUNS: ResourceReport = { ...STOPPED_REPORT, state: "started" };
+
+function warningsOf({ authkeys, awaited }: MemberSources): readonly string[] {
+  const isSigned = authkeys.keys.get(authkeys.signs)?.method !== "crc";
+  return [
+    "Heartbeat 3 compatibility mode (heartbeat3 in [compat]): hb's usual guarantees do " +
+    "not apply. To see which do, run: hb check",
+    ...isSigned ? [] : [
+      "Unauthenticated heartbeats: authkeys uses the crc method, so any host that can " +
+      "reach the port can control this cluster",
+    ],
+    ...awaited === null ? [] : [awaited],
+  ];
+}
+
+const COMMON = {
+  standby: false,
+  maintenance: false,
+  worstSilence: 0,
+  sameConfig: null,
+  sameTerms: null,
+  votes: 1,
+  witness: false,
+  unclean: null,
+  watchdog: null,
+  pings: {},
+  attributes: { transient: {}, permanent: {}, utilization: {} },
+  links: [],
+} as const;
+
+const SHOWN = {
+  joining: { standing: "pending", state: "joining" },
+  online: { standing: "online", state: "online" },
+  offline: { standing: "offline", state: "offline" },
+} as const;
+
+const viewSelf = ({ self, phase, heartbeatGeneration, release }: MemberSources): NodeView => ({
+  ...COMMON,
+  name: self,
+  ...SHOWN[phase === "starting" ? "joining" : "online"],
+  because: "self",
+  generation: heartbeatGeneration,
+  heardAgo: null,
+  heardFor: null,
+  late: false,
+  hearsUs: null,
+  hb: { ...release, understood: true },
+});
+
+function viewPartner({ partner }: MemberSources, now: Instant): NodeView {
+  const { name, state, generation, aliveSince } = partner;
+  const isThere = state === "alive";
+  const isAwaited = isThere ? !partner.isActive : state === "unseen";
+  return {
+    ...COMMON,
+    name,
+    ...SHOWN[isAwaited ? "joining" : isThere ? "online" : "offline"],
+    because: isThere ? "heard" : state,
+    generation: generation === 0 ? null : generation,
+    heardAgo: generation === 0 ? null : partner.silentFor(now),
+    heardFor: isThere && aliveSince !== null ? since(aliveSince, now) : null,
+    late: isThere && partner.isLate,
+    hearsUs: null,
+    hb: null,
+  };
+}

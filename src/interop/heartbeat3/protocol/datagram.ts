@@ -1,0 +1,126 @@
+/**
+ * A message as one datagram, in the three forms that Heartbeat 3.0.6 reads.
+ *
+ *     netstring   ###\n LEN:(TYPE)name=value, … %%%\n LEN:KEY MAC,
+ *     classic     the same with the last field `auth`, which nobody checks: what `msgfmt classic` sends
+ *     text        >>>\n name=value\n … auth=KEY MAC\n <<<\n          older versions
+ *
+ * Invariants: what is read and written again in its form is the same byte for byte; whatever bytes
+ * come, there is a message or a reason, in time that grows with their number.
+ */
+import { Buffer } from "node:buffer";
+import { ok, refuse, type Result } from "../../../base/mod.ts";
+import { type Authenticity, type AuthKeys, sign, verify } from "./authentication.ts";
+import { type Field, FIELD_TYPES, type FieldType, type HeartbeatMessage } from "./message.ts";
+import { MOST_FIELDS } from "./message.ts";
+
+export type MessageForm = "netstring" | "classic" | "text";
+
+export interface ReadMessage {
+  readonly message: HeartbeatMessage;
+  readonly form: MessageForm;
+}
+
+/** Why a datagram is refused: the name of a counter. */
+export type Junk = "malformed" | Exclude<Authenticity, "good">;
+
+const AUTH = "auth";
+
+export function writeDatagram(
+  message: HeartbeatMessage,
+  form: MessageForm,
+  keys: AuthKeys,
+): Uint8Array {
+  const lines = message.map(lineOf).join("");
+  const auth: Field = { name: AUTH, type: FIELD_TYPES.string, value: sign(lines, keys) };
+  if (form === "text") return bytesOf(`>>>\n${lines}${lineOf(auth)}<<<\n`);
+  const fields = form === "classic" ? [...message, auth] : message;
+  const text = `###\n${fields.map(netstringField).join("")}%%%\n`;
+  return bytesOf(text + netstring(sign(text, keys)));
+}
+
+/** Only authentic messages are returned. */
+export function readDatagram(bytes: Uint8Array, keys: AuthKeys): Result<ReadMessage, Junk> {
+  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
+  return text.startsWith(">>>\n") ? readText(text, keys) : readNetstrings(text, keys);
+}
+
+function readNetstrings(text: string, keys: AuthKeys): Result<ReadMessage, Junk> {
+  if (!text.startsWith("###\n")) return refuse("malformed");
+  const fields: Field[] = [];
+  let at = 4;
+  while (!text.startsWith("%%%\n", at)) {
+    const read = netstringAt(text, at);
+    const field = read === null ? null : fieldOf(read.content);
+    if (read === null || field === null || fields.length === MOST_FIELDS) {
+      return refuse("malformed");
+    }
+    fields.push(field);
+    at = read.end;
+  }
+  const signed = text.slice(0, at + 4);
+  const trailer = netstringAt(text, signed.length);
+  // Some versions end the datagram with a NUL.
+  if (trailer === null || text.slice(trailer.end).replace("\0", "") !== "") {
+    return refuse("malformed");
+  }
+  const authenticity = verify(signed, trailer.content, keys);
+  if (authenticity !== "good") return refuse(authenticity);
+  const isClassic = fields.at(-1)?.name === AUTH;
+  return ok({
+    message: isClassic ? fields.slice(0, -1) : fields,
+    form: isClassic ? "classic" : "netstring",
+  });
+}
+
+function readText(text: string, keys: AuthKeys): Result<ReadMessage, Junk> {
+  const [, lines, signature] = /^>>>\n(.*\n)auth=([^\n]*)\n<<<\n\0?$/s.exec(text) ?? [];
+  if (lines === undefined || signature === undefined) return refuse("malformed");
+  const authenticity = verify(lines, signature, keys);
+  if (authenticity !== "good") return refuse(authenticity);
+  const written = lines.slice(0, -1).split("\n");
+  const fields = written.length > MOST_FIELDS ? [] : written.flatMap((line) => ofLine(line) ?? []);
+  return fields.length === written.length
+    ? ok({ message: fields, form: "text" })
+    : refuse("malformed");
+}
+
+/** Longer than any datagram's length in decimal. */
+const LENGTH_DIGITS = 5;
+
+function netstringAt(text: string, at: number): { content: string; end: number } | null {
+  const colon = text.slice(at, at + LENGTH_DIGITS + 1).indexOf(":");
+  const digits = text.slice(at, at + Math.max(colon, 0));
+  if (!/^\d+$/.test(digits)) return null;
+  const start = at + colon + 1;
+  const end = start + Number(digits);
+  return text[end] === "," ? { content: text.slice(start, end), end: end + 1 } : null;
+}
+
+const netstring = (content: string): string => `${content.length}:${content},`;
+
+const netstringField = ({ name, type, value }: Field): string =>
+  netstring(`(${type})${name}=${value}`);
+
+function fieldOf(content: string): Field | null {
+  const [head, type, name] = /^\(([0-5])\)([^=]+)=/.exec(content) ?? [];
+  return head === undefined || name === undefined
+    ? null
+    : { name, type: Number(type) as FieldType, value: content.slice(head.length) };
+}
+
+/** Text as it is. Other values in base64, after their type. */
+const lineOf = ({ name, type, value }: Field): string =>
+  type === FIELD_TYPES.string ? `${name}=${value}\n` : `(${type})${name}=${btoa(value)}\n`;
+
+function ofLine(line: string): Field | null {
+  const [, type = "0", name, value] = /^(?:\(([0-5])\))?([^=(]+)=(.*)$/.exec(line) ?? [];
+  if (name === undefined || value === undefined) return null;
+  const known = Number(type) as FieldType;
+  if (known === FIELD_TYPES.string) return { name, type: known, value };
+  return /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/.test(value)
+    ? { name, type: known, value: atob(value) }
+    : null;
+}
+
+const bytesOf = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "latin1"));

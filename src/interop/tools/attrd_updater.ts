@@ -1,0 +1,94 @@
+/** attrd_updater: transient attributes of nodes. */
+import { own } from "../../base/mod.ts";
+import type { Millis } from "../../model/mod.ts";
+import { has, lastOf, type Options, type Spellings, valueOf, withOptions } from "./options.ts";
+import { type Call, change, Exit, fail, withStatus } from "./tool.ts";
+
+const SPELLINGS: Spellings = {
+  "name=": "n name",
+  "update=": "U update v attr-value B update-both",
+  "delay only": "Y update-delay",
+  query: "Q query",
+  delete: "D delete",
+  refresh: "R refresh",
+  "delay=": "d delay",
+  "set=": "s set",
+  "section=": "S l lifetime",
+  "node=": "N node",
+  all: "A all",
+  private: "p private",
+  quiet: "q quiet",
+  verbose: "V verbose",
+};
+
+export const attrdUpdater = withOptions(SPELLINGS, async (options, call): Promise<number> => {
+  const command = lastOf(options, ["update", "delete", "query", "refresh", "delay only"]);
+  // hb has no CIB that could be out of date.
+  if (command === "refresh") return Exit.ok;
+  const name = valueOf(options, "name");
+  if (name === undefined) return fail(call, Exit.usage, "Command requires --name argument");
+  switch (command) {
+    case "update":
+      return await write(name, valueOf(options, "update") ?? "", options, call);
+    case "delete":
+      return await write(name, null, options, call);
+    case "delay only":
+      return await updateDelay(name, options, call);
+    case "query":
+      return await query(name, options, call);
+    case undefined:
+      return fail(call, Exit.usage, "Must specify one of: update, delete, query, refresh");
+  }
+});
+
+async function write(
+  name: string,
+  value: string | null,
+  options: Options,
+  call: Call,
+): Promise<number> {
+  const delay = await delayOf(options, call);
+  const ask = (node: string) =>
+    change(call, "/control/attribute", { node, name, value, scope: "reboot", ...delay });
+  const node = valueOf(options, "node") ?? call.environment("HB_NODE");
+  return node === undefined
+    ? await withStatus(call, ({ snapshot }) => ask(snapshot.node))
+    : await ask(node);
+}
+
+/** An invalid delay does not discard the value, because location rules depend on it. */
+async function delayOf(options: Options, call: Call): Promise<{ readonly delay?: Millis }> {
+  const text = valueOf(options, "delay");
+  if (text === undefined) return {};
+  const delay = (await import("../cib/mod.ts")).readMillis(text);
+  if (delay !== null && delay >= 0 && Number.isSafeInteger(delay)) return { delay };
+  call.complain(`WARNING: ${call.name}: ignoring the invalid delay ${text}; use a time such as 5s`);
+  return {};
+}
+
+const updateDelay = (name: string, options: Options, call: Call): Promise<number> =>
+  withStatus(call, ({ snapshot }) => {
+    const wanted = valueOf(options, "node") ?? snapshot.node;
+    const node = snapshot.nodes.find((each) => (each.name as string) === wanted);
+    const value = own(node?.attributes.transient ?? {}, name);
+    if (value !== undefined) return write(name, value, options, call);
+    call.complain(`${call.name}: ignoring the delay, because ${name} is not set on ${wanted}`);
+    return Exit.ok;
+  });
+
+/** A line for each node that has the attribute; an error where none has. */
+function query(name: string, options: Options, call: Call): Promise<number> {
+  return withStatus(call, ({ snapshot }) => {
+    const wanted = valueOf(options, "node") ?? snapshot.node;
+    const set = snapshot.nodes.filter((node) => Object.hasOwn(node.attributes.transient, name));
+    if (set.length === 0) {
+      const why = `Could not query value of ${name}: attribute does not exist`;
+      return fail(call, Exit.noSuch, why);
+    }
+    for (const node of set) {
+      if (!has(options, "all") && (node.name as string) !== wanted) continue;
+      call.print(`name="${name}" host="${node.name}" value="${node.attributes.transient[name]}"`);
+    }
+    return Exit.ok;
+  });
+}

@@ -1,0 +1,41 @@
+/** Bans in the XML formats of cibadmin and crm_mon. */
+import { hasDefaultId, isLiftedFor, type ResourceBan } from "../../model/mod.ts";
+import type { Snapshot } from "../../engine/node/mod.ts";
+import { bansByNode } from "../../views/status/mod.ts";
+import { element, listUnlessEmpty, type XmlElement } from "./xml.ts";
+
+const score = "-INFINITY";
+
+/** DRBD resumes writing if it finds its constraint, so one that may not last must not appear. */
+export const bansInCib = ({ bans = [], node }: Snapshot): readonly ResourceBan[] =>
+  bans.filter((ban) => (!ban.unconfirmed || hasDefaultId(ban)) && !isLiftedFor(ban, node));
+
+export function banConstraint(ban: ResourceBan): XmlElement {
+  const { id, resource: rsc, nodes, except, promoted, legacyRole } = ban;
+  const role = !promoted ? "Started" : legacyRole ? "Master" : "Promoted";
+  if (!except && nodes.length === 1) {
+    return element("rsc_location", { id, rsc, role, node: nodes.join(), score });
+  }
+  const operation = except ? "ne" : "eq";
+  const expressions = nodes.map((value, index) =>
+    element("expression", { id: `${id}-expr-${index}`, attribute: "#uname", operation, value })
+  );
+  const rule = { id: `${id}-rule`, role, score, ...except ? {} : { "boolean-op": "or" } };
+  return element("rsc_location", { id, rsc }, [element("rule", rule, expressions)]);
+}
+
+export const bansXml = (snapshot: Snapshot): readonly XmlElement[] =>
+  listUnlessEmpty(
+    "bans",
+    {},
+    bansByNode(snapshot).map(({ id, resource, node, promoted }) =>
+      element("ban", {
+        id,
+        resource,
+        node,
+        weight: -1_000_000,
+        "promoted-only": promoted,
+        master_only: promoted,
+      })
+    ),
+  );

@@ -1,0 +1,37 @@
+/** Reads XML input, and accesses the constraints of a CIB that is saved in a file. */
+import { ok, type Result } from "../../../base/mod.ts";
+import { childOf, type Element, parseXml } from "../../../base/xml/mod.ts";
+import { type Call, Exit, fail, inOwnProcess, type Outcome } from "../tool.ts";
+
+export type XmlSource = { readonly file: string } | { readonly text: string };
+
+/** Continues with the root element, or reports why the source cannot be read. */
+export async function withXml(
+  source: XmlSource,
+  call: Call,
+  next: (root: Element) => Outcome | Promise<Outcome>,
+): Promise<Outcome> {
+  if (call.host === undefined) return inOwnProcess(call);
+  const name = "file" in source ? source.file : "the XML text";
+  const text: Result<string, string> = "file" in source
+    ? await call.host.readFile(source.file)
+    : ok(source.text);
+  const root = text.ok ? parseXml(text.value) : text;
+  return root.ok
+    ? await next(root.value)
+    : fail(call, Exit.badInput, `Cannot read ${name}: ${root.problem}`);
+}
+
+export const constraintsOf = (cib: Element): Element | null =>
+  childOf(childOf(cib, "configuration"), "constraints");
+
+export const idOf = ({ attributes }: Element): string => attributes["id"] ?? "";
+
+export function withConstraints(cib: Element, children: readonly Element[]): Element {
+  const section = constraintsOf(cib);
+  const copy = (one: Element): Element => ({
+    ...one,
+    children: one === section ? children : one.children.map(copy),
+  });
+  return copy(cib);
+}

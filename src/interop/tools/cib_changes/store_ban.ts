@@ -1,0 +1,77 @@
+/** Stores and lifts bans. The daemon refuses both during a DC election, so they are retried. */
+import {
+  type BanScope,
+  clearCommand,
+  type Millis,
+  type ResourceBan,
+  sameBanScope,
+} from "../../../model/mod.ts";
+import type { Options } from "../options.ts";
+import { retry } from "../retry.ts";
+import { type Call, Exit, fail, type Outcome } from "../tool.ts";
+
+export interface BanChange {
+  readonly ban: ResourceBan;
+  /** Null if the ID must be unused. */
+  readonly before: BanScope | null;
+  /** The exit status if another request changes the ban first. */
+  readonly conflict: number;
+}
+
+export async function storeBan(
+  { ban, before, conflict }: BanChange,
+  options: Options,
+  call: Call,
+): Promise<Outcome> {
+  const invalid = await call.ask("/control/ban", { ...ban, validateOnly: true });
+  if (invalid !== null) return fail(call, Exit.error, invalid);
+  return await retry(options, call, async () => {
+    const problem = await call.ask("/control/ban", { ...ban, replaces: before });
+    if (problem === null) return Exit.ok;
+    const current = await currentScope(ban, call);
+    return current === undefined || sameBanScope(current, before) || sameBanScope(current, ban)
+      ? problem
+      : fail(call, conflict, `Another request has created or changed the constraint ${ban.id}`);
+  });
+}
+
+/** The unfence handler checks the disks only once, so a later lift could end a ban that is needed. */
+const LIFT_WITHIN: Millis = 5000;
+
+export function liftBan(ban: ResourceBan, options: Options, call: Call): Promise<Outcome> {
+  const { resource, id } = ban;
+  const clear = (stage?: "announce" | "commit"): Promise<string | null> =>
+    call.ask("/control/clear", { resource, id, stage });
+  const confirm = async (): Promise<Outcome | string> =>
+    await call.ask("/control/check-quorum", {}) ?? Exit.ok;
+  let isAnnounced = false;
+  let problem: string | null = null;
+  return retry(options, call, async (elapsed) => {
+    const current = await currentScope(ban, call);
+    if (current === undefined) return "the daemon does not respond";
+    // An earlier attempt lifted the ban on this node, but the peers did not confirm it.
+    if (current === null) return await confirm();
+    if (!sameBanScope(current, ban) || (isAnnounced && !current.lifting)) {
+      return fail(call, Exit.outdated, `Another request has changed the constraint ${id}`);
+    }
+    if (!ban.promoted || !ban.except) return await clear() ?? Exit.ok;
+    if (elapsed > LIFT_WITHIN) {
+      const remedy = `If all replicas are up to date, run: ${clearCommand(ban)}`;
+      return fail(
+        call,
+        Exit.timeout,
+        `Timed out: ${problem ?? "the daemon did not respond"}. ${remedy}`,
+      );
+    }
+    problem = isAnnounced ? null : await clear("announce");
+    isAnnounced = problem === null;
+    problem ??= await clear("commit");
+    return problem ?? await confirm();
+  });
+}
+
+/** Returns null if the ban does not exist, and undefined if the daemon does not respond. */
+async function currentScope({ id }: ResourceBan, call: Call): Promise<BanScope | null | undefined> {
+  const status = await call.status();
+  return status.ok ? status.value.snapshot.bans?.find((one) => one.id === id) ?? null : undefined;
+}

@@ -1,0 +1,128 @@
+/** Constraints and their rules as CIB elements. */
+import {
+  type ClusterConfig,
+  type ColocationConstraint,
+  formatScore,
+  type LocationConstraint,
+  type OrderConstraint,
+  preferencesOf,
+  type ResourceSet,
+  type Role,
+  type Rule,
+} from "../../../model/mod.ts";
+import { capital } from "../pacemaker_terms.ts";
+import { element, type XmlElement } from "../xml.ts";
+import { defined, unless } from "./elements.ts";
+
+export const constraintElements = (config: ClusterConfig): readonly XmlElement[] => [
+  // crm_verify rejects a location of a cloned resource.
+  ...preferencesOf(config).filter(({ resource }) =>
+    config.clones.every(({ of }) => of !== resource)
+  ).map(({ resource: rsc, node, score }) =>
+    element("rsc_location", { id: `prefer-${rsc}-${node}`, rsc, node, score })
+  ),
+  ...config.locations.map(location),
+  ...config.colocations.map(colocation),
+  ...config.colocationSets.map(({ id, score, influence, sets }) =>
+    element("rsc_colocation", defined({ id, score: formatScore(score), influence }), sets.map(set))
+  ),
+  ...config.orders.map(order),
+  ...config.orderSets.map(({ id, sets, ...options }) =>
+    element("rsc_order", { id, ...orderOptions(options) }, sets.map(set))
+  ),
+];
+
+const roleName = (role: Role | null): string | null => role && capital(role);
+
+export function location(constraint: LocationConstraint): XmlElement {
+  const { id, resource: rsc, where } = constraint;
+  const role = roleName(constraint.role);
+  const common = { id, rsc, "resource-discovery": unless("always", constraint.discovery) };
+  const score = typeof where.score === "number"
+    ? { score: formatScore(where.score) }
+    : { "score-attribute": where.score.attribute };
+  return where.kind === "node"
+    ? element("rsc_location", defined({ ...common, role, node: where.node, ...score }))
+    : element("rsc_location", defined(common), [
+      rule(`${id}-rule`, where.rule, defined({ role, ...score })),
+    ]);
+}
+
+function rule(id: string, condition: Rule, attributes: XmlElement["attributes"]): XmlElement {
+  const parts = "of" in condition ? condition.of : [condition];
+  return element(
+    "rule",
+    { id, ...attributes, ...condition.kind === "any" ? { "boolean-op": "or" } : {} },
+    parts.map((part, index) => expression(`${id}-expr${index === 0 ? "" : `-${index}`}`, part)),
+  );
+}
+
+function expression(id: string, condition: Rule): XmlElement {
+  if (condition.kind === "attribute") {
+    const { attribute, operation, value, type, valueSource: source } = condition;
+    const attributes = { id, attribute, operation, value, type, "value-source": source };
+    return element("expression", defined(attributes));
+  }
+  // The schema requires a score on a nested rule, and Pacemaker ignores it.
+  if (condition.kind !== "date") return rule(id, condition, { score: 0 });
+  const { operation, start, end, spec } = condition;
+  return element(
+    "date_expression",
+    defined({ id, operation, start: isoTime(start), end: isoTime(end) }),
+    spec === undefined ? [] : [element("date_spec", { id: `${id}-datespec`, ...spec })],
+  );
+}
+
+const isoTime = (seconds: number | undefined): string | null =>
+  seconds === undefined ? null : new Date(seconds * 1000).toISOString().replace(".000", "");
+
+const colocation = (constraint: ColocationConstraint): XmlElement =>
+  element(
+    "rsc_colocation",
+    defined({
+      id: constraint.id,
+      rsc: constraint.resource,
+      "rsc-role": roleName(constraint.resourceRole),
+      "with-rsc": constraint.with,
+      "with-rsc-role": roleName(constraint.withRole),
+      score: formatScore(constraint.score),
+      "node-attribute": unless("#uname", constraint.nodeAttribute),
+      influence: constraint.influence,
+    }),
+  );
+
+const order = (constraint: OrderConstraint): XmlElement =>
+  element(
+    "rsc_order",
+    defined({
+      id: constraint.id,
+      first: constraint.first,
+      "first-action": constraint.firstAction,
+      then: constraint.then,
+      "then-action": constraint.thenAction,
+      ...orderOptions(constraint),
+      "require-all": unless(true, constraint.requireAll),
+    }),
+  );
+
+const orderOptions = (
+  { kind, symmetrical }: Pick<OrderConstraint, "kind" | "symmetrical">,
+): XmlElement["attributes"] =>
+  defined({
+    kind: unless("Mandatory", capital(kind)),
+    symmetrical: unless(kind !== "serialize", symmetrical),
+  });
+
+const set = (members: ResourceSet): XmlElement =>
+  element(
+    "resource_set",
+    defined({
+      id: members.id,
+      sequential: unless(true, members.sequential),
+      "require-all": unless(true, members.requireAll),
+      action: members.action,
+      role: roleName(members.role),
+      score: members.score === null ? null : formatScore(members.score),
+    }),
+    members.resources.map((id) => element("resource_ref", { id })),
+  );

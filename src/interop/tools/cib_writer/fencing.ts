@@ -1,0 +1,100 @@
+/** Fence devices as stonith resources, with their location constraints and fencing levels. */
+import { type ClusterConfig, deviceBans, type FenceDeviceConfig } from "../../../model/mod.ts";
+import { inTime } from "../pacemaker_terms.ts";
+import { element, listUnlessEmpty, type XmlElement } from "../xml.ts";
+import { location } from "./constraints.ts";
+import { definedPairs, pairSet, unless } from "./elements.ts";
+
+/**
+ * No such agent exists, so fencing fails until an administrator replaces it. Omitting the device
+ * would let the other devices of its level count as successful fencing.
+ */
+export const COMMAND_AGENT = "fence_command";
+
+/** A device whose level differs between nodes has further tables, named `DEVICE.part2` and so on. */
+const deviceName = ({ name }: FenceDeviceConfig): string => name.replace(/\.part\d+$/, "");
+
+/** Pacemaker's watchdog fencing is a cluster property. */
+const stonithDevices = ({ fencing }: ClusterConfig): readonly FenceDeviceConfig[] =>
+  fencing.devices.filter(({ agent }) => agent.kind !== "watchdog");
+
+/** Unlike hb, Pacemaker has one namespace for devices and resources. */
+function deviceId(name: string, { resources, groups, clones }: ClusterConfig): string {
+  const isTaken = resources.some(({ id }) => id === name) ||
+    [...groups, ...clones].some((unit) => unit.name === name);
+  return isTaken ? `${name}.fence` : name;
+}
+
+export const stonithElements = (config: ClusterConfig): readonly XmlElement[] =>
+  [...Map.groupBy(stonithDevices(config), deviceName)].map(([name, tables]) =>
+    stonith(deviceId(name, config), tables.reduce(merged), config)
+  );
+
+const merged = (first: FenceDeviceConfig, next: FenceDeviceConfig): FenceDeviceConfig => ({
+  ...first,
+  targets: { ...first.targets, ...next.targets },
+  delay: { ...first.delay, ...next.delay },
+});
+
+const escaped = (plug: string): string => plug.replace(/[\s;:=\\]/g, "\\$&");
+
+function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterConfig): XmlElement {
+  const { agent, monitor } = device;
+  const type = "name" in agent ? agent.name : agent.kind === "manual" ? "meatware" : COMMAND_AGENT;
+  const targets = Object.entries(device.targets);
+  const delays = Object.entries(device.delay).map(([node, delay]) => `${node}:${inTime(delay)}`);
+  const timeout = unless("60s", inTime(device.timeout));
+  const retries = unless(2, device.retries);
+  const params = definedPairs({
+    ...device.params,
+    ...targets.every(([node, plug]) => node === plug)
+      ? { pcmk_host_list: targets.map(([node]) => node).join(",") }
+      : { pcmk_host_map: targets.map(([node, plug]) => `${node}:${escaped(plug)}`).join(";") },
+    pcmk_delay_base: unless("", delays.join(";")),
+    pcmk_delay_max: unless("0s", inTime(device.randomDelay)),
+    pcmk_reboot_action: device.action,
+    pcmk_reboot_timeout: timeout,
+    pcmk_off_timeout: timeout,
+    pcmk_reboot_retries: retries,
+    pcmk_off_retries: retries,
+  });
+  const meta = definedPairs({
+    provides: device.unfencing ? "unfencing" : null,
+    // Pacemaker would apply the default to the device, and does not use a stopped device.
+    "target-role": defaults.targetRole === "stopped" ? "Started" : null,
+  });
+  const interval = inTime(monitor);
+  const op = element("op", { id: `${id}-monitor-interval-${interval}`, name: "monitor", interval });
+  return element("primitive", { id, class: "stonith", type }, [
+    ...pairSet("instance_attributes", id, params),
+    ...pairSet("meta_attributes", id, meta),
+    ...listUnlessEmpty("operations", {}, monitor === 0 ? [] : [op]),
+  ]);
+}
+
+/** In an opt-in cluster, a device also needs a constraint for each node that may use it. */
+export function stonithLocations(config: ClusterConfig): readonly XmlElement[] {
+  const devices = stonithDevices(config).filter((device) => device.name === deviceName(device));
+  const bans = deviceBans({ ...config, fencing: { ...config.fencing, devices } });
+  return [
+    ...bans.map((ban) => location({ ...ban, resource: deviceId(ban.resource, config) })),
+    ...config.options.symmetric ? [] : devices.flatMap(({ name, from }) =>
+      from.map((node) => {
+        const rsc = deviceId(name, config);
+        return element("rsc_location", { id: `location-${rsc}-${node}-0`, rsc, node, score: 0 });
+      })
+    ),
+  ];
+}
+
+export const fencingLevels = (config: ClusterConfig): readonly XmlElement[] =>
+  config.nodes.flatMap(({ name: target }) => {
+    const usable = config.fencing.devices.filter(({ targets }) => Object.hasOwn(targets, target))
+      .toSorted((one, other) => one.level - other.level);
+    return [...Map.groupBy(usable, ({ level }) => level)].map(([index, members]) => {
+      const devices = members.map((device) =>
+        device.agent.kind === "watchdog" ? "watchdog" : deviceId(deviceName(device), config)
+      ).join(",");
+      return element("fencing-level", { id: `fl-${target}-${index}`, index, target, devices });
+    });
+  });

@@ -1,0 +1,29 @@
+/** The entries of the CIB's status section. */
+import type { NodeView } from "../../../engine/node/mod.ts";
+import { isMember } from "../../../views/status/mod.ts";
+import { element, nvpairs, type XmlElement } from "../xml.ts";
+
+/** DRBD treats `expected="down"` as proof that the peer cannot write, so a timeout is not enough. */
+const isCleanlyDown = ({ state, stopEvidence, because, witness }: NodeView): boolean =>
+  state === "offline" &&
+  (stopEvidence === "fenced" || stopEvidence === "reported" || (witness && because === "left"));
+
+export function nodeState(node: NodeView, index: number): XmlElement {
+  const here = isMember(node);
+  const attributes = {
+    id: index + 1,
+    uname: node.name,
+    in_ccm: here,
+    crmd: here ? "online" : "offline",
+    join: here ? "member" : "down",
+    expected: isCleanlyDown(node) ? "down" : "member",
+  };
+  return element("node_state", attributes, [
+    element("transient_attributes", { id: index + 1 }, [
+      element("instance_attributes", { id: `status-${node.name}` }, transientPairs(node)),
+    ]),
+  ]);
+}
+
+export const transientPairs = ({ name, attributes }: NodeView): readonly XmlElement[] =>
+  nvpairs(`status-${name}`, Object.entries(attributes.transient));

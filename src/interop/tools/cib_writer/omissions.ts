@@ -1,0 +1,124 @@
+/** Names the settings that Pacemaker cannot express, or expresses differently. */
+import { printable } from "../../../base/mod.ts";
+import {
+  type ClusterConfig,
+  compareNames,
+  type FenceDeviceConfig,
+  fencesNodes,
+  formatAgentRef,
+  isBroughtAlong,
+  type ResourceConfig,
+} from "../../../model/mod.ts";
+import { isAgentCall } from "../shown_config.ts";
+import type { Call } from "../tool.ts";
+import { COMMAND_AGENT } from "./fencing.ts";
+import { xmlName } from "./unique_ids.ts";
+import { IPADDR2_KEYS } from "./virtual_ips.ts";
+
+type Lines = readonly string[];
+
+const when = (condition: unknown, text: string): Lines => condition ? [text] : [];
+
+/** DRBD's handlers poll the CIB and log their standard error, so they get no warnings. */
+export function warnOfOmissions(config: ClusterConfig, call: Call): void {
+  if (isAgentCall(call)) return;
+  call.complain(omissionsOf(config).map((text) => `${call.name}: inexact CIB: ${text}`));
+}
+
+/** Links, timers and other settings of the daemon never belong in a CIB, so they are not listed. */
+function omissionsOf(config: ClusterConfig): Lines {
+  const { nodes, resources, groups, clones, fencing } = config;
+  const names = [
+    ...resources.map(({ id }) => id),
+    ...[...groups, ...clones, ...fencing.devices].map(({ name }) => name),
+  ];
+  const runners = nodes.filter(({ witness }) => !witness).map(({ name }) => name);
+  return [
+    ...when(
+      !config.autoFailback &&
+        resources.some(({ stickiness }) => stickiness !== 0 && stickiness !== 1),
+      "every stickiness appears as INFINITY, because auto_failback is false",
+    ),
+    ...when(
+      !fencesNodes(fencing) &&
+        resources.some(({ onFail, monitors }) =>
+          [...Object.values(onFail), ...monitors.map((one) => one.onFail)].includes("fence")
+        ),
+      'Pacemaker rejects on_fail = "fence" while fencing is disabled',
+    ),
+    ...when(config.failbackDelay, "failback_delay is omitted; Pacemaker fails back immediately"),
+    ...when(
+      runners.join() !== runners.toSorted(compareNames).join(),
+      "the order of the nodes is lost; Pacemaker breaks ties by node name",
+    ),
+    ...nodes.flatMap(({ name, witness, votes }) => [
+      ...when(witness, `witness ${name} appears as a node in standby, which Pacemaker may fence`),
+      ...when(votes !== 1, `node ${name}: votes is omitted; set quorum_votes in corosync.conf`),
+    ]),
+    ...when(config.arbiter, "[arbiter] is omitted; use corosync-qdevice"),
+    ...when(config.watchdog, "[watchdog] needs sbd under Pacemaker"),
+    ...when(fencing.panic !== "reboot", "fencing.panic is omitted; set PCMK_panic_action"),
+    ...config.pings.map(({ name }) => `[[ping]] ${name} is omitted; use ocf:pacemaker:ping`),
+    ...config.alerts.flatMap(({ name, command }) =>
+      when(command === null, `[[alert]] ${name} is omitted; Pacemaker needs an alert agent`)
+    ),
+    ...when(config.notifyScripts.length, "[[notify]] is omitted; use an alert agent"),
+    ...config.runs.map(({ name }) => `[[run]] ${name} is omitted; use a systemd unit`),
+    ...resources.flatMap(({ id, prefer }) =>
+      when(
+        prefer.length > 0 && clones.some(({ of }) => of === id),
+        `resource ${id}: prefer is omitted; set it on the clone`,
+      )
+    ),
+    ...resources.flatMap((resource) =>
+      ofResource(resource).map((text) => `resource ${resource.id}: ${text}`)
+    ),
+    ...fencing.devices.flatMap((device) =>
+      ofDevice(device).map((text) => `fence device ${device.name}: ${text}`)
+    ),
+    ...names.flatMap((name) =>
+      when(xmlName(name) !== name, `${name} is not a valid XML id, and appears as ${xmlName(name)}`)
+    ),
+  ];
+}
+
+function ofResource(resource: ResourceConfig): Lines {
+  const { agent, params } = resource;
+  const isVirtualIp = agent.class === "hb";
+  return [
+    ...(["check", "preflight", "overlap"] as const).flatMap((key) =>
+      when(resource[key], `${key} is omitted`)
+    ),
+    ...Object.keys(isVirtualIp ? params : {}).flatMap((key) =>
+      when(!IPADDR2_KEYS.includes(key), `params.${key} is omitted; IPaddr2 has no such parameter`)
+    ),
+    ...when(
+      !isVirtualIp && (isBroughtAlong(agent) || agent.class === "heartbeat"),
+      `Pacemaker cannot run ${formatAgentRef(agent).split("::")[0]}; replace the agent`,
+    ),
+    ...ofParams(params),
+  ];
+}
+
+const ofDevice = ({ agent, params, delay, randomDelay }: FenceDeviceConfig): Lines => [
+  ...when(
+    agent.kind === "command",
+    `Pacemaker cannot run a command; replace the placeholder ${COMMAND_AGENT} with a fence agent`,
+  ),
+  ...when(agent.kind === "manual", "it appears as meatware, which needs cluster-glue"),
+  ...when(agent.kind === "watchdog", "it appears as stonith-watchdog-timeout, which needs sbd"),
+  ...when(
+    randomDelay > 0 && Object.keys(delay).length > 0,
+    "hb adds random_delay to delay, but pcmk_delay_max limits their sum",
+  ),
+  ...ofParams(params),
+];
+
+const ofParams = (params: Readonly<Record<string, string>>): Lines =>
+  Object.entries(params).flatMap(([key, value]) => {
+    const text = value.replace(/[\t\n\r]/g, "");
+    return when(
+      printable(text) !== text,
+      `params.${key} has control characters, which are escaped`,
+    );
+  });

@@ -1,0 +1,134 @@
+/** Resources, groups and clones as CIB elements. */
+import {
+  type ClusterConfig,
+  INFINITY,
+  NO_WISHES,
+  type OperatorWishes,
+  type ResourceConfig,
+  type ResourceMeta,
+  wishedMeta,
+} from "../../../model/mod.ts";
+import {
+  agentPairs,
+  amounts,
+  inTime,
+  metaPairs,
+  operationsOf,
+  type Tree,
+  treesOf,
+} from "../pacemaker_terms.ts";
+import { element, listUnlessEmpty, type XmlElement } from "../xml.ts";
+import { pairSet, unless } from "./elements.ts";
+import { withIpaddr2 } from "./virtual_ips.ts";
+
+/** The groups and clones around a resource, the innermost first, and the meta attributes they pass on. */
+interface Context {
+  readonly autoFailback: boolean;
+  /** The default of `clone-max`, if it differs from Pacemaker's, which counts witnesses. */
+  readonly cloneMax: number | null;
+  readonly wishes: OperatorWishes;
+  readonly around: readonly string[];
+  readonly inherited: ResourceMeta;
+}
+
+/** hb's scheduler uses a stickiness of at least 1, or INFINITY without `auto_failback`. */
+export const defaultMeta = ({ defaults, autoFailback }: ClusterConfig): ResourceMeta => ({
+  ...defaults,
+  stickiness: autoFailback ? 1 : INFINITY,
+});
+
+/** Pacemaker places resources in the order of the CIB, so the order is that of hb's scheduler. */
+export function resourceElements(
+  config: ClusterConfig,
+  wishes: OperatorWishes = NO_WISHES,
+): readonly XmlElement[] {
+  const context: Context = {
+    autoFailback: config.autoFailback,
+    cloneMax: unless(config.nodes.length, config.nodes.filter(({ witness }) => !witness).length),
+    wishes: { ...wishes, restarting: [] },
+    around: [],
+    inherited: { migrationThreshold: INFINITY, failureTimeout: 0, ...defaultMeta(config) },
+  };
+  const trees = treesOf(config);
+  return ["group", "resource", "clone"].flatMap((kind) => trees.filter((one) => one.kind === kind))
+    .map((tree) => elementOf(tree, context));
+}
+
+/** Returns null if no resource, group or clone has that name. */
+export const resourceElement = (name: string, config: ClusterConfig): XmlElement | null =>
+  findElement(name, resourceElements(withIpaddr2(config)));
+
+function findElement(id: string, elements: readonly XmlElement[]): XmlElement | null {
+  for (const one of elements) {
+    const found = one.attributes["id"] === id ? one : findElement(id, one.children ?? []);
+    if (found !== null) return found;
+  }
+  return null;
+}
+
+function elementOf(tree: Tree, context: Context): XmlElement {
+  if (tree.kind === "resource") return primitive(tree.resource, context);
+  const { name: id, meta: configured } = tree.kind === "group" ? tree.group : tree.clone;
+  const { stickiness, cloneMin, ...rest } = configured;
+  const meta = {
+    // A group would inherit `ordered` from its clone, where it refers to the instances.
+    ...tree.kind === "group" && context.inherited.ordered === false ? { ordered: true } : {},
+    ...configured.globallyUnique && context.cloneMax !== null ? { cloneMax: context.cloneMax } : {},
+    ...rest,
+    ...context.autoFailback && stickiness ? { stickiness } : {},
+    // In Pacemaker, even a clone-min of 0 overrides require-all=false in an order.
+    ...cloneMin ? { cloneMin } : {},
+  };
+  const inner: Context = {
+    ...context,
+    around: [id, ...context.around],
+    inherited: { ...context.inherited, ...meta },
+  };
+  const children = tree.kind === "group"
+    ? tree.members.map((member) => primitive(member, inner))
+    : tree.of === null
+    ? []
+    : [elementOf(tree.of, inner)];
+  return element(tree.kind, { id }, [...metaSet(id, meta, context), ...children]);
+}
+
+const metaSet = (id: string, meta: ResourceMeta, context: Context): readonly XmlElement[] =>
+  pairSet(
+    "meta_attributes",
+    id,
+    metaPairs(wishedMeta(meta, [id, ...context.around], context.wishes)),
+  );
+
+function primitive(resource: ResourceConfig, context: Context): XmlElement {
+  const { id, agent, params, utilization, migrationThreshold, failureTimeout } = resource;
+  const { inherited, autoFailback } = context;
+  const stickiness = autoFailback ? resource.stickiness || 1 : INFINITY;
+  const meta = {
+    ...resource.meta,
+    ...migrationThreshold === inherited.migrationThreshold ? {} : { migrationThreshold },
+    ...failureTimeout === inherited.failureTimeout ? {} : { failureTimeout },
+    ...stickiness === inherited.stickiness ? {} : { stickiness },
+  };
+  const args = agent.class === "heartbeat" ? agent.args : [];
+  return element("primitive", { id, ...agentPairs(agent) }, [
+    ...pairSet("instance_attributes", id, [
+      ...args.map((value, index) => [String(index + 1), value] as const),
+      ...Object.entries(params),
+    ]),
+    ...metaSet(id, meta, context),
+    ...pairSet("utilization", id, amounts(utilization)),
+    ...listUnlessEmpty("operations", {}, operations(resource)),
+  ]);
+}
+
+function operations(resource: ResourceConfig): readonly XmlElement[] {
+  const { id: owner, monitors, timeouts: { monitor: timeout } } = resource;
+  const probes = timeout === undefined || monitors.some(({ depth, role }) => !depth && !role)
+    ? []
+    : [{ name: "monitor", interval: "0s", options: [["timeout", inTime(timeout)]], params: [] }];
+  return [...operationsOf(resource), ...probes].map(({ name, interval, options, params }) => {
+    const id = `${owner}-${name}-interval-${interval}`;
+    const attributes = { id, name, interval, ...Object.fromEntries(options) };
+    return element("op", attributes, pairSet("instance_attributes", id, params));
+  });
+}

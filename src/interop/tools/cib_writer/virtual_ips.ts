@@ -1,0 +1,57 @@
+/** Replaces the built-in hb:vip with IPaddr2, which needs one resource for each address. */
+import { addressWords } from "../../../config/mod.ts";
+import {
+  type ClusterConfig,
+  type ColocationConstraint,
+  INFINITY,
+  type ResourceConfig,
+  resourceId,
+} from "../../../model/mod.ts";
+import { definedPairs } from "./elements.ts";
+
+/** The parameters of hb:vip that IPaddr2 also has. */
+export const IPADDR2_KEYS: readonly string[] = ["address", "interface", "label", "preferred_lft"];
+
+/** Further addresses follow the first in its group. Outside a group they are colocated with it. */
+export function withIpaddr2(config: ClusterConfig): ClusterConfig {
+  const parts = new Map(config.resources.map((one) => [one.id, split(one)]));
+  const grouped = new Set(config.groups.flatMap(({ members }) => members));
+  const colocations = [...parts].flatMap(([first, [, ...others]]) =>
+    grouped.has(first) ? [] : others.map(({ id }): ColocationConstraint => ({
+      id: `colocation-${id}-with-${first}`,
+      resource: id,
+      resourceRole: null,
+      with: first,
+      withRole: null,
+      score: INFINITY,
+      nodeAttribute: "#uname",
+      influence: null,
+    }))
+  );
+  return {
+    ...config,
+    resources: [...parts.values()].flat(),
+    groups: config.groups.map((group) => ({
+      ...group,
+      members: group.members.flatMap((member) => parts.get(member) ?? []).map(({ id }) => id),
+    })),
+    colocations: [...config.colocations, ...colocations],
+  };
+}
+
+function split(resource: ResourceConfig): readonly ResourceConfig[] {
+  if (resource.agent.class !== "hb") return [resource];
+  const { address = "", interface: nic, label: iflabel, preferred_lft } = resource.params;
+  return addressWords(address).map((word, index) => {
+    const [ip = "", cidr_netmask] = word.split("/");
+    const params = { ip, cidr_netmask, nic, ...ip.includes(":") ? { preferred_lft } : { iflabel } };
+    return {
+      ...resource,
+      ...index === 0
+        ? {}
+        : { id: resourceId(`${resource.id}.address${index + 1}`), utilization: {} },
+      agent: { class: "ocf", provider: "heartbeat", type: "IPaddr2" },
+      params: Object.fromEntries(definedPairs(params)),
+    };
+  });
+}

@@ -1,0 +1,140 @@
+/**
+ * Writes a configuration as a CIB that Pacemaker 2.1 accepts, and for which it plans what hb plans.
+ * The writer prints parameters as they are, so the caller must redact the configuration first.
+ */
+import {
+  type AlertConfig,
+  type ClusterConfig,
+  DEFAULT_OPTIONS,
+  fencesNodes,
+  formatScore,
+  type NodeConfig,
+} from "../../../model/mod.ts";
+import type { Snapshot } from "../../../engine/node/mod.ts";
+import { banConstraint, bansInCib } from "../ban_xml.ts";
+import { amounts, inTime, metaPairs, type Pairs } from "../pacemaker_terms.ts";
+import { element, listUnlessEmpty, nvpairs, type XmlElement } from "../xml.ts";
+import { constraintElements } from "./constraints.ts";
+import { definedPairs, pairSet, unless } from "./elements.ts";
+import { fencingLevels, stonithElements, stonithLocations } from "./fencing.ts";
+import { nodeState } from "./node_state.ts";
+import { defaultMeta, resourceElements } from "./resources.ts";
+import { withUniqueIds } from "./unique_ids.ts";
+import { withIpaddr2 } from "./virtual_ips.ts";
+
+/** The schema of Pacemaker 2.1.0, which introduced the role names Promoted and Unpromoted. */
+const SCHEMA = "pacemaker-3.7";
+
+/** @param snapshot adds the runtime settings and the status section. */
+export function writeCib(configured: ClusterConfig, snapshot: Snapshot | null): XmlElement {
+  const config = withIpaddr2(configured);
+  const options = "cib-bootstrap-options";
+  const properties = nvpairs(options, propertiesOf(config, snapshot));
+  const configuration = element("configuration", {}, [
+    element("crm_config", {}, [element("cluster_property_set", { id: options }, properties)]),
+    element("nodes", {}, config.nodes.map((one, index) => node(one, index + 1, snapshot))),
+    element("resources", {}, [
+      ...resourceElements(config, snapshot?.wishes),
+      ...stonithElements(config),
+    ]),
+    element("constraints", {}, [
+      ...constraintElements({ ...configured, colocations: config.colocations }),
+      ...stonithLocations(config),
+      ...snapshot === null ? [] : bansInCib(snapshot).map(banConstraint),
+    ]),
+    ...listUnlessEmpty("fencing-topology", {}, fencingLevels(config)),
+    element(
+      "rsc_defaults",
+      {},
+      pairSet("meta_attributes", "rsc_defaults", metaPairs(defaultMeta(config))),
+    ),
+    ...listUnlessEmpty("alerts", {}, config.alerts.flatMap(alert)),
+  ]);
+  const attributes = {
+    "validate-with": SCHEMA,
+    admin_epoch: 0,
+    epoch: snapshot?.revisions?.loaded.number ?? 1,
+    num_updates: 0,
+    ...snapshot === null ? {} : { "have-quorum": snapshot.quorum.held ? 1 : 0 },
+  };
+  return element("cib", attributes, [
+    withUniqueIds(configuration),
+    element("status", {}, snapshot?.nodes.map(nodeState)),
+  ]);
+}
+
+/** Returns null if the CIB has no such section. */
+export const sectionOf = (cib: XmlElement, name: string): XmlElement | null =>
+  [cib, ...cib.children ?? []].flatMap((part) => [part, ...part.children ?? []])
+    .find((section) => section.name === name) ?? null;
+
+function propertiesOf(config: ClusterConfig, snapshot: Snapshot | null): Pairs {
+  const { options, fencing, watchdog, noQuorum } = config;
+  const { nodeHealth: health } = options;
+  const isFencing = fencesNodes(fencing);
+  const usesWatchdog = fencing.devices.some(({ agent }) => agent.kind === "watchdog");
+  const scores = (["base", "red", "yellow", "green"] as const)
+    .filter((name) => health[name] !== DEFAULT_OPTIONS.nodeHealth[name])
+    .map((name) => [`node-health-${name}`, formatScore(health[name])]);
+  const configured = definedPairs({
+    "cluster-name": config.name,
+    "have-watchdog": watchdog !== null,
+    "maintenance-mode": snapshot?.wishes.maintenance ?? options.maintenanceMode,
+    "no-quorum-policy": noQuorum !== "fence" ? noQuorum : isFencing ? "suicide" : "stop",
+    "stonith-enabled": isFencing,
+    "stop-all-resources": options.stopAllResources,
+    "symmetric-cluster": options.symmetric,
+    "enable-startup-probes": unless(true, options.enableStartupProbes),
+    "start-failure-is-fatal": unless(true, options.startFailureIsFatal),
+    "placement-strategy": unless("default", options.placementStrategy),
+    "batch-limit": unless(0, options.batchLimit),
+    "node-action-limit": unless(0, options.nodeActionLimit),
+    "node-health-strategy": unless("none", health.strategy),
+    ...Object.fromEntries(scores),
+    "stonith-action": unless("reboot", fencing.action),
+    "startup-fencing": unless(true, fencing.startup),
+    "priority-fencing-delay": fencing.devices.length > 0 || fencing.priorityDelay > 0
+      ? inTime(fencing.priorityDelay)
+      : null,
+    // sbd's manual recommends twice the timeout of the watchdog.
+    "stonith-watchdog-timeout": usesWatchdog && watchdog ? inTime(2 * watchdog.timeout) : null,
+  });
+  // Resource agents also store properties of their own.
+  return Object.entries({ ...snapshot?.properties, ...Object.fromEntries(configured) });
+}
+
+function node(config: NodeConfig, id: number, snapshot: Snapshot | null): XmlElement {
+  const view = snapshot?.nodes.find(({ name }) => name === config.name);
+  const attributes = {
+    ...view?.attributes.permanent ?? config.attributes,
+    ...config.witness || view?.standby ? { standby: "on" } : {},
+    ...view?.maintenance ? { maintenance: "on" } : {},
+  };
+  const capacity = view ? Object.entries(view.attributes.utilization) : amounts(config.utilization);
+  const set = `nodes-${config.name}`;
+  return element("node", {
+    id,
+    uname: config.name,
+    ...config.witness ? { description: "witness" } : {},
+  }, [
+    element("instance_attributes", { id: set }, nvpairs(set, Object.entries(attributes))),
+    ...pairSet("utilization", set, capacity),
+  ]);
+}
+
+const ALERT_SELECTORS = {
+  node: "select_nodes",
+  fencing: "select_fencing",
+  resource: "select_resources",
+} as const;
+
+const alert = (
+  { name: id, command, recipients, on, timeout }: AlertConfig,
+): readonly XmlElement[] =>
+  command === null ? [] : [
+    element("alert", { id, path: command }, [
+      ...pairSet("meta_attributes", id, [["timeout", inTime(timeout)]]),
+      element("select", {}, [...new Set(on)].map((kind) => element(ALERT_SELECTORS[kind]))),
+      ...recipients.map((value) => element("recipient", { id: `${id}-recipient`, value })),
+    ]),
+  ];

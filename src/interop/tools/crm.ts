@@ -1,0 +1,368 @@
+/** crm, the shell of Pacemaker's administrators: each phrase runs a command of hb or a tool. */
+import { own } from "../../base/mod.ts";
+import { formatMillis } from "../../model/mod.ts";
+import { clear } from "./ban.ts";
+import { crmAttribute, crmFailcount } from "./crm_attribute.ts";
+import { crmObjects } from "./crm_configure.ts";
+import { configure, load } from "./crm_edit.ts";
+import { crmMon } from "./crm_mon.ts";
+import type { AgentQuery } from "./crm_ra.ts";
+import { crmResource } from "./crm_resource.ts";
+import { crmSimulate } from "./crm_simulate.ts";
+import { shownConfig } from "./shown_config.ts";
+import {
+  type Call,
+  Exit,
+  fail,
+  lacks,
+  type Outcome,
+  type Tool,
+  withConfig,
+  withStatus,
+} from "./tool.ts";
+
+interface Phrase {
+  /** The operands; null: hb does not have this phrase. */
+  readonly usage: string | null;
+  readonly fewest: number;
+  /** `words`: those after the phrase. */
+  readonly run: (words: readonly string[], call: Call) => Outcome | Promise<Outcome>;
+}
+
+const phrase = (usage: string, run: Phrase["run"]): Phrase => ({
+  usage,
+  fewest: usage.split(" ").filter((word) => /^[^[]/.test(word)).length,
+  run,
+});
+
+/** Runs a command of hb. */
+const byHb = (usage: string, words: (given: readonly string[]) => readonly string[]): Phrase =>
+  phrase(usage, (given) => ({ hb: [words(given)] }));
+
+/** Runs another of these tools. */
+const byTool = (
+  usage: string,
+  tool: Tool,
+  args: (given: readonly string[]) => readonly string[],
+): Phrase => phrase(usage, (given, call) => tool({ ...call, args: args(given) }));
+
+/** Runs the command once for each resource. */
+const ofEach = (command: string): Phrase =>
+  phrase("RESOURCE…", (names) => ({ hb: names.map((name) => [command, name]) }));
+
+const cleanup = byHb("[RESOURCE] [NODE]", (words) => {
+  const [resource, node] = words.filter((word) => word !== "force");
+  return [
+    "cleanup",
+    ...resource === undefined ? [] : [resource],
+    ...node === undefined ? [] : ["--node", node],
+  ];
+});
+
+/** The tool's options for `set`, `delete` and `show`. */
+type Ways = (name: string, value: string) => Readonly<Record<string, readonly string[]>>;
+
+const attribute = (of: string, tool: Tool, options: readonly string[], ways: Ways): Phrase =>
+  phrase(
+    `${of} set|delete|show NAME [VALUE]`,
+    ([name = "", how = "", key = "", ...values], call) => {
+      const [value] = values;
+      if (values.length !== (how === "set" ? 1 : 0)) {
+        return fail(call, Exit.usage, "set needs exactly one value; delete and show need none");
+      }
+      const way = own(ways(key, value ?? ""), how);
+      return way === undefined
+        ? fail(call, Exit.usage, `Unknown action ${how}: expected set, delete or show`)
+        : tool({ ...call, args: [...options, name, ...way] });
+    },
+  );
+
+const ofResource = (...kind: readonly string[]): Phrase =>
+  attribute("RESOURCE", crmResource, [...kind, "-r"], (name, value) => ({
+    set: ["-p", name, "-v", value],
+    delete: ["-d", name],
+    show: ["-g", name],
+  }));
+
+const ofNodeItself = (...kind: readonly string[]): Phrase =>
+  attribute("NODE", crmAttribute, [...kind, "-N"], (name, value) => ({
+    set: ["-n", name, "-v", value],
+    delete: ["-n", name, "-D"],
+    show: ["-n", name, "-G"],
+  }));
+
+const configuring = (usages: Readonly<Record<string, string>>): Readonly<Record<string, Phrase>> =>
+  Object.fromEntries(
+    Object.entries(usages).map(([command, usage]) => [
+      `configure ${command}`,
+      phrase(usage, (words, call) => configure([command, ...words], call)),
+    ]),
+  );
+
+/** crm accepts a global option, and for a move or ban also the word `force`. */
+const forceOption = ({ args }: Call, words: readonly string[] = []): readonly string[] =>
+  args.includes("-F") || args.includes("--force") || words.includes("force") ? ["--force"] : [];
+
+const BAN: Phrase = phrase("RESOURCE [NODE] [LIFETIME]", async (words, call) => {
+  const [name = "", ...rest] = words.filter((word) => word !== "force");
+  const lifetime = /^PT?\d/.test(rest.at(-1) ?? "") ? rest.pop() : undefined;
+  const millis = (await import("../cib/mod.ts")).readInterval(lifetime);
+  if (rest.length > 1 || (lifetime !== undefined && millis === 0)) {
+    return fail(
+      call,
+      Exit.usage,
+      `Invalid lifetime ${rest[1] ?? lifetime}: use ISO 8601, such as PT5M`,
+    );
+  }
+  const limit = millis === 0 ? [] : ["--for", formatMillis(millis)];
+  return { hb: [["ban", name, ...rest, ...limit, ...forceOption(call, words)]] };
+});
+
+const without = (what: string, instead: string): Phrase => ({
+  usage: null,
+  fewest: 0,
+  run: (_, call) => lacks(call, what, instead),
+});
+
+const byPcs = (verb: string): Phrase =>
+  byHb("[--all|NODE…]", (words) => ["tool", "pcs", "cluster", verb, ...words]);
+
+/** The daemon loads this file, and does not need the converter that crm_ra.ts imports. */
+const ofAgents = (query: AgentQuery, usage: string): Phrase =>
+  phrase(usage, async (words, call) => (await import("./crm_ra.ts")).crmRa(query, words, call));
+
+const FAILCOUNT: Phrase = phrase("RESOURCE show|delete|set NODE [0]", (words, call) => {
+  const [resource = "", how, node = "", value] = words;
+  const args = ["-r", resource, "-N", node];
+  if (how === "show") return crmFailcount({ ...call, args: [...args, "-G"] });
+  if (how === "delete" || (how === "set" && value === "0")) {
+    return crmFailcount({ ...call, args: [...args, "-D"] });
+  }
+  return lacks(call, "setting a fail count manually", "hb standby, or hb move");
+});
+
+const PHRASES: Readonly<Record<string, Phrase>> = {
+  "status": byTool("[bynode|inactive|ops|timing|failcounts|xml|html|simple]…", crmMon, (words) => [
+    "-1",
+    ...words.flatMap((word) => own(MON, word) ?? [word]),
+  ]),
+  "verify": byHb("", () => ["check"]),
+  "resource status": byTool(
+    "[RESOURCE]",
+    crmResource,
+    ([name]) => name === undefined ? ["-L"] : ["-W", "-r", name],
+  ),
+  "resource locate": byTool("RESOURCE", crmResource, ([name = ""]) => ["-W", "-r", name]),
+  "resource start": ofEach("start"),
+  "resource stop": ofEach("stop"),
+  "resource restart": ofEach("restart"),
+  "resource manage": ofEach("manage"),
+  "resource unmanage": ofEach("unmanage"),
+  "resource move": phrase("RESOURCE [NODE]", (words, call) => {
+    const [name = "", node, ...more] = words.filter((word) => word !== "force");
+    if (more.length > 0) {
+      return lacks(call, "a lifetime for a move", "hb move, which leaves no constraint");
+    }
+    return {
+      hb: [["move", name, ...node === undefined ? [] : [node], ...forceOption(call, words)]],
+    };
+  }),
+  "resource clear": phrase(
+    "RESOURCE [NODE]",
+    ([name = "", node], call) => clear(name, node, false, call),
+  ),
+  "resource ban": BAN,
+  "resource cleanup": cleanup,
+  "resource refresh": cleanup,
+  "resource failcount": FAILCOUNT,
+  "resource meta": ofResource("-m"),
+  "resource param": ofResource(),
+  "resource utilization": ofResource("-z"),
+  "resource operations": byTool("[RESOURCE] [NODE]", crmResource, ([name, node]) => [
+    "-O",
+    ...name === undefined ? [] : ["-r", name],
+    ...node === undefined ? [] : ["-N", node],
+  ]),
+  "resource scores": byTool("", crmSimulate, () => ["-sL"]),
+  "resource constraints": byHb("RESOURCE", ([name = ""]) => ["explain", name]),
+  "resource promote": without("crm resource promote", "hb move, which moves the promoted instance"),
+  "resource demote": without("crm resource demote", "hb move, which moves the promoted instance"),
+  "node show": phrase("[NODE]", ([name], call) =>
+    withStatus(call, ({ snapshot: { nodes } }) => {
+      nodes.forEach((node, index) => {
+        if (name !== undefined && node.name as string !== name) return;
+        const gone = node.standing === "offline" ? "(offline)" : "";
+        call.print(`${node.name}(${index + 1}): member${gone}`);
+        const set = { ...node.attributes.permanent, standby: node.standby ? "on" : "off" };
+        Object.entries(set).forEach(([key, value]) => call.print(`        ${key}=${value}`));
+      });
+      return Exit.ok;
+    })),
+  "node standby": phrase(
+    "[NODE]",
+    ([node, lifetime], call) =>
+      lifetime === "reboot"
+        ? lacks(call, "standby until a reboot", "hb standby, then hb online")
+        : { hb: [["standby", ...node === undefined ? [] : [node], ...forceOption(call)]] },
+  ),
+  "node online": byHb("[NODE]", (words) => ["online", ...words]),
+  "node maintenance": ofNode((node) => ["maintenance", "on", node]),
+  "node ready": ofNode((node) => ["maintenance", "off", node]),
+  "node fence": byHb("NODE", ([node = ""]) => ["fence", node]),
+  "node clearstate": without(
+    "crm node clearstate",
+    "hb fence confirm NODE after you have verified that the node is powered off",
+  ),
+  "node attribute": ofNodeItself("-l", "forever"),
+  "node status-attr": ofNodeItself("-l", "reboot"),
+  "node utilization": ofNodeItself("-z"),
+  "node delete": without(
+    "crm node delete",
+    "systemctl disable --now hb on that node, then remove the node from cluster.toml",
+  ),
+  "configure show": phrase(
+    "[NAME]… [--show-secrets]",
+    (words, call) =>
+      withConfig(call, (config) =>
+        withStatus(call, async ({ snapshot }) => {
+          if (words[0] === "xml") return fail(call, Exit.usage, "use cibadmin --query");
+          const names = words.filter((word) => word !== "changed" && word !== "--show-secrets");
+          const shown = await shownConfig(call, config, words.includes("--show-secrets"));
+          const found = crmObjects(shown, snapshot)
+            .filter(({ name }) => names.length === 0 || names.includes(name));
+          const lost = names.find((name) => found.every((object) => object.name !== name));
+          if (lost !== undefined) return fail(call, Exit.error, `object ${lost} does not exist`);
+          call.print(found.flatMap(({ lines }) => lines));
+          return Exit.ok;
+        })),
+  ),
+  ...configuring({
+    property: "NAME=VALUE…",
+    rsc_defaults: "NAME=VALUE…",
+    op_defaults: "NAME=VALUE…",
+    primitive: "NAME AGENT [params…] [meta…] [op…]",
+    group: "NAME RESOURCE… [meta…]",
+    clone: "NAME RESOURCE [meta…]",
+    ms: "NAME RESOURCE [meta…]",
+    location: "NAME RESOURCE SCORE:|rule NODE|RULE",
+    colocation: "NAME SCORE: RESOURCE RESOURCE…",
+    order: "NAME [KIND:] RESOURCE RESOURCE…",
+    delete: "[--force] NAME…",
+  }),
+  "configure load": phrase("update FILE", load),
+  "configure edit": byHb("", () => ["config", "edit"]),
+  "configure verify": byHb("", () => ["check"]),
+  "configure upgrade": phrase("", (_, call) => {
+    call.print("There is nothing to upgrade: hb has no CIB");
+    return Exit.ok;
+  }),
+  "cluster start": byPcs("start"),
+  "cluster stop": byPcs("stop"),
+  "cluster enable": byPcs("enable"),
+  "cluster disable": byPcs("disable"),
+  "cluster restart": without(
+    "crm cluster restart",
+    "systemctl restart hb on one node at a time",
+  ),
+  "cluster status": byHb("", () => ["status"]),
+  "history": without("crm history", "hb status -r and the log"),
+  "report": without("crm report", "hb status --json and journalctl -u hb"),
+  "ra classes": ofAgents("classes", ""),
+  "ra list": ofAgents("list", "CLASS [PROVIDER]"),
+  "ra providers": ofAgents("providers", "AGENT"),
+  "ra info": ofAgents("info", "AGENT"),
+};
+
+const ALIASES: Readonly<Record<string, string>> = {
+  "resource show": "resource status",
+  "resource list": "resource status",
+  "resource migrate": "resource move",
+  "resource unmigrate": "resource clear",
+  "resource unmove": "resource clear",
+  "resource unban": "resource clear",
+  "resource reprobe": "resource refresh",
+  "ra meta": "ra info",
+  "node list": "node show",
+  "node status": "node show",
+};
+
+/** crm status's words as crm_mon's letters. Source: crmsh's cmd_status. */
+const MON: Readonly<Record<string, readonly string[]>> = {
+  bynode: ["-n"],
+  inactive: ["-r"],
+  ops: ["-o"],
+  timing: ["-t"],
+  failcounts: ["-f"],
+  verbose: [],
+  quiet: [],
+  html: ["--output-as=html"],
+  xml: ["--output-as=xml"],
+  simple: ["-s"],
+  tickets: [],
+  noheaders: ["-D"],
+  detail: ["-R"],
+  brief: ["-b"],
+  full: ["-nrft"],
+};
+
+/** crm's options before the first word. Only --force has an effect. */
+const NEEDLESS = ["-w", "--wait", "-F", "--force", "-d", "--debug", "-R", "--regression-tests"];
+
+/** As with crm, the exit status of every failure is 1. */
+export async function crm(call: Call): Promise<Outcome> {
+  const typed = call.args.slice(call.args.findIndex((word) => !NEEDLESS.includes(word)));
+  const words = call.args.every((word) => NEEDLESS.includes(word)) ? [] : typed;
+  const outcome = await speak(unabbreviated(words), call);
+  if (typeof outcome !== "number") return { failed: Exit.error, ...outcome };
+  return outcome === Exit.ok ? Exit.ok : Exit.error;
+}
+
+/** As in crmsh, a unique prefix selects a level or a command: `crm conf prim`. */
+function unabbreviated(words: readonly string[]): readonly string[] {
+  const phrases = Object.keys({ ...PHRASES, ...ALIASES }).map((name) => name.split(" "));
+  const complete = (word: string, names: readonly (string | undefined)[]): string => {
+    const [only = word, second] = new Set(names.filter((name) => word && name?.startsWith(word)));
+    return second === undefined ? only : word;
+  };
+  const level = complete(words[0] ?? "", phrases.map(([first]) => first));
+  const commands = phrases.filter(([first]) => first === level).map(([, second]) => second);
+  return words.map((word, at) => at === 0 ? level : at === 1 ? complete(word, commands) : word);
+}
+
+function speak(words: readonly string[], call: Call): Outcome | Promise<Outcome> {
+  const [first = "", second = ""] = words;
+  if (first === "" || first === "help" || first === "-h" || first === "--help") {
+    call.print(["hb supports these crm commands:", ...usages(() => true)]);
+    return first === "" ? Exit.usage : Exit.ok;
+  }
+  for (const [said, length] of [[`${first} ${second}`, 2], [first, 1]] as const) {
+    const found = own(PHRASES, own(ALIASES, said) ?? said);
+    if (found === undefined) continue;
+    const rest = words.slice(length);
+    if (rest.length >= found.fewest) return found.run(rest, call);
+    return fail(call, Exit.usage, `usage: crm ${said} ${found.usage}`);
+  }
+  if (first === "configure") return configure(words.slice(1), call);
+  const near = usages((name) => name.startsWith(`${first} `));
+  call.complain([
+    `crm: hb does not support crm ${words.join(" ")}. Supported commands:`,
+    ...near.length > 0 ? near : usages(() => true),
+  ]);
+  return Exit.usage;
+}
+
+const usages = (wanted: (name: string) => boolean): readonly string[] =>
+  Object.entries(PHRASES).flatMap(([name, { usage }]) =>
+    usage !== null && wanted(name) ? [`  crm ${name} ${usage}`.trimEnd()] : []
+  );
+
+/** `node` absent: this one. */
+function ofNode(command: (node: string) => readonly string[]): Phrase {
+  return phrase(
+    "[NODE]",
+    ([node], call) =>
+      node === undefined
+        ? withStatus(call, ({ snapshot }) => ({ hb: [command(snapshot.node)] }))
+        : { hb: [command(node)] },
+  );
+}

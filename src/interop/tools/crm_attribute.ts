@@ -1,0 +1,287 @@
+/**
+ * crm_attribute: attributes of nodes, and properties of the cluster. crm_master, crm_failcount and
+ * crm_standby are scripts around it, as in Pacemaker.
+ */
+import { foreignWord } from "../../config/mod.ts";
+import { own } from "../../base/mod.ts";
+import { formatScore, INFINITY } from "../../model/mod.ts";
+import type { ResourceOnNode } from "../../engine/node/mod.ts";
+import type { StatusDocument } from "../../views/status/mod.ts";
+import {
+  has,
+  isOn,
+  lastOf,
+  type Options,
+  readOptions,
+  type Spellings,
+  valueOf,
+  withOptions,
+} from "./options.ts";
+import { requestChanges } from "./request_changes.ts";
+import { type Call, change, Exit, fail, lacks, noSuch, type Outcome, withStatus } from "./tool.ts";
+
+const COMMON: Spellings = {
+  query: "G query get-value",
+  "update=": "v update attr-value",
+  delete: "D delete delete-attr",
+  "node=": "N node U uname",
+  "lifetime=": "l lifetime",
+  "id=": "i id attr-id",
+  quiet: "q quiet Q",
+  verbose: "V verbose",
+};
+
+const SPELLINGS: Spellings = {
+  ...COMMON,
+  "name=": "n name attr-name",
+  "type=": "t type",
+  "set=": "s set-name",
+  "default=": "d default",
+  "promotion?": "p promotion",
+  utilization: "z utilization",
+  form: "inhibit",
+};
+
+/** The part of Pacemaker's CIB that would hold the attribute; printed in answers. */
+type Scope = "nodes" | "status" | "crm_config";
+
+interface Target {
+  readonly scope: Scope;
+  readonly utilization: boolean;
+  /** Null: this one. */
+  readonly node: string | null;
+  readonly name: string;
+}
+
+export const crmAttribute = withOptions(SPELLINGS, async (options, call): Promise<Outcome> => {
+  const target = targetOf(options, call);
+  if (typeof target === "string") return fail(call, Exit.usage, target);
+  switch (lastOf(options, ["update", "delete", "query"])) {
+    case "update":
+      return await write(target, valueOf(options, "update") ?? "", call);
+    case "delete":
+      return await write(target, null, call);
+    case "query":
+    case undefined:
+      return await withStatus(call, (document) => query(target, document, options, call));
+  }
+});
+
+/** A string: the problem. */
+function targetOf(options: Options, { environment }: Call): Target | string {
+  const promotion = promotionOf(options, environment("OCF_RESOURCE_INSTANCE"));
+  if (promotion === null) {
+    return "-p/--promotion must be called from an OCF resource agent or with a resource ID specified";
+  }
+  const name = promotion ?? valueOf(options, "name") ?? "";
+  const node = valueOf(options, "node") ?? null;
+  const utilization = has(options, "utilization");
+  const scope = scopeOf(options, node !== null || promotion !== undefined || utilization);
+  return scope === null ? "Unknown lifetime or type" : { scope, utilization, node, name };
+}
+
+/** The name of a promotion score; null: no resource is named; undefined: none was asked for. */
+function promotionOf(options: Options, instance: string | undefined): string | null | undefined {
+  if (!has(options, "promotion")) return undefined;
+  const resource = valueOf(options, "promotion") ?? instance;
+  return resource ? `master-${resource}` : null;
+}
+
+/** Source: crm_attribute(8). `node`: the attribute is of a node unless an option says otherwise. */
+function scopeOf(options: Options, node: boolean): Scope | null {
+  const lifetime = valueOf(options, "lifetime") ?? valueOf(options, "type");
+  switch (lifetime) {
+    case undefined:
+      if (has(options, "promotion")) return "status";
+      return node ? "nodes" : "crm_config";
+    case "reboot":
+    case "status":
+      return "status";
+    case "forever":
+    case "nodes":
+      return "nodes";
+    case "crm_config":
+      return "crm_config";
+    default:
+      return null;
+  }
+}
+
+async function write(target: Target, value: string | null, call: Call): Promise<Outcome> {
+  const { scope, node, name } = target;
+  if (name === "") return fail(call, Exit.usage, "must specify attribute name or pattern");
+  if (scope === "crm_config") return await writeProperty(name, value, call);
+  const at = node ?? call.environment("HB_NODE");
+  return at === undefined
+    ? await withStatus(call, ({ snapshot }) => writeOf(snapshot.node, target, value, call))
+    : await writeOf(at, target, value, call);
+}
+
+/** Pacemaker's own options are set in cluster.toml; agents keep properties by other names. */
+async function writeProperty(name: string, value: string | null, call: Call): Promise<Outcome> {
+  if (name === "maintenance-mode") {
+    return await change(call, "/control/maintenance", { on: isOn(value), node: null });
+  }
+  return name.includes("-") && foreignWord(name.replace(/^fencing-/, "stonith-")) !== null
+    ? await requestChanges(call, `change the property ${name}`, [{
+      kind: "property",
+      values: new Map([[name, value]]),
+    }])
+    : await change(call, "/control/property", { name, value, ...origin(call) });
+}
+
+/** Standby and maintenance are node attributes in Pacemaker; in hb they are operators' settings. */
+async function writeOf(
+  node: string,
+  { scope, utilization, name }: Target,
+  value: string | null,
+  call: Call,
+): Promise<number> {
+  if (name === "standby" || name === "maintenance") {
+    if (scope === "status") return lacks(call, `${name} until a reboot`, "--lifetime forever");
+    return name === "maintenance"
+      ? await change(call, "/control/maintenance", { on: isOn(value), node })
+      : await change(call, `/control/${isOn(value) ? "standby" : "online"}`, { node });
+  }
+  const kept = utilization ? "utilization" : scope === "status" ? "reboot" : "forever";
+  return await change(call, "/control/attribute", {
+    node,
+    name,
+    value,
+    scope: kept,
+    ...kept === "reboot" ? {} : origin(call),
+  });
+}
+
+/** A resource agent may store permanent values without quorum. */
+const origin = (call: Call): { readonly fromAgent?: true } =>
+  call.environment("OCF_RESOURCE_INSTANCE") === undefined ? {} : { fromAgent: true };
+
+function query(
+  target: Target,
+  document: StatusDocument,
+  options: Options,
+  call: Call,
+): number {
+  const { scope, node, name } = target;
+  const fallback = valueOf(options, "default");
+  const values = valuesOf(target, document);
+  if (values === null && fallback === undefined) {
+    call.complain(`${call.name}: Could not map name=${node} to a UUID`);
+    return noSuch(call);
+  }
+  const names = name === "" ? Object.keys(values ?? {}) : [name];
+  const found = names.flatMap((each) => {
+    const value = own(values ?? {}, each) ?? fallback;
+    return value === undefined ? [] : [[each, value] as const];
+  });
+  for (const [each, value] of found) {
+    call.print(has(options, "quiet") ? value : `scope=${scope}  name=${each} value=${value}`);
+  }
+  return found.length === 0 ? noSuch(call) : Exit.ok;
+}
+
+/** Null: there is no such node. */
+function valuesOf(
+  { scope, utilization, node, name: attribute }: Target,
+  { snapshot }: StatusDocument,
+): Readonly<Record<string, string>> | null {
+  if (scope === "crm_config") return snapshot.properties;
+  const name = node ?? snapshot.node;
+  const found = snapshot.nodes.find((each) => (each.name as string) === name);
+  if (found === undefined) return null;
+  const { attributes, standby, maintenance } = found;
+  if (attribute === "standby") return { standby: standby ? "on" : "off" };
+  if (attribute === "maintenance") return { maintenance: String(maintenance) };
+  if (utilization) return attributes.utilization;
+  return scope === "status" ? attributes.transient : attributes.permanent;
+}
+
+const OF_RESOURCES: Spellings = { ...COMMON, "resource=": "r resource resource-id" };
+
+/** Sets the permanent score by default, unlike `crm_attribute --promotion`. */
+export async function crmMaster(call: Call): Promise<Outcome> {
+  const read = readOptions(call.args, OF_RESOURCES);
+  if (!read.ok) return fail(call, Exit.error, read.problem);
+  const resource = valueOf(read.value, "resource") ?? call.environment("OCF_RESOURCE_INSTANCE");
+  if (!resource) return fail(call, Exit.error, "No resource specified");
+  return await crmAttribute({
+    ...call,
+    args: ["-n", `master-${resource}`, "--lifetime", "forever", ...handedOn(read.value)],
+  });
+}
+
+export const crmStandby = withOptions(OF_RESOURCES, async (options, call): Promise<number> => {
+  const command = lastOf(options, ["query", "update", "delete"]) ?? "query";
+  return await withStatus(call, async ({ snapshot }) => {
+    const node = valueOf(options, "node") ?? snapshot.node;
+    const seen = snapshot.nodes.find(({ name }) => (name as string) === node);
+    if (seen === undefined) return fail(call, Exit.noSuch, `Unknown node ${node}`);
+    if (command !== "query") {
+      const on = command === "update" && isOn(valueOf(options, "update"));
+      return await change(call, `/control/${on ? "standby" : "online"}`, { node });
+    }
+    const value = seen.standby ? "on" : "off";
+    call.print(has(options, "quiet") ? value : `scope=nodes  name=standby value=${value}`);
+    return Exit.ok;
+  });
+}, Exit.error);
+
+const OF_FAILURES: Spellings = {
+  ...OF_RESOURCES,
+  "operation=": "n operation",
+  "interval=": "I interval",
+};
+
+export const crmFailcount = withOptions(OF_FAILURES, async (options, call): Promise<number> => {
+  const resource = valueOf(options, "resource");
+  if (resource === undefined) return fail(call, Exit.usage, "No resource name specified");
+  const node = valueOf(options, "node");
+  if (lastOf(options, ["query", "delete"]) === "delete") {
+    return await withStatus(
+      call,
+      ({ snapshot }) => change(call, "/control/cleanup", { resource, node: node ?? snapshot.node }),
+    );
+  }
+  return await withStatus(call, (document) => {
+    const count = countFailures(resource, node, options, document);
+    const operation = valueOf(options, "operation");
+    const suffix = operation === undefined ? "" : `#${operation}_${intervalOf(options)}`;
+    const name = `fail-count-${resource}${suffix}`;
+    call.print(has(options, "quiet") ? count : `scope=status  name=${name} value=${count}`);
+    return Exit.ok;
+  });
+});
+
+function countFailures(
+  resource: string,
+  node: string | undefined,
+  options: Options,
+  { snapshot }: StatusDocument,
+): string {
+  const on = node ?? snapshot.node;
+  const here: ResourceOnNode | undefined = snapshot.units.flatMap(({ resources }) => resources)
+    .find(({ id }) => (id as string) === resource)?.on
+    .find((place) => (place.node as string) === on);
+  const operation = valueOf(options, "operation");
+  const counted =
+    here?.failures.filter(({ action, interval }) =>
+      operation === undefined || (action === operation && interval === intervalOf(options))
+    ) ?? [];
+  return formatScore(Math.min(INFINITY, counted.reduce((sum, { count }) => sum + count, 0)));
+}
+
+/** `10`, `10s`, `10000ms`, `1min`, `1h`; a number alone is seconds. */
+function intervalOf(options: Options): number {
+  const [, number, unit = "s"] = /^\s*(\d+)\s*(ms|msec|s|sec|m|min|h|hr)?\s*$/
+    .exec(valueOf(options, "interval") ?? "0") ?? [];
+  const factor = unit.startsWith("ms") ? 1 : unit.startsWith("m") ? 60_000 : 1000;
+  return Number(number ?? 0) * (unit.startsWith("h") ? 3_600_000 : factor);
+}
+
+/** The same options for `crm_attribute`. */
+const handedOn = ({ given }: Options): readonly string[] =>
+  given.flatMap(([meaning, value]) => {
+    if (meaning === "resource") return [];
+    return value === null ? [`--${meaning}`] : [`--${meaning}`, value];
+  });

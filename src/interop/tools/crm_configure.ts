@@ -1,0 +1,146 @@
+/** The configuration in force in crm's syntax, as `crm configure show` prints it. */
+import {
+  type ClusterConfig,
+  deviceBans,
+  type FenceDeviceConfig,
+  formatAgentRef,
+  formatScore,
+  type LocationConstraint,
+  REDACTED,
+  type ResourceConfig,
+} from "../../model/mod.ts";
+import { printRule } from "../../config/mod.ts";
+import type { Snapshot } from "../../engine/node/mod.ts";
+import {
+  amounts,
+  capital,
+  metaOfResource,
+  metaPairs,
+  operationsOf,
+  type Pairs,
+  type Tree,
+  treesOf,
+} from "./pacemaker_terms.ts";
+
+/** One object of the configuration. Where crm has no syntax for it, its line is a comment. */
+interface CrmObject {
+  readonly name: string;
+  readonly lines: readonly string[];
+}
+
+export function crmObjects(config: ClusterConfig, { properties }: Snapshot): readonly CrmObject[] {
+  const { defaults, fencing, locations, colocations, orders } = config;
+  const others = [...config.colocationSets, ...config.orderSets];
+  return [
+    ...nodeObjects(config),
+    ...treesOf(config).flatMap(treeObjects),
+    ...fencing.devices.map(deviceObject),
+    ...[...locations, ...deviceBans(config)].map(location),
+    ...colocations.map(({ id, resource, resourceRole, with: other, withRole, score }) => {
+      const both = `${withRoleWord(resource, resourceRole)} ${withRoleWord(other, withRole)}`;
+      return object(id, `colocation ${id} ${formatScore(score)}: ${both}`);
+    }),
+    ...orders.map(({ id, kind, first, firstAction, then, thenAction, symmetrical }) => {
+      const both = `${withAction(first, firstAction)} ${withAction(then, thenAction)}`;
+      const oneWay = symmetrical ? "" : " symmetrical=false";
+      return object(id, `order ${id} ${capital(kind)}: ${both}${oneWay}`);
+    }),
+    ...others.map(({ id }) =>
+      object(id, `# ${id}: constraint with resource sets; see cluster.toml`)
+    ),
+    object("cib-bootstrap-options", "property cib-bootstrap-options:", [
+      ["", Object.entries(properties)],
+    ]),
+    ...Object.keys(defaults).length === 0
+      ? []
+      : [object("rsc-options", "rsc_defaults rsc-options:", [["", metaPairs(defaults)]])],
+  ];
+}
+
+export const nodeObjects = ({ nodes }: ClusterConfig): readonly CrmObject[] =>
+  nodes.map(({ name, attributes, utilization }, index) =>
+    object(name, `node ${index + 1}: ${name}`, [
+      ["attributes", Object.entries(attributes)],
+      ["utilization", amounts(utilization)],
+    ])
+  );
+
+type Part = readonly [word: string, values: Pairs];
+
+/** A line for each part that is not empty. */
+function object(name: string, head: string, parts: readonly Part[] = []): CrmObject {
+  const more = parts.flatMap(([word, values]) =>
+    values.length === 0 ? [] : [`        ${[word, ...values.map(pair)].join(" ").trim()}`]
+  );
+  const lines = [head, ...more];
+  return { name, lines: lines.map((line, at) => at === lines.length - 1 ? line : `${line} \\`) };
+}
+
+const pair = ([name, value]: Pairs[number]): string =>
+  `${name}=${/^[^\s"'\\;#]+$/.test(value) ? value : JSON.stringify(value)}`;
+
+/** crmsh prints six asterisks for a hidden value. */
+const paramPairs = (params: ResourceConfig["params"]): Pairs =>
+  Object.entries(params).map(([name, value]) => [name, value === REDACTED ? "******" : value]);
+
+function treeObjects(tree: Tree): readonly CrmObject[] {
+  switch (tree.kind) {
+    case "resource":
+      return [primitive(tree.resource), ...preference(tree.resource.id, tree.resource.prefer)];
+    case "group": {
+      const { name, members, meta, prefer } = tree.group;
+      const whole = object(name, `group ${name} ${members.join(" ")}`, [["meta", metaPairs(meta)]]);
+      return [...tree.members.map(primitive), whole, ...preference(name, prefer)];
+    }
+    case "clone": {
+      const { name, of, meta, prefer } = tree.clone;
+      const whole = object(name, `clone ${name} ${of}`, [["meta", metaPairs(meta)]]);
+      const inside = tree.of === null ? [] : treeObjects(tree.of);
+      return [...inside, whole, ...preference(name, prefer)];
+    }
+  }
+}
+
+const preference = (name: string, nodes: readonly string[]): readonly CrmObject[] =>
+  nodes.length === 0 ? [] : [object(name, `# ${name} prefers ${nodes.join(", then ")}`)];
+
+function primitive(resource: ResourceConfig): CrmObject {
+  const { id, agent, params, utilization } = resource;
+  const operations = operationsOf(resource).map(({ name, interval, options, params }): Part => [
+    `op ${name}`,
+    [["interval", interval], ...options, ...params],
+  ]);
+  return object(id, `primitive ${id} ${formatAgentRef(agent)}`, [
+    ["params", paramPairs(params)],
+    ["meta", metaOfResource(resource)],
+    ["utilization", amounts(utilization)],
+    ...operations,
+  ]);
+}
+
+function deviceObject({ name, agent, params, targets }: FenceDeviceConfig): CrmObject {
+  if (agent.kind !== "fence" && agent.kind !== "stonith") {
+    return object(name, `# fence device ${name}: ${agent.kind}`);
+  }
+  const map = Object.entries(targets).map(([node, plug]) => `${node}:${plug}`).join(";");
+  return object(name, `primitive ${name} stonith:${agent.name}`, [
+    ["params", [...paramPairs(params), ["pcmk_host_map", map]]],
+  ]);
+}
+
+function location({ id, resource, where, role }: LocationConstraint): CrmObject {
+  const head = `location ${id} ${resource}`;
+  const as = role === null ? "" : ` role=${capital(role)}`;
+  if (where.kind === "node") {
+    return object(id, `${head}${as} ${formatScore(where.score)}: ${where.node}`);
+  }
+  const { score, rule } = where;
+  const weight = typeof score === "number" ? formatScore(score) : score.attribute;
+  return object(id, `${head}${as} rule ${weight}: ${printRule(rule)}`);
+}
+
+const withRoleWord = (name: string, role: string | null): string =>
+  role === null ? name : `${name}:${capital(role)}`;
+
+const withAction = (name: string, action: string): string =>
+  action === "start" ? name : `${name}:${action}`;

@@ -1,0 +1,70 @@
+/** The `crm configure` commands that change the configuration. Each call is one transaction. */
+import type { CibChange } from "../convert/mod.ts";
+import { refuse, type Result } from "../../base/mod.ts";
+import { stripNumber } from "../../model/mod.ts";
+import type { Snapshot } from "../../engine/node/mod.ts";
+import { nodeObjects } from "./crm_configure.ts";
+import { isOn } from "./options.ts";
+import { requestChanges } from "./request_changes.ts";
+import { type Call, Exit, fail, lacks, type Outcome, withConfig, withStatus } from "./tool.ts";
+
+/** @param words follow `crm configure`. Without any, the commands come from standard input. */
+export async function configure(words: readonly string[], call: Call): Promise<Outcome> {
+  const [command, first = ""] = words;
+  if (command === undefined) return await runScript("-", false, call);
+  const [, mode] = /^property maintenance-mode=(true|false|on|off|yes|no|y|n|1|0)$/i
+    .exec(words.filter((word) => !/^\$id=|:$/.test(word)).join(" ")) ?? [];
+  if (mode !== undefined) return { hb: [["maintenance", isOn(mode) ? "on" : "off"]] };
+  const { readCrmArguments } = await import("../convert/mod.ts");
+  const what = `run crm configure ${command} ${first.replace(/=.*/s, "")}`;
+  return await request(what, readCrmArguments(words), call);
+}
+
+export function load(words: readonly string[], call: Call): Outcome | Promise<Outcome> {
+  const [method, path = "", ...rest] = words;
+  if (method !== "update") {
+    return lacks(call, `crm configure load ${method}`, "load update, or hb convert and hb apply");
+  }
+  if (rest.length > 0) return fail(call, Exit.usage, "usage: crm configure load update FILE");
+  return runScript(path, true, call);
+}
+
+const runScript = (path: string, replace: boolean, call: Call): Promise<Outcome> =>
+  withConfig(call, async (config) => {
+    const file = path === "-" ? "stdin" : path;
+    if (path === "-" && call.watched) {
+      call.complain("crm: Reading commands until end of input (Ctrl-D)");
+    }
+    const text = await call.host?.readFile(path === "-" ? "/dev/stdin" : path) ??
+      refuse("the daemon does not read files for commands");
+    if (!text.ok) return fail(call, Exit.error, `Cannot read ${file}: ${text.problem}`);
+    const { readCrmScript } = await import("../convert/mod.ts");
+    const nodeLines = nodeObjects(config).flatMap(({ lines }) => lines).join("\n");
+    const changes = readCrmScript({ file, text: text.value, replace, nodeLines });
+    return await request(`run the crm commands in ${file}`, changes, call);
+  });
+
+function request(
+  what: string,
+  changes: Result<readonly CibChange[], string>,
+  call: Call,
+): Outcome | Promise<Outcome> {
+  if (!changes.ok) return fail(call, Exit.usage, `${changes.problem}; nothing was changed`);
+  if (changes.value.length === 0) return fail(call, Exit.usage, "the input contains no changes");
+  const isForced = call.args.includes("-F") || call.args.includes("--force");
+  return withStatus(call, ({ snapshot }) => {
+    const active = changes.value
+      .flatMap((change) => change.kind === "delete-only" && !change.force ? change.ids : [])
+      .find((id) => mayBeRunning(id, snapshot));
+    return active === undefined || isForced ? requestChanges(call, what, changes.value) : fail(
+      call,
+      Exit.error,
+      `Cannot delete ${active}: it is not stopped; run crm resource stop ${active}, or add --force`,
+    );
+  });
+}
+
+const mayBeRunning = (name: string, { units }: Snapshot): boolean =>
+  units.flatMap(({ resources }) => resources).some(({ id, on }) =>
+    stripNumber(id) === name && on.some(({ state }) => state !== "stopped")
+  );

@@ -1,0 +1,53 @@
+/** The sections of crm_mon's output, and the options that select them. */
+import { ok, own, refuse, type Result } from "../../../base/mod.ts";
+import { has, type Options, valueOf } from "../options.ts";
+
+const SUMMARY = ["stack", "dc", "times", "counts", "maint-mode"] as const;
+const FENCING = ["fencing-failed", "fencing-pending", "fencing-succeeded"] as const;
+const BASIC = [...SUMMARY, "nodes", "resources", "failures"] as const;
+const ALL = [
+  ...BASIC,
+  ...FENCING,
+  ...["options", "attributes", "failcounts", "operations", "bans", "tickets"] as const,
+];
+
+export type Section = typeof ALL[number];
+
+export const DEFAULT_SECTIONS: readonly Section[] = [...BASIC, "fencing-failed", "fencing-pending"];
+
+const GROUPS: Readonly<Record<string, readonly Section[]>> = {
+  all: ALL,
+  summary: [...SUMMARY, "options"],
+  fencing: FENCING,
+  ...Object.fromEntries(ALL.map((name) => [name, [name]])),
+};
+
+/** Applies the flags, then --include and --exclude from left to right. XML has all by default. */
+export function sectionsOf(options: Options, isXml: boolean): Result<ReadonlySet<Section>, string> {
+  const defaults = isXml ? ALL : DEFAULT_SECTIONS;
+  let shown = new Set([...defaults, ...ALL.filter((name) => has(options, name))]);
+  const change = (names: readonly Section[], include: boolean): void =>
+    names.forEach((name) => include ? shown.add(name) : shown.delete(name));
+  if (has(options, "timing")) shown.add("operations");
+  if (has(options, "no headers")) change([...SUMMARY, "options"], false);
+  if (has(options, "fence history")) {
+    // crm_mon(8): 0 is off, 1 shows failed and pending actions, 2 and 3 show all.
+    const level = Number(valueOf(options, "fence history") ?? 2);
+    change(FENCING, level > 0);
+    change(["fencing-succeeded"], level > 1);
+  }
+  for (const [meaning, value] of options.given) {
+    if (meaning !== "include" && meaning !== "exclude") continue;
+    for (const name of (value ?? "").split(",")) {
+      const group = own(GROUPS, name);
+      if (name === "default") shown = new Set(defaults);
+      else if (name === "none") shown = new Set(meaning === "include" ? [] : ALL);
+      else if (group !== undefined) change(group, meaning === "include");
+      else {
+        const known = ["default", "none", ...Object.keys(GROUPS)].toSorted().join(", ");
+        return refuse(`--${meaning}: unknown section ${name}; the sections are ${known}`);
+      }
+    }
+  }
+  return ok(shown);
+}

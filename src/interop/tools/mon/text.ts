@@ -1,0 +1,286 @@
+/** crm_mon's text output, as Pacemaker 2.1.5 prints it. The lines contain tabs. */
+import {
+  DISABLED,
+  inParentheses,
+  item,
+  type Layout,
+  nodeLines,
+  nodeWord,
+  resourceLines,
+  type ResourceRow,
+  resourcesIn,
+  type UnitRow,
+  unitTitle,
+} from "../../../views/crm_mon/mod.ts";
+import { own, plain } from "../../../base/mod.ts";
+import { type FenceAttempt, type HistoryEntry, INFINITY, type Millis } from "../../../model/mod.ts";
+import { bansByNode, count, isMixed, openFailures, type Place } from "../../../views/status/mod.ts";
+import { operationKey } from "../operation_lines.ts";
+import type { Section } from "./sections.ts";
+import {
+  CALL_ID,
+  ctime,
+  FEATURE_SET,
+  FENCE_CLIENT,
+  isoTime,
+  lastChange,
+  type MonNode,
+  type MonView,
+  nodeId,
+  resultOf,
+  VERSION,
+  withStoppedInstances,
+} from "./view.ts";
+
+export interface TextOptions {
+  readonly sections: ReadonlySet<Section>;
+  /** -r */
+  readonly inactive?: boolean;
+  /** -n */
+  readonly byNode?: boolean;
+  /** -R */
+  readonly detail?: boolean;
+  /** -t */
+  readonly timing?: boolean;
+}
+
+type Block = readonly string[];
+
+export function monText(view: MonView, options: TextOptions): readonly string[] {
+  const { snapshot, nodes, fenceHistory } = view;
+  const when = (section: Section, block: () => Block): Block =>
+    options.sections.has(section) ? block() : [];
+  const isFullHistory = options.sections.has("fencing-succeeded");
+  const fenceList = (title: string, isListed: (attempt: FenceAttempt) => boolean): Block =>
+    titled(title, fenceHistory.filter(isListed).map((one) => fenceLine(one, options)));
+  // Pacemaker shows a failure until its history is cleaned up; hb, until the node is dealt with.
+  const unresolved = openFailures(snapshot);
+  const blocks = [
+    summary(view, options),
+    when("maint-mode", () => snapshot.maintenance ? DISABLED : []),
+    when("nodes", () => titled("Node List", nodeList(nodes, options))),
+    when("resources", () => resources(view, options)),
+    when("attributes", () => titled("Node Attributes", perNode(nodes, options, attributeLines))),
+    options.sections.has("operations")
+      ? ["Operations:", ...perNode(nodes, options, (node) => operationLines(node, options))]
+      : when("failcounts", () => ["Migration Summary:", ...perNode(nodes, options, failcounts)]),
+    when("failures", () => titled("Failed Resource Actions", failureLines(nodes, options))),
+    when("fencing-failed", () =>
+      fenceList(
+        "Failed Fencing Actions",
+        (one) => isFullHistory ? one.state === "failed" : unresolved.includes(one),
+      )),
+    when("bans", () => titled("Negative Location Constraints", banLines(view, options))),
+    isFullHistory ? fenceList("Fencing History", ({ state }) => state !== "failed") : when(
+      "fencing-pending",
+      () => fenceList("Pending Fencing Actions", ({ state }) => state === "underWay"),
+    ),
+  ];
+  return [
+    `Status of pacemakerd: 'Pacemaker is running' (last updated ${isoTime(view.madeAt)})`,
+    ...blocks.filter((block) => block.length > 0)
+      .flatMap((block, index) => index === 0 ? block : ["", ...block]),
+  ];
+}
+
+const titled = (title: string, lines: Block): Block =>
+  lines.length === 0 ? [] : [`${title}:`, ...lines];
+
+const nodeLabel = (name: string, id: number, { detail }: TextOptions): string =>
+  detail ? `${name} (${id})` : name;
+
+function summary({ snapshot, madeAt, counts }: MonView, options: TextOptions): Block {
+  const { coordinator, quorum, nodes } = snapshot;
+  const dc = coordinator === null
+    ? "NONE"
+    : `${nodeLabel(coordinator, nodeId(coordinator, snapshot), options)} (version ${VERSION}) - ` +
+      `${isMixed(snapshot) ? "MIXED-VERSION " : ""}partition ${
+        quorum.held ? "with" : "WITHOUT"
+      } quorum`;
+  const { time, user, client, origin } = lastChange(snapshot);
+  const remarks = inParentheses([
+    ...counts.disabled === 0 ? [] : [`${counts.disabled} DISABLED`],
+    ...counts.blocked === 0 ? [] : [`${counts.blocked} BLOCKED from further action due to failure`],
+  ]);
+  const lines: readonly (readonly [Section, string])[] = [
+    ["stack", "Stack: corosync"],
+    ["dc", `Current DC: ${dc}`],
+    ["times", `Last updated: ${ctime(madeAt)}`],
+    ["times", `Last change:  ${time && `${time} by ${user} via ${client} on ${origin}`}`],
+    ["counts", `${count(nodes.length, "node")} configured`],
+    ["counts", `${count(counts.instances, "resource instance")} configured${remarks}`],
+  ];
+  return titled(
+    "Cluster Summary",
+    lines.flatMap(([section, text]) => options.sections.has(section) ? item(1, text) : []),
+  );
+}
+
+const layout = (depth: number, inactive = true): Layout => ({
+  depth,
+  inactive,
+  paint: plain,
+  columns: null,
+});
+
+function nodeList(nodes: readonly MonNode[], options: TextOptions): Block {
+  if (!options.byNode && !options.detail) return nodeLines(nodes, layout(1));
+  return nodes.flatMap((node) => {
+    const features = options.detail && node.online ? `, feature set ${FEATURE_SET}` : "";
+    const line = `Node ${nodeLabel(node.name, node.id, options)}: ${nodeWord(node)}${features}`;
+    const rows = node.resources.map(withoutNodes);
+    return options.byNode
+      ? [item(1, `${line}:`), item(2, "Resources:"), ...resourceLines(rows, layout(3))]
+      : [item(1, line)];
+  });
+}
+
+function resources(view: MonView, options: TextOptions): Block {
+  const { byNode, inactive } = options;
+  if (byNode && !inactive) return [];
+  const [title, none] = byNode
+    ? ["Inactive Resources", "No inactive resources"]
+    : inactive
+    ? ["Full List of Resources", "No resources"]
+    : ["Active Resources", "No active resources"];
+  const lines = resourceList(byNode ? { ...view, units: inactiveUnits(view) } : view, options);
+  return titled(title, lines.length > 0 ? lines : [item(1, none)]);
+}
+
+/** The units that are not completely active. */
+export const inactiveUnits = ({ units, snapshot }: MonView): readonly UnitRow[] =>
+  units.filter((unit) =>
+    (unit.kind === "clone" ? withStoppedInstances(unit, snapshot) : [unit])
+      .flatMap(resourcesIn).some(({ active }) => !active)
+  );
+
+export const resourceList = (
+  { units, snapshot }: MonView,
+  { inactive = false, detail }: Pick<TextOptions, "inactive" | "detail">,
+): Block =>
+  units.flatMap((unit) => {
+    if (unit.kind !== "clone" || !detail) return resourceLines([unit], layout(1, inactive));
+    if (!inactive && unit.instances.length === 0) return [];
+    const lines = resourceLines(withStoppedInstances(unit, snapshot), layout(2));
+    return titled(item(1, unitTitle(unit)), lines);
+  });
+
+/** The output of `crm_resource --list`, which names nodes only for clones. */
+export function resourceInventory(view: MonView): Block {
+  const units = view.units.map((unit): UnitRow => {
+    if (unit.kind === "clone") return unit;
+    return unit.kind === "group"
+      ? { ...unit, members: unit.members.map(withoutNodes) }
+      : withoutNodes(unit);
+  });
+  if (units.length === 0) return ["NO resources configured"];
+  return ["Full List of Resources:", ...resourceLines(units, layout(1))];
+}
+
+const withoutNodes = (row: ResourceRow): ResourceRow => ({ ...row, nodes: [] });
+
+const perNode = (
+  nodes: readonly MonNode[],
+  options: TextOptions,
+  linesOf: (node: MonNode) => Block,
+): Block =>
+  nodes.flatMap((node) =>
+    titled(item(1, `Node: ${nodeLabel(node.name, node.id, options)}`), linesOf(node))
+  );
+
+const attributeLines = ({ attributes }: MonNode): Block =>
+  attributes.map(([name, value]) => item(2, `${name.padEnd(32)}\t: ${value.padEnd(10)}`));
+
+const failcounts = ({ places }: MonNode): Block =>
+  places.filter(({ here }) => here.failcount > 0).map((place) => item(2, historyTitle(place)));
+
+function historyTitle({ resource, here: { failcount, lastFailure } }: Place): string {
+  return [
+    `${resource.id}: migration-threshold=${Math.min(resource.migrationThreshold, INFINITY)}`,
+    ...failcount === 0 ? [] : [`fail-count=${Math.min(failcount, INFINITY)}`],
+    ...lastFailure === null ? [] : [`last-failure='${ctime(lastFailure.wall)}'`],
+  ].join(" ");
+}
+
+const operationLines = ({ places }: MonNode, { timing }: TextOptions): Block =>
+  places.flatMap((place) => [
+    item(2, `${historyTitle(place)}:`),
+    ...place.here.history.map((entry) => {
+      const { code, text } = resultOf(entry);
+      const times = `last-rc-change="${ctime(entry.wall)}" ` +
+        `exec-time="${Math.round(entry.took)}ms" queue-time="0ms" rc=${code} (${text})`;
+      const details = [
+        ...entry.interval > 0 ? [`interval="${entry.interval}ms"`] : [],
+        ...timing ? [times] : [],
+      ].join(" ");
+      return item(3, `(${CALL_ID}) ${entry.action}${details && `: ${details}`}`);
+    }),
+  ]);
+
+const failureLines = (nodes: readonly MonNode[], { detail }: TextOptions): Block =>
+  nodes.flatMap(({ places }) => places).flatMap(({ resource, here: { node, lastFailure } }) =>
+    lastFailure === null
+      ? []
+      : item(1, (detail ? detailedFailure : failure)(resource.id, node, lastFailure))
+  );
+
+function failure(id: string, node: string, entry: HistoryEntry): string {
+  const { action, interval, status, reason, wall } = entry;
+  const { text, execution } = resultOf(entry);
+  const task = interval > 0 ? `${duration(interval)}-interval ${action}` : action;
+  const result = status === null
+    ? `could not be executed (${execution}${reason && `: ${reason}`})`
+    : `returned '${text}'${reason && ` (${reason})`}`;
+  const took = duration(Math.round(entry.took));
+  return `${id} ${task} on ${node} ${result} at ${ctime(wall)}${took && ` after ${took}`}`;
+}
+
+function detailedFailure(id: string, node: string, entry: HistoryEntry): string {
+  const { code, text, execution } = resultOf(entry);
+  return `${operationKey(id, entry)} on ${node} '${text}' (${code}): call=${CALL_ID}, ` +
+    `status='${execution}', ${entry.reason && `exitreason='${entry.reason}', `}` +
+    `last-rc-change='${ctime(entry.wall)}', queued=0ms, exec=${Math.round(entry.took)}ms`;
+}
+
+/** `1m30s`, `1.500s`, `20ms`; empty for zero. */
+function duration(time: Millis): string {
+  const part = (value: number, unit: string): string => value < 1 ? "" : Math.floor(value) + unit;
+  const rest = time % 60_000;
+  const seconds = rest < 1000
+    ? part(rest, "ms")
+    : `${(rest / 1000).toFixed(rest % 1000 === 0 ? 0 : 3)}s`;
+  return part(time / 86_400_000, "d") + part(time / 3_600_000 % 24, "h") +
+    part(time / 60_000 % 60, "m") + seconds;
+}
+
+const FENCE_ACTIONS: Readonly<Record<string, string>> = { on: "unfencing", off: "turning off" };
+
+function fenceLine(attempt: FenceAttempt, { sections, detail }: TextOptions): string {
+  const { action, target, by, state, why, wall, took } = attempt;
+  const subject = `${own(FENCE_ACTIONS, action) ?? action} of ${target}`;
+  const client = detail ? `client=${FENCE_CLIENT}, origin=${by}` : `for ${FENCE_CLIENT}@${by}`;
+  if (state === "underWay") {
+    return item(1, detail ? `${subject} pending: ${client}` : `${subject} ${client} pending`);
+  }
+  const result = state === "done" ? "successful" : `failed${why && ` (${why})`}`;
+  const time = isoTime(wall + took);
+  const isLast = !sections.has("fencing-succeeded");
+  return item(
+    1,
+    detail
+      ? `${subject} ${result}: delegate=${by}, ${client}, ` +
+        `${isLast ? "last-failed" : "completed"}='${time}'`
+      : `${subject} by ${by} ${client} ${isLast ? "last " : ""}${result} at ${time}`,
+  );
+}
+
+const banLines = ({ snapshot, nodes }: MonView, options: TextOptions): Block =>
+  bansByNode(snapshot).flatMap(({ id, resource, promoted, node: name }) =>
+    nodes.filter((node) => node.name === name).map((node) =>
+      item(
+        1,
+        `${id}\tprevents ${resource} from running ${promoted ? "as Promoted " : ""}on ` +
+          nodeLabel(name, node.id, options),
+      )
+    )
+  );

@@ -1,0 +1,252 @@
+/**
+ * The status in Pacemaker's terms, for crm_mon's text and XML. Fence devices are resources, and
+ * hb's own remarks and names are removed, because monitoring plugins parse this output.
+ */
+import {
+  type CloneRow,
+  type Counts,
+  type NodeRow,
+  type ResourceRow,
+  resourcesIn,
+  type UnitRow,
+} from "../../../views/crm_mon/mod.ts";
+import {
+  type FenceAttempt,
+  type HistoryEntry,
+  stripNumber,
+  type WallTime,
+} from "../../../model/mod.ts";
+import type { FenceDeviceView, NodeView, Snapshot } from "../../../engine/node/mod.ts";
+import {
+  countInstances,
+  formatWall,
+  isMember,
+  type Place,
+  placesByNode,
+  resourcesOn,
+  rowsOf,
+  type StatusDocument,
+} from "../../../views/status/mod.ts";
+
+/** The imitated release of Pacemaker, and its feature set. */
+export const VERSION = "2.1.5";
+export const FEATURE_SET = "3.16.1";
+
+/** crm_mon's --node and --resource. */
+export interface Filter {
+  readonly node?: string | undefined;
+  readonly resource?: string | undefined;
+}
+
+export interface MonNode extends NodeRow {
+  readonly id: number;
+  /** False after a clean shutdown. */
+  readonly expectedUp: boolean;
+  readonly resources: readonly ResourceRow[];
+  /** Sorted by name. */
+  readonly attributes: readonly (readonly [name: string, value: string])[];
+  /** The resources that have a history or a failure on this node. */
+  readonly places: readonly Place[];
+}
+
+export interface MonView {
+  readonly madeAt: WallTime;
+  /** The filter does not apply to it. */
+  readonly snapshot: Snapshot;
+  readonly nodes: readonly MonNode[];
+  /** Anonymous clones contain only their active instances; see `withStoppedInstances`. */
+  readonly units: readonly UnitRow[];
+  readonly counts: Counts;
+  /** The newest first. */
+  readonly fenceHistory: readonly FenceAttempt[];
+}
+
+export function monView({ snapshot: whole, madeAt }: StatusDocument, filter: Filter = {}): MonView {
+  // hb also calls a resource blocked while there is no DC. In Pacemaker the word implies a failure.
+  const snapshot = whole.coordinator !== null
+    ? whole
+    : { ...whole, units: whole.units.map((unit) => ({ ...unit, blocked: null })) };
+  const rows = rowsOf(snapshot);
+  const devices = snapshot.fencing.devices.map((device) => deviceRow(device, snapshot));
+  const units = [...devices, ...rows.units].flatMap((unit) => selected(translated(unit), filter));
+  const ids = new Set(units.flatMap(resourcesIn).map(({ id }) => id));
+  const isSelected = ({ id }: { readonly id: string }): boolean =>
+    filter.resource === undefined || ids.has(id);
+  const histories = placesByNode(
+    snapshot,
+    ({ resource, here }) =>
+      isSelected(resource) &&
+      (here.history.length > 0 || here.failcount > 0 || here.lastFailure !== null),
+  );
+  const nodes = snapshot.nodes.flatMap((node, index): readonly MonNode[] => {
+    const row = rows.nodes[index];
+    if (row === undefined || !isSelectedNode(node.name, filter)) return [];
+    const resources = [
+      ...devices.filter(({ nodes }) => nodes.includes(node.name)),
+      ...resourcesOn(node.name, snapshot).map(translatedResource),
+    ];
+    return [{
+      ...row,
+      witness: false,
+      remarks: [],
+      id: nodeId(node.name, snapshot),
+      expectedUp: node.because !== "left",
+      resources: resources.filter(isSelected),
+      attributes: attributesOf(node),
+      places: histories.find((history) => history.node === node.name)?.places ?? [],
+    }];
+  });
+  const counts = countInstances(snapshot);
+  return {
+    madeAt,
+    snapshot,
+    nodes,
+    units,
+    counts: { ...counts, instances: counts.instances + devices.length },
+    fenceHistory: snapshot.fencing.history.filter(({ action, target }) =>
+      action !== "status" && isSelectedNode(target, filter)
+    ),
+  };
+}
+
+/** Nodes are numbered from 1, in the order of the configuration. */
+export const nodeId = (name: string, { nodes }: Snapshot): number =>
+  nodes.findIndex((node) => node.name === name) + 1;
+
+const isSelectedNode = (name: string, { node = name }: Filter): boolean => name === node;
+
+const attributesOf = (node: NodeView): MonNode["attributes"] =>
+  isMember(node)
+    ? Object.entries({ ...node.attributes.permanent, ...node.attributes.transient })
+      .toSorted(([one], [other]) => one < other ? -1 : 1)
+    : [];
+
+/**
+ * hb monitors a device on every node that may use it, and Pacemaker on one. The row names the first
+ * of these nodes on which the monitor has not failed.
+ */
+function deviceRow({ name, agent, on }: FenceDeviceView, snapshot: Snapshot): ResourceRow {
+  const hasAgent = agent.kind !== "manual" && agent.kind !== "watchdog";
+  const candidates = snapshot.nodes.filter((node) => isMember(node) && !node.standby).flatMap((
+    { name: node },
+  ) => hasAgent ? on.filter((here) => here.node === node) : { node, state: "unknown" });
+  const place = candidates.find(({ state }) => state !== "failed") ?? candidates[0];
+  return {
+    kind: "resource",
+    id: name,
+    agent: `stonith:${"name" in agent ? agent.name : `fence_${agent.kind}`}`,
+    role: place === undefined ? "stopped" : "started",
+    active: place !== undefined,
+    nodes: place === undefined ? [] : [place.node],
+    pending: null,
+    failed: place?.state === "failed",
+    blocked: false,
+    unmanaged: snapshot.maintenance ? "unmanaged" : null,
+    targetRole: null,
+  };
+}
+
+const translatedResource = ({ doubt: _, ...row }: ResourceRow): ResourceRow => ({
+  ...row,
+  agent: row.agent === "hb:vip" ? "ocf:heartbeat:IPaddr2" : row.agent,
+  unmanaged: row.unmanaged && "unmanaged",
+  unmonitored: false,
+});
+
+type Instance = CloneRow["instances"][number];
+
+const translatedInstance = (unit: Instance): Instance =>
+  unit.kind === "group"
+    ? {
+      ...unit,
+      unmanaged: unit.unmanaged && "unmanaged",
+      members: unit.members.map(translatedResource),
+    }
+    : translatedResource(unit);
+
+function translated(unit: UnitRow): UnitRow {
+  if (unit.kind !== "clone") return translatedInstance(unit);
+  return {
+    ...unit,
+    unmanaged: unit.unmanaged && "unmanaged",
+    instances: numbered(unit.instances.map(translatedInstance), unit),
+    without: unit.without.map((list) =>
+      list.condition === "moving" ? { ...list, word: "Unknown" } : list
+    ),
+  };
+}
+
+/** Pacemaker numbers the instances of a cloned group, even if the clone is anonymous. */
+const numbered = (instances: readonly Instance[], { of, unique }: CloneRow): readonly Instance[] =>
+  instances.map((each, index) =>
+    each.kind === "group" && !unique ? { ...each, id: `${of}:${index}` } : each
+  );
+
+/** The XML and the detailed text list all `clone-max` instances of a clone. */
+export function withStoppedInstances(clone: CloneRow, snapshot: Snapshot): readonly Instance[] {
+  const unit = snapshot.units.find(({ name }) => name === clone.id);
+  if (unit === undefined || clone.unique) return clone.instances;
+  // Without the active nodes, the cloned unit is stopped, or unknown if another node may run it.
+  const active = rowsOf({ ...snapshot, units: [unit] }).units.flatMap(resourcesIn)
+    .flatMap(({ nodes }) => nodes);
+  const nodes = snapshot.nodes.filter(({ name }) => !active.includes(name));
+  const [stopped] = rowsOf({ ...snapshot, nodes, units: [{ ...unit, clone: null }] }).units;
+  if (stopped === undefined || stopped.kind === "clone") return clone.instances;
+  const length = Math.max(0, clone.max - clone.instances.length);
+  const more = Array.from({ length }, () => translatedInstance(stopped));
+  return numbered([...clone.instances, ...more], clone);
+}
+
+/** Applies the filter. As in Pacemaker, --node does not hide inactive resources. */
+function selected<Unit extends UnitRow>(unit: Unit, filter: Filter): readonly Unit[] {
+  const names = [unit.id, stripNumber(unit.id), unit.kind === "clone" ? unit.of : unit.id];
+  const isNamed = filter.resource === undefined || names.includes(filter.resource);
+  const inner = isNamed ? { node: filter.node } : filter;
+  const isHere = (name: string): boolean => isSelectedNode(name, filter);
+  switch (unit.kind) {
+    case "resource":
+      return isNamed && (!unit.active || unit.nodes.some(isHere)) ? [unit] : [];
+    case "group": {
+      const members = unit.members.flatMap((member) => selected(member, inner));
+      return members.length > 0 ? [{ ...unit, members }] : [];
+    }
+    case "clone": {
+      const instances = unit.instances.flatMap((instance) => selected(instance, inner));
+      const without = unit.without.map((list) => ({ ...list, names: list.names.filter(isHere) }));
+      const max = unit.max - unit.instances.length + instances.length;
+      return isNamed || instances.length > 0 ? [{ ...unit, instances, without, max }] : [];
+    }
+  }
+}
+
+/** The active revision of the configuration. Heartbeat 3 mode has no revisions. */
+export function lastChange(
+  { revisions }: Snapshot,
+): Readonly<Record<"time" | "user" | "client" | "origin", string>> {
+  if (revisions === undefined) return { time: "", user: "", client: "", origin: "" };
+  const { when, who, node } = revisions.loaded;
+  return { time: ctime(when), user: who ?? "root", client: "cibadmin", origin: node };
+}
+
+/** Like ctime(3), which pads the day with a space. */
+export const ctime = (wall: WallTime): string => formatWall(wall).replace(/ 0(\d) /, "  $1 ");
+
+export const isoTime = (wall: WallTime): string =>
+  new Date(wall).toISOString().replace("T", " ").replace(/\.\d+/, "");
+
+/** An operation's result. Pacemaker reports a generic error if the agent returned no status. */
+export const resultOf = (
+  { status, meaning }: HistoryEntry,
+): { readonly code: number; readonly text: string; readonly execution: string } =>
+  status === null
+    ? { code: 1, text: "error", execution: meaning.replace(/\b\w/g, (one) => one.toUpperCase()) }
+    : { code: status, text: meaning, execution: "complete" };
+
+/** Pacemaker's probe is a monitor. */
+export const taskOf = ({ action }: HistoryEntry): string => action === "probe" ? "monitor" : action;
+
+/** hb does not number operations. */
+export const CALL_ID = 0;
+
+/** hb fences from its daemon, like Pacemaker's controller. */
+export const FENCE_CLIENT = "pacemaker-controld";

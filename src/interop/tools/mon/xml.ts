@@ -1,0 +1,228 @@
+/** crm_mon's XML, which agents read with grep and xmllint. The order is that of Pacemaker 2.1.5. */
+import { pendingWord, ROLE_WORDS, type UnitRow } from "../../../views/crm_mon/mod.ts";
+import { own } from "../../../base/mod.ts";
+import { type FenceAttempt, INFINITY } from "../../../model/mod.ts";
+import type { Snapshot } from "../../../engine/node/mod.ts";
+import { isMixed, type Place } from "../../../views/status/mod.ts";
+import { bansXml } from "../ban_xml.ts";
+import { operationKey } from "../operation_lines.ts";
+import { element, listUnlessEmpty, type XmlElement } from "../xml.ts";
+import type { Section } from "./sections.ts";
+import { inactiveUnits } from "./text.ts";
+import {
+  CALL_ID,
+  ctime,
+  FEATURE_SET,
+  FENCE_CLIENT,
+  isoTime,
+  lastChange,
+  type MonNode,
+  type MonView,
+  nodeId,
+  resultOf,
+  taskOf,
+  VERSION,
+  withStoppedInstances,
+} from "./view.ts";
+
+/** @param byNode puts active resources below their nodes (crm_mon -n). */
+export function monXml(
+  view: MonView,
+  sections: ReadonlySet<Section>,
+  byNode: boolean,
+): readonly XmlElement[] {
+  const { snapshot, nodes, madeAt } = view;
+  const when = (section: Section, ...elements: readonly XmlElement[]): readonly XmlElement[] =>
+    sections.has(section) ? elements : [];
+  const perNode = (childrenOf: (node: MonNode) => readonly XmlElement[]): readonly XmlElement[] =>
+    nodes.flatMap((node) => listUnlessEmpty("node", { name: node.name }, childrenOf(node)));
+  const units = (byNode ? inactiveUnits(view) : view.units).map((unit) => unitXml(unit, snapshot));
+  const attributes = perNode((node) =>
+    node.attributes.map(([name, value]) => element("attribute", { name, value }))
+  );
+  const history = perNode(({ places }) => places.map(resourceHistory));
+  const failures = nodes.flatMap(({ places }) => places).flatMap(failure);
+  const fenceEvents = view.fenceHistory.flatMap((attempt) =>
+    when(FENCE_STATES[attempt.state].section, fenceEvent(attempt))
+  );
+  const { instances: number, disabled, blocked } = view.counts;
+  return [
+    element("pacemakerd", {
+      sys_from: "pacemakerd",
+      state: "running",
+      last_updated: isoTime(madeAt),
+    }),
+    ...listUnlessEmpty("summary", {}, [
+      ...when("stack", element("stack", { type: "corosync" })),
+      ...when("dc", currentDc(snapshot)),
+      ...when("times", element("last_update", { time: ctime(madeAt) })),
+      ...when("times", element("last_change", lastChange(snapshot))),
+      ...when("counts", element("nodes_configured", { number: snapshot.nodes.length })),
+      ...when("counts", element("resources_configured", { number, disabled, blocked })),
+      ...when("options", clusterOptions(snapshot)),
+    ]),
+    ...when("nodes", element("nodes", {}, nodes.map((node) => nodeXml(node, snapshot, byNode)))),
+    ...when("resources", element("resources", {}, units)),
+    ...when("attributes", ...listUnlessEmpty("node_attributes", {}, attributes)),
+    ...when(
+      sections.has("operations") ? "operations" : "failcounts",
+      element("node_history", {}, history),
+    ),
+    ...when("failures", ...listUnlessEmpty("failures", {}, failures)),
+    ...listUnlessEmpty("fence_history", {}, fenceEvents),
+    ...when("bans", ...bansXml(snapshot)),
+  ];
+}
+
+function currentDc(snapshot: Snapshot): XmlElement {
+  const { coordinator: name, quorum } = snapshot;
+  return element(
+    "current_dc",
+    name === null ? { present: false } : {
+      present: true,
+      version: VERSION,
+      name,
+      id: nodeId(name, snapshot),
+      with_quorum: quorum.held,
+      mixed_version: isMixed(snapshot),
+    },
+  );
+}
+
+/** The timeouts are Pacemaker's defaults, because hb sets them for each device. */
+const clusterOptions = ({ properties }: Snapshot): XmlElement =>
+  element("cluster_options", {
+    ...Object.fromEntries(OPTIONS.map((name) => [name, own(properties, name) ?? "false"])),
+    "stonith-timeout-ms": 60_000,
+    "priority-fencing-delay-ms": 0,
+  });
+
+const OPTIONS = [
+  "stonith-enabled",
+  "symmetric-cluster",
+  "no-quorum-policy",
+  "maintenance-mode",
+  "stop-all-resources",
+] as const;
+
+const nodeXml = (node: MonNode, snapshot: Snapshot, byNode: boolean): XmlElement =>
+  element("node", {
+    name: node.name,
+    id: node.id,
+    online: node.online,
+    standby: node.standby === true,
+    standby_onfail: false,
+    maintenance: node.maintenance,
+    pending: node.pending,
+    unclean: node.unclean,
+    health: node.health ?? "green",
+    ...node.online ? { feature_set: FEATURE_SET } : {},
+    shutdown: false,
+    expected_up: node.expectedUp,
+    is_dc: node.name === snapshot.coordinator,
+    resources_running: node.resources.length,
+    type: "member",
+  }, byNode ? node.resources.map((row) => unitXml(row, snapshot)) : []);
+
+function unitXml(unit: UnitRow, snapshot: Snapshot): XmlElement {
+  const { id, kind } = unit;
+  const managed = unit.unmanaged === null;
+  switch (kind) {
+    case "clone": {
+      const { promotable: multi_state, unique, disabled } = unit;
+      const failures = { failed: false, failure_ignored: false };
+      const attributes = { id, multi_state, unique, managed, disabled, ...failures };
+      const instances = withStoppedInstances(unit, snapshot);
+      return element(kind, attributes, instances.map((instance) => unitXml(instance, snapshot)));
+    }
+    case "group": {
+      const { members, disabled } = unit;
+      const attributes = { id, number_resources: members.length, managed, disabled };
+      return element(kind, attributes, members.map((member) => unitXml(member, snapshot)));
+    }
+    case "resource": {
+      const { agent, role, targetRole, active, blocked, failed } = unit;
+      const nodes = active ? unit.nodes : [];
+      const pending = pendingWord(unit.pending);
+      const attributes = {
+        id,
+        resource_agent: agent,
+        // Pacemaker calls a resource stopped until it has been found running.
+        role: ROLE_WORDS[role === "unknown" ? "stopped" : role],
+        ...targetRole === null ? {} : { target_role: ROLE_WORDS[targetRole] },
+        active,
+        orphaned: false,
+        blocked,
+        managed,
+        failed,
+        failure_ignored: false,
+        nodes_running_on: nodes.length,
+        ...pending === undefined ? {} : { pending },
+      };
+      const places = nodes.map((name) =>
+        element("node", { name, id: nodeId(name, snapshot), cached: true })
+      );
+      return element(kind, attributes, places);
+    }
+  }
+}
+
+const FENCE_STATES = {
+  underWay: { status: "pending", section: "fencing-pending" },
+  done: { status: "success", section: "fencing-succeeded" },
+  failed: { status: "failed", section: "fencing-failed" },
+} as const;
+
+const fenceEvent = ({ state, why, action, target, by, wall, took }: FenceAttempt): XmlElement =>
+  element("fence_event", {
+    action,
+    target,
+    client: FENCE_CLIENT,
+    origin: by,
+    status: FENCE_STATES[state].status,
+    ...state === "failed" ? { "exit-reason": why } : {},
+    ...state === "underWay" ? {} : { delegate: by, completed: isoTime(wall + took) },
+  });
+
+function resourceHistory({ resource, here }: Place): XmlElement {
+  const { failcount, lastFailure, history } = here;
+  const attributes = {
+    id: resource.id,
+    orphan: false,
+    "migration-threshold": Math.min(resource.migrationThreshold, INFINITY),
+    ...failcount === 0 ? {} : { "fail-count": Math.min(failcount, INFINITY) },
+    ...lastFailure === null ? {} : { "last-failure": ctime(lastFailure.wall) },
+  };
+  const operations = history.map((entry) =>
+    element("operation_history", {
+      call: CALL_ID,
+      task: taskOf(entry),
+      rc: resultOf(entry).code,
+      rc_text: resultOf(entry).text,
+      ...entry.interval === 0 ? {} : { interval: `${entry.interval}ms` },
+      "last-rc-change": ctime(entry.wall),
+      "exec-time": `${Math.round(entry.took)}ms`,
+      "queue-time": "0ms",
+    })
+  );
+  return element("resource_history", attributes, operations);
+}
+
+function failure({ resource, here: { node, lastFailure: entry } }: Place): readonly XmlElement[] {
+  if (entry === null) return [];
+  const { code, text, execution } = resultOf(entry);
+  return [element("failure", {
+    op_key: operationKey(resource.id, entry),
+    node,
+    exitstatus: text,
+    exitreason: entry.reason,
+    exitcode: code,
+    call: CALL_ID,
+    status: execution,
+    "last-rc-change": isoTime(entry.wall),
+    queued: 0,
+    exec: Math.round(entry.took),
+    interval: entry.interval,
+    task: taskOf(entry),
+  })];
+}

@@ -1,0 +1,44 @@
+/** The operations of resources, a line each, as `crm_resource -O` prints them. */
+import { formatAgentRef, type HistoryEntry, stripNumber } from "../../model/mod.ts";
+import { everywhere, formatWall, namesUp, type StatusDocument } from "../../views/status/mod.ts";
+
+export interface Wanted {
+  readonly resource: string | null;
+  readonly node: string | null;
+  /** Also on nodes where the resource is stopped. */
+  readonly all: boolean;
+}
+
+export function operationLines(
+  { snapshot }: StatusDocument,
+  { resource, node, all }: Wanted,
+): readonly string[] {
+  const up = namesUp(snapshot);
+  return everywhere(snapshot).flatMap(({ resource: one, here }) => {
+    const { id } = one;
+    const isNamed = resource === null || stripNumber(id) === resource ||
+      id as string === resource;
+    const isThere = up.has(here.node) && (node === null || here.node as string === node);
+    if (!isNamed || !isThere || !(all || here.state === "started")) return [];
+    const role = here.promoted ? "Promoted" : here.state === "started" ? "Started" : "Stopped";
+    const begun = here.busy === null
+      ? []
+      : [`${operationKey(id, { action: here.busy, interval: 0 })} (node=${here.node}): pending`];
+    return [...here.history.map((entry) => formatOperation(id, here.node, entry)), ...begun]
+      .map((line) => `${id} (${formatAgentRef(one.agent)}): ${role}: ${line}`);
+  });
+}
+
+/** `call` is 0: hb does not number operations. */
+function formatOperation(id: string, node: string, entry: HistoryEntry): string {
+  const { status, wall, took, meaning } = entry;
+  const done = status === null ? meaning : "complete";
+  return `${operationKey(id, entry)} (node=${node}, call=0, rc=${status ?? 1}, ` +
+    `last-rc-change='${formatWall(wall)}', exec=${Math.round(took)}ms): ${done}`;
+}
+
+/** `web_monitor_10000` */
+export const operationKey = (
+  id: string,
+  { action, interval }: Pick<HistoryEntry, "action" | "interval">,
+): string => `${id}_${action === "probe" ? "monitor" : action}_${interval}`;

@@ -1,0 +1,86 @@
+/** Options as Pacemaker's and Heartbeat's commands have them. */
+import {
+  type CommandLine as Options,
+  type OptionKind,
+  readCommandLine,
+  refuse,
+  type Result,
+} from "../../base/mod.ts";
+
+import { type Call, Exit, fail, type Outcome } from "./tool.ts";
+
+export type { CommandLine as Options } from "../../base/mod.ts";
+
+/**
+ * The meaning of each option, and its spellings without dashes: `"name=": "n name attr-name"`. `=`
+ * after the meaning: it has a value. `?`: the value may be left out. Of two equal spellings the
+ * later one counts.
+ */
+export type Spellings = Readonly<Record<string, string>>;
+
+const kindsOf = (spellings: Spellings): Record<string, readonly [string, OptionKind]> =>
+  Object.fromEntries(
+    Object.entries(spellings).flatMap(([entry, all]) => {
+      const [, meaning = "", mark] = /^(.*?)([=?]?)$/.exec(entry) ?? [];
+      const kind = mark === "=" ? "value" : mark === "?" ? "maybe" : "flag";
+      return all.split(" ").map((spelling) => [spelling, [meaning, kind]] as const);
+    }),
+  );
+
+export function readOptions(
+  args: readonly string[],
+  spellings: Spellings,
+): Result<Options, string> {
+  const read = readCommandLine(args, kindsOf(spellings));
+  if (read.ok) return read;
+  const { kind, word } = read.problem;
+  return refuse(kind === "unknown" ? `Unknown option ${word}` : `Missing argument for ${word}`);
+}
+
+/** A tool that begins once its options have been read. */
+export const withOptions = <End extends Outcome>(
+  spellings: Spellings,
+  run: (options: Options, call: Call) => End | Promise<End>,
+  usageStatus: number = Exit.usage,
+) =>
+async (call: Call): Promise<End | number> => {
+  const read = readOptions(call.args, spellings);
+  if (!read.ok) return fail(call, usageStatus, read.problem);
+  const node = valueOf(read.value, "node");
+  if (node === undefined) return await run(read.value, call);
+  const name = await configuredNodeName(node, call);
+  const given = read.value.given.map((option) =>
+    option[0] === "node" ? ["node", name] as const : option
+  );
+  return await run({ ...read.value, given }, call);
+};
+
+/** Pacemaker ignores the case of node names. An unknown name is returned unchanged. */
+async function configuredNodeName(typed: string, call: Call): Promise<string> {
+  const matches = (name: string): boolean => name.toLowerCase() === typed.toLowerCase();
+  const local = call.environment("HB_NODE");
+  if (local !== undefined && matches(local)) return local;
+  const status = await call.status();
+  const names = status.ok ? status.value.snapshot.nodes.map(({ name }) => name) : [];
+  return names.find(matches) ?? typed;
+}
+
+/** The last value of an option; undefined: it was not given, or has none. */
+export const valueOf = ({ given }: Options, meaning: string): string | undefined =>
+  given.findLast(([each]) => each === meaning)?.[1] ?? undefined;
+
+export const has = ({ given }: Options, meaning: string): boolean =>
+  given.some(([each]) => each === meaning);
+
+/** The last given one of these options. */
+export const lastOf = <Meaning extends string>(
+  { given }: Options,
+  meanings: readonly Meaning[],
+): Meaning | undefined =>
+  given.findLast(([each]) => meanings.some((meaning) => meaning === each))?.[0] as
+    | Meaning
+    | undefined;
+
+/** The values that Pacemaker reads as true. */
+export const isOn = (value: string | null | undefined): boolean =>
+  /^(on|true|yes|y|1)$/i.test(value ?? "");

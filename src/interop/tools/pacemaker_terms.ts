@@ -1,0 +1,129 @@
+/** Resources of cluster.toml in Pacemaker's terms, for the CIB and for crm's syntax. */
+import {
+  type AgentRef,
+  type CloneConfig,
+  type ClusterConfig,
+  formatScore,
+  type GroupConfig,
+  INFINITY,
+  type Millis,
+  type ResourceConfig,
+  type ResourceMeta,
+  TIMED_ACTIONS,
+} from "../../model/mod.ts";
+
+/** Name and value, as Pacemaker writes them. */
+export type Pairs = readonly (readonly [name: string, value: string])[];
+
+interface PacemakerOperation {
+  readonly name: string;
+  readonly interval: string;
+  /** timeout, on-fail, role and the like; no name and no interval. */
+  readonly options: Pairs;
+  readonly params: Pairs;
+}
+
+/** Meta attributes with [defaults] applied, without those that equal Pacemaker's defaults. */
+export function metaOfResource(resource: ResourceConfig): Pairs {
+  const { migrationThreshold, failureTimeout, stickiness, meta } = resource;
+  return metaPairs({
+    ...meta,
+    ...migrationThreshold >= INFINITY ? {} : { migrationThreshold },
+    ...failureTimeout === 0 ? {} : { failureTimeout },
+    ...stickiness === 0 ? {} : { stickiness },
+  });
+}
+
+export const metaPairs = (meta: ResourceMeta): Pairs =>
+  Object.entries(meta).map(([name, value]) => [pacemakerName(name), valueOf(name, value)]);
+
+export const pacemakerName = (name: string): string => NAMES[name] ?? dashed(name);
+
+/** Names that are not just hb's name with dashes. */
+const NAMES: Readonly<Record<string, string>> = {
+  managed: "is-managed",
+  stickiness: "resource-stickiness",
+  colocated: "collocated",
+};
+
+const dashed = (name: string): string => name.replace(/[A-Z]/g, (one) => `-${one.toLowerCase()}`);
+
+function valueOf(name: string, value: string | number | boolean): string {
+  if (name === "failureTimeout") return inTime(Number(value));
+  if (name === "targetRole") return capital(String(value));
+  return typeof value === "number" ? formatScore(value) : String(value);
+}
+
+export const amounts = (values: Readonly<Record<string, number>>): Pairs =>
+  Object.entries(values).map(([name, value]) => [name, String(value)]);
+
+export const capital = (word: string): string =>
+  `${word.slice(0, 1).toUpperCase()}${word.slice(1)}`;
+
+/** Pacemaker reads a number alone as seconds. */
+export const inTime = (time: Millis): string => time % 1000 === 0 ? `${time / 1000}s` : `${time}ms`;
+
+export function operationsOf(resource: ResourceConfig): readonly PacemakerOperation[] {
+  const { timeouts, onFail, monitors } = resource;
+  const pairs = (options: Readonly<Record<string, string | undefined | null>>): Pairs =>
+    Object.entries(options).flatMap(([name, value]) => value ? [[name, value] as const] : []);
+  const timeOf = (time: Millis | undefined) => time === undefined ? undefined : inTime(time);
+  const once = TIMED_ACTIONS.filter((action) => action !== "monitor").flatMap((name) => {
+    const options = pairs({ timeout: timeOf(timeouts[name]), "on-fail": onFail[name] });
+    return options.length === 0 ? [] : [{ name, interval: "0s", options, params: [] }];
+  });
+  const recurring = monitors.map((monitor) => ({
+    name: "monitor",
+    interval: inTime(monitor.interval),
+    options: pairs({
+      timeout: timeOf(monitor.timeout ?? timeouts.monitor),
+      "on-fail": monitor.onFail ?? onFail.monitor,
+      role: monitor.role && capital(monitor.role),
+      "start-delay": timeOf(monitor.startDelay),
+      enabled: monitor.enabled === false ? "false" : undefined,
+    }),
+    params: monitor.depth === 0 ? [] : [["OCF_CHECK_LEVEL", String(monitor.depth)] as const],
+  }));
+  return [...once, ...recurring];
+}
+
+/** `class`, `provider` and `type`. Pacemaker has no class `hb`. */
+export const agentPairs = (agent: AgentRef): Readonly<Record<string, string>> => ({
+  class: agent.class,
+  ...agent.class === "ocf" ? { provider: agent.provider } : {},
+  type: agent.type,
+});
+
+/** A resource, group or clone on the highest level, with its contents. */
+export type Tree =
+  | { readonly kind: "resource"; readonly resource: ResourceConfig }
+  | {
+    readonly kind: "group";
+    readonly group: GroupConfig;
+    readonly members: readonly ResourceConfig[];
+  }
+  | { readonly kind: "clone"; readonly clone: CloneConfig; readonly of: Tree | null };
+
+/** In the order of Pacemaker's documents: resources, groups, clones. */
+export function treesOf({ resources, groups, clones }: ClusterConfig): readonly Tree[] {
+  const group = (each: GroupConfig): Tree => ({
+    kind: "group",
+    group: each,
+    members: each.members.flatMap((id) => resources.find((one) => one.id === id) ?? []),
+  });
+  const resource = (each: ResourceConfig): Tree => ({ kind: "resource", resource: each });
+  const inside = new Set<string>([
+    ...groups.flatMap(({ members }) => members),
+    ...clones.map(({ of }) => of),
+  ]);
+  const cloned = (name: string): Tree | null => {
+    const whole = groups.find((each) => each.name as string === name);
+    const alone = resources.find(({ id }) => id as string === name);
+    return whole !== undefined ? group(whole) : alone !== undefined ? resource(alone) : null;
+  };
+  return [
+    ...resources.filter(({ id }) => !inside.has(id)).map(resource),
+    ...groups.filter(({ name }) => !inside.has(name)).map(group),
+    ...clones.map((clone): Tree => ({ kind: "clone", clone, of: cloned(clone.of) })),
+  ];
+}

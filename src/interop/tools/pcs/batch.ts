@@ -1,0 +1,180 @@
+/**
+ * The batch idiom: `pcs cluster cib FILE`, `pcs -f FILE …` and `pcs cluster cib-push FILE`.
+ *
+ * FILE holds a copy of cluster.toml, and the digest of the configuration that it was copied from. A
+ * push succeeds only while that configuration is active, so it cannot undo a change that was made
+ * meanwhile. hb reads only edited values from the XML, so a push keeps a redacted password.
+ */
+import {
+  type Batch,
+  batchDigest,
+  type BatchReference,
+  type BatchStamp,
+  formatBatch,
+  formatTomlBatch,
+  parseBatch,
+  type XmlBatch,
+} from "../../cib/mod.ts";
+import {
+  applyBatchEdits,
+  type CommandLine,
+  readIntermediate,
+  readPairs,
+  reject,
+  viewDigest,
+} from "../../convert/mod.ts";
+import { ok, printable, refuse } from "../../../base/mod.ts";
+import type { ClusterConfig } from "../../../model/mod.ts";
+import { warnOfOmissions } from "../cib_writer/omissions.ts";
+import { sectionOf, writeCib } from "../cib_writer/write_cib.ts";
+import { shownConfig } from "../shown_config.ts";
+import { type Call, Exit, type Outcome, withConfig } from "../tool.ts";
+import { printXml } from "../xml.ts";
+import { hostOf, valueOf } from "./host.ts";
+
+const digestOfShown = (shown: ClusterConfig): string => batchDigest(JSON.stringify(shown));
+
+const outdated = (file: string): string =>
+  `the configuration has changed since ${file} was saved, and the push would undo that change ` +
+  "(see hb config history). Run pcs cluster cib again, and repeat the pcs -f commands";
+
+export async function readBatch(file: string, call: Call): Promise<Batch> {
+  const content = await hostOf(call).readFile(file);
+  const remedy = `create it with: pcs cluster cib ${file}`;
+  if (!content.ok) reject(`cannot read ${file}: ${content.problem}; ${remedy}`);
+  const batch = parseBatch(content.value) ?? reject(
+    /^\s*</.test(content.value)
+      ? `${file}:1:1: this CIB is not from hb's pcs cluster cib; run hb convert ${file}, then hb apply`
+      : `${file}:1:1: this is not a batch file; use hb apply, or ${remedy}`,
+  );
+  if (!batch.ok) reject(`${file}: ${batch.problem}`);
+  if ("text" in batch.value) return batch.value;
+  const { stamp } = batch.value;
+  const complete = "base" in stamp
+    ? { ...batch.value, stamp }
+    : await withActiveSource({ ...batch.value, stamp }, file, call);
+  const applied = applyBatchEdits(complete);
+  if (!applied.ok) reject(`${file}: ${applied.problem}`);
+  call.complain(applied.value.notes.map((note) => `Note: ${note}`));
+  return { base: complete.stamp.base, text: applied.value.text };
+}
+
+/** Fetches cluster.toml for redirected output. If the XML was edited, also exports it again. */
+async function withActiveSource(
+  { stamp, xml, source, appended }: XmlBatch<BatchReference>,
+  file: string,
+  call: Call,
+): Promise<XmlBatch<BatchStamp>> {
+  const active = await call.config?.();
+  if (!active?.ok) reject(`${file} is redacted, so hb needs the running cluster to read it`);
+  const shown = await shownConfig(call, readIntermediate(active.value).config, stamp.hasSecrets);
+  if (digestOfShown(shown) !== stamp.shown) reject(outdated(file));
+  const written = viewDigest(xml) === stamp.view
+    ? xml.trimEnd()
+    : printXml(writeCib(shown, valueOf(await call.status()).snapshot)).join("\n");
+  if (viewDigest(written) !== stamp.view) reject(outdated(file));
+  const base = batchDigest(active.value);
+  return {
+    stamp: { base, source: base, written },
+    xml,
+    source: active.value,
+    appended: source + appended,
+  };
+}
+
+export const configIn = (batch: Batch, file: string): ClusterConfig =>
+  readIntermediate(batch.isToml ? formatTomlBatch(batch) : batch.text, file).config;
+
+const contentOf = (batch: Batch, file: string): string =>
+  batch.isToml
+    ? formatTomlBatch(batch)
+    : `${formatBatch(printXml(writeCib(configIn(batch, file), null)), batch)}\n`;
+
+export const writeBatch = (file: string, batch: Batch, call: Call): Promise<void> =>
+  writeFile(file, contentOf(batch, file), call);
+
+async function writeFile(file: string, content: string, call: Call): Promise<void> {
+  // The file is replaced by renaming, which would destroy a device such as /dev/null.
+  if (/^\/dev\/(?!shm\/)/.test(file)) reject(`cannot write ${file}: use a regular file`);
+  const problem = await hostOf(call).writeFile(file, content);
+  if (problem !== null) reject(`cannot write ${file}: ${problem}`);
+}
+
+function readOperands(
+  words: readonly string[],
+  allowed: readonly string[],
+): { file: string | undefined; scope: string | undefined; original: string | undefined } {
+  const pairs = readPairs(words.filter((word) => word.includes("=")), allowed);
+  const [file, second] = words.filter((word) => !word.includes("="));
+  if (second !== undefined) reject("specify only one file");
+  return { file, scope: pairs.get("scope"), original: pairs.get("diff-against") };
+}
+
+/** A file is private and must be usable without the cluster, so it always includes the secrets. */
+export function saveBatch({ words, options }: CommandLine, call: Call): Promise<Outcome> {
+  const { file, scope = options.has("--config") ? "configuration" : "cib" } = readOperands(words, [
+    "scope",
+  ]);
+  const hasSecrets = file !== undefined || options.has("--show-secrets");
+  return withConfig(call, async (active, text) => {
+    const config = await shownConfig(call, active, hasSecrets);
+    const cib = writeCib(config, valueOf(await call.status()).snapshot);
+    const xml = printXml(sectionOf(cib, scope) ?? reject(`the CIB has no section '${scope}'`));
+    // Printing would escape a tab in cluster.toml.
+    const isPrintable = text.split("\n").every((line) => printable(line) === line);
+    const batch = file !== undefined || (hasSecrets && isPrintable)
+      ? { base: batchDigest(text), text }
+      : { shown: digestOfShown(config), view: viewDigest(xml.join("\n")) ?? "", hasSecrets };
+    const isWhole = ["cib", "configuration"].includes(scope);
+    const content = isWhole ? formatBatch(xml, batch) : xml.join("\n");
+    if (file === undefined) call.print(content.split("\n"));
+    else await writeFile(file, `${content}\n`, call);
+    warnOfOmissions(config, call);
+    return Exit.ok;
+  });
+}
+
+export async function pushBatch({ words }: CommandLine, call: Call): Promise<number> {
+  const { file = reject("specify the file to push"), scope = "configuration", original } =
+    readOperands(words, ["scope", "diff-against"]);
+  if (scope !== "configuration") reject("hb supports only scope=configuration");
+  const batch = await readBatch(file, call);
+  const digest = batchDigest(batch.text);
+  const expected = original === undefined
+    ? batch.base
+    : batchDigest((await readBatch(original, call)).text);
+  const status = await hostOf(call).run({
+    what: `push ${file}`,
+    edit: (active) =>
+      [expected, digest].includes(batchDigest(active))
+        ? ok(batch.text)
+        : refuse(outdated(original ?? file)),
+  });
+  if (status !== Exit.ok) return status;
+  // Guides continue to edit a file after they have pushed it.
+  const problem = await hostOf(call).writeFile(file, contentOf({ ...batch, base: digest }, file));
+  if (problem !== null) {
+    call.complain(`Warning: cannot update ${file} for another push: ${problem}`);
+  }
+  await warnOfOverrides(call);
+  return Exit.ok;
+}
+
+/** A batch file does not contain runtime settings, so a push cannot end them. */
+async function warnOfOverrides(call: Call): Promise<void> {
+  const status = await call.status();
+  if (!status.ok) return;
+  const { targetRoles, managed, maintenance } = status.value.snapshot.wishes;
+  const commands = [
+    ...Object.entries(targetRoles).map(([id, role]) =>
+      `resource ${role === "stopped" ? "disable" : "enable"} ${id}`
+    ),
+    ...Object.entries(managed).map(([id, is]) => `resource ${is ? "manage" : "unmanage"} ${id}`),
+    ...maintenance === null ? [] : [`property set maintenance-mode=${maintenance}`],
+  ];
+  call.complain(
+    commands.map((command) =>
+      `Note: a runtime setting takes precedence over the file: pcs ${command}`
+    ),
+  );
+}

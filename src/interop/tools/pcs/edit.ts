@@ -1,0 +1,97 @@
+/** Applies a pcs configuration command to the running cluster or to a batch file. */
+import {
+  agentOf,
+  applyPcs,
+  type PcsAgents,
+  type PcsEdit,
+  readPairs,
+  reject,
+  type Subcommand,
+  summaryOf,
+} from "../../convert/mod.ts";
+import { ok, refuse } from "../../../base/mod.ts";
+import type { ClusterConfig } from "../../../model/mod.ts";
+import type { Snapshot } from "../../../engine/node/mod.ts";
+import { runtimeCommands } from "../request_changes.ts";
+import { type Call, Exit } from "../tool.ts";
+import { configIn, readBatch, writeBatch } from "./batch.ts";
+import { hostOf, valueOf } from "./host.ts";
+
+type Command = Subcommand<PcsEdit>;
+
+const USE_BATCH = "To make several changes together, use pcs cluster cib FILE, pcs -f FILE … and " +
+  "pcs cluster cib-push FILE";
+
+const agentsFor = (command: Command, config: ClusterConfig, call: Call): Promise<PcsAgents> =>
+  hostOf(call).findAgents([agentOf(command, config) ?? []].flat());
+
+export async function editBatch(command: Command, file: string, call: Call): Promise<number> {
+  const batch = await readBatch(file, call);
+  const agents = await agentsFor(command, configIn(batch, file), call);
+  const { text, notes, incomplete } = valueOf(applyPcs(command, agents, batch.text));
+  await writeBatch(file, { ...batch, text }, call);
+  call.complain(notes.map((note) => `Note: ${note}`));
+  if (incomplete !== null) call.complain(`Note: ${file} cannot be pushed yet: ${incomplete}`);
+  return Exit.ok;
+}
+
+export async function editCluster(
+  command: Command,
+  config: ClusterConfig,
+  call: Call,
+): Promise<number> {
+  const agents = await agentsFor(command, config, call);
+  const changes = command.entry.read(command, { config, agents });
+  const { snapshot } = valueOf(await call.status());
+  let notes: readonly string[] = [];
+  const status = await hostOf(call).run({
+    what: `run ${summaryOf([...command.name.split(" "), ...command.words])}`,
+    afterwards: runtimeCommands(changes, command.words, snapshot.wishes),
+    edit: (text) => {
+      const applied = applyPcs(command, agents, text, true);
+      if (!applied.ok) return applied;
+      if (applied.value.incomplete !== null) {
+        return refuse(`${applied.value.incomplete}. ${USE_BATCH}`);
+      }
+      notes = applied.value.notes;
+      return ok(applied.value.text);
+    },
+  });
+  if (status === Exit.ok) call.complain(notes.map((note) => `Note: ${note}`));
+  return status;
+}
+
+interface Split {
+  /** The operands that remain for the edit. */
+  readonly words: readonly string[];
+  readonly hb: readonly (readonly string[])[];
+}
+
+/** Pacemaker keeps maintenance mode and bans in the CIB; hb has runtime settings. */
+export function splitRuntimePart({ name, words }: Command, snapshot: Snapshot): Split {
+  if (name.startsWith("property")) {
+    const [mode, second] = words.filter((word) => /^maintenance-mode(?:=|$)/.test(word));
+    if (mode === undefined) return { words, hb: [] };
+    if (second !== undefined) reject("maintenance-mode can be used only once");
+    const value = name === "property set" && readPairs([mode]).get("maintenance-mode") || "false";
+    return {
+      words: words.filter((word) => word !== mode),
+      hb: [["maintenance", isTrue(value) ? "on" : "off"]],
+    };
+  }
+  if (/^constraint (?:location )?(?:delete|remove)$/.test(name)) {
+    const bans = (snapshot.bans ?? []).filter(({ id }) => words.includes(id));
+    return {
+      words: words.filter((word) => bans.every(({ id }) => id !== word)),
+      hb: bans.map(({ resource, id }) => ["clear", resource, "--id", id]),
+    };
+  }
+  return { words, hb: [] };
+}
+
+function isTrue(value: string): boolean {
+  if (/^(?:true|on|yes|y|1)$/i.test(value)) return true;
+  return /^(?:false|off|no|n|0)$/i.test(value)
+    ? false
+    : reject(`invalid value '${value}'; use true or false`);
+}

@@ -1,0 +1,179 @@
+/** The `pcs` tool: chooses between a listing, a runtime command and a configuration change. */
+import { parseTime } from "../../../config/mod.ts";
+import {
+  checkUsage,
+  type CommandLine,
+  findListing,
+  findSubcommand,
+  parseCommandLine,
+  PCS_EDITS,
+  PCS_LISTINGS,
+  type PcsEdit,
+  PcsError,
+  type PcsListing,
+  reject,
+  rejectUnsupported,
+  type Subcommand,
+  type Syntax,
+} from "../../convert/mod.ts";
+import type { ClusterConfig, Millis } from "../../../model/mod.ts";
+import type { Snapshot } from "../../../engine/node/mod.ts";
+import { resourceNames } from "../../../views/status/mod.ts";
+import { shownConfig } from "../shown_config.ts";
+import { type Call, Exit, fail, type Outcome, withConfig, withStatus } from "../tool.ts";
+import { configIn, readBatch } from "./batch.ts";
+import { CLUSTER_COMMANDS } from "./cluster.ts";
+import { editBatch, editCluster, splitRuntimePart } from "./edit.ts";
+import { hostOf, valueOf } from "./host.ts";
+import { LISTINGS } from "./listings.ts";
+import { QUERIES } from "./queries.ts";
+import { RUNTIME_COMMANDS } from "./runtime.ts";
+
+const COMMANDS = { ...RUNTIME_COMMANDS, ...CLUSTER_COMMANDS, ...QUERIES };
+
+/** As with pcs, the exit status of every failure is 1. */
+export async function pcs(call: Call): Promise<Outcome> {
+  try {
+    const outcome = await dispatch(withDefaultVerb(parseCommandLine(call.args)), call);
+    if (typeof outcome !== "number") return { ...outcome, failed: Exit.error };
+    return outcome === Exit.ok ? Exit.ok : Exit.error;
+  } catch (error) {
+    if (error instanceof PcsError) return fail(call, Exit.error, error.message);
+    throw error;
+  }
+}
+
+/** A batch file has no status, so its configuration is listed instead. */
+function withDefaultVerb({ words, options }: CommandLine): CommandLine {
+  const [noun = "", verb = "status", ...rest] = words;
+  if (!["resource", "stonith"].includes(noun) || !["status", "show"].includes(verb)) {
+    return { words, options };
+  }
+  const isConfig = options.has("-f") || (verb === "show" && rest.length > 0);
+  return { words: [noun, isConfig ? "config" : "status", ...rest], options };
+}
+
+async function dispatch(line: CommandLine, call: Call): Promise<Outcome> {
+  const { words, options } = line;
+  const asksHelp = options.has("-h") || options.has("--help") || words.slice(0, 2).includes("help");
+  if (asksHelp || words.length === 0) {
+    call.print([
+      "hb supports these pcs commands:",
+      ...usages(words.find((word) => word !== "help")),
+    ]);
+    return asksHelp ? Exit.ok : Exit.error;
+  }
+  rejectUnsupported(line);
+  const listing = findListing(line);
+  if (listing !== null) return await list(listing, call);
+  const edit = findSubcommand(PCS_EDITS, line);
+  const runtime = findSubcommand(COMMANDS, line);
+  const file = options.get("-f");
+  if (file !== undefined) {
+    if (options.has("--wait")) reject("-f cannot be combined with --wait");
+    if (runtime !== null && edit === null) {
+      reject(`pcs ${runtime.name} needs the running cluster; run it without -f`);
+    }
+    return await editBatch(checked(edit ?? rejectUnknown(line), call), file, call);
+  }
+  const timeout = waitTimeOf(line);
+  if (runtime !== null) {
+    const outcome = await runtime.entry.run(checked(runtime, call), call, timeout);
+    return runtime.entry.waitsItself ? outcome : await finish(outcome, runtime, timeout, call);
+  }
+  if (edit !== null) {
+    return await finish(await change(checked(edit, call), call), edit, timeout, call);
+  }
+  const [noun, name = ""] = words;
+  const status = noun === "resource" && words.length === 2 ? await call.status() : null;
+  if (!status?.ok || !resourceNames(status.value.snapshot).includes(name)) rejectUnknown(line);
+  return await dispatch({ options, words: ["resource", "status", name] }, call);
+}
+
+function checked<Entry extends Syntax>(command: Subcommand<Entry>, call: Call): Subcommand<Entry> {
+  call.complain(checkUsage(command).map((warning) => `Warning: ${warning}`));
+  return command;
+}
+
+function rejectUnknown({ words }: CommandLine): never {
+  const length = /^(?:op|group|level|colocation|failcount)$/.test(words[1] ?? "") ? 3 : 2;
+  reject(
+    `hb does not support pcs ${
+      words.slice(0, length).join(" ")
+    }; see pcs help, or use hb config edit`,
+  );
+}
+
+const usages = (noun: string | undefined): readonly string[] =>
+  [
+    ...Object.entries({ ...PCS_EDITS, ...COMMANDS }).map(([name, { usage }]) =>
+      `${name} ${usage}`.trimEnd()
+    ),
+    ...PCS_LISTINGS,
+  ].filter((usage) => noun === undefined || usage.split(" ")[0]?.split("|").includes(noun))
+    .toSorted().map((usage) => `  pcs ${usage}`);
+
+async function list(listing: Subcommand<PcsListing>, call: Call): Promise<Outcome> {
+  // Listings always include ids and expired constraints.
+  checked({ ...listing, entry: { usage: "[NAME…] [--full] [--all] [--show-secrets]" } }, call);
+  const { entry, words, options } = listing;
+  if (entry === "property" && options.has("--all")) {
+    call.complain("Warning: hb lists default values in hb help config");
+  }
+  const print = async (real: ClusterConfig, text: string, snapshot: Snapshot | null) => {
+    // Only these listings print parameters, so the others need not wait for the agents' meta-data.
+    const config = entry.endsWith("config")
+      ? await shownConfig(call, real, options.has("--show-secrets"))
+      : real;
+    call.print(LISTINGS[entry]({ config, text, snapshot }, words));
+    return Exit.ok;
+  };
+  const file = options.get("-f");
+  if (file !== undefined) {
+    const batch = await readBatch(file, call);
+    return await print(configIn(batch, file), batch.text, null);
+  }
+  return await withConfig(
+    call,
+    (config, text) => withStatus(call, ({ snapshot }) => print(config, text, snapshot)),
+  );
+}
+
+async function change(command: Subcommand<PcsEdit>, call: Call): Promise<Outcome> {
+  const { words, hb } = splitRuntimePart(command, valueOf(await call.status()).snapshot);
+  if (words.length === 0 && hb.length > 0) return { hb };
+  const status = await withConfig(
+    call,
+    (config) => editCluster({ ...command, words }, config, call),
+  );
+  return status === Exit.ok ? { hb } : status;
+}
+
+function waitTimeOf({ options }: CommandLine): Millis | null {
+  const given = options.get("--wait");
+  if (given === undefined) return null;
+  return parseTime((given || "60m").replace(/^\d+$/, "$&s").replace(/min$/, "m")) ||
+    reject(`invalid --wait time '${given}'; use a number of seconds`);
+}
+
+/** Implements `--wait`. */
+async function finish(
+  outcome: Outcome,
+  command: Subcommand<Syntax>,
+  timeout: Millis | null,
+  call: Call,
+): Promise<Outcome> {
+  if (timeout === null || !command.entry.usage.includes("--wait")) return outcome;
+  const host = hostOf(call);
+  const status = typeof outcome === "number" ? outcome : await host.run(
+    "hb" in outcome
+      ? { hb: outcome.hb.map((words) => [...words, "--timeout", `${timeout}ms`]) }
+      : outcome,
+  );
+  if (status !== Exit.ok) return status;
+  const problem = await host.awaitIdle(
+    timeout,
+    command.name === "resource create" ? command.words[0] : undefined,
+  );
+  return problem === null ? Exit.ok : reject(`the change is active, but ${problem}`);
+}

@@ -1,0 +1,121 @@
+/** The pcs commands that list agents, or show the membership in the terms of Corosync. */
+import type { CommandLine } from "../../convert/mod.ts";
+import type { ClusterConfig } from "../../../model/mod.ts";
+import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
+import { agentTitles, agentTypes, describeAgent, providers, STANDARDS } from "../agent_catalog.ts";
+import { type Call, Exit, withConfig } from "../tool.ts";
+import { valueOf } from "./host.ts";
+import type { RuntimeCommand } from "./runtime.ts";
+
+type Lines = readonly string[];
+
+const query = (
+  usage: string,
+  lines: (line: CommandLine, call: Call) => Lines | Promise<Lines>,
+): RuntimeCommand => ({
+  usage,
+  run: async (line, call) => {
+    call.print(await lines(line, call));
+    return Exit.ok;
+  },
+});
+
+const agentList = (kind: "resource" | "stonith"): RuntimeCommand =>
+  query(
+    "[FILTER] [--nodesc]",
+    ({ words: [filter = ""], options }, call) =>
+      agentTitles(call, kind, filter, !options.has("--nodesc")),
+  );
+
+const description = (prefix: string): RuntimeCommand =>
+  query(
+    "AGENT [--full]",
+    ({ words: [name], options }, call) => describeAgent(call, prefix + name, options.has("--full")),
+  );
+
+const ofSnapshot = (lines: (snapshot: Snapshot) => Lines): RuntimeCommand =>
+  query("", async (_, call) => lines(valueOf(await call.status()).snapshot));
+
+const ofConfig = (lines: (config: ClusterConfig) => Lines): RuntimeCommand => ({
+  usage: "",
+  run: (_, call) =>
+    withConfig(call, (config) => {
+      call.print(lines(config));
+      return Exit.ok;
+    }),
+});
+
+const isConnected = ({ because }: NodeView): boolean => because === "self" || because === "heard";
+
+const section = (title: string, ...lines: Lines): Lines => [
+  title,
+  "-".repeat(title.length),
+  ...lines,
+];
+
+/** The layout of corosync-quorumtool. Node ids are positions in cluster.toml, as in crm_node. */
+const membership = ({ nodes, node: self }: Snapshot): Lines =>
+  section(
+    "Membership information",
+    "    Nodeid      Votes Name",
+    ...nodes.flatMap((node, at) =>
+      isConnected(node)
+        ? `${String(at + 1).padStart(10)} ${String(node.votes).padStart(10)} ${node.name}` +
+          (node.name === self ? " (local)" : "")
+        : []
+    ),
+  );
+
+function quorumStatus(snapshot: Snapshot): Lines {
+  const { nodes, node, quorum: { held, votes, of } } = snapshot;
+  const isPair = nodes.length === 2 && of === 2;
+  const field = (name: string, value: string | number): string => `${name}:`.padEnd(18) + value;
+  return [
+    ...section(
+      "Quorum information",
+      field("Nodes", nodes.filter(isConnected).length),
+      field("Node ID", nodes.findIndex(({ name }) => name === node) + 1),
+      field("Quorate", held ? "Yes" : "No"),
+    ),
+    "",
+    ...section(
+      "Votequorum information",
+      field("Expected votes", of),
+      field("Highest expected", of),
+      field("Total votes", votes),
+      field("Quorum", `${isPair ? 1 : Math.floor(of / 2) + 1}${held ? "" : " Activity blocked"}`),
+      field("Flags", [...isPair ? ["2Node"] : [], ...held ? ["Quorate"] : []].join(" ")),
+    ),
+    "",
+    ...membership(snapshot),
+  ];
+}
+
+const clusterConfig = ({ name, nodes, links, deadtime }: ClusterConfig): Lines => [
+  `Cluster Name: ${name}`,
+  "Nodes:",
+  ...nodes.flatMap((node, at) => [
+    `  ${node.name}:`,
+    ...links.flatMap((link, number) =>
+      link.kind === "ucast" ? `    Link ${number} address: ${link.addresses[node.name]}` : []
+    ),
+    `    nodeid: ${at + 1}`,
+  ]),
+  "Totem Options:",
+  `  token: ${deadtime}`,
+];
+
+export const QUERIES: Readonly<Record<string, RuntimeCommand>> = {
+  "resource standards": query("", () => STANDARDS),
+  "resource providers": query("", (_, call) => providers(call)),
+  "resource agents": query("[STANDARD:PROVIDER]", ({ words }, call) => agentTypes(call, words[0])),
+  "resource list": agentList("resource"),
+  "stonith list": agentList("stonith"),
+  "resource describe": description(""),
+  "stonith describe": description("stonith:"),
+  "status corosync": ofSnapshot((snapshot) => ["", ...membership(snapshot)]),
+  "status quorum": ofSnapshot(quorumStatus),
+  "quorum status": ofSnapshot(quorumStatus),
+  "cluster config": ofConfig(clusterConfig),
+  "cluster config show": ofConfig(clusterConfig),
+};

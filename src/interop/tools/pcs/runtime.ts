@@ -1,0 +1,204 @@
+/** The pcs commands that act on the running cluster instead of editing its configuration. */
+import {
+  type CommandLine,
+  readPairs,
+  reject,
+  type Subcommand,
+  type Syntax,
+} from "../../convert/mod.ts";
+import type { Millis } from "../../../model/mod.ts";
+import type { Snapshot } from "../../../engine/node/mod.ts";
+import { clear } from "../ban.ts";
+import { type Call, Exit, type Outcome, withStatus } from "../tool.ts";
+import { pushBatch, saveBatch } from "./batch.ts";
+import { STATUS_COMMANDS } from "./status.ts";
+
+export interface RuntimeCommand extends Syntax {
+  /** The command implements `--wait` with `timeout`, instead of waiting for an idle cluster. */
+  readonly waitsItself?: true;
+  readonly run: (
+    command: Subcommand<Syntax>,
+    call: Call,
+    timeout: Millis | null,
+  ) => Outcome | Promise<Outcome>;
+}
+
+type Commands = readonly (readonly string[])[];
+
+const byHb = (usage: string, commands: (line: CommandLine) => Commands): RuntimeCommand => ({
+  usage,
+  run: (line) => ({ hb: commands(line) }),
+});
+
+const withSnapshot = (
+  usage: string,
+  commands: (line: CommandLine, snapshot: Snapshot) => Commands,
+): RuntimeCommand => ({
+  usage,
+  run: (line, call) => withStatus(call, ({ snapshot }) => ({ hb: commands(line, snapshot) })),
+});
+
+const unitOf = (id: string | undefined, { units }: Snapshot) =>
+  units.find(({ name, clone, resources }) =>
+    [name, clone?.of, ...resources.flatMap(({ id }) => [id, id.replace(/:\d+$/, "")])].includes(id)
+  ) ?? reject(`resource '${id}' does not exist`);
+
+/** Checks all names first, so that a mistake changes nothing. */
+const forResources = (verb: string): RuntimeCommand =>
+  withSnapshot("RESOURCE… [--wait]", ({ words }, snapshot) => {
+    words.forEach((id) => unitOf(id, snapshot));
+    return words.map((id) => [verb, id]);
+  });
+
+function checkNodes(names: readonly string[], { nodes }: Snapshot): void {
+  const unknown = names.find((word) => nodes.every(({ name }) => name !== word));
+  if (unknown !== undefined) reject(`node '${unknown}' does not exist`);
+}
+
+const forNodes = (...verb: readonly string[]): RuntimeCommand =>
+  withSnapshot(
+    `[NODE…] [--all]${verb[0] === "standby" ? " [--force]" : ""} [--wait]`,
+    ({ words, options }, snapshot) => {
+      if (options.has("--all") && words.length > 0) reject("specify either nodes or --all");
+      checkNodes(words, snapshot);
+      const nodes = options.has("--all")
+        ? snapshot.nodes.filter(({ witness }) => !witness).map(({ name }) => name)
+        : words.length > 0
+        ? words
+        : [snapshot.node];
+      // With all nodes in standby, no node needs to be ready.
+      const isForced = options.has("--force") || options.has("--all");
+      const force = verb[0] === "standby" && isForced ? ["--force"] : [];
+      // Waiting for each node would move resources to a node that is next in the list.
+      return nodes.map((
+        node,
+        at,
+      ) => [...verb, node, ...force, ...at < nodes.length - 1 ? ["--no-wait"] : []]);
+    },
+  );
+
+const nodeValues = (kind: "permanent" | "utilization"): RuntimeCommand => ({
+  usage: "[NODE] [NAME=VALUE…] [--name NAME]",
+  run: ({ words: [node, ...rest], options }, call) =>
+    withStatus(call, ({ snapshot }) => {
+      checkNodes(node === undefined ? [] : [node], snapshot);
+      if (node !== undefined && rest.length > 0) {
+        if (options.has("--name")) reject("--name applies only to the listing");
+        const command = ["attribute", ...kind === "utilization" ? ["--utilization"] : []];
+        return {
+          hb: [...readPairs(rest)].map(([name, value]) =>
+            value === ""
+              ? [...command, "--delete", "--", node, name]
+              : [...command, "--", node, name, value]
+          ),
+        };
+      }
+      call.print(kind === "permanent" ? "Node Attributes:" : "Node Utilization:");
+      for (const { name, attributes } of snapshot.nodes) {
+        const pairs = Object.entries(attributes[kind]).filter(([key]) =>
+          key === (options.get("--name") ?? key)
+        );
+        if (pairs.length === 0 || name !== (node ?? name)) continue;
+        call.print(` ${name}: ${pairs.map((pair) => pair.join("=")).join(" ")}`);
+      }
+      return Exit.ok;
+    }),
+});
+
+function splitOperands(
+  words: readonly string[],
+  key: string,
+): readonly [names: readonly string[], value: string | undefined] {
+  const names = words.filter((word) => !word.includes("="));
+  return [names, readPairs(words.filter((word) => word.includes("=")), [key]).get(key)];
+}
+
+const onFailures = (verb: string): RuntimeCommand =>
+  byHb("[RESOURCE] [node=NODE] [--node NODE]", ({ words, options }) => {
+    const [names, node = options.get("--node") ?? names[1]] = splitOperands(words, "node");
+    return [[verb, ...names.slice(0, 1), ...node === undefined ? [] : ["--node", node]]];
+  });
+
+/** Converts an ISO 8601 duration. Months and years have no fixed length. */
+function lifetimeOf(duration: string): string {
+  const [, ...parts] =
+    /^P?(?:(\d+)W)?(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$/.exec(duration) ?? [];
+  const seconds = [604_800, 86_400, 3600, 60, 1].reduce(
+    (sum, unit, at) => sum + unit * Number(parts[at] ?? 0),
+    0,
+  );
+  return seconds > 0
+    ? `${seconds}s`
+    : reject("invalid lifetime; use a duration such as PT30M or P2D");
+}
+
+const passedOn = (
+  options: CommandLine["options"],
+  ...flags: readonly string[]
+): readonly string[] => flags.filter((flag) => options.has(flag));
+
+export const RUNTIME_COMMANDS: Readonly<Record<string, RuntimeCommand>> = {
+  ...STATUS_COMMANDS,
+  "cluster verify": byHb("", () => [["check"]]),
+  "cluster cib": { usage: "[FILE] [scope=SECTION] [--config] [--show-secrets]", run: saveBatch },
+  "cluster cib-push": { usage: "FILE [diff-against=FILE] [--config] [--wait]", run: pushBatch },
+  "resource enable": forResources("start"),
+  "resource disable": forResources("stop"),
+  "resource restart": forResources("restart"),
+  "resource manage": forResources("manage"),
+  "resource unmanage": forResources("unmanage"),
+  "resource move": withSnapshot(
+    "RESOURCE [NODE…] [--promoted] [--autodelete] [--force] [--wait]",
+    ({ words, options }, snapshot) => {
+      const [names, lifetime] = splitOperands(words, "lifetime");
+      if (lifetime !== undefined) {
+        reject(
+          "a move leaves no constraint that could expire; use pcs resource ban with lifetime=",
+        );
+      }
+      if (options.has("--promoted") && !unitOf(names[0], snapshot).clone?.promotable) {
+        reject(
+          "--promoted requires a promotable clone",
+        );
+      }
+      return [["move", ...names, ...passedOn(options, "--force")]];
+    },
+  ),
+  "resource ban": byHb(
+    "RESOURCE [NODE] [lifetime=DURATION] [--promoted] [--force] [--wait]",
+    (line) => {
+      const [names, lifetime] = splitOperands(line.words, "lifetime");
+      return [[
+        "ban",
+        ...names,
+        ...lifetime === undefined ? [] : ["--for", lifetimeOf(lifetime)],
+        ...passedOn(line.options, "--promoted", "--force"),
+      ]];
+    },
+  ),
+  "resource clear": {
+    usage: "RESOURCE [NODE] [--promoted] [--wait]",
+    run: ({ words: [name = "", node], options }, call) =>
+      clear(name, node, options.has("--promoted"), call),
+  },
+  "resource cleanup|refresh": onFailures("cleanup"),
+  "resource failcount reset": onFailures("cleanup"),
+  "resource failcount show": onFailures("failcount"),
+  "node|cluster standby": forNodes("standby"),
+  "node|cluster unstandby": forNodes("online"),
+  "node maintenance": forNodes("maintenance", "on"),
+  "node unmaintenance": forNodes("maintenance", "off"),
+  "node attribute": nodeValues("permanent"),
+  "node utilization": nodeValues("utilization"),
+  // Like pcs, this ends wait_for_all and does not give quorum to a minority.
+  "quorum unblock": withSnapshot("[--force]", ({ options }, { quorum: { waitsFor } }) => {
+    if (waitsFor.length === 0) reject("cluster is not waiting for nodes to establish quorum");
+    return [["fence", "confirm", ...waitsFor, ...options.has("--force") ? ["--yes"] : []]];
+  }),
+  "stonith fence": byHb(
+    "NODE [--off]",
+    (
+      { words, options },
+    ) => [["fence", ...words, ...options.has("--off") ? ["--action", "off"] : []]],
+  ),
+};

@@ -1,0 +1,164 @@
+/** The status commands of pcs, as pcs 0.11.5 prints them. */
+import { readPairs, reject, type Subcommand, type Syntax } from "../../convert/mod.ts";
+import { printableData } from "../../../base/mod.ts";
+import { connectionErrors, crmMon, NO_LAUNCHER } from "../crm_mon.ts";
+import { DEFAULT_SECTIONS, type Section } from "../mon/sections.ts";
+import { monText, resourceList } from "../mon/text.ts";
+import { type Filter, type MonNode, type MonView, monView } from "../mon/view.ts";
+import { type Call, Exit, type Outcome } from "../tool.ts";
+import { hostOf } from "./host.ts";
+
+type Command = Subcommand<Syntax>;
+
+interface StatusCommand extends Syntax {
+  readonly run: (command: Command, call: Call) => Promise<Outcome>;
+}
+
+const NOT_RUNNING = "Error: error running crm_mon, is pacemaker running?";
+
+const indented = (lines: readonly string[], indent = "  "): readonly string[] =>
+  lines.map((line) => indent + line);
+
+/** Returns the view, or prints `failure` and returns null. */
+async function viewOf(
+  call: Call,
+  failure: (errors: readonly string[]) => readonly string[],
+  filter: Filter = {},
+): Promise<MonView | null> {
+  const document = await call.status(NO_LAUNCHER);
+  if (document.ok) return monView(printableData(document.value), filter);
+  call.complain(failure(connectionErrors(document.problem)));
+  return null;
+}
+
+const FULL: readonly Section[] = ["attributes", "failcounts", "fencing-succeeded"];
+
+async function fullStatus({ options }: Command, call: Call): Promise<number> {
+  const view = await viewOf(call, (errors) => [NOT_RUNNING, ...indented(errors)]);
+  if (view === null) return Exit.error;
+  const detail = options.has("--full");
+  const sections = new Set([...DEFAULT_SECTIONS, ...detail ? FULL : []]);
+  // One daemon does the work of all three.
+  const link = await hostOf(call).readFile(ENABLED_UNIT);
+  const state = `active/${link.ok ? "enabled" : "disabled"}`;
+  call.tabulate([
+    `Cluster name: ${view.snapshot.cluster}`,
+    ...warnings(view),
+    ...monText(view, { sections, detail, inactive: !options.has("--hide-inactive") }),
+    ...detail ? ["", "Tickets:", ...pcsdStatus(view)] : [],
+    "",
+    "Daemon Status:",
+    ...["corosync", "pacemaker", "pcsd"].map((name) => `  ${name}: ${state}`),
+  ]);
+  return Exit.ok;
+}
+
+/** `systemctl enable hb` creates this link. */
+const ENABLED_UNIT = "/etc/systemd/system/multi-user.target.wants/hb.service";
+
+function warnings({ snapshot: { bans = [] } }: MonView): readonly string[] {
+  const moved = new Set(bans.flatMap(({ id, resource }) => id.startsWith("cli-") ? resource : []));
+  return moved.size === 0 ? [] : [
+    "",
+    "WARNINGS:",
+    "Following resources have been moved and their move constraints are still in place: " +
+    [...moved].toSorted().map((name) => `'${name}'`).join(", "),
+    "Run 'pcs constraint location' or 'pcs resource clear <resource id>' to view or remove the " +
+    "constraints, respectively",
+    "",
+  ];
+}
+
+const isReachable = ({ online, pending }: MonNode): boolean => online || pending;
+
+const pcsdStatus = ({ nodes }: MonView): readonly string[] => [
+  "",
+  "PCSD Status:",
+  ...nodes.map((node) => `  ${node.name}: ${isReachable(node) ? "Online" : "Offline"}`),
+];
+
+async function clusterStatus(_: Command, call: Call): Promise<number> {
+  const view = await viewOf(call, () => ["Error: cluster is not currently running on this node"]);
+  if (view === null) return Exit.error;
+  const sections = new Set<Section>(["stack", "dc", "times", "counts", "nodes"]);
+  const lines = monText(view, { sections }).filter((line) => line !== "");
+  call.print(["Cluster Status:", ...indented(lines, " "), ...pcsdStatus(view)]);
+  return Exit.ok;
+}
+
+const NODE_LISTS: Readonly<Record<string, (node: MonNode) => boolean>> = {
+  "Online": (node) => node.online && !node.standby && !node.maintenance,
+  "Standby": (node) => node.online && node.standby === true && node.resources.length === 0,
+  "Standby with resource(s) running": (node) =>
+    node.online && node.standby === true && node.resources.length > 0,
+  "Maintenance": (node) => node.online && node.maintenance,
+  "Offline": (node) => !node.online,
+};
+
+async function nodeStatus({ words: [kind] }: Command, call: Call): Promise<number> {
+  const view = await viewOf(call, () => [NOT_RUNNING]);
+  if (view === null) return Exit.error;
+  const lists = (tests: typeof NODE_LISTS, nodes: readonly MonNode[]): readonly string[] =>
+    Object.entries(tests).map(([title, test]) =>
+      [` ${title}:`, ...nodes.filter(test).map(({ name }) => name)].join(" ")
+    );
+  const names = ` ${view.nodes.map(({ name }) => name).join(" ")}`;
+  const corosync = [
+    "Corosync Nodes:",
+    ...lists({ Online: isReachable, Offline: (node) => !isReachable(node) }, view.nodes),
+  ];
+  const pacemaker = [
+    "Pacemaker Nodes:",
+    ...lists(NODE_LISTS, view.nodes),
+    "Pacemaker Remote Nodes:",
+    ...lists(NODE_LISTS, []),
+  ];
+  if (kind === "config") call.print(["Corosync Nodes:", names, "Pacemaker Nodes:", names]);
+  else if (kind === "corosync") call.print(corosync);
+  else call.print(kind === "both" ? [...corosync, ...pacemaker] : pacemaker);
+  return Exit.ok;
+}
+
+const resourceStatus = (isStonith: boolean): StatusCommand => ({
+  usage: `[${isStonith ? "DEVICE" : "RESOURCE"}] [node=NODE] [--hide-inactive]`,
+  run: async ({ words, options }, call) => {
+    const [resource, ...others] = words.filter((word) => !word.includes("="));
+    if (others.length > 0) reject("specify only one resource");
+    const node = readPairs(words.filter((word) => word.includes("=")), ["node"]).get("node");
+    const subject = resource === undefined ? "cluster status" : `status of '${resource}'`;
+    const failure = `Error: unable to get ${subject} from crm_mon`;
+    const view = await viewOf(call, (errors) => [failure, ...errors], { resource, node });
+    if (view === null) return Exit.error;
+    const inactive = !options.has("--hide-inactive");
+    if (resource !== undefined && node === undefined && inactive && view.units.length === 0) {
+      call.complain(`Error: resource or tag id '${resource}' not found`);
+      return Exit.error;
+    }
+    const all = resourceList(view, { inactive });
+    const lines = all.filter((line) =>
+      resource !== undefined || line.includes("(stonith:") === isStonith
+    );
+    const none = all.length === 0 && (node !== undefined || !inactive)
+      ? "No active resources"
+      : `NO ${isStonith ? "stonith devices" : "resources"} configured`;
+    call.tabulate(lines.length > 0 ? lines : [none]);
+    return Exit.ok;
+  },
+});
+
+/** pcs prints a failed result on standard error. */
+async function xmlStatus(_: Command, call: Call): Promise<Outcome> {
+  const args = ["--one-shot", "--inactive", "--output-as", "xml"];
+  return await crmMon({ ...call, name: "/usr/sbin/crm_mon", args, print: call.complain });
+}
+
+export const STATUS_COMMANDS: Readonly<Record<string, StatusCommand>> = {
+  "status": { usage: "[--full] [--hide-inactive]", run: fullStatus },
+  "status xml": { usage: "", run: xmlStatus },
+  "status nodes": { usage: "[corosync|both|config]", run: nodeStatus },
+  "status resources": resourceStatus(false),
+  "status cluster": { usage: "", run: clusterStatus },
+  "cluster status": { usage: "", run: clusterStatus },
+  "resource status": resourceStatus(false),
+  "stonith status": resourceStatus(true),
+};

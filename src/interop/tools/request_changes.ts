@@ -1,0 +1,73 @@
+/** Turns changes in Pacemaker's terms into one configuration transaction. */
+import { listObjects } from "../../config/mod.ts";
+import type { CibChange } from "../convert/mod.ts";
+import type { Snapshot } from "../../engine/node/mod.ts";
+import { isOn } from "./options.ts";
+import { type Call, Exit, fail, type Outcome, withConfig, withStatus } from "./tool.ts";
+
+/** @param what completes "Cannot …" and appears in the history, so it must contain no values. */
+export const requestChanges = (
+  call: Call,
+  what: string,
+  changes: readonly CibChange[],
+): Promise<Outcome> =>
+  withConfig(call, async (_, text) => {
+    // The daemon loads this module but never needs the converter.
+    const { applyCibChanges, cibEdit } = await import("../convert/mod.ts");
+    const applied = applyCibChanges(text, changes, true);
+    if (!applied.ok) {
+      return fail(call, Exit.usage, `Cannot ${what}: ${applied.problem}; nothing was changed`);
+    }
+    call.complain(applied.value.notes.map((note) => `${call.name}: ${note}`));
+    const remaining = listObjects(applied.value.text).map(({ name }) => name);
+    return await withStatus(call, ({ snapshot: { wishes } }) => ({
+      what,
+      edit: cibEdit(changes),
+      afterwards: runtimeCommands(changes, remaining, wishes),
+    }));
+  });
+
+/**
+ * Runtime settings such as `hb stop` override the file. These commands make them agree with the
+ * new values of maintenance-mode, and of target-role and is-managed of `remaining` resources.
+ */
+export function runtimeCommands(
+  changes: readonly CibChange[],
+  remaining: readonly string[],
+  overrides: Snapshot["wishes"],
+): readonly (readonly string[])[] {
+  const commands = new Map<string, readonly string[]>();
+  for (const change of changes.map(withImpliedMeta)) {
+    if (
+      change.kind === "property" && overrides.maintenance !== null &&
+      change.values.has("maintenance-mode")
+    ) {
+      const on = isOn(change.values.get("maintenance-mode") ?? null);
+      commands.set("maintenance", ["maintenance", on ? "on" : "off"]);
+    }
+    if (change.kind !== "meta" || !remaining.includes(change.id)) continue;
+    const { id, values } = change;
+    const [role, managed] = [values.get("target-role"), values.get("is-managed")];
+    if (managed !== undefined && Object.hasOwn(overrides.managed, id)) {
+      commands.set(`managed ${id}`, [
+        managed === null || isOn(managed) ? "manage" : "unmanage",
+        id,
+      ]);
+    }
+    if (role !== undefined && Object.hasOwn(overrides.targetRoles, id)) {
+      const verb = role?.toLowerCase() === "stopped" ? "stop" : "start";
+      commands.set(`role ${id}`, [verb, id, "--no-wait"]);
+    }
+  }
+  return [...commands.values()];
+}
+
+/** Replacing a resource also sets its meta attributes. */
+function withImpliedMeta(change: CibChange): CibChange {
+  if (change.kind !== "add") return change;
+  const { attributes: { id = "" }, children } = change.element;
+  const pairs = children.filter(({ name }) => name === "meta_attributes")
+    .flatMap((set) => set.children)
+    .map(({ attributes: { name = "", value = null } }) => [name, value] as const);
+  return { kind: "meta", id, values: new Map(pairs) };
+}

@@ -1,0 +1,27 @@
+/** Lets a tool wait for the cluster, up to its --timeout. */
+import type { Millis } from "../../model/mod.ts";
+import { type Options, valueOf } from "./options.ts";
+import { type Call, Exit, fail, inOwnProcess, type Outcome } from "./tool.ts";
+
+/** The default of cibadmin and crmadmin. */
+const DEFAULT_TIMEOUT: Millis = 30_000;
+const PAUSE: Millis = 200;
+
+/** Returns the outcome, or a string with the reason for another attempt. */
+type Attempt = (elapsed: Millis) => Promise<Outcome | string>;
+
+/** An attempt that has begun is completed, so the call can outlast the timeout. */
+export async function retry(options: Options, call: Call, attempt: Attempt): Promise<Outcome> {
+  const { clock } = call;
+  if (clock === undefined) return inOwnProcess(call);
+  const given = valueOf(options, "timeout") ?? "0";
+  if (!/^[\dP]/.test(given)) return fail(call, Exit.usage, `Invalid timeout: ${given}`);
+  const timeout = (await import("../cib/mod.ts")).readInterval(given) || DEFAULT_TIMEOUT;
+  const start = clock.now();
+  for (;;) {
+    const outcome = await attempt(clock.now() - start);
+    if (typeof outcome !== "string") return outcome;
+    if (clock.now() - start >= timeout) return fail(call, Exit.timeout, `Timed out: ${outcome}`);
+    await clock.pause(PAUSE);
+  }
+}

@@ -1,0 +1,82 @@
+/** The table of all tools, by name. */
+import { own, printable, printableLines } from "../../base/mod.ts";
+import { attrdUpdater } from "./attrd_updater.ts";
+import { cibadmin } from "./cibadmin.ts";
+import { clStatus } from "./cl_status.ts";
+import { crm } from "./crm.ts";
+import { crmAttribute, crmFailcount, crmMaster, crmStandby } from "./crm_attribute.ts";
+import { crmMon } from "./crm_mon.ts";
+import { crmNode } from "./crm_node.ts";
+import { crmResource } from "./crm_resource.ts";
+import { crmSimulate, crmVerify } from "./crm_simulate.ts";
+import { crmadmin } from "./crmadmin.ts";
+import { haresources2cib, hbStandby, hbTakeover, heartbeat } from "./heartbeat.ts";
+import { VERSION } from "./mon/view.ts";
+import { stonithAdmin } from "./stonith_admin.ts";
+import { type Call, Exit, type Outcome, type Tool, type ToolWorld } from "./tool.ts";
+
+/** Tools that resource agents find on their PATH. */
+const FOR_AGENTS: Readonly<Record<string, Tool>> = {
+  attrd_updater: attrdUpdater,
+  cibadmin,
+  crm_attribute: crmAttribute,
+  crm_diff: async (call) => (await import("./cib_changes/patch.ts")).crmDiff(call),
+  crm_failcount: crmFailcount,
+  crm_master: crmMaster,
+  crm_mon: crmMon,
+  crm_node: crmNode,
+  crm_resource: crmResource,
+  crm_simulate: crmSimulate,
+  crm_standby: crmStandby,
+  crmadmin,
+  // Agents ask only for its version, to learn which tools there are.
+  pacemakerd: tellVersion,
+  stonith_admin: stonithAdmin,
+};
+
+const TOOLS: Readonly<Record<string, Tool>> = {
+  ...FOR_AGENTS,
+  cl_status: clStatus,
+  crm,
+  crm_verify: crmVerify,
+  haresources2cib,
+  hb_standby: hbStandby,
+  hb_takeover: hbTakeover,
+  heartbeat,
+  // The daemon loads this table, and does not need the converter that pcs imports.
+  pcs: async (call) => (await import("./pcs/pcs.ts")).pcs(call),
+};
+
+export const AGENT_TOOLS: readonly string[] = Object.keys(FOR_AGENTS);
+export const TOOL_NAMES: readonly string[] = Object.keys(TOOLS).sort();
+
+/** Null: there is no such tool. */
+export async function runTool(
+  name: string,
+  args: readonly string[],
+  world: ToolWorld,
+): Promise<Outcome | null> {
+  const tool = own(TOOLS, name);
+  if (tool === undefined) return null;
+  const { print, complain } = world;
+  const call: Call = {
+    ...world,
+    name,
+    args,
+    print: (lines) => printableLines(lines).forEach((line) => print(line)),
+    tabulate: (lines) => lines.forEach((line) => print(line.split("\t").map(printable).join("\t"))),
+    complain: (lines) => printableLines(lines).forEach((line) => complain(line)),
+  };
+  // DRBD's handlers run `crmadmin -t 100ms --version` to detect the unit of the timeout.
+  const asksVersion = (args.length === 1 || name === "crmadmin") &&
+    ["--version", "-$"].includes(args.at(-1) ?? "");
+  return asksVersion ? tellVersion(call) : await tool(call);
+}
+
+/** The imitated release of pcs. */
+const PCS_VERSION = "0.11.5";
+
+function tellVersion({ name, print }: Call): number {
+  print(name === "pcs" ? PCS_VERSION : `Pacemaker ${VERSION}`);
+  return Exit.ok;
+}

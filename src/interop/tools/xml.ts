@@ -1,0 +1,50 @@
+/** XML as Pacemaker's tools print it. */
+import { printable } from "../../base/mod.ts";
+
+export interface XmlElement {
+  readonly name: string;
+  readonly attributes: Readonly<Record<string, string | number | boolean>>;
+  readonly children?: readonly XmlElement[];
+  /** The content of an element without children. */
+  readonly text?: string;
+}
+
+export const element = (
+  name: string,
+  attributes: XmlElement["attributes"] = {},
+  children: readonly XmlElement[] = [],
+): XmlElement => ({ name, attributes, children });
+
+/** An element with these children; nothing where there are none. */
+export const listUnlessEmpty = (
+  name: string,
+  attributes: XmlElement["attributes"],
+  children: readonly XmlElement[],
+): readonly XmlElement[] => children.length === 0 ? [] : [element(name, attributes, children)];
+
+/** `<nvpair id="ID-NAME" name="NAME" value="VALUE"/>` */
+export const nvpairs = (
+  id: string,
+  values: readonly (readonly [name: string, value: string])[],
+): readonly XmlElement[] =>
+  values.map(([name, value]) => element("nvpair", { id: `${id}-${name}`, name, value }));
+
+/** One element on each line, because agents use grep. */
+export function printXml(
+  { name, attributes, children = [], text }: XmlElement,
+  indent = "",
+): readonly string[] {
+  const written = Object.entries(attributes)
+    .map(([key, value]) => ` ${key}="${escape(String(value))}"`).join("");
+  if (text !== undefined) return [`${indent}<${name}${written}>${escape(text)}</${name}>`];
+  if (children.length === 0) return [`${indent}<${name}${written}/>`];
+  const inside = children.flatMap((child) => printXml(child, `${indent}  `));
+  return [`${indent}<${name}${written}>`, ...inside, `${indent}</${name}>`];
+}
+
+/** Tabs and line ends become references, because XML would read them as spaces. */
+const escape = (text: string): string =>
+  printable(
+    text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;")
+      .replaceAll('"', "&quot;").replace(/[\t\n\r]/g, (blank) => `&#${blank.charCodeAt(0)};`),
+  );

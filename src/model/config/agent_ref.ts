@@ -1,0 +1,86 @@
+/** Which resource agent a resource names, e.g. `ocf:heartbeat:IPaddr2`. */
+import * as v from "valibot";
+import { ok, refuse, type Result } from "../../base/mod.ts";
+import type { Read } from "../schema.ts";
+
+export const AGENT_REF = v.variant("class", [
+  v.object({ class: v.literal("hb"), type: v.literal("vip") }),
+  v.object({ class: v.literal("ocf"), provider: v.string(), type: v.string() }),
+  v.object({ class: v.literal("lsb"), type: v.string() }),
+  v.object({ class: v.literal("systemd"), type: v.string() }),
+  v.object({ class: v.literal("heartbeat"), type: v.string(), args: v.array(v.string()) }),
+]);
+export type AgentRef = Read<typeof AGENT_REF>;
+
+/** Whether hb contains the agent, so that nothing has to be installed for it. */
+export const isBroughtAlong = (agent: AgentRef): boolean =>
+  agent.class === "hb" ||
+  (agent.class === "ocf" && agent.provider === "hb" && agent.type === "check");
+
+/** Whether it brings up an address, and nothing else. */
+export const isAddress = (agent: AgentRef): boolean =>
+  agent.class === "hb" || /^(IPaddr2?|IPv6addr)$/.test(agent.type);
+
+/** Source: systemd.unit(5). */
+const UNIT_TYPE = /\.(service|socket|device|mount|automount|swap|target|path|timer|slice|scope)$/;
+
+/** The full name of a systemd unit. As in systemctl, a name without a unit type is a service. */
+export const wholeUnit = (name: string): string => UNIT_TYPE.test(name) ? name : `${name}.service`;
+
+const AGENT_CLASSES = ["hb", "ocf", "lsb", "systemd", "heartbeat"] as const;
+
+/** Names of files, never paths: `..` or `/` would run an agent from another directory. */
+const FILE_NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@:\\-]*$/;
+
+/** Reads `class:…`. The problem is a sentence on what is allowed. */
+export function parseAgentRef(text: string): Result<AgentRef, string> {
+  const [agentClass, ...rest] = text.split(":");
+  switch (agentClass as (typeof AGENT_CLASSES)[number]) {
+    case "hb":
+      return rest.length === 1 && rest[0] === "vip"
+        ? ok({ class: "hb", type: "vip" })
+        : refuse("the only built-in agent is hb:vip");
+    case "ocf": {
+      const [provider = "", type = ""] = rest;
+      return rest.length === 2 && FILE_NAME.test(provider) && FILE_NAME.test(type)
+        ? ok({ class: "ocf", provider, type })
+        : refuse("an OCF agent is ocf:PROVIDER:TYPE, e.g. ocf:heartbeat:IPaddr2");
+    }
+    case "lsb": {
+      const [type = ""] = rest;
+      return rest.length === 1 && FILE_NAME.test(type)
+        ? ok({ class: "lsb", type })
+        : refuse("an init script is lsb:NAME, e.g. lsb:nginx for /etc/init.d/nginx");
+    }
+    case "systemd": {
+      const type = rest.join(":");
+      return FILE_NAME.test(type)
+        ? ok({ class: "systemd", type })
+        : refuse("a systemd unit is systemd:UNIT, e.g. systemd:nginx");
+    }
+    case "heartbeat": {
+      const [type = "", ...args] = rest.join(":").split("::");
+      return FILE_NAME.test(type) ? ok({ class: "heartbeat", type, args }) : refuse(
+        "a Heartbeat script is heartbeat:SCRIPT::ARGUMENT, e.g. heartbeat:IPaddr::10.0.0.1",
+      );
+    }
+    default:
+      return refuse(
+        `an agent name must begin with one of ${AGENT_CLASSES.map((name) => `${name}:`).join(" ")}`,
+      );
+  }
+}
+
+/** The inverse of `parseAgentRef`. */
+export function formatAgentRef(agent: AgentRef): string {
+  switch (agent.class) {
+    case "ocf":
+      return `ocf:${agent.provider}:${agent.type}`;
+    case "heartbeat":
+      return `heartbeat:${[agent.type, ...agent.args].join("::")}`;
+    case "hb":
+    case "lsb":
+    case "systemd":
+      return `${agent.class}:${agent.type}`;
+  }
+}

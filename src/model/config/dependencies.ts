@@ -1,0 +1,109 @@
+/** The other units that a unit needs to run, by mandatory orders and colocations. */
+import type { ClusterConfig } from "./cluster.ts";
+import type { OrderedAction } from "./constraint.ts";
+import type { UnitName } from "../names.ts";
+import type { OperatorWishes } from "../state/overrides.ts";
+import { metaOf, type Part, partsOf } from "./part.ts";
+import { INFINITY } from "../score.ts";
+import type { Unit } from "./unit.ts";
+
+type Constrained = Pick<ClusterConfig, "colocations" | "orders" | "orderSets">;
+type Configured = Constrained & Pick<ClusterConfig, "groups" | "resources" | "clones" | "defaults">;
+
+/**
+ * A function that finds why a unit is to be stopped with another one: by the unit's name the first thing that
+ * it needs, directly or not, and that is to be stopped; null: there is none.
+ */
+export function lackingIn(
+  config: Configured,
+  units: readonly Unit[],
+  wishes: OperatorWishes,
+): (unit: UnitName) => string | null {
+  // Made when it is first needed, for most callers ask of no unit.
+  let known: { readonly needs: Needs; readonly parts: ReadonlyMap<string, Part> } | null = null;
+  return (unit) => {
+    known ??= { needs: new Needs(config, units), parts: partsOf(config) };
+    const { needs, parts } = known;
+    return needs.missing(unit, (name) => {
+      const part = parts.get(name);
+      return part !== undefined &&
+        metaOf(part, config.defaults, wishes).targetRole === "stopped";
+    });
+  };
+}
+
+class Needs {
+  readonly #units = new Map<string, Unit>();
+  /** By a unit's name the names in its constraints. */
+  readonly #direct = new Map<UnitName, string[]>();
+
+  constructor(config: Constrained, units: readonly Unit[]) {
+    for (const unit of units) {
+      for (const name of namesOf(unit)) this.#units.set(name, unit);
+    }
+    for (const { resource, resourceRole, with: other, score } of config.colocations) {
+      // With the role `promoted`, only its promotion needs the other.
+      if (score >= INFINITY && resourceRole !== "promoted") this.#add(resource, other);
+    }
+    for (const { first, firstAction, then, thenAction, kind, requireAll } of config.orders) {
+      const needed = kind === "mandatory" && requireAll && isUp(firstAction);
+      if (needed && thenAction === "start") this.#add(then, first);
+    }
+    for (const { sets, kind } of config.orderSets) {
+      if (kind === "mandatory") this.#addSets(sets);
+    }
+  }
+
+  #addSets(sets: ClusterConfig["orderSets"][number]["sets"]): void {
+    sets.forEach(({ resources, sequential, action }, index) => {
+      if (action !== null && action !== "start") return;
+      const before = sets[index - 1];
+      resources.forEach((resource, at) => {
+        const earlier = sequential ? resources[at - 1] : undefined;
+        if (earlier !== undefined) this.#add(resource, earlier);
+        for (const first of before?.requireAll ? before.resources : []) this.#add(resource, first);
+      });
+    });
+  }
+
+  #add(name: string, needed: string): void {
+    const unit = this.#units.get(name);
+    if (unit === undefined || unit === this.#units.get(needed)) return;
+    const known = this.#direct.get(unit.name);
+    if (known === undefined) this.#direct.set(unit.name, [needed]);
+    else known.push(needed);
+  }
+
+  /** The first name that the unit needs, directly or not, for which `isMissing` is true. */
+  missing(unit: UnitName, isMissing: (name: string) => boolean): string | null {
+    const seen = new Set<UnitName>([unit]);
+    for (const name of seen) {
+      for (const needed of this.#direct.get(name) ?? []) {
+        const other = this.#units.get(needed);
+        if (other === undefined) continue;
+        const found = upTo(other, needed).find(isMissing);
+        if (found !== undefined) return found;
+        seen.add(other.name);
+      }
+    }
+    return null;
+  }
+}
+
+const isUp = (action: OrderedAction): boolean => action === "start" || action === "promote";
+
+const namesOf = ({ name, clone, members }: Unit): readonly string[] => [
+  name,
+  ...clone === null ? [] : [clone.of],
+  ...members.map(({ id }) => id),
+];
+
+/** The names that come with a needed one: a member needs those before it, a unit all of its members. */
+function upTo(unit: Unit, needed: string): readonly string[] {
+  const index = unit.members.findIndex(({ id }) => id as string === needed);
+  const all = namesOf(unit);
+  return index < 0 || unit.name as string === needed ? all : [
+    ...all.slice(0, all.length - unit.members.length),
+    ...unit.members.slice(0, index + 1).map(({ id }) => id),
+  ];
+}

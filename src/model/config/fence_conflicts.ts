@@ -1,0 +1,144 @@
+/**
+ * Finds the fence calls that would switch another node than their target.
+ *
+ * Such a call stops a healthy node and then reports the target as fenced, so the target's resources
+ * start a second time. No agent can notice the mistake, but the configuration often shows it:
+ *
+ * - Two nodes have the same plug on one device. If the plug has the name of one of them, that node
+ *   can still be fenced.
+ * - A node's plug has the name of another node.
+ * - Two nodes have the same management controller (BMC), which switches only its own host.
+ *
+ * The parser, the status, the commands and the fencer all use this result.
+ */
+import { getOrInsertComputed } from "../../base/mod.ts";
+import type { FenceDeviceConfig, FencingConfig } from "../fencing.ts";
+import type { FenceDeviceName, NodeName } from "../names.ts";
+
+export interface FenceConflict {
+  readonly device: FenceDeviceName;
+  readonly target: NodeName;
+  /** Null if the device is a management controller. */
+  readonly plug: string | null;
+  /** A node that the call may switch instead. */
+  readonly victim: NodeName;
+}
+
+const CONFLICTS = new WeakMap<FencingConfig, readonly FenceConflict[]>();
+
+/** At most one conflict for each device and target. */
+export const fenceConflicts = (fencing: FencingConfig): readonly FenceConflict[] =>
+  getOrInsertComputed(CONFLICTS, fencing, ({ devices }) => {
+    const nodes = [...new Set(devices.flatMap((device) => [...targetsOf(device), ...device.from]))];
+    const outlets = devices.flatMap((device) =>
+      targetsOf(device).map((target) => ({ device, target, own: outletsOf(device, target, nodes) }))
+    );
+    const users = Map.groupBy(outlets.flatMap(({ own }) => own), ({ id }) => id);
+    return outlets.filter(({ device }) => !device.allowSharedPlug).flatMap((
+      { device, target, own },
+    ) =>
+      own.flatMap((outlet) => {
+        const victim = victimOf(outlet, users.get(outlet.id) ?? []);
+        return victim ? [{ device: device.name, target, plug: outlet.plug, victim }] : [];
+      }).slice(0, 1)
+    );
+  });
+
+/** The reason why the device must not be called for the target, or null. */
+export function fenceRefusal(
+  fencing: FencingConfig,
+  device: FenceDeviceName,
+  target: NodeName,
+): string | null {
+  const conflict = fenceConflicts(fencing).find((one) =>
+    one.device === device && one.target === target
+  );
+  return conflict === undefined ? null : describeFenceConflict(conflict);
+}
+
+export function describeFenceConflict({ device, target, plug, victim }: FenceConflict): string {
+  const [cause, remedy] = plug === null
+    ? [
+      `its management controller is also configured for ${victim}`,
+      "Give each node its own device and address, and list only that node in nodes " +
+      "(pcs, crm: pcmk_host_list)",
+    ]
+    : [
+      `the plug "${plug}" also refers to ${victim}`,
+      `Correct the plug in nodes, or remove ${target} from the device (pcs, crm: pcmk_host_map ` +
+      "or pcmk_host_list)",
+    ];
+  return `Wrong fence target: hb refuses to fence ${target} with ${device}, because ${cause}. ` +
+    `${remedy}. If this is intended, set allow_shared_plug = true in [[fence]]`;
+}
+
+/** The node that a plug or virtual machine is named after, ignoring case and the DNS domain. */
+export function nodeNamedBy<Name extends string>(
+  label: string,
+  nodes: readonly Name[],
+): Name | null {
+  // A number is an outlet, even if nodes have numbers as names.
+  if (!/^[a-z]/i.test(label)) return null;
+  const isPrefix = (short: string, long: string): boolean =>
+    `${long}.`.toLowerCase().startsWith(`${short}.`.toLowerCase());
+  const similar = nodes.filter((node) => isPrefix(label, node) || isPrefix(node, label));
+  const [only = null] = similar.length === 1 ? similar : similar.filter((node) => node === label);
+  return only;
+}
+
+/** Something that a device switches when it fences `target`. */
+interface Outlet {
+  /** Equal for the same outlet, even if two [[fence]] tables describe the device. */
+  readonly id: string;
+  readonly target: NodeName;
+  readonly plug: string | null;
+  /** The node that the outlet is named after. */
+  readonly owner: NodeName | null;
+}
+
+function victimOf({ target, owner }: Outlet, users: readonly Outlet[]): NodeName | undefined {
+  if (owner !== null && owner !== target) return owner;
+  const rivals = users.filter((user) => user.target !== target);
+  return rivals.find((rival) => owner === null || rival.owner === rival.target)?.target;
+}
+
+const targetsOf = ({ targets }: FenceDeviceConfig): readonly NodeName[] =>
+  Object.keys(targets) as NodeName[];
+
+function outletsOf(
+  device: FenceDeviceConfig,
+  target: NodeName,
+  nodes: readonly NodeName[],
+): readonly Outlet[] {
+  const { agent, params, targets } = device;
+  if (agent.kind === "manual" || agent.kind === "watchdog") return [];
+  const name = "name" in agent ? agent.name : "";
+  if (IGNORES_PLUG.test(name)) return [];
+  const isController = CONTROLLERS.test(name) && ADDRESSES.some((key) => key in params) &&
+    !/^(1|yes|on|true)$/i.test(params["port_as_ip"] ?? "");
+  const address = Object.entries(params)
+    .filter(([key]) => !NO_ADDRESS.test(key) && !(isController && key === "hostname")).toSorted();
+  const plugs = isController ? [null] : (targets[target] ?? "").split(",").map((one) => one.trim());
+  return plugs.map((plug) => ({
+    id: JSON.stringify([agent, address, plug]),
+    target,
+    plug,
+    owner: nodeNamedBy(plug ?? params["hostname"] ?? params["hostlist"] ?? "", nodes),
+  }));
+}
+
+/**
+ * Agents that switch the host at their address, whichever plug they receive. Source: the programs of
+ * fence-agents 4.12 and cluster-glue 1.0.12. The meta-data cannot decide this, because it describes
+ * the plug of fence_powerman and fence_vmware in the same words, and those agents do use it.
+ */
+const CONTROLLERS =
+  /^(fence_(alom|amt|drac|idrac|ilo\d?(_ssh|_mp)?|imm|ipmilan(plus)?|redfish|rs[ab])|external\/(drac5|hetzner|ibmrsa|ipmi|riloe))$/;
+
+const ADDRESSES: readonly string[] = ["ip", "ipaddr", "ilo_hostname", "remote_ip"];
+
+/** These agents select the target by its node name, or switch nothing. */
+const IGNORES_PLUG = /^fence_(scsi|kdump|heuristics_ping)$/;
+
+/** Parameters in which two tables of the same device often differ. */
+const NO_ADDRESS = /^(delay|verbose.*|retry_on|.*_(timeout|wait)|hostlist)$/;

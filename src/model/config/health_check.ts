@@ -1,0 +1,117 @@
+/** A health check tests a service the way that a client uses it. */
+import * as v from "valibot";
+import { CERTIFICATE_VALIDITY, type CertificateValidity } from "../state/certificate.ts";
+import { byName, type Read, SAVED, SENTENCE } from "../schema.ts";
+
+/** Exactly one of `http`, `tcp` and `command` is set. */
+export const HEALTH_CHECK = v.object({
+  /** An HTTP or HTTPS URL. */
+  http: v.optional(v.string()),
+  /** HOST:PORT, with an IPv6 address in brackets. */
+  tcp: v.optional(v.string()),
+  command: v.optional(v.pipe(v.array(v.string()), v.readonly())),
+  user: v.optional(v.string()),
+  /** The accepted HTTP status codes; absent: 200 to 399. */
+  status: v.optional(v.pipe(v.array(SAVED.number), v.readonly())),
+  /** Text that the response body must contain. */
+  body: v.optional(v.string()),
+  /** Replaces the URL's host in the Host header and in TLS. */
+  host: v.optional(v.string()),
+  headers: v.optional(byName(v.string())),
+  caFile: v.optional(v.string()),
+  /** Limits the check to one role of a promotable clone. */
+  role: v.optional(v.picklist(["promoted", "unpromoted"])),
+  interval: SAVED.duration,
+  timeout: SAVED.duration,
+  rise: SAVED.number,
+  fall: SAVED.number,
+});
+export interface HealthCheck extends Read<typeof HEALTH_CHECK> {}
+
+/** The settings that a single attempt needs. */
+export type CheckRequest = Omit<HealthCheck, "interval" | "rise" | "fall" | "role">;
+
+/** The result of one attempt. `detail` is one line without secrets. */
+export type CheckResult =
+  | {
+    readonly verdict: "passed";
+    readonly cause: null;
+    readonly detail: string;
+    /** Present for an HTTPS check once hb has read the server's certificate. */
+    readonly certificate?: CertificateValidity;
+  }
+  | {
+    readonly verdict: "failed";
+    /** `unreachable` includes a connect timeout; `timeout` means no complete response. */
+    readonly cause:
+      | "refused"
+      | "unreachable"
+      | "timeout"
+      | "protocol"
+      | "status"
+      | "body"
+      | "tls"
+      | "exit";
+    readonly detail: string;
+    /** HTTP status 503: the service itself reports that it is not ready yet. */
+    readonly isTemporary?: true;
+  }
+  | {
+    /** The attempt proves nothing about the service. */
+    readonly verdict: "unknown";
+    /** `exhausted`: this host is overloaded. `setup`: a program, user or CA file is unusable. */
+    readonly cause: "exhausted" | "setup" | "dns" | "cancelled";
+    readonly detail: string;
+  };
+
+/** A check's status in a node's report. `unknown` means that the check cannot run. */
+export const CHECK_STATUS = v.object({
+  name: SENTENCE,
+  state: v.picklist(["pending", "passing", "failing", "unknown"]),
+  detail: SENTENCE,
+  certificate: v.optional(CERTIFICATE_VALIDITY),
+});
+export interface CheckStatus extends Read<typeof CHECK_STATUS> {}
+
+export interface CheckEndpoint {
+  /** A host name, or an address in canonical form without brackets. */
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Returns null for a command and for an invalid target. */
+export function checkEndpoint(
+  { http, tcp }: Pick<HealthCheck, "http" | "tcp">,
+): CheckEndpoint | null {
+  const url = URL.parse(http ?? `http://${tcp ?? ""}`);
+  return url && {
+    host: url.hostname.replace(/^\[|\]$/g, ""),
+    port: Number(url.port || (url.protocol === "https:" ? 443 : 80)),
+  };
+}
+
+/** Names a check in messages. It omits a query and arguments, which may contain secrets. */
+export const checkName = (
+  { http, tcp, command }: Pick<HealthCheck, "http" | "tcp" | "command">,
+): string => http?.replace(/\?.*/, "") ?? command?.[0] ?? `tcp://${tcp}`;
+
+/** The state of the rise and fall counter. */
+export interface CheckCount {
+  readonly healthy: boolean;
+  /** The number of consecutive results that contradict `healthy`. */
+  readonly streak: number;
+}
+
+/** Counts one result. An unknown result changes nothing. */
+export function countResult(
+  count: CheckCount,
+  { verdict }: Pick<CheckResult, "verdict">,
+  { rise, fall }: Pick<HealthCheck, "rise" | "fall">,
+): CheckCount {
+  if (verdict === "unknown") return count;
+  const passed = verdict === "passed";
+  const streak = count.streak + 1;
+  return passed === count.healthy || streak >= (passed ? rise : fall)
+    ? { healthy: passed, streak: 0 }
+    : { healthy: count.healthy, streak };
+}

@@ -1,0 +1,23 @@
+/** Properties of a two-node cluster, in which no majority survives the loss of a node. */
+import type { ClusterConfig } from "./cluster.ts";
+import type { NodeName } from "../names.ts";
+import type { Terms } from "./quorum_config.ts";
+import type { Millis } from "../time.ts";
+
+/** Two nodes with one vote each, and no arbiter. */
+export const isPair = ({ nodes, arbiter }: Pick<Terms, "nodes" | "arbiter">): boolean =>
+  arbiter === null && nodes.length === 2 && nodes.every(({ votes }) => votes === 1);
+
+/** With a shorter deadtime, a healthy ping node could have less than 100 ms to reply. */
+export const MIN_ISOLATION_DEADTIME: Millis = 500;
+
+/** True if a node that loses both its peer and its ping nodes gives up quorum. */
+export const detectsIsolation = (config: ClusterConfig): boolean =>
+  config.pings.length > 0 && isPair(config) && config.noQuorum !== "ignore" &&
+  config.deadtime >= MIN_ISOLATION_DEADTIME && config.nodes.every(({ witness }) => !witness);
+
+/** The status and the log explain a hold (`engine/node/safeguards/address_hold.ts`) with the same text. */
+export const addressHoldText = ({ node, address }: { node: NodeName; address: string }): string =>
+  `Takeover held back: virtual IP ${address} answers pings, so ${node} may be running resources ` +
+  `although no heartbeat has arrived from it. Start hb on ${node}, or check the firewall and the ` +
+  `keys on both nodes. If ${node} is powered off, run: hb fence confirm ${node}`;

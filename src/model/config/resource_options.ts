@@ -1,0 +1,55 @@
+/** Meta attributes of resources and options of operations. Names, meanings, defaults: Pacemaker's. */
+import type { Role } from "./constraint.ts";
+import type { Score } from "../score.ts";
+import type { Millis } from "../time.ts";
+
+/** Only those that are set. Others are inherited from clone and group, then from [defaults], then Pacemaker's. */
+export interface ResourceMeta {
+  /** Where not all resources can run, those with a lower priority stop first. Default: 0. */
+  readonly priority?: Score;
+  /** The default of `influence` in colocations of this resource with others. Default: true. */
+  readonly critical?: boolean;
+  readonly targetRole?: Exclude<Role, "unknown">;
+  readonly managed?: boolean;
+  readonly maintenance?: boolean;
+  /** Default: 0; 1 for instances of clones. */
+  readonly stickiness?: Score;
+  readonly requires?: "nothing" | "quorum" | "fencing" | "unfencing";
+  /** Default: INFINITY, which 0 means too. */
+  readonly migrationThreshold?: number;
+  /** 0: failures never expire. */
+  readonly failureTimeout?: Millis;
+  readonly multipleActive?: "stop_start" | "block" | "stop_only" | "stop_unexpected";
+  /** restart: the resource restarts with those before it even by an optional order. Default: ignore. */
+  readonly restartType?: "ignore" | "restart";
+  readonly allowMigrate?: boolean;
+  readonly allowUnhealthyNodes?: boolean;
+  readonly cloneMax?: number;
+  readonly cloneNodeMax?: number;
+  readonly cloneMin?: number;
+  readonly globallyUnique?: boolean;
+  readonly notify?: boolean;
+  /** Members of a group start in turn (default: true), or instances of a clone (default: false). */
+  readonly ordered?: boolean;
+  /** All members of a group run on one node. Default: true. */
+  readonly colocated?: boolean;
+  readonly interleave?: boolean;
+  readonly promotable?: boolean;
+  readonly promotedMax?: number;
+  readonly promotedNodeMax?: number;
+}
+
+/** The consequence of a failed operation. */
+export type OnFail = "ignore" | "block" | "stop" | "restart" | "standby" | "fence" | "demote";
+
+/** One `op` of a resource, without its timeout. An absent option has the cluster's or Pacemaker's default. */
+export interface OperationOptions {
+  /** `monitor`, `start`, `stop`, `promote`, `demote`, `notify`, `migrate_to`, … */
+  readonly name: string;
+  /** 0: not recurring. */
+  readonly interval: Millis;
+  /** The role in which a recurring monitor runs; null: started or unpromoted. */
+  readonly role: Role | null;
+  readonly onFail?: OnFail;
+  readonly enabled?: boolean;
+}

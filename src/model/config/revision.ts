@@ -1,0 +1,22 @@
+/** One version of cluster.toml. It contains no secret, so the status may show it. */
+import * as v from "valibot";
+import { MOST_SAVED_STAMP } from "./bounds.ts";
+import type { NodeName } from "../names.ts";
+import { NAME, named, type Read, SENTENCE, upTo, WALL_TIME } from "../schema.ts";
+
+export const REVISION = v.object({
+  /** Higher than the parent's number. The file of a node's first start is revision 1. */
+  number: upTo(MOST_SAVED_STAMP),
+  /** A digest of the text, keyed with the cluster key of that time. */
+  digest: NAME,
+  /** The parent's digest, or null for the first revision. */
+  parent: v.nullable(NAME),
+  /** The user who made the change, or null if unknown, as for a reload. */
+  who: v.nullable(SENTENCE),
+  /** The node on which the change was made. */
+  node: named<NodeName>(),
+  when: WALL_TIME,
+  /** A summary of the command, such as "set defaults.stickiness" or "reload". */
+  what: SENTENCE,
+});
+export interface Revision extends Read<typeof REVISION> {}

@@ -1,0 +1,106 @@
+/** Units, which are placed as a whole, and the reports by which a node holds one. */
+import { isAddress } from "./agent_ref.ts";
+import type { CloneConfig, ClusterConfig } from "./cluster.ts";
+import type { NodeName, UnitName } from "../names.ts";
+import type { ResourceReport } from "../state/report.ts";
+import type { ResourceConfig } from "./resource_config.ts";
+import type { Score } from "../score.ts";
+
+/** A group, or a resource outside of any group; cloned, it runs in several places. */
+export interface Unit {
+  readonly name: UnitName;
+  readonly isGroup: boolean;
+  /** Null: the unit is no clone. */
+  readonly clone: CloneConfig | null;
+  readonly prefer: readonly NodeName[];
+  readonly members: readonly ResourceConfig[];
+}
+
+/** All units in the order of the file: groups, lone resources, clones. */
+export function unitsOf(
+  config: Pick<ClusterConfig, "groups" | "resources" | "clones">,
+): readonly Unit[] {
+  const byId = new Map(config.resources.map((resource) => [resource.id as string, resource]));
+  const groups = new Map(config.groups.map((group) => [group.name as string, group]));
+  const inside = new Set<string>([
+    ...config.groups.flatMap((group) => group.members),
+    ...config.clones.map(({ of }) => of),
+  ]);
+  const membersOf = (name: string) =>
+    (groups.get(name)?.members ?? [name]).flatMap((id) => byId.get(id) ?? []);
+  const plain = (name: string, prefer: Unit["prefer"]): Unit => ({
+    name: name as UnitName,
+    isGroup: groups.has(name),
+    clone: null,
+    prefer,
+    members: membersOf(name),
+  });
+  const lone = [
+    ...config.groups.map(({ name, prefer }) => plain(name, prefer)),
+    ...config.resources.map(({ id, prefer }) => plain(id, prefer)),
+  ].filter(({ name }) => !inside.has(name));
+  const clones = config.clones.map((clone): Unit => ({
+    ...plain(clone.of, clone.prefer),
+    name: clone.name,
+    clone,
+  }));
+  return [...lone, ...clones];
+}
+
+/** Above any sum of stickiness that a file is likely to have, below INFINITY. */
+const PREFER_STEP: Score = 1000;
+
+/** The location scores that the `prefer` keys stand for. */
+export function preferencesOf(
+  { groups, clones, resources }: ClusterConfig,
+): readonly { readonly resource: string; readonly node: NodeName; readonly score: Score }[] {
+  const grouped = new Set(groups.flatMap(({ members }) => members));
+  return [...groups, ...clones, ...resources.filter(({ id }) => !grouped.has(id))].flatMap((one) =>
+    one.prefer.map((node, rank) => ({
+      resource: "id" in one ? one.id : one.name,
+      node,
+      score: PREFER_STEP * (one.prefer.length - rank),
+    }))
+  );
+}
+
+/**
+ * The members that may run on two nodes while their unit moves; all others must be addresses, which they can
+ * do without. None, if anything else says when or where the unit starts.
+ */
+export function overlappingIn(
+  { clone, name, members }: Pick<Unit, "clone" | "name" | "members">,
+  config: Pick<
+    ClusterConfig,
+    "orders" | "orderSets" | "colocations" | "colocationSets" | "options"
+  >,
+): readonly ResourceConfig[] {
+  const services = members.filter(({ agent }) => !isAddress(agent));
+  if (clone !== null || services.length === 0 || services.some(({ overlap }) => !overlap)) {
+    return [];
+  }
+  const names = new Set<string>([name, ...members.map(({ id }) => id)]);
+  const isTied = config.options.placementStrategy !== "default" ||
+    config.orders.some(({ then }) => names.has(then)) ||
+    config.colocations.some(({ resource }) => names.has(resource)) ||
+    [...config.orderSets, ...config.colocationSets].some(({ sets }) =>
+      sets.some(({ resources }) => resources.some((one) => names.has(one)))
+    );
+  return isTied ? [] : services;
+}
+
+/**
+ * Whether a node holds a unit, or one instance of a clone: every resource is started there, and promoted
+ * where the unit is promotable, and none is being stopped or demoted.
+ *
+ * @param reports the node's report of each resource of the instance; undefined: it has reported none.
+ */
+export const isHeld = (
+  reports: readonly (Pick<ResourceReport, "state" | "promoted" | "busy"> | undefined)[],
+  promotable: boolean,
+): boolean =>
+  reports.length > 0 &&
+  reports.every((report) =>
+    report?.state === "started" && report.busy !== "stop" &&
+    (!promotable || (report.promoted && report.busy !== "demote"))
+  );

@@ -1,0 +1,89 @@
+/** A ban is a location constraint with the score -INFINITY that a command adds at runtime. */
+import type { ClusterConfig } from "../config/cluster.ts";
+import * as v from "valibot";
+import { nodesLacking } from "../features.ts";
+import type { NodeName } from "../names.ts";
+import { named, type Read } from "../schema.ts";
+import type { Unit } from "../config/unit.ts";
+
+export const BAN_SCOPE = v.object({
+  nodes: v.array(named<NodeName>()),
+  /** If true, the ban applies to all nodes except `nodes`, including nodes that are added later. */
+  except: v.boolean(),
+  /** If true, only the promoted role is banned. */
+  promoted: v.boolean(),
+  /** The CIB spells the promoted role "Master". DRBD's handlers compare their constraint as text. */
+  legacyRole: v.optional(v.boolean()),
+  /** A node has announced that it will lift the ban. The ban is still in effect. */
+  lifting: v.optional(v.boolean()),
+});
+export interface BanScope extends Read<typeof BAN_SCOPE> {}
+
+export const RESOURCE_BAN = v.object({
+  id: v.string(),
+  /** A resource, group or clone. */
+  resource: v.string(),
+  /** The names in the runtime settings, if the clone was renamed since. */
+  storedAs: v.optional(v.object({ id: v.string(), resource: v.string() })),
+  ...BAN_SCOPE.entries,
+});
+export interface ResourceBan extends Read<typeof RESOURCE_BAN> {}
+
+/** The constraint ID that Pacemaker's `crm_resource --ban` uses. */
+export const defaultBanId = (resource: string, node: string): string =>
+  `cli-ban-${resource}-on-${node}`;
+
+export const hasDefaultId = ({ id, resource, nodes }: ResourceBan): boolean =>
+  id === defaultBanId(resource, nodes.join());
+
+export const bansNode = ({ nodes, except }: BanScope, node: NodeName): boolean =>
+  nodes.includes(node) !== except;
+
+/** A node that a ban exempts must not rely on that ban after its lift is announced. */
+export const isLiftedFor = (ban: BanScope, node: NodeName): boolean =>
+  ban.lifting === true && !bansNode(ban, node);
+
+/** Null stands for a ban that does not exist. */
+export const sameBanScope = (one: BanScope | null, other: BanScope | null): boolean =>
+  one?.except === other?.except && one?.promoted === other?.promoted &&
+  new Set(one?.nodes).symmetricDifference(new Set(other?.nodes)).size === 0;
+
+/** The bans that keep a unit, or one of its members, off a node. */
+export const bansAgainst = (
+  bans: readonly ResourceBan[],
+  { name, members }: Unit,
+  node: NodeName,
+): readonly ResourceBan[] =>
+  bans.filter((ban) =>
+    bansNode(ban, node) && (ban.resource === name || members.some(({ id }) => id === ban.resource))
+  );
+
+export const clearCommand = (ban: ResourceBan): string =>
+  `hb clear ${ban.resource} ${hasDefaultId(ban) ? ban.nodes.join() : `--id ${ban.id}`}`;
+
+export const describeBan = (resource: string, { nodes, except, promoted }: BanScope): string =>
+  `${resource} is banned from ${promoted ? "the promoted role on " : ""}` +
+  `${except ? "all nodes except " : ""}${nodes.join(", ")}`;
+
+/** An older DC would ignore a ban. Returns null if no node is known to run an older hb. */
+export function whyBansUnsupported(
+  nodes: Parameters<typeof nodesLacking<NodeName>>[1],
+): string | null {
+  const older = nodesLacking("bans", nodes);
+  return older.length === 0
+    ? null
+    : `a ban needs all nodes upgraded; an older hb runs on ${older.join(", ")}`;
+}
+
+/** The constraints that Pacemaker's ban and move commands left in a converted CIB or a batch file. */
+export const commandConstraints = (
+  { locations }: Pick<ClusterConfig, "locations">,
+  resource: string,
+  node: string | undefined,
+  promoted: boolean,
+): readonly string[] =>
+  locations.filter(({ id, resource: name, where, role }) =>
+    /^cli-(?:ban|prefer)-/.test(id) && name === resource &&
+    (node === undefined || (where.kind === "node" && where.node === node)) &&
+    (!promoted || role === "promoted")
+  ).map(({ id }) => id);

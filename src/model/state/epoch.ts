@@ -1,0 +1,27 @@
+/**
+ * The time in which one node coordinates (Raft: term). It contains the node's name and generation. So no two
+ * nodes, and no two lives of one node, ever have the same epoch, even if a disk loses the counter.
+ */
+import * as v from "valibot";
+import { MOST_EPOCH } from "../config/bounds.ts";
+import type { NodeName } from "../names.ts";
+import { GENERATION, ON_WIRE, type Read, type Strictness, upTo, WHOLE } from "../schema.ts";
+
+const epoch = ({ name }: Strictness) =>
+  v.object({ counter: upTo(MOST_EPOCH), node: name<NodeName>(), generation: GENERATION });
+
+export const EPOCH = epoch(ON_WIRE);
+export interface Epoch extends Read<typeof EPOCH> {}
+
+/** A coordinator's order, for a resource or a fence device. Later orders have greater serials. */
+export const instructionId = (strictness: Strictness) =>
+  v.object({ epoch: epoch(strictness), serial: WHOLE });
+export interface InstructionId extends Read<ReturnType<typeof instructionId>> {}
+
+/** Negative where `one` is older: by the counter, then by the generation, then by the name. */
+export function compareEpochs(one: Epoch | null, other: Epoch | null): number {
+  if (one === null || other === null) return Number(one !== null) - Number(other !== null);
+  if (one.counter !== other.counter) return one.counter - other.counter;
+  if (one.generation !== other.generation) return one.generation - other.generation;
+  return one.node < other.node ? -1 : one.node > other.node ? 1 : 0;
+}

@@ -1,0 +1,22 @@
+/** The part of the cluster record that describes one node. See docs/safety.md, "Node entries". */
+import * as v from "valibot";
+import { GENERATION, type Read } from "../schema.ts";
+
+/**
+ * The reason why a node's last generation acquires no resources, from the weakest to the strongest:
+ *
+ * - `added`: the node was added to the configuration and has never joined.
+ * - `left`: it shut down cleanly.
+ * - `fenced`: it was fenced, possibly only by a watchdog or from its storage.
+ * - `off`: a fence device or an administrator confirmed that it was powered off.
+ */
+export const NODE_ENDING = v.picklist(["added", "left", "fenced", "off"]);
+export type NodeEnding = Read<typeof NODE_ENDING>;
+
+export const NODE_ENTRY = v.object({
+  /** The node's last known generation, or 0 if none is known. */
+  generation: GENERATION,
+  /** Absent if that generation may still run. */
+  ending: v.optional(NODE_ENDING),
+});
+export interface NodeEntry extends Read<typeof NODE_ENTRY> {}

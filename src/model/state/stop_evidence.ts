@@ -1,0 +1,46 @@
+/**
+ * The one rule for "stopped": a resource counts as stopped on a node only on evidence. Without
+ * evidence its state is unknown, and the scheduler does not start it on another node.
+ */
+import type { ResourceId } from "../names.ts";
+import type { NodeState } from "./node_state.ts";
+import type { ResourceReport } from "./report.ts";
+
+export type StopEvidence =
+  /** The node reported a completed probe or a verified stop. */
+  | "reported"
+  /** A fence device or an operator confirmed that the node is off. */
+  | "fenced"
+  /** The node's lease expired, and that obliged the node to stop the resource. */
+  | "leaseExpired"
+  /** The node is a witness, or was added and has never joined. */
+  | "neverEligible"
+  /**
+   * The administrator accepts silence as evidence: two nodes without a third vote or fencing,
+   * `no_quorum = "ignore"` or `"freeze"`, or a node that `hb simulate` takes offline.
+   */
+  | "assumed";
+
+/** The evidence on a node that no longer sends reports. */
+export interface Departure {
+  readonly evidence: StopEvidence;
+  /** The resources and clone instances that the evidence does not cover. */
+  readonly except: readonly ResourceId[];
+}
+
+interface NodeFacts {
+  readonly standing: NodeState;
+  readonly resources: Readonly<Record<ResourceId, ResourceReport>> | null;
+  readonly departure?: Departure;
+}
+
+/** The evidence that the resource is stopped on the node; null: the resource may be running. */
+export function stopEvidence(node: NodeFacts, id: ResourceId): StopEvidence | null {
+  const { standing, resources, departure } = node;
+  if (standing === "witness") return "neverEligible";
+  if (standing === "offline") return departure?.evidence ?? "assumed";
+  if (standing === "unclean") return null;
+  if (departure === undefined) return resources?.[id]?.state === "stopped" ? "reported" : null;
+  const isExcepted = departure.except.some((each) => each === id || each.startsWith(`${id}:`));
+  return isExcepted ? null : departure.evidence;
+}

@@ -1,0 +1,23 @@
+/** Strays: copies of a resource that run outside of hb's control, and units that would start one. */
+import * as v from "valibot";
+import type { ResourceId } from "../names.ts";
+import { named, type Read, SENTENCE } from "../schema.ts";
+
+export const STRAY = v.object({
+  resource: named<ResourceId>(),
+  /**
+   * - `unit`, `address`: the resource's systemd unit or virtual IP is active.
+   * - `trigger`: a socket, timer or path unit that activates the resource's unit is active.
+   * - `enabled`: the resource's unit, or such a trigger, starts at boot.
+   * - `fstab`: the resource's mount unit starts at boot because of /etc/fstab.
+   */
+  kind: v.picklist(["unit", "address", "trigger", "enabled", "fstab"]),
+  /** The unit, or the address with its prefix length. */
+  name: SENTENCE,
+  /** The interface of an address. */
+  interface: v.optional(SENTENCE),
+});
+export interface Stray extends Read<typeof STRAY> {}
+
+/** Such a stray is a problem on every node. The others are normal on the active node. */
+export const startsAtBoot = ({ kind }: Stray): boolean => kind === "enabled" || kind === "fstab";

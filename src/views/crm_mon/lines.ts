@@ -1,0 +1,172 @@
+/** The rows as text, line by line. */
+import { CONDITION_COLOURS, type Paint } from "../../base/mod.ts";
+import { compareNames } from "../../model/mod.ts";
+import {
+  type CloneRow,
+  type GroupRow,
+  type NodeList,
+  type NodeRow,
+  type ResourceRow,
+  resourcesIn,
+  type UnitRow,
+} from "./rows.ts";
+import {
+  conditionOf,
+  inBrackets,
+  nodeCondition,
+  nodeWord,
+  stateWords,
+  unitTitle,
+} from "./words.ts";
+
+export interface Layout {
+  /** Indentation of the outermost lines, in steps of two columns. */
+  readonly depth: number;
+  readonly paint: Paint;
+  /** crm_mon -r: also stopped resources. */
+  readonly inactive: boolean;
+  /** Null: tabs, as Pacemaker writes them. */
+  readonly columns: Columns | null;
+}
+
+/** Widths of names and agents, the same for all resources. */
+export interface Columns {
+  readonly id: number;
+  readonly agent: number;
+}
+
+export function columnsOf(units: readonly UnitRow[]): Columns {
+  const all = units.flatMap(resourcesIn);
+  return {
+    id: all.reduce((most, { id }) => Math.max(most, id.length), 0),
+    agent: all.reduce((most, { agent }) => Math.max(most, agent.length), 0),
+  };
+}
+
+/** An item of a list within lists. */
+export const item = (depth: number, text: string): string => `${"  ".repeat(depth)}* ${text}`;
+
+/** A line for each node in a special state; the others share a line. */
+export function nodeLines(nodes: readonly NodeRow[], layout: Layout): readonly string[] {
+  const single = nodes.filter((node) => listFor(node) === null);
+  const lists = LISTS.map((word): NodeList => ({
+    kind: "nodes",
+    word,
+    names: nodes.filter((node) => listFor(node) === word).map(({ name }) => name),
+    condition: word.endsWith("OFFLINE") ? "bad" : "good",
+  }));
+  return [
+    ...single.map((node) => item(layout.depth, nodeLine(node, layout))),
+    ...lists.filter(({ names }) => names.length > 0).map((list) => listLine(list, layout)),
+  ];
+}
+
+const LISTS = ["Online", "OFFLINE", "WitnessOnline", "WitnessOFFLINE"] as const;
+
+function listFor(node: NodeRow): typeof LISTS[number] | null {
+  const { online, pending, unclean, standby, maintenance, health, remarks = [] } = node;
+  const isSpecial = pending || unclean || standby !== false || maintenance || health !== undefined;
+  if (isSpecial || online && remarks.length > 0) return null;
+  const word = online ? "Online" : "OFFLINE";
+  return node.witness ? `Witness${word}` : word;
+}
+
+function nodeLine(node: NodeRow, { paint }: Layout): string {
+  const illness = node.health ? ` (health is ${node.health.toUpperCase()})` : "";
+  const word = paint(nodeWord(node), CONDITION_COLOURS[nodeCondition(node)]);
+  return `${node.witness ? "Witness" : "Node"} ${node.name}: ${word}${illness}`;
+}
+
+const listLine = ({ word, names, condition }: NodeList, { depth, paint }: Layout): string =>
+  item(depth, `${word}: ${inBrackets([paint(names.join(" "), CONDITION_COLOURS[condition])])}`);
+
+/** crm_mon -n: each node with the resources that `active` finds there. */
+export const nodesWithResources = (
+  nodes: readonly NodeRow[],
+  active: (node: string) => readonly ResourceRow[],
+  layout: Layout,
+): readonly string[] =>
+  nodes.flatMap((node) => [
+    item(layout.depth, `${nodeLine(node, layout)}:`),
+    item(layout.depth + 1, "Resources:"),
+    ...active(node.name).map((row) =>
+      resourceLine({ ...row, nodes: [] }, { ...layout, depth: layout.depth + 2 })
+    ),
+  ]);
+
+export const resourceLines = (units: readonly UnitRow[], layout: Layout): readonly string[] =>
+  units.flatMap((unit) => unitLines(unit, layout));
+
+function unitLines(unit: UnitRow | NodeList, layout: Layout): readonly string[] {
+  const inside = { ...layout, depth: layout.depth + 1 };
+  const isShown = (row: ResourceRow) => layout.inactive || row.active || row.role === "unknown";
+  switch (unit.kind) {
+    case "resource":
+      return isShown(unit) ? [resourceLine(unit, layout)] : [];
+    case "nodes":
+      return layout.inactive || unit.condition !== "off" ? [listLine(unit, layout)] : [];
+    case "group": {
+      const shown = unit.members.filter(isShown);
+      if (shown.length === 0) return [];
+      const title = unitTitle(unit, unit.members.length - shown.length);
+      return [item(layout.depth, `${title}:`), ...shown.map((row) => resourceLine(row, inside))];
+    }
+    case "clone": {
+      const lines = cloneItems(unit).flatMap((each) => unitLines(each, inside));
+      const isIdle = lines.length === 0 && !layout.inactive;
+      return isIdle ? [] : [item(layout.depth, `${unitTitle(unit)}:`), ...lines];
+    }
+  }
+}
+
+function resourceLine(row: ResourceRow, { depth, paint, columns }: Layout): string {
+  const { id, agent } = row;
+  const state = paint(stateWords(row), CONDITION_COLOURS[conditionOf(row)]);
+  if (columns === null) return item(depth, `${id}\t(${agent}):\t ${state}`);
+  // A resource that stands alone begins a step further left than a group's members.
+  const width = columns.id + (depth === 1 ? 2 : 0);
+  return item(depth, `${id.padEnd(width)}  ${`(${agent}):`.padEnd(columns.agent + 3)}  ${state}`);
+}
+
+type Instance = ResourceRow | GroupRow;
+
+/**
+ * The short form of a clone set: instances that deviate are spelled out, then come lists of nodes by
+ * role.
+ */
+export function cloneItems(clone: CloneRow): readonly (Instance | NodeList)[] {
+  const { instances, promotable, limited, max, without, idle } = clone;
+  const plain = clone.unique ? [] : instances.filter(isPlain);
+  const isPromoted = (instance: Instance) =>
+    resourcesIn(instance).some(({ role }) => role === "promoted");
+  const started = promotable ? `Unpromoted${limited ? " (target-role)" : ""}` : "Started";
+  const active = (word: string, those: readonly Instance[]): NodeList => ({
+    kind: "nodes",
+    word,
+    names: those.flatMap((instance) => resourcesIn(instance)[0]?.nodes ?? []),
+    condition: "good",
+  });
+  const lists = [
+    active("Promoted", plain.filter(isPromoted)),
+    active(started, plain.filter((instance) => !isPromoted(instance))),
+    ...max > plain.length
+      ? without
+      : [{ kind: "nodes", word: "Stopped", names: idle, condition: "off" } as const],
+  ];
+  return [
+    ...instances.filter((instance) => !plain.includes(instance)),
+    ...lists.filter(({ names }) => names.length > 0)
+      .map((list) => ({ ...list, names: list.names.toSorted(compareNames) })),
+  ];
+}
+
+/** The whole instance is active on one node, managed and without a failure. */
+function isPlain(instance: Instance): boolean {
+  const resources = resourcesIn(instance);
+  const isWell = (row: ResourceRow) =>
+    row.active && !row.failed && !row.orphaned && !row.unclean && row.unmanaged === null;
+  return instance.unmanaged === null && resources.every(isWell) &&
+    new Set(resources.flatMap(({ nodes }) => nodes)).size === 1 &&
+    // Pacemaker looks at pending operations of lone resources only.
+    (instance.kind === "group" || instance.pending === null);
+}

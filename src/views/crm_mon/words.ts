@@ -1,0 +1,100 @@
+/** The words for one row, in crm_mon's order. Source: Pacemaker 2.1.5, lib/pengine. */
+import type { Role } from "../../model/mod.ts";
+import type { CloneRow, Condition, GroupRow, NodeRow, ResourceRow } from "./rows.ts";
+
+export const ROLE_WORDS: Readonly<Record<Role, string>> = {
+  unknown: "Unknown",
+  stopped: "Stopped",
+  started: "Started",
+  unpromoted: "Unpromoted",
+  promoted: "Promoted",
+};
+
+/** While the whole cluster is in maintenance. */
+export const DISABLED = [
+  "              *** Resource management is DISABLED ***",
+  "  The cluster will not attempt to start, stop or recover services",
+] as const;
+
+/** `[ node1 node2 ]` */
+export const inBrackets = (names: readonly string[]): string => `[ ${names.join(" ")} ]`;
+
+/** ` (disabled, unmanaged)`; nothing for none. */
+export const inParentheses = (words: readonly string[]): string =>
+  words.length === 0 ? "" : ` (${words.join(", ")})`;
+
+/** `online`, `standby (with active resources)`, `UNCLEAN (offline)`; the gravest state comes first. */
+export function nodeWord(node: NodeRow): string {
+  const { online, pending, standby, maintenance, active, remarks = [] } = node;
+  if (node.unclean) return `UNCLEAN (${online ? "online" : pending ? "pending" : "offline"})`;
+  if (pending) return `pending${inParentheses(remarks)}`;
+  if (standby === "on-fail") return "standby (on-fail)";
+  const set = standby === true ? ["standby"] : maintenance ? ["maintenance"] : [];
+  if (!online) return `OFFLINE${inParentheses([...remarks, ...set])}`;
+  const busy = standby === true && active ? ["with active resources"] : [];
+  return `${set[0] ?? "online"}${inParentheses([...remarks, ...busy])}`;
+}
+
+export function nodeCondition(node: NodeRow): Condition {
+  if (node.unclean || !node.online && !node.pending) return "bad";
+  return nodeWord(node) === "online" ? "good" : "moving";
+}
+
+/** `Started node1`, `FAILED Promoted node2 (blocked)`, `Started (disabled) [ node1 node2 ]`. */
+export function stateWords(row: ResourceRow): string {
+  const { nodes, probeFailure } = row;
+  const several = nodes.length > 1;
+  const words = [...row.orphaned ? ["ORPHANED"] : [], roleWord(row), ...several ? [] : nodes];
+  const failure = probeFailure ? ` (${probeFailure}) ` : "";
+  const places = several ? ` ${inBrackets(nodes)}` : "";
+  return `${words.join(" ")}${failure}${inParentheses(flagsOf(row))}${places}`;
+}
+
+const PENDING_WORDS: ReadonlyMap<string | null, string> = new Map([
+  ["start", "Starting"],
+  ["stop", "Stopping"],
+  ["migrate_to", "Migrating"],
+  ["migrate_from", "Migrating"],
+  ["promote", "Promoting"],
+  ["demote", "Demoting"],
+]);
+
+/** `Starting`; undefined: the operation changes no role, or there is none. */
+export const pendingWord = (task: string | null): string | undefined => PENDING_WORDS.get(task);
+
+function roleWord({ role, failed, pending, doubt }: ResourceRow): string {
+  if (failed) return role === "promoted" ? "FAILED Promoted" : "FAILED";
+  return pendingWord(pending) ?? doubt ?? ROLE_WORDS[role];
+}
+
+const flagsOf = (row: ResourceRow): readonly string[] => [
+  ...row.unclean ? ["UNCLEAN"] : [],
+  ...row.locked ? ["LOCKED"] : [],
+  ...row.pending === "monitor" ? ["Monitoring"] : [],
+  ...row.targetRole === "stopped" ? ["disabled"] : [],
+  ...row.limited === undefined ? [] : [`target-role:${row.limited}`],
+  ...row.blocked ? ["blocked"] : row.unmanaged === null ? [] : [row.unmanaged],
+  ...row.failureIgnored ? ["failure ignored"] : [],
+  ...row.unmonitored && row.active ? ["not monitored"] : [],
+];
+
+export function conditionOf(row: ResourceRow): Condition {
+  if (row.failed || row.nodes.length > 1) return "bad";
+  if (row.role === "unknown" || pendingWord(row.pending) !== undefined) return "moving";
+  return row.active ? "good" : "off";
+}
+
+/** `Clone Set: dbs [db] (promotable, disabled)`, `Resource Group: web`. `hidden`: members left out. */
+export function unitTitle(unit: GroupRow | CloneRow, hidden = 0): string {
+  const flags = [
+    ...unit.kind === "clone" && unit.promotable ? ["promotable"] : [],
+    ...unit.kind === "clone" && unit.unique ? ["unique"] : [],
+    ...hidden === 0 ? [] : [`${hidden} member${hidden === 1 ? "" : "s"} inactive`],
+    ...unit.unmanaged === null ? [] : [unit.unmanaged],
+    ...unit.disabled ? ["disabled"] : [],
+  ];
+  const name = unit.kind === "clone"
+    ? `Clone Set: ${unit.id} [${unit.of}]`
+    : `Resource Group: ${unit.id}`;
+  return `${name}${inParentheses(flags)}`;
+}

@@ -1,0 +1,136 @@
+/** The change that a plan makes to one resource, in one word of crm_simulate. */
+import {
+  activeNode,
+  type GraphAction,
+  type Primitive,
+  rank,
+  type SchedulerNode,
+} from "../../engine/scheduler/mod.ts";
+import type { Role } from "../../model/mod.ts";
+
+export type ChangeWord =
+  | "Start"
+  | "Stop"
+  | "Move"
+  | "Restart"
+  | "Recover"
+  | "Reload"
+  | "Migrate"
+  | "Promote"
+  | "Demote"
+  | "Re-promote";
+
+export interface Change {
+  readonly what: ChangeWord;
+  readonly from: SchedulerNode | null;
+  readonly to: SchedulerNode | null;
+  /** The change is blocked where this action is not runnable. */
+  readonly action: GraphAction;
+  /** The action with the reason; null: `action`. */
+  readonly source: GraphAction | null;
+}
+
+/** The change that the plan makes, and its reason; null: none. */
+export function changeOf(
+  resource: Primitive,
+): { readonly change: ChangeWord | null; readonly because: string | null } {
+  const [change] = changesOf(resource);
+  return {
+    change: change?.what ?? null,
+    because: (change?.source ?? change?.action)?.reason ?? null,
+  };
+}
+
+/** The present role. A resource that is being recovered has already lost its role in the plan. */
+export const currentRole = ({ role, runningOn }: Primitive): Role =>
+  role === "stopped" && runningOn.length > 0 ? "started" : role;
+
+/** Empty: no change. Several: a stop on each of several nodes. */
+export const changesOf = (resource: Primitive): readonly Change[] => [
+  ...scheduledChanges(resource),
+  ...resource.actions.filter(({ added, task }) => added && task === "stop")
+    .flatMap((stop) => change("Stop", { from: stop.node, to: null }, stop)),
+];
+
+function scheduledChanges(resource: Primitive): readonly Change[] {
+  const { managed, assignedTo: to, nextRole, meta, runningOn } = resource;
+  const from = activeNode(resource);
+  if (!managed || (from === null && to === null)) return [];
+  const start = actionOn(resource, "start", to);
+  const stop = actionOn(resource, "stop", start?.runnable ? from : null) ??
+    // It is active on several nodes, and stays on one.
+    (meta.multipleActive === "stop_unexpected" && runningOn.length > 1
+      ? actionOn(resource, "stop", null)
+      : null);
+  const promote = actionOn(resource, "promote", to);
+  const demote = actionOn(resource, "demote", to);
+  const step: Step = { resource, from, to, start, stop, promote, demote };
+  return currentRole(resource) === nextRole ? sameRole(step) : otherRole(step);
+}
+
+/** Where a resource is and is to be, and its actions on the way. */
+interface Step {
+  readonly resource: Primitive;
+  readonly from: SchedulerNode | null;
+  readonly to: SchedulerNode | null;
+  readonly start: GraphAction | null;
+  readonly stop: GraphAction | null;
+  readonly promote: GraphAction | null;
+  readonly demote: GraphAction | null;
+}
+
+/** The first such action; `node` null: on any node. */
+const actionOn = (
+  resource: Primitive,
+  task: string,
+  node: SchedulerNode | null,
+): GraphAction | null =>
+  resource.actions.find((action) =>
+    action.task === task && action.interval === 0 && !action.added &&
+    (node === null || action.node === null || action.node === node)
+  ) ?? null;
+
+const change = (
+  what: ChangeWord,
+  { from, to }: Pick<Step, "from" | "to">,
+  action: GraphAction | null,
+  source: GraphAction | null = null,
+): readonly Change[] => action === null ? [] : [{ what, from, to, action, source }];
+
+const isMove = ({ from, to }: Step): boolean => from !== null && to !== null && from !== to;
+
+function sameRole(step: Step): readonly Change[] {
+  const { resource, from, to, start, stop, promote, demote } = step;
+  const migration = actionOn(resource, "migrate_from", to);
+  if (migration?.runnable && from !== null) return change("Migrate", step, start);
+  if (resource.reload) return change("Reload", step, start);
+  if (start === null || start.optional) {
+    const both = demote !== null && promote !== null && !demote.optional && !promote.optional;
+    return both ? change("Re-promote", step, promote, demote) : [];
+  }
+  if (!start.runnable) return change("Stop", { from, to: null }, stop, stop?.reason ? stop : start);
+  if (isMove(step)) return change(resource.failed ? "Recover" : "Move", step, stop);
+  if (resource.failed) return change("Recover", { from, to: null }, stop);
+  return change("Restart", step, start);
+}
+
+function otherRole(step: Step): readonly Change[] {
+  const { resource, start, stop, promote, demote } = step;
+  const role = currentRole(resource);
+  const { nextRole } = resource;
+  if (stop !== null && (nextRole === "stopped" || (start !== null && !start.runnable))) {
+    return resource.runningOn.flatMap((from) => {
+      const own = actionOn(resource, "stop", from);
+      return change("Stop", { from, to: null }, own, own?.reason ? own : start);
+    });
+  }
+  if (stop !== null && resource.failed && resource.stopping) {
+    return change("Recover", step, stop, start);
+  }
+  if (isMove(step)) return change("Move", step, stop);
+  if (resource.reload) return change("Reload", step, start);
+  if (stop !== null && !stop.optional) return change("Restart", step, start);
+  if (role === "promoted") return change("Demote", step, demote);
+  if (nextRole === "promoted") return change("Promote", step, promote);
+  return role === "stopped" && rank(nextRole) > rank("stopped") ? change("Start", step, start) : [];
+}

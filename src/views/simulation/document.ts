@@ -1,0 +1,126 @@
+/** A simulation as data, for other programs. */
+import {
+  type GraphAction,
+  type Primitive,
+  primitivesOf,
+  type SchedulerNode,
+  type WorkingSet,
+} from "../../engine/scheduler/mod.ts";
+import { changeOf } from "./change.ts";
+import { countInstances, stateOf } from "./rows.ts";
+import type { Simulation } from "./simulation.ts";
+
+export interface SimulationDocument {
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly before: string;
+    readonly after: string;
+  }[];
+  readonly resources: readonly ResourceDocument[];
+  /** In an order in which they can be carried out. */
+  readonly actions: readonly ActionDocument[];
+  /** Actions that are needed and cannot be done. */
+  readonly blocked: readonly { readonly action: string; readonly because: string | null }[];
+  readonly instances: {
+    readonly total: number;
+    readonly disabled: number;
+    readonly blocked: number;
+  };
+}
+
+interface ResourceDocument {
+  readonly id: string;
+  readonly before: PlaceDocument;
+  readonly after: PlaceDocument;
+  /** The change that the plan makes; null: none. */
+  readonly change: string | null;
+  readonly because: string | null;
+  /** Its score for each node, as named parts. */
+  readonly scores: readonly {
+    readonly node: string;
+    readonly score: number;
+    readonly parts: readonly { readonly name: string; readonly score: number }[];
+  }[];
+}
+
+interface PlaceDocument {
+  readonly role: string;
+  readonly nodes: readonly string[];
+}
+
+interface ActionDocument {
+  readonly id: number;
+  readonly task: string;
+  readonly key: string;
+  readonly resource: string | null;
+  readonly node: string | null;
+  readonly interval: number;
+  readonly pseudo: boolean;
+  /** The ids of the actions that it waits for. */
+  readonly after: readonly number[];
+  readonly because: string | null;
+}
+
+export function simulationDocument(
+  { before, plan, order, after }: Simulation,
+): SimulationDocument {
+  const { instances, disabled, blocked } = countInstances(before);
+  const earlier = new Map(primitives(before).map((one) => [one.id, one]));
+  const later = new Map(primitives(after).map((one) => [one.id, one]));
+  return {
+    nodes: before.nodes.map((node, index) => ({
+      name: node.name,
+      before: stateOf(node),
+      after: stateOf(after.nodes[index] as SchedulerNode),
+    })),
+    resources: primitives(plan).map((resource) => ({
+      id: resource.id,
+      before: placeOf(earlier.get(resource.id)),
+      after: placeOf(later.get(resource.id)),
+      ...changeOf(resource),
+      scores: scoresOf(resource, plan),
+    })),
+    actions: order.map(actionDocument),
+    blocked: plan.actions.filter(isBlocked).map(({ key, reason }) => ({
+      action: key,
+      because: reason,
+    })),
+    instances: { total: instances, disabled, blocked },
+  };
+}
+
+const primitives = (working: WorkingSet): readonly Primitive[] =>
+  working.resources.flatMap(primitivesOf);
+
+const placeOf = (resource: Primitive | undefined): PlaceDocument => ({
+  role: resource?.role ?? "unknown",
+  nodes: resource?.runningOn.map(({ name }) => name) ?? [],
+});
+
+function scoresOf(resource: Primitive, { nodes }: WorkingSet): ResourceDocument["scores"] {
+  const { parts } = resource;
+  if (parts === null) return [];
+  return nodes.map(({ name, index }) => ({
+    node: name,
+    score: resource.allowed.scores[index] as number,
+    parts: parts.filter(({ node }) => node === name).map(({ name, score }) => ({ name, score })),
+  }));
+}
+
+function actionDocument(action: GraphAction): ActionDocument {
+  const { id, task, key, resource, node, interval, pseudo, reason } = action;
+  return {
+    id,
+    task: task === "stonith" ? action.meta.get("stonith_action") ?? task : task,
+    key,
+    resource: resource?.id ?? null,
+    node: node?.name ?? null,
+    interval,
+    pseudo,
+    after: action.before.filter(({ state }) => state === "inPlan").map((edge) => edge.action.id),
+    because: reason,
+  };
+}
+
+const isBlocked = ({ optional, runnable, pseudo, task }: GraphAction): boolean =>
+  !optional && !runnable && !pseudo && task !== "monitor" && task !== "notify";

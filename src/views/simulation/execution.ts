@@ -1,0 +1,94 @@
+/** The actions of a plan in the order of their execution, with a line for each. */
+import { item } from "../crm_mon/mod.ts";
+import {
+  childrenOf,
+  type GraphAction,
+  HistoryNames,
+  recordedName,
+  type Resource,
+  type WorkingSet,
+} from "../../engine/scheduler/mod.ts";
+
+/**
+ * crm_simulate's order: round by round, all actions that wait for no other. Within a round come a
+ * resource's own actions, then its members'; a clone's come after its instances'; actions without a
+ * resource come last.
+ */
+export function executionOrder(working: WorkingSet): readonly GraphAction[] {
+  let waiting = planOrder(working);
+  const done = new Set<GraphAction>();
+  for (let before = -1; before !== done.size;) {
+    before = done.size;
+    waiting = waiting.filter((action) => {
+      const ready = action.before.every((edge) => edge.state !== "inPlan" || done.has(edge.action));
+      if (ready) done.add(action);
+      return !ready;
+    });
+  }
+  return [...done];
+}
+
+/**
+ * A circle of actions: each waits for the next, the last for the first. Empty: the plan can be
+ * carried out. `order`: the actions that can be.
+ */
+export function circleIn(
+  working: WorkingSet,
+  order: readonly GraphAction[],
+): readonly GraphAction[] {
+  const done = new Set(order);
+  const next = (action: GraphAction | undefined): GraphAction | undefined =>
+    action?.before.find((edge) => edge.state === "inPlan" && !done.has(edge.action))?.action;
+  const way: GraphAction[] = [];
+  let at = working.actions.find((action) => action.inPlan && !done.has(action));
+  while (at !== undefined && !way.includes(at)) {
+    way.push(at);
+    at = next(at);
+  }
+  return at === undefined ? [] : way.slice(way.indexOf(at));
+}
+
+/** Actions that were made last come first. */
+function planOrder(working: WorkingSet): readonly GraphAction[] {
+  const actions = new Set<GraphAction>();
+  const addOwn = (of: readonly GraphAction[]): void => {
+    for (const action of of.toReversed()) if (action.inPlan) actions.add(action);
+  };
+  const add = (resource: Resource): void => {
+    if (resource.kind !== "clone") addOwn(resource.actions);
+    for (const child of childrenOf(resource)) add(child);
+    addOwn(resource.actions);
+  };
+  for (const resource of working.resources) add(resource);
+  addOwn(working.actions);
+  return [...actions];
+}
+
+export function executionLines(working: WorkingSet): readonly string[] {
+  const names = new HistoryNames(working);
+  return executionOrder(working).map((action) => item(1, lineOf(action, names)));
+}
+
+function lineOf(action: GraphAction, names: HistoryNames): string {
+  const { task, node, resource } = action;
+  if (task === "stonith") return `Fencing ${node?.name} (${action.meta.get("stonith_action")})`;
+  if (task === "do_shutdown") return `Cluster action:  do_shutdown on ${node?.name}`;
+  if (task === "clear_failcount" || task === "lrm_delete") {
+    const name = resource?.kind === "primitive" ? names.newName(resource) : resource?.id;
+    return `Cluster action:  ${task} for ${name} on ${node?.name}`;
+  }
+  if (action.pseudo || resource?.kind !== "primitive") {
+    return `Pseudo action:   ${pseudoKey(action)}`;
+  }
+  const interval = action.interval === 0 || task === "delete" ? "" : `=${action.interval}`;
+  const name = names.shownName(resource).padEnd(15);
+  return `Resource action: ${name} ${task}${interval} on ${node?.name}`;
+}
+
+/** Where a history has another name for the resource, crm_simulate prints that name. */
+function pseudoKey({ resource, key, task, interval, meta }: GraphAction): string {
+  const name = resource === null ? null : recordedName(resource);
+  if (name === null) return key;
+  if (task !== "notify") return `${name}_${task}_${interval}`;
+  return `${name}_${meta.get("notify_type")}_notify_${meta.get("notify_operation")}_0`;
+}

@@ -1,0 +1,201 @@
+/** Why a resource is placed on one node and not on another, and what would change that. */
+import { addScores, INFINITY, type Role, type Score } from "../../model/mod.ts";
+import {
+  isOutranked,
+  type Primitive,
+  primitivesOf,
+  type SchedulerNode,
+  type ScorePart,
+  type WorkingSet,
+} from "../../engine/scheduler/mod.ts";
+import { changeOf, type ChangeWord } from "./change.ts";
+import { stateOf } from "./rows.ts";
+
+export interface Explanation {
+  readonly resource: string;
+  readonly role: Role;
+  readonly runsOn: readonly string[];
+  readonly nextRole: Role;
+  /** The chosen node; null: it is to run nowhere. */
+  readonly node: string | null;
+  /** The change that the plan makes; null: none. */
+  readonly change: ChangeWord | null;
+  readonly because: string | null;
+  /** Reasons that hold on every node, e.g. that it is not managed. */
+  readonly remarks: readonly string[];
+  /** The best first. */
+  readonly places: readonly Place[];
+  /** Actions that are needed and cannot be done. */
+  readonly blocked: readonly { readonly action: string; readonly because: string }[];
+}
+
+export interface Place {
+  readonly node: string;
+  readonly chosen: boolean;
+  readonly score: Score;
+  readonly parts: readonly ScorePart[];
+  /** Reasons against this node; empty for the chosen one. */
+  readonly against: readonly string[];
+  /** Conditions under which it would be placed here. */
+  readonly takes: readonly string[];
+}
+
+/**
+ * An explanation for each primitive in a resource, group or clone. Empty: there is none of that
+ * name.
+ */
+export function explain(plan: WorkingSet, id: string): readonly Explanation[] {
+  const resource = plan.byId.get(id) ?? plan.resources.find((one) => one.baseId === id);
+  const meant = resource !== undefined
+    ? primitivesOf(resource)
+    : [...plan.byId.values()].flatMap((one) =>
+      one.kind === "primitive" && one.baseId === id ? [one] : []
+    );
+  return meant.map((primitive) => explainOne(plan, primitive));
+}
+
+function explainOne(plan: WorkingSet, resource: Primitive): Explanation {
+  const { assignedTo, role, nextRole } = resource;
+  return {
+    resource: resource.id,
+    role,
+    runsOn: resource.runningOn.map(({ name }) => name),
+    nextRole,
+    node: assignedTo?.name ?? null,
+    ...changeOf(resource),
+    remarks: [
+      ...lacksQuorum(plan) ? ["the partition has no quorum; for the remedy, run: hb status"] : [],
+      ...remarksOn(resource),
+      ...promotionBans(resource),
+    ],
+    places: plan.nodes.map((node) => placeOf(plan, resource, node))
+      .sort((one, other) => Number(other.chosen) - Number(one.chosen) || other.score - one.score),
+    blocked: resource.actions.flatMap(({ optional, runnable, task, key, node, reason }) =>
+      optional || runnable || (lacksQuorum(plan) && task === "monitor")
+        ? []
+        : [{ action: `${key}${node === null ? "" : ` on ${node.name}`}`, because: reason ?? "" }]
+    ),
+  };
+}
+
+const lacksQuorum = ({ quorum, input }: WorkingSet): boolean =>
+  !quorum && input.options.noQuorumPolicy !== "ignore";
+
+function remarksOn(resource: Primitive): readonly string[] {
+  const { meta, blocked, managed, orphan, nextRoleBecause } = resource;
+  return [
+    ...(orphan ? ["the resource is no longer configured"] : []),
+    ...(blocked
+      ? ["the resource is blocked after a failure; fix the cause, then run: hb cleanup"]
+      : managed
+      ? []
+      : ["the resource is unmanaged, so hb does not start or stop it"]),
+    ...(meta.targetRole === "stopped" ? ["its target-role is Stopped"] : []),
+    ...(nextRoleBecause === null || !managed || PLAIN.has(nextRoleBecause)
+      ? []
+      : [nextRoleBecause]),
+  ];
+}
+
+/** Constraints on the promoted role do not appear in the placement scores. */
+function promotionBans({ parent, assignedTo }: Primitive): readonly string[] {
+  const clone = parent?.parent ?? parent;
+  if (clone === null || assignedTo === null) return [];
+  return clone.locations
+    .filter(({ role, scores }) => role === "promoted" && scores.get(assignedTo.index) === -INFINITY)
+    .map(({ name }) => `banned from the promoted role on ${assignedTo.name}: ${name}`);
+}
+
+/** Reasons that other fields show already. */
+const PLAIN: ReadonlySet<string> = new Set(["target-role", "assignment"]);
+
+/** A node that is not allowed has no score, and counts as -INFINITY. */
+const scoreOn = (resource: Primitive, { index }: SchedulerNode): Score =>
+  Math.max(-INFINITY, resource.allowed.scores[index] as number);
+
+function placeOf(plan: WorkingSet, resource: Primitive, node: SchedulerNode): Place {
+  const { assignedTo } = resource;
+  const score = scoreOn(resource, node);
+  const chosen = node === assignedTo;
+  const parts = (resource.parts ?? []).filter((part) => part.node === node.name && part.score !== 0)
+    .map(({ node, name, score }) => ({ node, name, score }));
+  const bans = parts.filter((part) => part.score <= -INFINITY);
+  const state = stateOf(node);
+  const away = state !== "online";
+  // Scores do not decide where a blocked or unmanaged resource runs.
+  const pinned = resource.blocked ? "a blocked" : resource.managed ? null : "an unmanaged";
+  const best = assignedTo === null || pinned !== null ? null : scoreOn(resource, assignedTo);
+  const ban = bans.map(({ name }) => name).join(", ");
+  const banned = score <= -INFINITY;
+  const isCandidate = !away && !banned && best !== null && !chosen;
+  const outranked = isCandidate && isOutranked(plan, resource, node);
+  const behind = isCandidate && !outranked;
+  return {
+    node: node.name,
+    chosen,
+    score,
+    parts: withRest(parts, score, node.name),
+    against: chosen ? [] : [
+      ...(away ? [`${node.name} is ${state}`] : []),
+      ...(banned ? [ban === "" ? "banned from this node" : `banned from this node: ${ban}`] : []),
+      ...(pinned === null ? [] : [`hb does not move ${pinned} resource`]),
+      ...(outranked ? [`${node.name} is a last resort after a failed health check or start`] : []),
+      ...(behind ? [behindText(score, best, assignedTo?.name ?? "")] : []),
+    ],
+    takes: chosen ? [] : [
+      ...(away ? [remedyOf(node, state, plan)] : []),
+      ...bans.map(({ name }) => `removing the ban “${name}”`),
+      ...(outranked ? ["hb cleanup, after the cause is fixed"] : []),
+      ...(behind ? remediesForScore(resource, best, node) : []),
+      ...(assignedTo === null && !away && !banned ? nowhere(plan, resource) : []),
+    ],
+  };
+}
+
+/** No score exceeds INFINITY, but `hb move` overrides stickiness. */
+function remediesForScore(
+  { baseId, parts, assignedTo }: Primitive,
+  best: Score,
+  { name }: SchedulerNode,
+): readonly string[] {
+  if (best < INFINITY) return [`a score above ${text(best)} on this node`];
+  const preferences = (parts ?? []).filter((part) =>
+    part.node === assignedTo?.name && part.score >= INFINITY && part.kind === undefined &&
+    part.name !== "stickiness"
+  );
+  return preferences.length === 0
+    ? [`hb move ${baseId} ${name}`]
+    : preferences.map((part) => `removing the INFINITY preference “${part.name}”`);
+}
+
+/** Adds what colocations and groups contribute, which has no named part. */
+function withRest(
+  parts: readonly ScorePart[],
+  score: Score,
+  node: string,
+): readonly ScorePart[] {
+  const sum = parts.reduce((total, part) => addScores(total, part.score), 0);
+  if (sum === score || Math.abs(score) >= INFINITY) return parts;
+  return [...parts, { node, name: "grouped or colocated resources", score: score - sum }];
+}
+
+const behindText = (score: Score, best: Score, node: string): string =>
+  score === best
+    ? `${node} has the same score, but is listed first or runs fewer resources`
+    : `${node} has a higher score (${text(best)} versus ${text(score)})`;
+
+function remedyOf({ name }: SchedulerNode, state: string, plan: WorkingSet): string {
+  if (state === "pending" && lacksQuorum(plan)) return "quorum";
+  if (state.startsWith("standby")) return `taking ${name} out of standby`;
+  if (state === "maintenance") return `taking ${name} out of maintenance mode`;
+  return `bringing ${name} online`;
+}
+
+/** For a node that could run it, while it is to run nowhere. */
+const nowhere = (plan: WorkingSet, { meta }: Primitive): readonly string[] => [
+  ...(meta.targetRole === "stopped" ? ["a target-role other than Stopped"] : []),
+  ...(plan.quorum ? [] : ["quorum"]),
+];
+
+const text = (score: Score): string =>
+  score >= INFINITY ? "INFINITY" : score <= -INFINITY ? "-INFINITY" : String(score);

@@ -1,0 +1,215 @@
+/** A working set as rows of crm_mon's screen. */
+import type { CloneRow, Counts, GroupRow, NodeRow, ResourceRow, UnitRow } from "../crm_mon/mod.ts";
+import { nodeWord } from "../crm_mon/mod.ts";
+import { INFINITY } from "../../model/mod.ts";
+import {
+  ABSENT,
+  activeNode,
+  type AgentName,
+  type Clone,
+  type ClusterOptions,
+  type Group,
+  healthScores,
+  type Primitive,
+  primitivesOf,
+  type Resource,
+  type SchedulerNode,
+  topOf,
+  type WorkingSet,
+} from "../../engine/scheduler/mod.ts";
+
+export const nodeRows = ({ nodes, input }: WorkingSet): readonly NodeRow[] =>
+  nodes.map((node) => ({ ...nodeRow(node), ...healthOf(node, input.options.nodeHealth) }));
+
+const nodeRow = (node: SchedulerNode): NodeRow => ({
+  name: node.name,
+  online: node.online,
+  pending: node.pending,
+  unclean: node.unclean,
+  standby: node.standbyOnFail && node.online ? "on-fail" : node.standby,
+  maintenance: node.maintenance,
+  active: node.running.length > 0,
+});
+
+/** In crm_mon's words. */
+export const stateOf = (node: SchedulerNode): string => nodeWord(nodeRow(node));
+
+/** The worst of all `#health…` attributes. Without a health strategy every node is green. */
+function healthOf(
+  { attributes }: SchedulerNode,
+  options: ClusterOptions["nodeHealth"],
+): Pick<NodeRow, "health"> {
+  if (options.strategy === "none") return {};
+  const all = [...attributes].filter(([name]) => name.startsWith("#health"))
+    .map(([, value]) => parseHealth(value.toLowerCase(), options));
+  return all.includes("red")
+    ? { health: "red" }
+    : all.includes("yellow")
+    ? { health: "yellow" }
+    : {};
+}
+
+function parseHealth(value: string, options: ClusterOptions["nodeHealth"]): string {
+  if (value === "red" || value === "yellow" || value === "green") return value;
+  const infinity = /^([+-]?)infinity$/.exec(value);
+  const score = infinity === null
+    ? Math.trunc(Number(value) || 0)
+    : infinity[1] === "-"
+    ? -INFINITY
+    : INFINITY;
+  const { red, yellow, green } = healthScores(options);
+  if (score <= red) return "red";
+  return score <= yellow && yellow !== green ? "yellow" : "green";
+}
+
+/** `pending`: also show operations that are under way. */
+export const unitRows = (working: WorkingSet, pending: boolean): readonly UnitRow[] =>
+  working.resources.filter((one) => one.orphan ? isActive(one, true) : isTold(one))
+    .map((resource) =>
+      resource.kind === "clone" ? cloneRow(working, resource, pending) : rowOf(resource, pending)
+    );
+
+/** False: it is active only on nodes that are not counted, such as an offline one. */
+const isTold = (resource: Resource): boolean =>
+  !isActive(resource, false) || resource.runningOn.length > 0;
+
+/** `whole`: all members or instances must be active; else one is enough. */
+function isActive(resource: Resource, whole: boolean): boolean {
+  if (resource.kind === "primitive") {
+    return resource.runningOn.some(({ unclean, online }) => unclean || online || !resource.managed);
+  }
+  return whole
+    ? resource.children.length > 0 && resource.children.every((child) => isActive(child, true))
+    : resource.children.some((child) => isActive(child, false));
+}
+
+const unmanagedWord = ({ managed }: Resource) => managed ? null : "unmanaged";
+
+const rowOf = (resource: Primitive | Group, pending: boolean): ResourceRow | GroupRow =>
+  resource.kind === "primitive" ? resourceRow(resource, pending) : {
+    kind: "group",
+    id: resource.id,
+    unmanaged: unmanagedWord(resource),
+    disabled: isDisabled(resource),
+    members: resource.children.map((child) => resourceRow(child, pending)),
+  };
+
+const isPromotable = (resource: Resource): boolean => {
+  const top = topOf(resource);
+  return top.kind === "clone" && top.promotable;
+};
+
+function resourceRow(resource: Primitive, pending: boolean): ResourceRow {
+  const { runningOn, lockedTo, meta: { targetRole = null } } = resource;
+  const promotable = isPromotable(resource);
+  const several = runningOn.length > 1;
+  const node = several ? null : activeNode(resource) ?? resource.pendingNode ?? lockedTo;
+  const isLimited = targetRole === "unpromoted" && promotable;
+  return {
+    kind: "resource",
+    id: resource.unique ? resource.id : resource.baseId,
+    agent: agentText(resource.input.agent),
+    role: resource.role === "started" && promotable ? "unpromoted" : resource.role,
+    active: isActive(resource, true),
+    nodes: several ? runningOn.map(({ name }) => name) : node === null ? [] : [node.name],
+    pending: pending ? resource.pendingTask : null,
+    failed: resource.failed,
+    blocked: resource.blocked,
+    unmanaged: unmanagedWord(resource),
+    targetRole,
+    ...isLimited ? { limited: resource.input.targetRoleText ?? "Unpromoted" } : {},
+    orphaned: resource.orphan,
+    failureIgnored: resource.failureIgnored,
+    unclean: node !== null && !node.online && node.unclean,
+    locked: node !== null && node === lockedTo,
+    probeFailure: resource.role === "stopped" ? probeFailure(resource, node?.name ?? null) : null,
+  };
+}
+
+/** `ocf:heartbeat:IPaddr2` */
+const agentText = ({ class: standard, provider, type }: AgentName): string =>
+  [standard, ...(provider === null ? [] : [provider]), type].join(":");
+
+/**
+ * Why a probe on a node failed; `node` null: on any node. As in crm_mon only for histories with the
+ * name of the primitive, or of the cloned resource; so never for groups.
+ */
+function probeFailure(resource: Resource, node: string | null): string | null {
+  const top = topOf(resource);
+  const name = top.kind === "clone" ? top.input.child.id : resource.id;
+  for (const { facts } of primitivesOf(top.kind === "clone" ? top : resource)) {
+    for (const fact of facts.values()) {
+      const told = fact.resource === name && (node === null || fact.node === node);
+      if (told && fact.probeFailure !== undefined) return fact.probeFailure;
+    }
+  }
+  return null;
+}
+
+function cloneRow(working: WorkingSet, clone: Clone, pending: boolean): CloneRow {
+  const { id, promotable, unique, cloneMax: max, children } = clone;
+  // The clone's own target-role, else that of the cloned resource.
+  const targetRole = clone.meta.targetRole ?? children[0]?.meta.targetRole;
+  const isUnderWay = (instance: Resource) =>
+    pending && instance.kind === "primitive" && instance.pendingTask !== null;
+  const told = children.filter(isTold);
+  const isShown = (instance: Resource) =>
+    isActive(instance, false) || (unique ? !clone.orphan : isUnderWay(instance));
+  return {
+    kind: "clone",
+    id,
+    of: clone.input.child.id,
+    promotable,
+    unique,
+    unmanaged: unmanagedWord(clone),
+    disabled: isDisabled(clone),
+    limited: targetRole === "unpromoted",
+    max,
+    instances: told.filter(isShown).map((instance) => rowOf(instance, pending)),
+    without: unique ? [] : nodesWithout(working, clone, targetRole === "stopped"),
+    idle: unique ? [] : told.filter((one) => !isShown(one) && !one.orphan).map((one) => one.id),
+  };
+}
+
+function nodesWithout(
+  working: WorkingSet,
+  clone: Clone,
+  disabled: boolean,
+): CloneRow["without"] {
+  const nodes = possibleNodes(working, clone).filter((node) => !clone.runningOn.includes(node));
+  const byWord = Map.groupBy(nodes, ({ name }) => {
+    const why = probeFailure(clone, name) ?? (disabled ? "disabled" : null);
+    return why === null ? "Stopped" : `Stopped (${why})`;
+  });
+  return [...byWord].sort(([one], [other]) => one < other ? -1 : 1).map(([word, those]) => ({
+    kind: "nodes",
+    word,
+    names: those.map(({ name }) => name),
+    condition: "off",
+  }));
+}
+
+/** Allowed nodes. Where none is yet (symmetric-cluster = false), those that have been probed. */
+function possibleNodes(working: WorkingSet, clone: Clone): readonly SchedulerNode[] {
+  const allowed = working.nodes.filter(({ index }) => clone.allowed.scores[index] !== ABSENT);
+  if (allowed.length > 0) return allowed;
+  const parts = primitivesOf(clone);
+  return working.nodes.filter(({ index }) => parts.some(({ known }) => known[index] === 1));
+}
+
+/** An orphan counts only while it is active. */
+export function countInstances(working: WorkingSet): Counts {
+  const counted = working.resources.flatMap(primitivesOf).filter(({ orphan, role }) =>
+    !orphan || (role !== "stopped" && role !== "unknown")
+  );
+  return {
+    instances: counted.length,
+    disabled: counted.filter(isDisabled).length,
+    blocked: counted.filter(({ blocked }) => blocked).length,
+  };
+}
+
+/** The target-role keeps it stopped, or from being promoted. */
+const isDisabled = (resource: Resource): boolean =>
+  resource.meta.targetRole === "stopped" ||
+  resource.meta.targetRole === "unpromoted" && isPromotable(resource);

@@ -1,0 +1,114 @@
+/** A simulation: the plan for a cluster, and its state after the plan. */
+import { DISABLED, item, nodeLines, resourceLines } from "../crm_mon/mod.ts";
+import { plain } from "../../base/mod.ts";
+import {
+  afterPlan,
+  forecast,
+  type GraphAction,
+  runScheduler,
+  type ScheduleInput,
+  type SchedulerInput,
+  unpack,
+  type WorkingSet,
+} from "../../engine/scheduler/mod.ts";
+import { circleIn, executionLines, executionOrder } from "./execution.ts";
+import { countInstances, nodeRows, unitRows } from "./rows.ts";
+import { transitionSummary } from "./summary.ts";
+
+export interface Simulation {
+  /** The present state. */
+  readonly before: WorkingSet;
+  /** With the decisions of the scheduler. */
+  readonly plan: WorkingSet;
+  /** The plan's actions in the order of their execution. */
+  readonly order: readonly GraphAction[];
+  /** The state after the plan, if every action succeeds. */
+  readonly after: WorkingSet;
+  readonly outcome: SchedulerInput;
+}
+
+/** Simulates a Pacemaker cluster. `explain`: also keep the named parts of every score. */
+export const simulate = (input: SchedulerInput, explain = false): Simulation =>
+  simulationOf(input, runScheduler(input, explain));
+
+/** Simulates an hb cluster with the daemon's planner. */
+export function simulateLive(input: ScheduleInput): Simulation {
+  const { current, graph } = forecast(input);
+  return simulationOf(current, graph);
+}
+
+function simulationOf(input: SchedulerInput, plan: WorkingSet): Simulation {
+  const before = unpack(input);
+  const order = executionOrder(plan);
+  if (order.length === 0) return { before, plan, order, after: before, outcome: input };
+  const outcome = afterPlan(input, plan, order);
+  return { before, plan, order, after: unpack(outcome), outcome };
+}
+
+/** Why the plan cannot be carried out; null: it can. */
+export function whyStuck({ plan, order }: Simulation): string | null {
+  const circle = circleIn(plan, order);
+  if (circle.length === 0) return null;
+  const real = circle.filter(({ pseudo }) => !pseudo);
+  const steps = (real.length > 1 ? real : circle).map(({ task, node, resource, key }) =>
+    resource === null ? key : `${task} ${resource.id}${node === null ? "" : ` on ${node.name}`}`
+  );
+  const shown = steps.length > MOST_STEPS ? [...steps.slice(0, MOST_STEPS), "…"] : steps;
+  return "Cannot execute this transition: its actions form an ordering cycle " +
+    `(${[...shown, steps[0]].join(" after ")}); check for an order constraint that contradicts ` +
+    "a group or another order constraint";
+}
+
+const MOST_STEPS = 8;
+
+/** crm_simulate's text. `date`: a line before each status. `scores`: lines of allocation scores. */
+export function simulationLines(
+  { before, plan, after }: Simulation,
+  { date, scores }: { readonly date?: string | null; readonly scores?: readonly string[] } = {},
+): readonly string[] {
+  const dated = date === undefined || date === null ? [] : [date];
+  return [
+    ...dated,
+    ...warningLines(before),
+    "Current cluster status:",
+    ...statusLines(before, true),
+    "",
+    ...(scores === undefined
+      ? []
+      : ["Allocation Scores:", ...scores.map((line) => `  * ${line}`), ""]),
+    "Transition Summary:",
+    ...transitionSummary(plan),
+    "",
+    "Executing Cluster Transition:",
+    ...executionLines(plan),
+    ...dated,
+    "",
+    "Revised Cluster Status:",
+    ...statusLines(after, false),
+  ];
+}
+
+/** Lines on the whole cluster, before its nodes. */
+function warningLines(working: WorkingSet): readonly string[] {
+  const { instances, disabled, blocked } = countInstances(working);
+  return [
+    ...working.input.options.maintenanceMode ? ["", ...DISABLED, ""] : [],
+    ...disabled + blocked === 0 ? [] : [
+      `${disabled} of ${instances} resource instances DISABLED and ${blocked} ` +
+      "BLOCKED from further action due to failure",
+      "",
+    ],
+  ];
+}
+
+/** `pending`: also show operations that are under way. */
+function statusLines(working: WorkingSet, pending: boolean): readonly string[] {
+  const layout = { depth: 2, paint: plain, inactive: true, columns: null };
+  const nodes = nodeLines(nodeRows(working), layout);
+  const resources = resourceLines(unitRows(working, pending), layout);
+  return [
+    ...nodes.length === 0 ? [] : [item(1, "Node List:"), ...nodes, ""],
+    item(1, "Full List of Resources:"),
+    ...resources.length === 0 ? [item(2, "No resources")] : resources,
+  ];
+}

@@ -1,0 +1,137 @@
+/**
+ * What an [[alert]] tells of an event. The facts have Pacemaker's words, so that its alert agents work as
+ * they are. Source: Pacemaker Explained 2.1, "Writing an Alert Agent".
+ */
+import { printable } from "../../../base/mod.ts";
+import type { AlertConfig, Event, NodeName } from "../../../model/mod.ts";
+import type { Snapshot } from "../../../engine/node/mod.ts";
+import { describe } from "./describe.ts";
+import { isUp, selfOf } from "../queries.ts";
+
+export interface Alert {
+  readonly kind: AlertConfig["on"][number];
+  /** Names without `CRM_alert_`. */
+  readonly facts: Readonly<Record<string, string>>;
+  /** For people: `[shop] n1: node n2 is dead: silent for 10s`, n1 being who tells it. */
+  readonly text: string;
+}
+
+type Facts = Pick<Alert, "kind" | "facts">;
+
+/** Null: this event is none that programs are told of, or another node tells of it. */
+export function alertOf(event: Event, snapshot: Snapshot): Alert | null {
+  const found = factsOf(event, snapshot);
+  if (found === null) return null;
+  const text = `[${snapshot.cluster}] ${snapshot.node}: ${describe(event).text}`;
+  // As in the output of crm_node, a node's ID is its position in the configuration.
+  const id = snapshot.nodes.findIndex(({ name }) => name === found.facts["node"]) + 1;
+  const facts = id === 0 ? found.facts : { ...found.facts, nodeid: String(id) };
+  return { kind: found.kind, facts, text: printable(text) };
+}
+
+function factsOf(event: Event, snapshot: Snapshot): Facts | null {
+  const self = selfOf(snapshot)?.name ?? "";
+  switch (event.kind) {
+    case "peerAlive":
+      return ofNode(event.node, "member", snapshot);
+    case "peerDead":
+    case "peerLeft":
+      return ofNode(event.node, "lost", snapshot);
+    case "operation": {
+      const { resource, action, good, meaning, reason, took, failure } = event;
+      if (action === "probe" || (action === "monitor" && good)) return null;
+      const facts = {
+        node: self,
+        rsc: resource,
+        task: action,
+        desc: reason === "" ? meaning : `${meaning} (${reason})`,
+        rc: good ? "0" : String(failure?.rc ?? 1),
+        target_rc: String(failure?.targetRc ?? 0),
+        interval: String(failure?.interval ?? 0),
+        status: good ? "0" : "4",
+        exec_time: String(Math.round(took)),
+      };
+      return { kind: "resource", facts };
+    }
+    case "healthCheck": {
+      const [rc, status] = event.state === "passing" ? ["0", "0"] : ["1", "4"];
+      const monitor = { task: "monitor", target_rc: "0", interval: "0", exec_time: "0" };
+      const desc = describe(event).text;
+      return {
+        kind: "resource",
+        facts: { node: self, rsc: event.resource, desc, rc, status, ...monitor },
+      };
+    }
+    case "strayFound":
+    case "strayCleared": {
+      // Every node logs the event, but only the affected node sends the alert.
+      if (event.node !== self) return null;
+      const rc = event.kind === "strayFound" ? "1" : "0";
+      const operation = { task: "stray", target_rc: "0", interval: "0", status: "0" };
+      const desc = describe(event).text;
+      return {
+        kind: "resource",
+        facts: { node: self, rsc: event.stray.resource, desc, rc, ...operation },
+      };
+    }
+    case "externalCheckFailed":
+    case "externalCheckCleared": {
+      const rc = event.kind === "externalCheckFailed" ? "1" : "0";
+      const facts = {
+        node: self,
+        rsc: event.resource,
+        task: "external-check",
+        desc: describe(event).text,
+        rc,
+        target_rc: "0",
+        interval: "0",
+        status: "0",
+      };
+      return { kind: "resource", facts };
+    }
+    case "readiness": {
+      const { node, resource: rsc, problem } = event;
+      const result = problem === null
+        ? { desc: "ok", rc: "0", status: "0" }
+        : { desc: `not ready (${problem})`, rc: "1", status: "4" };
+      const facts = { node, rsc, task: "readiness", target_rc: "0", interval: "0", ...result };
+      return { kind: "resource", facts };
+    }
+    case "failoverImpossible":
+    case "failoverPossible": {
+      const rc = event.kind === "failoverImpossible" ? "1" : "0";
+      const operation = { task: "failover", target_rc: "0", interval: "0", status: "0" };
+      const desc = describe(event).text;
+      return {
+        kind: "resource",
+        facts: { node: self, rsc: event.units[0] ?? "", desc, rc, ...operation },
+      };
+    }
+    case "fenced":
+      return ofFencing(event.node, `Operation ${event.action} of ${event.node}`, "OK");
+    case "fencingFailed":
+      return ofFencing(event.node, `Fencing of ${event.node}`, event.why);
+    default:
+      return null;
+  }
+}
+
+const ofNode = (node: NodeName, desc: string, snapshot: Snapshot): Facts | null =>
+  isTeller(node, snapshot) ? { kind: "node", facts: { node, desc } } : null;
+
+/** Only the coordinator knows of it. */
+const ofFencing = (node: NodeName, what: string, outcome: string): Facts => ({
+  kind: "fencing",
+  facts: {
+    node,
+    task: "st_notify_fence",
+    desc: `${what}: ${outcome}`,
+    rc: outcome === "OK" ? "0" : "1",
+  },
+});
+
+/** Of what all see only the first node that is up tells, so that nobody is woken by each of them. */
+function isTeller(subject: NodeName, snapshot: Snapshot): boolean {
+  const first = snapshot.nodes.find((node) => isUp(node) && node.name !== subject);
+  return first !== undefined && first === selfOf(snapshot);
+}

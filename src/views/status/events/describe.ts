@@ -1,0 +1,354 @@
+/** Every event as one plain sentence: for the log, the status and the page alike. */
+import { own } from "../../../base/mod.ts";
+import { addressHoldText, formatMillis, formatScore } from "../../../model/mod.ts";
+import type { Event } from "../../../engine/node/mod.ts";
+import { describeUnreachable } from "../warnings/external_checks.ts";
+import { count, formatAge, listFew, listOf } from "../format.ts";
+import { CHECK_PHRASES } from "../warnings/health_checks.ts";
+import { levelsWord, versionOf } from "../warnings/versions.ts";
+import { describeFork } from "../warnings/revisions.ts";
+import { describeStray, describeStrayCleared } from "../warnings/strays.ts";
+
+/** What is said of an event, and how loudly. */
+export interface Description {
+  readonly level: Level;
+  /** One line, without a full stop. */
+  readonly text: string;
+}
+
+export type Level = "debug" | "info" | "warning" | "error";
+
+const debug = (text: string): Description => ({ level: "debug", text });
+const info = (text: string): Description => ({ level: "info", text });
+const warning = (text: string): Description => ({ level: "warning", text });
+const error = (text: string): Description => ({ level: "error", text });
+
+export function describe(event: Event): Description {
+  const sentence = own(SENTENCES, event.kind) as ((event: Event) => Description) | undefined;
+  // A command may ask the daemon of a later hb.
+  return sentence?.(event) ??
+    info(`Unknown event: ${event.kind} (not supported by this hb version)`);
+}
+
+/** What is said of a node whose vote is not counted for its configuration. */
+export const OTHER_TERMS =
+  "has different nodes, votes, links, timers or arbiter in its cluster.toml, so the " +
+  "two nodes ignore each other's votes. Make the files identical, then reload hb on " +
+  "both";
+
+type Sentences = {
+  readonly [Kind in Event["kind"]]: (event: Extract<Event, { kind: Kind }>) => Description;
+};
+
+const SENTENCES: Sentences = {
+  started: ({ generation }) => info(`hb started: generation ${generation}`),
+  coordinator: ({ node, epoch }) =>
+    node === null
+      ? warning(`DC lost: no DC is known (last epoch ${epoch})`)
+      : info(`DC elected: ${node} (epoch ${epoch})`),
+  quorum: ({ held, votes, of }) =>
+    held
+      ? info(`Quorum acquired: ${votes} of ${of} votes`)
+      : error(`Quorum lost: ${votes} of ${of} votes${votes * 2 > of ? ", but no DC" : ""}`),
+  quorumOverride: ({ nodes }) =>
+    nodes.length === 0 ? info("Quorum override ended") : warning(
+      `Quorum overridden: this node casts the votes of ${
+        nodes.join(", ")
+      } until a majority is online`,
+    ),
+  arbiterVote: ({ held, wanted, why }) => {
+    if (held) return info("Arbiter vote acquired");
+    return wanted
+      ? error(`Arbiter vote lost: ${why}`)
+      : info("Arbiter vote released: this node no longer needs it");
+  },
+  arbiterFails: ({ why }) => warning(`Arbiter unreachable: ${why}. Its vote is unavailable`),
+  arbiterAnswers: () => info("Arbiter reachable again"),
+  restarting: () => info("hb is restarting: resources keep running"),
+  leaving: () => info("hb is stopping: moving resources off this node first"),
+  left: ({ running = [], stopFailed = [] }) => {
+    if (running.length === 0) return info("hb left the cluster: handover complete");
+    const others = running.filter((id) => !stopFailed.includes(id)).join(", ");
+    if (stopFailed.length === 0) {
+      return info(`hb left the cluster; these resources keep running without it: ${others}`);
+    }
+    const kept = others &&
+      ` Its dependencies and unmanaged resources keep running without hb: ${others}.`;
+    return error(
+      `hb left the cluster after a failed stop: ${stopFailed.join(", ")} may still be running.` +
+        `${kept} To let another node take over, reboot this host, or fix the resource, start hb ` +
+        "and run: hb cleanup",
+    );
+  },
+  stillThere: ({ node }) =>
+    error(
+      `Fenced node still running: ${node} sends heartbeats although it was fenced or ` +
+        "confirmed powered off. Check its fence device",
+    ),
+  paused: ({ length }) =>
+    error(`Node stalled: this node did not run for ${formatAge(length)} (paused or overloaded)`),
+  putBack: () =>
+    error(
+      "Snapshot rollback or cloned VM detected: peers have received messages that this " +
+        "node has no record of sending. Stopping all resources and rejoining the cluster",
+    ),
+  heldUp: ({ by }) =>
+    warning(
+      `High load: this node was delayed by ${formatAge(by)}. Running fewer agents ` +
+        "concurrently until it recovers",
+    ),
+  reconfigured: () => info("Configuration applied"),
+  configProposed: ({ changes }) =>
+    info(
+      `Configuration change pending (${listOf(changes)}): it takes effect once all nodes ` +
+        "have loaded it. To see which have not, run: hb status",
+    ),
+  configWithdrawn: () =>
+    info("Configuration change withdrawn: the active configuration is unchanged"),
+  configJoint: () => debug("Configuration loaded on all nodes: it is about to take effect"),
+  configNotKept: ({ problem }) => error(`Configuration change delayed: cannot save it: ${problem}`),
+  configRefused: ({ why }) => error(`Configuration refused, keeping the active one: ${why}`),
+  revisionInstalled: ({ number, what, user, by }) =>
+    info(
+      `Configuration revision ${number} installed: ${what}, by ${
+        user ?? "an unknown user"
+      } on ${by}`,
+    ),
+  revisionNotInstalled: ({ number, why }) =>
+    error(`Configuration revision ${number} not installed: ${why}`),
+  revisionDiscarded: ({ number, backup }) => error(describeFork(number, backup)),
+  legacyFileInstalled: ({ backup }) =>
+    warning(
+      "Configuration replaced: an older hb applied a file while this node was offline. " +
+        `The previous file is saved as cluster.toml${backup}`,
+    ),
+  configDiffers: ({ node }) =>
+    error(
+      `Configuration mismatch: cluster.toml on ${node} differs from this node's. Make the ` +
+        "files identical",
+    ),
+  configAgrees: ({ node }) =>
+    info(`Configuration mismatch resolved: ${node} has the same cluster.toml as this node`),
+  keysTurned: ({ key }) =>
+    info(`Signing key changed: all online nodes accept key ${key}, so this node now signs with it`),
+  keysDropped: () =>
+    info(
+      "Key rotation complete: all online nodes sign with new keys, so the old keys are no " +
+        "longer accepted",
+    ),
+  termsDiffer: ({ node }) => error(`Quorum configuration mismatch: ${node} ${OTHER_TERMS}`),
+  termsAgree: ({ node }) =>
+    info(`Quorum configuration mismatch resolved: the vote of ${node} counts again`),
+  setting: ({ user, what, by }) =>
+    info(
+      user === null
+        ? `Runtime change: ${what}, set on ${by}`
+        : `Runtime change: ${what}, by ${user} on ${by}`,
+    ),
+  excess: ({ what, by, why }) => {
+    switch (what) {
+      case "attributes":
+        return warning(`Cannot store the node attributes received from ${by}: ${why}`);
+      case "settings":
+        return warning(`Cannot store the runtime settings received from ${by}: ${why}`);
+      case "report":
+        return error(`Cannot send the resource report: ${why}`);
+    }
+  },
+  // What a newer hb says besides can be done without.
+  junk: ({ count: times, link, junk }) =>
+    junk === "unknownKind"
+      ? info(
+        `Unknown message type: ignored ${count(times, "message")} from a newer hb version on ` +
+          `${link}`,
+      )
+      : warning(`Packets rejected: ${count(times, "packet")} on ${link}: ${inWords(junk)}`),
+  stateNotSaved: ({ problem }) =>
+    error(
+      `Cannot save the state: ${problem}. Continuing without saving; check the free disk space`,
+    ),
+  stateSaved: () => info("State saved: the state file is writable again"),
+  peerAlive: ({ node, after, generation }) => {
+    const silence = after === null ? "" : ` after ${formatAge(after)} without heartbeats`;
+    return info(`Node online: ${node}${silence}, generation ${generation}`);
+  },
+  peerLate: ({ node, silent }) =>
+    warning(`Late heartbeat: no heartbeat from ${node} for ${formatAge(silent)}`),
+  peerRecovered: ({ node, silent }) =>
+    warning(`Heartbeat resumed: ${node} responded after ${formatAge(silent)}, within deadtime`),
+  peerDead: ({ silent, node }) =>
+    silent === null
+      ? warning(`Node declared dead: ${node} (no heartbeat since hb started)`)
+      : error(`Node declared dead: ${node} (no heartbeat for ${formatAge(silent)})`),
+  peerLeft: ({ node }) => info(`Node left: ${node} shut down cleanly`),
+  notHeard: ({ node }) =>
+    error(
+      `One-way connectivity: ${node} is not receiving heartbeats from this node. Check the ` +
+        `network and the firewall on ${node}`,
+    ),
+  isolation: ({ isolated }) =>
+    isolated
+      ? error(
+        "Node isolated: this node reaches neither its peer nor a ping node and gives up quorum. " +
+          "Check the network and the firewall on this node",
+      )
+      : info("Node isolation ended"),
+  takeoverHeld: ({ node }) =>
+    error(
+      `Takeover held back: ${node} sends heartbeats but does not receive them. ` +
+        `Check the network and the firewall on ${node}`,
+    ),
+  addressHold: (hold) =>
+    hold.held
+      ? error(addressHoldText(hold))
+      : info(`Takeover no longer held back by virtual IP ${hold.address}`),
+  sameName: ({ node, generation }) =>
+    error(
+      `Duplicate node name ${node}: rejected the second host (generation ${generation}). ` +
+        "Rename that host or stop hb on it",
+    ),
+  link: ({ link, node, up, why }) => {
+    const name = `${link}${node === null ? "" : ` to ${node}`}`;
+    return up
+      ? info(`Link up: ${name}`)
+      : warning(`Link down: ${name}${why === "" ? "" : `: ${why}`}`);
+  },
+  ping: ({ reached, ping, silent }) =>
+    reached
+      ? info(`Ping node reachable: ${ping}`)
+      : error(`Ping node unreachable: ${ping} (no reply for ${formatAge(silent)})`),
+  reportsMissing: ({ node, mtu }) =>
+    error(
+      `Resource reports missing: heartbeats from ${node} arrive but its reports do not. The network ` +
+        `probably drops large packets; check that the path MTU is at least ${mtu}`,
+    ),
+  notUnderstood: ({ node, release, own }) =>
+    error(
+      `Incompatible versions: ${node} runs ${versionOf(release)} (protocol ` +
+        `${levelsWord(release)}) and this node runs ${versionOf(own)} (protocol ` +
+        `${levelsWord(own)}). Upgrade the older node`,
+    ),
+  releasing: ({ resources, why }) =>
+    error(`Stopping resources: ${listOf(resources)}, because ${why}`),
+  released: ({ took }) => info(`Finished stopping resources after ${formatAge(took)}`),
+  operation: ({ action, resource, good, meaning, reason, took }) => {
+    const why = reason === "" ? "" : ` (${reason})`;
+    const text = `Result of ${action} of ${resource}: ${meaning}${why} after ${formatAge(took)}`;
+    if (good) return action === "monitor" ? debug(text) : info(text);
+    return action === "stop" ? error(text) : warning(text);
+  },
+  notLooked: ({ resource, why }) =>
+    error(
+      `Cannot monitor ${resource}: ${why}; assuming that its state is unchanged`,
+    ),
+  healthCheck: ({ resource, check, state, detail }) =>
+    (state === "passing" ? info : warning)(
+      `${CHECK_PHRASES[state]}: ${check} of ${resource}: ${detail}`,
+    ),
+  adopted: ({ resource }) => info(`Resource adopted: ${resource} is already running on this node`),
+  failures: ({ resource, count, threshold }) =>
+    warning(
+      `Fail count increased: ${resource} has fail-count ${formatScore(count)} on this node ` +
+        `(migration-threshold ${formatScore(threshold)})`,
+    ),
+  renamed: ({ resource, from }) =>
+    info(`Resource renamed: the service of ${from} keeps running as ${resource}`),
+  failuresForgotten: ({ resource, why }) =>
+    info(
+      `Fail count cleared: ${resource}: ` +
+        {
+          cleanup: "cleanup requested",
+          expired: "failure-timeout expired",
+          interfaceUp: "its interface is up again",
+          recovered: "its health check failed on another node too, and passes there again",
+          redefined: "its agent, parameters or check have changed",
+          retry: "retrying after the back-off",
+          verified: "this node can run it again",
+        }[why],
+    ),
+  action: ({ action, resource, node, because }) =>
+    info(`Scheduled ${action} of ${resource} on ${node}: ${because}`),
+  blocked: ({ unit, why }) => error(`Resource blocked: ${unit}: ${why}`),
+  unblocked: ({ unit }) => info(`Resource unblocked: ${unit}`),
+  severalHolders: ({ unit, holders, kept, rule }) =>
+    error(
+      `Split brain detected: ${unit} is active on ${listOf(holders)}. Keeping it on ` +
+        `${kept} (${rule}) and stopping it elsewhere`,
+    ),
+  oneHolder: ({ kept, unit, together }) =>
+    warning(
+      `Split brain resolved: ${unit} is active only on ${kept}, after ` +
+        `${formatAge(together)} on multiple nodes`,
+    ),
+  serves: ({ unit, node, promoted }) =>
+    info(`Resource active: ${unit} ${promoted ? "is promoted" : "runs"} on ${node}`),
+  addressAnswered: ({ resource, mac, address }) =>
+    mac === null
+      ? info(`Address conflict resolved: no other host answers for ${address} (${resource})`)
+      : error(
+        `Address conflict: another host with MAC address ${mac} also answers for ${address} ` +
+          `(${resource})`,
+      ),
+  fencing: ({ node, action, delay, because }) => {
+    const after = delay > 0 ? ` after ${formatMillis(delay)}` : "";
+    const text = `Fencing scheduled: ${node} (${action})${after}, because ${because}`;
+    return action === "on" ? info(text) : warning(text);
+  },
+  fenced: ({ node, action, devices, by }) => {
+    const callers = by.length === 0 ? "" : `, executed on ${listOf(by)}`;
+    const how = `by ${listOf(devices)}${callers}`;
+    return action === "on"
+      ? info(`Node powered on: ${node} ${how}`)
+      : warning(`Node fenced: ${node} (${action}) ${how}`);
+  },
+  fencingFailed: ({ node, why, again }) =>
+    error(
+      `Fencing failed: ${node}: ${why}. Retrying in ${formatMillis(again)}. If you are ` +
+        `sure that the node is powered off, run: hb fence confirm ${node}`,
+    ),
+  fenceBegun: ({ device, node, action, because }) =>
+    info(
+      `Fence action started: ${device} for ${node} (${action}), because ${because}`,
+    ),
+  fenceEnded: ({ device, node, action, good, took, why }) => {
+    const call = `${device} for ${node} (${action})`;
+    return good
+      ? info(`Fence action succeeded: ${call} after ${formatAge(took)}`)
+      : error(`Fence action failed: ${call} after ${formatAge(took)}: ${why}`);
+  },
+  sbd: ({ device, problem }) =>
+    problem === null
+      ? info(`SBD ready: ${device} can fence this node`)
+      : warning(`SBD not ready: ${device} cannot fence this node: ${problem}`),
+  strayFound: (found) => warning(describeStray(found)),
+  strayCleared: (cleared) => info(describeStrayCleared(cleared)),
+  externalCheckFailed: (service) => warning(describeUnreachable(service)),
+  externalCheckCleared: ({ resource, node }) =>
+    info(`External health check warning cleared: ${resource} on ${node}`),
+  readiness: ({ node, resource, problem }) =>
+    problem === null
+      ? info(`Node ready: ${node} passed the readiness verification of ${resource}`)
+      : warning(`Node not ready: ${node} would fail to start ${resource}: ${problem}`),
+  failoverImpossible: ({ units, why }) =>
+    warning(`Failover not possible: ${listFew(units)} could not fail over now, because ${why}`),
+  failoverPossible: ({ units }) => info(`Failover warning cleared: ${listFew(units)}`),
+  watchdogReset: ({ device }) =>
+    warning(
+      `Watchdog reset: ${device} rebooted this host because it was not fed in time. For the ` +
+        "cause, see: journalctl -b -1",
+    ),
+  unfenced: ({ device }) => info(`Node unfenced: this node has storage access through ${device}`),
+  storageAccessLost: ({ device }) =>
+    error(
+      `Storage access lost: this node was fenced (${device}). It stops all resources, and ` +
+        "unfences itself after it has rejoined the cluster",
+    ),
+  fenceDevice: ({ works, device, why }) =>
+    works
+      ? info(`Fence device recovered: ${device}`)
+      : error(`Fence device failed: ${device}: ${why}`),
+};
+
+/** `badSignature` → `bad signature` */
+const inWords = (name: string): string =>
+  name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);

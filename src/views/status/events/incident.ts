@@ -1,0 +1,19 @@
+/** The summary of the latest incident for the status page, from the story that `hb why` prints. */
+import type { NodeName, WallTime } from "../../../model/mod.ts";
+import type { IncidentSummary } from "./incident_summary.ts";
+import { storiesOf } from "./timeline.ts";
+import type { Timeline } from "./merge_histories.ts";
+
+export interface Incident extends IncidentSummary {
+  readonly from: WallTime;
+  /** The nodes whose events of that time are missing. */
+  readonly missing: readonly NodeName[];
+}
+
+export function latestIncident({ self, events, sources, missing }: Timeline): Incident | null {
+  const story = storiesOf(events, self).at(-1);
+  if (story === undefined) return null;
+  const { from, summary } = story;
+  const incomplete = [...missing, ...sources.filter(({ completeSince }) => from <= completeSince)];
+  return { ...summary, from, missing: incomplete.map(({ node }) => node) };
+}

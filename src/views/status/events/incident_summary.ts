@@ -1,0 +1,144 @@
+/** Condenses the events of one incident into its cause, hb's actions and the downtime. */
+import type { Event, Millis, NodeName } from "../../../model/mod.ts";
+import { describe } from "./describe.ts";
+import type { RecordedEvent } from "../document.ts";
+import { formatAge, listFew } from "../format.ts";
+
+export interface IncidentSummary {
+  /** Null if no available event shows it. */
+  readonly cause: string | null;
+  readonly actions: readonly string[];
+  /** One sentence for each unit that ran again. Empty if no downtime was measured. */
+  readonly downtime: readonly string[];
+}
+
+/** An event, the node that recorded it, and its last step in the story. */
+export interface DescribedEvent extends RecordedEvent {
+  readonly node: NodeName;
+  readonly text: string;
+  /** For an event `serves`. */
+  readonly outage: Outage | undefined;
+}
+
+export interface Outage {
+  readonly length: Millis;
+  /** The event with which it began, and that moment in words: `the last heartbeat from n1`. */
+  readonly began: Event;
+  readonly after: string;
+}
+
+/** The lists end with the number of further entries. */
+const MAX_LINES = 5;
+
+const FAULTS: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
+  ...["peerDead", "link", "paused", "putBack", "watchdogReset", "severalHolders"] as const,
+  ...["storageAccessLost", "releasing"] as const,
+]);
+
+const CHANGES: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
+  ...["setting", "revisionInstalled", "leaving", "peerLeft", "started"] as const,
+]);
+
+const DONE: Readonly<Record<string, string>> = {
+  start: "Started",
+  stop: "Stopped",
+  promote: "Promoted",
+  demote: "Demoted",
+};
+
+export function summarize(events: readonly DescribedEvent[]): IncidentSummary {
+  const cause = causeOf(events);
+  const scheduled = events.map(({ event }) => event).find((event) => event.kind === "action");
+  return {
+    cause: cause?.text ?? scheduled?.because ?? null,
+    actions: shorten(actionsOf(events.filter((each) => each !== cause))),
+    downtime: shorten(events.flatMap((each) => downtimeOf(each, events) ?? [])),
+  };
+}
+
+const isFault = ({ event }: RecordedEvent): boolean =>
+  FAULTS.has(event.kind) || (event.kind === "operation" && !event.good) ||
+  (event.kind === "quorum" && !event.held);
+
+/** The first fault before hb reacted, or else the last change before that. */
+function causeOf(events: readonly DescribedEvent[]): DescribedEvent | undefined {
+  const reaction = events.findIndex(({ event }) =>
+    event.kind === "action" || (event.kind === "operation" && event.good)
+  );
+  const before = reaction < 0 ? events : events.slice(0, reaction);
+  return before.find(isFault) ?? before.findLast(({ event }) => CHANGES.has(event.kind));
+}
+
+interface ActionLine {
+  /** A verb for `resources` on `node`, or a whole sentence if there is no node. */
+  readonly start: string;
+  readonly node: NodeName | undefined;
+  readonly resources: Set<string>;
+}
+
+/** Operations of the same kind on one node share a line. */
+function actionsOf(events: readonly DescribedEvent[]): readonly string[] {
+  const lines = new Map<string, ActionLine>();
+  const add = (start: string, node?: NodeName, resource?: string): void => {
+    const key = `${start} ${node}`;
+    const line = lines.get(key) ?? { start, node, resources: new Set<string>() };
+    lines.set(key, line);
+    if (resource !== undefined) line.resources.add(resource);
+  };
+  const finished = new Set(
+    events.flatMap(({ event, node }) =>
+      event.kind === "operation" ? `${event.action} ${event.resource} ${node}` : []
+    ),
+  );
+  for (const { event, node, text } of events) {
+    switch (event.kind) {
+      case "operation":
+        if (!event.good) add(text);
+        else if (event.action in DONE) add(`${DONE[event.action]}`, node, event.resource);
+        break;
+      case "action":
+        if (
+          event.action in DONE && !finished.has(`${event.action} ${event.resource} ${event.node}`)
+        ) {
+          add(`Scheduled the ${event.action} of`, event.node, event.resource);
+        }
+        break;
+      case "fenced":
+      case "fencingFailed":
+      case "severalHolders":
+      case "blocked":
+        add(describe(event).text);
+    }
+  }
+  return [...lines.values()].map(({ start, node, resources }) =>
+    node === undefined ? start : `${start} ${listFew([...resources])} on ${node}`
+  );
+}
+
+/** Null unless the unit started during the outage: an overlap or a split brain has no downtime. */
+function downtimeOf(
+  { event: serves, wall, outage }: DescribedEvent,
+  events: readonly DescribedEvent[],
+): string | null {
+  if (serves.kind !== "serves" || outage === undefined) return null;
+  const hasStarted = events.some(({ event, node, wall: at }) =>
+    (event.kind === "operation" || event.kind === "action") &&
+    (event.action === "start" || event.action === "promote") &&
+    (event.kind === "action" ? event.node : node) === serves.node &&
+    at >= wall - outage.length && serves.resources.includes(event.resource)
+  );
+  if (!hasStarted) return null;
+  const { length, after, began } = outage;
+  // An unreachable node may have kept serving, and a failure begins before it is detected.
+  const bound = began.kind === "peerDead"
+    ? "up to "
+    : began.kind === "operation" && !began.good
+    ? "at least "
+    : "";
+  return `${serves.unit} was down for ${bound}${formatAge(length)} after ${after}`;
+}
+
+const shorten = (lines: readonly string[]): readonly string[] =>
+  lines.length <= MAX_LINES
+    ? lines
+    : [...lines.slice(0, MAX_LINES - 1), `${lines.length - MAX_LINES + 1} more`];

@@ -1,0 +1,411 @@
+/**
+ * What happened, as numbered steps in plain sentences: made of the events of one or more nodes.
+ *
+ *     events ─► what belongs together, without the ordinary ─► steps, and how long each unit was missed
+ *
+ * Each node tells what it did itself and how it saw the others. The coordinator also tells why something
+ * was done, and when a unit runs again.
+ */
+import {
+  type Event,
+  formatScore,
+  type Millis,
+  type NodeName,
+  type ResourceId,
+  type UnitName,
+  type WallTime,
+} from "../../../model/mod.ts";
+import { describe } from "./describe.ts";
+import type { RecordedEvent } from "../document.ts";
+import { formatAge, listFew, listOf } from "../format.ts";
+import { type IncidentSummary, type Outage, summarize } from "./incident_summary.ts";
+
+/** An event in the history of `node`, which is this node by default. */
+export interface NodeEvent extends RecordedEvent {
+  readonly node?: NodeName | null;
+}
+
+interface Entry extends RecordedEvent {
+  readonly node: NodeName;
+  /** The other nodes that recorded the same observation. */
+  readonly alsoOn: NodeName[];
+}
+
+export interface Story {
+  readonly from: WallTime;
+  readonly to: WallTime;
+  readonly steps: readonly Step[];
+  /** Units that did not run for a while, and do so again. */
+  readonly gaps: readonly Gap[];
+  readonly summary: IncidentSummary;
+  /** All units and resources in it. */
+  readonly about: readonly string[];
+  /** Another node, whose log says why things were done; null: this one's does. */
+  readonly coordinator: NodeName | null;
+}
+
+export interface Step {
+  readonly at: WallTime;
+  /** A sentence without its full stop. */
+  readonly text: string;
+}
+
+export interface Gap {
+  readonly unit: UnitName;
+  /** Where it runs again. */
+  readonly node: NodeName;
+  readonly length: Millis;
+  /** What it began with: `the last heartbeat from n1`. */
+  readonly after: string;
+  /** The kind of event that began the downtime. */
+  readonly cause: Event["kind"];
+}
+
+/** How long it is quiet at most before what follows from the event. What comes later is another story. */
+function patienceAfter({ kind }: Event): Millis {
+  switch (kind) {
+    case "fencing":
+      return 120_000;
+    case "peerDead":
+    case "releasing":
+    case "blocked":
+    case "fenced":
+    case "fencingFailed":
+    case "severalHolders":
+    case "failures":
+      return 10_000;
+    default:
+      return 1000;
+  }
+}
+
+/** Another node needs so long for an order at most, and says nothing meanwhile. */
+const SILENT_WORK: Millis = 30_000;
+/** The rejoin and failback within this time belong to the incident of a watchdog reset. */
+const REJOIN: Millis = 120_000;
+
+/** All in which something failed or moved, the oldest first. @param events oldest first. */
+export function storiesOf(events: readonly NodeEvent[], self: NodeName): readonly Story[] {
+  const holders = new Map<UnitName, NodeName>();
+  let coordinator: NodeName | null = null;
+  const stories: Story[] = [];
+  const entries = events.filter(({ event }) => !isOrdinary(event))
+    .map(({ node, ...rest }): Entry => ({ ...rest, node: node ?? self, alsoOn: [] }));
+  for (const chapter of chaptersOf(entries)) {
+    for (const { event, node } of chapter) {
+      if (event.kind === "coordinator" && node === self) coordinator = event.node;
+    }
+    const other = coordinator === self ? null : coordinator;
+    const story = tell(withoutDuplicates(chapter), self, holders, other);
+    if (chapter.some(({ event }) => isSignificant(event))) stories.push(story);
+  }
+  return stories;
+}
+
+/** When what the event tells of began. */
+function beginOf({ wall, event }: RecordedEvent): WallTime {
+  if (event.kind === "peerDead") return wall - (event.silent ?? 0);
+  return "took" in event ? wall - event.took : wall;
+}
+
+/** Observations of different nodes are the same if they are no further apart. */
+const SAME_OBSERVATION: Millis = 2000;
+
+/** Keeps the first of the events that several nodes record, such as the election of a DC. */
+function withoutDuplicates(chapter: readonly Entry[]): readonly Entry[] {
+  const firsts = new Map<string, Entry>();
+  return chapter.filter((entry) => {
+    const { event, node, wall } = entry;
+    if ("resource" in event || "resources" in event) return true;
+    const key = event.kind === "peerDead" || event.kind === "peerAlive"
+      ? `${event.kind} ${event.node}`
+      : JSON.stringify(event);
+    const first = firsts.get(key);
+    const isDuplicate = first !== undefined && wall - first.wall <= SAME_OBSERVATION &&
+      first.node !== node && !first.alsoOn.includes(node);
+    if (isDuplicate) first.alsoOn.push(node);
+    else firsts.set(key, entry);
+    return !isDuplicate;
+  });
+}
+
+function chaptersOf(events: readonly Entry[]): readonly (readonly Entry[])[] {
+  const chapters: Entry[][] = [];
+  const ordered = new Map<ResourceId, WallTime>();
+  // By node, so that an event on one node does not shorten the wait for another.
+  const ends = new Map<NodeName, WallTime>();
+  let rejoinEnd = -Infinity;
+  for (const one of events) {
+    const { wall, event } = one;
+    if (beginOf(one) > Math.max(rejoinEnd, ...ends.values(), ...ordered.values())) {
+      chapters.push([]);
+      ordered.clear();
+    }
+    chapters.at(-1)?.push(one);
+    ends.set(one.node, wall + patienceAfter(event));
+    if (event.kind === "watchdogReset") rejoinEnd = wall + REJOIN;
+    if (event.kind === "action") ordered.set(event.resource, wall + SILENT_WORK);
+    if (event.kind === "operation") ordered.delete(event.resource);
+    if (event.kind === "serves") event.resources.forEach((id) => ordered.delete(id));
+  }
+  return chapters;
+}
+
+/** What goes on all the time, or is told by something else. */
+function isOrdinary(event: Event): boolean {
+  switch (event.kind) {
+    case "operation":
+      return event.action === "notify" ||
+        (event.good && (event.action === "probe" || event.action === "monitor"));
+    case "action":
+      return event.action === "notify";
+    case "link":
+      return event.node !== null || event.up;
+    case "peerDead":
+      return event.silent === null;
+    default:
+      return UNTOLD.has(event.kind);
+  }
+}
+
+const UNTOLD: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
+  ...["peerLate", "peerRecovered", "heldUp", "junk", "excess", "notUnderstood"] as const,
+  "reportsMissing",
+  ...["configDiffers", "configAgrees", "configProposed", "configWithdrawn", "configJoint"] as const,
+  ...["keysTurned", "keysDropped", "termsDiffer", "termsAgree", "stateNotSaved"] as const,
+  ...["stateSaved", "unblocked", "failuresForgotten", "fenceBegun", "fenceDevice"] as const,
+]);
+
+function isSignificant(event: Event): boolean {
+  switch (event.kind) {
+    case "quorum":
+      return !event.held;
+    case "fencing":
+      return event.action !== "on";
+    default:
+      return SIGNIFICANT.has(event.kind);
+  }
+}
+
+const SIGNIFICANT: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
+  ...["peerDead", "serves", "releasing", "severalHolders", "fencingFailed", "paused"] as const,
+  ...["putBack", "watchdogReset", "blocked", "operation"] as const,
+]);
+
+function tell(
+  chapter: readonly Entry[],
+  self: NodeName,
+  holders: Map<UnitName, NodeName>,
+  coordinator: NodeName | null,
+): Story {
+  const steps: Step[] = [];
+  const gaps: Gap[] = [];
+  const texts = new Map<Event, string>();
+  const outages = new Map<Event, Outage>();
+  const reasons = new Reasons(chapter);
+  const last = lastStart(chapter);
+  const ending = last === undefined ? "" : endingWith(last, chapter);
+  const isLocal = chapter.every(({ node, alsoOn }) => node === self && alsoOn.length === 0);
+  chapter.forEach(({ wall, event, node: recorder, alsoOn }, index) => {
+    const say = (text: string, at = wall): void => {
+      steps.push({ at, text });
+      texts.set(event, text);
+    };
+    // For sentences that do not name the node that recorded them.
+    const on = isLocal ? "" : `On ${listFew([recorder, ...alsoOn].sort())}: `;
+    switch (event.kind) {
+      case "peerDead":
+        say(`${on}The last heartbeat from ${event.node} arrived`, wall - (event.silent ?? 0));
+        return say(
+          `${on}${event.node} was declared dead after ${
+            formatAge(event.silent ?? 0)
+          } without heartbeats`,
+        );
+      case "operation":
+        return say(
+          operationText(event, recorder) + reasons.of(event) +
+            (event === last?.event ? ending : ""),
+        );
+      case "action":
+        if (reasons.isTold(index)) return;
+        return say(
+          `The DC scheduled the ${event.action} of ${event.resource} on ${event.node}, because ` +
+            event.because,
+        );
+      case "failures":
+        return say(
+          `${event.resource} now has fail-count ${formatScore(event.count)} on ${recorder} ` +
+            `(migration-threshold ${formatScore(event.threshold)})`,
+        );
+      case "releasing":
+        return say(`${recorder} began stopping ${listOf(event.resources)}, because ${event.why}`);
+      case "fencing":
+        return say(`${describe(event).text} (DC: ${recorder})`);
+      case "serves": {
+        const { unit, node, promoted } = event;
+        const outage = outageBefore(chapter.slice(0, index), event, wall, holders.get(unit));
+        holders.set(unit, node);
+        const runs = `${unit} ${promoted ? "is promoted" : "runs"} on ${node}`;
+        if (outage === null) return say(runs);
+        const { length, after, began } = outage;
+        outages.set(event, outage);
+        gaps.push({ unit, node, length, after, cause: began.kind });
+        return say(`${runs} again, ${formatAge(length)} after ${after}`);
+      }
+      default:
+        return say(on + describe(event).text);
+    }
+  });
+  steps.sort((one, other) => one.at - other.at);
+  return {
+    from: steps[0]?.at ?? 0,
+    to: steps.at(-1)?.at ?? 0,
+    steps,
+    gaps,
+    summary: summarize(chapter.map((entry) => ({
+      ...entry,
+      text: texts.get(entry.event) ?? "",
+      outage: outages.get(entry.event),
+    }))),
+    about: [...new Set(chapter.flatMap(({ event, units = [] }) => [...namesIn(event), ...units]))],
+    coordinator,
+  };
+}
+
+const namesIn = (event: Event): readonly string[] => [
+  ..."unit" in event ? [event.unit] : [],
+  ..."resource" in event ? [event.resource] : [],
+  ..."resources" in event ? event.resources : [],
+];
+
+type Operation = Extract<Event, { kind: "operation" }>;
+
+const DONE: Readonly<Partial<Record<Operation["action"], string>>> = {
+  start: "started",
+  stop: "stopped",
+  promote: "was promoted",
+  demote: "was demoted",
+};
+
+function operationText(event: Operation, node: NodeName): string {
+  const { resource, action, good, meaning, reason, took } = event;
+  const done = DONE[action];
+  if (good && done !== undefined) return `${resource} ${done} on ${node} (${formatAge(took)})`;
+  const why = reason === "" ? "" : ` (${reason})`;
+  return good
+    ? `${action} of ${resource} on ${node}: ${meaning} (${formatAge(took)})`
+    : `${resource} failed on ${node}: ${action} returned '${meaning}'${why}`;
+}
+
+/** Why operations were ordered: each reason is told once, with the first that it led to. */
+class Reasons {
+  readonly #byOperation = new Map<Event, string>();
+  readonly #told = new Set<number>();
+
+  constructor(chapter: readonly Entry[]) {
+    const said = new Set<string>();
+    chapter.forEach(({ event }, index) => {
+      if (event.kind !== "action") return;
+      const done = chapter.slice(index).find(({ event: later, node }) =>
+        node === event.node && later.kind === "operation" && later.resource === event.resource &&
+        later.action === event.action
+      );
+      if (done === undefined) return;
+      this.#told.add(index);
+      if (!said.has(event.because)) this.#byOperation.set(done.event, event.because);
+      said.add(event.because);
+    });
+  }
+
+  of(operation: Operation): string {
+    const because = this.#byOperation.get(operation);
+    return because === undefined ? "" : `, because ${because}`;
+  }
+
+  isTold(index: number): boolean {
+    return this.#told.has(index);
+  }
+}
+
+type Serves = Extract<Event, { kind: "serves" }>;
+
+/** Since when the unit was missed; null: nothing says that it was. @param holder where it ran before. */
+function outageBefore(
+  before: readonly Entry[],
+  { unit, resources }: Serves,
+  wall: WallTime,
+  holder: NodeName | undefined,
+): Outage | null {
+  const last = before.findLastIndex(({ event }) => event.kind === "serves" && event.unit === unit);
+  const first = firstEnd(before.slice(last + 1), new Set(resources), holder);
+  return first === undefined
+    ? null
+    : { length: wall - first.at, after: first.text, began: first.event };
+}
+
+const firstEnd = (
+  events: readonly Entry[],
+  resources: ReadonlySet<ResourceId>,
+  holder: NodeName | undefined,
+): (Step & Pick<Entry, "event">) | undefined =>
+  events.flatMap((one) => {
+    const end = endOf(one, resources, holder);
+    return end === null ? [] : [{ ...end, event: one.event }];
+  }).toSorted((one, other) => one.at - other.at)[0];
+
+const isStart = ({ event }: RecordedEvent): boolean =>
+  event.kind === "operation" && event.good && event.action === "start";
+
+/** Only the coordinator tells that a unit runs again. Elsewhere the last start says it. */
+const lastStart = (chapter: readonly RecordedEvent[]): RecordedEvent | undefined =>
+  chapter.some(({ event }) => event.kind === "serves") ? undefined : chapter.findLast(isStart);
+
+function endingWith(
+  last: RecordedEvent,
+  chapter: readonly Entry[],
+): string {
+  const started = new Set(
+    chapter.flatMap((one) =>
+      isStart(one) && "resource" in one.event ? [one.event.resource as ResourceId] : []
+    ),
+  );
+  const first = firstEnd(chapter, started, undefined);
+  return first === undefined ? "" : `, ${formatAge(last.wall - first.at)} after ${first.text}`;
+}
+
+/** The moment at which a unit of these resources has ceased to run by this event. */
+function endOf(
+  one: Entry,
+  resources: ReadonlySet<ResourceId>,
+  holder: NodeName | undefined,
+): Step | null {
+  const { wall, event } = one;
+  switch (event.kind) {
+    case "peerDead":
+      return holder === undefined || holder === event.node
+        ? { at: beginOf(one), text: `the last heartbeat from ${event.node}` }
+        : null;
+    case "releasing":
+      return event.resources.some((id) => resources.has(id))
+        ? { at: wall, text: `${one.node} began stopping it` }
+        : null;
+    case "operation": {
+      if (!resources.has(event.resource)) return null;
+      const { resource, action, good } = event;
+      if (ENDING.has(action)) {
+        return { at: beginOf(one), text: `the ${action} of ${resource} began` };
+      }
+      return good || action === "start"
+        ? null
+        : { at: wall, text: `the failure of ${resource} was detected` };
+    }
+    case "action":
+      return resources.has(event.resource) && ENDING.has(event.action)
+        ? { at: wall, text: `the ${event.action} of ${event.resource} was scheduled` }
+        : null;
+    default:
+      return null;
+  }
+}
+
+const ENDING: ReadonlySet<string> = new Set(["stop", "demote"]);

@@ -1,0 +1,49 @@
+/** Fencing, as a snapshot shows it: unclean nodes, failed attempts, devices that do not work. */
+import type { FenceAttempt, NodeName } from "../../model/mod.ts";
+import type { FenceDeviceView, NodeView, Snapshot } from "../../engine/node/mod.ts";
+import { isUp } from "./queries.ts";
+
+/** Why a node is unclean; null: it is clean. A node that is heard is so after a failed stop. */
+export function uncleanBecause(node: NodeView, { fencing }: Snapshot): string | null {
+  const wanted = fencing.pending.find((one) => one.node === node.name && one.action !== "on");
+  // Nodes that do not coordinate learn of an unclean node that is heard only from the history.
+  const begun = fencing.history.find(({ target, state, action }) =>
+    target === node.name && state === "underWay" && (action === "off" || action === "reboot")
+  );
+  const silent = node.standing === "unclean" ? "it is unreachable" : null;
+  return node.unclean ?? wanted?.because ?? begun?.because ?? silent;
+}
+
+/** The node sends no heartbeats and was not fenced, so it may be running behind a network partition. */
+export const isUnreachable = ({ because, stopEvidence }: NodeView): boolean =>
+  because === "silent" && stopEvidence !== "fenced";
+
+/** The last failure to fence a node; null: none yet. */
+export function fenceProblem(node: NodeName, { fencing }: Snapshot): string | null {
+  const told = fencing.pending.find((one) => one.node === node)?.problem ?? null;
+  if (told !== null) return told;
+  const last = fencing.history.find(({ target, state }) => target === node && state !== "underWay");
+  return last?.state === "failed" ? `${last.device} on ${last.by}: ${last.why}` : null;
+}
+
+/** Failed attempts that no later one has made good, while the target's life may still go on. */
+export function openFailures(snapshot: Snapshot): readonly FenceAttempt[] {
+  const { history } = snapshot.fencing;
+  return history.filter((attempt, index) => {
+    if (attempt.state !== "failed") return false;
+    const isMadeGood = history.slice(0, index).some(({ target, state, action }) =>
+      target === attempt.target && state === "done" && action !== "status"
+    );
+    const target = snapshot.nodes.find(({ name }) => name === attempt.target);
+    return !isMadeGood && target !== undefined && goesOn(target, attempt, snapshot);
+  });
+}
+
+function goesOn(target: NodeView, { generation }: FenceAttempt, snapshot: Snapshot): boolean {
+  if (uncleanBecause(target, snapshot) !== null) return true;
+  return isUp(target) && (target.generation ?? 0) <= generation;
+}
+
+/** The nodes for which a device does not work, each with its answer. */
+export const failuresOf = ({ on }: FenceDeviceView): FenceDeviceView["on"] =>
+  on.filter(({ state }) => state === "failed");

@@ -1,0 +1,72 @@
+/** How times, lists and votes are written for people. */
+import { formatMillis, type Millis, type WallTime } from "../../model/mod.ts";
+import type { Snapshot } from "../../engine/node/mod.ts";
+
+/** `Sun Nov 22 08:52:13 2026`, as crm_mon writes it; in the host's time zone if none is named. */
+export function formatWall(wall: WallTime, zone?: string): string {
+  const parts = new Intl.DateTimeFormat("en-US", {
+    weekday: "short",
+    month: "short",
+    day: "2-digit",
+    hour: "2-digit",
+    minute: "2-digit",
+    second: "2-digit",
+    year: "numeric",
+    hourCycle: "h23",
+    ...(zone === undefined ? {} : { timeZone: zone }),
+  }).formatToParts(wall);
+  const part = (type: string): string => parts.find((found) => found.type === type)?.value ?? "";
+  return `${part("weekday")} ${part("month")} ${part("day")} ` +
+    `${part("hour")}:${part("minute")}:${part("second")} ${part("year")}`;
+}
+
+/** A measured time, rounded: `12ms`, `1.3s`, `2m 5s`, `3h 12m`. */
+export function formatAge(age: Millis): string {
+  if (age < 999.5) return `${Math.round(age)}ms`;
+  if (age < 59_950) return `${(age / 1000).toFixed(1).replace(/\.0$/, "")}s`;
+  const seconds = Math.round(age / 1000);
+  if (seconds < 3600) return `${Math.floor(seconds / 60)}m ${seconds % 60}s`;
+  if (seconds < 86_400) return `${Math.floor(seconds / 3600)}h ${Math.floor(seconds / 60) % 60}m`;
+  return `${Math.floor(seconds / 86_400)}d ${Math.floor(seconds / 3600) % 24}h`;
+}
+
+/** `10s-interval monitor`; without the interval where there is none. */
+export const formatTask = (action: string, interval: Millis): string =>
+  interval > 0 ? `${formatMillis(interval)}-interval ${action}` : action;
+
+/** `a`, `a and b`, `a, b and c`. */
+export function listOf(words: readonly string[]): string {
+  const last = words.at(-1) ?? "none";
+  return words.length < 2 ? last : `${words.slice(0, -1).join(", ")} and ${last}`;
+}
+
+/** `a, b and c`; a longer list is `a, b and 7 more`. */
+export const listFew = (words: readonly string[]): string =>
+  listOf(words.length <= 3 ? words : [...words.slice(0, 2), `${words.length - 2} more`]);
+
+/** `1 node`, `2 nodes`. */
+export const count = (number: number, one: string): string =>
+  `${number} ${one}${number === 1 ? "" : "s"}`;
+
+/** `2 of 3 votes, wait_for_all waits for n3` */
+export function votesWord({ votes, of, waitsFor, override }: Snapshot["quorum"]): string {
+  const waits = waitsFor.length === 0 ? "" : `, wait_for_all waits for ${listOf(waitsFor)}`;
+  return `${votes} of ${count(of, "vote")}${waits}${override === undefined ? "" : ", overridden"}`;
+}
+
+/** `08:52:13` today, else `Nov 22 08:52`. */
+export function formatTime(wall: WallTime, now: WallTime, zone?: string): string {
+  const [, month, day, time = "", year] = formatWall(wall, zone).split(" ");
+  const [, thisMonth, today, , thisYear] = formatWall(now, zone).split(" ");
+  const isToday = day === today && month === thisMonth && year === thisYear;
+  return isToday ? time : `${month} ${day} ${time.slice(0, 5)}`;
+}
+
+/** Describes the time limit of a runtime setting, as the end of a sentence. */
+export function formatTimeLeft(left: Millis | null): string {
+  if (left === null) return "";
+  // Only the DC or the node that accepted the command ends it, and both may be unreachable.
+  return left < 1
+    ? ", time limit expired, waiting for the cluster to end it"
+    : ` for another ${formatAge(left)}`;
+}

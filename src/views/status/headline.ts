@@ -1,0 +1,112 @@
+/** The whole status in one sentence, and how grave it is: the first that a page says. */
+import { failsCheck } from "../../model/mod.ts";
+import type { NodeView, Snapshot, UnitView } from "../../engine/node/mod.ts";
+import { holding } from "./events/activity.ts";
+import type { StatusDocument } from "./document.ts";
+import { failoverClauses } from "./warnings/failover.ts";
+import { isUnreachable, uncleanBecause } from "./fence_state.ts";
+import { listOf, votesWord } from "./format.ts";
+import { nagios } from "./text/nagios.ts";
+import { pastSplitBrainClauses } from "./warnings/split_brains.ts";
+import { heldTwice, isDisabled, isUp, placesOf } from "./queries.ts";
+
+export interface Headline {
+  readonly state: "ok" | "maintenance" | "warning" | "critical";
+  /** Clauses; the first is the gravest. */
+  readonly clauses: readonly string[];
+}
+
+/** A unit and its holders; null: they are not known. */
+interface Held {
+  readonly unit: UnitView;
+  readonly on: readonly string[] | null;
+}
+
+/** More units than that are counted, not named. */
+const NAMED = 3;
+
+export function headlineOf(document: StatusDocument): Headline {
+  const { snapshot } = document;
+  const state = (["ok", "warning", "critical", "critical"] as const)[nagios(document).code];
+  const places = snapshot.units.map((unit) => ({ unit, on: holding(unit, snapshot) }));
+  const clauses = [
+    ...onPartition(snapshot),
+    ...onUnits(places, snapshot),
+    ...failoverClauses(document),
+    ...pastSplitBrainClauses(snapshot),
+  ];
+  return {
+    state: state === "ok" && isLeftAlone(snapshot) ? "maintenance" : state,
+    clauses: clauses.length > 0 ? clauses : ["no resources are configured"],
+  };
+}
+
+const isLeftAlone = ({ maintenance, nodes }: Snapshot): boolean =>
+  maintenance || nodes.some((node) => node.maintenance);
+
+function onPartition({ node, phase, quorum, maintenance }: Snapshot): readonly string[] {
+  if (phase === "starting") return [`${node} has just started and is waiting for its peers`];
+  if (phase === "releasing") return [`${node} is stopping all resources`];
+  if (phase === "leaving") return [`hb on ${node} is stopping`];
+  if (!quorum.held) return [`${node} has NO quorum, only ${votesWord(quorum)}`];
+  return maintenance ? ["maintenance mode: resource management is disabled"] : [];
+}
+
+/** What is wrong first, each by its name; then what runs, by its nodes. */
+function onUnits(places: readonly Held[], snapshot: Snapshot): readonly string[] {
+  const twice = new Set(heldTwice(snapshot).map(({ unit }) => unit));
+  const wrong: string[] = [];
+  const calm: string[] = [];
+  const running = new Map<string, UnitView[]>();
+  for (const { unit, on } of places) {
+    const { name } = unit;
+    const failing = placesOf(unit, snapshot).filter(failsCheck).map(({ node }) => node);
+    if (failing.length > 0) {
+      wrong.push(`${name} fails its health check on ${listOf([...new Set(failing)])}`);
+    }
+    if (twice.has(unit)) wrong.push(`SPLIT BRAIN: ${name} runs on ${listOf(on ?? [])}`);
+    else if (on === null) wrong.push(`the state of ${name} is unknown`);
+    else if (on.length > 0) running.set(listOf(on), [...running.get(listOf(on)) ?? [], unit]);
+    else if (isDisabled(unit) || unit.resources.every(isDisabled)) calm.push(`${name} is stopped`);
+    else if (unit.lacks !== null) {
+      calm.push(`${name} is stopped because it depends on ${unit.lacks}`);
+    } else wrong.push(whyNowhere(unit, snapshot));
+  }
+  const runs = [...running].map(([nodes, units]) =>
+    `${
+      units.length > NAMED
+        ? `${units.length} groups and resources run`
+        : `${listOf(units.map(({ name }) => name))} ${units.length === 1 ? "runs" : "run"}`
+    } on ${nodes}`
+  );
+  const missing = snapshot.nodes.flatMap((node) => whyMissing(node, snapshot));
+  return [
+    ...few(wrong, "more have problems"),
+    ...missing,
+    ...runs,
+    ...few(calm, "more are stopped"),
+  ];
+}
+
+function whyMissing(node: NodeView, snapshot: Snapshot): readonly string[] {
+  if (uncleanBecause(node, snapshot) !== null) return [`${node.name} must be fenced`];
+  if (isUp(node) || node.because === "left" || snapshot.phase === "starting") return [];
+  return [`${node.name} is ${isUnreachable(node) ? "unreachable" : "offline"}`];
+}
+
+const few = (clauses: readonly string[], rest: string): readonly string[] =>
+  clauses.length <= NAMED
+    ? clauses
+    : [...clauses.slice(0, NAMED - 1), `${clauses.length - NAMED + 1} ${rest}`];
+
+function whyNowhere(unit: UnitView, snapshot: Snapshot): string {
+  const { name, blocked, resources } = unit;
+  // What to do about it is a warning's part.
+  if (blocked !== null) return `${name} is not running: ${blocked.split(";")[0]}`;
+  const places = placesOf(unit, snapshot);
+  const busy = places.find((place) => place.busy === "start" || place.busy === "migrate_from");
+  if (busy !== undefined) return `${name} is starting on ${busy.node}`;
+  const failed = resources.find(({ on }) => on.some(({ state }) => state === "failed"));
+  if (failed !== undefined) return `${name} is not running: ${failed.id} has failed`;
+  return places.length > 0 ? `${name} is only partly running` : `${name} is not running`;
+}

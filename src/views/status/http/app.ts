@@ -1,0 +1,236 @@
+/** The read-only HTTP endpoint: a function from Request to Response, served by `io`. */
+import { type Context, Hono } from "hono";
+import { describeBug, type Lines, printableJson, printableLines } from "../../../base/mod.ts";
+import { describe } from "../events/describe.ts";
+import type { StatusDocument } from "../document.ts";
+import { renderHaClusterMetrics } from "../metrics/ha_cluster_metrics.ts";
+import type { Incident } from "../events/incident.ts";
+import { renderMetrics } from "../metrics/metrics.ts";
+import { nagios } from "../text/nagios.ts";
+import { PAGE_POLICY, renderHtml } from "../page/page.tsx";
+import { openApi, STATUS_FORMAT } from "./openapi.ts";
+import {
+  active,
+  clusterServes,
+  type Findings,
+  healthy,
+  live,
+  ready,
+  standingBy,
+  unitNamed,
+} from "./health_endpoints.ts";
+import { renderText } from "../text/screen.ts";
+import { warningsOf } from "../warnings/warnings.ts";
+
+export type Source = () => StatusDocument;
+
+/** Each request has one document: its body and headers tell of the same moment. */
+export type StatusApp = Hono<Seen>;
+type Seen = {
+  /** The user that asks: `alice (uid 1001)`; null or absent: not known. */
+  readonly Bindings: { readonly by?: string | null; readonly uid?: number | null };
+  readonly Variables: { readonly document: StatusDocument };
+};
+type Asked = Context<Seen>;
+
+const READABLE = "GET, HEAD, OPTIONS";
+
+/** Opens a stream of server-sent events, which an open page follows. */
+export type OpenStream = () => ReadableStream<Uint8Array>;
+
+/**
+ * Changes nothing. `controlApp` adds the `POST` routes of the control socket.
+ * @param openStream absent: there is no stream, and the page loads itself again.
+ * @param incident absent: the page has no summary of the latest incident.
+ */
+export function statusApp(
+  source: Source,
+  writable: readonly string[] = [],
+  openStream?: OpenStream,
+  incident?: () => Promise<Incident | null>,
+): StatusApp {
+  const app: StatusApp = new Hono();
+  app.use(async (context, next) => {
+    const document = source();
+    context.set("document", document);
+    const { method, path } = context.req;
+    const allowed = writable.includes(path) ? "POST, OPTIONS" : READABLE;
+    if (method === "OPTIONS") return signed(context.body(null, 204, { allow: allowed }), document);
+    if (!allowed.split(", ").includes(method)) {
+      const refusal = `Method not allowed: ${method} ${path}. Allowed methods: ${allowed}`;
+      return signed(answerText(context, refusal, 405, { allow: allowed }), document);
+    }
+    await next();
+    signed(context.res, document);
+  });
+  addViews(app, openStream !== undefined, incident);
+  if (openStream !== undefined) {
+    app.get(
+      "/api/v1/stream",
+      (context) => context.body(openStream(), 200, { "content-type": "text/event-stream" }),
+    );
+  }
+  addProbes(app);
+  // A bug in one answer must not end the server, nor tell a stranger more than this.
+  app.onError((error, context) =>
+    answerText(
+      context,
+      [`Internal error: ${describeBug(error)}. This is a bug in hb; please report it`],
+      500,
+    )
+  );
+  app.notFound((context) => {
+    const paths = [...new Set(app.routes.map(({ path }) => path))].filter((path) => path !== "/*");
+    const why = `Not found: ${context.req.path}. Available paths: ${paths.join(" ")}`;
+    return answerText(context, [why, signature(context.var.document)], 404);
+  });
+  return app;
+}
+
+function addViews(
+  app: StatusApp,
+  isLive: boolean,
+  incident?: () => Promise<Incident | null>,
+): void {
+  app.on("GET", ["/", "/status"], async (context) => {
+    const { document } = context.var;
+    const html = context.req.header("accept")?.includes("text/html") === true;
+    if (html) return context.html(renderHtml(document, undefined, isLive, await incident?.()));
+    const flags = { attributes: true, failcounts: true, inactive: true };
+    return answerText(context, renderText(document, flags));
+  });
+  app.get("/api/v1/status", (context) => {
+    const { document } = context.var;
+    return answerJson(context, {
+      format: STATUS_FORMAT,
+      made: madeOf(document),
+      nagios: nagios(document),
+      warnings: warningsOf(document),
+      ...document,
+    });
+  });
+  app.get("/api/v1/events", (context) => {
+    const { document } = context.var;
+    const events = document.events.map(({ wall, event }) => ({
+      at: new Date(wall).toISOString(),
+      ...describe(event),
+      event,
+    }));
+    return answerJson(context, { made: madeOf(document), events });
+  });
+  app.get("/api/v1/version", (context) => {
+    const { document } = context.var;
+    return answerJson(context, { made: madeOf(document), version: document.version });
+  });
+  app.get(
+    "/api/v1/openapi.json",
+    (context) => answerJson(context, openApi(context.var.document.version)),
+  );
+  app.get(
+    "/metrics",
+    (context) =>
+      context.body(metricsBy(context.req.query("names"), context.var.document), 200, {
+        "content-type": "text/plain; version=0.0.4; charset=utf-8",
+      }),
+  );
+}
+
+/** `?names=ha_cluster`: those of ha_cluster_exporter. */
+const metricsBy = (names: string | undefined, document: StatusDocument): string =>
+  names === "ha_cluster" ? renderHaClusterMetrics(document) : renderMetrics(document);
+
+function addProbes(app: StatusApp): void {
+  app.get("/livez", (context) => answer(context, live(context.var.document)));
+  app.get("/readyz", (context) => answer(context, ready(context.var.document)));
+  app.get("/health", (context) => answer(context, healthy(context.var.document)));
+  app.get("/cluster", (context) => answer(context, clusterServes(context.var.document)));
+  for (const [path, probe] of [["active", active], ["standby", standingBy]] as const) {
+    app.get(`/${path}`, (context) => answer(context, probe(context.var.document, null)));
+    app.get(`/${path}/:group`, (context) => {
+      const { document } = context.var;
+      const name = context.req.param("group");
+      const unit = unitNamed(document.snapshot, name);
+      if (unit !== undefined) return answer(context, probe(document, unit));
+      const known = document.snapshot.units.map((one) => one.name).join(" ");
+      const why = `Unknown group or resource: ${name}. Configured names: ${known}`;
+      return answerText(context, [why, signature(document)], 404);
+    });
+  }
+}
+
+/** `ok`, or the problems found; with `?verbose` every check. */
+function answer(context: Asked, findings: Findings): Response {
+  const wrong = findings.filter(({ problem }) => problem !== null);
+  const shown = context.req.query("verbose") === undefined
+    ? wrong.map(({ problem }) => `${problem}`)
+    : findings.map(({ name, problem }) =>
+      problem === null ? `[+] ${name}: ok` : `[-] ${name}: ${problem}`
+    );
+  const verdict = wrong.length === 0 ? "ok" : "no";
+  const lines = [verdict, ...shown, signature(context.var.document)];
+  return answerText(context, lines, wrong.length === 0 ? 200 : 503);
+}
+
+/** Writes all text but the page and the metrics, made printable. */
+const answerText = (
+  context: Context,
+  lines: Lines,
+  status: 200 | 404 | 405 | 500 | 503 = 200,
+  headers: Readonly<Record<string, string>> = {},
+): Response => context.text(`${printableLines(lines).join("\n")}\n`, status, headers);
+
+/** Writes all JSON, made printable. */
+export const answerJson = (
+  context: Context,
+  answer: unknown,
+  status: 200 | 400 | 403 | 404 | 409 = 200,
+): Response => context.body(printableJson(answer), status, { "content-type": "application/json" });
+
+interface Made {
+  readonly at: string;
+  readonly by: string;
+}
+
+const madeOf = ({ madeAt, madeBy }: StatusDocument): Made => ({
+  at: new Date(madeAt).toISOString(),
+  by: madeBy,
+});
+
+/** The last line of every text: when it was made, and by which node. */
+function signature(document: StatusDocument): string {
+  const { at, by } = madeOf(document);
+  return `generated ${at} by ${by}`;
+}
+
+/** Headers of every answer: when it was made, and what browsers and caches may not do with it. */
+function signed(response: Response, document: StatusDocument): Response {
+  const { at, by } = madeOf(document);
+  response.headers.set("cache-control", "no-store");
+  response.headers.set("x-hb-made-at", at);
+  response.headers.set("x-hb-made-by", by);
+  response.headers.set("x-content-type-options", "nosniff");
+  // No other page may show this one in a frame; old browsers know only the first header.
+  response.headers.set("x-frame-options", "DENY");
+  response.headers.set("content-security-policy", PAGE_POLICY);
+  return response;
+}
+
+/**
+ * Whether the status port may be asked by this name.
+ *
+ * This refuses DNS rebinding: a foreign page, open in a browser that reaches this port, lets its
+ * own name point to this host and reads the answer. Its name is neither an address nor a node's
+ * name.
+ * @param host as a Host header: `n1:7694`, `[::1]:7694`.
+ * @param names the cluster's own, in any case.
+ */
+export function isOwnHost(host: string, names: readonly string[]): boolean {
+  const [, address, name] = /^(?:\[([0-9A-Fa-f:.%a-z]+)\]|([^:[\]]+))(?::\d{1,5})?$/.exec(host) ??
+    [];
+  if (address !== undefined) return true;
+  if (name === undefined) return false;
+  // Browsers take digits and dots for an address, and ask no name server.
+  if (/^\d{1,3}(\.\d{1,3}){3}$/.test(name)) return true;
+  const asked = name.toLowerCase().replace(/\.$/, "");
+  return asked === "localhost" || names.some((own) => own.toLowerCase() === asked);
+}

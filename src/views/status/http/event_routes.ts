@@ -1,0 +1,30 @@
+/** The control socket's routes for the event histories of this node and its peers. */
+import type { Result } from "../../../base/mod.ts";
+import { type NodeName, nodeName } from "../../../model/mod.ts";
+import { answerJson, type StatusApp } from "./app.ts";
+import type { HistoryTail, PeerHistory } from "../events/merge_histories.ts";
+
+export const EVENTS_PATH = "/control/events";
+
+export interface OwnHistory extends HistoryTail {
+  readonly node: NodeName;
+  /** It has the whole history. */
+  readonly stateDirectory: string;
+  readonly peers: readonly NodeName[];
+}
+
+export interface EventSource {
+  readonly own: () => Promise<OwnHistory>;
+  /** The problem completes "Cannot include the events of NODE: …". */
+  readonly ofPeer: (node: NodeName) => Promise<Result<PeerHistory, string>>;
+}
+
+export function addEventRoutes(app: StatusApp, source: EventSource): void {
+  app.get(EVENTS_PATH, async (context) => answerJson(context, await source.own()));
+  app.get(`${EVENTS_PATH}/:node`, async (context) => {
+    const history = await source.ofPeer(nodeName(context.req.param("node")));
+    return history.ok
+      ? answerJson(context, history.value)
+      : answerJson(context, { problem: history.problem }, 409);
+  });
+}

@@ -1,0 +1,155 @@
+/** Yes or no, and why, for load balancers, orchestrators and monitoring: what each path answers. */
+import { failsCheck, type UnitName } from "../../../model/mod.ts";
+import type { ResourceOnNode, Snapshot, UnitView } from "../../../engine/node/mod.ts";
+import type { StatusDocument } from "../document.ts";
+import { holdersOf, isBanned, isDisabled, isHeldBy, namesUp, selfOf } from "../queries.ts";
+import { uncleanBecause } from "../fence_state.ts";
+import { formatAge, listOf, votesWord } from "../format.ts";
+
+export interface Check {
+  readonly name: string;
+  /** Null: all is well; else why not. */
+  readonly problem: string | null;
+}
+
+/** What a probe found; it says yes where no check has a problem. */
+export type Findings = readonly Check[];
+
+/** The loop turned within deadtime. */
+export function live({ loopTurnedAgo, deadtime }: StatusDocument): Findings {
+  const stuck = loopTurnedAgo < deadtime
+    ? null
+    : `the main loop last ran ${formatAge(loopTurnedAgo)} ago (deadtime ${formatAge(deadtime)})`;
+  return [{ name: "loop", problem: stuck }];
+}
+
+/** Joined, a link up, neither in standby nor in maintenance. */
+export function ready({ snapshot }: StatusDocument): Findings {
+  const { links } = snapshot;
+  const self = selfOf(snapshot);
+  const cut = links.length > 0 && links.every(({ up }) => !up);
+  return [
+    joined(snapshot),
+    { name: "links", problem: cut ? "no link is up on this node" : null },
+    { name: "standby", problem: self?.standby === true ? "this node is in standby" : null },
+    { name: "maintenance", problem: self?.maintenance ? "this node is in maintenance" : null },
+  ];
+}
+
+/** A member, not to be fenced, and nothing has failed here. */
+export function healthy({ snapshot }: StatusDocument): Findings {
+  const failed = snapshot.units.flatMap((unit) => unit.resources)
+    .filter(({ on }) => on.some((here) => here.node === snapshot.node && hasFailed(here)))
+    .map(({ id }) => id);
+  const self = selfOf(snapshot);
+  const unclean = self === undefined ? null : uncleanBecause(self, snapshot);
+  return [
+    joined(snapshot),
+    { name: "fencing", problem: unclean === null ? null : `this node must be fenced: ${unclean}` },
+    {
+      name: "resources",
+      problem: failed.length === 0 ? null : `${listOf(failed)} failed on this node`,
+    },
+  ];
+}
+
+const hasFailed = (here: ResourceOnNode): boolean =>
+  here.state === "failed" || here.state === "stopFailed" || failsCheck(here);
+
+/** This node holds the unit, or at least one where none is named. */
+export function active({ snapshot }: StatusDocument, unit: UnitView | null): Findings {
+  const { node } = snapshot;
+  if (unit !== null) {
+    const why = `${unit.name} is not active on ${node}${whoHolds(unit, snapshot)}`;
+    return [{ name: unit.name, problem: isHeldBy(unit, node) ? null : why }];
+  }
+  const some = snapshot.units.some((one) => isHeldBy(one, node));
+  return [{ name: "units", problem: some ? null : `${node} has no active resources` }];
+}
+
+/** Healthy, able to take the unit over, and not its holder. */
+export function standingBy(document: StatusDocument, unit: UnitView | null): Findings {
+  const { snapshot } = document;
+  const { node } = snapshot;
+  const held = (unit === null ? snapshot.units : [unit]).filter((one) => isHeldBy(one, node));
+  const banned = (unit?.resources ?? []).filter((resource) =>
+    resource.on.some((here) => here.node === node && isBanned(resource, here))
+  ).map(({ id }) => id);
+  return [
+    ...healthy(document),
+    {
+      name: "holder",
+      problem: held.length === 0
+        ? null
+        : `${node} is the active node for ${listOf(held.map(({ name }) => name))}`,
+    },
+    {
+      name: "standby",
+      problem: selfOf(snapshot)?.standby === true
+        ? "this node is in standby and cannot take over"
+        : null,
+    },
+    { name: "management", problem: whyNotTaken(unit, snapshot) },
+    {
+      name: "fail-count",
+      problem: banned.length === 0
+        ? null
+        : `${listOf(banned)} reached the migration threshold on this node; run: hb cleanup`,
+    },
+  ];
+}
+
+/** Why this node would not take it over, whatever became of its holder. */
+function whyNotTaken(unit: UnitView | null, snapshot: Snapshot): string | null {
+  if (snapshot.maintenance) return "the cluster is in maintenance, so failover is disabled";
+  if (selfOf(snapshot)?.witness === true) return "this node is a witness and cannot take over";
+  if (selfOf(snapshot)?.maintenance === true) {
+    return "this node is in maintenance and cannot take over";
+  }
+  if (unit === null) return null;
+  if (isDisabled(unit) || unit.resources.every(isDisabled)) return `${unit.name} is disabled`;
+  if (unit.lacks !== null) return `${unit.name} depends on ${unit.lacks}, which is disabled`;
+  return unit.managed ? null : `${unit.name} is unmanaged and does not fail over`;
+}
+
+/** Some member holds something, and this partition has quorum. */
+export function clusterServes({ snapshot }: StatusDocument): Findings {
+  const { quorum, units } = snapshot;
+  const up = [...namesUp(snapshot)];
+  const served = units.some((unit) => up.some((node) => isHeldBy(unit, node)));
+  return [
+    {
+      name: "quorum",
+      problem: quorum.held ? null : `WITHOUT quorum: ${votesWord(quorum)}`,
+    },
+    { name: "units", problem: served ? null : "no node has active resources" },
+  ];
+}
+
+/** The unit of that name. */
+export const unitNamed = (snapshot: Snapshot, name: string): UnitView | undefined =>
+  snapshot.units.find((unit) => unit.name === name as UnitName);
+
+function joined({ phase, coordinator }: Snapshot): Check {
+  const problem = phase === "joined" && coordinator !== null ? null : PHASES[phase];
+  return { name: "membership", problem };
+}
+
+const PHASES: Readonly<Record<Snapshot["phase"], string>> = {
+  starting: "this node has just started and is waiting for its peers",
+  joined: "no DC is known",
+  apart: "this node is not a member: it has not joined a DC",
+  releasing: "this node is stopping all resources",
+  leaving: "this node is leaving the cluster",
+};
+
+function whoHolds(unit: UnitView, snapshot: Snapshot): string {
+  const holders = holdersOf(unit, snapshot);
+  if (holders.length === 0 && isDisabled(unit)) return " because it is disabled";
+  if (holders.length === 0 && unit.lacks !== null) return ` because it depends on ${unit.lacks}`;
+  return holders.length === 0 ? " or any other node" : `; it is active on ${listOf(holders)}`;
+}
+
+/** Whether a path is asked by load balancers and the like, which go by the status code. */
+export const isProbe = (path: string): boolean =>
+  /^\/(livez|readyz|health|cluster|(active|standby)(\/[^/]+)?)$/.test(path);

@@ -1,0 +1,46 @@
+/** The control socket's routes for the configuration history. */
+import type { Result } from "../../../base/mod.ts";
+import type { Revision } from "../../../model/mod.ts";
+import { answerJson, type StatusApp } from "./app.ts";
+import { isPrivileged } from "./control.ts";
+
+export const REVISIONS_PATH = "/control/config/revisions";
+
+export interface HistoryEntry {
+  /** Identifies the entry on this node. Revision numbers can repeat after a split brain. */
+  readonly id: number;
+  readonly revision: Revision;
+}
+
+export interface HistoryListing {
+  /** The path of this node's cluster.toml. */
+  readonly file: string;
+  /** In the order in which this node loaded them. */
+  readonly entries: readonly HistoryEntry[];
+  /** The path and the reason for each file that could not be read. */
+  readonly problems: readonly string[];
+}
+
+export interface HistorySource {
+  readonly list: () => Promise<HistoryListing>;
+  readonly textOf: (id: number) => Promise<Result<string, string>>;
+}
+
+/** @param owner the daemon's user. */
+export function addHistoryRoutes(
+  app: StatusApp,
+  history: HistorySource,
+  owner: number | null,
+): void {
+  app.get(REVISIONS_PATH, async (context) => answerJson(context, await history.list()));
+  app.get(`${REVISIONS_PATH}/:id`, async (context) => {
+    if (!isPrivileged(context.env?.uid ?? null, owner)) {
+      const problem = "only root may read stored revisions, because they contain secrets";
+      return answerJson(context, { problem }, 403);
+    }
+    const text = await history.textOf(Number(context.req.param("id")));
+    return text.ok
+      ? answerJson(context, { text: text.value })
+      : answerJson(context, { problem: text.problem }, 404);
+  });
+}

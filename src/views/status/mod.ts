@@ -1,0 +1,103 @@
+/**
+ * Renders one `StatusDocument` as text, HTML, JSON and metrics, and defines the HTTP routes.
+ *
+ *     Snapshot + events ─► StatusDocument ─► warnings ─► screen (text), page/ (HTML), nagios, metrics
+ *                                        └─► probes (health checks)
+ *     histories of all nodes ─► timeline ─► story: the steps and the summary of an incident
+ *     successive snapshots ─► activity: the history of active nodes
+ *     Request ─► app (Hono, read-only) ◄─ control (adds commands, on the Unix socket only)
+ *
+ * Invariants
+ * - No view changes the cluster or reads a clock. A document records its time and its node.
+ * - Warnings (`warnings/warnings.ts`) and rows (`text/rows.ts`) are derived once, so all views agree.
+ * - The last report of an unreachable node is not shown as its current state.
+ * - The text and the page show the sections that `text/screen.ts` lists.
+ *
+ * The text follows crm_mon, because administrators and their scripts know that format.
+ */
+export { unacknowledgedMaintenance, warnOfUnknownState } from "./warnings/lease_exemptions.ts";
+export { ACTIVITY, type Activity, withLook } from "./events/activity.ts";
+export { isOwnHost, type Source, type StatusApp, statusApp } from "./http/app.ts";
+export {
+  CHANGE_PATH,
+  CONFIG_PATH,
+  controlApp,
+  CURRENT_STATUS_PATH,
+  PICTURE_PATH,
+  type Reply,
+  type Submit,
+} from "./http/control.ts";
+export { describe, type Description, type Level } from "./events/describe.ts";
+export { type Alert, alertOf } from "./events/alert.ts";
+export { mailOf, webhookBody } from "./events/alert_message.ts";
+export type {
+  ArbiterWriteCheck,
+  ProgramView,
+  RecordedEvent,
+  RejectedFile,
+  StatusDocument,
+  Warning,
+} from "./document.ts";
+export { nagios, type NagiosResult, nagiosWithout } from "./text/nagios.ts";
+export { type LiveUpdate, liveUpdate, renderHtml } from "./page/page.tsx";
+export { isProbe } from "./http/health_endpoints.ts";
+export { resourcesOn, rowsOf } from "./text/rows.ts";
+export { renderText } from "./text/screen.ts";
+export { fencingOf, renderFencing } from "./text/screen_fencing.ts";
+export type { ScreenFlags, ScreenOptions } from "./text/section.ts";
+export { openFailures } from "./fence_state.ts";
+export {
+  countInstances,
+  everywhere,
+  holderOf,
+  isMember,
+  namesUp,
+  partlyActiveOn,
+  type Place,
+  placesByNode,
+  placesOf,
+  promotedOn,
+  reportsOf,
+  resourceNames,
+  upkeepOf,
+} from "./queries.ts";
+export { type Gap, storiesOf, type Story } from "./events/timeline.ts";
+export { warningsOf, whyNotStopped } from "./warnings/warnings.ts";
+export { count, formatAge, formatTask, formatWall, listFew, listOf } from "./format.ts";
+export { describeStray } from "./warnings/strays.ts";
+export { isMixed } from "./warnings/versions.ts";
+export {
+  addHistoryRoutes,
+  type HistoryEntry,
+  type HistoryListing,
+  type HistorySource,
+  REVISIONS_PATH,
+} from "./http/history_routes.ts";
+export {
+  addEventRoutes,
+  EVENTS_PATH,
+  type EventSource,
+  type OwnHistory,
+} from "./http/event_routes.ts";
+export { type Incident, latestIncident } from "./events/incident.ts";
+export {
+  buildTimeline,
+  type HistoryTail,
+  parseEvents,
+  type PeerHistory,
+  type StoredEvent,
+  type Timeline,
+  type TimelineSource,
+  withRecentLines,
+} from "./events/merge_histories.ts";
+export { bansByNode, bansOf, banText, nodeToBan, noNodeLeft } from "./warnings/bans.ts";
+export {
+  cannotBeRunning,
+  possibleSplitBrain,
+  unconfirmedNodes,
+  withoutQuorum,
+} from "./unknown_state.ts";
+export { describeUnwritableArbiter } from "./warnings/arbiter_writes.ts";
+export { forceField, verifiesReadiness } from "./warnings/readiness.ts";
+export { overrideCommand } from "./warnings/quorum_override.ts";
+export { describeChangedHostName } from "./warnings/host_name.ts";

@@ -1,0 +1,103 @@
+/** Who was active when: a strip of the last day for each unit. */
+// deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
+import type { WallTime } from "../../../model/mod.ts";
+import type { Snapshot } from "../../../engine/node/mod.ts";
+import { ACTIVITY_KEPT, type Span } from "../events/activity.ts";
+import { formatAge } from "../format.ts";
+import type { Screen } from "../text/section.ts";
+
+/** The strip moves on in steps, so that it does not change all the time. */
+const STEP = 120_000;
+
+/** More strips are no overview. */
+const MOST_STRIPS = 12;
+
+export function ActivityStrips({ screen: { document } }: { screen: Screen }) {
+  const { snapshot, activity = [], madeAt } = document;
+  if (activity.length === 0) return null;
+  const end = Math.ceil(madeAt / STEP) * STEP;
+  const shown = activity.slice(0, MOST_STRIPS);
+  return (
+    <section id="activity">
+      <h2>
+        Active node history <small>last 24 hours, as seen by {document.madeBy}</small>
+      </h2>
+      {shown.map(({ unit, spans }) => (
+        <div class="strip">
+          <b>{unit}</b>
+          <svg class="day" role="img" aria-label={inWords(unit, spans)}>
+            <rect class="unknown" width="100%" height="100%" />
+            {spans.map((span, index) => (
+              <Part span={span} next={spans[index + 1]} end={end} unit={unit} snapshot={snapshot} />
+            ))}
+          </svg>
+        </div>
+      ))}
+      <div class="strip hours" aria-hidden="true">
+        <span />
+        <span>
+          {[24, 18, 12, 6].map((hours) => <span>−{hours} h</span>)}
+          <span>now</span>
+        </span>
+      </div>
+      {shown.length < activity.length && <p>and {activity.length - shown.length} more</p>}
+      <p class="key">
+        {snapshot.nodes.filter(({ witness }) => !witness).slice(0, 8).map(({ name }, index) => (
+          <span>
+            <i class={`node${index % 4}`} /> {name}
+          </span>
+        ))}
+        <span>
+          <i class="nowhere" /> stopped or split brain
+        </span>
+        <span>
+          <i class="unknown" /> unknown
+        </span>
+      </p>
+    </section>
+  );
+}
+
+interface PartOf {
+  readonly span: Span;
+  readonly next: Span | undefined;
+  readonly end: WallTime;
+  readonly unit: string;
+  readonly snapshot: Snapshot;
+}
+
+function Part({ span: { from, to, on }, next, end, unit, snapshot }: PartOf) {
+  if (on === null) return null;
+  const start = end - ACTIVITY_KEPT;
+  const percent = (at: WallTime) => Math.max(0, Math.min(100, (at - start) / ACTIVITY_KEPT * 100));
+  // The last span goes on to the edge, which is up to one step ahead.
+  const until = next === undefined && end - to <= 2 * STEP ? end : to;
+  const [x, width] = [percent(from), percent(until) - percent(from)];
+  const isWrong = on.length === 0 || on.length > mostOf(unit, snapshot);
+  const index = snapshot.nodes.filter(({ witness }) => !witness)
+    .findIndex(({ name }) => name === on[0]);
+  const said = on.length === 0 ? "nowhere" : on.join(" + ");
+  return (
+    <svg x={`${x.toFixed(1)}%`} width={`${Math.max(0.2, width).toFixed(1)}%`}>
+      <rect
+        class={isWrong ? "nowhere" : `node${Math.max(0, index) % 4}`}
+        width="100%"
+        height="100%"
+      />
+      {width > 3 && <text x="6" y="15">{said}</text>}
+    </svg>
+  );
+}
+
+const mostOf = (name: string, { units }: Snapshot): number =>
+  units.find((unit) => unit.name === name)?.clone?.promotedMax || 1;
+
+/** The latest first, as one who cannot see the strip wants it. */
+const inWords = (unit: string, spans: readonly Span[]): string =>
+  `${unit}: ${
+    spans.toReversed().slice(0, 5).map(({ from, to, on }) =>
+      `${on === null ? "unknown" : on.length === 0 ? "nowhere" : on.join(" and ")} for ${
+        formatAge(Math.round((to - from) / 60_000) * 60_000)
+      }`
+    ).join(", before that ")
+  }`;

@@ -1,0 +1,41 @@
+/** The latest incident in a few lines. */
+// deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
+import { printable } from "../../../base/mod.ts";
+import { formatTime, formatWall, listFew } from "../format.ts";
+import type { Incident } from "../events/incident.ts";
+import type { Screen } from "../text/section.ts";
+
+export function LatestIncident(
+  { screen: { document, zone }, incident }: { screen: Screen; incident: Incident | null },
+) {
+  if (incident === null) return null;
+  const { from, cause, actions, downtime, missing } = incident;
+  return (
+    <section id="incident">
+      <h2>
+        Last failure, move or start{" "}
+        <time datetime={new Date(from).toISOString()} title={formatWall(from, zone)}>
+          {formatTime(from, document.madeAt, zone)}
+        </time>
+      </h2>
+      <ul class="rows">
+        <Row label="Cause" lines={cause === null ? [] : [cause]} otherwise="Not recorded" />
+        <Row label="Action" lines={actions} otherwise="None recorded" />
+        <Row label="Downtime" lines={downtime} otherwise="Not measured" />
+      </ul>
+      <p>
+        {missing.length > 0 && `Events of ${printable(listFew(missing))} are missing. `}
+        For the timeline, run <code>hb why</code>
+      </p>
+    </section>
+  );
+}
+
+const Row = (
+  { label, lines, otherwise }: { label: string; lines: readonly string[]; otherwise: string },
+) => (
+  <li>
+    <b>{label}</b>{" "}
+    <div>{(lines.length > 0 ? lines : [otherwise]).map((line) => <p>{printable(line)}</p>)}</div>
+  </li>
+);

@@ -1,0 +1,90 @@
+/** Each link to a peer, with the silences on it against deadtime. */
+// deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
+import type { Millis } from "../../../model/mod.ts";
+import type { NodeView } from "../../../engine/node/mod.ts";
+import { formatAge } from "../format.ts";
+import { adviceOnDeadtime } from "../text/screen_links.ts";
+import type { Screen } from "../text/section.ts";
+import { isUp, selfOf } from "../queries.ts";
+import { Mark } from "./marks.tsx";
+
+/** More charts are no overview, and make the page long. */
+const MOST_CHARTS = 24;
+
+export function Links({ screen: { document } }: { screen: Screen }) {
+  const { snapshot, deadtime } = document;
+  const peers = snapshot.nodes.filter((node) => node !== selfOf(snapshot));
+  const all = peers.flatMap((node) => node.links.map((link) => ({ node, ...link })));
+  const down = snapshot.links.filter(({ up }) => !up);
+  if (all.length + down.length === 0) return null;
+  // Those that are down come first where not all have room.
+  const shown = all.length <= MOST_CHARTS
+    ? all
+    : all.toSorted((one, other) => Number(one.up) - Number(other.up)).slice(0, MOST_CHARTS);
+  return (
+    <section id="links">
+      <h2>
+        Links{" "}
+        <small>
+          longest heartbeat gap per minute, last hour; scale: {formatAge(deadtime)} (deadtime)
+        </small>
+      </h2>
+      <ul class="rows">
+        {down.map(({ link, why }) => (
+          <li>
+            <Mark tone="bad" /> {link} <b class="bad">down</b> on this node{why && `: ${why}`}
+          </li>
+        ))}
+        {shown.map(({ node, link, up, gaps }) => (
+          <li class="link">
+            <span>
+              <Mark tone={up ? "good" : node.because === "left" ? "off" : "bad"} />{" "}
+              <b>{node.name}</b> {link}{" "}
+              <span class={up ? "good" : "bad"}>{up ? "up" : "down"}</span>
+            </span>
+            <Gaps gaps={gaps ?? []} deadtime={deadtime} />
+          </li>
+        ))}
+        {shown.length < all.length && <li>and {all.length - shown.length} more, all up</li>}
+        {peers.filter(isUp).map((node) => <Advice node={node} deadtime={deadtime} />)}
+      </ul>
+    </section>
+  );
+}
+
+function Advice({ node, deadtime }: { node: NodeView; deadtime: Millis }) {
+  const advice = adviceOnDeadtime(node, deadtime);
+  return advice === null ? null : <li>{node.name}: {advice}</li>;
+}
+
+/** The height of a chart; deadtime is at the top. */
+const HEIGHT = 24;
+
+function Gaps({ gaps, deadtime }: { gaps: readonly Millis[]; deadtime: Millis }) {
+  const worst = Math.max(0, ...gaps);
+  const said = worst === 0 ? "no heartbeat" : `max ${formatAge(worst)}`;
+  const path = steps(gaps.map((gap) => Math.min(1, gap / deadtime)));
+  return (
+    <>
+      <svg
+        class={`gaps ${worst < deadtime ? worst < deadtime / 2 ? "" : "moving" : "bad"}`}
+        viewBox={`0 0 ${gaps.length || 1} ${HEIGHT}`}
+        preserveAspectRatio="none"
+        role="img"
+        aria-label={`heartbeat gaps in the last hour: ${said}`}
+      >
+        <path d={path} />
+      </svg>
+      <span class="worst">{said}</span>
+    </>
+  );
+}
+
+/** A column for each value, as one area. Equal neighbours are one step. */
+function steps(values: readonly number[]): string {
+  const heights = values.map((value) => value === 0 ? 0 : Math.max(1, Math.round(value * HEIGHT)));
+  const path = heights.map((height, index) =>
+    height === heights[index - 1] ? "" : `H${index}V${HEIGHT - height}`
+  );
+  return `M0 ${HEIGHT}${path.join("")}H${values.length}V${HEIGHT}z`;
+}

@@ -1,0 +1,60 @@
+/** A card for each node: its state, what it runs, and what is special about it. */
+// deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
+import { nodeCondition, type NodeRow, nodeWord, resourcesIn } from "../../crm_mon/mod.ts";
+import { isReady } from "../warnings/failover.ts";
+import { isMember } from "../queries.ts";
+import type { Screen } from "../text/section.ts";
+import { Mark } from "./marks.tsx";
+
+/** A card names so many resources. */
+const NAMED = 6;
+
+export function Nodes({ screen }: { screen: Screen }) {
+  return (
+    <section id="nodes">
+      <h2>Nodes</h2>
+      <ul class="cards">
+        {screen.rows.nodes.map((row) => <Node row={row} screen={screen} />)}
+      </ul>
+    </section>
+  );
+}
+
+interface NodeOf {
+  readonly row: NodeRow;
+  readonly screen: Screen;
+}
+
+function Node({ row, screen: { rows, document } }: NodeOf) {
+  const { snapshot, madeBy } = document;
+  const node = snapshot.nodes.find(({ name }) => name === row.name);
+  const runs = rows.units.flatMap(resourcesIn).filter(({ nodes }) => nodes.includes(row.name))
+    .map(({ id }) => id);
+  const more = runs.length - NAMED;
+  const duties = [
+    ...row.name === snapshot.coordinator ? ["DC"] : [],
+    ...row.witness ? ["witness"] : [],
+    ...node !== undefined && isReady(node, document) === false ? ["not ready"] : [],
+    ...row.name === madeBy ? ["serves this page"] : [],
+    ...node?.votes === 1 || node === undefined ? [] : [`${node.votes} votes`],
+  ];
+  const condition = nodeCondition(row);
+  return (
+    <li id={`node-${row.name}`} class={`card ${condition}`}>
+      <h3>
+        <Mark tone={condition} /> {row.name}
+      </h3>
+      <b class={condition}>{nodeWord(row)}</b>
+      <p>
+        {runs.length > 0
+          ? `runs ${runs.slice(0, NAMED).join(", ")}${more > 0 ? ` and ${more} more` : ""}`
+          : row.witness
+          ? "quorum vote only"
+          : node !== undefined && isMember(node)
+          ? "no active resources"
+          : "resource state unknown"}
+      </p>
+      {duties.length > 0 && <small>{duties.join(" · ")}</small>}
+    </li>
+  );
+}

@@ -1,0 +1,274 @@
+/**
+ * The status as one HTML page, complete without its script; every value is escaped by JSX.
+ *
+ *     StatusDocument ─► Main ─┬─► renderHtml: the whole page, with style and script inside
+ *                             └─► liveUpdate: the same part again, for a page that is open (live.js)
+ */
+// deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
+import { createHash } from "node:crypto";
+import { raw } from "hono/html";
+import { FAULT_WORDS, holdersIn } from "../../../config/mod.ts";
+import { DISABLED } from "../../crm_mon/mod.ts";
+import { printable } from "../../../base/mod.ts";
+import type { StatusDocument } from "../document.ts";
+import { formatTime, formatWall, votesWord } from "../format.ts";
+import { type Headline, headlineOf } from "../headline.ts";
+import type { Incident } from "../events/incident.ts";
+import { sectionsFor } from "../text/screen.ts";
+import { disabled, nodeList, resourceList, summary, warnings } from "../text/screen_cluster.ts";
+import { events, recentEvents } from "../text/screen_history.ts";
+import { links } from "../text/screen_links.ts";
+import { type Draw, type Screen, screenOf, type Section } from "../text/section.ts";
+import { mixedWord } from "../warnings/versions.ts";
+import { warningsOf } from "../warnings/warnings.ts";
+import { ActivityStrips } from "./activity.tsx";
+import { LatestIncident } from "./incident.tsx";
+import { Links } from "./links.tsx";
+import { iconOf, Mark, MarkShapes, SEVERITY_TONES, TONES } from "./marks.tsx";
+import { Nodes } from "./nodes.tsx";
+import { Resources } from "./resources.tsx";
+import SCRIPT from "./live.js" with { type: "text" };
+import STYLE from "./style.css" with { type: "text" };
+
+/** Without a script the browser loads the page again after so many seconds. */
+const REFRESH = 5;
+
+/** How many events the page shows, the newest first. */
+const RECENT = 15;
+
+/** Sections of the text with a form of their own here; all others are lists of their lines. */
+const OWN_FORMS: ReadonlySet<Draw> = new Set([
+  warnings,
+  summary,
+  disabled,
+  nodeList,
+  links,
+  resourceList,
+  events,
+]);
+
+const FLAGS = { inactive: true, failcounts: true };
+
+const hashOf = (text: string): string =>
+  `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
+
+/** What a browser may do with the page: nothing but this. Source: Content Security Policy Level 3. */
+export const PAGE_POLICY = `default-src 'none'; script-src ${hashOf(SCRIPT)}; style-src ${
+  hashOf(STYLE)
+}; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`;
+
+/** @param isLive whether it is served beside the stream of changes. */
+export function renderHtml(
+  whole: StatusDocument,
+  zone?: string,
+  isLive = false,
+  incident: Incident | null = null,
+): string {
+  const screen = screenOf(whole, FLAGS, zone === undefined ? {} : { zone });
+  const { document } = screen;
+  const headline = headlineOf(document);
+  const { state, title, icon } = outsideOf(headline, document);
+  const refresh = <meta http-equiv="refresh" content={String(REFRESH)} />;
+  const page = (
+    <html lang="en">
+      <head>
+        <meta charset="utf-8" />
+        <meta name="viewport" content="width=device-width, initial-scale=1" />
+        <meta name="color-scheme" content="light dark" />
+        {isLive ? <noscript>{refresh}</noscript> : refresh}
+        <title>{title}</title>
+        <link rel="icon" href={icon} />
+        <style>{raw(STYLE)}</style>
+      </head>
+      <body class={state} data-version={document.version}>
+        <MarkShapes />
+        <p id="stale" hidden>
+          <b role="alert"></b> <span></span>
+        </p>
+        <p id="made">
+          Updated <time>{formatWall(document.madeAt, zone)}</time> on {document.madeBy}, hb{" "}
+          {document.version}
+        </p>
+        <main>
+          <Main screen={screen} headline={headline} incident={incident} />
+        </main>
+        {isLive && <script>{raw(SCRIPT)}</script>}
+      </body>
+    </html>
+  );
+  return `<!DOCTYPE html>\n${page}\n`;
+}
+
+/** What an open page is told: all of it where something has changed. */
+export interface LiveUpdate {
+  readonly version: string;
+  /** The time that the page shows. */
+  readonly time: string;
+  readonly state: string;
+  readonly title: string;
+  readonly icon: string;
+  /** The HTML inside `main`. */
+  readonly main: string;
+}
+
+export function liveUpdate(whole: StatusDocument, incident: Incident | null): LiveUpdate {
+  const screen = screenOf(whole, FLAGS, {});
+  const { document } = screen;
+  const headline = headlineOf(document);
+  return {
+    version: document.version,
+    time: formatWall(document.madeAt),
+    ...outsideOf(headline, document),
+    main: String(<Main screen={screen} headline={headline} incident={incident} />),
+  };
+}
+
+/** What shows the state while the page itself is not seen. */
+function outsideOf(
+  { state, clauses }: Headline,
+  { snapshot }: StatusDocument,
+): Pick<LiveUpdate, "state" | "title" | "icon"> {
+  return {
+    state,
+    title: printable(`${state.toUpperCase()}: ${snapshot.cluster}: ${clauses[0]}`),
+    icon: iconOf(TONES[state]),
+  };
+}
+
+interface Told {
+  readonly screen: Screen;
+  readonly headline: Headline;
+}
+
+const Main = ({ screen, headline, incident }: Told & { readonly incident: Incident | null }) => (
+  <>
+    <Banner screen={screen} headline={headline} />
+    <Warnings screen={screen} />
+    <Nodes screen={screen} />
+    <div class="columns">
+      <div>
+        <Resources screen={screen} />
+        <LatestIncident screen={screen} incident={incident} />
+        <Events screen={screen} />
+      </div>
+      <div>
+        <ActivityStrips screen={screen} />
+        <Links screen={screen} />
+        {sectionsFor(FLAGS).filter((draw) => !OWN_FORMS.has(draw)).map((draw) => (
+          <Lines section={draw(screen)} />
+        ))}
+      </div>
+    </div>
+    <Promises promises={screen.document.promises} />
+  </>
+);
+
+/** Between two clauses; not shown where the second begins a line. */
+const JOINT = "; ";
+
+function Banner({ screen: { document }, headline: { state, clauses } }: Told) {
+  const { snapshot } = document;
+  const { quorum, coordinator, epoch } = snapshot;
+  return (
+    <header>
+      <Mark tone={TONES[state]} />
+      <div>
+        <p class="word">
+          {state.toUpperCase()} <span>{snapshot.cluster}</span>
+        </p>
+        <h1>
+          {clauses[0]}
+          {clauses.length > 1 && (
+            <>
+              <i>{JOINT}</i>
+              <span>{clauses.slice(1).join(JOINT)}</span>
+            </>
+          )}
+        </h1>
+        <p>
+          Current DC: {coordinator ?? "NONE"}
+          {epoch === null ? "" : ` (epoch ${epoch.counter})`} - {mixedWord(snapshot)}partition{" "}
+          <b>{quorum.held ? "with" : "WITHOUT"}</b> quorum ({votesWord(quorum)})
+        </p>
+        {snapshot.maintenance && <p>{DISABLED[0].trim()} {DISABLED[1].trim()}</p>}
+      </div>
+    </header>
+  );
+}
+
+function Warnings({ screen: { document } }: { screen: Screen }) {
+  const warnings = warningsOf(document);
+  if (warnings.length === 0) return null;
+  return (
+    <section id="warnings">
+      <h2>Warnings</h2>
+      <ul class="rows">
+        {warnings.map(({ severity, text }) => (
+          <li class={severity}>
+            <Mark tone={SEVERITY_TONES[severity]} /> <span>{withCommands(text)}</span>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+/** Commands of warnings, which one click selects. */
+const COMMAND =
+  /(\b(?:systemctl (?:restart|reload|start) hb|hb fence confirm(?: [^\s;,()]+)+ --override-quorum|hb (?:fence confirm|cleanup|start|manage|maintenance off|online|acknowledge)(?: [^\s;,()]+)?(?: --node [^\s;,()]+)?)(?![^\s;,()]))/;
+
+const withCommands = (text: string) =>
+  text.split(COMMAND).map((part, index) => index % 2 === 1 ? <code>{part}</code> : part);
+
+/** A section of the text as a list: an item for each line, without its `*`. */
+function Lines({ section: { title, lines } }: { section: Section }) {
+  if (lines.length === 0) return null;
+  return (
+    <section>
+      <h2>{title}</h2>
+      <ul class="rows">{lines.map((line) => <li>{line.replace(/^ *\* /, "")}</li>)}</ul>
+    </section>
+  );
+}
+
+function Events({ screen: { document, zone } }: { screen: Screen }) {
+  const recent = recentEvents(document, RECENT).toReversed();
+  if (recent.length === 0) return null;
+  return (
+    <section id="events">
+      <h2>Recent events</h2>
+      <ol class="rows">
+        {recent.map(({ wall, level, text }) => (
+          <li class={level}>
+            <time datetime={new Date(wall).toISOString()} title={formatWall(wall, zone)}>
+              {formatTime(wall, document.madeAt, zone)}
+            </time>{" "}
+            <span>{text}</span>
+          </li>
+        ))}
+      </ol>
+    </section>
+  );
+}
+
+/** The promises that `hb check` lists. The script folds them; without it each reload would do so. */
+function Promises({ promises }: Pick<StatusDocument, "promises">) {
+  if (promises.length === 0) return null;
+  return (
+    <details id="promises" open>
+      <summary>Split-brain protection: active nodes in each failure scenario</summary>
+      <dl>
+        {promises.map((promise) => (
+          <div>
+            <dt>{FAULT_WORDS[promise.fault]}</dt>
+            <dd>
+              <b class={promise.atMostOne ? "good" : "moving"}>{holdersIn(promise)}</b>{" "}
+              {promise.provided === null ? "" : `if ${promise.provided}; `}
+              because {promise.because}
+            </dd>
+          </div>
+        ))}
+      </dl>
+    </details>
+  );
+}

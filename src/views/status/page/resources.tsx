@@ -1,0 +1,54 @@
+/** The tree of groups, clones and resources, in crm_mon's words. */
+// deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
+import {
+  cloneItems,
+  conditionOf,
+  type NodeList,
+  type ResourceRow,
+  resourcesIn,
+  stateWords,
+  unitTitle,
+} from "../../crm_mon/mod.ts";
+import type { Screen } from "../text/section.ts";
+import { Mark } from "./marks.tsx";
+
+export function Resources({ screen: { rows } }: { screen: Screen }) {
+  return (
+    <section id="resources">
+      <h2>Resources</h2>
+      <ul class="tree">
+        {rows.units.map((unit) =>
+          unit.kind === "resource" ? <Resource row={unit} /> : (
+            <li>
+              <h3>{unitTitle(unit)}</h3>
+              <ul>
+                {(unit.kind === "clone" ? cloneItems(unit) : [unit]).map((item) =>
+                  item.kind === "nodes"
+                    ? <NodesRow list={item} />
+                    : resourcesIn(item).map((row) => <Resource row={row} />)
+                )}
+              </ul>
+            </li>
+          )
+        )}
+      </ul>
+    </section>
+  );
+}
+
+const NodesRow = ({ list: { word, names, condition } }: { list: NodeList }) => (
+  <li class="row">
+    <Mark tone={condition} /> {word} <span class={condition}>{names.join(" ")}</span>
+  </li>
+);
+
+function Resource({ row }: { row: ResourceRow }) {
+  const condition = row.blocked ? "bad" : conditionOf(row);
+  return (
+    <li class="row">
+      <Mark tone={condition} /> <b>{row.id}</b> <span class={condition}>{stateWords(row)}</span>
+      {" "}
+      <small>{row.agent}</small>
+    </li>
+  );
+}

@@ -1,0 +1,76 @@
+/** One line and an exit status for Nagios. Unlike `crm_mon -s` it looks at resources, too. */
+import { printable } from "../../../base/mod.ts";
+import type { Snapshot, UnitView } from "../../../engine/node/mod.ts";
+import type { StatusDocument, Warning } from "../document.ts";
+import { countInstances, holderOf, isDisabled, isUp } from "../queries.ts";
+import { warningsOf } from "../warnings/warnings.ts";
+import { count } from "../format.ts";
+
+export interface NagiosResult {
+  /** OK, WARNING, CRITICAL, UNKNOWN. Source: Monitoring Plugins' development guidelines. */
+  readonly code: 0 | 1 | 2 | 3;
+  readonly line: string;
+}
+
+export function nagios(document: StatusDocument): NagiosResult {
+  const { snapshot } = document;
+  const warnings = warningsOf(document);
+  const idle = notHeld(snapshot, wantedOf(snapshot)).filter(({ blocked }) => blocked === null)
+    .map(({ name }) => `${name} is not fully running on any node`);
+  const textsOf = (wanted: Warning["severity"]) =>
+    warnings.filter(({ severity }) => severity === wanted).map(({ text }) => text);
+  const critical = [...textsOf("critical"), ...idle];
+  const lesser = textsOf("warning");
+  const figures = figuresOf(snapshot);
+  if (critical.length > 0) return { code: 2, line: lineOf("CRIT", critical, figures) };
+  if (lesser.length > 0) return { code: 1, line: lineOf("WARN", lesser, figures) };
+  return { code: 0, line: lineOf("OK", [wellbeing(snapshot), ...textsOf("notice")], figures) };
+}
+
+/** The answer where no status can be had. */
+export const nagiosWithout = (why: string): NagiosResult => ({
+  code: 2,
+  line: lineOf("CRIT", [why], ""),
+});
+
+/** A bar separates the text from the performance data, so the text must have none. */
+const lineOf = (word: string, texts: readonly string[], figures: string): string =>
+  printable(`CLUSTER ${word}: ${texts.join("; ").replaceAll("|", "/")}${figures}`);
+
+/**
+ * Units with the resources that ought to run. In a group a stopped resource, or one in maintenance,
+ * ends the list: those after it need it.
+ */
+const wantedOf = ({ units }: Snapshot): readonly UnitView[] =>
+  units.flatMap((unit) => {
+    if (unit.lacks !== null) return [];
+    const end = unit.resources.findIndex((one) => isDisabled(one) || one.maintenance);
+    const resources = end < 0 ? unit.resources : unit.resources.slice(0, end);
+    return resources.length === 0 ? [] : [{ ...unit, resources }];
+  });
+
+/** Units without a holder. */
+const notHeld = (snapshot: Snapshot, units: readonly UnitView[]): readonly UnitView[] =>
+  units.filter((unit) => holderOf(unit, snapshot) === null);
+
+function wellbeing({ nodes, units }: Snapshot): string {
+  const at = (standing: string) => nodes.filter((node) => node.standing === standing).length;
+  const standby = at("standby");
+  const maintenance = at("maintenance");
+  const online = nodes.filter(isUp).length - standby - maintenance;
+  const instances = countInstances({ units }).instances;
+  return [
+    `${count(online, "node")} online`,
+    ...(standby === 0 ? [] : [count(standby, "standby node")]),
+    ...(maintenance === 0 ? [] : [`${count(maintenance, "node")} in maintenance`]),
+    `${count(instances, "resource instance")} configured`,
+  ].join(", ");
+}
+
+/** Performance data: `label=value` after a bar. */
+function figuresOf(snapshot: Snapshot): string {
+  const up = snapshot.nodes.filter(isUp).length;
+  const held = snapshot.units.length - notHeld(snapshot, snapshot.units).length;
+  return ` | nodes_up=${up};;;0;${snapshot.nodes.length}` +
+    ` units_held=${held};;;0;${snapshot.units.length}`;
+}

@@ -1,0 +1,208 @@
+/**
+ * A snapshot as rows of crm_mon's screen. Reports count from nodes that are up, and the last one of
+ * a node that has left. What a silent node runs is shown as not known.
+ */
+import {
+  type CloneRow,
+  type GroupRow,
+  type NodeRow,
+  pendingWord,
+  type ResourceRow,
+  resourcesIn,
+  type UnitRow,
+} from "../../crm_mon/mod.ts";
+import { formatAgentRef, type NodeName } from "../../../model/mod.ts";
+import type {
+  NodeView,
+  ResourceOnNode,
+  ResourceView,
+  Snapshot,
+  UnitView,
+} from "../../../engine/node/mod.ts";
+import { uncleanBecause } from "../fence_state.ts";
+import { listOf } from "../format.ts";
+import { instancesOf, isActive, isDisabled, isMember, isUp, upkeepOf } from "../queries.ts";
+import { cannotBeRunning } from "../unknown_state.ts";
+
+export interface ClusterRows {
+  readonly nodes: readonly NodeRow[];
+  readonly units: readonly UnitRow[];
+}
+
+export function rowsOf(snapshot: Snapshot): ClusterRows {
+  const units = snapshot.units.flatMap((unit) => unitRows(unit, snapshot));
+  const busy = new Set(units.flatMap(resourcesIn).flatMap(({ nodes }) => nodes));
+  const nodes = snapshot.nodes.map((node): NodeRow => ({
+    name: node.name,
+    online: isMember(node),
+    pending: node.standing === "pending",
+    unclean: uncleanBecause(node, snapshot) !== null,
+    standby: node.standby,
+    maintenance: node.maintenance,
+    active: busy.has(node.name),
+    witness: node.witness,
+    remarks: remarksOn(node),
+  }));
+  return { nodes, units };
+}
+
+/** Resources that are active on a node, each in the state that this node itself reports. */
+export function resourcesOn(name: string, snapshot: Snapshot): readonly ResourceRow[] {
+  const alone = { ...snapshot, nodes: snapshot.nodes.filter((node) => node.name === name) };
+  return snapshot.units.flatMap((unit) => unitRows(unit, alone)).flatMap(resourcesIn)
+    .filter(({ active }) => active);
+}
+
+function remarksOn({ because, late }: NodeView): readonly string[] {
+  if (because === "left") return ["left"];
+  return late ? ["late"] : because === "unseen" ? ["never seen"] : [];
+}
+
+function unitRows(unit: UnitView, snapshot: Snapshot): readonly UnitRow[] {
+  if (unit.clone !== null) return [cloneRow(unit, unit.clone, snapshot)];
+  const rows = unit.resources.flatMap((resource) => rowsAnywhere(resource, unit, snapshot));
+  return unit.isGroup ? [groupRow(unit.name, rows, unit, snapshot)] : rows;
+}
+
+const groupRow = (
+  id: string,
+  members: readonly ResourceRow[],
+  unit: UnitView,
+  snapshot: Snapshot,
+): GroupRow => ({
+  kind: "group",
+  id,
+  unmanaged: upkeepOf(unit, [], snapshot),
+  disabled: isDisabled(unit),
+  members,
+});
+
+/**
+ * One row for all nodes: where the resource is active, or why that is not known. While one moves that may run on
+ * two nodes each of them has a row: it starts on one, and serves on the other.
+ */
+function rowsAnywhere(
+  resource: ResourceView,
+  unit: UnitView,
+  snapshot: Snapshot,
+): readonly ResourceRow[] {
+  const telling = new Set(snapshot.nodes.filter(isTelling).map(({ name }) => name));
+  const places = resource.on.filter((here) => telling.has(here.node) && isActive(here));
+  if (resource.overlaps && places.length > 1) {
+    return places.map((place) => resourceRow(resource, [place], unit, snapshot));
+  }
+  const row = resourceRow(resource, places, unit, snapshot);
+  const doubt = places.length > 0 ? null : doubtOn(resource, snapshot);
+  return [doubt === null ? row : { ...row, role: "unknown", doubt }];
+}
+
+/** The last report of a node that has left tells what it left running. */
+const isTelling = (node: NodeView): boolean => isUp(node) || node.because === "left";
+
+/** Why a resource that is active nowhere may still run; null: it is stopped. */
+export function doubtOn({ on }: ResourceView, { phase, nodes, quorum }: Snapshot): string | null {
+  // With quorum, silent nodes have released all by now, unless they are to be fenced.
+  const silent = nodes.filter((node) =>
+    !node.witness && !cannotBeRunning(node) &&
+    (quorum.held ? node.standing === "unclean" : ["silent", "unseen"].includes(node.because))
+  );
+  if (silent.length > 0 && phase !== "starting") {
+    const fate = quorum.held ? "must be fenced" : "cannot be reached";
+    return `unknown: ${listOf(silent.map(({ name }) => name))} may be running it and ${fate}`;
+  }
+  const isTold = phase !== "starting" && nodes.every((node) => hasTold(node, on));
+  return isTold ? null : "not known yet";
+}
+
+/** A node with another cluster.toml may not know the resource, so its silence says: stopped. */
+const hasTold = (node: NodeView, on: readonly ResourceOnNode[]): boolean =>
+  !isUp(node) || node.sameConfig === false ||
+  on.some((here) => here.node === node.name && here.state !== "unknown");
+
+/** `places`: where it is active. */
+function resourceRow(
+  resource: ResourceView,
+  places: readonly ResourceOnNode[],
+  unit: UnitView,
+  snapshot: Snapshot,
+): ResourceRow {
+  const hasFailed = ({ state }: ResourceOnNode) => state === "failed" || state === "stopFailed";
+  const place = places.find(hasFailed) ?? places[0];
+  const promotable = unit.clone?.promotable === true;
+  const started = !promotable ? "started" : place?.promoted ? "promoted" : "unpromoted";
+  const nodes = places.map(({ node }) => node);
+  const task = place?.busy ?? null;
+  return {
+    kind: "resource",
+    id: resource.id,
+    agent: formatAgentRef(resource.agent),
+    role: place === undefined ? "stopped" : started,
+    active: place !== undefined,
+    nodes,
+    pending: pendingWord(task) === undefined ? null : task,
+    failed: places.some(hasFailed),
+    blocked: unit.blocked !== null || places.some(({ state }) => state === "stopFailed"),
+    unmanaged: upkeepOf(resource, nodes, snapshot),
+    targetRole: resource.targetRole,
+    ...resource.unmonitored ? { unmonitored: true } : {},
+    ...promotable && resource.targetRole === "unpromoted" ? { limited: "Unpromoted" } : {},
+  };
+}
+
+function cloneRow(
+  unit: UnitView,
+  { of, promotable, unique, max }: NonNullable<UnitView["clone"]>,
+  snapshot: Snapshot,
+): CloneRow {
+  return {
+    kind: "clone",
+    id: unit.name,
+    of,
+    promotable,
+    unique,
+    unmanaged: upkeepOf(unit, [], snapshot),
+    disabled: isDisabled(unit),
+    limited: unit.targetRole === "unpromoted",
+    max,
+    idle: [],
+    ...unique ? uniqueInstances(unit, of, snapshot) : instancesByNode(unit, of, snapshot),
+  };
+}
+
+type Instances = Pick<CloneRow, "instances" | "without">;
+
+const uniqueInstances = (unit: UnitView, of: string, snapshot: Snapshot): Instances => ({
+  without: [],
+  instances: instancesOf(unit).flatMap((resources): readonly (ResourceRow | GroupRow)[] => {
+    const rows = resources.flatMap((resource) => rowsAnywhere(resource, unit, snapshot));
+    const number = /:\d+$/.exec(resources[0]?.id ?? "")?.[0] ?? "";
+    return unit.isGroup ? [groupRow(`${of}${number}`, rows, unit, snapshot)] : rows;
+  }),
+});
+
+function instancesByNode(unit: UnitView, of: string, snapshot: Snapshot): Instances {
+  const unsure: NodeName[] = [];
+  const idle: NodeName[] = [];
+  const instances = snapshot.nodes.flatMap((node): readonly (ResourceRow | GroupRow)[] => {
+    const places = unit.resources.map(({ on }) =>
+      on.filter((here) => here.node === node.name && isTelling(node) && isActive(here))
+    );
+    if (places.every((here) => here.length === 0)) {
+      const isTold = unit.resources.every(({ on }) => hasTold(node, on));
+      (isTold ? idle : unsure).push(node.name);
+      return [];
+    }
+    const rows = unit.resources.map((resource, index) =>
+      resourceRow(resource, places[index] ?? [], unit, snapshot)
+    );
+    return unit.isGroup ? [groupRow(of, rows, unit, snapshot)] : rows;
+  });
+  const stopped = isDisabled(unit) ? "Stopped (disabled)" : "Stopped";
+  return {
+    instances,
+    without: [
+      { kind: "nodes", word: "not known yet", names: unsure, condition: "moving" },
+      { kind: "nodes", word: stopped, names: idle, condition: "off" },
+    ],
+  };
+}

@@ -1,0 +1,72 @@
+/** The section on links, and which deadtime the measured silences ask for. */
+import type { Millis } from "../../../model/mod.ts";
+import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
+import { formatAge } from "../format.ts";
+import type { Screen, Section } from "./section.ts";
+import { isUp, selfOf } from "../queries.ts";
+
+/** Each peer with its links, and its worst silence. */
+export function links(screen: Screen): Section {
+  const { snapshot } = screen.document;
+  const peers = snapshot.nodes.filter((node) => node !== selfOf(snapshot));
+  const own = snapshot.links.filter(({ up }) => !up).map(({ link, why }) =>
+    `  * ${link}: ${screen.paint("down", "red")} on this node${why === "" ? "" : ` (${why})`}`
+  );
+  const lines = [...own, ...lateness(snapshot), ...peers.flatMap((node) => linksTo(node, screen))];
+  return { title: "Links", lines };
+}
+
+/** Less is not shown. */
+const LATE: Millis = 50;
+
+const lateness = ({ pace: { worstLateness, agentsAtOnce } }: Snapshot): readonly string[] =>
+  worstLateness < LATE ? [] : [
+    `  * This node: longest scheduling delay ${formatAge(worstLateness)}; runs up to ` +
+    `${agentsAtOnce} agents concurrently`,
+  ];
+
+function linksTo(node: NodeView, { document, paint }: Screen): readonly string[] {
+  return [
+    `  * Node ${node.name}: ${hearing(node)}${silence(node, document.deadtime)}`,
+    ...node.links.map(({ link, up, heardAgo }) => {
+      const word = up ? paint("up", "green") : paint("down", "red");
+      const heard = heardAgo === null
+        ? "no heartbeat received"
+        : `last heartbeat ${formatAge(heardAgo)} ago`;
+      return `    * ${link}: ${word} (${heard})`;
+    }),
+  ];
+}
+
+function hearing({ heardAgo, because, hearsUs }: NodeView): string {
+  if (because === "left") return "shut down cleanly";
+  if (heardAgo === null) return "no heartbeat since hb started on this node";
+  const oneWay = hearsUs === false ? ", not receiving this node's heartbeats" : "";
+  return `last heartbeat ${formatAge(heardAgo)} ago${oneWay}`;
+}
+
+function silence(node: NodeView, deadtime: Millis): string {
+  const { worstSilence } = node;
+  if (!isUp(node) || worstSilence <= 0) return "";
+  const advice = adviceOnDeadtime(node, deadtime);
+  return `, longest gap ${formatAge(worstSilence)}${advice === null ? "" : `; ${advice}`}`;
+}
+
+/**
+ * The rule of Heartbeat's users: a deadtime of twice the worst silence raises no false alarm. Null:
+ * the configured one is about right. A shorter one is advised only after a day, with all that
+ * happens in one.
+ */
+export function adviceOnDeadtime(node: NodeView, deadtime: Millis): string | null {
+  const worst = node.worstSilence;
+  if (worst <= 0) return null;
+  const step = worst < 1000 ? 100 : worst < 10_000 ? 500 : 1000;
+  const fitting = Math.ceil((2 * worst) / step) * step;
+  if (fitting > deadtime) {
+    return `raise deadtime from ${formatAge(deadtime)} to ${formatAge(fitting)}`;
+  }
+  if (fitting * 2 > deadtime || (node.heardFor ?? 0) < A_DAY) return null;
+  return `deadtime could be lowered from ${formatAge(deadtime)} to ${formatAge(fitting)}`;
+}
+
+const A_DAY: Millis = 86_400_000;

@@ -1,0 +1,11 @@
+/** The warning about an etcd that serves reads but refuses writes. */
+import { type StatusDocument, type Warning, warning } from "../document.ts";
+
+export const describeUnwritableArbiter = (problem: string): string =>
+  `Arbiter not writable: ${problem}. A failover that needs its vote will fail. Check ` +
+  "etcdctl alarm list, and that the etcd user may write the arbiter's KEY and KEY/turn";
+
+export function warnOfUnwritableArbiter({ arbiterWriteCheck }: StatusDocument): readonly Warning[] {
+  const problem = arbiterWriteCheck?.problem ?? null;
+  return problem === null ? [] : [warning(describeUnwritableArbiter(problem))];
+}

@@ -1,0 +1,75 @@
+/** Bans in the status: notices, warnings and crm_mon's list of negative location constraints. */
+import { ok, refuse, type Result } from "../../../base/mod.ts";
+import {
+  bansNode,
+  clearCommand,
+  describeBan,
+  type NodeName,
+  nodesLacking,
+} from "../../../model/mod.ts";
+import type { BanView, Snapshot, UnitView } from "../../../engine/node/mod.ts";
+import { notice, type Warning, warning } from "../document.ts";
+import { formatTimeLeft, listOf } from "../format.ts";
+import type { Draw } from "../text/section.ts";
+import { partlyActiveOn, promotedOn, resourceNames } from "../queries.ts";
+
+/** The bans of a unit and of its members. */
+export const bansOf = (unit: UnitView, { bans = [] }: Snapshot): readonly BanView[] =>
+  bans.filter(({ resource }) => resourceNames({ units: [unit] }).includes(resource));
+
+/** Describes a ban, with the command that lifts it. */
+export const banText = (ban: BanView): string =>
+  `${describeBan(ban.resource, ban)}${formatTimeLeft(ban.left)} (${clearCommand(ban)})`;
+
+/** One entry for each ban and each node that it applies to. */
+export const bansByNode = (
+  { bans = [], nodes }: Snapshot,
+): readonly (BanView & { readonly node: NodeName })[] =>
+  bans.flatMap((ban) =>
+    nodes.flatMap(({ name: node }) => bansNode(ban, node) ? { ...ban, node } : [])
+  );
+
+/** The node of a ban that names none: the only active node, else the only promoted one. */
+export function nodeToBan(unit: UnitView, snapshot: Snapshot): Result<NodeName, string> {
+  const active = partlyActiveOn(unit, snapshot);
+  const [node, ...others] = active.length > 1 ? promotedOn(unit, snapshot) : active;
+  if (node !== undefined && others.length === 0) return ok(node);
+  const places = active.length === 0 ? "no reachable node" : listOf(active);
+  return refuse(`${unit.name} runs on ${places}; specify the node`);
+}
+
+/** Returns a warning if bans exclude every node that could run or promote the unit now. */
+export function noNodeLeft(unit: UnitView, snapshot: Snapshot): string | null {
+  const bans = bansOf(unit, snapshot);
+  const available = snapshot.nodes.filter(({ standing, witness }) =>
+    !witness && (standing === "online" || standing === "maintenance")
+  );
+  const excludesAll = (some: readonly BanView[]): boolean =>
+    available.every(({ name }) => some.some((ban) => bansNode(ban, name)));
+  if (available.length === 0 || !excludesAll(bans)) return null;
+  const action = excludesAll(bans.filter(({ promoted }) => !promoted)) ? "run" : "be promoted";
+  return `No node left: ${unit.name} cannot ${action} because bans exclude every online node. ` +
+    `Lift a ban: ${bans.map(clearCommand).join(", or ")}`;
+}
+
+export function warnOfBans(snapshot: Snapshot): readonly Warning[] {
+  const { bans = [], nodes, units, coordinator } = snapshot;
+  if (bans.length === 0) return [];
+  return [
+    ...nodesLacking("bans", nodes).map((node) =>
+      warning(
+        `Bans need all nodes upgraded: ${node} runs an older hb, which ignores bans ` +
+          `${node === coordinator ? "and is the DC" : "if it becomes the DC"}. Upgrade ${node}`,
+      )
+    ),
+    ...units.flatMap((unit) => noNodeLeft(unit, snapshot) ?? []).map(warning),
+    ...bans.map((ban) => notice(`Resource banned: ${banText(ban)}`)),
+  ];
+}
+
+export const negativeLocations: Draw = ({ document: { snapshot } }) => ({
+  title: "Negative Location Constraints",
+  lines: bansByNode(snapshot).map(({ id, resource, promoted, node }) =>
+    `  * ${id} prevents ${resource} from running ${promoted ? "as Promoted " : ""}on ${node}`
+  ),
+});

@@ -1,0 +1,29 @@
+/** Warns of a started virtual IP that cannot reach its clients. The resource has not failed. */
+import { CONNECTIVITY_LOSSES, connectivityOf } from "../../../model/mod.ts";
+import type { Snapshot } from "../../../engine/node/mod.ts";
+import { critical, type Warning, warning } from "../document.ts";
+import { listOf } from "../format.ts";
+import { everywhere, isUp } from "../queries.ts";
+
+const CONDITIONS = [
+  ["none", critical, "Virtual IP unreachable"],
+  ["subnet", warning, "Virtual IP unreachable from other subnets"],
+] as const;
+
+export function warnOfConnectivity(snapshot: Snapshot): readonly Warning[] {
+  const started = everywhere(snapshot).filter(({ here }) => here.state === "started");
+  return snapshot.nodes.filter(isUp).flatMap(({ name, attributes }) =>
+    CONDITIONS.flatMap(([connectivity, warn, condition]) => {
+      const ids = started.flatMap(({ resource: { id }, here }) =>
+        here.node === name && connectivityOf(id, attributes.transient) === connectivity ? [id] : []
+      );
+      if (ids.length === 0) return [];
+      const some = ids.length > 3 ? [...ids.slice(0, 2), `${ids.length - 2} more`] : ids;
+      return warn(
+        `${condition}: the interface of ${listOf(some)} on ${name} ` +
+          `${CONNECTIVITY_LOSSES[connectivity]}. Check the network of ${name}. If you removed an ` +
+          "address or route on purpose, run there: systemctl restart hb",
+      );
+    })
+  );
+}

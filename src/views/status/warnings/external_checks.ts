@@ -1,0 +1,27 @@
+/** Services that pass their health check on the active node but fail it from a standby node. */
+import type { NodeName, UnreachableService } from "../../../model/mod.ts";
+import type { Snapshot } from "../../../engine/node/mod.ts";
+import { type Warning, warning } from "../document.ts";
+import { isUp } from "../queries.ts";
+
+type ServiceOnNode = UnreachableService & { readonly node: NodeName };
+
+/** Omits a service that has stopped on its node since the last check. */
+export const unreachableServices = ({ nodes, units }: Snapshot): readonly ServiceOnNode[] =>
+  nodes.filter(isUp)
+    .flatMap(({ name, externalChecks }) =>
+      externalChecks?.unreachable.map((service) => ({ ...service, node: name })) ?? []
+    )
+    .filter((service) =>
+      units.flatMap(({ resources }) => resources).find(({ id }) => id === service.resource)?.on
+        .some(({ node, state }) => node === service.node && state === "started")
+    );
+
+export const describeUnreachable = (
+  { resource, check, node, from, detail, advice }: ServiceOnNode,
+): string =>
+  `External health check failed: ${resource} (${check}) passes on ${node} but fails from ` +
+  `${from} (${detail}), so clients may be unable to reach it. ${advice}`;
+
+export const warnOfExternalChecks = (snapshot: Snapshot): readonly Warning[] =>
+  unreachableServices(snapshot).map((service) => warning(describeUnreachable(service)));

@@ -1,0 +1,99 @@
+/** Failover readiness in warnings, the headline and metrics. */
+import type { NodeName } from "../../../model/mod.ts";
+import {
+  cannotFailOver,
+  describeObstacles,
+  type NodeView,
+  type UnitFailover,
+} from "../../../engine/node/mod.ts";
+import { critical, notice, type StatusDocument, type Warning, warning } from "../document.ts";
+import type { Sample } from "../metrics/exposition.ts";
+import { count, listFew } from "../format.ts";
+import { isVerified } from "./readiness.ts";
+import { isUp } from "../queries.ts";
+
+/** Further warnings are only counted. */
+const MAX_WARNINGS = 5;
+
+/** The result can be older than the snapshot, so entries for a node that is now idle are dropped. */
+function entriesOf({ failover, snapshot }: StatusDocument): readonly UnitFailover[] {
+  const units = new Map(snapshot.units.map((unit) => [unit.name, unit]));
+  return (failover?.units ?? []).filter(({ unit, to, state }) => {
+    const holders = units.get(unit)?.holders;
+    return holders !== undefined && state !== "pinned" && (to === null || !holders.includes(to));
+  });
+}
+
+export function warnOfFailover(document: StatusDocument): readonly Warning[] {
+  if (document.failover === null && document.snapshot.coordinator !== null) {
+    return [notice("Failover readiness unknown: this node has not finished its assessment")];
+  }
+  const groups = [
+    ...Map.groupBy(
+      entriesOf(document).filter(cannotFailOver),
+      (entry) => `if ${entry.from} failed, because ${describeObstacles(entry)}`,
+    ),
+  ];
+  const rest = groups.slice(MAX_WARNINGS).flatMap(([, entries]) => entries);
+  return [
+    ...groups.slice(0, MAX_WARNINGS).map(([why, entries]) =>
+      warnOf(entries, `Failover not possible: ${listFew(unitsOf(entries))} would be down ${why}`)
+    ),
+    ...rest.length === 0 ? [] : [warnOf(
+      rest,
+      `Failover not possible for ${count(unitsOf(rest).length, "more resource")}; see: ` +
+        "hb status --json",
+    )],
+  ];
+}
+
+/** A configuration mismatch is critical, because it blocks the failover although all nodes are healthy. */
+function warnOf(entries: readonly UnitFailover[], text: string): Warning {
+  const isBlockedByConfig = entries.some(({ state, obstacles }) =>
+    state === "impossible" && obstacles.some(({ isConfigMismatch }) => isConfigMismatch)
+  );
+  return isBlockedByConfig ? critical(text) : warning(text);
+}
+
+const unitsOf = (entries: readonly UnitFailover[]): readonly string[] => [
+  ...new Set(entries.map(({ unit }) => unit)),
+];
+
+/** Clauses for the headline, the worst first. */
+export function failoverClauses(document: StatusDocument): readonly string[] {
+  const { quorum, phase, maintenance } = document.snapshot;
+  if (!quorum.held || phase !== "joined" || maintenance) return [];
+  if (document.failover === null) return ["failover readiness is not known yet"];
+  const entries = entriesOf(document);
+  const impossible = entries.filter(({ state }) => state === "impossible");
+  if (impossible.length > 0) {
+    const which = impossible.length === entries.length ? "" : ` ${listFew(unitsOf(impossible))}`;
+    return [`no node is ready to take over${which}`];
+  }
+  const named = new Set<NodeName>();
+  return (["unready", "unverified", "ready"] as const).flatMap((state) => {
+    const targets = new Set(entries.flatMap((one) => one.state === state ? one.to ?? [] : []));
+    const names = document.snapshot.nodes.map(({ name }) => name)
+      .filter((name) => targets.has(name) && !named.has(name) && named.add(name));
+    if (names.length === 0) return [];
+    if (state === "unverified") return `the readiness of ${listFew(names)} is not verified`;
+    const not = state === "unready" ? "NOT " : "";
+    return `${listFew(names)} ${names.length === 1 ? "is" : "are"} ${not}ready to take over`;
+  });
+}
+
+/** Whether the node could take over every resource that it is allowed to run; null if unknown. */
+export function isReady(node: NodeView, document: StatusDocument): boolean | null {
+  if (!isUp(node) || node.witness) return null;
+  const hasObstacle = entriesOf(document).some(({ from, obstacles }) =>
+    from !== node.name && obstacles.some((one) => one.node === null || one.node === node.name)
+  );
+  if (hasObstacle) return false;
+  const verified = isVerified(node);
+  return verified && document.failover === null ? null : verified;
+}
+
+/** One sample for each unit that is expected to fail over. */
+export const failoverSamples = (document: StatusDocument): readonly Sample[] =>
+  [...Map.groupBy(entriesOf(document), ({ unit }) => unit)]
+    .map(([unit, entries]) => [{ unit }, !entries.some(cannotFailOver)]);

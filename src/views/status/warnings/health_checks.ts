@@ -1,0 +1,80 @@
+/** Health checks in the status: a line for each, and a warning for each problem. */
+import {
+  type CheckStatus,
+  failsCheck,
+  formatUtcTime,
+  type NodeName,
+  type ResourceId,
+} from "../../../model/mod.ts";
+import type { ResourceOnNode, Snapshot } from "../../../engine/node/mod.ts";
+import { critical, type Warning, warning } from "../document.ts";
+import type { Screen, Section } from "../text/section.ts";
+import { everywhere, namesUp } from "../queries.ts";
+
+interface ActiveCheck extends CheckStatus {
+  readonly resource: ResourceId;
+  readonly node: NodeName;
+}
+
+/** The checks of online nodes. The last report of an offline node is out of date. */
+export function activeChecks(snapshot: Snapshot): readonly ActiveCheck[] {
+  const online = namesUp(snapshot);
+  return everywhere(snapshot).flatMap(({ resource, here: { node, check } }) =>
+    check !== undefined && online.has(node) ? [{ ...check, resource: resource.id, node }] : []
+  );
+}
+
+export const CHECK_PHRASES = {
+  passing: "Health check passed",
+  failing: "Health check failed",
+  unknown: "Cannot run health check",
+} as const;
+
+const COLORS = { pending: "yellow", passing: "green", failing: "red", unknown: "yellow" } as const;
+
+export const healthChecks = ({ document, paint }: Pick<Screen, "document" | "paint">): Section => ({
+  title: "Health Checks",
+  lines: activeChecks(document.snapshot).map(({ resource, node, name, state, detail }) =>
+    `  * ${resource} on ${node}: ${name} ${paint(state, COLORS[state])} (${detail})`
+  ),
+});
+
+export function warnOfHealthChecks(snapshot: Snapshot): readonly Warning[] {
+  const online = namesUp(snapshot);
+  return snapshot.units.flatMap(({ resources }) =>
+    resources.flatMap(({ id, on }) => {
+      const reports = on.filter(({ node }) => online.has(node));
+      return reports.flatMap((here) => warnOfCheck(id, here, reports) ?? []);
+    })
+  );
+}
+
+/** @param all the resource on each online node. */
+function warnOfCheck(
+  id: ResourceId,
+  here: ResourceOnNode,
+  all: readonly ResourceOnNode[],
+): Warning | null {
+  const { node, check, promoted } = here;
+  if (check?.state === "failing" || check?.state === "unknown") {
+    const text = `${
+      CHECK_PHRASES[check.state]
+    }: ${check.name} of ${id} on ${node}: ${check.detail}`;
+    const isServed = all.some((one) => one.check?.state === "passing" && one.promoted === promoted);
+    if (!failsCheck(here) || isServed) return warning(text);
+    return critical(
+      `${text}. It passes on no node, so ${id} keeps running.${nextAttempt(all)} ` +
+        `To try the other nodes now, run: hb cleanup ${id}`,
+    );
+  }
+  return null;
+}
+
+function nextAttempt(all: readonly ResourceOnNode[]): string {
+  const times = all.flatMap(({ retry }) =>
+    retry?.cause === "check" && retry.stage === "waiting" ? retry.dueAt ?? [] : []
+  );
+  return times.length === 0
+    ? ""
+    : ` Next recovery attempt at ${formatUtcTime(Math.min(...times))}.`;
+}

@@ -1,0 +1,27 @@
+/** The programs of [[run]]: a line for each, and a warning where one keeps ending. */
+import { type StatusDocument, type Warning, warning } from "../document.ts";
+import { count, formatAge } from "../format.ts";
+import type { Screen, Section } from "../text/section.ts";
+
+export const programs = ({ document, paint }: Pick<Screen, "document" | "paint">): Section => ({
+  title: "Supervised Programs ([[run]]) on This Node",
+  lines: (document.programs ?? []).map(({ name, user, state, for: age, why }) => {
+    const words = {
+      runs: `${paint("running", "green")} for ${formatAge(age)}`,
+      waits: why === null ? "starting" : `${paint("exited", "red")}: ${why}`,
+      over: `exited and will not be restarted: ${why}`,
+    };
+    return `  * ${name} (user ${user}): ${words[state]}`;
+  }),
+});
+
+/** Fewer ends in a row may be an accident. */
+const KEEPS_ENDING = 3;
+
+export const warnOfPrograms = ({ programs = [] }: StatusDocument): readonly Warning[] =>
+  programs.filter(({ state, ends }) => state !== "over" && ends >= KEEPS_ENDING)
+    .map(({ name, ends, why }) =>
+      warning(
+        `Program keeps exiting: ${name} ([[run]]) exited ${count(ends, "time")} in a row: ${why}`,
+      )
+    );

@@ -1,0 +1,39 @@
+/** Offers the quorum override to a partition without quorum, and warns while it lasts. */
+import type { NodeName } from "../../../model/mod.ts";
+import type { Snapshot } from "../../../engine/node/mod.ts";
+import { type Warning, warning } from "../document.ts";
+import { listOf } from "../format.ts";
+import { isUp } from "../queries.ts";
+
+export const overrideCommand = (nodes: readonly NodeName[]): string =>
+  `hb fence confirm ${nodes.join(" ")} --override-quorum`;
+
+export const missingNodes = ({ nodes }: Snapshot): readonly NodeName[] =>
+  nodes.filter((node) => !isUp(node) || node.because === "unseen").map(({ name }) => name);
+
+/** A further sentence for a warning. It is empty if an override cannot help, or the others probably run. */
+export function offerOverride(snapshot: Snapshot): string {
+  const { arbiter, config, links, properties, quorum } = snapshot;
+  const missing = missingNodes(snapshot);
+  const isPeerRunning = arbiter?.problem === null && missing.some((one) => one === arbiter.holder);
+  const isDisconnected = links.every(({ up }) => !up);
+  const isUseless = missing.length === 0 || quorum.votes * 2 > quorum.of || isDisconnected ||
+    config.outdated || isPeerRunning ||
+    properties["no-quorum-policy"] === "ignore";
+  return isUseless
+    ? ""
+    : `. If you are sure that ${areOff(missing)}, run: ${overrideCommand(missing)}`;
+}
+
+const areOff = (nodes: readonly NodeName[]): string =>
+  `${listOf(nodes)} ${nodes.length === 1 ? "is" : "are"} powered off`;
+
+export function warnOfOverride({ quorum: { override } }: Snapshot): readonly Warning[] {
+  if (override === undefined) return [];
+  const { proxy, nodes } = override;
+  return [warning(
+    `Quorum overridden: an administrator confirmed that ${areOff(nodes)}. Start such a node only ` +
+      `if it can reach ${proxy}, or resources can run twice. The override ends when a majority ` +
+      `is online, or when ${proxy} reboots`,
+  )];
+}

@@ -1,0 +1,38 @@
+/** The results of the nodes' readiness verifications. */
+import type { NodeView, ReadinessEntry, Snapshot } from "../../../engine/node/mod.ts";
+import { notice, type Warning, warning } from "../document.ts";
+import { count } from "../format.ts";
+
+/** A node's further problems are only counted. */
+const LISTED = 5;
+
+/** Whether the node has passed its readiness verification; null if that is unknown. */
+export function isVerified({ readiness }: NodeView): boolean | null {
+  if (readiness === undefined) return null;
+  if (readiness.failed.length > 0) return false;
+  return readiness.verified && readiness.inconclusive.length === 0 ? true : null;
+}
+
+export const warnOfReadiness = ({ nodes, units }: Snapshot): readonly Warning[] =>
+  nodes.flatMap(({ name, readiness }) => {
+    if (readiness === undefined) return [];
+    const active = new Set(units.flatMap((unit) => unit.holders.includes(name) ? unit.name : []));
+    const inconclusive = readiness.inconclusive.filter(({ unit }) => !active.has(unit));
+    return [
+      ...listed(`Node not ready: ${name} would fail to start`, readiness.failed).map(warning),
+      ...listed(`Readiness unknown: ${name} cannot verify`, inconclusive).map(notice),
+    ];
+  });
+
+const listed = (lead: string, entries: readonly ReadinessEntry[]): readonly string[] => [
+  ...entries.slice(0, LISTED).map(({ resource, reason }) => `${lead} ${resource}: ${reason}`),
+  ...entries.length > LISTED ? [`${lead} ${count(entries.length - LISTED, "more resource")}`] : [],
+];
+
+/** An older daemon does not verify readiness, and rejects requests that refer to it. */
+export const verifiesReadiness = (snapshot: Snapshot): boolean =>
+  snapshot.nodes.some(({ readiness }) => readiness !== undefined);
+
+/** The field of a request that allows a move to an unready node. */
+export const forceField = (isForced: boolean, snapshot: Snapshot): { readonly force?: true } =>
+  isForced && verifiesReadiness(snapshot) ? { force: true } : {};

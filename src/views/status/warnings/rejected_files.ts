@@ -1,0 +1,26 @@
+/**
+ * Warnings about installed files that the daemon does not use. They omit the errors themselves,
+ * which may quote secrets from the configuration.
+ */
+import { type RejectedFile, type StatusDocument, type Warning, warning } from "../document.ts";
+
+const TEXTS: Readonly<Record<RejectedFile, (node: string) => string>> = {
+  configuration: (node) =>
+    `Configuration file refused on ${node}: hb is using the last valid configuration, and may not ` +
+    "start after a reboot. Fix the errors that hb check and the log show, then run: systemctl reload hb",
+  executable: (node) =>
+    `New executable not loaded on ${node}: the reload was refused and the old version is still ` +
+    "running. Fix the cause that the log shows, then run: systemctl reload hb",
+};
+
+const describeUnloaded = (node: string): string =>
+  `Configuration file not loaded on ${node}: cluster.toml has changed since the last reload, and ` +
+  "the next start of hb would use it. Review it with hb config diff, then run: systemctl reload hb";
+
+export const warnOfRejectedFiles = (
+  { rejected = [], hasUnloadedFile, madeBy }: StatusDocument,
+): readonly Warning[] =>
+  [
+    ...rejected.map((file) => TEXTS[file](madeBy)),
+    ...hasUnloadedFile && !rejected.includes("configuration") ? [describeUnloaded(madeBy)] : [],
+  ].map(warning);

@@ -1,0 +1,110 @@
+/** Warnings of fencing, the arbiter, watchdogs and ping nodes. */
+import { describeFenceConflict } from "../../../model/mod.ts";
+import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
+import { failuresOf, fenceProblem, uncleanBecause } from "../fence_state.ts";
+import { reachOf, unarmedIn } from "../text/screen_safeguards.ts";
+import { isUp } from "../queries.ts";
+import { critical, notice, type Warning, warning } from "../document.ts";
+import { listOf } from "../format.ts";
+
+export function warnOfSafeguards(snapshot: Snapshot): readonly Warning[] {
+  const up = snapshot.nodes.filter(isUp);
+  return [
+    ...snapshot.nodes.flatMap((node) => warnOfUnclean(node, snapshot)),
+    ...warnOfConflicts(snapshot),
+    ...warnOfManualFencing(snapshot),
+    ...warnOfUnfencing(snapshot, up),
+    ...warnOfDevices(snapshot),
+    ...warnOfArbiter(snapshot),
+    ...warnOfWatchdogs(up),
+    ...up.flatMap(warnOfLongTimeout),
+    ...up.flatMap(warnOfSbd),
+    ...warnOfPings(up),
+  ];
+}
+
+/** Its resources wait until it is fenced. So the text has the last failure, and the remedy. */
+function warnOfUnclean(node: NodeView, snapshot: Snapshot): readonly Warning[] {
+  const because = uncleanBecause(node, snapshot);
+  if (because === null) return [];
+  const { name } = node;
+  const problem = fenceProblem(name, snapshot);
+  const trouble = problem === null ? "" : `. Fencing has FAILED so far (${problem})`;
+  const remedy = isUp(node)
+    ? ""
+    : `. If you are sure that the node is powered off, run: hb fence confirm ${name}`;
+  return [critical(`Node UNCLEAN: ${name} must be fenced because ${because}${trouble}${remedy}`)];
+}
+
+const warnOfConflicts = ({ fencing }: Snapshot): readonly Warning[] =>
+  fencing.devices.flatMap(({ conflicts = [] }) => conflicts.map(describeFenceConflict)).map(
+    critical,
+  );
+
+/** If only some nodes depend on manual fencing, their devices were probably forgotten. */
+function warnOfManualFencing({ fencing: { enabled, devices } }: Snapshot): readonly Warning[] {
+  const automatic = devices.flatMap(({ agent, targets }) => agent.kind === "manual" ? [] : targets);
+  const manual = devices.flatMap(({ targets }) => targets).filter((node) =>
+    !automatic.includes(node)
+  );
+  return !enabled || automatic.length === 0 ? [] : manual.map((node) =>
+    notice(
+      `Manual fencing only: a failover from ${node} waits for hb fence confirm (hb fence add)`,
+    )
+  );
+}
+
+const warnOfUnfencing = ({ fencing }: Snapshot, up: readonly NodeView[]): readonly Warning[] =>
+  (fencing.notUnfenced ?? []).filter(({ node }) => up.some(({ name }) => name === node))
+    .map(({ node, why }) =>
+      warning(`Node not unfenced: ${node} cannot start resources because ${why}`)
+    );
+
+/** One warning for each reason, with all nodes that have it. */
+const warnOfDevices = ({ fencing }: Snapshot): readonly Warning[] =>
+  fencing.devices.flatMap((device) =>
+    [...Map.groupBy(failuresOf(device), ({ why }) => why)].map(([why, failures]) => {
+      const nodes = listOf(failures.map(({ node }) => node));
+      return warning(`Fence device failed: ${device.name} on ${nodes}: ${why}`);
+    })
+  );
+
+/** Only a warning: the nodes' own votes may suffice. Lost quorum has a warning of its own. */
+function warnOfArbiter({ arbiter }: Snapshot): readonly Warning[] {
+  if (arbiter === null || arbiter.problem === null) return [];
+  return [warning(`Arbiter unreachable: ${arbiter.problem}`)];
+}
+
+const warnOfWatchdogs = (up: readonly NodeView[]): readonly Warning[] =>
+  unarmedIn(up).map(({ nodes, why }) => warning(`Watchdog not armed on ${nodes}${why}`));
+
+const warnOfLongTimeout = ({ name, watchdog }: NodeView): readonly Warning[] =>
+  watchdog?.requested === undefined ? [] : [warning(
+    `Watchdog timeout too long: the driver on ${name} set ${
+      watchdog.timeout / 1000
+    } s instead of ` +
+      `${watchdog.requested / 1000} s. Set that timeout in [watchdog] and run hb check`,
+  )];
+
+const warnOfSbd = ({ name, sbdProblems = [] }: NodeView): readonly Warning[] =>
+  sbdProblems.map(({ device, problem }) =>
+    warning(`SBD not ready: ${device} cannot fence ${name}: ${problem}`)
+  );
+
+/** A node that reaches no ping node has lost its connection; else the ping node may be at fault. */
+function warnOfPings(up: readonly NodeView[]): readonly Warning[] {
+  const lost = up.filter((node) => reachOf(node).of > 0 && reachOf(node).reached === 0);
+  const partly = up.filter((node) => !lost.includes(node))
+    .flatMap((node) => reachOf(node).missed.map((ping) => ({ ping, node: node.name })));
+  return [
+    ...lost.map((node) =>
+      warning(
+        `Connectivity lost: ${node.name} cannot reach any ping node ` +
+          `(${listOf(reachOf(node).missed)}). Check its network connection`,
+      )
+    ),
+    ...[...Map.groupBy(partly, ({ ping }) => ping)].map(([ping, all]) =>
+      warning(`Ping node unreachable: ${ping} from ${listOf(all.map(({ node }) => node))}`)
+    ),
+  ];
+}

@@ -1,0 +1,55 @@
+/** Warnings of resources that run, or would start, outside of hb's control. */
+import { shellWord } from "../../../base/mod.ts";
+import type { NodeName, Stray } from "../../../model/mod.ts";
+import type { Snapshot } from "../../../engine/node/mod.ts";
+import { type Warning, warning } from "../document.ts";
+import { isUp } from "../queries.ts";
+
+interface StrayOnNode {
+  readonly node: NodeName;
+  readonly stray: Stray;
+}
+
+export const straysOf = ({ nodes }: Snapshot): readonly StrayOnNode[] =>
+  nodes.filter(isUp).flatMap(({ name: node, strays = [] }) =>
+    strays.map((stray) => ({ node, stray }))
+  );
+
+export const warnOfStrays = (snapshot: Snapshot): readonly Warning[] =>
+  straysOf(snapshot).map((found) => warning(describeStray(found)));
+
+export function describeStray({ node, stray }: StrayOnNode): string {
+  const { resource, kind, name } = stray;
+  const run = `Run on ${node}:`;
+  switch (kind) {
+    case "unit":
+      return `Unit active outside of hb: ${name} is active on ${node}, but hb has not started ` +
+        `${resource} there, so it may run twice. ${run} systemctl stop ${shellWord(name)}`;
+    case "address":
+      return `Virtual IP active outside of hb: ${node} has ${name}, but hb has not started ` +
+        `${resource} there, so clients may reach the wrong node. Remove the address from that ` +
+        `node's network configuration. ${run} ip address del ${shellWord(name)} dev ` +
+        shellWord(stray.interface ?? "");
+    case "trigger":
+      return `Activation unit active: ${name} can start ${resource} on ${node}, where hb keeps ` +
+        `it stopped. ${run} systemctl stop ${shellWord(name)}. To let hb stop it at each move, ` +
+        `add systemd:${name} as a resource before ${resource}`;
+    case "enabled":
+      return `Unit enabled: ${name} is enabled on ${node}, so systemd can start ${resource} ` +
+        `outside of hb after a boot. ${run} systemctl disable ${shellWord(name)}`;
+    case "fstab":
+      return `Unit enabled: /etc/fstab on ${node} starts ${name} at boot, outside of hb. Add ` +
+        `the option noauto to its entry. ${run} systemctl daemon-reload`;
+  }
+}
+
+export const describeStrayCleared = ({ node, stray: { kind, name } }: StrayOnNode): string =>
+  `Warning cleared: ${name} on ${node} ${CLEARED[kind]}`;
+
+const CLEARED: Readonly<Record<Stray["kind"], string>> = {
+  unit: "is no longer reported as active outside of hb",
+  address: "is no longer reported as active outside of hb",
+  trigger: "is no longer reported as an active activation unit",
+  enabled: "is no longer reported as enabled",
+  fstab: "is no longer reported as enabled",
+};

@@ -1,0 +1,325 @@
+/**
+ * What an administrator must read before anything else, the worst first. The engine's own
+ * sentences (`Snapshot.warnings`) say what no field of the snapshot shows; all else is read here
+ * from the fields, so that a view can never look calm while a field says otherwise.
+ */
+import type { NodeName } from "../../../model/mod.ts";
+import type { LimitedView, NodeView, ResourceOnNode, Snapshot } from "../../../engine/node/mod.ts";
+import { warnOfUnwritableArbiter } from "./arbiter_writes.ts";
+import { warnOfBans } from "./bans.ts";
+import { warnOfConnectivity } from "./connectivity.ts";
+import { OTHER_TERMS } from "../events/describe.ts";
+import { warnOfExternalChecks } from "./external_checks.ts";
+import { warnOfFailover } from "./failover.ts";
+import { isUnreachable, uncleanBecause } from "../fence_state.ts";
+import { warnOfFormerPrimaries } from "./former_primaries.ts";
+import { warnOfCertificates } from "./certificates.ts";
+import { warnOfHealthChecks } from "./health_checks.ts";
+import { warnOfPrograms } from "./programs.ts";
+import { missingNodes, offerOverride, overrideCommand, warnOfOverride } from "./quorum_override.ts";
+import { warnOfReadiness } from "./readiness.ts";
+import { warnOfHostName } from "./host_name.ts";
+import { warnOfRejectedFiles } from "./rejected_files.ts";
+import { adviceOnDeadtime } from "../text/screen_links.ts";
+import { warnOfPastSplitBrains } from "./split_brains.ts";
+import { everywhere, heldTwice, isUp, resourceNames, selfOf } from "../queries.ts";
+import { warnOfStrays } from "./strays.ts";
+import { warnOfVersions } from "./versions.ts";
+import { warnOfExemptions } from "./lease_exemptions.ts";
+import { warnOfRevisions } from "./revisions.ts";
+import { warnOfSafeguards } from "./safeguards.ts";
+import { critical, notice, type StatusDocument, type Warning, warning } from "../document.ts";
+import { formatAge, formatTimeLeft, listOf, votesWord } from "../format.ts";
+
+export function warningsOf(document: StatusDocument): readonly Warning[] {
+  const { snapshot } = document;
+  const all = [
+    ...warnOfLoop(document),
+    ...warnOfTwoHolders(snapshot),
+    ...warnOfPastSplitBrains(snapshot),
+    ...warnOfPartition(snapshot),
+    ...warnOfOverride(snapshot),
+    ...warnOfConfig(snapshot),
+    ...warnOfRevisions(snapshot),
+    ...warnOfRejectedFiles(document),
+    ...warnOfHostName(document),
+    ...warnOfSafeguards(snapshot),
+    ...warnOfUnwritableArbiter(document),
+    ...warnOfUnits(snapshot),
+    ...warnOfConnectivity(snapshot),
+    ...warnOfHealthChecks(snapshot),
+    ...warnOfCertificates(document),
+    ...warnOfStrays(snapshot),
+    ...warnOfExternalChecks(snapshot),
+    ...warnOfExemptions(snapshot),
+    ...snapshot.warnings.map(warning),
+    ...snapshot.nodes.flatMap((node) => warnOfNode(node, document)),
+    ...warnOfVersions(snapshot),
+    ...warnOfLinks(snapshot),
+    ...warnOfReadiness(snapshot),
+    ...warnOfFormerPrimaries(snapshot),
+    ...warnOfFailover(document),
+    ...warnOfPrograms(document),
+    ...warnOfBans(snapshot),
+    ...leftByOperators(snapshot),
+  ];
+  const seen = new Set<string>();
+  return all.filter(({ text }) => !seen.has(text) && seen.add(text)).toSorted(bySeverity);
+}
+
+function warnOfLoop({ loopTurnedAgo, deadtime }: StatusDocument): readonly Warning[] {
+  if (loopTurnedAgo < deadtime) return [];
+  return [critical(
+    `Daemon stalled: the main loop on this node last ran ${formatAge(loopTurnedAgo)} ago`,
+  )];
+}
+
+function warnOfTwoHolders(snapshot: Snapshot): readonly Warning[] {
+  return heldTwice(snapshot).map(({ unit, holders }) =>
+    critical(
+      `Split brain detected: ${unit.name} ` +
+        `${unit.clone?.promotable ? "is promoted" : "runs"} on ${listOf(holders)} at the ` +
+        "same time",
+    )
+  );
+}
+
+function warnOfPartition(snapshot: Snapshot): readonly Warning[] {
+  const { phase, quorum, coordinator, apart, nodes } = snapshot;
+  switch (phase) {
+    case "starting":
+      return [warnOfWait(snapshot)];
+    case "releasing":
+      return [critical("Stopping resources: this node is stopping all its resources")];
+    case "leaving":
+      return [warning("hb is stopping: moving resources off this node")];
+    case "apart":
+    case "joined": {
+      const without = quorum.held ? [] : [
+        critical(
+          `No quorum: this partition has ${votesWord(quorum)}${missedVote(snapshot)}` +
+            offerOverride(snapshot),
+        ),
+      ];
+      const because = apart === null ? "" : ` (${apart})`;
+      const leaderless = coordinator === null && nodes.length > 1
+        ? [
+          warning(
+            `No DC${because}: resources cannot start or move until a DC is elected`,
+          ),
+        ]
+        : [];
+      return [...without, ...leaderless];
+    }
+  }
+}
+
+/** Why the arbiter's vote is not among them. */
+function missedVote({ arbiter }: Snapshot): string {
+  if (arbiter === null || arbiter.held) return "";
+  if (arbiter.problem !== null) return "; the arbiter is unreachable";
+  return arbiter.holder === null ? "" : `; ${arbiter.holder} has the arbiter's vote`;
+}
+
+/** Where one that all wait for does not come, nobody serves until somebody does something. */
+function warnOfWait(snapshot: Snapshot): Warning {
+  const { quorum: { waitsFor, of }, nodes } = snapshot;
+  const missing = nodes.filter((node) => waitsFor.includes(node.name) && !isUp(node))
+    .filter(({ standing }) => standing !== "pending").map(({ name }) => name);
+  if (missing.length === 0) return warning("Waiting for peers: this node has just started");
+  const absentVotes = nodes.reduce((sum, node) => sum + (isUp(node) ? 0 : node.votes), 0);
+  const remedy = of > 2 && absentVotes * 2 >= of
+    ? overrideCommand(missingNodes(snapshot))
+    : `hb fence confirm ${missing.join(" ")}`;
+  return critical(
+    "Waiting for all nodes (wait_for_all): resources cannot start without " +
+      `${listOf(missing)}. Start hb there. If you are sure that a missing node is powered ` +
+      `off, run: ${remedy}`,
+  );
+}
+
+/** Of a configuration that differs between nodes, or is not in force yet. */
+function warnOfConfig(snapshot: Snapshot): readonly Warning[] {
+  const { config: { outdated, keyless }, nodes } = snapshot;
+  return [
+    ...outdated
+      ? [critical(
+        "Configuration outdated: other nodes use a newer configuration, so this node's vote " +
+          "does not count. Copy their cluster.toml to this node, then run: systemctl reload hb",
+      )]
+      : [],
+    ...warnOfNext(snapshot),
+    ...keyless.map((node) =>
+      warning(
+        `Key rotation pending: ${node} does not accept the new key yet, so messages are ` +
+          `still signed with the old key. Copy the keys file to ${node} and run there: ` +
+          "systemctl reload hb",
+      )
+    ),
+    ...nodes.filter(isUp).flatMap(warnOfOtherConfig),
+  ];
+}
+
+function warnOfNext({ node, coordinator, config: { next } }: Snapshot): readonly Warning[] {
+  if (next === null) return [];
+  const what = `Configuration change pending (${next.changes.join(", ")})`;
+  if (next.awaited.length > 0) {
+    return next.awaited.map((each) =>
+      warning(`${what}: ${each.node === null ? "" : `${each.node}: `}${each.why}`)
+    );
+  }
+  return [warning(
+    coordinator === null || coordinator === node
+      ? `${what}: it is about to take effect`
+      : `${what}: this node has loaded it. To see which nodes have not, run hb status on the ` +
+        `DC, ${coordinator}`,
+  )];
+}
+
+function warnOfOtherConfig({ name, sameTerms, sameConfig }: NodeView): readonly Warning[] {
+  if (sameTerms === false) {
+    return [warning(`Quorum configuration mismatch: ${name} ${OTHER_TERMS}`)];
+  }
+  return sameConfig === false
+    ? [
+      warning(
+        `Configuration mismatch: cluster.toml on ${name} differs from this node's. Make the ` +
+          "files identical",
+      ),
+    ]
+    : [];
+}
+
+function warnOfUnits(snapshot: Snapshot): readonly Warning[] {
+  const failedStops = everywhere(snapshot).filter(({ here }) => here.state === "stopFailed")
+    .map(({ resource, here }) => critical(whyNotStopped(resource.id, here)));
+  const blocked = snapshot.units.flatMap(({ name, blocked, unsureOf }) =>
+    blocked === null
+      ? []
+      : [critical(`Resource blocked: ${name}: ${blocked}${settledBy(unsureOf, snapshot)}`)]
+  );
+  return [...failedStops, ...blocked];
+}
+
+/** Of a resource whose stop has failed. */
+export function whyNotStopped(id: string, { node, lastFailure }: ResourceOnNode): string {
+  const reason = lastFailure?.reason || lastFailure?.meaning || "no reason given";
+  return `Stop failed: ${id} could not be stopped on ${node} (${reason}). Stop it manually on ` +
+    `that node, then run: hb cleanup ${id}`;
+}
+
+/** What would make it known what runs on the node. */
+function settledBy(unsureOf: NodeName | null, { nodes }: Snapshot): string {
+  const node = nodes.find(({ name }) => name === unsureOf);
+  if (node === undefined) return "";
+  const { name } = node;
+  return isUp(node)
+    ? `; ${name} sends heartbeats but has not joined. Check hb status on that node, or run ` +
+      "there: systemctl restart hb"
+    : `; restore the links to ${name} or start hb there. If you are sure that the node is ` +
+      `powered off, run: hb fence confirm ${name}`;
+}
+
+function warnOfNode(node: NodeView, { snapshot, deadtime }: StatusDocument): readonly Warning[] {
+  const { name, heardAgo } = node;
+  const isUnclean = uncleanBecause(node, snapshot) !== null;
+  const silence = formatAge(heardAgo ?? 0);
+  const texts: string[] = [];
+  if (node.because === "silent" && !isUp(node) && !isUnclean) {
+    texts.push(
+      `${isUnreachable(node) ? "Node unreachable" : "Node declared dead"}: ${name} ` +
+        `(${heardAgo === null ? "no heartbeat received" : `no heartbeat for ${silence}`}). ` +
+        "Check its power and network, and run there: systemctl status hb",
+    );
+  }
+  if (node.because === "unseen" && !isUp(node) && !isUnclean) {
+    texts.push(
+      `Node never seen: no heartbeat from ${name} yet. Check hb, the network and the ` +
+        "firewall on that node",
+    );
+  }
+  const advice = adviceOnDeadtime(node, deadtime);
+  if (isUp(node) && node.worstSilence >= deadtime && advice !== null) {
+    texts.push(
+      `Deadtime exceeded: ${name} was declared dead but was only unreachable for ` +
+        `${formatAge(node.worstSilence)}. Reduce its load or ${advice}`,
+    );
+  }
+  if (isUp(node) && node.late) {
+    texts.push(
+      `Late heartbeat: no heartbeat from ${name} for ${silence} (deadtime ${formatAge(deadtime)})`,
+    );
+  }
+  if (isUp(node) && node.hearsUs === false) {
+    texts.push(
+      `One-way connectivity: ${name} is not receiving heartbeats from this node. Check the ` +
+        `network and the firewall on ${name}`,
+    );
+  }
+  return texts.map(warning);
+}
+
+/** The host's own side first; a link to a peer only where that peer is up and this side is too. */
+function warnOfLinks(snapshot: Snapshot): readonly Warning[] {
+  const own = snapshot.links.filter(({ up }) => !up);
+  const ownDown = own.map(({ link, why }) =>
+    warning(`Link down: ${link} on this node${why === "" ? "" : `: ${why}`}`)
+  );
+  const silent = snapshot.nodes.filter((node) => isUp(node) && node !== selfOf(snapshot))
+    .flatMap((node) =>
+      node.links.filter(({ link, up }) => !up && !own.some((down) => down.link === link))
+        .map(({ link }) => warning(`Link down: ${link} to ${node.name}`))
+    );
+  return [...ownDown, ...silent];
+}
+
+/** What holds until somebody takes it back, and how that is done. */
+function leftByOperators(snapshot: Snapshot): readonly Warning[] {
+  const { nodes, units, maintenance, wishes } = snapshot;
+  const { targetRoles, managed, restarting } = wishes;
+  // An earlier hb knows none.
+  const limited = snapshot.limited ?? [];
+  const stillFor = (wish: LimitedView["wish"], node: NodeName | null): string => {
+    const one = limited.find((each) => each.wish === wish && each.node === node);
+    return formatTimeLeft(one?.left ?? null);
+  };
+  const known = new Set(resourceNames({ units }));
+  const mine = (names: readonly string[]) => names.filter((name) => known.has(name));
+  const texts = [
+    ...maintenance
+      ? [
+        `Cluster in maintenance${stillFor("maintenance", null)}: hb does not start, stop or ` +
+        "monitor resources" +
+        (wishes.maintenance === null ? " (maintenance_mode)" : " (hb maintenance off)"),
+      ]
+      : [],
+    ...nodes.filter((node) => node.maintenance).map(({ name }) =>
+      `Node in maintenance: ${name}${stillFor("maintenance", name)} (hb maintenance off ${name})`
+    ),
+    ...limited.flatMap(({ wish, node }) =>
+      wish === "standby"
+        ? `Node in standby: ${node}${stillFor(wish, node)} (hb online ${node})`
+        : []
+    ),
+    ...mine(namesOf(targetRoles, "stopped")).map((name) => {
+      const along = units.filter(({ lacks }) => lacks === name).map((unit) => unit.name);
+      const too = along.length === 0 ? "" : `, which also stops ${listOf(along)}`;
+      return `Resource disabled: an administrator stopped ${name}${too} (hb start ${name})`;
+    }),
+    ...mine(namesOf(managed, false)).map((name) =>
+      `Resource unmanaged: an administrator disabled management of ${name} (hb manage ${name})`
+    ),
+    ...mine(restarting).map((name) =>
+      `Resource restarting: an administrator requested a restart of ${name}`
+    ),
+  ];
+  return texts.map(notice);
+}
+
+const namesOf = <Value>(all: Readonly<Record<string, Value>>, wanted: Value): readonly string[] =>
+  Object.entries(all).flatMap(([name, value]) => value === wanted ? name : []);
+
+const bySeverity = (one: Warning, other: Warning): number =>
+  SEVERITIES.indexOf(one.severity) - SEVERITIES.indexOf(other.severity);
+
+const SEVERITIES: readonly Warning["severity"][] = ["critical", "warning", "notice"];
