@@ -10,19 +10,24 @@
  * --oracle        crm_simulate, asked now, in place of the .summary files
  * --diff NAME     what differs in one case
  * --fuzz SEEDS    random clusters in place of a directory: `100` or `500-600`; --keep DIR keeps what differs
- * --pcs [SCRIPT]  the scripts of tests/conformance/pcs, compared with the real pcs and crm_simulate
+ * --pcs [SCRIPT]  the scripts of tests/contracts/conformance/pcs, compared with the real pcs and crm_simulate
  */
 import { parseArgs } from "node:util";
-import { type Contender, modules, oracle, program } from "../tests/conformance/contenders.ts";
-import { frequencies, fuzz } from "../tests/conformance/fuzz.ts";
-import { compareWithPcs, PCS_SCRIPTS } from "../tests/conformance/pcs_oracle.ts";
+import {
+  type Contender,
+  modules,
+  oracle,
+  program,
+} from "../tests/contracts/conformance/contenders.ts";
+import { frequencies, fuzz } from "../tests/contracts/conformance/fuzz.ts";
+import { compareWithPcs, PCS_SCRIPTS } from "../tests/contracts/conformance/pcs_oracle.ts";
 import {
   compare,
   differences,
   parseSections,
   type Sections,
-} from "../tests/conformance/sections.ts";
-import { writeTree } from "../tests/conformance/tree.ts";
+} from "../tests/contracts/conformance/sections.ts";
+import { writeTree } from "../tests/contracts/conformance/tree.ts";
 import { giveUp } from "./command.ts";
 
 interface Case {

@@ -1,5 +1,5 @@
 /** `deno task hosts [--debian-13] [FILE…]`: the built binary on hosts that boot a real systemd. */
-import { prepareDebian13 } from "../tests/lab/debian_13.ts";
+import { prepareDebian13 } from "../tests/support/lab/debian_13.ts";
 import { close, HOSTS, needBinary, runSuite } from "./suite.ts";
 
 const DEBIAN_13 = "--debian-13";

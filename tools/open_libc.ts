@@ -9,7 +9,7 @@ libc();
 
 type TestBody = Deno.TestDefinition["fn"];
 
-// tests/pure.ts replaces the global.
+// tests/support/pure.ts replaces the global.
 const startTimer = setTimeout;
 
 const withTimerWait = (fn: TestBody): TestBody => async (context) => {

@@ -14,19 +14,19 @@ export interface Tally {
 export const UNIT = [
   "--parallel",
   "tests",
-  "--ignore=tests/e2e,tests/hosts,tests/vms,tests/bench,tests/browser",
+  "--ignore=tests/system/e2e,tests/system/hosts,tests/system/vms,tests/bench,tests/system/browser",
 ] as const;
 /** What needs chromium. */
-export const BROWSER = ["tests/browser"] as const;
+export const BROWSER = ["tests/system/browser"] as const;
 /** What needs root and systemd-nspawn besides. */
-export const HOSTS = ["--parallel", "tests/hosts"] as const;
+export const HOSTS = ["--parallel", "tests/system/hosts"] as const;
 
 /** Its five real-time daemons would starve a parallel test. */
-const EXCLUSIVE = "tests/e2e/many_test.ts";
+const EXCLUSIVE = "tests/system/e2e/many_test.ts";
 
 /** Runs the tests that need namespaces and `dist/hb`. */
 export const runEndToEnd = async (env: Record<string, string>): Promise<readonly Tally[]> => [
-  await runSuite("e2e", ["--parallel", "tests/e2e", `--ignore=${EXCLUSIVE}`], env),
+  await runSuite("e2e", ["--parallel", "tests/system/e2e", `--ignore=${EXCLUSIVE}`], env),
   await runSuite("e2e-exclusive", [EXCLUSIVE], env),
 ];
 

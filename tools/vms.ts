@@ -1,5 +1,5 @@
 /** `deno task vms [FILE…] [--filter=TEXT]`: tests the built executable on emulated virtual machines. */
-import { prepareImage } from "../tests/vms/lab/image.ts";
+import { prepareImage } from "../tests/system/vms/lab/image.ts";
 import { giveUp, run } from "./command.ts";
 import { close, needBinary, runSuite } from "./suite.ts";
 
@@ -26,4 +26,4 @@ await installPackages();
 await needBinary();
 await prepareImage();
 const hasFiles = Deno.args.some((argument) => argument.startsWith("tests/"));
-close([await runSuite("vms", [...Deno.args, ...hasFiles ? [] : ["tests/vms"]])]);
+close([await runSuite("vms", [...Deno.args, ...hasFiles ? [] : ["tests/system/vms"]])]);

@@ -4,10 +4,10 @@
  */
 import type { HbCommand } from "../../src/cli/demo/lab/mod.ts";
 import { giveUp } from "../../tools/command.ts";
-import { ADDRESS, UNIT } from "../e2e/scenario.ts";
-import { bothSee, setUp } from "../hosts/stage.ts";
-import { type BootedHost, bootProblem } from "../lab/booted_host.ts";
-import { BootedLab } from "../lab/booted_lab.ts";
+import { ADDRESS, UNIT } from "../system/e2e/scenario.ts";
+import { bothSee, setUp } from "../system/hosts/stage.ts";
+import { type BootedHost, bootProblem } from "../support/lab/booted_host.ts";
+import { BootedLab } from "../support/lab/booted_lab.ts";
 import { gapOf, type Gaps, printGaps, server } from "./side_by_side.ts";
 
 /** Single moves vary by more than two builds differ, so a round averages them. The last ends on n2. */

@@ -10,8 +10,14 @@ import type {
   ScheduleInput,
   SchedulerInput,
 } from "../../src/engine/scheduler/mod.ts";
-import { aCluster, aFact, aNode, aPrimitive, OPTIONS } from "../scheduler/small_cluster.ts";
-import { readStory } from "../scheduler/story.ts";
+import {
+  aCluster,
+  aFact,
+  aNode,
+  aPrimitive,
+  OPTIONS,
+} from "../unit/engine/scheduler/small_cluster.ts";
+import { readStory } from "../unit/engine/scheduler/story.ts";
 
 export type State = "started" | "failed" | "cold";
 

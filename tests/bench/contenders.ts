@@ -3,8 +3,8 @@
  * are the shortest that each one's manual, or its users, call sound; what differs is in the names.
  */
 import { clusterFile, type Lab, type LabNode } from "../../src/cli/demo/lab/mod.ts";
-import { HeartbeatNode, installHeartbeat } from "../e2e/heartbeat_node.ts";
-import { OwnProcesses } from "../e2e/own_processes.ts";
+import { HeartbeatNode, installHeartbeat } from "../system/e2e/heartbeat_node.ts";
+import { OwnProcesses } from "../system/e2e/own_processes.ts";
 
 export const ADDRESS = "10.77.0.200";
 const UNIT = "web";

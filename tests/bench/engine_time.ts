@@ -4,8 +4,8 @@
  */
 import { nodeName, unitName } from "../../src/model/mod.ts";
 import type { Effect } from "../../src/engine/node/mod.ts";
-import { clusterConfig } from "../cluster_config.ts";
-import { Rig, WEB } from "../node/rig.ts";
+import { clusterConfig } from "../support/cluster_config.ts";
+import { Rig, WEB } from "../unit/engine/node/rig.ts";
 
 const [N1, N2] = [nodeName("n1"), nodeName("n2")];
 

@@ -1,5 +1,5 @@
 /** Runs Pacemaker and Corosync on a booted host. */
-import type { BootedHost } from "../lab/booted_host.ts";
+import type { BootedHost } from "../support/lab/booted_host.ts";
 
 /** Enables and starts both services. The host must be one of the nodes in `corosyncConf`. */
 export async function startPacemaker(

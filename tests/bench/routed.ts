@@ -10,7 +10,7 @@ import {
   pause,
   until,
 } from "../../src/cli/demo/lab/mod.ts";
-import { buildRoutedNetwork, ROUTED_ADDRESS, ROUTED_LAB } from "../lab/routed_network.ts";
+import { buildRoutedNetwork, ROUTED_ADDRESS, ROUTED_LAB } from "../support/lab/routed_network.ts";
 import { spread } from "./table.ts";
 
 const TIMEOUT = 60_000;

@@ -6,12 +6,12 @@
 import { assert } from "@std/assert";
 import { findProgram, type HbCommand, labNow, pause, until } from "../../src/cli/demo/lab/mod.ts";
 import { giveUp } from "../../tools/command.ts";
-import { codeBlocks } from "../docs/markdown.ts";
-import { installCluster } from "../hosts/install_cluster.ts";
-import { readmeSteps } from "../hosts/readme_steps.ts";
-import { serveHostName } from "../hosts/stage.ts";
-import { type BootedHost, bootProblem } from "../lab/booted_host.ts";
-import { BootedLab } from "../lab/booted_lab.ts";
+import { codeBlocks } from "../contracts/docs/markdown.ts";
+import { installCluster } from "../system/hosts/install_cluster.ts";
+import { readmeSteps } from "../system/hosts/readme_steps.ts";
+import { serveHostName } from "../system/hosts/stage.ts";
+import { type BootedHost, bootProblem } from "../support/lab/booted_host.ts";
+import { BootedLab } from "../support/lab/booted_lab.ts";
 import { ADDRESS, cib, COROSYNC } from "./contenders.ts";
 import { startPacemaker } from "./pacemaker_host.ts";
 import { spread } from "./table.ts";

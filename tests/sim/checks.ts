@@ -7,7 +7,7 @@ import {
   type NodeName,
   reasonText,
 } from "../../src/model/mod.ts";
-import { verify } from "../scheduler/verify.ts";
+import { verify } from "../unit/engine/scheduler/verify.ts";
 import type { Daemon } from "./cluster.ts";
 import { NoticeWatch } from "./notices.ts";
 import { Operator } from "./operator.ts";

@@ -5,7 +5,7 @@
 import { hashOfText } from "../../src/config/mod.ts";
 import { type ClusterConfig, later, type Millis, type NodeName } from "../../src/model/mod.ts";
 import type { Event } from "../../src/engine/node/mod.ts";
-import { ChangeLedger, markersIn } from "../lab/change_ledger.ts";
+import { ChangeLedger, markersIn } from "../support/lab/change_ledger.ts";
 import type { Cluster } from "./cluster.ts";
 import type { ChangeFault } from "./fault.ts";
 import { textOf } from "./given_file.ts";

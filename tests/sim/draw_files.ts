@@ -1,5 +1,5 @@
 /** Draws what cluster.toml is changed to, while a cluster runs. */
-import { ETCD } from "../cluster_config.ts";
+import { ETCD } from "../support/cluster_config.ts";
 import type { Random } from "../../src/base/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../src/model/mod.ts";
 

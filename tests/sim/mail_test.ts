@@ -2,7 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { Random } from "../../src/base/mod.ts";
 import { linkName } from "../../src/model/mod.ts";
-import { clusterConfig } from "../cluster_config.ts";
+import { clusterConfig } from "../support/cluster_config.ts";
 import { Cluster } from "./cluster.ts";
 import { coreOf } from "./lasting.ts";
 import { revert, twin } from "./other_lives.ts";

@@ -7,7 +7,7 @@
  * - the epoch and generation of an order, which the executor checks again;
  * - the final check of a plan, which never fires on a correct plan;
  * - generation verification, the epoch of a report, a member's listening time and the inherited
- *   arbiter vote, which tests/node and tests/membership test individually;
+ *   arbiter vote, which tests/unit/engine/node and tests/unit/engine/membership test individually;
  * - in a configuration change: votes under another quorum configuration, the wait for unreachable
  *   nodes, saving the joint state before announcing it, a new node's unconfirmed file, and the
  *   removal of a running node;
@@ -254,10 +254,10 @@ const HUNTER = "tests/sim/hunt.ts";
 const COPIED = [
   "src",
   "tests/sim",
-  "tests/scheduler/verify.ts",
-  "tests/cluster_config.ts",
-  "tests/lab/change_ledger.ts",
-  "tests/with_more.ts",
+  "tests/unit/engine/scheduler/verify.ts",
+  "tests/support/cluster_config.ts",
+  "tests/support/lab/change_ledger.ts",
+  "tests/support/with_more.ts",
   "deno.json",
   "deno.lock",
 ];

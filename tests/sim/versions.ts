@@ -6,7 +6,7 @@
 import type { ClusterConfig, Keys, NodeName, Release } from "../../src/model/mod.ts";
 import { bodyCapacity, LEVELS, openEnvelope, sealEnvelope } from "../../src/engine/wire/mod.ts";
 import { readRelayed } from "../../src/engine/wire/relayed.ts";
-import { withMore } from "../with_more.ts";
+import { withMore } from "../support/with_more.ts";
 
 export const RELEASE: Release = { version: "0.1.0", ...LEVELS };
 export const NEWER: Release = { version: "0.2.0", ...LEVELS, highest: LEVELS.highest + 1 };

@@ -2,7 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { Random } from "../../src/base/mod.ts";
 import { nodeName } from "../../src/model/mod.ts";
-import { clusterConfig } from "../cluster_config.ts";
+import { clusterConfig } from "../support/cluster_config.ts";
 import { Cluster, PLAIN, RELEASE } from "./cluster.ts";
 import { NEWER, releaseOf } from "./versions.ts";
 

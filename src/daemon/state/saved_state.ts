@@ -11,7 +11,7 @@
  * - `readableFrom`, in formats above 1, is the oldest format whose readers may read the file. They
  *   take what they know. Where it is missing they are those of `format` itself.
  * - A newer hb's file is kept beside (`state.json.format2`), for what this hb saves takes its place.
- * - Each format stays readable for ever; `tests/io/saved/` has a file of each.
+ * - Each format stays readable for ever; `tests/unit/daemon/saved/` has a file of each.
  */
 import * as v from "valibot";
 import { ok, printableJson, refuse, type Result } from "../../base/mod.ts";

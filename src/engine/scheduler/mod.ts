@@ -30,7 +30,7 @@
  * A `GraphAction` is any action that the cluster could run, in the plan or not. An `Action` is a
  * planned operation on a node of the running cluster, with its prerequisites; `planner/` extracts it.
  *
- * Invariants, which `tests/scheduler/verify.ts` checks
+ * Invariants, which `tests/unit/engine/scheduler/verify.ts` checks
  * - Each plan is computed from the whole cluster state. `nextInput` carries over the previous
  *   plan's targets, not its actions.
  * - A healthy resource moves only to a node on which it will stay.

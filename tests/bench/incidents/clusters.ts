@@ -1,5 +1,5 @@
 /** The cluster managers of the incident benchmark, each with the settings that a new user gets. */
-import type { BootedHost } from "../../lab/booted_host.ts";
+import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { ADDRESS, cibOf, COROSYNC, virtualIpXml } from "../contenders.ts";
 import { startPacemaker } from "../pacemaker_host.ts";
 

@@ -5,8 +5,8 @@
 import { parseArgs } from "node:util";
 import { findProgram, type HbCommand, pause } from "../../../src/cli/demo/lab/mod.ts";
 import { giveUp } from "../../../tools/command.ts";
-import { bootProblem } from "../../lab/booted_host.ts";
-import { BootedLab } from "../../lab/booted_lab.ts";
+import { bootProblem } from "../../support/lab/booted_host.ts";
+import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { type Incident, INCIDENTS, type Pair } from "./incidents.ts";
 import { type Manager, managersWith } from "./clusters.ts";
 import { CLIENT_START, measure, setUpPair } from "./trial.ts";

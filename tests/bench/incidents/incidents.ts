@@ -1,8 +1,8 @@
 /** The faults of the incident benchmark. docs/benchmarks.md describes them. */
 import { pause } from "../../../src/cli/demo/lab/mod.ts";
-import type { BootedHost } from "../../lab/booted_host.ts";
-import type { BootedLab } from "../../lab/booted_lab.ts";
-import { enableNetworkManager, moveClientBehindRouter } from "../../lab/nmcli.ts";
+import type { BootedHost } from "../../support/lab/booted_host.ts";
+import type { BootedLab } from "../../support/lab/booted_lab.ts";
+import { enableNetworkManager, moveClientBehindRouter } from "../../support/lab/nmcli.ts";
 import { ADDRESS } from "../contenders.ts";
 import type { Manager } from "./clusters.ts";
 import { ADD_BACKEND_NAME, REMOVE_BACKEND_NAME } from "./site.ts";

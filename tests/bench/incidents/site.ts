@@ -2,7 +2,7 @@
  * The web site of the incident benchmark. On each host, nginx is a proxy for a local backend, which
  * it finds by name. The backend responds with the host's name, and no cluster manager controls it.
  */
-import type { BootedHost } from "../../lab/booted_host.ts";
+import type { BootedHost } from "../../support/lab/booted_host.ts";
 
 const BACKEND_NAME = "backend.test";
 

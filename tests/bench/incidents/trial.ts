@@ -1,9 +1,9 @@
 /** Runs one incident against one cluster manager, on a new pair of booted hosts. */
 import { labNow, pause, type Probe, until } from "../../../src/cli/demo/lab/mod.ts";
-import { enableSsh } from "../../hosts/ssh_access.ts";
-import type { BootedHost } from "../../lab/booted_host.ts";
-import type { BootedLab } from "../../lab/booted_lab.ts";
-import { GATEWAY } from "../../lab/nmcli.ts";
+import { enableSsh } from "../../system/hosts/ssh_access.ts";
+import type { BootedHost } from "../../support/lab/booted_host.ts";
+import type { BootedLab } from "../../support/lab/booted_lab.ts";
+import { GATEWAY } from "../../support/lab/nmcli.ts";
 import { ADDRESS } from "../contenders.ts";
 import { downtimeOf } from "./downtime.ts";
 import type { Incident, Pair } from "./incidents.ts";

@@ -8,7 +8,7 @@
  *
  * Each node has its own network, mounts and host name, with real interfaces, init scripts and a web
  * server. This changes nothing on the host, and needs no root if user namespaces are enabled.
- * `tests/lab/booted_lab.ts` boots each node with systemd-nspawn instead, and needs root.
+ * `tests/support/lab/booted_lab.ts` boots each node with systemd-nspawn instead, and needs root.
  *
  * Invariants
  * - The lab finds a node's processes by their network namespace and kills them by PID.

@@ -10,7 +10,7 @@
  * - Any input gives a message or a reason for rejection, never an exception.
  * - No reply reveals the correct signature to the sender of a wrong one.
  *
- * Sources: captures of Heartbeat 3.0.6 (`tests/heartbeat/captures`), authkeys(5), ha.cf(5).
+ * Sources: captures of Heartbeat 3.0.6 (`tests/unit/interop/heartbeat3/protocol/captures`), authkeys(5), ha.cf(5).
  */
 export * from "./authentication.ts";
 export { parseAuthkeys } from "./authkeys_file.ts";

@@ -1,0 +1,339 @@
+/** Enforces the source layout of `src/README.md`: imports, purity, file names and unused code. */
+import { assertEquals } from "@std/assert";
+import { type Name, readSources, type SourceFile } from "./sources.ts";
+
+/** Who may import whom, by `mod.ts`; `std`, the import map's @std entries, is for all. */
+const MODULES: Readonly<Record<string, readonly string[]>> = {
+  model: [],
+  std: [],
+  xml: ["model"],
+  config: ["model"],
+  wire: ["model"],
+  heartbeat: ["model"],
+  crm_mon: ["model"],
+  agent: ["model", "xml", "config"],
+  fencing: ["model"],
+  arbiter: ["model"],
+  membership: ["model", "wire"],
+  scheduler: ["model", "agent"],
+  cib: ["model", "xml", "scheduler"],
+  simulation: ["model", "crm_mon", "scheduler"],
+  convert: ["model", "config", "agent", "cib"],
+  settings: ["model", "wire"],
+  transition: ["model", "wire", "scheduler"],
+  coordinator: [
+    "model",
+    "wire",
+    "agent",
+    "fencing",
+    "membership",
+    "scheduler",
+    "settings",
+    "transition",
+  ],
+  reconfiguration: ["model", "config", "wire", "agent", "membership", "settings", "coordinator"],
+  node: [
+    "model",
+    "config",
+    "wire",
+    "agent",
+    "fencing",
+    "arbiter",
+    "membership",
+    "scheduler",
+    "settings",
+    "coordinator",
+    "reconfiguration",
+  ],
+  compat: ["model", "wire", "agent", "heartbeat", "node"],
+  status: ["model", "config", "crm_mon", "node"],
+  legacy_commands: ["cib", "model", "config", "convert", "crm_mon", "node", "status", "xml"],
+  cli: [
+    "model",
+    "config",
+    "cib",
+    "convert",
+    "agent",
+    "fencing",
+    "scheduler",
+    "simulation",
+    "node",
+    "status",
+    "legacy_commands",
+    "io",
+    "lab",
+  ],
+  io: [
+    "model",
+    "config",
+    "wire",
+    "heartbeat",
+    "agent",
+    "fencing",
+    "arbiter",
+    "node",
+    "compat",
+    "status",
+    "legacy_commands",
+  ],
+  lab: ["io", "status"],
+};
+
+/** Modules that may touch the world: Deno, clocks, timers. */
+const WORLDLY = /^src\/(io|lab)\/|^src\/cli\/demo[a-z_]*\.ts$|^main\.ts$/;
+/** Modules whose code is pure and synchronous. */
+const PURE =
+  /^src\/(model|xml|config|wire|heartbeat|agent|fencing|arbiter|crm_mon|membership|scheduler|cib|convert|simulation|settings|coordinator|reconfiguration|transition|node|compat)\//;
+const AMBIENT = /\b(Date\.now|new Date\(\)|Math\.random|performance\.now|set(Timeout|Interval)\()/;
+
+const VAGUE = /(^|_)(utils?|helpers?|managers?|misc|common|stuff|things?)(_|\.|$)/;
+const LONGEST_GOLDEN = 150;
+
+/**
+ * Files that import each other in a circle, types included, since a reader has to follow those too. No
+ * others do: what both need stands below both.
+ */
+const CIRCLES: readonly { readonly files: readonly string[]; readonly because: string }[] = [
+  {
+    files: ["action", "node", "resource"].map((name) => `src/engine/scheduler/state/${name}.ts`),
+    because: "one graph of data: a resource has actions, an action its node, a node its resources",
+  },
+  {
+    files: ["assign", "clone", "group", "primitive"]
+      .map((name) => `src/engine/scheduler/assign/${name}.ts`),
+    because: "what a colocation names gets its place first, whatever kind of resource it is",
+  },
+];
+
+const files = await readSources();
+const typescript = files.filter(({ path }) => /\.tsx?$/.test(path));
+const sources = typescript.filter(({ path }) => path.startsWith("src/"));
+
+Deno.test("modules import only downwards, and each other only by mod.ts", () => {
+  const wrong = sources.flatMap(({ path, imports }) => {
+    const from = moduleOf(path);
+    return imports.filter((target) => target.startsWith("src/")).flatMap((target) => {
+      const to = moduleOf(target);
+      if (to === from || to === "std") return [];
+      const fine = MODULES[from]?.includes(to) && target === `src/${to}/mod.ts`;
+      return fine ? [] : [`${path} imports ${target}`];
+    });
+  });
+  assertEquals(wrong, []);
+});
+
+Deno.test("the folders of io import each other without a circle", () => {
+  const folderOf = (path: string) => /^src\/io\/(\w+)\//.exec(path)?.[1];
+  let links = sources.flatMap(({ path, imports }) =>
+    imports.map((to) => [folderOf(path), folderOf(to)])
+  )
+    .filter(([from, to]) => from !== undefined && to !== undefined && from !== to);
+  // A folder that imports none is in no circle, nor is what leads to it alone.
+  for (let before = Infinity; links.length < before;) {
+    before = links.length;
+    links = links.filter(([, to]) => links.some(([from]) => from === to));
+  }
+  assertEquals(links, []);
+});
+
+Deno.test("every module is in the table, has a mod.ts, and says in a header what it is for", () => {
+  const rooms = new Set(sources.map(({ path }) => moduleOf(path)));
+  const wrong = [...rooms].flatMap((room) => {
+    if (MODULES[room] === undefined) return [`src/${room} is not in the table`];
+    if (room === "std") return [];
+    const face = sources.find(({ path }) => path === `src/${room}/mod.ts`);
+    if (face === undefined) return [`src/${room} has no mod.ts`];
+    return face.text.startsWith("/**") ? [] : [`src/${room}/mod.ts has no header`];
+  });
+  assertEquals(wrong, []);
+});
+
+Deno.test("only io, the lab and the demo name Deno", () => {
+  const naming = sources.filter(({ path, code }) => !WORLDLY.test(path) && /\bDeno\./.test(code));
+  assertEquals(paths(naming), []);
+});
+
+Deno.test("the daemon does not use Deno.Command, whose children inherit real-time priority", () => {
+  const interactive = ["src/host/process/editor.ts", "src/host/process/root_shell.ts"];
+  const users = sources.filter(({ path, code }) =>
+    moduleOf(path) !== "lab" && code.includes("Deno.Command")
+  );
+  assertEquals(paths(users), interactive);
+});
+
+Deno.test("tests that use process-wide state run in their own process", () => {
+  const shared = /\bDeno\.(env\.(set|delete)|umask|chdir)\(|"\/proc\/self\/(fd|oom_score_adj)"/;
+  const unprotected = typescript.filter(({ path, code, imports }) =>
+    path.endsWith("_test.ts") && shared.test(code) &&
+    !imports.includes("tests/support/own_process.ts")
+  );
+  assertEquals(paths(unprotected), []);
+});
+
+Deno.test("words leave only over the borders that make them printable", () => {
+  const borders: readonly (readonly [RegExp, RegExp])[] = [
+    // The lab and the demo hand on what hb itself has said.
+    [
+      /\bconsole\.(log|info|warn|error|debug)\(|\bstd(out|err)\.(write|fd)|writeSync\(/,
+      /^src\/(cli\/(real_world|demo|demo_screen)|io\/(log\/log|host\/libc|\w+\/[a-z_]*file[a-z_]*)|lab\/\w+)\.ts$/,
+    ],
+    [/\bsendToUnixSocket\(/, /^src\/io\/(log\/(systemd|syslog)|net\/socket)\.ts$/],
+    [/\bcontext\.(text|json|html|body)\(/, /^src\/status\/app\.ts$/],
+  ];
+  const wrong = sources.flatMap(({ path, code }) =>
+    borders.flatMap(([way, allowed]) => way.test(code) && !allowed.test(path) ? [path] : [])
+  );
+  assertEquals(wrong, []);
+});
+
+Deno.test("the engine's modules know no ambient clock, timer or chance, and never wait", () => {
+  const impure = sources.filter(({ path, code }) =>
+    PURE.test(path) && (AMBIENT.test(code) || /\b(await|async)\b/.test(code))
+  );
+  assertEquals(paths(impure), []);
+});
+
+Deno.test("files have names that say what they hold", () => {
+  const vague = files.filter(({ path }) => VAGUE.test(path.split("/").at(-1) ?? ""));
+  const wild = typescript.filter(({ path }) => !/^[a-z0-9_./]+$/.test(path));
+  assertEquals(paths([...vague, ...wild]), []);
+});
+
+Deno.test("nothing is left for later", () => {
+  const marks = new RegExp(
+    ["TO" + "DO", "FIX" + "ME", "X" + "XX"].map((mark) => `\\b${mark}\\b`).join("|"),
+  );
+  assertEquals(paths(files.filter(({ text }) => marks.test(text))), []);
+});
+
+Deno.test("golden files are short enough to review", () => {
+  const lines = ({ text }: SourceFile) => text.split("\n").length - 1;
+  const goldens = files.filter((file) =>
+    file.path.startsWith("tests/golden/") && lines(file) > LONGEST_GOLDEN
+  );
+  assertEquals(goldens.map((file) => `${file.path}: ${lines(file)} lines`), []);
+});
+
+Deno.test("the daemon says its first word before most of hb is read", () => {
+  const early = ["model", "std", "wire", "cli", "io"];
+  const now = reach(["main.ts", "src/cli/run.ts"], ({ importsNow }) => importsNow);
+  const heavy = [...now].filter((path) =>
+    path.startsWith("src/") && !early.includes(moduleOf(path))
+  );
+  assertEquals([heavy, now.has("src/daemon/core/early_heartbeat.ts")], [[], true]);
+});
+
+Deno.test("every source file is reached from main.ts", () => {
+  const live = reach(["main.ts"]);
+  const dead = sources.filter(({ path }) => !live.has(path) && moduleOf(path) !== "std");
+  assertEquals(paths(dead), []);
+});
+
+Deno.test("files import each other in no circle but the known ones", () => {
+  const known = CIRCLES.map(({ files }) => files.join(" "));
+  assertEquals(circles().toSorted(), known.toSorted());
+});
+
+Deno.test("what is exported is imported by another file, or by a test", () => {
+  const used = usedExports();
+  const dead = sources.flatMap((file) => {
+    const found = exportsOf(file).filter(({ name }) => !used.has(`${file.path} ${name}`));
+    // A type may be exported because it stands in the signature of something that is.
+    return found.filter(({ name, isType }) =>
+      !isType || file.code.split(new RegExp(`\\b${name}\\b`)).length < 3
+    ).map(({ name }) => `${file.path}: ${name}`);
+  });
+  assertEquals(dead, []);
+});
+
+Deno.test("every file of the tests and tools is used by a test or a task", () => {
+  const tasks = files.filter(({ path }) => ["deno.json", ".ci/run"].includes(path))
+    .map(({ text }) => text).join();
+  const starts = typescript.map(({ path }) => path)
+    .filter((path) =>
+      /_test\.tsx?$/.test(path) || tasks.includes(path) || path === "tests/bench/main.ts"
+    );
+  const live = reach(starts);
+  const run = typescript.filter(({ path }) => live.has(path)).map(({ code }) => code).join();
+  const dead = typescript.filter(({ path }) =>
+    /^(tests|tools)\//.test(path) && !live.has(path) &&
+    // A test may run it as a process of its own.
+    !run.includes(`/${path.split("/").at(-1)}"`)
+  );
+  assertEquals(paths(dead), []);
+});
+
+Deno.test("no file knows the machine that it was written on", () => {
+  const own = new RegExp(
+    ["/wo" + "rk/", "/ro" + "ot/\\.", "regis" + "try\\.", "jsr\\.i" + "o"].join("|"),
+  );
+  const knowing = files.filter(({ path, text }) => path !== "deno.lock" && own.test(text));
+  assertEquals(paths(knowing), []);
+});
+
+const paths = (found: readonly SourceFile[]): readonly string[] => found.map(({ path }) => path);
+
+const moduleOf = (path: string): string => path.split("/")[1] ?? "";
+
+/** Of a file's own declarations, and of what it hands on by name. */
+function exportsOf({ path, code, links }: SourceFile): readonly Name[] {
+  const declared = code.matchAll(
+    /^export (?:async |abstract )*(function|const|class|type|interface) (\w+)/gm,
+  );
+  return moduleOf(path) === "std" ? [] : [
+    ...[...declared].map(([, kind = "", name = ""]) => ({
+      ...{ original: name, name },
+      isType: kind === "type" || kind === "interface",
+    })),
+    ...links.filter(({ isHandedOn }) => isHandedOn)
+      .flatMap(({ names }) => names?.filter(({ isType }) => !isType) ?? []),
+  ];
+}
+
+/** Each as `FILE NAME`; what a file hands on is used where that is. */
+function usedExports(): ReadonlySet<string> {
+  const linksOf = new Map(typescript.map(({ path, links }) => [path, links]));
+  const used = new Set<string>();
+  const use = (path: string, name: string): void => {
+    if (used.has(`${path} ${name}`)) return;
+    used.add(`${path} ${name}`);
+    for (const { target, names, isHandedOn } of linksOf.get(path) ?? []) {
+      const handedOn = names === null ? name : names.find((each) => each.name === name)?.original;
+      if (isHandedOn && handedOn !== undefined) use(target, handedOn);
+    }
+  };
+  for (const { code, links } of typescript) {
+    for (const { target, names, isHandedOn } of links) {
+      if (isHandedOn) continue;
+      const all = names?.map(({ original }) => original) ?? code.match(/\b\w+\b/g) ?? [];
+      for (const name of new Set(all)) use(target, name);
+    }
+  }
+  return used;
+}
+
+/** All files reached from `starts` by imports. */
+function reach(
+  starts: readonly string[],
+  importsOf: (file: SourceFile) => readonly string[] = ({ imports }) => imports,
+): ReadonlySet<string> {
+  const byPath = new Map(typescript.map((file) => [file.path, file]));
+  const live = new Set<string>();
+  const queue = [...starts];
+  for (let path = queue.pop(); path !== undefined; path = queue.pop()) {
+    if (live.has(path)) continue;
+    live.add(path);
+    const file = byPath.get(path);
+    if (file !== undefined) queue.push(...importsOf(file));
+  }
+  return live;
+}
+
+/** Each set of source files that reach each other, as one text. */
+function circles(): readonly string[] {
+  const reached = new Map(sources.map(({ path, imports }) => [path, reach(imports)]));
+  const found = sources.map(({ path }) =>
+    [...reached.get(path) ?? []].filter((other) => reached.get(other)?.has(path)).toSorted()
+  );
+  return [...new Set(found.filter(({ length }) => length > 0).map((files) => files.join(" ")))];
+}

@@ -1,0 +1,124 @@
+/** Every action, exit status and prior state leads to Pacemaker's plan, except as listed here. */
+import { assertEquals } from "@std/assert";
+import type { AgentAction } from "../../../src/model/mod.ts";
+import { type Case, hbPlan, pacemakerPlan, type Step } from "./agent_results.ts";
+import { HAS_CRM_SIMULATE } from "./installed.ts";
+
+/** All of OCF 1.1, and one that it does not define. */
+const STATUSES: readonly number[] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 99, 190, 191];
+
+const UNKNOWN: readonly Step[] = [["n2", "probe", 7]];
+const STOPPED: readonly Step[] = [...UNKNOWN, ["n1", "probe", 7]];
+const STARTED: readonly Step[] = [...STOPPED, ["n1", "start", 0]];
+const UNPROMOTED: readonly Step[] = [...STARTED, ["n2", "start", 0]];
+const PROMOTED: readonly Step[] = [...UNPROMOTED, ["n1", "promote", 0]];
+
+/** Each prior state, with the actions that hb runs in it. */
+const STATES: Readonly<
+  Record<string, readonly [Case["kind"], readonly Step[], readonly AgentAction[]]>
+> = {
+  "unknown": ["primitive", UNKNOWN, ["probe", "stop"]],
+  "active elsewhere": ["primitive", [...UNKNOWN, ["n2", "start", 0]], ["probe"]],
+  "stopped": ["primitive", STOPPED, ["start"]],
+  "started": ["primitive", STARTED, ["monitor", "stop", "reload"]],
+  "found running": ["primitive", [...UNKNOWN, ["n1", "probe", 0]], ["monitor", "stop"]],
+  "probe failed": ["primitive", [...UNKNOWN, ["n1", "probe", 1]], ["stop"]],
+  "start failed": ["primitive", [...STOPPED, ["n1", "start", 1]], ["stop"]],
+  "monitor failed": ["primitive", [...STARTED, ["n1", "monitor", 1]], ["stop"]],
+  "unknown instance": ["promotable", [...UNKNOWN, ["n2", "start", 0]], ["probe"]],
+  "stopped instance": ["promotable", [...STOPPED, ["n2", "start", 0]], ["start"]],
+  "unpromoted": ["promotable", UNPROMOTED, ["monitor", "promote", "stop", "notify"]],
+  "promoted": ["promotable", PROMOTED, ["monitor", "demote"]],
+  "migratable": ["migrating", STARTED, ["migrate_to"]],
+  "migrating": ["migrating", [...STARTED, ["n1", "migrate_to", 0]], ["migrate_from"]],
+};
+
+interface Difference {
+  readonly reason: string;
+  readonly applies: (action: AgentAction, status: number, test: Case) => boolean;
+  /** hb's plan is the plan that Pacemaker makes for this status. */
+  readonly treatedAs: number;
+}
+
+const isCheck = (action: AgentAction): boolean => action === "probe" || action === "monitor";
+
+/** The first entry that applies counts. */
+const DIFFERENCES: readonly Difference[] = [
+  {
+    reason: "'not configured' bans one node, not all: agents also return it for local problems",
+    applies: (_, status) => status === 6,
+    treatedAs: 4,
+  },
+  {
+    reason: "a stop that exits 'not running' succeeds: the agent has checked the service",
+    applies: (action, status) => action === "stop" && status === 7,
+    treatedAs: 0,
+  },
+  {
+    reason: "only hb stops a resource before its probe; 2 and 5 then mean the same as in a probe",
+    applies: (action, status, { history }) =>
+      action === "stop" && history === UNKNOWN && [2, 5].includes(status),
+    treatedAs: 0,
+  },
+  {
+    reason: "an unimplemented monitor bans the node: restarts in place would never end",
+    applies: (action, status) => action === "monitor" && status === 3,
+    treatedAs: 4,
+  },
+  {
+    reason: "a resource without roles that reports 'promoted' is running, and is not restarted",
+    applies: (action, status, { kind }) =>
+      kind !== "promotable" && isCheck(action) && [8, 191].includes(status),
+    treatedAs: 0,
+  },
+  {
+    reason: "a resource without roles is recovered without a demotion",
+    applies: (_, status, { kind }) => kind !== "promotable" && [8, 9, 191].includes(status),
+    treatedAs: 1,
+  },
+];
+
+/**
+ * One difference does not depend on the status. To start an instance on n1, Pacemaker 2.1.5 moves the
+ * instance of n2 there and starts another one on n2. hb does not swap identical instances.
+ */
+const withoutSwap = (plan: string): string =>
+  plan === "promote n1, start n1, start n2, stop n2" ? "promote n1, start n1" : plan;
+
+/** Compares all statuses of one action. Returns the differences that changed a plan. */
+async function compare(
+  prior: Omit<Case, "result">,
+  action: AgentAction,
+): Promise<readonly Difference[]> {
+  const node = action === "migrate_from" ? "n2" : "n1";
+  const caseOf = (status: number): Case => ({ ...prior, result: [node, action, status] });
+  const plans = new Map<number, string>();
+  for (const status of STATUSES) {
+    plans.set(status, withoutSwap(await pacemakerPlan(caseOf(status))));
+  }
+  return STATUSES.flatMap((status) => {
+    const difference = DIFFERENCES.find(({ applies }) => applies(action, status, caseOf(status)));
+    const expected = plans.get(difference?.treatedAs ?? status);
+    assertEquals(hbPlan(caseOf(status)), expected, `status ${status}, fencing ${prior.fencing}`);
+    return expected === plans.get(status) ? [] : difference ?? [];
+  });
+}
+
+Deno.test(
+  "agent results lead to the plans of crm_simulate 2.1.5",
+  { ignore: !HAS_CRM_SIMULATE },
+  async (t) => {
+    const unused = new Set(DIFFERENCES);
+    for (const [state, [kind, history, actions]] of Object.entries(STATES)) {
+      for (const action of actions) {
+        await t.step(`${action} in state '${state}'`, async () => {
+          const used = await Promise.all(
+            [false, true].map((fencing) => compare({ kind, history, fencing }, action)),
+          );
+          for (const difference of used.flat()) unused.delete(difference);
+        });
+      }
+    }
+    assertEquals([...unused].map(({ reason }) => reason), [], "no longer a difference");
+  },
+);

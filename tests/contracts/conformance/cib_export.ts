@@ -1,0 +1,254 @@
+/** Compares the CIB that hb writes with Pacemaker's tools and with hb's own converter. */
+import { assert, assertEquals } from "@std/assert";
+import { pictureFrom } from "../../../src/cli/inspect/cluster_source.ts";
+import { parseConfig } from "../../../src/config/mod.ts";
+import { convert } from "../../../src/interop/convert/mod.ts";
+import { COMMAND_AGENT } from "../../../src/interop/tools/cib_writer/fencing.ts";
+import { writeCib } from "../../../src/interop/tools/cib_writer/write_cib.ts";
+import { element, printXml, type XmlElement } from "../../../src/interop/tools/xml.ts";
+import {
+  type ClusterConfig,
+  compareNames,
+  DEFAULT_OPTIONS,
+  fencesNodes,
+  INFINITY,
+  isWitness,
+  type LocationConstraint,
+  NO_FENCING,
+  preferencesOf,
+  type ResourceMeta,
+  type ResourceSet,
+  type Role,
+} from "../../../src/model/mod.ts";
+import { describedState, firstInput } from "../../../src/engine/scheduler/mod.ts";
+import { simulate, simulateLive, simulationLines } from "../../../src/views/simulation/mod.ts";
+
+const NOW = "2026-03-04T10:00:00Z";
+
+/** The CIB of a cluster in which all nodes are online and nothing runs yet. */
+export function idleCib(config: ClusterConfig): string {
+  const { attributes, children: [configuration] = [] } = writeCib(config, null);
+  const online = { in_ccm: true, crmd: "online", join: "member", expected: "member" };
+  const states = config.nodes.map(({ name: uname }, index) =>
+    element("node_state", { id: index + 1, uname, ...online })
+  );
+  const sections: readonly XmlElement[] = [configuration!, element("status", {}, states)];
+  return printXml(element("cib", { ...attributes, "have-quorum": 1 }, sections)).join("\n");
+}
+
+export async function pacemaker(tool: string, args: readonly string[], cib: string) {
+  const child = new Deno.Command(tool, {
+    args: ["--xml-pipe", ...args],
+    env: { LC_ALL: "C", TZ: "UTC" },
+    stdin: "piped",
+    stdout: "piped",
+    stderr: "piped",
+  }).spawn();
+  const [{ code, stdout, stderr }] = await Promise.all([
+    child.output(),
+    new Blob([cib]).stream().pipeTo(child.stdin),
+  ]);
+  return {
+    code,
+    output: new TextDecoder().decode(stdout),
+    errors: new TextDecoder().decode(stderr),
+  };
+}
+
+/** Returns the errors and warnings of crm_verify. */
+export async function verify(cib: string): Promise<readonly string[]> {
+  const { code, errors } = await pacemaker("crm_verify", ["-VV"], cib);
+  const lines = errors.split("\n").filter((line) =>
+    /\S/.test(line) && !/found during check/.test(line)
+  );
+  assert(code === 0 || lines.length > 0, errors);
+  return code === 0 ? [] : lines;
+}
+
+/** The planned changes, without fence devices and the numbers of clone instances. */
+function changesIn(simulation: string, config: ClusterConfig): readonly string[] {
+  const summary = /Transition Summary:\n(.*?)\nExecuting/s.exec(simulation)?.[1] ?? "";
+  return [...summary.matchAll(/^ +\* (\w+) +([^\s:]+)\S* +\( *(.*?) *\)(.*blocked)?/gm)]
+    .filter(([, , id, , blocked]) => !blocked && config.resources.some((one) => one.id === id))
+    .map(([, change, id, where = ""]) => `${change} ${id} ${where.replace(/ +/g, " ")}`).toSorted();
+}
+
+/** Returns null if the orders form a cycle, for which crm_simulate prints only part of a plan. */
+export async function plannedByPacemaker(config: ClusterConfig): Promise<readonly string[] | null> {
+  const { code, output, errors } = await pacemaker(
+    "crm_simulate",
+    ["-S", "-t", NOW],
+    idleCib(config),
+  );
+  if (errors.includes("Transition failed")) return null;
+  assertEquals(code, 0, errors);
+  return changesIn(output, config);
+}
+
+const inputOf = (config: ClusterConfig) =>
+  firstInput(pictureFrom(config, null, Date.parse(NOW) / 1000));
+
+export const plannedByHb = (config: ClusterConfig): readonly string[] =>
+  changesIn(simulationLines(simulateLive(inputOf(config))).join("\n"), config);
+
+/** The scheduler's plan before the probes and the daemon's own rules. */
+export const scheduledByHb = (config: ClusterConfig): readonly string[] =>
+  changesIn(simulationLines(simulate(describedState(inputOf(config)))).join("\n"), config);
+
+/** Runs `hb convert` on the CIB. */
+export function readBack(config: ClusterConfig): ClusterConfig {
+  const files = [{ name: "cib.xml", text: idleCib(config) }];
+  const { config: text } = convert(files, (length) => new Uint8Array(length), null);
+  const parsed = parseConfig(text, "cluster.toml");
+  assert(parsed.config !== null, `${parsed.problems.map(({ message }) => message)}\n${text}`);
+  return parsed.config;
+}
+
+const byName = <Item extends object>(items: readonly Item[], key: keyof Item) =>
+  Object.fromEntries(items.map((item) => [item[key], item]));
+
+/** hb treats these roles like no role in a location. */
+const promotedOnly = (role: Role | null): Role | null => role === "promoted" ? role : null;
+const unlessStarted = (role: Role | null): Role | null => role === "started" ? null : role;
+
+/**
+ * The settings that a CIB can hold, in one spelling. For example, `prefer` equals location
+ * constraints, and `auto_failback = false` equals an infinite stickiness.
+ */
+export function meaningOf(config: ClusterConfig): object {
+  const { fencing, autoFailback } = config;
+  const preferences = preferencesOf(config)
+    .filter(({ resource }) => config.clones.every(({ of }) => of !== resource))
+    .map(({ resource, node, score }): LocationConstraint => ({
+      id: `prefer-${resource}-${node}`,
+      resource,
+      where: { kind: "node", node, score },
+      role: null,
+      discovery: "always",
+    }));
+  // The members have the resulting values, which are compared below.
+  const container = <One extends { readonly meta: ResourceMeta }>(one: One) => ({
+    ...one,
+    prefer: null,
+    meta: {
+      ...one.meta,
+      stickiness: null,
+      failureTimeout: null,
+      promotedNodeMax: one.meta.promotedNodeMax ?? 1,
+      cloneMax: one.meta.cloneMax ?? config.nodes.filter(({ witness }) => !witness).length,
+      cloneMin: one.meta.cloneMin ?? 0,
+      cloneNodeMax: one.meta.cloneNodeMax ?? 1,
+    },
+  });
+  const sets = <One extends { readonly sets: readonly ResourceSet[] }>(one: One) => ({
+    ...one,
+    sets: one.sets.map((set) => ({ ...set, role: unlessStarted(set.role) })),
+  });
+  return {
+    name: config.name,
+    noQuorum: config.noQuorum === "fence" && !fencesNodes(fencing) ? "stop" : config.noQuorum,
+    options: config.options,
+    defaults: config.defaults,
+    nodes: byName(config.nodes.map((node) => ({ ...node, votes: null })), "name"),
+    groups: byName(config.groups.map(container), "name"),
+    clones: config.clones.map(container),
+    resources: byName(
+      config.resources.map(({ check: _, preflight: __, overlap: ___, ...resource }) => ({
+        ...resource,
+        prefer: null,
+        stickiness: autoFailback ? resource.stickiness || 1 : INFINITY,
+        // Pacemaker counts whole seconds.
+        failureTimeout: Math.floor(resource.failureTimeout / 1000),
+        onFail: { ...resource.onFail, monitor: null },
+        monitors: resource.monitors.map((monitor) => ({
+          ...monitor,
+          timeout: monitor.timeout ?? resource.timeouts.monitor,
+          onFail: monitor.onFail ?? resource.onFail.monitor,
+        })),
+      })),
+      "id",
+    ),
+    locations: byName(
+      [...preferences, ...config.locations].map((one) => ({
+        ...one,
+        role: promotedOnly(one.role),
+      })),
+      "id",
+    ),
+    colocations: config.colocations.map((one) => ({
+      ...one,
+      resourceRole: unlessStarted(one.resourceRole),
+      withRole: unlessStarted(one.withRole),
+    })),
+    colocationSets: config.colocationSets.map(sets),
+    orders: config.orders,
+    orderSets: config.orderSets.map(sets),
+    fencing: {
+      ...fencing,
+      enabled: fencesNodes(fencing),
+      panic: null,
+      devices: fencing.devices.map((device) => ({
+        ...device,
+        agent: device.agent.kind === "command"
+          ? { kind: "fence", name: COMMAND_AGENT }
+          : device.agent,
+        from: device.from.filter((node) => !(device.unfencing && isWitness(config, node)))
+          .toSorted(),
+        // Without a monitor in the CIB, the converter uses hb's default.
+        monitor: device.monitor || 60_000,
+        verify: null,
+        allowSharedPlug: null,
+      })),
+    },
+  };
+}
+
+/**
+ * Removes two settings for which the daemon's plan differs from the scheduler's. After the probes,
+ * `prefer` of a cloned resource takes effect, but a CIB cannot have that constraint. A unique clone
+ * of an agent that is not OCF waits for probes of an anonymous clone, which never run.
+ */
+export function withoutDaemonDifferences(config: ClusterConfig): ClusterConfig {
+  const isOcf = (name: string): boolean =>
+    config.groups.find((group) => group.name === name)?.members.every(isOcf) ??
+      config.resources.some(({ id, agent }) => id === name && agent.class === "ocf");
+  return {
+    ...config,
+    resources: config.resources.map((one) =>
+      config.clones.some(({ of }) => of === one.id) ? { ...one, prefer: [] } : one
+    ),
+    clones: config.clones.map((one) =>
+      isOcf(one.of)
+        ? one
+        : { ...one, meta: { ...one.meta, globallyUnique: false, cloneNodeMax: 1 } }
+    ),
+  };
+}
+
+/**
+ * Most generated configurations start nothing, so this removes the settings that stop everything.
+ * It also removes the causes of ties that Pacemaker breaks differently.
+ *
+ * One intended difference remains, and appears with SEED=1 FUZZ=120: hb keeps a clone away from
+ * every instance of a clone that it must avoid, even if both are interleaved (see `comesToRest`).
+ */
+export function runnable(config: ClusterConfig): ClusterConfig {
+  const active = ({ targetRole: _, managed: __, maintenance: ___, ...meta }: ResourceMeta) => meta;
+  const enabled = <One extends { readonly meta: ResourceMeta }>(one: One): One => ({
+    ...one,
+    meta: active(one.meta),
+  });
+  return {
+    ...config,
+    // With a placement strategy, ties can depend on node ids, which hb does not have.
+    options: { ...DEFAULT_OPTIONS, symmetric: config.options.symmetric },
+    // Pacemaker breaks ties by node name, and the export says so.
+    nodes: config.nodes.toSorted((one, other) => compareNames(one.name, other.name)),
+    // Pacemaker counts a device as a resource when it breaks ties.
+    fencing: NO_FENCING,
+    defaults: active(config.defaults),
+    resources: config.resources.map(enabled),
+    groups: config.groups.map(enabled),
+    clones: config.clones.map(enabled),
+  };
+}

@@ -1,0 +1,145 @@
+/** The exported CIB of every example and of generated configurations, judged by three oracles. */
+import { assert, assertEquals } from "@std/assert";
+import fc from "fast-check";
+import { formatBatch } from "../../../src/interop/cib/mod.ts";
+import { parseConfig } from "../../../src/config/mod.ts";
+import { printableData } from "../../../src/base/mod.ts";
+import type { ClusterConfig } from "../../../src/model/mod.ts";
+import { arbitraryConfig } from "../../unit/config/arbitrary_config.ts";
+import {
+  idleCib,
+  meaningOf,
+  pacemaker,
+  plannedByHb,
+  plannedByPacemaker,
+  readBack,
+  runnable,
+  scheduledByHb,
+  verify,
+  withoutDaemonDifferences,
+} from "./cib_export.ts";
+import { HAS_CRM_SIMULATE } from "./installed.ts";
+
+function parsed(text: string): ClusterConfig {
+  const { config, problems } = parseConfig(text, "cluster.toml");
+  assert(config !== null, problems.map(({ message }) => message).join("; "));
+  return config;
+}
+
+const FOLDER = new URL("../../../config/", import.meta.url);
+const read = (name: string): string => Deno.readTextFileSync(new URL(name, FOLDER));
+const EXAMPLES = [...Deno.readDirSync(FOLDER)].filter(({ name }) => name.endsWith(".toml"))
+  .map(({ name }) => [name, parsed(read(name))] as const);
+
+/** XML cannot hold most control characters. */
+const GENERATED = fc.sample(arbitraryConfig, {
+  seed: Number(Deno.env.get("SEED") ?? 1),
+  numRuns: Number(Deno.env.get("FUZZ") ?? 40),
+}).map((config, index) => [`configuration ${index}`, printableData(config)] as const);
+
+/** The generator combines settings at random. Pacemaker comments on these combinations. */
+const ABOUT_SETTINGS =
+  /Blind faith|fencing is disabled|Cannot interleave|Ignoring globally-unique|require-all .* is deprecated/;
+
+const withPacemaker = (name: string, fn: () => Promise<void>): void =>
+  Deno.test({ name, ignore: !HAS_CRM_SIMULATE, fn });
+
+withPacemaker("crm_verify accepts the exported CIB", async () => {
+  for (const [name, config] of EXAMPLES) assertEquals(await verify(idleCib(config)), [], name);
+  for (const [name, config] of GENERATED) {
+    const complaints = await verify(idleCib(config));
+    assertEquals(complaints.filter((line) => !ABOUT_SETTINGS.test(line)), [], name);
+  }
+});
+
+withPacemaker("crm_verify reads a batch file without a message", async () => {
+  const text = `${read("minimal.toml")}# -- --> -`;
+  const file = formatBatch(idleCib(parsed(text)).split("\n"), { base: "", text });
+  const { code, errors } = await pacemaker("crm_verify", ["-V"], file);
+  assertEquals([code, errors], [0, ""]);
+});
+
+withPacemaker("crm_simulate plans for the exported CIB what hb plans", async () => {
+  for (const [name, config] of EXAMPLES) {
+    assert(plannedByHb(config).length > 0, name);
+    // hb's forecast assumes that its own check agent succeeds and sets the attribute for this rule.
+    if (name === "routed.toml") continue;
+    assertEquals(await plannedByPacemaker(config), plannedByHb(config), name);
+  }
+  let withActions = 0;
+  for (const [name, generated] of GENERATED) {
+    const config = withoutDaemonDifferences(runnable(generated));
+    const planned = await plannedByPacemaker(config);
+    if (planned === null) continue;
+    assertEquals(planned, scheduledByHb(config), name);
+    assertEquals(planned, plannedByHb(config), name);
+    if (planned.length > 0) withActions++;
+  }
+  assert(withActions > GENERATED.length / 3, `only ${withActions} plans have actions`);
+});
+
+withPacemaker("min = 0 does not cancel require_all = false in the exported CIB", async () => {
+  const config = parsed(`${read("minimal.toml")}
+[[resource]]
+name = "a"
+agent = "ocf:heartbeat:Dummy"
+[[resource]]
+name = "b"
+agent = "ocf:heartbeat:Dummy"
+[[group]]
+name = "stopped"
+members = ["a"]
+target_role = "stopped"
+[[clone]]
+name = "first"
+of = "stopped"
+min = 0
+[[order]]
+first = "first"
+then = "b"
+require_all = false
+`);
+  assertEquals(await plannedByPacemaker(config), plannedByHb(config));
+});
+
+Deno.test("hb convert reads the exported CIB back to an equivalent configuration", () => {
+  for (const [name, config] of [...EXAMPLES, ...GENERATED]) {
+    assertEquals(meaningOf(readBack(config)), meaningOf(config), name);
+  }
+});
+
+withPacemaker("the exported CIB has every address, and valid ids if names collide", async () => {
+  const cib = idleCib(parsed(`${read("minimal.toml")}
+[[resource]]
+name = "2nd"
+agent = "hb:vip"
+params = { address = ["10.0.0.8/24", "10.0.0.9/24"] }
+
+[[location]]
+name = "vip"
+resource = "2nd"
+node = "node2"
+score = 5
+
+[[fence]]
+name = "nginx"
+agent = "fence_x"
+nodes = ["node1"]
+
+[[fence]]
+name = "nginx.part2"
+agent = "fence_x"
+nodes = ["node2"]
+level = 2
+`));
+  assertEquals(await verify(cib), []);
+  for (
+    const part of [
+      'name="ip" value="10.0.0.9"',
+      'rsc="_2nd.address2" with-rsc="_2nd" score="INFINITY"',
+      '<rsc_location id="vip-1" rsc="_2nd"',
+      'name="pcmk_host_list" value="node1,node2"',
+      'index="2" target="node2" devices="nginx.fence"',
+    ]
+  ) assert(cib.includes(part), `${part}\n${cib}`);
+});

@@ -1,0 +1,107 @@
+/** Runs a script of `pcs/` with the real `pcs -f` and with hb, and compares the results. */
+import { assert, assertEquals } from "@std/assert";
+import { findAgents } from "../../../src/cli/pcs_agents.ts";
+import { realWorld } from "../../../src/cli/real_world.ts";
+import { withPrintableWords } from "../../../src/cli/world.ts";
+import { parseConfig } from "../../../src/config/mod.ts";
+import { agentsInScripts, convert } from "../../../src/interop/convert/mod.ts";
+import { planOfConfig } from "../../unit/interop/convert/pacemaker/plans.ts";
+import { parseSections } from "./sections.ts";
+
+const FOLDER = new URL("pcs/", import.meta.url);
+const NODES = ["n1", "n2", "n3"];
+
+export const PCS_SCRIPTS: readonly string[] = [...Deno.readDirSync(FOLDER)].map(({ name }) => name)
+  .toSorted();
+
+const forNodes = (element: string, attributes = ""): string =>
+  NODES.map((name) => `<${element} id="${name}" uname="${name}" ${attributes}/>`).join("");
+
+const EMPTY_CIB = `<cib validate-with="pacemaker-3.9" crm_feature_set="3.16.1" epoch="1"
+  num_updates="0" admin_epoch="0" have-quorum="1"><configuration>
+  <crm_config><cluster_property_set id="cib-bootstrap-options">
+  <nvpair id="fencing" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
+  <nodes>${forNodes("node")}</nodes><resources/><constraints/></configuration>
+  <status>${
+  forNodes("node_state", 'in_ccm="true" crmd="online" join="member" expected="member"')
+}</status></cib>`;
+
+const SETUP = `pcs cluster setup ha ${NODES.join(" ")}\npcs property set stonith-enabled=false\n`;
+
+async function shell(script: string, cwd: string): Promise<string> {
+  const { success, stdout, stderr } = await new Deno.Command("bash", { args: ["-ec", script], cwd })
+    .output();
+  assert(success, new TextDecoder().decode(stderr));
+  return new TextDecoder().decode(stdout);
+}
+
+async function converted(name: string, text: string): Promise<string> {
+  const files = [{ name, text }];
+  const agents = await findAgents(agentsInScripts(files), withPrintableWords(realWorld));
+  const { config, remarks, open } = convert(files, (count) => new Uint8Array(count), null, agents);
+  assertEquals([...remarks.filter(({ fate }) => fate === "refused"), ...open], []);
+  return config;
+}
+
+/** The two files may list resources and monitors in a different order. */
+function settingsOf(toml: string): unknown {
+  const { config } = parseConfig(toml, "cluster.toml");
+  assert(config !== null);
+  const resources = config.resources.map((resource) => [resource.id, {
+    ...resource,
+    monitors: resource.monitors.toSorted((one, other) => one.interval - other.interval),
+  }]);
+  // Only the sequence of devices for each node matters, not the numbers of the levels.
+  const devices = config.nodes.map(({ name: node }) => {
+    const usable = config.fencing.devices.filter(({ targets }) => node in targets).toSorted((
+      one,
+      other,
+    ) => one.level - other.level);
+    return usable.map(({ name: _, targets, from, level, ...rest }) => ({
+      ...rest,
+      plug: targets[node],
+      from: from.filter((other) => other !== node),
+      rank: usable.findIndex((device) => device.level === level),
+    }));
+  });
+  return {
+    ...config,
+    fencing: { ...config.fencing, devices },
+    resources: Object.fromEntries(resources),
+  };
+}
+
+/** Throws if the settings differ, or the plans for a cold start and for the loss of n1. */
+export async function compareWithPcs(name: string): Promise<void> {
+  const script = await Deno.readTextFile(new URL(name, FOLDER));
+  const directory = await Deno.makeTempDir();
+  try {
+    await Deno.writeTextFile(`${directory}/cib.xml`, EMPTY_CIB);
+    await shell(`pcs() { /usr/sbin/pcs -f cib.xml "$@"; }\n${script}`, directory);
+    const ours = await converted(name, SETUP + script);
+    const theirs = await converted("cib.xml", await Deno.readTextFile(`${directory}/cib.xml`));
+    assertEquals(settingsOf(ours), settingsOf(theirs));
+    // Fence devices are not resources in hb.
+    const devices = [...script.matchAll(/stonith create (\S+)/g)].map(([, id]) => id);
+    for (
+      const [stage, input] of [["start", "cib.xml -O started.xml"], [
+        "loss",
+        "started.xml --node-down n1",
+      ]]
+    ) {
+      const { summary, executed } = parseSections(
+        await shell(`crm_simulate -S -x ${input}`, directory),
+      );
+      assert(summary.length > 0, `${name} plans nothing at ${stage}`);
+      assertEquals(
+        planOfConfig(ours).filter((line) => line.startsWith(`${stage}: `)),
+        [...summary, ...executed].filter((line) =>
+          !line.split(" ").some((word) => devices.includes(word))
+        )
+          .map((line) => `${stage}: ${line}`).sort(),
+      );
+    }
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+}

@@ -1,0 +1,93 @@
+/**
+ * Further settings of random clusters. They have a seed of their own, so that each seed's cluster
+ * stays what it was.
+ */
+import { Random } from "../../../src/base/mod.ts";
+import { maybe, NOW } from "./random_cib.ts";
+import { nvpairs, type Tree, walk } from "./tree.ts";
+
+export function withAdditions(cib: Tree, seed: number): Tree {
+  const random = new Random(seed + 1_000_000_007);
+  if (random.chance(0.5)) return cib;
+  const locks = random.chance(0.4);
+  const restarts = random.chance(0.4);
+  const health = random.chance(0.3);
+  const inside = random.chance(0.2) ? containersIn(random, cib) : new Map<string, string>();
+  const change = (element: Tree): Tree => {
+    const children = element.children.map(change);
+    const { name, attributes } = element;
+    const changed = { ...element, children };
+    switch (name) {
+      case "crm_config":
+        return {
+          ...changed,
+          children: [
+            ...children,
+            ...(locks ? lockOptions(random) : []),
+            ...(health ? healthOptions(random) : []),
+          ],
+        };
+      case "primitive":
+      case "group":
+      case "clone": {
+        const meta = nvpairs("meta_attributes", `${attributes["id"]}-more`, {
+          "restart-type": restarts
+            ? maybe(random, 0.5, () => random.pick(["restart", "restart", "ignore"]))
+            : undefined,
+          container: inside.get(attributes["id"] ?? ""),
+        });
+        return { ...changed, children: [...meta, ...children] };
+      }
+      case "op":
+        return inside.size === 0 || random.chance(0.5)
+          ? changed
+          : { ...changed, attributes: { ...attributes, "on-fail": "restart-container" } };
+      case "node": {
+        const set = nvpairs("instance_attributes", `${attributes["id"]}-health`, {
+          "#health-cpu": maybe(
+            random,
+            0.4,
+            () => random.pick(["red", "yellow", "green", "-5", "7"]),
+          ),
+        });
+        return health ? { ...changed, children: [...children, ...set] } : changed;
+      }
+      case "lrm_resource": {
+        if (!locks || random.chance(0.7)) return changed;
+        const since = String(NOW - random.pick([5, 60, 7200]));
+        return { ...changed, attributes: { ...attributes, "shutdown-lock": since } };
+      }
+      default:
+        return changed;
+    }
+  };
+  return change(cib);
+}
+
+/** By id of a lone primitive: another one before it, in which it runs. */
+function containersIn(random: Random, cib: Tree): Map<string, string> {
+  const resources = [...walk(cib)].find(({ name }) => name === "resources")?.children ?? [];
+  const ids = resources.flatMap(({ name, attributes: { id = "" } }) =>
+    name === "primitive" ? id : []
+  );
+  return new Map(
+    ids.flatMap((id, at) =>
+      at === 0 || random.chance(0.4) ? [] : [[id, random.pick(ids.slice(0, at))] as const]
+    ),
+  );
+}
+
+const lockOptions = (random: Random): readonly Tree[] =>
+  nvpairs("cluster_property_set", "lock", {
+    "shutdown-lock": "true",
+    "shutdown-lock-limit": maybe(random, 0.5, () => random.pick(["30s", "1h"])),
+  });
+
+const healthOptions = (random: Random): readonly Tree[] =>
+  nvpairs("cluster_property_set", "health", {
+    "node-health-strategy": random.pick(["only-green", "migrate-on-red", "progressive", "custom"]),
+    "node-health-base": maybe(random, 0.4, () => random.pick([10, -10])),
+    "node-health-green": maybe(random, 0.3, () => random.pick([10, "INFINITY"])),
+    "node-health-yellow": maybe(random, 0.4, () => random.pick([-10, 5])),
+    "node-health-red": maybe(random, 0.3, () => random.pick([-100, 0])),
+  });

@@ -1,0 +1,53 @@
+/** Checks the manual's links, configuration examples and quoted messages. */
+import { assert, assertEquals } from "@std/assert";
+import { existsSync, readdirSync } from "node:fs";
+import { formatProblem, parseConfig } from "../../../src/config/mod.ts";
+import { anchors, codeBlocks, linkTargets, readPage, ROOT, section } from "./markdown.ts";
+
+const filesIn = (folder: string, name: RegExp): readonly string[] =>
+  readdirSync(new URL(folder, ROOT), { recursive: true, encoding: "utf8" })
+    .filter((path) => name.test(path)).map((path) => `${folder}/${path}`);
+
+const DOCS = filesIn("docs", /\.md$/);
+const PAGES = ["README.md", "CONTRIBUTING.md", "src/README.md", ...DOCS];
+
+function isBroken(target: string, page: string): boolean {
+  const url = new URL(target, new URL(page, ROOT));
+  if (url.protocol !== "file:") return false;
+  if (!existsSync(url)) return true;
+  return url.hash !== "" && !anchors(Deno.readTextFileSync(url)).includes(url.hash.slice(1));
+}
+
+Deno.test("relative links and anchors resolve", () => {
+  const broken = PAGES.flatMap((page) =>
+    linkTargets(readPage(page)).filter((target) => isBroken(target, page))
+      .map((target) => `${page}: ${target}`)
+  );
+  assertEquals(broken, []);
+});
+
+Deno.test("the README links to every page in docs/", () => {
+  const linked = linkTargets(readPage("README.md"));
+  assertEquals(DOCS.filter((page) => !linked.includes(page)), []);
+});
+
+Deno.test("complete TOML examples are valid configurations", () => {
+  const examples = PAGES.flatMap((page) =>
+    codeBlocks(readPage(page), "toml")
+      .filter((text) => /^\[cluster\]/m.test(text) && /^\[\[node\]\]/m.test(text))
+      .map((text) => parseConfig(text, page))
+  );
+  assert(examples.length > 0);
+  const invalid = examples.filter(({ config }) => config === null);
+  assertEquals(invalid.flatMap(({ problems }) => problems.map((one) => formatProblem(one))), []);
+});
+
+Deno.test("messages quoted in troubleshooting.md occur in the source", () => {
+  const tables = section(readPage("docs/troubleshooting.md"), "## Log and status messages");
+  const firstCells = tables.match(/^\|[^|]*/gm)?.join("") ?? "";
+  const phrases = [...firstCells.matchAll(/`([^`]+)`/g)].map(([, phrase = ""]) => phrase);
+  assert(phrases.length > 0);
+  const code = filesIn("src", /\.tsx?$/).map(readPage).join("\n")
+    .replaceAll(/^ *(\/\/|\/?\*).*$/gm, "");
+  assertEquals(phrases.filter((phrase) => !code.includes(phrase)), []);
+});

@@ -1,0 +1,37 @@
+/** Reads the project's Markdown pages. Paths are relative to the repository root. */
+
+export const ROOT = new URL("../../../", import.meta.url);
+
+export const readPage = (path: string): string => Deno.readTextFileSync(new URL(path, ROOT));
+
+const CODE_BLOCK = /^( *)```(\w*)\n([^]*?)^\1```$/gm;
+
+/** The fenced code blocks of one language, without the indentation of an enclosing list. */
+export const codeBlocks = (page: string, language: string): readonly string[] =>
+  [...page.matchAll(CODE_BLOCK)]
+    .filter(([, , tag]) => tag === language)
+    .map(([, indent, , code = ""]) => code.replaceAll(new RegExp(`^${indent}`, "gm"), ""));
+
+/** The targets of all inline links and images. */
+export function linkTargets(page: string): readonly string[] {
+  const prose = page.replaceAll(CODE_BLOCK, "").replaceAll(/`[^`]*`/g, "");
+  return [...prose.matchAll(/\]\(([^)\s]+)\)/g)].map(([, target = ""]) => target);
+}
+
+/** The anchors that GitHub derives from the headings. Repeated headings get a numeric suffix. */
+export function anchors(page: string): readonly string[] {
+  const slugs = [...page.replaceAll(CODE_BLOCK, "").matchAll(/^#+ (.*)$/gm)].map(([, title = ""]) =>
+    title.toLowerCase().replaceAll(/[^\p{L}\p{N}_ -]/gu, "").replaceAll(" ", "-")
+  );
+  return slugs.map((slug, index) => {
+    const repeats = slugs.slice(0, index).filter((earlier) => earlier === slug).length;
+    return repeats === 0 ? slug : `${slug}-${repeats}`;
+  });
+}
+
+/** The text between `heading`, such as "## Timers", and the next heading of the same level. */
+export function section(page: string, heading: string): string {
+  const [, rest] = page.split(`\n${heading}\n`);
+  if (rest === undefined) throw new Error(`Missing heading: ${heading}`);
+  return rest.split(`\n${heading.split(" ")[0]} `)[0] ?? "";
+}

@@ -1,0 +1,79 @@
+/**
+ * Programs written against a release keep working. `public_surface.txt` lists what they may use.
+ * `-- --rewrite` adds new entries to the list and never removes one.
+ */
+import { assertEquals } from "@std/assert";
+import { ExitCode } from "../../../src/cli/exit_code.ts";
+import { allCommands } from "../../../src/cli/mod.ts";
+import { ConfigHistory } from "../../../src/daemon/state/config_history.ts";
+import { configReference } from "../../../src/config/mod.ts";
+import { TOOL_NAMES } from "../../../src/interop/tools/mod.ts";
+import {
+  addEventRoutes,
+  addHistoryRoutes,
+  controlApp,
+  type EventSource,
+  statusApp,
+  type StatusDocument,
+} from "../../../src/views/status/mod.ts";
+import { CLONES } from "../../unit/views/status/clones.ts";
+import { ALL_METRICS } from "../../unit/views/status/all_metrics.ts";
+import { jsonFields } from "./json_fields.ts";
+
+const LIST = new URL("public_surface.txt", import.meta.url);
+
+const document = (): StatusDocument => ({
+  ...ALL_METRICS,
+  snapshot: { ...ALL_METRICS.snapshot, units: [...ALL_METRICS.snapshot.units, ...CLONES] },
+});
+
+const commands = async () =>
+  (await allCommands()).flatMap(({ name: command, options }) => [
+    `command ${command}`,
+    ...options.flatMap(({ name, letter, value }) =>
+      [`--${name}`, ...letter ? [`-${letter}`] : []]
+        .map((spelling) => `option ${command} ${spelling}${value ? " VALUE" : ""}`)
+    ),
+  ]);
+
+const keys = () =>
+  configReference().flatMap(({ header, keys }) =>
+    keys.map(({ key, usual }) => `key ${header} ${key}${usual?.isValue ? ` = ${usual.text}` : ""}`)
+  );
+
+function routes() {
+  const inside = { config: () => "", picture: () => null, uid: 0 };
+  const app = controlApp(document, () => Promise.resolve(null), inside);
+  addHistoryRoutes(app, new ConfigHistory("", "", () => {}), 0);
+  addEventRoutes(app, {} as EventSource);
+  return app.routes
+    .flatMap(({ method, path }) => method === "ALL" ? [] : `route ${method} ${path}`);
+}
+
+async function metrics(query: string) {
+  const text = await (await statusApp(document).request(`/metrics${query}`)).text();
+  return text.split("\n").flatMap((line) => {
+    if (line.startsWith("# TYPE ")) return line.replace("# TYPE", "metric");
+    const name = /^\w+/.exec(line)?.[0];
+    return name ? [...line.matchAll(/(\w+)="/g)].map(([, label]) => `label ${name} ${label}`) : [];
+  });
+}
+
+Deno.test("nothing is removed from the public surface, and every addition is listed", async () => {
+  const current = new Set([
+    ...await commands(),
+    ...Object.entries(ExitCode).map(([name, code]) => `exit ${code} ${name}`),
+    ...TOOL_NAMES.map((name) => `tool ${name}`),
+    ...keys(),
+    ...routes(),
+    ...await metrics(""),
+    ...await metrics("?names=ha_cluster"),
+    ...jsonFields(),
+  ]);
+  const listed = new Set((await Deno.readTextFile(LIST)).split("\n").filter(Boolean));
+  assertEquals([...listed.difference(current)], [], "removed from the public surface");
+  if (Deno.args.includes("--rewrite")) {
+    return await Deno.writeTextFile(LIST, `${[...current].toSorted().join("\n")}\n`);
+  }
+  assertEquals([...current.difference(listed)], [], "not listed yet; see --rewrite");
+});

@@ -1,0 +1,260 @@
+/**
+ * A host that boots: systemd as PID 1, with its own journal, D-Bus, network and disk. Its programs are
+ * this machine's, whose files it sees and cannot change (an overlay); its disk is in memory.
+ */
+import { ClusterNode } from "../../../src/cli/demo/lab/cluster_node.ts";
+import { type Ended, LabProblem, must, run } from "../../../src/cli/demo/lab/command.ts";
+import { type Namespace, processesIn } from "../../../src/cli/demo/lab/namespace.ts";
+import type { Ground, Site } from "../../../src/cli/demo/lab/site.ts";
+import { labNow, until } from "../../../src/cli/demo/lab/until.ts";
+import { shellWord } from "../../../src/base/mod.ts";
+import { HOST_ROOT } from "./debian_13.ts";
+import { REAL_HOST } from "./real_host.ts";
+
+/** What a boot may take on a busy machine. */
+const BOOT_WITHIN = 120_000;
+
+/**
+ * Makes the disk in $1/disk. Services that this machine enables are not wanted here, and so are
+ * its SysV links. Without an identity of its own systemd would enable all of them again.
+ */
+const DISK = `
+disk=$1/disk root=$1/disk/root
+mkdir $disk
+mount -t tmpfs -o size=2g tmpfs $disk
+mkdir $disk/upper $disk/work $root
+mount -t overlay -o lowerdir=${
+  shellWord(Deno.env.get(HOST_ROOT) ?? "/")
+},upperdir=$disk/upper,workdir=$disk/work overlay $root
+rm -rf $root/etc/systemd/system/*.wants $root/etc/rc?.d/S* $root/var/log/journal
+rm -rf $root/etc/hb $root/var/lib/hb $root/usr/local/bin/hb
+mkdir $root/var/log/journal
+tr -d - </proc/sys/kernel/random/uuid >$root/etc/machine-id
+hostname >$root/etc/hostname
+echo "127.0.0.1 localhost $(hostname)" >$root/etc/hosts
+${REAL_HOST}`;
+
+/**
+ * Runs "$@" in a new cgroup for the host whose directory is $0, and records it for the site's cleanup.
+ * Otherwise all hosts share one cgroup tree, and a unit contains the processes of every host.
+ */
+const IN_OWN_CGROUP = `
+site=$(dirname "$0")
+for tree in /sys/fs/cgroup /sys/fs/cgroup/unified /sys/fs/cgroup/systemd; do
+  [ -w $tree/cgroup.procs ] || continue
+  case $tree in */systemd) controller=name=systemd ;; *) controller= ;; esac
+  parent=$(sed -n "s/^[0-9]*:$controller://p" /proc/self/cgroup)
+  [ -d "$tree$parent" ] || parent=
+  cgroup=$tree$parent/$(basename "$site")-$$
+  mkdir -p "$cgroup" && echo "$cgroup" >>"$site/cgroups" && echo $$ >"$cgroup/cgroup.procs" || exit
+done
+exec "$@"
+`;
+
+/** The mount point of the site's shared directory on every host. */
+export const SHARED_MOUNT = "/mnt/lab";
+
+/** systemd-nspawn's exit status for it, under --keep-unit. */
+const REBOOT = 133;
+
+const WRITE = 'cat >"$0" && chmod "$1" "$0"';
+
+export class BootedHost extends ClusterNode {
+  /** Resolves when the host is off; a reboot does not resolve it. Null: the host is off. */
+  #running: Promise<void> | null = null;
+  #losingPower = false;
+  #init = 0;
+
+  private constructor(ground: Ground, private readonly shared: string) {
+    super(ground);
+  }
+
+  /** nNUMBER, switched off. */
+  static async install(site: Site, number: number): Promise<BootedHost> {
+    const ground = await site.add({ name: `n${number}`, octet: number, script: DISK });
+    return new BootedHost(ground, site.shared);
+  }
+
+  get isOff(): boolean {
+    return this.#running === null;
+  }
+
+  /** The host's PID 1 in this machine's PID namespace; 0: there is none. */
+  get init(): number {
+    if (this.isOff) return 0;
+    if (!isInit(this.#init)) this.#init = processesIn(this.space.net).find(isInit) ?? 0;
+    return this.#init;
+  }
+
+  override get socket(): string {
+    return `/proc/${this.init}/root/run/hb/hb.sock`;
+  }
+
+  /** Its network, from outside. */
+  get space(): Namespace {
+    return this.ground.space;
+  }
+
+  /** Switches the host on, if it is off, and does not wait for the boot. */
+  switchOn(): void {
+    this.#running ??= this.#runUntilOff().finally(() => {
+      this.#running = null;
+      this.#losingPower = false;
+    });
+  }
+
+  async #runUntilOff(): Promise<void> {
+    await this.mendSilently();
+    while (!this.#losingPower && (await this.#spawn().status).code === REBOOT) {
+      // The network namespace outlives a reboot, but a real host's addresses do not.
+      await this.forgetAddresses();
+    }
+  }
+
+  #spawn(): Deno.ChildProcess {
+    const { space, room, name } = this.ground;
+    const [program = "", ...args] = space.enter([
+      ...["sh", "-c", IN_OWN_CGROUP, room],
+      "systemd-nspawn",
+      "--quiet",
+      `--directory=${room}/disk/root`,
+      `--machine=${name}`,
+      `--hostname=${name}`,
+      `--network-namespace-path=/proc/${space.pid}/ns/net`,
+      `--bind-ro=${this.shared}:${SHARED_MOUNT}`,
+      "--capability=all",
+      "--register=no",
+      "--keep-unit",
+      "--console=pipe",
+      "--boot",
+    ]);
+    return new Deno.Command(program, {
+      args,
+      stdin: "null",
+      stdout: "null",
+      stderr: "null",
+      detached: true,
+    }).spawn();
+  }
+
+  /** Waits until it is up, also after it was told to boot again. */
+  async booted(): Promise<void> {
+    let state = "it has no PID 1";
+    await until(
+      `${this.name} has booted`,
+      BOOT_WITHIN,
+      async () => {
+        state = (await this.run("systemctl", "is-system-running")).output.trim();
+        return state === "running" || state === "degraded";
+      },
+      () => state,
+      100,
+    );
+  }
+
+  /** Power off: all its processes and cables in the same moment. @returns when. */
+  async powerOff(): Promise<number> {
+    const at = labNow();
+    if (this.isOff) return at;
+    this.#losingPower = true;
+    const cut = this.cutSilently();
+    // A host that has only begun to boot has no PID 1 yet, so the kill is repeated.
+    const off = until(`${this.name} is off`, BOOT_WITHIN, () => {
+      this.#killProcesses();
+      return this.isOff;
+    });
+    // The addresses at once: another host may take them within deadtime.
+    await Promise.all([cut, this.forgetAddresses(), off]);
+    return at;
+  }
+
+  /**
+   * The kernel kills a PID namespace only after its PID 1 has had the CPU to exit. Until then, the
+   * real-time daemon would restore the addresses that `powerOff` removes.
+   */
+  #killProcesses(): void {
+    const { init } = this;
+    const namespace = unlessGone(() => Deno.readLinkSync(`/proc/${init}/ns/pid`));
+    if (namespace === null) return;
+    const members = processesIn(this.space.net)
+      .filter((pid) => unlessGone(() => Deno.readLinkSync(`/proc/${pid}/ns/pid`)) === namespace);
+    for (const pid of [init, ...members]) unlessGone(() => Deno.kill(pid, "SIGKILL"));
+  }
+
+  /** Switches the host on and waits until it has booted. The disk keeps its contents. */
+  async powerOn(): Promise<void> {
+    this.switchOn();
+    await this.booted();
+  }
+
+  /** Runs a command in all of the host's namespaces. Exits 255, like ssh, if the host is down. */
+  async run(...argv: readonly string[]): Promise<Ended> {
+    const { init } = this;
+    if (init === 0) return { code: 255, output: `${this.name} is down` };
+    return await run(this.#enter(argv, init));
+  }
+
+  /** The same where failing is not expected. @throws {LabProblem} */
+  async shell(script: string): Promise<string> {
+    return await must(this.#enter(["sh", "-c", script]));
+  }
+
+  /**
+   * Writes a file, from within: seen from outside, a link on its disk may lead to this machine's.
+   * @param mode permission bits.
+   */
+  async write(path: string, text: string, mode = 0o644): Promise<void> {
+    await must(this.#enter(["sh", "-c", WRITE, path, mode.toString(8)]), text);
+  }
+
+  /** The same with this machine's file `from`. */
+  async copy(from: string, path: string, mode = 0o644): Promise<void> {
+    const write = this.#enter(["sh", "-c", WRITE, path, mode.toString(8)]);
+    await must(["sh", "-c", 'exec "$@" <"$0"', from, ...write]);
+  }
+
+  override async hb(...args: readonly string[]): Promise<Ended> {
+    return await this.run("hb", ...args);
+  }
+
+  /** The journal of all boots. It is read from the disk, so the host may be off. */
+  async journal(): Promise<string> {
+    const directory = `--directory=${this.ground.room}/disk/root/var/log/journal`;
+    const argv = ["journalctl", directory, "--no-pager", "--utc", "--output=short-precise"];
+    return (await run(this.space.enter(argv))).output;
+  }
+
+  protected override async log(): Promise<string> {
+    return (await this.run("journalctl", "--no-pager", "--lines=25", "--output=cat")).output;
+  }
+
+  #enter(argv: readonly string[], init: number = this.init): readonly string[] {
+    if (init === 0) throw new LabProblem(`Cannot run ${argv[0]}: ${this.name} is off`);
+    return ["nsenter", "--target", String(init), "--all", "--", ...argv];
+  }
+}
+
+/** Source: proc_pid_status(5): the pid in each namespace, this machine's first. */
+function isInit(pid: number): boolean {
+  try {
+    return /^NSpid:\t\d+\t1$/m.test(Deno.readTextFileSync(`/proc/${pid}/status`));
+  } catch {
+    return false;
+  }
+}
+
+/** Why no host can be booted on this machine; null: it can. */
+export async function bootProblem(): Promise<string | null> {
+  if (Deno.uid() !== 0) return "it needs root";
+  const { code } = await run(["systemd-nspawn", "--version"]);
+  return code === 0 ? null : "systemd-nspawn is not installed (package systemd-container)";
+}
+
+/** Returns null if the process has exited, for which /proc has several error codes. */
+function unlessGone<Value>(access: () => Value): Value | null {
+  try {
+    return access();
+  } catch {
+    return null;
+  }
+}

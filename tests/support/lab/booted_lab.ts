@@ -1,0 +1,74 @@
+/** Hosts that boot, and a client on their network. */
+import { type Ended, run } from "../../../src/cli/demo/lab/command.ts";
+import { Holding } from "../../../src/cli/demo/lab/holding.ts";
+import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
+import type { HbCommand } from "../../../src/cli/demo/lab/part.ts";
+import { type Outlet, PowerSwitch } from "../../../src/cli/demo/lab/power_switch.ts";
+import { Probe } from "../../../src/cli/demo/lab/probe.ts";
+import { addClient, Site } from "../../../src/cli/demo/lab/site.ts";
+import { BootedHost, SHARED_MOUNT } from "./booted_host.ts";
+
+export class BootedLab {
+  readonly #parts: { end(): Promise<void> }[] = [];
+
+  private constructor(
+    private readonly site: Site,
+    /** n1, n2 …, switched on. */
+    readonly hosts: readonly BootedHost[],
+    readonly client: Namespace,
+    private readonly hb: HbCommand,
+  ) {}
+
+  /**
+   * @param hb what the lab's own parts run by; the hosts have no hb.
+   * @throws {LabProblem} where `bootProblem` would have said why.
+   */
+  static async open(hb: HbCommand, count: number): Promise<BootedLab> {
+    const site = await Site.open(1);
+    try {
+      const client = await addClient(site);
+      const hosts: BootedHost[] = [];
+      for (let number = 1; number <= count; number += 1) {
+        hosts.push(await BootedHost.install(site, number));
+      }
+      await Promise.all(hosts.map((host) => host.powerOn()));
+      return new BootedLab(site, hosts, client, hb);
+    } catch (cause) {
+      await site.close();
+      throw cause;
+    }
+  }
+
+  /** A client that asks `address` every 10 ms until the lab is closed. */
+  probe(address: string): Probe {
+    const probe = new Probe(this.client, this.hb, address);
+    this.#parts.push(probe);
+    return probe;
+  }
+
+  /** Runs a shell command in the client's network namespace. */
+  runOnClient(command: string): Promise<Ended> {
+    return run(this.client.enter(["sh", "-c", command]));
+  }
+
+  /** A fence device until the lab is closed. Its command needs `hb install` on the calling host. */
+  async powerSwitch(outlets: readonly Outlet[]): Promise<PowerSwitch> {
+    const hb: HbCommand = ["/usr/local/bin/hb"];
+    const installed = await PowerSwitch.install(outlets, this.site.shared, hb, SHARED_MOUNT);
+    this.#parts.push(installed);
+    return installed;
+  }
+
+  /** Watches what every host's kernel holds until the lab is closed. */
+  watchHolding(): Holding {
+    const holding = new Holding(this.hosts, this.hb);
+    this.#parts.push(holding);
+    return holding;
+  }
+
+  /** Ends every process in it, whoever started it, and removes its files. */
+  async close(): Promise<void> {
+    await Promise.all(this.#parts.map((part) => part.end()));
+    await this.site.close();
+  }
+}

@@ -1,0 +1,76 @@
+/**
+ * Records the reported result of each configuration change, and checks configurations against it.
+ * Each change adds its own node attribute, so no later change can hide that it was lost.
+ */
+import type { ClusterNode } from "../../../src/cli/demo/lab/cluster_node.ts";
+import type { Ended } from "../../../src/cli/demo/lab/mod.ts";
+
+/**
+ * unknown: the command was interrupted or timed out, so the change may take effect or not.
+ * superseded: a forced file replaced the change, or it was on the losing side of a fork.
+ */
+export type ChangeResult = "acknowledged" | "refused" | "unknown" | "superseded";
+
+export const pathOfMarker = (marker: string): string => `node.n1.attributes.${marker}`;
+
+export const markersIn = (text: string): readonly string[] =>
+  [...new Set(text.match(/\bchange_\d+\b/g))].sort();
+
+export class ChangeLedger {
+  readonly #results = new Map<string, ChangeResult>();
+
+  /** Returns the marker of a new change. */
+  begin(): string {
+    const marker = `change_${this.#results.size + 1}`;
+    this.#results.set(marker, "unknown");
+    return marker;
+  }
+
+  finish(marker: string, result: ChangeResult): void {
+    this.#results.set(marker, result);
+  }
+
+  /** Runs `hb set` with a new marker and records the result. */
+  async set(node: ClusterNode, ...options: readonly string[]): Promise<Ended & { marker: string }> {
+    const marker = this.begin();
+    const ended = await node.hb("set", pathOfMarker(marker), "yes", ...options);
+    if (ended.code === 0) this.finish(marker, "acknowledged");
+    else if (/nothing was changed/i.test(ended.output)) this.finish(marker, "refused");
+    return { ...ended, marker };
+  }
+
+  markers(result: ChangeResult): readonly string[] {
+    return [...this.#results].filter(([, each]) => each === result).map(([marker]) => marker);
+  }
+
+  /** Null if the text has every acknowledged change and no refused change. */
+  mismatch(where: string, text: string): string | null {
+    const present = markersIn(text);
+    const lost = this.markers("acknowledged").filter((marker) => !present.includes(marker));
+    if (lost.length > 0) return `Acknowledged change lost: ${where} lacks ${lost.join(", ")}`;
+    return this.refusedIn(where, text);
+  }
+
+  refusedIn(where: string, text: string): string | null {
+    const refused = markersIn(text).filter((marker) => this.#results.get(marker) === "refused");
+    return refused.length > 0 ? `Refused change present: ${where} has ${refused.join(", ")}` : null;
+  }
+
+  /** Null if all nodes have one file, that file is active, and it matches the recorded results. */
+  async divergence<Host extends ClusterNode>(
+    hosts: readonly Host[],
+    readFile: (host: Host) => Promise<string>,
+  ): Promise<string | null> {
+    let first: string | undefined;
+    for (const host of hosts) {
+      const [file, active] = await Promise.all([readFile(host), host.hb("config")]);
+      const mismatch = this.mismatch(`cluster.toml on ${host.name}`, file);
+      if (mismatch !== null) return mismatch;
+      if (file !== (first ??= file)) return `cluster.toml differs on ${host.name}`;
+      if (active.code !== 0 || markersIn(active.output).join() !== markersIn(file).join()) {
+        return `cluster.toml is not active on ${host.name}`;
+      }
+    }
+    return null;
+  }
+}

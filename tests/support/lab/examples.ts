@@ -1,0 +1,29 @@
+/** Adapts the manual's examples to the lab's namespaces, which have no systemd. */
+import { assert } from "@std/assert";
+import type { Lab } from "../../../src/cli/demo/lab/mod.ts";
+
+/** Each key must occur in the text. */
+export const replaceEach = (text: string, changes: Record<string, string>): string =>
+  Object.entries(changes).reduce((before, [from, to]) => {
+    assert(before.includes(from), `the text has no ${from}`);
+    return before.replaceAll(from, () => to);
+  }, text);
+
+export const readExample = (name: string): string =>
+  Deno.readTextFileSync(new URL(`../../../config/${name}`, import.meta.url));
+
+/** Installs config/NAME.toml, with the lab's node names, keys and nginx. */
+export function configureExample(
+  lab: Lab,
+  name: string,
+  changes: Record<string, string>,
+): Promise<void> {
+  return lab.configure(replaceEach(readExample(`${name}.toml`), {
+    "[cluster]": `[cluster]\nkeys = "${lab.room}/keys"`,
+    "node1": "n1",
+    "node2": "n2",
+    "systemd:nginx": `lsb:${lab.service}`,
+    'preflight = ["nginx", "-t"]': "",
+    ...changes,
+  }));
+}

@@ -1,0 +1,62 @@
+/** Puts booted hosts under NetworkManager, with the lab's client as their router. */
+import { networkPrefix } from "../../../src/cli/demo/lab/cluster_file.ts";
+import { LabProblem } from "../../../src/cli/demo/lab/command.ts";
+import { pause } from "../../../src/cli/demo/lab/until.ts";
+import type { BootedHost } from "./booted_host.ts";
+import type { BootedLab } from "./booted_lab.ts";
+
+/** The name of eth0's connection profile. */
+export const PROFILE = "lan";
+
+/** The client's address on the hosts' subnet. */
+export const GATEWAY = `${networkPrefix(0)}.100`;
+
+const REMOTE_CLIENT = `${networkPrefix(9)}.9`;
+
+/** Apart from the choice of interfaces, these are NetworkManager's defaults. */
+const CONFIG = `[main]
+plugins=keyfile
+dns=none
+no-auto-default=*
+[keyfile]
+unmanaged-devices=except:interface-name:eth0
+`;
+
+/**
+ * Gives eth0 a profile with the host's static address and a default route through `GATEWAY`.
+ *
+ * @param config further lines for NetworkManager.conf.
+ */
+export async function enableNetworkManager(
+  hosts: readonly BootedHost[],
+  config = "",
+): Promise<void> {
+  await Promise.all(hosts.map(async (host) => {
+    await host.write("/etc/NetworkManager/NetworkManager.conf", CONFIG + config);
+    await host.shell(`set -e
+      ip address flush dev eth0
+      systemctl --quiet enable --now NetworkManager
+      nmcli connection add type ethernet con-name ${PROFILE} ifname eth0 ipv6.method ignore \\
+        ipv4.method manual ipv4.addresses ${host.cables[0]?.address}/24 ipv4.gateway ${GATEWAY}
+      nmcli --wait 30 connection up ${PROFILE}`);
+  }));
+}
+
+/** The client then reaches `address` from another subnet, so replies need the default route. */
+export async function moveClientBehindRouter(lab: BootedLab, address: string): Promise<void> {
+  const { code, output } = await lab.runOnClient(`set -e
+    echo 2 >/proc/sys/net/ipv4/conf/eth0/arp_announce
+    ip address add ${REMOTE_CLIENT}/32 dev lo
+    ip route add ${address}/32 dev eth0 src ${REMOTE_CLIENT}`);
+  if (code !== 0) throw new LabProblem(`Cannot move the client behind the router: ${output}`);
+}
+
+/**
+ * Takes the carrier from eth0 of all hosts for `duration` milliseconds. NetworkManager removes the
+ * addresses after 6 s.
+ */
+export async function rebootSwitch(hosts: readonly BootedHost[], duration: number): Promise<void> {
+  await Promise.all(hosts.map((host) => host.cables[0]?.unplug()));
+  await pause(duration);
+  await Promise.all(hosts.map((host) => host.cables[0]?.plug()));
+}

@@ -1,0 +1,26 @@
+/**
+ * `deno test --parallel` runs test files as threads of one process. They share the descriptor table,
+ * the environment, the umask and the OOM score, so a test that uses these needs its own process.
+ */
+import { assertMatch } from "@std/assert";
+
+const CHILD_FLAG = "--own-process";
+const PRELOAD = `--preload=${import.meta.resolve("../../tools/open_libc.ts")}`;
+
+/** Registers a test of the file `module`, and runs it alone in a child process. */
+export function testInOwnProcess(
+  module: ImportMeta,
+  name: string,
+  fn: () => void | Promise<void>,
+  options: Pick<Deno.TestDefinition, "sanitizeOps"> = {},
+): void {
+  if (Deno.args.includes(CHILD_FLAG)) return Deno.test({ name, fn, ...options });
+  Deno.test(name, async () => {
+    const { stdout, stderr } = await new Deno.Command(Deno.execPath(), {
+      args: ["test", "-A", "--no-check", PRELOAD, `--filter=${name}`, module.url, "--", CHILD_FLAG],
+      env: { NO_COLOR: "1" },
+    }).output();
+    const output = [stdout, stderr].map((bytes) => new TextDecoder().decode(bytes)).join("");
+    assertMatch(output, /^ok \| 1 passed \| 0 failed/m, output);
+  });
+}

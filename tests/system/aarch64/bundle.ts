@@ -1,0 +1,64 @@
+/**
+ * `deno task aarch64`: runs the bundle of dist/hb on Deno's own arm64 package under qemu-user, in a
+ * cluster with a native node. It needs the Debian packages qemu-user and libgcc-s1-arm64-cross.
+ */
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { must, run } from "../../../src/cli/demo/lab/command.ts";
+import { clusterFile, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { bundleDirectory, RUNTIME_FLAGS } from "../../../tools/executable.ts";
+import { ROOT } from "../../../tools/suite.ts";
+import { ADDRESS, allSee, scenario, UNIT } from "../e2e/scenario.ts";
+
+const SYSROOT = "/usr/aarch64-linux-gnu";
+const CACHE = `${ROOT}/.cache/deno-${Deno.version.deno}-arm64`;
+const EMULATED_DENO = ["qemu-aarch64", "-L", SYSROOT, `${CACHE}/package/deno`] as const;
+/** An emulated daemon takes many seconds to start. */
+const SLOWLY = 240_000;
+
+const DOWNLOAD = `[ -x "$0/package/deno" ] && exit
+mkdir -p "$0"; cd "$0"; tar -xzf "$(npm pack --silent "$1")"; chmod +x package/deno`;
+
+scenario("an aarch64 node serves, notices a service's exit, and takes over", {
+  needs: {
+    "qemu-aarch64": "qemu-user",
+    [`${SYSROOT}/lib/libgcc_s.so.1`]: "libgcc-s1-arm64-cross",
+    nginx: "nginx-light",
+  },
+}, async (lab) => {
+  await must(["sh", "-ec", DOWNLOAD, CACHE, `@deno/linux-arm64-glibc@${Deno.version.deno}`]);
+  assertMatch(await must([...EMULATED_DENO, "--version"]), /aarch64-unknown-linux-gnu/);
+  const [arm, native] = [lab.node(1), lab.node(2)];
+  arm.executable = [...EMULATED_DENO, "run", ...RUNTIME_FLAGS, `${bundleDirectory("hb")}/main.js`];
+  await lab.configure(clusterFile({
+    nodes: lab.names,
+    room: lab.room,
+    keepalive: "1s",
+    deadtime: "15s",
+    initdead: "200s",
+    defaults: 'monitor = "1h"',
+    groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],
+  }));
+  const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
+  const serves = (name: string, since = labNow()) =>
+    until(`${name} serves`, SLOWLY, () => probe.firstFrom(name, since), () => arm.lastWords());
+  for (const node of lab.nodes) node.start({ DENO_NO_UPDATE_CHECK: "1" });
+  await serves("n1");
+  await allSee(lab, "n1", SLOWLY);
+
+  console.log("nginx exits, which only its pidfd can reveal before the next monitor");
+  const descriptors = async () => (await run(["ls", "-l", `/proc/${arm.daemon.pid}/fd`])).output;
+  await until("hb has a pidfd", SLOWLY, async () => (await descriptors()).includes("pidfd"));
+  const killed = arm.processes("nginx");
+  arm.killService();
+  const isRestarted = () => arm.processes("nginx").some((pid) => !killed.includes(pid));
+  await until("nginx is restarted", SLOWLY, isRestarted, () => arm.lastWords());
+  await serves("n1");
+
+  console.log("a planned move, and a power loss of the other node");
+  const { code, output } = await arm.hb("move", UNIT, "n2");
+  assert(code === 0, output);
+  await serves("n2");
+  await serves("n1", await native.crash());
+  assertEquals(holding.overlaps(ADDRESS), []);
+  assertEquals(await arm.stop(), 0);
+});

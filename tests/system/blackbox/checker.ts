@@ -1,0 +1,52 @@
+/** Judges the kernel's state against the guarantees, and `hb status` against the kernel's state. */
+import type { Snapshot } from "../../../src/engine/node/mod.ts";
+import type { Exclusion } from "./guarantees.ts";
+import { duplicated, type Placement } from "./kernel.ts";
+import { RESOURCES } from "./plan.ts";
+
+/** The stops need 0.3 s. An overlap that lasts this long is not a slow stop, even under load. */
+export const SLOW_STOP = 8000;
+
+export class SafetyChecker {
+  /** When each current anomaly was first sampled. */
+  #since: ReadonlyMap<string, number> = new Map();
+
+  /** Returns a violation, or null. Samples are not atomic, so two in a row must show it. */
+  check(placement: Placement, exclusion: Exclusion, now: number): string | null {
+    const anomalies = [
+      ...(exclusion === "none" ? [] : duplicated(placement)).map((resource) => ({
+        text: `Split brain: ${resource} runs on ${placement[resource].join(" and ")}`,
+        tolerance: exclusion === "slowStop" && resource !== "vip" ? SLOW_STOP : 0,
+      })),
+      ...placement.database.filter((node) => !placement.disk.includes(node)).map((node) => ({
+        text: `Order violated: the database runs on ${node} without its mount`,
+        tolerance: 0,
+      })),
+    ];
+    const since = (text: string): number => this.#since.get(text) ?? now;
+    this.#since = new Map(anomalies.map(({ text }) => [text, since(text)]));
+    return anomalies.find(({ text, tolerance }) => now - since(text) > tolerance)?.text ?? null;
+  }
+}
+
+/** The first difference between a status and the kernels of `nodes`, or null. */
+export function statusMismatch(
+  { node: reporter, units }: Pick<Snapshot, "node" | "units">,
+  placement: Placement,
+  nodes: readonly string[],
+): string | null {
+  for (const node of nodes) {
+    for (const id of RESOURCES) {
+      const unit = units.find(({ resources }) => resources.some((each) => each.id === id));
+      const state = unit?.resources.find((each) => each.id === id)?.on
+        .find((each) => each.node === node)?.state;
+      const isHolder = unit?.holders.some((holder) => holder === node);
+      const runs = placement[id].includes(node);
+      if (state !== (runs ? "started" : "stopped") || isHolder !== runs) {
+        return `hb status on ${reporter} reports ${id} on ${node} as ${state} ` +
+          `(holders: [${unit?.holders}]), but it ${runs ? "runs" : "does not run"} there`;
+      }
+    }
+  }
+  return null;
+}

@@ -1,0 +1,40 @@
+/** The checker reports each kind of violation, and tolerates only what the guarantees permit. */
+import { assertEquals, assertMatch } from "@std/assert";
+import type { Snapshot } from "../../../src/engine/node/mod.ts";
+import { SafetyChecker, SLOW_STOP, statusMismatch } from "./checker.ts";
+import type { Exclusion } from "./guarantees.ts";
+import type { Placement } from "./kernel.ts";
+import { RESOURCES } from "./plan.ts";
+
+const BOTH = ["n1", "n2"];
+const HEALTHY: Placement = { disk: ["n1"], database: ["n1"], vip: ["n1"] };
+
+function verdict(change: Partial<Placement>, exclusion: Exclusion, lasts: number): string {
+  const checker = new SafetyChecker();
+  assertEquals(checker.check({ ...HEALTHY, ...change }, exclusion, 0), null);
+  return checker.check({ ...HEALTHY, ...change }, exclusion, lasts) ?? "safe";
+}
+
+Deno.test("a second instance is a violation unless the guarantee permits it", () => {
+  assertEquals(verdict({}, "strict", 50), "safe");
+  assertMatch(verdict({ disk: BOTH }, "strict", 50), /Split brain: disk/);
+  assertEquals(verdict({ disk: BOTH }, "slowStop", 50), "safe");
+  assertMatch(verdict({ disk: BOTH }, "slowStop", SLOW_STOP + 1), /Split brain: disk/);
+  assertMatch(verdict({ vip: BOTH }, "slowStop", 50), /Split brain: vip/);
+  assertEquals(verdict({ vip: BOTH }, "none", SLOW_STOP + 1), "safe");
+});
+
+Deno.test("a database without its mount is always a violation", () => {
+  assertMatch(verdict({ disk: ["n2"] }, "none", 50), /Order violated/);
+});
+
+Deno.test("a status that hides or invents an instance is a mismatch", () => {
+  const on = [{ node: "n1", state: "started" }, { node: "n2", state: "stopped" }];
+  const units = RESOURCES.map((id) => ({ holders: ["n1"], resources: [{ id, on }] }));
+  const status = { node: "n1", units } as unknown as Snapshot;
+  const compare = (change: Partial<Placement>): string =>
+    statusMismatch(status, { ...HEALTHY, ...change }, BOTH) ?? "equal";
+  assertEquals(compare({}), "equal");
+  assertMatch(compare({ disk: BOTH }), /disk on n2 as stopped/);
+  assertMatch(compare({ vip: [] }), /vip on n1 as started/);
+});

@@ -1,0 +1,50 @@
+/** Reads mounts, processes and addresses from /proc. It starts no process and never queries hb. */
+import type { BootedHost } from "../../support/lab/booted_host.ts";
+import { type Resource, RESOURCES } from "./plan.ts";
+import { MOUNT_POINT, PROCESS_NAME, VIRTUAL_IP } from "./workload.ts";
+
+/** The nodes on which each resource runs. */
+export type Placement = Readonly<Record<Resource, readonly string[]>>;
+
+/** Each test gets the /proc directory of a host's PID 1. */
+const RUNS: Readonly<Record<Resource, (init: string) => boolean>> = {
+  disk: (init) => Deno.readTextFileSync(`${init}/mounts`).includes(` ${MOUNT_POINT} `),
+  database: (init) =>
+    [...Deno.readDirSync(`${init}/root/proc`)].some(({ name }) =>
+      /^\d+$/.test(name) && unlessExited(() => isDatabase(`${init}/root/proc/${name}`))
+    ),
+  vip: (init) => Deno.readTextFileSync(`${init}/net/fib_trie`).includes(`-- ${VIRTUAL_IP}\n`),
+};
+
+/** A zombie has no `exe` link. */
+const isDatabase = (process: string): boolean =>
+  Deno.readLinkSync(`${process}/exe`).endsWith(`/${PROCESS_NAME}`);
+
+/** /proc returns ENOENT, ESRCH, EACCES or EINVAL for a process that exits during the read. */
+function unlessExited(read: () => boolean): boolean {
+  try {
+    return read();
+  } catch (cause) {
+    if (/os error (2|3|13|22)\)/.test(String(cause))) return false;
+    throw cause;
+  }
+}
+
+/** Reads the hosts one after another, so the result is not atomic. */
+export function readPlacement(hosts: readonly BootedHost[]): Placement {
+  const booted = hosts.map(({ name, init }) => ({ name, init })).filter(({ init }) => init !== 0);
+  const nodesWith = (resource: Resource): readonly string[] =>
+    booted.filter(({ init }) => unlessExited(() => RUNS[resource](`/proc/${init}`)))
+      .map(({ name }) => name);
+  return { disk: nodesWith("disk"), database: nodesWith("database"), vip: nodesWith("vip") };
+}
+
+/** The nodes that run every resource. */
+export const servingNodes = (placement: Placement): readonly string[] =>
+  placement.vip.filter((node) => RESOURCES.every((resource) => placement[resource].includes(node)));
+
+export const duplicated = (placement: Placement): readonly Resource[] =>
+  RESOURCES.filter((resource) => placement[resource].length > 1);
+
+export const formatPlacement = (placement: Placement): string =>
+  RESOURCES.map((resource) => `${resource}=${placement[resource].join("+") || "none"}`).join(" ");

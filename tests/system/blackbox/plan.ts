@@ -1,0 +1,138 @@
+/** Draws a cluster shape and its rounds of actions from a seed. */
+import { Random } from "../../../src/base/mod.ts";
+
+export const RESOURCES = ["disk", "database", "vip"] as const;
+export type Resource = typeof RESOURCES[number];
+
+export interface Shape {
+  readonly nodes: number;
+  readonly fencing: boolean;
+  /** The database and the virtual IP form a group; otherwise constraints tie them together. */
+  readonly grouped: boolean;
+  /** The duration of the disk agent's monitor, and therefore of its probe. */
+  readonly monitorSeconds: number;
+}
+
+type Verb = "start" | "stop" | "restart" | "reload";
+
+export type ChangeAction =
+  | { readonly kind: "concurrentSet" }
+  | { readonly kind: "writeFailure"; readonly directory: string }
+  | { readonly kind: "copyFile"; readonly verb: "reload" | "restart" }
+  | { readonly kind: "reinstall"; readonly stale: boolean };
+
+export type Action =
+  | ChangeAction
+  /** Runs the verbs without a pause, if `typo` is set after breaking cluster.toml. */
+  | { readonly kind: "systemctl"; readonly verbs: readonly Verb[]; readonly typo: boolean }
+  | { readonly kind: "killDaemon"; readonly typo: boolean }
+  | { readonly kind: "partition"; readonly drops: "all" | "incoming" | "outgoing" }
+  /** Maintenance mode if `resource` is null, else `hb unmanage`; `resume` ends it. */
+  | { readonly kind: "suspend" | "resume"; readonly resource: Resource | null }
+  | { readonly kind: "timedMaintenance"; readonly seconds: number }
+  | { readonly kind: "apply"; readonly megabytes: number; readonly typo: boolean }
+  | { readonly kind: "reconnect" | "hang" | "killDatabase" | "reboot" | "powerLoss" }
+  | { readonly kind: "cleanup" | "move" };
+
+export type Step = Action & {
+  /** 0 is the node that is active when the round begins; the other nodes follow by name. */
+  readonly target: number;
+  /** Milliseconds to wait before the action. */
+  readonly delay: number;
+};
+
+/** A round begins in a healthy cluster, and all of its faults are repaired at its end. */
+export type Round = readonly Step[];
+
+export interface Plan {
+  readonly shape: Shape;
+  readonly rounds: readonly Round[];
+}
+
+export const ROUNDS = 7;
+
+/** The seed that CI runs. plan_test.ts checks which cases it covers. */
+export const FIXED_SEED = 496117;
+
+/** In milliseconds. Some are near the end of the lease (3 s) and near deadtime (4 s). */
+const DELAYS = [0, 0, 100, 500, 1500, 3200, 4200, 6000];
+
+export function drawPlan(seed: number): Plan {
+  const random = new Random(seed);
+  const shape: Shape = {
+    nodes: random.pick([2, 3, 3]),
+    fencing: random.chance(0.4),
+    grouped: random.chance(0.5),
+    monitorSeconds: random.pick([0, 0.2, 1]),
+  };
+  const rounds = Array.from({ length: ROUNDS - 1 }, () => drawRound(random.fork(), shape));
+  // This round is last because `apply` replaces the whole file, including the recorded changes.
+  return { shape, rounds: [...rounds, drawChangeRound(random.fork(), shape)] };
+}
+
+/** Every kind of change in random order, then a fault during concurrent changes. */
+function drawChangeRound(random: Random, { nodes, fencing }: Shape): Round {
+  const step = (action: Action, delay: number = 0): Step => (
+    { ...action, target: random.between(0, nodes - 1), delay }
+  );
+  const changes: readonly ChangeAction[] = [
+    { kind: "concurrentSet" },
+    { kind: "writeFailure", directory: random.pick(["/etc/hb", "/var/lib/hb"]) },
+    { kind: "copyFile", verb: random.pick(["reload", "restart"]) },
+    { kind: "reinstall", stale: random.chance(0.5) },
+  ];
+  const steps: Step[] = [];
+  for (const change of changes) steps.splice(random.between(0, steps.length), 0, step(change));
+  const faults: Action[] = [{ kind: "killDaemon", typo: false }, { kind: "powerLoss" }];
+  // In a split brain both nodes have quorum, so their changes can conflict.
+  if (nodes > 2 || fencing) faults.push({ kind: "partition", drops: "all" });
+  const fault = step(random.pick(faults), random.between(100, 1000));
+  return [...steps, step({ kind: "concurrentSet" }), fault];
+}
+
+function drawRound(random: Random, { nodes }: Shape): Round {
+  const anyNode = (): number => random.between(0, nodes - 1);
+  const step = (action: Action, target: number): Step => (
+    { ...action, target, delay: random.pick(DELAYS) }
+  );
+  const steps: Step[] = [];
+  for (let left = random.between(1, 3); left > 0; left -= 1) {
+    const next = step(drawAction(random), random.chance(0.5) ? 0 : anyNode());
+    steps.push(next);
+    if (next.kind === "partition" && random.chance(0.3)) {
+      steps.push(step({ kind: "reconnect" }, next.target));
+    }
+  }
+  if (random.chance(0.35)) {
+    const resource = random.chance(0.6) ? null : random.pick(RESOURCES);
+    const begin: Action = random.chance(0.25)
+      ? { kind: "timedMaintenance", seconds: random.between(3, 8) }
+      : { kind: "suspend", resource };
+    steps.splice(random.pick([0, 0, 1]), 0, step(begin, anyNode()));
+    if (begin.kind === "suspend" && random.chance(0.8)) {
+      steps.push(step({ kind: "resume", resource }, anyNode()));
+    }
+  }
+  if (random.chance(0.2)) {
+    // Always the first step: only a healthy cluster must accept the file.
+    const megabytes = random.between(2, 64);
+    steps.unshift(step({ kind: "apply", megabytes, typo: random.chance(0.3) }, anyNode()));
+  }
+  return steps.map((each, index) => index === 0 ? { ...each, delay: 0 } : each);
+}
+
+function drawAction(random: Random): Action {
+  const dice = random.next();
+  if (dice < 0.35) {
+    const verbs = Array.from(
+      { length: random.between(1, 4) },
+      () => random.pick<Verb>(["start", "stop", "restart", "reload"]),
+    );
+    return { kind: "systemctl", verbs, typo: random.chance(0.15) };
+  }
+  if (dice < 0.6) {
+    return { kind: "partition", drops: random.pick(["all", "all", "incoming", "outgoing"]) };
+  }
+  if (dice < 0.7) return { kind: "killDaemon", typo: random.chance(0.4) };
+  return { kind: random.pick(["hang", "killDatabase", "reboot", "powerLoss", "cleanup", "move"]) };
+}

@@ -1,0 +1,85 @@
+/** Boots the cluster of one seed, plays its rounds, and saves the evidence of a failure. */
+import { installCluster } from "../hosts/install_cluster.ts";
+import type { BootedHost } from "../../support/lab/booted_host.ts";
+import { BootedLab } from "../../support/lab/booted_lab.ts";
+import { ConfigChanges } from "./config_changes.ts";
+import { Nemesis } from "./nemesis.ts";
+import { drawPlan } from "./plan.ts";
+import { Trial } from "./trial.ts";
+import { CONFIG_PATH, configuration, installWorkload } from "./workload.ts";
+
+const EVIDENCE = new URL("../../../.cache/blackbox", import.meta.url).pathname;
+
+export interface SeedOptions {
+  readonly seed: number;
+  readonly executable: string;
+  /** Plays only this round, counted from 1. */
+  readonly round?: number;
+  /** Prints the history while it happens. */
+  readonly verbose?: boolean;
+}
+
+/** Returns the report of a failure, or null if the seed passes. */
+export async function runSeed(options: SeedOptions): Promise<string | null> {
+  const { seed, executable } = options;
+  const { shape, rounds } = drawPlan(seed);
+  const history: string[] = [];
+  const record = (line: string): void => {
+    history.push(`${new Date().toISOString().slice(11, 23)} ${line}`);
+    if (options.verbose) console.log(history.at(-1));
+  };
+  record(`seed ${seed}: ${JSON.stringify(shape)}`);
+  const lab = await BootedLab.open([executable], shape.nodes);
+  const { command } = await lab.powerSwitch(lab.hosts.map((host) => ({
+    name: host.name,
+    get isOff(): boolean {
+      return host.isOff;
+    },
+    crash: () => {
+      record(`${host.name}: fenced`);
+      return host.powerOff();
+    },
+    // A real device does not wait for the boot either.
+    powerOn: () => Promise.resolve(host.switchOn()),
+  })));
+  const file = (megabytes: number): string => configuration(shape, command, megabytes);
+  const changes = new ConfigChanges(lab.hosts, record);
+  const nemesis = new Nemesis(lab.hosts, file, changes, record);
+  let current = 1;
+  try {
+    await Promise.all(lab.hosts.map((host) => installWorkload(host, shape)));
+    using trial = new Trial(lab.hosts, shape, nemesis, changes, record);
+    await installCluster(lab.hosts, executable, file(1));
+    for (const [index, round] of rounds.entries()) {
+      current = index + 1;
+      if ((options.round ?? current) !== current) continue;
+      record(`--- round ${current}`);
+      await trial.play(round);
+    }
+    return null;
+  } catch (cause) {
+    await Deno.mkdir(EVIDENCE, { recursive: true });
+    const directory = await Deno.makeTempDir({ dir: EVIDENCE, prefix: `seed-${seed}-` });
+    const report = [
+      ...history,
+      `FAILED seed ${seed}, round ${current}: ${(cause as Error).message}`,
+      `Journals and status: ${directory}`,
+      `Repeat: deno task blackbox --seed ${seed} --executable ${executable}`,
+      `Add --round ${current} to skip the other rounds. A seed fixes the actions, not the races.`,
+    ].join("\n");
+    await Deno.writeTextFile(`${directory}/history.txt`, `${report}\n`);
+    await Promise.all(lab.hosts.map((host) => saveEvidence(host, directory)));
+    return report;
+  } finally {
+    await lab.close();
+    await nemesis.finished();
+  }
+}
+
+async function saveEvidence(host: BootedHost, directory: string): Promise<void> {
+  const save = (suffix: string, text: string): Promise<void> =>
+    Deno.writeTextFile(`${directory}/${host.name}.${suffix}`, text);
+  await save("status.json", (await host.run("timeout", "5", "hb", "status", "--json")).output);
+  await save("toml", (await host.run("cat", CONFIG_PATH)).output);
+  await save("journal", await host.journal());
+}

@@ -1,0 +1,153 @@
+/** Plays rounds on a running cluster while it samples the kernels. A violation throws. */
+import { labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import type { Snapshot } from "../../../src/engine/node/mod.ts";
+import type { BootedHost } from "../../support/lab/booted_host.ts";
+import { SafetyChecker, statusMismatch } from "./checker.ts";
+import type { ConfigChanges } from "./config_changes.ts";
+import { type Exclusion, guaranteeOf } from "./guarantees.ts";
+import {
+  duplicated,
+  formatPlacement,
+  type Placement,
+  readPlacement,
+  servingNodes,
+} from "./kernel.ts";
+import type { Nemesis } from "./nemesis.ts";
+import type { Round, Shape } from "./plan.ts";
+import { DEADTIME } from "./workload.ts";
+
+const SAMPLE_INTERVAL = 50;
+const POLL_INTERVAL = 500;
+/** The faults last at least this long after a round's last step, so that a takeover can happen. */
+const FAULT_DURATION = 2 * DEADTIME;
+/** The limit for anything that must eventually happen. It is generous, because speed is not tested. */
+const EVENTUALLY = 60_000;
+
+/** Null if a condition is met, else the reason why it is not. */
+type Obstacle = string | null;
+
+export class Trial implements Disposable {
+  readonly #checker = new SafetyChecker();
+  readonly #timer = setInterval(() => this.#sample(), SAMPLE_INTERVAL);
+  #placement: Placement = { disk: [], database: [], vip: [] };
+  #exclusion: Exclusion = "strict";
+  #violation: string | null = null;
+
+  constructor(
+    private readonly hosts: readonly BootedHost[],
+    private readonly shape: Shape,
+    private readonly nemesis: Nemesis,
+    private readonly changes: ConfigChanges,
+    private readonly record: (line: string) => void,
+  ) {}
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer);
+  }
+
+  async play(round: Round): Promise<void> {
+    await this.#eventually("the cluster is healthy", () => this.#unhealthy(null));
+    const { exclusion, available } = guaranteeOf(this.shape, round);
+    this.record(`guarantee: exclusion=${exclusion} available=${available}`);
+    this.#exclusion = exclusion;
+    const isActive = ({ name }: BootedHost): number => Number(this.#placement.disk.includes(name));
+    const targets = this.hosts.toSorted((one, other) => isActive(other) - isActive(one));
+    for (const step of round) {
+      await this.#wait(step.delay);
+      await this.nemesis.perform(step, targets[step.target] as BootedHost);
+    }
+    await this.#wait(FAULT_DURATION);
+    if (available) {
+      await this.#eventually("the service runs despite the fault", () => this.#outage());
+    }
+    // A repair must not hide an overlap that the checker still tolerates as a slow stop.
+    while (exclusion !== "none" && duplicated(this.#placement).length > 0) {
+      await this.#wait(POLL_INTERVAL);
+    }
+    this.record("repairing all faults");
+    await this.#eventually("the faults are repaired", () => this.nemesis.repair());
+    await this.#eventually("the cluster recovers", () => this.#unhealthy(round));
+    await this.#eventually("the files converge", () => this.changes.divergence());
+    this.#exclusion = "strict";
+  }
+
+  #sample(): void {
+    const placement = readPlacement(this.hosts);
+    const text = formatPlacement(placement);
+    if (text !== formatPlacement(this.#placement)) this.record(`kernel: ${text}`);
+    this.#placement = placement;
+    this.#violation ??= this.#checker.check(placement, this.#exclusion, labNow());
+  }
+
+  #assertSafe(): void {
+    if (this.#violation !== null) throw new Error(this.#violation);
+  }
+
+  async #wait(millis: number): Promise<void> {
+    await pause(millis);
+    this.#assertSafe();
+  }
+
+  async #eventually(what: string, check: () => Promise<Obstacle>): Promise<void> {
+    let obstacle: Obstacle = null;
+    const isMet = async (): Promise<boolean> => {
+      obstacle = await check();
+      this.#assertSafe();
+      return obstacle === null;
+    };
+    await until(what, EVENTUALLY, isMet, () => `Reason: ${obstacle}`, POLL_INTERVAL);
+  }
+
+  /** A node must run the whole service, and its status must be right about all online nodes. */
+  async #outage(): Promise<Obstacle> {
+    let obstacle: Obstacle = formatPlacement(this.#placement);
+    const serving = servingNodes(this.#placement);
+    for (const host of this.hosts.filter(({ name }) => serving.includes(name))) {
+      const status = await statusOf(host);
+      obstacle = status === null
+        ? `the service runs on ${host.name}, but hb status fails there`
+        : statusMismatch(status, this.#placement, [host.name, ...onlineNodes(status)]);
+      if (obstacle === null) break;
+    }
+    return obstacle;
+  }
+
+  /**
+   * One node must run the service, and every node's status must show that. Ends the maintenance mode or
+   * unmanage that `round` began. Never runs `hb cleanup`, which would hide a standstill.
+   */
+  async #unhealthy(round: Round | null): Promise<Obstacle> {
+    const names = this.hosts.map(({ name }) => name);
+    const suspension = round?.find(({ kind }) => kind === "suspend");
+    for (const host of this.hosts) {
+      const status = await statusOf(host);
+      if (status === null) return `hb status fails on ${host.name}`;
+      if (isSuspended(status)) {
+        if (suspension?.kind === "suspend") {
+          await this.nemesis.perform({ ...suspension, kind: "resume" }, host);
+        }
+        return `${host.name} reports maintenance mode or an unmanaged resource`;
+      }
+      const placement = this.#placement;
+      if (servingNodes(placement).length === 0 || duplicated(placement).length > 0) {
+        return formatPlacement(placement);
+      }
+      const online = onlineNodes(status);
+      if (online.length < names.length) return `${host.name} reports only [${online}] as online`;
+      const mismatch = statusMismatch(status, placement, names);
+      if (mismatch !== null) return mismatch;
+    }
+    return null;
+  }
+}
+
+async function statusOf(host: BootedHost): Promise<Snapshot | null> {
+  const { code, output } = await host.run("timeout", "5", "hb", "status", "--json");
+  return code === 0 ? JSON.parse(output).snapshot : null;
+}
+
+const onlineNodes = ({ nodes }: Snapshot): readonly string[] =>
+  nodes.filter(({ standing }) => standing === "online").map(({ name }) => name);
+
+const isSuspended = ({ maintenance, units }: Snapshot): boolean =>
+  maintenance || units.some(({ resources }) => resources.some(({ managed }) => !managed));

@@ -1,0 +1,177 @@
+/**
+ * The status page in a real browser. `deno task screenshots` runs this file with `--screenshots`, which
+ * makes the README's pictures anew.
+ */
+import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
+import type { Page } from "playwright-core";
+import { BAD_DAY, BROKEN_STANDBY, GOOD_DAY } from "./scenes.ts";
+import { eventually } from "../../unit/daemon/etcd_members.ts";
+import { CHROMIUM, Stage } from "./stage.ts";
+import { lowContrasts, namelessControls } from "./legibility.ts";
+
+const PICTURES = new URL("../../../docs/", import.meta.url).pathname;
+
+const SCHEMES = ["light", "dark"] as const;
+
+function browserTest(name: string, act: (stage: Stage) => Promise<void>): void {
+  Deno.test({
+    name: CHROMIUM === null ? `${name} (there is no chromium)` : name,
+    ignore: CHROMIUM === null,
+    // Playwright keeps timers of its own.
+    sanitizeOps: false,
+    sanitizeResources: false,
+    fn: async () => {
+      const stage = await Stage.open(GOOD_DAY);
+      try {
+        await act(stage);
+      } finally {
+        await stage.close();
+      }
+    },
+  });
+}
+
+/** Playwright's own way to wait needs `eval` in the page, which its policy refuses. */
+const until = (page: Page, condition: string) =>
+  eventually(condition, async () => await page.evaluate(condition) === true);
+
+browserTest(
+  "an open page changes without being loaded again, and keeps the focus",
+  async (stage) => {
+    const page = await stage.page(1280);
+    await page.evaluate("globalThis.isSame = true");
+    await page.focus("summary");
+    await page.evaluate("scrollTo(0, 40)");
+    const scrolled = await page.evaluate("scrollY");
+    stage.document = BAD_DAY;
+    await until(page, "document.title.startsWith('CRITICAL: shop: db is not running')");
+    assertMatch(
+      await page.textContent("h1") ?? "",
+      /^db is not running: .*; n2 is unreachable; web runs on n1/,
+    );
+    assertEquals(await page.textContent("#warnings code"), "hb cleanup postgres");
+    assertEquals(
+      await page.evaluate(
+        "[isSame, document.activeElement.tagName, scrollY, document.body.className]",
+      ),
+      [true, "SUMMARY", scrolled, "critical"],
+    );
+    stage.document = BROKEN_STANDBY;
+    await until(page, "document.title.startsWith('WARNING: ')");
+    assertStringIncludes(await page.textContent("h1") ?? "", "n2 is NOT ready to take over");
+    assertStringIncludes(await page.textContent("body") ?? "", 'unknown directive "<b>"');
+    assertStringIncludes(await page.textContent("#node-n2") ?? "", "not ready");
+    stage.document = GOOD_DAY;
+    await until(page, "document.title.startsWith('OK: ')");
+    assertEquals(await page.locator("#warnings").count(), 0);
+    assertEquals(stage.complaints, []);
+  },
+);
+
+browserTest(
+  "it says that it is stale once the server is gone, and recovers with it",
+  async (stage) => {
+    const page = await stage.page(1280);
+    await until(page, "document.querySelector('#made time').textContent !== ''");
+    const green = await page.getAttribute("link[rel=icon]", "href");
+    await stage.fallSilent();
+    await until(page, "document.title.startsWith('STALE: OK: ')");
+    assertMatch(
+      await page.textContent("#stale") ?? "",
+      /^\s*STALE: no update since .* 2026\.\s+The status below is \d+ s old\.\s*$/,
+    );
+    assertEquals(
+      await page.evaluate("getComputedStyle(document.querySelector('main')).filter"),
+      "grayscale(1)",
+    );
+    assert(await page.getAttribute("link[rel=icon]", "href") !== green);
+    await stage.serve();
+    await until(page, "document.title.startsWith('OK: ')");
+    assertEquals(await page.isVisible("#stale"), false);
+    // The browser itself complains of the connections that it lost.
+    assertEquals(stage.complaints.filter((text) => !text.includes("net::ERR_")), []);
+  },
+);
+
+browserTest(
+  "the summary of the latest incident is above the events and follows them",
+  async (stage) => {
+    const page = await stage.page(1280);
+    assertMatch(await page.innerText("#incident"), /Cause\s+Runtime change: n2 is put in standby/);
+    stage.document = BAD_DAY;
+    await until(page, "document.querySelector('#incident').textContent.includes('declared dead')");
+    assertMatch(
+      await page.innerText("#incident"),
+      /Action\s+Started db_ip on n1[^]*Downtime\s+Not measured\s+Events of n2 are missing/,
+    );
+    assertEquals(await page.locator("#incident + #events").count(), 1);
+  },
+);
+
+browserTest("it can be read and used at all widths, in both schemes", async (stage) => {
+  const changed = (changes: Partial<typeof GOOD_DAY.snapshot>) => ({
+    ...GOOD_DAY,
+    snapshot: { ...GOOD_DAY.snapshot, ...changes },
+  });
+  const others = [changed({ maintenance: true }), changed({ warnings: ["the disk is full"] })];
+  for (const document of [GOOD_DAY, BAD_DAY, ...others]) {
+    stage.document = document;
+    for (const width of [360, 1440]) {
+      for (const scheme of SCHEMES) {
+        const page = await stage.page(width, scheme);
+        const wide = await page.evaluate("document.documentElement.scrollWidth");
+        assertEquals(wide, width, `${width} ${scheme}`);
+        assertEquals(await page.evaluate(lowContrasts), [], `${width} ${scheme}`);
+        assertEquals(await page.evaluate(namelessControls), []);
+        assertLess((await page.content()).length, 50_000);
+        await page.context().close();
+      }
+    }
+  }
+  assertEquals(stage.complaints, []);
+});
+
+browserTest("a keyboard reaches what can be opened, and shows where it is", async (stage) => {
+  const page = await stage.page(1280);
+  await page.keyboard.press("Tab");
+  assertEquals(await page.evaluate("document.activeElement.tagName"), "SUMMARY");
+  assertEquals(
+    await page.evaluate("getComputedStyle(document.activeElement).outlineStyle"),
+    "solid",
+  );
+  await page.keyboard.press("Enter");
+  assert(await page.isVisible("dl"));
+});
+
+browserTest("without scripts it is whole, and loads itself again", async (stage) => {
+  const page = await stage.page(1280, "light", { javaScriptEnabled: false });
+  assertStringIncludes(await page.textContent("h1") ?? "", "web and db run on n1");
+  assert(await page.isVisible("dl"));
+  stage.document = BAD_DAY;
+  await page.locator("body.critical").waitFor({ timeout: 60_000 });
+});
+
+browserTest("foreign text stays text", async (stage) => {
+  const evil =
+    `<img src=x onerror="globalThis.isHit=1"><script>globalThis.isHit=1</script>\u202e\u0007`;
+  const page = await stage.page(1280);
+  stage.document = {
+    ...GOOD_DAY,
+    snapshot: { ...GOOD_DAY.snapshot, warnings: [evil], cluster: evil },
+  };
+  await until(page, "document.querySelector('#warnings') !== null");
+  const said = await page.textContent("#warnings li") ?? "";
+  assertStringIncludes(said, "<script>globalThis.isHit=1</script>\\u202e\\u0007");
+  assertEquals(await page.evaluate("[globalThis.isHit, document.images.length]"), [undefined, 0]);
+  assertEquals(stage.complaints, []);
+});
+
+if (Deno.args.includes("--screenshots")) {
+  browserTest("the README's pictures are made", async (stage) => {
+    for (const [name, document] of [["good", GOOD_DAY], ["bad", BAD_DAY]] as const) {
+      stage.document = document;
+      const page = await stage.page(1200, "light", { height: 760 });
+      await page.screenshot({ path: `${PICTURES}status-${name}-day.png` });
+    }
+  });
+}

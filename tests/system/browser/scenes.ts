@@ -1,0 +1,217 @@
+/** What the page is looked at with: a shop of two nodes on a good day, and on a bad one. */
+import { type Event, nodeName, resourceId, unitName } from "../../../src/model/mod.ts";
+import type { StatusDocument } from "../../../src/views/status/mod.ts";
+import {
+  documentOf,
+  entry,
+  eth0,
+  eth1,
+  n1,
+  n2,
+  on,
+  ownView,
+  peerView,
+  resource,
+  unit,
+  WALL,
+  webOn,
+} from "../../unit/views/status/documents.ts";
+
+const HOUR = 3_600_000;
+const ago = (hours: number) => WALL - hours * HOUR;
+
+/** An hour of keepalives each second, some of them a little late. */
+const silences = (...late: readonly (readonly [minute: number, silent: number])[]) =>
+  Array.from(
+    { length: 60 },
+    (_, minute) => late.find(([each]) => each === minute)?.[1] ?? 1010 + (minute * 37) % 90,
+  );
+
+const telling = (...events: readonly (readonly [hours: number, event: Event])[]) =>
+  events.map(([hours, event]) => ({ wall: ago(hours), event }));
+
+const operation = (id: string, action: "start" | "stop", took: number): Event => ({
+  kind: "operation",
+  resource: resourceId(id),
+  action,
+  good: true,
+  meaning: "ok",
+  reason: "",
+  took,
+});
+
+const databases = (...places: readonly ReturnType<typeof on>[]) =>
+  unit([resource("db_ip", "hb:vip", places), resource("postgres", "systemd:postgresql", places)], {
+    name: unitName("db"),
+  });
+
+const BEFORE = telling(
+  [9.2, { kind: "setting", what: "n2 is put in standby", by: n1, user: "alice" }],
+  [9.1994, operation("postgres", "stop", 1830)],
+  [9.1991, operation("postgres", "start", 940)],
+  [8.9, { kind: "setting", what: "n2 is online again", by: n1, user: "alice" }],
+  [2.5, { kind: "peerLate", node: n2, silent: 5100 }],
+  [2.4995, { kind: "peerRecovered", node: n2, silent: 5900 }],
+);
+
+const ACTIVITY: StatusDocument["activity"] = [
+  {
+    unit: "web",
+    spans: [
+      { from: ago(24), to: ago(16.5), on: ["n2"] },
+      { from: ago(15.8), to: ago(0), on: ["n1"] },
+    ],
+  },
+  {
+    unit: "db",
+    spans: [
+      { from: ago(24), to: ago(16.5), on: ["n2"] },
+      { from: ago(15.8), to: ago(9.2), on: ["n2"] },
+      { from: ago(9.2), to: ago(0), on: ["n1"] },
+    ],
+  },
+];
+
+const WEB_FAILOVER = { unit: unitName("web"), from: n1, to: n2 };
+
+export const GOOD_DAY: StatusDocument = documentOf({
+  nodes: [
+    ownView(),
+    peerView({
+      worstSilence: 5900,
+      readiness: { verified: true, failed: [], inconclusive: [], excluded: [] },
+      links: [
+        { link: eth0, up: true, heardAgo: 120, gaps: silences([22, 2100], [41, 1600]) },
+        { link: eth1, up: true, heardAgo: 121, gaps: silences([22, 3300]) },
+      ],
+    }),
+  ],
+  units: [
+    unit(webOn(on(n1, "started"), on(n2, "stopped"))),
+    databases(on(n1, "started"), on(n2, "stopped")),
+  ],
+}, {
+  events: BEFORE,
+  activity: ACTIVITY,
+  deadtime: 12_000,
+  failover: { units: [{ ...WEB_FAILOVER, state: "ready", obstacles: [] }] },
+});
+
+const failed = {
+  failcount: 1_000_000,
+  lastFailure: entry({
+    status: 1,
+    meaning: "error",
+    reason: "data directory is not mounted",
+    wall: ago(0.1),
+    took: 2140,
+  }),
+};
+
+/** n2 has died, and the database does not start on the node that is left. */
+export const BAD_DAY: StatusDocument = documentOf({
+  coordinator: n1,
+  nodes: [
+    ownView(),
+    peerView({
+      standing: "offline",
+      state: "offline",
+      because: "silent",
+      heardAgo: 380_000,
+      hearsUs: null,
+      links: [
+        {
+          link: eth0,
+          up: false,
+          heardAgo: 380_000,
+          gaps: silences([53, 30_000], [54, 90_000], [55, 9e5], [56, 9e5], [57, 9e5], [58, 9e5], [
+            59,
+            9e5,
+          ]),
+        },
+        {
+          link: eth1,
+          up: false,
+          heardAgo: 380_000,
+          gaps: silences([50, 7000], [53, 30_000], [54, 90_000], [55, 9e5], [56, 9e5], [57, 9e5], [
+            58,
+            9e5,
+          ], [59, 9e5]),
+        },
+      ],
+    }),
+  ],
+  quorum: { held: true, votes: 1, of: 2, waitsFor: [] },
+  units: [
+    unit(webOn(on(n1, "started"))),
+    {
+      ...databases(on(n1, "stopped", failed)),
+      holder: null,
+      holders: [],
+      blocked: "postgres failed too often on n1 (data directory is not mounted); run: " +
+        "hb cleanup postgres",
+    },
+  ],
+}, {
+  events: [
+    ...BEFORE,
+    ...telling(
+      [0.106, { kind: "peerDead", node: nodeName("n2"), silent: 12_000 }],
+      [0.106, {
+        kind: "link",
+        link: eth0,
+        node: n2,
+        up: false,
+        why: "no heartbeat within deadtime",
+      }],
+      [0.1059, operation("db_ip", "start", 60)],
+      [0.1053, {
+        ...operation("postgres", "start", 2140),
+        good: false,
+        meaning: "error",
+        reason: "data directory is not mounted",
+      } as Event],
+      [0.1052, { kind: "blocked", unit: unitName("db"), why: "postgres failed too often on n1" }],
+    ),
+  ],
+  activity: [
+    ACTIVITY[0]!,
+    {
+      unit: "db",
+      spans: [
+        { from: ago(24), to: ago(16.5), on: ["n2"] },
+        { from: ago(15.8), to: ago(0.3), on: ["n2"] },
+        { from: ago(0.3), to: ago(0), on: [] },
+      ],
+    },
+  ],
+  deadtime: 12_000,
+});
+
+const BROKEN_NGINX = {
+  unit: unitName("web"),
+  resource: resourceId("nginx"),
+  reason: 'preflight nginx failed: exit status 1: [emerg] unknown directive "<b>" in ' +
+    "/etc/nginx/nginx.conf:12; nginx: configuration file /etc/nginx/nginx.conf test failed",
+};
+
+export const BROKEN_STANDBY: StatusDocument = {
+  ...GOOD_DAY,
+  failover: {
+    units: [{
+      ...WEB_FAILOVER,
+      state: "unready",
+      obstacles: [{
+        node: n2,
+        reason: "n2 failed the readiness verification of nginx",
+        remedy: "fix the cause on n2",
+      }],
+    }],
+  },
+  snapshot: {
+    ...GOOD_DAY.snapshot,
+    nodes: GOOD_DAY.snapshot.nodes.map((node) =>
+      node.readiness ? { ...node, readiness: { ...node.readiness, failed: [BROKEN_NGINX] } } : node
+    ),
+  },
+};

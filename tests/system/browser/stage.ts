@@ -1,0 +1,115 @@
+/** The status page of any document, served as the daemon does it, in a Chromium of its own. */
+import { type Browser, chromium, type Page } from "playwright-core";
+import { LiveFeed } from "../../../src/daemon/http/live_feed.ts";
+import { StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
+import {
+  type Incident,
+  latestIncident,
+  liveUpdate,
+  statusApp,
+  type StatusDocument,
+} from "../../../src/views/status/mod.ts";
+
+/** Null: there is none on the PATH. */
+export const CHROMIUM: string | null = await find([
+  "chromium",
+  "chromium-browser",
+  "google-chrome",
+]);
+
+const FLAGS = [
+  "--disable-gpu",
+  "--disable-quic",
+  "--no-first-run",
+  "--disable-background-networking",
+  "--disable-component-update",
+  "--disable-sync",
+];
+
+const HERE = "127.0.0.1";
+
+const incidentOf = ({ madeBy: self, events, snapshot }: StatusDocument): Incident | null =>
+  latestIncident({
+    self,
+    events: events.map((event) => ({ ...event, node: self, level: "", text: "", line: "" })),
+    sources: [],
+    missing: snapshot.nodes.filter(({ standing }) => standing === "offline")
+      .map(({ name }) => ({ node: name, problem: "" })),
+  });
+
+export class Stage {
+  readonly #endpoint: StatusEndpoint;
+  /** What the browser has complained of: errors of the script, refusals by the policy. */
+  readonly complaints: string[] = [];
+  #port = 0;
+
+  private constructor(private readonly browser: Browser, public document: StatusDocument) {
+    const feed = new LiveFeed(() => liveUpdate(this.document, incidentOf(this.document)), 50, 500);
+    const app = statusApp(
+      () => this.document,
+      [],
+      () => feed.open(),
+      () => Promise.resolve(incidentOf(this.document)),
+    );
+    this.#endpoint = new StatusEndpoint(app.fetch, (problem) => {
+      throw new Error(problem);
+    });
+  }
+
+  static async open(document: StatusDocument): Promise<Stage> {
+    const browser = await chromium.launch({
+      executablePath: CHROMIUM ?? "",
+      args: FLAGS,
+      timeout: 120_000,
+    });
+    const stage = new Stage(browser, document);
+    await stage.serve();
+    return stage;
+  }
+
+  /** On the same port as before, if there was one. */
+  async serve(): Promise<void> {
+    await this.#endpoint.configure({ listen: { hostname: HERE, port: this.#port } });
+    this.#port = this.#endpoint.address()!.port;
+  }
+
+  /** The server goes away, with all streams. */
+  async fallSilent(): Promise<void> {
+    await this.#endpoint.close();
+  }
+
+  async page(
+    width: number,
+    scheme: "light" | "dark" = "light",
+    more: { readonly height?: number; readonly javaScriptEnabled?: boolean } = {},
+  ): Promise<Page> {
+    const { height = 900, ...options } = more;
+    const context = await this.browser.newContext({
+      viewport: { width, height },
+      colorScheme: scheme,
+      ...options,
+    });
+    const page = await context.newPage();
+    page.on("pageerror", (error) => this.complaints.push(error.message));
+    page.on("console", (said) => {
+      if (said.type() === "error" || said.type() === "warning") this.complaints.push(said.text());
+    });
+    await page.goto(`http://${HERE}:${this.#port}/`);
+    return page;
+  }
+
+  async close(): Promise<void> {
+    await this.browser.close();
+    await this.#endpoint.close();
+  }
+}
+
+async function find(names: readonly string[]): Promise<string | null> {
+  for (const directory of (Deno.env.get("PATH") ?? "").split(":")) {
+    for (const name of names) {
+      const path = `${directory}/${name}`;
+      if (await Deno.stat(path).then(({ isFile }) => isFile, () => false)) return path;
+    }
+  }
+  return null;
+}

@@ -1,0 +1,155 @@
+/**
+ * An address that a host outside the cluster has already: taken all the same and told of, or refused
+ * (`conflict = "refuse"`) with the reason in the status, until that host has given it up.
+ */
+import { assertEquals, assertLess } from "@std/assert";
+import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  ADDRESS,
+  DEADTIME,
+  EVENTUALLY,
+  scenario,
+  servedBy1,
+  SLACK,
+  tells,
+  UNIT,
+} from "./scenario.ts";
+
+const IPV6 = "fd00:77::200";
+
+/** The kernel says so. */
+const has = async (node: LabNode, address: string): Promise<boolean> =>
+  (await node.shell(`ip -o addr show to ${address}`)) !== "";
+
+for (const address of [ADDRESS, IPV6]) {
+  scenario(`${address} is refused while another host has it, and taken when it is free`, {
+    nodes: 3,
+    cluster: { nodes: ["n1", "n2"], groups: [{ name: UNIT, address, conflict: "refuse" }] },
+  }, async (lab) => {
+    const [n1, n2, stranger] = [lab.node(1), lab.node(2), lab.node(3)];
+    const nodad = address === IPV6 ? "nodad" : "";
+    await stranger.shell(`ip addr add ${address}/24 dev eth0 ${nodad}`);
+    const shown = await stranger.shell("ip -o link show eth0");
+    const mac = /ether (\S+)/.exec(shown)?.[1] ?? "none";
+    n1.start();
+    n2.start();
+    await until("both have refused it", EVENTUALLY, async () => {
+      const { output } = await n1.hb("status", "-1");
+      return output.split(`the address is in use by ${mac}`).length > 2;
+    }, () => n1.lastWords());
+    assertEquals([await has(n1, address), await has(n2, address)], [false, false]);
+
+    await stranger.shell(`ip addr del ${address}/24 dev eth0`);
+    assertEquals((await n1.hb("cleanup")).code, 0);
+    await until(
+      "one of them has it",
+      EVENTUALLY,
+      async () => await has(n1, address) !== await has(n2, address),
+      () => n1.lastWords(),
+    );
+  });
+}
+
+scenario("where nothing else is said it is taken, and the other host is told of", {
+  nodes: 3,
+  cluster: { nodes: ["n1", "n2"], groups: [{ name: UNIT, address: ADDRESS, prefer: ["n1"] }] },
+}, async (lab) => {
+  const [n1, n2, stranger] = [lab.node(1), lab.node(2), lab.node(3)];
+  await stranger.shell(`ip addr add ${ADDRESS}/24 dev eth0`);
+  n1.start();
+  n2.start();
+  await n1.sees(UNIT, "n1", EVENTUALLY);
+  await tells(n1, "addressAnswered", EVENTUALLY);
+});
+
+/** As a bond's does when its first card is taken out. The client has learnt the old one. */
+servedBy1("a card's new hardware address is announced at once", {}, async ({ n1, probe }) => {
+  // What its start has announced is over by then.
+  await pause(4000);
+  const changed = labNow();
+  await n1.shell("ip link set eth0 address 02:00:00:00:77:01");
+  const later = changed + 1000;
+  await until("the client is served", EVENTUALLY, () => probe.firstFrom("n1", later) !== null);
+  const gap = probe.longestGap(changed);
+  console.log(`a new hardware address: a client waited for ${Math.round(gap)} ms`);
+  assertLess(gap, 1000 + SLACK);
+  assertEquals(probe.firstFrom("n2", changed), null, "it moved");
+});
+
+servedBy1("one address more stops nothing", {}, async ({ lab, n1, probe }) => {
+  const file = await Deno.readTextFile(`${n1.room}/cluster.toml`);
+  const more = "10.77.0.201";
+  await lab.configure(file.replace(`${ADDRESS}/24`, `${ADDRESS}/24 ${more}/24`));
+  const changed = labNow();
+  for (const node of lab.nodes) node.signal("SIGHUP");
+  await until("it is there", EVENTUALLY, () => has(n1, more), () => n1.lastWords());
+  const done = (await n1.status())?.events.flatMap(({ event }) =>
+    event.kind === "operation" ? [event.action] : []
+  );
+  assertEquals([done?.at(-1), done?.includes("stop")], ["reload", false]);
+  console.log(`one address more: a client waited for ${Math.round(probe.longestGap(changed))} ms`);
+});
+
+/** Found by hand: after one start that had failed so, the service stayed down until `hb cleanup`. */
+for (const links of [["ucast"], ["ucast", "ucast"]] as const) {
+  servedBy1(`an interface that was off is used again once it is on: ${links.length} link(s)`, {
+    networks: links.length,
+    cluster: { links },
+  }, async ({ n1, n2, probe }) => {
+    const off = labNow();
+    await n1.shell("ip link set eth0 down");
+    await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", off) !== null);
+    console.log(`interface off: a client waited for ${Math.round(probe.longestGap(off))} ms`);
+
+    await n1.shell("ip link set eth0 up");
+    await tells(n1, "failuresForgotten", EVENTUALLY);
+    const crashed = await n2.crash();
+    await until(
+      "n1 answers",
+      EVENTUALLY,
+      () => probe.firstFrom("n1", crashed) !== null,
+      () => n1.lastWords(),
+    );
+  });
+}
+
+const BOTH = { networks: 2, cluster: { links: ["ucast", "ucast"] as const } };
+
+servedBy1(
+  "an address goes where its cable is in, though the nodes hear each other",
+  BOTH,
+  async (stage) => {
+    const { n1, probe, holding } = stage;
+    const pulled = labNow();
+    await n1.cables[0]?.unplug();
+    await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", pulled) !== null);
+    console.log(`cable out: a client waited for ${Math.round(probe.longestGap(pulled))} ms`);
+    await n1.cables[0]?.plug();
+    await pause(DEADTIME + 1000);
+    assertEquals([holding.holders(ADDRESS), holding.overlaps(ADDRESS)], [["n2"], []]);
+  },
+);
+
+servedBy1("a switch that fails moves nothing", BOTH, async ({ lab, probe }) => {
+  const failed = labNow();
+  for (const node of lab.nodes) await node.cables[0]?.unplug();
+  await pause(3000);
+  for (const node of lab.nodes) await node.cables[0]?.plug();
+  const back = labNow();
+  await until("n1 answers", EVENTUALLY, () => probe.firstFrom("n1", back) !== null);
+  assertEquals(probe.firstFrom("n2", failed), null);
+});
+
+servedBy1("a short loss of the only link's carrier stops nothing", {
+  cluster: { deadtime: "5s", initdead: "10s" },
+}, async ({ n1, probe }) => {
+  await n1.cables[0]?.unplug();
+  await pause(2500);
+  await n1.cables[0]?.plug();
+  const back = labNow();
+  await until("the client is served", EVENTUALLY, () => (probe.last?.at ?? 0) > back);
+  const stops = (await n1.status())?.events.filter(({ event }) =>
+    event.kind === "operation" && event.action === "stop"
+  );
+  assertEquals(stops, []);
+});

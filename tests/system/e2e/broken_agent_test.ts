@@ -1,0 +1,149 @@
+/**
+ * An agent that cannot be executed on one host of two says nothing of the service: that runs where the
+ * agent is well, goes on where it ran, and no node is fenced for it.
+ *
+ * Bounds: monitors every 500 ms, so within some seconds each has looked several times.
+ */
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { clusterFile, type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { ADDRESS, allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";
+
+const SERVICE = "service";
+
+const script = (interpreter: string): string =>
+  `#!${interpreter}
+case $1 in
+  start) touch /run/${SERVICE} ;;
+  stop) rm -f /run/${SERVICE} ;;
+  status) [ -e /run/${SERVICE} ] || exit 3 ;;
+esac
+`;
+
+const fileOn = ({ room }: LabNode): string => `${room}/init.d/${SERVICE}`;
+
+const runsOn = async (node: LabNode): Promise<boolean> =>
+  (await node.shell(`[ ! -e /run/${SERVICE} ] || echo yes`)).trim() === "yes";
+
+const warnings = async (node: LabNode): Promise<string> =>
+  (await node.status())?.snapshot.warnings.join("\n") ?? "";
+
+scenario("an agent that cannot be executed forbids its host alone, and fences nobody", {}, async (
+  lab,
+) => {
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  const power = await lab.powerSwitch();
+  await lab.configure(`${
+    clusterFile({
+      nodes: lab.names,
+      room: lab.room,
+      groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${SERVICE}`, prefer: ["n1"] }],
+    })
+  }
+[[fence]]
+name = "power"
+agent = "command"
+command = ["${power.command}"]
+`);
+  await Deno.writeTextFile(fileOn(n1), script("/bin/sh\r"), { mode: 0o755 });
+  await Deno.writeTextFile(fileOn(n2), script("/bin/sh"), { mode: 0o755 });
+  lab.nodes.forEach((node) => node.start());
+  await allSee(lab, "n2", EVENTUALLY);
+  assertEquals([await runsOn(n1), await runsOn(n2)], [false, true]);
+  const moved = await n1.hb("move", UNIT, "n1");
+  assertStringIncludes(moved.output, "has Windows line endings");
+
+  await n2.shell("mount -o remount,bind,noexec /etc/init.d");
+  const complaint = `/etc/init.d/${SERVICE} cannot be executed: /etc/init.d is mounted noexec`;
+  await until(
+    "that nobody can look at it is shown",
+    EVENTUALLY,
+    async () => (await warnings(n1)).includes(complaint),
+  );
+  assertEquals([await runsOn(n1), await runsOn(n2)], [false, true]);
+  await allSee(lab, "n2", EVENTUALLY);
+  await n2.shell("mount -o remount,bind,exec /etc/init.d");
+  await until(
+    "somebody can again",
+    EVENTUALLY,
+    async () => !(await warnings(n1)).includes(complaint),
+  );
+
+  await Deno.writeTextFile(fileOn(n1), script("/bin/sh"));
+  assertEquals((await n1.hb("cleanup", UNIT)).code, 0);
+  const back = await n1.hb("move", UNIT, "n1");
+  assertEquals(back.code, 0, back.output);
+  assertEquals([await runsOn(n1), await runsOn(n2)], [true, false]);
+  assertEquals(power.calls.filter(({ action }) => action !== "status"), []);
+});
+
+/** As several packages' scripts: 1 where LSB wants 3, and a stop that fails when nothing runs. */
+const CARELESS = `#!/bin/sh
+case $1 in
+  start) touch /run/${SERVICE} ;;
+  stop) rm /run/${SERVICE} ;;
+  status) [ -e /run/${SERVICE} ] || exit 1 ;;
+esac
+`;
+
+scenario("an init script that says 1 where it is stopped runs on one host, and moves", {}, async (
+  lab,
+) => {
+  for (const node of lab.nodes) await Deno.writeTextFile(fileOn(node), CARELESS, { mode: 0o755 });
+  await configure(lab, `lsb:${SERVICE}`);
+  lab.nodes.forEach((node) => node.start());
+  await movesOnce(lab);
+});
+
+/** Stands in for systemctl, with one unit: while /run/reexec is there systemd does not answer. */
+const SYSTEMCTL = `#!/bin/sh
+[ ! -e /run/reexec ] || {
+  echo "Message recipient disconnected from message bus without replying" >&2; exit 1
+}
+case "$*" in
+  *show*)
+    state=inactive; [ ! -e /run/${SERVICE} ] || state=active
+    printf 'LoadState=loaded\\nActiveState=%s\\nSubState=x\\nResult=success\\n' $state ;;
+  *start*) touch /run/${SERVICE} ;;
+  *stop*) rm -f /run/${SERVICE} ;;
+esac
+`;
+
+scenario("a systemd that does not answer for a while costs no unit its place", {}, async (lab) => {
+  for (const node of lab.nodes) {
+    await Deno.writeTextFile(`${node.room}/systemctl`, SYSTEMCTL, { mode: 0o755 });
+    await node.shell(
+      `mkdir -p /run/systemd/system && mount -t tmpfs tmpfs /usr/local/sbin &&
+        cp ${node.room}/systemctl /usr/local/sbin/`,
+    );
+  }
+  await configure(lab, `systemd:${SERVICE}`);
+  lab.nodes.forEach((node) => node.start());
+  await allSee(lab, "n1", EVENTUALLY);
+  const [n1] = lab.nodes;
+  const silence = async () => await n1!.shell("touch /run/reexec; (sleep 2; rm /run/reexec) &");
+  await silence();
+  await new Promise((resolve) => setTimeout(resolve, 3000));
+  const failures = async () =>
+    (await n1!.status())?.events.filter(({ event }) => event.kind === "failures");
+  assertEquals(await failures(), []);
+  await silence();
+  await movesOnce(lab);
+  assertEquals(await failures(), []);
+});
+
+const configure = async (lab: Lab, agent: string): Promise<void> =>
+  await lab.configure(clusterFile({
+    nodes: lab.names,
+    room: lab.room,
+    groups: [{ name: UNIT, address: ADDRESS, agent, prefer: ["n1"] }],
+  }));
+
+async function movesOnce(lab: Lab): Promise<void> {
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  await allSee(lab, "n1", EVENTUALLY);
+  assertEquals([await runsOn(n1), await runsOn(n2)], [true, false]);
+  const { code, output } = await n2.hb("standby", "n1");
+  assertEquals(code, 0, output);
+  await allSee(lab, "n2", EVENTUALLY);
+  assertEquals([await runsOn(n1), await runsOn(n2)], [false, true]);
+}

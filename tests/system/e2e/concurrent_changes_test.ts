@@ -1,0 +1,70 @@
+/** Concurrent `hb set` on different nodes, judged by the files. `PAIRS=100` extends the run. */
+import { assert, assertEquals, assertNotEquals } from "@std/assert";
+import { type LabNode, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import { ChangeLedger } from "../../support/lab/change_ledger.ts";
+import { allSee, EVENTUALLY, scenario } from "./scenario.ts";
+
+const PAIRS = Number(Deno.env.get("PAIRS") ?? 12);
+/** Milliseconds between the two commands, so that the second meets each phase of the first. */
+const OFFSETS = [0, 0, 10, 30, 60, 100, 200];
+
+const fileOf = (node: LabNode): Promise<string> => Deno.readTextFile(`${node.room}/cluster.toml`);
+
+scenario(`${PAIRS} pairs of concurrent hb set lose no acknowledged change`, {
+  nodes: 3,
+  cluster: { deadtime: "10s", initdead: "20s" },
+}, async (lab) => {
+  lab.nodes.forEach((node) => node.start());
+  await allSee(lab, "n1", EVENTUALLY);
+  const ledger = new ChangeLedger();
+
+  for (let pair = 0; pair < PAIRS; pair += 1) {
+    const results = await Promise.all([
+      ledger.set(lab.node(1 + pair % 3)),
+      pause(OFFSETS[pair % OFFSETS.length] ?? 0)
+        .then(() => ledger.set(lab.node(1 + (pair + 1 + pair % 2) % 3))),
+    ]);
+    const output = results.map((each) => `${each.marker}: ${each.output}`).join("");
+    assert(results.some(({ code }) => code === 0), output);
+    assertEquals(
+      ledger.markers("unknown"),
+      [],
+      `no definite result in a healthy cluster: ${output}`,
+    );
+    for (const node of lab.nodes) {
+      assertEquals(ledger.mismatch(node.name, await fileOf(node)), null, output);
+    }
+  }
+  console.log(`${ledger.markers("acknowledged").length} of ${2 * PAIRS} changes acknowledged`);
+
+  // A conflict is retried, so only a node that cannot write makes a refusal certain.
+  const n3 = lab.node(3);
+  await n3.shell(`mount --bind ${n3.room} ${n3.room} && mount -o remount,bind,ro ${n3.room}`);
+  for (const { code, output } of await Promise.all(lab.nodes.map((node) => ledger.set(node)))) {
+    assertNotEquals(code, 0, output);
+    assertEquals(ledger.markers("unknown"), [], output);
+  }
+  await n3.shell(`umount --lazy ${n3.room}`);
+
+  let problem: string | null = null;
+  await until(
+    "no file has a refused change",
+    EVENTUALLY,
+    async () => {
+      const stored = await n3.shell(
+        `grep -rsao --exclude=hb.log 'change_[0-9]*' ${
+          lab.nodes.map(({ room }) => room).join(" ")
+        } || :`,
+      );
+      problem = stored.split("\n").map((line) => ledger.refusedIn(line, line)).find(Boolean) ??
+        null;
+      return problem === null;
+    },
+    () => `${problem}`,
+    200,
+  );
+
+  const last = await ledger.set(n3);
+  assertEquals(last.code, 0, last.output);
+  assertEquals(await ledger.divergence(lab.nodes, fileOf), null);
+});

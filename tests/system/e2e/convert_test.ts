@@ -1,0 +1,96 @@
+/**
+ * From Heartbeat's files to a running cluster: two hosts with the names and addresses that the old files
+ * have, and nothing changed in the new one but where its keys are.
+ *
+ * Bounds: the takeover takes deadtime (30 s, as ha.cf says) and slack.
+ */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { type Lab, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { EVENTUALLY, scenario, SLACK } from "./scenario.ts";
+
+const DEADTIME = 30_000;
+const ADDRESS = "10.21.192.238";
+const UNIT = "nginx-group";
+
+const HA_CF = `debugfile /var/log/ha-debug
+logfile /var/log/ha-log
+logfacility local0
+crm on
+bcast eth0 # 广播心跳的网卡
+keepalive 2 # 心跳间隔（秒）
+deadtime 30 # 多久没有心跳就认为节点已死
+warntime 10
+initdead 120
+udpport 694
+baud 19200
+ucast eth0 192.168.1.2 # 对方的地址
+auto_failback on
+node node1
+node node2
+ping 192.168.12.1
+respawn hacluster /usr/lib64/heartbeat/ipfail
+respawn hacluster /usr/lib64/heartbeat/cibmon -d
+apiauth ipfail gid=haclient uid=hacluster
+apiauth cibmon gid=haclient uid=hacluster
+`;
+
+scenario("Heartbeat's files are converted, and their cluster starts and fails over", {
+  needs: { nginx: "nginx-light" },
+}, async (lab) => {
+  await makeHosts(lab);
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  const old = `${n1.room}/ha.d`;
+  await Deno.mkdir(old);
+  await Deno.writeTextFile(`${old}/ha.cf`, HA_CF);
+  await Deno.writeTextFile(`${old}/haresources`, `redhat6.4_3 ${ADDRESS} nginx\n`);
+  await Deno.writeTextFile(`${old}/authkeys`, "auth 1\n1 crc\n", { mode: 0o600 });
+
+  const { code, output } = await n1.hb("convert", old, "-o", `${n1.room}/new`);
+  assertEquals(code, 78, output);
+  assertStringIncludes(output, "haresources:1:1: error: redhat6.4_3");
+  const config = await Deno.readTextFile(`${n1.room}/new/cluster.toml`);
+  await lab.configure(config.replace("[cluster]\n", `$&keys = "${n1.room}/new/keys"\n`));
+
+  const probe = lab.probe(ADDRESS);
+  const holding = lab.watchHolding();
+  for (const node of lab.nodes) {
+    const checked = await node.hb("check", `${node.room}/cluster.toml`);
+    assertEquals(checked.code, 0, checked.output);
+    node.start();
+  }
+  await until("an answer", EVENTUALLY, () => probe.last !== null, () => n1.lastWords());
+  const [holder, other] = probe.last?.from === "n1" ? [n1, n2] : [n2, n1];
+  await other.sees(UNIT, holder === n1 ? "node1" : "node2", EVENTUALLY);
+
+  const crashed = await holder.crash();
+  await until(
+    `${other.name} answers`,
+    DEADTIME + EVENTUALLY,
+    () => probe.firstFrom(other.name, crashed) !== null,
+    () => other.lastWords(),
+  );
+  const gap = probe.longestGap(crashed);
+  console.log(`converted cluster, crash: the client waited ${Math.round(gap)} ms`);
+  assert(gap < DEADTIME + 2 * SLACK, `it took ${gap} ms of ${labNow() - crashed}`);
+  assertEquals(holding.overlaps(ADDRESS), []);
+});
+
+/** The names and networks of the old files; logs go nowhere near the host's. */
+async function makeHosts(lab: Lab): Promise<void> {
+  for (const [index, node] of lab.nodes.entries()) {
+    const number = index + 1;
+    await node.shell(`
+      hostname node${number}
+      ip addr add 192.168.1.${number}/24 dev eth0
+      ip addr add 10.21.192.${number}/24 dev eth0
+      ip route add 192.168.12.0/24 dev eth0
+      mount -t tmpfs tmpfs /var/log && mkdir /var/log/nginx`);
+  }
+  const [program = "", ...args] = lab.client.enter([
+    "sh",
+    "-c",
+    "ip addr add 10.21.192.100/24 dev eth0 && ip addr add 192.168.12.1/24 dev eth0",
+  ]);
+  const { success } = await new Deno.Command(program, { args }).output();
+  assert(success, "the client got its addresses");
+}

@@ -1,0 +1,89 @@
+/** A wrong firewall rule on one of two nodes. The client and the kernels judge the result. */
+import { assertEquals } from "@std/assert";
+import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  ADDRESS,
+  allSee,
+  EVENTUALLY,
+  holdsAlone,
+  kinds,
+  servedBy1,
+  type Stage,
+} from "./scenario.ts";
+
+const NFT = { nft: "nftables" };
+const TIMES = { deadtime: "2s", initdead: "3s" };
+/** Longer than deadtime and initdead, after which a wrong takeover would happen. */
+const WATCH = 4000;
+const CLIENT = "10.77.0.100";
+
+const dropInput = (node: LabNode, match: string): Promise<string> =>
+  node.shell(
+    "nft 'add table inet test; add chain inet test input { type filter hook input priority 0; }; " +
+      `add rule inet test input ${match} drop'`,
+  );
+
+async function warns(node: LabNode, text: string): Promise<void> {
+  const isShown = async (): Promise<boolean> =>
+    (await node.status())?.snapshot.warnings.some((warning) => warning.startsWith(text)) ?? false;
+  await until(`${node.name} warns: ${text}`, EVENTUALLY, isShown);
+}
+
+async function n1KeepsServing({ probe, holding }: Stage): Promise<void> {
+  const end = labNow() + WATCH;
+  await until("n1 still answers", EVENTUALLY, () => {
+    assertEquals(holding.holders(ADDRESS), ["n1"]);
+    return probe.firstFrom("n1", end) !== null;
+  });
+}
+
+servedBy1("the node that still reaches the ping node serves the client", {
+  needs: NFT,
+  // The interval is longer than deadtime, so the result depends on the extra pings.
+  cluster: { ...TIMES, more: `[[ping]]\naddress = "${CLIENT}"\ninterval = "30s"` },
+}, async (stage) => {
+  const { lab, n1, n2, probe, holding } = stage;
+  await dropInput(n2, "iifname eth0");
+  await n1KeepsServing(stage);
+  await warns(n2, "Node isolated");
+  await n2.shell("nft delete table inet test");
+  await allSee(lab, "n1", EVENTUALLY);
+
+  const disconnected = labNow();
+  await n1.cutSilently();
+  await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", disconnected) !== null);
+  await holdsAlone(holding, "n2", EVENTUALLY);
+});
+
+servedBy1("a rebooted standby does not take over from an active node that drops heartbeats", {
+  needs: NFT,
+  cluster: TIMES,
+}, async (stage) => {
+  const { n1, n2, holding } = stage;
+  await dropInput(n1, "meta l4proto udp");
+  await n2.crash();
+  await n2.powerOn();
+  n2.start();
+  await warns(n2, "Takeover held back");
+  await n1KeepsServing(stage);
+  assertEquals(holding.overlaps(ADDRESS), []);
+});
+
+servedBy1("a node that boots with blocked heartbeats waits while the virtual IP answers pings", {
+  needs: NFT,
+  cluster: TIMES,
+}, async (stage) => {
+  const { n1, n2, holding } = stage;
+  await n2.crash();
+  for (const node of [n1, n2]) await dropInput(node, "meta l4proto udp");
+  await n2.powerOn();
+  await warns(n2, `Takeover held back: virtual IP ${ADDRESS} answers pings`);
+  await n1KeepsServing(stage);
+  assertEquals(holding.overlaps(ADDRESS), []);
+  await n1.crash();
+  await holdsAlone(holding, "n2", EVENTUALLY);
+
+  // The node's own replies must not renew the hold.
+  await pause(1500);
+  assertEquals((await kinds(n2)).filter((kind) => kind === "addressHold").length, 2);
+});

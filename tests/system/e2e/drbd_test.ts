@@ -1,0 +1,127 @@
+/**
+ * config/mariadb-drbd.toml with DRBD's own agent. There is no DRBD in a container, so `drbdadm` and
+ * `drbdsetup` are stand-ins that keep DRBD's promises: what was written is on both hosts, and a second
+ * primary is refused. The disk is a directory, and the lab's web server stands for MariaDB.
+ */
+import { assertEquals } from "@std/assert";
+import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { ADDRESS, EVENTUALLY, holdsAlone, scenario } from "./scenario.ts";
+
+const AGENT = "/usr/lib/ocf/resource.d/linbit/drbd";
+const FILESYSTEM = "/usr/lib/ocf/resource.d/heartbeat/Filesystem";
+const MOUNTED = "/srv";
+
+/** In the lab's room: what each node's DRBD is, by its name, and the data. */
+const STATE = "drbd";
+
+/** Both programs. `$STATE/NODE` has the role; where it is missing DRBD is not configured there. */
+const standIn = (room: string): string =>
+  `#!/bin/bash
+cd ${room}/${STATE}
+own=$(uname -n)
+case $own in n1) peer=n2 ;; *) peer=n1 ;; esac
+case " $* " in
+*" --version "*) echo DRBD_KERNEL_VERSION_CODE=0x090200; echo DRBDADM_VERSION_CODE=0x091600 ;;
+*" sh-dev "*) echo /dev/drbd0 ;;
+*" events2 "*)
+  if [ -e $own ]; then
+    state="Connecting role:Unknown" disk=DUnknown
+    [ ! -e $peer ] || state="Connected role:$(cat $peer)" disk=UpToDate
+    echo "exists resource name:mysql role:$(cat $own) suspended:no"
+    echo "exists connection name:mysql peer-node-id:1 conn-name:$peer connection:$state"
+    echo "exists device name:mysql volume:0 minor:0 disk:UpToDate client:no quorum:yes"
+    echo "exists peer-device name:mysql peer-node-id:1 conn-name:$peer volume:0 peer-disk:$disk"
+  fi
+  echo "exists -" ;;
+*" new-resource "*) echo Secondary >$own ;;
+*" secondary "*)
+  ! mountpoint -q ${MOUNTED} || { echo "State change failed: Device is held open" >&2; exit 11; }
+  echo Secondary >$own ;;
+*" primary "*)
+  if [ "$(cat $peer 2>/dev/null)" = Primary ]; then
+    echo "$own while $peer was primary" >>refused
+    echo "State change failed: Multiple primaries not allowed by config" >&2; exit 11
+  fi
+  echo Primary >$own ;;
+*" down "*) rm -f $own ;;
+esac
+`;
+
+/** The example as it is shipped, with the lab's names, addresses and fence device, and another service. */
+async function exampleFor(lab: Lab): Promise<string> {
+  const path = new URL("../../../config/mariadb-drbd.toml", import.meta.url);
+  const links = /\[\[link\]\][^[]*\[\[link\]\][^[]*/;
+  const addresses = lab.names.map((name, at) => `${name} = "10.77.0.${at + 1}"`).join(", ");
+  const { command } = await lab.powerSwitch();
+  return (await Deno.readTextFile(path))
+    .replaceAll('"fence_ipmilan"', '"command"')
+    .replaceAll(/^params = \{ ip = .*$/gm, `command = ["${command}"]`)
+    .replace("[[fence]]", '[fencing]\naction = "off"\npanic = ["true"]\n[[fence]]')
+    .replace(
+      'name = "db"',
+      `name = "db"\nkeepalive = "200ms"\ndeadtime = "2s"
+initdead = "5s"\nkeys = "${lab.room}/keys"`,
+    )
+    .replace(links, `[[link]]\nkind = "ucast"\ninterface = "eth0"\naddresses = { ${addresses} }\n`)
+    // The instance that starts last sees its peer and would get the higher score, overriding `prefer`.
+    .replace("{ drbd_resource", '{ adjust_master_score = "0 10 10000 10000", drbd_resource')
+    .replace('"witness"', '"n3"')
+    .replaceAll(/"node(\d)"/g, '"n$1"')
+    .replace('"/dev/drbd0"', `"${lab.room}/${STATE}/data"`)
+    .replace('"/var/lib/mysql", fstype = "xfs"', `"${MOUNTED}", fstype = "none", options = "bind"`)
+    .replace('"systemd:mariadb"', `"lsb:${lab.service}"`)
+    .replace("192.168.1.100", ADDRESS);
+}
+
+scenario(
+  "config/mariadb-drbd.toml: the disk is mounted where DRBD is promoted, and data go along",
+  {
+    nodes: 3,
+    needs: { [AGENT]: "drbd-utils", [FILESYSTEM]: "resource-agents", modprobe: "kmod" },
+    rootOnly: true,
+  },
+  async (lab) => {
+    const [n1, n2] = [lab.node(1), lab.node(2)];
+    const state = `${lab.room}/${STATE}`;
+    await Deno.mkdir(`${state}/data`, { recursive: true });
+    await Deno.writeTextFile(`${state}/stand-in`, standIn(lab.room), { mode: 0o755 });
+    // The agent asks for a kernel module's file and a block device.
+    const agent = (await Deno.readTextFile(AGENT))
+      .replace("test -f /proc/drbd", "true").replaceAll("test -b $dev", "true");
+    await Deno.writeTextFile(`${state}/agent`, agent, { mode: 0o755 });
+    for (const node of [n1, n2]) {
+      await node.shell(`mount --bind ${state}/agent ${AGENT}
+      for program in drbdadm drbdsetup; do mount --bind ${state}/stand-in /sbin/$program; done`);
+    }
+    await lab.configure(await exampleFor(lab));
+    const holding = lab.watchHolding();
+    const serves = async (node: LabNode) => {
+      await holdsAlone(holding, node.name, EVENTUALLY);
+      await node.sees("mysql", node.name, EVENTUALLY);
+      assertEquals(await Deno.readTextFile(`${state}/${node.name}`), "Primary\n");
+    };
+    lab.nodes.forEach((node) => node.start());
+    await serves(n1);
+    await n1.shell(`echo first >>${MOUNTED}/rows`);
+
+    const moved = await n1.hb("move", "mysql", "n2");
+    assertEquals(moved.code, 0, moved.output);
+    await serves(n2);
+    await n2.shell(`echo second >>${MOUNTED}/rows`);
+
+    await n2.crash();
+    await Deno.remove(`${state}/n2`);
+    await serves(n1);
+    assertEquals(await n1.shell(`cat ${MOUNTED}/rows`), "first\nsecond\n");
+    await n2.powerOn();
+    await until(
+      "n2 copies again",
+      EVENTUALLY,
+      async () => (await Deno.readTextFile(`${state}/n2`).catch(() => "")) === "Secondary\n",
+      () => n1.lastWords(),
+    );
+    await serves(n1);
+    const refused = await Deno.readTextFile(`${state}/refused`).catch(() => "");
+    assertEquals(refused, "", "one was promoted before the other was demoted");
+  },
+);

@@ -1,0 +1,55 @@
+/** A cluster without resources gets its service from commands alone. The kernel and a client judge. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { until } from "../../../src/cli/demo/lab/mod.ts";
+import { ADDRESS, allSee, EVENTUALLY, holdsAlone, scenario, UNIT } from "./scenario.ts";
+
+scenario(
+  "commands add a service, remove it and add it again",
+  { cluster: { groups: [], deadtime: "10s", initdead: "30s" } },
+  async (lab) => {
+    const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
+    const hb = async (command: string): Promise<void> => {
+      const { code, output } = await lab.node(2).hb(...command.split(" "));
+      assertEquals(code, 0, `hb ${command}: ${output}`);
+    };
+    lab.nodes.forEach((node) => node.start());
+    for (const node of lab.nodes) {
+      await until(`${node.name} has a DC and an online peer`, EVENTUALLY, async () => {
+        const snapshot = (await node.status())?.snapshot;
+        return snapshot !== undefined && snapshot.coordinator !== null &&
+          snapshot.nodes.every(({ state }) => state === "online");
+      });
+    }
+    const addVip = `resource add vip hb:vip address=${ADDRESS}/24 interface=eth0 --group ${UNIT}`;
+    await hb(addVip);
+    await hb(`resource add server lsb:${lab.service} --group ${UNIT}`);
+    await hb(`constraint add location ${UNIT} n1 --score -INFINITY`);
+    await until("n2 serves the client", EVENTUALLY, () => probe.last?.from === "n2");
+    await allSee(lab, "n2", EVENTUALLY);
+
+    // Only n2 runs the server, so n2 must try the check that n1 proposes.
+    const setCheck = (port: number) =>
+      lab.node(1).hb("set", "resource.server.check.tcp", `127.0.0.1:${port}`);
+    assertMatch(
+      (await setCheck(81)).output,
+      /n2 rejected .*connection refused.*Nothing was changed/s,
+    );
+    assertMatch((await setCheck(80)).output, /On n2, .* passed.*The configuration is active/s);
+
+    await hb(`resource remove ${UNIT}`);
+    await until(
+      "no node has the virtual IP",
+      EVENTUALLY,
+      () => holding.holders(ADDRESS).length === 0,
+    );
+    await until(
+      "the server has stopped",
+      EVENTUALLY,
+      async () => (await lab.node(2).shell("ss -Hltn sport = :80")).trim() === "",
+    );
+
+    await hb("standby n1");
+    await hb(addVip);
+    await holdsAlone(holding, "n2", EVENTUALLY);
+  },
+);

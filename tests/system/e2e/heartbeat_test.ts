@@ -1,0 +1,246 @@
+/**
+ * hb beside Debian's Heartbeat 3.0.6, on real kernels: each takes over from the other in each way that there
+ * is, and a live cluster is rolled from the one to the other.
+ *
+ * Heartbeat's part of a handover is a chain of shell scripts, which takes long on a busy machine: how long the
+ * client waited is printed, and judged is who held the address, and in which order.
+ */
+import { assertEquals } from "@std/assert";
+import {
+  clusterFile,
+  type Holding,
+  type Lab,
+  type LabNode,
+  labNow,
+  type Probe,
+  until,
+} from "../../../src/cli/demo/lab/mod.ts";
+import {
+  HEARTBEAT,
+  HeartbeatNode,
+  type HeartbeatSettings,
+  installHeartbeat,
+} from "./heartbeat_node.ts";
+import { ADDRESS, EVENTUALLY, holdsAlone, scenario, UNIT } from "./scenario.ts";
+
+/** In seconds: a busy machine must not make anybody dead. */
+const DEADTIME = 4;
+
+interface Beside {
+  readonly lab: Lab;
+  readonly n1: LabNode;
+  readonly n2: LabNode;
+  /** Heartbeat on n1 and n2, where it is started there. */
+  readonly heartbeats: readonly [HeartbeatNode, HeartbeatNode];
+  readonly probe: Probe;
+  readonly holding: Holding;
+  /** cluster.toml of hb's own cluster, after the roll. */
+  readonly plain: string;
+}
+
+function besideHeartbeat(
+  name: string,
+  autoFailback: HeartbeatSettings["autoFailback"],
+  play: (beside: Beside) => Promise<void>,
+): void {
+  scenario(name, { needs: { [HEARTBEAT]: "heartbeat" }, rootOnly: true }, async (lab) => {
+    const [n1, n2] = [lab.node(1), lab.node(2)];
+    const heartbeats = [new HeartbeatNode(n1), new HeartbeatNode(n2)] as const;
+    for (const node of lab.nodes) {
+      await installHeartbeat(node, {
+        autoFailback,
+        haresources: [`n1 IPaddr::${ADDRESS}/24/eth0 ${lab.service}`],
+        addresses: ["10.77.0.1", "10.77.0.2"],
+        deadtime: DEADTIME,
+      });
+    }
+    const plain = clusterFile({
+      nodes: lab.names,
+      room: lab.room,
+      deadtime: `${DEADTIME}s`,
+      initdead: `${DEADTIME * 2}s`,
+      autoFailback: autoFailback === "on",
+      groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],
+    });
+    const legacy = `legacy_failback = ${autoFailback === "legacy"}`;
+    await lab.configure(`${plain}\n[compat]\nheartbeat3 = true\n${legacy}\n`);
+    const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
+    try {
+      await play({ lab, n1, n2, heartbeats, probe, holding, plain });
+    } catch (cause) {
+      for (const heartbeat of heartbeats) console.error(await heartbeat.log());
+      throw cause;
+    } finally {
+      for (const heartbeat of heartbeats) await heartbeat.end();
+    }
+    assertEquals(holding.overlaps(ADDRESS), []);
+  });
+}
+
+/** Waits until `node` alone holds the address, and the client is served by it; tells what it missed. */
+async function servedBy(
+  { probe, holding }: Beside,
+  node: string,
+  what: string,
+  since: number,
+): Promise<void> {
+  await until(`${node} answers after ${what}`, EVENTUALLY, () => probe.last?.from === node);
+  await holdsAlone(holding, node, EVENTUALLY);
+  console.log(`${what}: the client missed ${Math.round(probe.longestGap(since))} ms`);
+}
+
+const sees = (heartbeat: HeartbeatNode, node: string, status: string) =>
+  until(
+    `Heartbeat sees ${node} ${status}`,
+    EVENTUALLY,
+    async () => await heartbeat.statusOf(node) === status,
+    () => heartbeat.log(),
+  );
+
+/** Both have joined, and Heartbeat takes commands: until then it passes them over, and says nothing. */
+const haveJoined = (heartbeat: HeartbeatNode, hb: LabNode) =>
+  until(
+    `Heartbeat has agreed with ${hb.name}`,
+    EVENTUALLY,
+    async () => {
+      if ((await hb.status())?.snapshot.phase !== "joined") return false;
+      const log = await heartbeat.log();
+      const begins = [`Heartbeat restart on node ${hb.name}`, "Starting heartbeat 3"]
+        .map((line) => log.lastIndexOf(line));
+      return /status active[^]*remote resource transition completed/
+        .test(log.slice(Math.max(0, ...begins)));
+    },
+    () => heartbeat.log(),
+  );
+
+/** Nothing is on its way any more, as Heartbeat sees it. */
+const isSettled = (heartbeat: HeartbeatNode, held: readonly string[]) =>
+  until(
+    `Heartbeat holds ${held.join(" or ")}`,
+    EVENTUALLY,
+    async () => held.includes(await heartbeat.resourceStatus()),
+    async () => `${await heartbeat.resourceStatus()}\n${await heartbeat.log()}`,
+  );
+
+besideHeartbeat(
+  "a live Heartbeat cluster is rolled to hb: each node replaced, then its protocol left",
+  "off",
+  async (beside) => {
+    const { lab, n1, n2, heartbeats: [one, two], probe, plain } = beside;
+    one.start();
+    two.start();
+    await servedBy(beside, "n1", "the start of both", labNow());
+    await isSettled(one, ["local"]);
+    const began = labNow();
+
+    await two.stop();
+    n2.start();
+    await haveJoined(one, n2);
+    await isSettled(one, ["local", "all"]);
+    await servedBy(beside, "n1", "n2 replaced by hb", began);
+
+    const moved = labNow();
+    assertEquals((await one.standby("all")).code, 0);
+    await servedBy(beside, "n2", "hb_standby on n1", moved);
+    await isSettled(one, ["none"]);
+
+    const replaced = labNow();
+    await one.stop();
+    n1.start();
+    await n1.sees(UNIT, "n2", EVENTUALLY);
+    await servedBy(beside, "n2", "n1 replaced by hb", replaced);
+
+    const left = labNow();
+    const service = n2.processes("nginx");
+    await lab.configure(plain);
+    for (const node of lab.nodes) node.signal("SIGHUP");
+    for (const node of lab.nodes) {
+      await until(
+        `${node.name} is a member of hb's own cluster`,
+        EVENTUALLY,
+        async () => {
+          const snapshot = (await node.status())?.snapshot;
+          return snapshot?.epoch !== null && snapshot?.phase === "joined" &&
+            snapshot.units.every(({ holder }) => holder === "n2");
+        },
+        () => node.lastWords(),
+      );
+    }
+    await servedBy(beside, "n2", "Heartbeat's protocol left", left);
+    assertEquals(n2.processes("nginx"), service, "the service was started again");
+    const order = probe.answers.filter(({ at }) => at >= began).map(({ from }) => from)
+      .filter((from, index, all) => from !== all[index - 1]);
+    assertEquals(order, ["n1", "n2"]);
+  },
+);
+
+besideHeartbeat(
+  "hb beside Heartbeat: taken and given by command, by a planned stop and by a crash of either",
+  "off",
+  async (beside) => {
+    const { n1, n2, heartbeats: [one] } = beside;
+    one.start();
+    n2.start();
+    await servedBy(beside, "n1", "the start of both", labNow());
+    await haveJoined(one, n2);
+    await isSettled(one, ["local"]);
+
+    const given = labNow();
+    assertEquals((await n1.hb("status")).code === 0, false, "n1 has no hb");
+    assertEquals((await n2.hb("move", UNIT, "n2")).code, 0);
+    await servedBy(beside, "n2", "hb move on n2", given);
+    await isSettled(one, ["none"]);
+
+    const taken = labNow();
+    assertEquals((await one.takeover("all")).code, 0);
+    await servedBy(beside, "n1", "hb_takeover on n1", taken);
+    await isSettled(one, ["all"]);
+
+    await servedBy(beside, "n2", "a crash of Heartbeat", await n1.crash());
+    const returned = labNow();
+    await n1.mendSilently();
+    one.start();
+    await haveJoined(one, n2);
+    await isSettled(one, ["none"]);
+    await servedBy(beside, "n2", "the return of Heartbeat", returned);
+
+    await servedBy(beside, "n1", "a crash of hb", await n2.crash());
+    await n2.powerOn();
+    await haveJoined(one, n2);
+    await isSettled(one, ["all"]);
+
+    const stopped = labNow();
+    await one.stop();
+    await servedBy(beside, "n2", "heartbeat -k", stopped);
+    one.start();
+    await haveJoined(one, n2);
+    await isSettled(one, ["none"]);
+    const left = labNow();
+    assertEquals(await n2.stop(), 0);
+    await servedBy(beside, "n1", "a stop of hb", left);
+  },
+);
+
+for (const autoFailback of ["on", "legacy"] as const) {
+  for (const owner of ["Heartbeat", "hb"] as const) {
+    besideHeartbeat(
+      `auto_failback ${autoFailback}: ${owner} has its own back when it returns from a crash`,
+      autoFailback,
+      async (beside) => {
+        const { n1, n2, heartbeats: [one, two] } = beside;
+        const start = () => owner === "hb" ? n1.start() : one.start();
+        start();
+        if (owner === "hb") two.start();
+        else n2.start();
+        await servedBy(beside, "n1", "the start of both", labNow());
+        if (owner === "hb") await sees(two, "n1", "active");
+        else await sees(one, "n2", "active");
+        await servedBy(beside, "n2", "a crash of the owner", await n1.crash());
+        const returned = labNow();
+        await n1.mendSilently();
+        start();
+        await servedBy(beside, "n1", "its return", returned);
+      },
+    );
+  }
+}

@@ -1,0 +1,258 @@
+/**
+ * Runs a generated configuration under keepalived in one lab, and converted under hb in another.
+ * Both get the same faults. After each fault, the same hosts' kernels must have the addresses.
+ *
+ *     deno test -A tests/system/e2e/keepalived_differential_test.ts -- --seeds=1-12
+ */
+import { assert, assertEquals, assertLess } from "@std/assert";
+import { must } from "../../../src/cli/demo/lab/command.ts";
+import { Lab, type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  type Fault,
+  FILE,
+  generateCase,
+  type KeepalivedCase,
+  SCRIPTS,
+  TRACKED,
+} from "./keepalived_cases.ts";
+import { ADDRESS, EVENTUALLY, HB, scenario } from "./scenario.ts";
+
+/**
+ * The default seeds, with the host that keepalived selects after each fault. The test waits until
+ * both labs reach that state. These seeds preempt, so the result does not depend on timing.
+ */
+const RECORDED: ReadonlyMap<number, readonly string[]> = new Map([
+  [3, ["n2", "n1", "n1", "n1", "n1", "n3", "n2", "n3"]],
+  [13, ["n2", "n1", "n2", "n1", "n2"]],
+]);
+
+/** Other seeds must agree for this long: a check interval, a takeover and a margin. */
+const STABLE = 5000;
+const DISAGREEMENT = 25_000;
+
+type Files = Pick<KeepalivedCase, "files">;
+
+interface Cluster {
+  readonly lab: Lab;
+  readonly start: (node: LabNode) => unknown;
+  readonly stop: (node: LabNode) => Promise<unknown>;
+}
+
+async function keepalivedCluster(lab: Lab, { files }: Files): Promise<Cluster> {
+  await writeFiles(lab, files);
+  return {
+    lab,
+    start: (node) =>
+      node.shell(`keepalived -nlP -f ${node.room}/keepalived.conf >>${node.logFile} 2>&1 &`),
+    stop: async (node) => {
+      await node.shell("kill $(cat /run/keepalived.pid)");
+      await until("keepalived exits", EVENTUALLY, () => node.processes("keepalived").length === 0);
+    },
+  };
+}
+
+async function hbCluster(lab: Lab, { files }: Files): Promise<Cluster> {
+  await writeFiles(lab, files);
+  const paths = lab.nodes.map(({ room }) => `${room}/keepalived.conf`);
+  const { code, output } = await lab.node(1).hb("convert", ...paths, "-o", `${lab.room}/new`);
+  // A remark, such as one about a weight without effect, does not excuse a difference.
+  if (code !== 0) console.log(output);
+  const text = await Deno.readTextFile(`${lab.room}/new/cluster.toml`);
+  await lab.configure(text.replace(/^\[cluster\].*\n/m, `$&keys = "${lab.room}/keys"\n`));
+  return { lab, start: (node) => node.start(), stop: (node) => node.stop() };
+}
+
+async function writeFiles({ nodes }: Lab, files: readonly string[]): Promise<void> {
+  for (const [index, { room }] of nodes.entries()) {
+    await Deno.writeTextFile(`${room}/keepalived.conf`, files[index] ?? "");
+    for (const name of [...SCRIPTS, FILE]) await Deno.writeTextFile(`${room}/${name}`, "0\n");
+  }
+}
+
+async function inject({ lab, start, stop }: Cluster, fault: Fault): Promise<unknown> {
+  const node = lab.node(fault.host);
+  switch (fault.kind) {
+    case "write":
+      await Deno.writeTextFile(`${node.room}/next`, `${fault.value}\n`);
+      return Deno.rename(`${node.room}/next`, `${node.room}/${fault.file}`);
+    case "start":
+      await node.shell(`ln -sfn ${node.room} ${TRACKED}`);
+      await node.mendSilently();
+      return start(node);
+    case "stop":
+      return stop(node);
+    case "crash":
+      return node.crash();
+    default:
+      return node.cables[0]?.[fault.kind]();
+  }
+}
+
+/** Such as "n1", "none", "n1+n2" for a split brain, or "n1/n2" for a divided sync group. */
+function placement({ lab }: Cluster, addresses: readonly string[]): string {
+  const hosts = addresses.map((address) =>
+    lab.nodes.filter(({ space }) =>
+      Deno.readTextFileSync(`/proc/${space.pid}/net/fib_trie`).includes(`-- ${address}\n`)
+    ).map(({ name }) => name).join("+") || "none"
+  );
+  return [...new Set(hosts)].join("/");
+}
+
+async function compare(
+  keepalived: Cluster,
+  hb: Cluster,
+  { addresses, faults, preferred }: KeepalivedCase,
+  recorded: readonly string[] | undefined,
+): Promise<void> {
+  const clusters = [keepalived, hb];
+  const current = () => clusters.map((cluster) => placement(cluster, addresses));
+  const describe = () => `keepalived: ${current().join(", hb: ")}`;
+  const wait = (what: string, bound: number, condition: () => boolean) =>
+    until(what, bound, condition, describe, 50);
+  const reach = (host: string) =>
+    wait(`both select ${host}`, EVENTUALLY, () => current().every((found) => found === host));
+  const agree = async () => {
+    const histories = current().map((found) => [found]);
+    let changed = labNow();
+    await wait("both agree", DISAGREEMENT, () => {
+      const now = current();
+      for (const [index, found] of now.entries()) {
+        if (histories[index]?.at(-1) === found) continue;
+        histories[index]?.push(found);
+        changed = labNow();
+      }
+      return now[0] === now[1] && labNow() - changed >= STABLE;
+    });
+    const [expected, actual] = histories;
+    if (expected?.length === 1) assertEquals(actual, expected, "only hb moved the address");
+  };
+
+  const hosts = hb.lab.nodes.map((_, index) => index + 1);
+  // With nopreempt, the first keepalived to start keeps the address.
+  await inject(keepalived, { kind: "start", host: preferred });
+  await Promise.all(hosts.map((host) => inject(hb, { kind: "start", host })));
+  await reach(`n${preferred}`);
+  for (const host of hosts) {
+    if (host !== preferred) await inject(keepalived, { kind: "start", host });
+  }
+  if (recorded === undefined) await agree();
+  for (const [index, fault] of faults.slice(0, recorded?.length).entries()) {
+    console.log(`${describe()}; next: n${Object.values(fault).join(" ")}`);
+    const expected = recorded?.[index];
+    const injected = Promise.all(clusters.map((cluster) => inject(cluster, fault)));
+    await Promise.all([injected, expected === undefined ? agree() : reach(expected)]);
+  }
+  console.log(describe());
+}
+
+function parseSeeds(argument: string): readonly number[] {
+  const [, first, last = first] = /^--seeds=(\d+)(?:-(\d+))?$/.exec(argument) ?? [];
+  const length = Number(last) - Number(first) + 1;
+  assert(length > 0, "expected --seeds=SEED or --seeds=FIRST-LAST");
+  return Array.from({ length }, (_, index) => Number(first) + index);
+}
+
+const requested = Deno.args.filter((word) => word.startsWith("--seeds")).flatMap(parseSeeds);
+for (const seed of requested.length > 0 ? requested : RECORDED.keys()) {
+  const generated = generateCase(seed);
+  const recorded = requested.length > 0 ? undefined : RECORDED.get(seed);
+  const nodes = generated.files.length;
+  const needs = { nodes, needs: { keepalived: "keepalived" }, rootOnly: true } as const;
+  scenario(`hb places the virtual IPs like keepalived, seed ${seed}`, needs, async (lab) => {
+    console.log(generated.summary);
+    const reference = await Lab.open({ hb: HB, nodes });
+    try {
+      const keepalived = await keepalivedCluster(reference, generated);
+      await compare(keepalived, await hbCluster(lab, generated), generated, recorded);
+    } catch (cause) {
+      for (const node of reference.nodes) console.error(await node.lastWords());
+      throw cause;
+    } finally {
+      await reference.close();
+    }
+  });
+}
+
+const DELAY = 5000;
+const WRONG_MAC = "02:00:00:00:00:99";
+
+const delayedFile = (priority: number): string =>
+  `global_defs {
+  vrrp_version 3
+}
+vrrp_instance VI {
+  state BACKUP
+  interface eth0
+  virtual_router_id 51
+  priority ${priority}
+  advert_int 0.5
+  preempt_delay ${DELAY / 1000}
+  garp_master_delay ${DELAY / 1000}
+  virtual_ipaddress {
+    ${ADDRESS}/24
+  }
+  virtual_routes {
+    src ${ADDRESS} to 10.1.0.0/16 gw 10.77.0.100
+    10.2.0.0/16 dev eth0 metric 5
+    blackhole 10.3.0.0/16
+    default via 10.77.0.100 table 7
+  }
+}
+`;
+
+/** Lets the preferred host join late. Returns each host's routes before and after the failback. */
+async function observeFailback(cluster: Cluster): Promise<readonly string[]> {
+  const { lab } = cluster;
+  const client = (script: string) => must(lab.client.enter(["sh", "-c", script]));
+  const log = () => lab.node(1).lastWords();
+  const reach = (host: string) =>
+    until(`${host} is active`, EVENTUALLY, () => placement(cluster, [ADDRESS]) === host, log);
+  const routes = () =>
+    Promise.all(
+      lab.nodes.map(async (node) =>
+        (await node.shell("ip -4 route show table all")).split("\n")
+          .filter((line) => !line.includes("proto kernel"))
+          .map((line) => line.replace(/ (proto|scope) \S+/g, "").trim()).sort().join("\n")
+      ),
+    );
+  await inject(cluster, { kind: "start", host: 2 });
+  await reach("n2");
+  const joined = labNow();
+  await inject(cluster, { kind: "start", host: 1 });
+  await pause(DELAY / 2);
+  const before = await routes();
+  await reach("n1");
+  assertLess(DELAY, labNow() - joined, "the failback was not delayed");
+
+  // The first series of gratuitous ARP has ended, and the next periodic one is a minute away.
+  await pause(DELAY / 2 + 500);
+  await client(`ip neighbor replace ${ADDRESS} dev eth0 lladdr ${WRONG_MAC} nud stale`);
+  const isCorrected = async () =>
+    !(await client(`ip neighbor show ${ADDRESS}`)).includes(WRONG_MAC);
+  await until("the delayed gratuitous ARP arrives", 3 * DELAY, isCorrected, log);
+  return [...before, ...await routes()];
+}
+
+scenario("hb delays the failback and gratuitous ARP, and moves routes, like keepalived", {
+  needs: { keepalived: "keepalived" },
+  rootOnly: true,
+}, async (lab) => {
+  const files = [150, 100].map(delayedFile);
+  const reference = await Lab.open({ hb: HB, nodes: 2 });
+  try {
+    const clusters = [
+      await keepalivedCluster(reference, { files }),
+      await hbCluster(lab, { files }),
+    ];
+    const [expected, actual] = await Promise.all(clusters.map(observeFailback));
+    assertEquals(actual, expected);
+    assertEquals(actual?.map((routes) => routes.includes("10.1.0.0/16")), [
+      false,
+      true,
+      true,
+      false,
+    ]);
+  } finally {
+    await reference.close();
+  }
+});

@@ -1,0 +1,135 @@
+/**
+ * A pair of hosts' keepalived.conf, converted: the cluster starts, and does with the address what
+ * keepalived did, by priorities, a check with a weight, and the loss of a host.
+ *
+ * Bounds: `advert_int 1` gives a deadtime of 4 s; a check is made every second.
+ */
+import { assertEquals, assertLess } from "@std/assert";
+import { type Lab, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import { ADDRESS, EVENTUALLY, holdsAlone, scenario, SLACK, UNDISTURBED } from "./scenario.ts";
+
+const DEADTIME = 4000;
+const CHECKS = 3000;
+
+/** The commonest form in the field: the better one is better by 1, and a check is worth 2. */
+const keepalived = (state: string, priority: number, own: string, other: string) => `
+global_defs {
+  router_id LVS_DEVEL
+}
+vrrp_script chk_web {
+  script "test ! -e /run/broken"
+  interval 1
+  weight 2
+}
+vrrp_instance VI_1 {
+  state ${state}
+  interface eth0
+  virtual_router_id 51
+  priority ${priority}
+  advert_int 1
+  unicast_src_ip ${own}
+  unicast_peer {
+    ${other}
+  }
+  authentication {
+    auth_type PASS
+    auth_pass 1111
+  }
+  virtual_ipaddress {
+    ${ADDRESS}/24
+  }
+  track_script {
+    chk_web
+  }
+}
+`;
+
+/**
+ * Gives every node what `hb convert` makes of both hosts' files, and keepalived's own beside it.
+ * @param more lines of [cluster].
+ */
+async function convertPair(lab: Lab, more = ""): Promise<void> {
+  const n1 = lab.node(1);
+  const files = {
+    n1: keepalived("MASTER", 101, "10.77.0.1", "10.77.0.2"),
+    n2: keepalived("BACKUP", 100, "10.77.0.2", "10.77.0.1"),
+  };
+  for (const [name, text] of Object.entries(files)) {
+    await Deno.writeTextFile(`${lab.room}/${name}/keepalived.conf`, text);
+  }
+  const paths = Object.keys(files).map((name) => `${lab.room}/${name}/keepalived.conf`);
+  const converted = await n1.hb("convert", ...paths);
+  assertEquals(converted.code, 0, converted.output);
+  await lab.configure(
+    converted.output.replace("[cluster]\n", `[cluster]\nkeys = "${lab.room}/keys"\n${more}`),
+  );
+  const checked = await n1.hb("check", `${n1.room}/cluster.toml`);
+  assertEquals(checked.code, 0, checked.output);
+}
+
+scenario("keepalived's files, converted, serve and fail over", {}, async (lab) => {
+  const [n1, n2] = [lab.node(1), lab.node(2)];
+  await convertPair(lab);
+  const probe = lab.probe(ADDRESS);
+  const holding = lab.watchHolding();
+  for (const node of lab.nodes) {
+    await node.shell(`/etc/init.d/${lab.service} start`);
+    node.start();
+  }
+  await until(
+    "an answer from n1",
+    EVENTUALLY,
+    () => probe.last?.from === "n1",
+    () => n1.lastWords(),
+  );
+
+  await n1.shell("touch /run/broken");
+  const broken = labNow();
+  await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", broken) !== null);
+  assertLess((probe.firstFrom("n2", broken) ?? Infinity) - broken, CHECKS + SLACK);
+  await holdsAlone(holding, "n2", SLACK);
+
+  await n1.shell("rm /run/broken");
+  await until("n1 answers again", EVENTUALLY, () => probe.last?.from === "n1");
+  await holdsAlone(holding, "n1", SLACK);
+  assertEquals(holding.overlaps(ADDRESS), []);
+
+  const crashed = await n1.crash();
+  await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", crashed) !== null);
+  assertLess(probe.longestGap(crashed), DEADTIME + SLACK);
+  await holdsAlone(holding, "n2", SLACK);
+  await n2.sees("VI_1", "n2", EVENTUALLY);
+});
+
+const NEEDS = { needs: { keepalived: "keepalived" } };
+
+scenario("a live pair goes from keepalived to hb, and no client notices", NEEDS, async (lab) => {
+  await convertPair(lab, "maintenance_mode = true\n");
+  const [n1] = lab.nodes;
+  const probe = lab.probe(ADDRESS);
+  for (const node of lab.nodes) {
+    await node.shell(`/etc/init.d/${lab.service} start`);
+    await node.shell(`keepalived --use-file=${node.room}/keepalived.conf`);
+    // If both start together, n2 can briefly become master and leave its MAC in the client's cache.
+    await until("keepalived serves on n1", EVENTUALLY, () => probe.last?.from === "n1");
+  }
+
+  const began = labNow();
+  for (const node of lab.nodes) node.start();
+  for (const node of lab.nodes) await node.sees("VI_1", "n1", EVENTUALLY);
+  // Two daemons that start on one machine, at real-time priority, hold up all else on it.
+  assertLess(probe.longestGap(began), SLACK);
+  const changed = labNow();
+  // SIGKILL, so that the address stays; the backup's first, or it would take it.
+  for (const node of lab.nodes.toReversed()) {
+    assertLess(1, node.killAll("keepalived"), "keepalived did not run");
+  }
+  assertEquals((await n1?.hb("maintenance", "off"))?.code, 0);
+  // By then hb has looked at the address again, and made its checks.
+  await pause(15_000);
+  for (const node of lab.nodes) await node.sees("VI_1", "n1", SLACK);
+  assertEquals(probe.firstFrom("n2", began), null);
+  const gap = probe.longestGap(changed);
+  console.log(`from keepalived to hb: a client waited for ${Math.round(gap)} ms at most`);
+  assertLess(gap, UNDISTURBED);
+});

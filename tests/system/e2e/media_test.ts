@@ -1,0 +1,135 @@
+/**
+ * Every kind of link by itself, and any one of them as the last that is left.
+ *
+ * Bounds: as in `cut_test`. A line of 38400 baud carries twenty keepalives a second.
+ */
+import { assertEquals, assertLess } from "@std/assert";
+import { clusterFile, type Lab, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { ADDRESS, allSee, EVENTUALLY, scenario, UNDISTURBED, UNIT } from "./scenario.ts";
+import { SerialCable } from "./serial_cable.ts";
+
+/** Of each network: its [[link]] besides the interface. `at` counts the networks from 0. */
+const BY_NETWORK: Readonly<Record<string, (lab: Lab, at: number) => string>> = {
+  broadcast: () => `kind = "bcast"`,
+  unicast: ({ nodes }, at) => ucast(nodes.map(({ cables }) => cables[at]?.address ?? "")),
+  multicast: () => `kind = "mcast"`,
+  "unicast over IPv6": ({ nodes }, at) => ucast(nodes.map((_, host) => ipv6(at, host))),
+  "multicast over IPv6": () => `kind = "mcast"\ngroup = "ff02::694"`,
+};
+const NETWORKS = Object.keys(BY_NETWORK);
+const LINE = "a serial line";
+
+const ucast = ([one, other]: readonly string[]): string =>
+  `kind = "ucast"\naddresses = { n1 = "${one}", n2 = "${other}" }`;
+
+const ipv6 = (network: number, host: number): string => `fd77:${network}::${host + 1}`;
+
+/** Starts the lab's ordinary cluster with these links. The first network is the service's own. */
+async function start(lab: Lab, media: readonly string[], modem: SerialCable): Promise<void> {
+  const [one, other] = modem.devices;
+  const links = media.map((medium, at) =>
+    medium === LINE
+      ? `kind = "serial"\nbaud = 38400\ndevices = { n1 = "${one}", n2 = "${other}" }`
+      : `interface = "eth${at}"\n${BY_NETWORK[medium]?.(lab, at)}`
+  );
+  await lab.configure(clusterFile({
+    nodes: lab.names,
+    room: lab.room,
+    groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],
+    links: [],
+    // A serial line uses part of the lease for transmission, which leaves less for a busy machine.
+    deadtime: media.includes(LINE) ? "2s" : "1s",
+    more: links.map((link) => `[[link]]\n${link}\n`).join(""),
+  }));
+  await Promise.all(lab.nodes.map((_, host) => giveIpv6(lab, host)));
+  lab.nodes.forEach((node) => node.start());
+  await allSee(lab, "n1", EVENTUALLY);
+}
+
+/** A node that was without power has lost these addresses. */
+async function giveIpv6(lab: Lab, host: number): Promise<void> {
+  const { cables } = lab.node(host + 1);
+  const add = cables.map(({ interface: eth }, at) =>
+    `ip addr add ${ipv6(at, host)}/64 dev ${eth} nodad`
+  );
+  await lab.node(host + 1).shell(add.join("\n"));
+}
+
+for (const medium of [...NETWORKS, LINE]) {
+  const needs = medium === LINE ? { rootOnly: true } as const : {};
+  scenario(
+    `nodes that hear each other by ${medium} alone take over from each other`,
+    needs,
+    async (lab) => {
+      const modem = await SerialCable.connect(38400);
+      try {
+        await start(lab, [medium], modem);
+        const [n1, probe] = [lab.node(1), lab.probe(ADDRESS)];
+        await until("the client is served", EVENTUALLY, () => probe.last?.from === "n1");
+        const crashed = labNow();
+        await n1.crash();
+        await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", crashed) !== null);
+        await n1.powerOn();
+        await giveIpv6(lab, 0);
+        n1.start();
+        await allSee(lab, "n2", EVENTUALLY);
+      } finally {
+        await modem.close();
+      }
+    },
+  );
+}
+
+scenario("any one link that is left keeps the cluster whole, and carries orders", {
+  rootOnly: true,
+  networks: NETWORKS.length,
+}, async (lab) => {
+  const modem = await SerialCable.connect(38400);
+  const media = [...NETWORKS, LINE];
+  try {
+    await start(lab, media, modem);
+    const [n1, n2] = [lab.node(1), lab.node(2)];
+    const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
+    await until("the client is served", EVENTUALLY, () => probe.last?.from === "n1");
+    const linksUp = async () =>
+      (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2")?.links
+        .flatMap(({ up }, at) => up ? [media[at]] : []).join();
+    const areUp = (those: readonly string[]) =>
+      until(
+        `heard by ${those.join()} alone`,
+        EVENTUALLY,
+        async () => await linksUp() === those.join(),
+        () => n1.lastWords(),
+      );
+
+    for (const left of media) {
+      await areUp(media);
+      const cut = labNow();
+      await modem.setCut(left !== LINE);
+      for (const [at, cable] of n2.cables.entries()) {
+        if (media[at] !== left) await cable.cutSilently();
+      }
+      await areUp([left]);
+      assertEquals(holding.holders(ADDRESS), ["n1"], left);
+      assertLess(probe.longestGap(cut), UNDISTURBED, left);
+      assertEquals((await n1.status())?.snapshot.quorum.votes, 2, left);
+
+      for (const node of ["n2", "n1"]) {
+        const moved = await n1.hb("move", UNIT, node);
+        assertEquals(moved.code, 0, `${left}: ${moved.output}`);
+        await until(
+          `${left}: only ${node} has the address`,
+          EVENTUALLY,
+          () => holding.holders(ADDRESS).join() === node,
+        );
+      }
+      await modem.setCut(false);
+      for (const [at, cable] of n2.cables.entries()) {
+        if (media[at] !== left) await cable.mendSilently();
+      }
+    }
+    assertEquals(holding.overlaps(ADDRESS), []);
+  } finally {
+    await modem.close();
+  }
+});

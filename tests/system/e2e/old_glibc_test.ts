@@ -1,0 +1,62 @@
+/** The daemon runs on RHEL 8's version of glibc, in a chroot that has no other libraries. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { must, run } from "../../../src/cli/demo/lab/command.ts";
+import { UNCOMPILED_COMMAND, UNCOMPILED_DIRECTORY } from "../../../tools/uncompiled.ts";
+import {
+  ADDRESS,
+  allSee,
+  COMPILED,
+  EVENTUALLY,
+  HB,
+  holdsAlone,
+  scenario,
+  UNIT,
+} from "./scenario.ts";
+
+const CACHE = new URL("../../../.cache/glibc-2.28", import.meta.url).pathname;
+
+const DOWNLOAD = `[ ! -e "$0/complete" ] || exit 0
+rm -rf "$0"
+CONDA_OVERRIDE_GLIBC=2.28 micromamba create -q -y -p "$0" -c conda-forge sysroot_linux-64=2.28 libgcc
+touch "$0/complete"`;
+
+/** Runs in a private mount namespace. */
+const DAEMON = `cache=$0 files=$1 lab=$2 room=$3 log=$4
+shift 4
+mkdir "$room/chroot"
+mount -t tmpfs tmpfs "$room/chroot"
+cd "$room/chroot"
+mkdir -p lib64 proc sys dev run ".$lab"
+cp -d "$cache"/*/sysroot/lib64/*.so* "$cache/lib/libgcc_s.so.1" lib64
+cp -p "$lab/keys" ".$lab"
+cp -r --parents "$files" .
+cp "$room/cluster.toml" .
+for directory in proc sys dev run; do mount --rbind /$directory $directory; done
+echo $$ >/run/daemon.pid
+PATH=$PATH:/usr/sbin exec chroot . "$@" run --config /cluster.toml --state /state >"$log" 2>&1`;
+
+const micromamba = (await run(["sh", "-c", "command -v micromamba"])).output.trim();
+
+scenario("the daemon runs a virtual IP on glibc 2.28 and hands it over", {
+  needs: { [micromamba || "micromamba"]: "micromamba" },
+  cluster: {
+    deadtime: "10s",
+    initdead: "60s",
+    groups: [{ name: UNIT, address: ADDRESS, prefer: ["n1"] }],
+  },
+}, async (lab) => {
+  await must(["sh", "-ec", DOWNLOAD, CACHE]);
+  const [n1, holding] = [lab.node(1), lab.watchHolding()];
+  const [files, command] = HB === COMPILED
+    ? [HB[0], HB]
+    : [UNCOMPILED_DIRECTORY, UNCOMPILED_COMMAND];
+  const args = [CACHE, files, lab.room, n1.room, n1.logFile, ...command];
+  const daemon = run(n1.space.enter(["unshare", "--mount", "sh", "-ec", DAEMON, ...args]));
+  lab.node(2).start();
+  await allSee(lab, "n1", EVENTUALLY);
+  await holdsAlone(holding, "n1", EVENTUALLY);
+  assertMatch(await n1.shell("cat /proc/$(cat /run/daemon.pid)/maps"), /libc-2\.28\.so/);
+  await n1.shell("kill $(cat /run/daemon.pid)");
+  assertEquals(await daemon, { code: 0, output: "" });
+  await holdsAlone(holding, "n2", EVENTUALLY);
+});

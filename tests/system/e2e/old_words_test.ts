@@ -1,0 +1,71 @@
+/** The old commands of administrators, as names of symlinks to the executable, on a live cluster. */
+import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import type { Lab, LabNode } from "../../../src/cli/demo/lab/mod.ts";
+import { ADDRESS, allSee, EVENTUALLY, HB, holdsAlone, servedBy1, SLACK, UNIT } from "./scenario.ts";
+
+/** As `hb help tool` says to make them. */
+async function makeSymlinks({ room, nodes: [node] }: Lab): Promise<string> {
+  const directory = `${room}/sbin`;
+  const [hb] = HB;
+  await node?.shell(
+    `mkdir -p ${directory}; for name in $(${hb} tool --names); do ln -s ${hb} ${directory}/$name; done`,
+  );
+  return directory;
+}
+
+servedBy1(
+  "an administrator of Heartbeat or Pacemaker goes on with his commands",
+  {},
+  async (stage) => {
+    const { lab, n1, n2, holding } = stage;
+    const directory = await makeSymlinks(lab);
+    /** What is typed, all that it says, and its exit status in brackets. */
+    const types = (node: LabNode, command: string): Promise<string> =>
+      node.shell(
+        `PATH=${directory}:$PATH HB_SOCKET=${node.socket}; export PATH HB_SOCKET; ` +
+          `(${command}) 2>&1; echo "[$?]"`,
+      );
+
+    const screen = await types(n2, "crm_mon -Afr1");
+    assertMatch(screen, /Online: \[ n1 n2 \][^]*Resource Group: web:[^]*\[0\]\n$/);
+    assertMatch(
+      await types(n1, "crm_mon -1 --output-as=xml"),
+      /<group id="web" number_resources="2"/,
+    );
+    assertMatch(await types(n1, "crm_resource -W -r web-vip"), /is running on: n1\n\[0\]/);
+    assertEquals(await types(n1, "cl_status rscstatus"), "local\n[0]\n");
+    assertEquals(await types(n2, "cl_status nodestatus n1"), "active\n[0]\n");
+
+    // The group goes to the other node and may come again; then n2 takes nothing that it has.
+    assertMatch(await types(n1, "hb_standby"), /^web now runs on n2 .*\n\[0\]/);
+    await holdsAlone(holding, "n2", SLACK);
+    assertMatch(await types(n1, "hb_takeover local"), /There are no resources to move/);
+    assertMatch(await types(n1, "hb_takeover foreign"), /^web now runs on n1 .*\n\[0\]/);
+    await holdsAlone(holding, "n1", SLACK);
+
+    assertMatch(await types(n2, "crm resource stop web"), /^web is stopped .*\n\[0\]/);
+    assertEquals(holding.holders(ADDRESS), []);
+    assertMatch(await types(n2, "crm resource start web"), /^web runs on n1 .*\n\[0\]/);
+    assertMatch(await types(n2, "crm node standby n1"), /^n1 is in standby .*\n\[0\]/);
+    await allSee(lab, "n2", EVENTUALLY);
+    assertEquals(await types(n1, "crm_standby -G -q"), "on\n[0]\n");
+    assertMatch(await types(n1, "crm node online"), /^n1 is online .*\n\[0\]/);
+
+    const asked = await types(n1, "crm configure rsc_defaults migration-threshold=1");
+    assertMatch(asked, /\n\[0\]\n$/);
+    assertMatch(await types(n2, "crm configure show web-service"), /migration-threshold=1\b/);
+    assertMatch(await types(n1, "crm configure show"), /^group web web-vip web-service/m);
+    const planned = await types(n1, "crm_simulate -SL --node-down n2");
+    assertStringIncludes(planned, "Transition Summary:");
+    assertMatch(planned, /web-vip +\( +n1 \)/);
+    assertMatch(await types(n1, `crm_resource --why -r ${UNIT}`), /is running\n\[0\]/);
+
+    // What agents find on their PATH asks the daemon, or goes on as hb where that cannot answer alone.
+    const agents = n1.socket.replace(/[^/]+$/, "bin");
+    assertMatch(
+      await types(n1, `${agents}/crmadmin -D`),
+      /^Designated Controller is: n[12]\n\[0\]/,
+    );
+    assertMatch(await types(n1, `${agents}/crm_simulate -Ls`), /Transition Summary:[^]*\[0\]\n$/);
+  },
+);

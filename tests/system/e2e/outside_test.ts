@@ -1,0 +1,99 @@
+/**
+ * What hb keeps beside the cluster: programs of [[run]], and the status port with a certificate and a token.
+ */
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { clusterFile, type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { withCertificate } from "../../unit/daemon/certificate.ts";
+import { EVENTUALLY, HB, scenario } from "./scenario.ts";
+
+/** One node, nothing to run, and `more` lines. */
+const configure = (lab: Lab, more: string): Promise<void> =>
+  lab.configure(clusterFile({
+    nodes: lab.names,
+    room: lab.room,
+    groups: [],
+    defaults: `monitor = "1s"\n${more}`,
+  }));
+
+scenario(
+  "a program of [[run]] runs once, whatever becomes of the daemon",
+  { nodes: 1 },
+  async (lab) => {
+    const n1 = lab.node(1);
+    const program = `${lab.room}/hb`;
+    await Deno.copyFile(HB[0], program);
+    n1.executable = [program];
+    const file = `${lab.room}/begun`;
+    const script = `echo $$ >>${file}; exec sleep 100000`;
+    const begun = () => {
+      try {
+        return Deno.readTextFileSync(file).trimEnd().split("\n").length;
+      } catch {
+        return 0;
+      }
+    };
+    const alive = () => n1.processes("sleep").length;
+    await configure(
+      lab,
+      `[[run]]\nname = "watch"\nuser = "root"\ncommand = ["/bin/sh", "-c", "${script}"]`,
+    );
+    const runs = (times: number) =>
+      until(
+        `start ${times}`,
+        EVENTUALLY,
+        () => begun() === times && alive() === 1,
+        () => n1.lastWords(),
+      );
+    n1.start();
+    await runs(1);
+    assertMatch((await n1.hb("status")).output, /\* watch \(user root\): running for/);
+    await n1.killDaemon();
+    assertEquals(alive(), 1);
+    n1.start();
+    await runs(2);
+
+    // The same process becomes another executable, and waits for the children that it had before.
+    await Deno.copyFile(program, `${program}.new`);
+    await Deno.rename(`${program}.new`, program);
+    n1.signal("SIGHUP");
+    await runs(3);
+    const states = () => n1.shell(`ps --ppid ${n1.processes("hb").join()} -o stat= || true`);
+    await until("none is left as a zombie", EVENTUALLY, async () => !/Z/.test(await states()));
+
+    await configure(lab, "");
+    n1.signal("SIGHUP");
+    await until("it is ended", EVENTUALLY, () => alive() === 0, () => n1.lastWords());
+    assertEquals(await n1.stop(), 0);
+  },
+);
+
+const TOKEN = "0123456789abcdef0123";
+
+scenario("the status port speaks TLS, asks for the token, and takes a renewed certificate", {
+  nodes: 1,
+  needs: { curl: "curl", openssl: "openssl" },
+}, (lab) =>
+  withCertificate(async ({ certificate, keyFile, renew }) => {
+    const n1 = lab.node(1);
+    const tokenFile = `${lab.room}/token`;
+    await Deno.writeTextFile(tokenFile, TOKEN, { mode: 0o600 });
+    await configure(
+      lab,
+      `[status]\nlisten = ":7694"\ntoken_file = "${tokenFile}"\n` +
+        `tls = { certificate = "${certificate}", key = "${keyFile}" }`,
+    );
+    n1.start();
+    const answers = () => until("an answer", EVENTUALLY, async () => (await ask(n1)) === "200");
+    const ask = (node: LabNode, path = "/metrics", token = TOKEN) =>
+      node.shell(
+        `curl -s -o /dev/null -w '%{http_code}' --cacert ${certificate} ` +
+          `-H 'Authorization: Bearer ${token}' https://127.0.0.1:7694${path} || true`,
+      );
+    await answers();
+    assertEquals([await ask(n1, "/", "wrong"), await ask(n1, "/livez", "")], ["401", "200"]);
+    await renew();
+    assert(await ask(n1) !== "200", "the new certificate is not in use yet");
+    n1.signal("SIGHUP");
+    await answers();
+    assertEquals(await n1.stop(), 0);
+  }));

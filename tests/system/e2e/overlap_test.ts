@@ -1,0 +1,66 @@
+/**
+ * A service that may run on two nodes while it moves (`overlap = true`): the client does not wait for its
+ * start, and a start that fails does not touch what runs.
+ *
+ * Bounds: the service needs 3 s to start, and the client waits for much less than that.
+ */
+import { assertEquals, assertLess, assertNotEquals, assertStringIncludes } from "@std/assert";
+import { type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  ADDRESS,
+  allSee,
+  EVENTUALLY,
+  holdsAlone,
+  servedBy1,
+  SLACK,
+  UNDISTURBED,
+  UNIT,
+} from "./scenario.ts";
+
+const START_SECONDS = 3;
+
+/** Puts a line before all that the init script does. */
+function begin(node: LabNode, service: string, line: string): void {
+  const path = `${node.room}/init.d/${service}`;
+  const [interpreter, ...rest] = Deno.readTextFileSync(path).split("\n");
+  Deno.writeTextFileSync(path, [interpreter, line, ...rest].join("\n"));
+}
+
+servedBy1("a slow service that may overlap moves without its clients waiting for it", {
+  needs: { nginx: "nginx-light" },
+  cluster: {
+    groups: [{
+      name: UNIT,
+      address: ADDRESS,
+      agent: "lsb:web",
+      prefer: ["n1"],
+      more: "overlap = true",
+    }],
+  },
+  prepare: ({ nodes, service }) => {
+    for (const node of nodes) {
+      Deno.renameSync(`${node.room}/init.d/${service}`, `${node.room}/init.d/web`);
+      begin(node, "web", `[ "$1" != start ] || sleep ${START_SECONDS}`);
+    }
+  },
+}, async ({ lab, n1, n2, probe, holding }) => {
+  const began = labNow();
+  const moved = await n1.hb("move", UNIT, "n2");
+  assertEquals(moved.code, 0, moved.output);
+  await allSee(lab, "n2", EVENTUALLY);
+  await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", began) !== null);
+  await until("n1 runs it no more", EVENTUALLY, () => n1.processes("nginx").length === 0);
+  console.log(`planned, ${START_SECONDS} s to start: ${Math.round(probe.longestGap(began))} ms`);
+  assertLess(probe.longestGap(began), START_SECONDS * 1000 / 2);
+  await holdsAlone(holding, "n2", SLACK);
+  assertEquals(holding.overlaps(ADDRESS), []);
+
+  begin(n1, "web", `[ "$1" != start ] || { echo "no licence"; exit 1; }`);
+  const tried = labNow();
+  const refused = await n2.hb("move", UNIT, "n1");
+  assertNotEquals(refused.code, 0);
+  assertStringIncludes(refused.output, "no licence");
+  await allSee(lab, "n2", EVENTUALLY);
+  assertEquals(probe.firstFrom("n1", tried), null, "n1 answered");
+  assertLess(probe.longestGap(tried), UNDISTURBED);
+});

@@ -1,0 +1,88 @@
+/**
+ * PostgreSQL agents that are too slow for CI: `deno task postgres-agents`.
+ * The PAF package depends on Pacemaker's daemons, so the test unpacks it without installing it.
+ */
+import { assertEquals, assertNotMatch } from "@std/assert";
+import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  BIN,
+  DATA,
+  followedInSync,
+  HOME,
+  POSTGRES,
+  postgresFile,
+  prepare,
+  promotedOn,
+  Writer,
+} from "./postgres.ts";
+import { ADDRESS, type Needs, scenario } from "./scenario.ts";
+
+const NEEDS: Needs = { nodes: 3, needs: POSTGRES, rootOnly: true };
+const TIMEOUT = 240_000;
+
+scenario("PAF promotes PostgreSQL and fails over without losing a row", NEEDS, async (lab) => {
+  const script =
+    "apt-get download resource-agents-paf && dpkg -x resource-agents-paf*.deb paf && " +
+    "cp -a /usr/lib/ocf paf/usr/lib";
+  const unpacked = await new Deno.Command("sh", { args: ["-c", script], cwd: lab.room }).output();
+  assertEquals(unpacked.code, 0, new TextDecoder().decode(unpacked.stderr));
+  await prepare(lab);
+  for (const node of lab.nodes) {
+    await node.shell(`set -e; mount --bind ${lab.room}/paf/usr/lib/ocf /usr/lib/ocf; cd ${DATA}
+      echo "primary_conninfo = 'host=${ADDRESS} application_name=${node.name} connect_timeout=2'
+        synchronous_standby_names = '*'" >>postgresql.conf
+      sed -i '1i host replication all ${ADDRESS}/32 reject' pg_hba.conf`);
+  }
+  // PAF requires standbys that were shut down cleanly.
+  for (const node of lab.nodes.slice(1)) {
+    const control = `runuser -u postgres -- ${BIN}/pg_ctl -D ${DATA} -l ${HOME}/first.log -w`;
+    await node.shell(`cd ${DATA} && runuser -u postgres touch standby.signal &&
+      ${control} start && ${control} stop`);
+  }
+  const params = `bindir = "${BIN}"\npgdata = "${DATA}"\npghost = "${HOME}/run"\n`;
+  const file = postgresFile(lab).replace(":pgsql", ":pgsqlms").replace(/^pgctl[^[]*/m, params);
+  await failOver(
+    lab,
+    file,
+    (primary) =>
+      until("both standbys have a promotion score", TIMEOUT, async () => {
+        const nodes = (await primary.status())?.snapshot.nodes;
+        return nodes?.every(({ attributes }) => Number(attributes.permanent["master-db"]) > 1) ??
+          false;
+      }),
+  );
+});
+
+scenario("pgsql fails over between nodes with upper-case names", NEEDS, async (lab) => {
+  await prepare(lab);
+  for (const node of lab.nodes) await node.shell(`hostname ${node.name.toUpperCase()}`);
+  const file = postgresFile(lab).replace(/\bn(\d)\b/g, "N$1");
+  await failOver(lab, file, (primary) => followedInSync(primary, TIMEOUT));
+});
+
+async function failOver(
+  lab: Lab,
+  file: string,
+  awaitReplication: (primary: LabNode) => Promise<unknown>,
+): Promise<void> {
+  await lab.configure(file.replace(/^(deadtime|initdead) = .*/gm, '$1 = "10s"'));
+  lab.nodes.forEach((node) => node.start());
+  const primary = await until("a node is promoted", TIMEOUT, async () => {
+    const name = (await promotedOn(lab.node(1)))?.toLowerCase();
+    return lab.nodes.find((node) => node.name === name) ?? null;
+  });
+  await awaitReplication(primary);
+  const writer = new Writer(lab);
+  try {
+    await until("the client commits rows", TIMEOUT, () => writer.committed.length > 10);
+    await primary.crash();
+    const before = writer.committed.length;
+    await until("the client commits again", TIMEOUT, () => writer.committed.length > before + 5);
+  } finally {
+    await writer.stop();
+  }
+  assertEquals(await writer.lost(), []);
+  for (const { logFile } of lab.nodes) {
+    assertNotMatch(await Deno.readTextFile(logFile), /Agent call refused/);
+  }
+}

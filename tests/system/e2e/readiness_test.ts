@@ -1,0 +1,54 @@
+/** Standby readiness with the real `nginx -t`. Each node has its own /run, and so its own file. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { clusterFile, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { ADDRESS, allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";
+
+const FILE = "/run/preflight.conf";
+
+const writeConfig = (node: LabNode, directive: string): Promise<string> =>
+  node.shell(`echo 'user root; pid /run/preflight.pid; error_log stderr; events {}
+    http { access_log off; ${
+    ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((one) =>
+      `${one}_temp_path /run/${one};`
+    ).join(" ")
+  } server { ${directive}; } }' >${FILE}.new && mv ${FILE}.new ${FILE}`);
+
+/** A command waits only briefly for a verification, which a busy machine can exceed. */
+const awaitStatus = (node: LabNode, pattern: RegExp): Promise<unknown> =>
+  until(`a status that matches ${pattern}`, EVENTUALLY, async () => {
+    await node.hb("cleanup", "--no-wait");
+    return pattern.test((await node.hb("status", "--nagios")).output);
+  });
+
+scenario(
+  "a broken nginx.conf on the standby is reported and prevents planned moves",
+  {},
+  async (lab) => {
+    const [n1, n2] = [lab.node(1), lab.node(2)];
+    const agent = `lsb:${lab.service}`;
+    const groups = [{ name: UNIT, address: ADDRESS, agent, prefer: ["n1"] }];
+    await lab.configure(
+      clusterFile({ nodes: lab.names, room: lab.room, deadtime: "5s", initdead: "30s", groups })
+        .replace(`agent = "${agent}"`, `$&\npreflight = ["nginx", "-t", "-c", "${FILE}"]`),
+    );
+    await writeConfig(n1, "listen 8080");
+    await writeConfig(n2, "lisen 8080");
+    lab.nodes.forEach((node) => node.start());
+    await allSee(lab, "n1", EVENTUALLY);
+    await awaitStatus(n1, /WARN: .*Node not ready: n2 .*unknown directive "lisen"/);
+    for (const args of [["move", UNIT], ["standby"], ["ban", UNIT], ["drill", "--yes"]]) {
+      const { code, output } = await n1.hb(...args);
+      assertEquals(code, 1, output);
+      assertMatch(output, /not ready.*unknown directive "lisen"/);
+    }
+    assertMatch(await n1.shell("ip -o address"), new RegExp(ADDRESS));
+
+    assertEquals((await n1.hb("move", UNIT, "--force")).code, 0);
+    assertMatch(await n2.shell("ip -o address"), new RegExp(ADDRESS));
+
+    for (const node of lab.nodes) await writeConfig(node, `listen ${ADDRESS}:8080`);
+    await awaitStatus(n2, /OK: .*Readiness unknown: n1 .*ip_nonlocal_bind/);
+    assertEquals((await n2.hb("move", UNIT)).code, 0);
+    assertMatch(await n1.shell("ip -o address"), new RegExp(ADDRESS));
+  },
+);

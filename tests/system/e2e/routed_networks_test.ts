@@ -1,0 +1,157 @@
+/** The examples of docs/routed-networks.md, with a client that can reach only the active node. */
+import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { must } from "../../../src/cli/demo/lab/command.ts";
+import {
+  type Lab,
+  type LabNode,
+  labNow,
+  type Probe,
+  until,
+} from "../../../src/cli/demo/lab/mod.ts";
+import { codeBlocks, readPage, section } from "../../contracts/docs/markdown.ts";
+import { configureExample, replaceEach } from "../../support/lab/examples.ts";
+import {
+  buildRoutedNetwork,
+  ROUTED_ADDRESS,
+  ROUTED_LAB,
+} from "../../support/lab/routed_network.ts";
+import { ADDRESS, allSee, EVENTUALLY, kinds, scenario, UNIT } from "./scenario.ts";
+
+const PAGE = readPage("docs/routed-networks.md");
+const NGINX = { nginx: "nginx-light" };
+const LAB_ADDRESSES = { "192.168.1.": "10.77.0.", "192.168.2.": "10.77.1." };
+
+async function servedBy(probe: Probe, node: LabNode): Promise<void> {
+  const since = labNow();
+  const answers = () => probe.firstFrom(node.name, since);
+  await until(`${node.name} serves the client`, EVENTUALLY, answers, () => node.lastWords());
+}
+
+async function startPair(lab: Lab, probe: Probe): Promise<readonly [LabNode, LabNode]> {
+  const nodes = [lab.node(1), lab.node(2)] as const;
+  for (const node of nodes) node.start();
+  await servedBy(probe, nodes[0]);
+  await nodes[1].sees(UNIT, "n1", EVENTUALLY);
+  return nodes;
+}
+
+const nagios = async (node: LabNode): Promise<string> =>
+  (await node.hb("status", "--nagios")).output;
+
+scenario("routed.toml: the route follows a lost BGP session and a power loss", {
+  ...ROUTED_LAB,
+  needs: { ...NGINX, bird: "bird2" },
+}, async (lab) => {
+  await buildRoutedNetwork(lab);
+  const probe = lab.probe(ROUTED_ADDRESS);
+  const [n1, n2] = await startPair(lab, probe);
+  assertNotMatch(await nagios(n2), /Link down/);
+
+  await n1.shell("birdc disable uplink");
+  await servedBy(probe, n2);
+  assertEquals(await n1.shell(`ip address show to ${ROUTED_ADDRESS}`), "");
+  await n1.shell("birdc enable uplink");
+  const isHealthy = async () => (await nagios(n1)).startsWith("CLUSTER OK");
+  await until("n1 has its session again", EVENTUALLY, isHealthy, () => nagios(n1), 300);
+
+  await n2.crash();
+  await servedBy(probe, n1);
+});
+
+scenario("a link on lo keeps its heartbeats when the route changes to another interface", {
+  networks: 2,
+}, async (lab) => {
+  const route = (network: number) =>
+    Promise.all(
+      [1, 2].map((number) =>
+        lab.node(number).shell(`ip address replace 10.255.0.${number}/32 dev lo
+        ip route replace 10.255.0.${3 - number} via 10.77.${network}.${3 - number}`)
+      ),
+    );
+  const text = await Deno.readTextFile(`${lab.node(1).room}/cluster.toml`);
+  await lab.configure(replaceEach(text, {
+    'interface = "eth0"\naddresses': 'interface = "lo"\naddresses',
+    '"10.77.0.1"': '"10.255.0.1"',
+    '"10.77.0.2"': '"10.255.0.2"',
+  }));
+  await route(1);
+  const holding = lab.watchHolding();
+  const probe = lab.probe(ADDRESS);
+  const [n1, n2] = await startPair(lab, probe);
+  await route(0);
+  await n1.cables[1]?.unplug();
+  assertEquals((await n1.hb("move", UNIT, "n2")).code, 0);
+  await allSee(lab, "n2", EVENTUALLY);
+  assertEquals([(await kinds(n2)).includes("peerDead"), holding.overlaps(ADDRESS)], [false, []]);
+});
+
+scenario("load-balancer.toml: HAProxy follows a move and a power loss", {
+  nodes: 3,
+  networks: 2,
+  needs: { ...NGINX, haproxy: "haproxy" },
+}, async (lab) => {
+  const balancer = lab.node(3);
+  const [config = ""] = codeBlocks(section(PAGE, "## Load balancer"), "text");
+  const path = `${balancer.room}/haproxy.cfg`;
+  await Deno.writeTextFile(path, replaceEach(config, { "192.168.1.": "10.77.0." }));
+  await balancer.shell(`haproxy -D -n 100 -f ${path} >/dev/null 2>&1`);
+  await configureExample(lab, "load-balancer", LAB_ADDRESSES);
+  const probe = lab.probe("10.77.0.3");
+  const [n1, n2] = await startPair(lab, probe);
+  assertEquals((await n1.hb("move", UNIT, "n2")).code, 0);
+  await servedBy(probe, n2);
+  await n2.crash();
+  await servedBy(probe, n1);
+});
+
+const FLOATING = "203.0.113.10";
+
+/** A provider's command that routes the client to the owner. It fails while the file `down` exists. */
+const mockCloud = ({ room, client }: Lab): string =>
+  `#!/bin/sh -e
+cd ${room}
+[ ! -e down ] || { echo "503 Service Unavailable" >&2; exit 1; }
+case $2 in
+show) cat owner 2>/dev/null || true ;;
+assign) nsenter -n -t ${client.pid} ip route replace $3 via 10.77.0.\${4#n}; echo $4 >owner ;;
+esac
+`;
+
+scenario("floating-ip.toml: a failed claim is shown and retried, and moves nothing", {
+  networks: 2,
+  needs: NGINX,
+}, async (lab) => {
+  const [cloud, claim, down] = ["cloud", "claim", "down"].map((name) => `${lab.room}/${name}`);
+  const [script = ""] = codeBlocks(section(PAGE, "## Floating IP"), "sh");
+  await Deno.writeTextFile(cloud!, mockCloud(lab), { mode: 0o700 });
+  await Deno.writeTextFile(claim!, replaceEach(script, { cloud: cloud! }), { mode: 0o700 });
+  await configureExample(lab, "floating-ip", {
+    ...LAB_ADDRESSES,
+    "/usr/local/sbin/claim-address": claim!,
+    'monitor = "5s"': 'monitor = "500ms"',
+  });
+  const probe = lab.probe(FLOATING);
+  const [n1, n2] = await startPair(lab, probe);
+  const warnsOf = (node: LabNode) => {
+    const warns = async () => new RegExp(`${node.name}.*503 Service Unav`).test(await nagios(n2));
+    return until("the status shows the error", EVENTUALLY, warns, () => nagios(n2), 200);
+  };
+
+  console.log("the active node reclaims the address");
+  await must(lab.client.enter([cloud!, "ip", "assign", FLOATING, "n2"]));
+  await until(
+    "n1 owns it",
+    EVENTUALLY,
+    () => Deno.readTextFileSync(`${lab.room}/owner`) === "n1\n",
+  );
+
+  console.log("the API fails, and then the active node");
+  await Deno.writeTextFile(down!, "");
+  await warnsOf(n1);
+  await servedBy(probe, n1);
+  await n1.crash();
+  await warnsOf(n2);
+  assertMatch(await n2.shell("ip address show lo"), /203\.0\.113\.10/);
+  await Deno.remove(down!);
+  await servedBy(probe, n2);
+});

@@ -1,0 +1,44 @@
+/**
+ * A null-modem cable in its own real-time process. The test process can wait a second for a CPU
+ * while real-time daemons start, and the nodes would see that as an outage of the cable.
+ */
+import { until } from "../../../src/cli/demo/lab/until.ts";
+import { PartProcess, promptly, tell } from "../../../src/cli/demo/lab/part.ts";
+import { NullModem } from "../../unit/daemon/null_modem.ts";
+
+const TIMEOUT = 60_000;
+
+export class SerialCable {
+  private constructor(
+    private readonly process: PartProcess<unknown>,
+    readonly devices: readonly [string, string],
+  ) {}
+
+  static async connect(baud: number): Promise<SerialCable> {
+    const process = new PartProcess<Pick<NullModem, "devices">>(
+      promptly([Deno.execPath(), "run", "-A", import.meta.filename!, String(baud)]),
+    );
+    const { devices } = await until("the cable exists", TIMEOUT, () => process.told[0] ?? null);
+    return new SerialCable(process, devices);
+  }
+
+  async setCut(isCut: boolean): Promise<void> {
+    const replies = this.process.told.length;
+    await this.process.write(isCut ? "1" : "0");
+    await until("the cable has switched", TIMEOUT, () => this.process.told.length > replies);
+  }
+
+  close(): Promise<void> {
+    return this.process.end();
+  }
+}
+
+if (import.meta.main) {
+  const modem = new NullModem(Number(Deno.args[0]));
+  tell({ devices: modem.devices });
+  for await (const command of Deno.stdin.readable.pipeThrough(new TextDecoderStream())) {
+    modem.isCut = command === "1";
+    tell({});
+  }
+  modem.close();
+}

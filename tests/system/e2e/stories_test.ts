@@ -1,0 +1,90 @@
+/**
+ * What an administrator asks: a rehearsed failover, a standby that ends by itself, and what happened.
+ *
+ * Bounds (deadtime 1 s): none of its own but that all comes to be; how long a client waits after a crash is
+ * for `crash_test.ts`.
+ */
+import { assertEquals, assertMatch } from "@std/assert";
+import { until } from "../../../src/cli/demo/lab/mod.ts";
+import { ADDRESS, allSee, EVENTUALLY, holdsAlone, servedBy1, SLACK, UNIT } from "./scenario.ts";
+
+servedBy1("a drill is measured and ends at home; a standby for a while ends by itself", {}, async ({
+  lab,
+  n1,
+  n2,
+  holding,
+}) => {
+  const drill = await n2.hb("drill", UNIT, "--yes", "--port", "80");
+  assertEquals(drill.code, 0, drill.output);
+  assertMatch(drill.output, /Measuring downtime by connecting to 10\.77\.0\.200 port 80/);
+  assertMatch(drill.output, /Drill passed: web ran on another node and is back on n1/);
+  await holdsAlone(holding, "n1", SLACK);
+  assertEquals(holding.overlaps(ADDRESS), []);
+
+  const standby = await n1.hb("standby", "n1", "--for", "3s");
+  assertMatch(standby.output, /^n1 is in standby .*; this setting expires in 3s/);
+  // The node that took the command is not needed for its end.
+  await n1.killDaemon();
+  await until("n1 is online for n2", EVENTUALLY, async () => {
+    const status = await n2.status();
+    return status?.snapshot.nodes.find(({ name }) => name === "n1")?.standby === false;
+  });
+  n1.start();
+  await allSee(lab, "n2", EVENTUALLY);
+});
+
+const TOLD = "each node tells of a group what it did itself, whoever coordinated";
+servedBy1(TOLD, {}, async ({ n1, n2 }) => {
+  assertEquals((await n1.hb("move", UNIT, "n2")).code, 0);
+  for (const [node, did] of [[n1, "stopped"], [n2, "started"]] as const) {
+    const told = new RegExp(`as recorded on ${node.name}:[^]*web-vip ${did} on ${node.name}`);
+    await until(
+      `${node.name} tells it`,
+      EVENTUALLY,
+      async () => told.test((await node.hb("why", UNIT, "--state", node.state)).output),
+    );
+  }
+});
+
+servedBy1(
+  "hb why and the page show a failure on the DC on the other node too",
+  {},
+  async (stage) => {
+    const { lab, n1, n2 } = stage;
+    await n1.shell(`/etc/init.d/${lab.service} stop`);
+    const why = await until("n2 shows the recovery", EVENTUALLY, async () => {
+      const { output } = await n2.hb("why");
+      return /web runs on n. again/.test(output) ? output : null;
+    });
+    assertMatch(why, /as recorded on n1 and n2:[^]* failed on n1: monitor[^]* stopped on n1/);
+    assertMatch((await n2.hb("history")).output, /^\S+ \S+ {2}n1 {2}.*\n[^]*^\S+ \S+ {2}n2 {2}/m);
+    const page = await n2.shell("curl -s -H 'accept: text/html' http://127.0.0.1:7694/");
+    assertMatch(page, /Cause<.*? failed on n1.*?web was down for at least/);
+
+    await n1.crash();
+    await n2.sees(UNIT, "n2", EVENTUALLY);
+    assertMatch((await n2.hb("why")).output, /Cannot include the events of n1: it is offline/);
+  },
+);
+
+servedBy1("after a crash hb why tells it step by step, and hb report has it", {}, async (stage) => {
+  const { n1, n2 } = stage;
+  await n1.crash();
+  await n2.sees(UNIT, "n2", EVENTUALLY);
+  const state = ["--state", n2.state];
+  const told = await until("the story has its end", EVENTUALLY, async () => {
+    const why = await n2.hb("why", ...state);
+    return /web runs on n2 again/.test(why.output) ? why.output : null;
+  });
+  assertMatch(
+    told,
+    /last heartbeat from n1 arrived\.[^]*n1 was declared dead after [^]*web-vip started on n2[^]*after the last heartbeat from n1/,
+  );
+  const file = `${n2.room}/report.tar.gz`;
+  const config = ["--config", `${n2.room}/cluster.toml`];
+  const report = await n2.hb("report", "-o", file, ...config, ...state);
+  assertEquals(report.code, 0, report.output);
+  const listed = await n2.shell(`tar xzOf ${file} --wildcards '*/why.txt' '*/n2/status.txt'`);
+  assertMatch(listed, /last heartbeat from n1/);
+  assertMatch(listed, /OFFLINE: \[ n1 \]/);
+});

@@ -1,0 +1,18 @@
+/** One fixed seed of the black-box test; `deno task blackbox` runs others. */
+import { assert } from "@std/assert";
+import { FIXED_SEED } from "../blackbox/plan.ts";
+import { runSeed } from "../blackbox/run_seed.ts";
+import { HB } from "../e2e/scenario.ts";
+import { bootProblem } from "../../support/lab/booted_host.ts";
+
+const NAME = "the guarantees hold under administrator actions, partitions and kills";
+const problem = Deno.env.get("HB_NO_BINARY") ?? await bootProblem();
+
+Deno.test({
+  name: problem === null ? NAME : `${NAME} (because ${problem})`,
+  ignore: problem !== null,
+  fn: async () => {
+    const report = await runSeed({ seed: FIXED_SEED, executable: HB[0] });
+    assert(report === null, report ?? "");
+  },
+});

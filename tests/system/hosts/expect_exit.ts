@@ -1,0 +1,14 @@
+/** Checks the exit status and the output of a command. */
+import { assertEquals, assertMatch } from "@std/assert";
+import type { Ended } from "../../../src/cli/demo/lab/command.ts";
+
+export async function expect(
+  running: Promise<Ended>,
+  status: number,
+  ...patterns: readonly RegExp[]
+): Promise<void> {
+  const { code, output } = await running;
+
+  assertEquals(code, status, output);
+  for (const pattern of patterns) assertMatch(output, pattern);
+}

@@ -1,0 +1,117 @@
+/** Virtual IPs on booted hosts whose interfaces belong to the real NetworkManager. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { must } from "../../../src/cli/demo/lab/command.ts";
+import { type LabCluster, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import { ADDRESS, EVENTUALLY } from "../e2e/scenario.ts";
+import type { BootedHost } from "../../support/lab/booted_host.ts";
+import type { BootedLab } from "../../support/lab/booted_lab.ts";
+import {
+  enableNetworkManager,
+  GATEWAY,
+  moveClientBehindRouter,
+  PROFILE,
+  rebootSwitch,
+} from "../../support/lab/nmcli.ts";
+import { bothSee, onBareHosts, setUp } from "./stage.ts";
+
+/** NetworkManager removes the addresses after 6 s without a carrier. */
+const SWITCH_REBOOT = 8500;
+
+const PING = `[[ping]]\naddress = "${GATEWAY}"\n`;
+
+/** Starts a cluster with the timers of `hb setup`, in which n1 serves a client behind the router. */
+async function startCluster(lab: BootedLab, cluster: Partial<LabCluster>) {
+  const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
+  await enableNetworkManager(lab.hosts);
+  await moveClientBehindRouter(lab, ADDRESS);
+  const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
+  await setUp(lab.hosts, { keepalive: "250ms", deadtime: "2s", ...cluster });
+
+  const statuses = () => Promise.all(lab.hosts.map((host) => host.status()));
+  const serves = async (...hosts: readonly BootedHost[]): Promise<void> => {
+    const from = labNow() + 50;
+    await until(
+      `${hosts.map(({ name }) => name).join(" or ")} serves`,
+      EVENTUALLY,
+      () => hosts.some(({ name }) => probe.firstFrom(name, from) !== null),
+    );
+  };
+  /** Waits until both hosts are configured and online, and checks that nothing has failed. */
+  const recovered = async (): Promise<void> => {
+    await until(
+      "the cluster is healthy",
+      EVENTUALLY,
+      async () =>
+        holding.holders(ADDRESS).length === 1 &&
+        lab.hosts.every(({ cables }) => holding.holders(cables[0]!.address).length === 1) &&
+        (await statuses()).every((status) =>
+          status?.snapshot.nodes.every(({ standing, attributes }) =>
+            standing === "online" && Object.keys(attributes.transient).length === 0
+          )
+        ),
+    );
+    const events = (await statuses()).flatMap((status) => status!.events);
+    assertEquals(events.filter(({ event }) => event.kind === "failures"), []);
+  };
+  await bothSee({ n1, n2 }, "n1");
+  await serves(n1);
+  return { n1, n2, probe, holding, serves, recovered };
+}
+
+onBareHosts("a node that loses its own address or route hands the service over", async (lab) => {
+  const { n1, n2, probe, holding, serves, recovered } = await startCluster(lab, { more: PING });
+
+  console.log("a reactivated profile moves nothing");
+  await n1.shell(`nmcli connection up ${PROFILE}`);
+  await serves(n1);
+  await pause(1500);
+  assertEquals(probe.firstFrom("n2", 0), null);
+
+  console.log("the profile is deactivated");
+  await n1.shell(`nmcli connection down ${PROFILE}`);
+  await serves(n2);
+  await n1.shell(`nmcli connection up ${PROFILE}`);
+  await recovered();
+
+  console.log("the default route is lost");
+  await n2.shell("ip route del default");
+  await serves(n1);
+  await n2.shell(`nmcli connection up ${PROFILE}`);
+  await recovered();
+
+  console.log("the host's address expires, and the virtual IP remains");
+  await must(n1.space.enter(["sysctl", "net.ipv4.conf.eth0.promote_secondaries=1"]));
+  await n1.shell(`ip address del ${n1.cables[0]?.address}/24 dev eth0`);
+  await serves(n2);
+  assertEquals(holding.overlaps(ADDRESS), []);
+});
+
+onBareHosts("a switch reboot strands no host and fails no resource", async (lab) => {
+  const [first, second] = lab.hosts as [BootedHost, BootedHost];
+  const cable = `ip link add eth1 type veth peer name eth1 netns ${second.space.pid}`;
+  await must(first.space.enter(cable.split(" ")));
+  for (const [index, host] of lab.hosts.entries()) {
+    await host.shell(`ip address add 10.77.1.${index + 1}/24 dev eth1 && ip link set eth1 up`);
+  }
+  const { n1, n2, probe, serves, recovered } = await startCluster(lab, {
+    links: ["ucast", "ucast"],
+  });
+  const nginx = () => n1.shell("systemctl show --property=MainPID nginx");
+  const before = await nginx();
+
+  console.log("a second link works, so nothing moves");
+  const [, status] = await Promise.all([
+    rebootSwitch(lab.hosts, SWITCH_REBOOT),
+    pause(SWITCH_REBOOT / 2).then(() => n2.hb("status", "-1")),
+  ]);
+  assertMatch(status.output, /Virtual IP unreachable: the interface of web-vip on n1/);
+  await recovered();
+  await serves(n1);
+  assertEquals([probe.firstFrom("n2", 0), await nginx()], [null, before]);
+
+  console.log("no other link works, so both nodes take over");
+  await n1.shell("ip link set eth1 down");
+  await rebootSwitch(lab.hosts, SWITCH_REBOOT);
+  await recovered();
+  await serves(n1, n2);
+});

@@ -1,0 +1,36 @@
+/** The main path of both packages. `deno task package-test` covers the other cases. */
+import { assertEquals } from "@std/assert";
+import { until } from "../../../src/cli/demo/lab/mod.ts";
+import { ADDRESS, EVENTUALLY } from "../e2e/scenario.ts";
+import {
+  assertRemoved,
+  assertRunsPackage,
+  DEB,
+  RPM,
+  runCleanly,
+  upload,
+} from "../packages/rpm_and_dpkg.ts";
+import { bothSee, onHosts } from "./stage.ts";
+
+onHosts(
+  "the RPM and the deb replace a running hb install, and removal hands the service over",
+  { deadtime: "10s", initdead: "20s" },
+  async (hosts) => {
+    const { n1, n2, probe, holding } = hosts;
+    const pids = () => n1.shell("systemctl show -P MainPID hb nginx");
+    const before = await pids();
+    for (const [host, manager] of [[n1, RPM], [n2, DEB]] as const) {
+      await upload(host, manager, 1);
+      await runCleanly(host, manager.install);
+      await assertRunsPackage(host);
+      await bothSee(hosts, "n1");
+    }
+    assertEquals(await pids(), before);
+
+    await runCleanly(n1, RPM.remove);
+    await until("n2 serves", EVENTUALLY, () => probe.last?.from === "n2");
+    await runCleanly(n2, DEB.remove);
+    for (const host of [n1, n2]) await assertRemoved(host);
+    assertEquals(holding.overlaps(ADDRESS), []);
+  },
+);

@@ -1,0 +1,100 @@
+/** Properties of RHEL hosts, imitated on booted hosts. */
+import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { until } from "../../../src/cli/demo/lab/mod.ts";
+import { ADDRESS, EVENTUALLY, UNIT } from "../e2e/scenario.ts";
+import type { BootedHost } from "../../support/lab/booted_host.ts";
+import { expect } from "./expect_exit.ts";
+import { bothSee, onBareHosts, setUp } from "./stage.ts";
+
+/** Trusts the certificate only at release 10's path. */
+const HTTPS = String
+  .raw`set -e; mkdir -p /etc/pki/ca-trust/extracted/pem; cd /etc/pki/ca-trust/extracted/pem
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=web -keyout key \
+  -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE -out tls-ca-bundle.pem
+echo "server { listen 443 ssl; ssl_certificate $PWD/tls-ca-bundle.pem; ssl_certificate_key $PWD/key;
+  return 200; }" >/etc/nginx/conf.d/https.conf`;
+
+/** The preflight also needs a socket in the host's /run. */
+const SERVICE = `check = { http = "https://127.0.0.1/" }
+preflight = ["sh", "-c", "nginx -t && systemctl show -p Version && touch /root/verified"]`;
+
+/** Like sbd, it waits while its disk is missing. */
+const SBD = `#!/bin/sh
+until [ -e /root/disk ]; do sleep 0.1; done
+sleep 1000 & echo $! >/run/sbd.pid
+`;
+
+/** Kills the daemon, and waits for its successor. */
+async function crashDaemon(host: BootedHost): Promise<void> {
+  const pid = () => host.shell("systemctl show -P MainPID hb");
+  const killed = await pid();
+  await host.shell(`kill -9 ${killed}`);
+  const isBack = async () =>
+    (await host.run("systemctl", "is-active", "hb")).code === 0 &&
+    ![killed, "0\n"].includes(await pid());
+  await until("the daemon has restarted", EVENTUALLY, isBack, () => host.lastWords(), 100);
+}
+
+onBareHosts("hb copes with RHEL's paths, units and host names", async (lab) => {
+  const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
+  await Promise.all(lab.hosts.map((host) => host.shell(HTTPS)));
+  const group = {
+    name: UNIT,
+    address: ADDRESS,
+    agent: "systemd:nginx",
+    prefer: ["n1"],
+    more: SERVICE,
+  };
+  await setUp(lab.hosts, { groups: [group], deadtime: "5s", initdead: "10s" });
+  await bothSee({ n1, n2 }, "n1");
+
+  console.log("an HTTPS check finds the CA bundle");
+  const status = async () => (await n1.hb("status")).output;
+  await until(
+    "the check passes",
+    EVENTUALLY,
+    async () => /1\/ passing/.test(await status()),
+    status,
+    300,
+  );
+
+  console.log("the preflight leaves no PID file");
+  await until(
+    "n2 is verified",
+    EVENTUALLY,
+    async () => (await n2.run("ls", "/root/verified")).code === 0,
+  );
+  assertNotMatch(await n2.shell("ls /run"), /nginx\.pid/);
+
+  console.log("hb check reports the stop settings of httpd.service");
+  assertNotMatch((await n2.hb("check")).output, /Slow stop/);
+  await n2.shell(`mkdir /etc/systemd/system/nginx.service.d; cd /etc/systemd/system/nginx.service.d
+    printf '[Service]\\nExecStop=\\nKillSignal=SIGWINCH\\nTimeoutStopSec=90\\n' >httpd.conf
+    systemctl daemon-reload`);
+  await expect(
+    n2.hb("check"),
+    0,
+    /\d:\d+: warning: Slow stop: nginx.service waits up to (90s|1m ?30s)/,
+  );
+
+  console.log("a crashed daemon does not wait for sbd, also after an upgrade from 0.2.0");
+  await n1.write("/usr/sbin/sbd", SBD, 0o755);
+  await n1.shell(`set -e; cd /etc/systemd/system; mkdir hb.service.requires
+    ln -s $PWD/hb-sbd.service hb.service.requires; hb install
+    systemctl start --no-block hb-sbd; test -L multi-user.target.wants/hb-sbd.service`);
+  await crashDaemon(n1);
+
+  console.log("a renamed host warns, and survives a crash of the daemon");
+  await n1.shell("hostname n1.example.com");
+  const warning = /Host name changed: n1 is now called n1\.example\.com/;
+  assertMatch((await n1.hb("status", "--nagios")).output, warning);
+  await expect(n1.hb("check"), 0, warning);
+  await crashDaemon(n1);
+  await bothSee({ n1, n2 }, "n1");
+  assertMatch((await n1.hb("status", "--nagios")).output, warning);
+  assertEquals(await n2.shell(`ip address show to ${ADDRESS}`), "");
+
+  console.log("haclient gets RHEL's group ID");
+  await n2.shell("sed -i /^haclient:/d /etc/group /etc/gshadow; hb install");
+  assertMatch(await n2.shell("getent group haclient"), /:189:/);
+});

@@ -1,0 +1,89 @@
+/** Deployment of a file, key rotation and restore. CI does not run it, because it is slow. */
+import { assert, assertEquals } from "@std/assert";
+import { until } from "../../../src/cli/demo/lab/mod.ts";
+import { codeBlocks, readPage, section } from "../../contracts/docs/markdown.ts";
+import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
+import type { BootedHost } from "../../support/lab/booted_host.ts";
+import { expect } from "./expect_exit.ts";
+import { forLab } from "./readme_steps.ts";
+import { enableSsh, onTerminal, PASSWORD } from "./ssh_access.ts";
+import { onBareHosts, serveHostName, tellGap } from "./stage.ts";
+
+/** Interrupts the second round as Ctrl-C does. */
+const INTERRUPT =
+  `(until grep -qs '] n2: sign with' /tmp/screen; do sleep 0.02; done; printf '\\003') |
+  SHELL=/bin/sh timeout 100 script -qfec 'hb key rotate --yes' /tmp/screen`;
+
+onBareHosts(
+  "a deployed example survives key rotations and is restored from a backup",
+  async (lab) => {
+    const [n1, n2, workstation] = lab.hosts as [BootedHost, BootedHost, BootedHost];
+    const nodes = [n1, n2];
+    const sh = (host: BootedHost, line: string) => host.run("sh", "-ec", `cd /root; ${line}`);
+    const keys = async (): Promise<string> => {
+      const [first, second] = await Promise.all(
+        nodes.map((host) => host.shell("cat /etc/hb/keys")),
+      );
+      assertEquals(first, second);
+      return first!;
+    };
+    await enableSsh(lab.hosts);
+    await Promise.all(nodes.map(serveHostName));
+    await workstation.copy(HB[0], "/usr/local/bin/hb", 0o755);
+    await workstation.write("/root/web.toml", forLab(readPage("config/minimal.toml")));
+    const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
+
+    console.log("an example is deployed, although n1 has a neighbor entry for its address");
+    await n1.shell(
+      `ip neighbor replace ${ADDRESS} lladdr 02:00:00:00:00:01 dev eth0 nud reachable`,
+    );
+    const setup = "hb setup --config /root/web.toml n1 alice-n2 --yes";
+    await expect(onTerminal(workstation, setup, "wrong", PASSWORD), 0, /try again/, /status 200/);
+    await expect(sh(workstation, "hb setup --config web.toml n1 n2"), 0, /No changes are needed/);
+    await expect(sh(n1, "hb set cluster.deadtime 3s"), 0);
+    await until("a node serves", EVENTUALLY, () => probe.last !== null);
+
+    console.log("an interrupted rotation is resumed on the other node");
+    const [before, began] = [await keys(), probe.last!.at];
+    await expect(sh(n1, INTERRUPT), 130, /repeat the command to resume/);
+    await n2.shell("systemctl restart hb");
+    await until(
+      "n2 is back",
+      EVENTUALLY,
+      async () => (await sh(n2, "hb key rotate --dry-run")).code === 0,
+    );
+    await expect(sh(n2, "hb key rotate --yes"), 0, /Resuming/);
+    const resumed = await keys();
+    await expect(sh(workstation, "hb key rotate n1 deploy@n2 --yes"), 0, /The new key is/);
+    const after = await keys();
+    const secrets = [before, resumed, after].flatMap((text) => text.match(/[0-9a-f]{64}/g) ?? []);
+    assertEquals([secrets.length, new Set(secrets).size], [3, 3]);
+    await expect(sh(n2, "hb config rollback"), 0);
+    assert(tellGap(probe, began, "key rotations") < 500);
+    assertEquals(
+      new Set(probe.answers.filter(({ at }) => at > began).map(({ from }) => from)).size,
+      1,
+    );
+    for (const host of lab.hosts) {
+      const log = await host.journal();
+      assert(!secrets.some((secret) => log.includes(secret)), `${host.name} logged a key`);
+    }
+
+    console.log("the manual's backup is restored on wiped hosts");
+    const [backup = "", restore = ""] = codeBlocks(
+      forLab(section(readPage("docs/operations.md"), "## Backup and restore")),
+      "sh",
+    );
+    await expect(sh(workstation, backup), 0);
+    for (const host of nodes) {
+      await host.shell(`systemctl disable --now hb; hb install --uninstall
+      rm -rf /etc/hb /var/lib/hb /run/hb /usr/local/bin/hb`);
+    }
+    const lost = probe.last;
+    await expect(sh(workstation, `${restore.trim()} --yes`), 0, /status 200/);
+    assertEquals(await keys(), after);
+    await until("a node serves again", EVENTUALLY, () => probe.last?.at !== lost?.at);
+    assertEquals(holding.overlaps(ADDRESS), []);
+  },
+  3,
+);

@@ -1,0 +1,116 @@
+/** What every test on booted hosts stands on: two of them, set up as the README says, and a client. */
+import {
+  clusterFile,
+  type Holding,
+  type LabCluster,
+  type Probe,
+  until,
+} from "../../../src/cli/demo/lab/mod.ts";
+import { ADDRESS, EVENTUALLY, HB, UNIT } from "../e2e/scenario.ts";
+import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
+import { BootedLab } from "../../support/lab/booted_lab.ts";
+import { installCluster } from "./install_cluster.ts";
+
+export interface Hosts {
+  readonly n1: BootedHost;
+  readonly n2: BootedHost;
+  readonly probe: Probe;
+  readonly holding: Holding;
+}
+
+const problem = await problemOfAll();
+
+/** Registers a test in which n1 serves the client by systemd's nginx when `play` begins. */
+export function onHosts(
+  name: string,
+  cluster: Partial<LabCluster>,
+  play: (hosts: Hosts) => Promise<void>,
+): void {
+  onBareHosts(name, async (lab) => {
+    const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
+    const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
+    await setUp([n1, n2], cluster);
+    await until("n1 serves", EVENTUALLY, () => probe.last?.from === "n1", () => n1.lastWords());
+    await bothSee({ n1, n2 }, "n1");
+    await play({ n1, n2, probe, holding });
+  });
+}
+
+/** Registers a test on booted hosts that do not have hb yet. */
+export function onBareHosts(
+  name: string,
+  play: (lab: BootedLab) => Promise<void>,
+  count = 2,
+): void {
+  Deno.test({
+    name: problem === null ? name : `${name} (because ${problem})`,
+    ignore: problem !== null,
+    fn: async () => {
+      const lab = await BootedLab.open(HB, count);
+      try {
+        await play(lab);
+      } catch (cause) {
+        for (const host of lab.hosts) console.error(await host.lastWords());
+        throw cause;
+      } finally {
+        await lab.close();
+      }
+    },
+  });
+}
+
+/** Waits until both hosts see the one group on `holder`. */
+export async function bothSee({ n1, n2 }: Pick<Hosts, "n1" | "n2">, holder: string): Promise<void> {
+  await Promise.all([n1, n2].map((host) => host.sees(UNIT, holder, EVENTUALLY)));
+}
+
+/** All of its processes. systemctl fails if the last end with the first before it comes to them. */
+export const killNginx = (on: BootedHost) => on.run("systemctl", "kill", "--signal=KILL", "nginx");
+
+/** The client's longest wait since `began`, said for the reader of the test's output. */
+export function tellGap(probe: Probe, began: number, what: string): number {
+  const gap = Math.round(probe.longestGap(began));
+  console.log(`${what}: the client waited ${gap} ms`);
+  return gap;
+}
+
+/** The unit on n1, as n2 has it. */
+export async function serviceOn1({ n2 }: Pick<Hosts, "n2">) {
+  const unit = (await n2.status())?.snapshot.units.find(({ name }) => name === UNIT);
+  const service = unit?.resources.find(({ id }) => id === "web-service");
+  return service?.on.find(({ node }) => node === "n1");
+}
+
+export const failuresOf = async (hosts: Pick<Hosts, "n2">): Promise<number | undefined> =>
+  (await serviceOn1(hosts))?.failcount;
+
+/** The README's steps, on hosts that have nothing but nginx. */
+export async function setUp(
+  hosts: readonly BootedHost[],
+  cluster: Partial<LabCluster>,
+  executable: string = HB[0],
+): Promise<void> {
+  const file = clusterFile({
+    nodes: hosts.map(({ name }) => name),
+    room: "/etc/hb",
+    groups: [{ name: UNIT, address: ADDRESS, agent: "systemd:nginx", prefer: ["n1"] }],
+    ...cluster,
+  });
+  for (const host of hosts) await serveHostName(host);
+  await installCluster(hosts, executable, file);
+}
+
+/** Configures nginx to answer every request with the host's name. */
+export async function serveHostName(host: BootedHost): Promise<void> {
+  await host.write("/etc/nginx/sites-available/default", pageOf(host.name));
+}
+
+const pageOf = (name: string): string =>
+  `server { listen 80; keepalive_timeout 0; default_type text/plain;
+  location / { return 200 "${name}\\n"; } }
+`;
+
+async function problemOfAll(): Promise<string | null> {
+  const told = Deno.env.get("HB_NO_BINARY");
+  return told ?? await bootProblem();
+}

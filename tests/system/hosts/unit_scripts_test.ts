@@ -1,0 +1,131 @@
+/** The scripts for systemd units against a real systemd, judged by the process table. */
+import { assert, assertEquals, assertMatch, assertNotEquals, assertNotMatch } from "@std/assert";
+import { invocationOf, type Meaning, meaningOf } from "../../../src/engine/executor/mod.ts";
+import { monotonicNow } from "../../../src/host/system/clock.ts";
+import type { AgentAction } from "../../../src/model/mod.ts";
+import { HOST, operation } from "../../unit/engine/executor/agents.ts";
+import { exited } from "../../unit/engine/executor/executor_rig.ts";
+import { HB } from "../e2e/scenario.ts";
+import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
+import { BootedLab } from "../../support/lab/booted_lab.ts";
+
+const IGNORES_TERM = "SendSIGKILL=no\nTimeoutStopSec=100ms\nExecStart=/opt/stubborn";
+const FORKS = "Type=forking\nExecStart=/bin/sh -c 'sleep 4321 &'";
+
+const SERVICES: Readonly<Record<string, string>> = {
+  "my-db@": IGNORES_TERM,
+  sliced: `${IGNORES_TERM}\nSlice=data-sql.slice`,
+  nested: `${IGNORES_TERM} sub-group\nDelegate=yes`,
+  missing: "ExecStart=/opt/missing",
+  skipped: `${FORKS}\n[Unit]\nConditionPathExists=/opt/missing`,
+  oneshot: "Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true",
+  forks: FORKS,
+  limited:
+    "Type=oneshot\nExecStart=/bin/false\n[Unit]\nStartLimitBurst=2\nStartLimitIntervalSec=1h",
+  plain: "ExecStart=/bin/sleep 999",
+  slow:
+    "KillMode=none\nExecStart=/bin/sleep 4321\nExecStop=/bin/sh -c '(sleep 1; kill $MAINPID) &'",
+  guests: "KillMode=process\nExecStart=/bin/sh -c 'sleep 4321 & exec sleep 999'",
+};
+
+const STUBBORN = `#!/bin/sh
+trap '' TERM
+[ -z "$1" ] || for group in $(find /sys/fs/cgroup -name nested.service); do
+  mkdir -p $group/$1 && echo $$ >$group/$1/cgroup.procs
+done
+exec sleep 4321
+`;
+
+async function runAction(
+  host: BootedHost,
+  unit: string,
+  action: AgentAction,
+  staleBefore = monotonicNow(),
+): Promise<Meaning> {
+  const signalsReadiness = SERVICES[unit]?.startsWith(FORKS) ?? false;
+  const run = operation(`systemd:${unit}`, action, { signalsReadiness, staleBefore });
+  const { programs, args } = invocationOf(run, HOST)!;
+  const { code, output } = await host.run("timeout", "30", ...programs, ...args);
+  return meaningOf(run.resource.agent, action, exited(code, output));
+}
+
+async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> {
+  const isRunning = async (): Promise<boolean> =>
+    (await host.run("pgrep", "-f", "^(/bin/|/bin/sh -c )?sleep 4321|^/bin/sh /opt/stubborn"))
+      .code === 0;
+  const expect = async (unit: string, action: AgentAction, verdict: string): Promise<string> => {
+    const meaning = await runAction(host, unit, action);
+    assertEquals(meaning.verdict, verdict, `${action} of ${unit}: ${meaning.reason}`);
+    return meaning.reason;
+  };
+  for (const unit of ["my-db@example.com", "sliced", "alias", "nested", "forks", "slow"]) {
+    await t.step(`no process survives the stop of ${unit}`, async () => {
+      await expect(unit, "start", "done");
+      assert(await isRunning());
+      await expect(unit, "stop", "done");
+      assert(!await isRunning());
+    });
+  }
+  await t.step("a probe finds the survivor of a manual stop", async () => {
+    await expect("alias", "start", "done");
+    await host.shell("systemctl stop alias");
+    assertMatch(await expect("alias", "probe", "failed"), /process \d+ still runs/);
+    await expect("alias", "stop", "done");
+    assert(!await isRunning());
+    await expect("alias", "probe", "stopped");
+  });
+  await t.step("a start succeeds only if the unit is active afterwards", async () => {
+    assertMatch(await expect("missing", "start", "failed"), /exit-code, status 203/);
+    assertMatch(await expect("skipped", "start", "failed"), /condition/);
+    await expect("absent", "start", "failed");
+    await expect("oneshot", "start", "done");
+    for (const unit of ["missing", "absent", "oneshot"]) await expect(unit, "stop", "done");
+  });
+  await t.step("a start that the start limit refuses names the limit", async () => {
+    for (let start = 0; start < 2; start += 1) {
+      assertNotMatch(await expect("limited", "start", "failed"), /start limit/);
+    }
+    assertMatch(await expect("limited", "start", "failed"), /start limit.*reset-failed limited/);
+  });
+  for (const unit of ["plain", "plain-alias", "oneshot", "mnt.mount"]) {
+    const isRestarted = unit !== "mnt.mount";
+    await t.step(`a start ${isRestarted ? "restarts" : "adopts"} a stray ${unit}`, async () => {
+      const invocation = () => host.shell(`systemctl show --property=InvocationID ${unit}`);
+      const before = monotonicNow();
+      await host.shell(`systemctl start ${unit}`);
+      const stray = await invocation();
+      assertEquals((await runAction(host, unit, "start", before)).verdict, "done");
+      assertEquals(await invocation(), stray, "a copy from this sequence of starts is adopted");
+      await expect(unit, "start", "done");
+      (isRestarted ? assertNotEquals : assertEquals)(await invocation(), stray);
+      await expect(unit, "stop", "done");
+    });
+  }
+  await t.step("KillMode=process keeps the other processes", async () => {
+    await expect("guests", "start", "done");
+    await expect("guests", "stop", "done");
+    await expect("guests", "probe", "stopped");
+    assert(await isRunning());
+  });
+}
+
+Deno.test("systemd jobs are verified", { ignore: await bootProblem() !== null }, async (t) => {
+  const lab = await BootedLab.open(HB, 1);
+  try {
+    const [host] = lab.hosts as [BootedHost];
+    await host.write("/opt/stubborn", STUBBORN, 0o755);
+    for (const [name, lines] of Object.entries(SERVICES)) {
+      await host.write(`/etc/systemd/system/${name}.service`, `[Service]\n${lines}\n`);
+    }
+    await host.shell("ln -s sliced.service /etc/systemd/system/alias.service");
+    await host.shell("ln -s plain.service /etc/systemd/system/plain-alias.service");
+    await host.write(
+      "/etc/systemd/system/mnt.mount",
+      "[Mount]\nWhat=tmpfs\nWhere=/mnt\nType=tmpfs\n",
+    );
+    await host.shell("systemctl daemon-reload");
+    await checkUnits(t, host);
+  } finally {
+    await lab.close();
+  }
+});

@@ -1,0 +1,68 @@
+/** A systemd unit as a resource, watched every hour: what happens to it in between is seen at once. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { ADDRESS, EVENTUALLY } from "../e2e/scenario.ts";
+import { failuresOf, killNginx, onHosts, serviceOn1, tellGap } from "./stage.ts";
+
+/** Nobody waits for the next monitor. */
+const SELDOM = { defaults: 'monitor = "1h"' };
+
+onHosts(
+  "a unit that dies is started again; one restarted by hand has not failed",
+  SELDOM,
+  async (hosts) => {
+    const { n1, probe, holding } = hosts;
+    for (let round = 0; round < 2; round += 1) await n1.shell("systemctl restart nginx");
+    for (const deaths of [1, 2]) {
+      await until(
+        "it runs",
+        EVENTUALLY,
+        async () => (await serviceOn1(hosts))?.state === "started",
+      );
+      const before = labNow();
+      await killNginx(n1);
+      const died = labNow();
+      await until("that is known", EVENTUALLY, async () => await failuresOf(hosts) !== deaths - 1);
+      assertEquals(await failuresOf(hosts), deaths);
+      await until("it answers again", EVENTUALLY, () => (probe.last?.at ?? 0) > died + 500);
+      tellGap(probe, before, "nginx killed, monitor every hour");
+    }
+    assertEquals([probe.last?.from, holding.overlaps(ADDRESS)], ["n1", []]);
+  },
+);
+
+/** Kills nginx once, after a monitor has read that it runs and before the monitor exits. */
+const KILL_DURING_MONITOR = `#!/bin/sh
+state=$(/usr/bin/systemctl "$@") || exit
+echo "$state"
+if echo "$state" | grep -qx SubState=running && echo "$state" | grep -qx Job=; then
+  rm "$0"
+  /usr/bin/systemctl kill --signal=KILL nginx
+  sleep 0.2
+fi
+exit 0
+`;
+
+onHosts("a unit that dies during a monitor is started again", SELDOM, async (hosts) => {
+  const { n1, probe } = hosts;
+  await n1.write("/usr/local/sbin/systemctl", KILL_DURING_MONITOR);
+  await n1.shell("chmod +x /usr/local/sbin/systemctl; /usr/bin/systemctl restart nginx");
+  await until("the failure is counted", EVENTUALLY, async () => await failuresOf(hosts) === 1);
+  const counted = labNow();
+  await until("nginx responds again", EVENTUALLY, () => (probe.last?.at ?? 0) > counted);
+  assertEquals(probe.last?.from, "n1");
+});
+
+onHosts(
+  "a unit stopped by hand is started again, and not once hb is told",
+  SELDOM,
+  async (hosts) => {
+    const { n1, probe } = hosts;
+    await n1.shell("systemctl stop nginx");
+    const stopped = labNow();
+    await until("it answers again", EVENTUALLY, () => (probe.last?.at ?? 0) > stopped + 500);
+    tellGap(probe, stopped, "systemctl stop nginx");
+    assertEquals((await n1.hb("stop", "web-service")).code, 0);
+    assertMatch((await n1.run("systemctl", "is-active", "nginx")).output, /^inactive/);
+  },
+);

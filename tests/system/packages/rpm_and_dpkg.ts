@@ -1,0 +1,88 @@
+/** Builds the packages, and runs the real rpm and dpkg on booted hosts. */
+import { assertEquals, assertNotMatch } from "@std/assert";
+import project from "../../../deno.json" with { type: "json" };
+import { inTemporaryDirectory, type PackageOptions } from "../../../tools/package/contents.ts";
+import { buildDeb } from "../../../tools/package/deb.ts";
+import { buildRpm } from "../../../tools/package/rpm.ts";
+import { HB } from "../e2e/scenario.ts";
+import type { BootedHost } from "../../support/lab/booted_host.ts";
+
+export interface PackageManager {
+  readonly name: string;
+  readonly build: (options: PackageOptions) => Promise<string>;
+  /** Installs, upgrades or downgrades to the file PACKAGE. */
+  readonly install: string;
+  readonly remove: string;
+  readonly verify: string;
+}
+
+export const PACKAGE = "/root/package";
+
+/** Only Debian 12's rpm has this option, and it warns without it. */
+const FORCE = "$(rpm --force-debian --version >/dev/null 2>&1 && echo --force-debian)";
+
+/**
+ * The hosts run Debian, so rpm's database lacks the dependencies. The scriptlets get no network, as
+ * with the unshare plugin of rpm 4.20.
+ */
+export const RPM: PackageManager = {
+  name: "rpm",
+  build: buildRpm,
+  install: `unshare --net rpm --upgrade --oldpackage --nodeps ${FORCE} ${PACKAGE}`,
+  remove: `rpm --erase ${FORCE} hb`,
+  verify: "rpm --verify --nodeps hb",
+};
+
+/** Minimal images exclude the documentation, and man-db's trigger is slow. */
+export const DEB: PackageManager = {
+  name: "deb",
+  build: buildDeb,
+  install: `dpkg --no-triggers --path-include='*' --install ${PACKAGE}`,
+  remove: "dpkg --no-triggers --remove hb",
+  verify: "dpkg --verify hb",
+};
+
+/** Packages dist/hb without compression, and copies the package to PACKAGE on the host. */
+export function upload(
+  host: BootedHost,
+  { build }: PackageManager,
+  release: number,
+): Promise<void> {
+  return inTemporaryDirectory(async (directory) => {
+    const options = {
+      executable: HB[0],
+      version: project.version,
+      release,
+      gzipLevel: 0,
+      directory,
+    };
+    await host.copy(await build(options), PACKAGE);
+  });
+}
+
+/** rpm can exit with status 0 after a script has failed, so this also checks the output. */
+export async function runCleanly(host: BootedHost, command: string): Promise<void> {
+  assertNotMatch(await host.shell(command), /^(warning|error|Cannot)|failed/im);
+}
+
+/** Asserts that the unit is the package's, is enabled, and runs the current executable. */
+export async function assertRunsPackage(host: BootedHost, unit: string = "hb"): Promise<void> {
+  const facts = await host.shell(`readlink /proc/$(systemctl show -P MainPID ${unit})/exe
+    realpath $(command -v hb) /usr/sbin/crm_mon
+    realpath $(dirname $(systemctl show -P FragmentPath ${unit}))
+    systemctl is-enabled ${unit}
+    find /etc/systemd/system /usr/local/bin /usr/local/share -maxdepth 3 -name 'hb*' \\
+      ! -name '*.old' '(' -type f -o -xtype l ')'`);
+  assertEquals(facts, `${"/usr/bin/hb\n".repeat(3)}/usr/lib/systemd/system\nenabled\n`);
+}
+
+/** Asserts that only the configuration and the state remain. */
+export async function assertRemoved(host: BootedHost): Promise<void> {
+  const leftovers = await host.shell(`pgrep -a -x hb; pgrep -a -x nginx
+    find /usr/bin /usr/sbin /usr/local/bin /etc/systemd/system /usr/lib/systemd/system \\
+      '(' -name hb -o -name 'hb*.service' -o -name 'hb*.target' -o -lname '*/hb' ')'
+    systemctl list-units --failed --no-legend 'hb*'
+    grep -E '"(hb|694)"' /etc/firewalld/zones/public.xml; true`);
+  assertEquals(leftovers, "");
+  await host.shell("ls /etc/hb/cluster.toml /etc/hb/keys /var/lib/hb/*");
+}

@@ -1,0 +1,282 @@
+/**
+ * `deno task upgrade [EXECUTABLE]`: the procedure of docs/upgrade.md on booted hosts, from the last
+ * release and back. CI does not run it, because building the release needs the git history.
+ */
+import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
+import { editToml } from "../../../src/config/mod.ts";
+import { must } from "../../../src/cli/demo/lab/command.ts";
+import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { giveUp } from "../../../tools/command.ts";
+import { needBinary } from "../../../tools/suite.ts";
+import { CONFIG_PATH } from "../blackbox/workload.ts";
+import { ADDRESS, EVENTUALLY, HB, holdsAlone, UNDISTURBED, UNIT } from "../e2e/scenario.ts";
+import { setUp } from "../hosts/stage.ts";
+import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
+import { BootedLab } from "../../support/lab/booted_lab.ts";
+import { ChangeLedger, pathOfMarker } from "../../support/lab/change_ledger.ts";
+import { buildRelease, RELEASES } from "./release.ts";
+
+const problem = await bootProblem();
+if (problem !== null) giveUp(`Cannot boot hosts: ${problem}`);
+await needBinary();
+const [NEW] = HB;
+const OLD = Deno.args[0] ?? await buildRelease();
+const oldVersion = await must([OLD, "version"]);
+const [RELEASE] = Object.entries(RELEASES).find(([, commit]) => oldVersion.includes(commit)) ?? [];
+assert(RELEASE !== undefined, `not a release: ${oldVersion}`);
+
+const fileOf = (host: BootedHost): Promise<string> => host.shell(`cat ${CONFIG_PATH}`);
+const nginxPid = (host: BootedHost): Promise<string> =>
+  host.shell("systemctl show -p MainPID nginx");
+
+async function eventually(what: string, obstacle: () => Promise<string | null>): Promise<void> {
+  let last: string | null = null;
+  await until(
+    what,
+    EVENTUALLY,
+    async () => (last = await obstacle()) === null,
+    () => `${last}`,
+    200,
+  );
+}
+
+async function install(host: BootedHost, executable: string): Promise<void> {
+  await host.copy(executable, "/root/hb", 0o755);
+  await host.shell("/root/hb check && /root/hb install && rm /root/hb");
+}
+
+async function showMixedVersions(hosts: readonly BootedHost[], expected: boolean): Promise<void> {
+  for (const host of hosts) {
+    await eventually(`${host.name} shows ${expected ? "mixed" : "equal"} versions`, async () => {
+      const status = await host.shell("hb status");
+      return status.includes("MIXED-VERSION") === expected ? null : status;
+    });
+  }
+}
+
+/** The administrator's actions. Each one ends with a check that the cluster has kept its state. */
+class Administrator {
+  readonly ledger = new ChangeLedger();
+
+  constructor(private online: readonly BootedHost[]) {}
+
+  async replace(executable: string, ...hosts: readonly BootedHost[]): Promise<void> {
+    for (const host of hosts) {
+      await install(host, executable);
+      await host.shell("systemctl reload hb");
+      const compare = "cmp /usr/local/bin/hb /proc/$(systemctl show -p MainPID --value hb)/exe";
+      await eventually(`${host.name} runs ${executable}`, async () => {
+        const { code, output } = await host.run("sh", "-c", compare);
+        return code === 0 ? null : output;
+      });
+      await this.verify();
+    }
+  }
+
+  async apply(host: BootedHost): Promise<void> {
+    const marker = this.ledger.begin();
+    const edited = editToml(await fileOf(host), pathOfMarker(marker), '"yes"');
+    assert(edited.ok);
+    await host.write("/root/new.toml", edited.value, 0o600);
+    await host.shell("hb apply /root/new.toml");
+    this.ledger.finish(marker, "acknowledged");
+    await this.verify();
+  }
+
+  async stop(host: BootedHost): Promise<void> {
+    await host.shell("systemctl stop hb");
+    this.online = this.online.filter((other) => other !== host);
+    await this.verify();
+  }
+
+  async start(host: BootedHost): Promise<void> {
+    await host.shell("systemctl start hb");
+    this.online = [...this.online, host];
+    await this.verify();
+  }
+
+  async verify(): Promise<void> {
+    for (const host of this.online) {
+      await eventually(`${host.name} has the runtime settings`, () => this.#lostState(host));
+      await host.sees(UNIT, "n1", EVENTUALLY);
+    }
+    await eventually("the files converge", () => this.ledger.divergence(this.online, fileOf));
+  }
+
+  async #lostState(host: BootedHost): Promise<string | null> {
+    const nodes = (await host.status())?.snapshot.nodes ?? [];
+    const [, n2, n3] = nodes;
+    const online = nodes.filter(({ because }) => because === "self" || because === "heard");
+    const isKept = online.length === this.online.length &&
+      n2?.attributes.permanent["site"] === "north" && n3?.standby === true;
+    return isKept ? null : JSON.stringify(nodes);
+  }
+}
+
+type Hosts = readonly [BootedHost, BootedHost, BootedHost];
+
+/** `play` begins with the release on three hosts, and must not disturb the service on n1. */
+function fromRelease(
+  name: string,
+  play: (admin: Administrator, hosts: Hosts) => Promise<void>,
+  onlyFrom = RELEASE,
+): void {
+  if (onlyFrom !== RELEASE) return;
+  Deno.test(name, async () => {
+    const lab = await BootedLab.open(HB, 3);
+    const hosts = lab.hosts as Hosts;
+    const [n1] = hosts;
+    try {
+      const holding = lab.watchHolding();
+      await setUp(hosts, { deadtime: "10s", initdead: "20s", defaults: 'monitor = "5s"' }, OLD);
+      await n1.sees(UNIT, "n1", EVENTUALLY);
+      await n1.shell("hb attribute n2 site north && hb standby n3");
+      const admin = new Administrator(hosts);
+      await admin.verify();
+      const pid = await nginxPid(n1);
+      // With the client's priority, nginx also responds in time on a busy machine.
+      await n1.shell("for pid in $(pgrep -x nginx); do chrt --rr --pid 1 $pid; done");
+      const client = lab.probe(ADDRESS);
+      await until("the client gets a response", EVENTUALLY, () => client.last !== null);
+      const began = labNow();
+      await play(admin, hosts);
+      const ended = labNow();
+      await until("n1 still responds", EVENTUALLY, () => client.firstFrom("n1", ended) !== null);
+      const gap = Math.round(client.longestGap(began));
+      console.log(`The longest gap between two responses was ${gap} ms`);
+      assertLess(gap, UNDISTURBED);
+      assertEquals(await nginxPid(n1), pid, "nginx was restarted");
+      await holdsAlone(holding, "n1", EVENTUALLY);
+      assertEquals(holding.overlaps(ADDRESS), []);
+    } catch (cause) {
+      for (const host of hosts) console.error(await host.lastWords());
+      throw cause;
+    } finally {
+      await lab.close();
+    }
+  });
+}
+
+fromRelease(
+  "an upgrade, a downgrade and a second upgrade keep every change",
+  async (admin, hosts) => {
+    const [n1, n2, n3] = hosts;
+    await admin.apply(n2);
+    await admin.replace(NEW, n1, n2, n3);
+    await admin.apply(n3);
+    await admin.replace(OLD, n2, n1, n3);
+    await admin.apply(n1);
+    await admin.replace(NEW, n3, n2, n1);
+    await admin.apply(n2);
+  },
+);
+
+for (const [version, executable] of [["old", OLD], ["new", NEW]] as const) {
+  fromRelease(
+    `a node that missed hb apply returns with the ${version} version`,
+    async (admin, hosts) => {
+      const [n1, n2, n3] = hosts;
+      await admin.stop(n3);
+      await admin.apply(n1);
+      await admin.replace(NEW, n2, n1);
+      await install(n3, executable);
+      await admin.start(n3);
+      await admin.replace(NEW, n3);
+      await admin.apply(n3);
+    },
+  );
+}
+
+fromRelease("with mixed versions, a command works or names the old node", async (admin, hosts) => {
+  const [n1, n2, n3] = hosts;
+  const namesOldNode = /\bn3\b.*older|upgrade.*\bn3\b/is;
+  await admin.replace(NEW, n1, n2);
+  await showMixedVersions(hosts, true);
+
+  const ban = await n1.hb("ban", UNIT, "n2");
+  assert(ban.code !== 0, ban.output);
+  assertMatch(ban.output, namesOldNode);
+  const change = await admin.ledger.set(n2);
+  if (change.code !== 0) assertMatch(change.output, namesOldNode);
+  await admin.verify();
+  await admin.ledger.set(n3, "--timeout", "10s");
+  await admin.verify();
+  assertEquals(admin.ledger.markers("unknown"), []);
+
+  await admin.replace(NEW, n3);
+  await showMixedVersions(hosts, false);
+  await admin.apply(n2);
+  await n1.shell(`hb ban ${UNIT} n2`);
+  assertStringIncludes(await n3.shell("hb status"), `hb clear ${UNIT}`);
+}, "0.1.0");
+
+const JOB = `[[resource]]
+name = "job"
+agent = "systemd:job"
+`;
+const JOB_UNIT = `[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/usr/bin/test -e /run/job-works
+`;
+
+fromRelease(
+  "fail counts survive both directions, and the new version retries them",
+  async (admin, hosts) => {
+    const [n1, n2] = hosts;
+    const isBanned = () =>
+      eventually("job is banned from both nodes", async () => {
+        const status = await n1.shell("hb status");
+        return /job cannot run on n1.*job cannot run on n2/.test(status) ? null : status;
+      });
+    for (const host of hosts) {
+      await host.write("/etc/systemd/system/job.service", JOB_UNIT);
+      await host.shell("systemctl daemon-reload");
+    }
+    await n1.write("/root/new.toml", `${await fileOf(n1)}\n${JOB}`, 0o600);
+    await n1.shell("hb apply /root/new.toml");
+    await isBanned();
+    for (const executable of [NEW, OLD]) {
+      await admin.replace(executable, ...hosts);
+      await isBanned();
+    }
+    await n2.shell("touch /run/job-works");
+    await admin.replace(NEW, ...hosts);
+    await eventually("job runs on n2", async () => {
+      const { code, output } = await n2.run("systemctl", "is-active", "job");
+      return code === 0 ? null : output;
+    });
+  },
+  "0.2.0",
+);
+
+fromRelease(
+  "bans, maintenance and both histories survive an upgrade and a downgrade",
+  async (admin, hosts) => {
+    const [n1, n2, n3] = hosts;
+    await admin.apply(n2);
+    await n1.shell(`hb ban ${UNIT} n2 && hb maintenance on`);
+    const revisions = await n1.shell("hb config history");
+    const assertKept = async () => {
+      for (const host of hosts) {
+        const { bans = [], maintenance, unacknowledged } = (await host.status())!.snapshot;
+        assertEquals([bans.map(({ nodes }) => nodes.join()), maintenance], [["n2"], true]);
+        assertEquals(unacknowledged, undefined);
+        assertStringIncludes(await host.shell("hb history"), "the cluster is in maintenance");
+      }
+      assertEquals(await n1.shell("hb config history"), revisions);
+    };
+    for (const executable of [NEW, OLD]) {
+      await admin.replace(executable, n2);
+      await assertKept();
+      // Each version must accept the other's acknowledgement.
+      for (const host of [n1, n2]) {
+        await host.shell(`hb clear ${UNIT} && hb ban ${UNIT} n2`);
+        await host.shell("hb maintenance off && hb maintenance on");
+      }
+      await admin.replace(executable, n3, n1);
+      await assertKept();
+    }
+  },
+  "0.2.0",
+);

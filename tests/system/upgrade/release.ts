@@ -1,0 +1,20 @@
+/** Provides the executable of the last release. */
+import { must } from "../../../src/cli/demo/lab/command.ts";
+import { ROOT } from "../../../tools/suite.ts";
+
+/** The commit of each release. */
+export const RELEASES = { "0.1.0": "0af3ec1", "0.2.0": "958691f" } as const;
+const RELEASE = RELEASES["0.2.0"];
+
+/** Builds the release from the repository's history, once, with the release's own build script. */
+export async function buildRelease(): Promise<string> {
+  const directory = `${ROOT}/.cache/release-${RELEASE}`;
+  const executable = `${directory}/dist/hb`;
+  if (await Deno.stat(executable).then(() => true, () => false)) return executable;
+  console.log(`Building ${executable} …`);
+  await must(["rm", "-rf", directory]);
+  await must(["git", "clone", "--quiet", "--shared", "--no-checkout", ROOT, directory]);
+  await must(["git", "-C", directory, "checkout", "--quiet", RELEASE]);
+  await must([Deno.execPath(), "task", "--config", `${directory}/deno.json`, "build"]);
+  return executable;
+}

@@ -1,0 +1,76 @@
+/** The cached disk image, and saved copies of booted guests that resume in seconds. */
+import { LabProblem, must } from "../../../../src/cli/demo/lab/command.ts";
+import { until } from "../../../../src/cli/demo/lab/mod.ts";
+import { EVENTUALLY, type Guest } from "./guest.ts";
+import { VmLab } from "./vm_lab.ts";
+
+const RECIPE = new URL("build_image.sh", import.meta.url).pathname;
+export const IMAGE = Deno.env.get("HB_VM_IMAGE") ??
+  new URL("../../../../.cache/vms", import.meta.url).pathname;
+
+export const savedGuest = (number: number) => ({
+  disk: `${IMAGE}/guest${number}.qcow2`,
+  memory: `${IMAGE}/guest${number}.memory`,
+});
+
+/** Builds the parts that are missing or outdated. */
+export async function prepareImage(): Promise<void> {
+  const recipe = await Deno.readTextFile(RECIPE);
+  await once("image", recipe, () => must(["bash", RECIPE, IMAGE]));
+  await once("guests", recipe + await must(["qemu-system-x86_64", "--version"]), saveGuests);
+}
+
+async function once(part: string, inputs: string, build: () => Promise<unknown>): Promise<void> {
+  const stamp = `${IMAGE}/${part}.inputs`;
+  if (await Deno.readTextFile(stamp).catch(() => null) === inputs) return;
+  console.log(`Preparing the ${part} in ${IMAGE}. This takes several minutes.`);
+  await must(["rm", "-f", stamp, `${IMAGE}/guests.inputs`]);
+  await build();
+  await Deno.writeTextFile(stamp, inputs);
+}
+
+const NAMES = ["node1", "node2", "node3", "node4"];
+const SAVE_ATTEMPTS = 3;
+/** A resume takes a few seconds. */
+const RESUME_WITHIN = 90_000;
+
+/** A guest that does not answer after a resume would fail every scenario, so it is saved again. */
+async function saveGuests(): Promise<void> {
+  for (const [index, name] of NAMES.entries()) {
+    for (let attempt = 1;; attempt++) {
+      await withGuest(index + 1, save);
+      const problem = await withGuest(index + 1, resume).catch((error: Error) => error.message);
+      if (problem === undefined) break;
+      const message = `The saved guest ${name} does not answer after a resume: ${problem}`;
+      if (attempt === SAVE_ATTEMPTS) throw new LabProblem(message);
+      console.log(`${message}\nSaving it again.`);
+    }
+  }
+}
+
+async function withGuest(number: number, use: (guest: Guest) => Promise<void>): Promise<void> {
+  const lab = await VmLab.open(IMAGE, NAMES, "/dev/null");
+  try {
+    await use(lab.guest(number));
+  } finally {
+    await lab.close();
+  }
+}
+
+async function save(guest: Guest): Promise<void> {
+  const { disk, memory } = savedGuest(guest.number);
+  await guest.create(`${IMAGE}/root.raw`, "");
+  await guest.powerOn();
+  await guest.sh("systemctl is-system-running --wait || true; sync");
+  await guest.monitor(`migrate -d "exec:cat > '${memory}'"`);
+  const isSaved = async () => (await guest.monitor("info migrate")).includes("completed");
+  await until(`${guest.name} is saved`, EVENTUALLY, isSaved, () => "", 500);
+  await guest.powerOff();
+  await Deno.copyFile(`${guest.directory}/root.qcow2`, disk);
+}
+
+async function resume(guest: Guest): Promise<void> {
+  const { disk, memory } = savedGuest(guest.number);
+  await guest.create(disk, "");
+  await guest.powerOn(memory, RESUME_WITHIN);
+}

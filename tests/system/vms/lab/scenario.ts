@@ -1,0 +1,105 @@
+/** Registers a test that runs dist/hb on virtual machines, and starts clusters from the examples. */
+import { assert } from "@std/assert";
+import { must } from "../../../../src/cli/demo/lab/command.ts";
+import { until } from "../../../../src/cli/demo/lab/mod.ts";
+import { startBmc } from "./bmc.ts";
+import { EVENTUALLY, type Guest } from "./guest.ts";
+import { IMAGE, savedGuest } from "./image.ts";
+import { VmLab } from "./vm_lab.ts";
+
+const HB = new URL("../../../../dist/hb", import.meta.url).pathname;
+export const VIP = "192.168.1.100";
+
+interface Options {
+  /** Up to four host names. The default is node1 and node2. */
+  readonly guests?: readonly string[];
+  /** Guests with extra kernel options must boot, which is slower than resuming. */
+  readonly kernelOptions?: string;
+}
+
+/** With HB_VM_KEEP=SECONDS, a failed scenario keeps its guests for that long. */
+export function scenario(
+  name: string,
+  { guests = ["node1", "node2"], kernelOptions = "" }: Options,
+  play: (lab: VmLab, context: Deno.TestContext) => Promise<void>,
+): void {
+  Deno.test(name, async (context) => {
+    const lab = await VmLab.open(IMAGE, guests, HB);
+    try {
+      await Promise.all(lab.guests.map(async (guest) => {
+        const { disk, memory } = savedGuest(guest.number);
+        await guest.create(disk, kernelOptions);
+        await guest.powerOn(kernelOptions === "" ? memory : undefined);
+        await guest.sh(
+          `sysctl kernel.randomize_va_space=0; hostname ${guest.name}; date -s @${
+            Date.now() / 1000
+          }`,
+        );
+        await startBmc(lab, guest);
+      }));
+      console.log(
+        `Log in with: nsenter -n -t ${lab.space.pid} ssh -i ${IMAGE}/key ` +
+          "-oStrictHostKeyChecking=no -oUserKnownHostsFile=/dev/null 192.168.1.1",
+      );
+      await play(lab, context);
+    } catch (error) {
+      console.error(error);
+      for (const guest of lab.guests) {
+        console.error((await guest.try("journalctl -u hb -n 60 --no-pager")).output);
+      }
+      await must(["sleep", Deno.env.get("HB_VM_KEEP") ?? "0"]);
+      throw error;
+    } finally {
+      await lab.close();
+    }
+  });
+}
+
+/** Reads config/NAME.toml. Replacements apply only to lines marked (*), and each must match. */
+export async function example(name: string, changes: Record<string, string> = {}): Promise<string> {
+  const text = await Deno.readTextFile(new URL(`../../../../config/${name}.toml`, import.meta.url));
+  // An emulated guest can stall for several seconds.
+  const slowed = text.replace(/^deadtime = "3s"/m, 'deadtime = "10s"')
+    .replace(/^(check = \{.*) \}/gm, '$1, interval = "20s", timeout = "1m" }')
+    // A virtual IP with a check waits for its service to start.
+    .replace(/^check = \{ tcp.*/gm, '$&\noperation = [{ name = "start", timeout = "5m" }]');
+  const replace = (before: string, from: string, to: string) =>
+    before.replace(/^[^#\n].*\(\*\).*$/gm, (line) => line.replaceAll(from, () => to));
+  return Object.entries(changes).reduce((before, [from, to]) => {
+    const after = replace(before, from, to);
+    assert(after !== before, `${name}.toml has no marked line with ${from}`);
+    return after;
+  }, replace(slowed, "lanplus = true", "lanplus = true, cipher = 3"));
+}
+
+/** Installs hb with this configuration and a common key, but does not start it. */
+export async function installHb(guests: readonly Guest[], config: string): Promise<void> {
+  const [keys, { size }] = [await must([HB, "keygen"]), await Deno.stat(HB)];
+  await Promise.all(guests.map(async (guest) => {
+    await guest.sh(`head -c ${size} /dev/vdd >hb
+      chmod +x hb; ./hb install`);
+    await guest.write("/etc/hb/cluster.toml", config, "600");
+    await guest.write("/etc/hb/keys", keys, "600");
+  }));
+}
+
+/** Enables and starts hb, and syncs the disks so that the set-up survives a power failure. */
+export async function startHb(guests: readonly Guest[]): Promise<void> {
+  await Promise.all(guests.map((guest) => guest.sh("systemctl enable hb; sync")));
+  await Promise.all(guests.map((guest) => guest.sh("systemctl start hb")));
+}
+
+/** Makes the default web page show each guest's name. */
+export async function nameWebPages(guests: readonly Guest[]): Promise<void> {
+  await Promise.all(guests.map((guest) => guest.write("/var/www/html/index.html", guest.name)));
+}
+
+/** Waits until one of these guests serves the client, and returns that guest. */
+export function servedBy(lab: VmLab, guests: readonly Guest[], address = VIP): Promise<Guest> {
+  const server = async () => {
+    const { output } = await lab.try(`curl -s --noproxy '*' -m 3 http://${address}/`);
+    return guests.find(({ name }) => name === output) ?? null;
+  };
+  const names = guests.map(({ name }) => name).join(" or ");
+  return until(`${names} serves ${address}`, EVENTUALLY, server, () => "", 1000);
+}

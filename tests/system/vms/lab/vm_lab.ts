@@ -1,0 +1,67 @@
+/**
+ * Guests with their own kernels, on two switches in a private network namespace. The namespace is
+ * their gateway, 192.168.1.254, and runs the clients. Each guest has a watchdog, an empty private
+ * disk (/dev/vdb) and an empty shared disk (/dev/vdc).
+ */
+import { type Ended, must, run } from "../../../../src/cli/demo/lab/command.ts";
+import { Namespace } from "../../../../src/cli/demo/lab/namespace.ts";
+import { Guest, type Machine } from "./guest.ts";
+
+export class VmLab implements Machine {
+  readonly guests: readonly Guest[];
+
+  private constructor(
+    readonly space: Namespace,
+    readonly room: string,
+    readonly image: string,
+    names: readonly string[],
+  ) {
+    this.guests = names.map((name, index) => new Guest(this, index + 1, name));
+  }
+
+  /** Creates the network. The guests can read `executable` from /dev/vdd. */
+  static async open(image: string, names: readonly string[], executable: string): Promise<VmLab> {
+    const room = await Deno.makeTempDir({ prefix: "hb-vms-" });
+    const space = await Namespace.outermost(CLEAN_UP, [room]);
+    await must(space.enter(["sh", "-ec", SET_UP, "sh", room, executable]));
+    return new VmLab(space, room, image, names);
+  }
+
+  guest(number: number): Guest {
+    const guest = this.guests[number - 1];
+    if (guest === undefined) throw new Error(`The lab has no guest ${number}`);
+    return guest;
+  }
+
+  /** Runs a bash script on the gateway. It shares the host's files, so write only below `room`. */
+  try(script: string, input = ""): Promise<Ended> {
+    return run(this.space.enter(["bash", "-ec", script]), input);
+  }
+
+  /** Like `try`, but throws if the script fails. Background processes end with the lab. */
+  async sh(script: string, input = ""): Promise<string> {
+    return (await must(this.space.enter(["bash", "-ec", script]), input)).trim();
+  }
+
+  close(): Promise<void> {
+    return this.space.close();
+  }
+}
+
+/** The MAC addresses and disk sizes are fixed, because the saved guests remember them. */
+const SET_UP = `
+cp "$2" "$1/executable.raw"
+truncate -s 512M "$1/executable.raw" "$1/shared.raw"
+ip link set lo up
+for eth in 0 1; do
+  ip link add eth$eth address 52:54:00:00:0$((eth + 1)):fe up type bridge
+  ip address add 192.168.$((eth + 1)).254/24 dev eth$eth
+done`;
+
+/** Runs in the namespace when the lab closes or its process dies. */
+const CLEAN_UP = `
+for process in /proc/[0-9]*; do
+  pid=\${process#/proc/}
+  if [ $pid != $$ ] && [ $process/ns/net -ef /proc/$$/ns/net ]; then kill -KILL $pid; fi
+done 2>/dev/null
+rm -rf --one-file-system "$1"`;

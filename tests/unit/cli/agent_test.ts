@@ -1,0 +1,169 @@
+import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { main } from "../../../src/cli/mod.ts";
+import type { World } from "../../../src/cli/world.ts";
+import { ok } from "../../../src/base/mod.ts";
+import { exited, fakeWorld } from "./fake_world.ts";
+
+/** An init script that keeps its word, unless `broken` says otherwise. */
+function service(broken: { readonly stopTwice?: number; readonly running?: boolean } = {}) {
+  let running = broken.running ?? false;
+  const steps: string[] = [];
+  const runOperation: World["runOperation"] = ({ action }) => {
+    steps.push(action);
+    if (action === "start") running = true;
+    if (action === "stop") {
+      if (!running && broken.stopTwice !== undefined) {
+        return Promise.resolve(exited(broken.stopTwice));
+      }
+      running = false;
+    }
+    const asks = action === "probe" || action === "monitor";
+    return Promise.resolve(exited(asks && !running ? 3 : 0));
+  };
+  return { steps, runOperation };
+}
+
+async function tryOut(typed: string, changes: Partial<World>) {
+  const world = fakeWorld({ changes });
+  const code = await main(["agent", "test", ...typed.split(" ")], world);
+  return { code, text: world.printed.join("\n"), complaints: world.complaints.join("\n") };
+}
+
+Deno.test("without --cycle nothing is started or stopped", async () => {
+  const { steps, runOperation } = service();
+  assertEquals((await tryOut("lsb:x", { runOperation })).code, 0);
+  assertEquals(steps, ["probe"]);
+});
+
+Deno.test("the cycle starts and stops twice and asks in between", async () => {
+  const { steps, runOperation } = service();
+  const { code, text } = await tryOut("lsb:x --cycle", { runOperation });
+  assertEquals(code, 0);
+  assertEquals(steps.join(" "), "probe start monitor start monitor stop probe stop probe");
+  assertEquals(text.split("\n").length, 10);
+});
+
+Deno.test("a step that goes wrong is marked", async () => {
+  const { runOperation } = service({ stopTwice: 1 });
+  const { code, text, complaints } = await tryOut("lsb:x --cycle", { runOperation });
+  assertEquals([code, complaints], [1, "1 of 9 steps failed"]);
+  assertMatch(text, /stop again +1 .*← expected: ok/);
+});
+
+Deno.test("the built-in agent explains its parameters", async () => {
+  const world = fakeWorld({});
+  assertEquals(await main(["agent", "meta", "hb:vip"], world), 0);
+  const lines = world.printed.join("\n").split("\n");
+  assertEquals(lines.filter((line) => /^ {2}\w/.test(line)).map((line) => line.trim()), [
+    "address",
+    "interface",
+    "interfaces",
+    "garp_refresh",
+    "garp_delay",
+    "routes",
+    "preferred_lft",
+    "conflict",
+    "reset_connections",
+    "label",
+    "source",
+  ]);
+  assertEquals(lines.filter((line) => line.length > 80), []);
+});
+
+Deno.test("what runs already is not put through the cycle", async () => {
+  const { steps, runOperation } = service({ running: true });
+  const { code, text } = await tryOut("lsb:x --cycle", { runOperation });
+  assertEquals([code, steps], [1, ["probe"]]);
+  assertStringIncludes(text, "cycle skipped");
+});
+
+Deno.test("an agent that is not installed cannot run here", async () => {
+  const runOperation = () => Promise.resolve({ kind: "notSpawned", why: "no such file" } as const);
+  const { code, text } = await tryOut("lsb:x", { runOperation });
+  assertEquals(code, 1);
+  assertStringIncludes(text, "the resource cannot run on this host");
+});
+
+Deno.test("an agent that cannot validate has no wrong parameters", async () => {
+  const runInquiry = () => Promise.resolve(exited(3, "usage"));
+  const { code, text } = await tryOut("ocf:heartbeat:IPaddr2", {
+    runOperation: () => Promise.resolve(exited(7)),
+    runInquiry,
+  });
+  assertEquals(code, 0);
+  assertMatch(text, /validate +3 .*unimplemented feature/);
+});
+
+Deno.test("parameters reach the agent, and are validated where it can", async () => {
+  const seen: unknown[] = [];
+  const runInquiry: World["runInquiry"] = (resource, inquiry, _host, timeout) => {
+    seen.push(resource.params, inquiry, timeout);
+    return Promise.resolve(exited(6, "ocf-exit-reason:ip is missing"));
+  };
+  const { code, text } = await tryOut("ocf:heartbeat:IPaddr2 nic=eth0 x=a=b --timeout 3s", {
+    ...service(),
+    runInquiry,
+  });
+  assertEquals(code, 1);
+  assertEquals(seen, [{ nic: "eth0", x: "a=b" }, "validate-all", 3000]);
+  assertMatch(text, /validate +6 .*ip is missing.*← parameter validation failed/);
+});
+
+Deno.test("list names the agents of this host as cluster.toml does, and no helper files", async () => {
+  const files = {
+    "/ocf/resource.d/heartbeat": "",
+    "/ocf/resource.d/heartbeat/IPaddr2": "",
+    "/ocf/resource.d/heartbeat/.ocf-shellfuncs": "",
+    "/init/nginx": "",
+    "/ha/IPaddr": "",
+  };
+  const namesIn: World["namesIn"] = (directory) => {
+    const inside = Object.keys(files).filter((path) =>
+      path.startsWith(`${directory}/`) && !path.slice(directory.length + 1).includes("/")
+    );
+    return Promise.resolve(ok(inside.map((path) => path.slice(directory.length + 1))));
+  };
+  const world = fakeWorld({ changes: { namesIn } });
+  assertEquals(await main(["agent", "list"], world), 0);
+  assertEquals(world.printed.join("\n").split("\n"), [
+    "hb:vip",
+    "ocf:heartbeat:IPaddr2",
+    "lsb:nginx",
+    "heartbeat:IPaddr",
+  ]);
+});
+
+Deno.test("meta prints what an OCF agent says of itself; others cannot be asked", async () => {
+  const runInquiry: World["runInquiry"] = ({ agent }, inquiry) =>
+    Promise.resolve(agent.class === "ocf" ? exited(0, `<${inquiry}/>\n`) : null);
+  const world = fakeWorld({ changes: { runInquiry } });
+  assertEquals(await main(["agent", "meta", "ocf:heartbeat:IPaddr2"], world), 0);
+  assertEquals(world.printed, ["<meta-data/>"]);
+  assertEquals(await main(["agent", "meta", "lsb:nginx"], world), 1);
+  assertMatch(
+    world.complaints.join(),
+    /metadata of lsb:nginx: only hb:vip and OCF agents provide metadata/,
+  );
+});
+
+Deno.test("validate asks an OCF agent about its parameters, and starts nothing", async () => {
+  const { steps, runOperation } = service();
+  const validate = async (agent: string, status: number | null) => {
+    const runInquiry = () =>
+      Promise.resolve(status === null ? null : exited(status, "ocf-exit-reason:no such file"));
+    const world = fakeWorld({ changes: { runInquiry, runOperation } });
+    return [
+      await main(["agent", "validate", agent], world),
+      [...world.printed, ...world.complaints].join(),
+    ];
+  };
+  assertEquals((await validate("ocf:heartbeat:nginx", 0))[0], 0);
+  const [code, said] = await validate("ocf:heartbeat:nginx", 6);
+  assertEquals(code, 1);
+  assertMatch(`${said}`, /validate +6 .*no such file/);
+  assertMatch(
+    `${(await validate("lsb:nginx", null))[1]}`,
+    /only OCF agents support validation/,
+  );
+  assertEquals(steps, []);
+});

@@ -1,0 +1,62 @@
+/** `hb apply` and `hb set` before anything is given to a node; `e2e/config_change_test` has the rest. */
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { main } from "../../../src/cli/mod.ts";
+import { documentOf } from "../views/status/documents.ts";
+import { fakeWorld, type Scene } from "./fake_world.ts";
+import { TWO_NODES } from "../../support/cluster_config.ts";
+
+const BEFORE = `[cluster]
+name = "shop"
+# Chosen with care.
+deadtime = "10s"
+${TWO_NODES}`;
+
+async function hb(args: readonly string[], scene: Scene = {}) {
+  const world = fakeWorld({ documents: [documentOf()], inForce: BEFORE, ...scene });
+  const code = await main(args, world);
+  const { complaints, printed, requests } = world;
+  return { code, said: [...printed, ...complaints].join("\n"), requests };
+}
+
+Deno.test("a file with an error reaches no node", async () => {
+  const files = { "/new.toml": BEFORE.replace("10s", "10 apples") };
+  const { code, said, requests } = await hb(["apply", "/new.toml"], { files });
+  assertEquals([code, requests], [78, []]);
+  assertStringIncludes(said, "/new.toml:4:12: error:");
+  assertStringIncludes(said, "nothing was changed");
+});
+
+Deno.test("the file in force changes nothing, and --check tells scripts so", async () => {
+  const files = { "/same.toml": BEFORE, "/new.toml": BEFORE.replace("10s", "20s") };
+  const same = await hb(["apply", "/same.toml", "--check"], { files });
+  assertEquals([same.code, same.requests], [0, []]);
+  assertStringIncludes(same.said, "No changes");
+  const other = await hb(["apply", "/new.toml", "--check"], { files });
+  assertEquals([other.code, other.requests], [2, []]);
+  assertStringIncludes(other.said, "deadtime 10s -> 20s");
+  assertEquals((await hb(["apply", "/new.toml", "--dry-run"], { files })).code, 0);
+});
+
+Deno.test("hb set gives the file with one value changed, a number or a text as the key wants it", async () => {
+  const given = async (...args: readonly string[]) => {
+    const { requests } = await hb(["set", ...args, "--timeout=1ms"]);
+    return requests.map((one) => one.kind === "changeConfig" ? one.text : one.kind);
+  };
+  assertEquals(await given("cluster.deadtime", "20s"), [BEFORE.replace("10s", "20s")]);
+  assertEquals(await given("defaults.stickiness", "100"), [
+    `${BEFORE}\n[defaults]\nstickiness = 100\n`,
+  ]);
+  assertEquals(await given("cluster.deadtime", "--unset"), [
+    BEFORE.replace('deadtime = "10s"\n', ""),
+  ]);
+});
+
+Deno.test("what hb set cannot do is said", async () => {
+  assertEquals((await hb(["set", "cluster.deadtime"])).code, 64);
+  const wrong = await hb(["set", "node.n3.votes", "2"]);
+  assertEquals(wrong.code, 1);
+  assertStringIncludes(wrong.said, "Cannot set node.n3.votes: there is no node n3");
+  const unknown = await hb(["set", "cluster.deadtim", "5s"]);
+  assertEquals(unknown.code, 78);
+  assertStringIncludes(unknown.said, "deadtime");
+});

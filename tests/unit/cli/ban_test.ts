@@ -1,0 +1,152 @@
+/** `hb ban`, `hb clear` and their crm_resource equivalents, on a simulated cluster. */
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import type { NodeName } from "../../../src/model/mod.ts";
+import { acceptBan } from "../../../src/engine/node/requests/accept_ban.ts";
+import { bansIn } from "../../../src/engine/settings/mod.ts";
+import { warnOfBans } from "../../../src/views/status/warnings/bans.ts";
+import { nodes } from "../../support/cluster_config.ts";
+import { Rig, WEB } from "../engine/node/rig.ts";
+import { activeOn, engineOf, hb, submit } from "./simulated_cluster.ts";
+
+const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];
+const FENCE_PEER = {
+  kind: "ban",
+  name: "db",
+  id: "drbd-fence",
+  nodes: [N2],
+  except: true,
+  promoted: true,
+} as const;
+
+const dcOf = (rig: Rig): NodeName => engineOf(rig, N1).snapshot(rig.now).coordinator!;
+const web = (): Rig => Rig.settled({ nodes: 3, ...WEB });
+const promoted = (rig: Rig): NodeName[] =>
+  rig.names.filter((name) => rig.host(name).promoted.size > 0);
+
+function database(): Rig {
+  const more = ['[[clone]]\nname = "dbs"\nof = "db"\npromotable = true'];
+  const rig = Rig.settled({ nodes: 3, alone: ["db"], more });
+  rig.names.forEach((node, index) =>
+    rig.ask(node, {
+      kind: "attribute",
+      node,
+      name: "master-db",
+      value: `${9000 - 1000 * index}`,
+      scope: "reboot",
+    })
+  );
+  rig.run(1000);
+  assertEquals(promoted(rig), [N1]);
+  return rig;
+}
+
+Deno.test("a ban of a group or any member moves the group and blocks a move back", async () => {
+  for (const name of ["web", "vip", "nginx"]) {
+    const rig = web();
+    assertMatch(
+      await hb(rig, N3, `ban ${name}`),
+      /^\[0\] \w+ is banned from n1 .*web now runs on n2/,
+    );
+    assertEquals(rig.runsOn(N2), ["vip", "nginx"]);
+    for (const line of ["move web n1", "status", "tool crm_mon --output-as=html", "explain web"]) {
+      assertStringIncludes(await hb(rig, N2, line), `hb clear ${name} n1`);
+    }
+    assertMatch(await hb(rig, N2, "clear web"), /^\[0\] cleared web/);
+    await hb(rig, N2, "move web n1");
+    assertEquals(activeOn(rig, "nginx"), [N1]);
+  }
+});
+
+Deno.test("banning the last node warns, survives restarts and expires", async () => {
+  const rig = web();
+  await hb(rig, N1, "ban web n2");
+  await hb(rig, N1, "tool crm_resource -B -r web -N n3 --lifetime PT10S");
+  assertMatch(await hb(rig, N1, "ban web --for 1h"), /^\[0\].*No node left: web cannot run/);
+  rig.names.forEach((name) => rig.kill(name));
+  rig.names.forEach((name) => rig.start(name));
+  rig.run(4000);
+  assertEquals(activeOn(rig, "vip"), []);
+  assertStringIncludes(await hb(rig, N2, "status"), "No node left");
+  rig.run(11_000);
+  assertEquals(activeOn(rig, "nginx"), [N3]);
+});
+
+Deno.test("a ban of the promoted role demotes, and an agent's ban stops the instance", async () => {
+  const rig = database();
+  assertMatch(await hb(rig, N1, "ban dbs --promoted"), /^\[0\]/);
+  assertEquals([promoted(rig), activeOn(rig, "db")], [[N2], [N1, N2, N3]]);
+  assertStringIncludes(
+    JSON.stringify(rig.reports(dcOf(rig)).filter(({ kind }) => kind === "action")),
+    "hb clear dbs n1",
+  );
+  assertStringIncludes(await hb(rig, N1, "explain dbs"), "hb clear dbs n1");
+  assertEquals(await hb(rig, N3, "tool crm_resource -B -r db:0 -N n3 -Q"), "[0] ");
+  assertEquals(await hb(rig, N3, "tool crm_resource -U -r db --master"), "[0] ");
+  rig.run(1000);
+  assertEquals(activeOn(rig, "db"), [N1, N2]);
+  assertMatch(
+    await hb(rig, N1, "tool crm_mon -1 -L"),
+    /Constraints:\n {2}\* cli-ban-dbs-on-n3\tprevents dbs from running on n3$/,
+  );
+  assertStringIncludes(
+    await hb(rig, N1, "tool crm_mon -X"),
+    '<ban id="cli-ban-dbs-on-n3" resource="dbs" node="n3"',
+  );
+});
+
+Deno.test("a ban with its own ID is saved and known to the DC, and only the ID lifts it", async () => {
+  const rig = database();
+  assertEquals(submit(rig, N2, FENCE_PEER), null);
+  assertEquals(bansIn(rig.host(N2).disk.saved?.settings ?? {}, rig.config).length, 1);
+  assertEquals(engineOf(rig, dcOf(rig)).lastPlan?.input.bans?.length, 1);
+  assertStringIncludes(
+    await hb(rig, N1, "tool cibadmin -Q"),
+    'attribute="#uname" operation="ne" value="n2"',
+  );
+  assertMatch(await hb(rig, N1, "clear dbs"), /a ban remains.*hb clear dbs --id drbd-fence/);
+  await hb(rig, N1, "standby n2 --no-wait");
+  rig.run(1000);
+  assertEquals(promoted(rig), []);
+  await hb(rig, N1, "clear dbs --id drbd-fence");
+  rig.run(1000);
+  assertEquals(promoted(rig).length, 1);
+  for (const name of [N2, N3]) rig.host(name).disk.refuses = "disk full";
+  assertMatch(submit(rig, N2, FENCE_PEER) ?? "", /has not saved it.*n2: disk full; n3: disk full/);
+});
+
+Deno.test("an older node prevents new bans and causes a warning about existing ones", () => {
+  const rig = database();
+  submit(rig, N1, FENCE_PEER);
+  const current = engineOf(rig, N1).snapshot(rig.now);
+  const mixed = {
+    ...current,
+    nodes: current.nodes.map((node) =>
+      node.name === N3 ? { ...node, hb: { ...node.hb!, featureSet: 0 } } : node
+    ),
+  };
+  const result = acceptBan(FENCE_PEER, {
+    self: N1,
+    config: rig.config,
+    settings: {},
+    snapshot: () => mixed,
+  }, 0);
+  assert(result?.ok === false);
+  assertMatch(result.problem, /needs all nodes upgraded.*n3/);
+  assertMatch(warnOfBans(mixed)[0]?.text ?? "", /n3 runs an older hb/);
+});
+
+Deno.test("an invalid ban is refused and stores nothing", async () => {
+  const rig = web();
+  for (
+    const [line, expected] of [
+      ["ban wbe n1", /^\[1\].*no resource/],
+      ["ban web n9", /^\[1\].*no node n9/],
+      ["ban web --promoted", /^\[1\].*not a promotable clone/],
+      ["ban web --for soon", /^\[64\]/],
+      ["clear web --id none", /^\[1\].*no ban with the ID/],
+      ["tool crm_resource -B -r web --lifetime soon", /^\[64\]/],
+      ["tool crm_resource -B -r none", /^\[105\]/],
+    ] as const
+  ) assertMatch(await hb(rig, N1, line), expected);
+  assertEquals(engineOf(rig, N1).snapshot(rig.now).bans, undefined);
+});

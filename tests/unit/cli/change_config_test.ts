@@ -1,0 +1,119 @@
+/** How a command reports each outcome of a configuration transaction. */
+import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { ExitCode } from "../../../src/cli/exit_code.ts";
+import { main } from "../../../src/cli/mod.ts";
+import { hashOfText } from "../../../src/config/mod.ts";
+import type { ChangeRequest } from "../../../src/engine/node/mod.ts";
+import type { RevisionsView } from "../../../src/engine/reconfiguration/mod.ts";
+import { TWO_NODES } from "../../support/cluster_config.ts";
+import { documentOf, n2 } from "../views/status/documents.ts";
+import { fakeWorld } from "./fake_world.ts";
+
+const BEFORE = `[cluster]\nname = "shop"\ndeadtime = "10s"\n${TWO_NODES}`;
+const CONCURRENT = `# Another change.\n${BEFORE}`;
+const SET = ["set", "cluster.deadtime", "20s", "--timeout=1s"];
+
+/** The daemon answers each attempt with the next state, and has `CONCURRENT` after the first. */
+async function run(
+  args: readonly string[],
+  states: readonly RevisionsView["changes"][number]["state"][],
+  install: RevisionsView["installs"][number]["state"] = "installed",
+  document = documentOf(),
+) {
+  const files = { "/new.toml": BEFORE.replace("10s", "20s") };
+  const scene = { documents: [document], inForce: BEFORE, files };
+  const world = fakeWorld(scene);
+  const sent: ChangeRequest[] = [];
+  const request: typeof world.request = (socket, method, path, body) => {
+    if (method === "POST") {
+      const change = body as ChangeRequest;
+      const result = { number: 2, why: "the reason" };
+      const revisions = {
+        ...document.snapshot.revisions,
+        changes: [{ ...result, id: change.id, state: states[sent.length] }],
+        installs: document.snapshot.nodes.map(({ name }) => ({
+          ...result,
+          node: name,
+          state: install,
+        })),
+        discarded: null,
+      };
+      Object.assign(document, { snapshot: { ...document.snapshot, revisions } });
+      scene.inForce = CONCURRENT;
+      sent.push(change);
+    }
+    return world.request(socket, method, path, body);
+  };
+  const code = await main(args, { ...world, request });
+  return { code, sent, errors: world.complaints.join("\n") };
+}
+
+Deno.test("after a conflict, an edit is repeated on the new text", async () => {
+  const { code, sent } = await run(SET, ["conflict", "committed"]);
+  assertEquals(code, 0);
+  assertEquals(sent.map(({ base }) => base), [BEFORE, CONCURRENT].map(hashOfText));
+  assertEquals(sent[1]?.text, CONCURRENT.replace("10s", "20s"));
+});
+
+Deno.test("a whole file does not undo a concurrent change", async () => {
+  const { code, sent, errors } = await run(["apply", "/new.toml"], ["conflict"]);
+  assertEquals([code, sent.length], [1, 1]);
+  assertMatch(errors, /changed in the meantime.*Nothing was changed/s);
+});
+
+Deno.test("only a refusal reports that nothing was changed", async () => {
+  assertMatch((await run(SET, ["refused"])).errors, /the reason\nNothing was changed/);
+  for (const state of ["pending", "unknown", "committed"] as const) {
+    const { code, errors } = await run(SET, [state], "failed");
+    assertEquals(code, 1);
+    assertMatch(errors, state === "committed" ? /Revision 2 is committed, but/ : /Outcome unknown/);
+    assertNotMatch(errors, /nothing was changed/i);
+  }
+});
+
+Deno.test("one node of two warns unless its peer has stopped cleanly", async () => {
+  for (const because of ["silent", "left"] as const) {
+    const { snapshot: before, ...rest } = documentOf();
+    const nodes = [before.nodes[0]!, { ...before.nodes[1]!, because }];
+    const snapshot = { ...before, nodes, quorum: { ...before.quorum, votes: 1, of: 2 } };
+    const { code, errors } = await run(SET, ["committed"], "installed", { ...rest, snapshot });
+    assertEquals([code, errors.includes("can supersede")], [0, because === "silent"]);
+  }
+});
+
+Deno.test("a revision that a reload has replaced is not reported as active", async () => {
+  const { code, errors } = await run(SET, ["committed"], "replaced");
+  assertEquals(code, 1);
+  assertMatch(errors, /Revision 2 is committed, but.*n1 has loaded a different cluster.toml/);
+  assertNotMatch(errors, /keeps trying/);
+});
+
+Deno.test("the --without-quorum preview accepts the removal of lost nodes, but no rename", async () => {
+  const preview = async (text: string, ...flags: readonly string[]): Promise<[number, boolean]> => {
+    const inForce = `${BEFORE}[[node]]\nname = "n3"\n[[node]]\nname = "n4"\n`;
+    const world = fakeWorld({ documents: [documentOf()], inForce, files: { "/new.toml": text } });
+    const code = await main(["apply", "/new.toml", "--dry-run", ...flags], world);
+    assertMatch(world.printed.join(), /n3 is removed/);
+    return [code, world.printed.join().includes("NOT safe")];
+  };
+  const unsafe = [ExitCode.otherOrder, true];
+  assertEquals(await preview(BEFORE, "--without-quorum"), [0, false]);
+  assertEquals<unknown>(await preview(BEFORE), unsafe);
+  assertEquals<unknown>(await preview(BEFORE.replace("shop", "mall"), "--without-quorum"), unsafe);
+});
+
+Deno.test("a change and hb check warn of a peer that still has the two-node file", async () => {
+  const plain = documentOf();
+  const loaded = { number: 1, digest: "0", parent: null, who: null, node: n2, when: 0, what: "" };
+  const revisions = { loaded, installs: [], changes: [], discarded: null, twoNodePeer: n2 };
+  const document = { ...plain, snapshot: { ...plain.snapshot, revisions } };
+  const warning = /arning: Split brain possible: n2 still has the two-node configuration/;
+  const files = { "/c.toml": `${BEFORE}[[node]]\nname = "n3"\n` };
+  for (const status of [plain, document]) {
+    const world = fakeWorld({ documents: [status], files });
+    await main(["check", "/c.toml", "--node=n1"], world);
+    const { code, errors } = await run(SET, ["committed"], "installed", status);
+    const warnings = [world.printed.join(), errors].map((text) => warning.test(text));
+    assertEquals([code, ...warnings], [0, status === document, status === document]);
+  }
+});

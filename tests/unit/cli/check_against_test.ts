@@ -1,0 +1,229 @@
+/** Whether a change can be made on the running cluster, before it is made. */
+import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { main } from "../../../src/cli/mod.ts";
+import type { StatusDocument } from "../../../src/views/status/mod.ts";
+import { documentOf, n2, n3, ownView, peerView } from "../views/status/documents.ts";
+import { fakeWorld, type Scene } from "./fake_world.ts";
+
+const KEYS = "key-1 0707070707070707070707070707070707070707070707070707070707070707\n";
+
+interface Draft {
+  readonly name?: string;
+  readonly cluster?: string;
+  readonly nodes?: readonly string[];
+  readonly port?: number;
+  readonly members?: readonly string[];
+  readonly address?: string;
+  readonly nginx?: string;
+  readonly more?: string;
+}
+
+/** The cluster of `documents.ts`, and what is to be changed of it. */
+const toml = (draft: Draft = {}): string => {
+  const members = draft.members ?? ["vip", "nginx"];
+  return `[cluster]
+name = "${draft.name ?? "shop"}"
+deadtime = "10s"
+keys = "/keys"
+${draft.cluster ?? ""}
+${(draft.nodes ?? ["n1", "n2"]).map((name) => `[[node]]\nname = "${name}"`).join("\n")}
+[[link]]
+kind = "bcast"
+interface = "eth0"
+port = ${draft.port ?? 694}
+[[group]]
+name = "web"
+members = ${JSON.stringify(members)}
+[[resource]]
+name = "vip"
+agent = "hb:vip"
+params = { address = "${draft.address ?? "10.0.0.9"}/24", interface = "eth0" }
+${
+    members.filter((name) => name !== "vip").map((name) =>
+      `[[resource]]\nname = "${name}"\nagent = "lsb:${name}"\n${draft.nginx ?? ""}`
+    ).join("\n")
+  }
+${draft.more ?? ""}
+`;
+};
+
+async function check(before: string, after: string, scene: Scene = {}) {
+  const running = scene.documents !== undefined;
+  const world = fakeWorld({
+    files: { "/new.toml": after, "/old.toml": before, "/keys": KEYS },
+    inForce: before,
+    ...scene,
+  });
+  const against = running ? "running" : "/old.toml";
+  const code = await main(["check", "/new.toml", "--against", against], world);
+  const text = world.printed.join("\n");
+  const [, compared = ""] = /^((?:Compared|No difference)[^]*?)\n\S*: good/m.exec(text) ?? [];
+  return { code, compared, text, complaints: world.complaints.join("\n") };
+}
+
+const running = (...documents: readonly StatusDocument[]): Scene => ({ documents });
+
+Deno.test("the same file is no difference", async () => {
+  const { code, compared } = await check(toml(), toml());
+  assertEquals([code, compared], [0, "No difference from /old.toml."]);
+});
+
+Deno.test("times that all nodes take together are safe, and nothing stops", async () => {
+  const after = toml().replace('deadtime = "10s"', 'deadtime = "5s"\nkeepalive = "500ms"');
+  const { code, compared } = await check(toml(), after, running(documentOf()));
+  assertEquals(code, 0);
+  assertStringIncludes(
+    compared,
+    "Compared with the active configuration:\n" +
+      "  Applied cluster-wide after all nodes have reloaded, without downtime:\n" +
+      "    keepalive 1s -> 500ms\n" +
+      "    deadtime 10s -> 5s\n",
+  );
+  assertEquals(/Resource actions|NOT safe/.test(compared), false, compared);
+});
+
+Deno.test("what each node takes by itself is told apart", async () => {
+  const after = toml({ cluster: "auto_failback = true", nginx: 'monitor = "3s"' });
+  const { code, compared } = await check(toml(), after);
+  assertEquals([code, compared], [
+    0,
+    "Compared with /old.toml:\n" +
+    "  Applied on each node as soon as it reloads:\n" +
+    "    auto_failback false -> true\n" +
+    "    resource nginx: monitors",
+  ]);
+});
+
+Deno.test("a node may be added before or after; one is taken out only once hb there has stopped", async () => {
+  const three = toml({ nodes: ["n1", "n2", "n3"] });
+  const added = await check(toml(), three, running(documentOf()));
+  assertEquals(added.code, 0);
+  assertMatch(
+    added.compared,
+    /^ {4}n3 is added: start hb on it at any time; it joins after the other nodes have reloaded$/m,
+  );
+  const views = (third: Parameters<typeof peerView>[0]) =>
+    running(documentOf({ nodes: [ownView(), peerView(), peerView({ name: n3, ...third })] }));
+  const there = await check(three, toml(), views({}));
+  assertEquals(there.code, 75);
+  assertStringIncludes(
+    there.compared,
+    "  NOT safe to apply with a reload alone:\n" +
+      "    n3 is removed: run systemctl stop hb on n3 first, then reload the other nodes",
+  );
+  const left = await check(three, toml(), views({ standing: "offline", because: "left" }));
+  assertEquals(left.code, 0);
+  assertStringIncludes(left.compared, "    n3 is removed: hb is already stopped on it\n");
+});
+
+Deno.test("what cannot be changed while hb runs is refused by the engine's own rules", async () => {
+  const renamed = await check(toml(), toml({ name: "store" }));
+  assertEquals(renamed.code, 75);
+  assertStringIncludes(
+    renamed.compared,
+    "    the cluster cannot be renamed from shop to store while it is running: stop hb on all nodes first",
+  );
+  const moved = await check(toml(), toml({ port: 6940 }));
+  assertEquals(moved.code, 75);
+  assertMatch(
+    moved.compared,
+    /port and the addresses of link bcast:eth0 .* add another link first/,
+  );
+});
+
+Deno.test("which resources are restarted, started, stopped, and why, by what runs now", async () => {
+  const scene = () => running(documentOf());
+  const vip = await check(toml(), toml({ address: "10.0.0.10" }), scene());
+  assertEquals(vip.code, 0);
+  assertMatch(
+    vip.compared,
+    /Resource actions, based on the current cluster state:\n {4}vip: reload n1$/,
+  );
+  const nginx = await check(toml(), toml({ nginx: "params = { port = 80 }" }), scene());
+  assertMatch(nginx.compared, /nginx: restart n1, or reload if the agent supports it/);
+  const gone = await check(toml(), toml({ members: ["vip"] }), scene());
+  assertMatch(gone.compared, /based on the current cluster state:\n {4}nginx: stop n1/);
+  const more = await check(toml(), toml({ members: ["vip", "nginx", "db"] }), scene());
+  assertMatch(more.compared, /based on the current cluster state:\n {4}db: start n1/);
+  const away = await check(
+    toml(),
+    toml({ more: '[[location]]\nresource = "web"\nnode = "n1"\nscore = "-INFINITY"\n' }),
+    scene(),
+  );
+  assertMatch(away.compared, /vip: move n1 -> n2.*\n {4}nginx: move n1 -> n2/);
+});
+
+Deno.test("values of parameters, which may be secret, are not told", async () => {
+  const after = toml({ nginx: "", more: "" }).replace(
+    'agent = "lsb:nginx"',
+    [
+      'agent = "ocf:heartbeat:Dummy"',
+      'params = { passwd = "hunter22" }',
+    ].join("\n"),
+  );
+  const { text } = await check(toml(), after);
+  assertMatch(text, /nginx: restart n1/);
+  assertEquals(text.includes("hunter22"), false);
+});
+
+Deno.test("the preview names a stopped resource whose agent or parameters change", async () => {
+  const stopped = (more: string): string => toml({ nginx: `target_role = "stopped"\n${more}` });
+  const before = stopped('params = { a = "1", b = "2" }');
+  const changes = {
+    agent: before.replace("lsb:nginx", "lsb:httpd"),
+    params: stopped('params = { a = "1", b = "3" }'),
+  };
+  for (const [key, after] of Object.entries(changes)) {
+    assertMatch((await check(before, after)).compared, new RegExp(`resource nginx: ${key}$`));
+  }
+  const reordered = await check(before, stopped('params = { b = "2", a = "1" }'));
+  assertMatch(reordered.compared, /^No difference/);
+});
+
+Deno.test("fencing taken out: which promise is lost, and why", async () => {
+  const fenced = toml({ more: '[[fence]]\nname = "hand"\nagent = "manual"\n' });
+  const { code, compared } = await check(fenced, toml());
+  assertEquals(code, 0);
+  assertMatch(
+    compared,
+    /Applied on each node as soon as it reloads:\n(?: {4}.*\n)* {4}fence device hand is removed/,
+  );
+  assertMatch(
+    compared,
+    /Weaker guarantees:\n(.*\n)* {4}the network is partitioned: exactly one, if .* -> split brain possible\n {8}because /,
+  );
+});
+
+Deno.test("without a daemon, or with a bad file, that is what is said", async () => {
+  const none = await check(toml(), toml(), { documents: [] });
+  assertEquals([none.code, none.complaints], [69, "Cannot talk to the daemon on /run/hb/hb.sock"]);
+  const strange = await check("[clutser]\n", toml(), running(documentOf()));
+  assertEquals(strange.code, 1);
+  assertMatch(
+    strange.complaints,
+    /^Cannot compare with the active configuration: this version of hb cannot/,
+  );
+  assertEquals((await check("[clutser]\n", toml())).code, 78);
+  assertEquals((await check(toml(), "[clutser]\n")).code, 78);
+});
+
+Deno.test("what is down is no reason to promise moves of what rests", async () => {
+  const down = documentOf({
+    nodes: [ownView(), peerView({ name: n2, standing: "offline", because: "silent" })],
+  });
+  const { compared } = await check(toml(), toml({ cluster: 'initdead = "70s"' }), running(down));
+  assertEquals(/Resource actions/.test(compared), false, compared);
+});
+
+Deno.test("a change that waits already is told", async () => {
+  const next = { changes: ["nodes", "deadtime"], awaited: [] };
+  const waiting = documentOf({ config: { outdated: false, next, keyless: [] } });
+  const { compared } = await check(toml(), toml(), running(waiting));
+  assertMatch(compared, /Pending change, .*\n {4}nodes\n {4}deadtime$/);
+});
+
+Deno.test("the comparison names a stopped resource that is added or removed", async () => {
+  const more = '[[resource]]\nname = "spare"\nagent = "systemd:spare"\ntarget_role = "stopped"';
+  assertStringIncludes((await check(toml(), toml({ more }))).compared, "resource spare is added");
+  assertStringIncludes((await check(toml({ more }), toml())).compared, "resource spare is removed");
+});

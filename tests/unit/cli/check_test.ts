@@ -1,0 +1,171 @@
+import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { main } from "../../../src/cli/mod.ts";
+import { exited, fakeWorld } from "./fake_world.ts";
+
+const KEYS = "key-1 0707070707070707070707070707070707070707070707070707070707070707\n";
+
+const toml = (nodes: readonly string[], more = "") =>
+  `[cluster]
+name = "shop"
+keys = "/keys"
+${nodes.map((name) => `[[node]]\nname = "${name}"`).join("\n")}
+[[link]]
+kind = "bcast"
+interface = "eth0"
+[[resource]]
+name = "vip"
+agent = "hb:vip"
+params = { address = "10.0.0.9/24", interface = "eth0" }
+${more}`;
+
+async function check(text: string, ...more: readonly string[]) {
+  const world = fakeWorld({ files: { "/c.toml": text, "/keys": KEYS } });
+  const code = await main(["check", "/c.toml", ...more], world);
+  return { code, text: world.printed.join("\n"), complaints: world.complaints.join("\n") };
+}
+
+Deno.test("a good file is called good, with what is in it", async () => {
+  const { code, text } = await check(toml(["n1", "n2"]));
+  assertEquals(code, 0);
+  assertMatch(text, /\/c\.toml: good \(2 nodes, 1 link, 1 resource; \d warnings?\)$/);
+});
+
+Deno.test("--keys checks another keys file than the configured one", async () => {
+  const text = toml(["n1", "n2"]).replace("/keys", "/not-installed");
+  const world = fakeWorld({ files: { "/c.toml": text, "/keys": KEYS, "/bad": "key-1 07\n" } });
+  assertEquals(await main(["check", "/c.toml", "--keys", "/keys"], world), 0);
+  assertEquals(await main(["check", "/c.toml", "--keys", "/bad"], world), 78);
+  assertMatch(world.printed.join("\n"), /^\/bad:1:\d+: error: /m);
+});
+
+Deno.test("a short split-brain verdict follows the warnings", async () => {
+  const lines = (await check(toml(["n1", "n2", "n3"]))).text.split("\n");
+  assertEquals(lines.slice(lines.findLastIndex((line) => line.includes(": warning: ")) + 1, -1), [
+    "Split-brain protection: incomplete. A resource may run on two nodes if:",
+    "  - a node or its daemon hangs, then resumes",
+    "  - a virtual machine pauses, then resumes",
+    "  - resources stop slowly after quorum loss",
+    "Recommended: a [[fence]] device for every node.",
+    "Add --verbose for each guarantee's conditions and reasons, and failover times.",
+  ]);
+  const fenced = await check(toml(["a", "b"], '[[fence]]\nname = "ipmi"\nagent = "fence_ipmilan"'));
+  assertStringIncludes(fenced.text, "Split-brain protection: covers all 8 types of fault.");
+});
+
+Deno.test("host errors precede warnings and suppress the verdict", async () => {
+  const { text } = await check(toml(["a", "b"]), "--node", "n1");
+  assertMatch(text, /^.*: error: .*\n(.*: warning: .*\n)+\/c\.toml: 1 error, \d warnings?$/);
+});
+
+Deno.test("--verbose shows each guarantee with its reason and remedies", async () => {
+  const { text } = await check(toml(["n1", "n2"]), "--verbose");
+  assertStringIncludes(
+    text,
+    "  the network is partitioned                split brain possible\n" +
+      "      because each of the two nodes assumes that its peer has failed\n" +
+      "      improve with a [[fence]] device for every node; or a third vote (a node, a witness " +
+      "or an [arbiter])\n",
+  );
+  const invalid = await check(toml(["n1", "n2"], "[satus]\n"), "--verbose");
+  assertEquals(invalid.text.includes("split brain possible"), false);
+});
+
+Deno.test("how long a failover takes is told by the timeouts, and as it was measured here", async () => {
+  const started = { kind: "operation", resource: "vip", action: "start", good: true, took: 31 };
+  const kept = [
+    started,
+    { kind: "peerDead", node: "n2", silent: 10_050 },
+    { kind: "action", node: "n1", resource: "vip", action: "start", because: "it runs nowhere" },
+    { ...started, took: 42 },
+    { kind: "serves", unit: "vip", node: "n1", promoted: false, resources: ["vip"] },
+  ].map((event, index) => JSON.stringify({ at: 1e12 + index * 20, event }));
+  const files = {
+    "/c.toml": toml(["n1", "n2"]),
+    "/keys": KEYS,
+    "/var/lib/hb/history.jsonl": kept.join("\n"),
+  };
+  const world = fakeWorld({ files });
+  assertEquals(await main(["check", "/c.toml", "--verbose"], world), 0);
+  const [, told = ""] =
+    /after a node crash, .*:\n([^]*?)\nMessages/.exec(world.printed.join("\n")) ?? [];
+  assertEquals(told.split("\n"), [
+    "  failure detection           11 s at most, last measured: 10 s (deadtime + keepalive)",
+    "  scheduling                  10 s at most, last measured: 20 ms (the DC waits for joining nodes)",
+    "  start of vip                20 s at most, last measured: 42 ms",
+    "      total: vip recovers within 41 s; last measured: 10 s",
+  ]);
+  const alone = await check(toml(["n1"]), "--verbose");
+  assertEquals(alone.text.includes("Worst-case failover time"), false);
+});
+
+Deno.test("under --strict a warning is as bad as an error", async () => {
+  assertEquals((await check(toml(["n1", "n2"]), "--strict")).code, 78);
+});
+
+Deno.test("every problem is told with its place, and the status is 78", async () => {
+  const { code, text } = await check(toml(["n1", "n2"], "intreval = 3\n[satus]\n"));
+  assertEquals(code, 78);
+  assertMatch(text, /^\/c\.toml:\d+:\d+: error: .*intreval/m);
+  assertMatch(text, /^\/c\.toml:\d+:\d+: error: .*satus/m);
+  assertMatch(text, /2 errors/);
+});
+
+Deno.test("on a host that is no node the host is not checked, and that is said", async () => {
+  const { code, text } = await check(toml(["a", "b"]));
+  assertEquals(code, 0);
+  assertStringIncludes(text, "host checks skipped because this host is not a cluster node");
+});
+
+Deno.test("--node checks the host as that node", async () => {
+  const { code, text } = await check(toml(["a", "b"]), "--node", "n1");
+  assertEquals(code, 78);
+  assertMatch(text, /error: Cannot find this node in the file: this host is called n1/);
+});
+
+Deno.test("a file that cannot be read is told with the reason", async () => {
+  const world = fakeWorld();
+  assertEquals(await main(["check"], world), 78);
+  assertEquals(world.complaints, ["Cannot read /etc/hb/cluster.toml: there is no such file"]);
+});
+
+Deno.test("the keys that hb keygen prints are the keys that hb check accepts", async () => {
+  const world = fakeWorld();
+  assertEquals(await main(["keygen"], world), 0);
+  const files = { "/c.toml": toml(["n1", "n2"]), "/keys": world.printed.join("\n") };
+  const checked = fakeWorld({ files });
+  assertEquals(await main(["check", "/c.toml"], checked), 0);
+});
+
+Deno.test("the agents of promotable clones are asked whether they can promote", async () => {
+  const text = toml(
+    ["n1", "n2"],
+    '[[clone]]\nname = "dbs"\nof = "db"\npromotable = true\n' +
+      '[[resource]]\nname = "db"\nagent = "ocf:heartbeat:Dummy"\n',
+  );
+  const asked: string[] = [];
+  const world = fakeWorld({
+    files: { "/c.toml": text, "/keys": KEYS },
+    changes: {
+      runInquiry: ({ id }, inquiry) => {
+        asked.push(`${inquiry} of ${id}`);
+        const actions = ["start", "stop"].map((name) => `<action name="${name}" timeout="20s"/>`);
+        return Promise.resolve(exited(
+          0,
+          `<resource-agent name="Dummy"><actions>${actions.join("")}</actions></resource-agent>`,
+        ));
+      },
+    },
+  });
+  assertEquals(await main(["check", "/c.toml"], world), 0);
+  assertEquals(asked, ["meta-data of db"]);
+  assertMatch(world.printed.join("\n"), /warning: db can never be promoted: .* only start, stop/);
+});
+
+Deno.test("--print gives the configuration alone, with its defaults, and the rest as a complaint", async () => {
+  const { code, text, complaints } = await check(toml(["n1", "n2"]), "--print");
+  assertEquals(code, 0);
+  assertStringIncludes(text, '\ndeadtime = "10s"\n');
+  assertStringIncludes(complaints, "/c.toml: good (2 nodes");
+  const again = await check(text, "--print");
+  assertEquals([again.code, again.text], [0, text]);
+});

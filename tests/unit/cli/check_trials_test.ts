@@ -1,0 +1,168 @@
+/** Commands try a new or changed health check on the nodes that run the resource. */
+import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { ok } from "../../../src/base/mod.ts";
+import { type CheckResult, type NodeName, nodeName } from "../../../src/model/mod.ts";
+import type { Input } from "../../../src/engine/node/mod.ts";
+import { clusterConfig, type Shape } from "../../support/cluster_config.ts";
+import { Rig } from "../engine/node/rig.ts";
+import type { Daemon } from "../../sim/cluster.ts";
+import { textOf } from "../../sim/given_file.ts";
+import { engineOf, hb } from "./simulated_cluster.ts";
+
+const [n1, n2] = [nodeName("n1"), nodeName("n2")];
+
+/** The result of a trial depends on the port in its URL. */
+const RESULTS: Readonly<Record<string, CheckResult>> = {
+  "8080": { verdict: "passed", cause: null, detail: "HTTP status 200" },
+  "81": { verdict: "failed", cause: "refused", detail: "connection refused" },
+  "82": { verdict: "unknown", cause: "setup", detail: "cannot set up TLS" },
+  "83": { verdict: "unknown", cause: "cancelled", detail: "it did not finish" },
+};
+
+class TrialRig extends Rig {
+  /** The node of each trial. */
+  readonly triedOn: NodeName[] = [];
+
+  override give(name: NodeName, daemon: Daemon, input: Input): void {
+    const task = input.kind === "fileAnswered" ? this.effects(name, "file").at(-1) : undefined;
+    if (input.kind !== "fileAnswered" || task?.action !== "stage") {
+      return super.give(name, daemon, input);
+    }
+    const checks = (task.trials ?? []).map(({ check }) => RESULTS[new URL(check.http!).port]!);
+    this.triedOn.push(...checks.map(() => name));
+    super.give(name, daemon, { ...input, checks });
+  }
+
+  /** The check's URL in the configuration of each node. */
+  get urls(): readonly (string | undefined)[] {
+    return this.names.map((name) =>
+      engineOf(this, name).picture(this.now).config.resources.at(-1)?.check?.http
+    );
+  }
+}
+
+const ORIGINAL = "http://127.0.0.1/";
+const AGENT = 'agent = "ocf:heartbeat:Dummy"';
+
+function cluster(shape: Partial<Shape> = {}, more = ""): TrialRig {
+  const resource = { app: [AGENT, `check = { http = "${ORIGINAL}", interval = "1s"${more} }`] };
+  const groups = ["web: vip app prefer n1"];
+  const rig = new TrialRig(clusterConfig({ nodes: 2, groups, resource, ...shape }));
+  for (const name of rig.names) rig.start(name);
+  rig.run(3000);
+  return rig;
+}
+
+const url = (port: number): string => `http://127.0.0.1:${port}/`;
+const setPort = (port: number): string => `set resource.app.check.http ${url(port)}`;
+
+/** Runs the command on n2 with /new.toml as an edited copy of the configuration. */
+const withFile = (rig: Rig, line: string, edit: (text: string) => string): Promise<string> =>
+  hb(rig, n2, line, { readFile: () => Promise.resolve(ok(edit(textOf(rig.config)))) });
+
+Deno.test("a check that passes on the active node takes effect", async () => {
+  const rig = cluster();
+  const output = await hb(rig, n2, setPort(8080));
+  assertMatch(output, /^\[0\].*On n1, the new health check of app \(.*8080\/\) passed: HTTP/s);
+  assertNotMatch(output, /Warning/);
+  assertEquals([rig.triedOn, rig.urls], [[n1], [url(8080), url(8080)]]);
+});
+
+Deno.test("a check that fails or cannot run is refused with its result", async () => {
+  const rig = cluster();
+  for (const flag of ["", " --dry-run", " --check"]) {
+    assertMatch(
+      await hb(rig, n2, `${setPort(81)}?token=hunter2${flag}`),
+      /^\[1\].*n1 rejected .*app \(http:\/\/127.0.0.1:81\/\) failed: connection refused.*--force/s,
+    );
+  }
+  assertMatch(await hb(rig, n2, setPort(82)), /^\[1\].*has no result: cannot set up TLS/s);
+  const edit = (text: string): string => text.replace(ORIGINAL, url(81));
+  assertMatch(await withFile(rig, "apply /new.toml", edit), /^\[1\].*connection refused/s);
+  assertEquals(rig.urls, [ORIGINAL, ORIGINAL]);
+  assertNotMatch(JSON.stringify(engineOf(rig, n2).snapshot(rig.now).revisions), /hunter2/);
+});
+
+Deno.test("a dry run tries the check and changes nothing", async () => {
+  const rig = cluster();
+  assertMatch(await hb(rig, n2, `${setPort(8080)} --dry-run`), /^\[0\].*passed/s);
+  assertMatch(await hb(rig, n2, `${setPort(8080)} --check`), /^\[2\].*passed/s);
+  rig.run(1000);
+  assertEquals(rig.urls, [ORIGINAL, ORIGINAL]);
+  assertEquals(rig.names.map((name) => rig.host(name).hasStagedFile), [false, false]);
+});
+
+Deno.test("--force accepts a failing check with a warning", async () => {
+  const edit = (text: string): string => text.replace(ORIGINAL, url(81));
+  for (const line of [`${setPort(81)} --force`, "apply /new.toml --force"]) {
+    const rig = cluster();
+    assertMatch(await withFile(rig, line, edit), /^\[0\].*Warning: .*refused.*is forced/s);
+    assertEquals(rig.urls, [url(81), url(81)]);
+  }
+});
+
+Deno.test("a failed trial is a warning if the same change restarts the service", async () => {
+  const rig = cluster();
+  const edit = (text: string): string =>
+    text.replace(ORIGINAL, url(81)).replaceAll("ocf:heartbeat:Dummy", "ocf:pacemaker:Dummy");
+  assertMatch(await withFile(rig, "apply /new.toml", edit), /^\[0\].*Warning: .*restarts the/s);
+});
+
+Deno.test("a failed trial is a warning if the active check fails too", async () => {
+  const check = `check = { http = "${ORIGINAL}", interval = "1s" }`;
+  const ignored = 'operation = [{ name = "monitor", interval = "1s", on_fail = "ignore" }]';
+  const rig = cluster({ defaults: [], resource: { app: [AGENT, check, ignored] } });
+  for (const id of rig.host(n1).running) rig.host(n1).frozenServices.add(id);
+  rig.run(5000);
+  assertMatch(await hb(rig, n2, setPort(81)), /^\[0\].*Warning: .*does not pass either/s);
+});
+
+Deno.test("a trial is a warning if it is inconclusive or the resource is unmanaged", async () => {
+  const rig = cluster();
+  assertMatch(await hb(rig, n2, setPort(83)), /^\[0\].*did not finish.*inconclusive/s);
+  await hb(rig, n2, "unmanage web");
+  assertMatch(await hb(rig, n2, setPort(81)), /^\[0\].*Warning: .*is unmanaged/s);
+});
+
+Deno.test("the check of a stopped resource is accepted with a warning", async () => {
+  const rig = cluster();
+  await hb(rig, n2, "stop web");
+  assertMatch(await hb(rig, n2, setPort(81)), /^\[0\].*app was not tried: .* is not running/s);
+  assertEquals(rig.triedOn, []);
+});
+
+Deno.test("only a change that can make a check fail causes a trial", async () => {
+  const rig = cluster();
+  await hb(rig, n2, setPort(8080));
+  for (const setting of ["fall 3", "interval 2s", "timeout 1500ms", "timeout --unset"]) {
+    assertNotMatch(await hb(rig, n2, `set resource.app.check.${setting}`), /health check|^\[1/);
+  }
+  assertMatch(await hb(rig, n2, "set resource.app.check.timeout 1s"), /passed/);
+});
+
+Deno.test("pcs tries a check whose default timeout it shortens, unless it is forced", async () => {
+  const resource = { app: [AGENT, 'monitor = "4s"', `check = { http = "${url(81)}" }`] };
+  const rig = cluster({ resource });
+  for (const key of ["timeout", "interval"]) {
+    await hb(rig, n2, `set resource.app.check.${key} --unset`);
+  }
+  const update = "tool pcs resource update app op monitor interval=2s";
+  assertMatch(await hb(rig, n2, update), /^\[1\].*n1 rejected/s);
+  assertMatch(await hb(rig, n2, `${update} --force`), /^\[0\].*is forced/s);
+});
+
+Deno.test("a check with a role is tried only on instances in that role", async () => {
+  const more = ['[[clone]]\nname = "apps"\nof = "app"\npromotable = true'];
+  const rig = cluster({ groups: [], alone: ["app"], more }, ', role = "promoted"');
+  rig.ask(n2, { kind: "attribute", node: n2, name: "master-app", value: "10", scope: "reboot" });
+  rig.run(1000);
+  assertMatch(await hb(rig, n1, setPort(81)), /^\[1\].*n2 rejected/s);
+  assertEquals(rig.triedOn, [n2]);
+});
+
+Deno.test("a dry run without quorum succeeds and warns that the check was not tried", async () => {
+  const rig = cluster({ nodes: 3 });
+  for (const name of rig.names.slice(1)) rig.crash(name);
+  rig.run(5000);
+  assertMatch(await hb(rig, n1, `${setPort(81)} --dry-run`), /^\[0\].*not tried: .*no quorum/s);
+});

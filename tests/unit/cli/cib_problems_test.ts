@@ -1,0 +1,42 @@
+/** What a Pacemaker's CIB has that is passed over, or cannot be used, is said. */
+import { assertEquals } from "@std/assert";
+import { main } from "../../../src/cli/mod.ts";
+import { document, dummy } from "../interop/cib/small_cib.ts";
+import { fakeWorld } from "./fake_world.ts";
+
+async function complaintsOf(cib: string) {
+  const world = fakeWorld({ files: { "/c.xml": cib } });
+  const code = await main(["simulate", "--cib", "/c.xml"], world);
+  return { code, lines: world.complaints.join("\n").split("\n") };
+}
+
+Deno.test("what is passed over is said, the like of it gathered", async () => {
+  const ghosts = Array.from(
+    { length: 16 },
+    (_, at) => `<rsc_location id="l${at}" rsc="ghost${at}" node="node1" score="1"/>`,
+  );
+  const { code, lines } = await complaintsOf(document({
+    resources: dummy("a") + '<group id="g"/>',
+    constraints: ghosts.join("") + '<rsc_location id="empty" rsc="a"/>',
+  }));
+  assertEquals(code, 0);
+  assertEquals(lines, [
+    "/c.xml: group g is a group without members and is ignored",
+    ...[0, 1, 2].map((at) =>
+      `/c.xml: rsc_location l${at} is ignored: ghost${at} is not a resource, template or tag`
+    ),
+    "/c.xml: and 13 more like these: l3, l4, l5, l6, l7, l8, l9, l10, l11, l12, …",
+    "/c.xml: rsc_location empty is ignored: it has neither score nor rules",
+  ]);
+});
+
+Deno.test("what cannot be used is refused", async () => {
+  assertEquals(await complaintsOf(document({ resources: '<bundle id="b"/>' })), {
+    code: 78,
+    lines: ["/c.xml: bundle b is a bundle, which hb does not support"],
+  });
+  assertEquals(await complaintsOf("<cib>"), {
+    code: 78,
+    lines: ["/c.xml: Cannot read the CIB: line 1:6: unclosed tag: cib"],
+  });
+});

@@ -1,0 +1,76 @@
+/** Runs real editors on real files, against a fake daemon. */
+import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { main } from "../../../src/cli/mod.ts";
+import { createDraft, type Draft, readPackedText } from "../../../src/daemon/mod.ts";
+import { TWO_NODES } from "../../support/cluster_config.ts";
+import { documentOf } from "../views/status/documents.ts";
+import { fakeWorld } from "./fake_world.ts";
+
+const BEFORE = `[cluster]\nname = "shop"\ndeadtime = "10s"\n${TWO_NODES}`;
+const AFTER = BEFORE.replace("10s", "20s");
+const EDITOR = "sed -i 's/10s/20s/'";
+
+/** @param activeLater the active configuration from the moment the editor opens. */
+async function edit(
+  environment: Record<string, string>,
+  answers: boolean[] = [],
+  activeLater = BEFORE,
+) {
+  const scene = { documents: [documentOf()], inForce: BEFORE, environment, refusal: "no quorum" };
+  const world = fakeWorld(scene);
+  const drafts: Draft[] = [];
+  const code = await main(["config", "edit"], {
+    ...world,
+    readFile: readPackedText,
+    confirm: () => answers.shift() ?? null,
+    createDraft: async (name, text) => {
+      const draft = await createDraft(name, text);
+      if (draft.ok) drafts.push(draft.value);
+      scene.inForce = activeLater;
+      return draft;
+    },
+  });
+  const { path, remove } = drafts[0]!;
+  const kept = await Deno.readTextFile(path).catch(() => null);
+  await remove();
+  const output = [...world.printed, ...world.complaints].join("\n");
+  assertEquals(output.includes(`kept as ${path}`), kept !== null);
+  const sent = world.requests.flatMap((request) => "text" in request ? [request.text] : []);
+  return { result: { code, kept, sent }, output };
+}
+
+Deno.test("VISUAL gets a private file, which is removed if unchanged", async () => {
+  const VISUAL = `sh -c 'test $(stat -c %a "$0")$(stat -c %a "\${0%/*}") = 600700'`;
+  assertEquals((await edit({ VISUAL, EDITOR })).result, { code: 0, kept: null, sent: [] });
+});
+
+Deno.test("an edit that the cluster refuses is kept", async () => {
+  const { result, output } = await edit({ EDITOR });
+  assertEquals(result, { code: 1, kept: AFTER, sent: [AFTER] });
+  assertStringIncludes(output, '-deadtime = "10s"\n+deadtime = "20s"');
+});
+
+Deno.test("a declined edit is previewed and kept, but not sent", async () => {
+  const { result, output } = await edit({ EDITOR }, [false]);
+  assertEquals(result, { code: 1, kept: AFTER, sent: [] });
+  assertStringIncludes(output, "deadtime 10s -> 20s");
+});
+
+Deno.test("an invalid edit is reported with its position and can be corrected", async () => {
+  const environment = { EDITOR: "sed -i -e s/soon/20s/ -e s/10s/soon/" };
+  const { result, output } = await edit(environment);
+  assertEquals(result, { code: 78, kept: BEFORE.replace("10s", "soon"), sent: [] });
+  assertMatch(output, /cluster\.toml:3:12: error/);
+  assertEquals((await edit(environment, [true, true])).result.sent, [AFTER]);
+});
+
+Deno.test("an edit does not overwrite a concurrent change", async () => {
+  const { result, output } = await edit({ EDITOR }, [], `${BEFORE}# Another change\n`);
+  assertEquals(result, { code: 1, kept: AFTER, sent: [] });
+  assertStringIncludes(output, "changed while you were editing");
+});
+
+Deno.test("the file of an editor that fails is kept, but not sent", async () => {
+  const { result } = await edit({ EDITOR: `${EDITOR} "$1"; false` });
+  assertEquals(result, { code: 1, kept: AFTER, sent: [] });
+});

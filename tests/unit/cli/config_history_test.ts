@@ -1,0 +1,158 @@
+import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
+import { main } from "../../../src/cli/mod.ts";
+import { ok } from "../../../src/base/mod.ts";
+import type { Revision } from "../../../src/model/mod.ts";
+import { addHistoryRoutes, REVISIONS_PATH, statusApp } from "../../../src/views/status/mod.ts";
+import { TWO_NODES } from "../../support/cluster_config.ts";
+import { HistoryRig, revisionOf } from "../daemon/history_rig.ts";
+import { documentOf } from "../views/status/documents.ts";
+import { exited, fakeWorld } from "./fake_world.ts";
+
+const textOf = (seconds: number): string =>
+  `[cluster]\nname = "shop"\ndeadtime = "${seconds}s"\n${TWO_NODES}`;
+
+type Stored = readonly [Revision, string];
+const stored = (...numbers: readonly number[]): readonly Stored[] =>
+  numbers.map((number) => [revisionOf(number), textOf(10 + number)]);
+
+const METADATA =
+  `<resource-agent name="Dummy"><parameters><parameter name="pin" private="1"/></parameters></resource-agent>`;
+
+async function hb(line: string, revisions: readonly Stored[], { file = "", uid = 0 } = {}) {
+  using rig = new HistoryRig();
+  const history = rig.open();
+  for (const [revision, text] of revisions) history.record(revision, text);
+  await history.idle();
+  const app = statusApp(() => documentOf());
+  addHistoryRoutes(app, history, 0);
+  const world = fakeWorld({
+    documents: [documentOf()],
+    inForce: revisions.at(-1)?.[1],
+    files: { "/c.toml": file },
+  });
+  const code = await main(["config", ...line.split(" ")], {
+    ...world,
+    runInquiry: () => Promise.resolve(exited(0, METADATA)),
+    request: async (socket, method, path, body) => {
+      if (!path.startsWith(REVISIONS_PATH)) return await world.request(socket, method, path, body);
+      const response = await app.request(path, {}, { by: null, uid });
+      return ok({ status: response.status, body: await response.text() });
+    },
+  });
+  return { code, output: [...world.printed, ...world.complaints].join("\n") };
+}
+
+Deno.test("history lists each revision and names the missing ones", async () => {
+  const { output } = await hb("history", stored(2, 3, 7));
+  assertMatch(output, /^3 +2023-11-1\d \d\d:\d\d:20 +alice \(uid 1001\) +n2 +change 3$/m);
+  assertStringIncludes(output, "Revisions missing on this node: 1, 4-6\n");
+  assertEquals(JSON.parse((await hb("history --json", stored(3))).output), {
+    revisions: [{ ...revisionOf(3), label: "3", superseded: false }],
+    missing: [{ from: 1, to: 2 }],
+  });
+});
+
+Deno.test("a revision that lost a conflict stays available under its own label", async () => {
+  for (const next of [2, 3]) {
+    const revisions: readonly Stored[] = [...stored(1), [
+      revisionOf(2, { digest: "lost" }),
+      textOf(50),
+    ], ...stored(next)];
+    assertMatch((await hb("history", revisions)).output, /^2\.2 .*superseded/m);
+    assertStringIncludes((await hb("diff 1 2.2", revisions)).output, '+deadtime = "50s"');
+    assertNotMatch((await hb("diff 1 2", revisions)).output, /50s/);
+  }
+});
+
+Deno.test("diff compares revisions, the active configuration and the file", async () => {
+  for (
+    const [line, from, to] of [["diff", 13, 20], ["diff 1", 11, 13], ["diff 2 1", 12, 11], [
+      "diff 1 file",
+      11,
+      20,
+    ]] as const
+  ) {
+    const { code, output } = await hb(line, stored(1, 2, 3), { file: textOf(20) });
+    assertEquals(code, 0);
+    assertStringIncludes(
+      output,
+      `@@ -1,6 +1,6 @@\n [cluster]\n name = "shop"\n-deadtime = "${from}s"\n+deadtime = "${to}s"\n [[node]]`,
+    );
+  }
+});
+
+const withSecrets = (secret: string): string =>
+  `${textOf(10)}[[resource]]
+name = "db"
+agent = "ocf:heartbeat:Dummy"
+[resource.params]
+# password = "${secret}0"
+token = """
+${secret}1
+${secret}2"""
+pin = '${secret}3' # ${secret}3
+url = "http://u:\\u0041${secret}4@h/"
+password = "${secret}5"
+[[resource]]
+name = "old"
+agent = "heartbeat:Mail::--password::${secret}6"
+check = { http = "http://h/?id=${secret}10", headers = { X-Id = "${secret}11" } }
+[[fence]]
+name = "power"
+agent = "command"
+command = ["/usr/bin/power", "--password",
+  "${secret}7"]
+[[alert]]
+name = "chat"
+webhook = "https://chat.example.org/${secret}8"
+headers = { X-Id = "${secret}9" }
+`;
+
+Deno.test("diff shows that a secret changed without printing it", async () => {
+  const revisions: readonly Stored[] = [[revisionOf(1), withSecrets("sesame")]];
+  const file = withSecrets("hunter");
+  const { output } = await hb("diff", revisions, { file });
+  assertNotMatch(output, /sesame|hunter/);
+  assertMatch(output, /^-password = "\*{4}"$[^]*^\+password = "\*{4}"\n \[\[resource/m);
+  assertStringIncludes(
+    (await hb("diff --secrets", revisions, { file })).output,
+    '+password = "hunter5"',
+  );
+  const windows = await hb("diff", revisions, { file: `\uFEFF${file.replaceAll("\n", "\r\n")}` });
+  assertEquals(windows.code, 0);
+  assertNotMatch(windows.output, /sesame|hunter/);
+  const invalid = await hb("diff", revisions, { file: "password = hunter\n" });
+  assertEquals(invalid.code, 78);
+  assertStringIncludes(invalid.output, "/c.toml has an error at line 1, column");
+  assertNotMatch(invalid.output, /hunter/);
+});
+
+Deno.test("rollback selects the parent or the given revision", async () => {
+  assertStringIncludes((await hb("rollback --dry-run", stored(1, 2, 3))).output, "13s -> 12s");
+  assertStringIncludes((await hb("rollback 1 --dry-run", stored(1, 2, 3))).output, "13s -> 11s");
+});
+
+Deno.test("an unavailable revision is refused with the reason", async () => {
+  for (
+    const [line, revisions, code, reason] of [
+      ["rollback", stored(1), 1, "no earlier revision"],
+      ["rollback", stored(1, 4), 1, "the revision before 4 is not stored"],
+      ["rollback 2", stored(1, 4), 1, "try another node"],
+      ["diff 9", stored(1), 1, "the latest revision on this node is 1"],
+      ["diff last", stored(1), 64, 'not "last"'],
+      ["rollback file", stored(1), 64, 'not "file"'],
+    ] as const
+  ) {
+    const result = await hb(line, revisions);
+    assertEquals(result.code, code, line);
+    assertStringIncludes(result.output, reason);
+  }
+});
+
+Deno.test("only root can read the text of a revision", async () => {
+  assertEquals((await hb("history", stored(1, 2), { uid: 1001 })).code, 0);
+  assertMatch(
+    (await hb("diff 1", stored(1, 2), { uid: 1001 })).output,
+    /^Cannot read revision 1: only root/,
+  );
+});

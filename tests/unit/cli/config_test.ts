@@ -1,0 +1,84 @@
+/** What is in force, as a cluster.toml, and what of it is told. */
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { main } from "../../../src/cli/mod.ts";
+import { documentOf } from "../views/status/documents.ts";
+import { exited, fakeWorld } from "./fake_world.ts";
+import { TWO_NODES } from "../../support/cluster_config.ts";
+
+const IN_FORCE = `[cluster]
+name = "shop"
+${TWO_NODES}[[resource]]
+name = "db"
+agent = "ocf:heartbeat:Dummy"
+params = { password = "x", pin = "4711", url = "http://u:sesame@h/", user = "u" }
+[[resource]]
+name = "old"
+agent = "heartbeat:Mail::--password hunter2"
+[[fence]]
+name = "power"
+agent = "command"
+command = ["/usr/bin/power", "--token=abcdef"]
+params = { api_key = "k1" }
+[[resource]]
+name = "site"
+agent = "lsb:site"
+check = { http = "http://h/up?id=sesame", headers = { X-Id = "sesame" } }
+[[resource]]
+name = "cache"
+agent = "lsb:cache"
+check = { command = ["ping-cache", "--password", "sesame"] }
+preflight = ["test-cache", "--password", "sesame"]
+[[alert]]
+name = "chat"
+webhook = "https://chat.example.org/hooks/sesame"
+headers = { X-Token = "t1" }
+`;
+
+const METADATA = `<resource-agent name="Dummy"><parameters>
+<parameter name="pin" private="1"><content type="string"/></parameter>
+</parameters></resource-agent>`;
+
+async function config(...more: readonly string[]) {
+  const world = fakeWorld({
+    documents: [documentOf()],
+    inForce: IN_FORCE,
+    changes: { runInquiry: () => Promise.resolve(exited(0, METADATA)) },
+  });
+  const code = await main(["config", ...more], world);
+  return { code, text: world.printed.join("\n"), complaints: world.complaints };
+}
+
+Deno.test("what is in force is printed with its defaults, and no secret", async () => {
+  const { code, text } = await config();
+  assertEquals(code, 0);
+  assertStringIncludes(text, '\nkeepalive = "1s"\n');
+  assertStringIncludes(
+    text,
+    'params = { password = "****", pin = "****", url = "http://u:****@h/", user = "u" }',
+  );
+  assertStringIncludes(text, 'agent = "heartbeat:Mail::--password ****"');
+  assertStringIncludes(text, 'command = ["/usr/bin/power", "--token=****"]');
+  assertStringIncludes(text, 'params = { api_key = "****" }');
+  assertEquals(text.split("\n").filter((line) => /^(check|preflight) .*sesame/.test(line)), []);
+  assertStringIncludes(text, 'http = "http://h/up?****"');
+  assertStringIncludes(text, 'webhook = "https://chat.example.org/****"');
+  assertStringIncludes(text, 'headers = { X-Token = "****" }');
+});
+
+Deno.test("with --secrets it is a file that says the same", async () => {
+  const { text } = await config("--secrets");
+  assertStringIncludes(text, 'password = "x", pin = "4711", url = "http://u:sesame@h/"');
+  const world = fakeWorld({ files: { "/c.toml": text } });
+  assertEquals(await main(["check", "/c.toml", "--print", "--node", "n1"], world), 0);
+  assertEquals(world.printed.join("\n"), text);
+});
+
+Deno.test("what this hb does not understand is not printed in part", async () => {
+  const world = fakeWorld({ documents: [documentOf()], inForce: `${IN_FORCE}tomorrow = 1\n` });
+  assertEquals(await main(["config"], world), 1);
+  assertEquals(world.printed, []);
+  assertStringIncludes(
+    world.complaints.join(),
+    "Cannot print the active configuration: this version of hb cannot",
+  );
+});

@@ -1,0 +1,119 @@
+import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { main } from "../../../src/cli/mod.ts";
+import { parseConfig, parseKeys } from "../../../src/config/mod.ts";
+import { fakeWorld, type Scene } from "./fake_world.ts";
+
+const FILES = {
+  "/etc/ha.d/ha.cf": "node n1 n2\nkeepalive 1\ndeadtime 10\nbcast eth0\nauto_failback off\n",
+  "/etc/ha.d/haresources": "n1 10.0.0.100/24/eth0 nginx\n",
+  "/etc/ha.d/authkeys": "auth 1\n1 sha1 0123456789abcdef\n",
+  "/etc/ha.d/README.config": "not for hb",
+};
+
+async function run(typed: string, files: Readonly<Record<string, string>>, more: Scene = {}) {
+  const world = fakeWorld({ files, ...more });
+  return { world, status: await main(`convert ${typed}`.split(" "), world) };
+}
+
+Deno.test("a directory becomes cluster.toml on standard output, and nothing else is printed", async () => {
+  const { world, status } = await run("/etc/ha.d/", FILES);
+  assertEquals([status, world.complaints.join("")], [0, ""]);
+  const { config } = parseConfig(world.printed.join("\n"), "cluster.toml");
+  assertEquals(config?.nodes.map(({ name }) => `${name}`), ["n1", "n2"]);
+  assertEquals(config?.groups.map(({ members }) => members.length), [2]);
+});
+
+Deno.test("-o writes both files, keys for root alone, and never over others' work", async () => {
+  const { world, status } = await run("/etc/ha.d -o /new", FILES);
+  assertEquals([status, world.complaints.join("")], [0, ""]);
+  const [toml, keys] = ["/new/cluster.toml", "/new/keys"].map((path) => world.written.get(path));
+  assertEquals([toml?.mode, keys?.mode], [0o640, 0o600]);
+  // The old secret is there, and is taken from nobody.
+  assertStringIncludes(keys?.text ?? "", "# heartbeat-1 30313233343536373839616263646566");
+  assertEquals(parseKeys(keys?.text ?? "", "keys").keys?.length, 1);
+
+  const there = { ...FILES, "/new/keys": "old" };
+  const again = await run("/etc/ha.d -o /new", there);
+  assertEquals([again.status, again.world.written.size], [1, 0]);
+  assertMatch(again.world.complaints.join(), /Cannot write .* to \/new: .* add --force/);
+  assertEquals((await run("/etc/ha.d --force -o /new", there)).world.written.size, 2);
+});
+
+Deno.test("the exit status says whether all is there, and each remark where it is about", async () => {
+  const table: readonly (readonly [string, number, string])[] = [
+    ["\trealtime off", 0, ""],
+    ["  tipc eth0", 1, "/etc/ha.d/ha.cf:6:3: to be decided: tipc eth0: "],
+    ["use = 1", 78, "/etc/ha.d/ha.cf:6:1: error: use = 1: "],
+  ];
+  for (const [line, expected, told] of table) {
+    const files = { ...FILES, "/etc/ha.d/ha.cf": `${FILES["/etc/ha.d/ha.cf"]}${line}\n` };
+    const { world, status } = await run("/etc/ha.d", files);
+    assertEquals(status, expected, line);
+    assertStringIncludes(world.complaints.join("\n"), told);
+    assertStringIncludes(world.printed.join("\n"), "[cluster]");
+  }
+});
+
+Deno.test("what cannot be read or is nothing to convert is told by name", async () => {
+  const table: readonly (readonly [string, RegExp])[] = [
+    ["/etc/none", /^Cannot read \/etc\/none: there is no such file$/],
+    ["/var", /^Cannot convert \/var: the directory contains no ha.cf, /],
+    ["/var/notes", /Cannot convert \/var\/notes: unknown file type/],
+  ];
+  for (const [typed, told] of table) {
+    const { world, status } = await run(typed, { "/var/notes": "buy milk" });
+    assertEquals([status, world.printed], [1, []]);
+    assertMatch(world.complaints.join("\n"), told);
+  }
+});
+
+Deno.test("on one of two nodes the addresses of a ucast line are found", async () => {
+  const files = { ...FILES, "/etc/ha.d/ha.cf": "node n1 n2\nucast eth0 10.0.0.2\n" };
+  const links = async (lines: string, resources: string) => {
+    const { world, status } = await run("/etc/ha.d", {
+      ...files,
+      "/etc/ha.d/ha.cf": lines,
+      "/etc/ha.d/haresources": resources,
+    });
+    const text = world.printed.join("\n");
+    return [status, /kind = "(\w+)"/.exec(text)?.[1], /^addresses = (.*)/m.exec(text)?.[1]];
+  };
+  const [away, here] = ["n1 192.168.9.9/24/eth5 nginx\n", "n1 10.0.0.100/24/eth0 nginx\n"];
+  const both = '{ n1 = "10.0.0.1", n2 = "10.0.0.2" }';
+  assertEquals(await links("node n1 n2\nucast eth0 10.0.0.2\n", away), [0, "ucast", both]);
+  assertEquals(
+    await links("node N1 n2\nucast eth0 10.0.0.1\nucast eth0 10.0.0.2\n", away),
+    [0, "ucast", both.replace("n1", "N1")],
+  );
+  // Elsewhere an address that moves on the same network shows that broadcasts do.
+  assertEquals(await links("node a b\nucast eth0 10.0.0.2\n", here), [78, "bcast", undefined]);
+  const { world } = await run("/etc/ha.d", { "/etc/ha.d/ha.cf": "bcast eth0\nnode a b\n" });
+  assertMatch(world.complaints.join("\n"), /ha.cf:2:1: error: .* this host, whose name is n1/);
+  // Else it is left to be filled in.
+  assertEquals(await links("node a b\nucast eth0 10.0.0.2\n", away), [78, "ucast", undefined]);
+});
+
+for (const [agent, unfencing] of [["fence_scsi", true], ["fence_sbd", false]] as const) {
+  Deno.test(`a CIB with ${agent} converts to a file that passes hb check`, async () => {
+    const meta = '<meta_attributes id="m"><nvpair id="p" name="provides" value="unfencing"/>' +
+      "</meta_attributes>";
+    const cib = `<cib validate-with="pacemaker-3.2"><configuration><crm_config/>
+      <nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes>
+      <resources>
+        <primitive id="disk" class="stonith" type="${agent}">
+          <instance_attributes id="i">
+            <nvpair id="d" name="devices" value="/dev/sdb"/>
+            <nvpair id="h" name="pcmk_host_list" value="n1 n2"/>
+          </instance_attributes>${unfencing ? meta : ""}
+        </primitive>
+        <primitive id="app" class="ocf" provider="heartbeat" type="Dummy"/>
+      </resources><constraints/></configuration><status/></cib>`;
+    const text = (await run("/cib.xml", { "/cib.xml": cib })).world.printed.join("\n");
+    const devices = parseConfig(text, "c.toml").config?.fencing.devices;
+    assertEquals<unknown>(devices?.map((each) => [each.unfencing, each.params, each.targets]), [
+      [unfencing, { devices: "/dev/sdb" }, { n1: "n1", n2: "n2" }],
+    ]);
+    const world = fakeWorld({ files: { "/c.toml": text } });
+    assertEquals(await main(["check", "/c.toml"], world), 0, world.printed.join("\n"));
+  });
+}

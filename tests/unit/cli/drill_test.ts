@@ -1,0 +1,137 @@
+/** `hb drill`: what is refused, what is measured, and that the group comes home whatever happens. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { main } from "../../../src/cli/mod.ts";
+import type { Outside } from "../../../src/cli/world.ts";
+import { ok } from "../../../src/base/mod.ts";
+import type { StatusDocument } from "../../../src/views/status/mod.ts";
+import {
+  documentOf,
+  n1,
+  n2,
+  on,
+  ownView,
+  peerView,
+  unit,
+  webOn,
+} from "../views/status/documents.ts";
+import { fakeWorld } from "./fake_world.ts";
+import { TWO_NODES } from "../../support/cluster_config.ts";
+
+const CONFIG = `[cluster]
+name = "shop"
+${TWO_NODES}[[group]]
+name = "web"
+members = ["vip", "nginx"]
+[[resource]]
+name = "vip"
+agent = "hb:vip"
+params = { address = "10.0.0.9/24", interface = "eth0" }
+[[resource]]
+name = "nginx"
+agent = "lsb:nginx"
+`;
+
+const CALM = { worstSilence: 0 } as const;
+const NODES = { nodes: [ownView(), peerView(CALM)] };
+const ON_N1 = documentOf({ ...NODES });
+const ON_N2 = documentOf({
+  ...NODES,
+  units: [unit(webOn(on(n1, "stopped"), on(n2, "started")), { holder: n2 })],
+});
+const NOWHERE = documentOf({
+  ...NODES,
+  units: [unit(webOn(on(n1, "stopped"), on(n2, "stopped")), { holder: null })],
+});
+
+/** A cluster that takes 200 ms for a move. */
+function rehearsal(changes: Partial<Outside> = {}, first: StatusDocument = ON_N1) {
+  const moves: string[] = [];
+  const clock = fakeWorld();
+  const state = { there: first, next: first, at: 0 };
+  const world = fakeWorld({
+    changes: {
+      confirm: () => true,
+      // The client asks beside the command, so both have to get their turns.
+      pause: async (length) => {
+        await clock.pause(length);
+        await new Promise((resolve) => setTimeout(resolve, 0));
+      },
+      now: () => clock.now(),
+      answersOn: (_address, port) => Promise.resolve(port === 80 && place() !== NOWHERE),
+      request: (_socket, method, path, body) => {
+        if (method === "POST") {
+          const { node } = body as { readonly node: string | null };
+          moves.push(`${path} ${node}`);
+          Object.assign(state, { there: NOWHERE, next: node === null ? ON_N2 : ON_N1 });
+          state.at = world.now() + 200;
+          return Promise.resolve(ok({ status: 200, body: "{}" }));
+        }
+        const answer = path === "/control/config" ? { inForce: CONFIG } : place();
+        return Promise.resolve(ok({ status: 200, body: JSON.stringify(answer) }));
+      },
+      ...changes,
+    },
+  });
+  const place = () => world.now() < state.at ? state.there : state.next;
+  return { world, moves };
+}
+
+Deno.test("the group goes to another node and back, and a client measures both ways", async () => {
+  const { world, moves } = rehearsal();
+  assertEquals(await main(["drill"], world), 0, world.complaints.join("\n"));
+  assertEquals(moves, ["/control/move null", "/control/move n1"]);
+  assertEquals(world.printed[0], "Measuring downtime by connecting to 10.0.0.9 port 80");
+  assertMatch(
+    world.printed.at(-1) ?? "",
+    /^Drill passed: web ran on another node and is back on n1\. Downtime: 0\.[23] s during failover, 0\.[23] s/,
+  );
+});
+
+Deno.test("without a port that answers the status is asked", async () => {
+  const { world } = rehearsal({ answersOn: () => Promise.resolve(false) });
+  assertEquals(await main(["drill", "web"], world), 0, world.complaints.join("\n"));
+  assertMatch(world.printed[0] ?? "", /^Measuring downtime by polling the cluster status/);
+  assertMatch(world.printed.at(-1) ?? "", /^Drill passed: .* Downtime: 0\.\d s during failover/);
+});
+
+Deno.test("after Ctrl-C it is brought home first", async () => {
+  let interrupt = () => {};
+  const { world, moves } = rehearsal({
+    onInterrupt: (act) => {
+      interrupt = act;
+      return () => {};
+    },
+    answersOn: () => {
+      if (moves.length === 1) interrupt();
+      return Promise.resolve(true);
+    },
+  });
+  assertEquals(await main(["drill", "--yes"], world), 1);
+  assertEquals(moves, ["/control/move null", "/control/move n1"]);
+  assertEquals(world.complaints, [
+    "Moving web back to n1 before exiting",
+    "Cannot complete the failover drill: interrupted; web is on n1 again",
+  ]);
+});
+
+Deno.test("what is not safe is refused with the reason, and nothing moves", async () => {
+  const alone = { nodes: [ownView(), peerView({ ...CALM, standing: "standby", standby: true })] };
+  const cases: readonly (readonly [StatusDocument, RegExp])[] = [
+    [documentOf({ ...NODES, maintenance: true }), /the cluster is in maintenance/],
+    [
+      documentOf({ ...NODES, warnings: ["the disk is full"] }),
+      /the cluster is not healthy: the disk is full$/,
+    ],
+    [documentOf(alone), /no other node can run web/],
+    [NOWHERE, /the cluster is not healthy: web is not fully running on any node/],
+  ];
+  for (const [document, reason] of cases) {
+    const { world, moves } = rehearsal({}, document);
+    assertEquals(await main(["drill"], world), 1);
+    assertMatch(world.complaints.join(), reason);
+    assertEquals(moves, []);
+  }
+  const { world } = rehearsal({ confirm: () => null });
+  assertEquals(await main(["drill"], world), 1);
+  assertMatch(world.complaints.join(), /use --yes/);
+});

@@ -1,0 +1,44 @@
+/** A host's root shell with scripted replies. */
+import { assert } from "@std/assert";
+import { BUILD } from "../../../src/cli/build_info.ts";
+import type { RootShell } from "../../../src/daemon/mod.ts";
+
+/** The output, the exit status or the effect of the scripts that contain each key. */
+export type Replies = Readonly<Record<string, string | number | ((input: string) => void)>>;
+
+const bareHost = (number: string): Replies => ({
+  "uname -s": "",
+  "uname -n": `node${number}.example.com\n`,
+  "uname -m": `${Deno.build.arch}\n`,
+  "ip -o address": `2: eth${number}    inet 192.168.1.${number}/24 scope global eth${number}\n` +
+    `2: eth${number}    inet6 fd00::a${number}/64 scope global temporary dynamic \n` +
+    `2: eth${number}    inet6 fd00::${number}/64 scope global \n`,
+  "then cat": "",
+  "state.json": 1,
+  "systemctl show": "LoadState=loaded\nActiveState=inactive\n",
+  "is-active firewalld": 3,
+  "route show": "",
+  "ip neighbor": "",
+  "ping -n": 1,
+  "for unit in pacemaker": "",
+  "ss -H": "",
+  "hb version": `hb ${BUILD.version} (commit ${BUILD.commit}, deno)`,
+});
+
+/** `overrides` take precedence over the replies of a host without a cluster. */
+export function fakeShell(number: string, overrides: Replies): RootShell {
+  const replies = [overrides, bareHost(number)].flatMap((one) => Object.entries(one));
+  return {
+    run: (script, input) => {
+      const reply = replies.find(([key]) => script.includes(key))?.[1];
+      assert(reply !== undefined, `unexpected script: ${script}`);
+      if (typeof reply === "function") reply(String(input));
+      return Promise.resolve({
+        status: typeof reply === "number" ? reply : 0,
+        stdout: typeof reply === "string" ? reply : "",
+        stderr: "",
+      });
+    },
+    close: () => Promise.resolve(),
+  };
+}

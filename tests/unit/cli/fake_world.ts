@@ -1,0 +1,166 @@
+/** A world for tests: what commands print is kept, and daemon and files are what the test says. */
+import { type Outcome, parseMetadata } from "../../../src/engine/executor/mod.ts";
+import type { NewFile } from "../../../src/daemon/mod.ts";
+import { ok, refuse } from "../../../src/base/mod.ts";
+import { instant } from "../../../src/model/mod.ts";
+import type { Outside } from "../../../src/cli/world.ts";
+import type { ClusterPicture } from "../../../src/model/state/cluster_state.ts";
+import { controlApp, type StatusDocument } from "../../../src/views/status/mod.ts";
+import type { Request as NodeRequest } from "../../../src/engine/node/mod.ts";
+
+export interface FakeWorld extends Outside {
+  readonly printed: string[];
+  readonly complaints: string[];
+  /** What reached the engine. */
+  readonly requests: NodeRequest[];
+  /** Files that were written, by path. */
+  readonly written: Map<string, NewFile>;
+  /** Files of bytes that were written, by path. */
+  readonly archives: Map<string, Uint8Array>;
+  /** Control sockets that were spoken to. */
+  readonly sockets: Set<string>;
+}
+
+export interface Scene {
+  /** One for each look at the status; the last stays. None: no daemon. */
+  readonly documents?: readonly StatusDocument[];
+  /** The text of the configuration in force. */
+  readonly inForce?: string;
+  /** What the daemon knows; absent: it makes no plans. */
+  readonly picture?: ClusterPicture;
+  /** Why the engine refuses. */
+  readonly refusal?: string;
+  readonly files?: Readonly<Record<string, string>>;
+  readonly environment?: Readonly<Record<string, string>>;
+  readonly changes?: Partial<Outside>;
+}
+
+export function fakeWorld(scene: Scene = {}): FakeWorld {
+  const documents = [...scene.documents ?? []];
+  const [printed, complaints, requests]: [string[], string[], NodeRequest[]] = [[], [], []];
+  const sockets = new Set<string>();
+  const archives = new Map<string, Uint8Array>();
+  const written = new Map<string, NewFile>();
+  const files = scene.files ?? {};
+  let now = 0;
+  const app = controlApp(
+    () => documents[0] as StatusDocument,
+    (request) => {
+      requests.push(request);
+      return Promise.resolve(scene.refusal ?? null);
+    },
+    { config: () => scene.inForce ?? "", picture: () => scene.picture ?? null, uid: null },
+  );
+  const readFile: Outside["readFile"] = (path) => {
+    const text = Object.hasOwn(files, path) ? files[path] : undefined;
+    return Promise.resolve(text === undefined ? refuse("there is no such file") : ok(text));
+  };
+  return {
+    printed,
+    complaints,
+    requests,
+    sockets,
+    written,
+    archives,
+    print: (text) => printed.push(text),
+    complain: (text) => complaints.push(text),
+    colour: false,
+    calledAs: "hb",
+    runtime: "deno 1.2.3, v8 4.5",
+    onStray: () => {},
+    environment: (name) => scene.environment?.[name],
+    hostname: () => "n1",
+    now: () => instant(now),
+    wallClock: () => 1_600_000_000,
+    pause: (length) => {
+      now += length;
+      return Promise.resolve();
+    },
+    randomBytes: (count) => new Uint8Array(count).fill(7),
+    readFile,
+    readOldFile: readFile,
+    namesIn: (directory) => {
+      const inside = Object.keys(files).filter((path) => path.startsWith(`${directory}/`));
+      const names = inside.map((path) => path.slice(directory.length + 1));
+      return Promise.resolve(names.length === 0 ? refuse("there is no such file") : ok(names));
+    },
+    writeFiles: (directory, all, replace) => {
+      const paths = all.map((file) => [`${directory}/${file.name}`, file] as const);
+      const isThere = paths.some(([path]) => Object.hasOwn(files, path) || written.has(path));
+      if (isThere && !replace) {
+        return Promise.resolve({ why: "the files already exist", exists: true });
+      }
+      paths.forEach(([path, file]) => written.set(path, file));
+      return Promise.resolve(null);
+    },
+    whatIsInPlace: ({ path, text }) => {
+      const found = written.get(path)?.text ?? files[path];
+      return Promise.resolve(
+        ok(found === undefined ? "absent" : found === text ? "same" : "other"),
+      );
+    },
+    putInPlace: ({ path, mode, text }) => {
+      written.set(path, { name: path, mode, text: text ?? "" });
+      return Promise.resolve(null);
+    },
+    removeFile: (path) => Promise.resolve(written.delete(path) ? null : "there is no such file"),
+    openRootShell: () => Promise.resolve(refuse("no route to host")),
+    readLink: () => Promise.resolve(null),
+    createLink: () => Promise.resolve("read-only file system"),
+    writeBytes: (path, bytes) => {
+      archives.set(path, bytes);
+      return Promise.resolve(null);
+    },
+    createDraft: () => Promise.resolve(refuse("read-only file system")),
+    answersOn: () => Promise.resolve(false),
+    confirm: () => null,
+    onInterrupt: () => () => {},
+    getText: () => Promise.resolve(refuse("no route to host")),
+    runTool: () => Promise.resolve({ status: 127, output: "there is no such program" }),
+    hostFacts: () => ({
+      hostname: "n1",
+      interfaces: [{ name: "eth0", up: true, broadcast: true, addresses: ["10.0.0.1/24"] }],
+      keysFile: { exists: true, mode: 0o600, owner: 0, problem: null },
+      fileExists: () => true,
+      wayTo: (path) => [{ path, mode: 0o600, uid: 0, gid: 0 }],
+      self: { uid: 0, gid: 0 },
+      commandPath: (name) => `/usr/sbin/${name}`,
+    }),
+    request: async (socket, method, path, body) => {
+      sockets.add(socket);
+      if (documents.length === 0) {
+        return refuse({ kind: "noDaemon", why: `Cannot talk to the daemon on ${socket}` });
+      }
+      const init = method === "POST" ? { method, body: JSON.stringify(body) } : { method };
+      const response = await app.request(path, init, { by: null, uid: 0 });
+      const answer = { status: response.status, body: await response.text() };
+      if (method === "GET" && documents.length > 1) documents.shift();
+      return ok(answer);
+    },
+    runDaemon: () => Promise.resolve(0),
+    agentHost: (node) => ({
+      cluster: "test",
+      node,
+      stateDir: "/run",
+      ocfRoot: "/ocf",
+      initDir: "/init",
+      heartbeatDir: "/ha",
+      tools: null,
+      socket: null,
+    }),
+    runOperation: () => Promise.resolve(exited(0)),
+    runInquiry: () => Promise.resolve(null),
+    whyNotRun: () => Promise.resolve(null),
+    askFenceAgent: () => Promise.resolve(parseMetadata("<resource-agent/>")),
+    checkSbd: () => Promise.resolve({ ok: false, problem: "sbd is not running" }),
+    runFence: () => Promise.resolve({ kind: "done" }),
+    ...scene.changes,
+  };
+}
+
+export const exited = (status: number, output = ""): Outcome => ({
+  kind: "exited",
+  status,
+  output,
+  notes: [],
+});

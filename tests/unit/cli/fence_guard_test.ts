@@ -1,0 +1,44 @@
+/** Commands do not create a fence device that would switch the wrong node. */
+import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
+import { main } from "../../../src/cli/mod.ts";
+import { TWO_NODES } from "../../support/cluster_config.ts";
+import { documentOf } from "../views/status/documents.ts";
+import { fakeWorld } from "./fake_world.ts";
+
+const EMPTY = `[cluster]\nname = "shop"\n${TWO_NODES}`;
+const withPlugs = (second: number): string =>
+  `${EMPTY}[[fence]]\nname = "pdu"\nagent = "fence_apc"\nnodes = { n1 = 7, n2 = ${second} }\n`;
+const ADD = "fence add pdu fence_apc --set nodes.n1=7 --set nodes.n2=7";
+
+async function hb(inForce: string, command: string) {
+  const world = fakeWorld({ documents: [documentOf()], inForce, files: { shared: withPlugs(7) } });
+  const code = await main(command.split(" "), world);
+  const sent = world.requests.filter((request) => "text" in request);
+  return { code, sent, output: [...world.printed, ...world.complaints].join("\n") };
+}
+
+Deno.test("a command that would create a shared plug or controller changes nothing", async () => {
+  for (
+    const [text, command] of [
+      [EMPTY, ADD],
+      [EMPTY, "fence add bmc fence_ipmilan ip=10.0.1.1"],
+      [EMPTY, "apply shared --force"],
+      [withPlugs(8), "set fence.pdu.nodes.n2 7 --force"],
+    ] as const
+  ) {
+    const { code, output, sent } = await hb(text, command);
+    assertEquals([code, sent], [78, []], command);
+    assertMatch(output, /Wrong fence target: .* allow_shared_plug = true/);
+  }
+});
+
+Deno.test("allow_shared_plug overrides the refusal, and an existing conflict blocks no change", async () => {
+  assertNotEquals((await hb(EMPTY, `${ADD} --set allow_shared_plug=true --timeout=1ms`)).sent, []);
+  assertNotEquals((await hb(withPlugs(7), "set defaults.stickiness 5 --timeout=1ms")).sent, []);
+});
+
+Deno.test("hb fence test fails for a shared plug", async () => {
+  const { code, output } = await hb(EMPTY, "fence test pdu --config shared");
+  assertEquals(code, 1);
+  assertMatch(output, /status of n2 .* failed: Wrong fence target/);
+});

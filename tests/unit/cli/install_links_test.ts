@@ -1,0 +1,59 @@
+/** The symlinks that `hb install` creates and removes. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { createLinks, removeLinks } from "../../../src/cli/install/links.ts";
+import { STANDALONE } from "../../../src/cli/install/installed_files.ts";
+import { withPrintableWords } from "../../../src/cli/world.ts";
+import { fakeWorld } from "./fake_world.ts";
+
+const HB = "/usr/local/bin/hb";
+const EXISTING = { "/usr/local/sbin/cibadmin": HB, "/usr/sbin/crm_node": "/opt/crm_node" };
+
+function host(failure: string | null = null) {
+  const links = new Map(Object.entries(EXISTING));
+  const paths = [HB, "/usr/sbin/pcs", "/usr/bin/crm", ...links.keys()];
+  const world = fakeWorld({
+    files: Object.fromEntries(paths.map((path) => [path, "program"])),
+    changes: {
+      readLink: (path) => Promise.resolve(links.get(path) ?? null),
+      createLink: (target, path) => {
+        if (failure === null) links.set(path, target);
+        return Promise.resolve(failure);
+      },
+      removeFile: (path) => Promise.resolve(links.delete(path) ? null : "not a link"),
+    },
+  });
+  return {
+    links,
+    world,
+    job: {
+      world: withPrintableWords(world),
+      layout: STANDALONE,
+      isTrial: false,
+      changed: [],
+      hasChanges: false,
+    },
+  };
+}
+
+Deno.test("install links only free names, and uninstall removes only those links", async () => {
+  const { links, world, job } = host();
+  await createLinks(job);
+  const names = ["hb", "cibadmin", "crmadmin", "pcs", "crm", "crm_node", "hb_standby"];
+  assertEquals(names.filter((name) => links.get(`/usr/sbin/${name}`) === HB), names.slice(0, 3));
+  assertEquals(world.printed.at(-1), "not linked (another program exists): crm, crm_node, pcs");
+  assertEquals(await removeLinks(job), null);
+  assertEquals(Object.fromEntries(links), EXISTING);
+});
+
+Deno.test("a dry run creates no link", async () => {
+  const { links, world, job } = host();
+  await createLinks({ ...job, isTrial: true });
+  assertMatch(world.printed.join("\n"), /^would be linked in \/usr\/sbin: hb, /);
+  assertEquals(Object.fromEntries(links), EXISTING);
+});
+
+Deno.test("a read-only /usr causes a warning", async () => {
+  const { world, job } = host("read-only file system");
+  await createLinks(job);
+  assertMatch(world.complaints.join("\n"), /^warning: Cannot link \/usr\/sbin\/hb .*read-only/);
+});

@@ -1,0 +1,111 @@
+/** `hb key rotate` with scripted hosts. */
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { parseKeys, printKey } from "../../../src/config/mod.ts";
+import { ok, refuse } from "../../../src/base/mod.ts";
+import { nodeName } from "../../../src/model/mod.ts";
+import { Rig, WEB } from "../engine/node/rig.ts";
+import { textOf } from "../../sim/given_file.ts";
+import { fakeShell, type Replies } from "./fake_shell.ts";
+import { hb } from "./simulated_cluster.ts";
+
+const OLD = `old ${"ab".repeat(32)}\n`;
+const NAMES: readonly string[] = ["n1", "n2", "n3"];
+
+const cluster = (): Rig => Rig.settled({ ...WEB, nodes: 3 });
+
+const linesOf = (text: string): readonly string[] => parseKeys(text, "keys").keys!.map(printKey);
+
+/** The nodes' keys files, on disk and as the daemons last loaded them. */
+class Hosts {
+  readonly disk = new Map(NAMES.map((name) => [name, OLD]));
+  readonly loaded = new Map(this.disk);
+  changes = 0;
+  #runs = 0;
+
+  constructor(readonly rig: Rig) {}
+
+  /** All connections fail after `limit` writes and reloads. */
+  async rotate(
+    { limit = Infinity, hosts = "", unreachable = "", status = {}, replies = {} as Replies } = {},
+  ): Promise<string> {
+    const json = JSON.parse((await hb(this.rig, nodeName("n1"), "status --json")).slice(3));
+    const seed = ++this.#runs;
+    this.changes = 0;
+    const change = (files: Map<string, string>, name: string, text: string): void => {
+      files.set(name, text);
+      this.changes++;
+      this.#assertCompatible();
+    };
+    const shellOf = (name: string) =>
+      fakeShell("0", {
+        "uname -n": name,
+        "systemctl show": "ActiveState=active",
+        "hb status": JSON.stringify({ ...json, hasUnloadedFile: false, ...status }),
+        "cat /etc/hb/cluster.toml": textOf(this.rig.config),
+        "keys.part": (text) => change(this.disk, name, text),
+        "then cat": this.disk.get(name)!,
+        "reload hb": () => change(this.loaded, name, this.disk.get(name)!),
+        ...replies,
+      });
+    const output = await hb(this.rig, nodeName("n1"), `key rotate --yes ${hosts}`.trim(), {
+      hostname: () => "workstation",
+      randomBytes: (count) => new Uint8Array(count).fill(seed),
+      openRootShell: (name) =>
+        Promise.resolve(
+          name === unreachable ? refuse("no route") : ok({
+            close: () => Promise.resolve(),
+            run: (script, input) => {
+              assert(!/[0-9a-f]{32}/.test(script), `a key is on the command line: ${script}`);
+              return this.changes < limit
+                ? shellOf(name!).run(script, input)
+                : Promise.resolve({ status: 255, stdout: "", stderr: "connection lost" });
+            },
+          }),
+        ),
+    });
+    assert(!/[0-9a-f]{32}/.test(output), `a key was printed: ${output}`);
+    return output;
+  }
+
+  /** Any daemon may restart and load its file. */
+  #assertCompatible(): void {
+    const all = [...this.disk.values(), ...this.loaded.values()].map(linesOf);
+    for (const [signing] of all) assert(all.every((accepted) => accepted.includes(signing!)));
+  }
+}
+
+Deno.test("hb key rotate resumes after any step, and the nodes always accept each other", async () => {
+  const rig = cluster();
+  const steps = 3 * 2 * NAMES.length;
+  const lastWrite = steps - NAMES.length;
+  for (let limit = 1; limit <= steps; limit++) {
+    const hosts = new Hosts(rig);
+    assertMatch(await hosts.rotate({ limit }), /^\[1\].*repeat the command to resume/s);
+    const output = await hosts.rotate();
+    assertMatch(output, limit < lastWrite ? /^\[0\].*Resuming .* key-01010101/s : /^\[0\]/);
+    const [text = "", different] = new Set([...hosts.disk.values(), ...hosts.loaded.values()]);
+    assertEquals([different, linesOf(text).length, text.includes(OLD)], [undefined, 1, false]);
+  }
+});
+
+Deno.test("hb key rotate changes nothing unless every node is ready", async () => {
+  const hosts = new Hosts(cluster());
+  const refuses = async (scene: Parameters<Hosts["rotate"]>[0], reason: RegExp): Promise<void> => {
+    assertMatch(await hosts.rotate(scene), new RegExp(`^\\[1\\].*${reason.source}`, "s"));
+    assertEquals(hosts.changes, 0);
+  };
+  await refuses({ unreachable: "n3" }, /n3: no route/);
+  await refuses({ hosts: "n1 n2" }, /list exactly these hosts/);
+  await refuses({ status: { hasUnloadedFile: true } }, /a reload would apply/);
+  await refuses({ replies: { "systemctl show": "ActiveState=inactive" } }, /hb is not running/);
+  await refuses({ replies: { "then cat": "junk" } }, /missing or invalid/);
+  hosts.rig.crash(nodeName("n3"));
+  hosts.rig.run(5000);
+  await refuses({}, /all nodes must be online/);
+});
+
+Deno.test("hb key rotate stops after a round if another program has changed a keys file", async () => {
+  const hosts = new Hosts(cluster());
+  assertMatch(await hosts.rotate({ replies: { "keys.part": "" } }), /^\[1\].*another program/s);
+  assertEquals(hosts.changes, NAMES.length);
+});

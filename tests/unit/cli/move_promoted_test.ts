@@ -1,0 +1,48 @@
+/** `hb move` of a promotable clone without a target node. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { nodeName, resourceId } from "../../../src/model/mod.ts";
+import { Rig } from "../engine/node/rig.ts";
+import { hb } from "./simulated_cluster.ts";
+
+const n1 = nodeName("n1");
+
+/** One node for each promotion score. The first has the highest score, and is promoted. */
+function cluster(...scores: readonly (string | null)[]): Rig {
+  const more = [
+    '[[clone]]\nname = "dbs"\nof = "db"\npromotable = true\nnotify = true',
+    '[[colocation]]\nresource = "vip"\nwith = "dbs:promoted"',
+  ];
+  const rig = Rig.settled({ nodes: scores.length, alone: ["db", "vip"], more });
+  rig.names.forEach((node, index) => {
+    const value = scores[index] ?? null;
+    rig.ask(node, { kind: "attribute", node, name: "master-db", value, scope: "reboot" });
+    rig.run(500);
+  });
+  assertEquals(promotedOn(rig), ["n1"]);
+  rig.steps.length = 0;
+  return rig;
+}
+
+const promotedOn = (rig: Rig): readonly string[] =>
+  rig.names.filter((name) => rig.host(name).promoted.has(resourceId("db")));
+
+const roleChanges = (rig: Rig): readonly string[] =>
+  rig.names.flatMap((name) =>
+    rig.effects(name, "runAgent").flatMap(({ operation: { action } }) =>
+      action === "promote" || action === "demote" ? `${action} on ${name}` : []
+    )
+  );
+
+Deno.test("hb move without a node promotes the instance with the next best score", async () => {
+  const rig = cluster("10", "5", "10");
+  assertMatch(await hb(rig, n1, "move dbs"), /^\[0\] dbs .* on n3/);
+  rig.run(3000);
+  assertEquals(roleChanges(rig), ["demote on n1", "promote on n3"]);
+});
+
+Deno.test("hb move without a node promotes no instance that its agent rules out", () => {
+  const rig = cluster("1001", "-1000", null);
+  assertEquals(rig.ask(n1, { kind: "move", unit: rig.config.clones[0]!.name, to: null }), null);
+  rig.run(3000);
+  assertEquals(roleChanges(rig), []);
+});

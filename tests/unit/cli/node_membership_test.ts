@@ -1,0 +1,233 @@
+/** `hb node` against simulated engines. `deno task membership-test` runs it on booted hosts. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { parseConfig } from "../../../src/config/mod.ts";
+import { ok, refuse } from "../../../src/base/mod.ts";
+import { type NodeName, nodeName, resourceId } from "../../../src/model/mod.ts";
+import { Rig, WEB } from "../engine/node/rig.ts";
+import { textOf } from "../../sim/given_file.ts";
+import { wipe } from "../../sim/other_lives.ts";
+import { fakeShell, type Replies } from "./fake_shell.ts";
+import { activeOn, engineOf, hb } from "./simulated_cluster.ts";
+
+const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
+const KEYS = "the keys";
+const FENCING: readonly string[] = ['[[fence]]\nname = "operator"\nagent = "manual"'];
+
+const members = (rig: Rig): readonly NodeName[] =>
+  engineOf(rig, n1).snapshot(rig.now).nodes.map(({ name }) => name);
+
+/** Runs a command on n1. SSH fails unless `host` has the replies of the destination. */
+async function expect(rig: Rig, line: string, pattern: RegExp, host?: Replies): Promise<void> {
+  const output = await hb(rig, n1, line, {
+    // Each transaction needs its own ID.
+    randomBytes: (count) => new TextEncoder().encode(String(rig.now).padEnd(count)),
+    readFile: () => Promise.resolve(ok(KEYS)),
+    openRootShell: (name) =>
+      Promise.resolve(
+        host ? ok(fakeShell("0", { "uname -n": String(name), ...host })) : refuse("no route"),
+      ),
+  });
+  assertMatch(output, pattern);
+  rig.run(500);
+}
+
+const DONE = /^\[0\]/;
+
+const member = (rig: Rig, name: NodeName): Replies => ({
+  "rm -rf": "",
+  "cat /etc/hb/keys": KEYS,
+  "cat /etc/hb/cluster.toml": textOf(rig.host(name).file ?? rig.config),
+  "state.json": 0,
+  "systemctl stop hb": () => {
+    if (rig.daemons.has(name)) rig.tell(name, { kind: "leave" });
+    rig.run(1000);
+  },
+});
+
+const newHost = (rig: Rig, name: NodeName): Replies => ({
+  "ip -o address": "2: eth0    inet 10.0.0.9/24 scope global eth0\n",
+  "keys.part": "",
+  "cluster.toml.part": (text) => {
+    wipe(rig, name, "all");
+    rig.host(name).file = parseConfig(text, "").config;
+  },
+  "hb install": "",
+  "hb check": "",
+  "enable --now hb": () => {
+    rig.run(100);
+    rig.start(name);
+    rig.run(210);
+  },
+});
+
+function crash(rig: Rig, ...names: readonly NodeName[]): void {
+  for (const name of names) rig.crash(name);
+  rig.run(5000);
+}
+
+Deno.test("hb node remove accepts a dead node only after it is confirmed off", async () => {
+  for (const nodes of [2, 3]) {
+    for (const more of [[], FENCING]) {
+      const rig = Rig.settled({ ...WEB, nodes, more });
+      await expect(rig, "move web n2", DONE);
+      await expect(rig, "node remove n2 --no-ssh --yes", /^\[1\].*still running hb/s);
+      crash(rig, n2);
+      await expect(rig, "node remove n2 --no-ssh --yes", /^\[1\].*hb fence confirm n2/s);
+      await expect(rig, "fence confirm n2 --yes", /^\[0\](?!.*is unknown)/s);
+      await expect(rig, "node remove n2 --yes", /^\[1\].*no route.*--no-ssh/s);
+      assertEquals(members(rig), rig.names);
+      await expect(rig, "node remove n2 --no-ssh --yes", /^\[0\].*Split brain possible: n2/s);
+      assertEquals(members(rig), rig.names.filter((name) => name !== n2));
+      assertEquals(activeOn(rig, "vip"), [n1]);
+    }
+  }
+});
+
+Deno.test("hb node remove refuses the active node while a fail count bans the other node", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  await expect(rig, "move web n2", DONE);
+  rig.host(n1).mishaps.set("start nginx", "fails");
+  await expect(rig, "move web n1", /^\[1\]/);
+  rig.host(n1).mishaps.clear();
+  await expect(rig, "node remove n2 --yes", /^\[1\].*No other node is ready/s, member(rig, n2));
+  await expect(rig, "cleanup", DONE);
+  await expect(rig, "node remove n2 --yes", DONE, member(rig, n2));
+  assertEquals(activeOn(rig, "nginx"), [n1]);
+});
+
+for (const [nodes, dead, active] of [[2, [], n1], [3, [n2], n1], [4, [n2], n3]] as const) {
+  Deno.test(`adding node ${nodes} beside ${dead.length} dead nodes stops no resource`, async () => {
+    const rig = Rig.settled({ ...WEB, nodes }, 3);
+    const added = nodeName(`n${nodes}`);
+    await expect(rig, `move web ${active}`, DONE);
+    const stops: NodeName[] = [];
+    rig.onAgent = (name, { action }) => {
+      if (action === "stop") stops.push(name);
+    };
+    await expect(rig, `node remove ${added} --yes`, DONE, member(rig, added));
+    crash(rig, ...dead);
+    await expect(rig, `node add ${added} --yes`, DONE, newHost(rig, added));
+    assertEquals([members(rig), activeOn(rig, "vip"), stops], [rig.names, [active], []]);
+  });
+}
+
+Deno.test("with fencing, a second node gets a device and starts only after the commit", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2, more: FENCING, cluster: ["wait_for_all = false"] });
+  await expect(rig, "node remove n2 --yes", DONE, member(rig, n2));
+  rig.host(n1).isConfigReadOnly = true;
+  await expect(rig, "node add n2 --yes", /^\[1\].*Read-only/s, newHost(rig, n2));
+  assertEquals([...rig.daemons.keys()], [n1]);
+  rig.host(n1).isConfigReadOnly = false;
+  await expect(rig, "node add n2 --yes", /^\[0\].*hb fence remove manual-n2/s, {
+    ...newHost(rig, n2),
+    "enable --now hb": () => {
+      rig.run(2 * rig.config.initdead);
+      assertEquals(engineOf(rig, n1).snapshot(rig.now).nodes.map(({ unclean }) => unclean), [
+        null,
+        null,
+      ]);
+      rig.start(n2);
+    },
+  });
+  await expect(rig, "move web n2", DONE);
+  crash(rig, n2);
+  assertEquals(activeOn(rig, "vip"), []);
+  await expect(rig, "fence confirm n2 --yes", DONE);
+  assertEquals(activeOn(rig, "vip"), [n1]);
+});
+
+Deno.test("hb node add resets a former member, but no node of another cluster", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  const former = { ...newHost(rig, n2), ...member(rig, n2) };
+  await expect(rig, "node remove n2 --yes", DONE, former);
+  await expect(rig, "node add n2 --yes", /^\[1\].*systemctl disable --now hb/s, {
+    ...former,
+    "-- hb": "ActiveState=active",
+  });
+  await expect(rig, "node add n2 --yes", /^\[1\].*existing cluster found/s, {
+    ...former,
+    "cat /etc/hb/cluster.toml": textOf(rig.config).replaceAll("n1", "other"),
+  });
+  await expect(rig, "node add n2 --yes", /^\[0\].*n2: delete the saved state/s, former);
+});
+
+Deno.test("hb node warns of a single node, but not of a node that has never started", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  await expect(rig, "node remove n2 --yes", /^\[0\].*No failover is possible/s, member(rig, n2));
+  await expect(rig, "node add n2 --yes", /^\[0\](?!.*may still be running)/s, newHost(rig, n2));
+});
+
+Deno.test("hb node add reports a standby that outlived the node's removal", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  await expect(rig, "standby n2", DONE);
+  await expect(rig, "node remove n2 --yes", DONE, member(rig, n2));
+  await expect(rig, "node add n2 --yes", /^\[0\].*hb online n2/s, newHost(rig, n2));
+});
+
+Deno.test("hb node remove refuses in maintenance mode, which hides manual starts", async () => {
+  for (const command of ["maintenance on", "maintenance on n2"]) {
+    const rig = Rig.settled({ ...WEB, nodes: 2 });
+    await expect(rig, command, DONE);
+    rig.host(n2).running.add(resourceId("vip"));
+    await expect(
+      rig,
+      "node remove n2 --yes",
+      /^\[1\].*maintenance.*Nothing was changed$/s,
+      member(rig, n2),
+    );
+  }
+});
+
+Deno.test("hb node names the remedies for a lost quorum", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 3 });
+  crash(rig, n3);
+  await expect(rig, "node remove n2 --yes", /^\[1\].*would lose quorum/s);
+  crash(rig, n2);
+  for (const line of ["node remove n2 --no-ssh --yes", "node add n4 --yes"]) {
+    await expect(rig, line, /^\[1\].*no quorum.*--without-quorum/s);
+  }
+});
+
+Deno.test("hb node remove accepts the confirmation of a node that this daemon never saw", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 3 });
+  crash(rig, n1, n2);
+  rig.start(n1);
+  rig.until(() => engineOf(rig, n1).snapshot(rig.now).quorum.held, 5000);
+  await expect(rig, "fence confirm n2 --yes", DONE);
+  rig.run(rig.config.initdead);
+  await expect(rig, "node remove n2 --no-ssh --yes", DONE);
+  assertEquals(members(rig), [n1, n3]);
+});
+
+Deno.test("hb node remove undoes the addition of a node that never started", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  await expect(rig, "node remove n2 --yes", DONE, member(rig, n2));
+  await expect(rig, "node add n2 --yes", /^\[1\]/, { ...newHost(rig, n2), "enable --now hb": 1 });
+  await expect(rig, "fence confirm n2 --yes", DONE);
+  await expect(rig, "node remove n2 --yes", DONE, member(rig, n2));
+  assertEquals(members(rig), [n1]);
+});
+
+Deno.test("hb node remove prints each new configuration warning once", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 3 });
+  const once = /^\[0\](?=.*Two nodes without)(?!.*Two nodes without.*Two nodes without)/s;
+  await expect(rig, "node remove n3 --yes", once, member(rig, n3));
+});
+
+Deno.test("hb fence confirm succeeds for a node that shut down cleanly", async () => {
+  for (const nodes of [2, 3]) {
+    for (const more of [[], FENCING]) {
+      const rig = Rig.settled({ ...WEB, nodes, more });
+      rig.tell(n2, { kind: "leave" });
+      rig.run(500);
+      await expect(rig, "fence confirm n2 --yes", DONE);
+    }
+  }
+});
+
+Deno.test("hb node add refuses a node that another node's fence plug is named after", async () => {
+  const more = ['[[fence]]\nname = "vms"\nagent = "fence_virsh"\nnodes = { n1 = "n1", n2 = "n3" }'];
+  const rig = Rig.settled({ ...WEB, nodes: 2, more });
+  await expect(rig, "node add n3 --yes", /^\[1\].*Wrong fence target/s, newHost(rig, n3));
+  assertEquals(members(rig), [n1, n2]);
+});

@@ -1,0 +1,90 @@
+/** `pcs cluster` against simulated engines and scripted hosts. tests/system/hosts has the real runs. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { parseConfig } from "../../../src/config/mod.ts";
+import { ok, refuse } from "../../../src/base/mod.ts";
+import { nodeName } from "../../../src/model/mod.ts";
+import { Rig, WEB } from "../engine/node/rig.ts";
+import { fakeShell, type Replies } from "./fake_shell.ts";
+import { hb } from "./simulated_cluster.ts";
+
+/** Runs pcs on n1. SSH fails for a host without replies. */
+const pcs = (rig: Rig, line: string, hosts: Readonly<Record<string, Replies>> = {}) =>
+  hb(rig, nodeName("n1"), `tool pcs ${line}`, {
+    hostname: () => "n1",
+    openRootShell: (destination) => {
+      const name = destination ?? "n1";
+      return Promise.resolve(
+        hosts[name]
+          ? ok(fakeShell(name.slice(1), { "uname -n": name, ...hosts[name] }))
+          : refuse("no route"),
+      );
+    },
+  });
+
+Deno.test("pcs cluster start needs no SSH for nodes that are online", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  assertMatch(await pcs(rig, "cluster start --all"), /^\[0\].*n2: Starting Cluster/s);
+  assertMatch(await pcs(rig, "cluster start n9"), /^\[1\].*'n9' does not exist/s);
+});
+
+Deno.test("pcs cluster stop refuses to lose quorum or to stop the wrong host", async () => {
+  const rig = Rig.settled({ ...WEB, nodes: 3 });
+  const stopped: string[] = [];
+  const host = (name: string): Replies => ({ "systemctl stop hb": () => void stopped.push(name) });
+  const hosts = { n2: host("n2"), n3: host("n3") };
+  assertMatch(await pcs(rig, "cluster stop n2 n3", hosts), /^\[1\].*loss of the quorum/s);
+  assertMatch(
+    await pcs(rig, "cluster stop n2", { n2: { ...hosts.n2, "uname -n": "mail" } }),
+    /^\[1\].*n2 is not the host name/s,
+  );
+  assertEquals(stopped, []);
+  assertMatch(await pcs(rig, "cluster stop n2 n3 --force", hosts), /^\[0\]/);
+  assertEquals(stopped.splice(0), ["n2", "n3"]);
+  // An unreachable node fails the command, but the other nodes stop.
+  assertMatch(await pcs(rig, "cluster stop --all", hosts), /^\[1\].*n1: no route/s);
+  assertEquals(stopped, ["n2", "n3"]);
+});
+
+Deno.test("pcs host auth reports each host", async () => {
+  const output = await pcs(
+    Rig.settled({ ...WEB, nodes: 2 }),
+    "host auth n7 n8 -u hacluster -p Secret",
+    { n8: {} },
+  );
+  for (const pattern of [/^\[1\](?!.*Secret)/s, /n7: no route/, /n8: Authorized/, /ignores -u/]) {
+    assertMatch(output, pattern);
+  }
+});
+
+Deno.test("pcs cluster setup writes one link for each address", async () => {
+  let written = "";
+  const bare = (last: number): Replies => ({
+    "ip -o address": `2: eth0 inet 192.168.1.${last}/24 scope global eth0\n` +
+      `3: eth1 inet6 fd00::${last}/64 scope global\n`,
+    "uname -s": "",
+    "getent": "",
+    "keys.part": "",
+    "cluster.toml.part": (text) => void (written = text),
+    "hb install": "",
+    "hb check": "",
+  });
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  const setup = (words: string) =>
+    pcs(rig, `cluster setup shop ${words}`, { n1: bare(1), n2: bare(2) });
+  const nodes = "n2 addr=192.168.1.2 addr=fd00::2 n1 addr=192.168.1.1 addr=fd00::1";
+  for (
+    const [words, problem] of [
+      ["n1 n2", /n1 does not resolve to an address of this host/],
+      ["n1 addr=a addr=b n2", /same number of addresses/],
+      [`${nodes} totem consensus=9`, /does not support totem consensus=9/],
+      ["n1 n2;reboot", /invalid node name/],
+    ] as const
+  ) assertMatch(await setup(words), problem);
+  assertEquals(written, "");
+  assertMatch(await setup(`${nodes} transport knet totem token=30000`), /^\[0\]/);
+  const config = parseConfig(written, "cluster.toml").config!;
+  assertEquals<unknown>(
+    [config.deadtime, config.links.map((link) => link.kind === "ucast" && link.addresses)],
+    [30_000, [{ n1: "192.168.1.1", n2: "192.168.1.2" }, { n1: "fd00::1", n2: "fd00::2" }]],
+  );
+});

@@ -1,0 +1,218 @@
+/** Tests every output of the configuration against the same secrets. */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { gunzipSync } from "node:zlib";
+import { parseMetadata } from "../../../src/engine/executor/mod.ts";
+import { main } from "../../../src/cli/mod.ts";
+import { parseConfig, printConfig, redactConfig, redactToml } from "../../../src/config/mod.ts";
+import { ok } from "../../../src/base/mod.ts";
+import type { ClusterConfig } from "../../../src/model/mod.ts";
+import { addHistoryRoutes, REVISIONS_PATH, statusApp } from "../../../src/views/status/mod.ts";
+import { TWO_NODES } from "../../support/cluster_config.ts";
+import { HistoryRig, revisionOf } from "../daemon/history_rig.ts";
+import { Rig } from "../engine/node/rig.ts";
+import { documentOf, n1 } from "../views/status/documents.ts";
+import { exited, type FakeWorld, fakeWorld, type Scene } from "./fake_world.ts";
+
+const EMPTY = `[cluster]\nname = "shop"\n${TWO_NODES}`;
+
+/** Each secret begins with "Hush". Only the agents' meta-data declares `pin` private. */
+const TOML = `${EMPTY}
+[[template]]
+name = "base"
+agent = "ocf:heartbeat:Dummy"
+params = { password = "HushTemplate" }
+[[resource]]
+name = "db"
+template = "base"
+preflight = ["/bin/test-db", "--password", "HushPreflight"]
+check = { command = ["/bin/ping-db", "--token=HushCheck"] }
+[resource.params]
+pin = "HushPrivate"
+options = "username=u,password=HushMount"
+urls = "postgres://u:HushUrl@a/db,postgres://u:HushSecondUrl@b/db"
+[[resource]]
+name = "mail"
+agent = "heartbeat:Mail::--password::HushArgument"
+check = { http = "http://127.0.0.1/up?id=HushQuery", headers = { X-Id = "HushHeader" } }
+[fencing]
+panic = ["/bin/halt", "--token", "HushPanic"]
+[[fence]]
+name = "ipmi"
+agent = "fence_ipmilan"
+params = { ip = "10.0.0.5", passwd = "HushFence", pin = "HushFencePrivate" }
+[[fence]]
+name = "power"
+agent = "command"
+level = 2
+command = ["/bin/power", "--password=HushPower"]
+[[alert]]
+name = "chat"
+webhook = "https://chat.example.org/hooks/HushWebhook"
+headers = { Authorization = "HushAuthorization" }
+[[alert]]
+name = "script"
+command = "/bin/alert"
+recipients = ["https://chat.example.org/hooks/HushRecipient"]
+[[notify]]
+resource = "db"
+command = ["/bin/notify", "--secret", "HushNotify"]
+[[run]]
+command = ["/bin/watch", "--api-key", "HushRun"]
+user = "nobody"
+`;
+
+const secretsIn = (text: string): readonly string[] => [...new Set(text.match(/Hush\w*/g))].sort();
+
+const OF_DB = ["HushMount", "HushPrivate", "HushSecondUrl", "HushTemplate", "HushUrl"];
+const OF_IPMI = ["HushFence", "HushFencePrivate"];
+
+const METADATA = `<resource-agent><parameters><parameter name="pin" private="1"/></parameters>
+</resource-agent>`;
+
+function parsed(text: string): ClusterConfig {
+  const { config, problems } = parseConfig(text, "cluster.toml");
+  assert(config !== null, JSON.stringify(problems));
+  return config;
+}
+
+async function hb(line: string, scene: Scene = {}): Promise<string> {
+  const world = fakeWorld({
+    documents: [documentOf()],
+    inForce: TOML,
+    files: { "/etc/hb/cluster.toml": TOML, "/c.toml": TOML },
+    changes: {
+      runInquiry: () => Promise.resolve(exited(0, METADATA)),
+      askFenceAgent: () => Promise.resolve(parseMetadata(METADATA)),
+      runTool: () => Promise.resolve({ status: 0, output: "" }),
+    },
+    ...scene,
+  });
+  using rig = new HistoryRig();
+  const history = rig.open();
+  history.record(revisionOf(1), EMPTY);
+  history.record(revisionOf(2), TOML);
+  await history.idle();
+  const app = statusApp(() => documentOf());
+  addHistoryRoutes(app, history, 0);
+  const request: FakeWorld["request"] = async (socket, method, path, body) => {
+    if (!path.startsWith(REVISIONS_PATH)) return await world.request(socket, method, path, body);
+    const response = await app.request(path, {}, { by: null, uid: 0 });
+    return ok({ status: response.status, body: await response.text() });
+  };
+  assertEquals(
+    await main(line.split(" "), { ...world, request }),
+    0,
+    `${line}: ${world.complaints.join("\n")}`,
+  );
+  const archives = [...world.archives.values()].map((bytes) => gunzipSync(bytes).toString());
+  return [...world.printed, ...world.complaints, ...archives].join("\n");
+}
+
+/** The commands, and the secrets that each must print on request. */
+const TOOLS: readonly (readonly [string, readonly string[]])[] = [
+  ["pcs config", [...OF_IPMI, ...OF_DB]],
+  ["pcs resource config", OF_DB],
+  ["pcs stonith config", OF_IPMI],
+  ["crm_resource -r db --query-xml", OF_DB],
+  ["pcs cluster cib", ["HushArgument", ...OF_IPMI, ...OF_DB]],
+  ["cibadmin --query", ["HushArgument", ...OF_IPMI, ...OF_DB]],
+  ["crm configure show", ["HushArgument", ...OF_IPMI, ...OF_DB]],
+];
+
+Deno.test("the tools redact secrets unless --show-secrets is given", async () => {
+  for (const [line, secrets] of TOOLS) {
+    assertEquals(secretsIn(await hb(`tool ${line}`)), [], line);
+    const shown = await hb(`tool ${line} --show-secrets`);
+    for (const secret of secrets) assertStringIncludes(shown, secret, line);
+  }
+});
+
+Deno.test("the tools give agents and DRBD's handlers the real parameters", async () => {
+  for (const variable of ["OCF_RESOURCE_INSTANCE", "DRBD_RESOURCE"]) {
+    for (const [line, secrets] of TOOLS) {
+      const shown = await hb(`tool ${line}`, { environment: { [variable]: "db" } });
+      for (const secret of secrets) assertStringIncludes(shown, secret, line);
+    }
+  }
+});
+
+Deno.test("crm_resource --get-parameter prints the real value", async () => {
+  const inForce = TOML.replaceAll('"db"', '"nginx"');
+  assertEquals(await hb("tool crm_resource -r nginx -g password", { inForce }), "HushTemplate");
+});
+
+Deno.test("hb config and its diff redact secrets unless --secrets is given", async () => {
+  for (
+    const [line, inForce] of [["config", TOML], ["config diff", EMPTY], [
+      "config diff 1 2",
+      TOML,
+    ]] as const
+  ) {
+    assertEquals(secretsIn(await hb(line, { inForce })), [], line);
+    assertEquals(secretsIn(await hb(`${line} --secrets`, { inForce })), secretsIn(TOML), line);
+  }
+});
+
+Deno.test("the status, the history and the HTTP API contain no secret", async () => {
+  const rig = new Rig(parsed(TOML));
+  for (const name of rig.names) rig.start(name);
+  rig.run(3000);
+  const events = rig.reports(n1).map((event) => ({ wall: 0, event }));
+  const document = documentOf(rig.daemons.get(n1)?.node.snapshot(rig.now), { events });
+  for (
+    const line of [
+      "status",
+      "status --json",
+      "resource list",
+      "config history",
+      "tool crm_mon -1",
+      "tool crm_mon --output-as=xml",
+      "tool pcs status --full",
+    ]
+  ) assertEquals(secretsIn(await hb(line, { documents: [document] })), [], line);
+  const app = statusApp(() => document);
+  let bodies = "";
+  for (const { path } of app.routes.filter(({ path }) => !/[:*]/.test(path))) {
+    bodies += await (await app.request(path, {}, { by: null, uid: null })).text();
+  }
+  assertStringIncludes(bodies, "heartbeat:Mail::--password::****");
+  assertEquals(secretsIn(bodies), []);
+});
+
+Deno.test("a report contains no secret", async () => {
+  const report = await hb("report -o /tmp/report.tar.gz");
+  assertStringIncludes(report, 'name = "ipmi"');
+  assertEquals(secretsIn(report), []);
+});
+
+Deno.test("a preview names each object whose secret changes, and prints no secret", async () => {
+  for (const secret of secretsIn(TOML)) {
+    const inForce = TOML.replace(new RegExp(`${secret}\\b`), "HushOld");
+    const preview = await hb("check /etc/hb/cluster.toml --against running", { inForce });
+    assertStringIncludes(preview, "Applied on each node as soon as it reloads:", secret);
+    assertEquals(secretsIn(preview), []);
+  }
+});
+
+Deno.test("redactConfig and redactToml redact the same values", () => {
+  assertEquals(
+    printConfig(parsed(redactToml(TOML, new Map()))),
+    printConfig(redactConfig(parsed(TOML))),
+  );
+});
+
+Deno.test("redacted output does not pass unnoticed as input", async () => {
+  const { problems } = parseConfig(await hb("config"), "cluster.toml");
+  assertStringIncludes(
+    problems.map(({ message }) => message).join(),
+    "Redacted secret: **** occurs in",
+  );
+  const world = fakeWorld({ documents: [documentOf()], inForce: TOML });
+  for (
+    const line of ["pcs resource update db", "crm configure primitive new ocf:heartbeat:Dummy"]
+  ) {
+    world.complaints.length = 0;
+    assertEquals(await main(["tool", ...line.split(" "), "options=password=****"], world), 1);
+    assertStringIncludes(world.complaints.join(), "options contains a redacted secret", line);
+  }
+});

@@ -1,0 +1,69 @@
+import { assertEquals, assertMatch } from "@std/assert";
+import { main } from "../../../src/cli/mod.ts";
+import type { World } from "../../../src/cli/world.ts";
+import { documentOf, n1, n2, on, resource, unit } from "../views/status/documents.ts";
+import { TWO_NODES } from "../../support/cluster_config.ts";
+import { exited, fakeWorld } from "./fake_world.ts";
+
+const IN_FORCE = `[cluster]
+name = "shop"
+${TWO_NODES}[[resource]]
+name = "vip"
+agent = "hb:vip"
+params = { address = "10.0.0.5/24" }
+[[resource]]
+name = "nginx"
+agent = "lsb:nginx"
+`;
+
+async function reload(name: string, nodes = [n1], status = 0, number = "") {
+  const begun: string[] = [];
+  const runOperation: World["runOperation"] = ({ action, resource: { id } }) => {
+    begun.push(`${action} ${id}`);
+    return Promise.resolve(exited(status, "nginx: bad file"));
+  };
+  const places = nodes.map((node) => on(node, "started"));
+  const resources = [
+    resource("vip", "hb:vip", places),
+    resource(`nginx${number}`, "lsb:nginx", places),
+  ];
+  const world = fakeWorld({
+    documents: [documentOf({ units: [unit(resources)] })],
+    inForce: IN_FORCE,
+    changes: { runOperation },
+  });
+  const code = await main(["reload", name], world);
+  return { code, begun, said: [...world.printed, ...world.complaints].join("\n") };
+}
+
+Deno.test("a service that runs here is reloaded by its agent", async () => {
+  const { code, begun, said } = await reload("nginx", [n1, n2]);
+  assertEquals([code, begun], [0, ["reload nginx"]]);
+  assertMatch(said, /^nginx was reloaded on n1 after .*\nIt runs on n2 too; run hb reload there$/);
+});
+
+Deno.test("an instance with a number is found by the name of its resource", async () => {
+  const { code, begun } = await reload("nginx", [n1], 0, ":0");
+  assertEquals([code, begun], [0, ["reload nginx"]]);
+});
+
+Deno.test("what stands in the way is said, and nothing else is done", async () => {
+  const refused = async (
+    want: RegExp,
+    begun: readonly string[],
+    ...what: Parameters<typeof reload>
+  ) => {
+    const done = await reload(...what);
+    assertEquals([done.code, done.begun], [1, begun]);
+    assertMatch(done.said, want);
+  };
+  await refused(/^Cannot reload nginx: it runs on n2; run hb reload there$/, [], "nginx", [n2]);
+  await refused(/^Cannot reload nginx: it is not running$/, [], "nginx", []);
+  await refused(/^Cannot reload vip: a virtual IP does not support reload$/, [], "vip");
+  await refused(
+    /^Cannot reload db: there is no such resource; the resources are vip and nginx$/,
+    [],
+    "db",
+  );
+  await refused(/: lsb:nginx reported: nginx: bad file$/, ["reload nginx"], "nginx", [n1], 1);
+});

@@ -1,0 +1,53 @@
+/** Every command that removes a running resource waits for its stop. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { nodeName } from "../../../src/model/mod.ts";
+import { Rig, WEB } from "../engine/node/rig.ts";
+import { engineOf, hb } from "./simulated_cluster.ts";
+
+const [n1, n2] = [nodeName("n1"), nodeName("n2")];
+
+function cluster(): Rig {
+  const rig = Rig.settled({ nodes: 2, ...WEB });
+  rig.host(n1).duration = ({ action }) => action === "stop" ? 5000 : 10;
+  return rig;
+}
+
+for (
+  const line of [
+    "resource remove nginx",
+    "tool pcs resource delete nginx",
+    "tool crm -F configure delete nginx",
+  ]
+) {
+  Deno.test(`hb ${line} returns after the stop`, async () => {
+    const rig = cluster();
+    assertMatch(await hb(rig, n2, line), /^\[0\]/);
+    assertEquals(rig.runsOn(n1), ["vip"]);
+  });
+
+  Deno.test(`hb ${line} fails if the stop fails`, async () => {
+    const rig = cluster();
+    rig.host(n1).mishaps.set("stop nginx", "fails");
+    assertMatch(await hb(rig, n2, line), /^\[1\].*Cannot stop removed resources: nginx on n1/s);
+    rig.host(n1).running.clear();
+    assertMatch(await hb(rig, n2, "cleanup"), /^\[0\]/);
+    rig.run(1000);
+    assertEquals(Object.keys(engineOf(rig, n1).picture(rig.now).nodes[0]?.resources ?? {}), [
+      "vip",
+    ]);
+  });
+}
+
+Deno.test("a removal reports a stop that outlasts its timeout", async () => {
+  assertMatch(
+    await hb(cluster(), n2, "resource remove nginx --timeout 2s"),
+    /^\[1\].*have not stopped yet: nginx on n1/s,
+  );
+});
+
+Deno.test("a removal during maintenance warns that the resource keeps running", async () => {
+  const rig = cluster();
+  await hb(rig, n2, "maintenance on");
+  assertMatch(await hb(rig, n2, "resource remove nginx"), /^\[0\].*keep running: nginx on n1/s);
+  assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
+});

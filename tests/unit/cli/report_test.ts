@@ -1,0 +1,203 @@
+/** `hb report`: what is in the archive, and that no secret is. */
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { gunzipSync } from "node:zlib";
+import { main } from "../../../src/cli/mod.ts";
+import { ok, refuse } from "../../../src/base/mod.ts";
+import { documentOf, n2 } from "../views/status/documents.ts";
+import type { World } from "../../../src/cli/world.ts";
+import { fakeWorld, type Scene } from "./fake_world.ts";
+import { TWO_NODES } from "../../support/cluster_config.ts";
+
+const SECRETS = {
+  key: "0707070707070707070707070707070707070707070707070707070707070707",
+  password: "correct-horse",
+  token: "tok-1234567890",
+  fence: "ipmi-secret",
+  mount: "smb-secret",
+  user: "carol:s3cr3t",
+};
+
+const TOML = `[cluster]
+name = "shop"
+keys = "/keys"
+[status]
+listen = ":7694"
+${TWO_NODES}[[resource]]
+name = "db"
+agent = "ocf:heartbeat:mysql"
+params = { test_passwd = "${SECRETS.password}", user = "root" }
+[[resource]]
+name = "disk"
+agent = "ocf:heartbeat:Filesystem"
+params = { options = "username=x,password=${SECRETS.mount}", device = "//a/b", directory = "/b" }
+[[fence]]
+name = "ipmi"
+agent = "fence_ipmilan"
+nodes = ["n1", "n2"]
+params = { ip = "10.0.0.5", password = "${SECRETS.fence}" }
+`;
+
+/** The texts of an archive by their paths, without the archive's own directory. */
+function unpacked(bytes: Uint8Array): ReadonlyMap<string, string> {
+  const all = new Uint8Array(gunzipSync(bytes));
+  const files = new Map<string, string>();
+  const text = (from: number, to: number) => new TextDecoder().decode(all.subarray(from, to));
+  for (let at = 0; all[at] !== 0;) {
+    const path = text(at, at + 100).replace(/\0.*/s, "");
+    const size = Number.parseInt(text(at + 124, at + 135), 8);
+    const blank = all.slice(at, at + 512).fill(32, 148, 156);
+    assertEquals(Number.parseInt(text(at + 148, at + 154), 8), blank.reduce((a, b) => a + b, 0));
+    files.set(path.slice(path.indexOf("/") + 1), text(at + 512, at + 512 + size));
+    at += 512 + Math.ceil(size / 512) * 512;
+  }
+  return files;
+}
+
+async function report(scene: Scene = {}) {
+  const world = fakeWorld({
+    documents: [documentOf()],
+    inForce: TOML,
+    files: {
+      "/etc/hb/cluster.toml": TOML,
+      "/keys": `key-1 ${SECRETS.key}\n`,
+      "/var/lib/hb/history.jsonl": `{"at":1,"event":{"kind":"left"},"text":"${SECRETS.fence}"}`,
+    },
+    ...scene,
+    changes: {
+      runTool: ([name]) =>
+        Promise.resolve({
+          status: 0,
+          output: [
+            `${name} says --token ${SECRETS.token}, https://${SECRETS.user}@hook/x`,
+            `Authorization: Bearer ${SECRETS.token}`,
+            `webhook_token = "${SECRETS.token}"`,
+            `{"apiKey": "${SECRETS.token}"}`,
+          ].join("\n"),
+        }),
+      getText: (url) =>
+        Promise.resolve(
+          url.startsWith("http://n2:7694/api/v1/status")
+            ? ok(JSON.stringify({ ...documentOf(), madeBy: "n2" }))
+            : refuse("no answer"),
+        ),
+      ...scene.changes,
+    },
+  });
+  const code = await main(["report", "-o", "/tmp/r.tar.gz"], world);
+  const bytes = world.archives.get("/tmp/r.tar.gz");
+  return { code, world, files: bytes === undefined ? new Map() : unpacked(bytes) };
+}
+
+Deno.test("a report has all nodes' status, events, the configuration and the host", async () => {
+  const { code, world, files } = await report();
+  assertEquals(code, 0, world.complaints.join("\n"));
+  assertMatch(world.printed.join(), /^\/tmp\/r\.tar\.gz: \d+ files, with the status of n1, n2;/);
+  for (const name of ["n1", "n2"]) {
+    assertStringIncludes(files.get(`${name}/status.txt`) ?? "", "Cluster Summary:");
+    assertEquals(JSON.parse(files.get(`${name}/status.json`) ?? "").snapshot.cluster, "shop");
+  }
+  assertStringIncludes(files.get("config/cluster.toml") ?? "", 'test_passwd = "****"');
+  assertStringIncludes(files.get("config/in_force.toml") ?? "", 'name = "db"');
+  assertStringIncludes(files.get("config/check.txt") ?? "", "Number of nodes that run a resource");
+  assertStringIncludes(files.get("host/journal.txt") ?? "", "$ journalctl --unit=hb");
+  const told = files.get("README.txt") ?? "";
+  for (const path of files.keys()) {
+    const generic = path.replace(/^n\d\//, "NODE/").replace(/^(config|host)\/.*/, "$1/");
+    assert(path === "README.txt" || told.includes(`  ${generic} `), `${path} is not in README.txt`);
+  }
+});
+
+const COMMANDS = [
+  "mysqladmin -uroot -pHush1 ping",
+  "curl -u admin:Hush2 http://127.0.0.1/Hush3?key=Hush4",
+  "redis-cli -a Hush5 ping",
+  "MYSQL_PWD=Hush6 mysql",
+  "/opt/login admin Hush7",
+];
+const WITH_COMMANDS = TOML +
+  COMMANDS.map((command, at) =>
+    `[[resource]]\nname = "c${at}"\nagent = "ocf:hb:check"\nparams = { command = "${command}" }\n`
+  ).join("") + `[[fence]]
+name = "own"
+agent = "command"
+command = ["/bin/ipmitool", "-P", "Hush8"]
+[[run]]
+name = "tunnel"
+user = "root"
+command = ["/opt/tunnel", "Hush9"]
+[[alert]]
+name = "chat"
+command = "/bin/true"
+recipients = ["https://127.0.0.1/services/Hush10"]
+`;
+
+for (
+  const [state, file] of [["valid", WITH_COMMANDS], [
+    "broken",
+    `${WITH_COMMANDS}pin = "Hush11`,
+  ]] as const
+) {
+  Deno.test(`command arguments and URL paths stay out of the report of a ${state} file`, async () => {
+    const error =
+      '/etc/hb/cluster.toml:9:3: error: Cannot read pin = "Hush12: write pin = "Hush12"';
+    const log = [...COMMANDS, "wrong password Hush8", SECRETS.fence, error];
+    const history = log.map((text) => JSON.stringify({ at: 1, text, event: { kind: "left" } }));
+    const { files } = await report({
+      inForce: WITH_COMMANDS,
+      files: { "/etc/hb/cluster.toml": file, "/var/lib/hb/history.jsonl": history.join("\n") },
+      changes: { runTool: () => Promise.resolve({ status: 0, output: log.join("\n") }) },
+    });
+    for (const [path, text] of files) {
+      assertEquals(text.match(/.*(Hush|ipmi-secret).*/g), null, path);
+    }
+    assertStringIncludes(files.get("config/in_force.toml"), 'command = "redis-cli ****"');
+    assertStringIncludes(files.get("host/journal.txt"), "cluster.toml:9:3: error: ****");
+    assertEquals(files.get("n1/history.jsonl").split("\n").map(JSON.parse).length, log.length);
+    assert(files.has("n2/status.txt"));
+  });
+}
+
+Deno.test("another host's own part is fetched by ssh, and the daemon there may be dead", async () => {
+  for (const documents of [[documentOf({}, { madeBy: n2 })], []]) {
+    const asked: string[] = [];
+    const runTool: World["runTool"] = async ([name, ...args]) => {
+      if (name !== "ssh") return { status: 0, output: `${name} on n1` };
+      asked.push(args.join(" "));
+      const there = fakeWorld({
+        documents,
+        files: { "/etc/hb/cluster.toml": TOML, "/keys": `key-1 ${SECRETS.key}\n` },
+        changes: {
+          hostname: () => "n2",
+          runTool: ([tool]) =>
+            Promise.resolve({ status: 0, output: `${tool} on n2\n\u001b[1mé ${SECRETS.fence}` }),
+        },
+      });
+      assertEquals(await main(["report", "--here"], there), 0);
+      return { status: 0, output: `Welcome to n2!\n${there.printed.join("\n")}` };
+    };
+    const { world, files } = await report({ changes: { runTool } });
+    assertEquals(asked.map((one) => one.includes(" n2 ")), [true]);
+    assertStringIncludes(files.get("host/network.txt") ?? "", "ip on n1");
+    assertStringIncludes(files.get("n2/host/network.txt") ?? "", "ip on n2\n\u001b[1mé ****");
+    const isThere = documents.length > 0;
+    assertEquals(files.has("n2/status.txt"), isThere);
+    assertStringIncludes(world.printed.join(), isThere ? "status of n1, n2;" : "status of n1;");
+    if (!isThere) assertMatch(files.get("missing.txt") ?? "", /^n2: .*n2\/missing\.txt$/m);
+  }
+});
+
+Deno.test("no secret is in a report, wherever it was said", async () => {
+  const { files } = await report();
+  for (const [path, text] of files) {
+    for (const [name, secret] of Object.entries(SECRETS)) {
+      assert(!text.includes(secret), `${path} has the ${name}`);
+    }
+  }
+});
+
+Deno.test("without a daemon, a configuration or a history there is a report that says so", async () => {
+  const { code, files } = await report({ documents: [], files: {} });
+  assertEquals(code, 0);
+  assertMatch(files.get("missing.txt") ?? "", /n1: Cannot talk to the daemon/);
+  assertMatch(files.get("config/check.txt") ?? "", /there is no such file/);
+});

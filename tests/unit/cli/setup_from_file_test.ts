@@ -1,0 +1,118 @@
+/** The checks and the plan of `hb setup --config`. */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { main } from "../../../src/cli/mod.ts";
+import type { Outside } from "../../../src/cli/world.ts";
+import { ok } from "../../../src/base/mod.ts";
+import { fakeShell, type Replies } from "./fake_shell.ts";
+import { fakeWorld } from "./fake_world.ts";
+
+const CONFIG = `[cluster]
+name = "web"
+[[node]]
+name = "node1.example.com"
+[[node]]
+name = "node2.example.com"
+[[link]]
+kind = "ucast"
+interface = "eth1"
+addresses = { "node1.example.com" = "192.168.1.1", "node2.example.com" = "10.2.0.2" }
+[[resource]]
+name = "vip"
+agent = "hb:vip"
+params = { address = "10.255.0.100/32", interface = "lo" }
+[[resource]]
+name = "nginx"
+agent = "systemd:nginx"
+`;
+const KEYS = `old ${"ab".repeat(32)}\n`;
+const FILES = { "new/cluster.toml": CONFIG, "new/keys": KEYS };
+const SETUP = "setup --config new/cluster.toml node1 node2";
+const OTHER_SUBNET = "2: eth1    inet 10.2.0.2/24 scope global eth1\n";
+const EDITED = CONFIG.replace("eth1", "eth9");
+
+async function expect(
+  status: number,
+  line: string,
+  text: string,
+  replies: Replies = {},
+  files: Readonly<Record<string, string>> = FILES,
+  onInterrupt: Outside["onInterrupt"] = () => () => {},
+): Promise<string> {
+  const world = fakeWorld({
+    files,
+    changes: {
+      onInterrupt,
+      namesIn: () => Promise.resolve(ok(Object.keys(files).map((path) => path.slice(4)))),
+      openRootShell: (destination) => {
+        const number = destination?.at(-1) ?? "";
+        const subnet: Replies = number === "2" ? { "ip -o address": OTHER_SUBNET } : {};
+        return Promise.resolve(ok(fakeShell(number, { ...subnet, ...replies })));
+      },
+    },
+  });
+  const actual = await main(line.split(" "), world);
+  const output = [...world.printed, ...world.complaints].join("\n");
+  assertStringIncludes(output, text);
+  assertEquals(actual, status, output);
+  assert(!output.includes("abab"), "the key was printed");
+  return output;
+}
+
+Deno.test("hb setup --config plans nodes in different subnets", async () => {
+  const line = `${SETUP} --dry-run`;
+  await expect(0, line, "node2.example.com: enable and start hb");
+  await expect(0, line, "There is no new/keys", {}, { "new/cluster.toml": CONFIG });
+  await expect(0, line, "copy the unused", { "cat /etc/hb/cluster.toml": EDITED });
+  await expect(0, line, "you must open the ports of nginx", {
+    "-- firewalld": "ActiveState=active",
+  });
+});
+
+Deno.test("hb setup --no-start writes both files beside a running cluster, and starts nothing", async () => {
+  const written: string[] = [];
+  const oldCluster: Replies = {
+    "for unit in pacemaker": 1,
+    "--udp": "UNCONN 0 0 0.0.0.0:694 0.0.0.0:*",
+    "-- nginx": "LoadState=loaded\nActiveState=active",
+    "mv -f": (input) => void written.push(input),
+    "hb install": 0,
+    "hb check": 0,
+  };
+  await expect(0, `${SETUP} --no-start --yes`, "The hosts are prepared", oldCluster);
+  assertEquals(written.sort(), [CONFIG, CONFIG, KEYS, KEYS]);
+  await expect(1, `${SETUP} --yes`, "Nothing was changed", oldCluster);
+});
+
+Deno.test("Ctrl-C ends hb setup after the current step, and explains how to resume", async () => {
+  let interrupt = (): void => {};
+  const replies: Replies = { "keys.part": () => interrupt() };
+  const resume = "Interrupted\nThe completed steps remain in effect";
+  await expect(130, `${SETUP} --yes`, resume, replies, FILES, (act) => {
+    interrupt = act;
+    return () => {};
+  });
+});
+
+Deno.test("hb setup --config refuses before it changes a host", async () => {
+  const line = `${SETUP} --yes`;
+  const cases: readonly (readonly [string, Replies, Record<string, string>?])[] = [
+    ["Cannot read new/cluster.toml", {}, {}],
+    ["new/cluster.toml:1:", {}, { "new/cluster.toml": "[cluster" }],
+    ["new/keys:1:", {}, { ...FILES, "new/keys": "junk" }],
+    ["lock you out", {}, { "new/cluster.toml": CONFIG.replace(":nginx", ":sshd") }],
+    ["differs from the keys file to deploy", { "cat /etc/hb/keys": KEYS.replace("ab", "cd") }],
+    ["contains saved state", { "state.json": 0 }],
+    ["differs from the file to deploy", { "cat /etc/hb/cluster.toml": EDITED, "state.json": 0 }],
+    ["differs from the file to deploy", {
+      "cat /etc/hb/cluster.toml": CONFIG.replace('"web"', '"other"'),
+    }],
+    ["10.255.0.100 is already in use", { "ip neighbor": "10.255.0.100\n" }],
+  ];
+  for (const [text, replies, files] of cases) {
+    assertStringIncludes(await expect(1, line, text, replies, files), "Nothing was changed");
+  }
+  await expect(1, line.replace(" node2", ""), "List one host for each node");
+  await expect(64, `${SETUP} --vip 10.0.0.1`, "--vip cannot be used with --config");
+  await expect(64, "setup node1 node2 --vip 10.0.0.1 --no-start", "--no-start requires --config");
+  await expect(64, "setup node1 --vip 10.0.0.1", "at least two hosts");
+});

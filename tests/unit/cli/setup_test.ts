@@ -1,0 +1,154 @@
+/** The checks and the plan of `hb setup`. tests/system/hosts/setup_test.ts executes plans on real hosts. */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { BUILD } from "../../../src/cli/build_info.ts";
+import { exampleAt } from "../../../src/cli/install/installed_files.ts";
+import { main } from "../../../src/cli/mod.ts";
+import { firstConfig, type Member } from "../../../src/cli/setup/first_config.ts";
+import { holdersIn, parseConfig, promisesOf } from "../../../src/config/mod.ts";
+import { ok } from "../../../src/base/mod.ts";
+import { codeBlocks, readPage, section } from "../../contracts/docs/markdown.ts";
+import { fakeShell, type Replies } from "./fake_shell.ts";
+import { fakeWorld } from "./fake_world.ts";
+
+/** Any script that changes a host has no reply, and so fails the command as a bug. */
+async function hb(line: string, node2: Replies = {}): Promise<{ status: number; output: string }> {
+  const world = fakeWorld({
+    changes: {
+      confirm: () => null,
+      openRootShell: (destination) => {
+        const number = destination?.at(-1) ?? "";
+        return Promise.resolve(ok(fakeShell(number, number === "2" ? node2 : {})));
+      },
+    },
+  });
+  const status = await main(line.split(" "), world);
+  return { status, output: [...world.printed, ...world.complaints].join("\n") };
+}
+
+async function expect(status: number, line: string, text: string, node2?: Replies): Promise<void> {
+  const result = await hb(line, node2);
+  assertStringIncludes(result.output, text);
+  assertEquals(result.status, status, result.output);
+}
+
+const VIP = "setup node1 node2 --vip 192.168.1.100";
+const WEB = `${VIP} --service nginx`;
+const RUNNING: Replies = {
+  "-- nginx": "LoadState=loaded\nActiveState=active",
+  "--tcp": "LISTEN 0 511 *:80 *:*",
+  "nginx -t": 0,
+};
+const PACKAGED: Replies = {
+  "rpm -qf": 0,
+  "hb version": `hb ${BUILD.version} (commit 1234567, deno)`,
+};
+
+Deno.test("hb setup plans the README's cluster and waits for confirmation", async () => {
+  const [command = ""] = codeBlocks(section(readPage("README.md"), "## Set up two nodes"), "sh");
+  const line = /hb (setup .*)/.exec(command)?.[1] ?? "";
+  await expect(0, `${line} --dry-run`, 'http = "http://192.168.1.100/"');
+  await expect(1, line, "add --yes\nNothing was changed");
+});
+
+Deno.test("hb setup adapts the plan to the service and the hosts", async () => {
+  const cases: readonly (readonly [string, string, Replies?])[] = [
+    [VIP, 'members = ["vip"]'],
+    [WEB, 'interfaces = { "node2.example.com" = "eth2" }'],
+    [WEB, "has no default gateway"],
+    [`${WEB} --port 443`, 'tcp = "192.168.1.100:443"'],
+    [`${VIP} --service postgresql@15-main.service --port 5432`, '"systemd:postgresql@15-main"'],
+    [`${VIP} --service web --check http`, 'members = ["vip", "web-service"]'],
+    [`${VIP} --service named --check none`, "named has no health check"],
+    ["setup node1 node2 --vip FD00:0::99 --service httpd", 'http = "http://[fd00::99]/"'],
+    ["setup node1 node2 --vip fd00::99", '"node2.example.com" = "fd00::2"'],
+    [WEB, "node2.example.com: use the installed hb", {
+      ...PACKAGED,
+      "cat /etc/hb/cluster.toml": exampleAt("").text ?? "",
+    }],
+    ["setup node1 node3 --witness node2 --vip 192.168.1.100", "dynamic address 10.1.0.2", {
+      "ip -o address": "2: ens3    inet 10.1.0.2/24 scope global dynamic ens3\n",
+      "route get": "192.168.1.100 via 10.1.0.1 dev ens3 src 10.1.0.2 uid 0",
+    }],
+  ];
+  for (const [line, text, node2] of cases) await expect(0, `${line} --dry-run`, text, node2);
+});
+
+Deno.test("hb setup's timers detect faults within 2 s and weaken no guarantee", () => {
+  const members = [1, 2, 3].map((number): Member => ({
+    name: `node${number}`,
+    interface: "eth0",
+    address: `192.168.1.${number}`,
+    prefix: 24,
+    witness: false,
+  }));
+  const withWitness = members.with(2, { ...members[2]!, witness: true });
+  const assess = (text: string) => {
+    const { config, problems } = parseConfig(text, "cluster.toml");
+    assert(config !== null, text);
+    const guarantees = promisesOf(config).map((row) => [row.fault, holdersIn(row)]);
+    return { config, guarantees, warnings: problems.length };
+  };
+  for (const nodes of [members.slice(0, 2), members, withWitness]) {
+    for (const kind of ["http", "tcp"] as const) {
+      const request = { name: "web", vip: "192.168.1.100", prefix: null, service: "nginx" };
+      const text = firstConfig({ ...request, check: { kind, port: 80 } }, nodes, "192.168.1.254");
+      const written = assess(text);
+      const builtIn = assess(text.replaceAll(/^(keepalive|deadtime) = .*/gm, ""));
+      assertEquals(written.guarantees, builtIn.guarantees);
+      assertEquals(written.warnings, builtIn.warnings);
+      const { interval, timeout, fall } = written.config.resources.at(-1)!.check!;
+      const checkDetection = kind === "http" ? interval + fall * timeout : fall * interval;
+      assert(Math.max(written.config.deadtime, checkDetection) <= 2000, text);
+    }
+  }
+});
+
+Deno.test("hb setup refuses unsuitable hosts before it changes any", async () => {
+  const cases: readonly (readonly [string, string, Replies?])[] = [
+    ["setup node1 node2 --vip 10.9.9.9", "no interface is in the subnet of 10.9.9.9"],
+    ["setup node1 node2 --vip 192.168.1.2", "already in use on this host"],
+    ["setup node1 node2 --vip 192.168.1.255", "broadcast address"],
+    ["setup node1 root@node1 --vip 192.168.1.100", "is not unique"],
+    [`${VIP} --service ssh --port 22`, "lock you out"],
+    [
+      `${VIP} --service ngnix`,
+      'ngnix is missing or masked; install the service first; did you mean "nginx"',
+      {
+        "-- ngnix": "LoadState=not-found",
+      },
+    ],
+    [WEB, "contains saved state", { "state.json": 0 }],
+    [WEB, "the connection failed", { "state.json": 255 }],
+    [WEB, "existing cluster found", { "cat /etc/hb/cluster.toml": "[cluster" }],
+    [WEB, "/etc/hb/keys is invalid", { "cat /etc/hb/keys": "junk" }],
+    [WEB, "another program uses port 80/tcp", { "--tcp": "LISTEN 0 511 0.0.0.0:80 0.0.0.0:*" }],
+    [WEB, "would not start again", { ...RUNNING, "nginx -t": 1 }],
+    [WEB, "health check: status 502", { ...RUNNING, "/dev/tcp": "HTTP/1.1 502" }],
+    [WEB, "health check: no HTTP response", { ...RUNNING, "/dev/tcp": "220 mail" }],
+    [WEB, "heartbeat port 694/udp", { "--udp": "UNCONN 0 0 0.0.0.0%eth0:694 0.0.0.0:*" }],
+    [WEB, "would not accept connections", {
+      "-- nginx": "LoadState=loaded\nActiveState=active",
+      "--tcp": "LISTEN 0 511 127.0.0.1:80 0.0.0.0:*",
+    }],
+    [WEB, "but the host is riscv64", { "hb version": "", "rpm -qf": 1, "uname -m": "riscv64\n" }],
+    [WEB, "a package provides hb 0.0.1", {
+      ...PACKAGED,
+      "hb version": "hb 0.0.1 (commit 1, deno)",
+    }],
+  ];
+  for (const [line, text, node2] of cases) await expect(1, `${line} --yes`, text, node2);
+});
+
+Deno.test("hb setup and hb node reject invalid arguments", async () => {
+  const cases = [
+    ["setup node1 node2", "specify the virtual IP"],
+    [`${VIP} -- -v`, "invalid host"],
+    ["node add a;b", "invalid host"],
+    ["node remove n2 --host admin@-v", "invalid host"],
+    [`${VIP} --service a'b`, "invalid systemd unit"],
+    [`${VIP} --service postfix`, "--port"],
+    [`${WEB} --port 65536`, "from 1 to 65535"],
+    [`${WEB} --service httpd`, "only once"],
+  ] as const;
+  for (const [line, text] of cases) await expect(64, line, text);
+});

@@ -1,0 +1,77 @@
+/** Runs hb's commands against the real engines of a simulated cluster. */
+import { main } from "../../../src/cli/mod.ts";
+import type { Outside } from "../../../src/cli/world.ts";
+import { ok } from "../../../src/base/mod.ts";
+import type { NodeName } from "../../../src/model/mod.ts";
+import { FailoverTracker, type Node, type Request } from "../../../src/engine/node/mod.ts";
+import { controlApp, CURRENT_STATUS_PATH } from "../../../src/views/status/mod.ts";
+import type { Rig } from "../engine/node/rig.ts";
+import { textOf } from "../../sim/given_file.ts";
+import { documentOf } from "../views/status/documents.ts";
+import { fakeWorld } from "./fake_world.ts";
+
+export const engineOf = (rig: Rig, name: NodeName): Node => rig.daemons.get(name)!.node;
+
+/** Submits a request as the control socket does, and advances the time until the reply. */
+export function submit(rig: Rig, name: NodeName, request: Request): string | null {
+  const replies: (string | null)[] = [];
+  rig.onEffect = (_name, effect) => {
+    if (effect.kind === "reply" && effect.id === 7) replies.push(effect.problem);
+  };
+  rig.tell(name, { kind: "request", id: 7, request, confirm: true, wall: rig.now });
+  if (rig.until(() => replies.length > 0, 10_000) === null) throw new Error("no reply");
+  return replies[0] ?? null;
+}
+
+/** Returns the exit status in brackets, followed by the output. */
+export async function hb(
+  rig: Rig,
+  name: NodeName,
+  line: string,
+  changes: Partial<Outside> = {},
+): Promise<string> {
+  const text = (): string => textOf(rig.host(name).file ?? rig.config);
+  const tracker = new FailoverTracker();
+  const app = controlApp(
+    () => ({
+      ...documentOf(),
+      madeBy: name,
+      ...tracker.view && { failover: tracker.view },
+      snapshot: engineOf(rig, name).snapshot(rig.now),
+    }),
+    (request) => Promise.resolve(submit(rig, name, request)),
+    {
+      config: text,
+      loaded: text,
+      picture: () => engineOf(rig, name).picture(rig.now),
+      uid: null,
+    },
+  );
+  const world = fakeWorld({
+    changes: {
+      now: () => rig.now,
+      pause: (length) => Promise.resolve(void rig.run(length)),
+      request: async (_socket, method, path, body) => {
+        if (path === CURRENT_STATUS_PATH) {
+          while (tracker.advance(engineOf(rig, name).failoverInput(rig.now), rig.now));
+        }
+        const init = method === "POST" ? { method, body: JSON.stringify(body) } : { method };
+        const response = await app.request(path, init, { by: null, uid: 0 });
+        return ok({ status: response.status, body: await response.text() });
+      },
+      ...changes,
+    },
+  });
+  const code = await main(line.split(" "), world);
+  return `[${code}] ${[...world.printed, ...world.complaints].join("\n")}`;
+}
+
+export function isolate(rig: Rig, name: NodeName): void {
+  for (const peer of rig.names) {
+    rig.network.cut(name, peer);
+    rig.network.cut(peer, name);
+  }
+}
+
+export const activeOn = (rig: Rig, resource: string): readonly NodeName[] =>
+  rig.names.filter((name) => rig.runsOn(name).includes(resource));

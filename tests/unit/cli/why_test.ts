@@ -1,0 +1,110 @@
+/** `hb why`: which story is told. How it is told is in `tests/golden/scenarios`. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { main } from "../../../src/cli/mod.ts";
+import { fakeWorld } from "./fake_world.ts";
+
+const FILE = "/var/lib/hb/history.jsonl";
+const STATE = ["--state", "/var/lib/hb"];
+/** As `fakeWorld` has it. */
+const NOW = 1_600_000_000_000;
+const MINUTE = 60_000;
+
+const line = (at: number, event: unknown): string =>
+  JSON.stringify({ at, level: "info", text: "", event });
+
+const restart = (at: number, resource: string, unit: string): readonly string[] => {
+  const operation = { kind: "operation", resource, reason: "", took: 20 };
+  return [
+    line(at, { ...operation, action: "monitor", good: false, meaning: "not running" }),
+    line(at + 30, { ...operation, action: "stop", good: true, meaning: "ok" }),
+    line(at + 70, { ...operation, action: "start", good: true, meaning: "ok" }),
+    line(at + 80, { kind: "serves", unit, node: "n1", promoted: false, resources: [resource] }),
+  ];
+};
+
+const FILES = {
+  [FILE]: [
+    line(NOW - 100 * MINUTE, { kind: "coordinator", node: "n1", epoch: 1 }),
+    ...restart(NOW - 90 * MINUTE, "nginx", "web"),
+    ...restart(NOW - 30 * MINUTE, "mysql", "db"),
+    line(NOW - MINUTE, { kind: "peerAlive", node: "n2", generation: 3, after: null }),
+    '{"at":16000',
+  ].join("\n"),
+};
+
+async function why(...args: readonly string[]) {
+  const world = fakeWorld({ files: FILES });
+  const code = await main(["why", ...STATE, ...args], world);
+  return { code, said: world.printed.join("\n"), complaints: world.complaints.join("\n") };
+}
+
+Deno.test("without an argument the last failure is told, step by step", async () => {
+  const { code, said } = await why();
+  assertEquals(code, 0);
+  const lines = said.split("\n").map((one) => one.replace(/\d\d:\d\d:\d\d\.\d{3}/, "TIME"));
+  assertMatch(lines[0] ?? "", /^2020-09-1\d, as recorded on n1:$/);
+  assertEquals(lines.slice(1), [
+    " 1. TIME  mysql failed on n1: monitor returned 'not running'.",
+    " 2. TIME  mysql stopped on n1 (20ms).",
+    " 3. TIME  mysql started on n1 (20ms).",
+    " 4. TIME  db runs on n1 again, 80ms after the failure of mysql was detected.",
+  ]);
+});
+
+Deno.test("a time chooses what happened next to it; a group or resource its own last story", async () => {
+  for (const asked of ["web", "nginx", "2h", new Date(NOW - 91 * MINUTE).toISOString()]) {
+    assertMatch((await why(asked)).said, /web runs on n1 again/, asked);
+  }
+  assertMatch((await why("10m")).said, /db runs on n1 again/);
+  const { code, complaints } = await why("wbe");
+  assertEquals([code, complaints], [
+    1,
+    "No failure or move of wbe is recorded on n1",
+  ]);
+});
+
+Deno.test("a node that did not coordinate knows its groups, and its own name, by what it has kept", async () => {
+  const operation = { kind: "operation", resource: "nginx", good: true, meaning: "ok", reason: "" };
+  const kept = (at: number, action: string, unit: string) =>
+    JSON.stringify({ at, node: "web-1", event: { ...operation, action, took: 20 }, units: [unit] });
+  const file = [kept(NOW - MINUTE, "start", "web"), kept(NOW - 2000, "stop", "other")];
+  const world = fakeWorld({ files: { [FILE]: file.join("\n") } });
+  assertEquals(await main(["why", "web"], world), 0, world.complaints.join());
+  assertMatch(world.printed.join(), /as recorded on web-1:[^]*nginx started on web-1/);
+});
+
+Deno.test("hb why explains an outage of a node that has had no quorum since its start", async () => {
+  const events = [
+    line(NOW - 2 * MINUTE, { kind: "started", generation: 2 }),
+    ...["n2", "n3"].map((node) => line(NOW - MINUTE, { kind: "peerDead", node, silent: null })),
+  ];
+  const quorum = line(NOW, { kind: "quorum", held: true, votes: 2, of: 3 });
+  for (const [file, isExplained] of [[events, true], [[...events, quorum], false]] as const) {
+    const world = fakeWorld({ files: { [FILE]: file.join("\n") } });
+    await main(["why"], world);
+    assertEquals(/no quorum since .* n2 and n3.*hb status/.test(world.printed.join()), isExplained);
+  }
+});
+
+Deno.test("as JSON a story has its steps and how long each unit was missed", async () => {
+  const { gaps, steps } = JSON.parse((await why("--json")).said);
+  assertEquals(gaps, [
+    {
+      unit: "db",
+      node: "n1",
+      length: 80,
+      cause: "operation",
+      after: "the failure of mysql was detected",
+    },
+  ]);
+  assertEquals(steps.length, 4);
+});
+
+Deno.test("where nothing has happened, or nothing was kept, that is said", async () => {
+  const calm = fakeWorld({ files: { [FILE]: "" } });
+  assertEquals(await main(["why", ...STATE], calm), 1);
+  assertEquals(calm.complaints, ["No failure or move is recorded on n1"]);
+  const none = fakeWorld();
+  assertEquals(await main(["why"], none), 1);
+  assertMatch(none.complaints.join(), /Cannot read .*history\.jsonl/);
+});

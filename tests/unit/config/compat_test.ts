@@ -1,0 +1,85 @@
+/** [compat]: what it says, what it cannot be used with, and what is not promised with it. */
+import "../../support/pure.ts";
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import {
+  checkHost,
+  holdersIn,
+  parseConfig,
+  printConfig,
+  problemOf,
+  promisesOf,
+} from "../../../src/config/mod.ts";
+import { type ClusterConfig, nodeName } from "../../../src/model/mod.ts";
+
+const BASE = Deno.readTextFileSync(new URL("../../../config/minimal.toml", import.meta.url));
+const COMPAT = "[compat]\nheartbeat3 = true\n";
+
+function read(text: string): ClusterConfig {
+  const { config, problems } = parseConfig(text, "f");
+  assert(config !== null, problems.map(({ message }) => message).join("\n"));
+  return config;
+}
+
+const errors = (text: string): string =>
+  parseConfig(text, "f").problems.filter(({ severity }) => severity === "error")
+    .map(({ message }) => message).join("\n");
+
+Deno.test("a member of a Heartbeat 3 cluster has its keys, its way and the names of its lines", () => {
+  assertEquals(read(`${BASE}\n${COMPAT}`).heartbeat, {
+    authkeys: "/etc/ha.d/authkeys",
+    legacyFailback: false,
+    lines: {},
+  });
+  assertEquals(read(`${BASE}\n[compat]\nheartbeat3 = false\n`).heartbeat, null);
+  const [unit] = read(BASE).groups.map(({ name }) => name as string);
+  const whole = read(
+    `${BASE}\n${COMPAT}authkeys = "/a"\nlegacy_failback = true\nlines = { ${unit} = "IPaddr::10.0.0.9" }\n`,
+  );
+  assertEquals(read(printConfig(whole)), whole);
+  assertEquals(whole.heartbeat?.lines, { [unit as string]: "IPaddr::10.0.0.9" });
+});
+
+Deno.test("what Heartbeat has nothing like is refused", () => {
+  const third = '[[node]]\nname = "third"\n';
+  assertMatch(errors(`${BASE.replace(/addresses = .*/g, "")}\n${third}${COMPAT}`), /two nodes/);
+  const clone = '[[resource]]\nname = "r"\nagent = "lsb:r"\n[[clone]]\nname = "c"\nof = "r"\n';
+  assertMatch(errors(`${BASE}\n${clone}${COMPAT}`), /does not support clones/);
+  const secret = BASE.replace("[cluster]", "[cluster]\nencrypt = true");
+  assertMatch(errors(`${secret}\n${COMPAT}`), /Heartbeat does not support encryption/);
+  assertMatch(errors(`${BASE}\n${COMPAT}lines = { nothing = "x" }\n`), /no group|group nothing/);
+  assertMatch(errors(`${BASE}\n[compat]\n`), /heartbeat3 is missing/);
+});
+
+Deno.test("a crash leaves one holder, and nearly everything else may leave two", () => {
+  const promises = promisesOf(read(`${BASE}\n${COMPAT}`));
+  const held = Object.fromEntries(promises.map((each) => [each.fault, holdersIn(each)]));
+  assertEquals(held["crash"], "exactly one");
+  for (const fault of ["hang", "vmPause", "cut", "oneWayCut", "slowStop", "powerUp"]) {
+    assertEquals(held[fault], "split brain possible", fault);
+  }
+});
+
+Deno.test("a running cluster leaves Heartbeat's protocol, and joins it by a start only", () => {
+  const [plain, member] = [read(BASE), read(`${BASE}\n${COMPAT}`)];
+  assertEquals(problemOf(member, plain), null);
+  assertMatch(problemOf(plain, member) ?? "", /systemctl restart hb/);
+});
+
+Deno.test("authkeys must be there, and root's alone", () => {
+  const parsed = parseConfig(`${BASE}\n${COMPAT}`, "f");
+  const found = (exists: boolean, mode: number) =>
+    checkHost(parsed, nodeName("node1"), {
+      hostname: "node1",
+      interfaces: [{ name: "eth0", up: true, broadcast: true, addresses: ["192.168.1.1/24"] }],
+      keysFile: { exists: true, mode: 0o600, owner: 0, problem: null },
+      fileExists: () => exists,
+      wayTo: (path) => [{ path, mode, uid: 0, gid: 0 }],
+      self: { uid: 0, gid: 0 },
+      commandPath: (name) => `/usr/bin/${name}`,
+    }, "f").filter(({ message }) => message.includes("authkeys")).map(({ severity, message }) =>
+      `${severity}: ${message}`
+    ).join();
+  assertEquals(found(true, 0o600), "");
+  assertMatch(found(false, 0o600), /^error: Cannot use authkeys = .*there is no such file/);
+  assertMatch(found(true, 0o644), /^error: Cannot use authkeys = .*non-root users can read it/);
+});

@@ -1,0 +1,166 @@
+/** The files that people copy are good. */
+import { assert, assertEquals } from "@std/assert";
+import { formatProblem, parseConfig, printConfig, promisesOf } from "../../../src/config/mod.ts";
+import { main } from "../../../src/cli/mod.ts";
+import type { ClusterConfig } from "../../../src/model/mod.ts";
+import { fakeWorld } from "../cli/fake_world.ts";
+
+const folder = new URL("../../../config/", import.meta.url);
+const examples = [...Deno.readDirSync(folder)].map(({ name }) => name).filter((name) =>
+  name.endsWith(".toml")
+);
+
+const WEB = ["vip node1, nginx node1", "vip node2, nginx node2"] as const;
+
+/** What runs where in the end; then the same after node1 is gone. Witnesses and the stopped are left out. */
+const RUNS: Readonly<Record<string, readonly [string, string]>> = {
+  "address.toml": ["vip node1", "vip node2"],
+  "arbiter.toml": WEB,
+  "cluster.toml": WEB,
+  "constraints.toml": [
+    "web-shop node1, db-files node1, db-address node1, postgresql node1, web-admin node2, " +
+    "backup node3, connected, Started [node1 node2 node3]",
+    "web-shop node2, db-files node2, db-address node2, postgresql node2, web-admin node3, " +
+    "backup node3, connected, Started [node2 node3]",
+  ],
+  "fencing.toml": WEB,
+  "floating-ip.toml": [
+    "vip node1, nginx node1, floating-ip node1",
+    "vip node2, nginx node2, floating-ip node2",
+  ],
+  "haproxy.toml": [
+    "vip1 node1, vip2 node2, balancers, Started [node1 node2]",
+    "vip1 node2, vip2 node2, balancers, Started [node2]",
+  ],
+  "heartbeat.toml": WEB,
+  "load-balancer.toml": ["nginx node1", "nginx node2"],
+  "mariadb-drbd.toml": [
+    "files node1, mariadb node1, vip node1, disk, Promoted [node1], Unpromoted [node2]",
+    "files node2, mariadb node2, vip node2, disk, Promoted [node2]",
+  ],
+  "minimal.toml": WEB,
+  "nfs.toml": [
+    "files node1, server node1, export node1, vip node1",
+    "files node2, server node2, export node2, vip node2",
+  ],
+  "nginx-on-both.toml": [
+    "vip node1, web, Started [node1 node2]",
+    "vip node2, web, Started [node2]",
+  ],
+  "postgresql.toml": [
+    "db-address node1, db-cluster, Promoted [node1], Unpromoted [node2 node3]",
+    "db-address node2, db-cluster, Promoted [node2], Unpromoted [node3]",
+  ],
+  "routed.toml": [
+    "vip node1, nginx node1, bgp-clone, Started [node1 node2]",
+    "vip node2, nginx node2, bgp-clone, Started [node2]",
+  ],
+  "shared-disk.toml": [
+    "files node1, vip node1, nginx node1",
+    "files node2, vip node2, nginx node2",
+  ],
+  "sbd.toml": WEB,
+  "three-nodes.toml": [
+    "web-address node1, nginx node1, database-files node2, database-address node2, postgresql node2",
+    "web-address node3, nginx node3, database-files node2, database-address node2, postgresql node2",
+  ],
+  "witness.toml": WEB,
+};
+
+/** What a file of two nodes and nothing else cannot help. */
+const OF_TWO_NODES = /Two nodes without fencing/;
+/** Their point is another one. */
+const OF_ONE_LINK = ["minimal.toml", "heartbeat.toml"];
+
+for (const name of examples) {
+  const text = Deno.readTextFileSync(new URL(name, folder));
+
+  Deno.test(`config/${name} is good, and warns of nothing that it could help`, () => {
+    const { config, problems } = parseConfig(text, name);
+    const told = problems.map(formatProblem).filter((line) =>
+      !OF_TWO_NODES.test(line) && !(OF_ONE_LINK.includes(name) && /No redundant link/.test(line))
+    );
+    assertEquals(told, []);
+    assert(config !== null);
+    assertEquals(parseConfig(printConfig(config), "").config, config);
+  });
+
+  Deno.test(`config/${name} runs what it should, where it should`, async () => {
+    assertEquals([await whatRuns(text), await whatRuns(text, "--node-down", "node1")], RUNS[name]);
+  });
+}
+
+/** By `hb simulate`: `vip node1, web [node1 node2]`. */
+async function whatRuns(text: string, ...supposed: readonly string[]): Promise<string> {
+  const world = fakeWorld({ files: { "/cluster.toml": withAgentsWords(text) } });
+  const status = await main(["simulate", "/cluster.toml", ...supposed], world);
+  assertEquals([status, world.complaints], [0, []]);
+  const [, after = ""] = world.printed.join("\n").split("Full List of Resources:").slice(-2);
+  const told = after.matchAll(
+    /\* ([\w-]+)\s+\(.*Started (\w+)|Clone Set: ([\w-]+)|(Promoted|Unpromoted|Started): \[ (.*) \]/g,
+  );
+  return [...told].map(([, name, node, clone, role, nodes]) =>
+    name === undefined ? clone ?? `${role} [${nodes}]` : `${name} ${node}`
+  ).join(", ");
+}
+
+/** What agents say of a node by attributes: how far on its database is, and that it has a connection. */
+const withAgentsWords = (text: string): string =>
+  /promotable = true/.test(text)
+    ? text.replaceAll(/^name = "node(\d)".*$/gm, (line, number) => {
+      const score = 100 - Number(number);
+      return `${line}\nattributes = { master-drbd = ${score}, master-postgresql = ${score} }`;
+    })
+    : /not_defined bgp/.test(text)
+    ? text.replaceAll(/^name = "node\d".*$/gm, "$&\nattributes = { bgp = 1 }")
+    : text.replaceAll("attributes = {", "attributes = { pingd = 100,");
+
+for (const name of ["fencing.toml", "witness.toml", "arbiter.toml"]) {
+  Deno.test(`config/${name} promises one holder while no link works, and has no warning`, () => {
+    const text = Deno.readTextFileSync(new URL(name, folder));
+    const { config, problems } = parseConfig(text, name);
+    assertEquals(problems.map(formatProblem), []);
+    const cut = promisesOf(config as ClusterConfig).find(({ fault }) => fault === "cut");
+    assertEquals([cut?.atMostOne, cut?.atLeastOne], [true, true]);
+  });
+}
+
+Deno.test("docs/resources.md lists every example", () => {
+  const page = Deno.readTextFileSync(new URL("../docs/resources.md", folder));
+  const listed = [...page.matchAll(/^\| `([\w-]+\.toml)`/gm)].map(([, name]) => name);
+  assertEquals(listed.toSorted(), examples.toSorted());
+});
+
+Deno.test("two nodes, a link, an address and a service fit in 20 lines", () => {
+  const lines = Deno.readTextFileSync(new URL("minimal.toml", folder)).trimEnd().split("\n");
+  assert(lines.length <= 20);
+});
+
+const SHOWN = [
+  [
+    "cluster.toml",
+    "warntime|initdead|udpport|auto_failback|keys|no_quorum|port|stickiness|monitor",
+  ],
+  [
+    "constraints.toml",
+    "symmetric_cluster|stop_all_resources|maintenance_mode|enable_startup_probes|" +
+    "start_failure_is_fatal|retry_failed|batch_limit|node_action_limit",
+  ],
+  [
+    "fencing.toml",
+    "wait_for_all|enabled|action|startup|priority_delay|panic|random_delay|level|timeout|retries|" +
+    "verify|monitor|from",
+  ],
+  ["witness.toml", "no_quorum|votes|device|require_quorum"],
+  ["arbiter.toml", "key|ttl|timeout|interval|deadping"],
+  ["heartbeat.toml", "udpport|authkeys|legacy_failback|lines"],
+] as const;
+
+for (const [name, keys] of SHOWN) {
+  Deno.test(`the defaults that ${name} shows as comments are the defaults`, () => {
+    const text = Deno.readTextFileSync(new URL(name, folder));
+    const shown = text.replaceAll(new RegExp(`^# (${keys}) =`, "gm"), "$1 =");
+    assert(shown !== text);
+    assertEquals(parseConfig(shown, "").config, parseConfig(text, "").config);
+  });
+}

@@ -1,0 +1,69 @@
+/** The fence calls that a configuration shows to be aimed at the wrong node. */
+import { assert, assertEquals, assertNotEquals } from "@std/assert";
+import { Digests, parseConfig } from "../../../src/config/mod.ts";
+import { type ClusterConfig, fenceConflicts, nodeNamedBy } from "../../../src/model/mod.ts";
+import { TWO_NODES } from "../../support/cluster_config.ts";
+
+/** Each device is an agent, followed by further lines of its table. */
+function configOf(...devices: readonly string[]): ClusterConfig {
+  const tables = devices.map((device, at) =>
+    `[[fence]]\nname = "d${at + 1}"\n${device.replace(/^\S+/, 'agent = "$&"\n')}\n`
+  );
+  const text = `[cluster]\nname = "shop"\n${TWO_NODES}${tables.join("")}`;
+  const { config, problems } = parseConfig(text, "");
+  assert(config !== null, JSON.stringify(problems));
+  return config;
+}
+
+const refused = (...devices: readonly string[]): string =>
+  fenceConflicts(configOf(...devices).fencing).map(({ device, target }) => `${device}:${target}`)
+    .join(" ");
+
+Deno.test("a shared plug is refused, except for the node that it is named after", () => {
+  assertEquals(refused('fence_apc nodes = { n1 = "1,3", n2 = "2, 3" }'), "d1:n1 d1:n2");
+  assertEquals(refused('fence_gce nodes = { n1 = "n1", n2 = "n1" }'), "d1:n2");
+  assertEquals(refused('fence_gce nodes = { n1 = "n2", n2 = "n1" }'), "d1:n1 d1:n2");
+  assertEquals(refused('fence_apc nodes = { n1 = "1,2", n2 = "3,4" }', "fence_gce"), "");
+  assertEquals(refused('fence_apc nodes = { n1 = "1", n2 = "1" }\nallow_shared_plug = true'), "");
+});
+
+Deno.test("two tables are one device unless their addresses differ", () => {
+  const first = 'fence_apc nodes = { n1 = "1" }\nparams = { ip = "a", delay = 15 }';
+  const second = (ip: string): string =>
+    `fence_apc nodes = { n2 = "1" }\nparams = { ip = "${ip}" }`;
+  assertEquals(refused(first, second("a")), "d1:n1 d2:n2");
+  assertEquals(refused(first, second("b")), "");
+});
+
+Deno.test("a management controller fences one node, whichever plugs the nodes have", () => {
+  const bmc = (node: string, ip: string): string =>
+    `fence_ilo5_ssh nodes = ["${node}"]\nparams = { ip = "${ip}" }`;
+  const plugs = 'fence_ipmilan nodes = { n1 = "a", n2 = "b" }\nparams = { ip = "a"';
+  assertEquals(refused('fence_redfish params = { ip = "a" }'), "d1:n1 d1:n2");
+  assertEquals(refused(`${plugs} }`), "d1:n1 d1:n2");
+  assertEquals(refused(`${plugs}, port_as_ip = true }`), "");
+  assertEquals(refused(bmc("n1", "a"), bmc("n2", "a")), "d1:n1 d2:n2");
+  assertEquals(refused(bmc("n1", "a"), bmc("n2", "b")), "");
+  assertEquals(refused('external/ipmi params = { hostname = "n1", ipaddr = "a" }'), "d1:n2");
+});
+
+Deno.test("a plug is named after a node regardless of case and domain, if that is unambiguous", () => {
+  const nodes = ["n1.example.org", "n10", "db.north", "db.south", "7"];
+  assertEquals(
+    ["N1", "n10.example.org", "db.south", "db", "n", "7"].map((plug) => nodeNamedBy(plug, nodes)),
+    ["n1.example.org", "n10", "db.south", null, null, null],
+  );
+});
+
+Deno.test("allow_shared_plug changes the digest only if it is set", () => {
+  const digests = new Digests([{ id: "1", secret: new Uint8Array(32) }]);
+  const config = configOf("fence_gce");
+  const older = JSON.parse(
+    JSON.stringify(config, (key, value) => key === "allowSharedPlug" ? undefined : value),
+  );
+  assertEquals(digests.ofConfig(config), digests.ofConfig(older));
+  assertNotEquals(
+    digests.ofConfig(config),
+    digests.ofConfig(configOf("fence_gce allow_shared_plug = true")),
+  );
+});

@@ -1,0 +1,63 @@
+/** The `check` key of a resource. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { formatProblem, parseConfig, printConfig } from "../../../src/config/mod.ts";
+
+const parse = (service: string, vip = "") =>
+  parseConfig(
+    `cluster = { name = "web" }
+node = [{ name = "n1" }, { name = "n2" }]
+link = [{ kind = "mcast", interface = "eth0" }]
+group = [{ name = "web", members = ["vip", "nginx"] }]
+[[resource]]
+${service}
+name = "nginx"
+agent = "systemd:nginx"
+monitor = "3s"
+[[resource]]
+${vip}
+name = "vip"
+agent = "hb:vip"
+params = { address = "192.0.2.9/24" }
+`,
+    "f",
+  );
+
+const errors = (service: string, vip = ""): string =>
+  parse(service, vip).problems.filter(({ severity }) => severity === "error").map(formatProblem)
+    .join("\n");
+
+Deno.test("a check has the monitor's interval by default, and survives printing", () => {
+  const { config } = parse('check = { http = "http://192.0.2.9/", status = 204 }');
+  assertEquals(config?.resources[0]?.check, {
+    http: "http://192.0.2.9/",
+    status: [204],
+    interval: 3000,
+    timeout: 3000,
+    rise: 1,
+    fall: 2,
+  });
+  assertEquals(parseConfig(printConfig(config!), "f").config, config);
+});
+
+Deno.test("an invalid check is rejected with its position and without its secrets", () => {
+  const cases: readonly [string, RegExp][] = [
+    ['"http://a/"', /must be a table/],
+    ["{}", /needs http, tcp or command/],
+    ['{ http = "http://a/", tcp = "a:1" }', /both http and tcp/],
+    ['{ http = "http://me:hunter2@a/" }', /must not contain a user name/],
+    ['{ http = "http://a/", ca_file = "/ca" }', /https/],
+    ['{ tcp = "a:65536" }', /HOST:PORT/],
+    ['{ tcp = "a:1", user = "me" }', /user applies only to command/],
+    ['{ tcp = "a:1", role = "promoted" }', /not in a promotable clone/],
+    ["{ command = [] }", /empty/],
+    ['{ command = ["pg_isready -q"] }', /separate arguments/],
+  ];
+  for (const [check, expected] of cases) {
+    assertMatch(errors(`check = ${check}`), expected);
+    assertMatch(errors(`check = ${check}`), /^f:6:\d+(?!.*hunter2).*$/);
+  }
+});
+
+Deno.test("a virtual IP cannot wait for the service that starts after it", () => {
+  assertMatch(errors("", 'check = { tcp = "192.0.2.9:80" }'), /^f:11:.*nginx starts only after/);
+});

@@ -1,0 +1,88 @@
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import fc from "fast-check";
+import { formatProblem, generateKeys, parseKeys, printKeys } from "../../../src/config/mod.ts";
+import type { Key, Keys } from "../../../src/model/mod.ts";
+
+const SECRET = "00112233445566778899aabbccddeeff";
+const OTHER = "ffeeddccbbaa99887766554433221100";
+
+const problemsOf = (text: string): readonly string[] =>
+  parseKeys(text, "keys").problems.map(formatProblem);
+
+Deno.test("a generated file is read again, and says how to use it", () => {
+  const bytes = Uint8Array.from({ length: 32 }, (_, index) => index * 7);
+  const text = generateKeys((count) => bytes.slice(0, count));
+  assertEquals(parseKeys(text, "keys"), {
+    keys: [{ id: "key-00070e15", secret: bytes }],
+    problems: [],
+  });
+  assertStringIncludes(text, "mode 0600");
+});
+
+Deno.test("the first key signs, the others are accepted: their order is kept", () => {
+  const { keys } = parseKeys(
+    `# new\nnew ${SECRET}  # signs\r\n\nold ${OTHER.toUpperCase()}\n`,
+    "keys",
+  );
+  assertEquals(keys?.map(({ id }) => id), ["new", "old"]);
+});
+
+Deno.test("every fault has its line, and no message holds a secret", () => {
+  const text = [
+    `good ${SECRET}`,
+    `good ${OTHER}`,
+    `twin ${SECRET.toUpperCase()}`,
+    "short 0011",
+    `odd ${SECRET}0`,
+    `${SECRET}`,
+    `${OTHER}${OTHER} x`,
+    `words of ${SECRET}`,
+    "auth 1",
+    `${SECRET} swapped`,
+  ].join("\n");
+  const problems = problemsOf(text);
+  assertEquals(parseKeys(text, "keys").keys, null);
+  assertEquals(problems, [
+    "keys:2:1: error: Cannot use this key: its ID is already used on line 1; each key " +
+    "needs a unique ID",
+    "keys:3:1: error: Cannot use this key: its secret is already used on line 1; generate " +
+    "a key with hb keygen",
+    "keys:4:1: error: Cannot use this key's SECRET: it has 2 bytes but must have 16 to 64; " +
+    "generate a key with hb keygen",
+    "keys:5:1: error: Cannot use this key's SECRET: it must be an even number of " +
+    "hexadecimal digits; generate a key with hb keygen",
+    "keys:6:1: error: Cannot read this line: expected 2 fields (ID SECRET), found 1",
+    "keys:7:1: error: Cannot use this key's ID: it looks like a secret (64 hexadecimal " +
+    "digits); put the ID before the SECRET",
+    "keys:8:1: error: Cannot read this line: expected 2 fields (ID SECRET), found 3",
+    "keys:9:1: error: Cannot use this key's SECRET: it must be an even number of " +
+    "hexadecimal digits; generate a key with hb keygen",
+    "keys:10:1: error: Cannot use this key's ID: it looks like a secret (32 hexadecimal " +
+    "digits); put the ID before the SECRET",
+  ]);
+  assert(!problems.some((problem) => problem.includes(SECRET) || problem.includes(OTHER)));
+});
+
+Deno.test("a file without a key is no keys file", () => {
+  assertEquals(problemsOf("# nothing\n"), [
+    "keys:1:1: error: Cannot use this file: it has no key; generate one with hb keygen",
+  ]);
+});
+
+Deno.test("what is printed is read as the same keys", () => {
+  const key: fc.Arbitrary<Key> = fc.record({
+    id: fc.stringMatching(/^[A-Za-z0-9._-]{1,32}$/),
+    secret: fc.uint8Array({ minLength: 16, maxLength: 64 }).map((bytes) => Uint8Array.from(bytes)),
+  });
+  const keys = fc.uniqueArray(key, {
+    minLength: 1,
+    maxLength: 4,
+    comparator: (one, other) => one.id === other.id || `${one.secret}` === `${other.secret}`,
+  });
+  fc.assert(fc.property(keys, (some) => {
+    assertEquals(
+      parseKeys(printKeys(some as unknown as Keys), "keys").keys,
+      some as unknown as Keys,
+    );
+  }));
+});

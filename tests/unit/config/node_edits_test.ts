@@ -1,0 +1,106 @@
+/** Adding nodes to cluster.toml and removing them. */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import {
+  addNode,
+  type ConfigEdit,
+  parseConfig,
+  readValue,
+  removeNode,
+} from "../../../src/config/mod.ts";
+
+const PAIR = `[cluster]
+name = "web" # a comment
+
+[[node]]
+name = "old.example"
+
+[[node]]
+name = "b"
+
+[[link]]
+kind = "ucast"
+interfaces = { "old.example" = "eth0", b = "ens3" }
+addresses = { "old.example" = "10.0.0.1", b = "10.0.0.2" }
+
+[[link]]
+kind = "serial"
+device = "/dev/ttyS0"
+baud = 115200
+
+[[resource]]
+name = "vip"
+agent = "hb:vip"
+prefer = ["old.example", "b"]
+params = { address = "10.0.0.9/24", interfaces = ["old.example=eth0", "b=ens3"] }
+
+[[location]]
+resource = "vip"
+node = "old.example"
+score = 5
+
+[[fence]]
+name = "ipmi"
+agent = "fence_ipmilan"
+nodes = ["old.example"]
+
+[[fence]]
+name = "pdu"
+agent = "fence_apc"
+nodes = { "old.example" = "1", b = "2" }
+delay = { "old.example" = "5s" }
+`;
+
+function edited(edit: ConfigEdit, text: string): string {
+  const result = edit(text);
+  assert(result.ok, JSON.stringify(result));
+  assertEquals(
+    parseConfig(result.value, "").problems.filter(({ severity }) => severity === "error"),
+    [],
+  );
+  assertStringIncludes(result.value, "# a comment");
+  return result.value;
+}
+
+const trio = (): string =>
+  edited(addNode("c", true, [{ interface: "bond0", address: "10.0.0.3" }, null]), PAIR);
+
+Deno.test("a new node joins the network links but not a serial link", () => {
+  const text = trio();
+  assertEquals(readValue(text, ["node", "c", "witness"]), true);
+  assertEquals(readValue(text, ["link", 0, "addresses", "c"]), "10.0.0.3");
+  assertEquals(readValue(text, ["link", 0, "interfaces", "c"]), "bond0");
+  assertEquals(Object.keys(readValue(text, ["link", 1, "devices"]) ?? {}), ["old.example", "b"]);
+});
+
+Deno.test("removing a node removes its references and keeps the link's name", () => {
+  const text = edited(removeNode("old.example"), trio());
+  assert(!text.includes("old.example"), text);
+  const { links, fencing } = parseConfig(text, "").config!;
+  assertEquals(links.map(({ name }) => String(name)), ["ucast:eth0"]);
+  assertEquals(fencing.devices.map(({ name }) => String(name)), ["pdu"]);
+  assertEquals(readValue(text, ["resource", "vip", "params", "interfaces"]), ["b=ens3"]);
+});
+
+Deno.test("the only node that may use a fence device cannot be removed", () => {
+  const result = removeNode("old.example")(`${trio()}from = ["old.example"]\n`);
+  assert(!result.ok);
+  assertStringIncludes(result.problem, "fence device pdu");
+});
+
+Deno.test("a new node may use a fence device that avoids only its own target", () => {
+  const text = `${PAIR}
+[[fence]]
+name = "own"
+agent = "fence_gce"
+nodes = ["b"]
+from = ["old.example"]
+
+[[fence]]
+name = "operator"
+agent = "manual"
+level = 9
+`;
+  const ends = [{ interface: "eth0", address: "10.0.0.3" }, null];
+  const added = edited(addNode("c", false, ends), text);
+  assertEquals(readValue(added, ["fence", "own", "from"]), ["old.example", "c"]);
+});

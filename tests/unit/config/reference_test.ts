@@ -1,0 +1,110 @@
+/** `hb help config` and cluster.toml(5): no key without words, and no example that is refused. */
+import { assert, assertEquals, assertNotEquals } from "@std/assert";
+import { stringify } from "@std/toml";
+import {
+  configReference,
+  formatProblem,
+  type KeyReference,
+  parseConfig,
+  type TableReference,
+} from "../../../src/config/mod.ts";
+
+const tables = configReference();
+
+for (const table of tables) {
+  Deno.test(`each key of ${table.header} is explained, with a value that is taken`, () => {
+    assertNotEquals(table.about, "", "the table's field has no sentence");
+    for (const key of table.keys) {
+      const { key: name, about, form, example } = key;
+      assertEquals([about !== "", form !== "", example !== undefined], [true, true, true], name);
+      const found = (BESIDE[table.header] ?? [{}]).map((beside) => errorsOf(table, key, beside));
+      assert(found.some(({ length }) => length === 0), `${name}: ${found.join("\n")}`);
+    }
+  });
+}
+
+Deno.test("no other table is named here", () => {
+  const headers = tables.map(({ header }) => header);
+  assertEquals(Object.keys(BESIDE).filter((header) => !headers.includes(header)), []);
+});
+
+type Table = Record<string, unknown>;
+
+/** What may stand beside a key of such a table, where that is more than the keys that are needed. */
+const BESIDE: Readonly<Record<string, readonly Table[]>> = {
+  "[[link]]": [
+    { kind: "ucast", interface: "eth1", addresses: { node1: "10.0.0.1", node2: "10.0.0.2" } },
+    { kind: "mcast", interface: "eth1" },
+    { kind: "serial", device: "/dev/ttyS0" },
+    { kind: "serial" },
+  ],
+  "[[alert]]": [{}, { command: "/usr/local/bin/alert" }, { webhook: "https://example.org/x7" }],
+  "[[resource.operation]]": [{ name: "monitor", interval: "11s" }],
+  "[[template.operation]]": [{ name: "monitor", interval: "11s" }],
+  "[resource.check]": [{}, { http: "https://127.0.0.1/" }, { command: ["true"] }],
+  "[template.check]": [{}, { http: "https://127.0.0.1/" }, { command: ["true"] }],
+  "[[tag]]": [{ name: "front" }],
+  "[[location]]": [
+    { node: "node1", score: 100 },
+    { rule: "site eq north", score: 100 },
+    { rule: "site eq north" },
+    { score: 100 },
+  ],
+  "[[colocation]]": [{ resource: "db", with: "web" }, { with: "db" }, {}],
+  "[[colocation.sets]]": [{ resources: ["web", "db"] }],
+  "[[order]]": [{ first: "db", then: "web" }, { then: "db" }, {}],
+  "[[order.sets]]": [{ resources: ["web", "db"] }],
+  "[[fence]]": [{}, { agent: "command" }],
+  "[arbiter]": [
+    {},
+    { cert_file: "/etc/hb/etcd.pem", key_file: "/etc/hb/etcd.key" },
+    { username: "hb", password_file: "/etc/hb/etcd-password" },
+  ],
+  "[[ping]]": [{ address: "192.168.1.254" }, {}],
+};
+
+/** Of a file that has the key with its example, or its value by default. */
+function errorsOf(table: TableReference, key: KeyReference, beside: Table): readonly string[] {
+  const file = structuredClone(BASE);
+  // Heartbeat knows no clones.
+  if (table.header === "[compat]") delete file.clone;
+  // Each kind of link has keys of its own.
+  if (table.header === "[[link]]") file.link = [{}];
+  const own = placeOf(table, file);
+  const needed = table.keys.filter((each) => each.needed !== null);
+  const examples = Object.fromEntries(needed.map(({ key, example }) => [key, example]));
+  const said = key.needed === null && !key.usual?.isValue ? { [key.key]: key.example } : {};
+  Object.assign(own, { ...examples, ...beside, ...own, ...said });
+  return parseConfig(stringify(file), key.key).problems
+    .filter(({ severity }) => severity === "error").map(formatProblem);
+}
+
+/** The table of that header, made where the file has none; of several the last. */
+function placeOf({ header }: TableReference, file: Table): Table {
+  const path = header.replaceAll(/[[\]]/g, "").split(".");
+  return path.reduce((place, name, depth) => {
+    const isMany = depth === path.length - 1
+      ? header.startsWith("[[")
+      : Array.isArray(BASE[name]) || name === "order" || name === "colocation";
+    place[name] ??= isMany ? [{}] : {};
+    return (isMany ? (place[name] as Table[]).at(-1) : place[name]) as Table;
+  }, file);
+}
+
+const BASE: Table = {
+  cluster: { name: "web" },
+  node: [{ name: "node2" }, { name: "node1" }],
+  link: [{
+    kind: "ucast",
+    interface: "eth0",
+    addresses: { node1: "192.168.1.1", node2: "192.168.1.2" },
+  }],
+  group: [{ name: "web", members: ["vip", "nginx"] }],
+  clone: [{ name: "db", of: "postgresql", promotable: true }],
+  template: [{ name: "web-server", agent: "systemd:nginx" }],
+  resource: [
+    { name: "vip", agent: "hb:vip", params: { address: "192.168.1.100/24" } },
+    { name: "nginx", agent: "systemd:nginx" },
+    { name: "postgresql", agent: "ocf:heartbeat:pgsql" },
+  ],
+};

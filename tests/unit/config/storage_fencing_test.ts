@@ -1,0 +1,23 @@
+/** Storage fencing guarantees less than power fencing, because the victim keeps running. */
+import { assertEquals } from "@std/assert";
+import { holdersIn, promisesOf } from "../../../src/config/guarantees/guarantees.ts";
+import { clusterConfig } from "../../support/cluster_config.ts";
+
+const DISK = '[[fence]]\nname = "disk"\nagent = "fence_scsi"\nparams = { devices = "/dev/sda" }';
+const POWER = '[[fence]]\nname = "power"\nagent = "fence_apc"';
+const [ONE, BLOCKED, SPLIT] = ["exactly one", "at most one", "split brain possible"];
+
+function guarantees(nodes: number, ...more: string[]): readonly string[] {
+  return promisesOf(clusterConfig({ nodes, groups: ["web: vip nginx"], more }))
+    .filter(({ fault }) => ["crash", "hang", "cut", "stopFails"].includes(fault)).map(holdersIn);
+}
+
+Deno.test("storage fencing does not end a hung node's resources or a failed stop", () => {
+  assertEquals(guarantees(2, DISK), [ONE, SPLIT, SPLIT, BLOCKED]);
+  assertEquals(guarantees(3, DISK), [ONE, SPLIT, ONE, BLOCKED]);
+});
+
+Deno.test("a power device restores the full guarantee only on the same level", () => {
+  assertEquals(guarantees(2, DISK, POWER), [ONE, ONE, ONE, ONE]);
+  assertEquals(guarantees(2, DISK, `${POWER}\nlevel = 2`), [ONE, SPLIT, SPLIT, ONE]);
+});

@@ -1,0 +1,242 @@
+/** Random edits of random TOML spellings, compared with the same edits of plain values. */
+import "../../support/pure.ts";
+import { assert, assertEquals, assertNotMatch } from "@std/assert";
+import fc from "fast-check";
+import { getStaticTOMLValue, parseTOML } from "toml-eslint-parser";
+import {
+  type ConfigEdit,
+  insertItem,
+  setValue,
+  type TomlTable,
+  type TomlValue,
+  unsetValue,
+} from "../../../src/config/mod.ts";
+import { isArray, isTable } from "../../../src/config/toml/document.ts";
+import type { Path } from "../../../src/config/toml/tree.ts";
+
+const RUNS = { numRuns: 400, seed: 1 };
+
+const KEY = fc.constantFrom("a", "b", "name", "x.y", 'q"', "two words", "é");
+const TEXT = fc.array(
+  fc.constantFrom(
+    ...`"'\\\n\r\t,={}[]#\x7f\x01\u2028é😀 `,
+    '"""',
+    "$&",
+    "\n[[run]]\n",
+    '"\nx = "',
+  ),
+  { maxLength: 4 },
+).map((parts) => parts.join(""));
+const SCALAR = fc.oneof(TEXT, fc.integer(), fc.boolean());
+
+const tableOf = (depth: number): fc.Arbitrary<TomlTable> =>
+  fc.dictionary(KEY, valueOf(depth - 1), {
+    minKeys: depth > 1 ? 1 : 0,
+    maxKeys: 3,
+    noNullPrototype: true,
+  });
+
+const valueOf = (depth: number): fc.Arbitrary<TomlValue> =>
+  depth === 0 ? SCALAR : fc.oneof(
+    SCALAR,
+    fc.array(valueOf(depth - 1), { maxLength: 3 }),
+    tableOf(depth),
+    fc.array(tableOf(depth), { maxLength: 3 }),
+  );
+
+const quoted = (value: TomlValue): string => JSON.stringify(value).replaceAll("\x7f", "\\u007f");
+const dotted = (path: Path): string =>
+  path.filter((step) => typeof step === "string").map(quoted).join(".");
+
+/** Writes TOML in a random spelling, with numbered comments. */
+class Speller {
+  /** The owner of each comment. */
+  readonly owners: Path[] = [];
+
+  constructor(private readonly choices: Iterator<number>) {}
+
+  pick<Choice>(...options: readonly Choice[]): Choice {
+    return options[this.choices.next().value % options.length]!;
+  }
+
+  file(root: TomlTable): string {
+    const text = [this.comment([]), ...this.body([], root)].join("\n") + this.pick("", "\n");
+    return this.pick("", "\uFEFF") + text.replaceAll("\n", this.pick("\n", "\r\n"));
+  }
+
+  comment(owner: Path): string {
+    return `# <${this.owners.push(owner) - 1}>, "]`;
+  }
+
+  body(path: Path, table: TomlTable): readonly string[] {
+    const [pairs, sections]: [string[], string[]] = [[], []];
+    for (const [key, value] of Object.entries(table)) {
+      const here = [...path, key];
+      if (isTable(value) && this.pick(true, false)) sections.push(...this.section(here, value));
+      else if (
+        isArray(value) && value.length > 0 && value.every(isTable) && this.pick(true, false)
+      ) {
+        sections.push(...value.flatMap((item, index) => this.section([...here, index], item)));
+      } else {
+        pairs.push(
+          ...this.pairs(here, path.length, value).map(([owner, text]) =>
+            `${this.pick("", "\t")}${text} ${this.comment(owner)}`
+          ),
+        );
+      }
+    }
+    return [...pairs, ...sections];
+  }
+
+  section(path: Path, table: TomlTable): readonly string[] {
+    const isItem = typeof path.at(-1) === "number";
+    const body = this.body(path, table);
+    if (!isItem && body[0] === "" && this.pick(true, false)) return body;
+    const above = this.pick(true, false) ? ["", this.comment([]), "", this.comment(path)] : [];
+    return [...above, isItem ? `[[${dotted(path)}]]` : ` [ ${dotted(path)} ]`, ...body];
+  }
+
+  pairs(path: Path, depth: number, value: TomlValue): readonly (readonly [Path, string])[] {
+    return isTable(value) && Object.keys(value).length > 0 && this.pick(true, false)
+      ? Object.entries(value).flatMap(([key, item]) => this.pairs([...path, key], depth, item))
+      : [[path, dotted(path.slice(depth)) + this.pick("=", " = ") + this.inline(path, value)]];
+  }
+
+  inline(path: Path, value: TomlValue): string {
+    if (isTable(value)) {
+      const pairs = Object.entries(value).flatMap(([key, item]) =>
+        this.pairs([...path, key], path.length, item)
+      );
+      return `{${pairs.map(([, text]) => text).join(this.pick(",", " , "))} }`;
+    }
+    if (typeof value === "string" && this.pick(true, false)) {
+      return `"""\n${quoted(value).slice(1)}""`;
+    }
+    if (!isArray(value)) return quoted(value);
+    const items = value.map((item, index) => {
+      const comma = index < value.length - 1 ? "," : this.pick("", ",");
+      const gap = this.pick(true, false) ? ` ${this.comment([...path, index])}\n  ` : "";
+      return this.inline([...path, index], item) + this.pick(comma + gap, gap + comma);
+    });
+    return `[${this.pick("", "\n")}${items.join("")}]`;
+  }
+}
+
+const entriesOf = (value: TomlValue): readonly (readonly [string | number, TomlValue])[] =>
+  isArray(value) ? [...value.entries()] : isTable(value) ? Object.entries(value) : [];
+
+const placesIn = (
+  value: TomlValue,
+  path: Path = [],
+): readonly (readonly [Path, TomlValue])[] => [
+  [path, value],
+  ...entriesOf(value).flatMap(([key, item]) => placesIn(item, [...path, key])),
+];
+
+/** The reference implementation. Null removes the value. */
+function replaced(
+  root: TomlValue,
+  [step, ...rest]: Path,
+  value: TomlValue | null,
+): TomlValue | null {
+  if (step === undefined) return value;
+  const entries = entriesOf(root).flatMap(([key, item]) => {
+    const next = key === step ? replaced(item, rest, value) : item;
+    return next === null ? [] : [[key, next] as const];
+  });
+  return isArray(root) ? entries.map(([, item]) => item) : Object.fromEntries(entries);
+}
+
+/** A table or array that only its content defines disappears when it becomes empty. */
+const scalarsIn = (root: TomlValue): TomlTable =>
+  Object.fromEntries(
+    placesIn(root).filter(([, value]) => typeof value !== "object")
+      .map(([path, value]) => [JSON.stringify(path), value]),
+  );
+
+interface Trial {
+  readonly edit: ConfigEdit;
+  readonly expected: TomlValue | null;
+  readonly mayRemoveComments?: boolean;
+}
+
+function property(
+  name: string,
+  make: (path: Path, old: TomlValue, value: TomlValue, speller: Speller) => Trial | false,
+): void {
+  Deno.test(name, () => {
+    fc.assert(
+      fc.property(
+        tableOf(3),
+        valueOf(2),
+        fc.infiniteStream(fc.noBias(fc.nat(5039))),
+        (root, value, choices) => {
+          const speller = new Speller(choices);
+          const text = speller.file(root);
+          const trials = placesIn(root).flatMap(([path, old]) => {
+            const trial = make(path, old, value, speller);
+            return trial ? [{ path, ...trial }] : [];
+          });
+          fc.pre(trials.length > 0);
+          const { path, edit, expected, mayRemoveComments } = speller.pick(...trials);
+          const result = edit(text);
+          const context = `${JSON.stringify(path)}\n${text}\n=>\n${
+            result.ok ? result.value : result.problem
+          }`;
+          assert(result.ok, context);
+          const actual = getStaticTOMLValue(
+            parseTOML(result.value.replace(/^\uFEFF/, ""), { tomlVersion: "1.0" }),
+          );
+          assertEquals(
+            scalarsIn(actual as TomlValue),
+            scalarsIn(replaced(root, path, expected)!),
+            context,
+          );
+          const otherComments = (source: string): readonly number[] =>
+            [...source.matchAll(/# <(\d+)>, "\]\r?$/gm)].map(([, number]) => Number(number))
+              .filter((number) =>
+                !mayRemoveComments ||
+                path.some((step, index) => speller.owners[number]![index] !== step)
+              );
+          assertEquals(otherComments(result.value), otherComments(text), context);
+          assertEquals(result.value.startsWith("\uFEFF"), text.startsWith("\uFEFF"));
+          assertNotMatch(result.value, text.includes("\r") ? /(?<!\r)\n/ : /\r/);
+        },
+      ),
+      RUNS,
+    );
+  });
+}
+
+property(
+  "setValue replaces one value and keeps all comments",
+  (path, old, value) => typeof old !== "object" && { edit: setValue(path, value), expected: value },
+);
+
+property(
+  "setValue adds one key and keeps all comments",
+  (path, old, value) =>
+    isTable(old) &&
+    { edit: setValue([...path, "new.key"], value), expected: { ...old, "new.key": value } },
+);
+
+property("setValue replaces the content of a table or an array", (path, old, value) => {
+  const expected = isArray(old) ? [{ added: value }, ...old.slice(1).reverse()] : { added: value };
+  return typeof old === "object" &&
+    { edit: setValue(path, expected), expected, mayRemoveComments: true };
+});
+
+property(
+  "unsetValue removes one value and only its own comments",
+  (path) => path.length > 0 && { edit: unsetValue(path), expected: null, mayRemoveComments: true },
+);
+
+property(
+  "insertItem inserts at any position and keeps all comments",
+  (path, old, value, speller) => {
+    if (!isArray(old)) return false;
+    const index = speller.pick(...old.keys(), old.length);
+    const item = old.every(isTable) ? { value } : value;
+    return { edit: insertItem(path, item, index), expected: old.toSpliced(index, 0, item) };
+  },
+);

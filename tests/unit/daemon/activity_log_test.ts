@@ -1,0 +1,25 @@
+/** What a daemon has seen is there for its next life. */
+import { assertEquals } from "@std/assert";
+import { ActivityLog } from "../../../src/daemon/log/activity_log.ts";
+
+Deno.test("it is read again, and a broken file is none", async () => {
+  const directory = await Deno.makeTempDir();
+  const path = `${directory}/activity.json`;
+  const seen = [{
+    unit: "web",
+    spans: [{ from: 1, to: 2, on: ["n1"] }, { from: 5, to: 6, on: null }],
+  }];
+  const cases = [[JSON.stringify(seen), seen], ['[{"unit":"web"', []], [
+    '[{"unit":"web"}]',
+    [],
+  ]] as const;
+  try {
+    assertEquals(new ActivityLog(directory).list(), []);
+    for (const [text, expected] of cases) {
+      await Deno.writeTextFile(path, text);
+      assertEquals(new ActivityLog(directory).list(), expected);
+    }
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+});

@@ -1,0 +1,78 @@
+/** Slow or failing meta-data never shortens an agent's timeouts silently. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { type Agents, timeoutOf } from "../../../src/engine/executor/mod.ts";
+import { AgentCatalog } from "../../../src/daemon/agent/metadata.ts";
+import { HOST, resource } from "../engine/executor/agents.ts";
+
+const SLOW = resource("ocf:test:slow");
+
+const AGENT = `#!/bin/sh
+while [ -e $OCF_ROOT/hangs ]; do sleep 0.02; done
+[ ! -e $OCF_ROOT/fails ] || exit 1
+echo '<resource-agent name="slow"><parameters><parameter name="p"/></parameters><actions>
+<action name="start" timeout="90s"/><action name="reload"/></actions></resource-agent>'
+`;
+
+const startTimeout = (agents: Agents): number =>
+  timeoutOf({ ...SLOW, timeouts: {} }, "start", agents);
+
+interface Loaded {
+  readonly catalog: AgentCatalog;
+  readonly first: Agents;
+  readonly later: Promise<Agents>;
+  readonly warnings: readonly string[];
+}
+
+async function load(dir: string, wait = 60_000): Promise<Loaded> {
+  const { promise: later, resolve } = Promise.withResolvers<Agents>();
+  const warnings: string[] = [];
+  const catalog = new AgentCatalog(dir, resolve, (text) => warnings.push(text), {
+    wait,
+    repeat: 200,
+  });
+  return { catalog, first: await catalog.load([SLOW], { ...HOST, ocfRoot: dir }), later, warnings };
+}
+
+function withAgent(name: string, test: (dir: string) => Promise<void>): void {
+  Deno.test(name, async () => {
+    const dir = await Deno.makeTempDir();
+    try {
+      await Deno.mkdir(`${dir}/resource.d/test`, { recursive: true });
+      await Deno.writeTextFile(`${dir}/resource.d/test/slow`, AGENT, { mode: 0o755 });
+      await test(dir);
+    } finally {
+      await Deno.remove(dir, { recursive: true });
+    }
+  });
+}
+
+withAgent("a slow agent has long timeouts until its meta-data arrives", async (dir) => {
+  await Deno.writeTextFile(`${dir}/hangs`, "");
+  const { catalog, first, later, warnings } = await load(dir, 10);
+  assertEquals(startTimeout(first), 300_000);
+  assertMatch(warnings.join(), /^Agent meta-data unavailable: ocf:test:slow: no response/);
+  await Deno.remove(`${dir}/hangs`);
+  assertEquals(startTimeout(await later), 90_000);
+  await catalog.close();
+});
+
+withAgent("a failed query is repeated, and a damaged file is ignored", async (dir) => {
+  await Deno.writeTextFile(`${dir}/fails`, "");
+  await Deno.writeTextFile(`${dir}/agents.json`, '{"ocf:test:slow":');
+  const { catalog, first, later, warnings } = await load(dir);
+  await Deno.remove(`${dir}/fails`);
+  assertEquals([startTimeout(first), startTimeout(await later)], [20_000, 90_000]);
+  assertEquals(warnings.length, 1);
+  await catalog.close();
+});
+
+withAgent("meta-data survives a restart and the removal of the resource", async (dir) => {
+  const before = await load(dir);
+  assertEquals(startTimeout(await before.catalog.load([], HOST)), 90_000);
+  await before.catalog.close();
+  await Deno.writeTextFile(`${dir}/fails`, "");
+  const after = await load(dir);
+  await after.catalog.close();
+  assertEquals(after.first, before.first);
+  assertMatch(after.warnings.join(), /last known timeouts/);
+});

@@ -1,0 +1,80 @@
+import { assertEquals, assertMatch } from "@std/assert";
+import { AgentLog } from "../../../src/engine/executor/mod.ts";
+import { AgentRunner } from "../../../src/daemon/agent/run_agent.ts";
+import type { AgentAction, Instant } from "../../../src/model/mod.ts";
+import { HOST, operation, resource } from "../engine/executor/agents.ts";
+
+Deno.test("a successful agent's ocf_log lines are logged at their level and redacted", async () => {
+  const dir = await Deno.makeTempDir();
+  try {
+    await Deno.mkdir(`${dir}/resource.d/test`, { recursive: true });
+    const script = `#!/bin/sh
+OCF_ROOT=/usr/lib/ocf
+. $OCF_ROOT/lib/heartbeat/ocf-shellfuncs
+ocf_log info "login with $OCF_RESKEY_password"
+ocf_log warn "slow since 10:00:00 ERROR: disk"
+ocf_log err "no score"
+ocf_exit_reason "no peer"
+echo "NFS: ready"
+`;
+    await Deno.writeTextFile(`${dir}/resource.d/test/db`, script, { mode: 0o755 });
+    const lines: string[] = [];
+    await new Promise((finished) =>
+      new AgentRunner(
+        { ...HOST, stateDir: dir, ocfRoot: dir },
+        finished,
+        undefined,
+        ({ level, text }) => lines.push(`${level}: ${text}`),
+      ).run(operation(resource("ocf:test:db", { password: "swordfish" }), "start"))
+    );
+    assertEquals(lines, [
+      "info: Agent output (r1 start): login with ****",
+      "warning: Agent output (r1 start): slow since 10:00:00 ERROR: disk",
+      "error: Agent output (r1 start): no score",
+      "error: Agent output (r1 start): no peer",
+      "info: Agent output (r1 start): NFS: ready",
+    ]);
+  } finally {
+    await Deno.remove(dir, { recursive: true });
+  }
+});
+
+/** Returns a function that lists the messages of one run at the default log level. */
+function logOf(agent = "ocf:test:db") {
+  const log = new AgentLog();
+  return (action: AgentAction, status: number, output: string, minute = 0): readonly string[] =>
+    log.messages(
+      operation(agent, action),
+      { kind: "exited", status, output, notes: [] },
+      minute * 60_000 as Instant,
+    ).filter(({ level }) => level !== "debug")
+      .map(({ level, text }) => level + text.slice(text.indexOf(":")));
+}
+
+Deno.test("a healthy monitor logs each warning once an hour, and a failed one all lines", () => {
+  const run = logOf();
+  const output = (lag: number): string => `INFO: checking\nplain\nWARNING: lag ${lag}`;
+  assertEquals(run("monitor", 0, output(1)), ["warning: lag 1"]);
+  assertEquals(run("monitor", 8, output(20), 59), []);
+  assertEquals(run("monitor", 0, output(3), 60), ["warning: lag 3"]);
+  assertEquals(run("monitor", 7, output(3), 61), [
+    "info: checking",
+    "warning: plain",
+    "warning: lag 3",
+  ]);
+});
+
+Deno.test("an exceeded rate limit is reported once, and monitors have their own", () => {
+  const run = logOf();
+  const flood = Array.from({ length: 300 }, (_, n) => `ERROR: x${"y".repeat(n)}`).join("\n");
+  assertEquals(run("monitor", 0, flood).length, 21);
+  assertMatch(run("start", 1, flood).slice(200).join(), /^warning: rate limit of 200 lines[^,]*$/);
+  assertEquals(run("stop", 0, "done", 4), []);
+  assertEquals(run("stop", 0, "done", 5), ["info: done"]);
+});
+
+Deno.test("hb's own agents log only the problems of a successful start", () => {
+  assertEquals(logOf("systemd:db")("probe", 0, "ActiveState=active"), []);
+  assertEquals(logOf("hb:vip")("probe", 7, "not assigned"), []);
+  assertEquals(logOf("hb:vip")("start", 0, "no route"), ["warning: no route"]);
+});

@@ -1,0 +1,70 @@
+/** The agents' tools directory on file systems that are mounted noexec. */
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { makeAgentTools, testAgentTools } from "../../../src/daemon/agent/tools.ts";
+
+const MODULE: string = new URL("../../../src/daemon/agent/tools.ts", import.meta.url).href;
+
+/** Installs the tools in a private mount namespace, runs `command` there, and returns all output. */
+async function withMounts(runtime: string, fallback: string, command: string): Promise<string> {
+  const root = await Deno.makeTempDir();
+  const server = Deno.serve(
+    { path: `${root}/hb.sock`, onListen: () => {} },
+    async (request) => new Response(`0\n1called ${(await request.text()).split("\0")[0]}\n`),
+  );
+  const install = `import { makeAgentTools } from "${MODULE}";
+    for (const warning of makeAgentTools("${root}/run/bin", "${root}/hb.sock", "${root}/usr/hb")) {
+      console.log(warning);
+    }`;
+  const script = `mkdir ${root}/run ${root}/usr
+    mount -t tmpfs -o ${runtime} tmpfs ${root}/run
+    mount -t tmpfs -o ${fallback} tmpfs ${root}/usr
+    "$0" eval "$1"; cd ${root}; ${command}`;
+  try {
+    const args = ["-rm", "sh", "-ec", script, Deno.execPath(), install];
+    const { stdout, stderr } = await new Deno.Command("unshare", { args }).output();
+    return new TextDecoder().decode(stdout) + new TextDecoder().decode(stderr);
+  } finally {
+    await server.shutdown();
+    await Deno.remove(root, { recursive: true });
+  }
+}
+
+Deno.test("agent tools run if the runtime directory is mounted noexec", async () => {
+  const output = await withMounts("noexec", "exec", "run/bin/crm_master; run/bin/crm_node");
+  assertEquals(output, "called crm_master\ncalled crm_node\n");
+});
+
+Deno.test("agent tools use the fallback directory only if they need it", async () => {
+  assertEquals(await withMounts("exec", "exec", "run/bin/crm_mon; ls -A usr"), "called crm_mon\n");
+});
+
+Deno.test("hb warns if no directory can hold the agent tools", async () => {
+  const output = await withMounts("noexec", "ro", "true");
+  assertStringIncludes(output, "Cannot install the tool client for resource agents");
+  assertStringIncludes(output, "noexec");
+  assertStringIncludes(output, "Read-only file system");
+});
+
+Deno.test("the test at the daemon's start reports a tool that fails", async () => {
+  const root = await Deno.makeTempDir();
+  const write = (script: string): Promise<void> =>
+    Deno.writeTextFile(`${root}/crm_attribute`, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  try {
+    await write("echo Socket.pm is missing >&2; exit 2");
+    assertStringIncludes(await testAgentTools(root) ?? "", "exited with 2 (Socket.pm is missing)");
+    await write("exit 0");
+    assertEquals(await testAgentTools(root), null);
+  } finally {
+    await Deno.remove(root, { recursive: true });
+  }
+});
+
+Deno.test("HA_SBIN_DIR has the system programs that agents expect there", async () => {
+  const root = await Deno.makeTempDir();
+  try {
+    makeAgentTools(root, `${root}/hb.sock`);
+    assertEquals(await Deno.readLink(`${root}/sm-notify`), "/usr/sbin/sm-notify");
+  } finally {
+    await Deno.remove(root, { recursive: true });
+  }
+});

@@ -1,0 +1,171 @@
+/** The programs of [[alert]] as real processes. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { Alerts } from "../../../src/daemon/alert/alerts.ts";
+import type { AlertConfig } from "../../../src/model/mod.ts";
+import { withCertificate } from "./certificate.ts";
+import { eventually } from "./etcd_members.ts";
+
+const alert = (command: string | null, changes: Partial<AlertConfig> = {}): AlertConfig => ({
+  name: "mail",
+  command,
+  webhook: null,
+  headers: {},
+  mail: null,
+  recipients: [],
+  on: ["node"],
+  timeout: 10_000,
+  ...changes,
+});
+
+const lost = (node: string) =>
+  ({ kind: "node", facts: { node, desc: "lost" }, text: `node ${node} is dead` }) as const;
+
+Deno.test("each recipient gets all events in their order, in Pacemaker's variables", async () => {
+  const room = await Deno.makeTempDir();
+  const [program, file] = [`${room}/by-mail`, `${room}/mail`];
+  await Deno.writeTextFile(
+    program,
+    `#!/bin/sh\n[ "$CRM_alert_node" = n1 ] && sleep 0.1\n` +
+      `echo "$CRM_alert_kind $CRM_alert_node $CRM_alert_desc" >>${file}.$CRM_alert_recipient\n`,
+    { mode: 0o755 },
+  );
+  try {
+    const said: string[] = [];
+    const alerts = new Alerts((text) => said.push(text));
+    const configs = [
+      alert(program, { recipients: ["a", "b"] }),
+      alert(program, { on: ["fencing"] }),
+    ];
+    for (const node of ["n1", "n2"]) alerts.tell(lost(node), configs);
+    for (const recipient of ["a", "b"]) {
+      const read = () => Deno.readTextFile(`${file}.${recipient}`).catch(() => "");
+      await eventually("both", async () => (await read()).split("\n").length === 3);
+      assertEquals(await read(), "node n1 lost\nnode n2 lost\n");
+    }
+    assertEquals(said, []);
+  } finally {
+    await Deno.remove(room, { recursive: true });
+  }
+});
+
+Deno.test("one that fails, hangs or is not there is complained of once, until it is another", async () => {
+  const said: string[] = [];
+  const alerts = new Alerts((text) => said.push(text));
+  alerts.tell(lost("n1"), [
+    alert("/bin/false"),
+    alert("/nowhere", { name: "gone" }),
+    alert("/usr/bin/yes", { name: "slow", timeout: 300 }),
+  ]);
+  await eventually("three complaints", () => said.length === 3);
+  assertMatch(
+    said.toSorted().join("\n"),
+    /gone: \/nowhere does not exist.*\n.*mail: exit status 1\n.*slow: timed out/,
+  );
+  alerts.tell(lost("n2"), [alert("/bin/false")]);
+  alerts.tell(lost("n2"), [alert("/bin/false", { name: "other" })]);
+  await eventually("the other", () => said.length === 4);
+  assertMatch(said[3]!, /other: exit status 1/);
+});
+
+Deno.test("sendmail gets a whole mail, for all addresses at once", async () => {
+  const room = await Deno.makeTempDir();
+  const [sendmail, file] = [`${room}/sendmail`, `${room}/mail`];
+  const script = `#!/bin/sh\n{ echo "$*"; cat; } >${file}.new; mv ${file}.new ${file}\n`;
+  await Deno.writeTextFile(sendmail, script, { mode: 0o755 });
+  try {
+    const said: string[] = [];
+    const alerts = new Alerts((text) => said.push(text), { sendmail });
+    alerts.tell(lost("n1"), [alert(null, { mail: ["a@example.org", "b@example.org"] })]);
+    const read = () => Deno.readTextFile(file).catch(() => "");
+    await eventually("the mail", async () => await read() !== "" || said.length > 0);
+    assertMatch(
+      await read(),
+      /^-t -i\nTo: a@example.org, b@example.org\nSubject: node n1 is dead\n[^]*\n\nnode n1 is dead\n/,
+    );
+  } finally {
+    await Deno.remove(room, { recursive: true });
+  }
+});
+
+Deno.test("a webhook gets all news in their order, again where it was not there, with its headers", async () => {
+  await withCertificate(async ({ cert, key, certificate }) => {
+    const got: string[] = [];
+    let refusals = 2;
+    const server = Deno.serve(
+      { hostname: "127.0.0.1", port: 0, cert, key, onListen },
+      async (request) => {
+        if (refusals-- > 0) return new Response("", { status: 503 });
+        const { text, node, kind } = await request.json();
+        got.push([request.headers.get("x-token"), text, node, kind].join("|"));
+        return new Response("ok");
+      },
+    );
+    const said: string[] = [];
+    const alerts = new Alerts((text) => said.push(text), {
+      pauses: [1, 1, 1],
+      authorities: [certificate],
+    });
+    const webhook = `https://127.0.0.1:${server.addr.port}/hooks/secret`;
+    const chat = alert(null, { name: "chat", webhook, headers: { "X-Token": "secret" } });
+    for (const node of ["n1", "n2"]) alerts.tell(lost(node), [chat]);
+    await eventually("both", () => got.length === 2 || said.length > 0);
+    assertEquals(said, []);
+    assertEquals(got, ["secret|node n1 is dead|n1|node", "secret|node n2 is dead|n2|node"]);
+    await server.shutdown();
+    for (const node of ["n3", "n4"]) alerts.tell(lost(node), [chat]);
+    await eventually("a complaint", () => said.length > 0);
+    await alerts.close();
+    assertMatch(said.join("\n"), /^Cannot deliver alert chat: [^\n]*refused[^\n]*$/i);
+    assertEquals(said.join().includes("secret"), false);
+  });
+});
+
+Deno.test("a webhook that does not answer is not waited for, nor is one asked again that refuses", async () => {
+  let asked = 0;
+  const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen }, (request) => {
+    asked += 1;
+    return request.url.endsWith("/deaf")
+      ? new Promise<Response>((resolve) =>
+        request.signal.addEventListener("abort", () => resolve(new Response()))
+      )
+      : new Response("", { status: 404 });
+  });
+  const said: string[] = [];
+  const alerts = new Alerts((text) => said.push(text), { pauses: [1], authorities: [] });
+  const at = (path: string) => `http://127.0.0.1:${server.addr.port}/${path}`;
+  alerts.tell(lost("n1"), [
+    alert(null, { name: "gone", webhook: at("gone") }),
+    alert(null, { name: "deaf", webhook: at("deaf"), timeout: 200 }),
+  ]);
+  await eventually("two complaints", () => said.length === 2);
+  assertMatch(
+    said.join("\n"),
+    /gone: the server returned HTTP status 404\n.*deaf: no response within 0.2 s/,
+  );
+  assertEquals(asked, 3);
+  await alerts.close();
+  await server.shutdown();
+});
+
+const onListen = () => {};
+
+Deno.test("a flood of resource alerts does not displace a node alert", async () => {
+  const room = await Deno.makeTempDir();
+  const [program, file] = [`${room}/agent`, `${room}/kinds`];
+  await Deno.writeTextFile(program, `#!/bin/sh\necho $CRM_alert_kind >>${file}\n`, { mode: 0o755 });
+  try {
+    const warnings: string[] = [];
+    const alerts = new Alerts((text) => warnings.push(text));
+    const configs = [alert(program, { on: ["node", "resource"] })];
+    for (let count = 0; count < 150; count++) {
+      alerts.tell({ kind: "resource", facts: {}, text: "started" }, configs);
+    }
+    alerts.tell(lost("n1"), configs);
+    const read = () => Deno.readTextFile(file).catch(() => "");
+    await eventually("the node alert", async () => (await read()).endsWith("node\n"));
+    assertEquals(await read(), `${"resource\n".repeat(100)}node\n`);
+    assertEquals(warnings, ["Cannot deliver alert mail: its queue is full (100 resource events)"]);
+  } finally {
+    await Deno.remove(room, { recursive: true });
+  }
+});

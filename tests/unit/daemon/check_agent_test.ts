@@ -1,0 +1,161 @@
+/** `ocf:hb:check` as the daemon runs it. */
+import { assertEquals } from "@std/assert";
+import { type AgentHost, meaningOf, parseMetadata } from "../../../src/engine/executor/mod.ts";
+import { runInquiry, runOperation } from "../../../src/daemon/agent/run_agent.ts";
+import type { AgentAction } from "../../../src/model/mod.ts";
+import { HOST, operation, resource } from "../engine/executor/agents.ts";
+
+interface Stage {
+  /** Runs one action. @returns what the engine makes of it. */
+  readonly act: (action: AgentAction, params?: Readonly<Record<string, string>>) => Promise<string>;
+  /** All that has been said of the attribute. */
+  readonly told: () => string;
+  readonly dir: string;
+}
+
+async function onStage(play: (stage: Stage) => Promise<void>): Promise<void> {
+  const dir = await Deno.makeTempDir();
+  const values: string[] = [];
+  const host: AgentHost = { ...HOST, stateDir: dir, tools: dir };
+  const act: Stage["act"] = async (action, params = {}) => {
+    const check = resource("ocf:hb:check", {
+      command: `test -e ${dir}/well`,
+      timeout: "15",
+      ...params,
+    });
+    const run = operation(check, action, { interval: action === "monitor" ? 1000 : 0 });
+    const outcome = await runOperation(run, host);
+    if (outcome.kind === "exited" && outcome.attribute) {
+      values.push(outcome.attribute.value ?? "deleted");
+    }
+    const { verdict, reason } = meaningOf(check.agent, action, outcome);
+    return `${verdict} ${reason}`.trim();
+  };
+  const told = () => values.join(" ");
+  try {
+    await play({ act, told, dir });
+  } finally {
+    await Deno.remove(dir, { recursive: true });
+  }
+}
+
+Deno.test("a check's answer is an attribute; it turns after so many in a row", async () => {
+  await onStage(async ({ act, told, dir }) => {
+    const params = { fall: "2", rise: "2" };
+    assertEquals(await act("probe", params), "stopped");
+    await Deno.writeTextFile(`${dir}/well`, "");
+    assertEquals(await act("start", params), "done");
+    await Deno.remove(`${dir}/well`);
+    assertEquals(await act("monitor", params), "running");
+    assertEquals(await act("monitor", params), "running");
+    await Deno.writeTextFile(`${dir}/well`, "");
+    await act("monitor", params);
+    await act("monitor", params);
+    assertEquals(await act("probe", params), "running");
+    assertEquals(await act("stop", params), "done");
+    assertEquals(told(), "1 1 0 0 1 1 deleted");
+  });
+});
+
+Deno.test("a check that fails at the start is no failure, and counts at once", async () => {
+  await onStage(async ({ act, told }) => {
+    assertEquals(await act("start", { fall: "5" }), "done");
+    assertEquals(told(), "0");
+  });
+});
+
+Deno.test("a command that hangs has failed in time for the next look", async () => {
+  await onStage(async ({ act, told }) => {
+    await act("start", { command: "true" });
+    await act("monitor", { command: "sleep 30", timeout: "" });
+    assertEquals(told(), "1 0");
+  });
+});
+
+Deno.test("a check without a command, or with a number that is none, cannot start", async () => {
+  await onStage(async ({ act }) => {
+    assertEquals(await act("start", { command: "" }), "failed command is missing");
+    const reason = "fall, rise and timeout must be positive integers, not many";
+    assertEquals(await act("start", { fall: "many" }), `failed ${reason}`);
+  });
+});
+
+Deno.test("the check says of itself what other agents do", async () => {
+  const outcome = await runInquiry(resource("ocf:hb:check"), "meta-data", HOST, 20_000);
+  const metadata = parseMetadata(outcome?.kind === "exited" ? outcome.output : "");
+  assertEquals(
+    metadata.ok && metadata.value.parameters.map(({ name }) => name),
+    [
+      "command",
+      "name",
+      "fall",
+      "rise",
+      "timeout",
+      "user",
+      "default_user",
+      "init_fail",
+      "warn",
+      "file",
+      "weight",
+      "init_file",
+      "overwrite",
+    ],
+  );
+});
+
+Deno.test("pgrep -f does not match the shell that runs the check", async () => {
+  await onStage(async ({ act, told }) => {
+    await act("start", { command: `pgrep -f ${crypto.randomUUID()}; test $? = 1` });
+    assertEquals(told(), "1");
+  });
+});
+
+Deno.test("a check continues from the state file of the previous release", async () => {
+  await onStage(async ({ act, told, dir }) => {
+    await Deno.writeTextFile(`${dir}/check-r1`, "1 1\n");
+    assertEquals(await act("probe"), "running");
+    await act("monitor", { fall: "3" });
+    await act("monitor", { fall: "3" });
+    assertEquals(told(), "1 1 0");
+    assertEquals(await Deno.readTextFile(`${dir}/check-r1`), "0 0\n");
+  });
+});
+
+Deno.test("init_fail requires rise successes, and an unknown user fails the start", async () => {
+  await onStage(async ({ act, told }) => {
+    const params = { command: "true", init_fail: "true", rise: "2" };
+    await act("start", params);
+    await act("monitor", params);
+    assertEquals(await act("start", { user: "hb-absent" }), "failed user hb-absent does not exist");
+    assertEquals(told(), "0 1");
+  });
+});
+
+Deno.test("a tracked file gives a score, or without a weight passes only with 0", async () => {
+  await onStage(async ({ act, told, dir }) => {
+    const params = { command: "", file: `${dir}/value`, weight: "2" };
+    await act("start", params);
+    await act("start", { ...params, init_file: "3" });
+    await act("start", { ...params, init_file: "4" });
+    await act("start", { ...params, init_file: "4", overwrite: "true" });
+    await act("monitor", { ...params, weight: "0" });
+    for (const text of [" -5\r\n", "0x10", "010", "999", "-127", "text", ""]) {
+      await Deno.writeTextFile(params.file, text);
+      await act("monitor", params);
+    }
+    await act("monitor", { ...params, weight: "0" });
+    await act("monitor", { ...params, file: dir });
+    assertEquals(told(), "0 60 60 80 0 -100 320 160 2530 -2540 0 0 1 -2540");
+  });
+});
+
+Deno.test("default_user applies only if it exists", { ignore: Deno.uid() !== 0 }, async () => {
+  await onStage(async ({ act, told }) => {
+    const runsAs = (user: string) => ({ command: `test "$(id -un)" = ${user}` });
+    await act("start", { ...runsAs("daemon"), default_user: "daemon" });
+    await act("monitor", { ...runsAs("daemon"), default_user: "daemon" });
+    await act("monitor", { ...runsAs("root"), default_user: "hb-absent" });
+    await act("monitor", { ...runsAs("root"), default_user: "daemon", user: "root" });
+    assertEquals(told(), "1 1 1 1");
+  });
+});

@@ -1,0 +1,23 @@
+/** This host as a client: what answers, and why something does not. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { answersOn, getText } from "../../../src/daemon/mod.ts";
+import { freePort } from "./free_port.ts";
+
+Deno.test("a port that answers, its text, a refusal, and nobody", async () => {
+  const port = freePort();
+  const server = Deno.serve(
+    { hostname: "127.0.0.1", port, onListen: () => {} },
+    ({ url }) => new Response("héllo", { status: url.endsWith("/no") ? 503 : 200 }),
+  );
+  const url = `http://127.0.0.1:${port}`;
+  assertEquals(await answersOn("127.0.0.1", port, 60_000), true);
+  assertEquals(await getText(`${url}/`, 60_000), { ok: true, value: "héllo" });
+  assertEquals(await getText(`${url}/no`, 60_000), {
+    ok: false,
+    problem: "the server returned HTTP status 503",
+  });
+  await server.shutdown();
+  assertEquals(await answersOn("127.0.0.1", port, 60_000), false);
+  const nobody = await getText(`${url}/`, 60_000);
+  assertMatch(nobody.ok ? "" : nobody.problem, /refused/i);
+});

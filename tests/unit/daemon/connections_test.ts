@@ -1,0 +1,55 @@
+/** Who may have a connection, and who must go. */
+import { assertEquals } from "@std/assert";
+import { Connections } from "../../../src/daemon/http/connections.ts";
+
+function door(most: number, mostOf: number) {
+  const gone: string[] = [];
+  const clients = new Connections({ most, mostOf: () => mostOf });
+  const come = (name: string, peer = name) => {
+    const client = { peer, disconnect: () => gone.push(name) };
+    return { client, isIn: clients.accept(client) };
+  };
+  return { clients, gone, come };
+}
+
+Deno.test("of one peer the one that has said nothing for the longest makes room", () => {
+  const { clients, gone, come } = door(10, 2);
+  come("a1", "a");
+  come("b1", "b");
+  come("a2", "a");
+  assertEquals(come("a3", "a").isIn, true);
+  assertEquals(gone, ["a1"]);
+  assertEquals(clients.count, 3);
+  assertEquals(clients.rejected, 1);
+});
+
+Deno.test("of all peers together, too", () => {
+  const { gone, come } = door(2, 2);
+  for (const name of ["a", "b", "c", "d"]) come(name);
+  assertEquals(gone, ["a", "b"]);
+});
+
+Deno.test("whoever is being answered stays; where all are, the newcomer is not let in", () => {
+  const { clients, gone, come } = door(2, 2);
+  const [a, b] = [come("a"), come("b")];
+  clients.serve(a.client);
+  assertEquals(come("c").isIn, true);
+  assertEquals(gone, ["b"]);
+  clients.remove(b.client);
+  const d = come("d");
+  assertEquals(gone, ["b", "c"]);
+  clients.serve(d.client);
+  assertEquals(come("e").isIn, false);
+  assertEquals(clients.count, 2);
+  assertEquals(clients.rejected, 3);
+});
+
+Deno.test("one that has been answered is waited for anew", () => {
+  const { clients, gone, come } = door(2, 2);
+  const a = come("a");
+  come("b");
+  clients.serve(a.client);
+  clients.await(a.client);
+  come("c");
+  assertEquals(gone, ["b"]);
+});

@@ -1,0 +1,148 @@
+/** Runs the daemon from source as a single node, in a temporary directory. */
+import { assert } from "@std/assert";
+import { request } from "../../../src/daemon/mod.ts";
+import type { StatusDocument } from "../../../src/views/status/mod.ts";
+
+const ROOM_NEEDS = Deno.uid() === 0 &&
+  await Deno.stat("/usr/lib/ocf/resource.d/heartbeat/Dummy").then(() => true, () => false);
+if (!ROOM_NEEDS) {
+  console.log("skipped: tests of the daemon, because they need root and resource-agents");
+}
+
+export const CONFIG = `
+[cluster]
+name = "test"
+deadtime = "1s"
+keepalive = "200ms"
+initdead = "2s"
+keys = "KEYS"
+[[node]]
+name = "n1"
+[[resource]]
+name = "dummy"
+agent = "ocf:heartbeat:Dummy"
+[status]
+listen = "off"
+`;
+
+export class Room {
+  readonly dir: string;
+  readonly #children: Deno.ChildProcess[] = [];
+
+  constructor(dir: string) {
+    this.dir = dir;
+  }
+
+  get socket(): string {
+    return `${this.dir}/run/hb.sock`;
+  }
+
+  async write(config: string): Promise<void> {
+    await Deno.writeTextFile(
+      `${this.dir}/cluster.toml`,
+      config.replace("KEYS", `${this.dir}/keys`),
+    );
+  }
+
+  start(socket = this.socket, ...options: readonly string[]): Deno.ChildProcess {
+    const script = new URL("../../../main.ts", import.meta.url).pathname;
+    const child = new Deno.Command("setpriv", {
+      // Whatever it decides, it cannot end the machine that the tests run on.
+      args: [
+        "--bounding-set=-sys_boot",
+        "--inh-caps=-sys_boot",
+        Deno.execPath(),
+        "run",
+        "--quiet",
+        "--no-check",
+        "-A",
+        script,
+        "run",
+        `--config=${this.dir}/cluster.toml`,
+        "--node=n1",
+        `--state=${this.dir}/state`,
+        `--socket=${socket}`,
+        ...options,
+      ],
+      stdin: "null",
+      stdout: "null",
+      stderr: "piped",
+    }).spawn();
+    this.#children.push(child);
+    return child;
+  }
+
+  async status(): Promise<StatusDocument | null> {
+    const answer = await request(this.socket, "GET", "/api/v1/status");
+    return answer.ok ? JSON.parse(answer.value.body) : null;
+  }
+
+  /** Waits, thirty seconds at most, for a status that fits. */
+  async until(what: string, fits: (status: StatusDocument) => boolean): Promise<StatusDocument> {
+    for (let round = 0; round < 600; round++) {
+      const status = await this.status();
+      if (status !== null && fits(status)) return status;
+      await new Promise((resolve) => setTimeout(resolve, 50));
+    }
+    throw new Error(`not within 30 s: ${what}`);
+  }
+
+  get isDummyThere(): boolean {
+    try {
+      return Deno.statSync(`${this.dir}/run/agents/Dummy-dummy.state`).isFile;
+    } catch {
+      return false;
+    }
+  }
+
+  async close(): Promise<void> {
+    for (const child of this.#children) {
+      try {
+        child.kill("SIGKILL");
+      } catch {
+        // It has ended.
+      }
+      if (!child.stderr.locked) await child.stderr.cancel();
+      await child.status;
+    }
+    await Deno.remove(this.dir, { recursive: true });
+  }
+}
+
+export const inRoom = (name: string, act: (room: Room) => Promise<void>) =>
+  Deno.test({
+    name,
+    ignore: !ROOM_NEEDS,
+    fn: async () => {
+      const room = new Room(await Deno.makeTempDir());
+      try {
+        const secret = "0123456789abcdef".repeat(4);
+        await Deno.writeTextFile(`${room.dir}/keys`, `k1 ${secret}\n`, { mode: 0o600 });
+        await room.write(CONFIG);
+        await act(room);
+      } finally {
+        await room.close();
+      }
+    },
+  });
+
+export const runs = ({ snapshot }: StatusDocument) => snapshot.units[0]?.holder === "n1";
+
+/** All that it says until it ends, and its exit status. */
+export async function ending(child: Deno.ChildProcess): Promise<{ code: number; said: string }> {
+  const said = await new Response(child.stderr).text();
+  return { code: (await child.status).code, said };
+}
+
+/** Waits until what a daemon has said so far fits; fails when it ends before. */
+export function saidBy(child: Deno.ChildProcess) {
+  const reader = child.stderr.pipeThrough(new TextDecoderStream()).getReader();
+  let text = "";
+  return async (fits: (text: string) => boolean): Promise<void> => {
+    while (!fits(text)) {
+      const { value, done } = await reader.read();
+      assert(!done, text);
+      text += value;
+    }
+  };
+}

@@ -1,0 +1,139 @@
+/** The whole daemon, as a process: one node, no network, a real OCF agent. */
+import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { userWords } from "../../../src/host/facts/host.ts";
+import { request } from "../../../src/daemon/mod.ts";
+import { nagios, type StatusDocument } from "../../../src/views/status/mod.ts";
+import { CONFIG, ending, inRoom, runs, saidBy } from "./daemon_room.ts";
+
+inRoom(
+  "it runs what it should, takes SIGTERM as goodbye, and leaves nothing running",
+  async (room) => {
+    const child = room.start();
+    await room.until("the resource runs", runs);
+    assert(room.isDummyThere);
+    const body = { name: "note", value: "1" };
+    assert((await request(room.socket, "POST", "/control/property", body)).ok);
+    const { events } = await room.until(
+      "the command is told",
+      ({ events }) => events.some(({ event }) => event.kind === "setting"),
+    );
+    const told = events.flatMap(({ event }) => event.kind === "setting" ? [event.user] : []);
+    assertEquals(told, [userWords(Deno.uid()!)]);
+    child.kill("SIGTERM");
+    const { code, said } = await ending(child);
+    assertEquals([code, room.isDummyThere], [0, false], said);
+    assertEquals((await request(room.socket, "GET", "/")).ok, false);
+  },
+);
+
+inRoom(
+  "killed, it leaves what it ran; started again, it adopts that and is younger",
+  async (room) => {
+    const first = room.start();
+    const before = await room.until("the resource runs", runs);
+    first.kill("SIGKILL");
+    await first.status;
+    assert(room.isDummyThere);
+    const { mtime } = Deno.statSync(`${room.dir}/run/agents/Dummy-dummy.state`);
+    const second = room.start();
+    const after = await room.until("it is adopted", runs);
+    assert(after.snapshot.generation > before.snapshot.generation);
+    assertEquals(Deno.statSync(`${room.dir}/run/agents/Dummy-dummy.state`).mtime, mtime);
+    second.kill("SIGTERM");
+    assertEquals((await ending(second)).code, 0);
+  },
+);
+
+inRoom(
+  "a bad file at SIGHUP is refused with all that is wrong, a good one is taken",
+  async (room) => {
+    const child = room.start();
+    await room.until("the resource runs", runs);
+    const said = saidBy(child);
+    await room.write(CONFIG.replace("deadtime", "deadtyme").replace("200ms", "soon"));
+    child.kill("SIGHUP");
+    await said((text) => text.includes("active configuration is unchanged"));
+    await said((text) => text.includes("deadtyme") && text.includes('"soon"'));
+    assertEquals((await room.until("it still runs", runs)).deadtime, 1000);
+    await room.write(CONFIG.replace('deadtime = "1s"', 'deadtime = "1500ms"'));
+    child.kill("SIGHUP");
+    await room.until("the new deadtime is in force", ({ deadtime }) => deadtime === 1500);
+    child.kill("SIGTERM");
+    await said((text) => text.includes("left the cluster: handover complete"));
+    assertEquals((await child.status).code, 0);
+  },
+);
+
+inRoom("a file with faults keeps it from starting, and all of them are said", async (room) => {
+  await room.write(CONFIG.replace("keepalive", "keepalife").replace('"1s"', '"soon"'));
+  const { code, said } = await ending(room.start());
+  assertEquals(code, 78);
+  assertMatch(said, /cluster\.toml:\d+:\d+: error: .*keepalife/);
+  assertStringIncludes(said, "soon");
+});
+
+inRoom("a second daemon on the same state is refused, and the first goes on", async (room) => {
+  const first = room.start();
+  await room.until("the resource runs", runs);
+  const { code, said } = await ending(room.start(`${room.dir}/other.sock`));
+  assertEquals(code, 1);
+  assertStringIncludes(said, "another hb daemon is using state directory");
+  await room.until("the first still runs it", runs);
+  first.kill("SIGTERM");
+  assertEquals((await ending(first)).code, 0);
+});
+
+const PROMOTABLE = `${CONFIG}
+[[resource]]
+name = "st"
+agent = "ocf:heartbeat:Stateful"
+monitor = "1s"
+[[clone]]
+name = "st-clone"
+of = "st"
+promotable = true
+`;
+
+inRoom(
+  "an agent says by Pacemaker's tools how well it would do promoted, and is told of attributes",
+  async (room) => {
+    await room.write(PROMOTABLE);
+    const child = room.start();
+    const score = ({ snapshot }: StatusDocument) =>
+      snapshot.nodes[0]?.attributes.transient["master-st"];
+    // Stateful says 5 when it is started, 10 when it is promoted.
+    await room.until("it is promoted for its score", (status) => score(status) === "10");
+    const call = async (tool: string, ...args: readonly string[]) => {
+      const { code, stdout } = await new Deno.Command(`${room.dir}/run/bin/${tool}`, {
+        args: [...args],
+        env: { HB_NODE: "n1", HB_SOCKET: room.socket },
+        stderr: "null",
+      }).output();
+      return `${new TextDecoder().decode(stdout).trim()} [${code}]`;
+    };
+    assertEquals(await call("crm_attribute", "-N", "n1", "-p", "st", "-Gq"), "10 [0]");
+    assertEquals(await call("attrd_updater", "-n", "pingd", "-U", "a b'c\"d"), " [0]");
+    assertEquals(
+      await call("attrd_updater", "-n", "pingd", "-Q"),
+      `name="pingd" host="n1" value="a b'c"d" [0]`,
+    );
+    assertEquals(await call("crm_attribute", "-N", "n1", "-n", "none", "-G"), " [105]");
+    assertEquals(
+      await call("crm_resource", "-W", "-r", "st"),
+      "resource st is running on: n1 Promoted [0]",
+    );
+    child.kill("SIGTERM");
+    assertEquals((await ending(child)).code, 0);
+    assertEquals(await call("crm_node", "-l"), " [102]", "nobody answers");
+  },
+);
+
+inRoom("a file that is changed but not loaded is a warning until the reload", async (room) => {
+  const child = room.start();
+  const isWarned = (status: StatusDocument) => /file not loaded on n1/.test(nagios(status).line);
+  assert(!isWarned(await room.until("the resource runs", runs)));
+  await room.write(`${CONFIG}# A change.\n`);
+  assertEquals(nagios(await room.until("the status warns", isWarned)).code, 1);
+  child.kill("SIGHUP");
+  await room.until("the warning ends", (status) => !isWarned(status));
+});

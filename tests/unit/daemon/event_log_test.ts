@@ -1,0 +1,73 @@
+import { assert, assertEquals } from "@std/assert";
+import { EventLog } from "../../../src/daemon/log/event_log.ts";
+import { nodeName } from "../../../src/model/mod.ts";
+import { eventually } from "./etcd_members.ts";
+
+const linesIn = async (path: string): Promise<readonly string[]> =>
+  (await Deno.readTextFile(path).catch(() => "")).split("\n").filter((line) => line !== "");
+
+/** The file stays open for as long as the daemon lives. */
+const OPEN = { sanitizeResources: false };
+
+Deno.test(
+  "events outlive the daemon, and begin a new file where the old one is large",
+  OPEN,
+  async () => {
+    const directory = await Deno.makeTempDir();
+    const [path, old] = [`${directory}/history.jsonl`, `${directory}/history.jsonl.old`];
+    try {
+      const first = new EventLog(directory, nodeName("n1"), () => {});
+      assertEquals(first.add({ kind: "left" }, 1).level, "info");
+      await eventually("it is written", async () => (await linesIn(path)).length === 1);
+      assertEquals(JSON.parse((await linesIn(path))[0]!).event, { kind: "left" });
+
+      await Deno.truncate(path, 5_000_000);
+      const next = new EventLog(directory, nodeName("n1"), () => {});
+      next.add({ kind: "left" }, 2);
+      await eventually("a new file", async () => (await linesIn(path)).length === 1);
+      assert((await Deno.stat(old)).size >= 5_000_000);
+      assertEquals(next.list().length, 1);
+    } finally {
+      await Deno.remove(directory, { recursive: true });
+    }
+  },
+);
+
+Deno.test("where it cannot be written that is said once, and the status has the events", async () => {
+  const said: string[] = [];
+  const log = new EventLog("/nowhere", nodeName("n1"), (text) => said.push(text));
+  log.add({ kind: "left" }, 1);
+  log.add({ kind: "left" }, 2);
+  await eventually("the warning", () => said.length > 0);
+  assertEquals([said.length, log.list().length], [1, 2]);
+});
+
+Deno.test("the tail of the history includes the events that could not be written", async () => {
+  const log = new EventLog("/nowhere", nodeName("n1"), () => {});
+  log.add({ kind: "left" }, 1);
+  const { lines } = await log.tail();
+  assertEquals(lines.map((line) => JSON.parse(line).at), [1]);
+  await log.idle();
+});
+
+Deno.test(
+  "the tail spans both files, has each line once, and reports a truncation",
+  OPEN,
+  async () => {
+    const directory = await Deno.makeTempDir();
+    try {
+      await Deno.writeTextFile(`${directory}/history.jsonl.old`, "one\n");
+      await Deno.writeTextFile(`${directory}/history.jsonl`, "two\n");
+      const log = new EventLog(directory, nodeName("n1"), () => {});
+      log.add({ kind: "left" }, 3);
+      await log.idle();
+      const [, three = ""] = await linesIn(`${directory}/history.jsonl`);
+      assertEquals(await log.tail(), { lines: ["one", "two", three], truncated: false });
+      assertEquals(await log.tail(three.length + 6), { lines: ["two", three], truncated: true });
+      await Deno.writeTextFile(`${directory}/history.jsonl.old`, `${"x".repeat(600_000)}\none\n`);
+      assertEquals(await log.tail(), { lines: ["one", "two", three], truncated: true });
+    } finally {
+      await Deno.remove(directory, { recursive: true });
+    }
+  },
+);

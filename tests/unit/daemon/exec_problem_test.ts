@@ -1,0 +1,129 @@
+/** Agents that cannot be executed, or not be asked just now: which says nothing of the service. */
+import { assertEquals } from "@std/assert";
+import { invocationOf, meaningOf, type Outcome } from "../../../src/engine/executor/mod.ts";
+import { wasAwaitingSystemd } from "../../../src/engine/executor/agent/systemd_scripts.ts";
+import type { AgentAction } from "../../../src/model/mod.ts";
+import { runProgram } from "../../../src/host/process/program.ts";
+import { runOperation } from "../../../src/daemon/agent/run_agent.ts";
+import { HOST, operation } from "../engine/executor/agents.ts";
+
+async function inFolder(act: (dir: string) => Promise<void>): Promise<void> {
+  const dir = await Deno.makeTempDir();
+  try {
+    await act(dir);
+  } finally {
+    await Deno.remove(dir, { recursive: true });
+  }
+}
+
+const words = (agent: string, action: AgentAction, outcome: Outcome): string => {
+  const { resource } = operation(agent, action);
+  const { verdict, status, reason } = meaningOf(resource.agent, action, outcome);
+  return `${verdict} ${status} ${reason}`.trim();
+};
+
+/** What is at fault in a script, and what is said of it where F is the file. */
+const BROKEN: readonly (readonly [fault: string, text: string, mode: number, said: string])[] = [
+  ["no run bit", "#!/bin/sh\n", 0o644, "4 F is not executable; run: chmod 755 F"],
+  ["no interpreter", "#!/no/sh -e\n", 0o755, "5 F needs /no/sh, which is missing; install it"],
+  [
+    "no interpreter for env",
+    "#!/usr/bin/env -S no-such-python -u\n",
+    0o755,
+    "5 F needs no-such-python, which is missing; install it",
+  ],
+  ...["#!/bin/sh\r\n", "#!/bin/sh -e\r\nexit 0\r\n", "#!/usr/bin/env sh\r\n"].map((text) =>
+    [
+      `Windows' line ends (${JSON.stringify(text)})`,
+      text,
+      0o755,
+      "5 F has Windows line endings; run: sed -i 's/\\r$//' F",
+    ] as const
+  ),
+  ["another machine's program", "\x7fELF\x02", 0o755, "5 F cannot be executed: Exec format error"],
+];
+
+for (const [fault, text, mode, said] of BROKEN) {
+  Deno.test(`an agent with ${fault} is not installed, with the file and the cause`, () =>
+    inFolder(async (dir) => {
+      const file = `${dir}/agent`;
+      await Deno.writeTextFile(file, text, { mode });
+      const outcome = await runOperation(operation("lsb:agent", "probe"), {
+        ...HOST,
+        initDir: dir,
+      });
+      assertEquals(words("lsb:agent", "probe", outcome), `stopped ${said.replaceAll("F", file)}`);
+    }));
+}
+
+Deno.test("an agent's own exit status 127, 126, 2 or end by a signal stays its own", () =>
+  inFolder(async (dir) => {
+    const host = { ...HOST, initDir: dir };
+    for (const end of ["exit 127", "exit 126", "exit 2", "kill -USR2 $$"]) {
+      await Deno.writeTextFile(`${dir}/agent`, `#!/bin/sh\n${end}\n`, { mode: 0o755 });
+      const { kind } = await runOperation(operation("lsb:agent", "start"), host);
+      assertEquals(kind, "exited", end);
+    }
+  }));
+
+Deno.test("an init script that fails to stop what is stopped has stopped it; others have not", () =>
+  inFolder(async (dir) => {
+    const host = { ...HOST, initDir: dir, heartbeatDir: dir };
+    const stop = async (agent: string, status: string) => {
+      const text = `#!/bin/sh\n[ "$1" = status ] || exit 1\n${status}\n`;
+      await Deno.writeTextFile(`${dir}/agent`, text, { mode: 0o755 });
+      return words(agent, "stop", await runOperation(operation(agent, "stop"), host)).split(" ")[0];
+    };
+    assertEquals(await stop("lsb:agent", "exit 1"), "done");
+    assertEquals(await stop("lsb:agent", "exit 3"), "done");
+    assertEquals(await stop("lsb:agent", "exit 0"), "failed");
+    assertEquals(await stop("lsb:agent", "echo 'Usage: agent start|stop'; exit 1"), "failed");
+    assertEquals(await stop("heartbeat:agent", "echo it is stopped"), "done");
+    assertEquals(await stop("heartbeat:agent", "echo running"), "failed");
+    assertEquals(await stop("heartbeat:agent", "exit 1"), "failed");
+    await Deno.writeTextFile(`${dir}/agent`, "#!/bin/sh\necho no config file; exit 1\n");
+    const aborted = await runOperation(operation("lsb:agent", "stop"), host);
+    assertEquals(words("lsb:agent", "stop", aborted), "failed 1 no config file");
+  }));
+
+/** Stands in for systemctl: while the file `busy` is there systemd does not answer. */
+const SYSTEMCTL = `#!/bin/sh
+dir=\${0%/*}
+echo "$*" >>$dir/asked
+[ ! -e $dir/busy ] || { echo "Failed to connect to bus: Connection refused" >&2; exit 1; }
+case "$*" in
+  *start*bad*) echo "Job for bad.service failed because of it." >&2; exit 1 ;;
+  *" stop "*) : >$dir/stopped ;;
+  *show*) [ ! -e $dir/stopped ] || exec echo ActiveState=inactive
+    printf 'LoadState=loaded\\nActiveState=active\\nSubState=running\\nResult=success\\n' ;;
+esac
+`;
+
+Deno.test("systemd is asked again while it does not answer, and a job that failed has failed", () =>
+  inFolder(async (dir) => {
+    await Deno.writeTextFile(`${dir}/systemctl`, SYSTEMCTL, { mode: 0o755 });
+    const call = async (unit: string, action: AgentAction, timeout: number) => {
+      const { programs, args, env } = invocationOf(operation(unit, action), HOST)!;
+      const script = args.map((each) => each.replace("/run/systemd/system", dir));
+      const invocation = { programs, args: script, env: { ...env, PATH: `${dir}:/usr/bin:/bin` } };
+      const outcome = await runProgram(invocation, { timeout });
+      if (outcome.kind === "timedOut") assertEquals(wasAwaitingSystemd(outcome.output), true);
+      return words(unit, action, outcome);
+    };
+    for (const action of ["probe", "monitor", "start", "stop"] as const) {
+      await Deno.writeTextFile(`${dir}/busy`, "");
+      const answer = call("systemd:web", action, 20_000);
+      setTimeout(() => Deno.removeSync(`${dir}/busy`), 500);
+      const good = action === "start" || action === "stop" ? "done 0" : "running 0";
+      assertEquals(await answer, good, action);
+    }
+    assertEquals(
+      await call("systemd:bad", "start", 20_000),
+      "failed 1 Job for bad.service failed because of it.",
+    );
+    await Deno.writeTextFile(`${dir}/busy`, "");
+    assertEquals(
+      await call("systemd:web", "monitor", 3000),
+      "failed null systemd is not responding: Failed to connect to bus: Connection refused",
+    );
+  }));

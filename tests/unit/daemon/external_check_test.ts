@@ -1,0 +1,167 @@
+/** External health checks on two real engines, with scripted check results. */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { firewallAdvice } from "../../../src/daemon/checks/external/firewall_advice.ts";
+import { Rounds } from "../../../src/daemon/checks/external/rounds.ts";
+import { externalTargets } from "../../../src/daemon/checks/external/targets.ts";
+import { readFirewall } from "../../../src/host/facts/firewalld.ts";
+import { ok, refuse } from "../../../src/base/mod.ts";
+import type { CheckResult, NodeName } from "../../../src/model/mod.ts";
+import type { Snapshot } from "../../../src/engine/node/mod.ts";
+import { alertOf } from "../../../src/views/status/events/alert.ts";
+import { renderMetrics } from "../../../src/views/status/metrics/metrics.ts";
+import { nagios } from "../../../src/views/status/text/nagios.ts";
+import { clusterConfig, type Shape } from "../../support/cluster_config.ts";
+import { Rig, WEB } from "../engine/node/rig.ts";
+import { documentOf, n1, n2, web } from "../views/status/documents.ts";
+
+const PASSED: CheckResult = { verdict: "passed", cause: null, detail: "status 200" };
+const FAILED: CheckResult = { verdict: "failed", cause: "unreachable", detail: "no route" };
+const UNKNOWN: CheckResult = { verdict: "unknown", cause: "exhausted", detail: "stalled" };
+
+const shapeWith = (check: string): Shape => ({
+  nodes: 2,
+  ...WEB,
+  resource: {
+    vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.9/24 FD00:0::9/64" }'],
+    nginx: ['agent = "systemd:nginx"', `check = { ${check} }`],
+  },
+});
+const CONFIG = clusterConfig(shapeWith('http = "http://10.0.0.9/?key=secret"'));
+
+class Pair {
+  readonly rig: Rig = Rig.settled({ nodes: 2, ...WEB });
+  #results: readonly CheckResult[] = [];
+  readonly rounds: readonly Rounds[] = [n1, n2].map((name, index) => {
+    const rounds = new Rounds(name, {
+      snapshot: () => this.snapshot(name),
+      report: (report) => this.rig.tell(name, { kind: "externalChecks", report }),
+    }, {
+      run: () => Promise.resolve(this.#results[index]!),
+      advise: ({ port }) => Promise.resolve(`Open ${port} on ${name}`),
+    });
+    rounds.configure(CONFIG);
+    return rounds;
+  });
+
+  snapshot(name: NodeName): Snapshot {
+    return this.rig.daemons.get(name)!.node.snapshot(this.rig.now);
+  }
+
+  nagios(name: NodeName): string {
+    return nagios(documentOf(this.snapshot(name))).line;
+  }
+
+  get alerts(): readonly string[] {
+    return [n1, n2].flatMap((name) =>
+      this.rig.reports(name).map((event) => alertOf(event, this.snapshot(name))?.facts ?? {})
+    ).map(({ node, task, rc }) => `${node} ${task} ${rc}`);
+  }
+
+  /** Runs rounds with these results on n1 and n2. */
+  async run(count: number, ...results: readonly CheckResult[]): Promise<void> {
+    this.#results = results;
+    for (let round = 0; round < count; round += 1) {
+      for (const rounds of this.rounds) await rounds.run();
+      this.rig.run(100);
+    }
+  }
+}
+
+Deno.test("a blocked port warns on every node, alerts once and moves nothing", async () => {
+  const pair = new Pair();
+  await pair.run(8, PASSED, FAILED);
+  for (const name of [n1, n2]) {
+    assertStringIncludes(
+      pair.nagios(name),
+      "CLUSTER WARN: External health check failed: nginx (http://10.0.0.9/) passes on n1 but " +
+        "fails from n2 (no route), so clients may be unable to reach it. Open 80 on n1",
+    );
+    assertStringIncludes(
+      renderMetrics(documentOf(pair.snapshot(name))),
+      'hb_external_check_failed{resource="nginx",node="n1"} 1',
+    );
+  }
+  const reports = (): number =>
+    [n1, n2].flatMap((name) => pair.rig.effects(name, "send")).filter(({ says }) =>
+      says === "report"
+    ).length;
+  const sent = reports();
+  for (const rounds of pair.rounds) rounds.configure(CONFIG);
+  await pair.run(3, PASSED, FAILED);
+  await pair.run(3, UNKNOWN, UNKNOWN);
+  assertEquals(reports(), sent);
+  await pair.run(2, PASSED, PASSED);
+  for (const name of [n1, n2]) assertStringIncludes(pair.nagios(name), "CLUSTER OK");
+  assertEquals(pair.alerts, ["n1 external-check 1", "n1 external-check 0"]);
+  assertEquals(pair.rig.runsOn(n1), ["vip", "nginx"]);
+});
+
+Deno.test("an outage, a stalled standby and brief failures cause no warning", async () => {
+  const pair = new Pair();
+  await pair.run(8, FAILED, FAILED);
+  await pair.run(1, PASSED, FAILED);
+  await pair.run(8, PASSED, UNKNOWN);
+  for (let flap = 0; flap < 3; flap += 1) {
+    await pair.run(1, PASSED, PASSED);
+    await pair.run(2, PASSED, FAILED);
+  }
+  assertEquals(pair.alerts, []);
+});
+
+Deno.test("a move ends the warning and does not pass it to the new node", async () => {
+  const pair = new Pair();
+  await pair.run(8, PASSED, FAILED);
+  assertEquals(pair.rig.ask(n1, { kind: "move", unit: web, to: n2 }), null);
+  pair.rig.run(1000);
+  assertEquals(pair.rig.runsOn(n2), ["vip", "nginx"]);
+  assertStringIncludes(pair.nagios(n2), "CLUSTER OK");
+  await pair.run(2, FAILED, PASSED);
+  assert(!pair.alerts.includes("n2 external-check 1"));
+  await pair.run(6, FAILED, PASSED);
+  assertStringIncludes(pair.nagios(n1), "Open 80 on n2");
+});
+
+Deno.test("maintenance suspends external checks", async () => {
+  for (const node of [n1, null]) {
+    const pair = new Pair();
+    assertEquals(pair.rig.ask(n1, { kind: "maintenance", node, on: true }), null);
+    await pair.run(8, PASSED, FAILED);
+    assert(!pair.alerts.includes("n1 external-check 1"));
+  }
+});
+
+Deno.test("only a check that names a virtual IP runs externally", () => {
+  const ports = (check: string): readonly number[] =>
+    externalTargets(clusterConfig(shapeWith(check)), n2).map(({ endpoint }) => endpoint.port);
+  assertEquals(ports('http = "https://10.0.0.9/"'), [443]);
+  assertEquals(ports('tcp = "[fd00::0:9]:25"'), [25]);
+  assertEquals(ports('http = "http://127.0.0.1/"'), []);
+  assertEquals(ports('command = ["/bin/ping", "10.0.0.9"]'), []);
+});
+
+Deno.test("the advice names the interface's zone and only the missing rules", async () => {
+  const zones =
+    "public\n  ports: 25/tcp\ndmz\n  interfaces: eth1\n  services: http\n  ports: 25/udp";
+  const firewall = await readFirewall({
+    runTool: (argv) =>
+      Promise.resolve({
+        status: 0,
+        output: argv.includes("--get-default-zone")
+          ? "public"
+          : zones + (argv.includes("--permanent") ? " 443/tcp" : ""),
+      }),
+    readFile: () => Promise.resolve(ok('<port protocol="tcp" port="80"/>')),
+  }, "tcp");
+  const eth1 = { name: "eth1", up: true, broadcast: true, addresses: ["10.0.0.9/24"] };
+  const advice = (port: number, rules = firewall): string =>
+    firewallAdvice(n1, { host: "10.0.0.9", port }, rules, [eth1]);
+  assertEquals(
+    advice(25),
+    "Port 25/tcp is closed in firewalld zone dmz. On n1, run: firewall-cmd --zone=dmz " +
+      "--add-port=25/tcp && firewall-cmd --permanent --zone=dmz --add-port=25/tcp",
+  );
+  assert(advice(443).endsWith("run: firewall-cmd --zone=dmz --add-port=443/tcp"));
+  assertStringIncludes(advice(80), "has an accept rule in firewalld zone dmz");
+  assertStringIncludes(advice(80, null), "firewalld is not running on n1");
+  assertEquals(advice(80, refuse("timed out")), "Cannot check the firewall on n1: timed out");
+});

@@ -1,0 +1,56 @@
+/** A failed health check, from the real attempt to the status and the alert agent. */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { Alerts } from "../../../src/daemon/alert/alerts.ts";
+import { runCheck } from "../../../src/daemon/checks/probe/run_check.ts";
+import { alertOf, renderText } from "../../../src/views/status/mod.ts";
+import { dummy, ExecutorRig, OK } from "../engine/executor/executor_rig.ts";
+import { clusterConfig } from "../../support/cluster_config.ts";
+import { documentOf, n1, on, resource, snapshotOf, unit } from "../views/status/documents.ts";
+import { eventually } from "./namespaces.ts";
+
+/** The resource's monitor has an interval of 10 s. */
+async function failed(): Promise<ExecutorRig> {
+  const check = {
+    command: ["false", "hunter2"],
+    interval: 2000,
+    timeout: 30_000,
+    rise: 1,
+    fall: 1,
+  };
+  const rig = new ExecutorRig([dummy("a", { check })]).tick().end(OK).tick().clear();
+  const checkResult = await runCheck(check);
+  return rig.end({ kind: "exited", status: 0, output: "", notes: [], checkResult });
+}
+
+Deno.test("the failed action of a health check has the check's own interval", async () => {
+  const { lastFailure } = (await failed()).of("a");
+  const units = [unit([resource("a", "lsb:a", [on(n1, "failed", { lastFailure })])])];
+  assertStringIncludes(
+    renderText(documentOf({ units }), {}).join("\n"),
+    "a 2s-interval health check on n1 returned 'error'",
+  );
+});
+
+Deno.test("an alert agent receives one alert for a failed health check", async () => {
+  const [alert, ...others] = (await failed()).events
+    .flatMap((event) => alertOf(event, snapshotOf()) ?? []);
+  assert(alert !== undefined && others.length === 0);
+  const directory = await Deno.makeTempDir();
+  try {
+    const agent = `${directory}/agent`;
+    // The agent fails on purpose, because only a failure reports its end.
+    const script =
+      '#!/bin/sh\necho "$CRM_alert_rsc $CRM_alert_task $CRM_alert_rc $CRM_alert_desc" >"$0.out"\nexit 1\n';
+    await Deno.writeTextFile(agent, script, { mode: 0o755 });
+    const more = [`[[alert]]\nname = "log"\ncommand = "${agent}"`];
+    let hasEnded = false;
+    new Alerts(() => hasEnded = true).tell(alert, clusterConfig({ nodes: 2, more }).alerts);
+    await eventually(() => hasEnded);
+    assertEquals(
+      await Deno.readTextFile(`${agent}.out`),
+      "a monitor 1 error (health check false failed: exit status 1)\n",
+    );
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+});

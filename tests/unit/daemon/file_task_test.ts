@@ -1,0 +1,53 @@
+/** Staging and installing cluster.toml in a real directory. */
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { hashOfText } from "../../../src/config/mod.ts";
+import { runFileTask } from "../../../src/daemon/core/file_task.ts";
+
+const LOADER = { validate: () => Promise.resolve(null), reload: () => Promise.resolve(null) };
+const STAGE = { action: "stage", text: "new", replaces: [hashOfText("old")] } as const;
+const INSTALL = { ...STAGE, action: "install", backup: ".old" } as const;
+
+function test(name: string, run: (path: string, files: () => unknown) => Promise<void>): void {
+  Deno.test(name, async () => {
+    const directory = await Deno.makeTempDir();
+    const read = ({ name }: Deno.DirEntry) => [name, Deno.readTextFileSync(`${directory}/${name}`)];
+    try {
+      await Deno.writeTextFile(`${directory}/f`, "old");
+      await run(
+        `${directory}/f`,
+        () => Object.fromEntries([...Deno.readDirSync(directory)].map(read)),
+      );
+    } finally {
+      await Deno.remove(directory, { recursive: true });
+    }
+  });
+}
+
+test("a discarded change leaves no file", async (path, files) => {
+  await runFileTask(STAGE, path, LOADER);
+  assertEquals(files(), { f: "old", "f.staged": "new" });
+  await runFileTask({ action: "discard" }, path, LOADER);
+  assertEquals(files(), { f: "old" });
+});
+
+test("an installation keeps a backup, the mode and a symbolic link", async (path, files) => {
+  await Deno.chmod(path, 0o640);
+  await Deno.symlink(path, `${path}-link`);
+  assertEquals((await runFileTask(INSTALL, `${path}-link`, LOADER)).problem, null);
+  assertEquals(files(), { f: "new", "f-link": "new", "f.old": "old" });
+  assertEquals((await Deno.stat(path)).mode! & 0o777, 0o640);
+});
+
+test("an edit before or during the installation is kept", async (path) => {
+  const validate = () => Deno.writeTextFile(path, "edited").then(() => null);
+  for (const loader of [{ ...LOADER, validate }, LOADER]) {
+    assertStringIncludes((await runFileTask(INSTALL, path, loader)).problem ?? "", "manual edit");
+    assertEquals(await Deno.readTextFile(path), "edited");
+  }
+});
+
+test("a failed reload restores the file", async (path) => {
+  const loader = { ...LOADER, reload: () => Promise.resolve("refused") };
+  assertEquals((await runFileTask(INSTALL, path, loader)).problem, "refused");
+  assertEquals(await Deno.readTextFile(path), "old");
+});

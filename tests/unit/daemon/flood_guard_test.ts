@@ -1,0 +1,37 @@
+import { assertEquals } from "@std/assert";
+import { FLOOD_LASTS, FloodGuard } from "../../../src/daemon/link/flood_guard.ts";
+import { instant } from "../../../src/model/mod.ts";
+
+/** How many foreign datagrams at one moment are a flood; null: not even many. */
+function floodOf(guard: FloodGuard, at: number): number | null {
+  for (let count = 1; count <= 10_000; count += 1) {
+    if (guard.note("10.0.0.9", false, instant(at))) return count;
+  }
+  return null;
+}
+
+Deno.test("a thousand foreign datagrams within a second are a flood, spread over two they are not", () => {
+  const guard = new FloodGuard(["10.0.0.1"]);
+  for (let at = 0; at < 10_000; at += 2) {
+    assertEquals(guard.note("10.0.0.9", false, instant(at)), false);
+  }
+  assertEquals(floodOf(guard, 20_000), 1000);
+  assertEquals(guard.senders, ["10.0.0.1"]);
+});
+
+Deno.test("where no peer is known yet nobody is shut out", () => {
+  const guard = new FloodGuard([]);
+  assertEquals(floodOf(guard, 0), null);
+  guard.note("10.0.0.2", true, instant(0));
+  assertEquals(floodOf(guard, 0), 1);
+  assertEquals(guard.senders, ["10.0.0.2"]);
+});
+
+Deno.test("it is over once the kernel has little to throw away", () => {
+  const guard = new FloodGuard(["10.0.0.1"]);
+  assertEquals([0, FLOOD_LASTS - 1, FLOOD_LASTS].map((dropped) => guard.isOver(dropped)), [
+    true,
+    true,
+    false,
+  ]);
+});

@@ -1,0 +1,33 @@
+/** A real configuration history in a temporary directory. */
+import { libc } from "../../../src/host/system/libc.ts";
+import { ConfigHistory } from "../../../src/daemon/state/config_history.ts";
+import { nodeName, type Revision } from "../../../src/model/mod.ts";
+
+// The library stays open, which would count as a leak inside a test.
+libc();
+
+export const revisionOf = (number: number, changes: Partial<Revision> = {}): Revision => ({
+  number,
+  digest: `d${number}`,
+  parent: number === 1 ? null : `d${number - 1}`,
+  who: "alice (uid 1001)",
+  node: nodeName("n2"),
+  when: 1_700_000_000_000,
+  what: `change ${number}`,
+  ...changes,
+});
+
+export class HistoryRig {
+  readonly state: string = Deno.makeTempDirSync();
+  readonly directory: string = `${this.state}/config-history`;
+  readonly warnings: string[] = [];
+
+  /** Each call simulates a new daemon. */
+  open(limits?: { readonly revisions: number; readonly bytes: number }): ConfigHistory {
+    return new ConfigHistory(this.state, "/c.toml", (text) => this.warnings.push(text), limits);
+  }
+
+  [Symbol.dispose](): void {
+    Deno.removeSync(this.state, { recursive: true });
+  }
+}

@@ -1,0 +1,87 @@
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { withLegacyDirectories } from "../../../src/daemon/core/legacy_instance.ts";
+import { type DaemonPaths, pathsOf } from "../../../src/daemon/core/paths.ts";
+import { wallNow } from "../../../src/host/system/clock.ts";
+import { openState } from "../../../src/daemon/state/state.ts";
+// The executable of 0af3ec1 wrote these files after `hb standby n1`.
+import config from "../../system/upgrade/state_0af3ec1/config.json.txt" with { type: "text" };
+import generation from "../../system/upgrade/state_0af3ec1/generation.txt" with { type: "text" };
+import state from "../../system/upgrade/state_0af3ec1/state.json.txt" with { type: "text" };
+
+const WEB: string = JSON.parse(config).inForce;
+const EDITED = `# Edited.\n${WEB}`;
+
+class Host {
+  readonly root = Deno.makeTempDirSync();
+  readonly log: string[] = [];
+
+  constructor(files: Readonly<Record<string, string>>) {
+    this.write("lib/hb", "config.json", config);
+    this.write("lib/hb", "state.json", state);
+    this.write("lib/hb", "generation", generation);
+    for (const [name, text] of Object.entries(files)) {
+      this.write("etc", `${name}.toml`, text);
+      if (name !== "cluster") Deno.mkdirSync(`${this.root}/lib/hb-${name}`);
+    }
+  }
+
+  write(directory: string, name: string, text: string): void {
+    Deno.mkdirSync(`${this.root}/${directory}`, { recursive: true });
+    Deno.writeTextFileSync(`${this.root}/${directory}/${name}`, text);
+  }
+
+  async paths(name: string, isOldSystemd = true): Promise<DaemonPaths> {
+    const options = { config: `${this.root}/etc/${name}.toml`, version: "v" };
+    const own = {
+      state: `${this.root}/lib/hb-${name}`,
+      socket: `${this.root}/run/hb-${name}/hb.sock`,
+    };
+    const log = (text: string): void => void this.log.push(text);
+    const paths = pathsOf({ ...options, ...own });
+    return pathsOf({ ...own, ...await withLegacyDirectories(options, paths, isOldSystemd, log) });
+  }
+
+  /** Opens the state as the instance does. @returns true if it finds the release's standby. */
+  async inherits(name: string, isOldSystemd = true): Promise<boolean> {
+    const opened = await openState((await this.paths(name, isOldSystemd)).state, wallNow());
+    assert(opened.ok);
+    await opened.value.store.close();
+    assertEquals(opened.value.problems, []);
+    return JSON.stringify(opened.value.saved).includes("standby/n1");
+  }
+
+  [Symbol.dispose](): void {
+    Deno.removeSync(this.root, { recursive: true });
+  }
+}
+
+Deno.test("of two instances, only the one that wrote the release's state opens it", async () => {
+  for (const web of [WEB, EDITED]) {
+    for (const db of [WEB.replace("web", "db"), WEB.replace("n2", "n3")]) {
+      using host = new Host({ web, db });
+      assertEquals(await Promise.all([host.inherits("db"), host.inherits("web")]), [false, true]);
+      assertEquals((await host.paths("web")).runtime, `${host.root}/run/hb`);
+      assertEquals((await host.paths("db")).runtime, `${host.root}/run/hb-db`);
+    }
+  }
+});
+
+Deno.test("an instance keeps the state with an invalid file and after a systemd upgrade", async () => {
+  using host = new Host({ web: WEB, copy: WEB });
+  assert(await host.inherits("web"));
+  host.write("etc", "web.toml", "[");
+  assertEquals([await host.inherits("web", false), await host.inherits("copy")], [true, false]);
+});
+
+Deno.test("an instance does not open state that may belong to hb.service", async () => {
+  using host = new Host({ cluster: WEB, web: EDITED });
+  assertEquals([await host.inherits("web"), host.log], [false, []]);
+  using ambiguous = new Host({ cluster: EDITED, web: EDITED });
+  assertEquals(await ambiguous.inherits("web"), false);
+  assertMatch(ambiguous.log.join(), /Ambiguous state directory.*cluster\.toml/);
+});
+
+Deno.test("an instance with a newer systemd, or with its own state, keeps its directory", async () => {
+  using host = new Host({ web: WEB });
+  assertEquals([await host.inherits("web", false), await host.inherits("web")], [false, false]);
+});

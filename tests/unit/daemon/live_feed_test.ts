@@ -1,0 +1,129 @@
+/** The stream of changes, over real connections. */
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { LiveFeed } from "../../../src/daemon/http/live_feed.ts";
+import { HttpServer, NOBODY } from "../../../src/daemon/http/server.ts";
+import { eventually } from "./etcd_members.ts";
+
+const UPDATE = { version: "1", time: "now", state: "ok", title: "t", icon: "i", main: "web on n1" };
+
+/** Serves the feed, and counts how often the status was made. */
+async function playing(act: (play: Play) => Promise<void>, most = 10): Promise<void> {
+  const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const play: Play = {
+    port: listener.addr.port,
+    main: "web on n1",
+    made: 0,
+    close: () => server.close(),
+  };
+  const feed = new LiveFeed(
+    () => ({ ...UPDATE, main: play.main, time: `${++play.made}` }),
+    20,
+    200,
+  );
+  const server = new HttpServer<Deno.TcpConn>({
+    listener,
+    handler: ({ url }) =>
+      url.endsWith("/stream")
+        ? new Response(feed.open(), { headers: { "content-type": "text/event-stream" } })
+        : new Response("well"),
+    bounds: { most, mostOf: () => most },
+    clientOf: () => ({ peer: "test", asker: NOBODY }),
+  });
+  try {
+    await act(play);
+  } finally {
+    await server.close();
+  }
+}
+
+interface Play {
+  readonly port: number;
+  main: string;
+  made: number;
+  close(): Promise<void>;
+}
+
+class Listener {
+  text = "";
+  isOver = false;
+  #connection: Deno.Conn | null = null;
+
+  static async open(port: number): Promise<Listener> {
+    const listener = new Listener();
+    const connection = listener.#connection = await Deno.connect({ hostname: "127.0.0.1", port });
+    await connection.write(new TextEncoder().encode("GET /stream HTTP/1.1\r\nHost: a\r\n\r\n"));
+    void listener.#read(connection);
+    return listener;
+  }
+
+  async #read(connection: Deno.Conn): Promise<void> {
+    const buffer = new Uint8Array(65536);
+    for (;;) {
+      const count = await connection.read(buffer).catch(() => null);
+      if (count === null) break;
+      this.text += new TextDecoder().decode(buffer.subarray(0, count));
+    }
+    this.isOver = true;
+  }
+
+  count(event: string): number {
+    return this.text.split(`event: ${event}\n`).length - 1;
+  }
+
+  close(): void {
+    this.#connection?.close();
+  }
+}
+
+Deno.test("changes are told once, and between them only that the server lives", () =>
+  playing(async (play) => {
+    const listener = await Listener.open(play.port);
+    await eventually("signs of life", () => listener.count("alive") >= 2);
+    assertEquals(listener.count("status"), 1);
+    assertMatch(
+      listener.text,
+      /^HTTP\/1\.1 200 OK\r\n[^]*connection: close\r\n\r\nevent: status\n/,
+    );
+    play.main = "web on n2";
+    await eventually("the change", () => listener.text.includes("web on n2"));
+    assertEquals(listener.count("status"), 2);
+    listener.close();
+  }));
+
+Deno.test("ages that grow wait for the next sign of life", () =>
+  playing(async (play) => {
+    const listener = await Listener.open(play.port);
+    await eventually("the status", () => listener.count("status") === 1);
+    const growing = setInterval(() => play.main = `silent for 1m ${play.made}s`, 5);
+    await eventually("some looks", () => play.made > 60);
+    clearInterval(growing);
+    assert(listener.count("status") < play.made / 3, listener.text);
+    listener.close();
+  }));
+
+Deno.test("all listeners share one rendering, and without any none is made", () =>
+  playing(async (play) => {
+    const listeners = await Promise.all([1, 2, 3].map(() => Listener.open(play.port)));
+    await eventually("all have it", () => listeners.every(({ text }) => text.includes("event")));
+    const times = listeners.map(({ text }) => /"time":"(\d+)"/.exec(text)?.[1]);
+    assertEquals(new Set(times).size, 1);
+    for (const listener of listeners) listener.close();
+    let before = -1;
+    await eventually("nothing is made any more", async () => {
+      before = play.made;
+      await new Promise((resolve) => setTimeout(resolve, 200));
+      return play.made === before;
+    });
+  }));
+
+Deno.test("a stream makes room for whoever asks, and ends with the server", () =>
+  playing(async (play) => {
+    const listeners = [await Listener.open(play.port), await Listener.open(play.port)];
+    await eventually("both listen", () => listeners.every(({ text }) => text.includes("event")));
+    assertEquals(await (await fetch(`http://127.0.0.1:${play.port}/`)).text(), "well");
+    await eventually("the first has gone", () => listeners[0]!.isOver);
+    assertEquals(listeners[1]!.isOver, false);
+    await play.close();
+    await eventually("the other, too", () => listeners[1]!.isOver);
+    for (const listener of listeners) listener.close();
+  }, 2));

@@ -1,0 +1,27 @@
+import { assertEquals } from "@std/assert";
+import { MassEventLog, subjectOf } from "../../../src/daemon/log/mass_events.ts";
+import { nodeName, resourceId } from "../../../src/model/mod.ts";
+
+function logStarts(resources: readonly string[]): readonly string[] {
+  const lines: string[] = [];
+  const log = new MassEventLog((level, text) => level === "debug" || lines.push(text));
+  const start = { kind: "action", action: "start", node: nodeName("n2"), because: "" } as const;
+  for (const id of resources) {
+    log.log("info", id, subjectOf({ ...start, resource: resourceId(id) }));
+  }
+  log.flush();
+  return lines;
+}
+
+Deno.test("1,000 starts are logged as ten lines and a summary", () => {
+  const ids = Array.from({ length: 1000 }, (_, at) => `v${at}`);
+  assertEquals(logStarts(ids), [
+    ...ids.slice(0, 10),
+    "Scheduled start on n2: 990 more resources (v10, v11, v12, ...)",
+  ]);
+});
+
+Deno.test("repeated events of a few resources are never summarized", () => {
+  const ids = Array.from({ length: 100 }, (_, at) => `v${at % 10}`);
+  assertEquals(logStarts(ids), ids);
+});

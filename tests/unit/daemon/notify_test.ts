@@ -1,0 +1,162 @@
+/** Notify scripts as real processes, driven by snapshots. The sequences are keepalived 2.2.7's. */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { parseConfig } from "../../../src/config/mod.ts";
+import { Notifier } from "../../../src/daemon/notify/notifier.ts";
+import { until } from "../../../src/cli/demo/lab/mod.ts";
+import { resourceId, type ResourceState } from "../../../src/model/mod.ts";
+import type { Snapshot } from "../../../src/engine/node/mod.ts";
+import { n1, on, ownView, resource, snapshotOf, unit } from "../views/status/documents.ts";
+
+const CLUSTER = `cluster = { name = "c" }
+node = [{ name = "n1" }, { name = "n2" }]
+link = [{ kind = "bcast", interface = "eth0" }]
+resource = [{ name = "web", agent = "lsb:web" }]
+location = [
+  { resource = "web", rule = "up ne 1", score = "-INFINITY" },
+  { resource = "web", rule = "fast eq 1", score = 200 },
+  { resource = "web", rule = "defined #uname", score = 5000 },
+]
+`;
+
+type Step = readonly [ResourceState, Readonly<Record<string, string>>, Snapshot["phase"]?];
+
+class Fixture {
+  readonly directory = Deno.makeTempDirSync();
+  readonly log: string[] = [];
+  maintenance: "node" | "resource" | null = null;
+  #snapshot = snapshotOf();
+  #reads = 0;
+  #notifier: Notifier | undefined;
+
+  /** Starts a daemon's notifier. A previous one ends without a shutdown. */
+  start(tables = ""): void {
+    const { config, problems } = parseConfig(
+      `${CLUSTER}${tables}
+[[notify]]
+resource = "web"
+command = ["sh", "-c", 'echo "$*" >>"$0"', "${this.directory}/calls"]
+append_state = true
+priority = { n1 = 120 }`,
+      "",
+    );
+    assert(config !== null, JSON.stringify(problems));
+    this.#notifier?.configure({ ...config, notifyScripts: [] });
+    this.#notifier = new Notifier(n1, `${this.directory}/states`, () => {
+      this.#reads += 1;
+      return this.#snapshot;
+    }, (_, text) => this.log.push(text));
+    this.#notifier.configure(config);
+  }
+
+  async play(...steps: readonly Step[]): Promise<void> {
+    for (const [state, transient, phase = "joined"] of steps) {
+      this.#snapshot = snapshotOf({
+        phase,
+        nodes: [
+          ownView({
+            maintenance: this.maintenance === "node",
+            attributes: { transient, permanent: {}, utilization: {} },
+          }),
+        ],
+        units: [
+          unit([{
+            ...resource("web", "lsb:web", [on(n1, state)]),
+            managed: this.maintenance !== "resource",
+          }]),
+        ],
+      });
+      const reads = this.#reads;
+      this.#notifier?.refresh();
+      await until("the notifier reads the snapshot", 30_000, () => this.#reads > reads);
+    }
+  }
+
+  reportStart(): void {
+    const result = { good: true, meaning: "ok", reason: "", took: 1 };
+    this.#notifier?.onEvent({
+      kind: "operation",
+      resource: resourceId("web"),
+      action: "start",
+      ...result,
+    });
+  }
+
+  async logged(count: number): Promise<void> {
+    await until(`${count} scripts finish`, 30_000, () => this.log.length >= count);
+  }
+
+  async finish(): Promise<string> {
+    await this.#notifier?.close();
+    const calls = Deno.readTextFileSync(`${this.directory}/calls`);
+    Deno.removeSync(this.directory, { recursive: true });
+    return calls.trim().replaceAll("\n", ", ");
+  }
+}
+
+const UP = { up: "1" };
+
+Deno.test("notify scripts receive keepalived's states and effective priority", async () => {
+  const fixture = new Fixture();
+  fixture.start();
+  await fixture.play(
+    ["unknown", {}],
+    ["stopped", {}],
+    ["started", UP],
+    ["stopped", { up: "0" }],
+    ["started", { ...UP, fast: "1" }],
+    ["stopped", {}, "leaving"],
+  );
+  await fixture.logged(6);
+  assertEquals(
+    await fixture.finish(),
+    "BACKUP 120, MASTER 120, FAULT 120, BACKUP 140, MASTER 140, STOP 140",
+  );
+});
+
+Deno.test("a fast first start still passes through BACKUP", async () => {
+  const fixture = new Fixture();
+  fixture.start();
+  fixture.reportStart();
+  await fixture.play(["started", UP]);
+  await fixture.logged(2);
+  assertEquals(await fixture.finish(), "BACKUP 120, MASTER 120, STOP 120");
+});
+
+Deno.test("a restarted daemon does not repeat a notify script", async () => {
+  const fixture = new Fixture();
+  fixture.start();
+  await fixture.play(["started", UP]);
+  await fixture.logged(1);
+  fixture.start();
+  await fixture.play(["unknown", {}], ["started", UP]);
+  assertEquals(await fixture.finish(), "MASTER 120, STOP 120");
+});
+
+Deno.test("a notify script that hangs or fails is logged, and the next one runs", async () => {
+  const fixture = new Fixture();
+  fixture.start(
+    [
+      'command = ["sleep", "600"]\ntimeout = "1s"',
+      'command = ["sh", "-c", "echo broken; exit 3"]',
+      'command = ["true"]\nuser = "no-such-user"',
+      'command = ["false"]\nnodes = ["n2"]',
+    ].map((keys) => `[[notify]]\nresource = "web"\non = ["MASTER"]\n${keys}\n`).join(""),
+  );
+  await fixture.play(["started", UP]);
+  await fixture.logged(4);
+  assertEquals(await fixture.finish(), "MASTER 120, STOP 120");
+  ["killed after 1 s", "exit status 3; broken", "no-such-user", "completed"]
+    .forEach((text, index) => assertStringIncludes(fixture.log[index] ?? "", text));
+});
+
+Deno.test("a shutdown that leaves the resource running calls no STOP script", async () => {
+  for (const maintenance of ["node", "resource"] as const) {
+    const fixture = new Fixture();
+    fixture.start();
+    await fixture.play(["started", UP]);
+    await fixture.logged(1);
+    fixture.maintenance = maintenance;
+    await fixture.play(["started", UP, "leaving"]);
+    assertEquals(await fixture.finish(), "MASTER 120");
+  }
+});

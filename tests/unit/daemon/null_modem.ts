@@ -1,0 +1,66 @@
+/** A null-modem cable between two serial lines, as pseudo-terminals (pty(7)), at the speed of real ones. */
+import {
+  cString,
+  libc,
+  O_CLOEXEC,
+  O_NOCTTY,
+  O_NONBLOCK,
+  O_RDWR,
+} from "../../../src/host/system/libc.ts";
+
+/** ioctl_tty(2) */
+const TIOCGPTN = 0x80045430n;
+const TIOCSPTLCK = 0x40045431n;
+
+const TICK_MS = 5;
+
+export class NullModem {
+  /** The devices of both ends, as `/dev/pts/3`. */
+  readonly devices: readonly [string, string];
+  readonly #masters: readonly [number, number];
+  readonly #timer: ReturnType<typeof setInterval>;
+  isCut = false;
+
+  constructor(baud: number) {
+    const ends = [openTerminal(), openTerminal()] as const;
+    this.devices = [ends[0].device, ends[1].device];
+    this.#masters = [ends[0].master, ends[1].master];
+    let carried = performance.now();
+    this.#timer = setInterval(() => {
+      // On a busy machine ticks are late, and the cable is no slower for it.
+      const bytes = Math.floor((performance.now() - carried) * baud / 10 / 1000);
+      if (bytes === 0) return;
+      carried += bytes * 10 * 1000 / baud;
+      const [one, other] = this.#masters;
+      this.#carry(one, other, bytes);
+      this.#carry(other, one, bytes);
+    }, TICK_MS);
+  }
+
+  /** What an electric motor beside the cable does. */
+  disturb(noise: Uint8Array<ArrayBuffer>): void {
+    for (const master of this.#masters) libc().write(master, noise, BigInt(noise.length));
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+    for (const master of this.#masters) libc().close(master);
+  }
+
+  #carry(from: number, to: number, most: number): void {
+    const buffer = new Uint8Array(most);
+    const length = libc().read(from, buffer, BigInt(most));
+    if (length > 0n && !this.isCut) libc().write(to, buffer, length);
+  }
+}
+
+function openTerminal(): { readonly master: number; readonly device: string } {
+  const c = libc();
+  const master = c.open(cString("/dev/ptmx"), O_RDWR | O_NOCTTY | O_NONBLOCK | O_CLOEXEC, 0);
+  const number = new Uint8Array(4);
+  if (master < 0 || c.ioctl(master, TIOCSPTLCK, new Uint8Array(4)) !== 0) {
+    throw new Error("there is no pseudo-terminal left");
+  }
+  c.ioctl(master, TIOCGPTN, number);
+  return { master, device: `/dev/pts/${new DataView(number.buffer).getUint32(0, true)}` };
+}

@@ -1,0 +1,27 @@
+/** A preflight whose isolation fails after the first probe has passed. */
+import { assertMatch } from "@std/assert";
+import { runPreflight } from "../../../src/daemon/checks/readiness/preflight.ts";
+import { WRAPPER } from "../../../src/daemon/checks/readiness/private_run.ts";
+import { namespaceTest } from "./namespaces.ts";
+
+async function verdict(prefix: readonly string[], ...command: readonly string[]): Promise<string> {
+  const wrap = () => Promise.resolve(["unshare", "--user", ...prefix, ...WRAPPER, ...command]);
+  const problem = await runPreflight(command, new Set(), { wrap }, new AbortController().signal);
+  return `${problem?.kind}: ${problem?.reason}`;
+}
+
+namespaceTest("a preflight is inconclusive if its namespace or its mounts fail", async () => {
+  // A user namespace without a mapping leaves no capability.
+  assertMatch(await verdict([], "true"), /^inconclusive: .*unshare: /);
+  const directory = await Deno.makeTempDir();
+  const withMount = async (script: string, ...command: readonly string[]): Promise<string> => {
+    await Deno.writeTextFile(`${directory}/mount`, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    return await verdict(["--map-root-user", "env", `PATH=${directory}:/usr/bin:/bin`], ...command);
+  };
+  try {
+    assertMatch(await withMount("echo no space; exit 32", "true"), /^inconclusive: .*no space/);
+    assertMatch(await withMount('exec /bin/mount "$@"', "false"), /^preflight: .*exit status 1$/);
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+});

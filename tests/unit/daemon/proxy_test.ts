@@ -1,0 +1,71 @@
+/** Only webhooks obey the proxy variables. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { Webhooks } from "../../../src/daemon/alert/webhook.ts";
+import { EtcdGateway } from "../../../src/daemon/arbiter/etcd_gateway.ts";
+import { bootNow } from "../../../src/host/system/clock.ts";
+import { getText } from "../../../src/host/net/client.ts";
+import { proxyFor } from "../../../src/host/net/proxy.ts";
+import type { AlertConfig } from "../../../src/model/mod.ts";
+import { testInOwnProcess } from "../../support/own_process.ts";
+import { arbiterConfig } from "./etcd_members.ts";
+
+testInOwnProcess(
+  import.meta,
+  "the arbiter and other nodes bypass a proxy, and webhooks use it",
+  async () => {
+    const serve = (handler: (request: Request) => Response) =>
+      Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, handler);
+    const proxied: (string | null)[] = [];
+    await using proxy = serve(({ headers }) => {
+      proxied.push(headers.get("proxy-authorization"));
+      // A pooled connection would outlive the proxy, and fail with another error than a new one.
+      return new Response("", { status: 403, headers: { connection: "close" } });
+    });
+    await using server = serve(() => new Response("{}"));
+    const [url, proxyHost] = [
+      `http://127.0.0.1:${server.addr.port}`,
+      `127.0.0.1:${proxy.addr.port}`,
+    ];
+    for (const name of ["NO_PROXY", "no_proxy", "HTTP_PROXY"]) Deno.env.delete(name);
+    Deno.env.set("http_proxy", `http://ops:p%40ss@${proxyHost}`);
+
+    const gateway = new EtcdGateway(arbiterConfig([url]), []);
+    assertEquals(await gateway.within((call) => call("kv/range", {})), { ok: true, value: {} });
+    await gateway.close();
+    assertEquals(await getText(url, 5000), { ok: true, value: "{}" });
+    assertEquals(proxied, []);
+
+    const webhooks = new Webhooks({ pauses: [] });
+    const alert = { webhook: url, headers: {}, timeout: 5000 } as AlertConfig;
+    const post = () => webhooks.post(alert, "{}", bootNow());
+    const route = `(through the proxy http://${proxyHost} from http_proxy)`;
+    assertEquals(await post(), `the server returned HTTP status 403 ${route}`);
+    assertEquals(proxied, [`Basic ${btoa("ops:p@ss")}`]);
+    await proxy.shutdown();
+    assertMatch(await post() ?? "", /refused.*\(through the proxy http:\/\/127/i);
+    Deno.env.set("no_proxy", "127.0.0.0/8");
+    assertEquals(await post(), null);
+    await webhooks.close();
+  },
+);
+
+Deno.test("a webhook's proxy follows its scheme and no_proxy", () => {
+  const env = new Map([
+    ["https_proxy", "secure:3128"],
+    ["ALL_PROXY", "socks5://any:1080"],
+    ["no_proxy", "example.org, .lan,10.0.0.0/8,fd00::1"],
+  ]);
+  const cases = {
+    "https://chat.example.com": "http://secure:3128",
+    "http://chat.example.com": "socks5://any:1080",
+    "https://notexample.org": "http://secure:3128",
+    "https://example.org": undefined,
+    "https://chat.example.org:8443": undefined,
+    "https://chat.lan": undefined,
+    "https://10.1.2.3": undefined,
+    "https://[fd00::1]": undefined,
+  };
+  for (const [url, proxy] of Object.entries(cases)) {
+    assertEquals(proxyFor(new URL(url), env)?.label.split(" ")[1], proxy, url);
+  }
+});

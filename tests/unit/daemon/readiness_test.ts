@@ -1,0 +1,120 @@
+/** Readiness verification against real files and programs. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { hostFacts } from "../../../src/host/facts/host.ts";
+import { PrivateRun } from "../../../src/daemon/checks/readiness/private_run.ts";
+import { ReadinessVerifier } from "../../../src/daemon/checks/readiness/verifier.ts";
+import { verifyInterfaces, verifyPrograms } from "../../../src/daemon/checks/readiness/verify.ts";
+import { nodeName } from "../../../src/model/mod.ts";
+import { classify } from "../../../src/engine/node/readiness/findings.ts";
+import { clusterConfig } from "../../support/cluster_config.ts";
+import { replaced } from "./replaced.ts";
+
+const VIP = ['agent = "hb:vip"', 'params = { address = "192.0.2.10/24" }'];
+const LOADED = "LoadState=loaded";
+const execStart = (path: string, ignore = "no"): string =>
+  `${LOADED}\nExecStart={ path=${path} ; argv[]=${path} -x ; ignore_errors=${ignore} ; pid=0 }`;
+
+/** The verdict on a standby node for a unit with these properties. DIR/shared is cluster storage. */
+async function verdict(properties: string, ...lines: readonly string[]): Promise<string> {
+  const directory = await Deno.realPath(await Deno.makeTempDir());
+  try {
+    const systemctl = `${directory}/systemctl`;
+    const script = `#!/bin/sh\necho '${properties.replaceAll("DIR", directory)}'\n`;
+    await Deno.writeTextFile(systemctl, script, { mode: 0o755 });
+    await Deno.symlink("shared/app", `${directory}/link`);
+    const resource = {
+      vip: VIP,
+      disk: [
+        'agent = "ocf:heartbeat:Filesystem"',
+        `params = { directory = "${directory}/shared" }`,
+      ],
+      app: lines[0]?.startsWith("agent") ? lines : ['agent = "systemd:app"', ...lines],
+    };
+    const config = clusterConfig({ nodes: 2, groups: ["web: vip app"], alone: ["disk"], resource });
+    const host = hostFacts("/nonexistent");
+    const commandPath = (name: string): string | null =>
+      name === "systemctl" ? systemctl : host.commandPath(name);
+    const { signal } = new AbortController();
+    const findings = await verifyPrograms(
+      config.resources,
+      { ...host, commandPath },
+      new PrivateRun(() => {}),
+      signal,
+    );
+    const result = classify(findings.filter((one) => one.resource === "app"), config, new Set());
+    return Object.entries(result)
+      .flatMap(([kind, reasons]) => Object.values(reasons).map((reason) => `${kind}: ${reason}`))
+      .join() || "ready";
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+}
+
+const failing = (text: string): string =>
+  `preflight = ["sh", "-c", "echo '${text}'; echo end; exit 1"]`;
+const bind = (address: string): string =>
+  failing(`bind() to ${address}:80 failed (99: Cannot assign requested address)`);
+
+const CASES: readonly (readonly [string, RegExp, string, ...string[]])[] = [
+  ["a working unit", /^ready$/, execStart("/bin/sh"), 'preflight = ["true"]'],
+  ["a missing agent", /^failed: cannot find \/etc\/init.d\/absent/, "", 'agent = "lsb:absent"'],
+  ["a missing unit", /^failed: app.service is not installed/, "LoadState=not-found"],
+  ["a masked unit", /^failed: .*masked/, "LoadState=masked"],
+  ["an unresponsive systemd", /^inconclusive: .*bus/, "Failed to connect to bus"],
+  ["a missing executable", /^failed: .*shared2\/app does not exist/, execStart("DIR/shared2/app")],
+  ["an optional executable", /^ready$/, execStart("DIR/app", "yes")],
+  ["an executable on shared storage", /^inconclusive: disk is not/, execStart("DIR/shared/app")],
+  ["a link to shared storage", /^inconclusive: disk is not/, execStart("DIR/link/bin/app")],
+  ["a missing preflight", /^failed: absent is not installed/, LOADED, 'preflight = ["absent"]'],
+  [
+    "a failed preflight",
+    /^failed: .*1: \[emerg\] typo; end$/,
+    LOADED,
+    failing("2026/01/02 03:04:05 [emerg] 7#7: typo"),
+  ],
+  ["a bind to the virtual IP", /^inconclusive: .*ip_nonlocal_bind/, LOADED, bind("192.0.2.10")],
+  ["a bind to another address", /^failed: /, LOADED, bind("192.0.2.100")],
+  ["a bind that prevents overlap", /^failed: /, LOADED, bind("192.0.2.10"), "overlap = true"],
+];
+
+for (const [name, expected, properties, ...lines] of CASES) {
+  Deno.test(`readiness of ${name}`, async () => {
+    assertMatch(await verdict(properties, ...lines), expected);
+  });
+}
+
+Deno.test("readiness of a virtual IP needs an enabled interface in its subnet", () => {
+  const { resources } = clusterConfig({ nodes: 2, alone: ["vip"], resource: { vip: VIP } });
+  const reason = (up: boolean, address: string): string =>
+    verifyInterfaces(resources, nodeName("n1"), [{
+      name: "eth0",
+      up,
+      broadcast: true,
+      addresses: [address],
+    }])
+      .map((finding) => finding.reason).join();
+  assertEquals(reason(true, "192.0.2.1/24"), "");
+  assertMatch(reason(false, "192.0.2.1/24"), /is down/);
+  assertMatch(reason(true, "192.0.2.10/24"), /no interface on this host is in the subnet/);
+});
+
+Deno.test("readiness is due at startup and every minute until the shutdown", () => {
+  const timers = new Map<number, () => void>();
+  using _set = replaced(globalThis, "setInterval", (callback: () => void, interval: number) => {
+    timers.set(interval, callback);
+    return interval;
+  });
+  using _clear = replaced(globalThis, "clearInterval", (id: number) => timers.delete(id));
+  const inputs: string[] = [];
+  const verifier = new ReadinessVerifier(
+    nodeName("n1"),
+    () => hostFacts("/nonexistent"),
+    new PrivateRun(() => {}),
+    ({ kind }) => inputs.push(kind),
+  );
+  verifier.start();
+  assertEquals(inputs, ["readinessDue"]);
+  timers.get(60_000)?.();
+  verifier.close();
+  assertEquals([inputs, timers.size], [["readinessDue", "readinessDue"], 0]);
+});

@@ -1,0 +1,65 @@
+/** The daemon logs the tool calls of agents that it refuses. */
+import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import { AgentLog } from "../../../src/engine/executor/mod.ts";
+import { type Asker, NOBODY } from "../../../src/daemon/http/server.ts";
+import { withTools } from "../../../src/daemon/http/tool_endpoint.ts";
+import type { Instant } from "../../../src/model/mod.ts";
+import { SCENE } from "../interop/tools/desk.ts";
+import { documentOf } from "../views/status/documents.ts";
+
+/** The warnings that the calls cause if the engine refuses every change. */
+async function warningsOf(resource: string, ...calls: readonly string[]): Promise<string[]> {
+  const log = new AgentLog();
+  const warnings: string[] = [];
+  const handler = withTools(
+    () => Response.json({ problem: "no space" }, { status: 409 }),
+    () => documentOf(SCENE),
+    (call) =>
+      log.refusal(call, ["Geheim1"], 0 as Instant).filter(({ level }) => level === "warning")
+        .forEach(({ text }) => warnings.push(text)),
+  );
+  for (const [name, ...args] of calls.map((call) => call.split(" "))) {
+    const body = [name, "n1", resource, ...args].join("\0");
+    await (await handler(new Request("http://hb/tool", { method: "POST", body }), NOBODY)).text();
+  }
+  return warnings;
+}
+
+Deno.test("a repeated refusal is logged once, with the command and the reason", async () => {
+  assertEquals(await warningsOf("pg", "attrd_updater -n lsn -U 1", "attrd_updater -n lsn -U 2"), [
+    "Agent call refused (pg): attrd_updater -n lsn -U 1 exited with 1: attrd_updater: no space",
+  ]);
+});
+
+Deno.test("an unset attribute and an administrator's mistake are not logged", async () => {
+  assertEquals(await warningsOf("pg", "attrd_updater -Q -n unset", "crm_node -n"), []);
+  assertEquals(await warningsOf("", "crm_node --bogus"), []);
+});
+
+Deno.test("a logged refusal contains no secrets", async () => {
+  for (
+    const call of [
+      "crm_node --Geheim1",
+      "attrd_updater -n repl_password -U Geheim2",
+      "attrd_updater --name=token --update=Geheim2",
+      "attrd_updater -n source -v postgres://rep:Geheim2@db",
+    ]
+  ) {
+    const [warning = ""] = await warningsOf("pg", call);
+    assertMatch(warning, /\*\*\*\*/, call);
+    assertNotMatch(warning, /Geheim/);
+  }
+});
+
+Deno.test("only root can mark a control request as an agent's", async () => {
+  const askers: Asker[] = [];
+  const handler = withTools((_, asker) => {
+    askers.push(asker);
+    return new Response();
+  }, () => documentOf(SCENE));
+  const alice: Asker = { by: "alice (uid 1001)", uid: 1001 };
+  for (const asker of [{ by: "root (uid 0)", uid: 0 }, alice]) {
+    await handler(new Request("http://hb/control/attribute?agent", { method: "POST" }), asker);
+  }
+  assertEquals(askers, [NOBODY, alice]);
+});

@@ -1,0 +1,50 @@
+import { assert, assertEquals } from "@std/assert";
+import { RequestReader } from "../../../src/daemon/http/request.ts";
+import { REQUEST_BYTES } from "../../../src/model/mod.ts";
+
+const post = (body: string): string =>
+  `POST / HTTP/1.1\r\nHost: a\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
+
+/** Delivers `text` in reads of at most `chunk` bytes, and records the size of each read's buffer. */
+function connect(text: string, chunk = Infinity): { reader: RequestReader; sizes: number[] } {
+  let unread = new TextEncoder().encode(text);
+  const sizes: number[] = [];
+  const reader = new RequestReader({
+    read(into) {
+      assert(into.length > 0, "the reader's buffer is full");
+      sizes.push(into.buffer.byteLength);
+      const part = unread.subarray(0, Math.min(chunk, into.length));
+      into.set(part);
+      unread = unread.subarray(part.length);
+      return Promise.resolve(part.length === 0 ? null : part.length);
+    },
+    write: (bytes) => Promise.resolve(bytes.length),
+  });
+  return { reader, sizes };
+}
+
+Deno.test("a small request does not allocate room for the largest body", async () => {
+  const { reader, sizes } = connect(post("{}"));
+  assert((await reader.next())?.ok);
+  assert(Math.max(...sizes) < REQUEST_BYTES / 4);
+});
+
+Deno.test("pipelined bodies arrive intact while the buffer grows", async () => {
+  const bodies = [2, 8196, 8197, 0, REQUEST_BYTES, 5].map((size) => "".padEnd(size, `${size},`));
+  for (const chunk of [1000, Infinity]) {
+    const { reader } = connect(bodies.map(post).join(""), chunk);
+    for (const body of bodies) {
+      const read = await reader.next();
+      assert(read?.ok);
+      assertEquals(await read.value.request.text(), body);
+    }
+    assertEquals(await reader.next(), null);
+  }
+});
+
+Deno.test("a request head may have 8 KiB and no more", async () => {
+  for (const [size, isAccepted] of [[8192, true], [8193, false], [20_000, false]] as const) {
+    const head = "GET / HTTP/1.1\r\nHost: a\r\nCookie: ".padEnd(size, "x");
+    assertEquals((await connect(`${head}\r\n\r\n`).reader.next())?.ok, isAccepted);
+  }
+});

@@ -1,0 +1,189 @@
+/** Single health check attempts against real sockets and programs. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { trial } from "../../../src/engine/executor/mod.ts";
+import { resumeService } from "../../../src/daemon/agent/resume_service.ts";
+import { runCheck } from "../../../src/daemon/checks/probe/run_check.ts";
+import { within } from "../../../src/host/system/time_limit.ts";
+import type { CheckRequest } from "../../../src/model/mod.ts";
+import { dummy } from "../engine/executor/executor_rig.ts";
+import { withCertificate } from "./certificate.ts";
+import { eventually, Namespaces, namespaceTest } from "./namespaces.ts";
+
+const timeout = 30_000;
+const LOOPBACK = { hostname: "127.0.0.1", port: 0 };
+const OK = "HTTP/1.1 200 OK\r\n";
+const CHUNKED = `${OK}Transfer-Encoding: chunked\r\n\r\n`;
+
+/** Serves one response, and keeps the connection open until hb closes it. */
+async function exchange(parts: Iterable<string>, options: Partial<CheckRequest> = {}) {
+  using listener = Deno.listen(LOOPBACK);
+  const http = `http://localhost:${listener.addr.port}/a?b`;
+  const result = runCheck({ http, timeout, ...options });
+  using connection = await listener.accept();
+  const buffer = new Uint8Array(4096);
+  const request = new TextDecoder().decode(buffer.subarray(0, await connection.read(buffer) ?? 0));
+  try {
+    for (const part of parts) await connection.write(new TextEncoder().encode(part));
+  } catch {
+    // hb has read enough.
+  }
+  return { ...await result, request };
+}
+
+function* endless(first: string, repeated: string): Iterable<string> {
+  yield first;
+  for (;;) yield repeated.repeat(1000);
+}
+
+Deno.test("an HTTP check evaluates the status and the body", async () => {
+  const cases: readonly [Iterable<string>, Partial<CheckRequest>, string | null][] = [
+    [["HTTP/1.0 302 Found\nLocation: /b\n\n"], {}, null],
+    [["HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 503 No\r\n\r\n"], {}, "status"],
+    [["HTTP/1.1 403\r\n\r\n"], { status: [200, 403] }, null],
+    [[`${OK}\r\n`], { status: [204] }, "status"],
+    [`${CHUNKED}2;x\r\ngr\r\n3\r\nün\r\n`, { body: "grün" }, null],
+    [[`${CHUNKED}2\r\nno\r\n0\r\n\r\n`], { body: "2" }, "body"],
+    [[`${OK}Content-Length: 2\r\n\r\nno`], { body: "OK" }, "body"],
+    [endless(`${OK}\r\n`, "data"), { body: "ready" }, "body"],
+    [endless(OK, "A: b\r\n"), {}, "protocol"],
+    [["SSH-2.0-OpenSSH\r\n"], {}, "protocol"],
+  ];
+  for (const [index, [parts, options, cause]] of cases.entries()) {
+    assertEquals((await exchange(parts, options)).cause, cause, `case ${index}`);
+  }
+});
+
+Deno.test("an HTTP check sends the configured host and headers", async () => {
+  const { request } = await exchange([`${OK}\r\n`], { host: "shop", headers: { "X-Key": "k" } });
+  assertMatch(request, /^GET \/a\?b HTTP\/1.1\r\nHost: shop\r\n.*X-Key: k\r\n\r\n$/s);
+});
+
+Deno.test("a frozen server passes a TCP check and fails HTTP and HTTPS checks", () =>
+  withCertificate(async ({ certificate: caFile }) => {
+    using listener = Deno.listen(LOOPBACK);
+    const tcp = `127.0.0.1:${listener.addr.port}`;
+    assertEquals((await runCheck({ tcp, timeout })).verdict, "passed");
+    for (const http of [`http://${tcp}`, `https://${tcp}`]) {
+      // A stall of the test process gives another cause.
+      await eventually(async () =>
+        (await runCheck({ http, caFile, timeout: 200 })).cause === "timeout"
+      );
+    }
+    const controller = new AbortController();
+    const pending = runCheck({ http: `http://${tcp}`, timeout: 3_600_000 }, controller);
+    controller.abort();
+    assertEquals((await pending).cause, "cancelled");
+  }));
+
+Deno.test("an HTTPS check closes its connection during an unanswered handshake", () =>
+  withCertificate(async ({ certificate: caFile }) => {
+    using listener = Deno.listen(LOOPBACK);
+    const controller = new AbortController();
+    const http = `https://127.0.0.1:${listener.addr.port}/`;
+    const result = runCheck({ http, caFile, timeout }, controller);
+    using connection = await listener.accept();
+    const buffer = new Uint8Array(65_536);
+    await connection.read(buffer);
+    controller.abort();
+    await result;
+    const readToEnd = async (): Promise<string> =>
+      await connection.read(buffer) === null ? "closed" : readToEnd();
+    assertEquals(await within(timeout, readToEnd()), "closed");
+  }));
+
+Deno.test("a response that drips does not extend the timeout", async () => {
+  const body = (): ReadableStream<Uint8Array> => {
+    let timer: ReturnType<typeof setInterval>;
+    return new ReadableStream({
+      start: (stream) => void (timer = setInterval(() => stream.enqueue(Uint8Array.of(46)), 20)),
+      cancel: () => clearInterval(timer),
+    });
+  };
+  await using server = Deno.serve({ ...LOOPBACK, onListen() {} }, () => new Response(body()));
+  const check = { http: `http://127.0.0.1:${server.addr.port}/`, body: "up", timeout: 200 };
+  // A stall of the test process gives another cause.
+  await eventually(async () => (await runCheck(check)).cause === "timeout");
+});
+
+Deno.test("a command check runs as its user", { ignore: Deno.uid() !== 0 }, async () => {
+  const run = (...command: string[]) => runCheck({ command, user: "daemon", timeout });
+  const { detail } = await run("sh", "-c", 'echo "$(id -un) $(id -Gn) $USER"; exit 1');
+  assertEquals(detail, "exit status 1: daemon daemon daemon");
+  assertEquals((await run("true")).verdict, "passed");
+  assertEquals((await run("/no/such/program")).cause, "setup");
+});
+
+Deno.test("an HTTPS check verifies the certificate", () =>
+  withCertificate(async ({ cert, key, certificate: caFile, renew }) => {
+    await using server = Deno.serve(
+      { ...LOOPBACK, cert, key, onListen() {} },
+      () => new Response("up"),
+    );
+    const check = { http: `https://127.0.0.1:${server.addr.port}/`, body: "up", caFile, timeout };
+    assertEquals((await runCheck(check)).verdict, "passed");
+    assertEquals((await runCheck({ ...check, host: "other" })).cause, "tls");
+    assertEquals((await runCheck({ ...check, caFile: `${caFile}.missing` })).cause, "setup");
+    await renew();
+    assertEquals((await runCheck(check)).cause, "tls");
+  }));
+
+Deno.test("an HTTPS check names the defect of a certificate that curl would accept", async () => {
+  const cases = [
+    [["basicConstraints=CA:FALSE"], /failed: the certificate has no subjectAltName/],
+    [["basicConstraints=CA:TRUE", "subjectAltName=DNS:localhost"], /is marked as a CA/],
+  ] as const;
+  for (const [extensions, expected] of cases) {
+    await withCertificate(async ({ cert, key, certificate: caFile }) => {
+      await using server = Deno.serve(
+        { ...LOOPBACK, cert, key, onListen() {} },
+        () => new Response(),
+      );
+      const http = `https://127.0.0.1:${server.addr.port}/`;
+      assertMatch((await runCheck({ http, host: "localhost", caFile, timeout })).detail, expected);
+    }, extensions);
+  }
+});
+
+Deno.test("a command check distinguishes a failure from a command that cannot run", async () => {
+  const run = (command: string[], more: Partial<CheckRequest> = {}) =>
+    runCheck({ command, timeout, ...more });
+  assertEquals((await run(["true"])).verdict, "passed");
+  const failed = await run(["sh", "-c", 'echo "$0"; exit 3', "password=hunter2"]);
+  assertEquals([failed.cause, failed.detail], ["exit", "exit status 3: password=****"]);
+  assertEquals((await run(["sleep", "600"], { timeout: 50 })).cause, "timeout");
+  assertEquals((await run(["/no/such/program"])).cause, "setup");
+  assertEquals((await run(["true"], { user: "no-such-user" })).cause, "setup");
+});
+
+Deno.test("SIGCONT reaches only the processes of the service", async () => {
+  const marks = [crypto.randomUUID(), crypto.randomUUID()];
+  const children = marks.map((HB_RUN) =>
+    new Deno.Command("sh", { args: ["-c", "kill -STOP $$; exec sleep 600"], env: { HB_RUN } })
+      .spawn()
+  );
+  const stopped = () =>
+    children.map(({ pid }) => Deno.readTextFileSync(`/proc/${pid}/stat`).includes(") T "));
+  try {
+    await eventually(() => stopped().every(Boolean));
+    await resumeService(trial(dummy("a"), "stop", timeout), marks[0]);
+    assertEquals(stopped(), [false, true]);
+  } finally {
+    for (const child of children) child.kill("SIGKILL");
+    await Promise.all(children.map(({ status }) => status));
+  }
+});
+
+namespaceTest("a check of an absent virtual IP tests the local instance", async () => {
+  await using namespaces = await Namespaces.open(["a"], "ip -n a addr add 192.0.2.1/32 dev lo");
+  const child = new URL("./local_check_child.ts", import.meta.url).pathname;
+  const output = await namespaces.sh([
+    `ip netns exec a '${Deno.execPath()}' run -A --no-check '${child}'`,
+  ]);
+  assertEquals(output.trim().split("\n"), [
+    "passed: connected",
+    "failed: connection refused",
+    "passed: connected on loopback; 192.0.2.2 is not on this node",
+    "passed: listening; no request sent because 192.0.2.2 is not on this node",
+    "failed: connection refused on loopback; 192.0.2.2 is not on this node",
+  ]);
+});

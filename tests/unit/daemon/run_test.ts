@@ -1,0 +1,172 @@
+/** The programs of [[run]] as real processes: as whom they run, how they end, and that there is one of each. */
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { pauseAfter } from "../../../src/daemon/programs/kept_program.ts";
+import { KeptPrograms } from "../../../src/daemon/programs/kept_programs.ts";
+import { startTimeOf } from "../../../src/host/process/start_time.ts";
+import type { RunConfig } from "../../../src/model/mod.ts";
+import { eventually } from "./etcd_members.ts";
+
+const SELF = new TextDecoder().decode(new Deno.Command("id", { args: ["-un"] }).outputSync().stdout)
+  .trim();
+
+const run = (name: string, script: string, user = SELF): RunConfig => ({
+  name,
+  command: ["/bin/sh", "-c", script],
+  user,
+});
+
+interface Room {
+  readonly said: string[];
+  /** A life of the daemon, which ends with the test. */
+  readonly life: () => KeptPrograms;
+  readonly file: string;
+  readonly read: () => readonly string[];
+}
+
+const inRoom = (name: string, act: (room: Room) => Promise<void>, ignore = false) =>
+  Deno.test({
+    name,
+    ignore,
+    fn: async () => {
+      const directory = await Deno.makeTempDir();
+      await Deno.chmod(directory, 0o777);
+      const [said, lives]: [string[], KeptPrograms[]] = [[], []];
+      const file = `${directory}/said`;
+      const life = () => {
+        const made = new KeptPrograms(`${directory}/run`, (_, text) => said.push(text));
+        lives.push(made);
+        return made;
+      };
+      const read = () => {
+        try {
+          return Deno.readTextFileSync(file).trimEnd().split("\n");
+        } catch {
+          return [];
+        }
+      };
+      try {
+        await act({ said, life, file, read });
+      } finally {
+        await Promise.all(lives.map((each) => each.close()));
+        await Deno.remove(directory, { recursive: true });
+      }
+    },
+  });
+
+const isAlive = (pid: string | undefined): boolean => startTimeOf(Number(pid)) !== null;
+
+inRoom("what it says is in the log, and it ends with all that it has started", async (room) => {
+  const { said, life, file, read } = room;
+  const programs = life();
+  // Its child takes no notice of SIGTERM.
+  const script = `sh -c 'trap "" TERM; echo $$ >${file}; sleep 1000; sleep 1000' & echo up; wait`;
+  programs.start([run("watch", script)]);
+  await eventually("both run", () => said.includes("watch: up") && read().length === 1);
+  assertEquals(programs.views.map(({ name, state, ends }) => [name, state, ends]), [[
+    "watch",
+    "runs",
+    0,
+  ]]);
+  const [child] = read();
+  assert(isAlive(child));
+  await programs.close();
+  assertEquals(isAlive(child), false);
+});
+
+inRoom(
+  "of much that it says the log has a part, and always its last words",
+  async ({ said, life }) => {
+    life().start([run("loud", "seq 20000; printf 'the end'; exit 100")]);
+    await eventually(
+      "its last words",
+      () => said.some((text) => text.includes("will not be restarted")),
+    );
+    assertEquals(said.slice(-3, -1), ["loud: 20000", "loud: the end"]);
+    assertEquals(said[0], "loud: 1");
+    assert(
+      said.length < 5000 && said.some((text) => /^loud: … \d+ more lines$/.test(text)),
+    );
+  },
+);
+
+inRoom("one that ends is started again, unless it says that it is not wanted", async (room) => {
+  const { said, life, file, read } = room;
+  const programs = life();
+  programs.start([run("watch", `echo x >>${file}; [ $(wc -l <${file}) = 1 ] && exit 3; exit 100`)]);
+  await eventually("the second end", () => programs.views[0]?.state === "over");
+  assertEquals(read(), ["x", "x"]);
+  assertMatch(
+    said.join("\n"),
+    /^\S+ program watch exited: exit status 3; restarting in 1 s\n\S+ program watch .*will not be restarted: exit status 100$/,
+  );
+});
+
+inRoom("a program that exits leaves no abort listener", async ({ life }) => {
+  const listeners = new Set<unknown>();
+  const { prototype } = AbortSignal;
+  const { addEventListener, removeEventListener } = prototype;
+  prototype.addEventListener = function (...args: Parameters<typeof addEventListener>): void {
+    listeners.add(args[1]);
+    addEventListener.apply(this, args);
+  };
+  prototype.removeEventListener = function (...args: Parameters<typeof addEventListener>): void {
+    listeners.delete(args[1]);
+    removeEventListener.apply(this, args);
+  };
+  try {
+    const programs = life();
+    programs.start([run("once", "exit 100")]);
+    await eventually("the program exits", () => programs.views[0]?.state === "over");
+    assertEquals(listeners.size, 0);
+  } finally {
+    Object.assign(prototype, { addEventListener, removeEventListener });
+  }
+});
+
+inRoom("a change replaces it, and what is as before goes on", async ({ life, file, read }) => {
+  const programs = life();
+  const tell = (what: string) => `echo ${what} $$ >>${file}; exec sleep 1000`;
+  programs.start([run("one", tell("one")), run("two", tell("two"))]);
+  await eventually("both", () => read().length === 2);
+  const before = new Map(read().map((line) => line.split(" ") as [string, string]));
+  programs.configure([run("one", tell("new")), run("two", tell("two"))]);
+  await eventually("the new one", () => read().length === 3);
+  assertEquals([isAlive(before.get("one")), isAlive(before.get("two"))], [false, true]);
+  programs.configure([]);
+  await eventually("none", () => !isAlive(before.get("two")));
+});
+
+inRoom("the next life ends what the last one has left, before it starts its own", async (room) => {
+  const { life, file, read } = room;
+  const script = `trap 'echo end $$ >>${file}; exit' TERM; echo begin $$ >>${file}
+    while :; do sleep 0.1; done`;
+  // The first life is not told that it is over.
+  life().start([run("watch", script), run("gone", "exec sleep 1000")]);
+  await eventually("it runs", () => read().length === 1);
+  const second = life();
+  second.start([run("watch", script)]);
+  await eventually("the new one runs", () => read().length >= 3);
+  const words = read().map((line) => line.split(" ")[0]);
+  assertEquals(words.slice(0, 3), ["begin", "end", "begin"]);
+});
+
+inRoom("it runs as its user, with its groups and home", async ({ life, said }) => {
+  const program = run("watch", 'id; echo "$HOME $USER"; exec sleep 1000', "daemon");
+  const nobody = run("typo", "exec sleep 1000", "no-such-user");
+  life().start([program, nobody]);
+  await eventually("it says who it is", () => said.length >= 4);
+  const text = said.join("\n");
+  assertMatch(text, /uid=\d+\(daemon\) gid=\d+\(daemon\) groups=\d+\(daemon\)\n/);
+  assertMatch(text, /watch: \/usr\/sbin daemon/);
+  assertMatch(
+    text,
+    /\[\[run\]\] program typo exited: user no-such-user does not exist; restarting/,
+  );
+}, Deno.uid() !== 0);
+
+Deno.test("pauses grow to five minutes", () => {
+  assertEquals(
+    [1, 2, 3, 9, 10, 2000].map(pauseAfter),
+    [1, 2, 4, 256, 300, 300].map((s) => s * 1000),
+  );
+});

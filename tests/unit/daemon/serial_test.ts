@@ -1,0 +1,181 @@
+/** Serial links: what comes over a slow line, and what noise does to it. */
+import { assert, assertEquals, assertLess } from "@std/assert";
+import fc from "fast-check";
+import { frame, FrameReader } from "../../../src/daemon/link/serial_frames.ts";
+import type { MessageKind } from "../../../src/daemon/link/medium.ts";
+import { SerialLink } from "../../../src/daemon/link/serial_link.ts";
+import { libc } from "../../../src/host/system/libc.ts";
+import { NullModem } from "./null_modem.ts";
+import { linkName, nodeName } from "../../../src/model/mod.ts";
+import { eventually } from "./namespaces.ts";
+
+/** It stays open until the process ends; opened within a test, it would be taken for a leak. */
+libc();
+
+const bytes = fc.uint8Array({ minLength: 1, maxLength: 1400 });
+const text = (of: Uint8Array) => new TextDecoder("latin1").decode(of);
+
+Deno.test("what is framed comes out again, in whatever pieces it arrives", () => {
+  fc.assert(
+    fc.property(
+      fc.array(bytes, { maxLength: 5 }),
+      fc.integer({ min: 20, max: 1500 }),
+      fc.integer({ min: 1, max: 50 }),
+      (said, piece, chunk) => {
+        const reader = new FrameReader();
+        const line = said.flatMap((datagram) => frame(datagram, piece)).flatMap((one) => [...one]);
+        const found: Uint8Array[] = [];
+        for (let at = 0; at < line.length; at += chunk) {
+          found.push(...reader.take(Uint8Array.from(line.slice(at, at + chunk))));
+        }
+        assertEquals(found.map(text), said.map(text));
+      },
+    ),
+  );
+});
+
+Deno.test("between the pieces of one others may go; of what lacks a piece nothing is taken", () => {
+  fc.assert(fc.property(bytes, bytes, fc.nat(), (long, short, which) => {
+    const pieces = frame(long, 20);
+    const [whole] = frame(short) as [Uint8Array];
+    const reader = new FrameReader();
+    const hear = (frames: readonly Uint8Array[]) =>
+      frames.flatMap((one) => reader.take(one)).map(text);
+    const mixed = pieces.flatMap((piece, at) => at === 0 ? [piece] : [whole, piece]);
+    assertEquals(
+      hear(mixed).toSorted(),
+      [...pieces.slice(1).map(() => text(short)), text(long)].toSorted(),
+    );
+    if (pieces.length > 1) assertEquals(hear(pieces.toSpliced(which % pieces.length, 1)), []);
+    assertEquals(hear(pieces), [text(long)]);
+  }));
+});
+
+Deno.test("noise costs the datagram that it falls into, and never ends the reader", () => {
+  fc.assert(fc.property(fc.uint8Array({ maxLength: 6000 }), bytes, (noise, datagram) => {
+    const reader = new FrameReader();
+    reader.take(noise);
+    const after = [...frame(datagram), ...frame(datagram)].flatMap((one) => reader.take(one));
+    assertEquals(text(after.at(-1) ?? new Uint8Array()), text(datagram));
+  }));
+});
+
+interface End {
+  readonly link: SerialLink;
+  readonly heard: string[];
+  readonly states: string[];
+}
+
+function endOf(device: string, baud: number): End {
+  const [heard, states]: string[][] = [[], []];
+  const self = nodeName("n1");
+  const link = new SerialLink(
+    { kind: "serial", name: linkName("serial:tty"), devices: { [self]: device }, baud },
+    self,
+    {
+      onDatagram: (_, datagram) => heard!.push(text(datagram)) > 0,
+      onFlood: () => {},
+      onState: (_, state, why) => states!.push(`${state} ${why}`.trim()),
+    },
+  );
+  link.review();
+  return { link, heard: heard!, states: states! };
+}
+
+async function onCable(
+  baud: number,
+  act: (one: End, other: End, modem: NullModem) => Promise<void>,
+): Promise<void> {
+  const modem = new NullModem(baud);
+  const ends = modem.devices.map((device) => endOf(device, baud)) as [End, End];
+  try {
+    await act(...ends, modem);
+  } finally {
+    for (const { link } of ends) link.close();
+    // The reading end has to notice that before its terminal goes.
+    await new Promise((resolve) => setTimeout(resolve, 50));
+    modem.close();
+  }
+}
+
+const say = ({ link }: End, said: string, says: MessageKind = "report") =>
+  link.send(new TextEncoder().encode(said), null, says);
+
+Deno.test({
+  name: "over a line of 9600 baud keepalives overtake all else, and the latest counts",
+  sanitizeOps: false,
+  sanitizeResources: false,
+  fn: () =>
+    onCable(9600, async (one, other, modem) => {
+      assertEquals([one.states, other.states], [["up"], ["up"]]);
+      // Random, so that nothing can be packed.
+      const long = () => text(crypto.getRandomValues(new Uint8Array(400))).replace(/[^ -~]/g, "x");
+      for (let turn = 0; turn < 20; turn += 1) {
+        say(one, long());
+        await Promise.resolve();
+      }
+      say(one, "keepalive 1", "keepalive");
+      say(one, "keepalive 2", "keepalive");
+      await eventually(() => Promise.resolve(other.heard.includes("keepalive 2")));
+      assert(!other.heard.includes("keepalive 1"));
+      assertLess(other.heard.length, 4, "only what was under way came before it");
+      assert(one.link.counters.entries().some(([name]) => name === "sendErrors.ENOBUFS"));
+
+      say(one, long());
+      say(one, "keepalive 3", "keepalive");
+      say(one, "beat 1", "beat");
+      say(one, "beat 2", "beat");
+      await eventually(() => Promise.resolve(other.heard.includes("beat 2")));
+      assertEquals(
+        other.heard.slice(-2),
+        ["keepalive 3", "beat 2"],
+        "a beat refers to a keepalive",
+      );
+
+      modem.disturb(crypto.getRandomValues(new Uint8Array(100)));
+      await eventually(() => {
+        say(other, "after the noise", "keepalive");
+        return Promise.resolve(one.heard.includes("after the noise"));
+      });
+    }),
+});
+
+Deno.test("a line that is not there is told, and its link waits for it", () => {
+  const { link, states } = endOf("/dev/ttyNONE", 9600);
+  assertEquals(states, ["down cannot open /dev/ttyNONE: No such file or directory (ENOENT)"]);
+  say({ link, heard: [], states: [] }, "nothing");
+  assertEquals(link.counters.entries().find(([name]) => name === "sendErrors.ENODEV")?.[1], 1);
+  link.close();
+});
+
+Deno.test({
+  name: "a delayed daemon reads queued serial data before it sends its next heartbeat",
+  sanitizeOps: false,
+  sanitizeResources: false,
+  fn: () =>
+    onCable(9600, (one, _other, modem) => {
+      for (const bytes of frame(new TextEncoder().encode("heartbeat"))) {
+        modem.disturb(Uint8Array.from(bytes));
+      }
+      // The loop blocks the event loop, so the asynchronous reader cannot deliver the frame.
+      const queued = [];
+      const deadline = performance.now() + 5000;
+      while (queued.length === 0 && performance.now() < deadline) {
+        queued.push(...one.link.waiting());
+      }
+      assertEquals([queued.map(text), one.heard], [["heartbeat"], []]);
+      return Promise.resolve();
+    }),
+});
+
+Deno.test({
+  name: "a serial link does not carry event transfers",
+  sanitizeOps: false,
+  sanitizeResources: false,
+  fn: () =>
+    onCable(9600, async (one, other) => {
+      for (const kind of ["getEvents", "events", "want"] as const) say(one, kind, kind);
+      await eventually(() => Promise.resolve(other.heard.includes("want")));
+      assertEquals(other.heard, ["want"]);
+    }),
+});

@@ -1,0 +1,73 @@
+/** The death of a service that systemd knows nothing of is told at once, by the service's own pid file. */
+import { assertEquals } from "@std/assert";
+import { AgentRunner } from "../../../src/daemon/agent/run_agent.ts";
+import { ServiceDeaths } from "../../../src/daemon/agent/service_deaths.ts";
+import { HOST, operation } from "../engine/executor/agents.ts";
+
+/** An init script whose service is a sleep. */
+const SCRIPT = (pidFile: string) =>
+  `#!/bin/sh
+[ "$1" = start ] || exit 0
+sleep 600 >/dev/null 2>&1 &
+echo $! >${pidFile}
+`;
+
+// One thread waits for deaths for as long as the process lives.
+const LASTING = { sanitizeOps: false, sanitizeResources: false };
+
+Deno.test("what the pid file names is watched, and once only", LASTING, async () => {
+  const dir = await Deno.makeTempDir();
+  const pidFile = `${dir}/service.pid`;
+  const pidFiles = [`${dir}/missing.pid`, pidFile];
+  await Deno.writeTextFile(`${dir}/service`, SCRIPT(pidFile), { mode: 0o755 });
+  const died: string[] = [];
+  const ended = Promise.withResolvers<void>();
+  let finished = Promise.withResolvers<void>();
+  const runner = new AgentRunner(
+    { ...HOST, stateDir: dir, initDir: dir },
+    () => finished.resolve(),
+    (id) => {
+      died.push(id);
+      ended.resolve();
+    },
+  );
+  for (const action of ["start", "monitor"] as const) {
+    finished = Promise.withResolvers<void>();
+    runner.run(operation("lsb:service", action, { pidFiles }));
+    await finished.promise;
+  }
+  Deno.kill(Number(await Deno.readTextFile(pidFile)), "SIGKILL");
+  await ended.promise;
+  assertEquals(died, ["r1"]);
+  await Deno.remove(dir, { recursive: true });
+});
+
+Deno.test("a process that exits right after its monitor is reported once", async () => {
+  const process = new Deno.Command("true").spawn();
+  await process.status;
+  const pidFile = await Deno.makeTempFile();
+  await Deno.writeTextFile(pidFile, `${process.pid}\n`);
+  const cases = [
+    ["systemd:web", "monitor", process.pid, 1],
+    ["lsb:web", "monitor", 0, 1],
+    // A unit with Type=oneshot has no main process.
+    ["systemd:web", "monitor", 0, 0],
+    // The service may not have replaced its stale PID file yet.
+    ["lsb:web", "start", 0, 0],
+  ] as const;
+  for (const [agent, action, mainPid, expected] of cases) {
+    let reports = 0;
+    const deaths = new ServiceDeaths(() => reports += 1);
+    const outcome = {
+      kind: "exited",
+      status: 0,
+      output: `MainPID=${mainPid}\n`,
+      notes: [],
+    } as const;
+    for (let round = 0; round < 3; round++) {
+      await deaths.learn(operation(agent, action, { pidFiles: [pidFile] }), outcome);
+    }
+    assertEquals(reports, expected, `${action} of ${agent} with MainPID=${mainPid}`);
+  }
+  await Deno.remove(pidFile);
+});

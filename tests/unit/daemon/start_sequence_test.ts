@@ -1,0 +1,44 @@
+/** The time before which a start treats a running systemd service as stale. */
+import { assertEquals } from "@std/assert";
+import type { Meaning } from "../../../src/engine/executor/mod.ts";
+import { StartSequence } from "../../../src/daemon/agent/start_sequence.ts";
+import { type AgentAction, resourceId } from "../../../src/model/mod.ts";
+import { operation, resource } from "../engine/executor/agents.ts";
+
+/** Returns a function that runs an operation of one second, and returns its `staleBefore`. */
+function probedSequence() {
+  let now = 0;
+  const sequence = new StartSequence(() => now);
+  const run = (at: number, id: string, action: AgentAction, verdict: Meaning["verdict"]) => {
+    now = at;
+    const begun = operation({ ...resource(`systemd:${id}`), id: resourceId(id) }, action);
+    const { staleBefore } = sequence.begin(begun);
+    now += 1000;
+    sequence.end(begun, verdict);
+    return staleBefore;
+  };
+  for (const id of ["app", "db"]) run(0, id, "probe", "stopped");
+  return run;
+}
+
+Deno.test("a start adopts a unit that an earlier start of the takeover has activated", () => {
+  const run = probedSequence();
+  assertEquals(run(5000, "app", "start", "done"), 5000);
+  assertEquals(run(9000, "db", "start", "done"), 5000);
+});
+
+Deno.test("a long pause or a stop begins a new sequence of starts", () => {
+  const run = probedSequence();
+  run(5000, "app", "start", "done");
+  assertEquals(run(60_000, "db", "start", "done"), 60_000);
+  run(62_000, "db", "stop", "done");
+  assertEquals(run(64_000, "db", "start", "done"), 64_000);
+});
+
+Deno.test("a repeated start never restarts a service that hb has started or adopted", () => {
+  const run = probedSequence();
+  run(5000, "app", "start", "done");
+  assertEquals(run(60_000, "app", "start", "done"), undefined);
+  run(62_000, "db", "probe", "running");
+  assertEquals(run(120_000, "db", "start", "done"), undefined);
+});

@@ -1,0 +1,125 @@
+/** The status port with a certificate and a token: who gets what, and that TLS takes no descriptors. */
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
+import type { StatusConfig } from "../../../src/model/mod.ts";
+import { statusApp } from "../../../src/views/status/mod.ts";
+import { documentOf } from "../views/status/documents.ts";
+import { type Certificate, withCertificate } from "./certificate.ts";
+import { eventually } from "./etcd_members.ts";
+import { freePort } from "./free_port.ts";
+import { testInOwnProcess } from "../../support/own_process.ts";
+
+const TOKEN = "0123456789abcdef";
+
+interface Port {
+  readonly made: Certificate;
+  readonly said: readonly string[];
+  readonly tokenFile: string;
+  readonly url: string;
+  readonly port: number;
+  readonly reload: () => Promise<void>;
+  readonly endpoint: StatusEndpoint;
+}
+
+const withPort = (act: (port: Port) => Promise<void>) =>
+  withCertificate(async (made) => {
+    const said: string[] = [];
+    const tokenFile = `${made.certificate}.token`;
+    await Deno.writeTextFile(tokenFile, `${TOKEN}\n`, { mode: 0o600 });
+    const port = freePort();
+    const config: StatusConfig = {
+      listen: { hostname: "127.0.0.1", port },
+      tls: { certificate: made.certificate, key: made.keyFile },
+      tokenFile,
+    };
+    const app = statusApp(() => documentOf());
+    const endpoint = new StatusEndpoint(app.fetch, (problem) => said.push(problem));
+    const reload = () => endpoint.configure(config, ["n1"]);
+    try {
+      await reload();
+      const url = `https://127.0.0.1:${port}`;
+      await act({ made, said, tokenFile, url, port, reload, endpoint });
+    } finally {
+      await endpoint.close();
+    }
+  });
+
+/** The answer to whoever trusts the certificate that is in the file now. */
+async function ask(
+  { made, url }: Port,
+  path: string,
+  authorization?: string,
+): Promise<readonly [number, string]> {
+  using client = Deno.createHttpClient({ caCerts: [Deno.readTextFileSync(made.certificate)] });
+  const headers: HeadersInit = authorization === undefined ? {} : { authorization };
+  const answer = await fetch(url + path, { headers, client });
+  return [answer.status, await answer.text()];
+}
+
+Deno.test("who has the token reads, load balancers get yes or no, and others nothing", () =>
+  withPort(async (port) => {
+    assertMatch((await ask(port, "/", `Bearer ${TOKEN}`))[1], /Cluster Summary/);
+    assertMatch((await ask(port, "/", `Basic ${btoa(`any:${TOKEN}`)}`))[1], /Cluster Summary/);
+    for (const wrong of [undefined, "Bearer", `Bearer ${TOKEN}0`, "Basic !", `Digest ${TOKEN}`]) {
+      for (const path of ["/", "/metrics", "/api/v1/status", "/active/web/x", "/nowhere"]) {
+        const [status, text] = await ask(port, path, wrong);
+        assertEquals([path, wrong, status], [path, wrong, 401]);
+        assertMatch(text, /^Token required/);
+      }
+    }
+    assertEquals(await ask(port, "/active/web"), [200, "ok\n"]);
+    assertEquals(await ask(port, "/standby?verbose"), [503, "no\n"]);
+    assertEquals(await ask(port, "/active/other"), [404, "no\n"]);
+    assertEquals(port.said, []);
+  }));
+
+Deno.test("a reload takes a renewed certificate and token, and keeps the old ones where they do not do", () =>
+  withPort(async (port) => {
+    const { made, reload, said, tokenFile } = port;
+    await made.renew();
+    await Deno.writeTextFile(tokenFile, `${TOKEN}new\n`);
+    await reload();
+    assertEquals((await ask(port, "/metrics", `Bearer ${TOKEN}`))[0], 401);
+    assertEquals((await ask(port, "/metrics", `Bearer ${TOKEN}new`))[0], 200);
+    const good = await Deno.readTextFile(made.keyFile);
+    await Deno.writeTextFile(made.keyFile, "none");
+    await reload();
+    assertMatch(
+      said.join("\n"),
+      /cannot use certificate .* with key .*key\.pem: .*; the previously loaded settings remain in use$/,
+    );
+    assertEquals((await ask(port, "/metrics", `Bearer ${TOKEN}new`))[0], 200);
+    await Deno.writeTextFile(made.keyFile, good);
+    await Deno.chmod(tokenFile, 0o640);
+    await reload();
+    assertMatch(said.join("\n"), /its mode is 0640, which is too permissive/);
+  }));
+
+const sockets = (): number =>
+  [...Deno.readDirSync("/proc/self/fd")].filter(({ name }) => {
+    try {
+      return Deno.readLinkSync(`/proc/self/fd/${name}`).startsWith("socket:");
+    } catch {
+      return false;
+    }
+  }).length;
+
+testInOwnProcess(
+  import.meta,
+  "those who do not finish their handshake keep no descriptor, and keep nobody out",
+  () =>
+    withPort(async (port) => {
+      const before = sockets();
+      const idle: Deno.Conn[] = [];
+      for (let count = 0; count < 40; count++) {
+        const connection = await Deno.connect({ hostname: "127.0.0.1", port: port.port });
+        if (count % 2 === 0) await connection.write(new Uint8Array([0x16, 3, 1]));
+        idle.push(connection);
+      }
+      assertEquals((await ask(port, "/livez"))[0], 200);
+      // Eight of this host may stay; the other ends are this process's own.
+      await eventually("the others are gone", () => sockets() <= before + idle.length + 8);
+      assert(port.endpoint.rejected >= 32);
+      for (const connection of idle) connection.close();
+    }),
+);

@@ -1,0 +1,48 @@
+/** Whose word a tool's is, that somebody or an agent has called. */
+import { assertEquals } from "@std/assert";
+import { type Asker, NOBODY } from "../../../src/daemon/http/server.ts";
+import { withTools } from "../../../src/daemon/http/tool_endpoint.ts";
+import { SCENE } from "../interop/tools/desk.ts";
+import { documentOf } from "../views/status/documents.ts";
+
+/** Who is said to have asked, where `asker` called attrd_updater for `instance`. */
+async function saidBy(asker: Asker, instance: string): Promise<readonly Asker[]> {
+  const askers: Asker[] = [];
+  const handler = withTools((_, by) => {
+    askers.push(by);
+    return Response.json({ problem: null });
+  }, () => documentOf(SCENE));
+  const call = ["attrd_updater", "n1", instance, "-n", "note", "-U", "1"].join("\0");
+  const request = new Request("http://hb/tool", { method: "POST", body: call });
+  assertEquals(await (await handler(request, asker)).text(), "0\n");
+  return askers;
+}
+
+Deno.test("an agent's word is no operator's command; only root is believed to be an agent", async () => {
+  const root = { by: "root (uid 0)", uid: 0 };
+  const alice = { by: "alice (uid 1001)", uid: 1001 };
+  assertEquals(await saidBy(root, "db"), [NOBODY]);
+  assertEquals(await saidBy(root, ""), [root]);
+  assertEquals(await saidBy(alice, "db"), [alice]);
+});
+
+Deno.test("what takes the whole configuration or a command of hb is left to the caller's own hb", async () => {
+  const handler = withTools(() => Response.error(), () => documentOf(SCENE));
+  for (
+    const [typed, status] of [
+      ["crm_resource -W -r vip", 200],
+      ["cibadmin -Q --xpath //node_state//nvpair[@name='master-pg']", 200],
+      ["crm_resource -r pg -g pgdata", 404],
+      ["cibadmin -Q", 404],
+      ["crm_simulate -Ls", 404],
+      ["crm_nothing", 404],
+    ] as const
+  ) {
+    const [name = "", ...args] = typed.split(" ");
+    const body = [name, "n1", "pg", ...args].join("\0");
+    const request = new Request("http://hb/tool", { method: "POST", body });
+    const answer = await handler(request, NOBODY);
+    await answer.body?.cancel();
+    assertEquals(answer.status, status, typed);
+  }
+});

@@ -1,0 +1,37 @@
+/** Trials of health checks, with real programs. */
+import { assertEquals, assertMatch } from "@std/assert";
+import { tryChecks } from "../../../src/daemon/checks/probe/try_checks.ts";
+import type { CheckTrial } from "../../../src/engine/node/mod.ts";
+
+const trial = (command: readonly string[], fall = 1, timeout = 60_000): CheckTrial => ({
+  check: { command, interval: 1000, timeout, rise: 1, fall },
+  virtualIps: new Set(),
+});
+
+Deno.test("tryChecks returns the results in the order of the trials", async () => {
+  const results = await tryChecks([
+    trial(["sleep", "0.1"]),
+    trial(["sh", "-c", "echo no database; exit 2"]),
+    trial(["/nonexistent/check"]),
+    trial(["sleep", "60"], 1, 100),
+  ]);
+  assertEquals(results.map(({ cause }) => cause), [null, "exit", "setup", "timeout"]);
+  assertEquals(results[1]?.detail, "exit status 2: no database");
+});
+
+Deno.test("tryChecks repeats a failed attempt only if the check tolerates a failure", async () => {
+  const directory = await Deno.makeTempDir();
+  try {
+    const failsOnce = (name: string) => ["sh", "-c", '! mkdir "$0"', `${directory}/${name}`];
+    const results = await tryChecks([trial(failsOnce("a"), 1), trial(failsOnce("b"), 2)]);
+    assertEquals(results.map(({ verdict }) => verdict), ["failed", "passed"]);
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+});
+
+Deno.test("tryChecks cancels slow and queued checks at its limit, without a verdict", async () => {
+  const results = await tryChecks(Array.from({ length: 20 }, () => trial(["sleep", "60"])), 300);
+  assertEquals(results.map(({ cause }) => cause), Array(20).fill("cancelled"));
+  assertMatch(results[0]?.detail ?? "", /did not finish within/);
+});

@@ -1,0 +1,111 @@
+/** After a daemon is killed, the next process either monitors its resources or stops them. */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { request } from "../../../src/daemon/mod.ts";
+import { until } from "../../../src/cli/demo/lab/mod.ts";
+import { nagios } from "../../../src/views/status/mod.ts";
+import { CONFIG, ending, inRoom, type Room, runs } from "./daemon_room.ts";
+
+const dummy = (name: string): string =>
+  `[[resource]]\nname = "${name}"\nagent = "ocf:heartbeat:Dummy"\n`;
+
+/** The Dummy resources that are running, according to their state files. */
+const running = ({ dir }: Room): readonly string[] =>
+  [...Deno.readDirSync(`${dir}/run/agents`)]
+    .flatMap(({ name }) => /^Dummy-(.*)\.state$/.exec(name)?.[1] ?? []).toSorted();
+
+async function startAndKill(room: Room, command?: readonly [string, unknown]): Promise<void> {
+  const daemon = room.start();
+  await room.until("all run", ({ snapshot }) => snapshot.units.every((u) => u.holder === "n1"));
+  if (command !== undefined) {
+    await request(room.socket, "POST", `/control/${command[0]}`, command[1]);
+    await until("the setting is saved", 30_000, async () => {
+      const text = await Deno.readTextFile(`${room.dir}/run/kept/state.json`).catch(() => null);
+      return text !== null && Object.keys(JSON.parse(text).settings).length > 0;
+    });
+  }
+  daemon.kill("SIGKILL");
+  await daemon.status;
+}
+
+const BAD_FILES: Readonly<Record<string, string>> = {
+  "has a typo": CONFIG.replace("deadtime", "deadtyme"),
+  "renames the cluster": CONFIG.replace('"test"', '"other"'),
+};
+
+for (const [fault, text] of Object.entries(BAD_FILES)) {
+  inRoom(`a restart uses the saved configuration if the file ${fault}`, async (room) => {
+    await startAndKill(room);
+    await room.write(text);
+    const daemon = room.start();
+    const { code, line } = nagios(await room.until("the resource is adopted", runs));
+    assertEquals(code, 1);
+    assertStringIncludes(line, "Configuration file refused on n1");
+    await room.write(CONFIG);
+    daemon.kill("SIGHUP");
+    await room.until("the warning is gone", ({ rejected }) => rejected?.length === 0);
+    await room.write(text);
+    daemon.kill("SIGHUP");
+    await room.until("the reload is refused", ({ rejected }) => rejected?.[0] === "configuration");
+    assertEquals(running(room), ["dummy"]);
+  });
+}
+
+inRoom("a daemon that cannot start stops the managed resources in order", async (room) => {
+  const order = '[[order]]\nfirst = "dummy"\nthen = "db"\n';
+  await room.write(CONFIG + dummy("db") + dummy("manual") + order);
+  await startAndKill(room, ["unmanage", { resource: "manual" }]);
+  await Deno.remove(`${room.dir}/keys`);
+  await Deno.remove(`${room.dir}/cluster.toml`);
+  const { code, said } = await ending(room.start());
+  assertEquals([code, running(room)], [78, ["manual"]], said);
+  assertEquals(said.match(/\b(db|dummy)\b/g), ["db", "dummy"], said);
+});
+
+inRoom("a local stop ignores maintenance that no peer has acknowledged", async (room) => {
+  await startAndKill(room, ["maintenance", { on: true }]);
+  const file = `${room.dir}/run/kept/state.json`;
+  const saved = JSON.parse(await Deno.readTextFile(file));
+  await Deno.writeTextFile(file, JSON.stringify({ ...saved, unacknowledged: ["dummy"] }));
+  const { code, said } = await ending(room.start(room.socket, "--cleanup=local"));
+  assertEquals([code, running(room)], [0, []], said);
+});
+
+for (const mode of ["handover", "local"]) {
+  const cleanUp = (room: Room) => ending(room.start(room.socket, `--cleanup=${mode}`));
+
+  inRoom(`--cleanup ${mode} stops the resources of a killed daemon, once`, async (room) => {
+    await startAndKill(room);
+    const { code, said } = await cleanUp(room);
+    assertEquals([code, running(room)], [0, []], said);
+    assertEquals(await cleanUp(room), { code: 0, said: "" });
+  });
+
+  inRoom(`--cleanup ${mode} respects maintenance mode`, async (room) => {
+    await startAndKill(room, ["maintenance", { on: true }]);
+    const { code, said } = await cleanUp(room);
+    assertEquals([code, running(room)], [0, ["dummy"]], said);
+  });
+}
+
+inRoom("a second process never stops the resources of a running daemon", async (room) => {
+  room.start();
+  await room.until("the resource runs", runs);
+  for (const options of [[], ["--cleanup=local"]]) {
+    const { code, said } = await ending(room.start(room.socket, ...options));
+    assertEquals([code, running(room)], [1, ["dummy"]], said);
+  }
+});
+
+inRoom("SIGTERM during start-up stops the resources", async (room) => {
+  await startAndKill(room);
+  // The daemon removes this file before it loads the engine.
+  const file = `${room.dir}/run/next-life`;
+  await Deno.writeTextFile(file, "");
+  const daemon = room.start();
+  const isRemoved = () => Deno.stat(file).then(() => false, () => true);
+  await until("start-up has begun", 30_000, isRemoved, () => "", 1);
+  assert(room.isDummyThere);
+  daemon.kill("SIGTERM");
+  const { code, said } = await ending(daemon);
+  assertEquals([code, running(room)], [0, []], said);
+});

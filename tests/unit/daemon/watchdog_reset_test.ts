@@ -1,0 +1,28 @@
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { takeWatchdogReset } from "../../../src/daemon/fence/watchdog_reset.ts";
+import { type Event, nodeName } from "../../../src/model/mod.ts";
+import { describe, storiesOf } from "../../../src/views/status/mod.ts";
+
+Deno.test("a watchdog reset is reported once per boot, and begins the last incident", async () => {
+  const runtime = await Deno.makeTempDir();
+  const sysfs = `${runtime}/sysfs`;
+  const bootWith = (status: number): Event | null => {
+    Deno.mkdirSync(`${sysfs}/watchdog0`, { recursive: true });
+    Deno.writeTextFileSync(`${sysfs}/watchdog0/bootstatus`, `${status}\n`);
+    return takeWatchdogReset(runtime, sysfs);
+  };
+  try {
+    assertEquals([takeWatchdogReset(runtime, sysfs), bootWith(0), bootWith(1)], [null, null, null]);
+    const reset = bootWith(32);
+    assert(reset !== null);
+    assertEquals(takeWatchdogReset(runtime, sysfs), null);
+    const noQuorum: Event = { kind: "quorum", held: false, votes: 1, of: 3 };
+    for (const events of [[reset], [reset, noQuorum]]) {
+      const history = events.map((event, at) => ({ wall: at * 30_000, event, ...describe(event) }));
+      const first = storiesOf(history, nodeName("n1")).at(-1)?.steps[0];
+      assertStringIncludes(first?.text ?? "", "Watchdog reset: /dev/watchdog0 rebooted this host");
+    }
+  } finally {
+    await Deno.remove(runtime, { recursive: true });
+  }
+});

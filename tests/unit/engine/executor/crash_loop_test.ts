@@ -1,0 +1,30 @@
+/** Managed units have no start limit, so the fail count must end a crash loop. */
+import { assertEquals } from "@std/assert";
+import { INFINITY, instant, resourceId } from "../../../../src/model/mod.ts";
+import { resource } from "./agents.ts";
+import { dummy, ExecutorRig, exited, OK } from "./executor_rig.ts";
+
+/** Returns the fail count after each of five failures. */
+function failCounts(properties: string, uptime: number): readonly number[] {
+  const rig = ExecutorRig.busy(dummy("app", { agent: resource("systemd:app").agent }));
+  return Array.from({ length: 5 }, () => {
+    rig.now += uptime;
+    rig.executor.suspect(resourceId("app"), instant(rig.now));
+    rig.tick().end(exited(0, `LoadState=loaded\n${properties}`));
+    const { failcount } = rig.of("app");
+    rig.order("app", "stop").end(OK).order("app", "start").end(OK);
+    return failcount;
+  });
+}
+
+const KILLED = "ActiveState=failed\nResult=signal\nExecMainStatus=9";
+
+Deno.test("a unit that keeps exiting right after its start is banned at the fifth failure", () => {
+  for (const properties of [KILLED, "ActiveState=inactive\nResult=success"]) {
+    assertEquals(failCounts(properties, 300), [1, 2, 3, 4, INFINITY]);
+  }
+});
+
+Deno.test("a unit that runs for seconds between its failures is not in a crash loop", () => {
+  assertEquals(failCounts(KILLED, 3000), [1, 2, 3, 4, 5]);
+});

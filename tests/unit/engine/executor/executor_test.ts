@@ -1,0 +1,279 @@
+/** Orders, monitors and their meetings. */
+import "../../../support/pure.ts";
+import { assert, assertEquals } from "@std/assert";
+import fc from "fast-check";
+import { instant, resourceId } from "../../../../src/model/mod.ts";
+import { dummy, ERROR, ExecutorRig, NOT_INSTALLED, NOT_RUNNING, OK } from "./executor_rig.ts";
+
+const A = dummy("a");
+const B = dummy("b");
+const C = dummy("c");
+
+Deno.test("before anything else it looks what runs, a few at a time", () => {
+  const many = Array.from({ length: 11 }, (_, index) => dummy(`r${index}`));
+  const rig = new ExecutorRig(many).atOnce(4).tick();
+  assertEquals(rig.running.size, 4);
+  rig.end(NOT_RUNNING).tick();
+  assertEquals(rig.running.size, 4);
+  while (rig.running.size > 0) rig.end(NOT_RUNNING).tick();
+  assertEquals(rig.begun.toSorted(), many.map(({ id }) => `probe ${id}`).toSorted());
+});
+
+Deno.test("a start, its monitors at their interval, a stop", () => {
+  const rig = ExecutorRig.idle(A);
+  rig.order("a", "start");
+  assertEquals([rig.state("a"), rig.of("a").busy], ["stopped", "start"]);
+  rig.end(OK).tick(9_999);
+  assertEquals(rig.begun, ["start a"]);
+  rig.tick(10_000).end(OK).tick(19_999).tick(20_000).end(OK);
+  assertEquals(rig.begun, ["start a", "monitor a", "monitor a"]);
+  rig.order("a", "stop").end(OK).tick(90_000);
+  assertEquals([rig.state("a"), rig.of("a").busy], ["stopped", null]);
+});
+
+Deno.test("a process exit during a monitor causes one more monitor", () => {
+  const rig = ExecutorRig.busy(A).tick(10_000);
+  // The monitor may have read the state before the exit.
+  rig.executor.suspect(A.id, instant(10_001));
+  rig.end(OK).tick(10_002);
+  assertEquals(rig.begun, ["monitor a", "monitor a"]);
+  rig.end(OK).tick(19_000);
+  assertEquals(rig.begun, ["monitor a", "monitor a"]);
+});
+
+Deno.test("a process exit during a probe causes a monitor", () => {
+  const rig = new ExecutorRig([A]).tick();
+  rig.executor.suspect(A.id, instant(0));
+  rig.end(OK).tick(1);
+  assertEquals(rig.begun, ["probe a", "monitor a"]);
+});
+
+Deno.test("a process exit during a stop or a start causes no monitor", () => {
+  const rig = ExecutorRig.busy(A).order("a", "stop").order("a", "start");
+  rig.executor.suspect(A.id, instant(0));
+  rig.end(OK).executor.suspect(A.id, instant(0));
+  rig.end(OK).tick(9_999);
+  assertEquals(rig.begun, ["stop a", "start a"]);
+});
+
+Deno.test("an order that comes again, or late, is not carried out again", () => {
+  const rig = ExecutorRig.idle(A);
+  rig.order("a", "start", 5).order("a", "start", 5).end(OK).order("a", "start", 5);
+  rig.order("a", "stop", 4).order("a", "stop", 9, 0);
+  assertEquals(rig.begun, ["start a"]);
+  rig.order("a", "stop", 1, 2);
+  assertEquals(rig.begun, ["start a", "stop a"], "a later epoch begins its own serials");
+});
+
+Deno.test("an order is finished when its operation has ended, and not before", () => {
+  const rig = ExecutorRig.idle(A).order("a", "start", 5);
+  assertEquals(rig.of("a").instruction?.finished, false);
+  rig.end(OK);
+  assertEquals(rig.of("a").instruction?.finished, true);
+  rig.tick(10_000).order("a", "stop", 6);
+  assertEquals(rig.of("a").instruction?.finished, false);
+  rig.end(OK);
+  assertEquals(rig.of("a").instruction?.finished, false, "it was the monitor that ended");
+  rig.end(OK);
+  assertEquals(rig.of("a").instruction?.finished, true);
+});
+
+Deno.test("an order while a monitor runs cancels it, and of the monitor nothing is believed", () => {
+  const rig = ExecutorRig.busy(A).tick(10_000).order("a", "stop");
+  assertEquals(rig.cancelled.length, 1);
+  assertEquals(rig.begun, ["monitor a"]);
+  rig.end(ERROR);
+  assertEquals([rig.of("a").failcount, ...rig.begun], [0, "monitor a", "stop a"]);
+});
+
+Deno.test("a stop does not wait for a start; half a start may have started it", () => {
+  const rig = ExecutorRig.idle(A).order("a", "start").order("a", "stop");
+  assertEquals(rig.cancelled.length, 1);
+  rig.end(OK);
+  assertEquals([rig.state("a"), rig.of("a").busy, rig.begun.at(-1)], [
+    "failed",
+    "stop",
+    "stop a",
+  ]);
+  rig.end(OK);
+  assertEquals([rig.state("a"), rig.of("a").failcount], ["stopped", 0]);
+});
+
+Deno.test("a stop is never cut short", () => {
+  const rig = ExecutorRig.busy(A).order("a", "stop").order("a", "start");
+  assertEquals(rig.cancelled, []);
+  rig.end(OK).end(OK);
+  assertEquals([...rig.begun, rig.state("a")], ["stop a", "start a", "started"]);
+});
+
+Deno.test("releasing stops each sequence from its end, and side by side", () => {
+  const rig = ExecutorRig.busy(A, B, C);
+  const sequences = [[A.id, B.id], [C.id]] as const;
+  assertEquals(rig.release(...sequences), false);
+  assertEquals(rig.begun, ["stop b", "stop c"]);
+  assertEquals(rig.release(...sequences), false);
+  assertEquals(rig.begun, ["stop b", "stop c"], "asked again it changes nothing");
+  rig.end(OK).end(OK);
+  assertEquals(rig.release(...sequences), false);
+  rig.end(OK);
+  assertEquals(rig.release(...sequences), true);
+  assertEquals(rig.begun, ["stop b", "stop c", "stop a"]);
+});
+
+Deno.test("releasing gives an address up at once, whatever is slow to stop above it", () => {
+  const vip = dummy("vip", { agent: { class: "hb", type: "vip" } });
+  const rig = ExecutorRig.busy(vip, A, B);
+  const sequence = [vip.id, A.id, B.id] as const;
+  assertEquals(rig.release(sequence), false);
+  assertEquals(rig.begun, ["stop vip", "stop b"]);
+  rig.end(OK, [...rig.running.keys()][0]);
+  assertEquals([rig.release(sequence), rig.state("vip")], [false, "stopped"]);
+  rig.end(OK);
+  assertEquals(rig.release(sequence), false);
+  rig.end(OK);
+  assertEquals([rig.release(sequence), rig.begun], [true, ["stop vip", "stop b", "stop a"]]);
+});
+
+Deno.test("releasing goes on past what cannot be stopped, and does not try it twice", () => {
+  const rig = ExecutorRig.busy(A, B);
+  rig.release([A.id, B.id]);
+  rig.end(ERROR);
+  assertEquals(rig.release([A.id, B.id]), false);
+  rig.end(OK);
+  assertEquals(rig.release([A.id, B.id]), true);
+  assertEquals(rig.begun, ["stop b", "stop a"]);
+  assertEquals([rig.executor.stuck(), rig.executor.active()], [[B.id], [B.id]]);
+});
+
+Deno.test("releasing cuts starts and monitors short, and stops what is no longer configured", () => {
+  const rig = ExecutorRig.busy(A, B);
+  rig.configure(A);
+  rig.tick(10_000);
+  assertEquals(rig.release([A.id]), false);
+  assertEquals(rig.cancelled.length, 2);
+  rig.end(OK).end(OK).end(OK).end(OK);
+  assertEquals(rig.release([A.id]), true);
+});
+
+Deno.test("what the configuration no longer has is stopped as it was started, then forgotten", () => {
+  const rig = ExecutorRig.busy(A, B);
+  rig.configure(B);
+  const version = rig.executor.version;
+  rig.tick(10_000).end(OK).end(OK);
+  rig.order("a", "stop").end(OK);
+  const { resources, gone } = rig.executor.changesSince(version, instant(0));
+  assertEquals([Object.keys(resources), gone], [["b"], [resourceId("a")]]);
+});
+
+Deno.test("what is removed before it was looked at is still looked at, and stopped if it runs", () => {
+  const many = Array.from({ length: 9 }, (_, index) => dummy(`r${index}`));
+  const rig = new ExecutorRig(many).tick();
+  rig.configure();
+  for (const { id } of many) {
+    rig.end(OK, [...rig.running.keys()][0]).tick();
+    rig.order(id, "stop");
+  }
+  while (rig.running.size > 0) rig.end(OK).tick();
+  assertEquals(rig.executor.changesSince(0, instant(0)).resources, {});
+  assertEquals(rig.begun.filter((each) => each.startsWith("stop")).length, 9);
+});
+
+Deno.test("a new resource is probed; a changed one runs on as it was started", () => {
+  const rig = ExecutorRig.busy(A);
+  const changed = dummy("a", { params: { x: "1" } });
+  rig.configure(changed, B);
+  rig.tick();
+  assertEquals(rig.begun, ["probe b"]);
+  assertEquals(rig.of("a").definition, '["a",{}]');
+  rig.order("a", "stop");
+  assertEquals([...rig.running.values()].at(-1)?.resource.params, {});
+  rig.end(OK).order("a", "start").end(OK);
+  assertEquals(rig.of("a").definition, '["a",{"x":"1"}]');
+});
+
+Deno.test("a monitor that a new configuration has no more is not due for ever", () => {
+  const deep = dummy("a", { monitors: [{ interval: 1000, depth: 10, role: null }] });
+  const rig = ExecutorRig.busy(deep).tick(1000);
+  assertEquals(rig.begun, ["monitor10 a"]);
+  rig.configure(A);
+  rig.end(OK);
+  assertEquals(rig.executor.deadline(), 11_000);
+});
+
+Deno.test("a resource that is removed while it is promoted can be stopped", () => {
+  const rig = ExecutorRig.idle(A).order("a", "promote").configure().end(OK).clear();
+  assertEquals([rig.release(), rig.begun], [false, ["demote a"]]);
+});
+
+Deno.test("history is bounded, and a monitor that finds the same again adds nothing", () => {
+  const monitors = [1, 2, 3, 4].map((depth) => ({ interval: depth * 1000, depth, role: null }));
+  const rig = ExecutorRig.busy(dummy("a", { monitors }));
+  const { version, savedVersion } = rig.executor;
+  for (let now = 1000; now < 60_000; now += 1000) {
+    for (rig.tick(now); rig.running.size > 0; rig.tick()) rig.end(OK);
+  }
+  assertEquals(rig.of("a").history.length, 6, "a probe, a start, and each monitor");
+  assert(rig.executor.version - version === 4, "each monitor was news once");
+  assertEquals(rig.executor.savedVersion - savedVersion, rig.executor.version - version);
+});
+
+const ORDERS = [
+  "start",
+  "stop",
+  "announce",
+  "promote",
+  "demote",
+  "notify",
+  "reload",
+  "migrate_to",
+  "migrate_from",
+] as const;
+
+Deno.test("one operation a resource at a time, none twice, and no moment due for ever", () => {
+  const command = fc.oneof(
+    fc.record({ kind: fc.constant("order"), id: fc.constantFrom("a", "b"), serial: fc.nat(30) }),
+    fc.record({ kind: fc.constant("end"), which: fc.nat(), outcome: fc.nat(3) }),
+    fc.record({ kind: fc.constant("tick"), millis: fc.nat(12_000) }),
+    fc.record({ kind: fc.constantFrom("release", "cleanUp", "remove", "restore", "orphan") }),
+  ) as fc.Arbitrary<Record<string, never> & { kind: string }>;
+  const outcomes = [OK, ERROR, NOT_RUNNING, NOT_INSTALLED];
+  fc.assert(
+    fc.property(fc.array(command, { maxLength: 60 }), (commands) => {
+      const timed = (id: string) => dummy(id, { failureTimeout: 5000 });
+      const rig = new ExecutorRig([timed("a"), timed("b")]);
+      const seen = new Set<number>();
+      const check = () => {
+        const ids = [...rig.running.values()].map(({ resource }) => resource.id);
+        assertEquals(new Set(ids).size, ids.length, "two operations of one resource");
+        for (const id of rig.running.keys()) seen.add(id);
+        assertEquals(seen.size, rig.begun.length, "an operation's id twice");
+      };
+      for (const { kind, ...more } of commands) {
+        const { id = "a", serial = 0, which = 0, outcome = 0, millis = 0 } = more as Partial<
+          { id: string; serial: number; which: number; outcome: number; millis: number }
+        >;
+        if (kind === "order") rig.order(id, ORDERS[serial % ORDERS.length]!, serial);
+        if (kind === "end" && rig.running.size > 0) {
+          rig.end(outcomes[outcome]!, [...rig.running.keys()][which % rig.running.size]);
+        }
+        if (kind === "tick") rig.tick(rig.now + millis);
+        if (kind === "release") rig.release([resourceId("a")], [resourceId("b")]);
+        if (kind === "cleanUp") rig.executor.cleanUp(resourceId("a"));
+        if (kind === "remove") rig.configure(timed("b"));
+        if (kind === "orphan") rig.configure();
+        if (kind === "restore") {
+          rig.configure(timed("a"), timed("b"));
+        }
+        rig.tick();
+        check();
+        assert(rig.executor.deadline() > rig.now, "due, and nothing done");
+      }
+    }),
+    { numRuns: 300 },
+  );
+});
+
+Deno.test("an operation knows which parameters its agent calls private", () => {
+  const rig = new ExecutorRig([A]).tick();
+  assertEquals([...rig.running.values()].map(({ secrets }) => secrets), [["pin"]]);
+});

@@ -1,0 +1,180 @@
+/** Health checks in the executor. */
+import "../../../support/pure.ts";
+import { assert, assertEquals } from "@std/assert";
+import type { Outcome } from "../../../../src/engine/executor/mod.ts";
+import { type CheckResult, type HealthCheck, INFINITY } from "../../../../src/model/mod.ts";
+import { dummy, ExecutorRig, NOT_RUNNING, OK } from "./executor_rig.ts";
+
+const result = (checkResult: CheckResult): Outcome => ({
+  kind: "exited",
+  status: 0,
+  output: "",
+  notes: [],
+  checkResult,
+});
+const PASS = result({ verdict: "passed", cause: null, detail: "HTTP status 200" });
+const FAIL = result({ verdict: "failed", cause: "refused", detail: "connection refused" });
+const EXHAUSTED = result({ verdict: "unknown", cause: "exhausted", detail: "Too many open files" });
+const REASON = "health check http://127.0.0.1/ failed: connection refused";
+
+const check: HealthCheck = {
+  http: "http://127.0.0.1/?token=secret",
+  interval: 1000,
+  timeout: 1000,
+  rise: 1,
+  fall: 2,
+};
+const A = dummy("a", { check, timeouts: { start: 5000 } });
+
+/** Answers the next attempts, each when it is due. */
+function answer(rig: ExecutorRig, ...outcomes: readonly Outcome[]): ExecutorRig {
+  for (const outcome of outcomes) {
+    if (rig.tick().running.size === 0) rig.tick(rig.executor.deadline());
+    const attempt = rig.running.values().find(({ attempt }) => attempt !== undefined);
+    assert(attempt, "no attempt is running");
+    rig.end(outcome, attempt.id);
+  }
+  return rig;
+}
+
+const starting = (config = A): ExecutorRig => ExecutorRig.idle(config).order("a", "start").end(OK);
+const started = (config = A): ExecutorRig => answer(starting(config), PASS).clear();
+const summary = (
+  rig: ExecutorRig,
+) => [rig.state("a"), rig.of("a").failcount, rig.of("a").check?.state];
+
+Deno.test("a start completes after `rise` consecutive passes", () => {
+  const rig = answer(starting({ ...A, check: { ...check, rise: 2 } }), FAIL, PASS, FAIL, PASS);
+  assertEquals([rig.of("a").busy, rig.of("a").instruction?.finished], ["start", false]);
+  assertEquals(summary(answer(rig, PASS)), ["started", 0, "passing"]);
+  assertEquals(rig.of("a").instruction?.finished, true);
+});
+
+Deno.test("a start completes with a failing check after the start timeout, and is not repeated", () => {
+  const rig = answer(starting().tick(4900), FAIL);
+  assertEquals(rig.of("a").busy, "start");
+  assertEquals(summary(answer(rig, FAIL)), ["started", 1, "failing"]);
+  assertEquals(summary(answer(rig, FAIL, FAIL, FAIL)), ["started", 1, "failing"]);
+  assertEquals([rig.of("a").lastFailure?.reason, rig.of("a").retry?.cause], [REASON, "check"]);
+  assertEquals([...summary(answer(rig, PASS).tick()), rig.of("a").retry], [
+    "started",
+    1,
+    "passing",
+    undefined,
+  ]);
+});
+
+Deno.test("with on_fail, a start fails if the check does not pass within the start timeout", () => {
+  const rig = answer(starting({ ...A, onFail: { start: "stop" } }).tick(4900), FAIL);
+  assertEquals(rig.of("a").busy, "start");
+  assertEquals(summary(answer(rig, FAIL)), ["failed", INFINITY, undefined]);
+  assertEquals(rig.of("a").lastFailure?.reason, REASON);
+});
+
+Deno.test("a stop does not wait for an attempt, and the late result is ignored", () => {
+  for (const rig of [starting().tick(), answer(started(), FAIL).tick(2000)]) {
+    const [attempt] = rig.running.keys();
+    rig.clear().release([A.id]);
+    assertEquals([rig.begun, rig.cancelled], [["stop a"], [attempt]]);
+    assertEquals(summary(rig.end(OK).end(FAIL, attempt).tick(60_000)), ["stopped", 0, undefined]);
+    assertEquals(rig.running.size, 0);
+  }
+});
+
+Deno.test("passes and isolated failures cause no report, disk write or event", () => {
+  const rig = started();
+  const { version, savedVersion } = rig.executor;
+  answer(rig, PASS, FAIL, PASS, FAIL, PASS);
+  assertEquals([rig.executor.version, rig.executor.savedVersion, rig.events], [
+    version,
+    savedVersion,
+    [],
+  ]);
+});
+
+Deno.test("`fall` failures count once, and a concurrent monitor does not hide them", () => {
+  const rig = answer(answer(started(), FAIL).tick(10_000), FAIL).end(OK);
+  assertEquals(summary(rig), ["failed", 1, "failing"]);
+  assertEquals(summary(answer(rig, FAIL, FAIL)), ["failed", 1, "failing"]);
+  assertEquals([rig.of("a").lastFailure?.reason, rig.kinds()], [REASON, ["operation", "failures"]]);
+  assertEquals([...rig.order("a", "stop").running.values()][0]?.resumesService, true);
+});
+
+Deno.test("a stop resumes a service that has never passed its check, but not a healthy one", () => {
+  const resumes = (rig: ExecutorRig) =>
+    rig.order("a", "stop").running.values().find(({ action }) => action === "stop")?.resumesService;
+  const [waiting, failing] = [answer(starting(), FAIL), answer(starting().tick(5000), FAIL)];
+  assertEquals([waiting, failing, started()].map(resumes), [true, true, undefined]);
+});
+
+Deno.test("an ignored failure ends when the check passes, also without a monitor", () => {
+  const rig = started({ ...A, monitors: [], onFail: { monitor: "ignore" } });
+  assertEquals(summary(answer(rig, FAIL, FAIL)), ["failed", 0, "failing"]);
+  assertEquals(summary(answer(rig, PASS)), ["started", 0, "passing"]);
+});
+
+Deno.test("resource exhaustion is reported once and fails nothing", () => {
+  const rig = answer(started(), EXHAUSTED, EXHAUSTED, EXHAUSTED);
+  assertEquals([summary(rig), rig.kinds()], [["started", 0, "unknown"], ["healthCheck"]]);
+  const start = answer(starting(), EXHAUSTED);
+  assertEquals(start.of("a").busy, "start");
+  assertEquals(summary(answer(start.tick(5000), EXHAUSTED)), ["started", 0, "unknown"]);
+});
+
+Deno.test("a restarted daemon adopts a frozen service and then fails it", () => {
+  const rig = new ExecutorRig([A], started().executor.saved()).tick().end(OK).tick();
+  assertEquals(summary(rig), ["started", 0, "pending"]);
+  assertEquals(summary(answer(rig, FAIL, FAIL)), ["failed", 1, "failing"]);
+});
+
+Deno.test("an interrupted start keeps its start timeout", () => {
+  const rig = new ExecutorRig([A], starting().executor.saved()).tick().end(OK);
+  assertEquals(summary(answer(rig, FAIL, FAIL, FAIL)), ["started", 0, "pending"]);
+  assertEquals(summary(answer(rig.tick(5000), FAIL)), ["started", 1, "failing"]);
+});
+
+Deno.test("maintenance suspends the check and discards a running attempt", () => {
+  const rig = answer(started(), FAIL).tick(2000);
+  rig.executor.pauseMonitors(() => true);
+  assertEquals(summary(rig.end(FAIL).tick(60_000)), ["started", 0, undefined]);
+  assertEquals(rig.running.size, 0);
+  rig.executor.pauseMonitors(() => false);
+  assertEquals(summary(answer(rig.tick().end(OK), PASS)), ["started", 0, "passing"]);
+});
+
+Deno.test("removing a check completes a waiting start, and adding one needs no restart", () => {
+  const rig = starting().configure(dummy("a")).tick();
+  assertEquals(summary(rig), ["started", 0, undefined]);
+  assertEquals(summary(answer(rig.configure(A), PASS)), ["started", 0, "passing"]);
+});
+
+Deno.test("a check of the promoted role delays only the promotion", () => {
+  const clone = {
+    unique: false,
+    notify: false,
+    max: 2,
+    nodeMax: 1,
+    promoted: { max: 1, nodeMax: 1 },
+  };
+  const config = dummy("a", { monitors: [], check: { ...check, role: "promoted" } });
+  const rig = new ExecutorRig([config], {}, clone).tick().end(NOT_RUNNING);
+  assertEquals(summary(rig.order("a", "start").end(OK).tick()), ["started", 0, undefined]);
+  assertEquals(answer(rig.order("a", "promote").end(OK), FAIL).of("a").busy, "promote");
+  answer(rig, PASS, FAIL, FAIL);
+  assertEquals([rig.of("a").promoted, rig.of("a").lastFailure?.role], [true, "promoted"]);
+});
+
+Deno.test("many due checks begin in batches", () => {
+  const many = Array.from({ length: 40 }, (_, index) => dummy(`r${index}`, { check }));
+  const rig = ExecutorRig.busy(...many);
+  assertEquals([0, 0, 10, 20].map((now) => rig.tick(now).running.size), [16, 16, 32, 40]);
+});
+
+Deno.test("the report has the certificate of a passing check, and follows its renewal", () => {
+  const rig = started();
+  for (const notAfter of [1000, 2000]) {
+    const certificate = { notBefore: 0, notAfter };
+    answer(rig, result({ verdict: "passed", cause: null, detail: "HTTP status 200", certificate }));
+    assertEquals(rig.of("a").check?.certificate, certificate);
+  }
+});

@@ -1,0 +1,185 @@
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import {
+  parseMetadata,
+  pidFilesOf,
+  timeoutOf,
+  traitsOf,
+  traitsOfScript,
+} from "../../../../src/engine/executor/mod.ts";
+import { resource } from "./agents.ts";
+
+/** As resource-agents 4.12 prints them, shortened. */
+const NGINX = `<?xml version="1.0"?>
+<!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">
+<resource-agent name="nginx" version="1.0">
+<version>1.0</version>
+<longdesc lang="en">
+This is the resource agent for the Nginx web/proxy server.
+Needs clone-node-max &gt;= 2 &amp;&amp; more.
+</longdesc>
+<shortdesc lang="en">Manages an Nginx web/proxy server instance</shortdesc>
+<parameters>
+<parameter name="configfile" required="0" unique="1">
+<longdesc lang="en">The full pathname of the configuration file.</longdesc>
+<shortdesc lang="en">configuration file path</shortdesc>
+<content type="string" default="/etc/nginx/nginx.conf" />
+</parameter>
+<parameter name="port" required="1">
+<longdesc lang="en">
+</longdesc>
+<shortdesc lang="en">port</shortdesc>
+<content type="integer" />
+</parameter>
+</parameters>
+<actions>
+<action name="start"   timeout="40s" />
+<action name="stop"    timeout="60" />
+<action name="monitor" timeout="45s" depth="20" />
+<action name="monitor" timeout="30000ms" depth="0" interval="10s" />
+<action name="meta-data"  timeout="5s" />
+</actions>
+</resource-agent>`;
+
+function metadata(xml: string) {
+  const parsed = parseMetadata(xml);
+  assert(parsed.ok);
+  return parsed.value;
+}
+
+Deno.test("an agent's names, texts and parameters are read", () => {
+  const { longdesc, actions: _, ...agent } = metadata(NGINX);
+  assertEquals(agent, {
+    name: "nginx",
+    version: "1.0",
+    ocfVersion: "1.0",
+    shortdesc: "Manages an Nginx web/proxy server instance",
+    parameters: [
+      {
+        name: "configfile",
+        required: false,
+        type: "string",
+        default: "/etc/nginx/nginx.conf",
+        unique: true,
+        reloadable: false,
+        secret: false,
+        deprecated: false,
+        oldName: "",
+        shortdesc: "configuration file path",
+        longdesc: "The full pathname of the configuration file.",
+      },
+      {
+        name: "port",
+        required: true,
+        type: "integer",
+        default: null,
+        unique: false,
+        reloadable: false,
+        secret: false,
+        deprecated: false,
+        oldName: "",
+        shortdesc: "port",
+        longdesc: "",
+      },
+    ],
+  });
+  assertMatch(longdesc, /clone-node-max >= 2 && more\.$/);
+});
+
+Deno.test("advised timeouts are read in every unit; of the monitors the least deep counts", () => {
+  assertEquals(traitsOf(metadata(NGINX)).timeouts, {
+    start: 40_000,
+    stop: 60_000,
+    monitor: 30_000,
+  });
+});
+
+Deno.test("cluster.toml's timeout goes before the agent's, that before 20 seconds", () => {
+  const nginx = { ...resource("ocf:heartbeat:nginx"), timeouts: { start: 5_000 } };
+  const agents = new Map([
+    ["ocf:heartbeat:nginx", { timeouts: { start: 40_000, monitor: 30_000 }, reload: null }],
+  ]);
+  assertEquals(timeoutOf(nginx, "start", agents), 5_000);
+  assertEquals(timeoutOf(nginx, "monitor", agents), 30_000);
+  assertEquals(timeoutOf(nginx, "probe", agents), 30_000);
+  assertEquals(timeoutOf(nginx, "stop", agents), 20_000);
+});
+
+Deno.test("a service's pid file is as a parameter says, else as its agent does, else as is usual", () => {
+  const parameter = (name: string, usual: string) =>
+    `<parameter name="${name}"><content type="string" default="${usual}"/></parameter>`;
+  const traits = traitsOf(metadata(
+    `<resource-agent name="mariadb"><parameters>${parameter("pid", "/run/mysqld/mysqld.pid")}
+    ${parameter("pidfile_name", "m.pid")}${
+      parameter("log", "/var/log/x")
+    }</parameters></resource-agent>`,
+  ));
+  const files = (agent: string, params = {}) => pidFilesOf(resource(agent, params), traits);
+  const usual = ["/run/mariadb.pid", "/run/mariadb/mariadb.pid"];
+  assertEquals(files("ocf:heartbeat:mariadb"), ["/run/mysqld/mysqld.pid", ...usual]);
+  assertEquals(files("ocf:heartbeat:mariadb", { pid: "/srv/pid" }), ["/srv/pid", ...usual]);
+  assertEquals(files("ocf:heartbeat:pgsql", { pgdata: "/srv/db" })[0], "/srv/db/postmaster.pid");
+  assertEquals(pidFilesOf(resource("lsb:x"), undefined), ["/run/x.pid", "/run/x/x.pid"]);
+  assertEquals(files("systemd:mariadb"), []);
+});
+
+Deno.test("a poor agent is read as far as it goes", () => {
+  const bare = metadata(`<resource-agent name="x"><parameters/><actions>
+    <action name="start" timeout="soon"/></actions></resource-agent>`);
+  assertEquals([bare.version, bare.parameters], ["", []]);
+  assertEquals(traitsOf(bare).timeouts, {});
+});
+
+Deno.test("what is not meta-data is refused with a sentence", () => {
+  for (const junk of ["", "usage: x {start|stop}", "<a><b></a>", "<other/>"]) {
+    const parsed = parseMetadata(junk);
+    assert(!parsed.ok);
+    assertMatch(parsed.problem, /^Cannot read the agent's meta-data: /);
+  }
+});
+
+Deno.test("an agent's XML cannot make the daemon read files or expand entities", () => {
+  for (const entity of ['SYSTEM "file:///etc/passwd"', '"boom"']) {
+    const { longdesc } = metadata(`<!DOCTYPE resource-agent [<!ENTITY x ${entity}>]>
+      <resource-agent name="x"><longdesc>&x;</longdesc></resource-agent>`);
+    assertEquals(longdesc, "&x;");
+  }
+});
+
+Deno.test("what agents print by echo is read for what it means", () => {
+  const { name, longdesc, parameters } = metadata(`/usr/sbin/x: line 3: warning
+<?xml version="1.0"?>
+<resource-agent name="x"><longdesc>a & b &nbsp;&#60; <![CDATA[<c>]]></longdesc>
+<parameters><parameter name=port required><content type="string" default="a&b<c>"/></parameter></parameters>
+</resource-agent>`);
+  assertEquals([name, longdesc], ["x", "a & b &nbsp;< <c>"]);
+  assertEquals(parameters.map((each) => [each.name, each.default]), [["port", "a&b<c>"]]);
+});
+
+Deno.test("what an agent calls private is secret in what it says", () => {
+  const metadata = parseMetadata(`<resource-agent name="x"><parameters>
+<parameter name="pin" private="1"><content type="string"/></parameter>
+<parameter name="ip"><content type="string"/></parameter></parameters></resource-agent>`);
+  assert(metadata.ok);
+  assertEquals(traitsOf(metadata.value).secrets, ["pin"]);
+});
+
+Deno.test("an init script says where its service notes its process", () => {
+  const said = (...lines: readonly string[]) =>
+    traitsOfScript(["#!/bin/sh", ...lines, "case $1 in", ""].join("\n")).pidFiles;
+  assertEquals(said("# processname: nginx", "# pidfile:     /var/run/nginx.pid"), [
+    "/var/run/nginx.pid",
+  ]);
+  assertEquals(said("pidfile=${PIDFILE-/var/run/httpd/httpd.pid}"), ["/var/run/httpd/httpd.pid"]);
+  assertEquals(said('SSHD_PIDFILE="/run/sshd.pid"'), ["/run/sshd.pid"]);
+  assertEquals(said("PIDFILE=/run/$NAME.pid", "# no pidfile"), []);
+});
+
+Deno.test("since OCF 1.1, the reload action does not apply parameters", () => {
+  const reloadOf = (ocf: string, action: string): string | undefined =>
+    traitsOf(metadata(`<resource-agent name="x" version="2.0"><version>${ocf}</version>
+      <actions><action name="${action}"/></actions></resource-agent>`)).reload?.action;
+  assertEquals(reloadOf("", "reload"), "reload");
+  assertEquals(reloadOf("1.0", "reload"), "reload");
+  assertEquals(reloadOf("1.1", "reload"), undefined);
+  assertEquals(reloadOf("1.1", "reload-agent"), "reload-agent");
+});

@@ -1,0 +1,83 @@
+/** Resources that are not watched for a while. */
+import "../../../support/pure.ts";
+import { stopSequence } from "../../../../src/engine/executor/stop_order.ts";
+import { assertEquals } from "@std/assert";
+import type { ResourceId } from "../../../../src/model/mod.ts";
+import { dummy, ERROR, ExecutorRig, NOT_RUNNING, OK } from "./executor_rig.ts";
+
+const A = dummy("a");
+const B = dummy("b");
+
+const all = () => true;
+const none = () => false;
+const only = (id: ResourceId) => (one: ResourceId) => one === id;
+
+Deno.test("what rests has no monitors, and nothing is due for it", () => {
+  const rig = ExecutorRig.busy(A, B);
+  rig.executor.pauseMonitors(only(A.id));
+  rig.tick(10_000);
+  assertEquals(rig.begun, ["monitor b"]);
+  rig.end(OK);
+  rig.executor.pauseMonitors(all);
+  rig.tick(60_000);
+  assertEquals(rig.begun, ["monitor b"]);
+  assertEquals(rig.executor.deadline() > 60_000, true);
+});
+
+Deno.test("what is watched again is looked at first; what has ended meanwhile is no failure", () => {
+  const rig = ExecutorRig.busy(A);
+  rig.executor.pauseMonitors(all);
+  rig.tick(20_000);
+  rig.executor.pauseMonitors(none);
+  rig.tick(20_000);
+  assertEquals(rig.begun, ["probe a"]);
+  rig.end(NOT_RUNNING).tick(60_000);
+  assertEquals([rig.state("a"), rig.of("a").failcount], ["stopped", 0]);
+  assertEquals(rig.begun, ["probe a"]);
+});
+
+Deno.test("what runs still is monitored at its interval from then on", () => {
+  const rig = ExecutorRig.busy(A);
+  rig.executor.pauseMonitors(all);
+  rig.executor.pauseMonitors(none);
+  rig.tick(20_000).end(OK).tick(29_999);
+  assertEquals(rig.begun, ["probe a"]);
+  rig.tick(30_000);
+  assertEquals(rig.begun, ["probe a", "monitor a"]);
+});
+
+Deno.test("what was stopped may run by now: nothing is known of it until it has been looked at", () => {
+  const rig = ExecutorRig.idle(A);
+  rig.executor.pauseMonitors(all);
+  rig.executor.pauseMonitors(none);
+  assertEquals(rig.state("a"), "unknown");
+  rig.tick().end(OK);
+  assertEquals(rig.state("a"), "started");
+});
+
+Deno.test("what is just being started when it is watched again is not looked at once more", () => {
+  const rig = ExecutorRig.idle(A);
+  rig.executor.pauseMonitors(all);
+  rig.order("a", "start");
+  rig.executor.pauseMonitors(none);
+  rig.tick(1).end(OK).tick(2);
+  assertEquals([rig.begun, rig.state("a")], [["start a"], "started"]);
+});
+
+Deno.test("what could not be stopped waits for its administrator as before", () => {
+  const rig = ExecutorRig.busy(A);
+  rig.order("a", "stop").end(ERROR);
+  rig.executor.pauseMonitors(all);
+  rig.executor.pauseMonitors(none);
+  rig.tick(60_000);
+  assertEquals(rig.begun, ["stop a"]);
+  assertEquals(rig.state("a"), "stopFailed");
+});
+
+Deno.test("releasing spares what it is told to", () => {
+  const rig = ExecutorRig.busy(A, B);
+  assertEquals(rig.executor.release(stopSequence([A.id, B.id]), only(B.id)), false);
+  rig.tick(1).end(OK);
+  assertEquals(rig.executor.release(stopSequence([A.id, B.id]), only(B.id)), true);
+  assertEquals(rig.executor.active(), [B.id]);
+});

@@ -1,0 +1,186 @@
+/** Promotable clones on one node: roles, monitors by role, failures by operation. */
+import "../../../support/pure.ts";
+import { assertEquals } from "@std/assert";
+import type { CloneTraits } from "../../../../src/engine/executor/mod.ts";
+import { INFINITY, type MonitorConfig, type ResourceConfig } from "../../../../src/model/mod.ts";
+import { dummy, ERROR, ExecutorRig, exited, NOT_RUNNING, OK } from "./executor_rig.ts";
+
+const CLONE: CloneTraits = {
+  max: 2,
+  nodeMax: 1,
+  unique: false,
+  notify: true,
+  promoted: { max: 1, nodeMax: 1 },
+};
+const PROMOTED = exited(8);
+const MONITORS: readonly MonitorConfig[] = [
+  { interval: 10_000, depth: 0, role: null },
+  { interval: 5000, depth: 0, role: "promoted" },
+];
+const DB = dummy("db", { monitors: MONITORS });
+
+/** Started, its first monitor done; promoted if that is asked for. */
+function started(config: ResourceConfig = DB, promoted = false): ExecutorRig {
+  const rig = new ExecutorRig([config], {}, CLONE).tick().end(NOT_RUNNING);
+  rig.order("db", "start").end(OK).tick().end(OK);
+  if (promoted) rig.order("db", "promote").end(OK).tick().end(PROMOTED);
+  return rig.clear();
+}
+
+const is = (rig: ExecutorRig) => {
+  const { state, promoted, failcount } = rig.of("db");
+  return [state, promoted, failcount];
+};
+
+Deno.test("a promotable clone is asked at once how it is, then at the interval of its role", () => {
+  const rig = new ExecutorRig([DB], {}, CLONE).tick().end(NOT_RUNNING).clear();
+  rig.order("db", "start").end(OK).tick();
+  assertEquals(rig.begun, ["start db", "monitor db"]);
+  rig.end(OK).tick(9999).tick(10_000);
+  assertEquals([...rig.running.values()].map(({ interval }) => interval), [10_000]);
+  rig.end(OK).order("db", "promote").end(OK).tick();
+  assertEquals([...rig.running.values()].map(({ interval }) => interval), [5000]);
+  rig.end(PROMOTED).tick(15_000).end(PROMOTED).tick(20_000).end(PROMOTED);
+  rig.clear().order("db", "demote").end(OK).tick(24_999);
+  assertEquals([...rig.running.values()].map(({ role }) => role), ["unpromoted"]);
+});
+
+Deno.test("a promotion and a demotion are told, and outlive the daemon", () => {
+  const rig = started(DB, true);
+  assertEquals(is(rig), ["started", true, 0]);
+  const second = new ExecutorRig([DB], rig.executor.saved(), CLONE).tick();
+  second.end(PROMOTED);
+  assertEquals(is(second), ["started", true, 0]);
+  assertEquals(is(rig.order("db", "demote").end(OK)), ["started", false, 0]);
+});
+
+Deno.test("a probe finds it promoted, well or not", () => {
+  const probed = (status: number) =>
+    is(new ExecutorRig([DB], {}, CLONE).tick().end(exited(status)));
+  assertEquals(probed(8), ["started", true, 0]);
+  assertEquals(probed(191), ["started", true, 0]);
+  assertEquals(probed(9), ["failed", true, 1]);
+  assertEquals(probed(190), ["started", false, 0]);
+});
+
+Deno.test("found in the other role than it should be in, it has failed", () => {
+  const slipped = started(DB, true).tick(5000).end(OK);
+  assertEquals(is(slipped), ["failed", true, 1]);
+  assertEquals(slipped.of("db").lastFailure?.reason, "it is not promoted");
+  const rose = started().tick(10_000).end(PROMOTED);
+  assertEquals(is(rose), ["failed", true, 1]);
+  assertEquals(rose.of("db").failures[0]?.role, "unpromoted");
+});
+
+Deno.test("what is no promotable clone may answer as if it were promoted", () => {
+  const rig = ExecutorRig.busy(DB).tick(10_000).end(PROMOTED);
+  assertEquals(is(rig), ["started", false, 0]);
+});
+
+Deno.test("a failed promotion may have promoted it; a failed demotion is followed by a stop", () => {
+  assertEquals(is(started().order("db", "promote").end(ERROR)), ["failed", true, 1]);
+  assertEquals(is(started(DB, true).order("db", "demote").end(ERROR)), ["failed", false, 1]);
+  const blocked = dummy("db", { monitors: MONITORS, onFail: { demote: "block" } });
+  assertEquals(is(started(blocked, true).order("db", "demote").end(ERROR)), ["failed", true, 1]);
+  const dead = started(DB, true).order("db", "demote").end(NOT_RUNNING);
+  assertEquals(is(dead), ["failed", false, 1]);
+});
+
+Deno.test("being demoted mends only what asked for no more", () => {
+  const failed = (onFail: "restart" | "demote") => {
+    const monitors: MonitorConfig[] = [MONITORS[0]!, { ...MONITORS[1]!, onFail }];
+    const rig = started(dummy("db", { monitors }), true).tick(5000).end(exited(9));
+    return is(rig.order("db", "demote").end(OK));
+  };
+  assertEquals(failed("restart"), ["failed", false, 1]);
+  assertEquals(failed("demote"), ["started", false, 1]);
+});
+
+Deno.test("failures are counted by operation, and one that is to be ignored is not", () => {
+  const rig = started().tick(10_000).end(ERROR);
+  rig.order("db", "stop").end(OK).order("db", "start").end(OK).tick().end(OK);
+  rig.order("db", "promote").end(ERROR);
+  assertEquals(
+    rig.of("db").failures.map(({ action, interval, count }) => [action, interval, count]),
+    [["monitor", 10_000, 1], ["promote", 0, 1]],
+  );
+  assertEquals(rig.of("db").failcount, 2);
+  const monitors: MonitorConfig[] = [{ interval: 1000, depth: 0, role: null, onFail: "ignore" }];
+  const deaf = started(dummy("db", { monitors })).tick(1000).end(ERROR);
+  assertEquals([...is(deaf), deaf.of("db").lastFailure?.status], ["failed", false, 0, 1]);
+});
+
+Deno.test("what nobody restarts is watched on; the same failure again counts once", () => {
+  const monitors: MonitorConfig[] = [{ interval: 1000, depth: 0, role: null, onFail: "block" }];
+  const rig = started(dummy("db", { monitors, failureTimeout: 60_000 })).tick(1000).end(ERROR);
+  rig.tick(2000).end(ERROR).tick(3000).end(ERROR);
+  assertEquals(is(rig), ["failed", false, 1]);
+  assertEquals(is(rig.tick(4000).end(OK)), ["started", false, 1]);
+  assertEquals(is(rig.tick(100_000)), ["started", false, 1], "a failure that blocks stays");
+});
+
+Deno.test("a start that fails counts one where start failures are not fatal", () => {
+  const rig = new ExecutorRig([DB], {}, CLONE, false).tick().end(NOT_RUNNING);
+  assertEquals(is(rig.order("db", "start").end(ERROR)), ["failed", false, 1]);
+  assertEquals(is(rig.order("db", "stop").end(ERROR)), ["stopFailed", false, INFINITY]);
+});
+
+Deno.test("a notification changes nothing, even where it fails", () => {
+  const rig = started();
+  const meta = { notify_type: "pre", notify_operation: "promote" };
+  rig.order("db", "notify", 90, 1, meta);
+  assertEquals([...rig.running.values()][0]?.meta["notify_type"], "pre");
+  rig.end(ERROR);
+  assertEquals([...is(rig), rig.of("db").instruction?.finished], ["started", false, 0, true]);
+});
+
+Deno.test("its agent is told of its clone, and goes on being told what the start was told", () => {
+  const rig = new ExecutorRig([DB], {}, CLONE).tick().end(NOT_RUNNING);
+  const meta = { clone: "1", notify_start_uname: "n1" };
+  rig.order("db", "start", 1, 1, meta);
+  const told = () => [...rig.running.values()][0]?.meta;
+  assertEquals(told()?.["notify_start_uname"], "n1");
+  rig.end(OK).tick();
+  assertEquals(told(), {
+    clone: "1",
+    clone_max: "2",
+    clone_node_max: "1",
+    globally_unique: "false",
+    notify: "true",
+    promotable: "true",
+    promoted_max: "1",
+    promoted_node_max: "1",
+    master_max: "1",
+    master_node_max: "1",
+  });
+});
+
+Deno.test("releasing demotes first; what cannot be demoted is stopped all the same", () => {
+  const rig = started(DB, true);
+  rig.release([DB.id]);
+  rig.end(OK);
+  rig.release([DB.id]);
+  assertEquals(rig.begun, ["demote db", "stop db"]);
+  const stubborn = started(DB, true);
+  stubborn.release([DB.id]);
+  stubborn.end(ERROR);
+  stubborn.release([DB.id]);
+  assertEquals(stubborn.begun, ["demote db", "stop db"]);
+});
+
+Deno.test("a stop does not wait for a promotion; of half a promotion the worst is believed", () => {
+  const rig = started().order("db", "promote").order("db", "stop");
+  assertEquals(rig.cancelled.length, 1);
+  rig.end(OK);
+  assertEquals([...is(rig), rig.of("db").busy], ["failed", true, 0, "stop"]);
+  assertEquals(is(rig.end(OK)), ["stopped", false, 0]);
+});
+
+Deno.test("a notification and a promotion wait for a monitor, which may be putting things right", () => {
+  const rig = started().tick(10_000).order("db", "promote");
+  assertEquals([rig.cancelled, rig.begun, rig.of("db").busy], [[], ["monitor db"], "promote"]);
+  rig.end(OK);
+  assertEquals(rig.begun, ["monitor db", "promote db"]);
+  const leaving = started(DB, true).tick(5000).order("db", "demote");
+  assertEquals(leaving.cancelled.length, 1);
+});

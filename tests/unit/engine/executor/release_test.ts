@@ -1,0 +1,96 @@
+/** The order in which a node stops its resources without a DC. */
+import "../../../support/pure.ts";
+import { assert, assertEquals } from "@std/assert";
+import { executorRules, stopOrder } from "../../../../src/engine/executor/mod.ts";
+import { instant, nodeName } from "../../../../src/model/mod.ts";
+import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
+import { ExecutorRig, exited, OK } from "./executor_rig.ts";
+
+interface Case extends Partial<Shape> {
+  /** The exit status of each probe; 0 by default. */
+  readonly probes?: Readonly<Record<string, number>>;
+  /** The resource whose probe still runs when the release begins. */
+  readonly probing?: string;
+}
+
+/** The operations of a release. Each entry lists operations that run concurrently. */
+function rounds({ probes = {}, probing, ...shape }: Case): readonly string[] {
+  const config = clusterConfig({ nodes: 2, defaults: ['monitor = "off"'], ...shape });
+  const rig = new ExecutorRig([]);
+  rig.executor.configure(executorRules(config, new Map(), nodeName("n1")), instant(0));
+  const finish = (except?: string): void => {
+    for (const { id, action, resource } of [...rig.running.values()]) {
+      if (resource.id === except) continue;
+      rig.end(action === "probe" ? exited(probes[resource.id] ?? 0) : OK, id);
+    }
+  };
+  rig.tick();
+  finish(probing);
+  const found: string[] = [];
+  while (!rig.executor.release(stopOrder(config), () => false)) {
+    const running = [...rig.tick().running.values()];
+    assert(running.length > 0 && found.length < 20, `the release hangs after ${found.join("; ")}`);
+    found.push(running.map(({ action, resource }) => `${action} ${resource.id}`).sort().join(", "));
+    finish();
+  }
+  return found;
+}
+
+const order = (first: string, then: string, more = ""): string =>
+  `[[order]]\nfirst = "${first}"\nthen = "${then}"\n${more}`;
+const DISK = '[[clone]]\nname = "disk"\nof = "drbd"\npromotable = true';
+const VIP = ['agent = "hb:vip"', 'params = { address = "10.0.0.9/24", interface = "eth0" }'];
+
+Deno.test("a release follows orders transitively, also across a stopped resource", () => {
+  const chain = { alone: ["a", "b", "c", "x"], more: [order("a", "b"), order("b", "c")] };
+  assertEquals(rounds(chain), ["stop c, stop x", "stop b", "stop a"]);
+  assertEquals(rounds({ ...chain, probes: { b: 7 } }), ["stop c, stop x", "stop a"]);
+});
+
+Deno.test("a release stops the virtual IP first and demotes storage after its users stop", () => {
+  assertEquals(
+    rounds({
+      alone: ["drbd"],
+      groups: ["sql: fs vip db"],
+      resource: { vip: VIP },
+      more: [DISK, order("disk:promote", "sql:start")],
+      probes: { drbd: 8 },
+    }),
+    ["stop db, stop vip", "stop fs", "demote drbd", "stop drbd"],
+  );
+});
+
+Deno.test("a release follows ordered sets", () => {
+  const any = '{ resources = ["a", "b"], sequential = false, require_all = false }';
+  const more = [`[[order]]\nsets = [${any}, ["c", "d"]]`];
+  assertEquals(rounds({ alone: [..."abcd"], more }), ["stop d", "stop c", "stop a, stop b"]);
+});
+
+Deno.test("a release waits for every local instance of a clone", () => {
+  const clone = '[[clone]]\nname = "bs"\nof = "b"\nunique = true\nnode_max = 2';
+  const more = [clone, order("a", "bs")];
+  assertEquals(rounds({ alone: ["a", "b"], more }), ["stop b:0, stop b:1", "stop a"]);
+});
+
+Deno.test("an asymmetrical order affects a release only if it orders stops", () => {
+  const by = (first: string, then: string): readonly string[] =>
+    rounds({ alone: ["a", "b"], more: [order(first, then, "symmetrical = false")] });
+  assertEquals(by("a", "b"), ["stop a, stop b"]);
+  assertEquals(by("a:stop", "b:stop"), ["stop a", "stop b"]);
+});
+
+Deno.test("an optional order applies unless it contradicts a mandatory one", () => {
+  const [alone, optional] = [["a", "b"], order("b", "a", 'kind = "optional"')];
+  assertEquals(rounds({ alone, more: [optional] }), ["stop a", "stop b"]);
+  assertEquals(rounds({ alone, more: [optional, order("a", "b")] }), ["stop b", "stop a"]);
+});
+
+Deno.test("a release waits for a dependent whose probe is pending", () => {
+  const found = rounds({ alone: ["a", "b"], more: [order("a", "b")], probing: "b" });
+  assertEquals(found, ["probe b", "stop b", "stop a"]);
+});
+
+Deno.test("a release demotes an instance that a pending probe finds promoted", () => {
+  const found = rounds({ alone: ["drbd"], more: [DISK], probing: "drbd", probes: { drbd: 8 } });
+  assertEquals(found, ["probe drbd", "demote drbd", "stop drbd"]);
+});

@@ -1,0 +1,55 @@
+/** An agent that could not check its service provides no evidence that the service has stopped. */
+import "../../../support/pure.ts";
+import { assertEquals } from "@std/assert";
+import { INFINITY } from "../../../../src/model/mod.ts";
+import { dummy, ExecutorRig, exited, NOT_RUNNING } from "./executor_rig.ts";
+
+const A = dummy("a");
+
+function cleanedUp(rig: ExecutorRig): ExecutorRig {
+  rig.executor.cleanUp(A.id);
+  return rig.tick();
+}
+
+for (const status of [2, 5]) {
+  const unavailable = exited(status);
+  const failedStop = (): ExecutorRig => ExecutorRig.busy(A).order("a", "stop").end(unavailable);
+
+  Deno.test(`exit status ${status} means stopped on a node that never ran the resource`, () => {
+    const rig = new ExecutorRig([A]).tick().end(unavailable);
+    assertEquals([rig.state("a"), rig.of("a").failcount], ["stopped", INFINITY]);
+    assertEquals(rig.order("a", "stop").end(unavailable).state("a"), "stopped");
+  });
+
+  Deno.test(`a stop that exits ${status} blocks until a working agent verifies it`, () => {
+    const rig = failedStop();
+    assertEquals(rig.state("a"), "stopFailed");
+    assertEquals(cleanedUp(rig).end(unavailable).state("a"), "failed");
+    assertEquals(cleanedUp(rig).end(NOT_RUNNING).state("a"), "stopped");
+  });
+
+  Deno.test(`a cleanup releases a removed resource whose stop exits ${status}`, () => {
+    assertEquals(cleanedUp(failedStop().configure()).end(unavailable).executor.active(), []);
+  });
+
+  Deno.test(`a cleanup releases a resource whose start and stop exit ${status}`, () => {
+    const rig = ExecutorRig.idle(A).order("a", "start").end(unavailable);
+    assertEquals(rig.order("a", "stop").end(unavailable).state("a"), "stopFailed");
+    assertEquals(cleanedUp(rig).end(unavailable).state("a"), "stopped");
+  });
+
+  Deno.test(`a probe that exits ${status} after a daemon restart does not prove a stop`, () => {
+    for (const before of [ExecutorRig.busy(A), ExecutorRig.idle(A).order("a", "start")]) {
+      const rig = new ExecutorRig([A], before.executor.saved());
+      assertEquals(rig.tick().end(unavailable).state("a"), "failed");
+    }
+  });
+}
+
+Deno.test("a start that could not be executed does not prove a stop", () => {
+  const scarce = { kind: "notSpawned", why: "Too many open files", transient: true } as const;
+  assertEquals(ExecutorRig.busy(A).order("a", "start").end(scarce).state("a"), "failed");
+  const vip = ExecutorRig.idle(dummy("a", { agent: { class: "hb", type: "vip" } }));
+  vip.order("a", "start").end(scarce);
+  assertEquals([vip.state("a"), vip.of("a").failcount], ["failed", 1]);
+});

@@ -1,0 +1,19 @@
+/** The default timeouts of a systemd resource follow from the unit's own. */
+import { assert, assertEquals } from "@std/assert";
+import { metadataFrom, traitsOf } from "../../../../src/engine/executor/mod.ts";
+import { exited } from "./executor_rig.ts";
+
+Deno.test("hb waits longer than systemd does", () => {
+  for (
+    const [output, start, stop] of [
+      ["TimeoutStartUSec=1min 30s\nTimeoutStopUSec=2.500000s", 110_000, 25_000],
+      ["TimeoutStartUSec=infinity\nTimeoutStopUSec=1h", 900_000, 7_220_000],
+      ["TimeoutUSec=500ms", 20_500, 21_000],
+      ["TimeoutUSec=1y", 604_820_000, 1_209_620_000],
+    ] as const
+  ) {
+    const metadata = metadataFrom({ class: "systemd", type: "db" }, exited(0, output));
+    assert(metadata.ok);
+    assertEquals(traitsOf(metadata.value).timeouts, { start, stop });
+  }
+});

@@ -1,0 +1,175 @@
+/** Which life of a node is believed, and which is answered only. */
+import "../../../support/pure.ts";
+import { assertEquals } from "@std/assert";
+import { instant, nodeName } from "../../../../src/model/mod.ts";
+import type { Heard, Keepalive } from "../../../../src/engine/wire/mod.ts";
+import { IdentityCheck } from "../../../../src/engine/membership/identity_check.ts";
+import { type Alive, newlyHeard, type Peer } from "../../../../src/engine/membership/peer.ts";
+import { keepalive, LEASE, received } from "./talk.ts";
+
+const N1 = nodeName("n1");
+const N2 = nodeName("n2");
+const N3 = nodeName("n3");
+const OWN = 7;
+const UNSEEN: Peer = { kind: "unseen", dead: false };
+
+/** n1 in life 7, which has said number 10 at 1000. */
+function doorkeeper(): IdentityCheck {
+  const admission = new IdentityCheck(N1, OWN);
+  admission.noteSent(10, instant(1000));
+  return admission;
+}
+
+const echo = (seq: number, generation = OWN) => [{
+  node: N1,
+  generation,
+  seq,
+  alive: false,
+  direct: true,
+  twins: false,
+}];
+
+interface Visit {
+  readonly at?: number;
+  readonly from?: typeof N2;
+  readonly generation?: number;
+  readonly known?: Peer;
+  readonly others?: readonly Peer[];
+  readonly words?: Partial<Keepalive>;
+}
+
+function meet(
+  admission: IdentityCheck,
+  { at = 1100, from = N2, generation = 3, known = UNSEEN, others = [], words = {} }: Visit = {},
+): boolean {
+  const message = { ...keepalive(echo(10)), ...words };
+  const word = { ...received({ from, generation, seq: 5, message }, at), proven: false };
+  const peers = new Map([[from, known], ...others.map((peer) => [N3, peer] as const)]);
+  return admission.check(word, peers, LEASE, instant(at)).accepted;
+}
+
+const alive = (generation: number): Peer =>
+  newlyHeard(UNSEEN, generation, instant(900), instant(900));
+
+Deno.test("a life is believed that answers what this one has said a moment ago, and no other", () => {
+  assertEquals(meet(doorkeeper()), true);
+  assertEquals(meet(doorkeeper(), { words: { hears: [] } }), false, "it answers nothing");
+  assertEquals(
+    meet(doorkeeper(), { words: { hears: echo(10, OWN - 1) } }),
+    false,
+    "an earlier life",
+  );
+  assertEquals(meet(doorkeeper(), { words: { hears: echo(11) } }), false, "nobody has said that");
+  assertEquals(meet(doorkeeper(), { at: 1000 + LEASE }), true);
+  assertEquals(meet(doorkeeper(), { at: 1001 + LEASE }), false, "that was too long ago");
+});
+
+Deno.test("what is not believed is answered, the latest life of a name at once", () => {
+  const admission = doorkeeper();
+  for (const generation of [5, 9, 4, 3, 2]) {
+    meet(admission, { generation, words: { hears: [] } });
+  }
+  assertEquals(admission.latest(), [[N2, 9]]);
+  assertEquals(admission.answers().map(({ generation, alive }) => [generation, alive]), [
+    [9, false],
+    [2, false],
+    [3, false],
+  ]);
+  admission.tick(2000, instant(3100));
+  assertEquals(admission.answers(), [], "not for ever");
+});
+
+Deno.test("while a life is there, its own next one is let in at once, and no other", () => {
+  assertEquals(meet(doorkeeper(), { known: alive(2) }), false);
+  assertEquals(meet(doorkeeper(), { known: alive(2), words: { succeeds: 2 } }), true);
+  assertEquals(meet(doorkeeper(), { known: alive(2), words: { succeeds: 1 } }), false);
+  const deaf = { succeeds: 2, hears: [] };
+  assertEquals(meet(doorkeeper(), { known: alive(2), words: deaf }), true, "also a deaf one");
+  assertEquals(meet(doorkeeper(), { words: deaf }), false, "but not of a life that is not known");
+});
+
+Deno.test("what was answered before the last life was let in proves nothing of another one", () => {
+  const admission = doorkeeper();
+  assertEquals(meet(admission, { at: 1100 }), true);
+  assertEquals(meet(admission, { at: 1200, generation: 2 }), false);
+  admission.noteSent(11, instant(1150));
+  assertEquals(meet(admission, { at: 1200, generation: 4, words: { hears: echo(11) } }), true);
+});
+
+Deno.test("two hosts of one name are told of once, when the first has spoken after the second", () => {
+  const admission = doorkeeper();
+  meet(admission, { known: alive(2), at: 1100 });
+  assertEquals(admission.reportDuplicate(N2, instant(1050)), [], "the first may have gone since");
+  assertEquals(admission.reportDuplicate(N2, instant(1150)), [
+    { kind: "sameName", node: N2, generation: 3 },
+  ]);
+  assertEquals(admission.reportDuplicate(N2, instant(1200)), []);
+});
+
+Deno.test("who answers what was never said shows that this life was put back; a twin, too", () => {
+  for (const [heard, putBack] of [[echo(10), false], [echo(11), true]] as const) {
+    const admission = doorkeeper();
+    admission.noticeRollback(keepalive(heard));
+    assertEquals(admission.isRolledBack, putBack);
+  }
+  const admission = doorkeeper();
+  admission.noticeRollback(keepalive(echo(10).map((one) => ({ ...one, twins: true }))));
+  assertEquals(admission.isRolledBack, true);
+  admission.begin(OWN + 1);
+  assertEquals(admission.isRolledBack, false);
+});
+
+Deno.test("another host of this node's own name is noticed, and forgotten when it is gone", () => {
+  const admission = doorkeeper();
+  assertEquals(admission.hasDuplicate(2000, instant(1100)), false);
+  assertEquals(meet(admission, { from: N1, generation: 8 }), false);
+  assertEquals(admission.hasDuplicate(2000, instant(3000)), true);
+  assertEquals(admission.hasDuplicate(2000, instant(3200)), false);
+});
+
+/** n3, which hears n1, and has heard message 5 of n2's third life. */
+const vouching = (said: Partial<Heard> = {}, known: Partial<Alive> = {}): Peer => ({
+  ...newlyHeard(UNSEEN, 1, instant(1000), instant(1000)),
+  hearsUs: true,
+  keepalive: keepalive([
+    { node: N2, generation: 3, seq: 5, alive: true, direct: true, twins: false, ...said },
+  ]),
+  ...known,
+});
+
+Deno.test("who hears nobody is believed where a peer vouches for it, and its recordings are not", () => {
+  const deaf = (other: Peer, rest: Visit = {}) =>
+    meet(doorkeeper(), { others: [other], words: { hears: [] }, ...rest });
+  assertEquals(deaf(vouching()), true);
+  assertEquals(deaf(vouching({ seq: 6 })), false, "an older message than the peer has heard");
+  assertEquals(deaf(vouching({ generation: 4 })), false, "another life");
+  assertEquals(deaf(vouching({ alive: false })), false, "the peer does not believe it either");
+  assertEquals(deaf(vouching({ twins: true })), false, "nor which of two hosts it is");
+  assertEquals(deaf(vouching({}, { hearsUs: false })), false, "the peer may be a recording itself");
+  assertEquals(deaf(vouching(), { at: 1001 + LEASE }), false, "the peer is silent");
+  assertEquals(deaf(vouching(), { known: alive(2) }), false, "another life is there");
+});
+
+Deno.test("nobody vouches for a recording of this node's own last life", () => {
+  const admission = doorkeeper();
+  const others = [vouching({ node: N1 })];
+  meet(admission, { from: N1, others, words: { hears: [] } });
+  assertEquals(admission.hasDuplicate(2000, instant(1100)), false);
+});
+
+Deno.test("an echo is dated although long reports followed the message", () => {
+  const admission = doorkeeper();
+  for (let seq = 11; seq <= 20_010; seq += 1) {
+    admission.noteSent(seq, instant(1001 + Math.floor((seq - 11) / 500)));
+  }
+  const dated = [9, 10, 11, 510, 511, 20_010, 20_011]
+    .map((seq) => admission.answeredBy(keepalive(echo(seq))));
+  assertEquals(dated, [null, 1000, 1001, 1001, 1002, 1040, null]);
+});
+
+Deno.test("an echo of a message that has left the log has no date", () => {
+  const admission = doorkeeper();
+  for (let seq = 11; seq <= 10_000; seq += 1) admission.noteSent(seq, instant(1000 + seq));
+  const dated = [10, 5904, 5905, 10_000].map((seq) => admission.answeredBy(keepalive(echo(seq))));
+  assertEquals(dated, [null, null, 6905, 11_000]);
+});

@@ -1,0 +1,172 @@
+/**
+ * The arithmetic of one holder, D being deadtime, L the lease (¾ D), and each clock wrong by up to ε:
+ *
+ *   a voter gives a silent holder up no sooner than  D / (1 + ε)  after it heard it,
+ *   the holder has released all no later than              L / (1 − ε)  after it sent what was heard,
+ *   so for stopping there is                         D / (1 + ε) − L / (1 − ε),
+ *   and what the coordinator is told is recent enough while (1 − ε) / (1 + ε) ≥ (L + (D − L) / 2) / D.
+ */
+import "../../../support/pure.ts";
+import { assert, assertEquals } from "@std/assert";
+import fc from "fast-check";
+import {
+  type Absences,
+  isPair,
+  LEASE_PART,
+  type Membership,
+} from "../../../../src/engine/membership/mod.ts";
+import type { NodeName } from "../../../../src/model/mod.ts";
+import { SkewedTalk } from "./skewed_talk.ts";
+import { voters } from "./voters.ts";
+
+/** How wrong a clock may go. */
+const SKEW = 0.05;
+
+type Judge = (one: Absences, name: NodeName, of: Membership) => boolean;
+
+const asBuilt: Judge = (one, name) => one.isSure(name);
+
+/** Takes over when none is known to hear it, however old that knowledge is. */
+const hasty: Judge = (_, name, of) =>
+  of.off(name) && !of.names.some((other) => {
+    const peer = of.peer(other);
+    return peer.kind === "alive" &&
+      peer.keepalive?.hears.some(({ node, alive }) => alive && node === name);
+  });
+
+interface World {
+  readonly votes: readonly number[];
+  readonly rates: readonly number[];
+  readonly arbiter: boolean;
+  readonly seed: number;
+  readonly slowest: number;
+  readonly loss: number;
+  readonly phases: readonly Phase[];
+}
+
+interface Phase {
+  readonly run: number;
+  readonly heal: boolean;
+  readonly cuts: readonly (readonly [number, number])[];
+  readonly sleeper: number;
+  readonly sleeps: number;
+  /** What happens to the sleeper: it stands still, its daemon is killed or leaves, and comes back. */
+  readonly how: "stands" | "killed" | "leaves";
+  readonly lend: number;
+}
+
+const index = fc.nat({ max: 4 });
+const phase: fc.Arbitrary<Phase> = fc.record({
+  run: fc.integer({ min: 50, max: 2500 }),
+  heal: fc.boolean(),
+  cuts: fc.array(fc.tuple(index, index), { maxLength: 6 }),
+  sleeper: index,
+  sleeps: fc.oneof({ weight: 3, arbitrary: fc.constant(0) }, fc.integer({ min: 50, max: 6000 })),
+  how: fc.constantFrom("stands", "stands", "killed", "leaves"),
+  lend: index,
+});
+const world: fc.Arbitrary<World> = fc.integer({ min: 2, max: 5 }).chain((count) =>
+  fc.record({
+    votes: fc.oneof(
+      fc.constant(Array.from({ length: count }, () => 1)),
+      fc.array(fc.integer({ min: 0, max: 3 }), { minLength: count, maxLength: count }),
+    ),
+    rates: fc.array(
+      fc.oneof(
+        fc.constantFrom(1 - SKEW, 1 + SKEW),
+        fc.double({ min: 1 - SKEW, max: 1 + SKEW, noNaN: true }),
+      ),
+      { minLength: count, maxLength: count },
+    ),
+    arbiter: fc.boolean(),
+    seed: fc.nat(),
+    slowest: fc.constantFrom(5, 50, 400),
+    loss: fc.constantFrom(0, 0.1, 0.4),
+    phases: fc.array(phase, { minLength: 2, maxLength: 12 }),
+  })
+);
+
+const happen: Record<Phase["how"], (talk: SkewedTalk, name: NodeName, length: number) => void> = {
+  stands: (talk, name, length) => talk.sleep(name, length),
+  killed: (talk, name, length) => talk.kill(name, length),
+  leaves: (talk, name, length) => talk.leave(name, length),
+};
+
+/** The first moment at which one could take over from another that still held; null: there was none. */
+function firstFault(drawn: World, judge: Judge, leasePart?: number): string | null {
+  const { votes, arbiter, phases, ...shape } = drawn;
+  const config = voters(votes, arbiter);
+  // What is left of a pair takes over by policy, not by votes.
+  if (isPair(config)) return null;
+  const talk = new SkewedTalk({
+    ...shape,
+    config,
+    ...leasePart === undefined ? {} : { leasePart },
+  });
+  const name = (at: number) => talk.names[at % talk.names.length]!;
+  let fault: string | null = null;
+  const check = () => {
+    const [found] = talk.takeovers(judge);
+    if (found !== undefined) fault ??= `${found} at ${talk.time}`;
+  };
+  talk.run(2000);
+  talk.begin();
+  for (const { run, heal, cuts, sleeper, sleeps, how, lend } of phases) {
+    if (heal) talk.heal();
+    for (const [from, to] of cuts) talk.cut(name(from), name(to));
+    if (sleeps > 0) happen[how](talk, name(sleeper), sleeps);
+    for (let left = run; left > 0 && fault === null; left -= 500) {
+      talk.lend(name(lend));
+      talk.run(Math.min(left, 500), check);
+    }
+  }
+  return fault;
+}
+
+const never = (judge: Judge, leasePart?: number) =>
+  fc.property(world, (drawn) => assertEquals(firstFault(drawn, judge, leasePart), null));
+
+Deno.test("whatever is lost, late, doubled, cut or asleep, nobody could take over what another, awake, still holds", () => {
+  fc.assert(never(asBuilt), { numRuns: 300 });
+});
+
+Deno.test("with a lease of 0.95 deadtime and more somebody soon could", () => {
+  for (const part of [0.95, 1.3]) {
+    const found = fc.check(never(asBuilt, part), { numRuns: 400, seed: 1, endOnFailure: true });
+    assert(found.failed, `${part}`);
+  }
+});
+
+/**
+ * n3 does not hear n2, then n1 does not either; `silence` later n3 hears n2 again, and n1 hears n3 no
+ * more. Whether n1 could take over from n2, which n3 keeps alive.
+ */
+function couldTakeOver(silence: number, judge: Judge): boolean {
+  const shape = { config: voters([1, 1, 1]), rates: [1, 1, 1], seed: 1, slowest: 5, loss: 0 };
+  const talk = new SkewedTalk(shape);
+  const [n1, n2, n3] = talk.names as [NodeName, NodeName, NodeName];
+  let could = false;
+  talk.run(2000);
+  talk.begin();
+  talk.cut(n2, n3);
+  talk.run(4000);
+  talk.cut(n2, n1);
+  talk.run(silence);
+  talk.heal();
+  talk.cut(n2, n1);
+  talk.cut(n3, n1);
+  talk.run(4000, () => could ||= talk.takeovers(judge).length > 0);
+  return could;
+}
+
+Deno.test("if a coordinator believed what members said before, it could", () => {
+  const silences = Array.from({ length: 20 }, (_, index) => 100 * (index + 1));
+  assertEquals(silences.filter((silence) => couldTakeOver(silence, asBuilt)), []);
+  assert(silences.some((silence) => couldTakeOver(silence, hasty)));
+});
+
+Deno.test("clocks may be wrong by a twentieth, and a seventh of deadtime is left for stopping", () => {
+  const left = 1 / (1 + SKEW) - LEASE_PART / (1 - SKEW);
+  assert(left > 1 / 7, `${left}`);
+  assert((1 - SKEW) / (1 + SKEW) >= LEASE_PART + (1 - LEASE_PART) / 2);
+});

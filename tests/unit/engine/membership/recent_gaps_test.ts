@@ -1,0 +1,30 @@
+import "../../../support/pure.ts";
+import { assertEquals } from "@std/assert";
+import { RecentGaps } from "../../../../src/engine/membership/recent_gaps.ts";
+import { instant } from "../../../../src/model/mod.ts";
+
+const MINUTE = 60_000;
+const at = (minutes: number) => instant(minutes * MINUTE);
+
+/** The last minutes, up to `now`. */
+const last = (gaps: RecentGaps, count: number, now: number) => gaps.list(at(now)).slice(-count);
+
+Deno.test("of each minute the longest silence is kept, and older ones are forgotten", () => {
+  const gaps = new RecentGaps();
+  gaps.note(instant(1000), instant(2000));
+  gaps.note(instant(2000), instant(4500));
+  gaps.note(instant(4500), instant(5500));
+  gaps.note(at(2.1), at(2.2));
+  assertEquals(gaps.list(at(2.2)).length, 60);
+  assertEquals(last(gaps, 4, 2.2), [0, 2500, 0, 6000]);
+  assertEquals(last(gaps, 4, 3.5), [2500, 0, 6000, 0]);
+  assertEquals(new Set(gaps.list(at(70))), new Set([0]));
+});
+
+Deno.test("a silence over several minutes counts in each as long as it was by then", () => {
+  const gaps = new RecentGaps();
+  gaps.note(at(10.5), at(12.25));
+  assertEquals(last(gaps, 4, 12.25), [0, 30_000, 90_000, 105_000]);
+  gaps.note(at(12.5), at(1000));
+  assertEquals(gaps.list(at(1000)).map((gap) => gap > 0).includes(false), false);
+});

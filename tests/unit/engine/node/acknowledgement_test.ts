@@ -1,0 +1,110 @@
+/** A command is acknowledged when a quorum has saved it. */
+import "../../../support/pure.ts";
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { later } from "../../../../src/model/mod.ts";
+import type { Request } from "../../../../src/engine/node/mod.ts";
+import { FENCING, FULL, n1, n2, n3, RecordRig } from "./record_rig.ts";
+
+const BAN: Request = {
+  kind: "ban",
+  name: "db",
+  id: null,
+  nodes: [n2],
+  except: false,
+  promoted: false,
+};
+const MAINTENANCE: Request = { kind: "maintenance", node: null, on: true };
+const UNMANAGE: Request = { kind: "manage", name: "db", on: false };
+const DISABLE: Request = { kind: "target", name: "db", role: "stopped" };
+const WITNESS = { nodes: 3, node: { n3: ["witness = true"] } };
+
+for (const request of [BAN, MAINTENANCE, UNMANAGE, DISABLE]) {
+  Deno.test(`a ${request.kind} request fails, also if repeated, until a quorum can save it`, () => {
+    const rig = RecordRig.of(WITNESS);
+    rig.shutDown(n2);
+    rig.host(n3).disk.refuses = FULL;
+    for (let attempt = 0; attempt < 2; attempt++) {
+      const start = rig.now;
+      assertStringIncludes(rig.command(n1, request).problem ?? "", `has not saved it`);
+      assertEquals(rig.now - start < 1000, true, "a known failure needs no timeout");
+    }
+    assertStringIncludes(rig.command(n1, request).problem ?? "", `n3: ${FULL}`);
+    rig.host(n3).disk.refuses = null;
+    assertEquals(rig.command(n1, request).problem ?? "", "");
+  });
+}
+
+Deno.test("one full disk of three does not fail a command, even on that node", () => {
+  const rig = RecordRig.of({ nodes: 3 });
+  rig.host(n1).disk.refuses = FULL;
+  const { problem, warning } = rig.command(n1, BAN);
+  assertEquals([problem, warning], [null, undefined]);
+});
+
+Deno.test("an acknowledged ban survives the loss of all power and of the node that took it", () => {
+  const rig = RecordRig.of({ ...WITNESS, more: FENCING });
+  rig.shutDown(n2);
+  assertEquals(rig.command(n1, BAN).problem, null);
+  rig.lose(n1);
+  // The witness is the only source of the ban, and its first reports are lost.
+  rig.loses = (from, _to, message) => from === n3 && message?.kind === "report";
+  rig.powerCycle(n2, n3);
+  assertEquals(rig.active, []);
+  rig.loses = () => false;
+  rig.settle();
+  assertEquals([rig.active, rig.fenced], [[], [n1]]);
+});
+
+Deno.test("a service can be moved off a node whose disk is full", () => {
+  for (const nodes of [2, 3]) {
+    const rig = RecordRig.of({ nodes, more: FENCING });
+    rig.host(n1).disk.refuses = FULL;
+    const { problem, warning } = rig.command(n2, { kind: "standby", node: n1, on: true });
+    rig.run(1000);
+    assertEquals([problem, rig.active], [null, [n2]]);
+    assertEquals(warning?.includes(`n1: ${FULL}`) ?? false, nodes === 2);
+  }
+});
+
+Deno.test("a standby of the local node warns if no quorum has saved it", () => {
+  const rig = RecordRig.of({ nodes: 2 });
+  rig.host(n1).disk.refuses = FULL;
+  const { problem, warning } = rig.command(n1, { kind: "standby", node: n1, on: true });
+  rig.run(1000);
+  assertEquals([problem, warning?.includes(`n1: ${FULL}`), rig.active], [null, true, [n2]]);
+});
+
+Deno.test("maintenance protects no resource without a lease until a peer has saved that", () => {
+  const rig = RecordRig.of({ nodes: 3 });
+  for (const name of [n2, n3]) rig.host(name).disk.refuses = FULL;
+  rig.command(n1, MAINTENANCE);
+  const doubles = rig.doubles(() => {
+    for (const name of [n2, n3]) rig.cutBoth(n1, name);
+    rig.powerCycle(n2, n3);
+  });
+  assertEquals([doubles, rig.active], [[], [n2]]);
+});
+
+Deno.test("a command waits for a slow disk of the quorum", () => {
+  const rig = RecordRig.of({ nodes: 2 });
+  const until = rig.host(n2).disk.busyUntil = later(rig.now, 3000);
+  assertEquals([rig.command(n1, MAINTENANCE).problem, rig.now >= until], [null, true]);
+});
+
+Deno.test("the last of two nodes warns that its peer does not know of a change", () => {
+  const warningOf = (request: Request, shape = {}) => {
+    const rig = RecordRig.of({ nodes: 2, ...shape });
+    rig.shutDown(n2);
+    const { problem, warning = "" } = rig.command(n1, request);
+    assertEquals(problem, null);
+    return warning;
+  };
+  for (const request of [MAINTENANCE, UNMANAGE]) {
+    assertStringIncludes(warningOf(request), "split brain");
+  }
+  assertStringIncludes(warningOf(BAN), "n2 is offline and does not have this change");
+  const fenced = { cluster: ["wait_for_all = false"], more: FENCING };
+  assertStringIncludes(warningOf(MAINTENANCE, fenced), "it ignores the change");
+  assertEquals(warningOf(MAINTENANCE, { cluster: ["wait_for_all = true"] }), "");
+  assertEquals(warningOf(MAINTENANCE, WITNESS), "");
+});

@@ -1,0 +1,66 @@
+import { assert, assertEquals } from "@std/assert";
+import { later, nodeName, resourceId } from "../../../../src/model/mod.ts";
+import { Rig, WEB } from "./rig.ts";
+
+const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
+const VIP = resourceId("vip");
+
+const mayClaim = (rig: Rig, node = n1, delay = 0): boolean =>
+  rig.daemons.get(node)!.node.mayClaimAddress(VIP, later(rig.host(node).clock.at(rig.now), delay));
+
+Deno.test("only the active node may claim a virtual IP, also after a daemon restart", () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  assertEquals([mayClaim(rig), mayClaim(rig, n2)], [true, false]);
+  rig.kill(n1);
+  rig.start(n1);
+  assertEquals(mayClaim(rig), false);
+  assert(rig.until(() => mayClaim(rig), 1000) !== null);
+});
+
+Deno.test("a node may not claim a virtual IP once its stop has begun", () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  rig.tell(n1, {
+    kind: "request",
+    id: 0,
+    request: { kind: "standby", node: n1, on: true },
+    wall: 0,
+  });
+  const isStopping = () =>
+    rig.effects(n1, "runAgent").some(({ operation }) =>
+      operation.action === "stop" && operation.resource.id === VIP
+    );
+  assert(rig.until(isStopping, 1000) !== null);
+  assertEquals(rig.until(() => mayClaim(rig), 1000), null);
+});
+
+Deno.test("a node may not claim a virtual IP without quorum", () => {
+  const rig = Rig.settled({ ...WEB, nodes: 3 });
+  for (const peer of [n2, n3]) rig.network.cut(n1, peer);
+  assert(rig.until(() => !mayClaim(rig), 10_000) !== null);
+  assertEquals([n1, n2, n3].map((node) => rig.runsOn(node).includes(VIP)), [true, false, false]);
+});
+
+Deno.test("a resumed node may not claim a virtual IP, even before its next step", () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  assertEquals(mayClaim(rig, n1, rig.config.deadtime), false);
+  rig.crash(n2);
+  rig.run(3 * rig.config.deadtime);
+  assertEquals([mayClaim(rig), mayClaim(rig, n1, rig.config.initdead)], [true, false]);
+});
+
+Deno.test("a node may not claim a virtual IP that is unmanaged or in maintenance", () => {
+  for (
+    const request of [
+      { kind: "manage", name: "web", on: false },
+      { kind: "maintenance", node: n1, on: true },
+      { kind: "maintenance", node: null, on: true },
+    ] as const
+  ) {
+    const rig = Rig.settled({ ...WEB, nodes: 2 });
+    for (const on of [request.on, !request.on]) {
+      rig.tell(n1, { kind: "request", id: 0, request: { ...request, on }, wall: 0 });
+      rig.run(500);
+      assertEquals(mayClaim(rig), on !== request.on);
+    }
+  }
+});

@@ -1,0 +1,204 @@
+/** Two nodes without fencing: a virtual IP that answers pings holds back a takeover at start-up. */
+import "../../../support/pure.ts";
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { type NodeName, resourceId } from "../../../../src/model/mod.ts";
+import { clusterConfig, nodes, type Shape } from "../../../support/cluster_config.ts";
+import { Rig, WEB } from "./rig.ts";
+
+const [N1, N2] = nodes(2) as [NodeName, NodeName];
+const [DEADTIME, INITDEAD, LONG] = [2000, 5000, 20_000];
+const ALL = ["db", "nginx", "vip"];
+
+const vip = (address: string): readonly string[] => [
+  `agent = "hb:vip"\nparams = { address = "${address}" }`,
+];
+const SHAPE: Shape = {
+  ...WEB,
+  nodes: 2,
+  alone: ["db"],
+  resource: { vip: vip("10.0.0.5"), db: ['agent = "ocf:heartbeat:Dummy"\nprefer = ["n1"]'] },
+};
+
+const running = (rig: Rig, name: NodeName): readonly string[] => rig.runsOn(name).toSorted();
+const warnings = (rig: Rig): string =>
+  rig.daemons.get(N2)?.node.snapshot(rig.now).warnings.join("\n") ?? "";
+const holds = (rig: Rig): readonly boolean[] =>
+  rig.reports(N2).flatMap((event) => event.kind === "addressHold" ? [event.held] : []);
+
+function pair(shape: Partial<Shape> = {}): Rig {
+  const rig = Rig.settled({ ...SHAPE, ...shape });
+  rig.outside.virtualIpsAnswer = true;
+  assertEquals(running(rig, N1), ALL);
+  return rig;
+}
+
+function blockHeartbeats(rig: Rig): void {
+  rig.network.cut(N1, N2);
+  rig.network.cut(N2, N1);
+}
+
+/** n2 boots behind a firewall while n1 runs everything. */
+function held(): Rig {
+  const rig = pair();
+  rig.crash(N2);
+  blockHeartbeats(rig);
+  rig.start(N2);
+  assertEquals(rig.until(() => rig.runsOn(N2).length > 0, LONG), null);
+  assertMatch(warnings(rig), /virtual IP 10\.0\.0\.5 answers pings.*hb fence confirm n1/);
+  return rig;
+}
+
+function takesOver(rig: Rig, within: number): void {
+  rig.until(() => rig.runsOn(N2).length === ALL.length, within);
+  assertEquals(running(rig, N2), ALL);
+}
+
+Deno.test("a node that missed maintenance mode starts nothing, and joins when its peer returns", () => {
+  const rig = pair();
+  rig.crash(N2);
+  rig.run(2 * DEADTIME);
+  assertEquals(rig.ask(N1, { kind: "maintenance", node: null, on: true }), null);
+  rig.run(1000);
+  rig.tell(N1, { kind: "leave" });
+  rig.run(2 * DEADTIME);
+  rig.afterStep = () => assertEquals([running(rig, N1), running(rig, N2)], [ALL, []]);
+  rig.start(N2);
+  rig.run(LONG);
+  rig.start(N1);
+  rig.run(DEADTIME);
+  assertEquals([holds(rig), warnings(rig)], [[true, false], ""]);
+});
+
+Deno.test("the hold ends within seconds after the last reply", () => {
+  const rig = held();
+  rig.crash(N1);
+  takesOver(rig, 4300);
+  assertEquals([holds(rig), warnings(rig)], [[true, false], ""]);
+});
+
+Deno.test("a confirmation ends the hold and the pings, although the address answers", () => {
+  const rig = held();
+  assertEquals(rig.ask(N2, { kind: "fenceConfirm", node: N1 }), null);
+  takesOver(rig, 500);
+  rig.steps.length = 0;
+  rig.run(LONG);
+  assertEquals([rig.effects(N2, "pingVirtualIps"), warnings(rig)], [[], ""]);
+});
+
+Deno.test("the hold survives two lost replies, a stall and a restart of the daemon", () => {
+  const rig = held();
+  rig.afterStep = () => assertEquals(rig.runsOn(N2), []);
+  rig.outside.virtualIpsAnswer = false;
+  rig.run(2000);
+  rig.outside.virtualIpsAnswer = true;
+  rig.run(2000);
+  rig.pause(N2);
+  rig.run(3500);
+  rig.resume(N2);
+  rig.run(LONG);
+  rig.kill(N2);
+  rig.start(N2);
+  rig.run(LONG);
+});
+
+Deno.test("a lone node takes over at initdead if nothing answers", () => {
+  const rig = pair();
+  for (const name of rig.names) rig.crash(name);
+  rig.start(N2);
+  takesOver(rig, INITDEAD + 200);
+  assertEquals(holds(rig), []);
+});
+
+Deno.test("an ordinary boot reports no hold, and a later failover does not wait for pings", () => {
+  const rig = pair();
+  rig.crash(N2);
+  blockHeartbeats(rig);
+  rig.start(N2);
+  rig.run(2000);
+  rig.network.heal();
+  rig.run(LONG);
+  rig.kill(N1);
+  takesOver(rig, DEADTIME + 200);
+  assertEquals(holds(rig), []);
+});
+
+Deno.test("a hold stops nothing on a restarted survivor, which still recovers its resources", () => {
+  const rig = pair();
+  rig.crash(N1);
+  takesOver(rig, LONG);
+  rig.kill(N2);
+  rig.start(N2);
+  rig.steps.length = 0;
+  const answerFor = (seconds: number): void => {
+    for (let second = 0; second < seconds; second++) {
+      rig.tell(N2, { kind: "virtualIpAnswered", address: "10.0.0.6" });
+      rig.run(1000);
+    }
+  };
+  answerFor(15);
+  assertEquals(holds(rig), [true]);
+  assert(rig.effects(N2, "runAgent").every(({ operation }) => operation.action !== "stop"));
+  assertEquals(rig.ask(N2, { kind: "restart", name: "nginx" }), null);
+  answerFor(3);
+  assert(rig.effects(N2, "runAgent").some(({ operation }) => operation.action === "start"));
+  assertEquals(running(rig, N2), ALL);
+});
+
+Deno.test("a hold adds no stop: only a group member that runs without its virtual IP stops", () => {
+  for (const answers of [false, true]) {
+    const rig = pair();
+    rig.outside.virtualIpsAnswer = answers;
+    rig.crash(N1);
+    takesOver(rig, LONG);
+    rig.kill(N2);
+    rig.host(N2).running.delete(resourceId("vip"));
+    rig.host(N1).running.add(resourceId("vip"));
+    rig.start(N2);
+    rig.run(LONG);
+    const stops = rig.effects(N2, "runAgent").filter(({ operation }) =>
+      operation.action === "stop"
+    );
+    assertEquals(
+      new Set<string>(stops.map(({ operation }) => operation.resource.id)),
+      new Set(["nginx"]),
+    );
+    assertEquals(running(rig, N2), answers ? ["db"] : ALL);
+  }
+});
+
+Deno.test("of two nodes that boot with blocked heartbeats, the first one serves", () => {
+  const rig = new Rig(clusterConfig(SHAPE));
+  rig.outside.virtualIpsAnswer = true;
+  blockHeartbeats(rig);
+  rig.start(N1);
+  rig.run(1300);
+  rig.start(N2);
+  rig.run(LONG);
+  assertEquals([running(rig, N1), running(rig, N2)], [ALL, []]);
+});
+
+Deno.test("two nodes that boot at the same instant do not wait for each other", () => {
+  const rig = new Rig(clusterConfig(SHAPE));
+  rig.outside.virtualIpsAnswer = true;
+  blockHeartbeats(rig);
+  for (const name of rig.names) rig.start(name);
+  rig.run(INITDEAD + 200);
+  assert(rig.names.some((name) => rig.runsOn(name).length === ALL.length));
+});
+
+const WITHOUT_PINGS: Readonly<Record<string, Partial<Shape>>> = {
+  "three nodes": { nodes: 3 },
+  fencing: { more: ['[[fence]]\nname = "power"\nagent = "fence_first"\nmonitor = "off"'] },
+  "no_quorum = ignore": { cluster: ['no_quorum = "ignore"'] },
+  "a witness as its peer": { node: { n1: ["witness = true"] }, groups: ["web: vip"], alone: [] },
+  "no virtual IP": { resource: {} },
+};
+
+for (const [setup, shape] of Object.entries(WITHOUT_PINGS)) {
+  Deno.test(`a lone node pings no virtual IP with ${setup}`, () => {
+    const rig = new Rig(clusterConfig({ ...SHAPE, ...shape }));
+    rig.start(N2);
+    rig.run(LONG);
+    assertEquals(rig.effects(N2, "pingVirtualIps"), []);
+  });
+}

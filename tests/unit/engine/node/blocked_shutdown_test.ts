@@ -1,0 +1,96 @@
+/** A shutdown ends although the DC cannot stop every resource. */
+import "../../../support/pure.ts";
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { type NodeName, nodeName, resourceId } from "../../../../src/model/mod.ts";
+import { describe } from "../../../../src/views/status/mod.ts";
+import { Rig } from "./rig.ts";
+
+const [n1, n2] = [nodeName("n1"), nodeName("n2")];
+
+const ON_N1 = ['agent = "ocf:heartbeat:Dummy"', 'prefer = ["n1"]'];
+
+const order = (first: string, then: string, ...more: readonly string[]): string =>
+  [`[[order]]\nfirst = "${first}"\nthen = "${then}"`, ...more].join("\n");
+
+/** Returns the duration of the shutdown. */
+function shutDown(rig: Rig, name: NodeName, timeout = 20_000): number {
+  rig.tell(name, { kind: "leave" });
+  const took = rig.until(() => !rig.daemons.has(name), timeout);
+  assert(took !== null, `${name} still runs ${rig.runsOn(name).join(", ")}`);
+  return took;
+}
+
+const logOf = (rig: Rig, name: NodeName): string =>
+  rig.reports(name).map((event) => describe(event).text).join("\n");
+
+Deno.test("a shutdown leaves a failed stop and the group members before it", () => {
+  for (const nodes of [2, 3]) {
+    const rig = Rig.settled({ nodes, groups: ["web: vip app proxy prefer n1"] });
+    rig.host(n1).mishaps.set("stop app", "fails");
+    assert(shutDown(rig, n1) < 1000);
+    assertMatch(logOf(rig, n1), /failed stop: app may still be running.*keep running.*: vip\b/);
+    assertEquals(rig.effects(n1, "exit").map(({ code }) => code), [1]);
+    // A restarted peer has lost the final report, and must still not start a second instance.
+    rig.run(2000);
+    rig.kill(n2);
+    rig.start(n2);
+    rig.run(40_000);
+    assertEquals(rig.names.flatMap((name) => rig.runsOn(name)), ["vip", "app"]);
+    assertEquals(rig.runsOn(n1), ["vip", "app"]);
+  }
+});
+
+Deno.test("a shutdown leaves a resource that an order constraint ties to a failed stop", () => {
+  const rig = Rig.settled({
+    nodes: 2,
+    alone: ["disk", "app", "cron"],
+    resource: { disk: ON_N1, app: ON_N1, cron: ON_N1 },
+    more: [order("disk", "app")],
+  });
+  rig.host(n1).mishaps.set("stop app", "fails");
+  shutDown(rig, n1);
+  rig.run(3000);
+  assertEquals([rig.runsOn(n1), rig.runsOn(n2)], [["disk", "app"], ["cron"]]);
+});
+
+Deno.test("a shutdown waits for a slow stop on another node that must come first", () => {
+  const rig = Rig.settled({
+    nodes: 2,
+    groups: ["storage: disk prefer n1", "service: app prefer n2"],
+    more: [order("storage", "service")],
+  });
+  rig.host(n2).duration = ({ action }) => action === "stop" ? 15_000 : 10;
+  assert(shutDown(rig, n1) >= 15_000);
+  assertEquals(rig.effects(n1, "report").filter(({ event }) => event.kind === "releasing"), []);
+});
+
+Deno.test("the last node stops an address whose order constraints cannot be satisfied", () => {
+  const rig = Rig.settled({
+    nodes: 2,
+    alone: ["db", "front"],
+    more: [
+      '[[clone]]\nname = "dbs"\nof = "db"\npromotable = true',
+      '[[colocation]]\nresource = "front"\nwith = "dbs:promoted"',
+      order("dbs:promote", "front:start", "symmetrical = false"),
+      order("dbs:demote", "front:stop", "symmetrical = false"),
+    ],
+  });
+  rig.ask(n1, { kind: "attribute", node: n1, name: "master-db", value: "10", scope: "reboot" });
+  rig.run(2000);
+  assert(rig.host(n1).running.has(resourceId("front")));
+  shutDown(rig, n2);
+  shutDown(rig, n1);
+  assertEquals(rig.runsOn(n1), []);
+  assertMatch(logOf(rig, n1), /Stopping resources: front, because hb is shutting down and the DC/);
+  assertEquals(rig.effects(n1, "exit").map(({ code }) => code), [0]);
+});
+
+Deno.test("a shutdown stops a failed resource whose on_fail blocks the DC", () => {
+  const blocks = 'operation = [{ name = "monitor", interval = "1s", on_fail = "block" }]';
+  const rig = Rig.settled({ nodes: 2, alone: ["app"], resource: { app: [...ON_N1, blocks] } });
+  rig.host(n1).running.delete(resourceId("app"));
+  rig.run(3000);
+  assertEquals(rig.runsOn(n2), []);
+  shutDown(rig, n1);
+  assertMatch(logOf(rig, n1), /Stopping resources: app, because hb is shutting down/);
+});

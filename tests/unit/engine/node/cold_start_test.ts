@@ -1,0 +1,18 @@
+/** Many nodes that start at once: each misses the reports of all others at the same moment. */
+import "../../../support/pure.ts";
+import { assertEquals, assertLess } from "@std/assert";
+import { clusterConfig } from "../../../support/cluster_config.ts";
+import { Rig } from "./rig.ts";
+
+Deno.test("each asks all others at once, and is answered once for all", () => {
+  const nodes = 16;
+  const rig = new Rig(clusterConfig({ nodes, groups: ["web: vip nginx"] }));
+  for (const name of rig.names) rig.start(name);
+  rig.run(2000);
+  assertEquals(rig.names.flatMap((name) => rig.runsOn(name)).sort(), ["nginx", "vip"]);
+  const sent = (says: string) =>
+    rig.steps.flatMap(({ effects }) => effects)
+      .filter((effect) => effect.kind === "send" && effect.says === says).length;
+  assertLess(sent("want"), nodes * 8);
+  assertLess(sent("report"), nodes * 20);
+});

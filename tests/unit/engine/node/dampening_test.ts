@@ -1,0 +1,76 @@
+/** `attrd_updater --delay`: the scheduler receives a changed attribute only after the delay. */
+import "../../../support/pure.ts";
+import { assertEquals } from "@std/assert";
+import { type Millis, type NodeName, nodeName } from "../../../../src/model/mod.ts";
+import { Rig } from "./rig.ts";
+
+const [N1, N2, N3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")] as const;
+const DELAY: Millis = 5000;
+
+function set(rig: Rig, node: NodeName, value: string | null, delay?: Millis, via = node): void {
+  const attribute = { node, name: "pingd", value, delay };
+  assertEquals(rig.ask(via, { kind: "attribute", scope: "reboot", ...attribute }), null);
+  rig.run(50);
+}
+
+/** The values of n1, n2 and n3 in the planner's input on `node`. */
+const scheduled = (rig: Rig, node: NodeName = N1): string =>
+  rig.daemons.get(node)!.node.picture(rig.now).nodes
+    .map(({ attributes }) => attributes.pingd ?? "-").join(" ");
+
+function connected(): Rig {
+  const rig = Rig.settled({ nodes: 3, alone: ["db"] });
+  for (const node of rig.names) set(rig, node, "1", DELAY);
+  assertEquals(scheduled(rig), "1 1 1", "the first value applies immediately");
+  return rig;
+}
+
+Deno.test("the scheduler misses a change or deletion that is undone within the delay", () => {
+  const rig = connected();
+  set(rig, N1, null);
+  set(rig, N2, "0");
+  const { nodes } = rig.daemons.get(N1)!.node.snapshot(rig.now);
+  assertEquals(nodes.map(({ attributes }) => attributes.transient.pingd), [undefined, "0", "1"]);
+  assertEquals(rig.until(() => scheduled(rig) !== "1 1 1", 4000), null);
+  for (const node of [N1, N2]) set(rig, node, "1", DELAY);
+  assertEquals(rig.until(() => scheduled(rig) !== "1 1 1", 2 * DELAY), null);
+});
+
+Deno.test("dampened changes of several nodes reach the scheduler together", () => {
+  const rig = connected();
+  set(rig, N1, "0", DELAY);
+  rig.run(2000);
+  set(rig, N2, null, DELAY);
+  rig.run(DELAY - 100);
+  assertEquals(scheduled(rig), "1 1 1");
+  rig.run(100);
+  assertEquals(scheduled(rig), "0 - 1");
+});
+
+Deno.test("a flapping node postpones another node's change by at most one more delay", () => {
+  const rig = connected();
+  set(rig, N1, "0", DELAY);
+  for (let second = 0; second < 10; second += 1) {
+    set(rig, N2, String(second + 2), DELAY);
+    rig.run(950);
+  }
+  assertEquals(scheduled(rig), "0 11 1");
+});
+
+Deno.test("a delay of 0 releases a dampened value, also from another node", () => {
+  const rig = connected();
+  set(rig, N2, "0", DELAY, N3);
+  assertEquals(scheduled(rig), "1 1 1");
+  set(rig, N2, "0", 0, N3);
+  assertEquals(scheduled(rig), "1 0 1");
+});
+
+Deno.test("a new DC continues the delay, and drops the values of the dead DC", () => {
+  const rig = connected();
+  set(rig, N3, "0", 4 * DELAY);
+  rig.crash(N1);
+  rig.run(DELAY - 500);
+  assertEquals(scheduled(rig, N2), "- 1 1");
+  rig.run(3 * DELAY + 500);
+  assertEquals(scheduled(rig, N2), "- 1 0");
+});

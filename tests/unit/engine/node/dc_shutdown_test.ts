@@ -1,0 +1,35 @@
+/** The quorum events of the nodes that remain after a planned stop of the DC. */
+import "../../../support/pure.ts";
+import { assert, assertEquals } from "@std/assert";
+import type { NodeName } from "../../../../src/model/mod.ts";
+import { Rig, WEB } from "./rig.ts";
+
+const quorumChanges = (rig: Rig, name: NodeName): readonly boolean[] =>
+  rig.reports(name).flatMap((event) => event.kind === "quorum" ? [event.held] : []);
+
+/** Begins the shutdown of the DC, and returns the other nodes. */
+function stopDc(rig: Rig, members: readonly NodeName[]): readonly NodeName[] {
+  const dc = rig.daemons.get(members[0]!)?.node.snapshot(rig.now).coordinator;
+  assert(dc);
+  rig.tell(dc, { kind: "leave" });
+  return members.filter((name) => name !== dc);
+}
+
+Deno.test("a planned stop of the DC is a loss of quorum only if too few nodes remain", () => {
+  const rig = Rig.settled({ nodes: 3, ...WEB });
+  const two = stopDc(rig, rig.names);
+  rig.run(5000);
+  assertEquals(two.map((name) => quorumChanges(rig, name)), [[], []]);
+  const one = stopDc(rig, two);
+  rig.run(500);
+  assertEquals(one.map((name) => quorumChanges(rig, name)), [[false]]);
+});
+
+Deno.test("a loss of quorum is reported if the election after a planned stop fails", () => {
+  const rig = Rig.settled({ nodes: 3, ...WEB });
+  const [first, second] = stopDc(rig, rig.names) as [NodeName, NodeName];
+  rig.network.cut(first, second);
+  rig.network.cut(second, first);
+  rig.run(5000);
+  assertEquals([quorumChanges(rig, first), quorumChanges(rig, second)], [[false], [false]]);
+});

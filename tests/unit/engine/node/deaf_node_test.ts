@@ -1,0 +1,253 @@
+/** Two nodes, one of which receives nothing. Every test checks each step for a split brain. */
+import "../../../support/pure.ts";
+import { assert, assertEquals, assertLessOrEqual, assertStringIncludes } from "@std/assert";
+import type { NodeName } from "../../../../src/model/mod.ts";
+import { nodes } from "../../../support/cluster_config.ts";
+import { Rig, WEB } from "./rig.ts";
+
+const [N1, N2] = nodes(2) as [NodeName, NodeName];
+const DEADTIME = 2000;
+const LONG = 15_000;
+const PING = '[[ping]]\naddress = "10.0.0.1"';
+const RARE_PING = `${PING}\ninterval = "30s"`;
+const FENCE = '[[fence]]\nname = "power"\nagent = "fence_first"\nmonitor = "off"';
+
+const active = (rig: Rig): readonly NodeName[] =>
+  rig.names.filter((name) => rig.runsOn(name).length > 0);
+
+function pair(...more: readonly string[]): Rig {
+  const rig = Rig.settled({ nodes: 2, ...WEB, more });
+  assertEquals(active(rig), [N1]);
+  rig.afterStep = () => assert(active(rig).length < 2, "split brain");
+  return rig;
+}
+
+function losePing(rig: Rig, ...names: readonly NodeName[]): void {
+  for (const name of names) rig.outside.silentPings.add(`10.0.0.1<${name}`);
+}
+
+function dropInput(rig: Rig, name: NodeName): void {
+  rig.network.cut(name === N1 ? N2 : N1, name);
+  losePing(rig, name);
+}
+
+function repair(rig: Rig): void {
+  rig.network.heal();
+  rig.outside.mend();
+}
+
+function reboot(rig: Rig, name: NodeName): void {
+  rig.crash(name);
+  rig.run(500);
+  rig.start(name);
+}
+
+function keepsServing(rig: Rig, name: NodeName): void {
+  assertEquals(rig.until(() => rig.runsOn(name).length < 2, LONG), null, "service interrupted");
+}
+
+/** Returns how long it took. */
+function takesOver(rig: Rig, name: NodeName, within: number = LONG): number {
+  const took = rig.until(() => rig.runsOn(name).length === 2, within);
+  assert(took !== null, `${name} did not take over`);
+  return took;
+}
+
+const warnings = (rig: Rig, name: NodeName): string =>
+  rig.daemons.get(name)?.node.snapshot(rig.now).warnings.join("\n") ?? "";
+
+const SETUPS = { "a ping node": [PING], "rare pings": [RARE_PING], fencing: [PING, FENCE] };
+
+for (const [setup, more] of Object.entries(SETUPS)) {
+  Deno.test(`an isolated standby does not interrupt the service, with ${setup}`, () => {
+    const rig = pair(...more);
+    dropInput(rig, N2);
+    keepsServing(rig, N1);
+    assertStringIncludes(warnings(rig, N2), "Node isolated: this node reaches neither n1 nor");
+    assertStringIncludes(warnings(rig, N1), "Peer isolated: n2");
+    repair(rig);
+    keepsServing(rig, N1);
+    assertEquals(warnings(rig, N1) + warnings(rig, N2), "");
+    assertEquals(rig.names.flatMap((name) => rig.effects(name, "runFence")), []);
+  });
+
+  Deno.test(`the standby takes over from an isolated active node, with ${setup}`, () => {
+    const rig = pair(...more);
+    dropInput(rig, N1);
+    takesOver(rig, N2, DEADTIME + 200);
+    keepsServing(rig, N2);
+  });
+}
+
+Deno.test("the peer of an isolated node keeps quorum without a break, whichever is the DC", () => {
+  for (const [isolated, peer] of [[N1, N2], [N2, N1]] as const) {
+    const rig = pair(PING);
+    dropInput(rig, isolated);
+    rig.run(2 * DEADTIME);
+    assertEquals(rig.reports(peer).filter(({ kind }) => kind === "quorum"), []);
+  }
+});
+
+Deno.test("a disconnected active node stops before the standby takes over", () => {
+  const rig = pair(PING);
+  dropInput(rig, N1);
+  rig.network.cut(N1, N2);
+  takesOver(rig, N2, DEADTIME + 200);
+});
+
+Deno.test("a standby that lost its ping node long before its peer is isolated", () => {
+  const rig = pair(PING);
+  losePing(rig, N2);
+  rig.run(LONG);
+  dropInput(rig, N2);
+  keepsServing(rig, N1);
+});
+
+Deno.test("either daemon can restart while the standby is isolated", () => {
+  const rig = pair(PING);
+  dropInput(rig, N2);
+  for (const name of rig.names) {
+    keepsServing(rig, N1);
+    rig.kill(name);
+    rig.run(100);
+    rig.start(name);
+  }
+  keepsServing(rig, N1);
+});
+
+Deno.test("a node that boots isolated starts nothing and does not hold back its peer", () => {
+  const rig = pair(PING);
+  dropInput(rig, N2);
+  reboot(rig, N2);
+  keepsServing(rig, N1);
+  reboot(rig, N1);
+  takesOver(rig, N1);
+});
+
+Deno.test("a node that regains only its ping node waits for its peer to stop", () => {
+  const rig = pair(PING);
+  dropInput(rig, N2);
+  keepsServing(rig, N1);
+  rig.outside.mend();
+  rig.run(1200);
+  assertStringIncludes(warnings(rig, N2), "Takeover held back: this node was isolated");
+  takesOver(rig, N2);
+});
+
+Deno.test("a network outage of less than half of deadtime stops nothing", () => {
+  const rig = pair(PING);
+  for (const name of rig.names) dropInput(rig, name);
+  rig.run(DEADTIME * 0.45);
+  repair(rig);
+  keepsServing(rig, N1);
+});
+
+Deno.test("ping nodes do not delay a failover, even if both nodes have lost them", () => {
+  for (const [ping, lostFor] of [[PING, 0], [RARE_PING, 0], [PING, 2500], [PING, LONG]] as const) {
+    const rig = pair(ping);
+    if (lostFor > 0) losePing(rig, N1, N2);
+    rig.run(lostFor);
+    assertEquals(rig.effects(N2, "ping"), []);
+    rig.crash(N1);
+    const hasBegun = () =>
+      rig.effects(N2, "runAgent").some(({ operation }) => operation.action === "start");
+    assertEquals(hasBegun(), false);
+    assertLessOrEqual(rig.until(hasBegun, LONG) ?? Infinity, DEADTIME + 2);
+    takesOver(rig, N2, 150);
+  }
+});
+
+Deno.test("the survivor keeps serving if its ping node fails later", () => {
+  const rig = pair(PING);
+  rig.crash(N1);
+  takesOver(rig, N2);
+  losePing(rig, N2);
+  keepsServing(rig, N2);
+});
+
+Deno.test("if peer and ping node fail together, an operator's confirmation ends the isolation", () => {
+  const rig = pair(PING);
+  rig.crash(N1);
+  losePing(rig, N2);
+  rig.run(LONG);
+  assertEquals(active(rig), []);
+  assertEquals(rig.ask(N2, { kind: "fenceConfirm", node: N1 }), null);
+  takesOver(rig, N2);
+  keepsServing(rig, N2);
+});
+
+Deno.test("a rebooted node holds back its takeover until the deaf active node stops sending", () => {
+  const rig = pair();
+  dropInput(rig, N1);
+  keepsServing(rig, N1);
+  reboot(rig, N2);
+  keepsServing(rig, N1);
+  assertStringIncludes(warnings(rig, N2), "Takeover held back: n1 sends heartbeats");
+  rig.crash(N1);
+  takesOver(rig, N2, DEADTIME + 150);
+  assertEquals(warnings(rig, N2), "");
+});
+
+Deno.test("a daemon restart does not extend the lease from a deaf standby", () => {
+  const rig = pair();
+  dropInput(rig, N2);
+  rig.run(DEADTIME * 0.4);
+  rig.kill(N1);
+  rig.start(N1);
+  takesOver(rig, N2);
+});
+
+/** Records n1 while it is deaf. The result replays the recording to n2 in a loop for some time. */
+function record(rig: Rig): (duration: number) => void {
+  dropInput(rig, N1);
+  rig.run(LONG);
+  repair(rig);
+  const recording = rig.effects(N1, "send").filter(({ says }) => says === "keepalive");
+  const [link] = rig.config.links;
+  let next = 0;
+  return (duration) => {
+    for (let time = 0; time < duration; time += 200) {
+      const sent = recording[next++ % recording.length];
+      assert(sent !== undefined && link !== undefined);
+      rig.tell(N2, { kind: "datagram", link: link.name, bytes: sent.datagram });
+      rig.run(200);
+    }
+  };
+}
+
+Deno.test("a replay of an earlier generation does not delay a failover", () => {
+  const rig = pair();
+  const replay = record(rig);
+  rig.kill(N1);
+  rig.start(N1);
+  rig.run(LONG);
+  assertEquals(active(rig), [N1]);
+  rig.crash(N1);
+  replay(DEADTIME + 200);
+  assertEquals(active(rig), [N2]);
+});
+
+for (const isConfirmed of [false, true]) {
+  const end = isConfirmed ? "an operator confirms" : "the recording repeats";
+  Deno.test(`a replay holds back a rebooted node only until ${end}`, () => {
+    const rig = pair();
+    const replay = record(rig);
+    rig.crash(N1);
+    reboot(rig, N2);
+    replay(7000);
+    assertEquals(active(rig), []);
+    if (isConfirmed) assertEquals(rig.ask(N2, { kind: "fenceConfirm", node: N1 }), null);
+    replay(isConfirmed ? 1000 : LONG);
+    assertEquals(active(rig), [N2]);
+  });
+}
+
+Deno.test("a replay does not stop the survivor's resources", () => {
+  const rig = pair();
+  const replay = record(rig);
+  rig.crash(N1);
+  reboot(rig, N2);
+  takesOver(rig, N2);
+  rig.afterStep = () => assertEquals(rig.runsOn(N2).length, 2);
+  replay(LONG);
+});

@@ -1,0 +1,327 @@
+/** A failing health check moves a service, but never stops its last copy. */
+import "../../../support/pure.ts";
+import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
+import type { Operation } from "../../../../src/engine/executor/mod.ts";
+import {
+  type CheckResult,
+  type NodeName,
+  resourceId,
+  unitName,
+} from "../../../../src/model/mod.ts";
+import type { Request } from "../../../../src/engine/node/mod.ts";
+import { firstInput, forecast } from "../../../../src/engine/scheduler/mod.ts";
+import { explain } from "../../../../src/views/simulation/explain.ts";
+import { headlineOf } from "../../../../src/views/status/headline.ts";
+import { healthy } from "../../../../src/views/status/http/health_endpoints.ts";
+import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
+import { exited } from "../../../sim/world.ts";
+import { MINUTE, n1, n2, n3, ServiceRig } from "./service_rig.ts";
+
+const BAD_GATEWAY: CheckResult = { verdict: "failed", cause: "status", detail: "HTTP status 502" };
+const WARMING_UP: CheckResult = { ...BAD_GATEWAY, detail: "HTTP status 503", isTemporary: true };
+const FROZEN: CheckResult = { verdict: "failed", cause: "timeout", detail: "no response" };
+const EXPIRED: CheckResult = { verdict: "failed", cause: "tls", detail: "certificate expired" };
+const AGENT = 'agent = "ocf:heartbeat:Dummy"';
+const CHECK = 'check = { http = "http://127.0.0.1/", interval = "1s" }';
+const TIMEOUT = 'timeouts = { start = "30s", promote = "30s" }';
+const SHAPE: Shape = {
+  nodes: 2,
+  groups: ["web: vip nginx prefer n1"],
+  defaults: [TIMEOUT],
+  resource: { nginx: [AGENT, CHECK] },
+};
+const nginx = resourceId("nginx");
+const move = (from: NodeName, to: NodeName) => [
+  `stop nginx ${from}`,
+  `stop vip ${from}`,
+  `start vip ${to}`,
+  `start nginx ${to}`,
+];
+const cluster = (shape: Partial<Shape> = {}) => new ServiceRig({ ...SHAPE, ...shape }).boot();
+const failOn = (rig: ServiceRig, nodes: readonly NodeName[], result = BAD_GATEWAY) => {
+  rig.check = (node) => nodes.includes(node) ? result : null;
+};
+
+Deno.test("a check that fails on the active node moves the service within three intervals", () => {
+  for (const result of [BAD_GATEWAY, FROZEN]) {
+    const rig = cluster({ cluster: ["auto_failback = true"] });
+    failOn(rig, [n1], result);
+    assertEquals(rig.during(3000), move(n1, n2));
+    assertEquals(rig.during(11 * MINUTE), [], "no failback to the node that failed");
+    assertMatch(
+      rig.nagios(),
+      /^CLUSTER WARN.*check of nginx on n1 failed.* hb cleanup nginx/,
+    );
+    failOn(rig, []);
+    rig.ask(n1, { kind: "cleanup", resource: null, node: null });
+    assertEquals(rig.during(3000), move(n2, n1));
+  }
+});
+
+Deno.test("a node that failed in an earlier incident takes over in the next one", () => {
+  const rig = cluster();
+  failOn(rig, [n1]);
+  rig.during(5000);
+  failOn(rig, [n2]);
+  assertEquals(rig.during(3000), move(n2, n1));
+});
+
+Deno.test("a check that fails everywhere tries each node once and keeps the service running", () => {
+  for (const limits of [[], ["migration_threshold = 1", 'failure_timeout = "5s"']]) {
+    const rig = cluster({ nodes: 3, defaults: [TIMEOUT, ...limits] });
+    failOn(rig, rig.names);
+    assertEquals(rig.during(4 * MINUTE), [...move(n1, n2), ...move(n2, n3)]);
+    assertEquals(rig.runsOn(n3), ["vip", "nginx"]);
+    assertMatch(rig.nagios(), /CRIT: Health check failed: .* 502\. .* attempt at 00:05:0\d UTC/);
+    failOn(rig, []);
+    assertEquals(rig.during(10_000), []);
+    assertMatch(rig.nagios(), /^CLUSTER OK/);
+  }
+});
+
+Deno.test("/health and the headline report a service that runs but fails its check", () => {
+  const rig = cluster();
+  failOn(rig, rig.names);
+  rig.during(10_000);
+  const problems = (node: NodeName) =>
+    healthy(rig.status(node)).flatMap(({ problem }) => problem ?? []);
+  assertEquals([problems(n1), problems(n2)], [[], ["nginx failed on this node"]]);
+  const { state, clauses } = headlineOf(rig.status());
+  assertEquals([state, clauses[0]], ["critical", "web fails its health check on n2"]);
+});
+
+Deno.test("hb explain names a failed check as the reason against a preferred node", () => {
+  const rig = cluster({ cluster: ["auto_failback = true"] });
+  failOn(rig, [n1]);
+  rig.during(5000);
+  const { graph } = forecast(firstInput(rig.daemons.get(n1)!.node.picture(rig.now)));
+  const place = explain(graph, "vip")[0]?.places.find(({ node }) => node === n1);
+  assertEquals([place?.against, place?.takes], [
+    ["n1 is a last resort after a failed health check or start"],
+    ["hb cleanup, after the cause is fixed"],
+  ]);
+});
+
+Deno.test("a shared outage that ends during the start on the standby leaves no warning", () => {
+  const rig = cluster();
+  failOn(rig, rig.names, WARMING_UP);
+  assertEquals(rig.during(15_000), move(n1, n2));
+  failOn(rig, []);
+  assertEquals(rig.during(3000), []);
+  assertMatch(rig.nagios(), /^CLUSTER OK/);
+});
+
+Deno.test("a flapping backend moves the service less and less often", () => {
+  const rig = cluster();
+  const movesPerMinute = [0, 1, 2, 3].map(() => {
+    let moves = 0;
+    for (let flap = 0; flap < 6; flap++) {
+      for (const failing of [rig.names, []]) {
+        failOn(rig, failing);
+        moves += rig.during(5000).filter((action) => action.startsWith("start vip")).length;
+      }
+    }
+    return moves;
+  });
+  assert(movesPerMinute[0]! > 2 && movesPerMinute[3]! <= 2, movesPerMinute.join());
+});
+
+Deno.test("after a check has failed everywhere, a repaired standby is found without an operator", () => {
+  for (const retries of [true, false]) {
+    const rig = cluster({ cluster: [`retry_failed = ${retries}`] });
+    failOn(rig, rig.names);
+    rig.during(MINUTE);
+    failOn(rig, [n2]);
+    assertEquals(rig.during(10 * MINUTE), retries ? move(n2, n1) : []);
+  }
+});
+
+Deno.test("a standby whose start failed earlier gets one attempt when the check fails", () => {
+  for (const isRepaired of [true, false]) {
+    const rig = new ServiceRig(SHAPE);
+    const isBroken = (node: NodeName, { action, resource }: Operation) =>
+      node === n1 && action === "start" && resource.id === nginx;
+    rig.agent = (node, operation) => isBroken(node, operation) ? exited(1) : null;
+    rig.boot().during(5000);
+    if (isRepaired) rig.agent = () => null;
+    failOn(rig, [n2]);
+    assertEquals(rig.during(MINUTE), [...move(n2, n1), ...isRepaired ? [] : move(n1, n2)]);
+  }
+});
+
+Deno.test("repeated attempts become rare and do not hold back dependent resources", () => {
+  const rig = cluster({ groups: ["web: nginx vip prefer n1"] });
+  failOn(rig, rig.names);
+  rig.during(MINUTE);
+  let [starts, secondsDown] = [0, 0];
+  for (let second = 0; second < 30 * 60; second++) {
+    starts += rig.during(1000).filter((action) => action.startsWith("start nginx")).length;
+    if (rig.nodesRunning("vip").length === 0) secondsDown++;
+  }
+  assertEquals(starts, 4);
+  assert(secondsDown <= starts, `the virtual IP was down for ${secondsDown} s`);
+});
+
+Deno.test("an expired certificate does not make dependent resources wait", () => {
+  const rig = cluster({ groups: ["web: nginx vip prefer n1"] });
+  failOn(rig, rig.names, EXPIRED);
+  rig.during(3000);
+  assertEquals(rig.runsOn(n2), ["nginx", "vip"]);
+});
+
+Deno.test("the last node restarts a frozen service once, and leaves a responding one running", () => {
+  for (const result of [BAD_GATEWAY, FROZEN]) {
+    const rig = cluster();
+    rig.ask(n1, { kind: "standby", node: n2, on: true });
+    failOn(rig, [n1], result);
+    const expected = result === FROZEN ? ["stop nginx n1", "start nginx n1"] : [];
+    assertEquals(rig.during(2 * MINUTE), expected);
+    rig.kill(n1);
+    rig.start(n1);
+    assertEquals(rig.during(MINUTE), [], "a daemon restart repeats nothing");
+    rig.ask(n1, { kind: "standby", node: n2, on: false });
+    assertEquals(rig.during(3000), move(n1, n2));
+  }
+});
+
+Deno.test("a service that fails its check does not move to an unready standby", () => {
+  const rig = cluster();
+  rig.readiness.breakOn(n2, "nginx");
+  rig.readiness.enable();
+  rig.during(1000);
+  failOn(rig, [n1]);
+  assertEquals(rig.during(MINUTE), []);
+});
+
+Deno.test("a slow start gets its timeout, also on a node that failed earlier", () => {
+  for (const result of [WARMING_UP, FROZEN]) {
+    const rig = cluster();
+    failOn(rig, [n1], result);
+    rig.during(5000);
+    assertEquals(rig.ask(n1, { kind: "move", unit: unitName("web"), to: n1 }), null);
+    assertEquals(rig.during(25_000), move(n2, n1));
+    failOn(rig, []);
+    assertEquals(rig.during(MINUTE), []);
+  }
+});
+
+Deno.test("a service that usually starts quickly moves on if it responds with errors after a start", () => {
+  const restarted = cluster();
+  failOn(restarted, [n1]);
+  restarted.host(n1).running.delete(nginx);
+  restarted.tell(n1, { kind: "processEnded", resource: nginx });
+  assertEquals(restarted.during(5000), ["stop nginx n1", "start nginx n1", ...move(n1, n2)]);
+  const moved = cluster();
+  failOn(moved, [n2]);
+  moved.ask(n1, { kind: "move", unit: unitName("web"), to: n2 });
+  assertEquals(moved.during(5000), [...move(n1, n2), ...move(n2, n1)]);
+});
+
+Deno.test("a service that always responds with errors while it starts gets its time on every node", () => {
+  const rig = waitingOnN1();
+  assertEquals(rig.during(15_000), []);
+  failOn(rig, [n2]);
+  rig.during(2000);
+  rig.ask(n1, { kind: "move", unit: unitName("web"), to: n2 });
+  assertEquals(rig.during(25_000), move(n1, n2));
+});
+
+function waitingOnN1(shape: Partial<Shape> = {}): ServiceRig {
+  const rig = new ServiceRig({ ...SHAPE, ...shape });
+  failOn(rig, [n1]);
+  assertEquals(rig.boot().runsOn(n1), ["vip", "nginx"]);
+  return rig;
+}
+
+Deno.test("a move, a standby, a ban or a shutdown ends the wait for the first check", () => {
+  const ban = { name: "web", id: null, nodes: [n1], except: false, promoted: false };
+  const requests: readonly (Request | null)[] = [
+    { kind: "move", unit: unitName("web"), to: n2 },
+    { kind: "move", unit: unitName("web"), to: null },
+    { kind: "standby", node: n1, on: true },
+    { kind: "ban", ...ban },
+    null,
+  ];
+  for (const request of requests) {
+    const rig = waitingOnN1();
+    if (request === null) rig.tell(n1, { kind: "leave" });
+    else assertEquals(rig.ask(n2, request), null);
+    assertEquals(rig.during(1000), move(n1, n2), JSON.stringify(request));
+  }
+});
+
+Deno.test("the death of the service ends the wait for the first check", () => {
+  for (const isNoticed of [true, false]) {
+    const rig = waitingOnN1();
+    rig.host(n1).running.delete(nginx);
+    if (isNoticed) rig.tell(n1, { kind: "processEnded", resource: nginx });
+    assertEquals(rig.during(isNoticed ? 500 : 10_000), move(n1, n2));
+  }
+});
+
+Deno.test("a corrected check clears the failures of the old one", () => {
+  const rig = cluster();
+  failOn(rig, rig.names);
+  rig.during(MINUTE);
+  failOn(rig, []);
+  const corrected = { nginx: [AGENT, CHECK.replace("1/", "1:81/")] };
+  for (const name of rig.names) rig.reload(name, clusterConfig({ ...SHAPE, resource: corrected }));
+  assertEquals(rig.during(5000), []);
+  assertMatch(rig.nagios(), /^CLUSTER OK: [^;]* \| /);
+});
+
+Deno.test("a colocated virtual IP follows the service, unless the service is not critical", () => {
+  for (const critical of [true, false]) {
+    const rig = cluster({
+      groups: ["front: vip prefer n1", "web: nginx"],
+      more: [
+        `[[colocation]]\nresource = "web"\nwith = "front"\nscore = "INFINITY"\ninfluence = ${critical}`,
+      ],
+    });
+    failOn(rig, [n1]);
+    rig.during(3000);
+    assertEquals(new Set(rig.runsOn(critical ? n2 : n1)), new Set(["vip", "nginx"]));
+  }
+});
+
+Deno.test("a virtual IP stays with an unmanaged service that fails its check", () => {
+  const colocation = '[[colocation]]\nresource = "web"\nwith = "front"\nscore = "INFINITY"';
+  for (
+    const shape of [{}, { groups: ["front: vip prefer n1", "web: nginx"], more: [colocation] }]
+  ) {
+    const rig = cluster(shape);
+    assertEquals(rig.ask(n1, { kind: "manage", name: "nginx", on: false }), null);
+    rig.during(1000);
+    failOn(rig, [n1]);
+    assertEquals(rig.during(10_000), []);
+    assertNotMatch(rig.nagios(), /blocked/);
+  }
+});
+
+const CLONE = '[[clone]]\nname = "all"\nof = "nginx"';
+
+Deno.test("a virtual IP moves to the clone instance that passes its check", () => {
+  const rig = cluster({
+    groups: ["front: vip prefer n1"],
+    alone: ["nginx"],
+    more: [CLONE, '[[colocation]]\nresource = "front"\nwith = "all"\nscore = "INFINITY"'],
+  });
+  failOn(rig, [n1]);
+  assertEquals(rig.during(3000), ["stop vip n1", "start vip n2"]);
+  assertEquals(rig.nodesRunning("nginx"), [n1, n2]);
+  assertMatch(rig.nagios(), /^CLUSTER WARN: Health check failed/);
+});
+
+Deno.test("the promoted role leaves a failing node, but only for an eligible instance", () => {
+  for (const score of ["5", "-1"]) {
+    const rig = cluster({ groups: [], alone: ["nginx"], more: [`${CLONE}\npromotable = true`] });
+    for (const [node, value] of [[n1, "10"], [n2, score]] as const) {
+      rig.ask(node, { kind: "attribute", node, name: "master-nginx", value, scope: "reboot" });
+      assertEquals(rig.during(1000), node === n1 ? ["promote nginx n1"] : []);
+    }
+    failOn(rig, [n1]);
+    rig.during(MINUTE);
+    const promoted = rig.names.filter((name) => rig.host(name).promoted.has(nginx));
+    assertEquals(promoted, score === "5" ? [n2] : [n1]);
+  }
+});

@@ -1,0 +1,362 @@
+/** Failover readiness in simulated clusters, compared with the result of actually losing the node. */
+import { assert, assertEquals, assertMatch, assertNotMatch, assertStrictEquals } from "@std/assert";
+import { main } from "../../../../src/cli/mod.ts";
+import { cableAttribute, type NodeName, resourceId, unitName } from "../../../../src/model/mod.ts";
+import { type Event, FailoverTracker, type Request } from "../../../../src/engine/node/mod.ts";
+import { headlineOf } from "../../../../src/views/status/headline.ts";
+import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
+import { alertOf, nagios, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import { engineOf } from "../../cli/simulated_cluster.ts";
+import { fakeWorld } from "../../cli/fake_world.ts";
+import type { Shape } from "../../../support/cluster_config.ts";
+import { documentOf, n1, n2, n3, web } from "../../views/status/documents.ts";
+import { Rig, WEB } from "./rig.ts";
+import { ServiceRig } from "./service_rig.ts";
+
+const FENCING = '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/usr/local/bin/power"]';
+const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://192.0.2.1:2379"]\nttl = "4s"';
+const PING = '[[ping]]\naddress = "10.0.0.1"';
+const DATABASE: Partial<Shape> = {
+  groups: [],
+  alone: ["pg", "vip"],
+  more: [
+    '[[clone]]\nname = "db"\nof = "pg"\npromotable = true',
+    '[[colocation]]\nresource = "vip"\nwith = "db:promoted"',
+    '[[order]]\nfirst = "db:promote"\nthen = "vip:start"',
+  ],
+};
+
+function cluster(shape: Partial<Shape> = {}): Rig {
+  const rig = Rig.settled({ nodes: 2, ...WEB, ...shape });
+  rig.readiness.enable();
+  rig.run(1000);
+  return rig;
+}
+
+function request(rig: Rig, what: Request, node: NodeName = n1): void {
+  assertEquals(rig.ask(node, what), null);
+  rig.run(1500);
+}
+
+const setAttribute = (rig: Rig, node: NodeName, name: string, value: string | null): void =>
+  request(rig, { kind: "attribute", node, name, value, scope: "reboot" }, node);
+
+function database(): Rig {
+  const rig = cluster(DATABASE);
+  setAttribute(rig, n1, "master-pg", "1000");
+  setAttribute(rig, n2, "master-pg", "100");
+  return rig;
+}
+
+function failStartOn(rig: Rig, node: NodeName): void {
+  rig.host(node).mishaps.set("start nginx", "fails");
+  request(rig, { kind: "move", unit: web, to: node });
+  rig.host(node).mishaps.clear();
+  assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
+}
+
+function status(rig: Rig, node = n1, tracker = new FailoverTracker()): StatusDocument {
+  const engine = engineOf(rig, node);
+  while (tracker.advance(engine.failoverInput(rig.now), rig.now));
+  return documentOf(engine.snapshot(rig.now), { failover: tracker.view, madeBy: node });
+}
+
+const headline = (document: StatusDocument): string => headlineOf(document).clauses.join("; ");
+const states = ({ failover }: StatusDocument): readonly string[] =>
+  failover?.units.map(({ unit, state, to }) => `${unit} ${state} ${to}`) ?? [];
+
+interface Case {
+  readonly name: string;
+  readonly make: () => Rig;
+  readonly fault?: (rig: Rig) => void;
+  /** Absent: the failover is expected to succeed. */
+  readonly warning?: RegExp;
+}
+
+const CASES: readonly Case[] = [
+  { name: "two healthy nodes", make: cluster },
+  { name: "two nodes with fencing", make: () => cluster({ more: [FENCING] }) },
+  { name: "two nodes with an arbiter", make: () => cluster({ more: [ARBITER] }) },
+  { name: "a promotable clone with a running standby", make: database },
+  {
+    name: "one of two standby nodes has failed a start",
+    make: () => cluster({ nodes: 3 }),
+    fault: (rig) => failStartOn(rig, n2),
+  },
+  {
+    name: "the only standby has failed a start",
+    make: () => cluster({ cluster: ["retry_failed = false"] }),
+    fault: (rig) => failStartOn(rig, n2),
+    warning:
+      /web would be down if n1 failed, because nginx cannot run on n2: .*hb cleanup nginx --node n2/,
+  },
+  {
+    name: "the peer is in standby",
+    make: cluster,
+    fault: (rig) => request(rig, { kind: "standby", node: n2, on: true }),
+    warning: /because n2 is in standby; run: hb online n2/,
+  },
+  {
+    name: "the peer is in maintenance",
+    make: cluster,
+    fault: (rig) => request(rig, { kind: "maintenance", node: n2, on: true }),
+    warning: /hb maintenance off n2/,
+  },
+  {
+    name: "the peer has shut down cleanly",
+    make: cluster,
+    fault: (rig) => rig.tell(n2, { kind: "leave" }),
+    warning: /because n2 is offline; .*systemctl status hb/,
+  },
+  {
+    name: "the peer has crashed and was not fenced",
+    make: cluster,
+    fault: (rig) => rig.crash(n2),
+    warning: /Node unreachable: n2 .*because n2 is unreachable/,
+  },
+  {
+    name: "the resource is banned from the peer",
+    make: cluster,
+    fault: (rig) =>
+      request(rig, {
+        kind: "ban",
+        name: "nginx",
+        id: null,
+        nodes: [n2],
+        except: false,
+        promoted: false,
+      }),
+    warning: /because nginx is banned from n2; run: hb clear nginx n2/,
+  },
+  {
+    name: "the witness has shut down",
+    make: () => cluster({ nodes: 3, node: { n3: ["witness = true"] } }),
+    fault: (rig) => rig.tell(n3, { kind: "leave" }),
+    warning: /no quorum \(1 of 3 votes\); bring n3 back online/,
+  },
+  {
+    name: "the arbiter is unreachable",
+    make: () => cluster({ more: [ARBITER] }),
+    fault: (rig) => void (rig.outside.arbiter.isUp = false),
+    warning: /no quorum \(1 of 3 votes\); bring the arbiter back online/,
+  },
+  {
+    name: "only the active node of two reaches the ping node",
+    make: () => cluster({ more: [PING] }),
+    fault: (rig) => void rig.outside.silentPings.add("10.0.0.1<n2"),
+    warning: /the remaining node reaches no ping node/,
+  },
+  {
+    name: "a rule excludes the peer because of a transient attribute",
+    make: () =>
+      cluster({
+        more: ['[[location]]\nresource = "web"\nscore = "-INFINITY"\nrule = "disk eq full"'],
+      }),
+    fault: (rig) => setAttribute(rig, n2, "disk", "full"),
+    warning: /because vip is banned from n2 .*hb simulate --node-down n1/,
+  },
+  {
+    name: "the only standby instance of a promotable clone has failed",
+    make: database,
+    fault: (rig) => {
+      rig.host(n2).mishaps.set("start pg", "fails");
+      rig.host(n2).running.delete(resourceId("pg"));
+    },
+    warning:
+      /WARN: [^;]* (db and vip|vip and db) would be down if n1 failed, because pg .* on n2.*hb cleanup pg --node n2/,
+  },
+  {
+    name: "the only standby instance has no promotion score",
+    make: database,
+    fault: (rig) => setAttribute(rig, n2, "master-pg", "-INFINITY"),
+    warning:
+      /(db and vip|vip and db) would be down if n1 failed, because db cannot be promoted on n2/,
+  },
+];
+
+for (const { name, make, fault, warning } of CASES) {
+  Deno.test(`failover readiness predicts the loss of the active node: ${name}`, () => {
+    const rig = make();
+    fault?.(rig);
+    rig.run(15_000);
+    assert(rig.runsOn(n1).includes("vip"));
+    const document = status(rig);
+    for (const node of rig.daemons.keys()) {
+      assertEquals(status(rig, node).failover, document.failover, node);
+    }
+    const { code, line } = nagios(document);
+    assertEquals(code, warning ? 1 : 0, line);
+    if (warning) assertMatch(line, warning);
+    assertMatch(headline(document), warning ? /no node is ready to take over$/ : /n\d is ready/);
+    assertMatch(renderMetrics(document), RegExp(`^hb_failover_ready.* ${warning ? 0 : 1}$`, "m"));
+    const resources = rig.runsOn(n1);
+    rig.lose(n1);
+    rig.run(30_000);
+    const successors = rig.names.filter((node) =>
+      node !== n1 && resources.every((id) => rig.runsOn(node).includes(id))
+    );
+    assertEquals(successors, warning ? [] : [document.failover?.units[0]?.to]);
+  });
+}
+
+Deno.test("a standby that is banned by its fail count is not ready until hb cleanup, despite retries", async () => {
+  const rig = cluster();
+  failStartOn(rig, n2);
+  const tracker = new FailoverTracker();
+  const document = status(rig, n1, tracker);
+  assertEquals(states(document), ["web impossible null"]);
+  assertMatch(renderMetrics(document), /^hb_node_ready\{node="n2"\} 0$/m);
+  const world = fakeWorld({ documents: [document] });
+  assertEquals(await main(["status", "--nagios"], world), 1);
+  assertEquals(await main(["tool", "crm_mon", "-s"], world), 0);
+  request(rig, { kind: "cleanup", resource: resourceId("nginx"), node: n2 });
+  assertEquals(nagios(status(rig, n1, tracker)).code, 0);
+  assertMatch(renderMetrics(status(rig, n1, tracker)), /^hb_node_ready\{node="n2"\} 1$/m);
+});
+
+Deno.test("hb_node_ready is 0 for a banned node although another node could take over", () => {
+  const rig = cluster({ nodes: 3 });
+  failStartOn(rig, n2);
+  assertEquals(renderMetrics(status(rig)).match(/^hb_node_ready.*/gm), [
+    'hb_node_ready{node="n1"} 1',
+    'hb_node_ready{node="n2"} 0',
+    'hb_node_ready{node="n3"} 1',
+  ]);
+});
+
+Deno.test("a last-resort node with a failed verification or without a link is not ready", () => {
+  const broken = cluster();
+  broken.readiness.breakOn(n2, "nginx");
+  broken.readiness.enable();
+  broken.run(1000);
+  const unplugged = cluster();
+  setAttribute(unplugged, n2, cableAttribute(resourceId("vip")), "out");
+  for (const document of [status(broken), status(unplugged)]) {
+    assertEquals(states(document), ["web unready n2"]);
+    assertEquals(headline(document), "web runs on n1; n2 is NOT ready to take over");
+    assertMatch(nagios(document).line, /^CLUSTER WARN: .*Failover not possible: web/);
+  }
+});
+
+Deno.test("a ping node that both nodes have lost does not prevent a failover", () => {
+  const rig = cluster({ more: [PING] });
+  for (const node of rig.names) rig.outside.silentPings.add(`10.0.0.1<${node}`);
+  rig.run(15_000);
+  assertEquals(states(status(rig)), ["web ready n2"]);
+  rig.lose(n1);
+  rig.run(10_000);
+  assertEquals(rig.runsOn(n2), ["vip", "nginx"]);
+});
+
+Deno.test("a node on which the health check has failed is not ready until hb cleanup", () => {
+  const nginx = [
+    'agent = "ocf:heartbeat:Dummy"',
+    'check = { http = "http://127.0.0.1/", interval = "1s" }',
+  ];
+  const rig = new ServiceRig({
+    nodes: 2,
+    groups: ["web: vip nginx prefer n1"],
+    resource: { nginx },
+  }).boot();
+  rig.check = (node) => node === n1 ? { verdict: "failed", cause: "status", detail: "502" } : null;
+  rig.run(10_000);
+  assertEquals(states(status(rig)), ["web unready n1"]);
+  assertMatch(nagios(status(rig)).line, /^CLUSTER WARN: Failover .*hb cleanup nginx --node n1/);
+  rig.check = () => null;
+  request(rig, { kind: "cleanup", resource: null, node: null });
+  rig.run(3000);
+  assertEquals(nagios(status(rig)).code, 0);
+});
+
+const location = (where: string): string => `[[location]]\nresource = "web"\n${where}`;
+const QUIET: readonly (readonly [string, Partial<Shape>, Request?])[] = [
+  ["a cluster of one node", { nodes: 1 }],
+  ["a pinned resource", { more: [location('node = "n2"\nscore = "-INFINITY"')] }],
+  ["a pinned resource whose peer is in standby", {
+    more: [location('node = "n2"\nscore = "-INFINITY"')],
+  }, { kind: "standby", node: n2, on: true }],
+  ["a resource that is pinned by a permanent attribute", {
+    node: { n1: ['attributes = { site = "a" }'] },
+    more: [location('score = "-INFINITY"\nrule = "site ne a"')],
+  }],
+  ["a disabled resource", {}, { kind: "target", name: "web", role: "stopped" }],
+  ["an unmanaged resource", {}, { kind: "manage", name: "web", on: false }],
+  ["a cluster in maintenance", {}, { kind: "maintenance", node: null, on: true }],
+  ["a clone on all nodes", { more: ['[[clone]]\nname = "all"\nof = "web"'], groups: ["web: vip"] }],
+];
+
+for (const [name, shape, command] of QUIET) {
+  Deno.test(`failover readiness raises no warning for ${name}`, () => {
+    const rig = cluster(shape);
+    if (command) request(rig, command);
+    const document = status(rig);
+    assertEquals(nagios(document).code, 0, nagios(document).line);
+    assertNotMatch(headline(document), /ready|readiness/);
+    assertNotMatch(renderMetrics(document), /hb_failover_ready/);
+  });
+}
+
+Deno.test("a planned move causes no assessment while it runs, and no warning on any node", () => {
+  const rig = cluster();
+  const trackers = rig.names.map((node) => [node, new FailoverTracker()] as const);
+  for (const [node, tracker] of trackers) status(rig, node, tracker);
+  const before = trackers[0]![1].view;
+  rig.ask(n1, { kind: "move", unit: web, to: n2 });
+  for (let time = 0; time < 500; time++) {
+    for (const [node, tracker] of trackers) {
+      assertNotMatch(nagios(status(rig, node, tracker)).line, /Failover/);
+    }
+    if (rig.runsOn(n2).length < 2) assertStrictEquals(trackers[0]![1].view, before);
+    rig.run(1);
+  }
+  assertEquals(states(status(rig, n1, trackers[0]![1])), ["web ready n1"]);
+});
+
+Deno.test("an idle cluster is assessed only once", () => {
+  const rig = cluster();
+  const tracker = new FailoverTracker();
+  const { failover } = status(rig, n1, tracker);
+  rig.run(130_000);
+  assertStrictEquals(status(rig, n1, tracker).failover, failover);
+});
+
+Deno.test("only a lasting change of failover readiness raises an alert, and its end raises another", () => {
+  const rig = cluster();
+  const tracker = new FailoverTracker();
+  const alerts = (on: boolean, seconds: number): readonly string[] => {
+    rig.ask(n1, { kind: "standby", node: n2, on });
+    const events: Event[] = [];
+    for (let second = 0; second < seconds; second++) {
+      rig.run(1000);
+      status(rig, n1, tracker);
+      events.push(...[tracker.takeEvent(rig.now) ?? []].flat());
+    }
+    return events.map((event) => {
+      const { rsc, task, rc } = alertOf(event, status(rig).snapshot)?.facts ?? {};
+      return `${rsc} ${task} ${rc}`;
+    });
+  };
+  assertEquals([...alerts(true, 5), ...alerts(false, 30)], []);
+  assertEquals(alerts(true, 30), ["web failover 1"]);
+  assertEquals(alerts(false, 30), ["web failover 0"]);
+});
+
+for (const nodes of [2, 3]) {
+  Deno.test(`a standby of ${nodes} nodes that lacks the resource's definition is critical`, () => {
+    const rig = cluster({ nodes, alone: ["db"] });
+    const dc = engineOf(rig, n1).snapshot(rig.now).coordinator!;
+    const stale = rig.names.find((name) => name !== dc)!;
+    if (!rig.runsOn(dc).includes("db")) {
+      request(rig, { kind: "move", unit: unitName("db"), to: dc });
+    }
+    const { config } = rig;
+    rig.reload(stale, { ...config, resources: config.resources.filter(({ id }) => id !== "db") });
+    rig.run(5000);
+    const { code, line } = nagios(status(rig, dc));
+    assertEquals(code, 2, line);
+    assertMatch(
+      line,
+      RegExp(`db would be down if ${dc} failed, because ${stale} has a different conf`),
+    );
+  });
+}

@@ -1,0 +1,119 @@
+/** A coordinator that does not hear a node itself takes no word for its end while members hear it. */
+import "../../../support/pure.ts";
+import { assert, assertEquals } from "@std/assert";
+import { type NodeName, nodeName } from "../../../../src/model/mod.ts";
+import { Rig, WEB } from "./rig.ts";
+
+const [N1, N2, N3, N4, N5] = ["n1", "n2", "n3", "n4", "n5"].map(nodeName) as [
+  NodeName,
+  NodeName,
+  NodeName,
+  NodeName,
+  NodeName,
+];
+
+/** n2 has the group; n1 and n4 (one of which coordinates after that) neither hear it nor are heard. */
+function partlyUnheard(requireQuorum: boolean): Rig {
+  const rig = Rig.settled({
+    nodes: 5,
+    ...WEB,
+    groups: ["web: vip nginx prefer n2"],
+    more: [
+      `[watchdog]\ndevice = "/dev/watchdog"\ntimeout = "2s"\nrequire_quorum = ${requireQuorum}`,
+      '[[fence]]\nname = "dog"\nagent = "watchdog"',
+    ],
+  });
+  cutFromN2(rig, [N1, N4]);
+  rig.run(20_000);
+  return rig;
+}
+
+function cutFromN2(rig: Rig, names: readonly NodeName[]): void {
+  for (const name of names) {
+    rig.network.cut(name, N2);
+    rig.network.cut(N2, name);
+  }
+}
+
+/** What has run on two hosts at once in the next `length` ms. */
+function doubledIn(rig: Rig, length: number): readonly string[] {
+  const found = new Set<string>();
+  rig.afterStep = () => {
+    for (const id of rig.runsOn(N2)) {
+      if (rig.names.some((name) => name !== N2 && rig.runsOn(name).includes(id))) found.add(id);
+    }
+  };
+  rig.run(length);
+  return [...found];
+}
+
+const coordinatorOf = (rig: Rig): NodeName =>
+  rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
+
+for (const requireQuorum of [true, false]) {
+  Deno.test(`its watchdog is no proof as long as anybody hears it (require_quorum = ${requireQuorum})`, () => {
+    const rig = partlyUnheard(requireQuorum);
+    rig.ask(N1, { kind: "fence", node: N2, action: "off" });
+    assertEquals(doubledIn(rig, 10_000), []);
+    cutFromN2(rig, [N3, N5]);
+    assertEquals(doubledIn(rig, 15_000), []);
+    // Then it has released all, or been reset, and the others have it.
+    assertEquals(rig.runsOn(N2), []);
+    assertEquals(rig.names.filter((name) => rig.runsOn(name).length > 0).length, 1);
+  });
+}
+
+Deno.test("an operator's word is refused while anybody is known to hear the node", () => {
+  const rig = partlyUnheard(false);
+  for (const name of [N1, N4]) {
+    const problem = rig.ask(name, { kind: "fenceConfirm", node: N2 });
+    assert(problem?.includes("it is still sending heartbeats"), `${name}: ${problem}`);
+  }
+  assertEquals(doubledIn(rig, 10_000), []);
+});
+
+Deno.test("and waits where it came before that was known", () => {
+  const rig = partlyUnheard(false);
+  // To one that hears nobody who hears n2.
+  const coordinator = coordinatorOf(rig);
+  for (const name of [N3, N5]) rig.network.cut(name, coordinator);
+  rig.run(3000);
+  rig.ask(coordinator, { kind: "fenceConfirm", node: N2 });
+  rig.network.heal();
+  cutFromN2(rig, [N1, N4]);
+  assertEquals(doubledIn(rig, 10_000), []);
+});
+
+Deno.test("watchdog fencing allows for the kernel's last feeding when a hung daemon is killed", () => {
+  const rig = Rig.settled({
+    nodes: 3,
+    ...WEB,
+    groups: ["web: vip nginx prefer n2"],
+    more: ['[watchdog]\ntimeout = "8s"', '[[fence]]\nname = "dog"\nagent = "watchdog"'],
+  });
+  const daemon = rig.daemons.get(N2)!;
+  rig.daemons.delete(N2);
+  rig.run(rig.host(N2).resetAt! - rig.now - 100);
+  rig.outside.feed(N2, daemon);
+  cutFromN2(rig, [N1, N3]);
+  assertEquals(doubledIn(rig, 20_000), []);
+  assertEquals([...rig.runsOn(N1), ...rig.runsOn(N3)], ["vip", "nginx"]);
+});
+
+for (const fencing of [[], ['[[fence]]\nname = "operator"\nagent = "manual"']]) {
+  const variant = fencing.length === 0 ? "without fencing" : "with fencing";
+  Deno.test(`a node that started after the target failed can confirm it off, ${variant}`, () => {
+    const rig = Rig.settled({ nodes: 3, ...WEB, more: fencing });
+    for (const name of [N1, N2]) rig.crash(name);
+    rig.run(5000);
+    rig.start(N1);
+    rig.run(rig.config.initdead + 5000);
+    assertEquals(rig.ask(N1, { kind: "fenceConfirm", node: N2 }), null);
+    rig.run(5000);
+    for (const name of [N1, N3]) {
+      const { nodes } = rig.daemons.get(name)!.node.snapshot(rig.now);
+      assertEquals(nodes.find((node) => node.name === N2)?.stopEvidence, "fenced", name);
+    }
+    assertEquals([...rig.runsOn(N1), ...rig.runsOn(N3)], ["vip", "nginx"]);
+  });
+}

@@ -1,0 +1,19 @@
+/** A cleanup names a resource, while a node records each instance of a unique clone separately. */
+import "../../../support/pure.ts";
+import { assertEquals } from "@std/assert";
+import { nodeName, resourceId } from "../../../../src/model/mod.ts";
+import { Rig } from "./rig.ts";
+
+Deno.test("a cleanup of a unique clone's resource clears the failed stops of its instances", () => {
+  const n1 = nodeName("n1");
+  const clone = '[[clone]]\nname = "workers"\nof = "worker"\nunique = true\nmax = 2\nnode_max = 2';
+  const rig = Rig.settled({ nodes: 1, alone: ["worker"], more: [clone] });
+  rig.host(n1).mishaps.set("stop worker", "fails");
+  rig.ask(n1, { kind: "standby", node: n1, on: true });
+  rig.run(3000);
+  assertEquals(rig.runsOn(n1).length, 2);
+  rig.host(n1).mishaps.clear();
+  rig.ask(n1, { kind: "cleanup", resource: resourceId("worker"), node: null });
+  rig.run(3000);
+  assertEquals(rig.runsOn(n1), []);
+});

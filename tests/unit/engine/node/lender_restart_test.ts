@@ -1,0 +1,38 @@
+/** Three nodes and an arbiter, while one node is down: both survivors need the arbiter's vote. */
+import "../../../support/pure.ts";
+import { assertEquals } from "@std/assert";
+import { nodeName } from "../../../../src/model/mod.ts";
+import { clusterConfig } from "../../../support/cluster_config.ts";
+import { Lossy } from "./lossy.ts";
+
+const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]';
+const PLACEMENTS = [["n1", "n2"], ["n1", "n1"], ["n2", "n2"]];
+
+for (const role of ["lender", "borrower"]) {
+  Deno.test(`a restart of the ${role} of the arbiter's vote stops no resource`, () => {
+    for (
+      const [[web, mail], downtime] of PLACEMENTS.flatMap((one) =>
+        [50, 900].map((ms) => [one, ms] as const)
+      )
+    ) {
+      const groups = [`web: vip prefer ${web}`, `mail: smtp prefer ${mail}`];
+      const rig = Lossy.started(
+        clusterConfig({ nodes: 3, groups, more: [ARBITER] }),
+        3000,
+        downtime,
+      );
+      rig.lose(nodeName("n3"));
+      rig.run(5000);
+      const { holder } = rig.outside.arbiter;
+      const name = rig.names.find((name) => (name === holder) === (role === "lender"))!;
+      rig.steps.length = 0;
+      rig.kill(name);
+      rig.run(downtime);
+      rig.start(name);
+      rig.run(8000);
+      const stops = rig.names.flatMap((name) => rig.reports(name))
+        .filter(({ kind }) => kind === "releasing");
+      assertEquals(stops, [], `on ${web} and ${mail}, after ${downtime} ms`);
+    }
+  });
+}

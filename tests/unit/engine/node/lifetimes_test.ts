@@ -1,0 +1,137 @@
+/** Standby and maintenance for a while: who ends them, and when, whatever becomes of nodes and clocks. */
+import "../../../support/pure.ts";
+import { assert, assertEquals } from "@std/assert";
+import { instant, type NodeName, nodeName, type Settings } from "../../../../src/model/mod.ts";
+import { Lifetimes } from "../../../../src/engine/node/requests/setting_expiry.ts";
+import type { Request } from "../../../../src/engine/node/mod.ts";
+import {
+  setOverride,
+  setStandby,
+  setTimeLimit,
+  standbyKey,
+} from "../../../../src/engine/settings/mod.ts";
+import { nodes } from "../../../support/cluster_config.ts";
+import { Rig, WEB } from "./rig.ts";
+
+const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];
+const MINUTE = 60_000;
+
+const standby = (node: NodeName, lasts?: number): Request => ({
+  kind: "standby",
+  node,
+  on: true,
+  lasts,
+});
+
+const settled = () => Rig.settled({ nodes: 3, ...WEB });
+
+const view = (rig: Rig, name: NodeName) => rig.daemons.get(name)?.node.snapshot(rig.now);
+
+/** Whether the node is in standby by the word of each that is there. */
+const standbyOf = (rig: Rig, node: NodeName) =>
+  [...rig.daemons.keys()].map((asked) =>
+    view(rig, asked)?.nodes.find(({ name }) => name === node)?.standby
+  );
+
+Deno.test("a standby ends by itself, on all nodes, and all say how long it lasts still", () => {
+  const rig = settled();
+  assertEquals(rig.ask(N2, standby(N1, MINUTE / 2)), null);
+  rig.run(10_000);
+  assertEquals(rig.runsOn(N1), []);
+  for (const name of [N1, N2, N3]) {
+    const [limited] = view(rig, name)?.limited ?? [];
+    assertEquals([limited?.wish, limited?.node], ["standby", N1]);
+    assert(Math.abs((limited?.left ?? 0) - 20_000) < 100, `${limited?.left}`);
+  }
+  rig.run(19_900);
+  assertEquals(standbyOf(rig, N1), [true, true, true]);
+  rig.run(200);
+  assertEquals(standbyOf(rig, N1), [false, false, false]);
+  const told = rig.reports(N3).flatMap((event) => event.kind === "setting" ? event.what : []);
+  assertEquals(told.slice(-2).toSorted(), [
+    "n1 is online",
+    "standby of n1 has expired",
+  ]);
+});
+
+Deno.test("it ends when the node that took the command is gone", () => {
+  const rig = settled();
+  rig.ask(N2, standby(N1, MINUTE / 2));
+  rig.run(10_000);
+  rig.crash(N2);
+  rig.run(19_900);
+  assertEquals(standbyOf(rig, N1), [true, true]);
+  rig.run(1200);
+  assertEquals(standbyOf(rig, N1), [false, false]);
+});
+
+Deno.test("it ends in time when all daemons have been started anew", () => {
+  const rig = settled();
+  rig.ask(N2, standby(N1, MINUTE / 2));
+  rig.run(10_000);
+  for (const name of [N1, N2, N3]) rig.kill(name);
+  for (const name of [N1, N2, N3]) rig.start(name);
+  rig.run(19_900);
+  assertEquals(standbyOf(rig, N1), [true, true, true]);
+  rig.run(1200);
+  assertEquals(standbyOf(rig, N1), [false, false, false]);
+});
+
+Deno.test("what was said last counts: with an end, or with none", () => {
+  const rig = settled();
+  const maintenance = (lasts?: number): Request => ({
+    kind: "maintenance",
+    node: null,
+    on: true,
+    lasts,
+  });
+  rig.ask(N2, standby(N1, MINUTE / 4));
+  rig.ask(N2, maintenance(MINUTE / 4));
+  rig.run(1000);
+  rig.ask(N3, standby(N1));
+  rig.ask(N3, maintenance());
+  rig.run(MINUTE / 2);
+  assertEquals(standbyOf(rig, N1), [true, true, true]);
+  assertEquals(view(rig, N1)?.maintenance, true);
+  rig.ask(N3, maintenance(MINUTE / 4));
+  rig.run(MINUTE / 2);
+  assertEquals(view(rig, N1)?.maintenance, false);
+});
+
+/** A node whose wall clock is `ahead` of that of n1, which has taken a command for a minute. */
+function follower(settings: Settings, ahead: number, members: readonly NodeName[]) {
+  const leadership = { coordinating: {} as never, members };
+  const wall = { at: () => 1_000_000 + ahead };
+  return new Lifetimes(N2, { settings }, leadership, wall);
+}
+
+Deno.test("clocks that differ matter only where the node that took the command is gone", () => {
+  const key = standbyKey(N3);
+  const settings = setTimeLimit(setStandby({}, N3, true, N1, 1000), key, MINUTE, N1, 1000);
+  const endOf = (ahead: number, members: readonly NodeName[]) => {
+    const lifetimes = follower(settings, ahead, members);
+    lifetimes.view(instant(0));
+    for (let now = 0; now <= 2 * MINUTE; now += 1000) {
+      if (lifetimes.end(instant(now)) !== settings) return now;
+    }
+    return null;
+  };
+  assertEquals(endOf(0, [N1, N2]), MINUTE, "n1 has not ended it, as an older hb would not");
+  assertEquals(endOf(10 * MINUTE, [N1, N2]), MINUTE);
+  assertEquals(endOf(0, [N2]), MINUTE);
+  assertEquals(endOf(MINUTE / 2, [N2]), MINUTE / 2);
+  assertEquals(endOf(-10 * MINUTE, [N2]), MINUTE, "never longer than it was asked for");
+});
+
+Deno.test("an end belongs to one wish: an older hb that writes a new one leaves no end", () => {
+  const timed = setTimeLimit(setStandby({}, N3, true, N1, 1000), standbyKey(N3), MINUTE, N1, 1000);
+  const anew = setStandby(setStandby(timed, N3, false, N2, 1010), N3, true, N2, 1020);
+  assertEquals(follower(anew, 0, [N2]).view(instant(0)), []);
+  const other = setOverride(
+    timed,
+    { kind: "nodeMaintenance", node: nodeName("n3"), value: true },
+    N1,
+    0,
+  );
+  assertEquals(follower(other, 0, [N2]).view(instant(0)).length, 1);
+});

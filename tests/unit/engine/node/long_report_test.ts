@@ -1,0 +1,37 @@
+/** A report of many datagrams arrives over a link that loses some of them. */
+import "../../../support/pure.ts";
+import { assert } from "@std/assert";
+import { Random } from "../../../../src/base/mod.ts";
+import { clusterConfig } from "../../../support/cluster_config.ts";
+import { Lossy } from "./lossy.ts";
+
+const CASES = [{ resources: 100, loss: 0.05 }, { resources: 100, loss: 0.2 }] as const;
+
+for (const { resources, loss } of CASES) {
+  Deno.test(`hb starts anew on one of three nodes: ${resources} resources, ${100 * loss} % lost`, () => {
+    const alone = Array.from({ length: resources }, (_, index) => `r${index}`);
+    const rig = Lossy.started(
+      clusterConfig({ nodes: 3, alone, defaults: ['monitor = "off"'] }),
+      8000,
+    );
+    const { leader } = rig;
+    const other = rig.names.find((name) => name !== leader)!;
+    const random = new Random(7);
+    const carry = rig.network.carry.bind(rig.network);
+    rig.network.carry = (...way) => random.chance(loss) ? [] : carry(...way);
+    const lifeOf = () =>
+      rig.daemons.get(leader)!.node.snapshot(rig.now).nodes.find(({ name }) => name === other)
+        ?.generation;
+    const before = lifeOf();
+    rig.kill(other);
+    rig.run(200);
+    rig.start(other);
+    const known = () =>
+      lifeOf() !== before &&
+      rig.daemons.get(leader)!.node.lastPlan?.input.nodes.some(({ name, resources }) =>
+          name === other && resources !== null
+        ) === true;
+    const waited = rig.until(known, 20_000);
+    assert(waited !== null, "it does not join in 20 s");
+  });
+}

@@ -1,0 +1,77 @@
+/** A network that passes keepalives but drops large packets. */
+import "../../../support/pure.ts";
+import { assert, assertEquals } from "@std/assert";
+import { type NodeName, nodeName } from "../../../../src/model/mod.ts";
+import { clusterConfig } from "../../../support/cluster_config.ts";
+import { Lossy } from "./lossy.ts";
+
+const [N1, N2, N3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
+const RESOURCES = [..."abcdef"];
+
+/** Starts three nodes with a limited MTU on the given paths. */
+function started(mtu: number, ...paths: readonly (readonly [NodeName, NodeName])[]): Lossy {
+  const rig = new Lossy(clusterConfig({ nodes: 3, alone: RESOURCES }));
+  for (const [from, to] of paths) rig.network.limitMtu(from, to, mtu);
+  for (const name of rig.names) rig.start(name);
+  return rig;
+}
+
+const instances = (rig: Lossy): readonly number[] => RESOURCES.map((id) => rig.holders(id).length);
+const warnings = (rig: Lossy, name: NodeName): readonly string[] =>
+  rig.daemons.get(name)!.node.snapshot(rig.now).warnings;
+const epoch = (rig: Lossy): number | undefined =>
+  rig.daemons.get(N1)!.node.snapshot(rig.now).epoch?.counter;
+
+Deno.test("a cluster starts its resources with an MTU of 1280", () => {
+  const rig = started(1280, [N1, N3], [N2, N3], [N3, N1], [N3, N2]);
+  rig.run(8000);
+  assertEquals(instances(rig), [1, 1, 1, 1, 1, 1]);
+  assertEquals(rig.names.flatMap((name) => warnings(rig, name)), []);
+});
+
+Deno.test("every node warns about missing reports until they arrive", () => {
+  const rig = started(1000, [N3, N1], [N3, N2]);
+  rig.run(3000);
+  const before = epoch(rig);
+  assertEquals(warnings(rig, N1), []);
+  rig.run(10_000);
+  for (const name of rig.names) {
+    const shown = warnings(rig, name);
+    assert(shown.some((text) => /n1 receives .* from n3,.*MTU/.test(text)), `${name}: ${shown}`);
+  }
+  const logged = rig.reports(N1).filter(({ kind }) => kind === "reportsMissing");
+  assertEquals(logged, [{ kind: "reportsMissing", node: N3, mtu: 1280 }]);
+  assert(epoch(rig)! <= before! + 1, "the DC changes at most once");
+  rig.network.heal();
+  rig.run(3000);
+  assertEquals(rig.names.flatMap((name) => warnings(rig, name)), []);
+  assertEquals(instances(rig), [1, 1, 1, 1, 1, 1]);
+});
+
+Deno.test("a node that has all reports replaces a DC that receives none", () => {
+  // The DC is elected while the third node is off, and starts nothing because of maintenance mode.
+  const rig = new Lossy(clusterConfig({ nodes: 3, alone: RESOURCES }));
+  for (const name of [N1, N2]) rig.start(name);
+  rig.ask(N1, { kind: "maintenance", node: null, on: true });
+  rig.run(8000);
+  const dc = rig.leader;
+  for (const name of rig.names) rig.network.limitMtu(name, dc, 1000);
+  rig.start(N3);
+  rig.run(1000);
+  rig.ask(dc, { kind: "maintenance", node: null, on: false });
+  rig.run(2000);
+  assertEquals([rig.leader, instances(rig)], [dc, [0, 0, 0, 0, 0, 0]]);
+  assertEquals(rig.doubles(() => rig.run(6000)), []);
+  assertEquals(instances(rig), [1, 1, 1, 1, 1, 1]);
+  const settled = epoch(rig);
+  rig.run(12_000);
+  assertEquals(epoch(rig), settled);
+});
+
+Deno.test("the DC stays and starts nothing if no node has all reports", () => {
+  const rig = started(1000, [N1, N3], [N2, N3], [N3, N1], [N3, N2]);
+  rig.run(3000);
+  const before = epoch(rig);
+  rig.run(12_000);
+  assertEquals([epoch(rig), instances(rig)], [before, [0, 0, 0, 0, 0, 0]]);
+});

@@ -1,0 +1,192 @@
+/** The cluster remembers how an absent node ended, and never trusts that after the node's return. */
+import "../../../support/pure.ts";
+import { assertEquals } from "@std/assert";
+import { hashOfText } from "../../../../src/config/mod.ts";
+import { later, type NodeName } from "../../../../src/model/mod.ts";
+import { textOf } from "../../../sim/given_file.ts";
+import { configOf, FENCING, FULL, n1, n2, n3, RecordRig } from "./record_rig.ts";
+
+const MANUAL = ['[[fence]]\nname = "admin"\nagent = "manual"'];
+
+const RESTARTS: Record<string, (rig: RecordRig, names: readonly NodeName[]) => void> = {
+  "a rolling restart": (rig, names) => {
+    for (const name of names) {
+      rig.kill(name);
+      rig.startAll(name);
+    }
+  },
+  "a stop and a start": (rig, names) => {
+    rig.shutDown(...names);
+    rig.startAll(...names);
+  },
+  "a power loss": (rig, names) => rig.powerCycle(...names),
+};
+
+for (const nodes of [2, 3]) {
+  for (const [how, restart] of Object.entries(RESTARTS)) {
+    if (nodes === 2 && how === "a power loss") continue;
+
+    Deno.test(`a clean shutdown of one of ${nodes} nodes is remembered after ${how}`, () => {
+      const rig = RecordRig.of({ nodes, more: FENCING });
+      rig.shutDown(n1);
+      restart(rig, rig.names.slice(1));
+      assertEquals([rig.fenced, rig.active.length], [[], 1]);
+      assertEquals(rig.snapshot(n2).nodes[0]?.because, "left");
+    });
+
+    Deno.test(`the fencing of one of ${nodes} nodes is not repeated after ${how}`, () => {
+      const rig = RecordRig.of({ nodes, more: FENCING });
+      rig.crash(n1);
+      rig.settle();
+      restart(rig, rig.names.slice(1));
+      assertEquals([rig.fenced, rig.active.length], [[n1], 1]);
+    });
+
+    Deno.test(`a confirmation for one of ${nodes} nodes still holds after ${how}`, () => {
+      const rig = RecordRig.of({ nodes, more: MANUAL });
+      rig.lose(n1);
+      rig.settle();
+      assertEquals(rig.command(n2, { kind: "fenceConfirm", node: n1 }).problem, null);
+      rig.run(1000);
+      restart(rig, rig.names.slice(1));
+      assertEquals(rig.snapshot(n2).nodes[0]?.standing, "offline");
+      assertEquals(rig.active.length, 1);
+    });
+  }
+}
+
+Deno.test("a node that is on record as shut down is not declared dead after initdead", () => {
+  for (const [end, expected] of [["shutDown", "peerLeft"], ["lose", "peerDead"]] as const) {
+    const rig = RecordRig.of({ nodes: 3, more: FENCING });
+    rig[end](n1);
+    rig.settle();
+    rig.kill(n2);
+    const before = rig.reports(n2).length;
+    rig.startAll(n2);
+    rig.run(rig.config.initdead);
+    const kinds = rig.reports(n2).slice(before).map(({ kind }) => kind);
+    assertEquals(kinds.filter((kind) => kind === "peerDead" || kind === "peerLeft"), [expected]);
+  }
+});
+
+Deno.test("a node that was left running in maintenance is neither fenced nor taken over", () => {
+  const rig = RecordRig.of({ nodes: 3, more: FENCING });
+  rig.command(n1, { kind: "maintenance", node: n1, on: true });
+  rig.shutDown(n1);
+  rig.powerCycle(n2, n3);
+  assertEquals([rig.fenced, rig.active], [[], [n1]]);
+});
+
+/** n1 returns and gets the resource. */
+function rejoin(rig: RecordRig): void {
+  rig.startAll(n1);
+  rig.place("db", n1);
+  assertEquals(rig.active, [n1]);
+}
+
+/** n1 hangs with the resource, and the other hosts restart. */
+function assertFencedAfterHang(rig: RecordRig, others: readonly NodeName[]): void {
+  const doubles = rig.doubles(() => {
+    rig.pause(n1);
+    rig.powerCycle(...others);
+  });
+  assertEquals([doubles, rig.fenced.includes(n1), rig.active.length], [[], true, 1]);
+}
+
+Deno.test("one node's testimony does not count if it missed the return", () => {
+  const rig = RecordRig.of({ nodes: 3, more: FENCING });
+  rig.shutDown(n1, n2);
+  rejoin(rig);
+  rig.host(n3).disk.saved = null;
+  assertFencedAfterHang(rig, [n2, n3]);
+});
+
+Deno.test("full disks neither delay a returning node nor keep its outdated entry", () => {
+  const rig = RecordRig.of({ nodes: 3, more: FENCING });
+  rig.shutDown(n1);
+  for (const name of [n2, n3]) rig.host(name).disk.refuses = FULL;
+  rejoin(rig);
+  assertFencedAfterHang(rig, [n2, n3]);
+});
+
+Deno.test("a returning node gets no resources until one peer has corrected its disk", () => {
+  const rig = RecordRig.of({ nodes: 3, more: FENCING });
+  rig.shutDown(n1);
+  rig.host(n2).disk.busyUntil = later(rig.now, 60_000);
+  rig.host(n3).disk.busyUntil = later(rig.now, 20_000);
+  rig.startAll(n1);
+  for (const node of [n2, n3]) rig.ask(node, { kind: "standby", node, on: true });
+  rig.run(5000);
+  assertEquals(rig.runsOn(n1), []);
+  rig.settle();
+  assertEquals(rig.active, [n1]);
+});
+
+Deno.test("a fencing that costs the quorum is not mistaken for a failed one", () => {
+  const rig = RecordRig.of({ nodes: 3, more: FENCING });
+  rig.shutDown(n3);
+  rig.ask(n1, { kind: "fence", node: n2, action: "off" });
+  rig.settle();
+  const alarms = rig.reports(n1).filter(({ kind }) => kind === "stillThere");
+  assertEquals([rig.fenced, alarms], [[n2], []]);
+});
+
+Deno.test("one of two nodes does not trust its entry after a reboot", () => {
+  const rig = RecordRig.of({ nodes: 2, cluster: ["wait_for_all = false"], more: FENCING });
+  rig.shutDown(n1, n2);
+  rig.startAll(n1);
+  assertEquals([rig.fenced, rig.active], [[n2], [n1]]);
+  rig.host(n2).powered = true;
+  assertFencedAfterHang(rig, [n2]);
+});
+
+Deno.test("a node that missed the addition of a node fences it when it hangs", () => {
+  const [two, three] = [2, 3].map((nodes) => configOf({ nodes, more: FENCING }));
+  const rig = new RecordRig(three!);
+  for (const name of [n1, n2]) rig.host(name).file = two!;
+  rig.startAll(n1, n2);
+  rig.shutDown(n1);
+  rig.start(n3);
+  const refusal = rig.ask(n2, {
+    kind: "changeConfig",
+    id: "add",
+    text: textOf(three!),
+    base: hashOfText(textOf(two!)),
+    what: "add n3",
+    login: null,
+    force: false,
+    withoutQuorum: false,
+  });
+  rig.settle();
+  rig.place("db", n3);
+  assertEquals([refusal, rig.active], [null, [n3]]);
+  const doubles = rig.doubles(() => {
+    rig.pause(n3);
+    rig.run(5000);
+    rig.startAll(n1);
+  });
+  assertEquals([doubles, rig.fenced, rig.active.length], [[], [n3], 1]);
+});
+
+Deno.test("an added node that has never started is not fenced, even after restarts", () => {
+  const [two, three] = [2, 3].map((nodes) => configOf({ nodes, more: FENCING }));
+  const rig = new RecordRig(three!);
+  for (const name of [n1, n2]) rig.host(name).file = two!;
+  rig.startAll(n1, n2);
+  for (const name of [n1, n2]) rig.reload(name, three!);
+  rig.settle();
+  rig.powerCycle(n1, n2);
+  assertEquals([rig.snapshot(n1).nodes.length, rig.fenced, rig.active], [3, [], [n1]]);
+});
+
+Deno.test("wait_for_all does not wait again for a peer that was confirmed off in this boot", () => {
+  const rig = RecordRig.of({ nodes: 2, cluster: ["wait_for_all = true"], more: MANUAL });
+  rig.lose(n1);
+  rig.settle();
+  rig.command(n2, { kind: "fenceConfirm", node: n1 });
+  rig.shutDown(n2);
+  rig.startAll(n2);
+  assertEquals(rig.active, [n2]);
+  rig.powerCycle(n2);
+  assertEquals(rig.active, []);
+});

@@ -1,0 +1,163 @@
+/** What is too long for one message. */
+import "../../../support/pure.ts";
+import { assert, assertEquals } from "@std/assert";
+import type { Executor } from "../../../../src/engine/executor/mod.ts";
+import type { Membership } from "../../../../src/engine/membership/mod.ts";
+import {
+  instant,
+  later,
+  NO_FENCING_REPORT,
+  nodeName,
+  resourceId,
+  unitName,
+} from "../../../../src/model/mod.ts";
+import type {
+  AddressedMessage,
+  Message,
+  MessageCodec,
+  Order,
+} from "../../../../src/engine/wire/mod.ts";
+import { Outbox } from "../../../../src/engine/node/messaging/outbox.ts";
+import type { OwnState } from "../../../../src/engine/node/messaging/own_state.ts";
+import { clusterConfig } from "../../../support/cluster_config.ts";
+import { STOPPED } from "../scheduler/story.ts";
+import { Rig, WEB } from "./rig.ts";
+
+const N1 = nodeName("n1");
+const N2 = nodeName("n2");
+const NOW = instant(0);
+const LONG = {
+  action: "monitor",
+  interval: 0,
+  role: null,
+  status: 1,
+  meaning: "failed",
+  reason: "x".repeat(900),
+  wall: 0,
+  took: 0,
+} as const;
+
+/** Where a message has at most `longest` characters. */
+function speaker(longest: number, delay = 0) {
+  const said: Message[] = [];
+  const write = ({ message }: AddressedMessage) => {
+    if (JSON.stringify(message).length > longest) return null;
+    said.push(message);
+    return [new Uint8Array()];
+  };
+  const resources = { [resourceId("vip")]: { ...STOPPED, history: [LONG], lastFailure: LONG } };
+  const executor = { version: 1, changesSince: () => ({ resources, gone: [] }) };
+  const made = new Outbox(
+    { write, lastSeq: 1, lostFrom: () => [], receivedFrom: () => ({}) } as unknown as MessageCodec,
+    {
+      noteSent: () => {},
+      peer: () => ({ kind: "unseen", dead: false }),
+      isHeardDirectlyBy: () => true,
+      links: { delay: () => delay },
+      names: [N2],
+    } as unknown as Membership,
+    executor as unknown as Executor,
+    { now: NOW },
+  );
+  return { said, made };
+}
+
+const SPEECH = {
+  self: N1,
+  generation: 1,
+  configDigest: "d",
+  cutOffFor: null,
+  settings: {},
+  blocked: [],
+  pending: [],
+  reported: {
+    attributes: {},
+    written: {},
+    fencing: NO_FENCING_REPORT,
+    fenced: {},
+    watchdog: null,
+    pings: {},
+  },
+} as unknown as OwnState;
+
+const ordersOf = (message: Message): readonly number[] =>
+  message.kind === "instruct" ? message.orders.map(({ serial }) => serial) : [];
+
+Deno.test("orders that are too many for one message go in several, in their order", () => {
+  const { said, made } = speaker(500);
+  const order = (serial: number): Order => ({
+    serial,
+    resource: resourceId("vip"),
+    action: "start",
+    meta: {},
+  });
+  const orders = Array.from({ length: 10 }, (_, serial) => order(serial));
+  const epoch = { counter: 1, node: N1, generation: 1 };
+  made.sendOrders({ kind: "instruct", epoch, orders }, N2, NOW);
+  assertEquals(said.flatMap(ordersOf), orders.map(({ serial }) => serial));
+  assertEquals(said.length > 1, true);
+});
+
+Deno.test("a report that is too long goes without the past; one that still is is told of", () => {
+  const enough = speaker(5000);
+  enough.made.reportAll(SPEECH, null, NOW);
+  assertEquals(enough.said.length, 1);
+  assertEquals(enough.made.tooLong(N1, NOW), []);
+  const short = speaker(1500);
+  short.made.reportAll(SPEECH, null, NOW);
+  const [told] = short.said;
+  const vip = told?.kind === "report" ? told.report.resources[resourceId("vip")] : undefined;
+  assertEquals([vip?.history, vip?.lastFailure, vip?.state], [[], null, "stopped"]);
+  const none = speaker(10);
+  assertEquals(none.made.reportAll(SPEECH, null, NOW), []);
+  assertEquals(none.made.tooLong(N1, NOW), [{
+    kind: "excess",
+    what: "report",
+    by: N1,
+    why: "the report for 1 resources exceeds the message size limit",
+  }]);
+});
+
+Deno.test("twenty nodes that start in one moment do not answer each other one by one", () => {
+  const rig = new Rig(clusterConfig({ nodes: 20 }));
+  for (const name of rig.names) rig.start(name);
+  rig.run(300);
+  assert(rig.said(N1).length < 80, `${rig.said(N1).length} messages`);
+});
+
+Deno.test("a report that its sender has told of is asked for once it cannot be under way any more", () => {
+  const { said, made } = speaker(500, 600);
+  const asked = (at: number): number => {
+    made.missReport(N2, 200, instant(at));
+    return said.length;
+  };
+  assertEquals([asked(0), asked(200), asked(599), asked(600), asked(800)], [0, 0, 0, 1, 1]);
+  assertEquals([asked(1200), asked(1300)], [2, 2]);
+  made.noteReport(N2);
+  assertEquals([asked(1900), asked(2400), asked(2500)], [2, 2, 3], "another one");
+});
+
+Deno.test("an operation that ends at once is told with its result alone, another one as it begins, too", () => {
+  const stopsToldOf = (slowest: number): number => {
+    const temper = { slowestStart: slowest, slowestStop: slowest, startFails: 0 };
+    const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }), 1, temper);
+    for (const name of rig.names) rig.start(name);
+    // The move begins between two heartbeats, and its save ends during the first stop.
+    rig.run(3100);
+    rig.host(N1).disk.busyUntil = later(rig.now, 1.5);
+    assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
+    rig.steps.length = 0;
+    const dc = rig.daemons.get(N1)!.node.snapshot(rig.now).coordinator;
+    assertEquals(rig.ask(N1, { kind: "move", unit: unitName("web"), to: N2 }), null);
+    // On the DC, the first stop begins in the step that reports the move.
+    if (dc === N1) rig.steps.length = 0;
+    rig.run(1000);
+    assertEquals(rig.runsOn(N2), ["vip", "nginx"]);
+    return rig.said(N1).filter((message) =>
+      message.kind === "report" &&
+      Object.values(message.report.resources).some(({ busy }) => busy === "stop")
+    ).length;
+  };
+  assertEquals(stopsToldOf(3), 0);
+  assert(stopsToldOf(50) > 0);
+});

@@ -1,0 +1,74 @@
+/** A node that cannot install the latest revision does not decide for the cluster. */
+import "../../../support/pure.ts";
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { hashOfText } from "../../../../src/config/mod.ts";
+import type { NodeName } from "../../../../src/model/mod.ts";
+import { textOf } from "../../../sim/given_file.ts";
+import { configOf, n1, n2, n3, RecordRig } from "./record_rig.ts";
+
+function commit(rig: RecordRig, text: string): void {
+  const base = hashOfText(textOf(rig.config));
+  const change = { id: "test", text, base, what: "test", login: null, force: false };
+  assertEquals(rig.ask(n2, { kind: "changeConfig", ...change, withoutQuorum: false }), null);
+  rig.settle();
+}
+
+/** While n1 is offline, a revision disables the resource. n1 cannot write its cluster.toml. */
+function withOutdatedN1(nodes: number): RecordRig {
+  const rig = RecordRig.of({ nodes });
+  rig.shutDown(n1);
+  rig.host(n1).isConfigReadOnly = true;
+  const disabled = configOf({
+    nodes,
+    resource: { postgres: ['agent = "ocf:heartbeat:Dummy"', 'target_role = "stopped"'] },
+  });
+  commit(rig, textOf(disabled));
+  assertEquals(rig.active, []);
+  return rig;
+}
+
+const starts = (rig: RecordRig, name: NodeName): number =>
+  rig.effects(name, "runAgent").filter(({ operation }) => operation.action === "start").length;
+
+Deno.test("an outdated node loses the election", () => {
+  const rig = withOutdatedN1(3);
+  rig.startAll(n1);
+  rig.steps.length = 0;
+  rig.crash(n2);
+  rig.settle();
+  assertEquals([rig.snapshot(n1).coordinator, starts(rig, n1)], [n3, 0]);
+  assertEquals(rig.reports(n1).some((one) => one.kind === "coordinator" && one.node === n1), false);
+});
+
+Deno.test("a DC that learns of a revision that it cannot install is replaced", () => {
+  const rig = withOutdatedN1(3);
+  rig.steps.length = 0;
+  rig.powerCycle(n1, n2, n3);
+  // Both up-to-date nodes claim the role, and either may win.
+  assertEquals([[n2, n3].includes(rig.snapshot(n1).coordinator!), starts(rig, n1)], [true, 0]);
+});
+
+Deno.test("a survivor takes over if the revision that it cannot install changes no setting", () => {
+  const rig = RecordRig.of({ nodes: 2 });
+  rig.shutDown(n1);
+  rig.host(n1).isConfigReadOnly = true;
+  commit(rig, `# A comment\n${textOf(rig.config)}`);
+  rig.startAll(n1);
+  assertEquals(rig.snapshot(n1).revisions?.installs[0]?.state, "failed");
+  rig.crash(n2);
+  rig.settle();
+  assertEquals(rig.active, [n1]);
+});
+
+Deno.test("an outdated survivor starts nothing, says why, and recovers with its disk", () => {
+  const rig = withOutdatedN1(2);
+  rig.startAll(n1);
+  rig.crash(n2);
+  rig.settle();
+  assertEquals(rig.active, []);
+  assertStringIncludes(rig.snapshot(n1).units[0]?.blocked ?? "", "cannot install");
+  rig.host(n1).isConfigReadOnly = false;
+  rig.settle();
+  const { units: [db] } = rig.snapshot(n1);
+  assertEquals([db?.blocked, db?.resources[0]?.targetRole], [null, "stopped"]);
+});

@@ -1,0 +1,67 @@
+/** A member that has missed a revision starts no resource from its old file. */
+import "../../../support/pure.ts";
+import { assertEquals } from "@std/assert";
+import { nodeName } from "../../../../src/model/mod.ts";
+import { textOf } from "../../../sim/given_file.ts";
+import { Story } from "./transaction_story.ts";
+
+const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
+
+/** The preferred node n1 is offline during a change, and the group has no other node. */
+function missedChange(): Story {
+  const story = new Story();
+  const { rig, rig: { config } } = story;
+  story.stop(n1);
+  const resources = config.resources.map((one) => ({ ...one, params: { ...one.params, a: "1" } }));
+  assertEquals(story.change(n2, 0, { text: textOf({ ...config, resources }) }), "committed");
+  for (const node of [n2, n3]) rig.ask(n2, { kind: "standby", node, on: true });
+  rig.run(2000);
+  rig.host(n1).running.clear();
+  rig.steps.length = 0;
+  return story;
+}
+
+Deno.test("a returning member installs the revision before it starts a resource", () => {
+  const story = missedChange();
+  const { rig } = story;
+  rig.host(n1).isConfigReadOnly = true;
+  story.start(n1);
+  assertEquals(rig.runsOn(n1), []);
+  rig.host(n1).isConfigReadOnly = false;
+  rig.run(8000);
+  assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
+});
+
+Deno.test("a resource starts elsewhere if its preferred node cannot install the revision", () => {
+  const story = missedChange();
+  const { rig } = story;
+  rig.host(n1).isConfigReadOnly = true;
+  story.start(n1);
+  rig.ask(n2, { kind: "standby", node: n3, on: false });
+  rig.run(3000);
+  assertEquals([rig.runsOn(n1), rig.runsOn(n3)], [[], ["vip", "nginx"]]);
+});
+
+Deno.test("a returning member logs no mismatch while it installs the revision", () => {
+  const story = missedChange();
+  story.start(n1);
+  const events = story.rig.names.flatMap((name) => story.rig.reports(name));
+  assertEquals(events.filter(({ kind }) => kind === "configDiffers"), []);
+});
+
+Deno.test("an administrator can force the edited file of the last node, which then takes over", () => {
+  const story = new Story(2);
+  const { rig } = story;
+  const edited = { ...rig.config, autoFailback: !rig.config.autoFailback };
+  story.stop(n2);
+  const text = textOf({ ...rig.config, retryFailed: false });
+  assertEquals(story.change(n1, 0, { text }), "committed");
+  rig.host(n2).file = edited;
+  story.start(n2);
+  rig.lose(n1);
+  rig.run(20_000);
+  assertEquals(rig.runsOn(n2), []);
+  assertEquals(story.change(n2, 0, { text: textOf(edited), force: true }), "committed");
+  rig.run(20_000);
+  assertEquals(rig.runsOn(n2), ["vip", "nginx"]);
+});

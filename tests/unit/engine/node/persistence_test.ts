@@ -1,0 +1,55 @@
+/** Saving the state on a disk that is temporarily full. */
+import "../../../support/pure.ts";
+import { assert, assertEquals } from "@std/assert";
+import { nodeName } from "../../../../src/model/mod.ts";
+import { Rig, WEB } from "./rig.ts";
+
+const n2 = nodeName("n2");
+
+function withFailedWrite() {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  rig.host(n2).disk.refuses = "No space left on device";
+  assertEquals(rig.ask(n2, { kind: "standby", node: n2, on: true }), null);
+  rig.run(3000);
+  return rig;
+}
+
+const saveEvents = (rig: Rig) =>
+  rig.reports(n2).map(({ kind }) => kind).filter((kind) => /^state(Not)?Saved$/.test(kind));
+
+Deno.test("a failed write of the state is repeated without a further change", () => {
+  const rig = withFailedWrite();
+  const { disk, runtime } = rig.host(n2);
+  assert(disk.saved!.settings !== runtime.saved!.settings);
+  disk.refuses = null;
+  rig.run(6000);
+  assertEquals(disk.saved, runtime.saved);
+  assertEquals(saveEvents(rig), ["stateNotSaved", "stateSaved"]);
+  const writes = rig.effects(n2, "persist").length;
+  rig.run(60_000);
+  assertEquals(rig.effects(n2, "persist").length, writes);
+});
+
+Deno.test("a disk that stays full gets one write every five seconds, and one log message", () => {
+  const rig = withFailedWrite();
+  const before = rig.effects(n2, "persist").length;
+  rig.run(60_000);
+  const writes = rig.effects(n2, "persist").length - before;
+  assert(writes >= 10 && writes <= 12, `${writes} writes`);
+  assertEquals(saveEvents(rig), ["stateNotSaved"]);
+});
+
+Deno.test("the other nodes warn of a full disk until it has room again", () => {
+  const rig = Rig.settled({ ...WEB, nodes: 2 });
+  const n1 = nodeName("n1");
+  const warnings = () => rig.daemons.get(n1)!.node.snapshot(rig.now).warnings;
+  rig.host(n2).disk.refuses = "No space left on device";
+  assertEquals(rig.ask(n1, { kind: "standby", node: n1, on: true }), null);
+  rig.run(3000);
+  assertEquals(warnings(), [
+    "Cannot save the state on n2: No space left on device",
+  ]);
+  rig.host(n2).disk.refuses = null;
+  rig.run(6000);
+  assertEquals(warnings(), []);
+});

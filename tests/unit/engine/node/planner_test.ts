@@ -1,0 +1,129 @@
+/** When plans are made: one for each result, and large ones between keepalives. */
+import "../../../support/pure.ts";
+import { assert, assertEquals, assertStrictEquals } from "@std/assert";
+import { Planner } from "../../../../src/engine/coordinator/planner.ts";
+import { instant, later, NEVER, nodeName, unitName } from "../../../../src/model/mod.ts";
+import type { Node } from "../../../../src/engine/node/mod.ts";
+import { schedule, type Transition } from "../../../../src/engine/scheduler/mod.ts";
+import { readStory } from "../scheduler/story.ts";
+import { Rig, WEB } from "./rig.ts";
+
+const NOW = instant(1000);
+const LONG_AFTER = later(NOW, 1000);
+const LITTLE = readStory(["resource vip prefer n1", "n1:", "n2:"]);
+const SOME = readStory([
+  ...Array.from({ length: 50 }, (_, index) => `resource r${index}`),
+  "n1:",
+  "n2:",
+]);
+const MUCH = readStory([
+  ...Array.from({ length: 1000 }, (_, index) => `resource r${index}`),
+  "n1:",
+  "n2:",
+]);
+
+function finish(planner: Planner, basis: readonly unknown[]): { plan: Transition; steps: number } {
+  for (let steps = 1; steps < 100; steps += 1) {
+    const plan = planner.goOn(LONG_AFTER) ? null : planner.plan(basis, () => MUCH, LONG_AFTER);
+    if (plan !== null) return { plan, steps };
+  }
+  throw new Error("the plan is never finished");
+}
+
+Deno.test("a plan for little is there at once, and stays while nothing changes", () => {
+  const planner = new Planner();
+  const plan = planner.plan([1], () => LITTLE, NOW);
+  assertEquals(plan, schedule(LITTLE));
+  assertStrictEquals(planner.plan([1], () => LITTLE, NOW), plan);
+  assert(planner.plan([2], () => LITTLE, LONG_AFTER) !== plan);
+});
+
+Deno.test("a plan for much is made over several steps, and is the same", () => {
+  const planner = new Planner();
+  const { plan, steps } = finish(planner, [1]);
+  assert(steps > 5, `${steps} steps`);
+  assertEquals(planner.deadline(LONG_AFTER), NEVER);
+  assertEquals(plan, schedule(MUCH));
+});
+
+Deno.test("what is carried out on the way leaves it good, and is for the next one", () => {
+  const planner = new Planner();
+  assertEquals(planner.plan([1], () => MUCH, NOW), null);
+  assertEquals(planner.deadline(NOW), later(NOW, 1));
+  while (planner.goOn(NOW));
+  assertEquals(planner.plan([2], () => MUCH, NOW), schedule(MUCH));
+  const due = planner.deadline(NOW);
+  assert(due > NOW && due < NEVER);
+  assert(planner.goOn(NOW));
+});
+
+Deno.test("what changes from outside begins it anew, and at last it is made at once", () => {
+  const planner = new Planner();
+  const gone = (round: number) => ({ ...MUCH, quorum: round % 2 === 0 });
+  assertEquals(planner.plan([0], () => gone(0), NOW), null);
+  for (let round = 1; round < 5; round += 1) {
+    while (planner.goOn(NOW));
+    assertEquals(planner.plan([round], () => gone(round), NOW), null);
+  }
+  while (planner.goOn(NOW));
+  assert(planner.plan([5], () => gone(5), NOW) !== null);
+});
+
+Deno.test("a change that is taken back leaves the last plan", () => {
+  const planner = new Planner();
+  const { plan } = finish(planner, [1]);
+  assertEquals(planner.plan([2], () => MUCH, later(LONG_AFTER, 1000)), null);
+  while (planner.goOn(later(LONG_AFTER, 1000)));
+  assertStrictEquals(planner.plan([1], () => MUCH, later(LONG_AFTER, 1000)), plan);
+  assertEquals(planner.deadline(LONG_AFTER), NEVER);
+});
+
+Deno.test("changes that follow a plan within some milliseconds are planned for together", () => {
+  const planner = new Planner();
+  const plan = planner.plan([1], () => SOME, NOW);
+  assertEquals(planner.plan([2], () => SOME, later(NOW, 1)), null);
+  assertEquals(planner.plan([3], () => SOME, later(NOW, 4)), null);
+  const due = planner.deadline(later(NOW, 4));
+  assertEquals(due, later(NOW, 5));
+  assert(planner.plan([3], () => SOME, due) !== plan);
+  assertEquals(planner.deadline(due), NEVER);
+});
+
+Deno.test("a change that comes alone is planned for at once", () => {
+  const planner = new Planner();
+  planner.plan([1], () => SOME, NOW);
+  assert(planner.plan([2], () => SOME, later(NOW, 5)) !== null);
+});
+
+Deno.test("little is planned for at each change", () => {
+  const planner = new Planner();
+  planner.plan([1], () => LITTLE, NOW);
+  assert(planner.plan([2], () => LITTLE, NOW) !== null);
+});
+
+Deno.test("changes that go on and on are planned for ever more seldom, down to a part of the time", () => {
+  const planner = new Planner();
+  let plans = 0;
+  let last: Transition | null = null;
+  for (let time = 0; time < 2000; time += 1) {
+    const plan = planner.plan([time], () => SOME, later(NOW, time));
+    if (plan !== null && plan !== last) plans += 1;
+    last = plan ?? last;
+  }
+  // Some at once, then one for each 25 ms.
+  assert(plans > 80 && plans < 110, `${plans} plans`);
+});
+
+Deno.test("a plan is made for each result, and none because an order has begun", () => {
+  const rig = Rig.settled({ nodes: 2, ...WEB });
+  const [coordinator] = [...rig.daemons.values()].filter(({ node }) => node.lastPlan !== null);
+  const made = new Set<Node["lastPlan"]>();
+  rig.ask(nodeName("n1"), { kind: "move", unit: unitName("web"), to: nodeName("n2") });
+  rig.until(() => {
+    made.add(coordinator?.node.lastPlan ?? null);
+    return false;
+  }, 1000);
+  assertEquals(rig.runsOn(nodeName("n2")), ["vip", "nginx"]);
+  // The wish, two stops, two starts, and the wish again, which has come true.
+  assertEquals(made.size, 6);
+});

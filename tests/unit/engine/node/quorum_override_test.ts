@@ -1,0 +1,241 @@
+/** The quorum override: a minority runs the resources after an administrator's confirmation. */
+import "../../../support/pure.ts";
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { type NodeName, nodeName } from "../../../../src/model/mod.ts";
+import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
+import { Lossy } from "./lossy.ts";
+
+const [N1, N2, N3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
+const [N4, N5] = [nodeName("n4"), nodeName("n5")];
+const FENCE = '[[fence]]\nname = "pdu"\nagent = "fence_test"\nmonitor = "off"';
+const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]';
+const THREE: Shape = { nodes: 3 };
+const WITNESS: Shape = { nodes: 3, node: { n3: ["witness = true"] } };
+const WITH_ARBITER: Shape = { nodes: 2, more: [ARBITER] };
+
+/** All hosts lose power, the arbiter becomes unreachable, and only `returning` boot again. */
+function afterPowerLoss(shape: Shape, returning = [N1], uptime = 2100): Lossy {
+  const rig = Lossy.started(clusterConfig({ groups: ["web: vip nginx"], ...shape }), 5000);
+  for (const name of rig.names) {
+    rig.crash(name);
+    rig.outside.arbiter.unreachedBy.add(name);
+  }
+  rig.run(20_000);
+  for (const name of returning) rig.start(name);
+  rig.run(uptime);
+  rig.steps.length = 0;
+  return rig;
+}
+
+const absent = (rig: Lossy): NodeName[] => rig.names.filter((name) => !rig.daemons.has(name));
+
+const override = (rig: Lossy, nodes = absent(rig), on = N1): string | null =>
+  rig.ask(on, { kind: "overrideQuorum", nodes });
+
+function overridden(shape: Shape, returning = [N1]): Lossy {
+  const rig = afterPowerLoss(shape, returning);
+  assertEquals(override(rig), null);
+  rig.run(1000);
+  assertEquals(rig.holders("nginx").length, 1);
+  rig.steps.length = 0;
+  return rig;
+}
+
+const quorumOf = (rig: Lossy, name = N1) => rig.daemons.get(name)!.node.snapshot(rig.now).quorum;
+
+function assertUndisturbed(rig: Lossy): void {
+  const actions = rig.names.flatMap((name) => rig.effects(name, "runAgent"))
+    .map(({ operation }) => operation.action);
+  assertEquals(actions.filter((action) => action === "stop" || action === "start"), []);
+  assertEquals(rig.holders("nginx").length, 1);
+}
+
+function restart(rig: Lossy, name = N1): void {
+  rig.kill(name);
+  rig.run(300);
+  rig.start(name);
+}
+
+const SHAPES = { "three nodes": THREE, "a witness": WITNESS, "an arbiter": WITH_ARBITER };
+
+for (const [name, base] of Object.entries(SHAPES)) {
+  const variants: Readonly<Record<string, Shape>> = {
+    "no fencing": base,
+    "fencing": { ...base, more: [...base.more ?? [], FENCE] },
+    "wait_for_all": { ...base, cluster: ["wait_for_all = true"] },
+  };
+  for (const [variant, shape] of Object.entries(variants)) {
+    Deno.test(`an override lasts across restarts until quorum returns: ${name}, ${variant}`, () => {
+      const rig = overridden(shape);
+      for (const pause of [500, 3000, 20_000]) {
+        restart(rig);
+        rig.run(pause);
+      }
+      assertEquals(quorumOf(rig), {
+        held: true,
+        votes: 1,
+        of: 3,
+        waitsFor: [],
+        override: { proxy: N1, nodes: absent(rig) },
+      });
+      rig.start(N2);
+      rig.run(10_000);
+      assertEquals(quorumOf(rig), { held: true, votes: 2, of: 3, waitsFor: [] });
+      assertUndisturbed(rig);
+      assertEquals(rig.effects(N1, "runFence"), []);
+    });
+  }
+}
+
+Deno.test("confirmations alone do not override quorum", () => {
+  const rig = afterPowerLoss(THREE);
+  for (const node of [N2, N3]) assertEquals(rig.ask(N1, { kind: "fenceConfirm", node }), null);
+  rig.run(20_000);
+  assertEquals(rig.runsOn(N1), []);
+  assertEquals(quorumOf(rig), { held: false, votes: 1, of: 3, waitsFor: [] });
+});
+
+Deno.test("an override must name every unreachable node, but a witness only for its vote", () => {
+  assertMatch(override(afterPowerLoss(THREE), [N2]) ?? "", /must also name n3/);
+  const rig = afterPowerLoss({ ...WITNESS, cluster: ["wait_for_all = true"] });
+  assertMatch(override(rig, [N3]) ?? "", /must also name n2/);
+  assertEquals(override(rig, [N2]), null);
+  rig.run(1000);
+  assertEquals(rig.holders("nginx"), [N1]);
+  const heavy = afterPowerLoss({ nodes: 3, node: { n3: ["witness = true", "votes = 2"] } });
+  assertMatch(override(heavy, [N2]) ?? "", /must also name n3/);
+});
+
+Deno.test("an override is refused while a named node may be running", () => {
+  assertMatch(override(afterPowerLoss(THREE, [N1], 500)) ?? "", /repeat the command in 2 s/);
+  const five = afterPowerLoss({ nodes: 5 }, [N1, N2]);
+  assertMatch(override(five, [N2, N3, N4, N5]) ?? "", /n2 is not powered off/);
+
+  const oneWay = afterPowerLoss(THREE);
+  oneWay.network.cut(N1, N2);
+  oneWay.start(N2);
+  oneWay.run(3000);
+  assertMatch(override(oneWay, [N2, N3]) ?? "", /n2 .* sends heartbeats but does not receive/);
+
+  const split = afterPowerLoss(WITH_ARBITER, [N2]);
+  split.outside.arbiter.mend();
+  split.run(20_000);
+  split.cutBoth(N1, N2);
+  split.start(N1);
+  split.run(10_000);
+  assertMatch(override(split, [N2]) ?? "", /n2 has the arbiter's vote/);
+  for (const rig of [five, oneWay, split]) {
+    rig.run(10_000);
+    assertEquals(rig.runsOn(N1), []);
+  }
+});
+
+Deno.test("an override ends when the arbiter returns", () => {
+  const rig = overridden(WITH_ARBITER);
+  rig.outside.arbiter.mend();
+  rig.run(20_000);
+  assertEquals(quorumOf(rig).override, undefined);
+  assertUndisturbed(rig);
+});
+
+Deno.test("a peer of the proxy keeps its resources if it reaches the returning nodes late", () => {
+  const rig = overridden({ nodes: 5, groups: ["web: vip nginx prefer n2"] }, [N1, N2]);
+  rig.loses = (from, to) => from !== N1 && to === N2;
+  for (const name of absent(rig)) rig.start(name);
+  rig.run(800);
+  assertEquals([quorumOf(rig).override, rig.holders("nginx")], [undefined, [N2]]);
+  rig.loses = () => false;
+  rig.run(5000);
+  assertUndisturbed(rig);
+});
+
+Deno.test("an override does not resume if quorum returns and is lost again", () => {
+  const rig = overridden(THREE);
+  rig.start(N2);
+  rig.run(1000);
+  const doubles = rig.doubles(() => {
+    for (const peer of [N2, N3]) rig.cutBoth(N1, peer);
+    restart(rig);
+    rig.start(N3);
+    rig.run(20_000);
+  });
+  assertEquals([doubles, rig.runsOn(N1), rig.holders("nginx").length], [[], [], 1]);
+});
+
+Deno.test("a node that returns without restoring quorum takes back only its own vote", () => {
+  const rig = overridden({ nodes: 5 });
+  rig.start(N2);
+  rig.run(3000);
+  assertEquals(quorumOf(rig, N2).override, { proxy: N1, nodes: [N3, N4, N5] });
+  rig.crash(N2);
+  rig.run(10_000);
+  assertEquals(quorumOf(rig).override, { proxy: N1, nodes: [N3, N4, N5] });
+  assertUndisturbed(rig);
+});
+
+Deno.test("a reboot, a clean shutdown and a long stall end an override", () => {
+  const ends: readonly ((rig: Lossy) => void)[] = [
+    (rig) => rig.crash(N1),
+    (rig) => rig.tell(N1, { kind: "leave" }),
+    (rig) => rig.pause(N1),
+  ];
+  for (const end of ends) {
+    const rig = overridden(THREE);
+    end(rig);
+    rig.run(6000);
+    rig.resume(N1);
+    rig.start(N1);
+    rig.run(20_000);
+    assertEquals([rig.runsOn(N1), quorumOf(rig).held], [[], false]);
+  }
+});
+
+Deno.test("a peer of the proxy runs resources only while it has the proxy's lease", () => {
+  for (const isConcurrent of [false, true]) {
+    const rig = afterPowerLoss({ nodes: 5, groups: ["web: vip nginx prefer n2"] }, [N1, N2]);
+    assertEquals(override(rig), null);
+    if (isConcurrent) assertEquals(override(rig, absent(rig), N2), null);
+    rig.run(3000);
+    assertEquals(rig.holders("nginx"), [N2]);
+    rig.steps.length = 0;
+    for (const name of [N1, N2]) {
+      restart(rig, name);
+      rig.run(10_000);
+    }
+    assertUndisturbed(rig);
+    const doubles = rig.doubles(() => {
+      rig.cutBoth(N1, N2);
+      rig.run(20_000);
+    });
+    assertEquals([doubles, rig.holders("nginx"), quorumOf(rig, N2).held], [[], [N1], false]);
+  }
+});
+
+Deno.test("a DC cannot use the proxy's votes to declare a peer of the proxy absent", () => {
+  const rig = afterPowerLoss({ nodes: 7, groups: ["web: vip prefer n2"] }, [N1, N2, N3], 6000);
+  assertEquals(override(rig, absent(rig), N3), null);
+  rig.run(3000);
+  assertEquals([rig.leader, rig.holders("vip")], [N1, [N2]]);
+  const doubles = rig.doubles(() => {
+    rig.loses = (from, to) => [from, to].includes(N1) && [from, to].includes(N2);
+    rig.run(20_000);
+  });
+  assertEquals([doubles, rig.holders("vip")], [[], [N2]]);
+});
+
+Deno.test("nodes that formed their own majority end the override and the split brain on contact", () => {
+  const rig = overridden(THREE);
+  const mends = [N2, N3].map((peer) => rig.cutBoth(N1, peer));
+  for (const name of [N2, N3]) rig.start(name);
+  rig.run(10_000);
+  assertEquals(rig.holders("nginx").length, 2);
+  for (const mend of mends) mend();
+  rig.run(5000);
+  assertEquals([rig.holders("nginx").length, quorumOf(rig).override], [1, undefined]);
+  assert(rig.reports(N1).some((event) => event.kind === "quorumOverride" && !event.nodes.length));
+});
+
+Deno.test("one of two nodes stops waiting for its peer and needs no proxy vote", () => {
+  const rig = overridden({ nodes: 2, cluster: ["wait_for_all = true"], more: [FENCE] });
+  assertEquals(quorumOf(rig), { held: true, votes: 1, of: 2, waitsFor: [] });
+});

@@ -1,0 +1,216 @@
+/** Standby readiness in a simulated cluster: warnings, planned moves, failover and failback. */
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import {
+  cableAttribute,
+  type NodeName,
+  nodeName,
+  resourceId,
+  unitName,
+} from "../../../../src/model/mod.ts";
+import type { Request } from "../../../../src/engine/node/mod.ts";
+import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
+import { alertOf, nagios, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import type { Shape } from "../../../support/cluster_config.ts";
+import { documentOf, n1, n2, web } from "../../views/status/documents.ts";
+import { Rig, WEB } from "./rig.ts";
+
+const n3 = nodeName("n3");
+const ALL = ["vip", "nginx"];
+const FAILBACK = { cluster: ["auto_failback = true"] };
+const STANDBY = { kind: "standby", node: n1, on: true } as const;
+const MOVE = { kind: "move", unit: web, to: n2 } as const;
+const BAN = {
+  kind: "ban",
+  name: "web",
+  id: null,
+  nodes: [n1],
+  except: false,
+  promoted: false,
+} as const;
+const DUMMY = 'agent = "ocf:heartbeat:Dummy"';
+const ONE_CPU = "utilization = { cpu = 1 }";
+const REFUSAL = /^n2 is not ready to run nginx: syntax error\. .* --force$/;
+
+function verify(rig: Rig): Rig {
+  rig.readiness.enable();
+  rig.run(1000);
+  return rig;
+}
+
+function cluster(shape: Partial<Shape>, ...broken: readonly NodeName[]): Rig {
+  const rig = Rig.settled({ nodes: 2, ...WEB, ...shape });
+  for (const node of broken) rig.readiness.breakOn(node, "nginx");
+  return verify(rig);
+}
+
+function command(rig: Rig, request: Request, node: NodeName = n1): string {
+  rig.steps.length = 0;
+  rig.tell(node, { kind: "request", id: 7, request, confirm: true, wall: rig.now });
+  rig.run(5000);
+  const [reply] = rig.effects(node, "reply");
+  assert(reply !== undefined);
+  return reply.problem ?? "accepted";
+}
+
+const status = (rig: Rig): StatusDocument =>
+  documentOf(rig.daemons.get(n1)!.node.snapshot(rig.now));
+const stops = (rig: Rig, node: NodeName): number =>
+  rig.effects(node, "runAgent").filter(({ operation }) => operation.action === "stop").length;
+const alerts = (rig: Rig): readonly (string | undefined)[] =>
+  rig.reports(n2).filter(({ kind }) => kind === "readiness")
+    .map((event) => alertOf(event, status(rig).snapshot)?.facts["desc"]);
+
+Deno.test("readiness: a failure and its repair reach the status, the metrics and the alerts", () => {
+  const rig = cluster({});
+  const repair = rig.readiness.breakOn(n2, "nginx");
+  verify(verify(rig));
+  assertMatch(nagios(status(rig)).line, /WARN: Node not ready: n2 would fail to start nginx: syn/);
+  assertMatch(renderMetrics(status(rig)), /^hb_node_ready\{node="n2"\} 0$/m);
+  repair();
+  assertEquals(nagios(status(verify(rig))).code, 0);
+  assertMatch(renderMetrics(status(rig)), /^hb_node_ready\{node="n2"\} 1$/m);
+  assertEquals(alerts(rig), ["not ready (syntax error)", "ok"]);
+});
+
+Deno.test("readiness: an unchanged result sends no report", () => {
+  const rig = cluster({}, n2);
+  rig.steps.length = 0;
+  assertEquals(verify(rig).effects(n2, "verifyReadiness").length, 1);
+  assertEquals(rig.effects(n2, "send").filter(({ says }) => says === "report"), []);
+});
+
+for (const request of [MOVE, { ...MOVE, to: null }, STANDBY, BAN]) {
+  for (const node of [n1, n2]) {
+    Deno.test(`readiness: ${node} refuses ${JSON.stringify(request)} unless forced`, () => {
+      const rig = cluster({});
+      rig.readiness.breakOn(n2, "nginx");
+      assertMatch(command(rig, request, node), REFUSAL);
+      assertEquals(stops(rig, n1), 0);
+      assertEquals(command(rig, { ...request, force: true }, node), "accepted");
+      assertEquals(rig.runsOn(n2), ALL);
+    });
+  }
+}
+
+Deno.test("readiness: a move immediately after the repair succeeds", () => {
+  const rig = cluster({});
+  const repair = rig.readiness.breakOn(n2, "nginx");
+  verify(rig).readiness.enable();
+  rig.run(10);
+  repair();
+  assertEquals([command(rig, MOVE), rig.runsOn(n2)], ["accepted", ALL]);
+});
+
+Deno.test("readiness: a pending or unsupported verification neither warns nor refuses", () => {
+  for (const verifying of [[n1], [n1, n2]]) {
+    const rig = Rig.settled({ nodes: 2, ...WEB });
+    rig.readiness.duration = 60_000;
+    for (const node of verifying) rig.tell(node, { kind: "readinessDue" });
+    assertEquals([command(rig, STANDBY), rig.runsOn(n2)], ["accepted", ALL]);
+    assertEquals(nagios(status(rig)).code, 0);
+  }
+});
+
+Deno.test("readiness: a fence handler's ban is never refused", () => {
+  assertEquals(command(cluster({}, n2), { ...BAN, id: "drbd-fence" }), "accepted");
+});
+
+const COLOCATED = {
+  groups: ["front: vip prefer n1", "web: nginx"],
+  more: ['[[colocation]]\nresource = "web"\nwith = "front"\nscore = "INFINITY"'],
+};
+
+Deno.test("readiness: a move is refused if a colocated resource is not ready", () => {
+  assertMatch(command(cluster(COLOCATED, n2), { ...MOVE, unit: unitName("front") }), REFUSAL);
+});
+
+Deno.test("readiness: a failover prefers a ready node, and uses an unready one last", () => {
+  for (const shape of [{ groups: ["web: vip nginx prefer n1 n2"] }, COLOCATED]) {
+    for (const [broken, expected] of [[[n2], n3], [[n2, n3], n2]] as const) {
+      const rig = cluster({ nodes: 3, ...shape }, ...broken);
+      rig.crash(n1);
+      rig.run(6000);
+      assertEquals(new Set(rig.runsOn(expected)), new Set(ALL));
+    }
+  }
+});
+
+Deno.test("readiness: a failover uses an unready node rather than move another resource", () => {
+  const rig = cluster({
+    nodes: 3,
+    groups: [],
+    alone: ["nginx", "job"],
+    node: { n1: [ONE_CPU], n2: [ONE_CPU], n3: [ONE_CPU] },
+    resource: {
+      nginx: [DUMMY, ONE_CPU, "priority = 10", 'prefer = ["n1", "n2"]'],
+      job: [DUMMY, ONE_CPU, 'prefer = ["n3"]'],
+    },
+    cluster: ['placement_strategy = "utilization"'],
+  }, n2);
+  rig.crash(n1);
+  rig.run(6000);
+  assertEquals([rig.runsOn(n2), rig.runsOn(n3)], [["nginx"], ["job"]]);
+});
+
+Deno.test("readiness: a planned move without a target chooses the ready node", () => {
+  for (const request of [{ ...MOVE, to: null }, STANDBY]) {
+    const rig = cluster({ nodes: 3, groups: ["web: vip nginx prefer n1 n2"] }, n2);
+    assertEquals([command(rig, request), rig.runsOn(n3)], ["accepted", ALL]);
+  }
+});
+
+Deno.test("readiness: a resource stays on its node when that becomes unready", () => {
+  const rig = cluster(FAILBACK, n1);
+  assertEquals([rig.runsOn(n1), stops(rig, n1)], [ALL, 0]);
+});
+
+Deno.test("readiness: a failback waits until the rebooted node is ready", () => {
+  const rig = cluster({ nodes: 3, ...FAILBACK });
+  rig.crash(n1);
+  rig.run(6000);
+  const repair = rig.readiness.breakOn(n1, "nginx");
+  rig.readiness.duration = 4000;
+  rig.start(n1);
+  rig.run(8000);
+  assertEquals([rig.runsOn(n2), stops(rig, n2)], [ALL, 0]);
+  repair();
+  verify(rig).run(5000);
+  assertEquals(rig.runsOn(n1), ALL);
+});
+
+function unplug(rig: Rig, node: NodeName): Rig {
+  const name = cableAttribute(resourceId("vip"));
+  command(rig, { kind: "attribute", node, name, value: "out", scope: "reboot" }, node);
+  return rig;
+}
+
+Deno.test("readiness: a standby without a carrier does not count as ready", () => {
+  assertMatch(nagios(status(unplug(cluster({}), n2))).line, /Readiness unknown: n2 .*no carrier/);
+});
+
+Deno.test("readiness: an active node without a carrier fails over to an unready node", () => {
+  assertEquals(unplug(cluster({}, n2), n1).runsOn(n2), ALL);
+});
+
+const banned = (name: string): string =>
+  `[[location]]\nresource = "${name}"\nnode = "n2"\nscore = "-INFINITY"`;
+const NO_ALARM: Readonly<Record<string, Partial<Shape>>> = {
+  "a witness": { nodes: 3, node: { n2: ["witness = true"] } },
+  "a banned node": { more: [banned("web")] },
+  "a ban through a colocation": { ...COLOCATED, more: [...COLOCATED.more, banned("front")] },
+  "a disabled resource": {
+    resource: { nginx: ['agent = "lsb:nginx"', 'target_role = "stopped"'] },
+  },
+  "unmounted shared storage": { resource: { vip: ['agent = "ocf:heartbeat:Filesystem"'] } },
+};
+
+for (const [name, shape] of Object.entries(NO_ALARM)) {
+  Deno.test(`readiness: ${name} raises no alarm`, () => {
+    const rig = cluster(shape, n2);
+    assertEquals([nagios(status(rig)).code, alerts(rig)], [0, []]);
+  });
+}
+
+Deno.test("readiness: a failure on the node that mounts the storage is a warning", () => {
+  assertEquals(nagios(status(cluster(NO_ALARM["unmounted shared storage"]!, n1))).code, 1);
+});

@@ -1,0 +1,71 @@
+/** A simulated cluster for the tests of the cluster record. */
+import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
+import { nodeName } from "../../../../src/model/mod.ts";
+import type { Effect, Request, Snapshot } from "../../../../src/engine/node/mod.ts";
+import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
+import { Lossy } from "./lossy.ts";
+
+export const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
+export const FULL = "No space left on device";
+export const FENCING = [
+  '[fencing]\naction = "off"',
+  '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/usr/local/bin/power"]',
+];
+
+/** The group `db` prefers n1. */
+export const configOf = (shape: Shape): ClusterConfig =>
+  clusterConfig({ groups: ["db: postgres prefer n1"], ...shape });
+
+export class RecordRig extends Lossy {
+  static of(shape: Shape): RecordRig {
+    const rig = new RecordRig(configOf(shape));
+    rig.startAll(...rig.names);
+    return rig;
+  }
+
+  /** Runs for longer than `initdead`. */
+  settle(): void {
+    this.run(10_000);
+  }
+
+  startAll(...names: readonly NodeName[]): void {
+    for (const name of names) this.start(name);
+    this.settle();
+  }
+
+  shutDown(...names: readonly NodeName[]): void {
+    for (const name of names) {
+      this.tell(name, { kind: "leave" });
+      this.run(3000);
+    }
+  }
+
+  /** Cuts the power of all these hosts at once, and starts them again. */
+  powerCycle(...names: readonly NodeName[]): void {
+    for (const name of names) this.crash(name);
+    this.startAll(...names);
+  }
+
+  /** Submits a command as the control socket does, and returns the reply. */
+  command(name: NodeName, request: Request): Effect & { kind: "reply" } {
+    const id = this.steps.length;
+    const reply = () => this.effects(name, "reply").find((effect) => effect.id === id);
+    this.tell(name, { kind: "request", id, request, confirm: true, wall: this.now });
+    for (let waited = 0; waited < 10_000 && reply() === undefined; waited += 50) this.run(50);
+    return reply()!;
+  }
+
+  snapshot(name: NodeName): Snapshot {
+    return this.daemons.get(name)!.node.snapshot(this.host(name).clock.at(this.now));
+  }
+
+  /** The targets of all fence calls so far. */
+  get fenced(): readonly (NodeName | null)[] {
+    return this.names.flatMap((name) => this.effects(name, "runFence"))
+      .flatMap(({ operation }) => operation.action === "off" ? [operation.target] : []);
+  }
+
+  get active(): readonly NodeName[] {
+    return this.holders("postgres");
+  }
+}

@@ -1,0 +1,206 @@
+/** Files that are copied and reloaded, between real engines with simulated disks and network. */
+import "../../../support/pure.ts";
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { type NodeName, nodeName, REQUEST_BYTES } from "../../../../src/model/mod.ts";
+import { COMMITTED } from "../../../../src/engine/reconfiguration/records.ts";
+import { warnOfRevisions } from "../../../../src/views/status/warnings/revisions.ts";
+import { KEYS } from "../../../sim/cluster.ts";
+import { textOf } from "../../../sim/given_file.ts";
+import { Cast } from "./config_cast.ts";
+import { WEB } from "./rig.ts";
+import { Story } from "./transaction_story.ts";
+
+const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
+
+class Rollout extends Story {
+  /** A file that each node applies immediately. */
+  override file(version: number) {
+    const { config } = this.rig;
+    const attributes: Record<string, string> = version === 0 ? {} : { version: `${version}` };
+    return { ...config, nodes: config.nodes.with(0, { ...config.nodes[0]!, attributes }) };
+  }
+
+  override get versions(): readonly number[] {
+    return this.rig.names.map((name) =>
+      Number(this.rig.host(name).file?.nodes[0]?.attributes.version ?? 0)
+    );
+  }
+
+  reload(version: number, ...names: readonly NodeName[]): void {
+    for (const name of names) {
+      this.rig.reload(name, this.file(version));
+      this.rig.run(2000);
+    }
+  }
+
+  reloadWithComment(name: NodeName, comment: string): void {
+    const config = this.file(1);
+    const text = textOf(config) + comment;
+    this.rig.tell(name, { kind: "reconfigure", config, keys: KEYS, agents: new Map(), text });
+    this.rig.run(2000);
+  }
+
+  /** The number of the committed revision on the node's disk. */
+  committed(name = n1): number | undefined {
+    return COMMITTED.read(this.rig.host(name).disk.saved!.settings)?.revision.number;
+  }
+
+  warnings(name = n1): string {
+    return warnOfRevisions(this.snapshot(name)).map((one) => `${one.severity}: ${one.text}`).join();
+  }
+
+  get installs(): readonly NodeName[] {
+    return this.rig.names.filter((name) =>
+      this.rig.effects(name, "file").some(({ action }) => action === "install")
+    );
+  }
+}
+
+Deno.test("a slow rollout makes one revision and replaces no file", () => {
+  const story = new Rollout();
+  story.reload(1, n2);
+  story.rig.run(20_000);
+  assertEquals([story.versions, story.committed()], [[0, 1, 0], undefined]);
+  assertMatch(
+    story.warnings(n2),
+    /^notice: .* not committed.* revision 2, .* not identical on n1, n3$/,
+  );
+  story.reload(1, n3, n1);
+  assertEquals([story.numbers, story.committed(), story.installs], [[2, 2, 2], 2, []]);
+  assertEquals(story.warnings(n2), "");
+  story.reload(2, n1, n2, n3);
+  assertEquals([story.numbers, story.committed(), story.installs], [[3, 3, 3], 3, []]);
+});
+
+Deno.test("a reloaded file reaches an offline node and a reinstalled node", () => {
+  const story = new Rollout();
+  story.stop(n3);
+  story.reload(1, n1, n2);
+  story.reload(2, n1, n2);
+  story.start(n3);
+  assertEquals([story.versions, story.numbers], [[2, 2, 2], [3, 3, 3]]);
+  story.reinstall(n1, 1);
+  assertEquals([story.versions, story.numbers], [[2, 2, 2], [3, 3, 3]]);
+});
+
+Deno.test("a rollout by restart makes one revision", () => {
+  const story = new Rollout(2);
+  for (const name of [n1, n2]) {
+    story.stop(name);
+    story.rig.host(name).file = story.file(1);
+    story.start(name);
+  }
+  assertEquals([story.numbers, story.committed(), story.installs], [[2, 2], 2, []]);
+});
+
+Deno.test("a returning node keeps the next file of a rollout", () => {
+  const story = new Rollout();
+  story.stop(n3);
+  story.reload(1, n1, n2);
+  story.rig.host(n3).file = story.file(2);
+  story.start(n3);
+  assertEquals(story.versions, [1, 1, 2]);
+  story.reload(2, n1, n2);
+  assertEquals([story.versions, story.numbers, story.warnings()], [[2, 2, 2], [3, 3, 3], ""]);
+});
+
+Deno.test("a commit does not overwrite a file that was restored during its round", () => {
+  const story = new Rollout();
+  const { rig } = story;
+  story.reload(1, n1, n2);
+  rig.reload(n3, story.file(1));
+  assert(rig.until(() => Boolean(rig.host(n3).disk.saved?.revision?.staged), 2000) !== null);
+  story.reload(0, n3);
+  assertEquals([story.versions, story.committed(), story.installs], [[1, 1, 0], 2, []]);
+});
+
+Deno.test("a restored file does not become a revision while the peer is offline", () => {
+  const story = new Rollout(2);
+  story.reload(1, n1, n2);
+  story.stop(n1);
+  story.rig.host(n1).file = story.file(0);
+  story.start(n1);
+  story.stop(n2);
+  assertMatch(story.warnings(), /^warning: .* not committed.* from a backup/);
+  story.start(n2);
+  assertEquals([story.versions, story.committed()], [[0, 1], 2]);
+});
+
+Deno.test("a rollback by reload reaches the offline peer", () => {
+  const story = new Rollout(2);
+  story.reload(1, n1, n2);
+  story.stop(n2);
+  story.reload(0, n1);
+  story.start(n2);
+  assertEquals([story.versions, story.numbers], [[0, 0], [3, 3]]);
+});
+
+Deno.test("a file that is reloaded without quorum is committed when quorum returns", () => {
+  const story = new Rollout();
+  story.stop(n2, n3);
+  story.reload(1, n1);
+  assertMatch(story.warnings(), /^warning: .* not committed.* no quorum$/);
+  story.rig.host(n2).file = story.file(1);
+  story.start(n2);
+  story.start(n3);
+  assertEquals([story.versions, story.numbers], [[1, 1, 1], [2, 2, 2]]);
+});
+
+Deno.test("a full disk delays the commit but not the reload", () => {
+  const story = new Rollout();
+  story.rig.host(n2).disk.refuses = "no space left on device";
+  story.reload(1, n1, n2, n3);
+  assertEquals([story.numbers, story.committed()], [[2, 2, 2], undefined]);
+  assertMatch(story.warnings(), /not committed.* n2 .*no space left on device$/);
+  story.rig.host(n2).disk.refuses = null;
+  story.rig.run(35_000);
+  assertEquals([story.committed(n2), story.warnings()], [2, ""]);
+});
+
+Deno.test("files that differ in a comment are kept, and the status reports them", () => {
+  const story = new Rollout(2);
+  for (const name of [n1, n2]) story.reloadWithComment(name, `# Generated for ${name}.\n`);
+  assertEquals([story.committed(), story.installs], [undefined, []]);
+  assertMatch(story.warnings(), /not committed.* not identical on n2$/);
+});
+
+Deno.test("a file that is too large is loaded, and the status reports it", () => {
+  const story = new Rollout(2);
+  for (const name of [n1, n2]) story.reloadWithComment(name, "#\n".repeat(REQUEST_BYTES / 2));
+  assertEquals([story.numbers, story.committed()], [[2, 2], undefined]);
+  assertMatch(story.warnings(), /not committed.* too large/);
+});
+
+Deno.test("a transaction logs no mismatch, but a reload on one node does", () => {
+  const story = new Rollout();
+  const { rig } = story;
+  const mismatches = () =>
+    rig.names.flatMap((name) => rig.reports(name)).filter(({ kind }) => kind === "configDiffers");
+  for (const version of [1, 2, 3]) assertEquals(story.change(n1, version), "committed");
+  assertEquals(mismatches(), []);
+  story.reload(4, n3);
+  assertEquals(mismatches().length, 4);
+});
+
+Deno.test("a third vote that is added without the peer is a warning until the peer has it", () => {
+  const cast = new Cast(
+    { ...WEB, nodes: 3 },
+    2,
+    (all) => ({ ...all, nodes: all.nodes.slice(0, 2) }),
+  );
+  const { rig, config } = cast;
+  const warnings = (name: NodeName) =>
+    warnOfRevisions(rig.daemons.get(name)!.node.snapshot(rig.now)).map(({ text }) => text).join();
+  rig.tell(n2, { kind: "leave" });
+  rig.run(3000);
+  rig.start(n3);
+  cast.reload(config, n1);
+  rig.run(5000);
+  rig.kill(n1);
+  rig.start(n1);
+  rig.run(5000);
+  for (const name of [n1, n3]) assertMatch(warnings(name), /^Split brain possible: n2 still has/);
+  rig.start(n2);
+  rig.run(8000);
+  assertEquals(rig.names.map(warnings), ["", "", ""]);
+});

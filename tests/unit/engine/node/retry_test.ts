@@ -1,0 +1,165 @@
+/** Failures do not outlive their cause: retries with back-off, new definitions and verifications. */
+import "../../../support/pure.ts";
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import type { Outcome } from "../../../../src/engine/executor/mod.ts";
+import type { NodeName } from "../../../../src/model/mod.ts";
+import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
+import { exited } from "../../../sim/world.ts";
+import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";
+
+const AGENT = 'agent = "ocf:heartbeat:Dummy"';
+const WEB: Shape = {
+  nodes: 2,
+  groups: ["web: vip nginx prefer n1"],
+  resource: { vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.9/24" }'] },
+};
+const LONE: Shape = { nodes: 2, groups: ["web: nginx prefer n1"] };
+const MISSING: Outcome = { kind: "notSpawned", why: "the agent does not exist" };
+
+function failOn(
+  rig: ServiceRig,
+  nodes: readonly NodeName[],
+  action = "start",
+  outcome = exited(1),
+) {
+  rig.agent = (node, operation) =>
+    nodes.includes(node) && operation.resource.id === "nginx" && operation.action === action
+      ? outcome
+      : null;
+  return rig;
+}
+
+const failing = (shape: Shape) => failOn(new ServiceRig(shape), [n1, n2]).boot();
+const starts = (actions: readonly string[]) => actions.filter((one) => /^start nginx/.test(one));
+
+Deno.test("a resource that has failed on all nodes starts on whichever is repaired", () => {
+  for (const [repaired, broken] of [[n1, n2], [n2, n1]] as const) {
+    const rig = failing(WEB);
+    rig.during(10 * MINUTE);
+    assertMatch(rig.nagios(), /CRIT: .*cannot run on n1: .*next attempt at 00:1[01]:\d\d UTC/);
+    failOn(rig, [broken]).during(MINUTE + 1000);
+    assertEquals(rig.runsOn(repaired), ["vip", "nginx"]);
+    assertEquals(rig.during(10 * MINUTE), []);
+  }
+});
+
+Deno.test("the delay between attempts doubles from 2 s to one minute", () => {
+  const rig = failOn(new ServiceRig({ ...LONE, nodes: 1 }), [n1]);
+  rig.start(n1);
+  const seconds = [];
+  for (let second = 0; second < 200; second++) {
+    if (starts(rig.during(1000)).length > 0) seconds.push(second);
+  }
+  assertEquals(seconds, [0, 2, 6, 14, 30, 62, 122, 182]);
+});
+
+Deno.test("a banned node is not retried while the resource runs, but takes over as the last resort", () => {
+  const rig = failOn(new ServiceRig({ ...WEB, cluster: ["auto_failback = true"] }), [n1]).boot();
+  assertEquals(failOn(rig, []).during(10 * MINUTE), []);
+  rig.crash(n2);
+  rig.during(5000);
+  assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
+});
+
+Deno.test("a retry moves a running service only after the long back-off", () => {
+  const rig = failing({ nodes: 2, groups: ["web: db nginx prefer n1"] });
+  assertEquals(new Set(rig.during(4 * MINUTE)), new Set(["start nginx n2", "stop nginx n2"]));
+  failOn(rig, [n2]).during(2 * MINUTE);
+  assertEquals(rig.runsOn(n1), ["db", "nginx"]);
+});
+
+Deno.test("retry_failed = false, on_fail and a ban each prevent retries", () => {
+  const onFail = [AGENT, '[[resource.operation]]\nname = "start"\non_fail = "stop"'];
+  const banned = failing(LONE);
+  const scope = { nodes: [n1, n2], except: false, promoted: false };
+  assertEquals(banned.ask(n1, { kind: "ban", name: "web", id: "both", ...scope }), null);
+  banned.during(500);
+  for (
+    const rig of [
+      failing({ ...LONE, cluster: ["retry_failed = false"] }),
+      failing({ ...LONE, resource: { nginx: onFail } }),
+      banned,
+    ]
+  ) {
+    assertEquals(failOn(rig, []).during(6 * MINUTE), []);
+    assert(!rig.nagios().includes("next attempt"), rig.nagios());
+  }
+});
+
+Deno.test("a failed stop stays blocked after failure_timeout and a new definition", () => {
+  const shape = { ...LONE, defaults: ['failure_timeout = "5s"'] };
+  const rig = failOn(new ServiceRig(shape).boot(), [n1], "stop", MISSING);
+  rig.ask(n1, { kind: "standby", node: n1, on: true });
+  rig.during(1000);
+  const changed = { ...shape, resource: { nginx: [AGENT, 'params = { fake = "1" }'] } };
+  for (const name of rig.names) rig.reload(name, clusterConfig(changed));
+  assertEquals(rig.during(2 * MINUTE), []);
+  assertMatch(rig.nagios(), /Stop failed: nginx .*the agent does not exist/);
+});
+
+Deno.test("a new definition clears the failures, also if it arrives while the daemons are stopped", () => {
+  const shape = { ...LONE, cluster: ["retry_failed = false"] };
+  for (const restarts of [false, true]) {
+    const rig = failOn(failing(shape), []);
+    const load = (lines: readonly string[]) => {
+      const config = clusterConfig({ ...shape, resource: { nginx: [AGENT, ...lines] } });
+      for (const name of rig.names) {
+        if (restarts) {
+          rig.kill(name);
+          rig.host(name).file = config;
+          rig.start(name);
+        } else rig.reload(name, config);
+      }
+      return rig.during(5000);
+    };
+    assertEquals(load(['monitor = "3s"']), []);
+    assertEquals(starts(load(['params = { fake = "1" }'])).length, 1);
+  }
+});
+
+Deno.test("a failed probe is repeated instead of a start, until the agent works", () => {
+  const rig = failOn(new ServiceRig(LONE), [n1, n2], "probe", exited(5)).boot();
+  assertEquals(rig.during(5 * MINUTE), []);
+  assertMatch(rig.nagios(), /probe returned "not installed", next attempt at/);
+  assertEquals(failOn(rig, [n1], "probe", exited(5)).during(MINUTE + 1000), ["start nginx n2"]);
+});
+
+Deno.test("a failed start triggers a verification, so that its repair clears the ban", () => {
+  const rig = new ServiceRig(LONE).boot();
+  rig.readiness.enable();
+  rig.during(1000);
+  const repair = rig.readiness.breakOn(n1, "nginx");
+  failOn(rig, [n1]).host(n1).running.clear();
+  rig.during(15_000);
+  assertMatch(rig.nagios(), /n1 would fail to start nginx: syntax error/);
+  repair();
+  failOn(rig, []).readiness.enable();
+  rig.during(1000);
+  assertMatch(rig.nagios(), /^CLUSTER OK/);
+});
+
+Deno.test("a verification that passes again clears the standby's failed probe", () => {
+  const shape = { ...LONE, cluster: ["retry_failed = false"] };
+  const rig = failOn(new ServiceRig(shape), [n2], "probe", MISSING).boot();
+  const repair = rig.readiness.breakOn(n2, "nginx");
+  rig.readiness.enable();
+  rig.during(1000);
+  repair();
+  failOn(rig, []).readiness.enable();
+  rig.during(1000);
+  rig.crash(n1);
+  assertEquals(rig.during(5000), ["start nginx n2"]);
+});
+
+Deno.test("a service that failed to start without its virtual IP starts when the carrier returns", () => {
+  const rig = failing(WEB);
+  const setCarrier = (node: NodeName, value: string | null) =>
+    rig.ask(node, { kind: "attribute", node, name: "cable-vip", value, scope: "reboot" });
+  for (const node of [n1, n2]) setCarrier(node, "out");
+  // The next retry is half a minute away.
+  rig.during(1.5 * MINUTE);
+  failOn(rig, []);
+  for (const node of [n1, n2]) setCarrier(node, null);
+  assertEquals(starts(rig.during(1000)).length, 1);
+  assertMatch(rig.nagios(), /OK/);
+});

@@ -1,0 +1,74 @@
+/** A poison pill counts only if the target reported a working sbd daemon. */
+import "../../../support/pure.ts";
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { fenceDeviceName, nodeName, type SbdReport } from "../../../../src/model/mod.ts";
+import { warnOfSafeguards } from "../../../../src/views/status/warnings/safeguards.ts";
+import { clusterConfig } from "../../../support/cluster_config.ts";
+import { Rig, WEB } from "./rig.ts";
+
+const N1 = nodeName("n1");
+const N2 = nodeName("n2");
+const SBD = [
+  '[fencing]\naction = "off"',
+  '[[fence]]\nname = "pill"\nagent = "fence_sbd"\nparams = { devices = "/dev/a" }',
+];
+const READY = { device: fenceDeviceName("pill"), disks: ["/dev/a"], slot: "n1", problem: null };
+const STOPPED = { ...READY, problem: "sbd is not running" };
+
+function pairAfter(states: readonly (readonly SbdReport[])[], more: readonly string[] = []): Rig {
+  const rig = Rig.settled({ nodes: 2, ...WEB, more: [...SBD, ...more] });
+  rig.tell(N2, { kind: "sbd", reports: [{ ...READY, slot: "n2" }] });
+  for (const reports of states) {
+    rig.tell(N1, { kind: "sbd", reports });
+    rig.run(500);
+  }
+  return rig;
+}
+
+function takenOver(rig: Rig): readonly string[] {
+  rig.crash(N1);
+  rig.run(10_000);
+  return rig.runsOn(N2);
+}
+
+const warnings = (rig: Rig): string =>
+  warnOfSafeguards(rig.daemons.get(N2)!.node.snapshot(rig.now)).map(({ text }) => text).join("\n");
+
+Deno.test("resources fail over once sbd works again, and each change is logged once", () => {
+  const rig = pairAfter([[STOPPED], [STOPPED], [READY]]);
+  assertEquals(rig.reports(N1).filter(({ kind }) => kind === "sbd").length, 2);
+  assertEquals(warnings(rig), "");
+  assertEquals(takenOver(rig), ["vip", "nginx"]);
+});
+
+const UNTRUSTED: Record<string, readonly SbdReport[]> = {
+  "has stopped": [STOPPED],
+  "is not reported": [],
+  "watches another disk": [{ ...READY, disks: ["/dev/b"] }],
+  "reads another slot": [{ ...READY, slot: "other" }],
+};
+for (const [name, reports] of Object.entries(UNTRUSTED)) {
+  Deno.test(`a takeover needs confirmation if the target's sbd ${name}`, () => {
+    const rig = pairAfter([[READY], reports]);
+    const before = warnings(rig);
+    assertEquals(takenOver(rig), []);
+    assertStringIncludes(before, "SBD not ready: pill cannot fence n1");
+    assertEquals(rig.ask(N2, { kind: "fenceConfirm", node: N1 }), null);
+    rig.run(1000);
+    assertEquals(rig.runsOn(N2), ["vip", "nginx"]);
+  });
+}
+
+Deno.test("the next fencing level replaces a stopped sbd", () => {
+  const power = '[[fence]]\nname = "power"\nagent = "fence_ipmilan"\nlevel = 2';
+  assertEquals(takenOver(pairAfter([[STOPPED]], [power])), ["vip", "nginx"]);
+});
+
+Deno.test("start-up fencing does not trust a poison pill for a node that was never seen", () => {
+  const cluster = ["wait_for_all = false"];
+  const rig = new Rig(clusterConfig({ nodes: 2, ...WEB, cluster, more: SBD }));
+  rig.start(N2);
+  rig.run(60_000);
+  assertEquals(rig.runsOn(N2), []);
+  assertStringIncludes(warnings(rig), "has not reported the state of its sbd");
+});

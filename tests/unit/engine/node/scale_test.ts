@@ -1,0 +1,149 @@
+/** Counts the engine's work with many virtual IPs. */
+import "../../../support/pure.ts";
+import { assert, assertEquals } from "@std/assert";
+import { Executor } from "../../../../src/engine/executor/mod.ts";
+import { Digests } from "../../../../src/config/mod.ts";
+import {
+  cableAttribute,
+  instant,
+  MOST_ATTRIBUTES,
+  type NodeName,
+  nodeName,
+  resourceId,
+} from "../../../../src/model/mod.ts";
+import type { Input } from "../../../../src/engine/node/mod.ts";
+import { clusterConfig } from "../../../support/cluster_config.ts";
+import { dummy, ExecutorRig } from "../executor/executor_rig.ts";
+import { type Daemon, LINK } from "../../../sim/cluster.ts";
+import { Rig, WEB } from "./rig.ts";
+
+const [N1, N2] = [nodeName("n1"), nodeName("n2")];
+
+/** Delivers the results of 100 ms as one batch. */
+class BatchingRig extends Rig {
+  readonly #results = new Map<Daemon, Input[]>();
+
+  override give(name: NodeName, daemon: Daemon, input: Input): void {
+    if (input.kind !== "agentFinished") return super.give(name, daemon, input);
+    const inputs = this.#results.get(daemon) ?? [];
+    this.#results.set(daemon, inputs);
+    if (inputs.push(input) > 1) return;
+    this.onHost(
+      name,
+      100,
+      () => super.give(name, daemon, { kind: "batch", inputs: inputs.splice(0) }),
+    );
+  }
+}
+
+Deno.test("a lost carrier moves more virtual IPs than the attribute limit, with few plans and writes", () => {
+  const alone = Array.from({ length: MOST_ATTRIBUTES + 20 }, (_, at) => `v${at}`);
+  const resource = Object.fromEntries(alone.map((id, at) => [id, [
+    'agent = "hb:vip"',
+    `params = { address = "10.1.${at >> 7}.${1 + at % 128}/32", interface = "eth1" }`,
+  ]]));
+  const rig = new BatchingRig(clusterConfig({ nodes: 2, alone, resource }));
+  for (const name of rig.names) rig.start(name);
+  rig.run(2000);
+  assertEquals(rig.runsOn(N1).length, alone.length / 2);
+  rig.steps.length = 0;
+  const attribute = { kind: "attribute", node: N1, value: "out", scope: "reboot" } as const;
+  const inputs = alone.map((id): Input => ({
+    kind: "request",
+    id: 0,
+    wall: rig.now,
+    request: { ...attribute, name: cableAttribute(resourceId(id)) },
+  }));
+  rig.tell(N1, { kind: "batch", inputs });
+  const plans = new Set<unknown>();
+  for (let time = 0; time < 1000; time += 1) {
+    rig.run(1);
+    for (const { node: { lastPlan } } of rig.daemons.values()) if (lastPlan) plans.add(lastPlan);
+  }
+  assertEquals([rig.runsOn(N1).length, rig.runsOn(N2).length], [0, alone.length]);
+  assert(plans.size > 1 && plans.size <= 6, `${plans.size} plans`);
+  const writes = rig.names.flatMap((name) => rig.effects(name, "persist")).length;
+  assert(writes <= 8, `${writes} writes of the state file`);
+  assertEquals(rig.ask(N1, { ...attribute, name: "other" }), null);
+});
+
+/** Counts the steps in which the engine visits its resources. */
+function countVisits(run: () => void): number {
+  const { tick } = Executor.prototype;
+  let visits = 0;
+  Executor.prototype.tick = function (now) {
+    visits += 1;
+    tick.call(this, now);
+  };
+  try {
+    run();
+  } finally {
+    Executor.prototype.tick = tick;
+  }
+  return visits;
+}
+
+Deno.test("a discarded datagram does not make the engine visit its resources", () => {
+  const rig = new Rig(clusterConfig({ nodes: 3, ...WEB }));
+  for (const name of [N1, N2]) rig.start(name);
+  rig.run(1100);
+  const datagrams = [N1, N2].flatMap((name) => rig.effects(name, "send"));
+  const replay = () => {
+    for (const { datagram: bytes } of datagrams) {
+      rig.tell(N1, { kind: "datagram", link: LINK, bytes });
+    }
+  };
+  // The first replay is logged.
+  replay();
+  const visits = countVisits(replay);
+  assert(datagrams.length > 10);
+  assertEquals(visits, 0);
+});
+
+Deno.test("a report before the first probe repeats no resource", () => {
+  const { executor } = new ExecutorRig([dummy("a")]);
+  assertEquals(Object.keys(executor.changesSince(0, instant(0)).resources), ["a"]);
+  assertEquals(executor.changesSince(executor.version, instant(0)).resources, {});
+});
+
+Deno.test("relaying a fragment does not make the engine visit its resources", () => {
+  const rig = new Rig(clusterConfig({ nodes: 3, ...WEB }));
+  const N3 = nodeName("n3");
+  for (const name of rig.names) rig.start(name);
+  rig.run(3000);
+  rig.network.cut(N2, N3);
+  rig.run(3000);
+  const from = rig.effects(N2, "send").length;
+  for (let at = 0; at < 20; at += 1) {
+    const [name, value] = [`a${at}`, "x".repeat(200)];
+    rig.ask(N2, { kind: "attribute", node: N2, name, value, scope: "forever" });
+  }
+  const datagrams = rig.effects(N2, "send").slice(from).filter(({ says }) => says === "report");
+  // Only the last fragment of a report completes a message, and all others are full.
+  const full = Math.max(...datagrams.map(({ datagram }) => datagram.length));
+  const first = datagrams.find(({ datagram }) => datagram.length === full);
+  const before = rig.effects(N1, "send").length;
+  const visits = countVisits(() =>
+    rig.tell(N1, { kind: "datagram", link: LINK, bytes: first!.datagram })
+  );
+  assertEquals(rig.effects(N1, "send").slice(before).map(({ to }) => to), [N3]);
+  assertEquals(visits, 0);
+});
+
+Deno.test("the first quorum does not compute the configuration's digests again", () => {
+  const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }));
+  const { ofResource } = Digests.prototype;
+  const used = new Set<Digests>();
+  Digests.prototype.ofResource = function (resource) {
+    used.add(this);
+    return ofResource.call(this, resource);
+  };
+  try {
+    for (const name of rig.names) rig.start(name);
+    rig.run(3000);
+  } finally {
+    Digests.prototype.ofResource = ofResource;
+  }
+  assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
+  assertEquals(used.size, rig.names.length);
+});

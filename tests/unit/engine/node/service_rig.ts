@@ -1,0 +1,73 @@
+/** A simulated cluster in which a test decides the results of the agents and the health checks. */
+import type { Operation, Outcome } from "../../../../src/engine/executor/mod.ts";
+import { type CheckResult, type NodeName, nodeName } from "../../../../src/model/mod.ts";
+import { FailoverTracker, type Input } from "../../../../src/engine/node/mod.ts";
+import { nagios, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
+import type { Daemon } from "../../../sim/cluster.ts";
+import { documentOf } from "../../views/status/documents.ts";
+import { Rig } from "./rig.ts";
+
+export const [n1, n2, n3] = ["n1", "n2", "n3"].map(nodeName) as [NodeName, NodeName, NodeName];
+export const MINUTE = 60_000;
+
+export class ServiceRig extends Rig {
+  /** Replaces a passing result. */
+  check: (node: NodeName) => CheckResult | null = () => null;
+  /** Replaces the agent's work. */
+  agent: (node: NodeName, operation: Operation) => Outcome | null = () => null;
+  /** Starts, stops, promotions and demotions, such as `start nginx n1`. */
+  readonly actions: string[] = [];
+
+  constructor(shape: Shape) {
+    super(clusterConfig(shape));
+    for (const name of this.names) {
+      const host = this.host(name);
+      const perform = host.perform.bind(host);
+      host.perform = (operation, now) => {
+        const { action, resource } = operation;
+        if (/^(start|stop|promote|demote)$/.test(action)) {
+          this.actions.push(`${action} ${resource.id} ${name}`);
+        }
+        return this.agent(name, operation) ?? perform(operation, now);
+      };
+    }
+  }
+
+  boot(): this {
+    for (const name of this.names) this.start(name);
+    this.during(3000);
+    return this;
+  }
+
+  /** Runs the cluster, and returns the actions in that time. */
+  during(millis: number): readonly string[] {
+    this.actions.length = this.steps.length = 0;
+    this.run(millis);
+    return [...this.actions];
+  }
+
+  override give(name: NodeName, daemon: Daemon, input: Input): void {
+    if (input.kind !== "agentFinished") return super.give(name, daemon, input);
+    const { outcome } = input;
+    const checkResult = outcome.kind === "exited" && outcome.checkResult?.verdict === "passed" &&
+      this.check(name);
+    const replaced = checkResult ? { ...outcome, checkResult } : outcome;
+    super.give(name, daemon, { ...input, outcome: replaced, wall: this.now });
+  }
+
+  nodesRunning(id: string): readonly NodeName[] {
+    return this.names.filter((name) => this.runsOn(name).includes(id));
+  }
+
+  nagios(node = n1): string {
+    return nagios(this.status(node)).line;
+  }
+
+  status(node = n1): StatusDocument {
+    const engine = this.daemons.get(node)!.node;
+    const tracker = new FailoverTracker();
+    while (tracker.advance(engine.failoverInput(this.now), this.now));
+    return documentOf(engine.snapshot(this.now), { failover: tracker.view });
+  }
+}

@@ -1,0 +1,315 @@
+/** A resource counts as stopped on a node only on evidence. Every test judges by the hosts. */
+import "../../../support/pure.ts";
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { type NodeName, resourceId } from "../../../../src/model/mod.ts";
+import type { Request } from "../../../../src/engine/node/mod.ts";
+import { clusterConfig, nodes, type Shape } from "../../../support/cluster_config.ts";
+import { Rig } from "./rig.ts";
+
+const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];
+const DB = resourceId("db");
+const SHAPE = { nodes: 3, groups: ["data: db prefer n1"], defaults: ['monitor = "1s"'] };
+const POWER = ['[[fence]]\nname = "power"\nagent = "fence_first"\ntimeout = "1s"\nmonitor = "off"'];
+const WATCHDOG = ['[watchdog]\ntimeout = "1s"\n[[fence]]\nname = "dog"\nagent = "watchdog"'];
+const LONG = 12_000;
+
+const maintenance = (on: boolean, node: NodeName | null = null) =>
+  ({ kind: "maintenance", on, node }) as const;
+const manage = (on: boolean): Request => ({ kind: "manage", name: "data", on });
+const hostsOf = (rig: Rig, id = "db") => rig.names.filter((name) => rig.runsOn(name).includes(id));
+const snapshot = (rig: Rig, name: NodeName) => rig.daemons.get(name)!.node.snapshot(rig.now);
+
+/** A running cluster that throws as soon as db runs on two hosts. */
+function cluster(shape: Partial<Shape> = {}) {
+  const rig = Rig.settled({ ...SHAPE, ...shape });
+  rig.afterStep = () => assert(hostsOf(rig).length < 2, `split brain at ${rig.now}`);
+  return rig;
+}
+
+function command(rig: Rig, name: NodeName, request: Request, wait = 100) {
+  assertEquals(rig.ask(name, request), null);
+  rig.run(wait);
+}
+
+function isolate(rig: Rig, name: NodeName) {
+  for (const other of rig.names.filter((each) => each !== name)) {
+    rig.network.cut(name, other);
+    rig.network.cut(other, name);
+  }
+}
+
+function stopDaemons(rig: Rig, ...names: NodeName[]) {
+  for (const name of names) rig.tell(name, { kind: "leave" });
+  assert(rig.until(() => names.every((name) => !rig.daemons.has(name)), LONG) !== null);
+}
+
+for (const after of [0, 5, 50]) {
+  Deno.test(`a daemon that is stopped ${after} ms after its restart stops its resources`, () => {
+    const rig = cluster();
+    rig.host(N1).slowness = 10;
+    rig.kill(N1);
+    rig.start(N1);
+    rig.run(after);
+    stopDaemons(rig, N1);
+    rig.run(LONG);
+    assertEquals(hostsOf(rig), [N2]);
+  });
+}
+
+Deno.test("a lease that expires during the first probe still stops the resource", () => {
+  const rig = cluster();
+  rig.host(N1).mishaps.set("probe db", "hangs");
+  isolate(rig, N1);
+  rig.kill(N1);
+  rig.start(N1);
+  rig.run(LONG);
+  assertEquals(hostsOf(rig), [N2]);
+});
+
+const MODES = [["maintenance", maintenance(true), maintenance(false)], [
+  "unmanage",
+  manage(false),
+  manage(true),
+]] as const;
+
+for (const [mode, begin, end] of MODES) {
+  for (const [safeguard, more] of [["no fencing", []], ["watchdog fencing", WATCHDOG]] as const) {
+    Deno.test(`${mode} ends while the active node is unreachable, ${safeguard}`, () => {
+      const rig = cluster({ more });
+      command(rig, N2, begin);
+      isolate(rig, N1);
+      rig.run(LONG);
+      command(rig, N2, end, LONG);
+      assertEquals(hostsOf(rig), [N1]);
+      assertEquals(snapshot(rig, N3).units[0]?.unsureOf, N1);
+      // After the partition, a crash of the same node fails over as usual.
+      rig.network.heal();
+      rig.run(LONG);
+      assertEquals(hostsOf(rig), [N1]);
+      rig.crash(N1);
+      rig.run(LONG);
+      assertEquals(hostsOf(rig), [N2]);
+    });
+  }
+
+  for (const then of ["nothing", "a kill", "a shutdown"]) {
+    Deno.test(`${mode} on the minority side, then ${then}: the majority takes over`, () => {
+      const rig = cluster();
+      isolate(rig, N1);
+      command(rig, N1, begin);
+      assertEquals(snapshot(rig, N1).unacknowledged, [DB]);
+      if (then === "a shutdown") stopDaemons(rig, N1);
+      if (then === "a kill") {
+        rig.kill(N1);
+        rig.start(N1);
+      }
+      rig.run(LONG);
+      assertEquals(hostsOf(rig), [N2]);
+    });
+  }
+
+  Deno.test(`a resource that was moved manually during ${mode} is not started again`, () => {
+    const rig = cluster();
+    command(rig, N1, begin);
+    rig.host(N1).running.delete(DB);
+    rig.host(N3).running.add(DB);
+    isolate(rig, N3);
+    rig.run(LONG);
+    command(rig, N1, end, LONG);
+    assertEquals(hostsOf(rig), [N3]);
+  });
+}
+
+for (const issuer of [N1, N2]) {
+  Deno.test(`timed maintenance from ${issuer} expires in a partition: the service continues`, () => {
+    const rig = cluster();
+    command(rig, issuer, { ...maintenance(true), lasts: 8000 });
+    isolate(rig, N1);
+    rig.run(LONG);
+    assertEquals(hostsOf(rig), [N1]);
+  });
+}
+
+for (const count of [2, 3]) {
+  for (const node of [null, N1]) {
+    Deno.test(`${count} nodes remember resources left in maintenance of ${node ?? "all"}`, () => {
+      const rig = cluster({ nodes: count });
+      const others = rig.names.slice(1);
+      command(rig, N2, maintenance(true, node));
+      stopDaemons(rig, N1);
+      rig.run(100);
+      for (const name of others) rig.reset(name, "the test");
+      rig.run(LONG);
+      command(rig, N2, maintenance(false, node), LONG);
+      assertEquals(hostsOf(rig), [N1]);
+      assertEquals(snapshot(rig, N2).nodes[0]?.mayRun, [DB]);
+      rig.crash(N1);
+      command(rig, N2, { kind: "fenceConfirm", node: N1 }, LONG);
+      assertEquals(hostsOf(rig), [N2]);
+      // The confirmation survives a reboot too.
+      for (const name of others) rig.reset(name, "the test");
+      rig.run(LONG);
+      assertEquals(hostsOf(rig), [N2]);
+    });
+  }
+}
+
+for (const deafFor of [10, 6000]) {
+  Deno.test(`a probe from before maintenance is no evidence, ${deafFor} ms into a one-way partition`, () => {
+    const rig = cluster({ more: POWER });
+    const dc = snapshot(rig, N1).coordinator;
+    const host = dc === N2 ? N3 : N2;
+    command(rig, N1, maintenance(true));
+    rig.host(N1).running.delete(DB);
+    rig.host(host).running.add(DB);
+    for (const name of rig.names) rig.network.cut(name, host);
+    rig.run(deafFor);
+    command(rig, N1, maintenance(false), LONG);
+    assertEquals(hostsOf(rig), [host]);
+  });
+}
+
+Deno.test("an isolated standby must acknowledge maintenance, because it may take over later", () => {
+  const rig = cluster({ nodes: 2, more: ['[[ping]]\naddress = "10.0.0.1"'] });
+  rig.network.cut(N1, N2);
+  rig.outside.silentPings.add("10.0.0.1<n2");
+  rig.run(5000);
+  command(rig, N1, maintenance(true), 1000);
+  rig.outside.mend();
+  rig.run(LONG);
+  assertEquals(hostsOf(rig), [N2]);
+});
+
+Deno.test("a daemon that restarts in a partition does not trust a new managed = false", () => {
+  const rig = cluster();
+  isolate(rig, N1);
+  rig.kill(N1);
+  rig.reload(N1, clusterConfig({ ...SHAPE, defaults: [...SHAPE.defaults, "managed = false"] }));
+  rig.start(N1);
+  rig.run(LONG);
+  assertEquals(hostsOf(rig), [N2]);
+});
+
+Deno.test("the node that kept a resource after a split brain is probed before another start", () => {
+  const rig = Rig.settled({ ...SHAPE, nodes: 2 });
+  isolate(rig, N1);
+  rig.run(5000);
+  command(rig, N1, maintenance(true));
+  rig.network.heal();
+  rig.run(2000);
+  stopDaemons(rig, N1);
+  command(rig, N2, maintenance(false), 2000);
+  rig.afterStep = () => assertEquals(hostsOf(rig), [N1]);
+  rig.host(N1).slowness = 100;
+  rig.start(N1);
+  rig.run(5000);
+});
+
+Deno.test("fencing ends the block after maintenance", () => {
+  const rig = cluster({ more: POWER });
+  command(rig, N2, maintenance(true));
+  isolate(rig, N1);
+  command(rig, N2, maintenance(false), LONG);
+  assertEquals(hostsOf(rig), [N2]);
+});
+
+Deno.test("a standby that shuts down cleanly in maintenance blocks nothing", () => {
+  const rig = cluster({ nodes: 2 });
+  command(rig, N1, maintenance(true));
+  stopDaemons(rig, N2);
+  command(rig, N1, maintenance(false));
+  rig.reset(N1, "the test");
+  rig.run(LONG);
+  assertEquals(hostsOf(rig), [N1]);
+});
+
+Deno.test("an unmanaged resource does not delay the failover of another", () => {
+  const rig = cluster({ groups: [...SHAPE.groups, "web: vip prefer n1"] });
+  command(rig, N2, manage(false));
+  rig.crash(N1);
+  rig.run(rig.config.deadtime + 500);
+  assertEquals([hostsOf(rig, "vip"), hostsOf(rig)], [[N2], []]);
+});
+
+Deno.test("resources survive a restart of all daemons in maintenance, without quorum too", () => {
+  const rig = cluster();
+  command(rig, N2, maintenance(true));
+  stopDaemons(rig, N1, N2, N3);
+  rig.start(N1);
+  rig.run(LONG);
+  stopDaemons(rig, N1);
+  assertEquals(hostsOf(rig), [N1]);
+});
+
+for (const node of [null, N1]) {
+  Deno.test(`state saved by 0.1.0 in maintenance of ${node ?? "all"} keeps its resources`, () => {
+    const rig = cluster();
+    command(rig, N2, maintenance(true, node));
+    stopDaemons(rig, N1);
+    const { runtime } = rig.host(N1);
+    const settings = Object.entries(runtime.saved!.settings)
+      .filter(([key]) => key.startsWith("maintenance"));
+    runtime.saved = {
+      ...runtime.saved!,
+      settings: Object.fromEntries(settings),
+      unacknowledged: undefined,
+    };
+    isolate(rig, N1);
+    rig.start(N1);
+    rig.run(LONG);
+    assertEquals(hostsOf(rig), [N1]);
+  });
+}
+
+Deno.test("a failed stop still blocks the resource after its node becomes unreachable", () => {
+  const rig = cluster();
+  rig.host(N1).mishaps.set("stop db", "fails");
+  command(rig, N2, { kind: "standby", node: N1, on: true }, 1000);
+  isolate(rig, N1);
+  rig.run(LONG);
+  assertEquals(hostsOf(rig), [N1]);
+});
+
+for (const first of ["the DC", "its host"]) {
+  Deno.test(`a running service is adopted without a restart if ${first} reloads first`, () => {
+    const rig = cluster({ groups: ["web: vip"] });
+    const dc = snapshot(rig, N1).coordinator!;
+    const host = rig.names.find((name) => name !== dc)!;
+    const file = clusterConfig({ ...SHAPE, groups: ["web: vip", `data: db prefer ${host}`] });
+    rig.host(host).running.add(DB);
+    rig.afterStep = () => assertEquals(hostsOf(rig), [host]);
+    for (const name of new Set([first === "the DC" ? dc : host, ...rig.names])) {
+      rig.reload(name, file);
+      rig.run(5000);
+    }
+    assertEquals(snapshot(rig, dc).units[1]?.holder, host);
+  });
+}
+
+Deno.test("a failed probe of a new resource does not excuse the other nodes from theirs", () => {
+  const rig = cluster({ groups: ["web: vip"] });
+  const dc = snapshot(rig, N1).coordinator!;
+  const host = rig.names.find((name) => name !== dc)!;
+  rig.host(host).running.add(DB);
+  rig.host(dc).mishaps.set("probe db", "fails");
+  const file = clusterConfig({ ...SHAPE, groups: ["web: vip", "data: db"] });
+  for (const name of rig.names) if (name !== host) rig.reload(name, file);
+  rig.run(5000);
+  assertEquals(hostsOf(rig), [host]);
+});
+
+for (const outdated of [N2, N3]) {
+  Deno.test(`the status names ${outdated} if its older configuration delays a new resource`, () => {
+    const rig = cluster({ groups: ["web: vip"] });
+    const file = clusterConfig({ ...SHAPE, groups: ["web: vip", ...SHAPE.groups] });
+    for (const name of rig.names) if (name !== outdated) rig.reload(name, file);
+    rig.run(5000);
+    assertMatch(
+      snapshot(rig, N1).units[1]?.blocked ?? "",
+      new RegExp(`${outdated} has not probed db.*reload`),
+    );
+    rig.reload(outdated, file);
+    rig.run(1000);
+    assertEquals(hostsOf(rig), [N1]);
+  });
+}

@@ -1,0 +1,115 @@
+/** Strays on real engines, with scripted scans of the host. */
+import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { type NodeName, resourceId, type Stray } from "../../../../src/model/mod.ts";
+import { alertOf } from "../../../../src/views/status/events/alert.ts";
+import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
+import { nagios } from "../../../../src/views/status/text/nagios.ts";
+import { documentOf, n1, n2, web } from "../../views/status/documents.ts";
+import { Rig, WEB } from "./rig.ts";
+
+const nginx = resourceId("nginx");
+const UNIT: Stray = { resource: nginx, kind: "unit", name: "nginx.service" };
+const SOCKET: Stray = { resource: nginx, kind: "trigger", name: "nginx.socket" };
+const ENABLED: Stray = { ...UNIT, kind: "enabled" };
+const ADDRESS: Stray = {
+  resource: resourceId("vip"),
+  kind: "address",
+  name: "10.0.0.9/24",
+  interface: "eth0",
+};
+
+const pair = (): Rig => Rig.settled({ nodes: 2, ...WEB });
+const statusOn = (rig: Rig, name: NodeName) =>
+  documentOf(rig.daemons.get(name)!.node.snapshot(rig.now));
+const logged = (rig: Rig, name: NodeName): readonly string[] =>
+  rig.reports(name).map(({ kind }) => kind).filter((kind) => kind.startsWith("stray"));
+
+function scan(rig: Rig, name: NodeName, findings: readonly Stray[], times = 2): void {
+  for (let round = 0; round < times; round += 1) {
+    rig.tell(name, { kind: "hostScanned", findings });
+    rig.run(100);
+  }
+}
+
+Deno.test("a stray on the standby warns on every node until it is gone, and stops nothing", () => {
+  const cases = [
+    [UNIT, "systemctl stop nginx.service"],
+    [SOCKET, "systemctl stop nginx.socket"],
+    [ENABLED, "systemctl disable nginx.service"],
+    [ADDRESS, "ip address del 10.0.0.9/24 dev eth0"],
+  ] as const;
+  for (const [stray, command] of cases) {
+    const rig = pair();
+    scan(rig, n2, [stray], 4);
+    for (const name of [n1, n2]) {
+      const { code, line } = nagios(statusOn(rig, name));
+      assertEquals(code, 1);
+      assertStringIncludes(line, `Run on n2: ${command}`);
+      assertMatch(renderMetrics(statusOn(rig, name)), /^hb_resource_stray\{.*node="n2".*\} 1$/m);
+    }
+    scan(rig, n2, [], 1);
+    for (const name of [n1, n2]) {
+      assertEquals(nagios(statusOn(rig, name)).code, 0);
+      assertEquals(logged(rig, name), ["strayFound", "strayCleared"]);
+    }
+    const alerts = [n1, n2].flatMap((name) =>
+      rig.reports(name).flatMap((event) => alertOf(event, statusOn(rig, name).snapshot) ?? [])
+    );
+    assertEquals(alerts.map(({ facts }) => `${facts["node"]} ${facts["rc"]}`), ["n2 1", "n2 0"]);
+    assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
+  }
+});
+
+Deno.test("the active node reports only its enabled units", () => {
+  const rig = pair();
+  scan(rig, n1, [ADDRESS, UNIT, ENABLED, SOCKET]);
+  assertEquals(statusOn(rig, n2).snapshot.nodes[0]?.strays, [ENABLED]);
+});
+
+Deno.test("scans that overlap with moves report no stray", () => {
+  const rig = pair();
+  for (const node of [n2, n1, n2]) {
+    assertEquals(rig.ask(n1, { kind: "move", unit: web, to: node }), null);
+    rig.run(1000);
+    assertEquals(rig.runsOn(node), ["vip", "nginx"]);
+    // The scan began before the stop.
+    if (node === n2) scan(rig, n1, [ADDRESS, UNIT], 1);
+  }
+  assertEquals(logged(rig, n1), []);
+});
+
+Deno.test("a unit that another start activates as its dependency is no stray", () => {
+  const rig = pair();
+  rig.ask(n1, { kind: "move", unit: web, to: n2 });
+  rig.until(
+    () => rig.effects(n2, "runAgent").some((one) => one.operation.action === "start"),
+    1000,
+  );
+  for (let round = 0; round < 2; round += 1) {
+    rig.tell(n2, { kind: "hostScanned", findings: [UNIT] });
+  }
+  assertEquals(logged(rig, n2), []);
+});
+
+Deno.test("a move to the node ends the warning without another scan", () => {
+  const rig = pair();
+  scan(rig, n2, [UNIT]);
+  rig.ask(n1, { kind: "move", unit: web, to: n2 });
+  rig.run(1000);
+  assertEquals(logged(rig, n1), ["strayFound", "strayCleared"]);
+});
+
+Deno.test("maintenance and unmanaged resources have no strays", () => {
+  const requests = [
+    { kind: "maintenance", node: null, on: true },
+    { kind: "maintenance", node: n2, on: true },
+    { kind: "manage", name: nginx, on: false },
+  ] as const;
+  for (const request of requests) {
+    const rig = pair();
+    scan(rig, n2, [UNIT, ENABLED]);
+    assertEquals(rig.ask(n1, request), null);
+    scan(rig, n2, [UNIT, ENABLED], 3);
+    assertEquals(logged(rig, n1), ["strayFound", "strayFound", "strayCleared", "strayCleared"]);
+  }
+});

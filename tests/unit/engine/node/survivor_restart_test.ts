@@ -1,0 +1,171 @@
+/** A restart of the daemon on the last of two nodes. */
+import "../../../support/pure.ts";
+import { assert, assertEquals } from "@std/assert";
+import { nodeName } from "../../../../src/model/mod.ts";
+import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
+import { Lossy } from "./lossy.ts";
+
+const [N1, N2] = [nodeName("n1"), nodeName("n2")];
+const FENCE = '[[fence]]\nname = "pdu"\nagent = "fence_test"\nmonitor = "off"';
+
+const SETUPS: Readonly<Record<string, Partial<Shape>>> = {
+  "no safeguards": {},
+  "wait_for_all": { cluster: ["wait_for_all = true"] },
+  "no_quorum = fence": { cluster: ['no_quorum = "fence"'] },
+  "a ping node": { more: ['[[ping]]\naddress = "10.0.0.1"'] },
+  "an arbiter": { more: ['[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]'] },
+  "a fence device": { more: [FENCE] },
+  "manual fencing": { more: ['[[fence]]\nname = "admin"\nagent = "manual"'] },
+};
+
+/** n1 runs the group. n2 was shut down or has lost power, and does not return. */
+function survivor(setup: Partial<Shape>, end: "shutdown" | "power loss" = "shutdown"): Lossy {
+  const config = clusterConfig({ nodes: 2, groups: ["web: vip nginx prefer n1"], ...setup });
+  const rig = Lossy.started(config, 5000);
+  if (end === "shutdown") rig.tell(N2, { kind: "leave" });
+  else rig.crash(N2);
+  rig.host(N2).isLost = true;
+  rig.run(30_000);
+  assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
+  rig.steps.length = 0;
+  return rig;
+}
+
+function restart(rig: Lossy, downtime: number): void {
+  rig.kill(N1);
+  rig.run(downtime);
+  rig.start(N1);
+}
+
+function assertUndisturbed(rig: Lossy): void {
+  const actions = rig.effects(N1, "runAgent").map(({ operation }) => operation.action);
+  assertEquals(actions.filter((action) => action === "stop" || action === "start"), []);
+  assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
+}
+
+for (const [name, setup] of Object.entries(SETUPS)) {
+  for (const end of ["shutdown", "power loss"] as const) {
+    Deno.test(`the survivor of a ${end} keeps its resources across restarts, with ${name}`, () => {
+      const rig = survivor(setup, end);
+      // The second restart is within initdead of the first.
+      for (const pause of [3000, 20_000, 20_000]) {
+        restart(rig, 500);
+        rig.run(pause);
+      }
+      assertUndisturbed(rig);
+    });
+  }
+}
+
+const pair = (setup: Partial<Shape>): Lossy =>
+  Lossy.started(clusterConfig({ nodes: 2, groups: ["web: vip nginx prefer n1"], ...setup }), 5000);
+
+for (const name of ["no safeguards", "a ping node"]) {
+  Deno.test(`a restart shortly after the peer's crash keeps the resources, with ${name}`, () => {
+    for (const delay of [0, 500, 1000]) {
+      const rig = pair(SETUPS[name]!);
+      rig.steps.length = 0;
+      rig.crash(N2);
+      rig.host(N2).isLost = true;
+      rig.run(delay);
+      restart(rig, 200);
+      rig.run(20_000);
+      assertUndisturbed(rig);
+    }
+  });
+}
+
+for (const name of ["no safeguards", "wait_for_all", "a ping node", "manual fencing"]) {
+  Deno.test(`restarts around the peer's deadtime keep the resources, with ${name}`, () => {
+    for (const delays of [[900], [1400], [1700], [1950], [500, 1000], [1700, 3000]]) {
+      const rig = pair(SETUPS[name]!);
+      rig.steps.length = 0;
+      rig.lose(N2);
+      for (const delay of delays) {
+        rig.run(delay);
+        restart(rig, 500);
+      }
+      rig.run(8000);
+      assertUndisturbed(rig);
+    }
+  });
+}
+
+Deno.test("a restarted node yields to a late peer that returns over a one-way link", () => {
+  const rig = pair({});
+  const doubles = rig.doubles(() => {
+    rig.network.cut(N1, N2);
+    const repair = rig.network.cut(N2, N1);
+    rig.run(1200);
+    repair();
+    restart(rig, 200);
+    rig.run(10_000);
+  });
+  assertEquals([doubles, rig.holders("vip")], [[], [N2]]);
+});
+
+Deno.test("a restart does not hide a one-way link or an isolation that has just begun", () => {
+  for (const isIsolated of [false, true]) {
+    for (const delay of [0, 500, 1000, 1300]) {
+      const rig = pair(SETUPS[isIsolated ? "a ping node" : "no safeguards"]!);
+      const doubles = rig.doubles(() => {
+        rig.network.cut(N1, N2);
+        if (isIsolated) {
+          rig.network.cut(N2, N1);
+          rig.outside.silentPings.add(`${rig.config.pings[0]!.name}<${N1}`);
+        }
+        rig.run(delay);
+        restart(rig, 200);
+        rig.run(10_000);
+      });
+      assertEquals([doubles, rig.holders("vip")], [[], [N2]], `${isIsolated} ${delay}`);
+    }
+  }
+});
+
+Deno.test("a restarted survivor tolerates a stall that is longer than a lease", () => {
+  const rig = survivor({});
+  restart(rig, 500);
+  rig.run(500);
+  rig.pause(N1);
+  rig.run(2500);
+  rig.resume(N1);
+  rig.run(20_000);
+  assertUndisturbed(rig);
+});
+
+for (const after of [0, 300, 3000, 4900]) {
+  Deno.test(`a restarted survivor keeps its resources if the peer boots ${after} ms later`, () => {
+    const rig = survivor({});
+    restart(rig, 500);
+    rig.run(after);
+    rig.host(N2).isLost = false;
+    rig.start(N2);
+    rig.run(20_000);
+    assertUndisturbed(rig);
+    assertEquals(rig.runsOn(N2), []);
+  });
+}
+
+Deno.test("a restarted survivor stops in time for a returning peer that receives nothing", () => {
+  const rig = survivor({}, "power loss");
+  const doubles = rig.doubles(() => {
+    restart(rig, 500);
+    rig.host(N2).isLost = false;
+    rig.start(N2);
+    rig.run(1000);
+    rig.network.cut(N1, N2);
+    restart(rig, 500);
+    rig.run(20_000);
+  });
+  assertEquals([doubles, rig.holders("vip")], [[], [N2]]);
+});
+
+Deno.test("the survivor's lease does not count in a cluster that has gained a third node", () => {
+  const { lease } = survivor({}).host(N1).runtime;
+  const rig = new Lossy(clusterConfig({ nodes: 3, groups: ["web: vip"] }));
+  rig.host(N1).runtime.lease = lease;
+  for (const { id } of rig.config.resources) rig.host(N1).running.add(id);
+  rig.start(N1);
+  assert(rig.until(() => rig.runsOn(N1).length === 0, 1600) !== null);
+});

@@ -1,0 +1,266 @@
+/** Storage fencing leaves its victim running. The victim must stay off the disk until it has rejoined. */
+import "../../../support/pure.ts";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { Random } from "../../../../src/base/mod.ts";
+import { fenceDeviceName, type NodeName, nodeName } from "../../../../src/model/mod.ts";
+import { warnOfSafeguards } from "../../../../src/views/status/warnings/safeguards.ts";
+import { clusterConfig } from "../../../support/cluster_config.ts";
+import { PLAIN } from "../../../sim/cluster.ts";
+import { Rig, WEB } from "./rig.ts";
+
+const [N1, N2, N3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
+const ALL = ["vip", "nginx"];
+const DISK = '[[fence]]\nname = "disk"\nagent = "fence_scsi"\nparams = { devices = "/dev/sda" }\n' +
+  'timeout = "2s"';
+const N2_WINS = `${DISK}\ndelay = { n2 = "2s" }`;
+const POWER = '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/bin/power"]';
+
+/** Starts a cluster that checks the invariants of unfencing in every step. */
+function start(nodes: number, more = [DISK], cluster: string[] = [], seed = 1): Rig {
+  const rig = new Rig(clusterConfig({ nodes, ...WEB, cluster, more }), seed);
+  const random = new Random(seed);
+  rig.outside.devices.duration = () => random.between(20, 300);
+  const unfenced = new Set<string>();
+  const boot = (name: NodeName) => `${name} ${rig.host(name).boots}`;
+  rig.onEffect = (name, effect) => {
+    // A real daemon takes its generation from the clock, so it exceeds all earlier ones.
+    if (effect.kind === "persist") rig.host(name).disk.generation = effect.state.generation;
+    if (effect.kind === "report" && effect.event.kind === "unfenced") unfenced.add(boot(name));
+    if (effect.kind === "runFence" && effect.operation.device.unfencing) {
+      if (effect.operation.action === "on") assertEquals(rig.runsOn(name), [], `seed ${seed}`);
+    }
+    if (effect.kind === "runAgent" && effect.operation.action === "start") {
+      assert(unfenced.has(boot(name)), `seed ${seed}: start on ${name} before unfencing`);
+    }
+  };
+  rig.afterStep = () => assert(writers(rig).length <= 1, `seed ${seed}: two writers`);
+  for (const name of rig.names) rig.start(name);
+  return rig;
+}
+
+function settled(...args: Parameters<typeof start>): Rig {
+  const rig = start(...args);
+  rig.run(4000);
+  assertEquals([keys(rig), rig.runsOn(N1)], [rig.names, ALL]);
+  rig.steps.length = 0;
+  return rig;
+}
+
+const keys = (rig: Rig): readonly NodeName[] => [...rig.outside.disk.keys].toSorted();
+const writers = (rig: Rig) => keys(rig).filter((name) => rig.runsOn(name).includes("nginx"));
+const stops = (rig: Rig, name: NodeName) =>
+  rig.effects(name, "runAgent").filter(({ operation }) => operation.action === "stop").length;
+const warnings = (rig: Rig, name: NodeName): string =>
+  JSON.stringify(warnOfSafeguards(rig.daemons.get(name)!.node.snapshot(rig.now)));
+
+function isolate(rig: Rig, name: NodeName): void {
+  for (const other of rig.names) {
+    rig.network.cut(name, other);
+    rig.network.cut(other, name);
+  }
+}
+
+function failStops(rig: Rig, name: NodeName): void {
+  const host = rig.host(name);
+  const perform = host.perform.bind(host);
+  host.perform = (operation, now) =>
+    operation.action === "stop"
+      ? { kind: "exited", status: 1, output: "", notes: [] }
+      : perform(operation, now);
+}
+
+for (const nodes of [2, 3]) {
+  Deno.test(`the victim among ${nodes} nodes is unfenced only after the partition ends`, () => {
+    const rig = settled(nodes, [N2_WINS]);
+    isolate(rig, N1);
+    rig.run(15_000);
+    assertEquals([keys(rig), writers(rig), rig.runsOn(N1)], [rig.names.slice(1), [N2], []]);
+    rig.network.heal();
+    rig.run(5000);
+    assertEquals([keys(rig), writers(rig).length, warnings(rig, N2)], [rig.names, 1, "[]"]);
+    const events = rig.names.flatMap((name) => rig.reports(name)).map(({ kind }) => kind);
+    assertEquals(events.filter((kind) => kind === "stillThere" || kind === "sameName"), []);
+    isolate(rig, N1);
+    rig.run(15_000);
+    assertEquals(keys(rig), rig.names.slice(1), "the first confirmation does not count again");
+  });
+}
+
+Deno.test("a victim that reboots behind the partition needs an administrator's confirmation", () => {
+  const rig = settled(2, [N2_WINS], ["wait_for_all = false"]);
+  isolate(rig, N1);
+  rig.run(6000);
+  rig.reset(N1, "the test");
+  rig.run(PLAIN.boot + 20_000);
+  assertEquals([keys(rig), rig.runsOn(N1)], [[N2], []]);
+  assertStringIncludes(warnings(rig, N1), "n2 is unreachable and may be using the storage");
+  rig.crash(N2);
+  assertEquals(rig.ask(N1, { kind: "fenceConfirm", node: N2 }), null);
+  rig.run(3000);
+  assertEquals(writers(rig), [N1]);
+});
+
+Deno.test("a victim that rejoins with running resources does not displace the survivor", () => {
+  const rig = settled(2, [`${DISK}\ndelay = { n2 = "60s" }`], ["auto_failback = false"]);
+  isolate(rig, N1);
+  rig.run(6000);
+  assertEquals([rig.runsOn(N1), writers(rig)], [ALL, [N2]]);
+  rig.network.heal();
+  rig.run(5000);
+  assertEquals([rig.runsOn(N1), keys(rig), stops(rig, N2)], [[], [N1, N2], 0]);
+});
+
+Deno.test("a victim that cannot stop its resources stays fenced", () => {
+  const rig = settled(3);
+  failStops(rig, N1);
+  isolate(rig, N1);
+  rig.run(6000);
+  rig.network.heal();
+  rig.run(8000);
+  assertEquals([keys(rig), writers(rig)], [[N2, N3], [N2]]);
+  assertStringIncludes(warnings(rig, N2), "must stop on the node first");
+});
+
+Deno.test("a node without quorum does not unfence itself", () => {
+  const rig = start(3);
+  isolate(rig, N1);
+  rig.run(20_000);
+  assertEquals([keys(rig), writers(rig)], [[N2, N3], [N2]]);
+});
+
+Deno.test("a failed unfencing is reported and retried, and resources start elsewhere", () => {
+  const rig = start(2);
+  rig.outside.devices.unreached.add("disk<n1");
+  rig.run(6000);
+  assertEquals(writers(rig), [N2]);
+  assertStringIncludes(warnings(rig, N2), "Node not unfenced: n1 cannot start resources");
+  rig.outside.mend();
+  rig.run(10_000);
+  assertEquals([keys(rig), warnings(rig, N2)], [[N1, N2], "[]"]);
+});
+
+Deno.test("a restarted daemon keeps its access and its resources", () => {
+  const rig = settled(2);
+  rig.kill(N1);
+  rig.start(N1);
+  rig.run(5000);
+  assertEquals([writers(rig), stops(rig, N1), warnings(rig, N1)], [[N1], 0, "[]"]);
+});
+
+Deno.test("a missing key is no confirmation if the disk has lost all reservations", () => {
+  const rig = settled(2);
+  rig.outside.disk.keys.clear();
+  rig.pause(N1);
+  rig.run(10_000);
+  assertEquals([keys(rig), rig.runsOn(N2)], [[], []]);
+});
+
+Deno.test("a failed stop blocks the resource unless a level has a power device", () => {
+  for (const [more, expected] of [[[], []], [[`${POWER}\nlevel = 2`], ALL]] as const) {
+    const rig = settled(2, [DISK, ...more]);
+    failStops(rig, N1);
+    assertEquals(rig.ask(N1, { kind: "standby", node: N1, on: true }), null);
+    rig.run(8000);
+    assertEquals(rig.runsOn(N2), expected);
+    assert(rig.reports(N1).every(({ kind }) => kind !== "storageAccessLost"));
+  }
+});
+
+Deno.test("a reboot through a mixed level does not restore the victim's key", () => {
+  const rig = settled(2, [DISK, POWER]);
+  isolate(rig, N2);
+  rig.pause(N2);
+  rig.run(10_000);
+  assertEquals(keys(rig), [N1]);
+});
+
+Deno.test("hb fence makes a reachable node stop its resources and unfence itself again", () => {
+  const rig = settled(2);
+  assertEquals(rig.ask(N2, { kind: "fence", node: N1, action: "reboot" }), null);
+  rig.run(8000);
+  assertEquals(rig.reports(N1).filter(({ kind }) => kind === "storageAccessLost").length, 1);
+  assertEquals([keys(rig), writers(rig).length, stops(rig, N1)], [[N1, N2], 1, 2]);
+});
+
+Deno.test("adding a device restarts the resources once, after unfencing", () => {
+  const rig = Rig.settled({ nodes: 2, ...WEB, more: [POWER] });
+  const config = clusterConfig({ nodes: 2, ...WEB, more: [POWER, DISK] });
+  for (const name of rig.names) rig.reload(name, config);
+  rig.run(5000);
+  assertEquals([keys(rig), writers(rig).length, stops(rig, N1)], [[N1, N2], 1, 2]);
+});
+
+Deno.test("storage fencing does not take over resources in maintenance mode", () => {
+  const rig = settled(3);
+  assertEquals(rig.ask(N1, { kind: "maintenance", node: null, on: true }), null);
+  rig.run(1000);
+  isolate(rig, N1);
+  rig.run(4000);
+  assertEquals(rig.ask(N2, { kind: "maintenance", node: null, on: false }), null);
+  rig.run(5000);
+  assertEquals([keys(rig), rig.runsOn(N1), writers(rig)], [[N2, N3], ALL, []]);
+  rig.crash(N1);
+  assertEquals(rig.ask(N2, { kind: "fenceConfirm", node: N1 }), null);
+  rig.run(2000);
+  assertEquals(writers(rig), [N2]);
+});
+
+Deno.test("an administrator can unfence a node whose peer has shut down", () => {
+  const rig = settled(2, [`${DISK}\nmonitor = "1s"`]);
+  rig.tell(N2, { kind: "leave" });
+  rig.run(3000);
+  rig.outside.disk.keys.clear();
+  rig.run(3000);
+  assertEquals([keys(rig), rig.runsOn(N1)], [[], []]);
+  assertEquals(rig.ask(N1, { kind: "fenceConfirm", node: N2 }), null);
+  rig.run(3000);
+  assertEquals(writers(rig), [N1]);
+});
+
+Deno.test("a start that reaches a node whose unfencing fails moves to another node", () => {
+  const rig = Rig.settled({ nodes: 2, ...WEB, more: [POWER] });
+  const dc = rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
+  const member = dc === N1 ? N2 : N1;
+  for (const node of rig.names) rig.ask(dc, { kind: "standby", node, on: true });
+  rig.run(2000);
+  rig.steps.length = 0;
+  rig.ask(dc, { kind: "standby", node: member, on: false });
+  assert(rig.reports(dc).some((event) => event.kind === "action" && event.node === member));
+  rig.outside.devices.unreached.add(`disk<${member}`);
+  const config = clusterConfig({ nodes: 2, ...WEB, more: [POWER, DISK] });
+  for (const name of rig.names) rig.reload(name, config);
+  rig.ask(dc, { kind: "standby", node: dc, on: false });
+  rig.run(8000);
+  assertEquals([rig.runsOn(member), rig.runsOn(dc)], [[], ALL]);
+});
+
+const FAULTS: readonly ((rig: Rig, name: NodeName, random: Random) => void)[] = [
+  isolate,
+  (rig, name, random) => rig.network.cut(name, random.pick(rig.names)),
+  (rig) => rig.network.heal(),
+  (rig) => rig.network.heal(),
+  (rig, name) => rig.reset(name, "the test"),
+  (rig, name) => rig.pause(name),
+  (rig, name) => rig.resume(name),
+  (rig, name) => (rig.kill(name), rig.start(name)),
+  (rig, _, random) =>
+    rig.outside.devices.behaviours.set(fenceDeviceName("disk"), random.pick(["fails", "mute"])),
+  (rig) => rig.outside.mend(),
+];
+
+Deno.test("random faults never produce two writers, and the cluster recovers", () => {
+  for (let seed = 1; seed <= Number(Deno.env.get("FUZZ") ?? 6); seed++) {
+    const rig = settled(2 + seed % 2, [DISK], [`wait_for_all = ${seed % 4 === 0}`], seed);
+    const random = new Random(seed);
+    for (let step = 0; step < 12; step++) {
+      random.pick(FAULTS)(rig, random.pick(rig.names), random);
+      rig.run(random.between(0, 2500));
+    }
+    rig.network.heal();
+    rig.outside.mend();
+    for (const name of rig.names) rig.resume(name);
+    rig.run(20_000);
+    const active = rig.names.filter((name) => rig.runsOn(name).length > 0);
+    assertEquals([keys(rig), active.length], [rig.names, 1], `seed ${seed}`);
+  }
+});

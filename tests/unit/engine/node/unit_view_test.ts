@@ -1,0 +1,67 @@
+/** The holders of a unit, as the snapshot says them. */
+import "../../../support/pure.ts";
+import { assertEquals } from "@std/assert";
+import {
+  NO_WISHES,
+  nodeName,
+  type ResourceId,
+  type ResourceReport,
+  unitsOf,
+} from "../../../../src/model/mod.ts";
+import { viewUnits } from "../../../../src/engine/node/mod.ts";
+import { clusterConfig } from "../../../support/cluster_config.ts";
+import { STOPPED } from "../scheduler/story.ts";
+
+const STARTED: ResourceReport = { ...STOPPED, state: "started" };
+
+/** @param here by node its resources, which are started but for the changes. */
+function holdersBy(
+  clone: readonly string[],
+  here: Readonly<Record<string, Readonly<Record<string, Partial<ResourceReport>>>>>,
+) {
+  const config = clusterConfig({ nodes: 3, groups: ["web: vip nginx"], more: clone });
+  const reports = Object.entries(here).map(([node, resources]) =>
+    [
+      nodeName(node),
+      Object.fromEntries(
+        Object.entries(resources).map(([id, changes]) => [id, { ...STARTED, ...changes }]),
+      ) as Readonly<Record<ResourceId, ResourceReport>>,
+    ] as const
+  );
+  const [unit] = viewUnits({
+    config,
+    units: unitsOf(config),
+    wishes: NO_WISHES,
+    resources: new Map(reports),
+    left: new Map(),
+    blocked: [],
+    placements: [],
+  });
+  assertEquals(unit?.holder, unit?.holders[0] ?? null);
+  return unit?.holders.join(" ");
+}
+
+const cloned = (...lines: readonly string[]) => ['[[clone]]\nname = "webs"\nof = "web"', ...lines];
+
+Deno.test("a node holds a group that is started there whole, and is not being stopped", () => {
+  assertEquals(holdersBy([], { n1: { vip: {} }, n2: { vip: {}, nginx: {} } }), "n2");
+  assertEquals(holdersBy([], { n2: { vip: {}, nginx: { busy: "stop" } } }), "");
+});
+
+Deno.test("every node with a whole instance holds a clone, of a unique one by its numbers", () => {
+  const both = { vip: {}, nginx: {} };
+  assertEquals(holdersBy(cloned(), { n1: both, n3: both }), "n1 n3");
+  const numbered = { n1: { "vip:0": {}, "nginx:1": {} }, n2: { "vip:2": {}, "nginx:2": {} } };
+  assertEquals(holdersBy(cloned("unique = true"), numbered), "n2");
+});
+
+Deno.test("a node holds a promotable clone where it is promoted and stays so", () => {
+  const clone = cloned("promotable = true");
+  const promoted = { promoted: true };
+  const all = {
+    n1: { vip: {}, nginx: {} },
+    n2: { vip: promoted, nginx: promoted },
+    n3: { vip: promoted, nginx: { promoted: true, busy: "demote" } },
+  } as const;
+  assertEquals(holdersBy(clone, all), "n2");
+});

@@ -1,0 +1,133 @@
+/** Plans, carried out one after the other as a cluster without failures would. */
+import { assertEquals } from "@std/assert";
+import { LastActiveNodes } from "../../../../src/engine/coordinator/active_nodes.ts";
+import type { NodePicture, OrderAction, ResourceReport } from "../../../../src/model/mod.ts";
+import {
+  type Action,
+  allBefore,
+  type MadePlan,
+  nextInput,
+  schedule,
+  type ScheduleInput,
+  type Transition,
+} from "../../../../src/engine/scheduler/mod.ts";
+import { STOPPED, tellPlan } from "./story.ts";
+import { verify } from "./verify.ts";
+
+/** The report after an action that has not failed. */
+function done(
+  { kind, resource }: Action,
+  before: ResourceReport,
+  plan: readonly Action[],
+): ResourceReport {
+  switch (kind) {
+    case "start":
+    case "migrate_from":
+      return { ...before, state: "started", definition: "new" };
+    case "stop":
+      return STOPPED;
+    case "migrate_to": {
+      const arrival = plan.find((one) => one.kind === "migrate_from" && one.resource === resource);
+      const node = arrival?.node;
+      return { ...STOPPED, migration: node === undefined ? null : { kind: "to", node } };
+    }
+    case "promote":
+      return { ...before, promoted: true };
+    case "demote":
+      return { ...before, promoted: false };
+    default:
+      return before;
+  }
+}
+
+/** The cluster after some actions of plan number `serial`, each of which was ready. */
+function after(
+  input: ScheduleInput,
+  actions: readonly Action[],
+  plan: readonly Action[],
+  serial: number,
+): ScheduleInput {
+  const instruction = { epoch: { counter: 1, node: "n1", generation: 1 }, serial, finished: true };
+  const nodes = input.nodes.map((node): NodePicture => ({
+    ...node,
+    resources: actions.filter((action) => action.node === node.name).reduce(
+      (all, action) => ({
+        ...all,
+        [action.resource]: {
+          ...done(action, all?.[action.resource] ?? STOPPED, plan),
+          instruction,
+        },
+      }),
+      node.resources,
+    ),
+  }));
+  return { ...input, nodes };
+}
+
+/** The cluster while these actions are under way. */
+const during = (input: ScheduleInput, actions: readonly Action[]): ScheduleInput => ({
+  ...input,
+  nodes: input.nodes.map((node) => ({
+    ...node,
+    ordered: Object.fromEntries(
+      actions.flatMap(({ node: name, resource, kind }) =>
+        name === node.name ? [[resource, kind as OrderAction] as const] : []
+      ),
+    ),
+  })),
+});
+
+/** A cluster that has not come to rest after so many plans never will. */
+const ROUNDS = 80;
+
+/** What happens beside the plans. */
+export interface Beside {
+  /** What is asked for when a plan is made. */
+  readonly asked: (input: ScheduleInput) => ScheduleInput;
+  readonly planned: (transition: Transition) => void;
+}
+
+const NOTHING: Beside = { asked: (input) => input, planned: () => {} };
+
+/**
+ * Carries out plans until nothing is left to do. `picks` say which ready action is done before the next
+ * plan is made; empty: the whole plan is. @throws {Error} where it does not end.
+ */
+export function carryOut(
+  first: ScheduleInput,
+  picks: readonly number[],
+  beside = NOTHING,
+): ScheduleInput {
+  const holders = new LastActiveNodes();
+  let input = first;
+  let last: MadePlan | null = null;
+  const told: string[] = [];
+  const planNext = (known: ScheduleInput): Transition => {
+    const given = nextInput(last, {
+      ...beside.asked(known),
+      lastHolders: Object.fromEntries(holders.byResource),
+    });
+    const transition = schedule(given);
+    assertEquals(verify(transition, given), []);
+    last = { input: given, transition };
+    beside.planned(transition);
+    return transition;
+  };
+  for (let round = 0; round < ROUNDS; round += 1) {
+    holders.see(input.nodes, input.config as never, new Set());
+    const plan = planNext(input);
+    const actions = plan.actions.filter(({ kind }) => kind !== "notify");
+    told.push(tellPlan({ ...plan, actions }));
+    if (actions.length === 0) return input;
+    const pick = picks[round % picks.length] ?? 0;
+    const byId = new Map(plan.actions.map((action) => [action.id, action]));
+    const ready = actions.filter((action) =>
+      allBefore(action, byId).isDisjointFrom(new Set(actions.map(({ id }) => id)))
+    );
+    const begun = picks.length === 0 ? actions : [ready[pick % ready.length] as Action];
+    holders.begin(begun);
+    if (picks.length > 0) planNext(during(input, begun));
+    input = after(input, begun, plan.actions, round + 1);
+  }
+  throw new Error(`it does not end: ${told.slice(-4).join("\n")}`);
+}

@@ -1,0 +1,117 @@
+/** Plans come to rest: carried out one after the other, without failures, they end with nothing to do. */
+import "../../../support/pure.ts";
+import fc from "fast-check";
+import { assertEquals } from "@std/assert";
+import {
+  type CloneConfig,
+  nodeName,
+  type OrderConstraint,
+  reasonText,
+  unitName,
+  unitsOf,
+} from "../../../../src/model/mod.ts";
+import { schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { runs } from "../../../support/fuzz.ts";
+import { drawCluster } from "./drawn_cluster.ts";
+import { carryOut } from "./carry_out.ts";
+import { member, readStory, STOPPED } from "./story.ts";
+
+/** The cluster drawn by `seed`. */
+function comeToRest(seed: number, picks: readonly number[]): void {
+  const cluster = drawCluster(seed);
+  fc.pre(cluster !== null);
+  if (cluster !== null) carryOut(cluster, picks);
+}
+
+/** Not shrunk: a smaller seed does not draw a smaller cluster. */
+const cluster = fc.noShrink(fc.integer({ min: 1, max: 2 ** 31 }));
+const picks = fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 5 });
+
+/** Carried out whole, and broken off after each action in several orders. */
+const PICKS: readonly (readonly number[])[] = [[], [0], [1], [2], [0, 1, 2]];
+
+Deno.test("plans come to rest, carried out whole", () => {
+  fc.assert(fc.property(cluster, (seed) => comeToRest(seed, [])), runs(100));
+});
+
+Deno.test("plans come to rest, broken off after every action", () => {
+  fc.assert(fc.property(cluster, picks, comeToRest), runs(100));
+});
+
+const FOUND = [
+  [302, "an instance whose score is another where it runs"],
+  [745, "a start and a stop in turn"],
+  [1021, "instances with names of their own that change places"],
+  [1233, "a promotion without the start before it"],
+] as const;
+
+for (const [seed, what] of FOUND) {
+  Deno.test(`plans come to rest: ${seed}, ${what}`, () => {
+    for (const picks of PICKS) comeToRest(seed, picks);
+  });
+}
+
+/** Three promotable clones, each after the promotion of the one before. No instance can be promoted. */
+function chainOfPromotions(): ScheduleInput {
+  const resources = ["a", "b", "c"].map((id) => member(id));
+  const clones = resources.map(({ id }): CloneConfig => ({
+    name: unitName(`all-${id}`),
+    of: id,
+    prefer: [],
+    meta: { promotable: true, interleave: false, ordered: (id as string) === "b" },
+  }));
+  const orders = ["a b", "b c"].map((pair): OrderConstraint => {
+    const [first, then] = pair.split(" ").map((id) => `all-${id}`) as [string, string];
+    return {
+      id: `${first}-then-${then}`,
+      first,
+      firstAction: "promote",
+      then,
+      thenAction: "start",
+      kind: "mandatory",
+      symmetrical: true,
+      requireAll: true,
+    };
+  });
+  const story = readStory(["n1: a"]);
+  const config = {
+    ...story.config,
+    resources,
+    clones,
+    orders,
+    // The second could be promoted, if it could start.
+    locations: [{
+      id: "b-promoted",
+      resource: "all-b",
+      where: { kind: "node" as const, node: nodeName("n1"), score: 100 },
+      role: "promoted" as const,
+      discovery: "always" as const,
+    }],
+  };
+  return {
+    ...story,
+    config,
+    units: unitsOf(config),
+    nodes: story.nodes.map((node) => ({
+      ...node,
+      resources: {
+        ...node.resources,
+        ...Object.fromEntries(["b", "c"].map((id) => [id, STOPPED])),
+      },
+    })),
+    definitions: Object.fromEntries(resources.map(({ id }) => [id, "new"])),
+  };
+}
+
+Deno.test("a resource that the next plan would stop is not started, and the status says why", () => {
+  const input = chainOfPromotions();
+  const { actions, blocked } = schedule(input);
+  assertEquals(actions.map(({ id }) => id), []);
+  assertEquals(
+    blocked.filter(({ unit }) => unit as string === "all-c").map((
+      { reason, passing },
+    ) => [reasonText(reason), passing]),
+    [["c would have to be stopped again", false]],
+  );
+  carryOut(input, []);
+});

@@ -1,0 +1,66 @@
+/** The stops that end a split brain follow the order constraints. */
+import { assertEquals } from "@std/assert";
+import { type OrderConstraint, resourceId } from "../../../../src/model/mod.ts";
+import { schedule } from "../../../../src/engine/scheduler/mod.ts";
+import { readStory } from "./story.ts";
+
+const order = (first: string, then: string): OrderConstraint => ({
+  id: `${first}-${then}`,
+  first: resourceId(first),
+  firstAction: "start",
+  then: resourceId(then),
+  thenAction: "start",
+  kind: "mandatory",
+  symmetrical: true,
+  requireAll: true,
+});
+
+/** The actions that begin immediately if n1 keeps everything and n2 runs `duplicates`. */
+function firstActions(duplicates: string): readonly string[] {
+  const input = readStory([
+    ...["disk", "db", "app"].flatMap((name) => [`resource ${name}`, `kept ${name} n1`]),
+    "n1: disk db app",
+    `n2: ${duplicates}`,
+  ]);
+  const config = { ...input.config, orders: [order("disk", "db"), order("db", "app")] };
+  return schedule({ ...input, config }).actions
+    .filter(({ after, waits }) => after.length === 0 && !waits)
+    .map(({ kind, resource, node }) => `${kind} ${resource} ${node}`);
+}
+
+Deno.test("a planned stop waits for the stop of a duplicate that depends on it", () => {
+  const input = readStory(["resource disk", "resource db", "kept db n1", "n1: db", "n2: disk db"]);
+  const config = { ...input.config, orders: [order("disk", "db")] };
+  const wishes = { ...input.wishes, targetRoles: { disk: "stopped" as const } };
+  const stop = schedule({ ...input, config, wishes }).actions.find(({ resource }) =>
+    resource === "disk"
+  );
+  assertEquals(stop?.after.map(String).includes("stop db on n2"), true);
+});
+
+Deno.test("the stop of a duplicate waits for the planned stop of its dependent", () => {
+  for (const db of ["db", "db=busy stop"]) {
+    const input = readStory([
+      "resource disk",
+      "resource db",
+      "kept disk n1",
+      "n1: disk",
+      `n2: disk ${db}`,
+    ]);
+    const config = { ...input.config, orders: [order("disk", "db")] };
+    const wishes = { ...input.wishes, targetRoles: { db: "stopped" as const } };
+    const { actions } = schedule({ ...input, config, wishes });
+    assertEquals(actions.map(({ id, after }) => `${id} after ${after}`), [
+      "stop db on n2 after ",
+      "stop disk on n2 after stop db on n2",
+    ]);
+  }
+});
+
+Deno.test("after a split brain, a duplicate stops only after the duplicates that depend on it", () => {
+  assertEquals(firstActions("disk db app"), ["stop app n2"]);
+  assertEquals(firstActions("disk app"), ["stop app n2"]);
+  assertEquals(firstActions("disk db"), ["stop db n2"]);
+  assertEquals(firstActions("disk db=busy stop"), []);
+  assertEquals(firstActions("disk"), ["stop disk n2"]);
+});

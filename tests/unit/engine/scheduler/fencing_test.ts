@@ -1,0 +1,149 @@
+/** Fencing and clones; failed stops; and how `hb simulate` tells of a fencing. */
+import "../../../support/pure.ts";
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import {
+  type ClusterConfig,
+  nodeName,
+  type NodePicture,
+  resourceId,
+  type ResourceReport,
+  unitsOf,
+} from "../../../../src/model/mod.ts";
+import { schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { verify } from "./verify.ts";
+import { simulateLive, simulationLines } from "../../../../src/views/simulation/mod.ts";
+import { clusterConfig } from "../../../support/cluster_config.ts";
+import { fencingOf, STOPPED } from "./story.ts";
+import { DEFAULT_NODE, DEFAULT_PICTURE } from "./default_picture.ts";
+
+const CLONE = (name: string, of: string, ...more: readonly string[]) =>
+  [`[[clone]]`, `name = "${name}"`, `of = "${of}"`, ...more].join("\n");
+
+const RUNS: ResourceReport = { ...STOPPED, state: "started" };
+const PROMOTED: ResourceReport = { ...RUNS, promoted: true };
+
+/** Each node's standing and the resources that run there; all others are stopped. */
+type Told = readonly (readonly [
+  NodePicture["standing"],
+  Readonly<Record<string, ResourceReport>>,
+])[];
+
+function cluster(config: ClusterConfig, told: Told): ScheduleInput {
+  const names = config.nodes.map(({ name }) => name);
+  return {
+    ...DEFAULT_PICTURE,
+    config: { ...config, fencing: fencingOf(names) },
+    units: unitsOf(config),
+    nodes: told.map(([standing, runs], index): NodePicture => ({
+      ...DEFAULT_NODE,
+      name: names[index]!,
+      standing,
+      resources: Object.fromEntries(
+        config.resources.map(({ id }) => [id, runs[id] ?? STOPPED]),
+      ),
+      unclean: standing === "unclean" ? { kind: "silent" } : null,
+      attributes: { "master-db": String(index + 5) },
+    })),
+  };
+}
+
+function plan(input: ScheduleInput): readonly string[] {
+  const { actions, fences } = schedule(input);
+  assertEquals(verify({ ...schedule(input) }, input), []);
+  return [...fences.map(({ node }) => `fence ${node}`), ...actions.map(({ id }) => id)];
+}
+
+const DB = clusterConfig({
+  nodes: 3,
+  alone: ["db"],
+  more: [CLONE("dbs", "db", "promotable = true")],
+});
+
+Deno.test("no instance is promoted before the node with the promoted one is off", () => {
+  const others = [["online", { db: RUNS }], ["online", { db: RUNS }]] as const;
+  const silent = cluster(DB, [["unclean", { db: PROMOTED }], ...others]);
+  assertEquals(plan(silent), ["fence n1"]);
+  const reason = schedule(silent).blocked[0]?.reason;
+  assertEquals(reason?.kind === "unclean" ? reason.node : null, nodeName("n1"));
+  assertEquals(plan(cluster(DB, [["offline", {}], ...others])), ["promote db on n3"]);
+});
+
+Deno.test("instances on other nodes go on during a fencing, and none is added", () => {
+  const input = cluster(DB, [
+    ["unclean", {}],
+    ["online", { db: PROMOTED }],
+    ["online", {}],
+  ]);
+  assertEquals(plan(input), ["fence n1"]);
+});
+
+Deno.test("the only instance of a clone is started once every node has said that it has none", () => {
+  const config = clusterConfig({
+    nodes: 2,
+    alone: ["db"],
+    more: [CLONE("dbs", "db", "max = 1")],
+  });
+  const told = cluster(config, [["joining", {}], ["online", {}]]);
+  const [first, second] = told.nodes as [NodePicture, NodePicture];
+  assertEquals(plan({ ...told, nodes: [{ ...first, resources: null }, second] }), []);
+  assertEquals(plan(told), ["start db on n2"]);
+});
+
+Deno.test("resources after a clone go on, too, though an instance waits for the fencing", () => {
+  const config = clusterConfig({
+    nodes: 3,
+    alone: ["lock", "disk"],
+    more: [
+      CLONE("locks", "lock"),
+      CLONE("disks", "disk"),
+      '[[order]]\nfirst = "locks"\nthen = "disks"',
+    ],
+  });
+  const both = { lock: RUNS, disk: RUNS };
+  assertEquals(plan(cluster(config, [["unclean", both], ["online", both], ["online", {}]])), [
+    "fence n1",
+  ]);
+});
+
+Deno.test("a witness has no instance, and none is missing there", () => {
+  const config = {
+    ...DB,
+    nodes: DB.nodes.map((node, index) => ({ ...node, witness: index === 2 })),
+  };
+  const input = cluster(config, [
+    ["online", { db: RUNS }],
+    ["online", { db: PROMOTED }],
+    ["witness", {}],
+  ]);
+  assertEquals(plan(input), []);
+  assertEquals(schedule(input).blocked, []);
+});
+
+Deno.test("hb simulate tells of a running cluster's fencing as crm_simulate does", () => {
+  const config = clusterConfig({ nodes: 2, alone: ["vip"] });
+  const input = cluster(config, [["unclean", { [resourceId("vip")]: RUNS }], ["online", {}]]);
+  const text = simulationLines(simulateLive(input)).join("\n");
+  assertStringIncludes(text, "Node n1: UNCLEAN (offline)");
+  assertStringIncludes(text, "Fence (reboot) n1 'it stopped sending heartbeats'");
+  assertStringIncludes(text, "Move       vip     ( n1 -> n2 )");
+});
+
+Deno.test("a stop that fails fences the node, but not where its agent cannot be executed", () => {
+  const failed = (status: number, meaning: string, notExecuted: boolean): ResourceReport => {
+    const stop = { action: "stop", interval: 0, role: null, reason: "", wall: 0, took: 1 } as const;
+    return {
+      ...STOPPED,
+      state: "stopFailed",
+      lastFailure: { ...stop, status, meaning, notExecuted },
+    };
+  };
+  const config = clusterConfig({ nodes: 2, alone: ["db"] });
+  const after = (status: number, meaning: string, notExecuted = false) =>
+    plan(
+      cluster(config, [["online", { db: failed(status, meaning, notExecuted) }], ["online", {}]]),
+    );
+  assertEquals(after(1, "error"), ["fence n1"]);
+  assertEquals(after(5, "not installed"), ["fence n1"]);
+  assertEquals(after(5, "not installed", true), []);
+  assertEquals(after(4, "insufficient privileges", true), []);
+});

@@ -1,0 +1,49 @@
+/** The final check withholds unsafe actions from plans that the tests have corrupted. */
+import "../../../support/pure.ts";
+import { assertEquals, assertStrictEquals } from "@std/assert";
+import { nodeName } from "../../../../src/model/mod.ts";
+import { finalCheck } from "../../../../src/engine/scheduler/planner/output/final_check.ts";
+import { liveInput } from "../../../../src/engine/scheduler/planner/input/scheduler_input.ts";
+import { type Action, schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { readStory } from "./story.ts";
+import { verify } from "./verify.ts";
+
+const cluster = (...lines: readonly string[]): ScheduleInput =>
+  readStory(["group web: vip nginx prefer n2", ...lines]);
+
+const IDLE = cluster("n1:", "n2:");
+const MOVING = cluster("n1 standby: vip nginx", "n2:");
+
+/** Asserts that the check fires in a way that the simulator notices, and returns the remaining actions. */
+function remaining(actions: readonly Action[], input: ScheduleInput): readonly string[] {
+  const plan = { actions, fences: [], blocked: [], placements: [] };
+  const checked = finalCheck(plan, liveInput(input), input);
+  assertEquals(checked.blocked.map(({ reason }) => reason.kind), ["unsafePlan"]);
+  assertEquals(verify(checked, input).length, 1);
+  return checked.actions.map(({ id }) => id);
+}
+
+Deno.test("a safe plan passes unchanged", () => {
+  const plan = schedule(MOVING);
+  assertEquals(plan.actions.length, 4);
+  assertStrictEquals(finalCheck(plan, liveInput(MOVING), MOVING), plan);
+});
+
+Deno.test("a start that does not wait for the stop is withheld with its dependents", () => {
+  const actions = schedule(MOVING).actions
+    .map((action) => action.id === "start vip on n2" ? { ...action, after: [] } : action);
+  assertEquals(remaining(actions, MOVING), ["stop nginx on n1", "stop vip on n1"]);
+});
+
+Deno.test("a start is withheld if another node may run the resource", () => {
+  const peers = ["n1: vip", "n1: vip=unknown", "n1: vip=busy start", "n1 silent", "n1 unclean"];
+  for (const peer of peers) {
+    assertEquals(remaining(schedule(IDLE).actions, cluster("fencing", peer, "n2:")), [], peer);
+  }
+});
+
+Deno.test("two starts of one resource are both withheld", () => {
+  const { actions } = schedule(IDLE);
+  const second = { ...actions[0]!, id: "start vip on n1", node: nodeName("n1") };
+  assertEquals(remaining([...actions, second], IDLE), []);
+});

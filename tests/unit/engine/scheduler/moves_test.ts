@@ -1,0 +1,95 @@
+/**
+ * An operator's move is carried out though a plan is made after each of its steps, and while it is under
+ * way: the unit arrives wherever it does when the plans are carried out whole.
+ */
+import "../../../support/pure.ts";
+import fc from "fast-check";
+import { assert, assertEquals } from "@std/assert";
+import { endMoves, settleMoves } from "../../../../src/engine/coordinator/moves_and_restarts.ts";
+import type { NodeName, NodePicture, Settings, Unit } from "../../../../src/model/mod.ts";
+import type { ScheduleInput, Transition } from "../../../../src/engine/scheduler/mod.ts";
+import { askMove, pendingMoves } from "../../../../src/engine/settings/mod.ts";
+import { runs } from "../../../support/fuzz.ts";
+import { carryOut } from "./carry_out.ts";
+import { drawCluster } from "./drawn_cluster.ts";
+import { readStory } from "./story.ts";
+
+/** Where the unit runs whole, or is promoted. */
+const placeOf = ({ members, clone }: Unit, nodes: readonly NodePicture[]): NodeName | null =>
+  nodes.find(({ resources }) =>
+    members.every(({ id }) =>
+      resources?.[id]?.state === "started" &&
+      (clone === null || resources[id]?.promoted === true)
+    )
+  )?.name ?? null;
+
+/** Null: it is no unit that could be moved, or the cluster does not come to rest. */
+function afterMove(
+  rested: ScheduleInput,
+  unit: Unit,
+  to: NodeName,
+  picks: readonly number[],
+): NodeName | null {
+  const self = rested.nodes[0]?.name as NodeName;
+  let { nodes } = rested;
+  let settings: Settings = askMove({}, unit.name, to, self, 1);
+  const asked = (input: ScheduleInput): ScheduleInput => {
+    nodes = input.nodes;
+    settings = endMoves(settings, { ...rested, self }, nodes);
+    const moves = pendingMoves(settings).map((move) => [move.unit, { to: move.to }]);
+    return { ...input, moves: Object.fromEntries(moves) };
+  };
+  const planned = (transition: Transition) => {
+    settings = settleMoves(settings, transition, { ...rested, self }, nodes);
+  };
+  // The plan that has seen the move's end may have others after it.
+  const arrived = carryOut(rested, picks, { asked, planned });
+  return placeOf(unit, carryOut(arrived, picks, { asked, planned }).nodes);
+}
+
+/** Returns whether the unit arrived. Constraints or a standby target can forbid a move. */
+function arrives(seed: number, which: number, picks: readonly number[]): boolean {
+  const drawn = drawCluster(seed);
+  fc.pre(drawn !== null);
+  const rested = carryOut(drawn, []);
+  const movable = rested.units.filter(({ clone }) => clone === null || clone.meta.promotable);
+  const unit = movable[which % movable.length];
+  const from = unit === undefined ? null : placeOf(unit, rested.nodes);
+  fc.pre(unit !== undefined && from !== null);
+  const others = rested.nodes.filter(({ name }) => name !== from);
+  const to = others[which % others.length];
+  assert(to !== undefined);
+  if (afterMove(rested, unit, to.name, []) !== to.name) return false;
+  assertEquals(afterMove(rested, unit, to.name, picks), to.name, `${unit.name} from ${from}`);
+  return true;
+}
+
+const PICKS = fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 5 });
+const SEEDS = fc.noShrink(fc.integer({ min: 1, max: 2 ** 31 }));
+
+Deno.test("a move that whole plans carry out is carried out step by step, too", () => {
+  let arrived = 0;
+  const options = runs(100);
+  fc.assert(
+    fc.property(SEEDS, fc.nat({ max: 20 }), PICKS, (seed, which, picks) => {
+      if (arrives(seed, which, picks)) arrived += 1;
+    }),
+    options,
+  );
+  assert(arrived >= options.numRuns / 3, `only ${arrived} of ${options.numRuns} moves arrived`);
+});
+
+Deno.test("a move to an online node always arrives if no constraint forbids it", () => {
+  const cluster = readStory([
+    "group web: vip fs nginx prefer n1",
+    "resource db prefer n2",
+    "n1: vip fs nginx",
+    "n2: db",
+    "n3:",
+  ]);
+  for (const unit of cluster.units) {
+    for (const { name } of cluster.nodes) {
+      for (const picks of [[], [0]]) assertEquals(afterMove(cluster, unit, name, picks), name);
+    }
+  }
+});

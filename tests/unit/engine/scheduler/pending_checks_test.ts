@@ -1,0 +1,100 @@
+/** Placement while `ocf:hb:check` has no result yet. */
+import { assert, assertEquals } from "@std/assert";
+import { parseConfig } from "../../../../src/config/mod.ts";
+import { nodeName, resourceId, STOPPED_REPORT } from "../../../../src/model/mod.ts";
+import {
+  firstInput,
+  forecast,
+  schedule,
+  type ScheduleInput,
+} from "../../../../src/engine/scheduler/mod.ts";
+import { DEFAULT_NODE, DEFAULT_PICTURE } from "./default_picture.ts";
+
+/** "booting" means that the virtual IP is not probed either. */
+type Check = "booting" | "unprobed" | "stopped" | "starting" | "0" | "1";
+
+/** The virtual IP prefers n1, and `rule` bans it. */
+function cluster(
+  rule: string,
+  checks: readonly Check[],
+  active: string | null,
+  more = "",
+): ScheduleInput {
+  const { config, problems } = parseConfig(
+    `node = [{ name = "n1" }, { name = "n2" }]
+    link = [{ kind = "bcast", interface = "eth0" }]
+    resource = [
+      { name = "vip", agent = "hb:vip", params = { address = "10.0.0.9/24" }, prefer = ["n1"] },
+      { name = "chk", agent = "ocf:hb:check", params = { command = "true" } },
+    ]
+    location = [{ resource = "vip", rule = "${rule}", score = "-INFINITY" }]
+    [cluster]
+    name = "test"
+    auto_failback = true
+    [[clone]]
+    name = "checks"
+    of = "chk"
+    ${more}`,
+    "",
+  );
+  assert(config !== null, JSON.stringify(problems));
+  const started = { ...STOPPED_REPORT, state: "started" } as const;
+  const reports = {
+    booting: { ...STOPPED_REPORT, state: "unknown" },
+    unprobed: { ...STOPPED_REPORT, state: "unknown" },
+    stopped: STOPPED_REPORT,
+    starting: { ...STOPPED_REPORT, busy: "start" },
+    0: started,
+    1: started,
+  } as const;
+  const nodes = checks.map((check, index) => ({
+    ...DEFAULT_NODE,
+    name: nodeName(`n${index + 1}`),
+    standing: "online" as const,
+    attributes: Object.fromEntries(reports[check] === started ? [["chk", check]] : []),
+    resources: {
+      [resourceId("chk")]: reports[check],
+      [resourceId("vip")]: active === `n${index + 1}`
+        ? started
+        : check === "booting"
+        ? reports.booting
+        : STOPPED_REPORT,
+    },
+  }));
+  const lastHolders = Object.fromEntries(active === null ? [] : [["vip", nodeName(active)]]);
+  return firstInput({ ...DEFAULT_PICTURE, config, nodes, lastHolders });
+}
+
+const vipActions = (...given: Parameters<typeof cluster>): readonly string[] =>
+  schedule(cluster(...given)).actions.filter(({ resource }) => resource === "vip").map(({ id }) =>
+    id
+  );
+
+for (const rule of ["chk eq 0", "chk ne 1"]) {
+  Deno.test(`a virtual IP waits for the first check result: ${rule}`, () => {
+    for (const pending of ["booting", "unprobed", "stopped", "starting"] as const) {
+      for (const active of ["n1", "n2", null]) {
+        assertEquals(vipActions(rule, [pending, "1"], active), [], `${pending}, on ${active}`);
+      }
+    }
+    assertEquals(vipActions(rule, ["1", "1"], "n2"), ["stop vip on n2", "start vip on n1"]);
+    assertEquals(vipActions(rule, ["0", "1"], null), ["start vip on n2"]);
+  });
+
+  Deno.test(`a forecast assumes that a new check passes: ${rule}`, () => {
+    const { outcome } = forecast(cluster(rule, ["stopped", "stopped"], null));
+    assertEquals(outcome.nodes[0]?.resources?.[resourceId("vip")]?.state, "started");
+  });
+}
+
+Deno.test("a virtual IP does not wait for a check that is disabled or depends on it", () => {
+  for (
+    const more of [
+      'target_role = "stopped"',
+      '[[order]]\nfirst = "vip"\nthen = "checks"',
+      '[[colocation]]\nresource = "checks"\nwith = "vip"\nscore = "INFINITY"',
+    ]
+  ) {
+    assertEquals(vipActions("chk eq 0", ["stopped", "stopped"], null, more), ["start vip on n1"]);
+  }
+});

@@ -1,0 +1,57 @@
+/** How each node was judged, as the status tells it. */
+import { assertEquals } from "@std/assert";
+import { schedule } from "../../../../src/engine/scheduler/mod.ts";
+import type { NodeName } from "../../../../src/model/mod.ts";
+import { readStory } from "./story.ts";
+
+Deno.test('a [[location]] named "move" is no move by an operator', () => {
+  const story = readStory(["resource web", "n1: web", "n2:"]);
+  const { placements } = schedule({
+    ...story,
+    config: {
+      ...story.config,
+      locations: [{
+        id: "move",
+        resource: "web",
+        where: { kind: "node", node: "n1" as NodeName, score: 5 },
+        role: null,
+        discovery: "always",
+      }],
+    },
+  });
+  const parts = placements[0]?.candidates.find(({ node }) => node as string === "n1")?.parts;
+  assertEquals(parts?.filter(({ name }) => name === "move"), [{
+    kind: "other",
+    name: "move",
+    score: 5,
+  }]);
+});
+
+Deno.test("an address goes where its interface has a cable, and stays where none has", () => {
+  const story = readStory(["group web: vip nginx", "n1: vip nginx", "n2:"]);
+  const placeWithout = (...cables: readonly string[]) =>
+    schedule({
+      ...story,
+      nodes: story.nodes.map((node) =>
+        cables.includes(node.name) ? { ...node, attributes: { "cable-vip": "out" } } : node
+      ),
+    }).placements[0]?.node as string | null | undefined;
+  assertEquals(placeWithout(), "n1");
+  assertEquals(placeWithout("n1"), "n2");
+  assertEquals(placeWithout("n2"), "n1");
+  assertEquals(placeWithout("n1", "n2"), "n1");
+});
+
+Deno.test("a virtual IP prefers a default route, and a missing route to a missing carrier", () => {
+  const story = readStory(["group web: vip nginx", "n1: vip nginx", "n2:"]);
+  const placeWith = (...attributes: readonly Record<string, string>[]) =>
+    schedule({
+      ...story,
+      nodes: story.nodes.map((node, index) => ({ ...node, attributes: attributes[index] ?? {} })),
+    }).placements[0]?.node as string | null | undefined;
+  const [noRoute, noCarrier] = [{ "route-vip": "out" }, { "cable-vip": "out" }];
+  assertEquals(placeWith(noRoute, {}), "n2");
+  assertEquals(placeWith(noRoute, noRoute), "n1");
+  assertEquals(placeWith(noRoute, noCarrier), "n1");
+  assertEquals(placeWith(noCarrier, noRoute), "n2");
+});

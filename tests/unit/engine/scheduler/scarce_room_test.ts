@@ -1,0 +1,49 @@
+/** Where there is not room for all: a plan that is half done gives the room to the same resource. */
+import { assertEquals } from "@std/assert";
+import { schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { verify } from "./verify.ts";
+import { readStory } from "./story.ts";
+
+/**
+ * There is room for one of `big` and `fresh`. `chat` must not run beside `fresh`, so `fresh` gets its node
+ * first.
+ */
+function crowded(...lines: readonly string[]): ScheduleInput {
+  const story = readStory(["resource chat", "resource big", "resource fresh", ...lines]);
+  const { config } = story;
+  return {
+    ...story,
+    config: {
+      ...config,
+      options: { ...config.options, placementStrategy: "balanced" },
+      nodes: config.nodes.map((node) => ({ ...node, utilization: { cpu: 1 } })),
+      resources: config.resources.map((one) => ({
+        ...one,
+        utilization: { cpu: one.id as string === "chat" ? 0 : 1 },
+      })),
+      colocations: [{
+        id: "apart",
+        resource: "chat",
+        with: "fresh",
+        score: -1_000_000,
+        resourceRole: null,
+        withRole: null,
+        nodeAttribute: "#uname",
+        influence: null,
+      }],
+    },
+  };
+}
+
+const ids = (input: ScheduleInput): readonly string[] => {
+  const transition = schedule(input);
+  assertEquals(verify(transition, input), []);
+  return transition.actions.map(({ id }) => id);
+};
+
+Deno.test("a resource that was stopped to make room does not take the room back", () => {
+  const whole = ids(crowded("n1: chat big"));
+  assertEquals(whole.toSorted(), ["start fresh on n1", "stop big on n1", "stop chat on n1"]);
+  const rest = ids(crowded("n1: big", "last chat n1", "last big n1"));
+  assertEquals(rest.toSorted(), ["start fresh on n1", "stop big on n1"]);
+});

@@ -1,0 +1,330 @@
+/**
+ * A linter for the running cluster's plans. It knows what no plan may say, and nothing of how plans
+ * are made. The simulator and the scheduler's tests check every plan with it.
+ */
+import { instancesOf } from "../../../../src/engine/executor/mod.ts";
+import {
+  INFINITY,
+  isMember,
+  isQuorumBound,
+  metaOf,
+  type NodeName,
+  type NodePicture,
+  overlappingIn,
+  partsOf,
+  type ResourceConfig,
+  type ResourceId,
+  type ResourceMeta,
+  stripNumber,
+  type Unit,
+} from "../../../../src/model/mod.ts";
+import { isActive, lastHolderOf, statusOn } from "../../../../src/engine/scheduler/planner/mod.ts";
+import {
+  type Action,
+  type ActionId,
+  allBefore,
+  type FenceNeed,
+  instancesIn,
+  type ScheduleInput,
+  type Transition,
+} from "../../../../src/engine/scheduler/mod.ts";
+
+/** One sentence for each mistake; none for a good plan. */
+export function verify(transition: Transition, input: ScheduleInput): readonly string[] {
+  const plan = new Plan(transition.actions);
+  return [
+    ...transition.blocked.flatMap(({ reason }) =>
+      reason.kind === "unsafePlan" ? `the final check rejected ${reason.action}` : []
+    ),
+    ...falseCycles(transition, input),
+    ...(plan.byId.size === transition.actions.length ? [] : ["an action is there twice"]),
+    ...transition.actions.flatMap((action) => dangling(action, plan)),
+    ...(isCyclic(plan) ? ["the actions wait for each other in a circle"] : []),
+    ...transition.actions.flatMap((action) => misplaced(action, input)),
+    ...transition.actions.flatMap((action) => secondPlace(action, plan, input)),
+    ...tooMany(transition.actions, input),
+    ...transition.actions.flatMap((action) => besideNothing(action, transition.actions, input)),
+    ...transition.actions.flatMap((action) => tooEarly(action, input)),
+    ...transition.fences.flatMap((fence) => unfounded(fence, plan, input)),
+    ...transition.actions.flatMap((action) => outOfGroupOrder(action, plan, input)),
+    ...transition.actions.flatMap((action) => outOfOrder(action, plan, input)),
+  ];
+}
+
+/** Groups and resources that do not depend on each other always converge. */
+function falseCycles({ blocked }: Transition, { config }: ScheduleInput): readonly string[] {
+  const { clones, colocations, colocationSets, orders, orderSets, options } = config;
+  const ties = [clones, colocations, colocationSets, orders, orderSets];
+  if (ties.some(({ length }) => length > 0) || options.placementStrategy !== "default") return [];
+  return blocked.flatMap(({ unit, reason }) =>
+    reason.kind === "cycle" ? `${unit} is paused for a cycle that cannot exist` : []
+  );
+}
+
+class Plan {
+  readonly byId: ReadonlyMap<ActionId, Action>;
+
+  constructor(readonly actions: readonly Action[]) {
+    this.byId = new Map(actions.map((action) => [action.id, action]));
+  }
+
+  /** All actions that come before it, directly or through others. */
+  before(action: Action): readonly Action[] {
+    return [...allBefore(action, this.byId)].flatMap((id) => this.byId.get(id) ?? []);
+  }
+
+  holds(kind: Action["kind"], resource: string, node: NodeName): boolean {
+    return this.actions.some((one) =>
+      one.kind === kind && one.resource as string === resource && one.node === node
+    );
+  }
+}
+
+const dangling = (action: Action, { byId }: Plan): readonly string[] =>
+  action.after.filter((id) => !byId.has(id)).map((id) => `${action.id} waits for no-one: ${id}`);
+
+function isCyclic({ byId }: Plan): boolean {
+  const left = new Map([...byId.values()].map(({ id, after }) => [id, after.length]));
+  const followers = new Map<ActionId, ActionId[]>();
+  for (const { id, after } of byId.values()) {
+    for (const before of after) followers.set(before, [...followers.get(before) ?? [], id]);
+  }
+  const ready = [...left].flatMap(([id, count]) => count === 0 ? id : []);
+  let done = 0;
+  for (let id = ready.pop(); id !== undefined; id = ready.pop()) {
+    done += 1;
+    for (const follower of followers.get(id) ?? []) {
+      const count = (left.get(follower) ?? 0) - 1;
+      left.set(follower, count);
+      if (count === 0) ready.push(follower);
+    }
+  }
+  return done < byId.size;
+}
+
+const GIVES: ReadonlySet<Action["kind"]> = new Set(["start", "promote", "migrate_from"]);
+
+/** Only a member gets orders, and without quorum nothing begins. */
+function misplaced(action: Action, input: ScheduleInput): readonly string[] {
+  const { nodes, quorum, config } = input;
+  const node = nodes.find(({ name }) => name === action.node);
+  if (node === undefined || !isMember(node)) return [`${action.id}: the node takes no orders`];
+  if (node.standing === "witness") return [`${action.id}: the node is a witness`];
+  if (node.standing === "maintenance") return [`${action.id}: the node is in maintenance`];
+  if (!GIVES.has(action.kind)) return [];
+  if (node.standing !== "online") return [`${action.id}: the node is ${node.standing}`];
+  // With no_quorum = "demote", unpromoted instances of a promotable clone may start.
+  const demoted = config.noQuorum === "demote" && action.kind === "start" &&
+    instancesIn(config).some(({ resource, limit }) =>
+      resource.id === action.resource && limit.promoted > 0
+    );
+  const unasked = metaIn(action.resource, input).requires === "nothing";
+  const fine = quorum || demoted || unasked || !isQuorumBound(config);
+  return fine ? [] : [`${action.id}: there is no quorum`];
+}
+
+const overlaps = (resource: ResourceId, unit: Unit, { config }: ScheduleInput): boolean =>
+  overlappingIn(unit, config).some(({ id }) => id === resource);
+
+/** A start needs the resource off on all other nodes, or a stop of it before. */
+function secondPlace(action: Action, plan: Plan, input: ScheduleInput): readonly string[] {
+  const unit = unitOf(action.resource, input);
+  if (action.kind !== "start" || unit === undefined || unit.clone !== null) return [];
+  const freed = new Set(
+    plan.before(action)
+      .filter(({ kind, resource }) => kind === "stop" && resource === action.resource)
+      .map(({ node }) => node),
+  );
+  const isOverlapping = overlaps(action.resource, unit, input);
+  return input.nodes.flatMap((node) => {
+    if (freed.has(node.name) || node.standing === "unclean") return [];
+    if (isOverlapping && isActive(statusOn(node, { id: action.resource }))) return [];
+    const { state, busy } = statusOn(node, { id: action.resource });
+    if (state === "off" && !busy) return [];
+    const elsewhere = (lastHolderOf(action.resource, input) ?? node.name) !== node.name;
+    if (state === "unknown" && elsewhere) return [];
+    return [`${action.id}: it is ${busy ? "busy" : state} on ${node.name}`];
+  });
+}
+
+/**
+ * A start waits until unclean nodes that may have the resource are fenced, unless `requires` says
+ * otherwise.
+ */
+function tooEarly(action: Action, input: ScheduleInput): readonly string[] {
+  if (!GIVES.has(action.kind) || isUnderWay(action, input)) return [];
+  const { requires } = metaIn(action.resource, input);
+  if (requires === "quorum" || requires === "nothing") return [];
+  const last = lastHolderOf(action.resource, input);
+  const held = requires !== "fencing" && unitOf(action.resource, input)?.clone === null;
+  return input.nodes.flatMap(({ name, standing }) => {
+    if (standing !== "unclean" || (held && last !== undefined && last !== name)) return [];
+    return [`${action.id}: ${name} is to be fenced before`];
+  });
+}
+
+/**
+ * A node is fenced only for a reason and by a partition that may, and nothing begins there before.
+ */
+function unfounded({ node: name }: FenceNeed, plan: Plan, input: ScheduleInput): readonly string[] {
+  const { config, quorum } = input;
+  const node = input.nodes.find((one) => one.name === name);
+  if (node === undefined || !config.fencing.enabled) return [`fence ${name}: nobody may`];
+  const lost = !quorum && config.noQuorum === "fence" && isMember(node);
+  const failed = Object.entries(node.resources ?? {}).some(([id, { state }]) =>
+    (state === "stopFailed" || state === "failed") && metaIn(id, input).managed !== false
+  );
+  const begun = plan.actions.filter(({ kind, node }) => GIVES.has(kind) && node === name);
+  return [
+    ...(node.standing === "unclean" || lost || failed ? [] : [`fence ${name}: for no reason`]),
+    ...(quorum || config.noQuorum === "ignore" || node.standing !== "unclean"
+      ? []
+      : [`fence ${name}: there is no quorum`]),
+    ...begun.map(({ id }) => `${id}: the node is to be fenced`),
+  ];
+}
+
+/** An earlier plan ordered it, for reasons that were good then. */
+const isUnderWay = ({ resource, node, waits }: Action, { nodes }: ScheduleInput): boolean =>
+  waits && nodes.some((one) => one.name === node && statusOn(one, { id: resource }).busy);
+
+/**
+ * A member of a group starts only where the member before it runs, or has been started by the plan.
+ */
+function outOfGroupOrder(action: Action, plan: Plan, input: ScheduleInput): readonly string[] {
+  if (action.kind !== "start" || isUnderWay(action, input)) return [];
+  const unit = unitOf(action.resource, input);
+  const index = unit?.members.findIndex(({ id }) => id === action.resource) ?? 0;
+  const earlier = unit?.members[index - 1];
+  const node = input.nodes.find(({ name }) => name === action.node);
+  if (earlier === undefined || node === undefined || isLeftAlone(earlier, input)) return [];
+  if (unit !== undefined && overlaps(action.resource, unit, input)) return [];
+  return runsOrStarts(earlier, node, action, plan)
+    ? []
+    : [`${action.id}: ${earlier.id} does not run there before`];
+}
+
+/** With a mandatory order, the first resource runs, or is started before. */
+function outOfOrder(action: Action, plan: Plan, input: ScheduleInput): readonly string[] {
+  if (action.kind !== "start" || isUnderWay(action, input)) return [];
+  const unit = unitOf(action.resource, input);
+  return input.config.orders.flatMap((order) => {
+    const first = input.units.find(({ name }) => name as string === order.first);
+    const named = order.then === action.resource as string || order.then === unit?.name;
+    const plain = order.kind === "mandatory" && order.requireAll &&
+      order.firstAction === "start" && order.thenAction === "start";
+    if (!named || !plain || first === undefined || first.clone !== null) return [];
+    const late = first.members.filter((member) =>
+      !isLeftAlone(member, input) &&
+      !input.nodes.some((node) => runsOrStarts(member, node, action, plan))
+    );
+    return late.map(({ id }) => `${action.id}: ${id} (${order.id}) does not run before`);
+  });
+}
+
+/** A resource that is not managed counts as in its right state, as for Pacemaker. */
+const isLeftAlone = ({ id }: ResourceConfig, input: ScheduleInput): boolean =>
+  metaIn(id, input).managed === false;
+
+function metaIn(id: string, { config, wishes }: ScheduleInput): ResourceMeta {
+  const part = partsOf(config).get(stripNumber(id));
+  return part === undefined ? {} : metaOf(part, config.defaults, wishes);
+}
+
+function runsOrStarts(
+  member: ResourceConfig,
+  node: NodePicture,
+  action: Action,
+  plan: Plan,
+): boolean {
+  const { state, busy } = statusOn(node, member);
+  // A resource that has failed and is left alone counts as running.
+  const runs = (state === "on" || state === "failed") && !plan.holds("stop", member.id, node.name);
+  // An action that waits for an operation under way is planned anew after that.
+  return runs || (action.waits && busy) ||
+    plan.before(action).some((before) =>
+      (before.kind === "start" || before.kind === "migrate_from") &&
+      before.resource === member.id && before.node === node.name
+    );
+}
+
+const unitOf = (resource: string, { units }: ScheduleInput): Unit | undefined =>
+  units.find(({ members }) => members.some(({ id }) => id as string === resource));
+
+/** No plan adds an instance, or a promoted one, where there are as many as there may be. */
+const tooMany = (actions: readonly Action[], input: ScheduleInput): readonly string[] =>
+  instancesOf(input.config).flatMap(([{ id }, clone]) => {
+    const end = endOf(id, actions, input);
+    const unit = unitOf(id, input);
+    // One that may overlap is stopped elsewhere once that node takes orders again.
+    if (clone === null && unit !== undefined && overlaps(id, unit, input)) return [];
+    const copies = clone === null || clone.unique ? 1 : clone.max;
+    const promoted = clone?.promoted?.max ?? 0;
+    return [
+      ...(end.started && end.active > copies ? [`${id}: ${end.active} of ${copies}`] : []),
+      ...(end.promoting && end.promoted > promoted
+        ? [`${id}: ${end.promoted} of ${promoted} promoted`]
+        : []),
+    ];
+  });
+
+/** How many instances there are once the plan is done, and whether the plan adds any. */
+function endOf(id: ResourceId, actions: readonly Action[], input: ScheduleInput) {
+  const mine = actions.filter(({ resource }) => resource === id);
+  const does = (node: NodeName, ...kinds: readonly Action["kind"][]) =>
+    mine.some((one) => one.node === node && kinds.includes(one.kind));
+  let [active, promoted] = [0, 0];
+  for (const node of input.nodes) {
+    const { name } = node;
+    const fact = statusOn(node, { id });
+    const starts = does(name, "start", "migrate_from");
+    if (starts || (isActive(fact) && !does(name, "stop", "migrate_to"))) active += 1;
+    const stays = fact.promoted && !does(name, "demote", "stop");
+    if (does(name, "promote") || stays) promoted += 1;
+  }
+  // The next plan judges what still waits. What is under way was judged by an earlier one.
+  const adds = (...kinds: readonly Action["kind"][]) =>
+    mine.some((one) => kinds.includes(one.kind) && !one.waits && !isBegun(one, input));
+  return { active, promoted, started: adds("start", "migrate_from"), promoting: adds("promote") };
+}
+
+/** The member before it runs there already: it completes an instance, and adds none. */
+function isBegun({ resource, node }: Action, { units, nodes }: ScheduleInput): boolean {
+  const unit = units.find((one) => one.members.some(({ id }) => id === resource));
+  const earlier = unit?.members[unit.members.findIndex(({ id }) => id === resource) - 1];
+  const here = nodes.find(({ name }) => name === node);
+  return earlier !== undefined && here !== undefined && isActive(statusOn(here, earlier));
+}
+
+/** A mandatory colocation holds once the plan is done. */
+function besideNothing(
+  { id, kind, resource, node }: Action,
+  actions: readonly Action[],
+  { config, units, nodes }: ScheduleInput,
+): readonly string[] {
+  const unit = units.find(({ members }) => members.some((one) => one.id === resource));
+  const here = nodes.find(({ name }) => name === node);
+  if (kind !== "start" || unit === undefined || unit.clone !== null || here === undefined) {
+    return [];
+  }
+  return config.colocations.flatMap((colocation) => {
+    const other = units.find(({ name }) => name as string === colocation.with);
+    const plain = colocation.resource === unit.name as string && colocation.withRole === null &&
+      colocation.resourceRole === null && colocation.nodeAttribute === "#uname";
+    if (!plain || other === undefined || other.clone !== null) return [];
+    const together = isThere(other, here, actions);
+    if (colocation.score >= INFINITY && !together) return [`${id}: ${other.name} is not there`];
+    if (colocation.score <= -INFINITY && together) return [`${id}: ${other.name} is there`];
+    return [];
+  });
+}
+
+/** The unit's first member runs there once the plan is done, or is left alone there. */
+function isThere({ members }: Unit, node: NodePicture, actions: readonly Action[]): boolean {
+  const first = members[0];
+  if (first === undefined) return false;
+  const does = (kind: Action["kind"]) =>
+    actions.some((one) => one.kind === kind && one.resource === first.id && one.node === node.name);
+  return does("start") || does("migrate_from") ||
+    (isActive(statusOn(node, first)) && !does("stop") && !does("migrate_to"));
+}

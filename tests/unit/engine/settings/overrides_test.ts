@@ -1,0 +1,205 @@
+/** What operators want, as it stands in the settings. */
+import "../../../support/pure.ts";
+import { assertEquals, assertStrictEquals } from "@std/assert";
+import {
+  NO_WISHES,
+  nodeName,
+  resourceId,
+  type Settings,
+  unitName,
+} from "../../../../src/model/mod.ts";
+import {
+  askCleanup,
+  askFence,
+  askMove,
+  confirmOff,
+  describeSetting,
+  dueCleanups,
+  endMove,
+  isInMaintenance,
+  isStandby,
+  type Override,
+  overridesIn,
+  pendingMoves,
+  restartsAt,
+  setNodeFact,
+  setOverride,
+  setProperty,
+  setStandby,
+  setTimeLimit,
+  standbyKey,
+} from "../../../../src/engine/settings/mod.ts";
+
+const N1 = nodeName("n1");
+const N2 = nodeName("n2");
+const WEB = unitName("web");
+const VIP = resourceId("vip");
+const wishing = (settings: Settings, ...wishes: readonly Override[]): Settings =>
+  wishes.reduce((all, wish) => setOverride(all, wish, N1, 5), settings);
+
+Deno.test("standby, and online again", () => {
+  const on = setStandby({}, N2, true, N1, 5);
+  assertEquals([isStandby(on, N1), isStandby(on, N2)], [false, true]);
+  assertEquals(isStandby(setStandby(on, N2, false, N1, 5), N2), false);
+});
+
+Deno.test("a move is pending until it is ended, and leaves nothing behind", () => {
+  const asked = askMove({}, WEB, null, N1, 5);
+  assertEquals(pendingMoves(asked), [{ unit: WEB, to: null }]);
+  const chosen = askMove(asked, WEB, N2, N1, 0);
+  assertEquals(pendingMoves(chosen), [{ unit: WEB, to: N2 }]);
+  assertEquals(pendingMoves(endMove(chosen, WEB, N1, 0)), []);
+});
+
+Deno.test("a clean-up is due once on each node it is meant for", () => {
+  const asked = askCleanup({}, [VIP], N1, N2, 5);
+  assertEquals(dueCleanups(asked, N2, {}), []);
+  const [due] = dueCleanups(asked, N1, {});
+  assertEquals(due?.resource, VIP);
+  const done = { [due!.key]: due!.counter };
+  assertEquals(dueCleanups(asked, N1, done), []);
+  assertEquals(dueCleanups(askCleanup(asked, [VIP], N1, N2, 5), N1, done).length, 1, "once more");
+});
+
+Deno.test("a clean-up of everything everywhere is one setting", () => {
+  const asked = askCleanup({}, null, null, N1, 5);
+  assertEquals(Object.keys(asked).length, 1);
+  assertEquals(dueCleanups(asked, N2, {}).map(({ resource }) => resource), [null]);
+});
+
+Deno.test("each setting can be said, and the end of a move is not worth saying", () => {
+  const said = (settings: ReturnType<typeof askMove>) =>
+    Object.entries(settings).map(([key, { value }]) => describeSetting(key, value));
+  assertEquals(said(setStandby({}, N2, true, N1, 5)), ["n2 is in standby"]);
+  assertEquals(said(setStandby({}, N2, false, N1, 5)), ["n2 is online"]);
+  assertEquals(said(askMove({}, WEB, N2, N1, 5)), ["move web to n2"]);
+  assertEquals(said(askMove({}, WEB, null, N1, 5)), ["move web elsewhere"]);
+  assertEquals(said(endMove({}, WEB, N1, 5)), [null]);
+  assertEquals(said(askCleanup({}, [VIP], N2, N1, 5)), ["cleanup of vip on n2"]);
+  assertEquals(said(askCleanup({}, null, null, N1, 5)), ["cleanup of everything on every node"]);
+  const later = "pinned/web (a setting of a newer hb version) is";
+  assertEquals(describeSetting("pinned/web", "n1"), `${later} n1`);
+  assertEquals(describeSetting("pinned/web", null), `${later} not set`);
+});
+
+Deno.test("each wish is read as it was written, and is gone once it is taken back", () => {
+  const all = wishing(
+    {},
+    { kind: "target", name: "web", value: "stopped" },
+    { kind: "target", name: "db", value: "started" },
+    { kind: "managed", name: "vip", value: false },
+    { kind: "restart", name: "app", value: N2 },
+    { kind: "maintenance", value: true },
+    { kind: "nodeMaintenance", node: N2, value: true },
+  );
+  assertEquals(overridesIn(all), {
+    targetRoles: { web: "stopped", db: "started" },
+    managed: { vip: false },
+    restarting: ["app"],
+    maintenance: true,
+  });
+  assertEquals([isInMaintenance(all, N1), isInMaintenance(all, N2)], [false, true]);
+  assertEquals(restartsAt(all, "app"), N2);
+  const none = wishing(
+    all,
+    { kind: "target", name: "web", value: null },
+    { kind: "target", name: "db", value: null },
+    { kind: "managed", name: "vip", value: null },
+    { kind: "restart", name: "app", value: null },
+    { kind: "maintenance", value: null },
+    { kind: "nodeMaintenance", node: N2, value: null },
+  );
+  assertEquals(overridesIn(none), NO_WISHES);
+  assertEquals(isInMaintenance(none, N2), false);
+});
+
+Deno.test("a repeated command gets a new stamp", () => {
+  assertStrictEquals(wishing({}, { kind: "maintenance", value: null })["maintenance"]?.value, null);
+  const once = wishing({}, { kind: "target", name: "web", value: "stopped" });
+  const twice = wishing(once, { kind: "target", name: "web", value: "stopped" });
+  assertEquals([once, twice].map((one) => one["target/web"]?.stamp.counter), [5, 6]);
+});
+
+Deno.test("what a later hb may write is not understood, and does no harm", () => {
+  const stamp = { counter: 1, by: N1 };
+  const strange = (value: string) => ({ value, stamp });
+  assertEquals(
+    overridesIn({
+      "target/web": strange("promoted"),
+      "managed/web": strange("perhaps"),
+      maintenance: strange("soon"),
+    }),
+    NO_WISHES,
+  );
+});
+
+Deno.test("each wish that lasts can be said", () => {
+  const said = (wish: Override) =>
+    Object.entries(wishing({}, wish)).map(([key, { value }]) => describeSetting(key, value));
+  assertEquals(said({ kind: "target", name: "web", value: "stopped" }), [
+    "web has target role stopped",
+  ]);
+  assertEquals(said({ kind: "managed", name: "web", value: false }), ["web is unmanaged"]);
+  assertEquals(said({ kind: "restart", name: "web", value: "*" }), ["restart web"]);
+  assertEquals(said({ kind: "maintenance", value: true }), ["the cluster is in maintenance"]);
+  assertEquals(said({ kind: "nodeMaintenance", node: N2, value: true }), ["n2 is in maintenance"]);
+  assertEquals(
+    ["target/web", "managed/web", "restart/web", "maintenance", "maintenance/n2"]
+      .map((key) => describeSetting(key, null)),
+    [
+      "web is enabled",
+      "web is managed",
+      null,
+      "cluster maintenance mode follows cluster.toml",
+      "n2 is no longer in maintenance",
+    ],
+  );
+});
+
+Deno.test("keys and values are written as every version of hb reads them", () => {
+  const n1 = { node: N1, generation: 7 };
+  const said = { kind: "attribute", node: N2, name: "a/b", value: "x" } as const;
+  const facts = [
+    setNodeFact({}, said, N1, 5),
+    setNodeFact({}, { ...said, kind: "utilization", name: "cpu", value: "4" }, N1, 5),
+    setProperty({}, "priority", "9", N1, 5),
+  ].map((fact) => fact.ok ? fact.value : {});
+  const written = [
+    setStandby({}, N2, true, N1, 5),
+    askMove({}, WEB, null, N1, 5),
+    askMove({}, WEB, N2, N1, 5),
+    askCleanup({}, [VIP], N2, N1, 5),
+    askCleanup({}, null, null, N1, 5),
+    wishing({}, { kind: "target", name: "web", value: "stopped" }),
+    wishing({}, { kind: "managed", name: "web", value: false }),
+    wishing({}, { kind: "restart", name: "web", value: "*" }),
+    wishing({}, { kind: "maintenance", value: true }),
+    wishing({}, { kind: "nodeMaintenance", node: N2, value: true }),
+    askFence({}, { node: N2, action: "off" }, n1, 5),
+    confirmOff({}, { node: N2, generation: 9 }, n1, 5),
+    setTimeLimit(setStandby({}, N2, true, N1, 5), standbyKey(N2), 60_000, N1, 5),
+    ...facts,
+  ];
+  assertEquals(
+    written.flatMap(Object.entries).map(([key, { value }]) => `${key} = ${value}`),
+    [
+      "standby/n2 = on",
+      "move/web = *",
+      "move/web = n2",
+      "cleanup/vip/n2 = asked",
+      "cleanup/*/* = asked",
+      "target/web = stopped",
+      "managed/web = off",
+      "restart/web = *",
+      "maintenance = on",
+      "maintenance/n2 = on",
+      "fence/n2 = off 7",
+      "confirmed/n2 = 9 7",
+      "standby/n2 = on",
+      "lifetime/standby/n2 = 65000 60000 6",
+      "attribute/n2/a/b = x",
+      "utilization/n2/cpu = 4",
+      "property/priority = 9",
+    ],
+  );
+});

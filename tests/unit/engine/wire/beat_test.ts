@@ -1,0 +1,135 @@
+/** Keepalives that refer to an earlier one: nobody but the codecs sees a difference. */
+import "../../../support/pure.ts";
+import { assert, assertEquals, assertLess } from "@std/assert";
+import fc from "fast-check";
+import { type Keys, linkName, nodeName } from "../../../../src/model/mod.ts";
+import { type Keepalive, LEVELS, MessageCodec } from "../../../../src/engine/wire/mod.ts";
+import { messages } from "./arbitrary_message.ts";
+
+const KEYS: Keys = [{ id: "key", secret: new Uint8Array(32).fill(1) }];
+const [A, B] = [nodeName("a"), nodeName("b")];
+const LINK = linkName("bcast:eth0");
+const RELEASE = { version: "0.1.0", ...LEVELS };
+/** Longer than any keepalive is referred to. */
+const LATER = 6000;
+
+/** a and b. Each knows that the other reads all levels, and b believes a. */
+class Pair {
+  readonly a = new MessageCodec("web", A, 1, KEYS, new Set([B]), RELEASE);
+  readonly b = new MessageCodec("web", B, 1, KEYS, new Set([A]), RELEASE);
+  now = 1000;
+
+  constructor() {
+    this.b.admit(A, 1, 0);
+    this.a.admit(B, 1, 0);
+    const [sample] = fc.sample(keepalives, 1) as [Keepalive];
+    for (const datagram of this.#write(this.b, { ...sample, release: RELEASE })) {
+      this.a.read(datagram, LINK);
+    }
+    assertEquals(this.a.level, LEVELS.highest);
+  }
+
+  say(message: Keepalive): readonly Uint8Array[] {
+    return this.#write(this.a, message);
+  }
+
+  /** What b takes from these datagrams at last. */
+  hear(datagrams: readonly Uint8Array[]) {
+    const read = datagrams.map((datagram) => this.b.read(datagram, LINK)).at(-1);
+    assert(read?.ok && read.value !== null);
+    return read.value;
+  }
+
+  #write(codec: MessageCodec, message: Keepalive): readonly Uint8Array[] {
+    const written = codec.write({ to: null, at: this.now, message }, true);
+    assert(written !== null);
+    return written;
+  }
+}
+
+const keepalives = messages.keepalive.map((message) => ({
+  ...message as Keepalive,
+  release: RELEASE,
+}));
+
+/** The next keepalive of a node at rest. */
+const next = (message: Keepalive, by: number): Keepalive => ({
+  ...message,
+  listening: Math.floor(message.listening) + by,
+  lent: message.lent === null ? null : Math.floor(message.lent / 2),
+  hears: message.hears.map((each) => ({ ...each, seq: Math.max(0, each.seq - by) })),
+});
+
+const lengthOf = (datagrams: readonly Uint8Array[]): number =>
+  datagrams.reduce((sum, { length }) => sum + length, 0);
+
+Deno.test("what is said again is short, and read as if it were whole", () => {
+  fc.assert(fc.property(keepalives, fc.nat({ max: 500 }), (first, by) => {
+    const pair = new Pair();
+    const whole = pair.say(first);
+    assertEquals(pair.hear(whole).message, first);
+    const second = next(first, by);
+    const again = pair.say(second);
+    assertLess(lengthOf(again), lengthOf(whole));
+    assertEquals(pair.hear(again).message, second);
+  }));
+});
+
+Deno.test("news are said as a whole, and so is all from time to time, and where it must be", () => {
+  const [message] = fc.sample(keepalives, 1) as [Keepalive];
+  const pair = new Pair();
+  const whole = lengthOf(pair.say(message));
+  const isShort = (said: Keepalive) => lengthOf(pair.say(said)) < whole / 2;
+  assert(isShort(message));
+  assert(!isShort({ ...message, report: message.report + 1 }));
+  assert(isShort({ ...message, report: message.report + 1 }));
+  pair.now += LATER;
+  assert(!isShort({ ...message, report: message.report + 1 }));
+  const unreferred = pair.a.write({ to: null, at: pair.now, message });
+  assertLess(whole / 2, lengthOf(unreferred ?? []));
+});
+
+Deno.test("a keepalive that was lost is asked for, and then what refers to it is understood", () => {
+  fc.assert(fc.property(keepalives, fc.nat(), (message, lost) => {
+    const pair = new Pair();
+    const whole = pair.say(message);
+    const which = lost % whole.length;
+    for (const datagram of whole.toSpliced(which, 1)) pair.b.read(datagram, LINK);
+    const unclear = pair.hear(pair.say(message));
+    assertEquals([unclear.message, unclear.first], [null, true]);
+    assertEquals(unclear.lacks.length, 1);
+    assertEquals(pair.hear(pair.a.again(unclear.lacks) ?? []).message, message);
+    const clear = pair.hear(pair.say(next(message, 0)));
+    assertEquals([clear.message?.kind, clear.lacks], ["keepalive", []]);
+  }));
+});
+
+Deno.test("a beat that comes late, after a newer keepalive, asks for nothing", () => {
+  const [message] = fc.sample(keepalives, 1) as [Keepalive];
+  const pair = new Pair();
+  pair.hear(pair.say(message));
+  const late = pair.say(message);
+  pair.hear(pair.say({ ...message, report: message.report + 1 }));
+  const { message: said, lacks, first } = pair.hear(late);
+  assertEquals([said, lacks, first], [null, [], true]);
+});
+
+Deno.test("a node that may not read it gets no beat", () => {
+  const [message] = fc.sample(keepalives, 1) as [Keepalive];
+  const pair = new Pair();
+  pair.a.configure(KEYS, new Set([B, nodeName("c")]), false);
+  const [first, second] = [pair.say(message), pair.say(message)];
+  assertEquals(lengthOf(first), lengthOf(second));
+});
+
+Deno.test("a beat can refer to the keepalive that verified its sender", () => {
+  const [message] = fc.sample(keepalives, 1) as [Keepalive];
+  const pair = new Pair();
+  pair.b.begin(2);
+  const proof = pair.say(message).map((datagram) => pair.b.read(datagram, LINK)).at(-1);
+  assert(proof?.ok && proof.value?.proven === false);
+  pair.b.admit(A, 1, proof.value.seq);
+  const { message: said, lacks } = pair.hear(pair.say(message));
+  assert(pair.a.isBeat);
+  assertEquals([said?.kind, lacks], ["keepalive", []]);
+});

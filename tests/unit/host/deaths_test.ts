@@ -1,0 +1,62 @@
+/** The end of processes that are no children of this one. */
+import { assert, assertEquals } from "@std/assert";
+import { libc } from "../../../src/host/system/libc.ts";
+import { Deaths } from "../../../src/host/process/deaths.ts";
+import { until } from "../../../src/cli/demo/lab/mod.ts";
+import { testInOwnProcess } from "../../support/own_process.ts";
+
+const F_DUPFD = 0;
+
+/** The descriptors of this process that stand for processes. */
+const watched = (): readonly number[] =>
+  [...Deno.readDirSync("/proc/self/fd")].flatMap(({ name }) => {
+    try {
+      return Deno.readLinkSync(`/proc/self/fd/${name}`).includes("pidfd") ? Number(name) : [];
+    } catch {
+      return [];
+    }
+  });
+
+testInOwnProcess(
+  import.meta,
+  "an end is told once, and no other file is closed, though a child still holds the descriptor",
+  async () => {
+    const process = new Deno.Command("sleep", { args: ["60"] }).spawn();
+    const deaths = new Deaths();
+    const others = watched();
+    let ended = 0;
+    deaths.watch(process.pid, () => ended += 1);
+    const [own = -1] = watched().filter((fd) => !others.includes(fd));
+    assert(own >= 0);
+    // As a child has it between fork and exec.
+    const held = libc().fcntl(own, F_DUPFD, 0);
+    process.kill("SIGKILL");
+    await process.status;
+    await until("the end is told", 10_000, () => ended > 0);
+    // Now the number is another file's.
+    const next = libc().fcntl(held, F_DUPFD, own);
+    assertEquals(next, own);
+    const more = new Deno.Command("sleep", { args: ["60"] }).spawn();
+    let isOver = false;
+    deaths.watch(more.pid, () => isOver = true);
+    more.kill("SIGKILL");
+    await more.status;
+    await until("the next end is told", 10_000, () => isOver);
+    assertEquals(ended, 1);
+    assert(watched().includes(next), "it was closed");
+    libc().close(next);
+    libc().close(held);
+  },
+  { sanitizeOps: false },
+);
+
+testInOwnProcess(import.meta, "an exit is detected on a kernel without pidfd_open", async () => {
+  const process = new Deno.Command("sleep", { args: ["60"] }).spawn();
+  const others = watched();
+  let hasEnded = false;
+  new Deaths(() => -1).watch(process.pid, () => hasEnded = true);
+  assertEquals([watched(), hasEnded], [others, false]);
+  process.kill("SIGKILL");
+  await process.status;
+  await until("the exit is reported", 30_000, () => hasEnded);
+}, { sanitizeOps: false });

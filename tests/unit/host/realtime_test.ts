@@ -1,0 +1,109 @@
+import { assertEquals } from "@std/assert";
+import { bootId, bootNow } from "../../../src/host/system/clock.ts";
+import { libc } from "../../../src/host/system/libc.ts";
+import { lockableRanges } from "../../../src/host/system/realtime.ts";
+
+/** It stays open until the process ends; opened within a test, it would be taken for a leak. */
+libc();
+
+Deno.test("files, the heap and the stack are locked; V8's own memory and guards are not", () => {
+  const maps = `1000-3000 r-xp 00002000 fe:00 12 /usr/local/bin/hb
+3000-4000 ---p 00000000 fe:00 12 /usr/lib/libc.so.6
+4000-6000 rw-p 00000000 00:00 0
+7000-8000 rw-p 00000000 00:00 0                  [heap]
+7fff00000000-7fff00001000 rw-p 00000000 00:00 0  [stack]
+7fff00002000-7fff00003000 r--p 00000000 00:00 0  [vvar]
+`;
+  assertEquals(lockableRanges(maps), [
+    { start: 0x1000n, end: 0x3000n, file: "/usr/local/bin/hb", offset: 0x2000n },
+    { start: 0x7000n, end: 0x8000n, file: null, offset: 0n },
+    { start: 0x7fff00000000n, end: 0x7fff00001000n, file: null, offset: 0n },
+  ]);
+});
+
+/** Reports the scheduling policies of a process like the daemon, of its threads and of its agents. */
+async function policies(prefix: readonly string[] = []) {
+  const script = `
+    import { becomeRealtime, stayInMemory } from "${
+    import.meta.resolve("../../../src/host/system/realtime.ts")
+  }";
+    import { runProgram } from "${import.meta.resolve("../../../src/host/process/program.ts")}";
+    const readFiles = (length) =>
+      Promise.all(Array.from({ length }, () => Deno.readTextFile("/proc/self/maps")));
+    // The runtime starts worker threads before and after the change.
+    await readFiles(1);
+    const refused = [becomeRealtime() ?? [], stayInMemory()].flat();
+    // A busy host can delay the daemon while the new child already runs.
+    const read = Deno.readTextFileSync;
+    Deno.readTextFileSync = (path) => {
+      if (/^.proc.[0-9]+.stat$/.test(path)) {
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
+      }
+      return read(path);
+    };
+    const looks = "cut -d ' ' -f 41 /proc/$$/stat; cut -d ' ' -f 41 /proc/self/stat";
+    const { output } = await runProgram(
+      { programs: ["/bin/sh"], args: ["-c", looks], env: { PATH: "/bin:/usr/bin" } },
+      { timeout: 10_000 },
+    );
+    await readFiles(20);
+    const threads = [...Deno.readDirSync("/proc/self/task")].map(({ name }) =>
+      Deno.readTextFileSync("/proc/self/task/" + name + "/stat").split(") ")[1].split(" ")[38]);
+    // Memory that V8 gives back is what aborts under mlockall.
+    for (let i = 0; i < 20; i++) new Array(1e6).fill(i).map(String);
+    console.log(JSON.stringify({ refused, threads: [...new Set(threads)], output }));`;
+  const [program = "", ...args] = [...prefix, Deno.execPath(), "eval", "--ext=ts", script];
+  const { stdout } = await new Deno.Command(program, { args }).output();
+  const { refused, threads, output } = JSON.parse(new TextDecoder().decode(stdout));
+  const wasRefused = refused.some((warning: string) =>
+    warning.startsWith("Cannot set real-time priority")
+  );
+  return { wasRefused, threads, agents: output };
+}
+
+Deno.test("all threads get real-time priority, and agents do not", async () => {
+  const { wasRefused, threads, agents } = await policies();
+  assertEquals([threads, agents], [[wasRefused ? "0" : "2"], "0\n0\n"]);
+});
+
+Deno.test("all threads get real-time priority if /proc belongs to another PID namespace", async () => {
+  const { wasRefused } = await policies();
+  const { threads } = await policies(wasRefused ? [] : ["unshare", "--pid", "--fork"]);
+  assertEquals(threads, [wasRefused ? "0" : "2"]);
+});
+
+Deno.test("agents do not keep real-time priority without CAP_SYS_NICE", async () => {
+  // A process that already has the priority may keep it without the capability.
+  const prefix = ["chrt", "--rr", "2", "setpriv", "--bounding-set=-sys_nice"];
+  const { wasRefused } = await policies();
+  assertEquals((await policies(wasRefused ? [] : prefix)).agents, "0\n0\n");
+});
+
+Deno.test("the whole program is in memory, used or not", async () => {
+  const script = `
+    import { readWholeProgram } from "${
+    import.meta.resolve("../../../src/host/system/realtime.ts")
+  }";
+    const missing = () => {
+      const parts = Deno.readTextFileSync("/proc/self/smaps").split(/^(?=[0-9a-f]+-[0-9a-f]+ )/m);
+      const own = parts.filter((part) => part.split("\\n")[0].endsWith(Deno.execPath()));
+      const sum = (what) => own.reduce((kb, part) =>
+        kb + Number(part.match(new RegExp("^" + what + ": +([0-9]+)", "m"))[1]), 0);
+      return sum("Size") - sum("Rss");
+    };
+    const before = missing();
+    await readWholeProgram();
+    console.log(JSON.stringify([before, missing()]));`;
+  const { stdout } = await new Deno.Command(Deno.execPath(), {
+    args: ["eval", "--ext=ts", script],
+  }).output();
+  const [before, after] = JSON.parse(new TextDecoder().decode(stdout));
+  assertEquals([before > 1000, after], [true, 0]);
+});
+
+Deno.test("the boot clock agrees with /proc/uptime and does not step back", () => {
+  const uptime = () => Number(Deno.readTextFileSync("/proc/uptime").split(" ")[0]) * 1000;
+  const [before, now, after] = [uptime(), bootNow(), bootNow()];
+  assertEquals(now >= before - 10 && after >= now && after <= uptime() + 20, true);
+  assertEquals(/^[0-9a-f-]{36}$/.test(bootId()), true);
+});

@@ -1,0 +1,60 @@
+import { assertEquals } from "@std/assert";
+import { priorityOf, WorkQueue } from "../../../src/host/system/work_queue.ts";
+import { instant } from "../../../src/model/mod.ts";
+
+/** A queue with a manual clock, in which each task costs one millisecond. */
+class Fixture {
+  time = 0;
+  readonly done: string[] = [];
+  readonly #sleeping: (() => void)[] = [];
+  readonly queue = new WorkQueue(() => instant(this.time), (resume) => this.#sleeping.push(resume));
+
+  task(name: string): () => Promise<void> {
+    return () => {
+      this.time += 1;
+      this.done.push(name);
+      return Promise.resolve();
+    };
+  }
+
+  /** Returns the tasks of the next turn of the event loop. */
+  async turn(): Promise<readonly string[]> {
+    this.#sleeping.shift()?.();
+    await new Promise((resolve) => setTimeout(resolve, 0));
+    return this.done.splice(0);
+  }
+}
+
+Deno.test("each turn runs one slice, and a stop overtakes all queued work", async () => {
+  const fixture = new Fixture();
+  for (const action of ["monitor", "start"] as const) {
+    for (let at = 0; at < 1000; at++) fixture.queue.add(priorityOf(action), fixture.task(action));
+  }
+  assertEquals(await fixture.turn(), Array(10).fill("start"));
+  fixture.queue.add(priorityOf("stop"), fixture.task("stop"));
+  assertEquals(await fixture.turn(), ["stop", ...Array(9).fill("start")]);
+});
+
+Deno.test("a promise chain cannot extend its slice", async () => {
+  const fixture = new Fixture();
+  void (async () => {
+    for (let at = 0; at < 1000; at++) await fixture.queue.run("change", fixture.task("start"));
+  })();
+  assertEquals((await fixture.turn()).length, 10);
+  assertEquals((await fixture.turn()).length, 10);
+});
+
+for (const stalls of ["a task", "the engine's step"]) {
+  Deno.test(`the engine can cancel a queued start after a stall in ${stalls}`, async () => {
+    const fixture = new Fixture();
+    const lease = new AbortController();
+    fixture.queue.beforeSlice = () => {
+      if (fixture.time > 1000) lease.abort();
+      else if (stalls !== "a task") fixture.time += 5000;
+    };
+    if (stalls === "a task") fixture.queue.add("change", () => fixture.time += 5000);
+    const start = fixture.queue.run("change", fixture.task("start"), lease.signal);
+    assertEquals([...await fixture.turn(), ...await fixture.turn()], []);
+    assertEquals(await start, null);
+  });
+}

@@ -1,0 +1,79 @@
+/** Nothing of an old file is lost: every line is carried over, or something is said of it. */
+import { assert, assertEquals } from "@std/assert";
+import fc from "fast-check";
+import { parseConfig } from "../../../../src/config/mod.ts";
+import { type Conversion, convert, type OldFile } from "../../../../src/interop/convert/mod.ts";
+import { DIRECTIVES } from "../../../../src/interop/convert/heartbeat/ha_cf.ts";
+import { mutated, runs } from "../../../support/fuzz.ts";
+
+const FOLDER = new URL("../../../golden/convert/", import.meta.url);
+
+/** The old files of the goldens. */
+const sets = [...Deno.readDirSync(FOLDER)].map(({ name }): readonly OldFile[] => {
+  const [, ...parts] = Deno.readTextFileSync(new URL(name, FOLDER)).split(/^=== (.+)\n/m);
+  return parts.flatMap((title, at) =>
+    at % 2 === 0 && /^(ha\.cf|haresources|authkeys)$/.test(title)
+      ? [{ name: title, text: parts[at + 1] ?? "" }]
+      : []
+  );
+});
+
+const converted = (files: readonly OldFile[]): Conversion =>
+  convert(files, (count) => new Uint8Array(count).fill(7), null);
+
+/** Lines that say something, and of which neither the new file nor a remark does, as `ha.cf:12`. */
+function lost(files: readonly OldFile[], { config, remarks }: Conversion): readonly string[] {
+  const told = new Set([
+    ...[...config.matchAll(/\b(ha\.cf|haresources|authkeys):\d+/g)].map(([place]) => place),
+    ...remarks.map(({ statement: { file, line } }) => `${file}:${line}`),
+  ]);
+  return files.flatMap(({ name, text }) =>
+    text.split("\n").flatMap((line, index) => {
+      const place = `${name}:${index + 1}`;
+      return /^\s*[^\s#\\]/.test(line) && !told.has(place) ? [place] : [];
+    })
+  );
+}
+
+const unknown = ({ remarks }: Conversion) =>
+  remarks.filter(({ text }) => text.startsWith("hb convert does not recognize"));
+
+Deno.test("every line of every configuration is found again", () => {
+  assertEquals(sets.flatMap((files) => lost(files, converted(files))), []);
+});
+
+Deno.test("of every directive that Heartbeat knows something of its own is said", () => {
+  for (const name of DIRECTIVES) {
+    for (const value of ["1", "on", "eth0 10.0.0.1", "/dev/x", "a b c d e"]) {
+      const files = [{ name: "ha.cf", text: `node n1 n2\nbcast eth9\n${name} ${value}\n` }];
+      const made = converted(files);
+      assertEquals([lost(files, made), unknown(made)], [[], []], `${name} ${value}`);
+    }
+  }
+});
+
+Deno.test("any text is converted, and its lines are found again", () => {
+  const anyFiles = fc.constantFrom(...sets).chain((files) =>
+    fc.tuple(
+      ...files.map(({ name, text }) =>
+        mutated(text).map((other) => ({ name, text: other.toWellFormed() }))
+      ),
+    )
+  );
+  let good = 0;
+  fc.assert(
+    fc.property(anyFiles, (files) => {
+      const made = converted(files);
+      assertEquals([lost(files, made), unknown(made)], [[], []]);
+      const { problems, config } = parseConfig(made.config, "cluster.toml");
+      // What comes from old files cannot leave its comment or its quotes.
+      const broken = problems.filter(({ message }) =>
+        /Cannot read|no such (key|table)/.test(message)
+      );
+      assertEquals(broken, []);
+      good += config === null ? 0 : 1;
+    }),
+    runs(300),
+  );
+  assert(good > 0);
+});

@@ -1,0 +1,156 @@
+/** Converted checks, judged by the scheduler's placement and by real processes. */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { parseConfig } from "../../../../src/config/mod.ts";
+import { Draft } from "../../../../src/interop/convert/draft.ts";
+import { convertKeepalived } from "../../../../src/interop/convert/keepalived/keepalived.ts";
+import { Account } from "../../../../src/interop/convert/statement.ts";
+import { STOPPED_REPORT } from "../../../../src/model/mod.ts";
+import { firstInput, forecast } from "../../../../src/engine/scheduler/mod.ts";
+import { DEFAULT_NODE, DEFAULT_PICTURE } from "../../engine/scheduler/default_picture.ts";
+
+/** Converts hosts a (priority 110) and b (100), which track the check c. A comma ends a line. */
+function converted(kind: string, definition: string, onB = definition) {
+  const files = [["a", 110, definition], ["b", 100, onB]].map(([host, priority, text]) => ({
+    name: `${host}/keepalived.conf`,
+    text: (`${text}, vrrp_instance V { interface eth0, virtual_router_id 1, priority ${priority},` +
+      `virtual_ipaddress { 10.0.0.9/24 }, track_${kind} { c } }`).replaceAll(",", "\n"),
+  }));
+  const account = new Account();
+  const draft = new Draft(account);
+  convertKeepalived({ files, draft, account, randomBytes: (count) => new Uint8Array(count) });
+  const { config, problems } = parseConfig(draft.lines.join("\n"), "");
+  assert(config !== null, JSON.stringify(problems));
+  const activeAfter = (active: string, values: Readonly<Record<string, number>>): string => {
+    const nodes = config.nodes.map(({ name }) => ({
+      ...DEFAULT_NODE,
+      name,
+      standing: "online" as const,
+      attributes: Object.fromEntries(name in values ? [["c", String(values[name])]] : []),
+      resources: {
+        c: { ...STOPPED_REPORT, state: "started" },
+        V: { ...STOPPED_REPORT, state: name === active ? "started" : "stopped" },
+      } as const,
+    }));
+    return forecast(firstInput({ ...DEFAULT_PICTURE, config, nodes })).outcome.nodes
+      .filter(({ resources }) =>
+        Object.entries(resources ?? {}).some(([id, { state }]) => id === "V" && state === "started")
+      )
+      .map(({ name }) => name).join();
+  };
+  return {
+    activeAfter,
+    params: config.resources.filter(({ agent }) => agent.type === "check").map((one) => one.params),
+    remarks: account.remarks.filter(({ fate }) => fate === "left" || fate === "refused").map((
+      { text },
+    ) => text).join("\n"),
+  };
+}
+
+const script = (more = ""): string => `vrrp_script c { script /bin/true, ${more} }`;
+
+Deno.test("a missing result counts against a node", () => {
+  for (const weight of ["", "weight 20", "weight -20"]) {
+    const { activeAfter, remarks } = converted("script", script(weight));
+    assertEquals([activeAfter("b", { b: 1 }), activeAfter("b", { a: 1, b: 1 }), remarks], [
+      "b",
+      "a",
+      "",
+    ]);
+  }
+});
+
+Deno.test("reverse makes a success count against a node", () => {
+  for (const weight of [0, 20, -20]) {
+    const { activeAfter, params } = converted("script", script(`weight ${weight} reverse`));
+    assertEquals([activeAfter("a", { a: 1, b: 0 }), params[0]?.["warn"]], ["b", "false"]);
+  }
+});
+
+Deno.test("priorities stay between 1 and 254, and a tie moves nothing", () => {
+  assertEquals(converted("script", script("weight -200")).activeAfter("b", { a: 0, b: 0 }), "b");
+  assertEquals(converted("script", script("weight 200")).activeAfter("b", { a: 1, b: 1 }), "b");
+});
+
+Deno.test("each host keeps its own weight and command", () => {
+  const { activeAfter } = converted("script", script("weight 5"), script("weight 50"));
+  assertEquals(activeAfter("a", { a: 1, b: 1 }), "b");
+  const { params } = converted("script", script(), "vrrp_script c { script /bin/false }");
+  assertEquals(params, [{ command: "/bin/true", default_user: "keepalived_script" }, {
+    command: "/bin/false",
+    default_user: "keepalived_script",
+  }]);
+});
+
+Deno.test("a tracked file adds to the priority, and only a fault bans the node", () => {
+  const { activeAfter, params } = converted("file", "track_file c { file /f, init_file 2 }");
+  assertEquals(params, [{ file: "/f", init_file: "2", weight: "1" }]);
+  assertEquals(activeAfter("a", { a: 0, b: 100 }), "a");
+  assertEquals(activeAfter("a", { a: 0, b: 110 }), "b");
+  assertEquals(activeAfter("a", { a: -2540, b: -2530 }), "b");
+  assertEquals(activeAfter("a", { a: -2540 }), "");
+});
+
+Deno.test("script_user is the default user of a script", () => {
+  const user = (more: string) =>
+    converted("script", `global_defs { script_user nobody }, ${script(more)}`).params[0]?.["user"];
+  assertEquals([user(""), user("user web")], ["nobody", "web"]);
+});
+
+Deno.test("checks that would not work are reported", () => {
+  const remarks = (text: string): string => converted("script", text).remarks;
+  assertStringIncludes(remarks(script("weight -10")), "can never cause a failover");
+  assertEquals(remarks(script("weight -11")), "");
+  assertStringIncludes(remarks('vrrp_script c { script "systemctl stop keepalived" }'), "exit 1");
+  assertEquals(remarks('vrrp_script c { script "killall -0 keepalived" }'), "");
+  assertStringIncludes(remarks('vrrp_script c { script "curl x/?a&b" }'), "shell");
+  const group = (more: string) =>
+    `${script("weight 20")}, vrrp_sync_group G { group { V }, ${more} }`;
+  assertStringIncludes(remarks(group("")), "ignores a weighted check");
+  assertEquals(remarks(group("sync_group_tracking_weight")), "");
+});
+
+Deno.test("a sync group ignores a tracked file unless its weight is 0 or 1", () => {
+  for (const weight of [0, 1, 2, -1]) {
+    const text =
+      `track_file c { file /run/c, weight ${weight} }, vrrp_sync_group G { group { V } }`;
+    const { params, remarks } = converted("file", text);
+    const expected = weight === 0 || weight === 1 ? [1, false] : [0, true];
+    assertEquals([params.length, remarks.includes("ignores a weighted check")], expected, text);
+  }
+});
+
+Deno.test("a process without a weight is required, and its delay is kept", () => {
+  const { activeAfter, params } = converted(
+    "process",
+    "vrrp_track_process c { process x, terminate_delay 2 }",
+  );
+  assertEquals([activeAfter("a", { a: 0, b: 1 }), params[0]?.["fall"]], ["b", "3"]);
+});
+
+Deno.test("a process check matches arguments as keepalived does", async () => {
+  const argument = `900.${Deno.pid}0`;
+  const child = new Deno.Command("/bin/sleep", { args: [`${argument}1`, "60"] }).spawn();
+  const passes = async (text: string): Promise<boolean> => {
+    const [params] = converted("process", `vrrp_track_process c { process sleep ${text} }`).params;
+    const args = ["-c", params?.["command"] ?? ""];
+    return (await new Deno.Command("/bin/sh", { args }).output()).success;
+  };
+  try {
+    while (!(await Deno.readTextFile(`/proc/${child.pid}/cmdline`)).includes(argument));
+    for (
+      const [text, expected] of [
+        [`${argument}1 60`, true],
+        [`${argument}1`, false],
+        [`${argument}1, param_match partial`, true],
+        [`${argument}, param_match partial`, false],
+        [`${argument}, param_match initial`, true],
+        [`${argument}, quorum_max 1`, false],
+        [`${argument}, quorum_max 0`, true],
+        [", full_command", true],
+      ] as const
+    ) assertEquals(await passes(text), expected, text);
+  } finally {
+    child.kill();
+    await child.status;
+  }
+});

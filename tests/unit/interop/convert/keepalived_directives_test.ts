@@ -1,0 +1,218 @@
+/** Every keepalived directive is converted, reported, or known to have no effect. */
+import "../../../support/pure.ts";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { parseConfig } from "../../../../src/config/mod.ts";
+import { convert } from "../../../../src/interop/convert/mod.ts";
+import { KEYWORDS } from "./keepalived_keywords.ts";
+
+type Section = keyof typeof KEYWORDS;
+type Additions = Partial<Record<Section | "vip" | "nic", string>>;
+
+const fileOf = (more: Additions, priority: number): string =>
+  `global_defs {
+  router_id lb
+  ${more.global_defs ?? ""}
+}
+${more.top ?? ""}
+vrrp_sync_group G {
+  group { V }
+  ${more.vrrp_sync_group ?? ""}
+}
+vrrp_instance V {
+  interface ${more.nic ?? "eth0"}
+  priority ${priority}
+  virtual_ipaddress {
+    ${more.vip ?? "2001:db8::80/64"} ${more.address ?? ""}
+  }
+  ${more.vrrp_instance ?? ""}
+}`;
+
+function converted(first: Additions, second: Additions = first, ...others: readonly Additions[]) {
+  const files = [first, second, ...others].map((more, index) => ({
+    name: `n${index + 1}/keepalived.conf`,
+    text: fileOf(more, 150 - index),
+  }));
+  const made = convert(files, (count) => new Uint8Array(count), null);
+  const reported = made.remarks.filter(({ fate }) => fate === "left" || fate === "refused");
+  const problems = [...reported.map(({ text }) => text), ...made.open];
+  const { config } = parseConfig(made.config, "");
+  assert(config !== null || problems.length > 0, "hb rejects a conversion without problems");
+  return { config, problems, attachments: made.attachments };
+}
+
+function complete(...hosts: Parameters<typeof converted>) {
+  const { config, problems, attachments } = converted(...hosts);
+  assertEquals(problems, []);
+  assert(config !== null);
+  return { ...config, attachments };
+}
+
+/** Keep docs/from-keepalived.md in agreement with this list. */
+const NO_EFFECT: readonly RegExp[] = [
+  // keepalived's own processes, files and buffers.
+  /process_names?$|_(no_swap|cpu_affinity|rlimit_rttime)$|_bufs?_|_bufs$|auto_priority/,
+  /^(vrrp|checker|bfd)_(rt_)?priority$|^reload_(check_config|repeat|file)$|^linkbeat_/,
+  /^(instance|use_pid_dir|child_wait_time|tmp_config_directory|config_save_dir|random_seed)$/,
+  /^(include_check|data_use_instance|router_id|debug)$/,
+  // The VRRP wire protocol.
+  /mcast_|version$|check_unicast_src$|skip_check_adv_addr$|_prio_(no|send)_advert$/,
+  /^(authentication|native_ipv6|unicast_ttl|old_unicast_checksum|log_unknown_vrids)$/,
+  // hb does the equivalent by default.
+  /garp_.*repeat$|^(vrrp_min_garp|accept|preempt|promote_secondaries|dynamic_interfaces|state)$/,
+  /^(enable_script_security|global_tracking)$/,
+  // These act only through another directive, which is converted or reported.
+  /email|^smtp_(server|helo_name|connect_timeout|alert_checker)$|_script_timeout$|^vmac_/,
+  /^(nftables(_priority|_counters|_ifindex)?|vrrp_iptables|vrrp_ipsets|default_interface)$/,
+  /^(snmp_socket|dbus_service_name|fifo_write_vrrp_states_on_reload|script_user|unicast_src_ip)$/,
+  /^(checker_log_all_failures|rs_init_notifies|SSL|track_group|sync_group_tracking_weight)$/,
+  /^(vrrp_script|vrrp_track_process|(vrrp_)?track_file|bfd_instance)$/,
+];
+
+for (const section of Object.keys(KEYWORDS) as Section[]) {
+  Deno.test(`no keyword in ${section} is dropped silently`, () => {
+    const baseline = JSON.stringify(converted({}));
+    assertEquals(converted({}).problems, []);
+    const dropped = [...KEYWORDS[section].trim().split(/\s+/), "unknown_keyword"]
+      .filter((keyword) => !NO_EFFECT.some((pattern) => pattern.test(keyword)))
+      .flatMap((keyword) => [keyword, `${keyword} 7`, `${keyword} { 192.0.2.7 }`])
+      .filter((line) => JSON.stringify(converted({ [section]: line })) === baseline);
+    assertEquals(dropped, []);
+  });
+}
+
+Deno.test("no keyword of a tracked check is dropped silently", () => {
+  const kinds = [
+    ["vrrp_script", "track_script", "script /x", "interval timeout weight rise fall user"],
+    [
+      "vrrp_track_process",
+      "track_process",
+      "process x",
+      "param_match weight quorum quorum_max fork_delay terminate_delay delay full_command",
+    ],
+    ["track_file", "track_file", "file /x\nweight 0", "weight init_file"],
+  ] as const;
+  const dropped = kinds.flatMap(([block, tracker, subject, keywords]) => {
+    const resultOf = (line: string): string =>
+      JSON.stringify(converted({
+        top: `${block} c {\n${subject}\n${line}\n}`,
+        vrrp_sync_group: `sync_group_tracking_weight\n${tracker} { c }`,
+      }));
+    return [...keywords.split(" "), "unknown_keyword"]
+      .filter((keyword) => resultOf(`${keyword} 7`) === resultOf(""));
+  });
+  assertEquals(dropped, []);
+});
+
+Deno.test("misplaced lines, extra words and differences between hosts are reported", () => {
+  const cases: readonly Parameters<typeof converted>[] = [
+    [{ top: "virtual_routes { 192.0.2.0/24 dev eth0 }" }],
+    [{ vrrp_sync_group: "virtual_ipaddress { 192.0.2.7 }" }],
+    [{ vrrp_instance: "state BACKUP nopreempt" }],
+    [{ vrrp_instance: 'notify_master "/bin/echo up > /run/state"' }],
+    [{ vip: "192.0.2.7/24 brd 192.0.2.127" }],
+    [{ vip: "192.0.2.7/24" }, { vip: "192.0.2.7/25" }],
+    [{ address: "preferred_lft 0" }, {}],
+  ];
+  assertEquals(cases.filter((hosts) => converted(...hosts).problems.length === 0), []);
+  complete({
+    vip: "192.0.2.7/25 brd 192.0.2.127",
+    vrrp_instance: "smtp_alert off\npreempt_delay 0",
+  });
+});
+
+Deno.test("unicast peers may have a prefix length or be IPv6", () => {
+  const addresses = (one: string, other: string) => {
+    const peer = (own: string, remote: string) => ({
+      vrrp_instance: `unicast_src_ip ${own}\nunicast_peer { ${remote.toUpperCase()} }`,
+    });
+    const [link] = complete(peer(one, other), peer(other, one)).links;
+    return link?.kind === "ucast" ? Object.values(link.addresses) : [];
+  };
+  assertEquals(addresses("192.0.2.1/24", "192.0.2.2/24"), ["192.0.2.1", "192.0.2.2"]);
+  assertEquals(addresses("2001:db8::1", "2001:db8:0::2"), ["2001:db8::1", "2001:db8::2"]);
+});
+
+Deno.test("three hosts need no majority, as in VRRP", () => {
+  assertEquals([complete({}).noQuorum, complete({}, {}, {}).noQuorum], ["stop", "ignore"]);
+});
+
+Deno.test("address lifetimes, ARP refresh and per-host interfaces are converted", () => {
+  const shared = { vip: "2001:db8::80", global_defs: "vrrp_garp_master_refresh 9" };
+  const { resources, links } = complete(shared, { ...shared, nic: "ens192" });
+  assertEquals(resources[0]?.params, {
+    address: "2001:db8::80/128",
+    interfaces: "n1=eth0 n2=ens192",
+    preferred_lft: "0",
+    garp_refresh: "9s",
+  });
+  assertStringIncludes(JSON.stringify(links), '{"n1":"eth0","n2":"ens192"}');
+  const own = {
+    ...shared,
+    address: "preferred_lft forever",
+    vrrp_instance: "garp_master_refresh 0",
+  };
+  const params = complete(own).resources[0]?.params;
+  assertEquals([params?.["preferred_lft"], params?.["garp_refresh"]], ["forever", "off"]);
+});
+
+Deno.test("notify scripts keep their order, arguments, user and hosts", () => {
+  const shared = { global_defs: "script_user nobody", vrrp_sync_group: "notify /g" };
+  const { notifyScripts } = complete(
+    { ...shared, vrrp_instance: `notify "/any x"\nnotify_master "/m 'a  b'" daemon adm` },
+    { ...shared, vrrp_instance: 'notify "/any x"' },
+  );
+  assertEquals(
+    notifyScripts.map((each) => [each.command, each.user, each.group, each.nodes, each.priority]),
+    [
+      [["/m", "a  b"], "daemon", "adm", ["n1"], {}],
+      [["/any", "x", "INSTANCE", "V"], "nobody", null, [], { n1: 150, n2: 149 }],
+      [["/g", "GROUP", "G"], "nobody", null, [], {}],
+    ],
+  );
+  assertEquals(notifyScripts[0]?.on, ["MASTER"]);
+  assertEquals(notifyScripts.map(({ appendState }) => appendState), [false, true, true]);
+});
+
+Deno.test("virtual servers are copied unchanged to a file that a clone runs", () => {
+  const server = (port: number): string =>
+    `virtual_server 192.0.2.80 80 {\n real_server 192.0.2.3 ${port} {\n  regex "a{2} #"\n }\n}`;
+  const { attachments: [file, unit], clones, colocations } = complete({
+    top: server(80),
+    global_defs: "lvs_flush\nvrrp_version 3",
+  });
+  assertStringIncludes(file?.text ?? "", `  lvs_flush\n}\n${server(80)}\n`);
+  assertEquals(file?.text.includes("vrrp"), false);
+  assertStringIncludes(unit?.text ?? "", `--check --use-file=${file?.path}`);
+  assertEquals(colocations.map((each) => [each.resource, each.with]), [["G", clones[0]?.name]]);
+  const [differing] = complete({ top: server(81) }, { top: server(82) }).attachments;
+  assertStringIncludes(differing?.text ?? "", "@n2  real_server 192.0.2.3 82 {");
+});
+
+Deno.test("preempt_delay becomes failback_delay, unless keepalived ignores it", () => {
+  const delayOf = (lines: string) => complete({ vrrp_instance: lines }).failbackDelay;
+  assertEquals(delayOf("preempt_delay 300"), 300_000);
+  assertEquals(delayOf("state MASTER\npreempt_delay 300"), null);
+  assertEquals(delayOf("nopreempt\npreempt_delay 300"), null);
+  for (const preferred of ["preempt_delay 5", ""]) {
+    const { config, problems } = converted({ vrrp_instance: preferred }, {
+      vrrp_instance: "preempt_delay 9",
+    });
+    assertEquals(config?.failbackDelay, 9000);
+    assertStringIncludes(problems.join(), "one failback_delay for all resources");
+  }
+});
+
+Deno.test("virtual_routes and garp_master_delay become parameters of hb:vip", () => {
+  const { resources } = complete({
+    vip: "192.0.2.7/24\n192.0.2.8/24",
+    global_defs: "vrrp_garp_master_delay 10",
+    vrrp_instance:
+      "virtual_routes {\nsrc 192.0.2.8 to 10.1.0.0/16 gw 192.0.2.1\nblackhole 10.2.0.0/16\n}",
+  });
+  assertEquals(resources.map(({ params }) => [params["garp_delay"], params["routes"]]), [
+    ["10s", undefined],
+    ["10s", "src 192.0.2.8 to 10.1.0.0/16 via 192.0.2.1, blackhole 10.2.0.0/16"],
+  ]);
+  const { problems } = converted({ vrrp_instance: "virtual_routes { 10.1.0.0/16 mtu 1400 }" });
+  assertStringIncludes(problems.join(), "hb does not support mtu");
+});

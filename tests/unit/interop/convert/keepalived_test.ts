@@ -1,0 +1,288 @@
+/** keepalived.conf as hb takes it: what the new file says, and that each line has its fate. */
+import "../../../support/pure.ts";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import fc from "fast-check";
+import { parseConfig } from "../../../../src/config/mod.ts";
+import { Draft } from "../../../../src/interop/convert/draft.ts";
+import { convertKeepalived } from "../../../../src/interop/convert/keepalived/keepalived.ts";
+import { Account } from "../../../../src/interop/convert/statement.ts";
+import type { Host } from "../../../../src/interop/convert/task.ts";
+import type { ClusterConfig } from "../../../../src/model/mod.ts";
+import { mutated, runs } from "../../../support/fuzz.ts";
+
+const FOLDER = new URL("../../../golden/convert/", import.meta.url);
+
+/** The old files of keepalived's goldens. */
+const SOURCES = [...Deno.readDirSync(FOLDER)].map(({ name }) => name).toSorted()
+  .filter((name) => name.startsWith("keepalived"))
+  .flatMap((name) =>
+    [...Deno.readTextFileSync(new URL(name, FOLDER)).matchAll(/^=== .*\.conf\n([^]*?)(?=^=== )/gm)]
+      .map(([, text = ""]) => text)
+  );
+
+interface Converted {
+  readonly account: Account;
+  readonly toml: string;
+  readonly errors: readonly string[];
+  readonly config: ClusterConfig | null;
+}
+
+/** @param texts by the files' names. */
+function converted(texts: Readonly<Record<string, string>>, here: Host | null = null): Converted {
+  const account = new Account();
+  const draft = new Draft(account);
+  const files = Object.entries(texts).map(([name, text]) => ({ name, text }));
+  const task = { files, draft, account, randomBytes: (count: number) => new Uint8Array(count) };
+  convertKeepalived(task, here);
+  const toml = draft.lines.join("\n");
+  const { config, problems } = parseConfig(toml, "");
+  const errors = problems.filter(({ severity }) => severity === "error");
+  return { account, toml, errors: errors.map(({ message }) => message), config };
+}
+
+/** Two hosts that differ by state and priority; `more` is in both instances. */
+function pair(more: string, outside = ""): Converted {
+  const host = (state: string, priority: number) =>
+    `${outside}
+    vrrp_instance VI_1 {
+      state ${state}
+      interface eth0
+      virtual_router_id 51
+      priority ${priority}
+      virtual_ipaddress { 10.0.0.100/24 }
+      ${more}
+    }`;
+  return converted({
+    "lb1/keepalived.conf": host("MASTER", 101),
+    "lb2/keepalived.conf": host("BACKUP", 90),
+  });
+}
+
+const toldOf = ({ account }: Converted, fate: string): readonly string[] =>
+  account.remarks.filter((remark) => remark.fate === fate)
+    .map(({ statement, text }) => `${statement.line}: ${statement.text}: ${text}`);
+
+Deno.test("two hosts' files are one cluster: names, best node, times, way back", () => {
+  const { config, errors } = pair("advert_int 2");
+  assertEquals(errors, []);
+  assertEquals(config?.nodes.map(({ name }) => name as string), ["lb1", "lb2"]);
+  assertEquals([config?.keepalive, config?.deadtime, config?.autoFailback], [2000, 8000, true]);
+  assertEquals(config?.links.map(({ kind }) => kind), ["bcast"]);
+  const [vip] = config?.resources ?? [];
+  assertEquals([vip?.id as string, vip?.prefer.join()], ["VI_1", "lb1"]);
+  assertEquals(vip?.params, { address: "10.0.0.100/24", interface: "eth0" });
+});
+
+Deno.test("hosts are named by what tells their paths apart", () => {
+  const names = (...paths: readonly string[]) =>
+    converted(Object.fromEntries(paths.map((path) => [path, SOURCES[1] ?? ""])))
+      .toml.match(/(?<=\[\[node\]\]\n(?:#.*\n)*name = ").*(?=")/g);
+  assertEquals(names("a.conf", "b.conf"), ["a", "b"]);
+  assertEquals(names("/x/lb1/etc/keepalived.conf", "/x/lb2/etc/keepalived.conf"), ["lb1", "lb2"]);
+  assertEquals(names("keepalived-lb1.conf", "keepalived-lb2.conf"), ["lb1", "lb2"]);
+  assertEquals(names("keepalived.conf.lb1", "keepalived.conf.lb2"), ["lb1", "lb2"]);
+  assertEquals(names("keepalived.conf"), ["<this host>", "<other host>"]);
+});
+
+Deno.test("the host that it is made on knows its own file", () => {
+  const here = (address: string): Host => ({
+    hostname: "lb7",
+    interfaces: [{ name: "eth0", up: true, broadcast: true, addresses: [`${address}/24`] }],
+    fileExists: () => false,
+    commandPath: () => null,
+  });
+  const first = (name: string, address: string) =>
+    converted({ [name]: `${SOURCES[0]}` }, here(address)).toml.match(/name = "(<?[^v].*)"/)?.[1];
+  // This one speaks from 192.0.2.1.
+  assertEquals(first("keepalived.conf", "192.0.2.1"), "lb7");
+  assertEquals(first("/etc/keepalived/keepalived.conf", "192.0.2.2"), "<this host>");
+});
+
+Deno.test("whose address is whose follows from who speaks to whom", () => {
+  const file = (own: string, ...peers: readonly string[]) =>
+    `vrrp_instance V {
+    interface eth0
+    virtual_router_id 1
+    ${own}
+    unicast_peer {
+      ${peers.join("\n")}
+    }
+    virtual_ipaddress { 10.0.0.100 }
+  }`;
+  const addresses = (texts: Readonly<Record<string, string>>) =>
+    converted(texts).toml.match(/(?<=addresses = ).*/)?.[0];
+  const [a, b, c] = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
+  assertEquals(
+    addresses({ a: file(`unicast_src_ip ${a}`, b), b: file("", a) }),
+    `{ a = "${a}", b = "${b}" }`,
+  );
+  assertEquals(
+    addresses({ a: file("", b, c), b: file("", a, c), c: file("", a, b) }),
+    `{ a = "${a}", b = "${b}", c = "${c}" }`,
+  );
+  assertEquals(
+    addresses({ "keepalived.conf": file("", b) }),
+    `{ "<this host>" = "<its address>", "<other host>" = "${b}" }`,
+  );
+});
+
+Deno.test("what no file says is a gap, and hb check points at it", () => {
+  const { errors } = converted({ "keepalived.conf": SOURCES[0] ?? "" });
+  assertEquals(
+    errors.length > 0 && errors.every((each) => each.includes("is a placeholder")),
+    true,
+  );
+});
+
+Deno.test("a check without a weight takes the address away, one with a weight takes it off", () => {
+  const script = (weight: string) =>
+    `vrrp_script chk { script "killall -0 haproxy"
+    interval 2
+    fall 3
+    ${weight}
+  }`;
+  const locations = (weight: string) =>
+    pair("track_script { chk }", script(weight)).config?.locations
+      .filter(({ id }) => id !== "VI_1-requires-carrier")
+      .map(({ where }) => where.kind === "node" ? `${where.node} ${where.score}` : where.score);
+  assertEquals(locations(""), [-1_000_000]);
+  assertEquals(locations("weight -20"), ["lb1 1010", "lb2 900", -200]);
+  assertEquals(locations("weight 20"), ["lb1 1010", "lb2 900", 200]);
+  const check = pair("track_script { chk }", script("")).config?.resources
+    .find(({ id }) => id as string === "chk");
+  assertEquals(check?.params, {
+    command: "killall -0 haproxy",
+    fall: "3",
+    default_user: "keepalived_script",
+  });
+  assertEquals(check?.monitors.map(({ interval }) => interval), [2000]);
+});
+
+Deno.test("a node without carrier is banned, unless dont_track_primary is set", () => {
+  assertStringIncludes(pair("").toml, 'rule = "defined cable-VI_1"');
+  assertEquals(pair("dont_track_primary").config?.locations, []);
+});
+
+Deno.test("a check may take as long as keepalived let it", () => {
+  const script = 'vrrp_script chk { script "/x.sh"\ninterval 60\n}';
+  const check = pair("track_script { chk }", script).config?.resources
+    .find(({ id }) => id as string === "chk");
+  assertEquals([check?.monitors[0]?.interval, check?.timeouts.monitor], [60_000, 65_000]);
+});
+
+Deno.test("processes, files and cards are checked by commands of the host", () => {
+  const { config } = pair(
+    "track_process { web }\ntrack_file { flag }\ntrack_interface { eth1 }",
+    `vrrp_track_process web { process /usr/sbin/nginx
+      quorum 2
+      weight 0 }
+    track_file flag { file "/etc/down here"
+      weight 0 }`,
+  );
+  assertEquals(
+    config?.resources.flatMap(({ params }) => params["command"] ?? params["file"] ?? []),
+    [
+      "grep -qx 1 /sys/class/net/eth1/carrier",
+      'test "$(pgrep -cx nginx)" -ge 2',
+      "/etc/down here",
+    ],
+  );
+});
+
+Deno.test("a card that only one host has counts against that host alone", () => {
+  const host = (card: string, priority: number) =>
+    `vrrp_instance V {
+    interface ${card}
+    priority ${priority}
+    virtual_ipaddress { 10.0.0.9/24 }
+    track_interface { ${card}b }
+  }`;
+  const { config, errors, toml } = converted({ a: host("eth0", 9), b: host("ens3", 8) });
+  assertEquals(errors, []);
+  assertEquals(config?.locations.filter(({ resource }) => resource === "V").length, 4);
+  for (const rule of ["#uname eq a and (eth0b-up ne 1)", "#uname eq b and (ens3b-up ne 1)"]) {
+    assertStringIncludes(toml, `rule = "${rule}"`);
+  }
+  assertEquals(config?.resources[0]?.params, {
+    address: "10.0.0.9/24",
+    interfaces: "a=eth0 b=ens3",
+  });
+});
+
+Deno.test("nopreempt is no way back, but not beside state MASTER, where keepalived passes over it", () => {
+  const asMaster = pair("nopreempt");
+  assertEquals(asMaster.config?.autoFailback, true);
+  assertStringIncludes(toldOf(asMaster, "refused").join(), "with state MASTER");
+  const text = "vrrp_instance V { interface eth0\nstate BACKUP\nnopreempt\npriority 9\n" +
+    "virtual_ipaddress { 10.0.0.9 }\n}";
+  const asBackup = converted({ a: text, b: text.replace("9\n", "8\n") });
+  assertEquals(asBackup.config?.autoFailback, false);
+});
+
+Deno.test("one file for several hosts is read as each of them reads it", () => {
+  const { config, errors, account } = converted({
+    "keepalived.conf": `$VIP=10.0.0.9/24
+    vrrp_instance V {
+      interface eth0
+      @n1 priority 200
+      @n2 priority 100
+      @^n1 unicast_src_ip 10.0.0.2
+      @n1 unicast_src_ip 10.0.0.1
+      unicast_peer {
+        @^n1 10.0.0.1
+        @^n2 10.0.0.2
+      }
+      virtual_ipaddress { $VIP }
+    }`,
+  });
+  assertEquals([errors, account.forgotten], [[], []]);
+  assertEquals(config?.resources[0]?.prefer.join(), "n1");
+  assertEquals(config?.links[0]?.kind, "ucast");
+});
+
+Deno.test("mistakes are told where they stand, all at once, and the rest goes on", () => {
+  const found = pair(`advertt_int 1
+      virtual_ipaddress { 10.0.0.300/24 }
+      track_script { nosuch }
+      priority 300`);
+  assertEquals(found.errors, []);
+  const told = toldOf(found, "refused").join("\n");
+  for (
+    const part of [
+      "did you mean advert_int?",
+      "not a valid address",
+      "vrrp_script nosuch is not defined",
+      "between 1 and 255",
+    ]
+  ) {
+    assertStringIncludes(told, part);
+  }
+  const open = converted({ a: "vrrp_instance A {\n interface eth0\nvrrp_instance B {\n}\n" });
+  assertStringIncludes(
+    toldOf(open, "refused").join(),
+    "1: vrrp_instance A: the closing } is missing before line 3",
+  );
+});
+
+Deno.test("no password is repeated", () => {
+  const { toml, account } = pair(
+    "authentication { auth_type PASS\nauth_pass s3cret\n}\nauth_pass s3cret",
+  );
+  const told = account.remarks.map(({ statement, text }) => `${statement.text} ${text}`).join();
+  assertEquals(`${toml}${told}`.includes("s3cret"), false);
+});
+
+Deno.test("whatever stands in the files: every line has a fate, and nothing is thrown", () => {
+  const sources = SOURCES.map(mutated);
+  fc.assert(
+    fc.property(fc.oneof(...sources), fc.option(fc.oneof(...sources)), (first, second) => {
+      const { account } = converted({
+        "a/keepalived.conf": first,
+        ...second === null ? {} : { "b/keepalived.conf": second },
+      });
+      assertEquals(account.forgotten.map(({ line, text }) => `${line}: ${text}`), []);
+      assert(account.statements.every(({ line, column }) => line >= 1 && column >= 1));
+    }),
+    runs(300),
+  );
+});

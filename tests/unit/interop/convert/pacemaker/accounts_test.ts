@@ -1,0 +1,88 @@
+/** Nothing of a CIB is lost: every attribute and every nvpair of it ends with a fate. */
+import "../../../../support/pure.ts";
+import { assert, assertEquals } from "@std/assert";
+import fc from "fast-check";
+import { parseConfig } from "../../../../../src/config/mod.ts";
+import { convert, type OldFile } from "../../../../../src/interop/convert/mod.ts";
+import { Draft } from "../../../../../src/interop/convert/draft.ts";
+import { convertPacemaker } from "../../../../../src/interop/convert/pacemaker/pacemaker.ts";
+import { Account } from "../../../../../src/interop/convert/statement.ts";
+import { randomCib } from "../../../../contracts/conformance/random_cib.ts";
+import { walk, writeTree } from "../../../../contracts/conformance/tree.ts";
+import { mutated, runs } from "../../../../support/fuzz.ts";
+
+const read = (path: string) => Deno.readTextFileSync(new URL(path, import.meta.url));
+
+function accountOf(name: string, text: string): Account {
+  const account = new Account();
+  const draft = new Draft(account);
+  const randomBytes = (count: number) => new Uint8Array(count);
+  convertPacemaker({ files: [{ name, text }], draft, account, randomBytes });
+  return account;
+}
+
+Deno.test("each attribute and nvpair of a CIB is a statement, and has a fate", () => {
+  for (let seed = 1; seed <= 60; seed++) {
+    const cib = randomCib(seed);
+    const configuration = cib.children.filter(({ name }) => name === "configuration");
+    const count = configuration.flatMap(({ children }) => children)
+      .flatMap((section) => [...walk(section)])
+      .reduce(
+        (sum, { name, attributes }) =>
+          sum + (name === "nvpair" ? 1 : Object.keys(attributes).length),
+        0,
+      );
+    const account = accountOf("cib.xml", writeTree(cib));
+    assertEquals([account.statements.length, account.forgotten], [count, []], `seed ${seed}`);
+  }
+});
+
+Deno.test("what no rule knows is left, and not passed over", () => {
+  const text = '<cib><configuration><resources><primitive id="a" class="ocf" provider="x" ' +
+    'type="y" colour="red"/></resources><constraints><rsc_location id="l" rsc="a" node="n" ' +
+    'score="1" mood="good"/></constraints><nodes><node id="n"/></nodes></configuration></cib>';
+  const { remarks } = convert([{ name: "cib.xml", text }], (count) => new Uint8Array(count), null);
+  const unknown = remarks.filter(({ text }) =>
+    text === "hb convert does not recognize this setting"
+  );
+  assertEquals(unknown.map(({ fate }) => fate), ["left", "left"]);
+});
+
+const COROSYNC = "totem {\n  cluster_name: a\n}\nnodelist {\n  node {\n    name: shop1\n" +
+  "    ring0_addr: 10.0.0.1\n  }\n}\nquorum {\n  device {\n    model: net\n  }\n}\n";
+
+const FILES: readonly OldFile[] = [
+  { name: "cib.xml", text: read("cibs/groups_and_rules.xml") },
+  { name: "cib.xml", text: read("cibs/templates_in_sets.xml") },
+  { name: "cib.xml", text: writeTree(randomCib(11)).replace(/<status>.*/s, "</cib>") },
+  { name: "cib.xml", text: writeTree(randomCib(31)).replace(/<status>.*/s, "</cib>") },
+  { name: "shop.crm", text: read("cibs/promotable_group.crm") },
+  {
+    name: "shop.crm",
+    text: read("../../golden/convert/crm_of_a_database_and_fencing.txt")
+      .split(/^=== .*\n/m)[1] ?? "",
+  },
+  { name: "corosync.conf", text: COROSYNC },
+];
+
+Deno.test("any text is converted or refused, and what was read has a fate", () => {
+  const anyFile = fc.constantFrom(...FILES).chain(({ name, text }) =>
+    mutated(text).map((other) => ({ name, text: other.toWellFormed() }))
+  );
+  let good = 0;
+  fc.assert(
+    fc.property(anyFile, (file) => {
+      const { config, remarks } = convert([file], (count) => new Uint8Array(count).fill(7), null);
+      assert(remarks.every(({ statement: { line }, text }) => line > 0 && text !== ""));
+      const { config: parsed, problems } = parseConfig(config, "cluster.toml");
+      // What comes from old files cannot leave its comment or its quotes, nor make new keys.
+      const broken = problems.filter(({ message }) =>
+        /Cannot read|no such (key|table)/.test(message)
+      );
+      assertEquals(broken, []);
+      good += parsed === null ? 0 : 1;
+    }),
+    runs(300),
+  );
+  assert(good > 0);
+});

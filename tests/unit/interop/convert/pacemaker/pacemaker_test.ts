@@ -1,0 +1,225 @@
+/** What single pieces of a Pacemaker configuration become. */
+import "../../../../support/pure.ts";
+import { assertEquals, assertMatch } from "@std/assert";
+import { parseConfig } from "../../../../../src/config/mod.ts";
+import { convert, type OldFile } from "../../../../../src/interop/convert/mod.ts";
+import type { ClusterConfig } from "../../../../../src/model/mod.ts";
+
+const NODES = "node 1: n1\nnode 2: n2\n";
+
+const made = (...files: readonly OldFile[]) =>
+  convert(files, (count) => new Uint8Array(count), null);
+
+/** The new file's lines that say something, without those of nodes and links. */
+function linesOf(crm: string): readonly string[] {
+  const { config } = made({ name: "a.crm", text: NODES + crm });
+  const lines = config.split("\n").map((line) => line.replace(/ +#.*|^#.*/, ""))
+    .filter((line) => line !== "");
+  const rest = lines.slice(lines.indexOf('interface = "eth0"') + 1);
+  return [...lines.filter((line) => /^no_quorum|^wait/.test(line)), ...rest];
+}
+
+function configOf(...files: readonly OldFile[]): ClusterConfig {
+  const { config, problems } = parseConfig(made(...files).config, "cluster.toml");
+  if (config === null) throw new Error(JSON.stringify(problems));
+  return config;
+}
+
+/** `left: …` and the like, of all but the link that is always missing. */
+const toldOf = (...files: readonly OldFile[]): readonly string[] =>
+  made(...files).remarks.filter(({ text }) => !text.includes("describe the cluster network"))
+    .map(({ fate, text }) => `${fate}: ${text}`);
+
+const cib = (configuration: string): OldFile => ({
+  name: "cib.xml",
+  text: '<cib validate-with="pacemaker-3.7"><configuration><nodes><node id="1" uname="n1"/>' +
+    `<node id="2" uname="n2"/></nodes>${configuration}</configuration></cib>`,
+});
+
+Deno.test("commands as they were typed into a shell, or at crm's prompt", () => {
+  const lines = linesOf(
+    "crm configure rsc_defaults migration-threshold=1\n" +
+      "# crm configure rsc_defaults failure-timeout=10s\n" +
+      "crm(live)configure# property no-quorum-policy=suicide\ncommit\n",
+  );
+  assertEquals(lines, [
+    'no_quorum = "fence"',
+    "[defaults]",
+    "migration_threshold = 1",
+    'failure_timeout = "10s"',
+  ]);
+});
+
+Deno.test("commands that belong together stand together, wherever they were", () => {
+  const { resources, groups } = configOf({
+    name: "a.crm",
+    text: `${NODES}group g a b\nxml <primitive id="a" class="lsb" type="a"> \\\n</primitive>\n` +
+      "monitor b 7s:20s\nprimitive b Dummy\nbundle w docker image=i primitive c\nprimitive c Dummy\n",
+  });
+  assertEquals(groups[0]?.members, ["a", "b"] as unknown);
+  assertEquals(
+    resources.map(({ id, monitors }) => [id, monitors.map(({ interval }) => interval)]),
+    [["a", []], ["b", [7000]]] as unknown[],
+  );
+});
+
+Deno.test("what crm would refuse is told with its place", () => {
+  const told = made({
+    name: "a.crm",
+    text: `${NODES}location l a 10: n1 now\nprimitve a Dummy\norder o\n`,
+  })
+    .remarks.filter(({ fate }) => fate === "refused");
+  assertEquals(told.map(({ statement: { line }, text }) => `${line}: ${text}`), [
+    "3: syntax error: unexpected now",
+    "4: unknown crm configure command: primitve",
+    "5: incomplete command: expected a resource",
+  ]);
+});
+
+Deno.test("an address is hb's own where hb:vip has all that its agent was told", () => {
+  const agent = (params: string, more = "") =>
+    linesOf(`primitive a IPaddr2 params ${params}\n${more}`)
+      .filter((line) => /^(agent|params)/.test(line)).join(" ");
+  assertEquals(agent("ip=10.0.0.5"), 'agent = "hb:vip" params.address = "10.0.0.5"');
+  assertEquals(
+    agent("ip=fd00::5 cidr_netmask=64 nic=eth1"),
+    'agent = "hb:vip" params.address = "fd00::5/64" params.interface = "eth1"',
+  );
+  assertMatch(agent("ip=10.0.0.5 cidr_netmask=255.0.255.0"), /^agent = "ocf:heartbeat:IPaddr2"/);
+  assertMatch(agent("ip=10.0.0.5 lvs_support=true"), /^agent = "ocf:.*lvs_support = "true"$/);
+  assertMatch(agent("ip=10.0.0.5", "clone c a"), /^agent = "ocf:/);
+});
+
+Deno.test("devices: whom they fence, in which order, and who may use them", () => {
+  const { fencing: { devices } } = configOf({
+    name: "a.crm",
+    text: NODES + "node 3: n3\n" +
+      'primitive a stonith:fence_apc params ip=1 pcmk_host_map="n1:7;n2:8" pcmk_delay_base="n1:5s"\n' +
+      'primitive b stonith:external/ssh params hostlist="n1 n2 n3"\n' +
+      "primitive c stonith:fence_dummy\n" +
+      "fencing_topology n1: b,c a\nlocation l a -inf: n3\n" +
+      "property stonith-timeout=90s stonith-watchdog-timeout=10s\n",
+  });
+  assertEquals(
+    devices.map(({ name, targets, level, from }) => [name, targets, level, from.length]),
+    [
+      ["a", { n1: "7" }, 2, 2],
+      ["a-2", { n2: "8" }, 1, 2],
+      ["b", { n1: "n1", n3: "n3" }, 1, 3],
+      ["b-2", { n2: "n2" }, 2, 3],
+      ["c", { n1: "n1" }, 1, 3],
+      ["c-2", { n2: "n2" }, 3, 3],
+      ["c-3", { n3: "n3" }, 2, 3],
+      ["watchdog", { n1: "n1", n2: "n2", n3: "n3" }, 4, 3],
+    ] as unknown[][],
+  );
+  assertEquals([devices[0]?.delay, devices[0]?.timeout], [{ n1: 5000 }, 90_000]);
+});
+
+Deno.test("what hb has no equivalent for is told once for each, with what to do", () => {
+  const told = toldOf(cib(
+    '<resources><bundle id="b"><docker image="x"/><primitive id="p" class="ocf" provider="x" ' +
+      'type="y"/></bundle><primitive id="r" class="ocf" provider="pacemaker" type="remote"/>' +
+      '<primitive id="d" class="upstart" type="x"/></resources><constraints><rsc_ticket id="t" ' +
+      'ticket="T" rsc="b"/><rsc_location id="l" rsc="b" node="n1" score="1"/></constraints>' +
+      '<alerts><alert id="a" path="/a"/></alerts><acls><acl_role id="o"/></acls>',
+  )).filter((text) => text.startsWith("left"));
+  assertEquals(told.map((text) => text.slice(6).split(/[;:,]/)[0]), [
+    "hb does not support bundles",
+    "hb does not support remote nodes",
+    "hb does not support the agent class upstart",
+    "hb does not support tickets or multi-site clusters",
+    "b was not converted",
+    "add an [[alert]] with the agent's path as command",
+    "only root and members of the haclient group can control hb",
+  ]);
+});
+
+Deno.test("rules: nodes by their ids, dates, and what has no words", () => {
+  const rule = (text: string) =>
+    linesOf(`primitive a Dummy\nlocation l a rule 10: ${text}\n`)
+      .filter((line) => /^(node|rule) = /.test(line)).join();
+  assertEquals(rule("#id eq 2"), 'node = "n2"');
+  assertEquals(
+    rule("pingd number:gt 0 and date gt 2030-01-01"),
+    'rule = "pingd number:gt 0 and date gt 2030-01-01"',
+  );
+  assertEquals(rule("a defined b"), "");
+  assertEquals(
+    rule("date in start=2030-01-01 end=2030-02-01 or not_defined pingd"),
+    'rule = "date in 2030-01-01 to 2030-02-01 or not_defined pingd"',
+  );
+  assertEquals(rule("date spec hours=9-16 moon=0"), "");
+  const unsaid = toldOf({
+    name: "a.crm",
+    text: `${NODES}primitive a Dummy\nlocation l a rule 10: date spec moon=0\n`,
+  });
+  assertEquals(unsaid.filter((text) => !text.startsWith("needless")).length, 1);
+});
+
+Deno.test("references are followed, and later sets count before earlier ones", () => {
+  const { resources } = configOf(cib(
+    '<resources><primitive id="a" class="lsb" type="x"><meta_attributes id="m"><nvpair id="n" ' +
+      'name="priority" value="5"/></meta_attributes><meta_attributes id="m2"><nvpair id="n2" ' +
+      'name="priority" value="7"/></meta_attributes><operations id="o"><op id="p" name="monitor" ' +
+      'interval="7s"/></operations></primitive><primitive id="b" class="lsb" type="y">' +
+      '<meta_attributes id-ref="m"/><operations id-ref="o"/></primitive></resources>',
+  ));
+  assertEquals(
+    resources.map(({ meta, monitors }) => [meta.priority, monitors[0]?.interval]),
+    [[7, 7000], [5, 7000]],
+  );
+});
+
+Deno.test("names that cluster.toml does not take are changed everywhere", () => {
+  const { groups, locations } = configOf(cib(
+    '<resources><group id="_web"><primitive id="_ü" class="lsb" type="x"/></group></resources>' +
+      '<constraints><rsc_location id="l" rsc="_web" node="N1" score="5"/></constraints>',
+  ));
+  assertEquals(groups.map(({ name, members }) => [name, members]), [["web", ["x"]]] as unknown[]);
+  assertEquals(locations.map(({ resource, where }) => [resource, where]), [
+    ["web", { kind: "node", node: "n1", score: 5 }],
+  ]);
+});
+
+Deno.test("links and names come from ha.cf or corosync.conf where they are given", () => {
+  const crm = { name: "a.crm", text: `${NODES}primitive a Dummy\n` };
+  const corosync = "totem {\n cluster_name: shop\n}\nnodelist {\n node {\n  nodeid: 2\n" +
+    "  ring0_addr: 10.0.0.2\n }\n node {\n  nodeid: 1\n  ring0_addr: 10.0.0.1\n }\n}\n";
+  const byCorosync = configOf(crm, { name: "corosync.conf", text: corosync });
+  assertEquals(byCorosync.name, "shop");
+  assertEquals(byCorosync.links.map((link) => link.kind === "ucast" && link.addresses), [
+    { n1: "10.0.0.1", n2: "10.0.0.2" },
+  ] as unknown[]);
+  const haCf = { name: "ha.cf", text: "crm on\nbcast eth7\nnode n1 n2\n" };
+  const byHeartbeat = configOf(haCf, crm);
+  assertEquals(byHeartbeat.nodes.length, 2);
+  assertEquals(byHeartbeat.links.map((link) => link.name as string), ["bcast:eth7"]);
+});
+
+Deno.test("an order that Pacemaker ignores is told, for it was meant otherwise", () => {
+  const text = `${NODES}primitive db Stateful\nprimitive web Dummy\nms m db\n` +
+    "order o inf: m:promote web";
+  const [told = ""] = toldOf({ name: "a.crm", text }).filter((one) => one.startsWith("left"));
+  assertMatch(told, /ignores this order because web is not promotable.*then_action = "start"/);
+  assertEquals(
+    toldOf({ name: "a.crm", text: `${text}:start` }).filter((one) => /left/.test(one)),
+    [],
+  );
+});
+
+for (const type of ["fence_sbd", "external/sbd"]) {
+  Deno.test(`${type} needs hb-sbd.service, and keeps the watchdog for sbd`, () => {
+    const file = cib(
+      '<crm_config><cluster_property_set id="o"><nvpair id="w" name="stonith-watchdog-timeout" ' +
+        'value="10s"/></cluster_property_set></crm_config>' +
+        `<resources><primitive id="pill" class="stonith" type="${type}"/></resources>`,
+    );
+    assertEquals(configOf(file).fencing.devices.map(({ agent }) => "name" in agent && agent.name), [
+      type,
+    ]);
+    const remarks = toldOf(file).join("\n");
+    assertMatch(remarks, /systemctl enable --now hb-sbd/);
+    assertMatch(remarks, /left: sbd uses the watchdog/);
+  });
+}

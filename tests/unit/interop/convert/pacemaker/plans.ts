@@ -1,0 +1,128 @@
+/** What a cluster would do in which nothing runs yet, by a CIB and by what has been made of it. */
+import { readCib } from "../../../../../src/interop/cib/mod.ts";
+import { knownBy, pictureFrom } from "../../../../../src/cli/inspect/cluster_source.ts";
+import { parseConfig } from "../../../../../src/config/mod.ts";
+import type {
+  NodeInput,
+  PrimitiveInput,
+  ResourceInput,
+  SchedulerInput,
+} from "../../../../../src/engine/scheduler/mod.ts";
+import {
+  simulate,
+  type Simulation,
+  simulationLines,
+} from "../../../../../src/views/simulation/mod.ts";
+import { parseSections } from "../../../../contracts/conformance/sections.ts";
+
+const NOW = 1_700_000_000;
+
+/** All nodes are there, and nothing is known of any resource. */
+export function planOfCib(xml: string): readonly string[] {
+  const read = readCib(xml.replace(/<status>.*<\/status>/s, "<status/>"), { at: NOW });
+  if (!read.ok) throw new Error(JSON.stringify(read.problem));
+  const up = read.value.nodes.reduce<SchedulerInput>(
+    (input, { name }) => withNodeUp(input, name),
+    read.value,
+  );
+  // What is done later is noted as facts, as hb does, and not in histories of a status that is empty.
+  const { histories: _, ...known } = up;
+  return planOf({
+    ...known,
+    quorum: true,
+    // Nobody is coordinator yet.
+    nodes: up.nodes.map((node) => ({
+      ...node,
+      dc: false,
+      attributes: new Map([...node.attributes, ["#is_dc", "false"]]),
+    })),
+    // Devices are no resources in cluster.toml, and groups come before the rest there.
+    hasFenceDevices: true,
+    comesToRest: true,
+    resources: up.resources.flatMap(withoutFences).toSorted((one, other) =>
+      rank(one) - rank(other)
+    ),
+  });
+}
+
+const rank = ({ kind }: ResourceInput): number => ["group", "primitive", "clone"].indexOf(kind);
+
+const isFence = ({ agent }: PrimitiveInput): boolean => agent.class === "stonith";
+
+function withoutFences(resource: ResourceInput): readonly ResourceInput[] {
+  if (resource.kind === "primitive") return isFence(resource) ? [] : [settled(resource)];
+  if (resource.kind === "clone") {
+    return withoutFences(resource.child).length === 0 ? [] : [resource];
+  }
+  const members = resource.members.filter((member) => !isFence(member)).map(settled);
+  return members.length === 0 ? [] : [{ ...resource, members }];
+}
+
+/** For hb a place that is only as good is no reason to move. */
+const settled = (resource: PrimitiveInput): PrimitiveInput => ({
+  ...resource,
+  meta: {
+    ...resource.meta,
+    stickiness: (resource.meta.stickiness ?? resource.defaults.stickiness) || 1,
+  },
+});
+
+export function planOfConfig(toml: string): readonly string[] {
+  const { config, problems } = parseConfig(toml, "cluster.toml");
+  if (config === null) throw new Error(JSON.stringify(problems));
+  return planOf(knownBy(pictureFrom(config, null, NOW)).input);
+}
+
+/** What is done at first, and then once the first node is lost, and is back. */
+function planOf(input: SchedulerInput): readonly string[] {
+  const [{ name = "" } = {}] = input.nodes;
+  const started = simulate(input);
+  const lost = simulate(withNodeLost(started.outcome, name));
+  const back = simulate(withNodeUp(lost.outcome, name));
+  return [started, lost, back].flatMap((each, stage) =>
+    linesOf(each).map((line) => `${["start", "loss", "return"][stage]}: ${line}`)
+  );
+}
+
+/** In any order. */
+function linesOf(simulation: Simulation): readonly string[] {
+  const { summary, executed } = parseSections(simulationLines(simulation).join("\n"));
+  return [...summary, ...executed]
+    // Sets of constraints have no names in cluster.toml.
+    .map((line) => line.replace(/one-or-more:[\w.-]+/, "one-or-more"))
+    .sort();
+}
+
+/** Where nodes are fenced it must be; else what ran there is gone too. */
+function withNodeLost(input: SchedulerInput, name: string): SchedulerInput {
+  const { fencingEnabled } = input.options;
+  const lost = withNode(input, name, (node) => ({
+    online: false,
+    pending: false,
+    dc: false,
+    unclean: node.online && fencingEnabled ? "peer is no longer part of the cluster" : node.unclean,
+  }));
+  return fencingEnabled ? lost : withoutFacts(lost, name);
+}
+
+/** A full member; one that had been off runs nothing. */
+function withNodeUp(input: SchedulerInput, name: string): SchedulerInput {
+  const isOff = input.nodes.find((node) => node.name === name)?.online === false;
+  const up = { online: true, unclean: null, pending: false, shutdown: false, seen: true };
+  const changed = withNode(input, name, () => up);
+  return isOff ? withoutFacts(changed, name) : changed;
+}
+
+const withoutFacts = (input: SchedulerInput, name: string): SchedulerInput => ({
+  ...input,
+  facts: input.facts.filter(({ node }) => node !== name),
+});
+
+const withNode = (
+  input: SchedulerInput,
+  name: string,
+  change: (node: NodeInput) => Partial<NodeInput>,
+): SchedulerInput => ({
+  ...input,
+  nodes: input.nodes.map((node) => node.name === name ? { ...node, ...change(node) } : node),
+});

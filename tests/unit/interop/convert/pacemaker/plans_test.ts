@@ -1,0 +1,59 @@
+/**
+ * The converted file does what Pacemaker would do by the CIB. The CIBs of `cibs/` are cases of
+ * Pacemaker's own regression suite; beside each is what crmsh 4.4.1 prints of it.
+ */
+import { assert, assertEquals } from "@std/assert";
+import { convert } from "../../../../../src/interop/convert/mod.ts";
+import { randomCib } from "../../../../contracts/conformance/random_cib.ts";
+import { type Tree, walk, writeTree } from "../../../../contracts/conformance/tree.ts";
+import { planOfCib, planOfConfig } from "./plans.ts";
+
+const FOLDER = new URL("cibs/", import.meta.url);
+const NO_LINK = /does not describe the cluster network/;
+
+/** Null: something of it could not be carried over. */
+function converted(name: string, text: string): string | null {
+  const { config, open, remarks } = convert(
+    [{ name, text }],
+    (count) => new Uint8Array(count),
+    null,
+  );
+  const isWhole = remarks.every(({ fate, text }) => fate === "needless" || NO_LINK.test(text));
+  return isWhole && open.length === 0 ? config : null;
+}
+
+const names = [...Deno.readDirSync(FOLDER)].map(({ name }) => name);
+for (const name of names.filter((name) => name.endsWith(".xml")).toSorted()) {
+  Deno.test(`the same plan from ${name}, from crm's text of it, and from what they become`, () => {
+    const xml = Deno.readTextFileSync(new URL(name, FOLDER));
+    const crm = Deno.readTextFileSync(new URL(name.replace(".xml", ".crm"), FOLDER));
+    const plan = planOfCib(xml);
+    assert(plan.some((line) => line.includes("Start")));
+    assertEquals(planOfConfig(converted("cib.xml", xml) ?? ""), plan);
+    assertEquals(planOfConfig(converted("shop.crm", crm) ?? ""), plan);
+  });
+}
+
+Deno.test("random CIBs give the same plan as what they become", () => {
+  let compared = 0;
+  const most = Number(Deno.env.get("FUZZ") ?? 150);
+  for (let seed = 1; seed <= most; seed++) {
+    const cib = randomCib(seed);
+    const xml = writeTree(cib);
+    const config = isAboutFences(cib) ? null : converted("cib.xml", xml);
+    if (config === null) continue;
+    const plan = planOfCib(xml);
+    // What is promoted is watched without being told; Pacemaker forgets it where nobody says so.
+    const ours = planOfConfig(config).filter((line) =>
+      plan.includes(line) || !line.includes(" monitor=")
+    );
+    assertEquals(ours, plan, `seed ${seed}`);
+    compared += 1;
+  }
+  assert(compared > most / 10, `only ${compared} could be compared`);
+});
+
+/** Devices are no resources in cluster.toml, so nothing can be placed beside one. */
+const isAboutFences = (cib: Tree): boolean =>
+  [...walk(cib)].filter(({ name }) => name === "constraints").flatMap((one) => [...walk(one)])
+    .some(({ attributes }) => Object.values(attributes).includes("fence"));

@@ -1,0 +1,124 @@
+/** Commands of published guides that edit the configuration. */
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { parseConfig } from "../../../../src/config/mod.ts";
+import {
+  agentOf,
+  applyPcs,
+  configuredProperties,
+  findSubcommand,
+  parseCommandLine,
+  PCS_EDITS,
+} from "../../../../src/interop/convert/mod.ts";
+
+const EMPTY = `[cluster]
+name = "shop"
+[[node]]
+name = "n1"
+[[node]]
+name = "n2"
+[[link]]
+kind = "bcast"
+interface = "eth0"
+`;
+
+function apply(line: string, text: string) {
+  const command = findSubcommand(PCS_EDITS, parseCommandLine(line.split(" ")))!;
+  const name = agentOf(command, null) ?? "";
+  return applyPcs(command, new Map([[name, [{ name, metadata: null }]]]), text, true);
+}
+
+/** `notes` are those of the last command. */
+function run(...lines: readonly string[]) {
+  let [text, notes] = [EMPTY, ""];
+  for (const line of lines) {
+    const applied = apply(line, text);
+    assert(applied.ok, `${line}: ${applied.ok || applied.problem}`);
+    [text, notes] = [applied.value.text, applied.value.notes.join("\n")];
+  }
+  return { text, notes, config: parseConfig(text, "cluster.toml").config! };
+}
+
+function refusal(line: string, text: string): string {
+  const applied = apply(line, text);
+  assert(!applied.ok, line);
+  return applied.problem;
+}
+
+const RESOURCES = [
+  "resource create store ocf:test:Db promotable",
+  "resource create front ocf:test:App",
+];
+
+Deno.test("a colocation may name its role both as a word and as an option", () => {
+  const add = "constraint colocation add front with";
+  for (const [word, option] of [["promoted", "Promoted"], ["master", "Master"]]) {
+    const { config } = run(
+      ...RESOURCES,
+      `${add} ${word} store-clone INFINITY with-rsc-role=${option}`,
+    );
+    assertEquals(config.colocations.map(({ withRole }) => withRole), ["promoted"]);
+  }
+  assertMatch(
+    refusal(`${add} promoted store-clone with-rsc-role=Slave`, run(...RESOURCES).text),
+    /two different values/,
+  );
+});
+
+Deno.test("stonith-timeout applies to later devices that have no timeout of their own", () => {
+  const { config, text } = run(
+    "property set stonith-timeout=900",
+    "stonith create a fence_x pcmk_host_list=n1",
+    "stonith create b fence_x pcmk_host_list=n2 pcmk_reboot_timeout=1200",
+  );
+  const timeouts = (one: typeof config) => one.fencing.devices.map(({ timeout }) => timeout);
+  assertEquals(timeouts(config), [900_000, 1_200_000]);
+  assertEquals(configuredProperties(text)["stonith-timeout"], "15m");
+  const unset = run(
+    "stonith create a fence_x",
+    "property set stonith-timeout=900",
+    "property unset stonith-timeout",
+  );
+  assertEquals(timeouts(unset.config), [60_000]);
+});
+
+Deno.test("a fence device gets the timeout of the action in use", () => {
+  const timeouts = ["pcmk_off_timeout=300", "pcmk_reboot_timeout=90"];
+  for (const params of [timeouts, timeouts.toReversed()]) {
+    for (const [action, timeout] of [["off", 300_000], ["reboot", 90_000]] as const) {
+      const { config, notes } = run(
+        `property set stonith-action=${action}`,
+        `stonith create a fence_x ${params.join(" ")}`,
+      );
+      assertEquals(config.fencing.devices[0]?.timeout, timeout);
+      assertMatch(notes, new RegExp(`Ignoring .*pcmk_${action}_timeout`));
+    }
+  }
+});
+
+Deno.test("a hostlist of NODE:DOMAIN selects the targets and reaches the plugin", () => {
+  const { config } = run("stonith create a external/libvirt hostlist=n1:guest-a");
+  const device = config.fencing.devices.find(({ name }) => name === "a");
+  assertEquals([device?.targets, device?.params], [{ n1: "n1" }, { hostlist: "n1:guest-a" }]);
+  assertMatch(refusal("stonith create a external/libvirt hostlist=n3:c", EMPTY), /no node n3/);
+});
+
+Deno.test("a second clone is refused in the words that Ansible expects", () => {
+  const { text } = run(...RESOURCES);
+  assertMatch(refusal("resource clone store", text), /store is already a clone resource/);
+});
+
+Deno.test("a location pattern covers the matching resources under one id", () => {
+  const lines = [
+    ...RESOURCES,
+    "resource create health-az ocf:test:App",
+    "constraint location regexp%!health-.* rule constraint-id=sick score=-INFINITY sick eq 1",
+  ];
+  const { config, notes, text } = run(...lines);
+  assertEquals(config.locations.map(({ resource }) => resource).toSorted(), [
+    "front",
+    "store-clone",
+  ]);
+  assertMatch(notes, /not to resources that you create later/);
+  assertEquals(run(...lines, "constraint remove sick").config.locations, []);
+  assertMatch(refusal("constraint location regexp%^z prefers n1", text), /matches no resource/);
+});

@@ -1,0 +1,110 @@
+/** `hb convert` of pcs scripts. tests/contracts/conformance compares the commands with the real pcs. */
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { parseConfig } from "../../../../src/config/mod.ts";
+import { type Conversion, convert } from "../../../../src/interop/convert/mod.ts";
+import type { ClusterConfig } from "../../../../src/model/mod.ts";
+
+const SETUP = "pcs cluster setup shop --start n2 addr=10.0.0.2 n1 addr=10.0.0.1";
+const CREATE = "pcs resource create a App";
+const AGENTS = new Map([["App", [{ name: "ocf:test:App", metadata: null }]], ["stonith:fence_x", [{
+  name: "stonith:fence_x",
+  metadata: null,
+}]]]);
+
+const converted = (text: string): Conversion =>
+  convert([{ name: "setup.sh", text }], (count) => new Uint8Array(count), null, AGENTS);
+
+function configOf(text: string): ClusterConfig {
+  const { config: toml, remarks } = converted(text);
+  assertEquals(remarks.filter(({ fate }) => fate === "refused"), []);
+  const { config } = parseConfig(toml, "cluster.toml");
+  assert(config !== null, text);
+  return config;
+}
+
+const remarksOf = (script: string): string =>
+  converted(script).remarks.map(({ statement: { line, column }, fate, text }) =>
+    `${line}:${column} ${fate}: ${text}`
+  ).join("\n");
+
+Deno.test("scripts and transcripts of the same commands give the same cluster", () => {
+  const expected = configOf(`${SETUP}\n${CREATE} x='1 2' y=3`);
+  assertEquals([expected.name, ...expected.nodes.map(({ name }) => name)], ["shop", "n1", "n2"]);
+  assertEquals(expected.resources[0]?.params, { x: "1 2", y: "3" });
+  for (
+    const text of [
+      `\uFEFF${SETUP}\r\n${CREATE} \\\r\n  x="1 2" y=3 # it's a comment\r\n`,
+      `#!/bin/sh\nset -e\n${SETUP} && sudo -E /usr/sbin/${CREATE} x=1\\ 2 y=3;\n# pcs resource delete a`,
+      `X="1 2"\nexport P="${CREATE}"\n${SETUP} >/dev/null 2>&1\n$P x="\${X}" y=3`,
+      `[root@n1 ~]# ${SETUP}\nIt's done (2 nodes)\nroot@n1:~$ sudo ${CREATE} \\\n> x='1 2' y=3`,
+      `# ${SETUP}\nSuccess\n# ${CREATE} "x=1 2" y=3`,
+      `${SETUP}\npcs cluster cib > old\ncp old new\n${CREATE} x='1 2' y=3 -f new\npcs cluster cib-push new diff-against=old`,
+      `${SETUP}\n${CREATE} x='1 2' y=3 -f only.xml`,
+    ]
+  ) assertEquals(configOf(text), expected, text);
+});
+
+Deno.test("shell features that cannot be evaluated are errors with line and column", () => {
+  for (
+    const [line, column] of [
+      [`${CREATE} x=$(hostname)`, 29],
+      [`${CREATE} x="\`hostname\`"`, 30],
+      [`${CREATE} x=$UNSET`, 29],
+      [`${CREATE} x={1,2}`, 29],
+      [`${CREATE} x='open`, 29],
+      [`${CREATE} x=1\u00A0y=2`, 30],
+      [`pcs status || ${CREATE}`, 12],
+      [`  if false; then\n${CREATE}\nfi`, 3],
+      [`f() {\n${CREATE}\n}`, 2],
+      [`cat <<END\n${CREATE}\nEND`, 5],
+    ] as const
+  ) {
+    const script = `${SETUP}\n${line}\n`;
+    assertMatch(remarksOf(script), new RegExp(`^2:${column} refused`, "m"));
+    assertMatch(converted(script).open.join(), /No resources found/);
+  }
+});
+
+Deno.test("commands that were not converted are reported, without their secrets", () => {
+  const script = `pcs host auth a1 a2 -u hacluster -p Secret\n${CREATE}\npcs -f f resource delete a
+pcs alert create path=/x\npcs resource update a password=Top Secret\nmkfs /dev/x`;
+  for (
+    const expected of [
+      /1:1 left: assuming the nodes a1, a2/,
+      /3:1 left: .*never pushes/,
+      /4:1 left: .*\[\[alert/,
+      /5:1 refused/,
+      /6:1 left/,
+    ]
+  ) {
+    assertMatch(remarksOf(script), expected);
+  }
+  assert(!JSON.stringify(converted(script)).includes("Secret"));
+});
+
+Deno.test("the output of pcs config is refused with the command that exports a CIB", () => {
+  const { config, open } = converted("Cluster Name: shop\nCorosync Nodes:\n n1 n2\n\nResources:\n");
+  assertEquals(config, "");
+  assertMatch(open.join(), /pcs cluster cib cib\.xml/);
+});
+
+Deno.test("a script with one fence device per node converts to one target each", () => {
+  const script = (plug: string): string =>
+    `${SETUP}\n${CREATE}\npcs stonith create p fence_x port=${plug}\n` +
+    "pcs stonith create b fence_x port=n2\npcs constraint location b avoids n2";
+  const devices = configOf(script("n1")).fencing.devices
+    .map(({ targets, from }) => `${JSON.stringify(targets)} ${from}`);
+  assertEquals(devices, ['{"n1":"n1"} n1,n2', '{"n2":"n2"} n1']);
+  assertEquals(
+    configOf(script("dynamic")).fencing.devices.map(({ targets }) => Object.values(targets).join()),
+    ["n1,n2", "n2"],
+  );
+  assertMatch(converted(script("7")).open.join(), /Wrong fence target/);
+});
+
+Deno.test("hb convert never advises running pcs cluster destroy on the new cluster", () => {
+  assertMatch(
+    remarksOf(`pcs cluster destroy\n${SETUP}\n${CREATE}`),
+    /1:1 left: this command discards a cluster/,
+  );
+});

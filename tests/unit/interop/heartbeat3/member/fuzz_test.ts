@@ -1,0 +1,104 @@
+/** Whatever an authentic node says: a member goes on, and goes on speaking. */
+import "../../../../support/pure.ts";
+import { Buffer } from "node:buffer";
+import { assert, assertEquals } from "@std/assert";
+import fc from "fast-check";
+import { Exchange, messageOf } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
+import { ODD, runs } from "../../../../support/fuzz.ts";
+import { HB_KEY, KEYS, N1, N2, Pair, pairConfig } from "./pair.ts";
+
+const TYPES = [
+  "status",
+  "starting",
+  "resource",
+  "ask_resources",
+  "hb_takeover",
+  "ip-request",
+  "ip-request-resp",
+  "shutdone",
+  "stonith",
+  "reqnodes",
+  "repnodes",
+  "NS_ackmsg",
+  "NS_rexmit",
+  "NS_nak_rexmit",
+];
+
+const WORDS: Readonly<Record<string, readonly string[]>> = {
+  st: ["init", "up", "active", "dead"],
+  dt: ["3e8", "0", "ffffffffff"],
+  hb: ["member", "leaves"],
+  rsc_hold: ["none", "local", "foreign", "all"],
+  rtype: ["full"],
+  isstable: ["0", "1"],
+  info: ["me", "other", "done", "shutdown", "standby", "mach_down"],
+  ipaddr: ["Dummy::a", "Dummy::b", "10.0.0.1", "IPaddr::10.0.0.1/24"],
+  ok: ["OK"],
+  dest: ["n1", "n2"],
+  firstseq: ["1", "3"],
+  lastseq: ["2", "999999999999"],
+  ackseq: ["a"],
+};
+
+/** As it stands on the wire: a character for each byte. */
+const odd = fc.constantFrom(...ODD.filter((text) => text.length < 500))
+  .map((text) => Buffer.from(text, "latin1").toString("latin1"));
+
+const message = fc.record({
+  t: fc.oneof({ weight: 20, arbitrary: fc.constantFrom(...TYPES) }, odd),
+  ...Object.fromEntries(
+    Object.entries(WORDS).map(([name, words]) => [
+      name,
+      fc.option(fc.oneof({ weight: 8, arbitrary: fc.constantFrom(...words) }, odd)),
+    ]),
+  ),
+}) as fc.Arbitrary<Record<string, string | null>>;
+
+const RELOAD = ({ config }: Pair) => ({
+  kind: "reconfigure",
+  config: { ...config, heartbeat: null },
+  keys: [HB_KEY],
+  agents: new Map(),
+  text: "",
+} as const);
+
+Deno.test("no message of another node, in whatever order, ends a member or silences it", () => {
+  fc.assert(
+    fc.property(
+      fc.array(
+        fc.record({
+          message,
+          pause: fc.constantFrom(0, 10, 300, 2000),
+          deed: fc.constantFrom("none", "none", "none", "give", "take", "fail", "mend", "reload"),
+        }),
+        { maxLength: 60 },
+      ),
+      fc.boolean(),
+      (said, legacy) => {
+        const pair = new Pair(pairConfig({ legacy }));
+        const other = new Exchange(N2, [N1], 7, KEYS);
+        pair.start(N1);
+        for (const { message, pause, deed } of said) {
+          if (deed === "give" || deed === "take") {
+            pair.ask(N1, { kind: "standby", node: deed === "give" ? N1 : N2, on: true });
+          }
+          if (deed === "fail") {
+            ["n1 stop a1", "n1 start b2"].forEach((one) => pair.failing.add(one));
+          }
+          if (deed === "mend") pair.failing.clear();
+          if (deed === "reload") pair.tell(N1, RELOAD(pair));
+          const bytes = other.write(messageOf(message), 1_800_000_000_000);
+          pair.tell(N1, { kind: "datagram", link: "bcast:eth0" as never, bytes });
+          pair.run(pause);
+        }
+        const { member, ended } = pair.host(N1);
+        // It may have gone over to hb's own engine, as it was told to.
+        if (ended.length > 0) return assertEquals(ended, ["again"]);
+        assert(member !== null && member.deadline() > pair.now);
+        assert(member.deadline() <= pair.now + 200);
+        assertEquals(member.snapshot(pair.now).units.length, 3);
+      },
+    ),
+    runs(150),
+  );
+});

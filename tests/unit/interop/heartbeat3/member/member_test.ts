@@ -1,0 +1,284 @@
+/** Two nodes of hb that speak Heartbeat's protocol with each other, through what befalls clusters. */
+import "../../../../support/pure.ts";
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import fc from "fast-check";
+import { Exchange, messageOf } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
+import {
+  type ClusterConfig,
+  linkName,
+  type NodeName,
+  unitName,
+} from "../../../../../src/model/mod.ts";
+import type { Input } from "../../../../../src/engine/node/mod.ts";
+import { MessageCodec } from "../../../../../src/engine/wire/mod.ts";
+import { runs } from "../../../../support/fuzz.ts";
+import { HB_KEY, KEYS, N1, N2, Pair, pairConfig, type PairOptions } from "./pair.ts";
+
+/** Heartbeat's own wait when two nodes start together, and what comes after. */
+const START = 12_000;
+const SOON = 1000;
+
+function started(options: PairOptions = {}): Pair {
+  const pair = new Pair(pairConfig(options));
+  pair.start(N1);
+  pair.start(N2);
+  pair.run(START);
+  return pair;
+}
+
+const OWN = { a: "n1", b: "n2", c: "n1" };
+const ALL = (name: string) => ({ a: name, b: name, c: name });
+
+for (const legacy of [false, true]) {
+  const way = legacy ? "auto_failback legacy" : "auto_failback off";
+  Deno.test(`${way}: each node takes its own groups, and all when the other leaves or dies`, () => {
+    const pair = started({ legacy });
+    assertEquals(pair.holders(), OWN);
+    pair.tell(N1, { kind: "leave" });
+    pair.run(SOON + 500);
+    assertEquals([pair.holders(), pair.host(N1).ended], [ALL("n2"), [0]]);
+    pair.start(N1);
+    pair.run(START);
+    assertEquals(pair.holders(), legacy ? OWN : ALL("n2"));
+    pair.crash(N2);
+    pair.run(SOON + 500);
+    assertEquals(pair.holders(), ALL("n1"));
+    assertEquals(pair.together, []);
+  });
+}
+
+Deno.test("auto_failback on: what came by a death goes back when its owner returns", () => {
+  const pair = started({ autoFailback: true });
+  pair.crash(N1);
+  pair.run(SOON + 500);
+  assertEquals(pair.holders(), ALL("n2"));
+  pair.start(N1);
+  pair.run(3000);
+  assertEquals(pair.holders(), OWN);
+  assertEquals(pair.together, []);
+});
+
+Deno.test("hb_standby and hb_takeover: by an operator's command, on either node", () => {
+  const pair = started();
+  assertEquals(pair.ask(N1, { kind: "standby", node: N1, on: true }), null);
+  assertMatch(
+    pair.ask(N1, { kind: "standby", node: N1, on: true }) ?? "",
+    /transition is in progress/,
+  );
+  pair.run(SOON);
+  assertEquals(pair.holders(), ALL("n2"));
+  assertEquals(pair.ask(N1, { kind: "move", unit: unitName("a"), to: N1 }), null);
+  pair.run(SOON);
+  // Heartbeat knows no less than all groups that prefer a node.
+  assertEquals(pair.holders(), OWN);
+  assertEquals(pair.ask(N2, { kind: "standby", node: N1, on: true }), null);
+  pair.run(SOON);
+  assertEquals(pair.holders(), ALL("n2"));
+  assertMatch(
+    pair.ask(N1, { kind: "standby", node: N1, on: false }) ?? "",
+    /no persistent standby/,
+  );
+  assertMatch(pair.ask(N1, { kind: "property", name: "a", value: "b" }) ?? "", /Heartbeat 3/);
+  assertEquals(pair.together, []);
+});
+
+Deno.test("what cannot be stopped is told to nobody, and tried until it is", () => {
+  const pair = started();
+  pair.failing.add("n1 stop a1");
+  pair.ask(N1, { kind: "standby", node: N1, on: true });
+  pair.run(20_000);
+  assertEquals([pair.host(N1).runs.has("a1"), pair.host(N2).runs.has("a1")], [true, false]);
+  pair.failing.clear();
+  pair.run(7000);
+  assertEquals([pair.holders(), pair.together], [ALL("n2"), []]);
+});
+
+Deno.test("what cannot be started here is stopped whole, and the other node tries it", () => {
+  const pair = new Pair(pairConfig({}));
+  pair.failing.add("n1 start a2");
+  pair.start(N1);
+  pair.start(N2);
+  pair.run(START + SOON);
+  assertEquals(pair.holders(), { ...OWN, a: "" });
+  assertEquals(pair.host(N1).runs.has("a1"), false);
+  pair.run(32_000);
+  assertEquals(pair.holders(), ALL("n2"));
+});
+
+Deno.test("a service that dies is started again, with what was started after it", () => {
+  const pair = started();
+  pair.host(N1).runs.delete("a1");
+  pair.run(25_000);
+  assertEquals([pair.holders(), pair.together], [OWN, []]);
+});
+
+Deno.test("after a cut each gives back what it had taken from the other meanwhile", () => {
+  for (const legacy of [false, true]) {
+    const pair = started({ legacy });
+    pair.cut(true);
+    pair.run(3000);
+    assertEquals(pair.holders(), ALL("n1 n2"));
+    pair.cut(false);
+    pair.run(SOON);
+    assertEquals(pair.holders(), OWN);
+    const gone = pair.now;
+    pair.run(2000);
+    assert((pair.host(N1).announcedAt ?? 0) > gone, "nobody knows which of two hosts it is on");
+  }
+});
+
+Deno.test("a daemon that was killed goes on with what runs, unless the other has it by then", () => {
+  const pair = started();
+  pair.kill(N1);
+  pair.run(400);
+  pair.start(N1);
+  pair.run(START);
+  assertEquals(pair.holders(), OWN);
+  pair.kill(N1);
+  pair.run(3000);
+  assertEquals(pair.holders(), { a: "n1 n2", b: "n2", c: "n1 n2" });
+  pair.start(N1);
+  pair.run(3000);
+  assertEquals(pair.holders(), ALL("n2"));
+});
+
+Deno.test("a new file is taken while it runs, but for what a life begins with", () => {
+  const pair = started();
+  const read = (config: ClusterConfig) => {
+    for (const node of [N1, N2]) {
+      pair.tell(node, { kind: "reconfigure", config, keys: [HB_KEY], agents: new Map(), text: "" });
+    }
+    pair.run(SOON);
+  };
+  const { groups, resources, nodes } = pair.config;
+  const without = groups.filter(({ name }) => name === "c").flatMap(({ members }) => members);
+  read({
+    ...pair.config,
+    groups: groups.filter(({ name }) => name !== "c"),
+    resources: resources.filter(({ id }) => !without.includes(id)),
+  });
+  assertEquals(pair.holders(), { ...OWN, c: "" });
+  read(pair.config);
+  assertEquals(pair.holders(), OWN);
+  read({ ...pair.config, nodes: nodes.toReversed() });
+  assertEquals(pair.host(N1).events.at(-1)?.kind, "configRefused");
+  assertEquals([pair.holders(), pair.together], [OWN, []]);
+});
+
+const reload = ({ config }: Pair) => ({
+  kind: "reconfigure",
+  config: { ...config, heartbeat: null },
+  keys: [HB_KEY],
+  agents: new Map(),
+  text: "",
+} as const);
+
+Deno.test("without heartbeat3 in both files both go over to hb's engine, and keep what they have", () => {
+  const pair = started();
+  pair.tell(N1, reload(pair));
+  pair.run(5000);
+  assertEquals(pair.host(N1).ended, []);
+  assertMatch(
+    pair.host(N1).member?.snapshot(pair.now).warnings[1] ?? "",
+    /Run there: systemctl reload hb/,
+  );
+  pair.tell(N2, reload(pair));
+  pair.run(1000);
+  assertEquals([pair.host(N1).ended, pair.host(N2).ended], [["again"], ["again"]]);
+  assertEquals([pair.holders(), pair.together], [OWN, []]);
+});
+
+/** A word of hb's own protocol. */
+function ownWord(from: NodeName, key = HB_KEY): Input {
+  const release = { version: "1", lowest: 1, highest: 1 };
+  const codec = new MessageCodec("t", from, 9, [key], new Set(), release);
+  const [bytes = new Uint8Array()] =
+    codec.write({ to: null, at: 1, message: { kind: "want", lost: [] } }) ??
+      [];
+  return { kind: "datagram", link: linkName("bcast:eth0"), bytes };
+}
+
+Deno.test("who hears the other in hb's own protocol follows at once, if its own file says so, too", () => {
+  const pair = started();
+  pair.kill(N1);
+  pair.run(300);
+  const warnings = () => pair.host(N2).member?.snapshot(pair.now).warnings.join() ?? "";
+  pair.tell(N2, ownWord(N1, { ...HB_KEY, secret: new Uint8Array(16).fill(1) }));
+  assertEquals(warnings().includes("hb's native protocol"), false);
+  pair.tell(N2, ownWord(N1));
+  assertMatch(warnings(), /n1 has switched to hb's native protocol .* Remove heartbeat3/);
+  assertEquals(pair.host(N2).ended, []);
+  pair.tell(N2, reload(pair));
+  assertEquals(pair.host(N2).ended, ["again"]);
+});
+
+type Deed = "crash" | "leave" | "start" | "give" | "take" | "wait";
+
+Deno.test("whatever happens, and whatever is lost, nothing runs twice, and in the end all runs", () => {
+  const deed = fc.record({
+    deed: fc.constantFrom<Deed>("crash", "leave", "start", "give", "take", "wait"),
+    on: fc.constantFrom(N1, N2),
+    pause: fc.integer({ min: 0, max: 4000 }),
+  });
+  fc.assert(
+    fc.property(
+      fc.array(deed, { maxLength: 12 }),
+      fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 50, maxLength: 50 }),
+      fc.boolean(),
+      fc.boolean(),
+      (deeds, losses, autoFailback, legacy) => {
+        const pair = started({ autoFailback, legacy });
+        let count = 0;
+        pair.isLost = () => losses[count++ % losses.length] === 0;
+        for (const { deed, on, pause } of deeds) {
+          const isUp = pair.host(on).member !== null;
+          if (deed === "crash") pair.crash(on);
+          if (deed === "leave") pair.tell(on, { kind: "leave" });
+          if (deed === "start" && !isUp) pair.start(on);
+          if (deed === "give") pair.ask(on, { kind: "standby", node: on, on: true });
+          if (deed === "take") {
+            pair.ask(on, { kind: "standby", node: on === N1 ? N2 : N1, on: true });
+          }
+          pair.run(pause);
+        }
+        pair.isLost = () => false;
+        for (const name of [N1, N2]) {
+          pair.run(2500);
+          if (pair.host(name).member === null) pair.start(name);
+        }
+        pair.run(70_000);
+        assertEquals(pair.together, []);
+        for (const holder of Object.values(pair.holders())) assertMatch(holder, /^n[12]$/);
+      },
+    ),
+    runs(25),
+  );
+});
+
+Deno.test("a handover that Heartbeat has begun and passed over itself is not waited for", () => {
+  const pair = new Pair(pairConfig({}));
+  const heartbeat = new Exchange(N2, [N1], 7, KEYS);
+  const say = (fields: Readonly<Record<string, string>>) => {
+    const bytes = heartbeat.write(messageOf(fields), 1_800_000_000_000);
+    pair.tell(N1, { kind: "datagram", link: linkName("bcast:eth0"), bytes });
+  };
+  const live = (length: number) => {
+    for (let past = 0; past < length; past += 200) {
+      say({ t: "status", st: "active", dt: "3e8", protocol: "1" });
+      pair.run(200);
+    }
+  };
+  pair.start(N1);
+  live(200);
+  say({ t: "repnodes", dest: "n1", nodelist: "n1 n2 ", delnodelist: " " });
+  say({ t: "resource", rsc_hold: "local", rtype: "full", isstable: "1" });
+  live(400);
+  say({ t: "resource", rsc_hold: "local", rtype: "full", isstable: "1" });
+  live(1000);
+  assertEquals(pair.holders(), { a: "n1", b: "", c: "n1" });
+  say({ t: "ask_resources", rsc_hold: "all", info: "me" });
+  const standby = { kind: "standby", node: N1, on: true } as const;
+  assertMatch(pair.ask(N1, standby) ?? "", /transition is in progress/);
+  live(11_000);
+  assertEquals(pair.ask(N1, standby), null);
+});

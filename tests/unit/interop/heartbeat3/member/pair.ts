@@ -1,0 +1,249 @@
+/** Two members of a Heartbeat 3 cluster in one process: a network, agents and power that a test commands. */
+import { TWO_NODES } from "../../../../support/cluster_config.ts";
+import { HeartbeatMember } from "../../../../../src/interop/heartbeat3/member/mod.ts";
+import { parseConfig } from "../../../../../src/config/mod.ts";
+import type { AuthKeys } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
+import {
+  type ClusterConfig,
+  type Event,
+  type Instant,
+  instant,
+  type Key,
+  type Millis,
+  type NodeName,
+  nodeName,
+  unitsOf,
+} from "../../../../../src/model/mod.ts";
+import type { Effect, Input, Request } from "../../../../../src/engine/node/mod.ts";
+
+export const KEYS: AuthKeys = { signs: 1, keys: new Map([[1, { method: "sha1", secret: "s" }]]) };
+export const [N1, N2] = [nodeName("n1"), nodeName("n2")];
+
+/** Of hb's own links. */
+export const HB_KEY: Key = { id: "1", secret: new Uint8Array(16) };
+
+const WALL = 1_800_000_000_000;
+const ON_THE_WAY: Millis = 1;
+const AGENT_TIME: Millis = 50;
+
+const VIP = 'agent = "hb:vip"\nparams = { address = "10.0.0.1/24", interface = "eth0" }';
+
+export interface PairOptions {
+  readonly autoFailback?: boolean;
+  readonly legacy?: boolean;
+}
+
+/** `a` and `c` prefer n1, `b` prefers n2. */
+export function pairConfig({ autoFailback = false, legacy = false }: PairOptions): ClusterConfig {
+  const group = (name: string, prefer: string) =>
+    `[[group]]\nname = "${name}"\nprefer = ["${prefer}"]\nmembers = ["${name}1", "${name}2"]\n` +
+    `[[resource]]\nname = "${name}1"\n${
+      name === "a" ? VIP : `agent = "heartbeat:Dummy::${name}"`
+    }\n` +
+    `[[resource]]\nname = "${name}2"\nagent = "lsb:${name}"\n`;
+  const { config, problems } = parseConfig(
+    `[cluster]
+name = "t"
+keepalive = "200ms"
+deadtime = "1s"
+initdead = "3s"
+auto_failback = ${autoFailback}
+${TWO_NODES}${group("a", "n1")}${group("b", "n2")}${group("c", "n1")}
+[compat]
+heartbeat3 = true
+legacy_failback = ${legacy}
+`,
+    "f",
+  );
+  if (config === null) throw new Error(problems.map(({ message }) => message).join("\n"));
+  return config;
+}
+
+interface Host {
+  member: HeartbeatMember | null;
+  lives: number;
+  /** What runs here, whoever started it. */
+  readonly runs: Set<string>;
+  readonly events: Event[];
+  readonly ended: (number | string)[];
+  /** When it last told the network where its address lives. */
+  announcedAt: Instant | null;
+}
+
+/** Something that is to happen. */
+interface Due {
+  readonly at: Instant;
+  readonly act: () => void;
+}
+
+export class Pair {
+  now = instant(1000);
+  readonly hosts: Readonly<Record<string, Host>>;
+  isCut = false;
+  /** Each datagram may be lost: asked once for each. */
+  isLost: () => boolean = () => false;
+  /** `n1 stop a2`: this fails. */
+  readonly failing = new Set<string>();
+  /** When more than one host ran a resource, while the network was whole for a deadtime and more. */
+  readonly together: string[] = [];
+  #wholeSince = instant(0);
+  #due: Due[] = [];
+
+  constructor(readonly config: ClusterConfig) {
+    const host = (): Host => ({
+      member: null,
+      lives: 0,
+      runs: new Set(),
+      events: [],
+      ended: [],
+      announcedAt: null,
+    });
+    this.hosts = { n1: host(), n2: host() };
+  }
+
+  host(name: NodeName): Host {
+    return this.hosts[name] as Host;
+  }
+
+  start(self: NodeName): void {
+    const host = this.host(self);
+    host.lives += 1;
+    host.member = new HeartbeatMember({
+      config: this.config,
+      self,
+      generation: host.lives,
+      heartbeatGeneration: host.lives,
+      authkeys: KEYS,
+      keys: [HB_KEY],
+      release: { version: "1", lowest: 1, highest: 1 },
+      wall: WALL,
+      now: this.now,
+    });
+    this.tell(self, { kind: "agents", agents: new Map() });
+  }
+
+  /** The daemon alone: what it ran goes on. */
+  kill(self: NodeName): void {
+    this.host(self).member = null;
+  }
+
+  crash(self: NodeName): void {
+    this.kill(self);
+    this.host(self).runs.clear();
+  }
+
+  cut(isCut: boolean): void {
+    this.isCut = isCut;
+    this.#wholeSince = this.now;
+  }
+
+  tell(self: NodeName, input: Input): void {
+    const { member } = this.host(self);
+    if (member === null) return;
+    for (const effect of member.step(input, this.now)) this.#carryOut(self, member, effect);
+  }
+
+  /** Null: taken; else why not. */
+  ask(self: NodeName, request: Request): string | null {
+    const effects = this.host(self).member?.step(
+      { kind: "request", id: 1, request, wall: WALL },
+      this.now,
+    ) ?? [];
+    let answer: string | null = "nobody answers";
+    for (const effect of effects) {
+      if (effect.kind === "reply") answer = effect.problem;
+      this.#carryOut(self, this.host(self).member as HeartbeatMember, effect);
+    }
+    return answer;
+  }
+
+  run(length: Millis): void {
+    const end = this.now + length;
+    for (let steps = 0;; steps++) {
+      if (steps > 20 * length + 10_000) {
+        const parts = [N1, N2].map((name) => this.host(name).member?.nextPart);
+        throw new Error(`it turns without end, for ${parts.join(" and ")}`);
+      }
+      const wakes = [N1, N2].flatMap((name): Due[] => {
+        const at = this.host(name).member?.deadline();
+        return at === undefined ? [] : [{ at, act: () => this.tell(name, { kind: "wake" }) }];
+      });
+      const [next] = [...this.#due, ...wakes].toSorted((one, other) => one.at - other.at);
+      if (next === undefined || next.at > end) break;
+      this.#due = this.#due.filter((due) => due !== next);
+      this.now = instant(Math.max(this.now, next.at));
+      next.act();
+      this.#look();
+    }
+    this.now = instant(end);
+  }
+
+  /** Where each group runs as a whole: `n1`, `n2`, `n1 n2` or nowhere. */
+  holders(): Readonly<Record<string, string>> {
+    return Object.fromEntries(
+      unitsOf(this.config).map(({ name, members }) => [
+        name,
+        [N1, N2].filter((host) => members.every(({ id }) => this.host(host).runs.has(id))).join(
+          " ",
+        ),
+      ]),
+    );
+  }
+
+  #look(): void {
+    if (this.isCut || this.now - this.#wholeSince < 2000) return;
+    for (const id of this.host(N1).runs) {
+      if (this.host(N2).runs.has(id)) this.together.push(`${id} at ${this.now}`);
+    }
+  }
+
+  #carryOut(self: NodeName, member: HeartbeatMember, effect: Effect): void {
+    const host = this.host(self);
+    const after = (length: Millis, act: () => void) =>
+      void this.#due.push({ at: instant(this.now + length), act });
+    switch (effect.kind) {
+      case "send": {
+        if (this.isCut || this.isLost()) return;
+        const to = self === N1 ? N2 : N1;
+        const { datagram: bytes } = effect;
+        const input = { kind: "datagram", link: "bcast:eth0", bytes } as Input;
+        return after(ON_THE_WAY, () => this.isCut ? undefined : this.tell(to, input));
+      }
+      case "runAgent": {
+        const { id, action, resource } = effect.operation;
+        return after(AGENT_TIME, () => {
+          // Killed with its host before it had done anything.
+          if (host.member !== member) return;
+          const status = this.#act(self, action, resource.id);
+          const output = host.runs.has(resource.id) ? "running" : "stopped";
+          const outcome = { kind: "exited", status, output, notes: [] } as const;
+          this.tell(self, {
+            kind: "agentFinished",
+            operation: id,
+            outcome,
+            wall: WALL,
+            took: AGENT_TIME,
+          });
+        });
+      }
+      case "report":
+        host.events.push(effect.event);
+        return;
+      case "exit":
+        host.ended.push(effect.code);
+        host.member = null;
+    }
+  }
+
+  /** In the words of LSB, which heartbeat's scripts share but for their status. */
+  #act(self: NodeName, action: string, id: string): number {
+    if (this.failing.has(`${self} ${action} ${id}`)) return 1;
+    const { runs } = this.host(self);
+    if (action === "start") runs.add(id);
+    if (action === "stop") runs.delete(id);
+    if (action === "announce") this.host(self).announcedAt = this.now;
+    const isQuestion = action === "probe" || action === "monitor";
+    // LSB's word for stopped, and OCF's, which hb's own agent speaks.
+    return isQuestion && !runs.has(id) ? id === "a1" ? 7 : 3 : 0;
+  }
+}

@@ -1,0 +1,165 @@
+/** What real nodes of Heartbeat 3.0.6 have sent: read, verified, and written again byte for byte. */
+import "../../../../support/pure.ts";
+import { Buffer } from "node:buffer";
+import { assert, assertEquals, assertNotEquals } from "@std/assert";
+import fc from "fast-check";
+import {
+  type AuthKey,
+  type AuthKeys,
+  FIELD_TYPES,
+  hexOf,
+  type MessageForm,
+  readDatagram,
+  sign,
+  valueOf,
+  writeDatagram,
+} from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
+import { linkName, nodeName } from "../../../../../src/model/mod.ts";
+import { MessageCodec } from "../../../../../src/engine/wire/mod.ts";
+import { runs } from "../../../../support/fuzz.ts";
+
+const folder = new URL("captures/", import.meta.url);
+const CAPTURES = new Map(
+  [...Deno.readDirSync(folder)].map(({ name }) => name).toSorted()
+    .map((name) => [name.replace(".bin", ""), Deno.readFileSync(new URL(name, folder))] as const),
+);
+
+const SECRET = "s3cret-hbx";
+const METHODS: readonly AuthKey[] = [
+  { method: "crc" },
+  { method: "md5", secret: SECRET },
+  { method: "sha1", secret: SECRET },
+];
+const keysOf = (key: AuthKey): AuthKeys => ({ signs: 1, keys: new Map([[1, key]]) });
+
+const latin1 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("latin1");
+
+/** The method is told by the length of what it makes. */
+function keysFor(bytes: Uint8Array): AuthKeys {
+  const [, mac = ""] = /1 ([0-9a-f]+)(?:,|\n<<<\n)$/.exec(latin1(bytes)) ??
+    [];
+  const at = mac.length <= 8 ? 0 : mac.length === 32 ? 1 : 2;
+  return keysOf(METHODS[at] as AuthKey);
+}
+
+Deno.test("every capture is read, and written again byte for byte", () => {
+  const forms = new Set<MessageForm>();
+  for (const [name, bytes] of CAPTURES) {
+    const keys = keysFor(bytes);
+    const read = readDatagram(bytes, keys);
+    assert(read.ok, name);
+    const { message, form } = read.value;
+    forms.add(form);
+    assertEquals(writeDatagram(message, form, keys), bytes, name);
+    const [type = ""] = name.split(/[.-](?=[a-z_]+)/);
+    if (name !== "classic-text") assert(valueOf(message, "t")?.startsWith(type.slice(0, 7)), name);
+    assert((hexOf(message, "hg") ?? 0) > 0x6b000000, name);
+  }
+  assertEquals([...forms].toSorted(), ["classic", "netstring", "text"]);
+});
+
+Deno.test("a message that was changed, or signed with another secret, is refused", () => {
+  for (const [name, bytes] of CAPTURES) {
+    const keys = keysFor(bytes);
+    const key = keys.keys.get(1) as AuthKey;
+    if (key.method !== "crc") {
+      assertEquals(
+        readDatagram(bytes, keysOf({ ...key, secret: "another" })),
+        { ok: false, problem: "badSignature" },
+        name,
+      );
+    }
+    assertEquals(
+      readDatagram(bytes, { signs: 2, keys: new Map([[2, key]]) }),
+      { ok: false, problem: "unknownKey" },
+      name,
+    );
+    const at = name === "classic-text" ? 10 : 12;
+    const changed = bytes.map((byte, index) => index === at ? byte ^ 1 : byte);
+    assertNotEquals(readDatagram(changed, keys).ok, true, name);
+  }
+});
+
+Deno.test("hb's own links refuse Heartbeat's words, and Heartbeat's those of hb", () => {
+  const key = { id: "1", secret: new TextEncoder().encode(SECRET) };
+  const release = { version: "1", lowest: 1, highest: 1 };
+  const [n1, n2] = [nodeName("n1"), nodeName("n2")];
+  const codec = new MessageCodec("t", n1, 1, [key], new Set([n2]), release);
+  for (const [name, bytes] of CAPTURES) {
+    assertEquals(
+      codec.read(bytes, linkName("bcast:eth0")),
+      { ok: false, problem: "foreignProtocol" },
+      name,
+    );
+  }
+  const said = codec.write({ to: null, at: 1, message: { kind: "want", lost: [] } }) ?? [];
+  assertEquals(said.map((bytes) => readDatagram(bytes, keysOf(METHODS[0] as AuthKey))), [
+    { ok: false, problem: "malformed" },
+  ]);
+});
+
+Deno.test("any bytes in a field's value come through in each form", () => {
+  const value = fc.uint8Array({ maxLength: 50 }).map((bytes) => String.fromCharCode(...bytes));
+  const fields = fc.array(
+    fc.record({
+      name: fc.stringMatching(/^[a-z_]{1,10}$/).filter((name) => name !== "auth"),
+      type: fc.constant(FIELD_TYPES.binary),
+      value,
+    }),
+    { minLength: 1, maxLength: 20 },
+  );
+  fc.assert(
+    fc.property(
+      fields,
+      fc.constantFrom(...METHODS),
+      fc.constantFrom<MessageForm>("netstring", "classic", "text"),
+      (message, method, form) => {
+        const keys = keysOf(method);
+        const read = readDatagram(writeDatagram(message, form, keys), keys);
+        assertEquals(read, { ok: true, value: { message, form } });
+      },
+    ),
+    runs(200),
+  );
+});
+
+/** Signed as it is, so that what is behind the signature's check is reached, too. */
+function signedAnew(text: string, keys: AuthKeys): Uint8Array {
+  const cut = text.indexOf("%%%\n") + 4;
+  const signature = sign(text.slice(0, cut), keys);
+  return Buffer.from(`${text.slice(0, cut)}${signature.length}:${signature},`, "latin1");
+}
+
+Deno.test("garbage is refused with a reason, however it is made", () => {
+  const keys = keysOf({ method: "crc" });
+  const edit = fc.record({ at: fc.nat(300), byte: fc.nat(255), length: fc.nat(30) });
+  const texts = [...CAPTURES.values()].map((bytes) => latin1(bytes));
+  fc.assert(
+    fc.property(
+      fc.constantFrom(...texts),
+      fc.array(edit, { maxLength: 5 }),
+      (text, edits) => {
+        const changed = edits.reduce(
+          (now, { at, byte, length }) =>
+            now.slice(0, at) + String.fromCharCode(byte) + now.slice(at + length),
+          text,
+        );
+        for (const bytes of [signedAnew(changed, keys), Buffer.from(changed, "latin1")]) {
+          const read = readDatagram(bytes, keys);
+          if (!read.ok) {
+            assert(["malformed", "unknownKey", "badSignature"].includes(read.problem));
+          }
+        }
+      },
+    ),
+    runs(2000),
+  );
+  const long = [
+    "###\n" + "1".repeat(60_000),
+    "###\n" + "3:(0)".repeat(12_000),
+    ">>>\n" + "auth=\n".repeat(10_000),
+    ">>>\n" + "=".repeat(60_000),
+    ">>>\n" + "(1)a=".repeat(12_000) + "\nauth=1 0\n<<<\n",
+  ];
+  for (const text of long) assert(!readDatagram(Buffer.from(text), keys).ok);
+});

@@ -1,0 +1,133 @@
+/** Messages between two nodes over a network that loses, doubles and overtakes. */
+import "../../../../support/pure.ts";
+import { assert, assertEquals } from "@std/assert";
+import fc from "fast-check";
+import {
+  type AuthKey,
+  type AuthKeys,
+  Exchange,
+  messageOf,
+  parseAuthkeys,
+  readDatagram,
+  valueOf,
+} from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
+import { instant, type NodeName, nodeName } from "../../../../../src/model/mod.ts";
+import { runs } from "../../../../support/fuzz.ts";
+
+const KEYS: AuthKeys = { signs: 1, keys: new Map([[1, { method: "sha1", secret: "s" }]]) };
+const [N1, N2] = [nodeName("n1"), nodeName("n2")];
+const WALL = 1_800_000_000_000;
+
+const talker = (self: NodeName, generation = 7) =>
+  new Exchange(self, [self === N1 ? N2 : N1], generation, KEYS);
+
+const typeOf = (bytes: Uint8Array): string => {
+  const read = readDatagram(bytes, KEYS);
+  return read.ok ? valueOf(read.value.message, "t") ?? "" : read.problem;
+};
+
+Deno.test("whatever the network does, each message comes, and once", () => {
+  const fates = fc.array(fc.constantFrom("lost", "twice", "late", "fine", "fine"), {
+    minLength: 30,
+    maxLength: 80,
+  });
+  fc.assert(
+    fc.property(fates, (list) => {
+      const [one, other] = [talker(N1), talker(N2)];
+      const heard: string[] = [];
+      let late: Uint8Array[] = [];
+      let now = instant(0);
+      const bring = (bytes: Uint8Array) => {
+        const { heard: news, answers, junk } = other.read(bytes, now, WALL);
+        assertEquals(junk, null);
+        if (news !== null) heard.push(valueOf(news.message, "number") ?? "");
+        return answers;
+      };
+      const say = (number: number) =>
+        one.write(messageOf({ t: "x", number: String(number) }), WALL);
+      bring(say(0));
+      list.forEach((fate, index) => {
+        now = instant(now + 50);
+        const bytes = say(index + 1);
+        const held = late;
+        late = [];
+        if (fate === "late") late.push(bytes);
+        else if (fate !== "lost") bring(bytes);
+        if (fate === "twice") bring(bytes);
+        held.forEach(bring);
+      });
+      late.forEach(bring);
+      bring(say(list.length + 1));
+      while (other.deadline() < Infinity) {
+        now = instant(other.deadline());
+        const again = other.wake(now, WALL).flatMap((request) =>
+          one.read(request, now, WALL).answers
+        );
+        again.forEach(bring);
+      }
+      const all = Array.from({ length: list.length + 2 }, (_, number) => String(number));
+      assertEquals(heard.toSorted((a, b) => Number(a) - Number(b)), all);
+    }),
+    runs(100),
+  );
+});
+
+Deno.test("an earlier life, a stranger and this node's own words are no news", () => {
+  const other = talker(N2);
+  const now = instant(0);
+  const word = messageOf({ t: "status", st: "active" });
+  assertEquals(other.read(talker(N1, 9).write(word, WALL), now, WALL).heard?.generation, 9);
+  assertEquals(other.read(talker(N1, 8).write(word, WALL), now, WALL).junk, "replay");
+  assertEquals(other.read(talker(nodeName("n3")).write(word, WALL), now, WALL).junk, "unknownNode");
+  assertEquals(other.read(talker(N2).write(word, WALL), now, WALL), {
+    heard: null,
+    answers: [],
+    junk: null,
+  });
+});
+
+Deno.test("every tenth message is acknowledged, and what is kept no more is refused", () => {
+  const [one, other] = [talker(N1), talker(N2)];
+  const now = instant(0);
+  const answers = Array.from({ length: 300 }, () => one.write(messageOf({ t: "x" }), WALL))
+    .flatMap((bytes) => other.read(bytes, now, WALL).answers);
+  assertEquals(answers.length, 30);
+  assert(answers.every((bytes) => typeOf(bytes) === "NS_ackmsg"));
+  const ask = (seq: string) =>
+    one.read(
+      talker(N2).write(
+        messageOf({ t: "NS_rexmit", dest: "n1", firstseq: seq, lastseq: seq }),
+        WALL,
+      ),
+      now,
+      WALL,
+    ).answers.map(typeOf);
+  assertEquals([ask("3"), ask("299"), ask("299"), ask("301")], [["NS_nak_rexmit"], ["x"], [], []]);
+});
+
+Deno.test("authkeys is read as Heartbeat reads it, and no problem tells a secret", () => {
+  assertEquals(parseAuthkeys("# c\nauth 2\n1 crc\n2 sha1 s3cret # c\n"), {
+    ok: true,
+    value: {
+      signs: 2,
+      keys: new Map<number, AuthKey>([[1, { method: "crc" }], [2, {
+        method: "sha1",
+        secret: "s3cret",
+      }]]),
+    },
+  });
+  const wrong = [
+    "",
+    "auth 1",
+    "auth 16\n16 sha1 s3cret",
+    "auth 1\n1 sha256 s3cret",
+    "auth 1\n1 crc s3cret",
+    "auth 1\n1 sha1",
+    "auth 2\n1 sha1 s3cret",
+    "s3cret",
+  ];
+  for (const text of wrong) {
+    const read = parseAuthkeys(text);
+    assert(!read.ok && !read.problem.includes("s3cret"), text);
+  }
+});

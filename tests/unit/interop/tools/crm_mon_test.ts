@@ -1,0 +1,140 @@
+/** crm_mon's options and rare states. tests/system/e2e/status_commands_test.ts compares it with Pacemaker. */
+import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
+import { unitName } from "../../../../src/model/mod.ts";
+import { FAILED_MONITOR, n1, n2, on, resource, unit } from "../../views/status/documents.ts";
+import { FENCING } from "../../views/status/fencing.ts";
+import { ALL_SAFEGUARDS } from "../../views/status/guarded.ts";
+import { ctime } from "../../../../src/interop/tools/mon/view.ts";
+import { call } from "./desk.ts";
+
+/** `web` has failed on n2. */
+const SCENE = {
+  properties: {},
+  units: [
+    unit([
+      {
+        ...resource("vip", "ocf:heartbeat:IPaddr2", [on(n1, "started"), on(n2, "stopped")]),
+        targetRole: "started",
+      },
+      resource("web", "ocf:pcx:web", [
+        on(n1, "started"),
+        on(n2, "stopped", { failcount: 1, lastFailure: FAILED_MONITOR, history: [FAILED_MONITOR] }),
+      ]),
+    ], { name: unitName("g-web") }),
+  ],
+};
+
+const printed = async (typed: string): Promise<string> =>
+  (await call(typed, { scene: SCENE })).said.join("\n");
+
+Deno.test("its XML tells what failed, with its task and when", async () => {
+  const xml = await printed("crm_mon -1X");
+  assertMatch(xml, /<resource_history id="web" .* fail-count="1" last-failure="Sun Nov 22 /);
+  assertMatch(
+    xml,
+    /<operation_history .* task="monitor" rc="7" rc_text="not running" interval="10000ms"/,
+  );
+  assertMatch(
+    xml,
+    /<failure op_key="web_monitor_10000" node="n2" exitstatus="not running" .* exitcode="7"/,
+  );
+});
+
+Deno.test("all letters of 1.0 and 2.1 are known", async () => {
+  for (
+    const typed of [
+      "-1Afr",
+      "-rfA1",
+      "-1nrft",
+      "-1Arfot",
+      "-1b",
+      "-1 -R",
+      "-1 -D",
+      "-1c",
+      "-1N",
+      "-1 -i 5",
+    ]
+  ) {
+    assertStringIncludes(await printed(`crm_mon ${typed}`), "Node List", typed);
+  }
+  assertNotMatch(await printed("crm_mon -1D"), /Cluster Summary/);
+  assertMatch(await printed("crm_mon -1f"), /Migration Summary/);
+  assertMatch(await printed("crm_mon -1t"), /exec-time=/);
+  assertEquals((await printed("crm_mon --include=none,nodes")).split("\n")[1], "Node List:");
+  assertNotMatch(await printed("crm_mon --exclude all --include resources"), /Node List|WARNINGS/);
+  assertNotMatch(await printed("crm_mon -1 --resource vip"), /web\s+\(ocf:pcx:web\)/);
+  assertMatch(await printed("crm_mon --output-as=html"), /^<!DOCTYPE html>/);
+  assertMatch(await printed("crm_mon -w"), /^Content-Type: text\/html\n\n<!DOCTYPE/);
+  assertMatch(await printed("crm_mon -s"), /^CLUSTER (OK|WARN|CRIT): /);
+});
+
+Deno.test("what it cannot do is said, with what can", async () => {
+  for (
+    const typed of [
+      "-h /var/www/x.html",
+      "--output-to=x",
+      "-d -p /run/x.pid",
+      "-E /bin/x",
+      "--include zork",
+    ]
+  ) {
+    const { status, complaints } = await call(`crm_mon ${typed}`);
+    assertEquals([status, complaints.length], [64, 1], typed);
+  }
+});
+
+Deno.test("before somebody's eyes it goes on until interrupted", async () => {
+  const watched = { watched: true };
+  assertEquals((await call("crm_mon -Afr", watched)).hb, [
+    "status --watch --inactive --attributes --failcounts",
+  ]);
+  assertEquals((await call("crm_mon -1Afr", watched)).hb, []);
+  assertEquals((await call("crm_mon -X", watched)).hb, []);
+});
+
+Deno.test("crm_mon does not call a resource stopped while an unclean node may run it", async () => {
+  const scene = { nodes: ALL_SAFEGUARDS.snapshot.nodes, fencing: FENCING };
+  const text = (await call("crm_mon -1rR", { scene })).said.join("\n");
+  assertStringIncludes(text, "* Node n2 (2): UNCLEAN (offline)\n");
+  assertStringIncludes(text, "* gone\t(ocf:heartbeat:Dummy):\t Unknown\n");
+  assertStringIncludes(text, "* pg\t(ocf:heartbeat:pgsql):\t Unknown\n");
+  assertMatch(
+    text,
+    /Failed Fencing Actions:\n {2}\* reboot of n2 failed \(no answer within 60 s\)/,
+  );
+  assertMatch(text, /Pending Fencing Actions:\n {2}\* reboot of n2 pending: /);
+  const { status, said } = await call("crm_mon -s", { scene });
+  assertEquals([status, said], [1, ["CLUSTER WARN: offline node: n2"]]);
+});
+
+Deno.test("a fence device is shown as failed only if it fails on every node", async () => {
+  const stateWith = async (first: "works" | "failed", second: "works" | "failed") => {
+    const on = [{ node: n1, state: first, why: "" }, { node: n2, state: second, why: "" }];
+    const fencing = { ...FENCING, devices: [{ ...FENCING.devices[0]!, on }] };
+    return (await call("pcs stonith status", { scene: { fencing } })).said;
+  };
+  const device = "  * ipmi-n2\t(stonith:fence_ipmilan):\t";
+  assertEquals(await stateWith("failed", "works"), [`${device} Started n2`]);
+  assertEquals(await stateWith("failed", "failed"), [`${device} FAILED n1`]);
+  assertEquals((await call("pcs stonith status")).said, ["NO stonith devices configured"]);
+});
+
+Deno.test("crm_mon reports a timeout as an action that could not be executed", async () => {
+  const timeout = {
+    status: null,
+    meaning: "timed out",
+    reason: "",
+    interval: 90_000,
+    took: 20_003,
+  };
+  const lastFailure = { ...FAILED_MONITOR, ...timeout };
+  const units = [unit([resource("web", "ocf:pcx:web", [on(n1, "failed", { lastFailure })])])];
+  assertMatch(
+    (await call("crm_mon -1", { scene: { units } })).said.at(-1) ?? "",
+    /\* web 1m30s-interval monitor on n1 could not be executed \(Timed Out\) at .* after 20\.003s$/,
+  );
+});
+
+Deno.test("crm_mon pads the day of the month with a space", () => {
+  assertMatch(ctime(Date.UTC(2026, 11, 5, 12)), /^\w{3} Dec {2}\d \d\d:/);
+});

@@ -1,0 +1,161 @@
+/** A tool called by an agent on n1, with a daemon that answers from a document. */
+import { runTool } from "../../../../src/interop/tools/mod.ts";
+import { ok, refuse } from "../../../../src/base/mod.ts";
+import { unitName } from "../../../../src/model/mod.ts";
+import type { Snapshot } from "../../../../src/engine/node/mod.ts";
+import { documentOf, on, ownView, peerView, resource, unit } from "../../views/status/documents.ts";
+
+const N1 = ownView().name;
+const N2 = peerView().name;
+
+/** pg is promoted on n1 and not on n2; vip runs on n1; n2 has an attribute of its own. */
+export const SCENE: Partial<Snapshot> = {
+  properties: { "no-quorum-policy": "stop", pg_REPL_INFO: "n1|1" },
+  nodes: [
+    ownView({
+      attributes: {
+        transient: { "master-pg": "1000", "pg-status": "PRI" },
+        permanent: { site: "north" },
+        utilization: { cpu: "4" },
+      },
+    }),
+    peerView({
+      attributes: { transient: { "master-pg": "100" }, permanent: {}, utilization: {} },
+    }),
+  ],
+  units: [
+    unit([resource("vip", "hb:vip", [on(N1, "started"), on(N2, "stopped")])], {
+      name: unitName("vip"),
+      isGroup: false,
+    }),
+    unit([
+      resource("pg", "ocf:heartbeat:pgsql", [
+        on(N1, "started", { promoted: true }),
+        on(N2, "started", {
+          failures: [
+            { action: "monitor", interval: 9000, role: "promoted", count: 2, wall: 0 },
+            { action: "start", interval: 0, role: null, count: 1, wall: 0 },
+          ],
+        }),
+      ]),
+    ], {
+      name: unitName("pg-clone"),
+      isGroup: false,
+      clone: { of: unitName("pg"), promotable: true, unique: false, max: 2, promotedMax: 1 },
+    }),
+    unit([resource("gone", "ocf:heartbeat:Dummy", [on(N1, "stopped")])], {
+      name: unitName("gone"),
+      isGroup: false,
+    }),
+  ],
+};
+
+/** The same cluster as cluster.toml has it. */
+export const CONFIG = `
+[cluster]
+name = "shop"
+[[node]]
+name = "n1"
+attributes = { site = "north" }
+[[node]]
+name = "n2"
+[[link]]
+kind = "bcast"
+interface = "eth0"
+[defaults]
+migration_threshold = 3
+
+[[resource]]
+name = "vip"
+agent = "hb:vip"
+prefer = ["n1"]
+params = { address = "10.0.0.100/24", interface = "eth0" }
+[[resource]]
+name = "pg"
+agent = "ocf:heartbeat:pgsql"
+params = { pgdata = "/pg data", repuser = "rep", password = "Geheim1" }
+[[resource.operation]]
+name = "monitor"
+role = "promoted"
+interval = "9s"
+[[clone]]
+name = "pg-clone"
+of = "pg"
+promotable = true
+[[resource]]
+name = "gone"
+agent = "ocf:heartbeat:Dummy"
+target_role = "stopped"
+
+[[location]]
+name = "near"
+resource = "gone"
+rule = "site eq north"
+score = 50
+[[order]]
+name = "first-vip"
+first = "vip"
+then = "gone"
+`;
+
+export interface Answer {
+  readonly status: number | null;
+  /** The commands of hb that answer instead. */
+  readonly hb: readonly string[];
+  /** cluster.toml after the requested edit, or null if there is none. */
+  readonly edited: string | null;
+  readonly said: readonly string[];
+  readonly complaints: readonly string[];
+  /** What the daemon was asked: path and body. */
+  readonly asked: readonly (readonly [string, unknown])[];
+}
+
+export interface Circumstances {
+  readonly env?: Readonly<Record<string, string>>;
+  /** Replaces `CONFIG`. */
+  readonly config?: string;
+  readonly refusal?: string;
+  readonly noDaemon?: boolean;
+  readonly watched?: boolean;
+  /** What differs from `SCENE`. */
+  readonly scene?: Partial<Snapshot>;
+}
+
+/** Words are split at blanks. */
+export async function call(typed: string, around: Circumstances = {}): Promise<Answer> {
+  const said: string[] = [];
+  const complaints: string[] = [];
+  const asked: (readonly [string, unknown])[] = [];
+  const [name = "", ...args] = typed.split(" ");
+  const outcome = await runTool(name, args, {
+    print: (text) => void said.push(...text.split("\n")),
+    complain: (text) => void complaints.push(text),
+    environment: (variable) => ({ HB_NODE: "n1", ...around.env })[variable],
+    status: () =>
+      Promise.resolve(
+        around.noDaemon
+          ? refuse("there is no such socket")
+          : ok(documentOf({ ...SCENE, ...around.scene })),
+      ),
+    config: () =>
+      Promise.resolve(
+        around.noDaemon ? refuse("there is no such socket") : ok(around.config ?? CONFIG),
+      ),
+    ask: (path, body) => {
+      asked.push([path, body]);
+      return Promise.resolve(around.refusal ?? null);
+    },
+    watched: around.watched ?? false,
+  });
+  const request = typeof outcome === "object" && outcome !== null ? outcome : { hb: [] };
+  const instead = "hb" in request ? request.hb : request.afterwards ?? [];
+  const edited = "edit" in request ? request.edit(around.config ?? CONFIG) : null;
+  return {
+    status: typeof outcome === "number" ? outcome : null,
+    hb: instead.map((words) => words.join(" ")),
+    edited: edited?.ok ? edited.value : null,
+    said,
+    complaints,
+    asked,
+  };
+}

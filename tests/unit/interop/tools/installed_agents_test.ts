@@ -1,0 +1,83 @@
+/** hb answers every tool call in the installed resource agents, or the manual lists it. */
+import { assert, assertEquals } from "@std/assert";
+import { statOf } from "../../../../src/host/file/stat.ts";
+import { AGENT_TOOLS, isRefusal } from "../../../../src/interop/tools/mod.ts";
+import { call } from "./desk.ts";
+import { extractCalls } from "./extract_calls.ts";
+
+const ROOT: string = Deno.env.get("OCF_ROOT") ?? "/usr/lib/ocf";
+const MANUAL: URL = new URL("../../../../docs/agent-tools.md", import.meta.url);
+
+interface AgentCall {
+  readonly agent: string;
+  readonly words: readonly string[];
+}
+
+const callsIn = (directory: string): readonly AgentCall[] =>
+  [...Deno.readDirSync(directory)].flatMap(({ name, isDirectory, isFile }) => {
+    const path = `${directory}/${name}`;
+    if (isDirectory) return callsIn(path);
+    return isFile ? extractCalls(sourceOf(path)).map((words) => ({ agent: name, words })) : [];
+  });
+
+/** The MySQL agents use command variables that their library defines. */
+function sourceOf(path: string): string {
+  const source = Deno.readTextFileSync(path);
+  return source.includes("/mysql-common.sh")
+    ? Deno.readTextFileSync(`${ROOT}/lib/heartbeat/mysql-common.sh`) + source
+    : source;
+}
+
+/** The table under "Unsupported calls": the first column has calls, and the second has agents. */
+function documentedCalls(): readonly AgentCall[] {
+  const [, section = ""] = Deno.readTextFileSync(MANUAL).split("## Unsupported calls");
+  const codeIn = (cell = ""): string[] => cell.split("`").filter((_, index) => index % 2 === 1);
+  return section.split("\n").map((row) => row.split("|")).flatMap(([, calls, agents]) =>
+    codeIn(calls).flatMap((one) =>
+      codeIn(agents).map((agent) => ({ agent, words: one.split(" ") }))
+    )
+  );
+}
+
+const covers = (entry: AgentCall, { agent, words }: AgentCall): boolean =>
+  entry.agent === agent &&
+  entry.words.every((word) => words.some((each) => each.split("=")[0] === word));
+
+async function isRefused({ words }: AgentCall): Promise<boolean> {
+  if (!AGENT_TOOLS.includes(words[0] ?? "")) return true;
+  const typed = words.map((word) => word.replaceAll(" ", "_")).join(" ");
+  const { status, complaints } = await call(typed, { env: { OCF_RESOURCE_INSTANCE: "pg" } });
+  return status !== null && isRefusal(status, complaints);
+}
+
+Deno.test("calls are found behind variables, in substitutions and in Python", () => {
+  const source = `# crm_node -l
+    score() { $ATTR -N $(crm_node -n) \\
+      -v "a $1" 2>/dev/null; }
+    ATTR="\${HA_SBIN_DIR}/crm_attribute -l reboot"
+    echo "crm_mon failed"
+    helper._exec("crm_ticket",
+      "--ticket", name)`;
+  assertEquals(extractCalls(source), [
+    ["crm_attribute", "-l", "reboot", "-N", "n1", "-v", "a 1"],
+    ["crm_node", "-n"],
+    ["crm_ticket", "--ticket", "1"],
+  ]);
+});
+
+Deno.test({
+  name: "the manual lists exactly the calls of the installed agents that hb refuses",
+  ignore: statOf(`${ROOT}/resource.d/heartbeat`) === null,
+  fn: async () => {
+    const [calls, documented] = [callsIn(ROOT), documentedCalls()];
+    assert(calls.length > 200, `found only ${calls.length} calls`);
+    const mismatches = new Set<string>();
+    for (const one of calls) {
+      const isListed = documented.some((entry) => covers(entry, one));
+      if (await isRefused(one) === isListed) continue;
+      const problem = isListed ? "listed, but answered" : "refused, but not listed";
+      mismatches.add(`${one.agent}: ${one.words.join(" ")}: ${problem}`);
+    }
+    assertEquals([...mismatches], []);
+  },
+});

@@ -1,0 +1,97 @@
+/** A cluster's snapshot gives the same lines as its CIB: goldens of crm_simulate's text. */
+import { assertEquals } from "@std/assert";
+import {
+  type CloneRow,
+  resourceLines,
+  type ResourceRow,
+} from "../../../../src/views/crm_mon/mod.ts";
+import { plain } from "../../../../src/base/mod.ts";
+import { nodeName, unitName } from "../../../../src/model/mod.ts";
+import type { ResourceOnNode, ResourceView, UnitView } from "../../../../src/engine/node/mod.ts";
+import { rowsOf } from "../../../../src/views/status/mod.ts";
+import { on, ownView, peerView, resource, snapshotOf, unit } from "../status/documents.ts";
+
+const LAYOUT = { depth: 2, paint: plain, inactive: true, columns: null };
+
+const node1 = nodeName("node1");
+const node2 = nodeName("node2");
+
+const dummy = (
+  id: string,
+  place: ResourceOnNode,
+  changes: Partial<ResourceView> = {},
+): ResourceView => ({
+  ...resource(id, "ocf:pacemaker:Dummy", [place, on(node2, "stopped")]),
+  ...changes,
+});
+
+const alone = (one: ResourceView, changes: Partial<UnitView> = {}): UnitView =>
+  unit([one], { name: unitName(one.id), isGroup: false, ...changes });
+
+Deno.test("failed, blocked, unmanaged and disabled resources look as crm_simulate shows them", async () => {
+  const golden = new URL("../../../golden/simulation/odd_states.txt", import.meta.url);
+  const [, list = ""] = /Full List of Resources:\n([\s\S]*?)\n\n/
+    .exec(await Deno.readTextFile(golden)) ?? [];
+  const left = { managed: false, targetRole: "stopped" } as const;
+  const { units } = rowsOf(snapshotOf({
+    node: node1,
+    nodes: [ownView({ name: node1 }), peerView({ name: node2 })],
+    units: [
+      alone(dummy("a", on(node1, "failed"))),
+      alone(dummy("b", on(node1, "failed")), { blocked: "it has failed, and on_fail is block" }),
+      alone(dummy("c", on(node1, "stopped"), { managed: false })),
+      alone(dummy("d", on(node1, "started"), { targetRole: "stopped" })),
+      unit([dummy("g1", on(node1, "started"), left)], { name: unitName("g"), ...left }),
+    ],
+  }));
+  // hb has no failures that are ignored.
+  const expected = list.split("\n").filter((line) => !line.includes("failure ignored"));
+  assertEquals(resourceLines(units, LAYOUT), expected);
+});
+
+const instance = (nodes: readonly string[], changes: Partial<ResourceRow> = {}): ResourceRow => ({
+  kind: "resource",
+  id: "db",
+  agent: "ocf:heartbeat:pgsql",
+  role: "unpromoted",
+  active: nodes.length > 0,
+  nodes,
+  pending: null,
+  failed: false,
+  blocked: false,
+  unmanaged: null,
+  targetRole: null,
+  ...changes,
+});
+
+const DBS: CloneRow = {
+  kind: "clone",
+  id: "dbs",
+  of: "db",
+  promotable: true,
+  unique: false,
+  unmanaged: null,
+  disabled: false,
+  limited: false,
+  max: 3,
+  instances: [instance(["n10"]), instance(["n9"]), instance(["n2"], { role: "promoted" })],
+  without: [{ kind: "nodes", word: "Stopped", names: ["n4"], condition: "off" }],
+  idle: ["db:3"],
+};
+
+const listed = (changes: Partial<CloneRow>): readonly string[] =>
+  resourceLines([{ ...DBS, ...changes }], LAYOUT).slice(1).map((line) => line.trim());
+
+Deno.test("a clone set lists nodes by role, and spells out only instances that deviate", () => {
+  const [first, second, third] = DBS.instances as readonly ResourceRow[];
+  const both = ["* Promoted: [ n2 ]", "* Unpromoted: [ n9 n10 ]"];
+  assertEquals(listed({}), [...both, "* Stopped: [ db:3 ]"]);
+  assertEquals(listed({ max: 4 }), [...both, "* Stopped: [ n4 ]"]);
+  const failed = { ...first, failed: true, blocked: true } as ResourceRow;
+  assertEquals(listed({ instances: [failed, second, third] as CloneRow["instances"] }), [
+    "* db\t(ocf:heartbeat:pgsql):\t FAILED n10 (blocked)",
+    "* Promoted: [ n2 ]",
+    "* Unpromoted: [ n9 ]",
+    "* Stopped: [ n4 ]",
+  ]);
+});

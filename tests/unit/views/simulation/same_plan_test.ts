@@ -1,0 +1,163 @@
+/** `hb simulate` and `hb explain` show the daemon's plan: the same actions in the same order. */
+import "../../../support/pure.ts";
+import fc from "fast-check";
+import { assert, assertEquals, assertMatch } from "@std/assert";
+import { knownBy } from "../../../../src/cli/inspect/cluster_source.ts";
+import { type NodePicture, stripNumber } from "../../../../src/model/mod.ts";
+import {
+  allBefore,
+  instancesIn,
+  schedule,
+  type ScheduleInput,
+} from "../../../../src/engine/scheduler/mod.ts";
+import {
+  explain,
+  type Simulation,
+  simulationDocument,
+  simulationLines,
+} from "../../../../src/views/simulation/mod.ts";
+import { runs } from "../../../support/fuzz.ts";
+import { arbitraryInput } from "../../engine/scheduler/arbitrary_input.ts";
+import { drawCluster } from "../../engine/scheduler/drawn_cluster.ts";
+import { readStory, STOPPED } from "../../engine/scheduler/story.ts";
+
+const simulated = (input: ScheduleInput): Simulation => knownBy(input).simulate([], true);
+
+const line = (action: string, earlier: readonly string[]): string =>
+  `${action} after [${earlier.toSorted().join(", ")}]`;
+
+/** Each action of the daemon with all its predecessors. */
+function daemonOrder(input: ScheduleInput): readonly string[] {
+  const { actions } = schedule(input);
+  const byId = new Map(actions.map((action) => [action.id, action]));
+  const name = (id: string): string => {
+    const { kind, resource, node } = byId.get(id)!;
+    return `${kind} ${stripNumber(resource)} on ${node}`;
+  };
+  return actions.map((one) => line(name(one.id), [...allBefore(one, byId)].map(name))).sort();
+}
+
+/** The same from the JSON output. Nodes run their monitors without orders. */
+function simulatedOrder(simulation: Simulation): readonly string[] {
+  const earlier = new Map<number, ReadonlySet<number>>();
+  const names = new Map<number, string>();
+  return simulationDocument(simulation).actions.flatMap(
+    ({ id, after, task, resource, node, pseudo }) => {
+      const all = new Set(after.flatMap((one) => [one, ...earlier.get(one)!]));
+      earlier.set(id, all);
+      if (pseudo || resource === null || task === "monitor" || task === "cancel") return [];
+      names.set(id, `${task.replace("-agent", "")} ${stripNumber(resource)} on ${node}`);
+      return line(names.get(id)!, [...all].flatMap((one) => names.get(one) ?? []));
+    },
+  ).sort();
+}
+
+const withNodes = (
+  input: ScheduleInput,
+  change: (node: NodePicture, index: number) => Partial<NodePicture>,
+): ScheduleInput => ({
+  ...input,
+  nodes: input.nodes.map((node, index) => ({ ...node, ...change(node, index) })),
+});
+
+/** `known` is the state from which the daemon plans. Returns the number of actions. */
+function assertSamePlan(input: ScheduleInput, known = input): number {
+  const simulation = simulated(input);
+  const { fences, actions } = schedule(known);
+  const fenced = fences.map(({ node }) => node as string);
+  for (const name of fenced) {
+    assert(
+      simulation.order.some(({ task, node }) => task === "stonith" && node?.name === name),
+      `fence ${name}`,
+    );
+  }
+  if (fenced.length > 0) {
+    const off = { standing: "offline", unclean: null, resources: {}, ordered: {} } as const;
+    return assertSamePlan(input, withNodes(known, ({ name }) => fenced.includes(name) ? off : {}));
+  }
+  assertEquals(simulatedOrder(simulation), daemonOrder(known));
+  for (const { id, resource, node } of actions.filter(({ kind }) => kind === "start")) {
+    const explained = explain(simulation.plan, resource);
+    assert(
+      explained.some((one) => one.node === node && one.change !== null),
+      `hb explain lacks: ${id}`,
+    );
+  }
+  return actions.length;
+}
+
+const drawn = fc.noShrink(fc.integer({ min: 1, max: 2 ** 31 }));
+
+function forDrawnClusters(count: number, compare: (input: ScheduleInput) => number): void {
+  let actions = 0;
+  fc.assert(
+    fc.property(drawn, (seed) => {
+      const input = drawCluster(seed);
+      if (input !== null) actions += compare(input);
+    }),
+    runs(count),
+  );
+  assert(actions > count, `only ${actions} actions were compared`);
+}
+
+Deno.test("the same plan with random clones and constraints", () => {
+  forDrawnClusters(300, assertSamePlan);
+});
+
+Deno.test("the same plan for a configuration without a state", () => {
+  forDrawnClusters(100, (input) => {
+    const resources = Object.fromEntries(
+      instancesIn(input.config).map(({ resource }) => [resource.id, STOPPED]),
+    );
+    return assertSamePlan(
+      withNodes(input, () => ({ resources: {} })),
+      withNodes(input, () => ({ resources })),
+    );
+  });
+});
+
+Deno.test("the same plan after a node is fenced", () => {
+  const { fencing } = readStory(["fencing", "n1:", "n2:", "n3:", "n4:"]).config;
+  const lost = { standing: "unclean", unclean: { kind: "silent" } } as const;
+  forDrawnClusters(
+    100,
+    (input) =>
+      assertSamePlan(
+        withNodes({ ...input, config: { ...input.config, fencing } }, (_, index) =>
+          index === 0 ? lost : {}),
+      ),
+  );
+});
+
+Deno.test("the same plan with failures, duplicates and running operations", () => {
+  fc.assert(fc.property(arbitraryInput(false), (input) => void assertSamePlan(input)), runs(300));
+});
+
+Deno.test("the same plan if the graph has an edge from an action that is not planned", () => {
+  assert(assertSamePlan(drawCluster(253788772)!) > 0);
+});
+
+const textOf = (...story: readonly string[]): string =>
+  simulationLines(simulated(readStory(["group web: vip nginx", ...story]))).join("\n").replaceAll(
+    /[ \t]+/g,
+    " ",
+  );
+
+Deno.test("a resource with overlap starts first and stops last", () => {
+  assertEquals(
+    textOf("overlap nginx", "n1 standby: vip nginx", "n2:").match(/\w+ (start|stop) on n\d/g),
+    ["nginx start on n2", "vip stop on n1", "vip start on n2", "nginx stop on n1"],
+  );
+});
+
+Deno.test("the summary shows the stop of a duplicate instance", () => {
+  const text = textOf("kept web n1", "n1: vip nginx", "n2: vip nginx");
+  assertMatch(text, /Stop nginx \( n2 \)[^]*Revised[^]*nginx .*Started n1$/);
+});
+
+Deno.test("a start that waits for an unreachable node is shown as blocked", () => {
+  assertMatch(
+    textOf("n1 silent", "n2:"),
+    /Start vip \( n2 \).*\(blocked\)[^]*Revised[^]*vip .*Stopped/,
+  );
+});

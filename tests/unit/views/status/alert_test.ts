@@ -1,0 +1,112 @@
+/** What programs are told of events, and by which node. */
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { nodeName, resourceId } from "../../../../src/model/mod.ts";
+import type { Event } from "../../../../src/engine/node/mod.ts";
+import { type Alert, alertOf, mailOf, webhookBody } from "../../../../src/views/status/mod.ts";
+import { dummy, ExecutorRig, exited } from "../../engine/executor/executor_rig.ts";
+import { resource } from "../../engine/executor/agents.ts";
+import { documentOf, n1, n2, ownView, peerView } from "./documents.ts";
+
+const { snapshot } = documentOf({ nodes: [ownView(), peerView()] });
+/** The same cluster as its second node sees it. */
+const second = { ...snapshot, node: n2, nodes: [peerView({ name: n1 }), ownView({ name: n2 })] };
+
+Deno.test("a node's coming and going, told by the first that is up", () => {
+  const gone = nodeName("n3");
+  const died: Event = { kind: "peerDead", node: gone, silent: 1000 };
+  assertEquals(alertOf(died, snapshot), {
+    kind: "node",
+    facts: { node: "n3", desc: "lost" },
+    text: "[shop] n1: Node declared dead: n3 (no heartbeat for 1s)",
+  });
+  assertEquals(alertOf(died, second), null);
+  assertEquals(
+    alertOf({ kind: "peerDead", node: n1, silent: 1000 }, second)?.facts["desc"],
+    "lost",
+  );
+  const back: Event = { kind: "peerAlive", node: gone, generation: 1, after: null };
+  assertEquals(alertOf(back, snapshot)?.facts["desc"], "member");
+});
+
+Deno.test("operations by the node itself; of monitors only those that fail", () => {
+  const operation = (action: "start" | "monitor", good: boolean): Event => ({
+    kind: "operation",
+    resource: resourceId("web"),
+    action,
+    good,
+    meaning: good ? "ok" : "not running",
+    reason: "",
+    took: 12.3,
+  });
+  assertEquals(alertOf(operation("start", true), second), {
+    kind: "resource",
+    facts: {
+      node: "n2",
+      nodeid: "2",
+      rsc: "web",
+      task: "start",
+      desc: "ok",
+      rc: "0",
+      target_rc: "0",
+      interval: "0",
+      status: "0",
+      exec_time: "12",
+    },
+    text: "[shop] n2: Result of start of web: ok after 12ms",
+  });
+  assertEquals(alertOf(operation("monitor", true), snapshot), null);
+  assertEquals(alertOf(operation("monitor", false), snapshot)?.facts["desc"], "not running");
+  assertEquals(alertOf({ kind: "left" }, snapshot), null);
+});
+
+Deno.test("a failed monitor's alert has its interval and OCF exit status", () => {
+  const cases = [["ocf:test:db", 7, "7"], ["ocf:test:db", 6, "6"], ["lsb:db", 3, "7"], [
+    "lsb:db",
+    4,
+    "1",
+  ]] as const;
+  const monitors = [{ interval: 5000, depth: 0, role: null }];
+  for (const [name, status, rc] of cases) {
+    const rig = new ExecutorRig([dummy("db", { agent: resource(name).agent, monitors })]);
+    rig.tick().end(exited(0)).tick(10_000).end(exited(status));
+    const alerts = rig.events.flatMap((event) => alertOf(event, snapshot) ?? []);
+    assertEquals(alerts.map(({ facts }) => [facts.rc, facts.target_rc, facts.interval]), [[
+      rc,
+      "0",
+      "5000",
+    ]]);
+  }
+});
+
+Deno.test("fencing, whatever became of it", () => {
+  const fenced: Event = { kind: "fenced", node: n2, action: "reboot", devices: [], by: [n1] };
+  assertEquals(alertOf(fenced, snapshot)?.facts["desc"], "Operation reboot of n2: OK");
+  const failed: Event = { kind: "fencingFailed", node: n2, why: "no answer", again: 1 };
+  assertEquals(alertOf(failed, snapshot)?.facts["rc"], "1");
+});
+
+const TOLD: Alert = {
+  kind: "resource",
+  facts: { node: "n1", rsc: "web", timestamp: "2026-11-22T08:52:13.000Z" },
+  text: "[shop] n1: monitor of web: <!channel> größer\u2028",
+};
+
+Deno.test("a webhook gets the facts and a text that calls nobody", () => {
+  assertEquals(JSON.parse(webhookBody(TOLD)), {
+    text: "[shop] n1: monitor of web: ‹!channel› größer\u2028",
+    kind: "resource",
+    ...TOLD.facts,
+  });
+});
+
+Deno.test("a mail says what has happened, where, when, and what to run", () => {
+  const [head = "", body = ""] = mailOf(TOLD, ["a@example.org", "root"]).split(/\n\n([^]*)/);
+  assertEquals(head.split("\n").slice(0, 3), [
+    "To: a@example.org, root",
+    "Subject: [shop] n1: monitor of web: <!channel> gr??er?",
+    "Auto-Submitted: auto-generated",
+  ]);
+  for (const part of [TOLD.text, "Node:      n1", "web", "08:52:13", "hb status -rf"]) {
+    assertStringIncludes(body, part);
+  }
+});

@@ -1,0 +1,19 @@
+import { assertEquals, assertMatch } from "@std/assert";
+import { nagios, statusApp, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import { documentOf, textOf } from "./documents.ts";
+import { ARBITER } from "./guarded.ts";
+
+async function metricOf(document: StatusDocument): Promise<string | undefined> {
+  const response = await statusApp(() => document).request("/metrics");
+  return /^hb_arbiter_writable (.*)/m.exec(await response.text())?.[1];
+}
+
+Deno.test("an unwritable arbiter appears in the status, Nagios output and metrics", async () => {
+  const unknown = documentOf({ arbiter: ARBITER });
+  const healthy = { ...unknown, arbiterWriteCheck: { problem: null } };
+  const full = { ...unknown, arbiterWriteCheck: { problem: "no space" } };
+  assertEquals(nagios(healthy).code, 0);
+  assertMatch(nagios(full).line, /^CLUSTER WARN: Arbiter not writable: no space/);
+  assertMatch(textOf(full), /Arbiter \(etcd .*NOT WRITABLE/);
+  assertEquals(await Promise.all([unknown, healthy, full].map(metricOf)), [undefined, "1", "0"]);
+});

@@ -1,0 +1,101 @@
+/** What is told of a configuration that is not the same, or not in force, everywhere. */
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import type { Snapshot } from "../../../../src/engine/node/mod.ts";
+import {
+  nagios,
+  renderHtml,
+  statusApp,
+  type StatusDocument,
+  warningsOf,
+} from "../../../../src/views/status/mod.ts";
+import { documentOf, n1, n2, n3, ownView, peerView, textOf } from "./documents.ts";
+import { assertGolden } from "./golden.ts";
+
+const texts = (document: StatusDocument): readonly string[] =>
+  warningsOf(document).map(({ text }) => text);
+
+const nextOf = (next: Snapshot["config"]["next"], changes: Partial<Snapshot> = {}) =>
+  documentOf({ config: { outdated: false, next, keyless: [] }, ...changes });
+
+const CHANGES = ["nodes", "deadtime"];
+const UNREAD = "the node has not loaded the new configuration. Run there: systemctl reload hb";
+
+const waiting = nextOf({ changes: CHANGES, awaited: [{ node: n3, why: UNREAD }] }, {
+  coordinator: n1,
+  nodes: [ownView(), peerView(), peerView({ name: n3 })],
+});
+
+Deno.test("who coordinates says which nodes a new configuration waits for, and what to do", async () => {
+  assertEquals(texts(waiting), [`Configuration change pending (nodes, deadtime): n3: ${UNREAD}`]);
+  assertEquals(nagios(waiting).code, 1);
+  const marked = UNREAD.replace("systemctl reload hb", "<code>$&</code>");
+  assertStringIncludes(renderHtml(waiting, "UTC"), `(nodes, deadtime): n3: ${marked}`);
+  await assertGolden(
+    "new_configuration",
+    "n1 and n2 have read a new configuration, n3 has not",
+    textOf(waiting, {}, { zone: "UTC" }),
+  );
+});
+
+Deno.test("what no single node stands in the way of is told without a name", () => {
+  const awaited = [{ node: null, why: "this partition has no DC" }];
+  assertEquals(texts(nextOf({ changes: ["votes"], awaited })), [
+    "Configuration change pending (votes): this partition has no DC",
+  ]);
+});
+
+Deno.test("who does not coordinate says that it has read it, and who decides", () => {
+  assertEquals(texts(nextOf({ changes: CHANGES, awaited: [] }, { coordinator: n2 })), [
+    "Configuration change pending (nodes, deadtime): this node has loaded it. To see which " +
+    "nodes have not, run hb status on the DC, n2",
+  ]);
+  assertEquals(texts(nextOf({ changes: CHANGES, awaited: [] }, { coordinator: n1 })), [
+    "Configuration change pending (nodes, deadtime): it is about to take effect",
+  ]);
+});
+
+Deno.test("a node that the others have left behind says so first of all", () => {
+  const document = documentOf({ config: { outdated: true, next: null, keyless: [] } });
+  assertEquals(texts(document), [
+    "Configuration outdated: other nodes use a newer configuration, so this node's vote " +
+    "does not count. Copy their cluster.toml to this node, then run: systemctl reload hb",
+  ]);
+  assertEquals(nagios(document).code, 2);
+});
+
+Deno.test("a node whose vote is not counted is told apart from one whose file differs in less", () => {
+  const differing = (changes: Parameters<typeof peerView>[0]) =>
+    documentOf({ nodes: [ownView(), peerView({ sameConfig: false, ...changes })] });
+  assertEquals(texts(differing({ sameTerms: false })), [
+    "Quorum configuration mismatch: n2 has different nodes, votes, links, timers or " +
+    "arbiter in its cluster.toml, so the two nodes ignore each other's votes. Make the " +
+    "files identical, then reload hb on both",
+  ]);
+  assertEquals(texts(differing({})), [
+    "Configuration mismatch: cluster.toml on n2 differs from this node's. Make the files " +
+    "identical",
+  ]);
+  const shown = (document: StatusDocument) => `${textOf(document, { attributes: true })}\n`;
+  assertStringIncludes(
+    shown(differing({ sameTerms: false })),
+    ": DIFFERENT (quorum configuration)\n",
+  );
+  assertStringIncludes(shown(differing({})), ": DIFFERENT\n");
+});
+
+Deno.test("/metrics says whether a configuration waits, and whether this node is left behind", async () => {
+  const metrics = async (document: StatusDocument) =>
+    await (await statusApp(() => document).request("/metrics")).text();
+  assertStringIncludes(await metrics(waiting), "\nhb_config_waits 1\n");
+  assertStringIncludes(await metrics(documentOf({})), "\nhb_config_waits 0\n");
+  const behind = documentOf({ config: { outdated: true, next: null, keyless: [] } });
+  assertStringIncludes(await metrics(behind), "\nhb_config_outdated 1\n");
+});
+
+Deno.test("new keys that a node does not take yet are told with its name", () => {
+  const document = documentOf({ config: { outdated: false, next: null, keyless: [n2] } });
+  assertEquals(texts(document), [
+    "Key rotation pending: n2 does not accept the new key yet, so messages are still " +
+    "signed with the old key. Copy the keys file to n2 and run there: systemctl reload hb",
+  ]);
+});

@@ -1,0 +1,131 @@
+/** The first sentence of the page, and the state that it shows by word, shape and colour. */
+import "../../../support/pure.ts";
+import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
+import { NO_WISHES } from "../../../../src/model/mod.ts";
+import type { UnitFailover } from "../../../../src/engine/node/mod.ts";
+import { renderHtml, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import { documentOf, n1, n2, on, ownView, peerView, unit, web, webOn } from "./documents.ts";
+
+const silent = peerView({
+  standing: "offline",
+  state: "offline",
+  because: "silent",
+  heardAgo: 99_000,
+});
+
+const STANDBY = { node: n2, reason: "n2 is in standby", remedy: "run: hb online n2" };
+const failover = (state: UnitFailover["state"], to: UnitFailover["to"] = n2) => {
+  const obstacles = state === "unready" || state === "impossible" ? [STANDBY] : [];
+  return { failover: { units: [{ unit: web, from: n1, to, state, obstacles }] } };
+};
+
+const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
+  ["a daemon that does not assess failover", documentOf(), "ok", "web runs on n1"],
+  [
+    "a pending assessment",
+    documentOf({}, { failover: null }),
+    "ok",
+    "web runs on n1; failover readiness is not known yet",
+  ],
+  [
+    "a pending or inconclusive verification",
+    documentOf({}, failover("unverified")),
+    "ok",
+    "web runs on n1; the readiness of n2 is not verified",
+  ],
+  [
+    "a failed verification",
+    documentOf({}, failover("unready")),
+    "warning",
+    "web runs on n1; n2 is NOT ready to take over",
+  ],
+  [
+    "a standby that cannot take over",
+    documentOf({}, failover("impossible", null)),
+    "warning",
+    "web runs on n1; no node is ready to take over",
+  ],
+  ["a pinned group", documentOf({}, failover("pinned", null)), "ok", "web runs on n1"],
+  [
+    "all is well",
+    documentOf({}, failover("ready")),
+    "ok",
+    "web runs on n1; n2 is ready to take over",
+  ],
+  [
+    "an assessment from before the last move",
+    documentOf({}, failover("ready", n1)),
+    "ok",
+    "web runs on n1",
+  ],
+  [
+    "a fenced peer",
+    documentOf({ nodes: [ownView(), { ...silent, stopEvidence: "fenced" }] }),
+    "warning",
+    "n2 is offline; web runs on n1",
+  ],
+  [
+    "degraded: the spare is gone",
+    documentOf({
+      nodes: [ownView(), silent],
+      quorum: { held: true, votes: 1, of: 2, waitsFor: [] },
+    }, failover("impossible", null)),
+    "warning",
+    "n2 is unreachable; web runs on n1; no node is ready to take over",
+  ],
+  [
+    "a split, not healed yet",
+    documentOf({ units: [unit(webOn(on(n1, "started"), on(n2, "started")))] }),
+    "critical",
+    "SPLIT BRAIN: web runs on n1 and n2",
+  ],
+  [
+    "a healed split",
+    documentOf({}, {
+      ...failover("ready"),
+      events: [{
+        wall: 0,
+        event: { kind: "oneHolder", unit: unit([]).name, kept: n1, together: 2100 },
+      }],
+    }),
+    "ok",
+    "web runs on n1; n2 is ready to take over",
+  ],
+  [
+    "no quorum",
+    documentOf({
+      nodes: [ownView(), silent],
+      quorum: { held: false, votes: 1, of: 3, waitsFor: [] },
+      units: [unit(webOn(on(n1, "stopped")), { holder: null })],
+    }),
+    "critical",
+    "n1 has NO quorum, only 1 of 3 votes; the state of web is unknown; n2 is unreachable",
+  ],
+  [
+    "blocked",
+    documentOf({
+      units: [unit(webOn(on(n1, "stopped"), on(n2, "stopped")), {
+        holder: null,
+        blocked: "vip failed; run: hb cleanup vip",
+      })],
+    }),
+    "critical",
+    "web is not running: vip failed",
+  ],
+  [
+    "maintenance",
+    documentOf({ maintenance: true, wishes: { ...NO_WISHES, maintenance: true } }),
+    "maintenance",
+    "maintenance mode: resource management is disabled; web runs on n1",
+  ],
+];
+
+for (const [name, document, state, sentence] of CASES) {
+  Deno.test(`the page says it in a sentence: ${name}`, () => {
+    const page = renderHtml(document, "UTC");
+    const heading = /<h1>(.*?)<\/h1>/.exec(page)?.[1]?.replace(/<[^>]+>/g, "");
+    assertEquals(heading, sentence);
+    assertStringIncludes(page, `<body class="${state}"`);
+    assertMatch(page, new RegExp(`<title>${state.toUpperCase()}: shop: `));
+  });
+}

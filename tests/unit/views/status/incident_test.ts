@@ -1,0 +1,95 @@
+/** The summary of an incident: its cause, hb's actions, and only a downtime that was measured. */
+import { assertEquals } from "@std/assert";
+import { nodeName } from "../../../../src/model/mod.ts";
+import { buildTimeline, latestIncident } from "../../../../src/views/status/mod.ts";
+import { IncidentCache } from "../../../../src/daemon/http/incident_cache.ts";
+import type { Instant } from "../../../../src/model/mod.ts";
+
+type Recorded = readonly [at: number, event: Readonly<Record<string, unknown>>];
+
+const historyOf = (events: readonly Recorded[]) => ({
+  lines: events.map(([at, event]) => JSON.stringify({ at, event })),
+  truncated: false,
+  clockOffset: 0,
+});
+
+/** As n1 sees it. n2 is unreachable if it has no events. */
+const timelineOf = (own: readonly Recorded[], peer?: readonly Recorded[]) =>
+  buildTimeline(
+    nodeName("n1"),
+    historyOf(own),
+    [nodeName("n2")],
+    () => Promise.resolve(peer ? { ok: true, value: historyOf(peer) } : { ok: false, problem: "" }),
+  );
+
+const incidentOf = async (own: readonly Recorded[], peer?: readonly Recorded[]) =>
+  latestIncident(await timelineOf(own, peer));
+
+const operation = (action: string, good = true) => ({
+  kind: "operation",
+  resource: "vip",
+  action,
+  good,
+  meaning: "error",
+  reason: "",
+  took: 10,
+});
+const SERVES = { kind: "serves", unit: "web", node: "n1", promoted: false, resources: ["vip"] };
+const STANDBY = { kind: "setting", what: "n2 is in standby", by: "n1", user: "alice" };
+const DEAD = { kind: "peerDead", node: "n2", silent: 3000 };
+
+Deno.test("the downtime after a lost node is an upper bound, and the node's events are missing", async () => {
+  assertEquals(await incidentOf([[5000, DEAD], [5100, operation("start")], [5200, SERVES]]), {
+    from: 2000,
+    cause: "n2 was declared dead after 3s without heartbeats",
+    actions: ["Started vip on n1"],
+    downtime: ["web was down for up to 3.2s after the last heartbeat from n2"],
+    missing: [nodeName("n2")],
+  });
+});
+
+Deno.test("a failure on a peer is the cause despite an earlier command, and its downtime a lower bound", async () => {
+  const incident = await incidentOf(
+    [[900, STANDBY], [1100, operation("start")], [1200, SERVES]],
+    [[1000, operation("monitor", false)], [1050, operation("stop")]],
+  );
+  assertEquals(incident, {
+    from: 900,
+    cause: "vip failed on n2: monitor returned 'error'",
+    actions: ["Stopped vip on n2", "Started vip on n1"],
+    downtime: ["web was down for at least 200ms after the failure of vip was detected"],
+    missing: [],
+  });
+});
+
+Deno.test("no downtime is stated for an overlapping move, or before the recovery", async () => {
+  const overlap = await incidentOf(
+    [[900, STANDBY], [1000, operation("start")], [1200, SERVES]],
+    [[1100, operation("stop")]],
+  );
+  assertEquals([overlap?.cause?.includes("by alice"), overlap?.downtime], [true, []]);
+  const failed = await incidentOf([[5000, DEAD], [5100, operation("start", false)]]);
+  assertEquals([failed?.actions, failed?.downtime], [
+    ["vip failed on n1: start returned 'error'"],
+    [],
+  ]);
+});
+
+Deno.test("a history that is cut off within the incident counts as missing", async () => {
+  const history = { ...historyOf([[1100, operation("start")], [1200, SERVES]]), truncated: true };
+  const timeline = await buildTimeline(nodeName("n1"), history, [], () => Promise.reject());
+  assertEquals(latestIncident(timeline)?.missing, [nodeName("n1")]);
+});
+
+Deno.test("the page's incident is refreshed once for many requests, and is not shown when old", async () => {
+  let [now, refreshes] = [0, 0];
+  const cache = new IncidentCache(
+    () => (refreshes++, timelineOf([[5000, DEAD]])),
+    () => now as Instant,
+  );
+  const incidents = await Promise.all([cache.get(), cache.get()]);
+  assertEquals([incidents.map((each) => each?.from), refreshes], [[2000, 2000], 1]);
+  now = 60_000;
+  assertEquals(cache.peek(), null);
+  assertEquals([(await cache.get())?.from, refreshes], [2000, 2]);
+});

@@ -1,0 +1,62 @@
+/** That the description of the HTTP answers is true: real answers are held against it. */
+import { Ajv2020 } from "ajv/2020";
+import { assert, assertEquals } from "@std/assert";
+import { statusApp, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import { openApi } from "../../../../src/views/status/http/openapi.ts";
+import { CLONES, THREE } from "./clones.ts";
+import { documentOf, n1, on, unit, webOn } from "./documents.ts";
+import { ALL_SAFEGUARDS } from "./guarded.ts";
+
+interface Answers {
+  readonly get: {
+    readonly responses: Readonly<
+      Record<string, { readonly content: Readonly<Record<string, { readonly schema?: object }>> }>
+    >;
+  };
+}
+
+const paths = openApi("0")["paths"] as Readonly<Record<string, Answers>>;
+const ajv = new Ajv2020({ allErrors: true, allowUnionTypes: true, formats: { "date-time": true } });
+
+const DOCUMENTS: readonly StatusDocument[] = [
+  documentOf(),
+  documentOf({
+    phase: "starting",
+    coordinator: null,
+    quorum: { held: false, votes: 1, of: 3, waitsFor: [n1] },
+    units: [unit(webOn(on(n1, "stopFailed")), { holder: null, blocked: "n1 has failed" })],
+    warnings: ["look here"],
+  }),
+  ALL_SAFEGUARDS,
+  documentOf({ nodes: THREE, units: CLONES }),
+];
+
+Deno.test("each answer is of a status, a type and a form that is described", async () => {
+  const met = new Set<string>();
+  for (const document of DOCUMENTS) {
+    const app = statusApp(() => document, [], () => new Blob([]).stream());
+    for (const [path, { get }] of Object.entries(paths)) {
+      for (const group of path.includes("{") ? ["web", "nowhere"] : [""]) {
+        const answer = await app.request(path.replace("{group}", group));
+        const body = await answer.text();
+        const type = answer.headers.get("content-type")?.split(";")[0] ?? "";
+        const described = get.responses[answer.status]?.content[type];
+        assert(described !== undefined, `${path}: ${answer.status} ${type}`);
+        met.add(`${path} ${answer.status}`);
+        if (type !== "application/json") continue;
+        const isFit = ajv.validate(described.schema ?? {}, JSON.parse(body));
+        assertEquals([path, isFit, ajv.errors], [path, true, null]);
+      }
+    }
+  }
+  for (const seen of ["/active 200", "/active 503", "/active/{group} 404", "/health 503"]) {
+    assert(met.has(seen), seen);
+  }
+});
+
+Deno.test("every path that is answered is described, and no other", () => {
+  const { routes } = statusApp(() => documentOf(), [], () => new Blob([]).stream());
+  const answered = routes.filter(({ method }) => method === "GET")
+    .map(({ path }) => path.replace(/:(\w+)/, "{$1}"));
+  assertEquals([...new Set(answered)].toSorted(), Object.keys(paths).toSorted());
+});

@@ -1,0 +1,277 @@
+/** What operators have stopped, left alone or put into maintenance, and clones, as every view tells them. */
+import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
+import { NO_WISHES, unitName } from "../../../../src/model/mod.ts";
+import {
+  nagios,
+  renderHtml,
+  statusApp,
+  type StatusDocument,
+  warningsOf,
+} from "../../../../src/views/status/mod.ts";
+import { CLONES, DBS, LEFT, THREE } from "./clones.ts";
+import {
+  documentOf,
+  n1,
+  n2,
+  n3,
+  on,
+  ownView,
+  peerView,
+  resource,
+  textOf,
+  unit,
+  webOn,
+} from "./documents.ts";
+
+async function probe(document: StatusDocument, path: string): Promise<string> {
+  const response = await statusApp(() => document).request(path);
+  const [, why = ""] = (await response.text()).split("\n");
+  return response.status === 200 ? "200" : `${response.status} ${why}`;
+}
+
+const withClones = documentOf({ nodes: THREE, units: CLONES });
+/** As node n2 answers. */
+const onN2 = (document: StatusDocument): StatusDocument => ({
+  ...document,
+  snapshot: {
+    ...document.snapshot,
+    node: n2,
+    nodes: document.snapshot.nodes.map((node) =>
+      node.name === n2
+        ? { ...ownView({ ...node, name: n2 }), because: "self" as const }
+        : { ...node, because: "heard" as const }
+    ),
+  },
+});
+
+Deno.test("of a promotable clone the promoted instance is the active one, the others stand by", async () => {
+  const document = documentOf({ nodes: THREE, units: [DBS] });
+  assertEquals(
+    await probe(document, "/active/dbs"),
+    "503 dbs is not active on n1; it is active on n2",
+  );
+  assertEquals(await probe(onN2(document), "/active/dbs"), "200");
+  assertEquals(await probe(document, "/standby/dbs"), "200");
+  assertEquals(await probe(onN2(document), "/standby/dbs"), "503 n2 is the active node for dbs");
+  assertEquals(await probe(document, "/cluster"), "200");
+});
+
+Deno.test("a clone is active wherever an instance of it runs whole", async () => {
+  assertEquals(await probe(withClones, "/active/pings"), "200");
+  assertEquals(
+    await probe(onN2(withClones), "/active/pings"),
+    "503 pings is not active on n2; it is active on n1",
+  );
+  assertEquals(
+    await probe(onN2(withClones), "/active/webs"),
+    "503 webs is not active on n2; it is active on n1",
+  );
+  assertEquals(await probe(withClones, "/active/ips"), "200");
+});
+
+Deno.test("a clone on several nodes is no conflict; one promoted on two is", () => {
+  const several = documentOf({ nodes: THREE, units: [CLONES[2]!] });
+  assertNotMatch(nagios(several).line, /same time/);
+  const promoted = (node: typeof n1) => on(node, "started", { promoted: true });
+  const db = resource("db", "ocf:heartbeat:pgsql", [promoted(n1), promoted(n2)]);
+  const split = documentOf({ units: [{ ...DBS, resources: [db] }] });
+  assertMatch(
+    nagios(split).line,
+    /CRIT: Split brain detected: dbs is promoted on n1 and n2 at the same time/,
+  );
+});
+
+Deno.test("what an operator has stopped or works on is told, and no alarm", () => {
+  assertEquals(nagios(LEFT), {
+    code: 0,
+    line: "CLUSTER OK: 2 nodes online, 1 node in maintenance, 6 resource instances configured; " +
+      "Node in maintenance: n3 (hb maintenance off n3); Resource disabled: an administrator " +
+      "stopped web (hb start web); Resource unmanaged: an administrator disabled management " +
+      "of pings (hb manage pings) | nodes_up=3;;;0;3 units_held=2;;;0;3",
+  });
+});
+
+Deno.test("what is left of a group must still run when a member of it is stopped", () => {
+  const vip = (state: "started" | "stopped") => resource("vip", "hb:vip", [on(n1, state)]);
+  const nginx = {
+    ...resource("nginx", "lsb:nginx", [on(n1, "stopped")]),
+    targetRole: "stopped" as const,
+  };
+  const group = (state: "started" | "stopped") =>
+    documentOf({ units: [unit([vip(state), nginx], { holder: null })] });
+  assertEquals(nagios(group("started")).code, 0);
+  assertEquals(nagios(group("stopped")).code, 2);
+});
+
+Deno.test("a failure of what is left alone is an alarm: nobody else does anything about it", () => {
+  const places = [on(n1, "failed"), on(n2, "stopped")];
+  const resources = webOn(...places).map((one) => ({ ...one, managed: false }));
+  const { code } = nagios(documentOf({ units: [unit(resources, { managed: false })] }));
+  assertEquals(code, 2);
+});
+
+Deno.test("probes say what would not be taken over, and why", async () => {
+  const stopped = unit(
+    webOn(on(n1, "stopped"), on(n2, "stopped")).map((one) => ({
+      ...one,
+      targetRole: "stopped" as const,
+    })),
+    { holder: null, targetRole: "stopped" },
+  );
+  const document = documentOf({ units: [stopped] });
+  assertEquals(
+    await probe(document, "/active/web"),
+    "503 web is not active on n1 because it is disabled",
+  );
+  assertEquals(await probe(document, "/standby/web"), "503 web is disabled");
+  const elsewhere = unit(webOn(on(n1, "stopped"), on(n2, "started")), { holder: n2 });
+  const unmanaged = documentOf({ units: [{ ...elsewhere, managed: false }] });
+  assertEquals(
+    await probe(unmanaged, "/standby/web"),
+    "503 web is unmanaged and does not fail over",
+  );
+  const resting = documentOf({
+    nodes: [ownView({ standing: "maintenance", maintenance: true }), peerView()],
+    units: [elsewhere],
+  });
+  assertEquals(
+    await probe(resting, "/standby/web"),
+    "503 this node is in maintenance and cannot take over",
+  );
+  assertEquals(await probe(resting, "/readyz"), "503 this node is in maintenance");
+  const all = documentOf({
+    maintenance: true,
+    wishes: { ...NO_WISHES, maintenance: true },
+    units: [elsewhere],
+  });
+  assertEquals(
+    await probe(all, "/standby/web"),
+    "503 the cluster is in maintenance, so failover is disabled",
+  );
+});
+
+Deno.test("what ends by itself is told with the time that is left", () => {
+  const document = documentOf({
+    maintenance: true,
+    wishes: { ...NO_WISHES, maintenance: true },
+    nodes: [ownView(), peerView({ maintenance: true })],
+    limited: [
+      { wish: "maintenance", node: null, left: 90_000 },
+      { wish: "standby", node: n1, left: 7_200_000 },
+    ],
+  });
+  assertEquals(warningsOf(document).map(({ text }) => text), [
+    "Cluster in maintenance for another 1m 30s: hb does not start, stop or monitor " +
+    "resources (hb maintenance off)",
+    "Node in maintenance: n2 (hb maintenance off n2)",
+    "Node in standby: n1 for another 2h 0m (hb online n1)",
+  ]);
+});
+
+Deno.test("an expired time limit that this node cannot end is shown as expired", () => {
+  const document = documentOf({
+    nodes: [ownView({ maintenance: true }), peerView()],
+    limited: [{ wish: "maintenance", node: n1, left: 0 }],
+  });
+  assertEquals(warningsOf(document).map(({ text }) => text), [
+    "Node in maintenance: n1, time limit expired, waiting for the cluster to end it " +
+    "(hb maintenance off n1)",
+  ]);
+});
+
+Deno.test("the page shows clones as the screen does, and that nothing is managed", () => {
+  const page = renderHtml(documentOf({ nodes: THREE, units: CLONES, maintenance: true }), "UTC");
+  assertStringIncludes(page, "<h3>Clone Set: dbs [db] (promotable)</h3>");
+  assertMatch(page, / Promoted <span class="good">n2<\/span>/);
+  assertMatch(page, / Unpromoted <span class="good">n1<\/span>/);
+  assertStringIncludes(page, '<span class="bad">FAILED n2</span>');
+  assertStringIncludes(page, "*** Resource management is DISABLED ***");
+  assertStringIncludes(renderHtml(LEFT, "UTC"), "Resource Group: web (disabled)");
+});
+
+Deno.test("figures count what is stopped and left alone", async () => {
+  const response = await statusApp(() => LEFT).request("/metrics");
+  const text = await response.text();
+  assertStringIncludes(text, 'hb_resource_disabled{resource="vip"} 1');
+  assertStringIncludes(text, 'hb_resource_managed{resource="ping"} 0');
+  assertStringIncludes(text, 'hb_node_maintenance{node="n3"} 1');
+  assertStringIncludes(text, "hb_maintenance 0");
+  assertStringIncludes(text, "hb_warnings 0");
+});
+
+Deno.test("JSON tells what is wanted of each", async () => {
+  const response = await statusApp(() => LEFT).request("/api/v1/status");
+  const { snapshot, warnings } = await response.json();
+  assertEquals(snapshot.units.map((one: { targetRole: string }) => one.targetRole), [
+    "stopped",
+    null,
+    null,
+  ]);
+  assertEquals(snapshot.wishes.managed, { pings: false });
+  assertEquals(warnings.length, 3);
+  assertEquals(snapshot.nodes[2].standing, "maintenance");
+  assertEquals(snapshot.units[2].name, unitName("app"));
+  assertEquals(snapshot.nodes[2].name, n3);
+});
+
+Deno.test("what needs something that is to be stopped is no alarm either, and is told with it", async () => {
+  const app = unit([resource("app", "lsb:app", [on(n1, "stopped")])], {
+    name: unitName("app"),
+    isGroup: false,
+    holder: null,
+    lacks: "web",
+  });
+  const [web] = LEFT.snapshot.units;
+  const { wishes } = LEFT.snapshot;
+  const document = documentOf({ units: [web!, app], wishes });
+  const { code, line } = nagios(document);
+  assertEquals(code, 0);
+  assertMatch(line, /an administrator stopped web, which also stops app \(hb start web\)/);
+  assertEquals(
+    await probe(document, "/active/app"),
+    "503 app is not active on n1 because it depends on web",
+  );
+  assertEquals(
+    await probe(document, "/standby/app"),
+    "503 app depends on web, which is disabled",
+  );
+});
+
+Deno.test("where it is not known what runs on a node, the status says what would settle it", () => {
+  const why = "the state of nginx on n2 is not known yet";
+  const said = (node: Parameters<typeof peerView>[0]) =>
+    warningsOf(documentOf({
+      nodes: [ownView(), peerView(node)],
+      units: [unit(webOn(on(n1, "stopped")), { holder: null, blocked: why, unsureOf: n2 })],
+    })).flatMap(({ text }) => text.startsWith("Resource blocked: web") ? text : []);
+  assertEquals(said({ standing: "offline", because: "silent", heardAgo: 60_000 }), [
+    `Resource blocked: web: ${why}; restore the links to n2 or start hb there. If you are ` +
+    "sure that the node is powered off, run: hb fence confirm n2",
+  ]);
+  assertEquals(said({ standing: "pending" }), [
+    `Resource blocked: web: ${why}; n2 sends heartbeats but has not joined. Check hb ` +
+    "status on that node, or run there: systemctl restart hb",
+  ]);
+});
+
+Deno.test("what has failed and is left so is shown as blocked, counted, and told with the way out", () => {
+  const why = 'db failed on n2 and automatic recovery is disabled (on_fail = "block"); fix the ' +
+    "resource on that node, then run: hb cleanup db";
+  const db = resource("db", "hb:vip", [on(n1, "stopped"), on(n2, "failed", { failcount: 1 })]);
+  const text = textOf(documentOf({ units: [unit([db], { holder: null, blocked: why })] }), {});
+  assertStringIncludes(text, "FAILED n2 (blocked)");
+  assertStringIncludes(text, "(1 BLOCKED from further action)");
+  assertStringIncludes(text, `Resource blocked: web: ${why}`);
+});
+
+Deno.test("what a node has left running when it went is not shown as stopped", () => {
+  const gone = peerView({ standing: "offline", because: "left" });
+  const vip = (state: "started" | "stopped") =>
+    resource("vip", "hb:vip", [on(n1, "stopped"), ...state === "started" ? [on(n2, state)] : []]);
+  const shown = (state: "started" | "stopped") =>
+    textOf(documentOf({ nodes: [ownView(), gone], units: [unit([vip(state)])] }), {
+      inactive: true,
+    });
+  assertMatch(shown("started"), /vip .*Started n2/);
+  assertMatch(shown("stopped"), /vip .*Stopped/);
+});

@@ -1,0 +1,38 @@
+/** What the status shows of the programs of [[run]]. */
+import { assertEquals, assertStringIncludes } from "@std/assert";
+import { type ProgramView, warningsOf } from "../../../../src/views/status/mod.ts";
+import { documentOf, textOf } from "./documents.ts";
+
+const program = (changes: Partial<ProgramView>): ProgramView => ({
+  name: "watch-disk",
+  user: "hacluster",
+  state: "runs",
+  for: 90_000,
+  ends: 0,
+  why: null,
+  ...changes,
+});
+
+const failing = { name: "typo", state: "waits", why: "there is no /x; install it" } as const;
+
+Deno.test("each program has a line, and one that keeps ending a warning", () => {
+  const document = documentOf({}, {
+    programs: [
+      program({}),
+      program({ ...failing, ends: 3 }),
+      program({ name: "once", state: "over", ends: 4, why: "exit status 100" }),
+    ],
+  });
+  assertStringIncludes(
+    textOf(document),
+    `Supervised Programs ([[run]]) on This Node:
+  * watch-disk (user hacluster): running for 1m 30s
+  * typo (user hacluster): exited: there is no /x; install it
+  * once (user hacluster): exited and will not be restarted: exit status 100
+`,
+  );
+  assertEquals(warningsOf(document).map(({ text }) => text), [
+    "Program keeps exiting: typo ([[run]]) exited 3 times in a row: there is no /x; install it",
+  ]);
+  assertEquals(warningsOf(documentOf({}, { programs: [program({ ...failing, ends: 2 })] })), []);
+});
