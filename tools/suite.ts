@@ -14,7 +14,7 @@ export interface Tally {
 export const UNIT = [
   "--parallel",
   "tests",
-  "--ignore=tests/system/e2e,tests/system/hosts,tests/system/vms,tests/bench,tests/system/browser",
+  "--ignore=tests/system,tests/bench",
 ] as const;
 /** What needs chromium. */
 export const BROWSER = ["tests/system/browser"] as const;

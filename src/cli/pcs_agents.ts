@@ -1,7 +1,7 @@
 /** Resolves the agent names in pcs commands, and queries the agents' meta-data. */
 import { METADATA_TIMEOUT, metadataFrom } from "../engine/executor/mod.ts";
 import type { PcsAgent, PcsAgents } from "../interop/convert/mod.ts";
-import { COMMAND_PATH } from "../daemon/mod.ts";
+import { COMMAND_PATH } from "../host/mod.ts";
 import { nodeName, parseAgentRef } from "../model/mod.ts";
 import { installedAgents, trialResource } from "./check/agent.ts";
 import type { World } from "./world.ts";

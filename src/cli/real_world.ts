@@ -4,13 +4,20 @@ import { readlink, symlink, unlink } from "node:fs/promises";
 import process from "node:process";
 import {
   agentHost,
-  answersOn,
   askFenceAgent,
   checkSbd,
+  fenceHost,
+  request,
+  runDaemon,
+  runFence,
+  runInquiry,
+  runOperation,
+} from "../daemon/mod.ts";
+import {
+  answersOn,
   COMMAND_PATH,
   createDraft,
   execProblem,
-  fenceHost,
   getText,
   hostFacts,
   hostname,
@@ -19,18 +26,13 @@ import {
   putInPlace,
   readOldText,
   readPackedText,
-  request,
-  runDaemon,
-  runFence,
-  runInquiry,
-  runOperation,
   runTool,
   terminal,
   whatIsInPlace,
   whyUnread,
   writeDurably,
   writeTogether,
-} from "../daemon/mod.ts";
+} from "../host/mod.ts";
 import { ok, refuse } from "../base/mod.ts";
 import { nodeName } from "../model/mod.ts";
 import { ExitCode } from "./exit_code.ts";

@@ -8,17 +8,8 @@ import type {
 } from "../engine/executor/mod.ts";
 import type { HostFacts } from "../config/mod.ts";
 import type { FenceOperation, FenceOutcome } from "../engine/fencing/mod.ts";
-import type {
-  Answer,
-  DaemonOptions,
-  Draft,
-  InPlace,
-  InstalledFile,
-  NewFile,
-  NoAnswer,
-  RootShell,
-  ToolEnd,
-} from "../daemon/mod.ts";
+import type { Answer, DaemonOptions, NoAnswer } from "../daemon/mod.ts";
+import type { Draft, InPlace, InstalledFile, NewFile, RootShell, ToolEnd } from "../host/mod.ts";
 import {
   type Lines,
   printable,

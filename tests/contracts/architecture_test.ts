@@ -1,89 +1,13 @@
 /** Enforces the source layout of `src/README.md`: imports, purity, file names and unused code. */
 import { assertEquals } from "@std/assert";
+import { mayImport, moduleOf, MODULES } from "./modules.ts";
 import { type Name, readSources, type SourceFile } from "./sources.ts";
 
-/** Who may import whom, by `mod.ts`; `std`, the import map's @std entries, is for all. */
-const MODULES: Readonly<Record<string, readonly string[]>> = {
-  model: [],
-  std: [],
-  xml: ["model"],
-  config: ["model"],
-  wire: ["model"],
-  heartbeat: ["model"],
-  crm_mon: ["model"],
-  agent: ["model", "xml", "config"],
-  fencing: ["model"],
-  arbiter: ["model"],
-  membership: ["model", "wire"],
-  scheduler: ["model", "agent"],
-  cib: ["model", "xml", "scheduler"],
-  simulation: ["model", "crm_mon", "scheduler"],
-  convert: ["model", "config", "agent", "cib"],
-  settings: ["model", "wire"],
-  transition: ["model", "wire", "scheduler"],
-  coordinator: [
-    "model",
-    "wire",
-    "agent",
-    "fencing",
-    "membership",
-    "scheduler",
-    "settings",
-    "transition",
-  ],
-  reconfiguration: ["model", "config", "wire", "agent", "membership", "settings", "coordinator"],
-  node: [
-    "model",
-    "config",
-    "wire",
-    "agent",
-    "fencing",
-    "arbiter",
-    "membership",
-    "scheduler",
-    "settings",
-    "coordinator",
-    "reconfiguration",
-  ],
-  compat: ["model", "wire", "agent", "heartbeat", "node"],
-  status: ["model", "config", "crm_mon", "node"],
-  legacy_commands: ["cib", "model", "config", "convert", "crm_mon", "node", "status", "xml"],
-  cli: [
-    "model",
-    "config",
-    "cib",
-    "convert",
-    "agent",
-    "fencing",
-    "scheduler",
-    "simulation",
-    "node",
-    "status",
-    "legacy_commands",
-    "io",
-    "lab",
-  ],
-  io: [
-    "model",
-    "config",
-    "wire",
-    "heartbeat",
-    "agent",
-    "fencing",
-    "arbiter",
-    "node",
-    "compat",
-    "status",
-    "legacy_commands",
-  ],
-  lab: ["io", "status"],
-};
-
-/** Modules that may touch the world: Deno, clocks, timers. */
-const WORLDLY = /^src\/(io|lab)\/|^src\/cli\/demo[a-z_]*\.ts$|^main\.ts$/;
-/** Modules whose code is pure and synchronous. */
+/** Files that may use Deno's API, clocks and timers. */
+const WITH_IO = /^src\/(host|daemon|cli\/demo)\/|^main\.ts$/;
+/** Files whose code is pure and synchronous. */
 const PURE =
-  /^src\/(model|xml|config|wire|heartbeat|agent|fencing|arbiter|crm_mon|membership|scheduler|cib|convert|simulation|settings|coordinator|reconfiguration|transition|node|compat)\//;
+  /^src\/(base|model|config|engine|views\/(crm_mon|simulation)|interop\/(cib|convert|heartbeat3))\//;
 const AMBIENT = /\b(Date\.now|new Date\(\)|Math\.random|performance\.now|set(Timeout|Interval)\()/;
 
 const VAGUE = /(^|_)(utils?|helpers?|managers?|misc|common|stuff|things?)(_|\.|$)/;
@@ -114,16 +38,18 @@ Deno.test("modules import only downwards, and each other only by mod.ts", () => 
     const from = moduleOf(path);
     return imports.filter((target) => target.startsWith("src/")).flatMap((target) => {
       const to = moduleOf(target);
-      if (to === from || to === "std") return [];
-      const fine = MODULES[from]?.includes(to) && target === `src/${to}/mod.ts`;
+      if (to === from || to === "base/std") return [];
+      // The header of src/host/mod.ts explains the exception.
+      const isDirect = from === "daemon" && to === "host";
+      const fine = mayImport(from, to) && (isDirect || target === `src/${to}/mod.ts`);
       return fine ? [] : [`${path} imports ${target}`];
     });
   });
   assertEquals(wrong, []);
 });
 
-Deno.test("the folders of io import each other without a circle", () => {
-  const folderOf = (path: string) => /^src\/io\/(\w+)\//.exec(path)?.[1];
+Deno.test("the folders of host and daemon have no import cycle", () => {
+  const folderOf = (path: string) => /^src\/((?:host|daemon)\/(?:checks\/)?\w+)\//.exec(path)?.[1];
   let links = sources.flatMap(({ path, imports }) =>
     imports.map((to) => [folderOf(path), folderOf(to)])
   )
@@ -140,7 +66,7 @@ Deno.test("every module is in the table, has a mod.ts, and says in a header what
   const rooms = new Set(sources.map(({ path }) => moduleOf(path)));
   const wrong = [...rooms].flatMap((room) => {
     if (MODULES[room] === undefined) return [`src/${room} is not in the table`];
-    if (room === "std") return [];
+    if (room === "base/std") return [];
     const face = sources.find(({ path }) => path === `src/${room}/mod.ts`);
     if (face === undefined) return [`src/${room} has no mod.ts`];
     return face.text.startsWith("/**") ? [] : [`src/${room}/mod.ts has no header`];
@@ -149,14 +75,14 @@ Deno.test("every module is in the table, has a mod.ts, and says in a header what
 });
 
 Deno.test("only io, the lab and the demo name Deno", () => {
-  const naming = sources.filter(({ path, code }) => !WORLDLY.test(path) && /\bDeno\./.test(code));
+  const naming = sources.filter(({ path, code }) => !WITH_IO.test(path) && /\bDeno\./.test(code));
   assertEquals(paths(naming), []);
 });
 
 Deno.test("the daemon does not use Deno.Command, whose children inherit real-time priority", () => {
   const interactive = ["src/host/process/editor.ts", "src/host/process/root_shell.ts"];
   const users = sources.filter(({ path, code }) =>
-    moduleOf(path) !== "lab" && code.includes("Deno.Command")
+    moduleOf(path) !== "cli/demo/lab" && code.includes("Deno.Command")
   );
   assertEquals(paths(users), interactive);
 });
@@ -175,10 +101,10 @@ Deno.test("words leave only over the borders that make them printable", () => {
     // The lab and the demo hand on what hb itself has said.
     [
       /\bconsole\.(log|info|warn|error|debug)\(|\bstd(out|err)\.(write|fd)|writeSync\(/,
-      /^src\/(cli\/(real_world|demo|demo_screen)|io\/(log\/log|host\/libc|\w+\/[a-z_]*file[a-z_]*)|lab\/\w+)\.ts$/,
+      /^src\/(cli\/(real_world|demo\/(demo|screen|lab\/\w+))|daemon\/log\/log|host\/system\/libc|(host|daemon)\/\w+\/[a-z_]*file[a-z_]*)\.ts$/,
     ],
-    [/\bsendToUnixSocket\(/, /^src\/io\/(log\/(systemd|syslog)|net\/socket)\.ts$/],
-    [/\bcontext\.(text|json|html|body)\(/, /^src\/status\/app\.ts$/],
+    [/\bsendToUnixSocket\(/, /^src\/(daemon\/log\/(systemd|syslog)|host\/net\/socket)\.ts$/],
+    [/\bcontext\.(text|json|html|body)\(/, /^src\/views\/status\/http\/app\.ts$/],
   ];
   const wrong = sources.flatMap(({ path, code }) =>
     borders.flatMap(([way, allowed]) => way.test(code) && !allowed.test(path) ? [path] : [])
@@ -215,7 +141,7 @@ Deno.test("golden files are short enough to review", () => {
 });
 
 Deno.test("the daemon says its first word before most of hb is read", () => {
-  const early = ["model", "std", "wire", "cli", "io"];
+  const early = ["base", "base/std", "model", "engine/wire", "cli", "host", "daemon"];
   const now = reach(["main.ts", "src/cli/run.ts"], ({ importsNow }) => importsNow);
   const heavy = [...now].filter((path) =>
     path.startsWith("src/") && !early.includes(moduleOf(path))
@@ -225,7 +151,7 @@ Deno.test("the daemon says its first word before most of hb is read", () => {
 
 Deno.test("every source file is reached from main.ts", () => {
   const live = reach(["main.ts"]);
-  const dead = sources.filter(({ path }) => !live.has(path) && moduleOf(path) !== "std");
+  const dead = sources.filter(({ path }) => !live.has(path) && moduleOf(path) !== "base/std");
   assertEquals(paths(dead), []);
 });
 
@@ -273,14 +199,12 @@ Deno.test("no file knows the machine that it was written on", () => {
 
 const paths = (found: readonly SourceFile[]): readonly string[] => found.map(({ path }) => path);
 
-const moduleOf = (path: string): string => path.split("/")[1] ?? "";
-
 /** Of a file's own declarations, and of what it hands on by name. */
 function exportsOf({ path, code, links }: SourceFile): readonly Name[] {
   const declared = code.matchAll(
     /^export (?:async |abstract )*(function|const|class|type|interface) (\w+)/gm,
   );
-  return moduleOf(path) === "std" ? [] : [
+  return moduleOf(path) === "base/std" ? [] : [
     ...[...declared].map(([, kind = "", name = ""]) => ({
       ...{ original: name, name },
       isType: kind === "type" || kind === "interface",

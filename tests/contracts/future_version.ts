@@ -40,8 +40,8 @@ export const PATCHES: readonly Patch[] = [
   },
   {
     file: "src/engine/wire/message.ts",
-    find: "FENCE, WRITE]",
-    put: 'FENCE, WRITE, v.object({ kind: v.literal("song") })]',
+    find: "  WRITE,\n",
+    put: '  WRITE,\n  v.object({ kind: v.literal("song") }),\n',
   },
   {
     file: "src/engine/node/messaging/outbox.ts",

@@ -8,7 +8,7 @@ const RULE = "----\n";
 
 /** One test a file of `folder`, a path below tests/. */
 export function replay(folder: string, tell: (given: readonly string[]) => string): void {
-  const place = new URL(`./${folder}/`, import.meta.url);
+  const place = new URL(`../${folder}/`, import.meta.url);
   const files = [...Deno.readDirSync(place)].map(({ name }) => name).toSorted();
   for (const file of files) {
     const path = new URL(file, place);

@@ -1,6 +1,6 @@
 /** The firewalld warnings of `hb check`. */
 import type { ParsedConfig, Problem } from "../../config/mod.ts";
-import { closedLinkPorts } from "../../daemon/mod.ts";
+import { closedLinkPorts } from "../../host/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import type { World } from "../world.ts";
 

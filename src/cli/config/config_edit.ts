@@ -1,6 +1,6 @@
 /** `hb config edit`: changes the active configuration in a text editor. */
 import { formatProblem, parseConfig } from "../../config/mod.ts";
-import type { Draft } from "../../daemon/mod.ts";
+import type { Draft } from "../../host/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import { CHANGE_OPTIONS, changeConfig, FORCE_CHECKS } from "./change_config.ts";
 import type { Command, Given } from "../command.ts";

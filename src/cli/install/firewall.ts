@@ -12,7 +12,7 @@ import {
   SCOPES,
   type ZonePort,
 } from "../../config/mod.ts";
-import { firewallCmd, readFirewall } from "../../daemon/mod.ts";
+import { firewallCmd, readFirewall } from "../../host/mod.ts";
 import { nodeName } from "../../model/mod.ts";
 import { CONFIG_FILE } from "../command.ts";
 import { type Job, type Problem, report } from "./job.ts";

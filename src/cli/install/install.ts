@@ -1,5 +1,6 @@
 /** `hb install`: this executable and all that a host needs beside it, in their places. */
-import { type InstalledFile, TOOL_CLIENT_DIRECTORY } from "../../daemon/mod.ts";
+import { TOOL_CLIENT_DIRECTORY } from "../../daemon/mod.ts";
+import type { InstalledFile } from "../../host/mod.ts";
 import { BUILD } from "../build_info.ts";
 import { type Command, type Commands, CONFIG_FILE } from "../command.ts";
 import { CHECK_OPTION, ExitCode } from "../exit_code.ts";

@@ -3,7 +3,7 @@ import exampleConfig from "../../../config/cluster.toml" with { type: "text" };
 import cleanupUnit from "../../../config/hb-cleanup.service" with { type: "text" };
 import sbdUnit from "../../../config/hb-sbd.service" with { type: "text" };
 import unit from "../../../config/hb.service" with { type: "text" };
-import type { InstalledFile } from "../../daemon/mod.ts";
+import type { InstalledFile } from "../../host/mod.ts";
 import type { Command } from "../command.ts";
 import { bashCompletion } from "../help/completion.ts";
 import { configManPage, manPage } from "../help/man_page.ts";

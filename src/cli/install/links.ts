@@ -2,7 +2,7 @@
  * Symlinks to hb in /usr/sbin. /usr/local is on neither RHEL's sudo path nor the PATH that the
  * kernel gives to DRBD's handlers.
  */
-import { COMMAND_PATH } from "../../daemon/mod.ts";
+import { COMMAND_PATH } from "../../host/mod.ts";
 import { TOOL_NAMES } from "../../interop/tools/mod.ts";
 import { exists, type Job, type Problem, remove, report } from "./job.ts";
 import { PACKAGED } from "./installed_files.ts";

@@ -1,5 +1,5 @@
 /** The steps of `hb install` on a host that has the RPM or the deb. */
-import type { InstalledFile } from "../../daemon/mod.ts";
+import type { InstalledFile } from "../../host/mod.ts";
 import { exists, type Job, keepOld, type Problem, remove, report } from "./job.ts";
 import { EXECUTABLE, PACKAGED, resourcesTarget, STANDALONE } from "./installed_files.ts";
 import type { World } from "../world.ts";

@@ -1,5 +1,5 @@
 /** A host that hb administers through a root shell. */
-import type { RootShell, ScriptInput } from "../../daemon/mod.ts";
+import type { RootShell, ScriptInput } from "../../host/mod.ts";
 import { shellWord } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import { abort } from "./failure.ts";

@@ -1,6 +1,6 @@
 /** `pcs host auth`, and the `pcs cluster` commands that control hb's service on nodes. */
 import { parseConfig } from "../../config/mod.ts";
-import type { RootShell } from "../../daemon/mod.ts";
+import type { RootShell } from "../../host/mod.ts";
 import type { NodesRequest } from "../../interop/tools/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";

@@ -1,5 +1,5 @@
 /** The flow that `hb setup` and `hb node` share: connect, plan, confirm, execute. */
-import type { RootShell } from "../../daemon/mod.ts";
+import type { RootShell } from "../../host/mod.ts";
 import { formatMillis, type Millis, nodeName } from "../../model/mod.ts";
 import { timeoutOf, WAITING } from "../control/await_effect.ts";
 import type { Given, Option } from "../command.ts";

@@ -3,7 +3,7 @@
  * that runs hb is complete and any other host can start over.
  */
 import { generateKeys, parseKeys } from "../../config/mod.ts";
-import { ARCHITECTURE } from "../../daemon/mod.ts";
+import { ARCHITECTURE } from "../../host/mod.ts";
 import { type ClusterConfig, linkInterface } from "../../model/mod.ts";
 import { BUILD } from "../build_info.ts";
 import { CONFIG_FILE } from "../command.ts";

@@ -6,7 +6,7 @@ import {
   commandLine,
   portOptions,
 } from "../../config/mod.ts";
-import { readFirewall, type ScriptResult } from "../../daemon/mod.ts";
+import { readFirewall, type ScriptResult } from "../../host/mod.ts";
 import { ok, refuse, shellWord, suggestion } from "../../base/mod.ts";
 import {
   type CheckEndpoint,

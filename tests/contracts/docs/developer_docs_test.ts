@@ -2,6 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { CARRIED_DENO } from "../../../tools/denort.ts";
 import { ALL_LOADS } from "../../sim/draw_config.ts";
+import { moduleOf } from "../modules.ts";
 import { readSources } from "../sources.ts";
 
 const DOCUMENTS: readonly string[] = [
@@ -28,9 +29,10 @@ function textOf(path: string): string {
 const captures = (text: string, pattern: RegExp): string[] =>
   [...text.matchAll(pattern)].map(([, capture = ""]) => capture);
 
-/** A path may be relative to any directory that contains the document. */
+/** A path may be relative to `src`, or to any directory that contains the document. */
 function missingPaths(document: string, text: string): string[] {
   const bases = document.split("/").map((_, depth, parts) => parts.slice(0, depth));
+  bases.push(["src"]);
   const exists = (name: string): boolean =>
     bases.map((base) => [...base, name.replace(/\/$/, "")].join("/"))
       .some((full) => files.some(({ path }) => path === full || path.startsWith(`${full}/`)));
@@ -49,8 +51,8 @@ Deno.test("the paths in the module headers exist", () => {
 });
 
 Deno.test("the architecture map lists every module below the modules that it imports", () => {
-  const listed = captures(textOf("src/README.md"), /^\| `([a-z_]+)` +\|/gm);
-  const rank = (path: string): number => listed.indexOf(path.split("/")[1] ?? "");
+  const listed = captures(textOf("src/README.md"), /^\| `([\w/]+)` +\|/gm);
+  const rank = (path: string): number => listed.indexOf(moduleOf(path));
   const misplaced = files.filter(({ path, imports }) =>
     /^src\/\w+\//.test(path) && (rank(path) < 0 || imports.some((to) => rank(to) > rank(path)))
   );

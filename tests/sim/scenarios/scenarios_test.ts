@@ -1,5 +1,5 @@
-/** Whole clusters: tests/golden/scenarios, one file a story. */
+/** Whole clusters: tests/sim/scenarios/cases, one file a story. */
 import { replay } from "../../support/replay.ts";
 import { play } from "./script.ts";
 
-replay("scenarios/told", play);
+replay("sim/scenarios/cases", play);

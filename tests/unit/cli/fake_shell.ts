@@ -1,7 +1,7 @@
 /** A host's root shell with scripted replies. */
 import { assert } from "@std/assert";
 import { BUILD } from "../../../src/cli/build_info.ts";
-import type { RootShell } from "../../../src/daemon/mod.ts";
+import type { RootShell } from "../../../src/host/mod.ts";
 
 /** The output, the exit status or the effect of the scripts that contain each key. */
 export type Replies = Readonly<Record<string, string | number | ((input: string) => void)>>;

@@ -1,6 +1,6 @@
 /** A world for tests: what commands print is kept, and daemon and files are what the test says. */
 import { type Outcome, parseMetadata } from "../../../src/engine/executor/mod.ts";
-import type { NewFile } from "../../../src/daemon/mod.ts";
+import type { NewFile } from "../../../src/host/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { instant } from "../../../src/model/mod.ts";
 import type { Outside } from "../../../src/cli/world.ts";

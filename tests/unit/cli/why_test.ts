@@ -1,4 +1,4 @@
-/** `hb why`: which story is told. How it is told is in `tests/golden/scenarios`. */
+/** `hb why`: which story is told. How it is told is in `tests/sim/scenarios/cases`. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { fakeWorld } from "./fake_world.ts";

@@ -166,7 +166,7 @@ Deno.test("editors' byte order marks and carriage returns do not matter", () => 
   assertEquals(parseConfig(text, "").config, parseConfig(BASE, "").config);
 });
 
-const GOOD = ["faults/base", "../../config/constraints", "../../config/postgresql", "fenced"];
+const GOOD = ["faults/base", "../../../config/constraints", "../../../config/postgresql", "fenced"];
 
 for (const name of GOOD) {
   Deno.test(`no change of ${name} makes the parser throw, or take what it cannot print`, () => {

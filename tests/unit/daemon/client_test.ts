@@ -1,6 +1,6 @@
 /** This host as a client: what answers, and why something does not. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { answersOn, getText } from "../../../src/daemon/mod.ts";
+import { answersOn, getText } from "../../../src/host/mod.ts";
 import { freePort } from "./free_port.ts";
 
 Deno.test("a port that answers, its text, a refusal, and nobody", async () => {

@@ -59,7 +59,7 @@ const FILES: readonly OldFile[] = [
   { name: "shop.crm", text: read("cibs/promotable_group.crm") },
   {
     name: "shop.crm",
-    text: read("../../golden/convert/crm_of_a_database_and_fencing.txt")
+    text: read("../../../../golden/convert/crm_of_a_database_and_fencing.txt")
       .split(/^=== .*\n/m)[1] ?? "",
   },
   { name: "corosync.conf", text: COROSYNC },

@@ -1,0 +1,29 @@
+/**
+ * Access to the Linux host. This module makes system calls and takes no cluster decisions.
+ *
+ *     system/   libc, clocks, scheduling priority, signals, this process
+ *     net/      sockets, interfaces, IP addresses, netlink, socket filters
+ *     file/     whole-file reads and atomic writes
+ *     facts/    host facts for the configuration checks
+ *     process/  child processes: start, input, output, timeout, exit
+ *
+ * This file exports only what the commands use, because it loads before the daemon's first
+ * heartbeat. The daemon imports the files of this module directly, so that it loads each one only
+ * when it needs it.
+ */
+export { COMMAND_PATH, hostFacts, hostname, type Terminal, terminal } from "./facts/host.ts";
+export { type NewFile, writeDurably, writeTogether } from "./file/durable_file.ts";
+export {
+  type InPlace,
+  type InstalledFile,
+  putInPlace,
+  whatIsInPlace,
+} from "./file/installed_file.ts";
+export { namesIn, readOldText, readPackedText, whyUnread } from "./file/text_file.ts";
+export { answersOn, getText } from "./net/client.ts";
+export { createDraft, type Draft } from "./process/editor.ts";
+export { execProblem } from "./process/exec_problem.ts";
+export type { ToolEnd } from "./process/run_tool.ts";
+export type { RootShell, ScriptInput, ScriptResult } from "./process/root_shell.ts";
+export { ARCHITECTURE, type Architecture } from "./system/architecture.ts";
+export { closedLinkPorts, firewallCmd, openRootShell, readFirewall, runTool } from "./on_demand.ts";
