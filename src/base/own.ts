@@ -13,4 +13,4 @@ export const own = <Value>(
  * Whether every object of JavaScript inherits a value of this name, so that the name cannot be a key. In some
  * versions of Deno objects have no `__proto__`, but setting it still has an effect.
  */
-export const isWordOfObjects = (name: string): boolean => name === "__proto__" || name in {};
+export const isPrototypeKey = (name: string): boolean => name === "__proto__" || name in {};

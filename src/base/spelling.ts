@@ -7,11 +7,11 @@ export function suggestion(word: string, candidates: readonly string[]): string 
 }
 
 /** Longer words are no typing errors. */
-const LONGEST_WORD = 200;
+const MAX_WORD = 200;
 
 /** The candidate that was probably meant; null: none is similar. */
 export function nearest(word: string, candidates: readonly string[]): string | null {
-  if (word.length > LONGEST_WORD) return null;
+  if (word.length > MAX_WORD) return null;
   const asked = normal(word);
   const tolerance = Math.floor(asked.length / 3);
   const ranked = candidates

@@ -1,7 +1,7 @@
 /** Parses the arguments of one of hb's own commands. */
 import { parseArgs } from "@std/cli";
 import { nearest, ok, refuse, type Result } from "../base/mod.ts";
-import type { Command, Given, Option } from "./command.ts";
+import type { Command, Option, ParsedArgs } from "./command.ts";
 
 /** All commands have it. */
 const HELP: Option = { name: "help", letter: "h", help: "Show help for this command" };
@@ -10,7 +10,7 @@ const HELP: Option = { name: "help", letter: "h", help: "Show help for this comm
 export function parseArguments(
   command: Command,
   typed: readonly string[],
-): Result<Given, string> {
+): Result<ParsedArgs, string> {
   const options = [...command.options, HELP];
   const words = inLongForm(typed, options, command.takesScores === true);
   if (!words.ok) return words;
@@ -97,8 +97,8 @@ function explainUnknown(spelling: string, options: readonly Option[]): string {
 
 function checkCount(
   { name, operands: usage, fewest }: Command,
-  given: Given,
-): Result<Given, string> {
+  given: ParsedArgs,
+): Result<ParsedArgs, string> {
   if (given.flags.has("help")) return ok(given);
   const { operands } = given;
   const words = usage === "" ? [] : usage.split(" ");

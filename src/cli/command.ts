@@ -40,7 +40,7 @@ export interface Command {
   /** Words such as -100 and -INFINITY are values and not options. */
   readonly takesScores?: true;
   /** @returns the exit status, one of `ExitCode` but for `hb status --nagios`. */
-  readonly run: (given: Given, world: World, commands: Commands) => number | Promise<number>;
+  readonly run: (given: ParsedArgs, world: World, commands: Commands) => number | Promise<number>;
 }
 
 /** All commands, for those that explain or call others. */
@@ -52,7 +52,7 @@ export interface Commands {
 }
 
 /** What the user typed after a command's name, found to be in order. */
-export interface Given {
+export interface ParsedArgs {
   readonly operands: readonly string[];
   /** Options without a value that were given, by name. */
   readonly flags: ReadonlySet<string>;
@@ -63,5 +63,5 @@ export interface Given {
 }
 
 /** Those of these options that were given, as a command called with `Commands.run` takes them. */
-export const passOn = ({ values }: Given, ...names: readonly string[]): readonly string[] =>
+export const passOn = ({ values }: ParsedArgs, ...names: readonly string[]): readonly string[] =>
   names.flatMap((name) => values.has(name) ? [`--${name}=${values.get(name)}`] : []);

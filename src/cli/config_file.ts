@@ -2,7 +2,7 @@
 import { formatProblem, parseConfig } from "../config/mod.ts";
 import { type Lines, ok, refuse, type Result } from "../base/mod.ts";
 import type { ClusterConfig } from "../model/mod.ts";
-import type { Given } from "./command.ts";
+import type { ParsedArgs } from "./command.ts";
 import { askConfig, type Failure } from "./daemon_client.ts";
 import { ExitCode } from "./exit_code.ts";
 import type { World } from "./world.ts";
@@ -40,7 +40,7 @@ export async function readConfig(
 
 /** The configuration in force; null: this hb does not understand it. */
 export async function configInForce(
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Result<ClusterConfig | null, Failure>> {
   const text = await askConfig(given, world);

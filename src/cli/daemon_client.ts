@@ -1,9 +1,9 @@
 /** How commands speak with the daemon on this host: over its control socket. */
 import type { NoAnswer } from "../daemon/mod.ts";
 import { type Lines, ok, refuse, type Result } from "../base/mod.ts";
-import type { ClusterPicture } from "../model/mod.ts";
+import type { ClusterState } from "../model/mod.ts";
 import { CONFIG_PATH, PICTURE_PATH, type StatusDocument } from "../views/status/mod.ts";
-import type { Given, Option } from "./command.ts";
+import type { Option, ParsedArgs } from "./command.ts";
 import { ExitCode } from "./exit_code.ts";
 import type { World } from "./world.ts";
 
@@ -26,7 +26,7 @@ export interface Failure<Text extends Lines = string> {
 
 /** The daemon's status, whole. */
 export async function askStatus(
-  given: Given,
+  given: ParsedArgs,
   world: World,
   path = "/api/v1/status",
 ): Promise<Result<StatusDocument, Failure>> {
@@ -43,7 +43,7 @@ export async function askStatus(
 
 /** The text of the active configuration, or of the loaded revision, which a change builds on. */
 export async function askConfig(
-  given: Given,
+  given: ParsedArgs,
   world: World,
   which: "inForce" | "loaded" = "inForce",
 ): Promise<Result<string, Failure>> {
@@ -61,12 +61,12 @@ export async function askConfig(
 
 /** All that plans are made from, as the daemon has it; null: it makes none (Heartbeat's member). */
 export async function askPicture(
-  given: Given,
+  given: ParsedArgs,
   world: World,
-): Promise<Result<ClusterPicture | null, Failure>> {
+): Promise<Result<ClusterState | null, Failure>> {
   const body = await askText(PICTURE_PATH, given, world);
   if (!body.ok) return body;
-  const { picture } = (read(body.value) ?? {}) as { readonly picture?: ClusterPicture | null };
+  const { picture } = (read(body.value) ?? {}) as { readonly picture?: ClusterState | null };
   return picture === undefined
     ? refuse({
       code: ExitCode.couldNot,
@@ -85,7 +85,7 @@ export function readStatus(json: string): StatusDocument | null {
 /** The body of a GET. */
 export async function askText(
   path: string,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Result<string, Failure>> {
   const socket = socketOf(given, world);
@@ -100,7 +100,7 @@ export async function askText(
 export async function askJson<Body>(
   what: string,
   path: string,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Result<Body, Failure>> {
   const answer = await world.request(socketOf(given, world), "GET", path);
@@ -120,7 +120,7 @@ export async function ask(
   what: string,
   path: string,
   body: unknown,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Result<null, Failure>> {
   const socket = socketOf(given, world);
@@ -149,7 +149,7 @@ export function fail(failure: Failure<Lines>, world: World): ExitCode {
   return failure.code;
 }
 
-export const socketOf = (given: Given, world: World): string =>
+export const socketOf = (given: ParsedArgs, world: World): string =>
   given.values.get("socket") ?? world.environment("HB_SOCKET") ?? DEFAULT_SOCKET;
 
 /** `why` is a whole sentence already. */

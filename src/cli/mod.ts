@@ -17,7 +17,7 @@
 import { nearest, ok } from "../base/mod.ts";
 import { parseArguments } from "./arguments.ts";
 import { tellBug } from "./bug.ts";
-import type { Command, Given } from "./command.ts";
+import type { Command, ParsedArgs } from "./command.ts";
 import { ExitCode, misused } from "./exit_code.ts";
 import { helpOn, helpOnAll } from "./help/help.ts";
 import { realWorld } from "./real_world.ts";
@@ -187,7 +187,7 @@ const subcommandsOf = (word: string): readonly string[] =>
 const isForOthers = ({ verbatim }: Command, [first = "-"]: readonly string[]): boolean =>
   verbatim === true && !first.startsWith("-");
 
-const untouched = (operands: readonly string[]): Given => ({
+const untouched = (operands: readonly string[]): ParsedArgs => ({
   operands,
   flags: new Set(),
   values: new Map(),

@@ -11,7 +11,7 @@ import {
 } from "../interop/tools/mod.ts";
 import { ok, refuse, type Result } from "../base/mod.ts";
 import { nodeName } from "../model/mod.ts";
-import type { Command, Commands, Given } from "./command.ts";
+import type { Command, Commands, ParsedArgs } from "./command.ts";
 import { ask, askConfig, askStatus, type Failure } from "./daemon_client.ts";
 import { ExitCode, misused } from "./exit_code.ts";
 import { inLines } from "./help/help.ts";
@@ -49,7 +49,7 @@ export const tool: Command = {
 /** Reports a refusal to the daemon's log. */
 async function emulateForAgent(
   resource: string,
-  given: Given,
+  given: ParsedArgs,
   world: World,
   commands: Commands,
 ): Promise<number> {
@@ -66,7 +66,7 @@ async function emulateForAgent(
   return status;
 }
 
-async function emulate(given: Given, world: World, commands: Commands): Promise<number> {
+async function emulate(given: ParsedArgs, world: World, commands: Commands): Promise<number> {
   const [name, ...args] = given.operands;
   const outcome = await runTool(name ?? "", args, toolWorld(given, world, commands));
   if (typeof outcome === "number") return outcome;
@@ -80,7 +80,7 @@ async function emulate(given: Given, world: World, commands: Commands): Promise<
 
 async function runInstead(
   outcome: HbCommands | EditRequest,
-  given: Given,
+  given: ParsedArgs,
   world: World,
   { run }: Commands,
 ): Promise<number> {
@@ -104,7 +104,7 @@ async function runInstead(
 const DISCONNECTED = 102;
 
 /** The daemon is found by $HB_SOCKET, which agents have. */
-const toolWorld = (given: Given, world: World, commands: Commands): ToolWorld => ({
+const toolWorld = (given: ParsedArgs, world: World, commands: Commands): ToolWorld => ({
   print: (line) => world.tabulate([line]),
   complain: world.complain,
   environment: world.environment,
@@ -128,7 +128,7 @@ const toolWorld = (given: Given, world: World, commands: Commands): ToolWorld =>
     return askAgents(config, nodeName(world.hostname()), world.hostFacts(config.keysFile), world);
   },
   host: {
-    readFile: (path) => world.readFile(path, LARGEST_BATCH),
+    readFile: (path) => world.readFile(path, MAX_BATCH),
     writeFile: (path, text) => world.writeBytes(path, new TextEncoder().encode(text)),
     findAgents: async (names) => (await import("./pcs_agents.ts")).findAgents(names, world),
     listAgents: async () => (await import("./pcs_agents.ts")).listAgents(world),
@@ -143,7 +143,7 @@ const toolWorld = (given: Given, world: World, commands: Commands): ToolWorld =>
 });
 
 /** In MiB. A CIB is about ten times as large as its cluster.toml. */
-const LARGEST_BATCH = 128;
+const MAX_BATCH = 128;
 
 const reasonOnly = <Value>(answer: Result<Value, Failure>): Result<Value, string> =>
   answer.ok ? ok(answer.value) : refuse(answer.problem.text);

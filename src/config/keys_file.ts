@@ -12,8 +12,8 @@ const HEADER = `\
 `;
 
 /** Bytes of a secret: HMAC-SHA256 is weak with fewer, and gains nothing from more. */
-const LEAST_BYTES = 16;
-const MOST_BYTES = 64;
+const MIN_BYTES = 16;
+const MAX_BYTES = 64;
 /** A secret in the place of an ID must not be quoted. */
 const SECRET_LIKE = /^[0-9A-Fa-f]{16,}$/;
 const ID = /^[A-Za-z0-9._-]{1,32}$/;
@@ -90,10 +90,10 @@ function explainKey(words: readonly string[]): string | null {
       "generate a key with hb keygen";
   }
   const bytes = secret.length / 2;
-  return bytes >= LEAST_BYTES && bytes <= MOST_BYTES
+  return bytes >= MIN_BYTES && bytes <= MAX_BYTES
     ? null
-    : `Cannot use this key's SECRET: it has ${bytes} bytes but must have ${LEAST_BYTES} to ` +
-      `${MOST_BYTES}; generate a key with hb keygen`;
+    : `Cannot use this key's SECRET: it has ${bytes} bytes but must have ${MIN_BYTES} to ` +
+      `${MAX_BYTES}; generate a key with hb keygen`;
 }
 
 function explainRepetition(

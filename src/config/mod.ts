@@ -40,13 +40,7 @@ export { changesOf, type Difference, differenceOf, problemOf } from "./change/di
 export { digestOfDefinition, digestOfTerms, Digests, fingerprintOf } from "./change/digest.ts";
 export type { ConfigEdit } from "./change/config_edit.ts";
 export { editToml, setTyped } from "./change/set_typed.ts";
-export {
-  digestOfSealed,
-  hashOfText,
-  LONGEST_FILE,
-  openText,
-  sealText,
-} from "./change/sealed_text.ts";
+export { digestOfSealed, hashOfText, MAX_FILE, openText, sealText } from "./change/sealed_text.ts";
 export { explainOpenSecret } from "./host/path_trust.ts";
 export { foreignWord, keyHere } from "./schema/foreign_names.ts";
 export {
@@ -70,10 +64,10 @@ export { parseConfig, type ParsedConfig } from "./parse.ts";
 export {
   type Fault,
   FAULT_WORDS,
-  type FaultPromise,
   FAULTS,
+  type Guarantee,
+  guaranteesOf,
   holdersIn,
-  promisesOf,
 } from "./guarantees/guarantees.ts";
 export { redactAgent, redactConfig } from "./secrets/redact_config.ts";
 export { redactForReport, secretsForReport } from "./secrets/redact_report.ts";

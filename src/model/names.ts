@@ -31,11 +31,11 @@ export const pingName = (text: string): PingName => text as PingName;
 export const stripNumber = (id: string): string => id.replace(/:\d+$/, "");
 
 /** The transient attribute that is "out" while this virtual IP's interface reaches no client. */
-export const cableAttribute = (address: ResourceId): string => `cable-${address}`;
+export const carrierAttribute = (address: ResourceId): string => `cable-${address}`;
 
 /**
  * The same while only the default route is lost. It has its own name because location rules may ban
- * a node by `cableAttribute`, and the node can still serve its subnet.
+ * a node by `carrierAttribute`, and the node can still serve its subnet.
  */
 const routeAttribute = (address: ResourceId): string => `route-${address}`;
 
@@ -49,7 +49,7 @@ export function connectivityOf(
   address: ResourceId,
   attributes: Readonly<Record<string, string>>,
 ): Connectivity {
-  if (attributes[cableAttribute(address)] === "out") return "none";
+  if (attributes[carrierAttribute(address)] === "out") return "none";
   return attributes[routeAttribute(address)] === "out" ? "subnet" : "full";
 }
 
@@ -59,7 +59,7 @@ export const connectivityAttributes = (
   connectivity: Connectivity,
 ): readonly { readonly name: string; readonly value: string | null }[] => [
   { name: routeAttribute(address), value: connectivity === "subnet" ? "out" : null },
-  { name: cableAttribute(address), value: connectivity === "none" ? "out" : null },
+  { name: carrierAttribute(address), value: connectivity === "none" ? "out" : null },
 ];
 
 /** Completes a sentence about the virtual IP's interface. */

@@ -3,14 +3,8 @@
  * is inferred from it (`Read`). The schema checks the thing where it comes in.
  */
 import * as v from "valibot";
-import {
-  clip,
-  LONGEST_NAME,
-  LONGEST_REASON,
-  LONGEST_TEXT,
-  MOST_GENERATION,
-} from "./config/bounds.ts";
-import { isWordOfObjects } from "../base/mod.ts";
+import { clip, MAX_GENERATION, MAX_NAME, MAX_REASON, MAX_TEXT } from "./config/bounds.ts";
+import { isPrototypeKey } from "../base/mod.ts";
 
 /** The type of what a schema has read. */
 export type Read<Schema extends v.GenericSchema> = ReadOnly<v.InferOutput<Schema>>;
@@ -22,14 +16,14 @@ type ReadOnly<Data> = Data extends string | number | boolean | null | undefined 
 export const typed = <Type>(schema: v.GenericSchema): v.GenericSchema<Type> =>
   schema as v.GenericSchema<Type>;
 
-export const NAME = v.pipe(v.string(), v.minLength(1), v.maxLength(LONGEST_NAME));
+export const NAME = v.pipe(v.string(), v.minLength(1), v.maxLength(MAX_NAME));
 /** A name of one kind: `named<NodeName>()`. */
 export const named = <Name extends string>() => typed<Name>(NAME);
-export const SENTENCE = v.pipe(v.string(), v.maxLength(LONGEST_TEXT));
+export const SENTENCE = v.pipe(v.string(), v.maxLength(MAX_TEXT));
 
 export const WHOLE = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 export const upTo = (most: number) => v.pipe(WHOLE, v.maxValue(most));
-export const GENERATION = upTo(MOST_GENERATION);
+export const GENERATION = upTo(MAX_GENERATION);
 /** A moment that a calendar has (ECMA-262, 21.4.1.1), for people are shown its date. */
 export const WALL_TIME = v.pipe(v.number(), v.minValue(-8.64e15), v.maxValue(8.64e15));
 
@@ -46,7 +40,7 @@ export const byName = <Value, Name extends string = string>(
       typeof input === "object" && input !== null && !Array.isArray(input)
     ),
     v.transform(Object.entries),
-    v.array(v.strictTuple([v.pipe(name, v.check((key) => !isWordOfObjects(key))), value])),
+    v.array(v.strictTuple([v.pipe(name, v.check((key) => !isPrototypeKey(key))), value])),
     v.transform((entries) => Object.fromEntries(entries) as Record<Name, Value>),
   );
 
@@ -79,8 +73,8 @@ const finite = v.pipe(v.number(), v.finite());
 export const SAVED: Strictness = {
   // The other nodes are told such names, and use them as keys.
   name: <Name extends string>() =>
-    typed<Name>(v.pipe(NAME, v.check((name) => !isWordOfObjects(name), "a reserved name"))),
-  sentence: v.pipe(v.string(), v.transform((whole) => clip(whole, LONGEST_REASON))),
+    typed<Name>(v.pipe(NAME, v.check((name) => !isPrototypeKey(name), "a reserved name"))),
+  sentence: v.pipe(v.string(), v.transform((whole) => clip(whole, MAX_REASON))),
   number: finite,
   duration: v.pipe(finite, v.minValue(0)),
   addedLater: (schema) => v.optional(v.nullable(schema), null),

@@ -1,6 +1,6 @@
 /** Which hb a node runs, for nodes of two versions. */
 import * as v from "valibot";
-import { LONGEST_NAME } from "./config/bounds.ts";
+import { MAX_NAME } from "./config/bounds.ts";
 import { type Read, WHOLE } from "./schema.ts";
 
 /** A level of the nodes' language; see `wire`. */
@@ -9,7 +9,7 @@ export const LEVEL = v.pipe(WHOLE, v.minValue(1));
 /** What a node says of its hb. */
 export const RELEASE = v.object({
   /** As `hb version` says it; null: it is not said. */
-  version: v.nullable(v.pipe(v.string(), v.maxLength(LONGEST_NAME))),
+  version: v.nullable(v.pipe(v.string(), v.maxLength(MAX_NAME))),
   /** The levels that it reads. */
   lowest: LEVEL,
   highest: LEVEL,

@@ -3,7 +3,7 @@
  * some never, are taken back, or changed again while that is under way; with trouble in between.
  */
 import { votesOf } from "../../src/engine/membership/mod.ts";
-import { type Fault as PromisedFault, promisesOf } from "../../src/config/mod.ts";
+import { type Fault as PromisedFault, guaranteesOf } from "../../src/config/mod.ts";
 import { Random } from "../../src/base/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName } from "../../src/model/mod.ts";
 import { drawGroups, readConfig } from "./draw_config.ts";
@@ -101,8 +101,8 @@ class Rollout {
     this.#names = config.nodes.map(({ name }) => name);
     const careful = random.chance(0.85);
     const kept = new Set<PromisedFault | "unpromised">(
-      promisesOf(config).map(({ fault }) => fault).filter((fault) =>
-        files.every((file) => promisesOf(file).find((one) => one.fault === fault)?.atMostOne)
+      guaranteesOf(config).map(({ fault }) => fault).filter((fault) =>
+        files.every((file) => guaranteesOf(file).find((one) => one.fault === fault)?.atMostOne)
       ),
     );
     const deadtime = Math.min(...files.map((file) => file.deadtime));

@@ -1,5 +1,5 @@
 /** Draws the faults of a run: a few kinds that go together, at times close upon each other. */
-import { type Fault as PromisedFault, promisesOf } from "../../src/config/mod.ts";
+import { type Fault as PromisedFault, guaranteesOf } from "../../src/config/mod.ts";
 import type { Random } from "../../src/base/mod.ts";
 import { type ClusterConfig, type Millis, type NodeName, unitsOf } from "../../src/model/mod.ts";
 import type { Request } from "../../src/engine/node/mod.ts";
@@ -35,7 +35,7 @@ const NEEDED: Readonly<Record<Trouble, readonly PromisedFault[]>> = {
 
 export function drawFaults(random: Random, config: ClusterConfig, most: number): readonly Struck[] {
   const promised = new Set(
-    promisesOf(config).filter(({ atMostOne }) => atMostOne).map(({ fault }) => fault),
+    guaranteesOf(config).filter(({ atMostOne }) => atMostOne).map(({ fault }) => fault),
   );
   const careful = random.chance(0.7);
   const isFair = (fault: PromisedFault) => !careful || promised.has(fault);

@@ -1,7 +1,7 @@
 /** Network faults that stay broken: what of a cluster is left whole, and can go on. */
 import { isPair } from "../../src/engine/membership/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../src/model/mod.ts";
-import { promisesOf } from "../../src/config/mod.ts";
+import { guaranteesOf } from "../../src/config/mod.ts";
 import type { Cluster } from "./cluster.ts";
 import { isBothWays, listWays, type Way } from "./fault.ts";
 
@@ -71,7 +71,7 @@ export function promisedUnder(
 ): { readonly atMostOne: boolean; readonly atLeastOne: boolean } {
   const cut = isBothWays(ways) ? "cut" : "oneWayCut";
   const kinds = ways.length === 0 ? ["crash"] : ["crash", cut, ...boots ? ["powerUp"] : []];
-  const kept = promisesOf(config).filter(({ fault }) => kinds.includes(fault));
+  const kept = guaranteesOf(config).filter(({ fault }) => kinds.includes(fault));
   return {
     atMostOne: kept.every(({ atMostOne }) => atMostOne),
     atLeastOne: kept.every(({ atLeastOne }) => atLeastOne),

@@ -1,5 +1,5 @@
 /** A run as it is drawn from a seed: a cluster, its weather, its hosts, and each fault with its time. */
-import { promisesOf } from "../../src/config/mod.ts";
+import { guaranteesOf } from "../../src/config/mod.ts";
 import { Random } from "../../src/base/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../src/model/mod.ts";
 import type { Clients } from "./clients.ts";
@@ -108,7 +108,7 @@ export function isPromised(story: Story): boolean {
 function isPromisedBy(config: ClusterConfig, { faults, lasting }: Story): boolean {
   if (lasting !== undefined && !promisedUnder(config, lasting).atMostOne) return false;
   const kept = new Set<ReturnType<typeof promisedFaults>[number]>(
-    promisesOf(config).filter(({ atMostOne }) => atMostOne).map(({ fault }) => fault),
+    guaranteesOf(config).filter(({ atMostOne }) => atMostOne).map(({ fault }) => fault),
   );
   const idle = new Set(config.nodes.filter(({ witness }) => witness).map(({ name }) => name));
   return faults.every(({ fault }) =>

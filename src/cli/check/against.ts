@@ -8,7 +8,7 @@ import { firstInput } from "../../engine/scheduler/mod.ts";
 import { afterChange, simulateLive, simulationDocument } from "../../views/simulation/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { pictureFrom } from "../inspect/cluster_source.ts";
-import type { Given } from "../command.ts";
+import type { ParsedArgs } from "../command.ts";
 import { configInForce, readConfig } from "../config_file.ts";
 import { askStatus, fail, type Failure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -28,7 +28,7 @@ interface Other {
 export async function checkAgainst(
   config: ClusterConfig,
   against: string,
-  given: Given,
+  given: ParsedArgs,
   world: World,
   withoutQuorum = false,
 ): Promise<ExitCode> {
@@ -79,7 +79,7 @@ export async function checkAgainst(
 
 async function readOther(
   against: string,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Result<Other, Failure<Lines>>> {
   if (against !== RUNNING) {

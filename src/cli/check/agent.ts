@@ -12,7 +12,7 @@ import {
   resourceId,
 } from "../../model/mod.ts";
 import { parseTime, VIP_PARAMS } from "../../config/mod.ts";
-import type { Command, Given } from "../command.ts";
+import type { Command, ParsedArgs } from "../command.ts";
 import { ExitCode, misused } from "../exit_code.ts";
 import { inColumns, inLines } from "../help/help.ts";
 import type { World } from "../world.ts";
@@ -89,7 +89,7 @@ interface Row {
   readonly wrong: string | null;
 }
 
-function readTrial(given: Given, world: World): Result<Trial, string> {
+function readTrial(given: ParsedArgs, world: World): Result<Trial, string> {
   const [verb, name = "", ...params] = given.operands;
   if (verb !== "test" && verb !== "meta" && verb !== "validate") {
     return refuse(`unknown subcommand ${verb}; expected test, validate, meta or list`);

@@ -2,15 +2,15 @@
 import {
   checkHost,
   FAULT_WORDS,
-  type FaultPromise,
   FAULTS,
   formatProblem,
+  type Guarantee,
+  guaranteesOf,
   holdersIn,
   parseConfig,
   type ParsedConfig,
   parseKeys,
   type Problem,
-  promisesOf,
 } from "../../config/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName, sbdDevicesFor } from "../../model/mod.ts";
 import { type AgentsAnswer, askAgents } from "./agent_metadata.ts";
@@ -23,7 +23,7 @@ import { firewallProblems } from "./firewall.ts";
 import { checkDrbd } from "./drbd.ts";
 import { checkTwoNodePeer } from "./two_node_peer.ts";
 import { checkEnabledUnits } from "./units.ts";
-import { type Command, CONFIG_FILE, type Given } from "../command.ts";
+import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import { SOCKET } from "../daemon_client.ts";
 import { readConfigText } from "../config_file.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -92,7 +92,7 @@ export const check: Command = {
     [...errors, ...warnings].forEach((problem) => world.print(formatProblem(problem)));
     if (parsed.config !== null && isPrinted) outside.print(configLines(parsed.config));
     else if (parsed.config !== null) {
-      const promises = promisesOf(parsed.config);
+      const promises = guaranteesOf(parsed.config);
       if (errors.length === 0) world.print(protectionLines(promises));
       if (given.flags.has("verbose")) {
         const time = await timeLines(parsed.config, host.agents, given, world);
@@ -113,7 +113,7 @@ export const check: Command = {
 };
 
 /** Null: this host is none of the nodes, so there is nothing to check on it. */
-function nodeOf(given: Given, config: ClusterConfig | null, world: World): NodeName | null {
+function nodeOf(given: ParsedArgs, config: ClusterConfig | null, world: World): NodeName | null {
   const named = given.values.get("node");
   if (named !== undefined) return nodeName(named);
   const own = nodeName(world.hostname());
@@ -188,7 +188,7 @@ async function sbdProblems(
 async function timeLines(
   config: ClusterConfig,
   agents: AgentsAnswer,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<readonly string[]> {
   const traits = new Map(
@@ -205,7 +205,7 @@ async function keyProblems(keysFile: string, world: World): Promise<readonly Pro
   return text.ok ? parseKeys(text.value, keysFile).problems : [];
 }
 
-const hasFailed = (problems: readonly Problem[], given: Given): boolean =>
+const hasFailed = (problems: readonly Problem[], given: ParsedArgs): boolean =>
   problems.some(({ severity }) => severity === "error" || given.flags.has("strict"));
 
 function verdict(
@@ -234,7 +234,7 @@ function verdict(
 }
 
 /** Lists the faults that can cause a split brain, with the preferred remedies. */
-export function protectionLines(promises: readonly FaultPromise[]): readonly string[] {
+export function protectionLines(promises: readonly Guarantee[]): readonly string[] {
   const risks = promises.filter(({ atMostOne }) => !atMostOne);
   if (risks.length === 0) {
     return [`Split-brain protection: covers all ${promises.length} types of fault.`];
@@ -248,7 +248,7 @@ export function protectionLines(promises: readonly FaultPromise[]): readonly str
 }
 
 /** How many nodes hold a resource while something is wrong, why, and what would promise more. */
-const promiseLines = (promises: readonly FaultPromise[]): readonly string[] => [
+const promiseLines = (promises: readonly Guarantee[]): readonly string[] => [
   "Number of nodes that run a resource (or a clone instance) during each fault:",
   ...promises.flatMap(linesOf),
 ];
@@ -279,7 +279,7 @@ const HEARTBEAT_LINES: readonly string[] = [
 
 const WIDTH = Math.max(...FAULTS.map((fault) => FAULT_WORDS[fault].length)) + 2;
 
-function linesOf(promise: FaultPromise): readonly string[] {
+function linesOf(promise: Guarantee): readonly string[] {
   const { fault, provided, because, strengthen } = promise;
   const condition = provided === null ? "" : `, if ${provided}`;
   return [

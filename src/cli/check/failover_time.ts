@@ -3,7 +3,7 @@
  * file, and how long it took here the last time, by this node's own events.
  */
 import { type Agents, timeoutOf } from "../../engine/executor/mod.ts";
-import { promisesOf } from "../../config/mod.ts";
+import { guaranteesOf } from "../../config/mod.ts";
 import {
   type ClusterConfig,
   fencesNodes,
@@ -19,7 +19,7 @@ import { type RecordedEvent, storiesOf } from "../../views/status/mod.ts";
 import { inSeconds } from "../format.ts";
 
 /** Of more units the first are told. */
-const MOST_UNITS = 8;
+const MAX_UNITS = 8;
 
 interface Step {
   readonly name: string;
@@ -37,7 +37,7 @@ export function failoverLines(
   events: readonly RecordedEvent[],
   self: NodeName,
 ): readonly string[] {
-  const crash = promisesOf(config).find(({ fault }) => fault === "crash");
+  const crash = guaranteesOf(config).find(({ fault }) => fault === "crash");
   if (config.heartbeat !== null || crash?.atLeastOne !== true) return [];
   const units = unitsOf(config).filter(({ clone }) => clone === null || clone.meta.promotable);
   if (units.length === 0) return [];
@@ -48,11 +48,11 @@ export function failoverLines(
       .filter(({ cause }) => cause === "peerDead")
       .map(({ unit, length }) => [unit, length]),
   );
-  const more = units.length - MOST_UNITS;
+  const more = units.length - MAX_UNITS;
   return [
     "Worst-case failover time after a node crash, based on the configured timeouts:",
     ...common.map(lineOf),
-    ...units.slice(0, MOST_UNITS).flatMap((unit) => {
+    ...units.slice(0, MAX_UNITS).flatMap((unit) => {
       const starts = startsOf(unit, agents, measured.starts);
       const whole = [...common, ...starts].map(({ most }) => most);
       const last = gaps.get(unit.name);

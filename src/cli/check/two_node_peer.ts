@@ -2,14 +2,14 @@
 import type { ParsedConfig, Problem } from "../../config/mod.ts";
 import { isPair } from "../../model/mod.ts";
 import { describeTwoNodePeer } from "../../engine/node/mod.ts";
-import type { Given } from "../command.ts";
+import type { ParsedArgs } from "../command.ts";
 import { askStatus } from "../daemon_client.ts";
 import type { World } from "../world.ts";
 
 export async function checkTwoNodePeer(
   { config, locate }: ParsedConfig,
   file: string,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<readonly Problem[]> {
   if (config === null || config.nodes.length < 2 || isPair(config)) return [];

@@ -1,6 +1,6 @@
 /** Waits for the stop of the resources that a configuration change has removed. */
-import { type ClusterPicture, type Millis, stripNumber } from "../../model/mod.ts";
-import type { Given } from "../command.ts";
+import { type ClusterState, type Millis, stripNumber } from "../../model/mod.ts";
+import type { ParsedArgs } from "../command.ts";
 import { askPicture, askStatus, fail } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { IdleWatch } from "../control/pending_work.ts";
@@ -12,7 +12,7 @@ const POLL: Millis = 100;
 export async function awaitRemoval(
   removed: readonly string[],
   deadline: Millis,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
   const watch = new IdleWatch(removed, world.now());
@@ -41,7 +41,7 @@ export async function awaitRemoval(
   }
 }
 
-const activeIn = (picture: ClusterPicture | null, names: readonly string[]) =>
+const activeIn = (picture: ClusterState | null, names: readonly string[]) =>
   (picture?.nodes ?? []).flatMap(({ name: node, resources }) =>
     Object.entries(resources ?? {}).flatMap(([id, { state, busy }]) =>
       state !== "stopped" && names.includes(stripNumber(id)) ? [{ id, node, state, busy }] : []

@@ -19,7 +19,7 @@ import { newAgentWarnings } from "../check/agent_warnings.ts";
 import { timeoutOf, WAITING } from "../control/await_effect.ts";
 import { checkAgainst, RUNNING } from "../check/against.ts";
 import { printTrials, warnNotTried, warnOfUntried } from "./check_trials.ts";
-import type { Given, Option } from "../command.ts";
+import type { Option, ParsedArgs } from "../command.ts";
 import { commitChange, type CommitResult } from "./commit_change.ts";
 import { askConfig, askStatus, fail } from "../daemon_client.ts";
 import { CHECK_OPTION, ExitCode } from "../exit_code.ts";
@@ -71,7 +71,11 @@ interface Prepared {
  * Edits the loaded configuration, then validates, previews and commits the result. If another change
  * commits first, the edit is repeated on the new text.
  */
-export async function changeConfig(change: Change, given: Given, world: World): Promise<number> {
+export async function changeConfig(
+  change: Change,
+  given: ParsedArgs,
+  world: World,
+): Promise<number> {
   const { what, force = false, withoutQuorum = false } = change;
   const timeout = timeoutOf(given, world);
   if (timeout === null) return ExitCode.usage;
@@ -131,7 +135,7 @@ export async function changeConfig(change: Change, given: Given, world: World): 
 async function prepare(
   change: Change,
   before: string,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Prepared | number> {
   const { what, edit, file = "cluster.toml", approve = () => true, force, withoutQuorum } = change;

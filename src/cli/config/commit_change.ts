@@ -2,7 +2,7 @@
 import { jsonBytes, type Millis, type NodeName, REQUEST_BYTES } from "../../model/mod.ts";
 import type { ChangeRequest, NodeTrials, Snapshot } from "../../engine/node/mod.ts";
 import { cannotBeRunning, CHANGE_PATH, listOf } from "../../views/status/mod.ts";
-import type { Given } from "../command.ts";
+import type { ParsedArgs } from "../command.ts";
 import { askStatus, problemIn, socketOf } from "../daemon_client.ts";
 import type { World } from "../world.ts";
 
@@ -32,7 +32,7 @@ type Progress = Outcome & { readonly isFinal: boolean };
 export async function commitChange(
   request: ChangeRequest,
   deadline: Millis,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<CommitResult> {
   if (jsonBytes(request) > REQUEST_BYTES) {

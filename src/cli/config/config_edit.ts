@@ -3,7 +3,7 @@ import { formatProblem, parseConfig } from "../../config/mod.ts";
 import type { Draft } from "../../host/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import { CHANGE_OPTIONS, changeConfig, FORCE_CHECKS } from "./change_config.ts";
-import type { Command, Given } from "../command.ts";
+import type { Command, ParsedArgs } from "../command.ts";
 import { SECRETS } from "./config.ts";
 import { askConfig, fail } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -54,7 +54,7 @@ export const configEdit: Command = {
 async function editAndApply(
   draft: Draft,
   original: string,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<number> {
   const editor = world.environment("VISUAL")?.trim() || world.environment("EDITOR")?.trim() || "vi";
@@ -88,7 +88,7 @@ async function applyEdit(
   original: string,
   text: string,
   file: string,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<number> {
   const shown = await printDiff(

@@ -1,7 +1,7 @@
 /** `hb config history`, `diff` and `rollback`. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { CHANGE_OPTIONS, changeConfig, FORCE_CHECKS } from "./change_config.ts";
-import type { Command, Given } from "../command.ts";
+import type { Command, ParsedArgs } from "../command.ts";
 import { SECRETS } from "./config.ts";
 import { askConfig, fail, type Failure, SOCKET } from "../daemon_client.ts";
 import { formatMoment } from "../inspect/event_file.ts";
@@ -107,7 +107,7 @@ export const configDiff: Command = {
 async function readOperand(
   operand: string,
   history: History,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Result<NamedText, Failure>> {
   if (operand === "active") {

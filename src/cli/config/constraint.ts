@@ -10,7 +10,7 @@ import {
   tomlValue,
 } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
-import type { Command, Given } from "../command.ts";
+import type { Command, ParsedArgs } from "../command.ts";
 import { askConfig, fail, SOCKET } from "../daemon_client.ts";
 import { editCommand, type Prepared, setOption, withSettings } from "./edit_command.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -24,7 +24,7 @@ const OPERANDS = {
   order: ["first", "then", "-then-"],
 } as const;
 
-function prepareConstraint(given: Given): Prepared {
+function prepareConstraint(given: ParsedArgs): Prepared {
   const { operands: [word, first = "", second, extra], values } = given;
   const kind = CONSTRAINT_KINDS.find((each) => each === word);
   if (kind === undefined) return refuse(`expected location, colocation or order, not ${word}`);

@@ -9,7 +9,7 @@ import {
 } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { CHANGE_OPTIONS, changeConfig } from "./change_config.ts";
-import type { Command, Given, Option } from "../command.ts";
+import type { Command, Option, ParsedArgs } from "../command.ts";
 import { misused } from "../exit_code.ts";
 
 /** The problem is a usage error. */
@@ -18,7 +18,7 @@ export type Prepared = Result<ConfigEdit, string>;
 interface EditCommand extends Omit<Command, "run"> {
   /** The number of operands that identify the change in the history. Later ones may be secret. */
   readonly publicOperands?: number;
-  readonly prepare: (given: Given) => Prepared;
+  readonly prepare: (given: ParsedArgs) => Prepared;
 }
 
 export const editCommand = ({ prepare, publicOperands, ...command }: EditCommand): Command => ({
@@ -62,7 +62,7 @@ export function withSettings(
   edit: ConfigEdit,
   kind: ObjectKind,
   name: string,
-  given: Given,
+  given: ParsedArgs,
 ): Prepared {
   const pairs = readPairs(given.lists.get("set") ?? [], "--set option");
   if (!pairs.ok) return pairs;
@@ -74,7 +74,7 @@ export function withSettings(
 }
 
 /** Reads the operands NAME AGENT [PARAM=VALUE…]. */
-export function addWithAgent(kind: "resource" | "fence", given: Given): Prepared {
+export function addWithAgent(kind: "resource" | "fence", given: ParsedArgs): Prepared {
   const [name = "", agent = "", ...words] = given.operands;
   if (/^[\w-]+=/.test(agent)) return refuse("the name and the agent must precede the parameters");
   const pairs = readPairs(words, "parameter");

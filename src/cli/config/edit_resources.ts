@@ -11,7 +11,7 @@ import {
 } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import { FORCE_CHECKS } from "./change_config.ts";
-import type { Command, Given, Option } from "../command.ts";
+import type { Command, Option, ParsedArgs } from "../command.ts";
 import {
   addWithAgent,
   editCommand,
@@ -27,18 +27,18 @@ const POSITION: readonly Option[] = [
 
 const PROMOTABLE: Option = { name: "promotable", help: "Create a promotable clone" };
 
-function joinGroup(group: string, members: readonly string[], { values }: Given): Prepared {
+function joinGroup(group: string, members: readonly string[], { values }: ParsedArgs): Prepared {
   const [before, after] = [values.get("before"), values.get("after")];
   return before !== undefined && after !== undefined
     ? refuse("specify either --before or --after")
     : ok(addToGroup(group, members, { before, after }));
 }
 
-const cloneOf = (of: string, name: string, { flags }: Given): ConfigEdit =>
+const cloneOf = (of: string, name: string, { flags }: ParsedArgs): ConfigEdit =>
   addClone(name, of, flags.has("promotable") ? { promotable: true } : {});
 
 /** Puts a new resource into the group or clone that the options request. */
-function addToParent(name: string, given: Given): Prepared {
+function addToParent(name: string, given: ParsedArgs): Prepared {
   const { flags, values } = given;
   const group = values.get("group");
   const isCloned = flags.has("clone") || flags.has("promotable");

@@ -1,7 +1,7 @@
 /** Queries the daemon's configuration history and resolves the REV operands of `hb config`. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { type HistoryEntry, type HistoryListing, REVISIONS_PATH } from "../../views/status/mod.ts";
-import type { Given } from "../command.ts";
+import type { ParsedArgs } from "../command.ts";
 import { askJson, type Failure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { NamedText } from "./unified_diff.ts";
@@ -22,7 +22,10 @@ export interface History extends HistoryListing {
 }
 
 /** Also reports unreadable history files. */
-export async function askHistory(given: Given, world: World): Promise<Result<History, Failure>> {
+export async function askHistory(
+  given: ParsedArgs,
+  world: World,
+): Promise<Result<History, Failure>> {
   const listing = await askJson<HistoryListing>(
     "read the configuration history",
     REVISIONS_PATH,
@@ -64,7 +67,7 @@ export const isRevisionLabel = (operand: string): boolean => /^\d+(\.\d+)?$/.tes
 export async function askRevision(
   label: string,
   { entries }: History,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Result<NamedText, Failure>> {
   const name = `revision ${label}`;

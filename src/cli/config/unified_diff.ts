@@ -4,7 +4,7 @@ import { parseConfig, redactToml } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { nodeName } from "../../model/mod.ts";
 import { askAgents } from "../check/agent_metadata.ts";
-import type { Given } from "../command.ts";
+import type { ParsedArgs } from "../command.ts";
 import { SECRETS } from "./config.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
@@ -18,7 +18,7 @@ export interface NamedText {
 export async function printDiff(
   before: NamedText,
   after: NamedText,
-  { flags }: Given,
+  { flags }: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
   if (before.text === after.text) {

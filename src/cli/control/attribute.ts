@@ -3,7 +3,7 @@ import { ok, own, refuse, type Result } from "../../base/mod.ts";
 import type { NodeView } from "../../engine/node/mod.ts";
 import { namesUp, type StatusDocument } from "../../views/status/mod.ts";
 import { confirm } from "./await_effect.ts";
-import type { Command, Given } from "../command.ts";
+import type { Command, ParsedArgs } from "../command.ts";
 import { ask, askStatus, fail, type Failure, SOCKET } from "../daemon_client.ts";
 import { ExitCode, misused } from "../exit_code.ts";
 import { inColumns } from "../help/help.ts";
@@ -61,7 +61,7 @@ export const attribute: Command = {
 async function checkReachable(
   what: string,
   node: string,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Result<null, Failure>> {
   const document = await askStatus(given, world);
@@ -74,12 +74,12 @@ async function checkReachable(
     : refuse({ code: ExitCode.couldNot, text: `Cannot ${what}: ${node} is unreachable` });
 }
 
-function kindOf({ flags }: Given): Kind {
+function kindOf({ flags }: ParsedArgs): Kind {
   if (flags.has("utilization")) return "utilization";
   return flags.has("transient") ? "transient" : "permanent";
 }
 
-async function show(given: Given, world: World): Promise<number> {
+async function show(given: ParsedArgs, world: World): Promise<number> {
   const [node = "", name] = given.operands;
   const document = await askStatus(given, world);
   if (!document.ok) return fail(document.problem, world);

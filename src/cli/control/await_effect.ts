@@ -11,7 +11,7 @@ import {
 } from "../../views/status/mod.ts";
 import { ask, askPicture, askStatus, fail, type Failure, SOCKET } from "../daemon_client.ts";
 import { describeCheck } from "./check_outcome.ts";
-import type { Given, Option } from "../command.ts";
+import type { Option, ParsedArgs } from "../command.ts";
 import { ExitCode } from "../exit_code.ts";
 import { inSeconds } from "../format.ts";
 import type { IdleWatch } from "./pending_work.ts";
@@ -71,7 +71,7 @@ interface Conclusion
 export async function confirm(
   { what, path = "/control/check-quorum", body = {} }: Omit<Conclusion, "code" | "text">,
   { snapshot }: StatusDocument,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Result<null, Failure>> {
   const canConfirm = snapshot.properties["cluster-infrastructure"] === "hb" &&
@@ -83,7 +83,7 @@ export async function confirm(
 export async function conclude(
   conclusion: Conclusion,
   document: StatusDocument,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
   const { code, text } = conclusion;
@@ -129,11 +129,11 @@ export const orderOn = (name: string, verb: string) => ({
  */
 export const ordering = (
   orderOf: (
-    given: Given,
+    given: ParsedArgs,
     before: StatusDocument,
     world: World,
   ) => AwaitedOrder | Conclusion | ExitCode,
-): (given: Given, world: World) => Promise<number> =>
+): (given: ParsedArgs, world: World) => Promise<number> =>
 async (given, world) => {
   const before = await askStatus(given, world);
   if (!before.ok) return fail(before.problem, world);
@@ -145,7 +145,7 @@ async (given, world) => {
 };
 
 /** The value of --timeout. Prints an error and returns null if it is invalid. */
-export function timeoutOf(given: Given, world: World): Millis | null {
+export function timeoutOf(given: ParsedArgs, world: World): Millis | null {
   const typed = given.values.get("timeout") ?? DEFAULT_BOUND;
   const bound = parseTime(typed);
   if (bound === null) {
@@ -157,7 +157,7 @@ export function timeoutOf(given: Given, world: World): Millis | null {
 /** Gives an order to the daemon and waits until it has been carried out. */
 export async function orderAndWait(
   order: AwaitedOrder,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
   const bound = timeoutOf(given, world);
@@ -176,7 +176,7 @@ async function awaitEffect(
   order: AwaitedOrder,
   start: Millis,
   bound: Millis,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
   let watch: IdleWatch | undefined;
@@ -224,7 +224,7 @@ async function awaitEffect(
 async function isIdle(
   watch: IdleWatch,
   document: StatusDocument,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<boolean> {
   if (!watch.isDue(world.now())) return false;

@@ -1,6 +1,6 @@
 /** Waits until the cluster has no running or planned actions, for `pcs --wait`. */
 import { formatMillis, type Millis } from "../../model/mod.ts";
-import type { Given } from "../command.ts";
+import type { ParsedArgs } from "../command.ts";
 import { askPicture, askStatus } from "../daemon_client.ts";
 import { pendingWork } from "./pending_work.ts";
 import { runsOn, targetOf } from "../target.ts";
@@ -12,7 +12,7 @@ const POLL: Millis = 200;
 export async function awaitIdle(
   timeout: Millis,
   started: string | undefined,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<string | null> {
   for (const end = world.now() + timeout;; await world.pause(POLL)) {

@@ -11,7 +11,7 @@ import {
 } from "../../views/status/mod.ts";
 import { WAITING } from "./await_effect.ts";
 import { ClientWatch, type Service, serviceOf, unitNamed } from "./client_watch.ts";
-import { type Command, type Commands, type Given, passOn } from "../command.ts";
+import { type Command, type Commands, type ParsedArgs, passOn } from "../command.ts";
 import { configInForce } from "../config_file.ts";
 import { ask, askStatus, fail, type Failure } from "../daemon_client.ts";
 import { ExitCode, misused } from "../exit_code.ts";
@@ -72,7 +72,7 @@ export const drill: Command = {
 
 /** The status after all nodes have verified their readiness again. */
 async function verifiedStatus(
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Result<StatusDocument, Failure>> {
   const status = await askStatus(given, world);
@@ -128,7 +128,7 @@ function whyUnsafe(
 async function findService(
   unit: UnitView,
   port: number | null,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Service | null> {
   const inForce = await configInForce(given, world);
@@ -145,7 +145,7 @@ interface Rehearsal {
 
 async function rehearse(
   { unit: { name }, home, service }: Rehearsal,
-  given: Given,
+  given: ParsedArgs,
   world: World,
   { run }: Commands,
 ): Promise<ExitCode> {

@@ -2,7 +2,7 @@
 import * as v from "valibot";
 import { FENCE_ACTION, type NodeName } from "../../model/mod.ts";
 import { fencingOf, renderFencing } from "../../views/status/mod.ts";
-import { type Command, CONFIG_FILE, type Given } from "../command.ts";
+import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import { ask, askStatus, fail } from "../daemon_client.ts";
 import { orderAndWait, ordering, timeoutOf, WAITING } from "./await_effect.ts";
 import { ExitCode, misused } from "../exit_code.ts";
@@ -80,7 +80,7 @@ export const fence: Command = {
   },
 };
 
-async function list(node: string | null, given: Given, world: World): Promise<ExitCode> {
+async function list(node: string | null, given: ParsedArgs, world: World): Promise<ExitCode> {
   const document = await askStatus(given, world);
   if (!document.ok) return fail(document.problem, world);
   const { nodes } = document.value.snapshot;
@@ -100,7 +100,7 @@ async function list(node: string | null, given: Given, world: World): Promise<Ex
   return ExitCode.done;
 }
 
-async function order(node: NodeName, given: Given, world: World): Promise<number> {
+async function order(node: NodeName, given: ParsedArgs, world: World): Promise<number> {
   const action = given.values.get("action") ?? "reboot";
   if (!v.is(FENCE_ACTION, action)) {
     return misused("fence", `--action must be reboot, off or on, not ${action}`, world);
@@ -126,7 +126,11 @@ async function order(node: NodeName, given: Given, world: World): Promise<number
   })(given, world);
 }
 
-async function confirm(nodes: readonly NodeName[], given: Given, world: World): Promise<number> {
+async function confirm(
+  nodes: readonly NodeName[],
+  given: ParsedArgs,
+  world: World,
+): Promise<number> {
   if (given.flags.has("override-quorum")) return await overrideQuorum(nodes, given, world);
   const before = await askStatus(given, world);
   if (!before.ok) return fail(before.problem, world);

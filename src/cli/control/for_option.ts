@@ -3,7 +3,7 @@ import { parseTime } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { formatMillis, type Millis } from "../../model/mod.ts";
 import type { Progress } from "./await_effect.ts";
-import type { Given, Option } from "../command.ts";
+import type { Option, ParsedArgs } from "../command.ts";
 
 export const FOR: Option = {
   name: "for",
@@ -12,7 +12,7 @@ export const FOR: Option = {
 };
 
 /** Null: until it is taken back. The problem is a clause. */
-export function lastsOf({ values }: Given): Result<Millis | null, string> {
+export function lastsOf({ values }: ParsedArgs): Result<Millis | null, string> {
   const typed = values.get("for");
   if (typed === undefined) return ok(null);
   const length = parseTime(typed);

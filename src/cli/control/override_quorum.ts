@@ -3,7 +3,7 @@ import type { Lines } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import { overrideCommand, type StatusDocument, withoutQuorum } from "../../views/status/mod.ts";
 import { orderAndWait, type Progress, timeoutOf } from "./await_effect.ts";
-import type { Given } from "../command.ts";
+import type { ParsedArgs } from "../command.ts";
 import { askStatus, fail } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { judgeConfirmed } from "./fence_effect.ts";
@@ -13,7 +13,7 @@ import type { World } from "../world.ts";
 
 export async function overrideQuorum(
   nodes: readonly NodeName[],
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
   if (timeoutOf(given, world) === null) return ExitCode.usage;

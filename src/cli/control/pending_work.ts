@@ -1,13 +1,13 @@
 /** The work that the cluster still has to do. A command that waits for an effect waits for this. */
-import { type ClusterPicture, type Millis, stripNumber } from "../../model/mod.ts";
+import { type ClusterState, type Millis, stripNumber } from "../../model/mod.ts";
 import { firstInput, relatedTo, schedule } from "../../engine/scheduler/mod.ts";
 import { partlyActiveOn, promotedOn, type StatusDocument } from "../../views/status/mod.ts";
 import { underWay } from "../target.ts";
 
 /** The cluster at one moment. The picture is null in Heartbeat 3 mode, which has no planner. */
-export interface ClusterState {
+export interface ClusterObservation {
   readonly document: StatusDocument;
-  readonly picture: ClusterPicture | null;
+  readonly picture: ClusterState | null;
 }
 
 /**
@@ -17,7 +17,7 @@ export interface ClusterState {
  * @param related the resources and units that matter. By default, all do.
  */
 export function pendingWork(
-  { document, picture }: ClusterState,
+  { document, picture }: ClusterObservation,
   related?: ReadonlySet<string>,
 ): string | null {
   const { units } = document.snapshot;
@@ -56,7 +56,7 @@ export class IdleWatch {
     return now - this.#checkedAt >= SETTLE_TIME / 2;
   }
 
-  isIdle(state: ClusterState, now: Millis): boolean {
+  isIdle(state: ClusterObservation, now: Millis): boolean {
     const { document: { snapshot }, picture } = state;
     const wasIdle = this.#busyAt < this.#checkedAt;
     this.#checkedAt = now;
@@ -72,14 +72,14 @@ export class IdleWatch {
 }
 
 /** A node is about to join or to be declared dead, and the plan will change then. */
-const isMembershipChanging = ({ document: { snapshot } }: ClusterState): boolean =>
+const isMembershipChanging = ({ document: { snapshot } }: ClusterObservation): boolean =>
   snapshot.nodes.some(({ late, state, stopEvidence }) =>
     late || state === "joining" || (state === "silent" && stopEvidence === undefined)
   );
 
 /** If a running clone has no promoted instance, its agent may set a score in the next monitors. */
 function promotionDelay(
-  { document: { snapshot }, picture }: ClusterState,
+  { document: { snapshot }, picture }: ClusterObservation,
   related: ReadonlySet<string>,
 ): Millis {
   const unpromoted = snapshot.units.filter((unit) =>

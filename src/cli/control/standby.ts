@@ -9,7 +9,7 @@ import {
   upkeepOf,
   withoutQuorum,
 } from "../../views/status/mod.ts";
-import type { Command, Given } from "../command.ts";
+import type { Command, ParsedArgs } from "../command.ts";
 import { misused } from "../exit_code.ts";
 import { FORCE_MOVE, forced } from "./force_move.ts";
 import { awaitingReports, ordering, type Progress, SPREADING, WAITING } from "./await_effect.ts";
@@ -69,7 +69,7 @@ export const online: Command = {
   }),
 };
 
-const nodeOf = (given: Given, document: StatusDocument): NodeName =>
+const nodeOf = (given: ParsedArgs, document: StatusDocument): NodeName =>
   given.operands[0] as NodeName | undefined ?? document.madeBy;
 
 const unitsOn = (node: NodeName, { snapshot }: StatusDocument) =>

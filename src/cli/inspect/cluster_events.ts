@@ -11,7 +11,7 @@ import {
   type TimelineSource,
   withRecentLines,
 } from "../../views/status/mod.ts";
-import type { Given, Option } from "../command.ts";
+import type { Option, ParsedArgs } from "../command.ts";
 import { askJson, SOCKET } from "../daemon_client.ts";
 import { formatMoment, keeperOf, readEvents, STATE_DIR } from "./event_file.ts";
 import type { World } from "../world.ts";
@@ -26,7 +26,10 @@ export const TIMELINE_OPTIONS: readonly Option[] = [
 const NOTABLE_OFFSET: Millis = 500;
 
 /** The problem, and each problem in `missing`, is a whole sentence. */
-export async function readTimeline(given: Given, world: World): Promise<Result<Timeline, string>> {
+export async function readTimeline(
+  given: ParsedArgs,
+  world: World,
+): Promise<Result<Timeline, string>> {
   const own = given.values.has("state")
     ? null
     : await askJson<OwnHistory>("query the daemon's events", EVENTS_PATH, given, world);

@@ -5,7 +5,7 @@
 import { type Lines, ok, type Result } from "../../base/mod.ts";
 import {
   type ClusterConfig,
-  type ClusterPicture,
+  type ClusterState,
   NO_WISHES,
   type NodeName,
   type NodeState,
@@ -34,7 +34,7 @@ export interface KnownCluster {
   readonly simulate: (changes: readonly Supposition[], explain: boolean) => Simulation;
 }
 
-export function knownBy(picture: ClusterPicture): KnownCluster {
+export function knownBy(picture: ClusterState): KnownCluster {
   const known = firstInput(picture);
   return {
     input: describedState(known),
@@ -57,7 +57,7 @@ export function pictureFrom(
   config: ClusterConfig,
   document: StatusDocument | null,
   now: number,
-): ClusterPicture {
+): ClusterState {
   const snapshot = document?.snapshot;
   return {
     config,

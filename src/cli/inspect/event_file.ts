@@ -3,7 +3,7 @@ import { parseTime } from "../../config/mod.ts";
 import { ok, type Result } from "../../base/mod.ts";
 import { formatLocalTime, type NodeName, nodeName, type WallTime } from "../../model/mod.ts";
 import { parseEvents, type StoredEvent } from "../../views/status/mod.ts";
-import type { Given, Option } from "../command.ts";
+import type { Option, ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
 
 /** In MiB: that of one of the two files, and a little. */
@@ -20,7 +20,7 @@ export const STATE_DIR: Option = {
  * @param daemonState the state directory of the running daemon, if it is known.
  */
 export async function readEvents(
-  { values }: Given,
+  { values }: ParsedArgs,
   world: World,
   daemonState?: string,
 ): Promise<Result<readonly StoredEvent[], string>> {

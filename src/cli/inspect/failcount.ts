@@ -8,7 +8,7 @@ import {
   resourceNames,
   type StatusDocument,
 } from "../../views/status/mod.ts";
-import type { Command, Given } from "../command.ts";
+import type { Command, ParsedArgs } from "../command.ts";
 import { askStatus, fail, SOCKET } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
@@ -37,7 +37,7 @@ export const failcount: Command = {
   },
 };
 
-function show(document: StatusDocument, given: Given, world: World): number {
+function show(document: StatusDocument, given: ParsedArgs, world: World): number {
   const { snapshot } = document;
   const [name = null] = given.operands;
   const node = given.values.get("node") ?? null;

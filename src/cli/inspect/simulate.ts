@@ -3,7 +3,7 @@ import { ok, refuse } from "../../base/mod.ts";
 import { allocationScores } from "../../engine/scheduler/mod.ts";
 import { simulationDocument, simulationLines, whyStuck } from "../../views/simulation/mod.ts";
 import { RUNNING } from "../check/against.ts";
-import type { Command, Given } from "../command.ts";
+import type { Command, ParsedArgs } from "../command.ts";
 import { askConfig, fail, SOCKET } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
@@ -52,7 +52,7 @@ export const simulate: Command = {
 };
 
 /** What is in force can be read as a file of that name. */
-const withRunning = (given: Given, world: World): World => ({
+const withRunning = (given: ParsedArgs, world: World): World => ({
   ...world,
   readFile: async (path, largest) => {
     if (path !== RUNNING) return await world.readFile(path, largest);

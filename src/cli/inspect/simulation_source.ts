@@ -10,7 +10,7 @@ import type {
 } from "../../engine/scheduler/mod.ts";
 import { simulate, type Simulation } from "../../views/simulation/mod.ts";
 import { knownBy, type KnownCluster, readCluster } from "./cluster_source.ts";
-import type { Given, Option } from "../command.ts";
+import type { Option, ParsedArgs } from "../command.ts";
 import { bad } from "../config_file.ts";
 import { askPicture, askStatus, type Failure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -50,7 +50,7 @@ export const SUPPOSED: readonly Option[] = [
 ];
 
 /** In MiB. Ten thousand resources on 32 nodes have a CIB of 60 with all of its history. */
-export const LARGEST_CIB = 128;
+export const MAX_CIB = 128;
 
 export interface SimulationSource {
   /** `explain`: the named parts of every score are needed. */
@@ -61,7 +61,7 @@ export interface SimulationSource {
 
 /** `cluster`: the configuration, for a cluster that is not one of Pacemaker's; null: there must be a CIB. */
 export async function readSource(
-  given: Given,
+  given: ParsedArgs,
   world: World,
   cluster: ClusterSource | null,
 ): Promise<Result<SimulationSource, Failure<Lines>>> {
@@ -76,7 +76,7 @@ export async function readSource(
       ? wrong("Cannot simulate: specify a cluster.toml, or a Pacemaker CIB with --cib FILE")
       : await readOwn(cluster, given, world);
   }
-  const text = await world.readFile(file === "-" ? "/dev/stdin" : file, LARGEST_CIB);
+  const text = await world.readFile(file === "-" ? "/dev/stdin" : file, MAX_CIB);
   if (!text.ok) return bad(`Cannot read ${file}: ${text.problem}`);
   const read = readCib(text.value, moment === null ? { now: world.wallClock() } : { at: moment });
   if (!read.ok) return bad(problemLines(file, read.problem));
@@ -99,7 +99,7 @@ export interface ClusterSource {
 
 async function readOwn(
   { file, running }: ClusterSource,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Result<SimulationSource, Failure<Lines>>> {
   const cluster = running && !given.values.has("state")
@@ -113,7 +113,7 @@ async function readOwn(
 /** By the daemon's own picture; where it has none, by its status. */
 async function askCluster(
   file: string,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Result<KnownCluster, Failure<Lines>>> {
   const picture = await askPicture(given, world);
@@ -127,13 +127,13 @@ async function askCluster(
 /** `--state`, or else with all nodes there and nothing running yet. */
 async function readStated(
   file: string,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Result<KnownCluster, Failure<Lines>>> {
   const state = given.values.get("state");
   const text = state === undefined
     ? null
-    : await world.readFile(state === "-" ? "/dev/stdin" : state, LARGEST_CIB);
+    : await world.readFile(state === "-" ? "/dev/stdin" : state, MAX_CIB);
   if (text?.ok === false) return bad(`Cannot read ${state}: ${text.problem}`);
   const document = text === null ? null : readState(text.value);
   if (text !== null && document === null) {
@@ -146,7 +146,7 @@ const wrong = (text: string) => refuse({ text, code: ExitCode.usage });
 
 /** So many of one kind are told in full. */
 const FEW = 3;
-const MOST_NAMES = 10;
+const MAX_NAMES = 10;
 
 /** A line each; of many of one kind the first few, and the names of others. */
 function problemLines(file: string, problems: readonly CibProblem[]): readonly string[] {
@@ -155,8 +155,8 @@ function problemLines(file: string, problems: readonly CibProblem[]): readonly s
     const first = alike.slice(0, FEW).map((one) => `${file}: ${sentenceOf(one)}`);
     const more = alike.slice(FEW).map(({ where }) => where.split(" ").at(-1));
     if (more.length === 0) return first;
-    const names = more.slice(0, MOST_NAMES).join(", ");
-    const rest = more.length > MOST_NAMES ? ", …" : "";
+    const names = more.slice(0, MAX_NAMES).join(", ");
+    const rest = more.length > MAX_NAMES ? ", …" : "";
     return [...first, `${file}: and ${more.length} more like these: ${names}${rest}`];
   });
 }
@@ -180,7 +180,7 @@ function dateText(at: string | undefined, xml: string): string | null {
 
 function suppose(
   { input, simulate }: KnownCluster,
-  given: Given,
+  given: ParsedArgs,
 ): Result<SimulationSource["simulate"], Failure<Lines>> {
   const changes: Supposition[] = [];
   for (const kind of ["down", "up", "standby"] as const) {

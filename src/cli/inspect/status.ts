@@ -7,7 +7,7 @@ import {
   renderText,
   type ScreenFlags,
 } from "../../views/status/mod.ts";
-import type { Command, Given } from "../command.ts";
+import type { Command, ParsedArgs } from "../command.ts";
 import { askStatus, askText, fail, readStatus, SOCKET, socketOf } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
@@ -55,7 +55,7 @@ export const status: Command = {
   },
 };
 
-async function showScreen(given: Given, world: World): Promise<ExitCode> {
+async function showScreen(given: ParsedArgs, world: World): Promise<ExitCode> {
   const document = await askStatus(given, world, CURRENT_STATUS_PATH);
   if (!document.ok) {
     if (document.problem.code === ExitCode.noDaemon) await showLast(given, world);
@@ -66,7 +66,7 @@ async function showScreen(given: Given, world: World): Promise<ExitCode> {
 }
 
 /** What the daemon said before it ended, with its age on top: the cluster may have gone on without it. */
-async function showLast(given: Given, world: World): Promise<void> {
+async function showLast(given: ParsedArgs, world: World): Promise<void> {
   const text = await world.readFile(socketOf(given, world).replace(/[^/]*$/, "status.json"));
   const last = text.ok ? readStatus(text.value) : null;
   if (last === null) return;
@@ -78,7 +78,7 @@ async function showLast(given: Given, world: World): Promise<void> {
   world.draw(renderText(last, flagsOf(given), { colour: world.colour }));
 }
 
-async function showJson(given: Given, world: World): Promise<ExitCode> {
+async function showJson(given: ParsedArgs, world: World): Promise<ExitCode> {
   const body = await askText(CURRENT_STATUS_PATH, given, world);
   if (!body.ok) return fail(body.problem, world);
   world.print(jsonLines(JSON.parse(body.value)));
@@ -86,7 +86,7 @@ async function showJson(given: Given, world: World): Promise<ExitCode> {
 }
 
 /** Anything is answered with a line, for monitoring understands nothing else. */
-async function showNagios(given: Given, world: World): Promise<number> {
+async function showNagios(given: ParsedArgs, world: World): Promise<number> {
   const document = await askStatus(given, world, CURRENT_STATUS_PATH);
   const { code, line } = document.ok
     ? nagios(document.value)
@@ -95,7 +95,7 @@ async function showNagios(given: Given, world: World): Promise<number> {
   return code;
 }
 
-const flagsOf = ({ flags }: Given): ScreenFlags => ({
+const flagsOf = ({ flags }: ParsedArgs): ScreenFlags => ({
   attributes: flags.has("attributes"),
   failcounts: flags.has("failcounts"),
   inactive: flags.has("inactive"),

@@ -8,7 +8,7 @@ import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 
 /** Of a longer story the beginning and the end are printed. */
-const MOST_STEPS = 60;
+const MAX_STEPS = 60;
 
 export const why: Command = {
   name: "why",
@@ -86,8 +86,8 @@ function storyLines(story: Story, nodes: readonly NodeName[]): readonly string[]
   const lines = steps.map(({ at, text }, index) =>
     `${String(index + 1).padStart(2)}. ${formatMoment(at).slice(11)}  ${text}.`
   );
-  const left = lines.length - MOST_STEPS;
-  const half = MOST_STEPS / 2;
+  const left = lines.length - MAX_STEPS;
+  const half = MAX_STEPS / 2;
   const shown = left <= 0 ? lines : [
     ...lines.slice(0, half),
     `    … ${left} more: hb history --since ${formatMoment(from).slice(0, 19).replace(" ", "T")}`,

@@ -2,7 +2,7 @@
 import type { World } from "../world.ts";
 
 /** A megabyte of the journal's end. */
-const MOST_BYTES = 1024 * 1024;
+const MAX_BYTES = 1024 * 1024;
 
 type CommandLine = readonly [string, ...string[]];
 
@@ -54,7 +54,7 @@ export async function versionsOf(world: World): Promise<string> {
 
 async function answers(lines: readonly CommandLine[], world: World): Promise<string> {
   const texts = await Promise.all(lines.map(async (line) => {
-    const { status, output } = await world.runTool(line, MOST_BYTES);
+    const { status, output } = await world.runTool(line, MAX_BYTES);
     return `$ ${line.join(" ")}\n${output}\n${status === 0 ? "" : `(exit status ${status})\n`}`;
   }));
   return texts.join("\n");

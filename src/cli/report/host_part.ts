@@ -10,7 +10,7 @@ type Files = ReadonlyMap<string, string>;
 
 const PART = v.object({ hbReport: v.record(v.string(), v.string()) });
 
-const MOST_BYTES = 64 * 1024 * 1024;
+const MAX_BYTES = 64 * 1024 * 1024;
 
 /** For standard output: one line. */
 export const partOf = (files: Files, secrets: readonly string[]): string =>
@@ -31,7 +31,7 @@ export async function askBySsh(node: NodeName, world: World): Promise<Result<Fil
     "--",
     node,
     "PATH=$PATH:/usr/local/bin hb report --here",
-  ], MOST_BYTES);
+  ], MAX_BYTES);
   const part = output.split("\n").map(read).find((one) => one !== null);
   if (part === undefined || part === null) {
     const said = output.trim().split("\n").at(-1) ?? "";

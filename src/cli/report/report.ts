@@ -4,7 +4,7 @@ import { type Lines, refuse, type Result } from "../../base/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName } from "../../model/mod.ts";
 import { count, renderText } from "../../views/status/mod.ts";
 import { askAgents } from "../check/agent_metadata.ts";
-import { type Command, type Commands, CONFIG_FILE, type Given, passOn } from "../command.ts";
+import { type Command, type Commands, CONFIG_FILE, type ParsedArgs, passOn } from "../command.ts";
 import { configLines } from "../config/config.ts";
 import { configInForce } from "../config_file.ts";
 import { askText, readStatus, SOCKET } from "../daemon_client.ts";
@@ -116,7 +116,7 @@ async function addNodes(
   files: Map<string, string>,
   self: NodeName,
   config: ClusterConfig | null,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Asked> {
   const found: NodeName[] = [];
@@ -205,7 +205,7 @@ async function write(
   files: Map<string, string>,
   secrets: readonly string[],
   { found, missing }: Asked,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
   const now = world.wallClock();

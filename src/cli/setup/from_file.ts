@@ -1,5 +1,5 @@
 /** `hb setup --config`: deploys an existing configuration file. */
-import { formatProblem, parseConfig, parseKeys, promisesOf } from "../../config/mod.ts";
+import { formatProblem, guaranteesOf, parseConfig, parseKeys } from "../../config/mod.ts";
 import type { ClusterConfig, Millis } from "../../model/mod.ts";
 import { nagios } from "../../views/status/mod.ts";
 import { protectionLines } from "../check/check.ts";
@@ -182,6 +182,6 @@ async function verify(
   world.print([
     `The cluster ${config.name} is running.`,
     "",
-    ...protectionLines(promisesOf(config)),
+    ...protectionLines(guaranteesOf(config)),
   ]);
 }

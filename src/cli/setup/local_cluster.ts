@@ -4,7 +4,7 @@ import { ok, refuse } from "../../base/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { CURRENT_STATUS_PATH, type StatusDocument } from "../../views/status/mod.ts";
 import { changeConfig } from "../config/change_config.ts";
-import type { Given } from "../command.ts";
+import type { ParsedArgs } from "../command.ts";
 import { askConfig, askStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { newFenceConflicts } from "../config/fence_guard.ts";
@@ -17,18 +17,18 @@ export interface LocalCluster extends ClusterFiles {
   readonly snapshot: Snapshot;
 }
 
-export async function localStatus(given: Given, world: World): Promise<StatusDocument> {
+export async function localStatus(given: ParsedArgs, world: World): Promise<StatusDocument> {
   const status = await askStatus(given, world, CURRENT_STATUS_PATH);
   return status.ok
     ? status.value
     : abort(`${status.problem.text}\nRun this command as root on a running cluster node`);
 }
 
-export const localSnapshot = async (given: Given, world: World): Promise<Snapshot> =>
+export const localSnapshot = async (given: ParsedArgs, world: World): Promise<Snapshot> =>
   (await localStatus(given, world)).snapshot;
 
 /** Refuses a cluster that could not commit a change now. */
-export async function readCluster(given: Given, world: World): Promise<LocalCluster> {
+export async function readCluster(given: ParsedArgs, world: World): Promise<LocalCluster> {
   const snapshot = await localSnapshot(given, world);
   if (!snapshot.quorum.held) {
     abort(
@@ -56,7 +56,7 @@ export function planCommit(
   what: string,
   cluster: LocalCluster,
   text: string,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Step {
   const config = validConfig(text);

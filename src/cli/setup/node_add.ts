@@ -2,9 +2,9 @@
 import {
   addManualFencing,
   addNode,
+  guaranteesOf,
   missingFenceDevice,
   parseConfig,
-  promisesOf,
 } from "../../config/mod.ts";
 import {
   type ClusterConfig,
@@ -15,7 +15,7 @@ import {
 } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { protectionLines } from "../check/check.ts";
-import { type Command, CONFIG_FILE, type Given } from "../command.ts";
+import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
 import { abort, forAll, validConfig, valueOf } from "./failure.ts";
 import { type Host, sh } from "./host.ts";
@@ -63,7 +63,7 @@ export const nodeAdd: Command = {
 async function planAddition(
   cluster: LocalCluster,
   inventory: Inventory,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Plan> {
   const { host } = inventory;
@@ -124,7 +124,7 @@ async function planAddition(
       world.print([
         `${host.name} is a member of the cluster ${config.name}.`,
         "",
-        ...protectionLines(promisesOf(config)),
+        ...protectionLines(guaranteesOf(config)),
       ]);
       warnOfManualFencing();
       warnOfRestrictions(host.name, await localSnapshot(given, world), world);

@@ -1,12 +1,12 @@
 /** `hb node remove`: stops hb on a node and removes the node from the running cluster. */
-import { parseConfig, promisesOf, removeNode } from "../../config/mod.ts";
+import { guaranteesOf, parseConfig, removeNode } from "../../config/mod.ts";
 import { suggestion } from "../../base/mod.ts";
 import { cannotFailOver, type NodeView } from "../../engine/node/mod.ts";
 import { partlyActiveOn, type StatusDocument, upkeepOf } from "../../views/status/mod.ts";
 import { awaitIdle } from "../control/await_idle.ts";
 import { protectionLines } from "../check/check.ts";
 import { hasStopped } from "../check/against.ts";
-import { type Command, CONFIG_FILE, type Given } from "../command.ts";
+import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
 import { abort, SetupFailure, validConfig, valueOf } from "./failure.ts";
 import { type Host, sh } from "./host.ts";
@@ -65,7 +65,7 @@ export const nodeRemove: Command = {
 async function planRemoval(
   name: string,
   connect: () => Promise<readonly Host[]>,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<Plan> {
   const cluster = await readCluster(given, world);
@@ -100,7 +100,7 @@ async function planRemoval(
         `${name} was removed from the cluster.`,
         "",
         ...config.nodes.filter(({ witness }) => !witness).length > 1
-          ? protectionLines(promisesOf(config))
+          ? protectionLines(guaranteesOf(config))
           : ["No failover is possible until you add a node with: hb node add HOST"],
       ]);
     },
@@ -176,7 +176,12 @@ async function requireIdentity(
 }
 
 /** The files go before the commit, so a removed node can never start with its old configuration. */
-function retire(host: Host, { config }: LocalCluster, given: Given, world: World): readonly Step[] {
+function retire(
+  host: Host,
+  { config }: LocalCluster,
+  given: ParsedArgs,
+  world: World,
+): readonly Step[] {
   const hasNotLeft = async (): Promise<string | null> => {
     const node = (await localSnapshot(given, world)).nodes.find(({ name }) => name === host.name);
     return node !== undefined && isSafelyStopped(node)

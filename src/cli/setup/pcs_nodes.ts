@@ -5,7 +5,7 @@ import type { NodesRequest } from "../../interop/tools/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { CURRENT_STATUS_PATH } from "../../views/status/mod.ts";
-import { CONFIG_FILE, type Given } from "../command.ts";
+import { CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import { askStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { exampleAt } from "../install/installed_files.ts";
@@ -30,7 +30,7 @@ const SERVICE = {
 
 export async function controlNodes(
   request: NodesRequest,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
   const shells: RootShell[] = [];

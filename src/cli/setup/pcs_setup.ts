@@ -1,5 +1,5 @@
 /** `pcs cluster setup`: creates a cluster without resources. */
-import { promisesOf, tomlValue } from "../../config/mod.ts";
+import { guaranteesOf, tomlValue } from "../../config/mod.ts";
 import type { SetupRequest } from "../../interop/tools/mod.ts";
 import { formatMillis } from "../../model/mod.ts";
 import { protectionLines } from "../check/check.ts";
@@ -71,7 +71,7 @@ async function planCluster(
         await awaitNodes(hosts.map(({ name }) => name), observe, request.timeout ?? timeout, world);
       }
       world.print([
-        ...protectionLines(promisesOf(config)),
+        ...protectionLines(guaranteesOf(config)),
         "",
         "Cluster has been successfully set up.",
       ]);

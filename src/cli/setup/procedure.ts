@@ -2,7 +2,7 @@
 import type { RootShell } from "../../host/mod.ts";
 import { formatMillis, type Millis, nodeName } from "../../model/mod.ts";
 import { timeoutOf, WAITING } from "../control/await_effect.ts";
-import type { Given, Option } from "../command.ts";
+import type { Option, ParsedArgs } from "../command.ts";
 import { ExitCode, misused } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { abort, forAll, SetupFailure, SetupMisuse } from "./failure.ts";
@@ -38,7 +38,7 @@ export async function runProcedure(
   command: string,
   destinations: readonly string[],
   makePlan: (connect: () => Promise<readonly Host[]>) => Promise<Plan>,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
   const invalid = destinations.find((one) => !DESTINATION.test(one));

@@ -1,7 +1,7 @@
 /** The options of `hb setup`. */
 import { parseNetwork, shortIpv6 } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import type { Given } from "../command.ts";
+import type { ParsedArgs } from "../command.ts";
 
 export interface SetupRequest {
   /** The name of the cluster and of its group. */
@@ -21,7 +21,9 @@ export interface MissingPort {
 export const WEB_SERVERS: readonly string[] = ["nginx", "httpd", "apache2", "lighttpd", "caddy"];
 
 /** The problem is a usage error. */
-export function readRequest({ values, lists }: Given): Result<SetupRequest, string | MissingPort> {
+export function readRequest(
+  { values, lists }: ParsedArgs,
+): Result<SetupRequest, string | MissingPort> {
   const repeated = [...lists].find(([, all]) => all.length > 1);
   if (repeated !== undefined) return refuse(`specify --${repeated[0]} only once`);
   const typed = values.get("vip") ?? "";

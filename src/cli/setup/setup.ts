@@ -1,8 +1,8 @@
 /** `hb setup`: creates a cluster on hosts that it reaches by SSH. */
-import { addressesOf, parseConfig, promisesOf } from "../../config/mod.ts";
+import { addressesOf, guaranteesOf, parseConfig } from "../../config/mod.ts";
 import { checkEndpoint, type ClusterConfig, type ResourceConfig } from "../../model/mod.ts";
 import { protectionLines } from "../check/check.ts";
-import { type Command, CONFIG_FILE, type Given } from "../command.ts";
+import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
 import { type ExitCode, misused } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { forAll, SetupMisuse, validConfig } from "./failure.ts";
@@ -105,7 +105,7 @@ export const setup: Command = {
 
 function rejectRequest(
   problem: string | MissingPort,
-  given: Given,
+  given: ParsedArgs,
   world: World,
 ): ExitCode | Promise<ExitCode> {
   if (typeof problem === "string") return misused("setup", problem, world);
@@ -117,7 +117,7 @@ function rejectRequest(
   return runProcedure("setup", given.operands, checkUnit, given, world);
 }
 
-function deployFile(file: string, given: Given, world: World): ExitCode | Promise<ExitCode> {
+function deployFile(file: string, given: ParsedArgs, world: World): ExitCode | Promise<ExitCode> {
   const conflict = ["vip", "service", "port", "check", "witness", "name"].find((name) =>
     given.values.has(name)
   );
@@ -172,7 +172,7 @@ async function planSetup(
         timeout,
         world,
       );
-      const promises = promisesOf(config);
+      const promises = guaranteesOf(config);
       const needsVote = hosts.length === 2 &&
         promises.some(({ fault, atMostOne }) => fault === "cut" && !atMostOne);
       world.print([

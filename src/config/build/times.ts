@@ -11,7 +11,7 @@ export interface Times {
 }
 
 /** Time for the other host to boot and to bring up its network. */
-const LEAST_INITDEAD: Millis = 12_000;
+const MIN_INITDEAD: Millis = 12_000;
 
 /**
  * The least number of keepalives in deadtime. A node releases all ¾ deadtime after its last echo,
@@ -29,7 +29,7 @@ export function timesOf(cluster: Pick<NonNullable<Draft["cluster"]>, keyof Times
     deadtime,
     warntime: warntime === null ? fromDeadtime((dead) => Math.round(dead / 2)) : warntime,
     initdead: initdead === null
-      ? fromDeadtime((dead) => Math.max(2 * dead, LEAST_INITDEAD))
+      ? fromDeadtime((dead) => Math.max(2 * dead, MIN_INITDEAD))
       : initdead,
   };
 }

@@ -8,12 +8,12 @@ import {
   formatMillis,
   movedLinks,
   type NodeName,
+  QUORUM_KEYS,
   type ResourceConfig,
   type ResourceId,
-  SHARED_TERMS,
   sharedTerms,
 } from "../../model/mod.ts";
-import { type FaultPromise, promisesOf } from "../guarantees/guarantees.ts";
+import { type Guarantee, guaranteesOf } from "../guarantees/guarantees.ts";
 import { fileKey } from "../schema/model_names.ts";
 
 export interface Difference {
@@ -28,7 +28,7 @@ export interface Difference {
   /** Resources of both whose agent or parameters differ. */
   readonly redefined: ReadonlySet<ResourceId>;
   /** Faults under which less is promised. */
-  readonly weaker: readonly { readonly before: FaultPromise; readonly after: FaultPromise }[];
+  readonly weaker: readonly { readonly before: Guarantee; readonly after: Guarantee }[];
 }
 
 export function differenceOf(before: ClusterConfig, after: ClusterConfig): Difference {
@@ -65,14 +65,14 @@ export function problemOf(before: ClusterConfig, after: ClusterConfig): string |
 /** The shared keys with other values, by their names in cluster.toml. */
 export function changesOf(before: ClusterConfig, after: ClusterConfig): readonly string[] {
   const [one, other] = [sharedTerms(before), sharedTerms(after)];
-  return SHARED_TERMS.filter((key) => !same(one[key], other[key])).map(fileKey);
+  return QUORUM_KEYS.filter((key) => !same(one[key], other[key])).map(fileKey);
 }
 
 const namesOf = ({ nodes }: ClusterConfig): readonly NodeName[] => nodes.map(({ name }) => name);
 
 function together(before: ClusterConfig, after: ClusterConfig): readonly string[] {
   const [one, other] = [sharedTerms(before), sharedTerms(after)];
-  return SHARED_TERMS.flatMap((key): readonly string[] => {
+  return QUORUM_KEYS.flatMap((key): readonly string[] => {
     switch (key) {
       case "nodes":
         return nodeLines(before, after);
@@ -106,7 +106,7 @@ function nodeLines(before: ClusterConfig, after: ClusterConfig): readonly string
 /** Changes outside of the shared terms. */
 function atOnce(before: ClusterConfig, after: ClusterConfig): readonly string[] {
   const others = (Object.keys(after) as (keyof ClusterConfig)[]).filter((key) =>
-    !SHARED_TERMS.some((shared) => shared === key) && !(key in NAMED) && !(key in CONSTRAINTS)
+    !QUORUM_KEYS.some((shared) => shared === key) && !(key in NAMED) && !(key in CONSTRAINTS)
   );
   return [
     ...others.flatMap((key) => valueLines(key, before[key], after[key])),
@@ -265,8 +265,8 @@ export const redefinedKeys = (one: ResourceConfig, other: ResourceConfig): reado
 ];
 
 function weaker(before: ClusterConfig, after: ClusterConfig): Difference["weaker"] {
-  const promised = promisesOf(before);
-  return promisesOf(after).flatMap((promise) => {
+  const promised = guaranteesOf(before);
+  return guaranteesOf(after).flatMap((promise) => {
     const was = promised.find(({ fault }) => fault === promise.fault);
     return was !== undefined && isWeaker(was, promise) ? [{ before: was, after: promise }] : [];
   });
@@ -276,7 +276,7 @@ function weaker(before: ClusterConfig, after: ClusterConfig): Difference["weaker
  * Split-brain prevention outweighs availability, which outweighs a new condition. A condition does
  * not weaken a guarantee that permits a split brain.
  */
-function isWeaker(before: FaultPromise, after: FaultPromise): boolean {
+function isWeaker(before: Guarantee, after: Guarantee): boolean {
   if (before.atMostOne !== after.atMostOne) return before.atMostOne;
   if (before.atLeastOne !== after.atLeastOne) return before.atLeastOne;
   return after.atMostOne && before.provided === null && after.provided !== null;

@@ -22,7 +22,7 @@ import {
 } from "../../model/mod.ts";
 
 /** Messages have room for so many; more keys than two are rare. */
-const MOST_KEYS = 15;
+const MAX_KEYS = 15;
 
 /** What the keys are used for here, so that no digest is ever the signature of a message. */
 const PURPOSE = "hb: digests of the configuration";
@@ -34,7 +34,7 @@ export class Digests {
   readonly #ofConfigs = new WeakMap<ClusterConfig, string>();
 
   constructor(private readonly source: Keys) {
-    this.#keys = source.slice(0, MOST_KEYS).map(({ secret }) =>
+    this.#keys = source.slice(0, MAX_KEYS).map(({ secret }) =>
       createHmac("sha256", Buffer.from(secret)).update(PURPOSE).digest()
     );
   }

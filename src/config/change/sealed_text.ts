@@ -13,7 +13,7 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Key, Keys } from "../../model/mod.ts";
 
 /** Characters of a cluster.toml that can be given to all nodes. */
-export const LONGEST_FILE = 1024 * 1024;
+export const MAX_FILE = 1024 * 1024;
 
 const CIPHER = "aes-256-gcm";
 const NONCE_LENGTH = 12;

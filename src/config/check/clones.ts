@@ -1,6 +1,6 @@
 /** Clones: what they copy, how often, and whether that can be promoted. */
 import { suggestion } from "../../base/mod.ts";
-import { MOST_INSTANCES, TESTED_INSTANCES } from "../../model/mod.ts";
+import { MAX_INSTANCES, TESTED_INSTANCES } from "../../model/mod.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
 import type { CloneDraft } from "../schema/resource_schema.ts";
 import type { Path } from "../toml/tree.ts";
@@ -32,7 +32,7 @@ function checkInstances(checking: Checking): void {
   if (all <= TESTED_INSTANCES) return;
   const [largest] = clones;
   const path = largest === undefined ? ["resource"] : ["clone", largest.index];
-  if (all <= MOST_INSTANCES) {
+  if (all <= MAX_INSTANCES) {
     return checking.warning(
       path,
       `Untested cluster size: ${all} resources, including clone instances; hb is tested with ` +
@@ -42,7 +42,7 @@ function checkInstances(checking: Checking): void {
   }
   checking.error(
     path,
-    `Cannot run ${all} resources, including clone instances: the maximum is ${MOST_INSTANCES}` +
+    `Cannot run ${all} resources, including clone instances: the maximum is ${MAX_INSTANCES}` +
       (largest === undefined
         ? ""
         : `; ${largest.name ?? "this clone"} has ${largest.instances} of them: lower its max`),

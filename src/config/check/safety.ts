@@ -12,7 +12,7 @@ import { slowStops, timeToStop } from "../guarantees/slow_stops.ts";
 
 type SafetyCheck = (checking: Checking, config: ClusterConfig, grounds: Grounds) => void;
 
-/** Each says what can happen; what is promised all the same is told by `promisesOf`. */
+/** Each says what can happen; what is promised all the same is told by `guaranteesOf`. */
 export function checkSafety(checking: Checking, config: ClusterConfig): void {
   const grounds = groundsOf(config);
   const checks: readonly SafetyCheck[] = [

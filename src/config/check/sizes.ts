@@ -1,22 +1,22 @@
 /** The greatest number of tables of each kind. A file with more is not checked any further. */
-import { MOST_INSTANCES, MOST_NODES } from "../../model/mod.ts";
+import { MAX_INSTANCES, MAX_NODES } from "../../model/mod.ts";
 import type { ProblemList } from "../toml/problem.ts";
 import type { Draft } from "../schema/cluster_schema.ts";
 import { locateIn, type TableTree } from "../toml/tree.ts";
 
 const MOST: Readonly<Partial<Record<keyof Draft, number>>> = {
-  node: MOST_NODES,
+  node: MAX_NODES,
   link: 64,
   ping: 64,
-  fence: 8 * MOST_NODES,
-  resource: MOST_INSTANCES,
-  group: MOST_INSTANCES,
-  clone: MOST_INSTANCES,
-  template: MOST_INSTANCES,
-  tag: MOST_INSTANCES,
-  location: MOST_INSTANCES,
-  colocation: MOST_INSTANCES,
-  order: MOST_INSTANCES,
+  fence: 8 * MAX_NODES,
+  resource: MAX_INSTANCES,
+  group: MAX_INSTANCES,
+  clone: MAX_INSTANCES,
+  template: MAX_INSTANCES,
+  tag: MAX_INSTANCES,
+  location: MAX_INSTANCES,
+  colocation: MAX_INSTANCES,
+  order: MAX_INSTANCES,
 };
 
 /** Whether the file is small enough to be checked. */

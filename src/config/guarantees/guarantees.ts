@@ -45,10 +45,10 @@ interface PromisedHolders {
   readonly strengthen: readonly string[];
 }
 
-export type FaultPromise = PromisedHolders & { readonly fault: Fault };
+export type Guarantee = PromisedHolders & { readonly fault: Fault };
 
 /** One for each fault that can befall this cluster, in the order of `FAULTS`. */
-export function promisesOf(config: ClusterConfig): readonly FaultPromise[] {
+export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
   const grounds = groundsOf(config);
   const hasArbiter = grounds.arbiter && config.heartbeat === null;
   const ofHeartbeat = config.heartbeat && promisesOfHeartbeat(config.deadtime);

@@ -1,5 +1,5 @@
 /** Where the scripts of resource agents are looked for, and what to say when none is there. */
-import { type AgentRef, isBroughtAlong, wholeUnit } from "../../model/mod.ts";
+import { type AgentRef, isBuiltIn, wholeUnit } from "../../model/mod.ts";
 
 /** Sources: systemd.unit(5), in its order. */
 const UNIT_FOLDERS = ["/etc/systemd/system", "/run/systemd/system", "/usr/lib/systemd/system"];
@@ -33,7 +33,7 @@ export const agentPath = (agent: AgentRef, { fileExists }: Installed): string | 
   pathsOf(agent).find(fileExists) ?? null;
 
 function pathsOf(agent: AgentRef): readonly string[] {
-  if (isBroughtAlong(agent)) return [];
+  if (isBuiltIn(agent)) return [];
   switch (agent.class) {
     case "hb":
       return [];

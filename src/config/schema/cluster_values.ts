@@ -1,5 +1,5 @@
 /** Readers of the cluster's own words: names, addresses, agents, where the status listens. */
-import { isWordOfObjects } from "../../base/mod.ts";
+import { isPrototypeKey } from "../../base/mod.ts";
 import {
   type AgentRef,
   type FenceAgentRef,
@@ -30,7 +30,7 @@ export function explainName(value: string): string | null {
       "digit, and not end with . or -";
   }
   // Every object of JavaScript has a property of such a name.
-  return isWordOfObjects(value) ? "this name is reserved; choose another" : null;
+  return isPrototypeKey(value) ? "this name is reserved; choose another" : null;
 }
 
 /** Linux allows 15 bytes. */
@@ -197,13 +197,13 @@ function listParam(tree: ArrayTree, reading: Reading): string | undefined {
 }
 
 export const paramName = (key: string): string | null =>
-  /^[A-Za-z][A-Za-z0-9_.-]*$/.test(key) && !isWordOfObjects(key)
+  /^[A-Za-z][A-Za-z0-9_.-]*$/.test(key) && !isPrototypeKey(key)
     ? null
     : "a parameter name must begin with a letter and contain only A-Z a-z 0-9 _ . -";
 
 /** The name of a capacity: `cpu`, `memory`. */
 export const capacityName = (key: string): string | null =>
-  /^[A-Za-z_][A-Za-z0-9_.-]*$/.test(key) && !isWordOfObjects(key)
+  /^[A-Za-z_][A-Za-z0-9_.-]*$/.test(key) && !isPrototypeKey(key)
     ? null
     : "a utilization name must begin with a letter or _ and contain only A-Z a-z 0-9 _ . -";
 

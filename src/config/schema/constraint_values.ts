@@ -1,5 +1,5 @@
 /** Readers of the values that only constraints have: targets, sets, rules. */
-import { isWordOfObjects } from "../../base/mod.ts";
+import { isPrototypeKey } from "../../base/mod.ts";
 import type { OrderedAction, ResourceSet, Role, Rule, Score } from "../../model/mod.ts";
 import {
   complain,
@@ -145,7 +145,7 @@ export const rule = writtenBy<Rule>(printRule, (tree, reading) => {
 /** Longer than other names, because hb makes names of constraints from two others. */
 export const constraintName = text(
   (value) =>
-    /^[A-Za-z0-9][A-Za-z0-9_.-]{0,254}$/.test(value) && !isWordOfObjects(value)
+    /^[A-Za-z0-9][A-Za-z0-9_.-]{0,254}$/.test(value) && !isPrototypeKey(value)
       ? null
       : "a constraint name must have 1 to 255 characters from A-Z a-z 0-9 _ . -",
   "name",
@@ -158,7 +158,7 @@ export function explainAttributeName(value: string): string | null {
     return "an attribute name must begin with a letter, a digit, _ or #; the rest may also " +
       "contain . : -";
   }
-  return isWordOfObjects(value) ? "this name is reserved; choose another" : null;
+  return isPrototypeKey(value) ? "this name is reserved; choose another" : null;
 }
 
 export const attributeName = text(explainAttributeName, "node attribute name", "site");

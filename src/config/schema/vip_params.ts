@@ -12,7 +12,7 @@ export interface VipParam {
 }
 
 /** Linux takes no longer name of an interface, nor a longer label (IFNAMSIZ). */
-const LONGEST_LABEL = 15;
+const MAX_LABEL = 15;
 
 export const VIP_PARAMS = {
   address: {
@@ -93,7 +93,7 @@ export const VIP_PARAMS = {
       }
       const names = [name, ...nodeInterfaces(String(interfaces)).values()];
       const length = Math.max(...names.map((each) => `${each}:${text}`.length));
-      return length > LONGEST_LABEL
+      return length > MAX_LABEL
         ? `the full label (INTERFACE:LABEL) has ${length} characters, but Linux allows 15`
         : null;
     },

@@ -1,5 +1,5 @@
 /** Redacts free text, such as a log or a comment: the known secrets, and whatever resembles one. */
-import { blotted, isSecretName, secretsAmong } from "../../model/mod.ts";
+import { isSecretName, redact, secretsAmong } from "../../model/mod.ts";
 
 /** `passwd = "…"` of TOML, `"token": "…"` of JSON, in all their quotes. */
 const SETTING = /(["']?)([\w-]+)\1(\s*[=:]\s*)("(?:[^"\\]|\\.)*"|'[^']*'|[^\s"',;&}\]]+)/g;
@@ -12,12 +12,12 @@ const URL_PATH = /(\bhttps?:\/\/[^\s/?"'\\]+)[/?][^\s"'\\]+/g;
 
 export function redactText(text: string, secrets: readonly string[]): string {
   // One secret may contain another.
-  return blotted(text, secrets.toSorted((one, other) => other.length - one.length))
+  return redact(text, secrets.toSorted((one, other) => other.length - one.length))
     .replace(IN_ADDRESS, "$1****@")
     .replace(URL_PATH, "$1/****")
     .replace(BEARER, "$1 ****")
     .split("\n")
-    .map((line) => blotted(line, secretsAmong({ line })))
+    .map((line) => redact(line, secretsAmong({ line })))
     .join("\n")
     .replace(SETTING, (whole, quote: string, name: string, sign: string, value: string) => {
       if (!isSecretName(name) || /^(null|true|false|\d{1,3})$/.test(value)) return whole;

@@ -1,5 +1,5 @@
 /** The redaction rule for each mark of the schema. Every output of the configuration uses these rules. */
-import { blotted, isSecretName, REDACTED, secretsAmong } from "../../model/mod.ts";
+import { isSecretName, redact, REDACTED, secretsAmong } from "../../model/mod.ts";
 import type { AgentsSay } from "../host/agents.ts";
 import type { Sensitivity } from "../schema/decode.ts";
 
@@ -42,5 +42,5 @@ export const redactor =
       if (mark === "secret" || isPrivate) return REDACTED;
       if (mark === "url") return word.replace(/\?.*/, `?${REDACTED}`);
       const url = mark === "webhook" && /^https?:/i.test(word) ? URL.parse(word) : null;
-      return url === null ? blotted(word, secrets) : `${url.origin}/${REDACTED}`;
+      return url === null ? redact(word, secrets) : `${url.origin}/${REDACTED}`;
     });

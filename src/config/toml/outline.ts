@@ -13,9 +13,9 @@ import type { Position } from "./problem.ts";
 /** Brackets within brackets, and parts of a dotted key; cluster.toml needs three of each. */
 const DEEPEST = 32;
 /** Characters of one text or number. */
-const LONGEST_TEXT = 65_536;
+const MAX_TEXT = 65_536;
 /** Ten thousand resources with a constraint each have two thirds of it. */
-const MOST_VALUES = 150_000;
+const MAX_VALUES = 150_000;
 
 export interface Outline {
   /** Headers, keys and items of lists. */
@@ -130,23 +130,23 @@ class Outliner {
 
   #countValue(): void {
     this.#values += 1;
-    if (this.#values > MOST_VALUES) this.#exceed(`it has more than ${MOST_VALUES} values`);
+    if (this.#values > MAX_VALUES) this.#exceed(`it has more than ${MAX_VALUES} values`);
   }
 
   #plain(): void {
     const length = this.#match(PLAIN)?.[0].length ?? 1;
-    if (length > LONGEST_TEXT) this.#exceed(`a value has more than ${LONGEST_TEXT} characters`);
+    if (length > MAX_TEXT) this.#exceed(`a value has more than ${MAX_TEXT} characters`);
     this.#at += length;
   }
 
   #string(quote: string): void {
     const start = this.#at;
     this.#texts += 1;
-    if (this.#texts > MOST_VALUES) this.#exceed(`it has more than ${MOST_VALUES} strings`);
+    if (this.#texts > MAX_VALUES) this.#exceed(`it has more than ${MAX_VALUES} strings`);
     const long = this.text.startsWith(quote.repeat(3), start);
     const end = long ? this.#endOfLong(quote, start + 3) : this.#endOfShort(quote, start + 1);
-    if (end - start > LONGEST_TEXT) {
-      this.#exceed(`a string has more than ${LONGEST_TEXT} characters`);
+    if (end - start > MAX_TEXT) {
+      this.#exceed(`a string has more than ${MAX_TEXT} characters`);
     }
     for (let at = start; long && at < end; at++) {
       if (this.text[at] === "\n") [this.#line, this.#lineStart] = [this.#line + 1, at + 1];

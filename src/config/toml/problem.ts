@@ -112,9 +112,9 @@ function withoutSecret(message: string): string {
 }
 /** The reason in a message, without names, numbers and quotations. */
 const reasonOf = (message: string): string =>
-  message.slice(message.indexOf(": ") + 1, LONGEST_REASON).replaceAll(/"[^"]*"|\S*\d\S*/g, "#");
+  message.slice(message.indexOf(": ") + 1, MAX_REASON).replaceAll(/"[^"]*"|\S*\d\S*/g, "#");
 
-const LONGEST_REASON = 300;
+const MAX_REASON = 300;
 
 /** `299,900`. */
 const formatCount = (count: number): string => String(count).replace(/\B(?=(\d{3})+$)/g, ",");

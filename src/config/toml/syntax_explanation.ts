@@ -38,7 +38,7 @@ function quoted(line: string): string {
 }
 
 function explainMistake(line: string): string | null {
-  if (line.length > LONGEST_EXPLAINED) return null;
+  if (line.length > MAX_EXPLAINED) return null;
   const pasted = explainPasted(line);
   if (pasted !== null) return pasted;
   const mistake = MISTAKES.find(({ pattern }) => pattern.test(line));
@@ -67,7 +67,7 @@ function explainPasted(line: string): string | null {
 }
 
 /** Patterns are tried on what a person may have typed, not on what may keep them busy for long. */
-const LONGEST_EXPLAINED = 200;
+const MAX_EXPLAINED = 200;
 
 const KEY = String.raw`^("[^"]*"|[\w.-]+)\s*`;
 

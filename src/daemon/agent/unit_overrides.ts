@@ -29,7 +29,7 @@ export class UnitOverrides {
     );
     const gone = this.#units.filter((unit) => !units.has(unit));
     this.#units = [...units];
-    const changes = [...gone.map(takeBack), ...this.#units.map((unit) => this.#tell(unit))];
+    const changes = [...gone.map(takeBack), ...this.#units.map((unit) => this.#emit(unit))];
     if (!changes.includes(true)) return;
     const { status, output } = await runTool(["systemctl", "daemon-reload"]);
     if (status !== 0) this.complain(`Cannot reload the systemd configuration: ${output}`);
@@ -42,7 +42,7 @@ export class UnitOverrides {
   }
 
   /** Whether anything has changed. */
-  #tell(unit: string): boolean {
+  #emit(unit: string): boolean {
     const [path, text] = [pathOf(unit), textFor(unit)];
     const there = readTextSync(path);
     if (there.ok && there.value === text) return false;

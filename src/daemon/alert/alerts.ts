@@ -10,7 +10,7 @@ import { runProgram } from "../../host/process/program.ts";
 import { type WebhookOptions, Webhooks } from "./webhook.ts";
 
 /** The limit applies to each kind, so that a mass failover cannot displace a fencing alert. */
-const MOST_WAITING = 100;
+const MAX_WAITING = 100;
 
 /** That of Pacemaker whose interface this is. */
 const VERSION = "2.1.5";
@@ -90,8 +90,8 @@ export class Alerts {
       queue.said.add(why);
       this.complain(`Cannot deliver alert ${alert.name}: ${why}`);
     };
-    if (queue.waiting.filter((kind) => kind === news.kind).length >= MOST_WAITING) {
-      return complain(`its queue is full (${MOST_WAITING} ${news.kind} events)`);
+    if (queue.waiting.filter((kind) => kind === news.kind).length >= MAX_WAITING) {
+      return complain(`its queue is full (${MAX_WAITING} ${news.kind} events)`);
     }
     queue.waiting.push(news.kind);
     queue.last = queue.last.then(async () => {

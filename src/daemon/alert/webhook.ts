@@ -1,6 +1,6 @@
 /** Posts to the webhooks of `[[alert]]`, again and again while they do not answer. */
 import { getOrInsertComputed } from "../../base/mod.ts";
-import { type AlertConfig, blotted, type Instant, type Millis, since } from "../../model/mod.ts";
+import { type AlertConfig, type Instant, type Millis, redact, since } from "../../model/mod.ts";
 import { readText } from "../../host/file/text_file.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { within } from "../../host/system/time_limit.ts";
@@ -68,7 +68,7 @@ export class Webhooks {
       const why = signal.aborted
         ? `no response within ${timeout / 1000} s`
         : reasonOf(error as Error);
-      return { why: blotted(why, secretsOf(alert)) + route, again: true };
+      return { why: redact(why, secretsOf(alert)) + route, again: true };
     }
   }
 }

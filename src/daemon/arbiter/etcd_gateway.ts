@@ -13,9 +13,9 @@ export type Fields = Readonly<Record<string, unknown>>;
 export type Call = (method: string, body: unknown) => Promise<Fields>;
 
 /** etcd's answers here are some hundred bytes. */
-const LONGEST_ANSWER = 64 * 1024;
-const LONGEST_PROBLEM = 300;
-const LONGEST_QUOTE = 110;
+const MAX_ANSWER = 64 * 1024;
+const MAX_PROBLEM = 300;
+const MAX_QUOTE = 110;
 
 export class EtcdGateway {
   #client: Deno.HttpClient | null = null;
@@ -66,7 +66,7 @@ export class EtcdGateway {
       problems.push(tried.problem);
       this.#first = (at + 1) % endpoints.length;
     }
-    return { ok: false, problem: problems.join("; ").slice(0, LONGEST_PROBLEM) };
+    return { ok: false, problem: problems.join("; ").slice(0, MAX_PROBLEM) };
   }
 
   async #tryOne<Value>(
@@ -176,7 +176,7 @@ async function readBounded(response: Response): Promise<string> {
   let text = "";
   for await (const part of response.body ?? []) {
     text += decoder.decode(part, { stream: true });
-    if (text.length > LONGEST_ANSWER) {
+    if (text.length > MAX_ANSWER) {
       throw new Error("invalid etcd response: the body is too large");
     }
   }
@@ -190,7 +190,7 @@ function readFields(text: string, status: number): Fields {
   } catch {
     // Said below.
   }
-  const body = JSON.stringify(clip(text.trim(), LONGEST_QUOTE));
+  const body = JSON.stringify(clip(text.trim(), MAX_QUOTE));
   throw new Error(
     `invalid etcd response (HTTP status ${status}): ${body}${adviceOn(status, text)}`,
   );

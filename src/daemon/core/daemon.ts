@@ -8,7 +8,7 @@
  * (`early_heartbeat.ts`). After that only the engine ends it, or a bug.
  */
 import type { Agents } from "../../engine/executor/mod.ts";
-import { type FaultPromise, promisesOf } from "../../config/mod.ts";
+import { type Guarantee, guaranteesOf } from "../../config/mod.ts";
 import { describeBug } from "../../base/mod.ts";
 import type { ClusterConfig, LogConfig, NodeName } from "../../model/mod.ts";
 import {
@@ -35,7 +35,7 @@ import { bootId, bootNow, wallNow } from "../../host/system/clock.ts";
 import { type ClusterFiles, validateText } from "./cluster_files.ts";
 import { type ControlServer, openControl } from "../http/control_server.ts";
 import { agentHost, type DaemonOptions, type DaemonPaths, fenceHost, fromRoot } from "./paths.ts";
-import { Chronicle } from "./node_history.ts";
+import { NodeHistory } from "./node_history.ts";
 import { ClusterHistory } from "./cluster_history.ts";
 import { Driver } from "./driver.ts";
 import { FailoverMonitor } from "./failover_monitor.ts";
@@ -45,7 +45,7 @@ import { LiveFeed } from "../http/live_feed.ts";
 import { type Logger, openLogger } from "../log/log.ts";
 import { MassEventLog, subjectOf } from "../log/mass_events.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
-import type { FirstWord } from "./early_heartbeat.ts";
+import type { EarlyHeartbeat } from "./early_heartbeat.ts";
 import type { HeartbeatLife } from "../state/heartbeat_files.ts";
 import { ConfigTexts, NOT_RESUMED } from "../state/kept_config.ts";
 import { ConfigHistory } from "../state/config_history.ts";
@@ -62,14 +62,14 @@ import { testAgentTools } from "../agent/tools.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
 import { FenceRunner } from "../fence/run_fence.ts";
 import { takeWatchdogReset } from "../fence/watchdog_reset.ts";
-import { ShortLives } from "../state/crash_loop.ts";
+import { CrashLoopBackoff } from "../state/crash_loop.ts";
 import type { StateOpened, StateStore } from "../state/state.ts";
 import { StatusEndpoint } from "../http/status_endpoint.ts";
 import { withTools } from "../http/tool_endpoint.ts";
 import { repairs } from "../vip/vip.ts";
 import { changedHostName } from "./node_name.ts";
-import { Succession } from "./restart_hint_writer.ts";
-import { Surroundings } from "./services.ts";
+import { RestartHintWriter } from "./restart_hint_writer.ts";
+import { DaemonServices } from "./services.ts";
 import { UnloadedFile } from "./unloaded_file.ts";
 
 /** EX_SOFTWARE of sysexits(3): the engine has a bug. */
@@ -82,15 +82,15 @@ export class Daemon {
   readonly #catalog: AgentCatalog;
   readonly #runner: AgentRunner;
   readonly #links: Links;
-  readonly #around: Surroundings;
+  readonly #around: DaemonServices;
   readonly #notifier: Notifier;
   readonly #external: ExternalMonitor | null;
   /** Null in a Heartbeat 3 cluster, which has no planner. */
   readonly #failover: FailoverMonitor | null;
   readonly #lease: LeaseFile;
-  readonly #succession: Succession;
+  readonly #succession: RestartHintWriter;
   readonly #endpoint: StatusEndpoint;
-  readonly #chronicle: Chronicle;
+  readonly #chronicle: NodeHistory;
   readonly #clusterHistory: ClusterHistory;
   readonly #history: ConfigHistory;
   readonly #reloader: Reloader;
@@ -103,7 +103,7 @@ export class Daemon {
   readonly #end = Promise.withResolvers<number>();
   #config: ClusterConfig;
   /** For `#config`. Computed once, because agents ask for the status a dozen times at once. */
-  #promises: readonly FaultPromise[];
+  #promises: readonly Guarantee[];
   #logger: Logger;
   #control: ControlServer | null = null;
   /** Why the engine refused the file that is being loaded; null: it did not. */
@@ -116,9 +116,9 @@ export class Daemon {
     private readonly paths: DaemonPaths,
     private files: ClusterFiles,
     { store, generation, saved, config: kept }: StateOpened,
-    private readonly lives: ShortLives,
+    private readonly lives: CrashLoopBackoff,
     private readonly signals: Signals,
-    word: FirstWord | null,
+    word: EarlyHeartbeat | null,
     heartbeat: HeartbeatLife | null,
   ) {
     const { config: file, text, keys, self } = files;
@@ -128,10 +128,10 @@ export class Daemon {
     const resumed = resumeConfig(file, before);
     const { config } = resumed;
     this.#config = config;
-    this.#promises = promisesOf(config);
+    this.#promises = guaranteesOf(config);
     this.#store = store;
     this.#logger = openLogger(config.log, self);
-    this.#chronicle = new Chronicle(
+    this.#chronicle = new NodeHistory(
       paths,
       self,
       config,
@@ -152,7 +152,7 @@ export class Daemon {
     );
     if (kept !== null && before === null) this.#logger.warning(NOT_RESUMED);
     this.#links = word?.links ?? new Links();
-    this.#around = new Surroundings(
+    this.#around = new DaemonServices(
       self,
       config,
       (input) => this.#driver.turn(input),
@@ -199,7 +199,7 @@ export class Daemon {
         this.#driver.turn({ kind: "fenceFinished", operation, outcome, wall: wallNow(), took }),
     );
     this.#lease = new LeaseFile(paths.runtime, bootId());
-    this.#succession = new Succession(store, paths.runtime, options.version);
+    this.#succession = new RestartHintWriter(store, paths.runtime, options.version);
     this.#reloader = new Reloader(options, paths.runtime, {
       logger: () => this.#logger,
       upgrade: (beforeExec) => this.#upgrade(beforeExec),
@@ -449,7 +449,7 @@ export class Daemon {
   #configure(config: ClusterConfig): void {
     this.#logAs(config.log);
     this.#config = config;
-    this.#promises = promisesOf(config);
+    this.#promises = guaranteesOf(config);
     this.#succession.note(this.#config, this.files);
     this.#around.configure(config);
     this.#notifier.configure(config);

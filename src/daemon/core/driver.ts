@@ -16,7 +16,7 @@ import type { Operation } from "../../engine/executor/mod.ts";
 import type { ArbiterRequest } from "../../engine/arbiter/mod.ts";
 import type { FenceOperation } from "../../engine/fencing/mod.ts";
 import {
-  type ClusterPicture,
+  type ClusterState,
   earliest,
   type Instant,
   later,
@@ -57,7 +57,7 @@ export interface Engine {
   /** How many datagrams have come that were no junk. */
   readonly accepted: number;
   /** Null: there is none, for no plans are made here. */
-  picture(now: Instant): ClusterPicture | null;
+  picture(now: Instant): ClusterState | null;
 }
 
 /** Carries out effects. None of these may throw. */
@@ -97,7 +97,7 @@ export interface World {
 }
 
 /** How often the clock is read at least: timers do not notice that the host was suspended. */
-const LONGEST_TIMER: Millis = 1000;
+const MAX_TIMER: Millis = 1000;
 
 /** A later wake is late. Timers and other inputs take a few milliseconds. */
 const LATE_BY: Millis = 10;
@@ -108,7 +108,7 @@ const STOOD_STILL = "this node stalled just before the call";
 const STALE_AFTER: Millis = 500;
 
 /** Limits the events and the report of one step. */
-const LARGEST_BATCH = 250;
+const MAX_BATCH = 250;
 
 const batchOf = (inputs: readonly Input[]): Input =>
   (inputs.length === 1 ? inputs[0] : undefined) ?? { kind: "batch", inputs };
@@ -152,7 +152,7 @@ export class Driver {
   }
 
   readonly #deliver = (): void => {
-    const inputs = this.#posted.splice(0, LARGEST_BATCH);
+    const inputs = this.#posted.splice(0, MAX_BATCH);
     if (this.#posted.length > 0) workQueue.add("result", this.#deliver);
     this.turn(batchOf(inputs));
   };
@@ -175,7 +175,7 @@ export class Driver {
     });
   }
 
-  picture(): ClusterPicture | null {
+  picture(): ClusterState | null {
     return this.engine.picture(this.world.now());
   }
 
@@ -371,7 +371,7 @@ export class Driver {
   #arm(): void {
     if (this.#isOver) return;
     const now = this.world.now();
-    const due = earliest(this.engine.deadline(), later(now, LONGEST_TIMER));
+    const due = earliest(this.engine.deadline(), later(now, MAX_TIMER));
     if (this.#ringsAt !== null && this.#ringsAt <= later(due, 1)) return;
     clearTimeout(this.#timer);
     this.#ringsAt = due;

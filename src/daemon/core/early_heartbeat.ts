@@ -14,7 +14,7 @@
  * - hb's version, the node's name, the configuration or the keys are others.
  */
 import { firstKey, type Instant, type Key, nodeName } from "../../model/mod.ts";
-import { type Keepalive, LEVELS, MessageCodec } from "../../engine/wire/mod.ts";
+import { type Heartbeat, LEVELS, MessageCodec } from "../../engine/wire/mod.ts";
 import { bootId, bootNow } from "../../host/system/clock.ts";
 import type { DaemonOptions, DaemonPaths } from "./paths.ts";
 import { type FileMark, markOf } from "../../host/file/stat.ts";
@@ -22,11 +22,11 @@ import { isKeptFree, lockDirectory } from "../state/own_directory.ts";
 import { hostname } from "../../host/facts/host.ts";
 import { LeaseFile } from "../state/lease_file.ts";
 import { Links } from "../link/links.ts";
-import { type NextLife, takeNextLife } from "../state/restart_hint.ts";
+import { type RestartHint, takeNextLife } from "../state/restart_hint.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 
 /** What the daemon takes over from the first word. */
-export interface FirstWord {
+export interface EarlyHeartbeat {
   /** The generation of this life. It is on the disk. */
   readonly generation: number;
   /** When it was sent. It was datagram 1 of this life. */
@@ -38,7 +38,10 @@ export interface FirstWord {
 }
 
 /** Null: nothing was sent. */
-export function sayFirstWord(options: DaemonOptions, paths: DaemonPaths): FirstWord | null {
+export function sendEarlyHeartbeat(
+  options: DaemonOptions,
+  paths: DaemonPaths,
+): EarlyHeartbeat | null {
   const taken = takeOverLastLife(options, paths);
   if (taken === null) return null;
   const { left, key, unlock } = taken;
@@ -64,7 +67,7 @@ export function sayFirstWord(options: DaemonOptions, paths: DaemonPaths): FirstW
 
 /** What the last life has left. No other life can use it now. */
 export interface LastLife {
-  readonly left: NextLife;
+  readonly left: RestartHint;
   readonly key: Key;
   readonly unlock: () => void;
 }
@@ -81,7 +84,7 @@ export function takeOverLastLife(options: DaemonOptions, paths: DaemonPaths): La
 }
 
 function isAsLeft(
-  left: NextLife,
+  left: RestartHint,
   options: DaemonOptions,
   { state, runtime }: DaemonPaths,
 ): boolean {
@@ -101,7 +104,7 @@ function keyIn(path: string): Key | null {
   return text.ok ? firstKey(text.value) : null;
 }
 
-const keepaliveOf = ({ configDigest, succeeds, version }: NextLife): Keepalive => ({
+const keepaliveOf = ({ configDigest, succeeds, version }: RestartHint): Heartbeat => ({
   kind: "keepalive",
   phase: "starting",
   epoch: null,

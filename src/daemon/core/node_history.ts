@@ -9,7 +9,7 @@ import { EventLog } from "../log/event_log.ts";
 import { LastStatus } from "../state/last_status.ts";
 import type { DaemonPaths } from "./paths.ts";
 
-export class Chronicle {
+export class NodeHistory {
   readonly #events: EventLog;
   readonly #activity: ActivityLog;
   readonly #last: LastStatus;

@@ -22,13 +22,13 @@ import { readClusterFiles, readFilesForStart } from "./cluster_files.ts";
 import { type DaemonOptions, fromRoot } from "./paths.ts";
 
 /** A restart suspends heartbeats for 0.3 to 0.6 s, and for longer on a busy host. */
-const SHORTEST_FOR_RESTART: Millis = 2000;
+const MIN_FOR_RESTART: Millis = 2000;
 
 /** A shorter deadtime implies a watchdog timeout of 1 s, which could expire during the restart. */
-const SHORTEST_WITH_WATCHDOG: Millis = 3000;
+const MIN_WITH_WATCHDOG: Millis = 3000;
 
 /** Measured: in the same process it is heard after 0.1 to 0.2 s. */
-const SHORTEST_FOR_UPDATE: Millis = 600;
+const MIN_DEADTIME_FOR_REEXEC: Millis = 600;
 
 const PROGRAM = ownProgram();
 /** Before any update. */
@@ -52,7 +52,7 @@ export async function restartOf(
   config: ClusterConfig,
   lease: LeaseLeft | null,
 ): Promise<{ readonly why: string | null } | null> {
-  const shortest = config.watchdog === null ? SHORTEST_FOR_RESTART : SHORTEST_WITH_WATCHDOG;
+  const shortest = config.watchdog === null ? MIN_FOR_RESTART : MIN_WITH_WATCHDOG;
   return await isRestarting()
     ? { why: await whyNotResumed(options, config, lease, shortest) }
     : null;
@@ -65,7 +65,7 @@ export async function updateOf(
   lease: LeaseLeft | null,
 ): Promise<{ readonly why: string | null } | null> {
   return isReplaced()
-    ? { why: await whyNotResumed(options, config, lease, SHORTEST_FOR_UPDATE) }
+    ? { why: await whyNotResumed(options, config, lease, MIN_DEADTIME_FOR_REEXEC) }
     : null;
 }
 

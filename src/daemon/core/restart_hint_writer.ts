@@ -5,7 +5,7 @@ import { leaveNextLife } from "../state/restart_hint.ts";
 import type { StateStore } from "../state/state.ts";
 import type { ClusterFiles } from "./cluster_files.ts";
 
-export class Succession {
+export class RestartHintWriter {
   /** The generation that is reserved for the next life; null: none yet. */
   #generation: number | null = null;
 

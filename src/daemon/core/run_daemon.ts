@@ -3,12 +3,12 @@
  * that (`start_daemon.ts`), because loading takes longer than both.
  */
 import { type DaemonOptions, mayHaveResources, pathsOf } from "./paths.ts";
-import { sayFirstWord } from "./early_heartbeat.ts";
+import { sendEarlyHeartbeat } from "./early_heartbeat.ts";
 import { withLegacyDirectories } from "./legacy_instance.ts";
 import { withNodeName } from "./node_name.ts";
 import { becomeRealtime, stayInMemory } from "../../host/system/realtime.ts";
 import { Signals } from "../../host/system/signals.ts";
-import { ShortLives } from "../state/crash_loop.ts";
+import { CrashLoopBackoff } from "../state/crash_loop.ts";
 
 const printLater = (text: string): void =>
   void import("../log/log.ts").then(({ printError }) => printError(text));
@@ -28,14 +28,14 @@ export async function runDaemon(given: DaemonOptions): Promise<number> {
     return await stopAbandoned(options, paths) ? 0 : 1;
   }
   if (options.cleanup === "handover") signals.requestShutdown();
-  const lives = new ShortLives(paths.runtime);
+  const lives = new CrashLoopBackoff(paths.runtime);
   const delay = lives.begin();
   if (delay !== null) {
     const { backOff } = await import("./start_daemon.ts");
     const status = await backOff(delay, { options, paths, lives, signals });
     if (status !== null) return status;
   }
-  const word = sayFirstWord(options, paths);
+  const word = sendEarlyHeartbeat(options, paths);
   const refusals = [...refusal === null ? [] : [refusal], ...stayInMemory()];
   const { startDaemon } = await import("./start_daemon.ts");
   return await startDaemon({ options, paths, lives, signals, word, refusals });

@@ -30,7 +30,7 @@ import { StrayScanner } from "../checks/strays/scanner.ts";
 import { AddressInterfaces } from "../vip/address_interfaces.ts";
 import { hostAddresses, repairs, reviewAddresses } from "../vip/vip.ts";
 
-export class Surroundings {
+export class DaemonServices {
   readonly arbiter: ArbiterClient;
   readonly arbiterWrites: WriteChecker;
   readonly watchdog: Watchdog;

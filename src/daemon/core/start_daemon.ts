@@ -5,11 +5,11 @@ import { wallNow } from "../../host/system/clock.ts";
 import { type ClusterFiles, readFilesForStart } from "./cluster_files.ts";
 import { BUG, Daemon } from "./daemon.ts";
 import { type DaemonOptions, type DaemonPaths, fromRoot } from "./paths.ts";
-import type { FirstWord } from "./early_heartbeat.ts";
+import type { EarlyHeartbeat } from "./early_heartbeat.ts";
 import { keepNodeName } from "./node_name.ts";
 import { awaitInherited } from "../../host/process/child.ts";
 import { beginHeartbeatLife } from "../state/heartbeat_files.ts";
-import type { BackOff, ShortLives } from "../state/crash_loop.ts";
+import type { BackOff, CrashLoopBackoff } from "../state/crash_loop.ts";
 import { openState, type StateOpened } from "../state/state.ts";
 import type { Signals } from "../../host/system/signals.ts";
 import { within } from "../../host/system/time_limit.ts";
@@ -22,10 +22,10 @@ const COULD_NOT = 1;
 export interface Begun {
   readonly options: DaemonOptions;
   readonly paths: DaemonPaths;
-  readonly lives: ShortLives;
+  readonly lives: CrashLoopBackoff;
   readonly signals: Signals;
   /** The first word of this life; null: none was sent. */
-  readonly word: FirstWord | null;
+  readonly word: EarlyHeartbeat | null;
   /** What the host has refused, a sentence each. */
   readonly refusals: readonly string[];
 }

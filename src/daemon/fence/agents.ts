@@ -13,7 +13,7 @@ import type { Millis } from "../../model/mod.ts";
 import { runProgram } from "../../host/process/program.ts";
 import { commonEnv, type FenceCall, type FenceHost, plugOf, programsOf } from "./call.ts";
 
-const LARGEST_BYTES = 1024 * 1024;
+const MAX_BYTES = 1024 * 1024;
 
 /** The part of an agent's meta-data that hb uses. */
 interface FenceTraits {
@@ -59,7 +59,7 @@ export async function askFenceAgent(
   const outcome = await runProgram(agentQuestion(name, host), {
     timeout,
     keep: "stdout",
-    keptBytes: LARGEST_BYTES,
+    keptBytes: MAX_BYTES,
     input: linesOf([["action", "metadata"]]),
     signal,
   });

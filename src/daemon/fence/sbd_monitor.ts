@@ -8,7 +8,7 @@ import {
   clip,
   type FenceDeviceConfig,
   type FencingConfig,
-  LONGEST_REASON,
+  MAX_REASON,
   type Millis,
   type NodeName,
   sbdDevicesFor,
@@ -57,7 +57,7 @@ export class SbdMonitor {
   }
 
   async #report(device: FenceDeviceConfig): Promise<SbdReport> {
-    const bounded = (text: string): string => clip(text, LONGEST_REASON);
+    const bounded = (text: string): string => clip(text, MAX_REASON);
     const problem = await this.#problem(device);
     return {
       device: device.name,

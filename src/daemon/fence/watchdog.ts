@@ -64,8 +64,8 @@ export class Watchdog {
     if (this.#config === null) return;
     if (this.#device === null && !this.#arm(this.#config)) return;
     const refusal = this.#device?.feed() ?? null;
-    if (refusal === null) return this.#tell(stopsWithDaemon(this.#device) ? NO_MAGIC_CLOSE : null);
-    this.#tell(
+    if (refusal === null) return this.#emit(stopsWithDaemon(this.#device) ? NO_MAGIC_CLOSE : null);
+    this.#emit(
       `Cannot feed watchdog ${this.#config.device}: ${refusal.text}; it may reset this host`,
     );
   }
@@ -88,7 +88,7 @@ export class Watchdog {
     const problem = opened.ok ? this.#set(opened.value, config) : opened.problem;
     this.#retryAt = problem === null ? null : later(now, RETRY_AFTER);
     if (problem !== null) {
-      this.#tell(`Cannot arm watchdog ${config.device}: ${problem}`);
+      this.#emit(`Cannot arm watchdog ${config.device}: ${problem}`);
       return false;
     }
     if (opened.ok) this.#warn(opened.value, config);
@@ -137,7 +137,7 @@ export class Watchdog {
     }
   }
 
-  #tell(problem: string | null): void {
+  #emit(problem: string | null): void {
     const requested = this.#config?.timeout ?? 0;
     const timeout = this.#device === null ? requested : this.#timeout;
     const state: WatchdogReport = {

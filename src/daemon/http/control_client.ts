@@ -22,7 +22,7 @@ export interface NoAnswer {
 }
 
 const ANSWER_WITHIN: Millis = 10_000;
-const LARGEST_ANSWER = 64 * 1024 * 1024;
+const MAX_ANSWER = 64 * 1024 * 1024;
 
 /** Sends one request with `body` as JSON. @param limit the time for the whole answer. */
 export async function request(
@@ -100,7 +100,7 @@ async function readToEnd(connection: Deno.Conn): Promise<Uint8Array> {
     });
     if (count === null) return joined(parts);
     length += count;
-    if (length > LARGEST_ANSWER) throw new Error("the response is larger than 64 MiB");
+    if (length > MAX_ANSWER) throw new Error("the response is larger than 64 MiB");
     parts.push(buffer.slice(0, count));
   }
 }

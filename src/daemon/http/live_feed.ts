@@ -91,7 +91,7 @@ export class LiveFeed {
     // What is true by then is not known.
     this.#status = null;
     this.#sign = null;
-    this.#tell();
+    this.#emit();
   }
 
   #look(): void {
@@ -119,7 +119,7 @@ export class LiveFeed {
     } else if (isDue) {
       this.#sign = this.#made("alive", { time }, now);
     } else return;
-    this.#tell();
+    this.#emit();
   }
 
   #made(event: string, data: unknown, at: Instant): Told {
@@ -127,7 +127,7 @@ export class LiveFeed {
     return { serial: ++this.#serial, at, bytes: new TextEncoder().encode(text) };
   }
 
-  #tell(): void {
+  #emit(): void {
     const { resolve } = this.#news;
     this.#news = Promise.withResolvers();
     resolve();

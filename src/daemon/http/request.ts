@@ -6,7 +6,7 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import { REQUEST_BYTES } from "../../model/mod.ts";
 
 /** The request line and all header fields; browsers with many cookies send a few KiB. */
-const LARGEST_HEAD = 8 * 1024;
+const MAX_HEAD = 8 * 1024;
 
 export interface ReadRequest {
   readonly request: Request;
@@ -35,7 +35,7 @@ interface Head {
 
 export class RequestReader {
   /** Holds a head and its closing empty line. It grows only for a large body, which is rare. */
-  #buffer = new Uint8Array(LARGEST_HEAD + 4);
+  #buffer = new Uint8Array(MAX_HEAD + 4);
   /** Bytes that were not read yet: the next request may arrive before the answer is sent. */
   #length = 0;
 
@@ -45,7 +45,7 @@ export class RequestReader {
   async next(): Promise<Result<ReadRequest, Refused> | null> {
     const end = await this.#headEnd();
     if (end === null) return this.#length === 0 ? null : refused(400, "the request is truncated");
-    if (end < 0) return refused(431, `the headers are longer than ${LARGEST_HEAD} bytes`);
+    if (end < 0) return refused(431, `the headers are longer than ${MAX_HEAD} bytes`);
     const head = readHead(new TextDecoder("latin1").decode(this.#buffer.subarray(0, end)));
     this.#drop(end + 4);
     if (!head.ok) return head;
@@ -69,8 +69,8 @@ export class RequestReader {
       // Empty lines before a request are ignored (RFC 9112, 2.2).
       while (this.#buffer[0] === CR && this.#buffer[1] === LF && this.#length >= 2) this.#drop(2);
       const end = endOfHead(this.#buffer.subarray(0, this.#length), sought);
-      if (end !== null) return end > LARGEST_HEAD ? -1 : end;
-      if (this.#length > LARGEST_HEAD) return -1;
+      if (end !== null) return end > MAX_HEAD ? -1 : end;
+      if (this.#length > MAX_HEAD) return -1;
       sought = Math.max(0, this.#length - 3);
       if (!await this.#fill()) return null;
     }

@@ -38,7 +38,7 @@ const READ_WITHIN: Millis = 10_000;
 const ACCEPTS_AGAIN_AFTER: Millis = 200;
 
 /** Faster connections wait in the kernel. */
-const MOST_A_SECOND = 1000;
+const MAX_A_SECOND = 1000;
 
 /** How long `close` waits for clients that do not read their answers. */
 const CLOSE_WITHIN: Millis = 1000;
@@ -96,7 +96,7 @@ export class HttpServer<Peer extends Connection> {
   }
 
   async #acceptAll(): Promise<void> {
-    const throttle = new Throttle(MOST_A_SECOND, MOST_A_SECOND / 10);
+    const throttle = new Throttle(MAX_A_SECOND, MAX_A_SECOND / 10);
     while (this.#isOpen) {
       await throttle.turn();
       const connection = await this.options.listener.accept().catch(() => null);

@@ -14,7 +14,7 @@ const RETRY_EVERY: Millis = 5000;
 const BOUNDS = { most: 32, mostOf: () => 8 };
 
 /** Answers in a second. The engine's thread makes each of them. */
-const MOST_A_SECOND = 50;
+const MAX_A_SECOND = 50;
 
 type Port = TlsListener | Deno.TcpListener;
 
@@ -98,7 +98,7 @@ export class StatusEndpoint {
           this.#refusal(request) ??
             answerWith(this.#access?.token ?? null, request, asker, this.handler),
         bounds: BOUNDS,
-        throttle: new Throttle(MOST_A_SECOND, MOST_A_SECOND),
+        throttle: new Throttle(MAX_A_SECOND, MAX_A_SECOND),
         clientOf: ({ remoteAddr, localAddr }) => ({
           peer: peerOf(remoteAddr.hostname, localAddr.hostname, this.#allowed),
           asker: NOBODY,

@@ -15,7 +15,7 @@ const PERIOD: Millis = 1000;
 export const FLOOD_LASTS: Millis = 5000;
 
 /** Addresses that are kept. Only who has the cluster's key is among them. */
-const MOST_SENDERS = 200;
+const MAX_SENDERS = 200;
 
 export class FloodGuard {
   readonly #senders: Set<string>;
@@ -37,7 +37,7 @@ export class FloodGuard {
     if (isPeers) {
       this.#senders.add(sender);
       const [oldest] = this.#senders;
-      if (this.#senders.size > MOST_SENDERS && oldest !== undefined) this.#senders.delete(oldest);
+      if (this.#senders.size > MAX_SENDERS && oldest !== undefined) this.#senders.delete(oldest);
       return false;
     }
     if (this.#countedFrom === null || since(this.#countedFrom, now) >= PERIOD) {

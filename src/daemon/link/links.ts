@@ -14,7 +14,7 @@ import { SerialLink } from "./serial_link.ts";
 import { LinkMonitor } from "./monitor.ts";
 
 /** How many datagrams are kept before `listen`, about as many as the kernel keeps. */
-const MOST_KEPT = 1000;
+const MAX_KEPT = 1000;
 
 export class Links {
   readonly #monitor: LinkMonitor;
@@ -91,16 +91,16 @@ export class Links {
   readonly #teller: LinkEvents = {
     onDatagram: (link, bytes) => {
       if (this.#events !== null) return this.#events.onDatagram(link, bytes);
-      if (this.#untold.length < MOST_KEPT) {
+      if (this.#untold.length < MAX_KEPT) {
         this.#untold.push((events) => events.onDatagram(link, bytes));
       }
       return false;
     },
-    onFlood: (says) => this.#tell((events) => events.onFlood(says)),
-    onState: (link, state, why) => this.#tell((events) => events.onState(link, state, why)),
+    onFlood: (says) => this.#emit((events) => events.onFlood(says)),
+    onState: (link, state, why) => this.#emit((events) => events.onState(link, state, why)),
   };
 
-  #tell(tell: (events: LinkEvents) => void): void {
+  #emit(tell: (events: LinkEvents) => void): void {
     if (this.#events === null) this.#untold.push(tell);
     else tell(this.#events);
   }

@@ -14,7 +14,7 @@ const PERIOD_MS = 10_000;
 const ALONE_MS = 2000;
 /** The shortest time between two calls during a burst of changes. */
 const BATCH_MS = 25;
-const LONGEST_BATCH_MS = 200;
+const MAX_BATCH_MS = 200;
 
 export class LinkMonitor {
   readonly #timer: ReturnType<typeof setInterval>;
@@ -67,6 +67,6 @@ export class LinkMonitor {
     this.changed();
     // A call visits every virtual IP, so it gets at most a tenth of the time.
     const ended = performance.now();
-    this.#quietUntil = ended + Math.min(Math.max(BATCH_MS, 9 * (ended - began)), LONGEST_BATCH_MS);
+    this.#quietUntil = ended + Math.min(Math.max(BATCH_MS, 9 * (ended - began)), MAX_BATCH_MS);
   };
 }

@@ -17,7 +17,7 @@ import type { LinkEvents, Medium } from "./medium.ts";
 import { LinkSocket } from "./socket.ts";
 
 /** More than any cluster sends in some seconds. The rest is delivered as usual. */
-const MOST_WAITING = 1000;
+const MAX_WAITING = 1000;
 
 /** 255.255.255.255: everyone on the network, whatever addresses they have. */
 const EVERYONE = 0xffffffff;
@@ -72,7 +72,7 @@ export class NetworkLink implements Medium {
 
   /** Datagrams that have arrived and were not delivered yet. */
   waiting(): readonly Uint8Array[] {
-    const found = this.#socket?.waiting(MOST_WAITING) ?? [];
+    const found = this.#socket?.waiting(MAX_WAITING) ?? [];
     for (const { length } of found) this.counters.received(length);
     return found;
   }

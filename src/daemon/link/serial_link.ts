@@ -19,12 +19,12 @@ import { SerialLine } from "./serial_line.ts";
  * While those that wait take longer, none more is taken: orders would be old by then, and are repeated;
  * reports are asked for.
  */
-const LONGEST_WAIT = { short: 300, reports: 1000 } as const;
+const MAX_WAIT = { short: 300, reports: 1000 } as const;
 const RETRY_MS = 2000;
 
 /** A piece of a report takes so long, and a keepalive waits for no more; but a short one is mostly frame. */
 const PIECE_MS = 30;
-const SHORTEST_PIECE = 48;
+const MIN_PIECE = 48;
 
 export class SerialLink implements Medium {
   readonly counters = new LinkCounters();
@@ -85,7 +85,7 @@ export class SerialLink implements Medium {
     if (this.#line === null) return this.counters.notSent("ENODEV");
     const isLong = says === "report" || says === undefined;
     const isLeftOut = says !== "keepalive" && says !== "beat" &&
-      (isLong ? this.#isFull() : this.#waitOf(this.#short) > LONGEST_WAIT.short);
+      (isLong ? this.#isFull() : this.#waitOf(this.#short) > MAX_WAIT.short);
     if (isLeftOut) return this.counters.notSent("ENOBUFS");
     const frames = frame(datagram, isLong ? this.#piece : Infinity);
     const [first = null] = frames;
@@ -113,7 +113,7 @@ export class SerialLink implements Medium {
   }
 
   get #piece(): number {
-    return Math.max(SHORTEST_PIECE, Math.floor(PIECE_MS / timeOnLine(1, this.config)));
+    return Math.max(MIN_PIECE, Math.floor(PIECE_MS / timeOnLine(1, this.config)));
   }
 
   #waitOf = (frames: readonly Uint8Array[]): number =>
@@ -124,7 +124,7 @@ export class SerialLink implements Medium {
   #isFull(): boolean {
     if (this.#isLeftOut === null) {
       queueMicrotask(() => this.#isLeftOut = null);
-      this.#isLeftOut = this.#waitOf(this.#reports) > LONGEST_WAIT.reports;
+      this.#isLeftOut = this.#waitOf(this.#reports) > MAX_WAIT.reports;
     }
     return this.#isLeftOut;
   }

@@ -41,7 +41,7 @@ export class LineWriter {
   constructor(private readonly target: LineTarget) {}
 
   write(line: string): void {
-    if (this.#waiting.length >= MAX_WAITING) return this.#tell("the write queue is full");
+    if (this.#waiting.length >= MAX_WAITING) return this.#emit("the write queue is full");
     this.#waiting.push(`${line}\n`);
     // After this turn of the event loop, so that its lines are written in one piece.
     this.#draining ??= Promise.resolve().then(() => this.#drain());
@@ -72,7 +72,7 @@ export class LineWriter {
     try {
       this.target.writeNow(bytes);
     } catch (error) {
-      this.#tell(reasonOf(error));
+      this.#emit(reasonOf(error));
     }
   }
 
@@ -85,10 +85,10 @@ export class LineWriter {
       try {
         this.#isUnderWay = true;
         await writeAll(destination, bytes);
-        this.#tell(null);
+        this.#emit(null);
       } catch (error) {
         this.#close();
-        this.#tell(reasonOf(error));
+        this.#emit(reasonOf(error));
       } finally {
         this.#isUnderWay = false;
       }
@@ -105,7 +105,7 @@ export class LineWriter {
       }
       return this.#destination ??= await this.target.open();
     } catch (error) {
-      this.#tell(reasonOf(error));
+      this.#emit(reasonOf(error));
       return null;
     }
   }
@@ -122,7 +122,7 @@ export class LineWriter {
     return new TextEncoder().encode(text);
   }
 
-  #tell(problem: string | null): void {
+  #emit(problem: string | null): void {
     const isNews = (problem === null) !== (this.#problem === null);
     this.#problem = problem;
     if (isNews) this.target.onProblem(problem);

@@ -8,9 +8,9 @@
  * there are never two.
  */
 import {
-  blotted,
   type Instant,
   type Millis,
+  redact,
   type RunConfig,
   secretsAmong,
   since,
@@ -29,10 +29,10 @@ import { LinePipe } from "./line_pipe.ts";
 
 /** A program that has run for so long is well: its next end counts as the first one. */
 const STEADY_AFTER: Millis = 60_000;
-const LONGEST_PAUSE: Millis = 300_000;
+const MAX_PAUSE: Millis = 300_000;
 
 /** Before the next start, after so many ends in a row: 1 s, 2 s, 4 s … 5 min. */
-export const pauseAfter = (ends: number): Millis => Math.min(1000 * 2 ** (ends - 1), LONGEST_PAUSE);
+export const pauseAfter = (ends: number): Millis => Math.min(1000 * 2 ** (ends - 1), MAX_PAUSE);
 
 /** Between SIGTERM and SIGKILL. */
 const ENDS_WITHIN: Millis = 5000;
@@ -51,7 +51,7 @@ ${EXEC_AS_USER}`;
 
 export type Say = (level: "info" | "warning", text: string) => void;
 
-export class KeptProgram {
+export class SupervisedProgram {
   readonly #end = new AbortController();
   readonly #over: Promise<void>;
   readonly #secrets: readonly string[];
@@ -117,7 +117,7 @@ export class KeptProgram {
     const output = new LinePipe();
     const tell = (isLast = false) => {
       for (const line of output.read(isLast)) {
-        this.say("info", `${this.config.name}: ${blotted(line, this.#secrets)}`);
+        this.say("info", `${this.config.name}: ${redact(line, this.#secrets)}`);
       }
     };
     const reading = setInterval(tell, READ_EVERY);

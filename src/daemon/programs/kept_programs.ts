@@ -3,13 +3,13 @@ import type { Millis, RunConfig } from "../../model/mod.ts";
 import type { ProgramView } from "../../views/status/mod.ts";
 import { makeDirectory } from "../../host/file/stat.ts";
 import { within } from "../../host/system/time_limit.ts";
-import { endLeftover, KeptProgram, type Say } from "./kept_program.ts";
+import { endLeftover, type Say, SupervisedProgram } from "./kept_program.ts";
 
 /** SIGTERM has its time before SIGKILL. */
 const CLOSES_WITHIN: Millis = 10_000;
 
 export class KeptPrograms {
-  #running: readonly KeptProgram[] = [];
+  #running: readonly SupervisedProgram[] = [];
   /** By name: resolves when nothing that was called so runs any more. */
   readonly #free = new Map<string, Promise<void>>();
   #isOver = false;
@@ -55,9 +55,9 @@ export class KeptPrograms {
     await within(CLOSES_WITHIN, Promise.all(all));
   }
 
-  #begin(run: RunConfig): KeptProgram {
+  #begin(run: RunConfig): SupervisedProgram {
     const free = this.#free.get(run.name) ?? Promise.resolve();
-    return new KeptProgram(run, this.#noteOf(run.name), free, this.say);
+    return new SupervisedProgram(run, this.#noteOf(run.name), free, this.say);
   }
 
   #noteOf(name: string): string {

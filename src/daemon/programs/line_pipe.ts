@@ -7,11 +7,11 @@
 import { type Bytes, libc, O_CLOEXEC, O_NONBLOCK } from "../../host/system/libc.ts";
 
 /** In one reading. */
-const MOST_BYTES = 16 * 1024;
-const MOST_LINES = 40;
+const MAX_BYTES = 16 * 1024;
+const MAX_LINES = 40;
 
 /** Characters. A longer line is told in parts. */
-const LONGEST_LINE = 1000;
+const MAX_LINE = 1000;
 
 export class LinePipe {
   /** A program can open it for writing by this path; `/dev/null`: the host has no descriptor left. */
@@ -33,18 +33,18 @@ export class LinePipe {
     const lines = (this.#begun + this.#take(isLast)).split("\n").flatMap(inParts);
     this.#begun = isLast ? "" : lines.pop() ?? "";
     const said = lines.filter((line) => line.trim() !== "");
-    const left = said.length - MOST_LINES;
+    const left = said.length - MAX_LINES;
     if (left <= 0) return said;
     const note = `… ${left} more lines`;
-    return isLast ? [note, ...said.slice(-MOST_LINES)] : [...said.slice(0, MOST_LINES), note];
+    return isLast ? [note, ...said.slice(-MAX_LINES)] : [...said.slice(0, MAX_LINES), note];
   }
 
   #take(all: boolean): string {
     if (this.#ends === null) return "";
     let text = "";
-    for (let count = MOST_BYTES; count === MOST_BYTES && (all || text === "");) {
-      const bytes: Bytes = new Uint8Array(MOST_BYTES);
-      count = Number(libc().read(this.#ends[0], bytes, BigInt(MOST_BYTES)));
+    for (let count = MAX_BYTES; count === MAX_BYTES && (all || text === "");) {
+      const bytes: Bytes = new Uint8Array(MAX_BYTES);
+      count = Number(libc().read(this.#ends[0], bytes, BigInt(MAX_BYTES)));
       text += this.#decoder.decode(bytes.subarray(0, Math.max(0, count)), { stream: true });
     }
     return text;
@@ -56,6 +56,4 @@ export class LinePipe {
 }
 
 const inParts = (line: string): readonly string[] =>
-  line.length <= LONGEST_LINE
-    ? [line]
-    : line.match(new RegExp(`.{1,${LONGEST_LINE}}`, "gsu")) ?? [];
+  line.length <= MAX_LINE ? [line] : line.match(new RegExp(`.{1,${MAX_LINE}}`, "gsu")) ?? [];

@@ -18,7 +18,7 @@ const SHORT_UNTOLD: Millis = 2000;
 const AT_ONCE = 5;
 
 /** Less than systemd waits for the start (TimeoutStartSec). */
-const LONGEST_WAIT: Millis = 30_000;
+const MAX_WAIT: Millis = 30_000;
 
 /** The file that a life leaves for the next one. */
 const LAST_LIFE = v.object({
@@ -41,10 +41,10 @@ export function turnAfter(last: LastLife | null, now: Instant): Turn {
   if (last === null) return { count: 0, wait: 0 };
   const lasted = since(last.begun, now);
   // Of another boot, whose clock was ahead; else it may have ended while it still waited.
-  if (lasted < -LONGEST_WAIT) return { count: 0, wait: 0 };
+  if (lasted < -MAX_WAIT) return { count: 0, wait: 0 };
   if (lasted >= (last.why === null ? SHORT_UNTOLD : SHORT)) return { count: 0, wait: 0 };
   const count = last.count + 1;
-  const wait = count <= AT_ONCE ? 0 : Math.min(LONGEST_WAIT, 1000 * 2 ** (count - AT_ONCE - 1));
+  const wait = count <= AT_ONCE ? 0 : Math.min(MAX_WAIT, 1000 * 2 ** (count - AT_ONCE - 1));
   return { count, wait };
 }
 
@@ -54,7 +54,7 @@ export interface BackOff {
   readonly text: string;
 }
 
-export class ShortLives {
+export class CrashLoopBackoff {
   readonly #path: string;
   /** Only systemd starts a daemon again. */
   readonly #isCounting = Deno.env.get("NOTIFY_SOCKET") !== undefined;

@@ -8,12 +8,12 @@
 import * as v from "valibot";
 import { parseConfig } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { type ClusterConfig, MOST_EPOCH, type NodeName, type Read, upTo } from "../../model/mod.ts";
+import { type ClusterConfig, MAX_EPOCH, type NodeName, type Read, upTo } from "../../model/mod.ts";
 import type { Effect, KeptConfig } from "../../engine/node/mod.ts";
 
 const KEPT = v.object({
   format: v.literal(1),
-  number: upTo(MOST_EPOCH),
+  number: upTo(MAX_EPOCH),
   inForce: v.string(),
   next: v.nullable(v.string()),
 });
@@ -23,9 +23,9 @@ export const NOT_RESUMED =
   "not list this node. Using cluster.toml instead";
 
 /** Texts of cluster.toml. */
-export type KeptTexts = Read<typeof KEPT>;
+export type SavedConfigTexts = Read<typeof KEPT>;
 
-export function readKeptTexts(text: string): Result<KeptTexts, string> {
+export function readKeptTexts(text: string): Result<SavedConfigTexts, string> {
   try {
     const read = v.safeParse(KEPT, JSON.parse(text));
     return read.success ? ok(read.output) : refuse("it does not contain an active configuration");
@@ -48,7 +48,7 @@ export class ConfigTexts {
   }
 
   /** Null: this hb does not understand what was in force, or `self` is not in it. */
-  parse({ inForce, number, next }: KeptTexts, self: NodeName): KeptConfig | null {
+  parse({ inForce, number, next }: SavedConfigTexts, self: NodeName): KeptConfig | null {
     const [first, second] = [
       this.#parse(inForce, self),
       next === null ? null : this.#parse(next, self),
@@ -65,7 +65,7 @@ export class ConfigTexts {
   }
 
   print({ inForce, number, next }: Effect & { kind: "config" }): string {
-    const kept: KeptTexts = {
+    const kept: SavedConfigTexts = {
       format: 1,
       number,
       inForce: this.of(inForce),

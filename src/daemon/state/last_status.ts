@@ -9,7 +9,7 @@ import { replaceSync } from "../../host/file/durable_file.ts";
 const AFTER = 5000;
 
 /** A status of more resources takes so long to write that the engine would notice. */
-const MOST_RESOURCES = 1000;
+const MAX_RESOURCES = 1000;
 
 export class LastStatus {
   readonly #path: string;
@@ -32,7 +32,7 @@ export class LastStatus {
     this.#timer = null;
     const document = this.document();
     const count = document.snapshot.units.reduce((sum, unit) => sum + unit.resources.length, 0);
-    if (count > MOST_RESOURCES) return;
+    if (count > MAX_RESOURCES) return;
     try {
       replaceSync(this.#path, printableJson(document), 0o644);
     } catch {

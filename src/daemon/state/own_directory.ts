@@ -1,6 +1,6 @@
 /** What even the first word needs of the state directory: its lock, and this node's generation. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { MOST_GENERATION } from "../../model/mod.ts";
+import { MAX_GENERATION } from "../../model/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { O_DIRECTORY } from "../../host/system/architecture.ts";
 import { cString, lastRefusal, libc, O_CLOEXEC } from "../../host/system/libc.ts";
@@ -14,9 +14,9 @@ export function readGeneration(text: string): Result<number, string> {
   if (!/^\d+$/.test(word)) {
     return refuse(`${JSON.stringify(text.slice(0, 40))} is not a whole number`);
   }
-  return Number(word) < MOST_GENERATION
+  return Number(word) < MAX_GENERATION
     ? ok(Number(word))
-    : refuse(`${word.slice(0, 40)} is too large: a generation must be below ${MOST_GENERATION}`);
+    : refuse(`${word.slice(0, 40)} is too large: a generation must be below ${MAX_GENERATION}`);
 }
 
 /** Whether `generation` is the number that the last life has kept free (`StateStore.keepFree`). */

@@ -27,10 +27,10 @@ const NEXT_LIFE = v.object({
   config: FILE_MARK,
   keys: FILE_MARK,
 });
-export interface NextLife extends Read<typeof NEXT_LIFE> {}
+export interface RestartHint extends Read<typeof NEXT_LIFE> {}
 
 /** If it cannot be written the next life does without. */
-export function leaveNextLife(directory: string, left: NextLife): void {
+export function leaveNextLife(directory: string, left: RestartHint): void {
   try {
     replaceSync(pathIn(directory), `${JSON.stringify(left)}\n`, 0o600);
   } catch {
@@ -39,7 +39,7 @@ export function leaveNextLife(directory: string, left: NextLife): void {
 }
 
 /** Null: there is none that this hb can use, or it cannot be taken away. */
-export function takeNextLife(directory: string, version: string): NextLife | null {
+export function takeNextLife(directory: string, version: string): RestartHint | null {
   const path = pathIn(directory);
   const text = readTextSync(path);
   if (!text.ok) return null;

@@ -15,7 +15,7 @@
  */
 import * as v from "valibot";
 import { ok, printableJson, refuse, type Result } from "../../base/mod.ts";
-import { MOST_SAVED_EPOCH, MOST_SAVED_STAMP, WHOLE } from "../../model/mod.ts";
+import { MAX_SAVED_EPOCH, MAX_SAVED_STAMP, WHOLE } from "../../model/mod.ts";
 import { SAVED_STATE, type SavedState } from "../../engine/node/mod.ts";
 
 export const FORMAT = 1;
@@ -24,9 +24,9 @@ export const FORMAT = 1;
 export function printSavedState(state: SavedState): string {
   const believable: SavedState = {
     ...state,
-    epoch: Math.min(state.epoch, MOST_SAVED_EPOCH),
-    settings: entriesUpTo(MOST_SAVED_STAMP, state.settings, ({ stamp }) => stamp.counter),
-    cleaned: entriesUpTo(MOST_SAVED_STAMP, state.cleaned, (counter) => counter),
+    epoch: Math.min(state.epoch, MAX_SAVED_EPOCH),
+    settings: entriesUpTo(MAX_SAVED_STAMP, state.settings, ({ stamp }) => stamp.counter),
+    cleaned: entriesUpTo(MAX_SAVED_STAMP, state.cleaned, (counter) => counter),
   };
   return `${printableJson({ format: FORMAT, ...believable }, 1)}\n`;
 }

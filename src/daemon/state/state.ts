@@ -17,13 +17,13 @@
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis, WallTime } from "../../model/mod.ts";
-import { MOST_GENERATION } from "../../model/mod.ts";
+import { MAX_GENERATION } from "../../model/mod.ts";
 import type { SavedState } from "../../engine/node/mod.ts";
 import { writeDurably } from "../../host/file/durable_file.ts";
 import { EntriesMarker } from "./entries_marker.ts";
 import { GENERATION, lockDirectory, readGeneration } from "./own_directory.ts";
 import { newerFormat, printSavedState, readSavedState } from "./saved_state.ts";
-import { type KeptTexts, readKeptTexts } from "./kept_config.ts";
+import { readKeptTexts, type SavedConfigTexts } from "./kept_config.ts";
 import { NO_SUCH_FILE, readText } from "../../host/file/text_file.ts";
 import { statOf } from "../../host/file/stat.ts";
 import { within } from "../../host/system/time_limit.ts";
@@ -44,7 +44,7 @@ export interface StateOpened {
   /** Null: there is none, or it could not be read. */
   readonly saved: SavedState | null;
   /** The configuration that was in force; null: as `saved`. */
-  readonly config: KeptTexts | null;
+  readonly config: SavedConfigTexts | null;
   /** For the administrator, in sentences; none of them keeps the daemon from running. */
   readonly problems: readonly string[];
 }
@@ -192,7 +192,7 @@ export class StateStore {
   async keepFree(): Promise<number | null> {
     const next = this.generation + 1;
     await this.#last;
-    if (!this.#generationSaved || next >= MOST_GENERATION) return null;
+    if (!this.#generationSaved || next >= MAX_GENERATION) return null;
     const written = this.#last.then(() => this.#replace(GENERATION, `${next}\n`));
     this.#last = written;
     return await written === null ? next : null;

@@ -9,7 +9,7 @@
  */
 import {
   attributesReadBy,
-  cableAttribute,
+  carrierAttribute,
   type ClusterConfig,
   CONNECTIVITIES,
   type Connectivity,
@@ -127,7 +127,9 @@ export class AddressInterfaces {
     const isCutOff = config.links.filter((link) => isAtLink(link, this.self))
       .every((link) => link.kind !== "serial" && dead.includes(linkInterface(link, this.self)));
     return isCutOff &&
-      !config.locations.some((location) => attributesReadBy(location).includes(cableAttribute(id)));
+      !config.locations.some((location) =>
+        attributesReadBy(location).includes(carrierAttribute(id))
+      );
   }
 
   #connectivityOf(placed: readonly Placed[]): Connectivity {

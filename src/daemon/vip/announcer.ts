@@ -47,7 +47,7 @@ interface Known {
   readonly isConnected: boolean;
 }
 
-export class Announcer {
+export class GratuitousArpSender {
   /** The timer of the next repeat. The key is interface and address. */
   readonly #timers = new Map<string, ReturnType<typeof setTimeout>>();
   /** The addresses that are held here, with the MAC that the neighbours know. */

@@ -22,7 +22,7 @@ export interface Patience {
 }
 
 /** Longer frames are truncated; the addresses are in this part. */
-const LONGEST_FRAME = 128;
+const MAX_FRAME = 128;
 const SO_ERROR = 4;
 const SO_SNDBUFFORCE = 32;
 /** Room for the frames of a thousand addresses. Without the privilege the default size remains. */
@@ -126,7 +126,7 @@ class Receiver {
 
   deliver(): void {
     const { offset, address: { length } } = this.layout;
-    for (const frame of takeArrived(this.socket, LONGEST_FRAME)) {
+    for (const frame of takeArrived(this.socket, MAX_FRAME)) {
       const key = String(frame.subarray(offset, offset + length));
       for (const listener of this.#listeners.get(key) ?? []) listener(frame);
     }

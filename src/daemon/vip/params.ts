@@ -110,9 +110,11 @@ function parseVipParams(params: Params, node: string): Parsed {
   return ok(vips);
 }
 
-type Given = "version" | "address" | "prefix";
+type AddressFields = "version" | "address" | "prefix";
 
-function readAddress(text: string): Pick<Ipv4Vip, Given> | Pick<Ipv6Vip, Given> | null {
+function readAddress(
+  text: string,
+): Pick<Ipv4Vip, AddressFields> | Pick<Ipv6Vip, AddressFields> | null {
   const [alone = "", prefixText, ...more] = text.split("/");
   const ipv4 = parseIpv4(alone);
   const ipv6 = ipv4 === null ? parseIpv6(alone) : null;

@@ -15,7 +15,7 @@ import {
   since,
 } from "../../model/mod.ts";
 import { AddressBatch } from "./address_batch.ts";
-import { Announcer, type Refresh } from "./announcer.ts";
+import { GratuitousArpSender, type Refresh } from "./announcer.ts";
 import { HostAddresses, type Obstacle, OBSTACLE_TEXTS } from "./host_addresses.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { priorityOf, workQueue } from "../../host/system/work_queue.ts";
@@ -46,7 +46,7 @@ const PATIENCE: Patience = { probes: 5, wait: 30 };
  * After a longer question this process was stopped meanwhile. Another host may have the address by
  * now, so it asks again.
  */
-const LONGEST_QUESTION: Millis = 400;
+const MAX_QUESTION: Millis = 400;
 
 /** What an action knows at its beginning. */
 interface Scene {
@@ -59,7 +59,7 @@ interface Scene {
 type Exited = Extract<Outcome, { kind: "exited" }>;
 
 /** One for the whole process: a stop must end the announcements of an earlier start. */
-const announcer = new Announcer();
+const announcer = new GratuitousArpSender();
 
 /** A network manager adds its default route some time after it has removed the addresses. */
 const ROUTE_RETRIES: readonly Millis[] = [100, 300, 1000, 3000];
@@ -350,7 +350,7 @@ async function askOthersFreshly(
   for (;;) {
     const began = bootNow();
     const other = await address.askWhoHas(PATIENCE, signal);
-    if (signal.aborted || since(began, bootNow()) <= LONGEST_QUESTION) return other;
+    if (signal.aborted || since(began, bootNow()) <= MAX_QUESTION) return other;
   }
 }
 

@@ -25,7 +25,7 @@ export function isQuorum(
   const connected = [self, ...leadership.members, ...leadership.mutualPeers().map(nameOf)];
   // Only the DC knows that it has the arbiter's vote. Its members infer that from its quorum.
   const hasArbiter = membership.hasArbiter(now) ||
-    (leadership.coordinating === null && leadership.quorum.held && membership.mayHold(now));
+    (leadership.coordinating === null && leadership.quorum.held && membership.hasQuorumLease(now));
   return connected.every((node) => nodes.includes(node)) &&
     hasQuorum(membership.votes(nodes.filter((node) => node !== self), now, hasArbiter));
 }

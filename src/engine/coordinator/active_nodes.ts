@@ -5,14 +5,14 @@
 import { baseOf } from "../executor/mod.ts";
 import {
   type ClusterConfig,
+  type ClusterNodeState,
   type Event,
   type Instant,
   isHeld,
   isMember,
   metaOf,
   type NodeName,
-  type NodePicture,
-  type OperatorWishes,
+  type Overrides,
   partsOf,
   type ResourceId,
   since,
@@ -22,7 +22,7 @@ import {
 } from "../../model/mod.ts";
 import {
   type Action,
-  holdersOf,
+  activeNodesOf,
   type Instance,
   instancesIn,
   isMultipleActive,
@@ -48,7 +48,11 @@ export class LastActiveNodes {
   }
 
   /** Reads the members' reports. The holder of a promotable resource is the promoted instance. */
-  see(nodes: readonly NodePicture[], config: ClusterConfig, exempt: ReadonlySet<ResourceId>): void {
+  see(
+    nodes: readonly ClusterNodeState[],
+    config: ClusterConfig,
+    exempt: ReadonlySet<ResourceId>,
+  ): void {
     this.#use(config);
     for (const { resource: { id }, limit } of this.#instances) {
       const seenOn = this.#seenOn.get(id) ?? new Set();
@@ -76,7 +80,7 @@ export class LastActiveNodes {
       }
       if (!this.#mayHaveMoved.has(id)) continue;
       this.#holders.delete(id);
-      const isProbed = ({ resources }: NodePicture) =>
+      const isProbed = ({ resources }: ClusterNodeState) =>
         resources?.[id]?.state !== "unknown" && resources?.[id]?.busy !== "probe";
       if (nodes.every(isProbed) && nodes.every(({ standing }) => standing !== "maintenance")) {
         this.#mayHaveMoved.delete(id);
@@ -90,9 +94,9 @@ export class LastActiveNodes {
    */
   forgetMovedManually(
     exempt: ReadonlySet<ResourceId>,
-    nodes: readonly NodePicture[],
+    nodes: readonly ClusterNodeState[],
     config: ClusterConfig,
-    wishes: OperatorWishes,
+    wishes: Overrides,
   ): void {
     const parts = partsOf(config);
     for (const id of exempt) {
@@ -146,12 +150,12 @@ interface Place {
 export class Places {
   readonly #known = new Map<UnitName, Place>();
 
-  see(units: readonly Unit[], nodes: readonly NodePicture[]): readonly Event[] {
+  see(units: readonly Unit[], nodes: readonly ClusterNodeState[]): readonly Event[] {
     return units.flatMap((unit): readonly Event[] => {
       const { name, clone, members } = unit;
       const promoted = clone?.meta.promotable === true;
       if (clone !== null && !promoted) return [];
-      const holds = ({ resources }: NodePicture) =>
+      const holds = ({ resources }: ClusterNodeState) =>
         isHeld(members.map(({ id }) => resources?.[id]), promoted);
       const known = this.#known.get(name);
       const last = nodes.find((node) => node.name === known?.node);
@@ -204,14 +208,14 @@ export class SplitBrainResolver {
   /** Chooses a node for each unit that several have, and notices when one holder is left. */
   resolve(
     view: SplitBrainView,
-    nodes: readonly NodePicture[],
+    nodes: readonly ClusterNodeState[],
     now: Instant,
   ): readonly Event[] {
     const cloned = new Set<string | undefined>(this.#units.map(({ clone }) => clone?.of));
     this.#units = view.units;
     return view.units.flatMap((unit): readonly Event[] => {
       const known = this.#kept.get(unit.name);
-      const holders = isMultipleActive(unit, nodes, view) ? holdersOf(unit, nodes) : [];
+      const holders = isMultipleActive(unit, nodes, view) ? activeNodesOf(unit, nodes) : [];
       if (known === undefined && holders.length < 2) return [];
       if (known === undefined) {
         const kept = keepOne(unit, holders.map((name) => holderOf(name, nodes, view)));
@@ -244,7 +248,7 @@ export class SplitBrainResolver {
 
 function holderOf(
   name: NodeName,
-  nodes: readonly NodePicture[],
+  nodes: readonly ClusterNodeState[],
   { cutOffFor }: SplitBrainView,
 ): Holder {
   const node = nodes.find((one) => one.name === name);

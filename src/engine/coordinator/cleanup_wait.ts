@@ -6,13 +6,13 @@
  * next report. The request in those settings is therefore the acknowledgement.
  */
 import {
+  type ClusterNodeState,
   type Instant,
   isMember,
   later,
   type Millis,
   NEVER,
   type NodeName,
-  type NodePicture,
   type Settings,
 } from "../../model/mod.ts";
 import { dueCleanups } from "../settings/mod.ts";
@@ -29,7 +29,7 @@ export class CleanupWait {
   #until: Instant = NEVER;
 
   /** Whether an operator has requested a cleanup since the last call. */
-  hasNewRequest(settings: Settings, nodes: readonly NodePicture[]): boolean {
+  hasNewRequest(settings: Settings, nodes: readonly ClusterNodeState[]): boolean {
     const before = this.#settings;
     this.#settings = settings;
     return before !== settings &&
@@ -41,7 +41,12 @@ export class CleanupWait {
   }
 
   /** Whether planning must wait. Each cleanup delays it for at most `timeout`. */
-  holds(view: CleanupView, nodes: readonly NodePicture[], timeout: Millis, now: Instant): boolean {
+  holds(
+    view: CleanupView,
+    nodes: readonly ClusterNodeState[],
+    timeout: Millis,
+    now: Instant,
+  ): boolean {
     const awaited = new Set(nodes.filter(isMember).flatMap((node) => outstandingOn(node, view)));
     const isWaiting = this.deadline(now) !== NEVER;
     if (!isWaiting && !awaited.isSubsetOf(this.#awaited)) this.#until = later(now, timeout);
@@ -61,7 +66,7 @@ const newCleanups = (
 
 /** The cleanups that will reset a fail count on the node. */
 const outstandingOn = (
-  { name, resources }: NodePicture,
+  { name, resources }: ClusterNodeState,
   { settings, settingsOf }: CleanupView,
 ): readonly string[] =>
   newCleanups(settings, settingsOf(name), name).filter(({ resource }) =>

@@ -4,9 +4,9 @@
  */
 import type {
   ClusterConfig,
-  ClusterPicture,
+  ClusterNodeState,
+  ClusterState,
   NodeName,
-  NodePicture,
   OrderAction,
   ResourceId,
   Settings,
@@ -15,11 +15,11 @@ import type {
 import { bansIn, overridesIn, pendingMoves } from "../settings/mod.ts";
 
 /** `version` changes whenever the node's resources change. */
-export type SeenNode = Omit<NodePicture, "ordered"> & { readonly version: string };
+export type SeenNode = Omit<ClusterNodeState, "ordered"> & { readonly version: string };
 
 export interface PictureSources {
   readonly config: ClusterConfig;
-  readonly definitions: ClusterPicture["definitions"];
+  readonly definitions: ClusterState["definitions"];
   readonly settings: Settings;
   readonly coordinator: NodeName | null;
   readonly quorum: boolean;
@@ -45,9 +45,9 @@ export const NO_MEMORY: CoordinatorMemory = {
 
 export const pictureOf = (
   { config, definitions, settings, coordinator, quorum, hadQuorum, wallSeconds }: PictureSources,
-  nodes: readonly NodePicture[],
+  nodes: readonly ClusterNodeState[],
   { kept, announce, lastHolders, isFailbackDue }: CoordinatorMemory,
-): ClusterPicture => ({
+): ClusterState => ({
   config,
   coordinator,
   nodes,
@@ -67,5 +67,5 @@ export const pictureOf = (
 export const withOrders = (
   nodes: readonly SeenNode[],
   ordered: (node: NodeName) => ReadonlyMap<ResourceId, OrderAction>,
-): readonly (SeenNode & NodePicture)[] =>
+): readonly (SeenNode & ClusterNodeState)[] =>
   nodes.map((node) => ({ ...node, ordered: Object.fromEntries(ordered(node.name)) }));

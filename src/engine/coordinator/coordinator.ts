@@ -8,6 +8,7 @@
 import { assert, type Random } from "../../base/mod.ts";
 import {
   type ClusterConfig,
+  type ClusterNodeState,
   earliest,
   type Epoch,
   type Event,
@@ -16,7 +17,6 @@ import {
   isQuorumBound,
   type Millis,
   type NodeName,
-  type NodePicture,
   type NodeReport,
   type Reason,
   reasonText,
@@ -34,7 +34,7 @@ import {
   readinessKey,
 } from "../scheduler/mod.ts";
 import { exemptionOf, overridesIn } from "../settings/mod.ts";
-import { type Limits, Notices, Orders } from "../transition/mod.ts";
+import { InFlightActions, type Limits, Notices } from "../transition/mod.ts";
 import type { Order } from "../wire/mod.ts";
 import { LastActiveNodes, Places, SplitBrainResolver } from "./active_nodes.ts";
 import { type CleanupView, CleanupWait } from "./cleanup_wait.ts";
@@ -78,7 +78,7 @@ export interface Decision {
 }
 
 export class Coordinator {
-  readonly #orders: Orders;
+  readonly #orders: InFlightActions;
   readonly #notices = new Notices();
   readonly #severalHolders = new SplitBrainResolver();
   readonly #splitBrains = new SplitBrainRecorder();
@@ -98,7 +98,7 @@ export class Coordinator {
   hasQuorum = false;
 
   constructor(readonly epoch: Epoch, random: Random, readonly since: Instant) {
-    this.#orders = new Orders(epoch);
+    this.#orders = new InFlightActions(epoch);
     this.fencing = new CoordinatorFencing(epoch, random);
   }
 
@@ -254,12 +254,15 @@ export class Coordinator {
   }
 
   /** The orders to the node that its reports have not shown to be done. */
-  underWay(node: NodeName): ReturnType<Orders["underWay"]> {
+  underWay(node: NodeName): ReturnType<InFlightActions["underWay"]> {
     return this.#orders.underWay(node);
   }
 
   /** Only with a quorum the last holders are certain, for then no other node gives orders. */
-  #noteHolders({ config, quorum, settings }: CoordinatorView, nodes: readonly NodePicture[]): void {
+  #noteHolders(
+    { config, quorum, settings }: CoordinatorView,
+    nodes: readonly ClusterNodeState[],
+  ): void {
     if (!quorum) return this.#lastHolders.clear();
     const exempt = new Set(nodes.flatMap(({ name }) => {
       const exemption = exemptionOf(settings, name);
@@ -313,7 +316,7 @@ const limitsOf = ({ options }: ClusterConfig): Limits => ({
 });
 
 /** A node's resources as notifications need them: a node that is off runs none, a silent one is not asked. */
-function reportsOf(node: NodePicture | undefined): NodeReport["resources"] | null {
+function reportsOf(node: ClusterNodeState | undefined): NodeReport["resources"] | null {
   if (node === undefined || node.standing === "offline") return {};
   return isMember(node) ? node.resources : null;
 }

@@ -1,7 +1,7 @@
 /** The coordinator's election: one readable decision, made by each node for itself after every event. */
 import { assert } from "../../base/mod.ts";
 import { type ApartReason, compareEpochs, type Epoch, type NodeName } from "../../model/mod.ts";
-import type { Keepalive, SenderPhase } from "../wire/mod.ts";
+import type { Heartbeat, SenderPhase } from "../wire/mod.ts";
 
 export interface ElectionView {
   readonly self: NodeName;
@@ -25,7 +25,7 @@ export interface ElectionView {
   /** How many other nodes this one hears. */
   readonly hears: number;
   /** The peers that are heard and hear this node, with their latest keepalives. */
-  readonly peers: readonly { readonly name: NodeName; readonly keepalive: Keepalive }[];
+  readonly peers: readonly { readonly name: NodeName; readonly keepalive: Heartbeat }[];
 }
 
 export type ElectionResult =

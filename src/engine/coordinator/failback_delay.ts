@@ -7,11 +7,11 @@
 import {
   attributesReadBy,
   type ClusterConfig,
+  type ClusterNodeState,
   type Instant,
   isConnectivityAttribute,
   later,
   NEVER,
-  type NodePicture,
 } from "../../model/mod.ts";
 import { readinessKey } from "../scheduler/mod.ts";
 
@@ -29,7 +29,7 @@ export class FailbackDelay {
     return this.#deadline > now ? this.#deadline : NEVER;
   }
 
-  observe(config: ClusterConfig, nodes: readonly NodePicture[], now: Instant): void {
+  observe(config: ClusterConfig, nodes: readonly ClusterNodeState[], now: Instant): void {
     const delay = config.autoFailback ? config.failbackDelay : null;
     const conditions = delay ? conditionsOf(config, nodes) : "";
     if (conditions !== this.#conditions) this.#stableSince = now;
@@ -40,7 +40,7 @@ export class FailbackDelay {
 }
 
 /** Omits other attributes, because agents may update them at every monitor. */
-function conditionsOf({ locations }: ClusterConfig, nodes: readonly NodePicture[]): string {
+function conditionsOf({ locations }: ClusterConfig, nodes: readonly ClusterNodeState[]): string {
   const read = new Set(locations.flatMap(attributesReadBy));
   return JSON.stringify(nodes.map((node) => [
     node.standing,

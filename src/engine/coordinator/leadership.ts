@@ -3,7 +3,7 @@
  *
  * Invariants: a node that coordinates follows itself, in an epoch of its present life. Epochs only rise.
  */
-import { Absences, aliveIn, hasQuorum, lastWord, type Membership } from "../membership/mod.ts";
+import { Absences, aliveIn, hasQuorum, lastHeartbeat, type Membership } from "../membership/mod.ts";
 import { assert, type Random } from "../../base/mod.ts";
 import {
   type ClusterConfig,
@@ -20,7 +20,7 @@ import {
   since,
 } from "../../model/mod.ts";
 import { confirmations } from "../settings/mod.ts";
-import type { Keepalive, Leads, Life, SenderPhase } from "../wire/mod.ts";
+import type { Heartbeat, Leads, NodeGeneration, SenderPhase } from "../wire/mod.ts";
 import { Coordinator } from "./coordinator.ts";
 import { elect, type ElectionResult } from "./election.ts";
 import { MissingReports } from "./missing_reports.ts";
@@ -34,7 +34,7 @@ export interface Quorum {
 
 const TWIN: ElectionResult = { kind: "apart", because: { kind: "twin" } };
 
-type MutualPeer = { readonly name: NodeName; readonly keepalive: Keepalive };
+type MutualPeer = { readonly name: NodeName; readonly keepalive: Heartbeat };
 
 export class Leadership {
   /** The latest epoch that this node has accepted in this life. */
@@ -105,7 +105,7 @@ export class Leadership {
     const dc = this.coordinator;
     const isOutdated = dc === this.self
       ? this.lacksRevision
-      : dc !== null && lastWord(this.membership.peer(dc))?.lacksRevision;
+      : dc !== null && lastHeartbeat(this.membership.peer(dc))?.lacksRevision;
     if (dc !== null && isOutdated) return { kind: "outdatedDc", node: dc };
     const isShort = verdict.kind === "unable" || (this.coordinating !== null && !this.quorum.held);
     return isShort && isQuorumBound(config) ? { kind: "noQuorum", policy: config.noQuorum } : null;
@@ -119,7 +119,7 @@ export class Leadership {
     const leading = this.coordinating !== null;
     const counting = this.#voters(now);
     const votes = this.membership.votes(counting, now);
-    const enough = hasQuorum(votes) || this.membership.mayHold(now);
+    const enough = hasQuorum(votes) || this.membership.hasQuorumLease(now);
     const able = enough || !isQuorumBound(config);
     const hasVote = this.membership.hasArbiter(now) &&
       !hasQuorum(this.membership.votes(counting, now, false));
@@ -230,7 +230,7 @@ export class Leadership {
     const last = this.#lastQuorum;
     if (last === null || last.dc === this.self) return false;
     const dc = this.membership.peer(last.dc);
-    return (dc.kind === "silent" ? dc.cause === "left" : lastWord(dc)?.phase === "leaving") &&
+    return (dc.kind === "silent" ? dc.cause === "left" : lastHeartbeat(dc)?.phase === "leaving") &&
       since(last.at, now) < this.membership.deadtime;
   }
 
@@ -255,7 +255,7 @@ export class Leadership {
     // restarted, or a peer that comes back, stops no resource while it joins.
     const counted = hasQuorum(this.membership.votes(following, now));
     this.coordinating.hasQuorum = counted ||
-      (this.coordinating.hasQuorum && this.membership.mayHold(now));
+      (this.coordinating.hasQuorum && this.membership.hasQuorumLease(now));
     // With a quorum that is only remembered, no silent node counts as gone.
     if (counted || !this.coordinating.hasQuorum) this.absences.settle(following, counted, now);
     else this.absences.clear();
@@ -308,7 +308,7 @@ export class Leadership {
   }
 
   /** Whether that life of the node goes on, as far as this node can tell. */
-  livesOn({ node, generation }: Life): boolean {
+  livesOn({ node, generation }: NodeGeneration): boolean {
     if (node === this.self) return generation === this.generation;
     const peer = this.membership.peer(node);
     return peer.kind === "alive" && peer.generation === generation;
@@ -332,12 +332,12 @@ export class Leadership {
   /** By the node's last keepalive. */
   isFollowedBy(name: NodeName): boolean {
     if (name === this.self) return true;
-    const keepalive = lastWord(this.membership.peer(name));
+    const keepalive = lastHeartbeat(this.membership.peer(name));
     return keepalive !== null && this.accepted !== null &&
       saysToFollow(keepalive, this.self, this.accepted);
   }
 }
 
 /** By its own keepalive the sender follows `coordinator` in this epoch. */
-export const saysToFollow = (keepalive: Keepalive, coordinator: NodeName, epoch: Epoch): boolean =>
+export const saysToFollow = (keepalive: Heartbeat, coordinator: NodeName, epoch: Epoch): boolean =>
   keepalive.coordinator === coordinator && compareEpochs(keepalive.epoch, epoch) === 0;

@@ -5,7 +5,7 @@
  * resource while it lacks a report. Each node lists these peers in its keepalives, which still get through,
  * so that every node can warn and a node that has all reports can replace the DC.
  */
-import { lastWord, type Membership } from "../membership/mod.ts";
+import { lastHeartbeat, type Membership } from "../membership/mod.ts";
 import { type Event, type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
 import { PACKET_LIMIT } from "../wire/mod.ts";
 import type { Reports } from "./reports.ts";
@@ -73,7 +73,7 @@ export class MissingReports {
     return [self, ...membership.names].flatMap((receiver) => {
       const senders = receiver === self
         ? this.#overdue
-        : lastWord(membership.peer(receiver))?.missingReports ?? [];
+        : lastHeartbeat(membership.peer(receiver))?.missingReports ?? [];
       return senders.length === 0 ? [] : [
         `Resource reports missing: ${receiver} receives heartbeats but no reports from ` +
         `${senders.join(", ")}, which can block starts and failover. The network probably drops ` +

@@ -15,6 +15,6 @@ export { Coordinator, type CoordinatorView, type Decision } from "./coordinator.
 export { type CoordinatorFencingView, type EndedLife } from "./coordinator_fencing.ts";
 export { elect, type ElectionView } from "./election.ts";
 export { Leadership, saysToFollow } from "./leadership.ts";
-export { Reach } from "./reach.ts";
+export { PingScores } from "./reach.ts";
 export { Reports } from "./reports.ts";
 export { type Holder, keepOne } from "./split_brain.ts";

@@ -6,9 +6,9 @@
 import { baseOf } from "../executor/mod.ts";
 import {
   type ClusterConfig,
+  type ClusterNodeState,
   isHeld,
   type NodeName,
-  type NodePicture,
   partsOf,
   type ResourceId,
   type Settings,
@@ -34,7 +34,7 @@ export interface OperatorWishView {
 export const endMoves = (
   settings: Settings,
   { units, self }: OperatorWishView,
-  nodes: readonly NodePicture[],
+  nodes: readonly ClusterNodeState[],
 ): Settings =>
   pendingMoves(settings).reduce((all, { unit: name, to }) => {
     const unit = units.find((each) => each.name === name);
@@ -43,13 +43,13 @@ export const endMoves = (
     return canGo ? all : endMove(all, name, self, 0);
   }, settings);
 
-const hasArrived = ({ members, clone }: Unit, target: NodePicture | undefined): boolean =>
+const hasArrived = ({ members, clone }: Unit, target: ClusterNodeState | undefined): boolean =>
   isHeld(members.map(({ id }) => target?.resources?.[id]), clone?.meta.promotable === true);
 
 /** Whether the plan promotes an instance on a node that does not have the promoted role now. */
 const gainsPromotedRole = (
   { members }: Unit,
-  target: NodePicture | undefined,
+  target: ClusterNodeState | undefined,
   actions: readonly Action[],
 ): boolean =>
   actions.some(({ kind, node, resource }) =>
@@ -66,7 +66,7 @@ export const settleMoves = (
   settings: Settings,
   { placements, actions }: Transition,
   { units, self, config }: OperatorWishView,
-  nodes: readonly NodePicture[],
+  nodes: readonly ClusterNodeState[],
 ): Settings =>
   pendingMoves(settings).reduce((all, { unit: name, to }) => {
     const placement = placements.find((each) => each.unit === name);
@@ -98,7 +98,7 @@ export const settleMoves = (
 export function endRestarts(
   settings: Settings,
   { self, config, units }: OperatorWishView,
-  nodes: readonly NodePicture[],
+  nodes: readonly ClusterNodeState[],
 ): Settings {
   const { restarting } = overridesIn(settings);
   if (restarting.length === 0) return settings;
@@ -119,7 +119,7 @@ export function endRestarts(
 function canReturn(
   unit: Unit | undefined,
   place: NodeName,
-  nodes: readonly NodePicture[],
+  nodes: readonly ClusterNodeState[],
 ): unit is Unit {
   if (unit === undefined || (unit.clone !== null && unit.clone.meta.promotable !== true)) {
     return false;
@@ -129,7 +129,7 @@ function canReturn(
 
 /** A silent node is not waited for: nothing that it may run is started elsewhere. */
 const isActiveOn = (
-  { resources, ordered }: NodePicture,
+  { resources, ordered }: ClusterNodeState,
   wanted: ReadonlySet<ResourceId>,
 ): boolean =>
   Object.keys(ordered).some((id) => wanted.has(baseOf(id as ResourceId))) ||

@@ -48,7 +48,7 @@ const priceOf = (size: number): Millis => size < BURSTS_FROM ? 0 : Math.min(1000
 const mostOwed = (size: number): Millis => Math.max(400, 3 * priceOf(size));
 
 /** A plan that was out of date so often when it was finished is made at once, though a keepalive waits. */
-const MOST_BEGINNINGS = 5;
+const MAX_BEGINNINGS = 5;
 
 export class Planner {
   #basis: Basis = [];
@@ -116,7 +116,7 @@ export class Planner {
     } else if (this.#mustWait(now)) return null;
     this.#begun += 1;
     const known = isRetry ? retried(input()) : input();
-    if (sizeOf(known) < STAGED_FROM || this.#begun > MOST_BEGINNINGS) {
+    if (sizeOf(known) < STAGED_FROM || this.#begun > MAX_BEGINNINGS) {
       return this.#finish(basis, known, schedule(known), now);
     }
     this.#planning = { basis, input: known, stages: scheduleInStages(known), made: null };

@@ -16,7 +16,7 @@ import {
 type Pings = NodeReport["pings"];
 type Config = Pick<ClusterConfig, "pings" | "deadtime">;
 
-export class Reach {
+export class PingScores {
   readonly #said = new Map<NodeName, Pings>();
   #settled: ReadonlyMap<NodeName, number | null> = new Map();
   /** When the latest numbers may be compared; `NEVER`: they are settled. */

@@ -8,9 +8,9 @@
 import { baseOf, stopOrder } from "../executor/mod.ts";
 import {
   type ClusterConfig,
+  type ClusterNodeState,
   isMember,
   type NodeName,
-  type NodePicture,
   partsOf,
   type ResourceId,
   type Settings,
@@ -52,7 +52,7 @@ export class RemovedResources {
   }
 
   /** Delays an orphan's stop only for stops that are running or can begin, so it never deadlocks. */
-  orderStops(transition: Transition, nodes: readonly NodePicture[]): Transition {
+  orderStops(transition: Transition, nodes: readonly ClusterNodeState[]): Transition {
     if (this.#dependents.size === 0) return transition;
     const ready = transition.actions.filter(({ after, waits }) => after.length === 0 && !waits);
     const stopping = new Set([
@@ -73,8 +73,8 @@ export class RemovedResources {
    * A name that only this node lacks is not removed: another node may have a newer file. While a
    * node is offline, only the removals that this DC has seen are certain.
    */
-  clearSettings({ self, quorum, settings }: View, nodes: readonly NodePicture[]): Settings {
-    const agrees = (node: NodePicture): boolean =>
+  clearSettings({ self, quorum, settings }: View, nodes: readonly ClusterNodeState[]): Settings {
+    const agrees = (node: ClusterNodeState): boolean =>
       node.standing === "witness" || (node.sameConfig && node.resources !== null);
     if (!quorum || !nodes.filter(isMember).every(agrees)) return settings;
     const isRemoved = (name: string): boolean =>

@@ -7,12 +7,12 @@
  * stops, and the new name starts after that.
  */
 import { baseOf } from "../executor/mod.ts";
-import { type ClusterPicture, isMember, successorsOf } from "../../model/mod.ts";
+import { type ClusterState, isMember, successorsOf } from "../../model/mod.ts";
 import { type Action, statusOn, type Transition } from "../scheduler/mod.ts";
 
 export function awaitRenames(
   transition: Transition,
-  { nodes, definitions }: Pick<ClusterPicture, "nodes" | "definitions">,
+  { nodes, definitions }: Pick<ClusterState, "nodes" | "definitions">,
 ): Transition {
   const unprobed = new Set<Action>();
   const successors = new Set<string>();

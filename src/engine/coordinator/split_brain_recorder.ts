@@ -5,13 +5,13 @@
  * updates the duration when only the allowed number of instances is left.
  */
 import {
+  type ClusterNodeState,
   type Instant,
   isKnownToRun,
   isMember,
   later,
   type Millis,
   type NodeName,
-  type NodePicture,
   type ResourceReport,
   type Settings,
   since,
@@ -45,7 +45,7 @@ export class SplitBrainRecorder {
     settings: Settings,
     view: RecorderView,
     resolutions: SplitBrainResolver["kept"],
-    nodes: readonly NodePicture[],
+    nodes: readonly ClusterNodeState[],
     now: Instant,
   ): Settings {
     const members = nodes.filter(isMember);
@@ -74,7 +74,7 @@ export class SplitBrainRecorder {
 
   #promotedTwice(
     { name, members }: Unit,
-    nodes: readonly NodePicture[],
+    nodes: readonly ClusterNodeState[],
     { config, wallSeconds }: RecorderView,
   ): Duplicates | null {
     const promoted = nodes.flatMap((node) => {
@@ -100,7 +100,7 @@ const hasRun = (report: ResourceReport | undefined): boolean =>
 
 function startedTwice(
   { members }: Unit,
-  nodes: readonly NodePicture[],
+  nodes: readonly ClusterNodeState[],
   resolution: { readonly together: Millis; readonly wasCloned: boolean } | undefined,
 ): Duplicates | null {
   if (resolution === undefined || resolution.wasCloned) return null;

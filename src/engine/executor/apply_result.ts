@@ -5,7 +5,7 @@ import {
   type Event,
   type HistoryEntry,
   type Instant,
-  LONGEST_REASON,
+  MAX_REASON,
   type Millis,
   type WallTime,
 } from "../../model/mod.ts";
@@ -94,7 +94,7 @@ export function conclude(
     ended,
   );
   const { status, text } = meaning;
-  const reason = clip(meaning.reason, LONGEST_REASON);
+  const reason = clip(meaning.reason, MAX_REASON);
   const { wall, took } = ended;
   const origin = notBegun && !outcome.transient ? { notExecuted: true } : {};
   const entry = { action, interval, role, status, meaning: text, reason, wall, took, ...origin };
@@ -152,7 +152,7 @@ function concludeUnanswered(
 ): Conclusion {
   const { action } = operation;
   const isSaid = record.monitorProblem !== null;
-  record.monitorProblem = clip(why, LONGEST_REASON);
+  record.monitorProblem = clip(why, MAX_REASON);
   if (action === "monitor") rescheduleMonitor(record, operation, now);
   else if (isLasting) record.state = "started";
   if (action === "probe" && record.state === "started") scheduleMonitors(record, now);

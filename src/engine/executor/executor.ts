@@ -41,7 +41,7 @@ import { OperationFactory } from "./operation_factory.ts";
 import {
   busyWith,
   isActive,
-  isAtRest,
+  isIdle,
   isStale,
   isStuck,
   isUnpromoted,
@@ -59,7 +59,7 @@ import {
   type SavedResources,
 } from "./resource_report.ts";
 import { PausedMonitors, type ResourceFilter } from "./monitoring/paused_monitors.ts";
-import { nextReleaseActions } from "./local_stop.ts";
+import { nextLocalStopActions } from "./local_stop.ts";
 import { isFormerName, mayShareService } from "./renames.ts";
 import type { StopStep } from "./stop_order.ts";
 import { Workload } from "./workload.ts";
@@ -173,10 +173,10 @@ export class Executor {
   /** Continues to stop all resources but the spared ones. @returns true once none is left to stop. */
   release(order: readonly StopStep[], spared: ResourceFilter): boolean {
     const records = [...this.#records.values()].filter(({ id }) => !spared(id));
-    for (const [record, action] of nextReleaseActions(order, records)) {
+    for (const [record, action] of nextLocalStopActions(order, records)) {
       this.#begin(record, { action, meta: {}, isLocal: true });
     }
-    return records.every(isAtRest);
+    return records.every(isIdle);
   }
 
   /** Resources that run, may run, or are being started or stopped. */

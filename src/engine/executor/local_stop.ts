@@ -7,18 +7,18 @@
  */
 import { isAddress } from "../../model/mod.ts";
 import { baseOf } from "./clone_traits.ts";
-import { busyWith, isAtRest, isPromotable, type ResourceRecord } from "./resource_record.ts";
+import { busyWith, isIdle, isPromotable, type ResourceRecord } from "./resource_record.ts";
 import { stopSequence, type StopStep } from "./stop_order.ts";
 
 type Action = StopStep["action"];
 
 /** The operations that can begin now. @param records the resources that must stop. */
-export function nextReleaseActions(
+export function nextLocalStopActions(
   order: readonly StopStep[],
   records: readonly ResourceRecord[],
 ): ReadonlyMap<ResourceRecord, Action> {
   // A resource that has not been probed is not at rest, so its dependencies wait for it.
-  const remaining = records.filter((record) => !isAtRest(record));
+  const remaining = records.filter((record) => !isIdle(record));
   const instances = Map.groupBy(remaining, ({ id }) => baseOf(id));
   const configured = new Set(order.map(({ resource }) => resource));
   const removed = [...instances.keys()].filter((id) => !configured.has(id));

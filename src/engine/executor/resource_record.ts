@@ -156,7 +156,7 @@ export function busyWith(record: ResourceRecord): AgentAction | null {
 }
 
 /** It does not run, or cannot be stopped, and no operation would change that. */
-export const isAtRest = (record: ResourceRecord): boolean =>
+export const isIdle = (record: ResourceRecord): boolean =>
   (record.state === "stopped" || record.state === "stopFailed") && busyWith(record) === null;
 
 /** It runs, may run, or is being started or stopped. */

@@ -9,7 +9,7 @@ import {
   formatAgentRef,
   historyEntry,
   type Instant,
-  LONGEST_REASON,
+  MAX_REASON,
   migration,
   named,
   operationFailures,
@@ -124,7 +124,7 @@ export function restore(record: ResourceRecord, { running, ...rest }: ResourceSa
 function metadataRemark(running: ResourceConfig | null, agents: Agents): string | null {
   const problem = running && agents.get(formatAgentRef(running.agent))?.problem;
   return problem
-    ? clip(`agent meta-data unavailable, using provisional timeouts: ${problem}`, LONGEST_REASON)
+    ? clip(`agent meta-data unavailable, using provisional timeouts: ${problem}`, MAX_REASON)
     : null;
 }
 

@@ -8,7 +8,7 @@ import {
   compareEpochs,
   type FenceAttempt,
   type InstructionId,
-  LONGEST_REASON,
+  MAX_REASON,
   type Millis,
 } from "../../model/mod.ts";
 
@@ -90,8 +90,8 @@ export class Attempts {
 /** The other nodes refuse longer texts. */
 const clipped = (attempt: FenceAttempt): FenceAttempt => ({
   ...attempt,
-  why: clip(attempt.why, LONGEST_REASON),
-  because: clip(attempt.because, LONGEST_REASON),
+  why: clip(attempt.why, MAX_REASON),
+  because: clip(attempt.because, MAX_REASON),
 });
 
 const saysTheSame = (one: FenceAttempt, other: FenceAttempt): boolean =>

@@ -12,8 +12,8 @@ import {
   type FencingReport,
   type Instant,
   type InstructionId,
+  MAX_NODES,
   type Millis,
-  MOST_NODES,
   type NodeName,
   type WallTime,
 } from "../../model/mod.ts";
@@ -37,7 +37,7 @@ import {
 import { Unfencer, type UnfencingObstacle } from "./unfencer.ts";
 
 /** Calls that may wait for one device. */
-const MOST_WAITING = MOST_NODES;
+const MAX_WAITING = MAX_NODES;
 
 export class FenceExecutor {
   readonly #queues = new Map<FenceDeviceName, DeviceQueue>();
@@ -143,10 +143,10 @@ export class FenceExecutor {
     // The DC may run an older hb, or have another configuration.
     const refusal = fenceRefusal(this.fencing, order.device, order.target);
     if (refusal !== null) return this.#refuse(task, refusal, now);
-    if (line.waiting.length >= MOST_WAITING) {
+    if (line.waiting.length >= MAX_WAITING) {
       return this.#refuse(
         task,
-        `${MOST_WAITING} calls are already queued for ${order.device}`,
+        `${MAX_WAITING} calls are already queued for ${order.device}`,
         now,
       );
     }

@@ -8,7 +8,7 @@ import {
   type FencingConfig,
   type Instant,
   later,
-  LONGEST_REASON,
+  MAX_REASON,
   type Millis,
   NEVER,
   type NodeName,
@@ -30,7 +30,7 @@ import type { FenceResult, FencerNeed, FencerView } from "./fencer_view.ts";
 
 /** The rest after a failed round. It doubles with each further one. */
 const FIRST_REST: Millis = 2000;
-const LONGEST_REST: Millis = 60_000;
+const MAX_REST: Millis = 60_000;
 /** The rest after a success, until all nodes know of it. A need that remains then is a new one. */
 const REST_AFTER_SUCCESS: Millis = 10_000;
 
@@ -184,7 +184,7 @@ export class TargetFencing {
     }
     const again = this.#rest + this.#delay(fencing);
     this.#restsUntil = later(now, again);
-    this.#rest = Math.min(this.#rest * 2, LONGEST_REST);
+    this.#rest = Math.min(this.#rest * 2, MAX_REST);
     const why = problemOf(round) ?? "";
     if (why === this.#problem) return;
     this.#problem = why;
@@ -252,7 +252,7 @@ export class TargetFencing {
         targetGeneration: begun.generation ?? 0,
         device: device.name,
         action: begun.verifying ? "status" : action,
-        because: clip(this.#need.because, LONGEST_REASON),
+        because: clip(this.#need.because, MAX_REASON),
       },
       device.timeout,
       now,

@@ -19,7 +19,7 @@ import {
   type FencingConfig,
   type Instant,
   later,
-  LONGEST_REASON,
+  MAX_REASON,
   type Millis,
   NEVER,
   type NodeName,
@@ -115,7 +115,7 @@ export class Unfencer {
     const { why, passing } = failed !== undefined
       ? { why: `${failed.device.name} failed: ${failed.problem}`, passing: false }
       : (this.isMissing ? this.#obstacle : null) ?? IN_PROGRESS;
-    return { state: passing ? "pending" : "blocked", why: clip(why, LONGEST_REASON) };
+    return { state: passing ? "pending" : "blocked", why: clip(why, MAX_REASON) };
   }
 
   /** Null if this node does not unfence itself with the device. */

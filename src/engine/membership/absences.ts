@@ -25,7 +25,7 @@
  */
 import { type Instant, later, type Millis, type NodeName, since } from "../../model/mod.ts";
 import type { Membership } from "./membership.ts";
-import { aliveIn, lastWord } from "./peer.ts";
+import { aliveIn, lastHeartbeat } from "./peer.ts";
 
 /** What is known of a node that this one does not hear. */
 export interface Absence {
@@ -104,7 +104,7 @@ export class Absences {
       this.#lives.get(name) ?? 0,
     );
     const told = this.#members.map((member) => {
-      const said = lastWord(this.membership.peer(member));
+      const said = lastHeartbeat(this.membership.peer(member));
       return said === null ? 0 : aliveIn(said, name)?.generation ?? 0;
     });
     const latest = Math.max(known, ...told);
@@ -114,7 +114,7 @@ export class Absences {
 
   /** Whether the member does not hear the node, by its last keepalive. */
   #isDeafTo(member: NodeName, name: NodeName): boolean {
-    const said = lastWord(this.membership.peer(member));
+    const said = lastHeartbeat(this.membership.peer(member));
     return said !== null && said.listening >= this.membership.deadtime &&
       aliveIn(said, name) === undefined;
   }
@@ -139,7 +139,7 @@ export class Absences {
     if (left.kind !== "silent" || left.cause !== "left" || this.#isHeld(name)) return false;
     if (this.#majoritySince !== null && this.#majoritySince <= left.heardAt) return true;
     const saying = this.#members.filter((member) => {
-      const said = lastWord(this.membership.peer(member));
+      const said = lastHeartbeat(this.membership.peer(member));
       return said !== null && said.listening >= this.membership.deadtime &&
         (aliveIn(said, name)?.generation ?? 0) <= left.generation;
     });
@@ -176,7 +176,7 @@ export class Absences {
     const from = later(start, this.#hadArbiter ? 0 : (lease - deadtime) / 2);
     const saying = deaf.filter((member) => {
       const peer = this.membership.peer(member);
-      return peer.kind === "alive" && peer.heardUsAt !== null && peer.heardUsAt >= from;
+      return peer.kind === "alive" && peer.echoedSentAt !== null && peer.echoedSentAt >= from;
     });
     const { here, of } = this.membership.votes(saying, this.#settledAt ?? start);
     return here * 2 >= of;

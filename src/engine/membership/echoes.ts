@@ -7,7 +7,7 @@ import {
   type NodeName,
   since,
 } from "../../model/mod.ts";
-import type { Heard, Received } from "../wire/mod.ts";
+import type { PeerEcho, Received } from "../wire/mod.ts";
 import { aliveIn, type Peer } from "./peer.ts";
 
 type Config = Pick<ClusterConfig, "keepalive" | "deadtime">;
@@ -28,7 +28,7 @@ export function isDirect(peer: Peer, { keepalive, deadtime }: Config, now: Insta
  * The last message heard of each peer. Silent peers are included: a host that was rolled back to a
  * snapshot learns of that so.
  */
-export const heardOf = (peers: Peers, config: Config, now: Instant): readonly Heard[] =>
+export const heardOf = (peers: Peers, config: Config, now: Instant): readonly PeerEcho[] =>
   [...peers].flatMap(([node, peer]) => {
     if (peer.kind === "unseen") return [];
     const { generation, seq } = peer;

@@ -18,11 +18,11 @@
  */
 import { assert } from "../../base/mod.ts";
 import { type Event, type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
-import type { Heard, Keepalive, Received } from "../wire/mod.ts";
+import type { Heartbeat, PeerEcho, Received } from "../wire/mod.ts";
 import { isVouchedFor } from "./echoes.ts";
 import type { Peer } from "./peer.ts";
 import { SentLog } from "./sent_log.ts";
-import { UnverifiedLives } from "./unverified_generations.ts";
+import { UnverifiedGenerations } from "./unverified_generations.ts";
 
 /** The result for a message of a life that is not believed yet. */
 export interface IdentityResult {
@@ -35,7 +35,7 @@ const NOT_YET: IdentityResult = { accepted: false, events: [] };
 
 export class IdentityCheck {
   readonly #sent = new SentLog();
-  readonly #unverified = new UnverifiedLives();
+  readonly #unverified = new UnverifiedGenerations();
   /** When the life of each node was accepted. Its successor must have been answered after that. */
   readonly #acceptedAt = new Map<NodeName, Instant>();
   #isRolledBack = false;
@@ -91,25 +91,25 @@ export class IdentityCheck {
     return { accepted: true, events: [] };
   }
 
-  #isCurrent(from: NodeName, message: Keepalive, longest: Millis, now: Instant): boolean {
+  #isCurrent(from: NodeName, message: Heartbeat, longest: Millis, now: Instant): boolean {
     const answered = this.answeredBy(message);
     const earliest = this.#acceptedAt.get(from) ?? -Infinity;
     return answered !== null && answered >= earliest && this.isFresh(message, longest, now);
   }
 
   /** True if the keepalive echoes a message that this node has sent within `longest`. */
-  isFresh(message: Keepalive, longest: Millis, now: Instant): boolean {
+  isFresh(message: Heartbeat, longest: Millis, now: Instant): boolean {
     const answered = this.answeredBy(message);
     return answered !== null && since(answered, now) <= longest;
   }
 
   /** When this node sent the message that the keepalive echoes; null: none of this life. */
-  answeredBy({ hears }: Keepalive): Instant | null {
+  answeredBy({ hears }: Heartbeat): Instant | null {
     const echo = hears.find((each) => this.#isOwn(each));
     return echo === undefined ? null : this.#sent.sentAt(echo.seq);
   }
 
-  #isOwn({ node, generation }: Heard): boolean {
+  #isOwn({ node, generation }: PeerEcho): boolean {
     return node === this.self && generation === this.generation;
   }
 
@@ -128,7 +128,7 @@ export class IdentityCheck {
    * An echo of a message not sent yet comes from a later state of this host, or from a copy. A recording of
    * any life shows that, too: while this life goes on it cannot have heard what is still to be said.
    */
-  noticeRollback({ hears }: Keepalive): void {
+  noticeRollback({ hears }: Heartbeat): void {
     this.#isRolledBack ||= hears.some((each) =>
       this.#isOwn(each) && (each.twins || each.seq > this.#sent.last)
     );
@@ -144,12 +144,12 @@ export class IdentityCheck {
   }
 
   /** The echoes for lives that are not believed yet. */
-  answers(): readonly Heard[] {
+  answers(): readonly PeerEcho[] {
     return this.#unverified.answers();
   }
 
   /** The lives whose first message is answered at once. */
-  latest(): ReturnType<UnverifiedLives["latest"]> {
+  latest(): ReturnType<UnverifiedGenerations["latest"]> {
     return this.#unverified.latest();
   }
 }

@@ -20,14 +20,14 @@ export interface LeaseTerms {
 export function leaseOf(peer: Peer, { lease, first, none }: LeaseTerms): Instant {
   switch (peer.kind) {
     case "alive":
-      if (peer.heardUsAt !== null) return later(peer.heardUsAt, lease);
+      if (peer.echoedSentAt !== null) return later(peer.echoedSentAt, lease);
       // The saved lease may be without end, because this peer was off then.
       return earliest(first, later(peer.aliveSince, lease));
     case "unseen":
       return peer.dead ? none : first;
     case "silent":
       // A peer that has left takes nothing over before its next life has listened for deadtime.
-      return peer.heardUsAt === null ? none : later(peer.heardUsAt, lease);
+      return peer.echoedSentAt === null ? none : later(peer.echoedSentAt, lease);
   }
 }
 
@@ -35,10 +35,10 @@ export function leaseOf(peer: Peer, { lease, first, none }: LeaseTerms): Instant
 export function mayTakeOver(peer: Peer, { lease, first }: LeaseTerms, now: Instant): boolean {
   if (peer.kind === "unseen") return !isOff(peer) && now > first;
   if (peer.kind !== "alive") return false;
-  const heardUsAt = heardUsSince(peer);
+  const echoedSentAt = heardUsSince(peer);
   // A silent peer may be off. A peer that sends on, and does not hear this node, is deaf to it.
-  const isDeaf = since(heardUsAt, peer.heardAt) > lease * DEAF_PART;
-  return isDeaf && since(heardUsAt, now) > lease;
+  const isDeaf = since(echoedSentAt, peer.heardAt) > lease * DEAF_PART;
+  return isDeaf && since(echoedSentAt, now) > lease;
 }
 
 /** A peer is deaf if it has sent for this part of a lease since it last heard this node. */
@@ -49,8 +49,8 @@ const DEAF_PART = 2 / 3;
  * messages may have been under way since before. A keepalive with `isolated` counts like an echo:
  * both rule out a takeover for one deadtime.
  */
-export const heardUsSince = ({ heardUsAt, graceSince, isolatedAt }: Alive): Instant =>
-  Math.max(heardUsAt ?? 0, graceSince, isolatedAt ?? 0) as Instant;
+export const heardUsSince = ({ echoedSentAt, graceSince, isolatedAt }: Alive): Instant =>
+  Math.max(echoedSentAt ?? 0, graceSince, isolatedAt ?? 0) as Instant;
 
 /** Of two nodes: until when an isolated peer leaves the quorum to this node; null: it does not. */
 export function isolationLease(peer: Peer, lease: Millis): Instant | null {

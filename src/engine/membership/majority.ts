@@ -7,6 +7,7 @@
  *     own votes ──────────────────┘
  */
 import {
+  type AdvertisedQuorumConfig,
   type ClusterConfig,
   earliest,
   type Instant,
@@ -17,8 +18,7 @@ import {
   type Millis,
   NEVER,
   type NodeName,
-  type SaidTerms,
-  type Terms,
+  type QuorumConfig,
   votesBy,
 } from "../../model/mod.ts";
 import {
@@ -32,7 +32,7 @@ import {
 } from "./lease.ts";
 import { lastHeardOf } from "./echoes.ts";
 import type { Isolation } from "./isolation.ts";
-import { isOff, lastWord, type Peer } from "./peer.ts";
+import { isOff, lastHeartbeat, type Peer } from "./peer.ts";
 import { hasQuorum, type Votes, votesOf } from "./quorum.ts";
 import type { QuorumOverride } from "./quorum_override.ts";
 import { WaitForAll } from "./wait_for_all.ts";
@@ -44,10 +44,10 @@ export type MajorityConfig =
      * A majority is needed by each of these terms (Raft: joint consensus). The first ones are in
      * force. Absent: the terms of the configuration.
      */
-    readonly terms?: readonly Terms[];
+    readonly terms?: readonly QuorumConfig[];
   };
 
-interface Count extends Terms {
+interface Count extends QuorumConfig {
   readonly votesOf: ReadonlyMap<string, number>;
   /** Whether the arbiter that this node asks has a vote by these terms. */
   readonly lends: boolean;
@@ -150,7 +150,7 @@ export class Majority {
   }
 
   /** The end of the peer's lease, or of the vote that a proxy casts for it. */
-  #voteEnd(name: NodeName, peer: Peer, terms: Terms): Instant {
+  #voteEnd(name: NodeName, peer: Peer, terms: QuorumConfig): Instant {
     const vote = this.#override.voteOf(name);
     const counts = vote !== undefined && votesFor(this.#peers.get(vote.proxy), terms);
     return latest(this.leaseEnd(name, peer), counts ? vote.until : null);
@@ -200,17 +200,17 @@ export class Majority {
    */
   #noteLoans(): void {
     for (const [name, peer] of this.#peers) {
-      const said = lastWord(peer);
-      if (peer.kind !== "alive" || peer.heardUsAt === null) this.#loans.delete(name);
+      const said = lastHeartbeat(peer);
+      if (peer.kind !== "alive" || peer.echoedSentAt === null) this.#loans.delete(name);
       else if (said !== null && said.lent !== null && this.#asksTheSame(said.terms)) {
-        const until = later(peer.heardUsAt, Math.min(said.lent, this.lease));
+        const until = later(peer.echoedSentAt, Math.min(said.lent, this.lease));
         this.#loans.set(name, { generation: peer.generation, until });
       } else if (this.#loans.get(name)?.generation === peer.generation) this.#loans.delete(name);
     }
   }
 
   /** Whether the peer has the vote of the same arbiter: that of the terms in force. */
-  #asksTheSame(said: SaidTerms | null): boolean {
+  #asksTheSame(said: AdvertisedQuorumConfig | null): boolean {
     const [{ digest }] = this.#terms;
     return said === null || digest === null || said.inForce === digest;
   }
@@ -340,7 +340,7 @@ export class Majority {
     return (counts ? isolationLease(peer, this.lease) : null) ?? GONE_BY;
   }
 
-  mayHold(now: Instant): boolean {
+  hasQuorumLease(now: Instant): boolean {
     return this.#terms.every((terms) => this.#mayHoldBy(terms, now));
   }
 
@@ -386,11 +386,11 @@ export class Majority {
   }
 
   /** Of two nodes the one that is left needs no other vote, unless it waits for all or is isolated. */
-  #isPair(terms: Terms): boolean {
+  #isPair(terms: QuorumConfig): boolean {
     return isPair(terms) && this.waitsFor.length === 0 && !this.#isolation.needsPeer;
   }
 
-  #othersOf({ nodes }: Terms): readonly Peer[] {
+  #othersOf({ nodes }: QuorumConfig): readonly Peer[] {
     return nodes.flatMap(({ name }) => this.#peers.get(name) ?? []);
   }
 
@@ -411,7 +411,7 @@ export class Majority {
     return majorityUntil([own, ...peers, third], votesOf(terms));
   }
 
-  /** The times at which the answer of `mayHold` may change. */
+  /** The times at which the answer of `hasQuorumLease` may change. */
   ends(): readonly Instant[] {
     const ofPeers = [...this.#peers].flatMap(([name, peer]) => [
       this.leaseEnd(name, peer),
@@ -437,7 +437,7 @@ const latest = (one: Instant | null, other: Instant | null): Instant =>
 function countsBy({ terms, nodes, arbiter, deadtime }: MajorityConfig): Counts {
   const asConfigured = { digest: null, nodes, arbiter, deadtime };
   const [first = asConfigured, ...others] = terms ?? [];
-  const countOf = (terms: Terms): Count => ({
+  const countOf = (terms: QuorumConfig): Count => ({
     ...terms,
     votesOf: new Map(terms.nodes.map(({ name, votes }) => [name, votes])),
     lends: terms.arbiter !== null && isSameArbiter(terms.arbiter, arbiter),
@@ -448,8 +448,8 @@ function countsBy({ terms, nodes, arbiter, deadtime }: MajorityConfig): Counts {
 const votesIn = ({ votesOf }: Count, node: string): number => votesOf.get(node) ?? 0;
 
 /** A peer that has sent nothing yet counts by what its last life has granted. */
-const votesFor = (peer: Peer | undefined, terms: Terms): boolean =>
-  votesBy(peer === undefined ? null : lastWord(peer)?.terms ?? null, terms);
+const votesFor = (peer: Peer | undefined, terms: QuorumConfig): boolean =>
+  votesBy(peer === undefined ? null : lastHeartbeat(peer)?.terms ?? null, terms);
 
 /** Whether the first votes are further from a majority than the others. */
 const isLess = (one: Votes, other: Votes): boolean =>

@@ -13,7 +13,7 @@ import {
   type NodeName,
   since,
 } from "../../model/mod.ts";
-import type { Heard, Keepalive, Received } from "../wire/mod.ts";
+import type { Heartbeat, PeerEcho, Received } from "../wire/mod.ts";
 import { IdentityCheck, type IdentityResult } from "./identity_check.ts";
 import { heardOf, isDirect, summaryOf } from "./echoes.ts";
 import { Isolation } from "./isolation.ts";
@@ -25,7 +25,7 @@ import {
   hasLeft,
   hearsItself,
   isOff,
-  lastWord,
+  lastHeartbeat,
   LongestSilences,
   newlyHeard,
   type Peer,
@@ -212,15 +212,15 @@ export class Membership {
   #hearKeepalive(
     { from, seq }: Received,
     heard: Alive,
-    keepalive: Keepalive,
+    keepalive: Heartbeat,
     answered: Instant | null,
     now: Instant,
   ): readonly Event[] {
     if (keepalive.phase === "left") {
-      const { generation, heardUsAt, offset } = heard;
+      const { generation, echoedSentAt, offset } = heard;
       const { report } = keepalive;
       const gone = { kind: "silent", cause: "left", generation, seq, heardAt: now } as const;
-      this.#peers.set(from, { ...gone, heardUsAt, offset, report });
+      this.#peers.set(from, { ...gone, echoedSentAt, offset, report });
       this.links.leave(from);
       return [{ kind: "peerLeft", node: from }];
     }
@@ -229,9 +229,9 @@ export class Membership {
     // The peer has listened for a lease and gives no echo: it has given this node up. By this
     // node's clock that cannot be, so its virtual machine was paused together with its clock.
     const isGivenUp = echo === undefined && keepalive.listening >= this.lease;
-    const heardUsAt = isGivenUp ? null : dated ?? heard.heardUsAt;
+    const echoedSentAt = isGivenUp ? null : dated ?? heard.echoedSentAt;
     const hearsUs = dated !== null && since(dated, now) <= this.lease;
-    const news = { keepalive, keepaliveSeq: seq, heardUsAt, hearsUs };
+    const news = { keepalive, keepaliveSeq: seq, echoedSentAt, hearsUs };
     this.#peers.set(from, { ...heard, ...news });
     this.identity.noticeRollback(keepalive);
     this.#majority.settle();
@@ -405,12 +405,12 @@ export class Membership {
    * Whether resources may run here: this node has leases of a majority, so no other majority can
    * take it for dead. Of two nodes: the other one hears it, is silent, or is isolated.
    */
-  mayHold(now: Instant): boolean {
-    return this.#majority.mayHold(now);
+  hasQuorumLease(now: Instant): boolean {
+    return this.#majority.hasQuorumLease(now);
   }
 
   /**
-   * Until when `mayHold` stays true if nothing more is heard, and by whose leases. The daemon saves
+   * Until when `hasQuorumLease` stays true if nothing more is heard, and by whose leases. The daemon saves
    * it for this node's next life.
    */
   get leaseLeft(): LeaseLeft {
@@ -419,7 +419,7 @@ export class Membership {
   }
 
   /** The echoes in this node's keepalives. */
-  hears(now: Instant): readonly Heard[] {
+  hears(now: Instant): readonly PeerEcho[] {
     return [...heardOf(this.#peers, this.#config, now), ...this.identity.answers()];
   }
 
@@ -441,7 +441,7 @@ export class Membership {
 
   /** Whether the peer reports that it hears this node directly. */
   isHeardDirectlyBy(name: NodeName): boolean {
-    return hearsItself(lastWord(this.peer(name)), this.self);
+    return hearsItself(lastHeartbeat(this.peer(name)), this.self);
   }
 
   /** For how long this node has listened without a break. */

@@ -5,7 +5,7 @@
  *        └──initdead──► dead  └──────── clean shutdown ───────────►┘
  *
  * Each heartbeat echoes the last message that its sender received from each peer. The echo grants
- * that peer a lease, which starts when the peer sent the message (`heardUsAt`). A node without
+ * that peer a lease, which starts when the peer sent the message (`echoedSentAt`). A node without
  * leases from a majority stops its resources (`mayHold`) before other nodes can declare it dead.
  * `Absences` is the DC's side of the same rule. See `docs/safety.md`.
  *
@@ -28,7 +28,7 @@ export {
   type Alive,
   aliveIn,
   hearsItself,
-  lastWord,
+  lastHeartbeat,
   type Peer,
   type Silent,
   type Unseen,

@@ -10,7 +10,7 @@ import {
   RecentWorst,
   since,
 } from "../../model/mod.ts";
-import type { Heard, Keepalive } from "../wire/mod.ts";
+import type { Heartbeat, PeerEcho } from "../wire/mod.ts";
 import type { ClockOffset } from "./message_age.ts";
 
 export type Peer = Unseen | Alive | Silent;
@@ -41,13 +41,13 @@ export interface Alive {
   readonly graceSince: Instant;
   readonly late: boolean;
   /** The latest keepalive of this life; null: none yet. */
-  readonly keepalive: Keepalive | null;
+  readonly keepalive: Heartbeat | null;
   /** The sequence number of that keepalive. An older one that arrives later is ignored. */
   readonly keepaliveSeq: number;
   /** The highest sequence number heard. This node echoes it. */
   readonly seq: number;
   /** When this node sent the message that the peer has last echoed; null: none. */
-  readonly heardUsAt: Instant | null;
+  readonly echoedSentAt: Instant | null;
   /** Whether the echo in its latest keepalive was recent. */
   readonly hearsUs: boolean;
   /** When it sent its last keepalive with `isolated`; null: it has sent none. */
@@ -66,7 +66,7 @@ export interface Silent {
   /** The last version of its report, from its good-bye. */
   readonly report: number | null;
   /** When the peer last heard this node before it left: that lease still counts. Null: none. */
-  readonly heardUsAt: Instant | null;
+  readonly echoedSentAt: Instant | null;
 }
 
 /** True if no heartbeat is awaited from the peer. */
@@ -89,7 +89,11 @@ export function timeOut(
   const silent = since(heardAt, now);
   if (now >= later(heardAt, deadtime)) {
     const gone = { kind: "silent", cause: "silence", generation, seq, heardAt } as const;
-    return [{ ...gone, offset, heardUsAt: null, report: null }, { kind: "peerDead", node, silent }];
+    return [{ ...gone, offset, echoedSentAt: null, report: null }, {
+      kind: "peerDead",
+      node,
+      silent,
+    }];
   }
   if (now < later(heardAt, warntime) || late) return null;
   return [{ ...peer, late: true }, { kind: "peerLate", node, silent }];
@@ -124,7 +128,7 @@ export const newlyHeard = (
   aliveSince: now,
   graceSince,
   seq: 0,
-  heardUsAt: before.kind === "unseen" ? null : before.heardUsAt,
+  echoedSentAt: before.kind === "unseen" ? null : before.echoedSentAt,
   hearsUs: false,
   isolatedAt: null,
 });
@@ -133,15 +137,15 @@ export const silenceOf = (peer: Peer, now: Instant): Millis | null =>
   peer.kind === "unseen" ? null : since(peer.heardAt, now);
 
 /** The last keepalive of a peer that is alive; null: there is none. */
-export const lastWord = (peer: Peer): Keepalive | null =>
+export const lastHeartbeat = (peer: Peer): Heartbeat | null =>
   peer.kind === "alive" ? peer.keepalive : null;
 
 /** The life of `name` that the sender counts as alive; undefined: none. */
-export const aliveIn = ({ hears }: Keepalive, name: NodeName): Heard | undefined =>
+export const aliveIn = ({ hears }: Heartbeat, name: NodeName): PeerEcho | undefined =>
   hears.find(({ node, alive }) => alive && node === name);
 
 /** Whether the sender hears `name` directly, and not only through another node. */
-export const hearsItself = (keepalive: Keepalive | null, name: NodeName): boolean =>
+export const hearsItself = (keepalive: Heartbeat | null, name: NodeName): boolean =>
   keepalive !== null && aliveIn(keepalive, name)?.direct === true;
 
 /** Whether this life has said good-bye. */

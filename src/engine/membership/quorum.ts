@@ -1,5 +1,5 @@
 /** Votes, and when they are a quorum. */
-import type { Terms } from "../../model/mod.ts";
+import type { QuorumConfig } from "../../model/mod.ts";
 
 export interface Votes {
   /** The votes of this node, of its members, and of the arbiter while this node has it. */
@@ -18,7 +18,7 @@ export function hasQuorum({ here, of, survivor }: Votes): boolean {
   return here * 2 > of || survivor;
 }
 
-type Voters = Pick<Terms, "nodes" | "arbiter">;
+type Voters = Pick<QuorumConfig, "nodes" | "arbiter">;
 
 /** All votes: those of the nodes, and one of the arbiter. */
 export const votesOf = ({ nodes, arbiter }: Voters): number =>

@@ -66,11 +66,11 @@ export class QuorumOverride {
       }
     }
     for (const [proxy, peer] of this.peers) {
-      if (peer.kind !== "alive" || !peer.hearsUs || peer.heardUsAt === null) continue;
+      if (peer.kind !== "alive" || !peer.hearsUs || peer.echoedSentAt === null) continue;
       for (const node of peer.keepalive?.proxyFor ?? []) {
         // If the command ran on two nodes concurrently, the first name remains the proxy.
         if (this.self < proxy && this.#votes.get(node)?.until === NEVER) continue;
-        this.#votes.set(node, { proxy, until: later(peer.heardUsAt, lease) });
+        this.#votes.set(node, { proxy, until: later(peer.echoedSentAt, lease) });
       }
     }
   }

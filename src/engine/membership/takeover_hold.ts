@@ -19,7 +19,7 @@ import {
   NEVER,
   type NodeName,
 } from "../../model/mod.ts";
-import type { Keepalive, Received } from "../wire/mod.ts";
+import type { Heartbeat, Received } from "../wire/mod.ts";
 import type { Peer } from "./peer.ts";
 
 /** The keepalives of one unverified generation. */
@@ -99,7 +99,7 @@ const needsHold = (config: ClusterConfig): boolean =>
 
 /** False if the sender has no quorum and cannot gain it alone. */
 function mayRunResources(
-  { phase, isolated, coordinator }: Keepalive,
+  { phase, isolated, coordinator }: Heartbeat,
   { waitForAll }: ClusterConfig,
 ): boolean {
   if (phase === "releasing" || coordinator !== null) return true;

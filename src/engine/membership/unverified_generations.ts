@@ -4,9 +4,9 @@
  * itself.
  */
 import { type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
-import type { Heard } from "../wire/mod.ts";
+import type { PeerEcho } from "../wire/mod.ts";
 
-interface UnverifiedLife {
+interface UnverifiedGeneration {
   readonly generation: number;
   readonly seq: number;
   readonly direct: boolean;
@@ -20,12 +20,12 @@ interface UnverifiedLife {
 /** Lives kept for each name, always with the latest, so that recordings do not replace that. */
 const MOST = 3;
 
-export class UnverifiedLives {
-  readonly #known = new Map<NodeName, readonly UnverifiedLife[]>();
+export class UnverifiedGenerations {
+  readonly #known = new Map<NodeName, readonly UnverifiedGeneration[]>();
 
   note(
     node: NodeName,
-    said: Pick<UnverifiedLife, "generation" | "seq" | "direct">,
+    said: Pick<UnverifiedGeneration, "generation" | "seq" | "direct">,
     now: Instant,
   ): void {
     const known = this.#known.get(node) ?? [];
@@ -65,7 +65,7 @@ export class UnverifiedLives {
   #change(
     node: NodeName,
     generation: number,
-    change: (one: UnverifiedLife) => UnverifiedLife,
+    change: (one: UnverifiedGeneration) => UnverifiedGeneration,
   ): void {
     const known = this.#known.get(node) ?? [];
     this.#known.set(node, known.map((one) => one.generation === generation ? change(one) : one));
@@ -86,14 +86,14 @@ export class UnverifiedLives {
     }
   }
 
-  #keep(node: NodeName, isKept: (one: UnverifiedLife) => boolean): void {
+  #keep(node: NodeName, isKept: (one: UnverifiedGeneration) => boolean): void {
     const kept = (this.#known.get(node) ?? []).filter(isKept);
     if (kept.length > 0) this.#known.set(node, kept);
     else this.#known.delete(node);
   }
 
   /** The echoes for these lives; for each name the latest life first. */
-  answers(): readonly Heard[] {
+  answers(): readonly PeerEcho[] {
     return [...this.#known].flatMap(([node, known]) =>
       known.map(({ generation, seq, direct }) => ({
         node,

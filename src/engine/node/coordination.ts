@@ -16,7 +16,7 @@ import {
 import { Random } from "../../base/mod.ts";
 import {
   type ClusterConfig,
-  type ClusterPicture,
+  type ClusterState,
   type Event,
   type Instant,
   isQuorumBound,
@@ -27,7 +27,7 @@ import {
   since,
 } from "../../model/mod.ts";
 import type { ClusterView } from "../reconfiguration/mod.ts";
-import type { Life } from "../wire/mod.ts";
+import type { NodeGeneration } from "../wire/mod.ts";
 import type { FailoverInput } from "./failover/suppositions.ts";
 import type { NodeParts } from "./node_parts.ts";
 import { seeNodes } from "./node_states.ts";
@@ -61,7 +61,7 @@ export class Coordination {
   }
 
   /** All that plans are made from, as this node has it. */
-  picture(view: ClusterView, now: Instant): ClusterPicture {
+  picture(view: ClusterView, now: Instant): ClusterState {
     return this.#pictureOf(seeNodes(this.parts, view, now), view, now);
   }
 
@@ -75,7 +75,7 @@ export class Coordination {
     };
   }
 
-  #pictureOf(seen: readonly SeenNode[], view: ClusterView, now: Instant): ClusterPicture {
+  #pictureOf(seen: readonly SeenNode[], view: ClusterView, now: Instant): ClusterState {
     const { coordinating } = this.parts.leadership;
     const ordered = (name: NodeName) => coordinating?.underWay(name) ?? new Map();
     const nodes = withOrders(seen, ordered);
@@ -156,7 +156,7 @@ export class Coordination {
       silentFor: (name: NodeName) => leadership.absences.sureFor(name, now),
       sbdOf: (name: NodeName) => safeguards.sbdOf(name),
       watchdogOf: (name: NodeName) => safeguards.watchdogOf(name, config),
-      livesOn: (asker: Life) => leadership.livesOn(asker),
+      livesOn: (asker: NodeGeneration) => leadership.livesOn(asker),
       isHeard: (name: NodeName) => name === self || membership.peer(name).kind === "alive",
       isGone: (name: NodeName) => leadership.isGone(name),
       told: [

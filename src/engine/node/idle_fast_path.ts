@@ -7,7 +7,7 @@
  * Silence, leases and all else that time alone changes have deadlines, and end the rest.
  */
 import { earliest, type Instant, later, type Millis, NEVER } from "../../model/mod.ts";
-import { isEventTransfer, type Keepalive, type Received, saysTheSame } from "../wire/mod.ts";
+import { type Heartbeat, isEventTransfer, type Received, saysTheSame } from "../wire/mod.ts";
 import type { Deadlines } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
 import type { Input } from "./input.ts";
@@ -23,7 +23,7 @@ const SILENCE = ["membership"];
 /** Inputs that may tell nothing new. */
 const MAY_REPEAT: readonly Input["kind"][] = ["wake", "datagram", "agentFinished"];
 
-export class Rest {
+export class IdleFastPath {
   /** When all is to be looked at again; null: this node is not at rest. */
   #lookAt: Instant | null = null;
   /** When a part of the engine is to be woken that does nothing at rest. */
@@ -50,7 +50,7 @@ export class Rest {
   }
 
   /** @param last the sender's last keepalive before this message. */
-  hear(message: Received, last: Keepalive | null): void {
+  hear(message: Received, last: Heartbeat | null): void {
     this.#hasNews ||= !isRepetition(message, last);
     const isPart = message.proven && message.message === null && message.refused === null;
     const isTransfer = message.proven && isEventTransfer(message.message?.kind);
@@ -99,7 +99,7 @@ export class Rest {
   #isWhole(now: Instant): boolean {
     const { leadership, lifecycle, membership } = this.parts;
     return lifecycle.phase === "ready" && leadership.coordinator !== null &&
-      membership.mayHold(now) && membership.areAllMutual;
+      membership.hasQuorumLease(now) && membership.areAllMutual;
   }
 }
 
@@ -111,5 +111,5 @@ const isBeat = (effect: Effect): boolean =>
   (effect.kind === "send" && (effect.says === "beat" || effect.says === "keepalive"));
 
 /** Whether a message says nothing that the sender's last keepalive has not said. */
-const isRepetition = ({ message, first }: Received, last: Keepalive | null): boolean =>
+const isRepetition = ({ message, first }: Received, last: Heartbeat | null): boolean =>
   message === null ? !first : saysTheSame(message, last);

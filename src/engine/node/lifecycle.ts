@@ -22,7 +22,7 @@ import type { Effect } from "./effect.ts";
 import type { LeaseExemption } from "./safeguards/lease_exemption.ts";
 import { leftRunning } from "./resources/left_running.ts";
 import type { ShutdownProgress } from "./shutdown_progress.ts";
-import type { Wishes } from "./requests/runtime_settings.ts";
+import type { RuntimeSettings } from "./requests/runtime_settings.ts";
 
 /** A stop of all resources here, by this node's own decision. */
 interface Releasing {
@@ -51,7 +51,7 @@ export class Lifecycle {
     private readonly membership: Membership,
     private readonly executor: Executor,
     private readonly leadership: Leadership,
-    private readonly wishes: Wishes,
+    private readonly wishes: RuntimeSettings,
     private readonly exemption: LeaseExemption,
     private readonly progress: ShutdownProgress,
   ) {}
@@ -132,7 +132,7 @@ export class Lifecycle {
 
   /** No other node can have taken over this node's resources; or `no_quorum` accepts that. */
   isCountedOn(config: ClusterConfig, now: Instant): boolean {
-    return !isQuorumBound(config) || this.membership.mayHold(now);
+    return !isQuorumBound(config) || this.membership.hasQuorumLease(now);
   }
 
   /** The other nodes will assume that nothing runs here, so a manual start must be found and undone. */

@@ -26,7 +26,7 @@ const SLOWING = 0.25;
 /** How often lateness is told at most. */
 const TOLD_EVERY: Millis = 60_000;
 
-export class Pace {
+export class LoadThrottle {
   readonly #worst = new RecentWorst();
   /** How often the number of agents is halved now. */
   #halves = 0;

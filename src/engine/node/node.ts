@@ -1,9 +1,9 @@
 /** One node of the cluster: every input comes in here, and every effect goes out. */
 import { executorRules } from "../executor/mod.ts";
 import type { Coordinator } from "../coordinator/mod.ts";
-import { lastWord } from "../membership/mod.ts";
+import { lastHeartbeat } from "../membership/mod.ts";
 import {
-  type ClusterPicture,
+  type ClusterState,
   Effects,
   type Event,
   type Instant,
@@ -20,7 +20,7 @@ import {
   ConfigMismatches,
   isFileRequest,
 } from "../reconfiguration/mod.ts";
-import type { Keepalive, Received } from "../wire/mod.ts";
+import type { Heartbeat, Received } from "../wire/mod.ts";
 import { mayClaimAddress } from "./safeguards/address_claim.ts";
 import { CommandQueue } from "./requests/command_queue.ts";
 import { Coordination } from "./coordination.ts";
@@ -29,7 +29,7 @@ import type { Effect } from "./effect.ts";
 import type { FailoverInput } from "./failover/suppositions.ts";
 import { takeHostNews } from "./resources/host_events.ts";
 import type { Input } from "./input.ts";
-import { Instructions } from "./messaging/action_dispatch.ts";
+import { ActionDispatch } from "./messaging/action_dispatch.ts";
 import { type NodeInit, savedInThisBoot } from "./node_init.ts";
 import { makeParts, type NodeParts } from "./node_parts.ts";
 import { storeAttribute } from "./requests/operation_attribute.ts";
@@ -39,7 +39,7 @@ import { excludedResources } from "./readiness/exclusions.ts";
 import type { ReadinessFinding } from "./readiness/findings.ts";
 import { isPlannedMove, whyTargetUnready } from "./readiness/planned_move.ts";
 import { acceptFrom } from "./requests/requests.ts";
-import { Rest } from "./idle_fast_path.ts";
+import { IdleFastPath } from "./idle_fast_path.ts";
 import { hasLeftCleanly, seeNodes } from "./node_states.ts";
 import type { Snapshot } from "./snapshot/snapshot.ts";
 import { StorageAccess } from "./safeguards/storage_access.ts";
@@ -52,10 +52,10 @@ export class Node {
   readonly #parts: NodeParts;
   readonly #commands: CommandQueue;
   readonly #coordination: Coordination;
-  readonly #instructions: Instructions;
+  readonly #instructions: ActionDispatch;
   readonly #mismatches = new ConfigMismatches();
   readonly #deadlines: Deadlines;
-  readonly #rest: Rest;
+  readonly #rest: IdleFastPath;
   readonly #storage: StorageAccess;
   /** When the next step is due. By it a late wake is noticed. */
   #expected: Instant;
@@ -69,8 +69,8 @@ export class Node {
     this.#parts = makeParts(init);
     this.#commands = new CommandQueue(this.#parts, (command, at) => this.#store(command, at));
     this.#coordination = new Coordination(this.#parts);
-    this.#instructions = new Instructions(this.#parts);
-    this.#rest = new Rest(this.#parts);
+    this.#instructions = new ActionDispatch(this.#parts);
+    this.#rest = new IdleFastPath(this.#parts);
     this.#storage = new StorageAccess(this.#parts);
     this.#expected = now;
     const { attributes, change, executor, leadership, lifecycle } = this.#parts;
@@ -91,7 +91,7 @@ export class Node {
       plan: () => leadership.coordinating?.deadline(this.#now) ?? NEVER,
       fencing: () => leadership.coordinating?.fencing.deadline(this.#now) ?? NEVER,
     });
-    this.#tell({ kind: "started", generation }, ...attributes.leftOut, ...wishes.leftOut);
+    this.#emit({ kind: "started", generation }, ...attributes.leftOut, ...wishes.leftOut);
   }
 
   /**
@@ -131,7 +131,7 @@ export class Node {
   }
 
   /** All that plans are made from, as this node has it. */
-  picture(now: Instant): ClusterPicture {
+  picture(now: Instant): ClusterState {
     return this.#coordination.picture(this.#view(now), now);
   }
 
@@ -170,7 +170,7 @@ export class Node {
     const heldUp = pace.note(since(expected, now), config, now);
     if (lifecycle.mute) return;
     const paused = noticePause({ ...this.#parts, config, expected, lastKeepaliveAt }, now);
-    this.#tell(...paused.length > 0 ? paused : heldUp);
+    this.#emit(...paused.length > 0 ? paused : heldUp);
   }
 
   #take(input: Input, now: Instant): void {
@@ -203,15 +203,15 @@ export class Node {
       case "virtualIpAnswered":
         return this.#parts.addressHold.noteReply(input.address);
       case "externalChecks":
-        return this.#tell(...this.#parts.external.update(input.report));
+        return this.#emit(...this.#parts.external.update(input.report));
       case "hostScanned":
-        return this.#tell(...this.#parts.strays.noteScan(input.findings, now));
+        return this.#emit(...this.#parts.strays.noteScan(input.findings, now));
       case "readinessDue":
         return this.#parts.readiness.schedule();
       case "readinessVerified":
         return this.#noteReadiness(input.findings, now);
       case "linkState":
-        return this.#tell(...links.set(input.link, input.state === "up", input.why, now));
+        return this.#emit(...links.set(input.link, input.state === "up", input.why, now));
       case "request":
         wall.note(input.wall, now);
         return void this.#out.push(...this.#commands.submit(input, now));
@@ -225,19 +225,19 @@ export class Node {
       case "fileAnswered":
         return transactions.finishTask(input, now);
       case "configKept":
-        return this.#tell(...change.kept(input, now));
+        return this.#emit(...change.kept(input, now));
       case "agents":
         return change.takeAgents(input.agents);
       case "persisted":
-        return this.#tell(...persistence.note(input, now));
+        return this.#emit(...persistence.note(input, now));
       case "leave":
-        return this.#tell(...lifecycle.leave());
+        return this.#emit(...lifecycle.leave());
     }
   }
 
   #noteReadiness(findings: readonly ReadinessFinding[], now: Instant): void {
     const { self, readiness } = this.#parts;
-    this.#tell(...readiness.finish(findings, () => {
+    this.#emit(...readiness.finish(findings, () => {
       const picture = this.picture(now);
       const attributes = picture.nodes.find(({ name }) => name === self)?.attributes ?? {};
       return excludedResources({ name: self, attributes }, this.#view(now), picture.now);
@@ -247,7 +247,7 @@ export class Node {
   #load(input: Input & { kind: "reconfigure" }, now: Instant): void {
     const { change, transactions } = this.#parts;
     const events = change.load(input, this.#parts, now);
-    this.#tell(...events);
+    this.#emit(...events);
     if (events.every(({ kind }) => kind !== "configRefused")) {
       transactions.noteLoaded(input.text, now);
     }
@@ -263,23 +263,23 @@ export class Node {
       change.noteUnproven(unproven, now);
     } else if (word === null) this.#rest.noteDiscarded();
     else this.#hear(word, link, now);
-    if (membership.identity.isRolledBack) this.#beginNewLife(now);
+    if (membership.identity.isRolledBack) this.#restartAsNewGeneration(now);
   }
 
   #hear(word: Received, link: LinkName, now: Instant): void {
-    this.#rest.hear(word, lastWord(this.#parts.membership.peer(word.from)));
+    this.#rest.hear(word, lastHeartbeat(this.#parts.membership.peer(word.from)));
     const events = this.#parts.membership.hear(word, link, now);
     this.#out.push(...this.#parts.outbox.askAgain(word.from, word.lacks, now));
     if (events === null) return;
-    this.#tell(...this.#coordination.forgetPeers(events));
+    this.#emit(...this.#coordination.forgetPeers(events));
     this.#read(word, now);
   }
 
   /** Another copy of this host speaks, or has spoken, as this life. So this node begins a new one. */
-  #beginNewLife(now: Instant): void {
+  #restartAsNewGeneration(now: Instant): void {
     this.#beginGeneration(null, now);
     this.#parts.entries.discardEndings();
-    this.#tell(
+    this.#emit(
       { kind: "putBack" },
       ...startOver("a snapshot rollback or cloned VM was detected", this.#parts, now),
     );
@@ -310,22 +310,22 @@ export class Node {
         attributes.confirm(message.report);
         this.#parts.executor.notePeerReports(message.report.resources);
         this.#parts.readiness.notePeer(reports.of(from));
-        this.#tell(...this.#parts.strays.notePeer(reports.of(from)));
-        return this.#tell(...wishes.take(from, message.settings, now));
+        this.#emit(...this.#parts.strays.notePeer(reports.of(from)));
+        return this.#emit(...wishes.take(from, message.settings, now));
       case "want":
         return void this.#out.push(...outbox.answer(message, this.#ownState(now), from, now));
       case "fence":
       case "instruct":
         return this.#instructions.obey(received, message, this.#inForce.config, now);
       case "write":
-        return this.#tell(...attributes.take(from, generation, message.attributes, now));
+        return this.#emit(...attributes.take(from, generation, message.attributes, now));
       case "getEvents":
       case "events":
         return void this.#out.push({ kind: "transferReceived", from, message });
     }
   }
 
-  #readKeepalive(from: NodeName, generation: number, keepalive: Keepalive, now: Instant): void {
+  #readKeepalive(from: NodeName, generation: number, keepalive: Heartbeat, now: Instant): void {
     const { change, leadership, outbox, reports } = this.#parts;
     const { highest, report, phase } = keepalive;
     leadership.highest = Math.max(leadership.highest, highest);
@@ -334,7 +334,7 @@ export class Node {
     // The report brings the records of a transaction that may explain the difference.
     const isExpected = likeness === "other" &&
       (isMissed || this.#parts.transactions.isInstalling(from));
-    if (!isExpected) this.#tell(...this.#mismatches.note(from, likeness));
+    if (!isExpected) this.#emit(...this.#mismatches.note(from, likeness));
     if (!isMissed || phase === "left") return;
     this.#out.push(...outbox.missReport(from, this.#inForce.config.keepalive, now));
   }
@@ -354,7 +354,7 @@ export class Node {
     const accepted = acceptFrom(by, request, view, wall);
     if (!accepted.ok) return accepted.problem;
     const { settings, events } = accepted.value;
-    const after = (): ClusterPicture =>
+    const after = (): ClusterState =>
       this.#coordination.picture({ ...this.#view(now), settings }, now);
     const unready = isPlannedMove(request)
       ? whyTargetUnready(request, view, this.picture(now), after)
@@ -388,7 +388,7 @@ export class Node {
     this.#parts.attributes.dampen(this.#inForce.config.nodes, now);
     this.#runResources(now);
     this.#out.push(...this.#parts.readiness.settle(this.#inForce.config, now));
-    this.#tell(...this.#parts.strays.settle());
+    this.#emit(...this.#parts.strays.settle());
     // Last, so that peers and the next daemon see the result of the whole step.
     this.#speak(now);
     this.#save(now);
@@ -398,8 +398,8 @@ export class Node {
   #updateConfiguration(now: Instant): void {
     const { change, safeguards, transactions } = this.#parts;
     safeguards.tick(now);
-    if (transactions.overridesQuorum) this.#tell(...change.overrideQuorum());
-    this.#tell(...change.settle(this.#parts, now));
+    if (transactions.overridesQuorum) this.#emit(...change.overrideQuorum());
+    this.#emit(...change.settle(this.#parts, now));
     if (change.hasChanged()) this.#configure(now);
     this.#out.push(...change.drain());
   }
@@ -412,7 +412,7 @@ export class Node {
       // This node may have missed the final heartbeat of a peer whose shutdown is on record.
       const hasLeft = event.kind === "peerDead" &&
         entries.endingOf(event.node, this.#inForce.config, now) === "left";
-      this.#tell(hasLeft ? { kind: "peerLeft", node: event.node } : event);
+      this.#emit(hasLeft ? { kind: "peerLeft", node: event.node } : event);
     }
     membership.assumeOff([
       ...leadership.confirmedOff(wishes.settings),
@@ -433,24 +433,24 @@ export class Node {
   #checkStorageAccess(now: Instant): void {
     const { leadership, lifecycle, safeguards } = this.#parts;
     if (this.#storage.detectFencing(this.#generation, now)) {
-      this.#tell(...leadership.stepDown(now));
+      this.#emit(...leadership.stepDown(now));
       this.#beginGeneration(this.#generation, now);
       // The node that fenced this one may be one that it considers off.
       this.#parts.entries.discardEndings();
     }
-    if (safeguards.unfencer.isMissing) this.#tell(...lifecycle.stopBeforeUnfencing(now));
+    if (safeguards.unfencer.isMissing) this.#emit(...lifecycle.stopBeforeUnfencing(now));
   }
 
   /** The lifecycle precedes the election, because a node that stops all resources must not be DC. */
   #updateRole(now: Instant): void {
     const { leadership, lifecycle, links, membership } = this.#parts;
     const { config, units } = this.#inForce;
-    this.#tell(...lifecycle.settle(config, units, now));
+    this.#emit(...lifecycle.settle(config, units, now));
     this.#out.push(...lifecycle.drain());
     leadership.lacksRevision = this.#parts.transactions.staysBehind(now);
-    this.#tell(...leadership.settle(lifecycle.phase, config, now));
+    this.#emit(...leadership.settle(lifecycle.phase, config, now));
     this.#instructions.settle(config, now);
-    if (!membership.mayHold(now)) links.noteUnheard(now);
+    if (!membership.hasQuorumLease(now)) links.noteUnheard(now);
   }
 
   /** After the role, because a transaction needs the current quorum. */
@@ -463,7 +463,7 @@ export class Node {
   #updateEntries(now: Instant): void {
     const { entries, persistence, rejoining } = this.#parts;
     const { config, added, isJoint } = this.#inForce;
-    this.#tell(...entries.settle({
+    this.#emit(...entries.settle({
       config,
       added: isJoint ? added : [],
       hasLeftCleanly: (name) => hasLeftCleanly(name, this.#parts),
@@ -512,7 +512,7 @@ export class Node {
     exemption.revoke((peer) => entries.endingOf(peer, this.#inForce.config, now) === "off");
     const work = this.#coordination.coordinate(this.#view(now), now);
     if (work === null) return;
-    this.#tell(...work.events);
+    this.#emit(...work.events);
     this.#adoptSettings(work.settings);
     safeguards.note(work.ended, now);
     this.#out.push(...this.#instructions.give(work.begun, now));
@@ -555,7 +555,7 @@ export class Node {
     if (lifecycle.mute) return outbox.skip(keepalive, now);
     const ownState = this.#ownState(now);
     this.#out.push(...outbox.speak(ownState, attributes, keepalive, now));
-    this.#tell(...outbox.tooLong(self, now));
+    this.#emit(...outbox.tooLong(self, now));
     if (lifecycle.phase !== "left") return;
     // The good-bye is sent three times, for nobody can ask this node again.
     this.#out.push(...outbox.repeat(ownState, 2, now));
@@ -593,10 +593,10 @@ export class Node {
   }
 
   #adoptSettings(settings: Settings, why: readonly Event[] = []): void {
-    this.#tell(...this.#parts.wishes.adopt(settings), ...why);
+    this.#emit(...this.#parts.wishes.adopt(settings), ...why);
   }
 
-  #tell(...events: readonly Event[]): void {
+  #emit(...events: readonly Event[]): void {
     this.#out.tell(...events);
   }
 }

@@ -158,7 +158,7 @@ export class NodeEntries {
       if (!names.includes(node)) this.#set(node, undefined);
     }
     // A node that fences without a majority must trust its confirmations, or it would never finish.
-    const hasLease = config.noQuorum === "ignore" || membership.mayHold(now);
+    const hasLease = config.noQuorum === "ignore" || membership.hasQuorumLease(now);
     const members = leadership.members.flatMap((name) =>
       reports.currentOf(name, membership.peer(name)) ?? []
     );

@@ -11,20 +11,20 @@ import { ExternalResults } from "./resources/external_results.ts";
 import { Inbox } from "./messaging/inbox.ts";
 import { LeaseExemption } from "./safeguards/lease_exemption.ts";
 import { Lifecycle } from "./lifecycle.ts";
-import { Lifetimes } from "./requests/setting_expiry.ts";
+import { SettingExpiry } from "./requests/setting_expiry.ts";
 import { ManualControl } from "./resources/manual_control.ts";
 import { type NodeInit, savedInThisBoot } from "./node_init.ts";
 import { NodeEntries } from "./node_entries.ts";
 import { Outbox } from "./messaging/outbox.ts";
 import { OwnLinks } from "./messaging/own_links.ts";
-import { Pace } from "./load_throttle.ts";
+import { LoadThrottle } from "./load_throttle.ts";
 import { Persistence } from "./persistence.ts";
 import { Readiness } from "./readiness/readiness.ts";
 import { Rejoining } from "./resources/rejoining.ts";
 import { Safeguards } from "./safeguards/safeguards.ts";
 import { ShutdownProgress } from "./shutdown_progress.ts";
 import { Strays } from "./resources/strays.ts";
-import { Wishes } from "./requests/runtime_settings.ts";
+import { RuntimeSettings } from "./requests/runtime_settings.ts";
 
 export type NodeParts = Readonly<ReturnType<typeof makeParts>>;
 
@@ -46,7 +46,7 @@ export function makeParts(init: NodeInit) {
   const reports = new Reports();
   const epoch = saved?.epoch ?? 0;
   const leadership = new Leadership(self, generation, epoch, membership, reports, random.fork());
-  const wishes = new Wishes(self, saved?.settings ?? {}, saved?.cleaned ?? {}, now);
+  const wishes = new RuntimeSettings(self, saved?.settings ?? {}, saved?.cleaned ?? {}, now);
   const exemption = new LeaseExemption(self, membership, reports, executor, wishes, {
     unacknowledged: saved?.unacknowledged ?? null,
     shutDownCleanly: lease === null,
@@ -68,13 +68,13 @@ export function makeParts(init: NodeInit) {
     external: new ExternalResults(self),
     inbox: new Inbox(self, codec, membership),
     leadership,
-    lifetimes: new Lifetimes(self, wishes, leadership, wall),
+    lifetimes: new SettingExpiry(self, wishes, leadership, wall),
     lifecycle: new Lifecycle(membership, executor, leadership, wishes, exemption, shutdown),
     links: new OwnLinks(self, config.links),
     manualControl: new ManualControl(self, executor, reports, wishes),
     membership,
     outbox: new Outbox(codec, membership, executor, init),
-    pace: new Pace(init.processors),
+    pace: new LoadThrottle(init.processors),
     persistence: new Persistence(boot, saved?.nodes ?? {}),
     readiness: new Readiness(self, generation, membership, reports, executor),
     rejoining: new Rejoining(watched),

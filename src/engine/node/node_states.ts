@@ -27,7 +27,7 @@ import {
 } from "../../model/mod.ts";
 import type { ClusterView } from "../reconfiguration/mod.ts";
 import { exemptionOf, isInMaintenance, isStandby, nodeFacts } from "../settings/mod.ts";
-import type { Keepalive, SenderPhase } from "../wire/mod.ts";
+import type { Heartbeat, SenderPhase } from "../wire/mod.ts";
 import type { NodeParts } from "./node_parts.ts";
 
 /** This node's parts, and all else that is known at the moment. */
@@ -232,7 +232,7 @@ const isInThisEpoch = (
 /** The node is a member that follows the same coordinator. */
 const isFollower = (
   name: NodeName,
-  keepalive: Keepalive,
+  keepalive: Heartbeat,
   { self, leadership: { coordinating, members }, membership }: Sources,
 ): boolean =>
   coordinating === null

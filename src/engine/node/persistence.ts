@@ -6,7 +6,7 @@ import {
   type Instant,
   later,
   type LeaseLeft,
-  LONGEST_REASON,
+  MAX_REASON,
   type Millis,
   NEVER,
   type NodeName,
@@ -83,7 +83,7 @@ export class Persistence {
     const value = keys.length === 0 && returns.length === 0 ? undefined : {
       ...saved !== null && { settings: keys },
       returns,
-      problem: problem && clip(problem, LONGEST_REASON),
+      problem: problem && clip(problem, MAX_REASON),
     };
     this.#unsaved = { of, value };
     return value;
@@ -104,7 +104,7 @@ export class Persistence {
     if (problem === null) [this.savedSettings, this.savedEntries] = [settings, nodes];
     else if (!keepsEntries) this.savedEntries = {};
     const before = this.problem;
-    this.problem = problem && clip(problem, LONGEST_REASON);
+    this.problem = problem && clip(problem, MAX_REASON);
     if (problem !== null && before === null) return [{ kind: "stateNotSaved", problem }];
     return problem === null && before !== null ? [{ kind: "stateSaved" }] : [];
   }

@@ -5,8 +5,8 @@ import {
   byName,
   fenceAttempt,
   GENERATION,
-  MOST_SAVED_EPOCH,
-  MOST_SAVED_STAMP,
+  MAX_SAVED_EPOCH,
+  MAX_SAVED_STAMP,
   named,
   NODE_ENTRY,
   type NodeName,
@@ -18,7 +18,7 @@ import {
 } from "../../model/mod.ts";
 import { SAVED_REVISION } from "../reconfiguration/mod.ts";
 
-const stamp = upTo(MOST_SAVED_STAMP);
+const stamp = upTo(MAX_SAVED_STAMP);
 
 export const SAVED_STATE = v.object({
   /** The calls of fence devices that this node has made. */
@@ -32,7 +32,7 @@ export const SAVED_STATE = v.object({
   /** The life that has saved it. */
   generation: v.optional(GENERATION, 0),
   /** The highest epoch counter seen. */
-  epoch: upTo(MOST_SAVED_EPOCH),
+  epoch: upTo(MAX_SAVED_EPOCH),
   settings: byName(setting(v.string(), v.string(), stamp)),
   /**
    * Settings that each node carries out once, and this one has: by key their counters. At first these

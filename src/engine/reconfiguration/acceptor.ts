@@ -1,5 +1,5 @@
 /** This node's votes (Paxos: acceptor). It votes only on the highest ballot that it has received. */
-import { clip, type Instant, LONGEST_REASON, type Settings } from "../../model/mod.ts";
+import { clip, type Instant, MAX_REASON, type Settings } from "../../model/mod.ts";
 import { judgeTrials, planTrials, trialProblem, type TrialReport } from "./check_trials.ts";
 import type { FileTasks } from "./file_tasks.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
@@ -51,7 +51,7 @@ export class Acceptor {
     if (proposal === null || ballot === null) return this.#discard();
     const { entry } = proposal;
     const vote = (state: Vote["state"], problem = "") => {
-      const why = clip(problem, LONGEST_REASON);
+      const why = clip(problem, MAX_REASON);
       const trials = entry === null ? undefined : this.#checked?.trials;
       this.replica.publish(voteOf(self), { ballot: ballotName(ballot), state, why, trials }, now);
     };

@@ -7,9 +7,9 @@ import {
   type Millis,
   NO_MAJORITY,
   type NodeName,
+  type QuorumConfig,
   type ResourceId,
   type Settings,
-  type Terms,
   type Unit,
   unitsOf,
 } from "../../model/mod.ts";
@@ -58,7 +58,7 @@ export function inForce(init: ActiveConfigInit): ActiveConfig {
   const order = config.nodes.map(({ name }) => name);
   const added = next?.nodes.filter(({ name }) => !order.includes(name)) ?? [];
   const nodes = [...config.nodes, ...added];
-  const termsOf = (of: ClusterConfig): Terms => ({ ...of, digest: digestOfTerms(of) });
+  const termsOf = (of: ClusterConfig): QuorumConfig => ({ ...of, digest: digestOfTerms(of) });
   return {
     config: working,
     units: unitsOf(config),

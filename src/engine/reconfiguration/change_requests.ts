@@ -1,6 +1,6 @@
 /** Turns administrators' requests on this node into rounds, and keeps their outcomes for the status. */
-import { hashOfText, LONGEST_FILE, parseConfig, problemOf } from "../../config/mod.ts";
-import { clip, type ClusterConfig, type Instant, LONGEST_NAME } from "../../model/mod.ts";
+import { hashOfText, MAX_FILE, parseConfig, problemOf } from "../../config/mod.ts";
+import { clip, type ClusterConfig, type Instant, MAX_NAME } from "../../model/mod.ts";
 import type { Installer } from "./installer.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
 import { draftEntry, type NewContent } from "./new_entry.ts";
@@ -91,8 +91,8 @@ export class ChangeRequests {
 
   #problemOf({ text, force, withoutQuorum }: ChangeRequest): string | null {
     const { change, leadership } = this.replica.parts;
-    if (text.length > LONGEST_FILE) {
-      return `the file has ${text.length} characters; the limit is ${LONGEST_FILE}`;
+    if (text.length > MAX_FILE) {
+      return `the file has ${text.length} characters; the limit is ${MAX_FILE}`;
     }
     const { config } = parseConfig(text, "the file");
     if (config === null) return "the file has errors; run: hb check";
@@ -141,10 +141,10 @@ export class ChangeRequests {
       number: this.loaded.nextNumber,
       digest: publicDigest(text, change.keys),
       parent: parent.digest,
-      who: who === "" ? null : clip(who, LONGEST_NAME),
+      who: who === "" ? null : clip(who, MAX_NAME),
       node: self,
       when: Math.round(wall.at(now)),
-      what: clip(what, LONGEST_NAME),
+      what: clip(what, MAX_NAME),
     };
   }
 

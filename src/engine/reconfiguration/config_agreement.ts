@@ -4,11 +4,12 @@ import {
   aliveIn,
   hasQuorum,
   isPair,
-  lastWord,
+  lastHeartbeat,
   type Membership,
   votesOf,
 } from "../membership/mod.ts";
 import {
+  type AdvertisedQuorumConfig,
   type ClusterConfig,
   type Event,
   type Instant,
@@ -17,7 +18,6 @@ import {
   type Millis,
   type NodeConfig,
   type NodeName,
-  type SaidTerms,
 } from "../../model/mod.ts";
 import type { SaidKeys } from "./key_rotation.ts";
 
@@ -38,7 +38,7 @@ interface Agreement extends ChangeView {
   readonly inForce: ClusterConfig;
   readonly next: ClusterConfig;
   /** Whether a node that says this has come as far as this stage needs. */
-  readonly agrees: (said: SaidTerms) => boolean;
+  readonly agrees: (said: AdvertisedQuorumConfig) => boolean;
 }
 
 /** All obstacles, by the coordinator's knowledge. Other nodes know only whether there is a coordinator. */
@@ -137,7 +137,7 @@ function hasMajority({ self, inForce, next, membership }: Agreement, now: Instan
  */
 function grantsLeases(added: NodeName, membership: Membership): boolean {
   const receives = (receiver: NodeName, sender: NodeName): boolean => {
-    const heartbeat = lastWord(membership.peer(receiver));
+    const heartbeat = lastHeartbeat(membership.peer(receiver));
     return heartbeat !== null && aliveIn(heartbeat, sender) !== undefined;
   };
   const others = membership.names.filter((name) => name !== added && membership.mutual(name));
@@ -162,13 +162,13 @@ function mayDivide({ self, inForce, next, membership }: Agreement): boolean {
 }
 
 /** The terms of all nodes that are heard. */
-export const saidBy = (membership: Membership): readonly SaidTerms[] =>
-  membership.names.flatMap((name) => lastWord(membership.peer(name))?.terms ?? []);
+export const saidBy = (membership: Membership): readonly AdvertisedQuorumConfig[] =>
+  membership.names.flatMap((name) => lastHeartbeat(membership.peer(name))?.terms ?? []);
 
 /** The keys of all nodes that are heard. */
 export const keysSaidBy = (membership: Membership): SaidKeys =>
   membership.names.flatMap((name) => {
-    const said = lastWord(membership.peer(name));
+    const said = lastHeartbeat(membership.peer(name));
     return said === null ? [] : [[name, said.keys] as const];
   });
 

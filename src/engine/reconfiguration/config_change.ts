@@ -20,6 +20,7 @@ import type { Agents } from "../executor/mod.ts";
 import { changesOf, digestOfTerms, Digests, problemOf } from "../../config/mod.ts";
 import { assert } from "../../base/mod.ts";
 import {
+  type AdvertisedQuorumConfig,
   type ClusterConfig,
   type Event,
   type Instant,
@@ -28,12 +29,11 @@ import {
   type Millis,
   NEVER,
   type NodeName,
-  type SaidTerms,
   sameDigest,
   since,
   votesBy,
 } from "../../model/mod.ts";
-import type { Keepalive, Received } from "../wire/mod.ts";
+import type { Heartbeat, Received } from "../wire/mod.ts";
 import { type ActiveConfig, inForce } from "./active_config.ts";
 import {
   type Awaited,
@@ -140,11 +140,11 @@ export class ConfigChange {
   }
 
   /** The part of this node's keepalives that is about configuration and keys. */
-  get toTell(): Pick<Keepalive, "terms" | "keys"> {
+  get toTell(): Pick<Heartbeat, "terms" | "keys"> {
     return { terms: this.#terms, keys: this.#keys.said };
   }
 
-  get #terms(): SaidTerms {
+  get #terms(): AdvertisedQuorumConfig {
     return {
       inForce: digestOf(this.#loaded),
       number: this.#number,
@@ -171,7 +171,7 @@ export class ConfigChange {
   }
 
   /** How the sender's configuration compares with this node's. Both may be on the way to the same one. */
-  likenessOf({ terms, configDigest }: Pick<Keepalive, "terms" | "configDigest">): Likeness {
+  likenessOf({ terms, configDigest }: Pick<Heartbeat, "terms" | "configDigest">): Likeness {
     if (terms !== null && (this.#isNext(terms.inForce) || this.#isInForceSoon(terms))) {
       return "same";
     }
@@ -292,7 +292,7 @@ export class ConfigChange {
    * Whether every other node already uses the next configuration. After a two-node partition with
    * changes on both sides, the numbers do not show that.
    */
-  #isLastToChange(said: readonly SaidTerms[], { membership }: ChangeView): boolean {
+  #isLastToChange(said: readonly AdvertisedQuorumConfig[], { membership }: ChangeView): boolean {
     return said.length > 0 && said.length === membership.names.length &&
       said.every(({ inForce, number, next }) =>
         number > 0 && next === null && this.#isNext(inForce)
@@ -300,7 +300,7 @@ export class ConfigChange {
   }
 
   /** The others have taken a configuration that this node has read too, so it takes it as well. */
-  #catchUp({ inForce }: SaidTerms): readonly Event[] {
+  #catchUp({ inForce }: AdvertisedQuorumConfig): readonly Event[] {
     if (this.#isNext(inForce)) return this.#commit();
     const isAfter = this.#after !== null && inForce === digestOf(this.#after);
     const taken = isAfter ? this.#after : this.#former;
@@ -309,7 +309,11 @@ export class ConfigChange {
     return this.#commit();
   }
 
-  #compare(said: readonly SaidTerms[], { leadership }: ChangeView, now: Instant): void {
+  #compare(
+    said: readonly AdvertisedQuorumConfig[],
+    { leadership }: ChangeView,
+    now: Instant,
+  ): void {
     const alike = said.filter(({ inForce }) => this.#isInForce(inForce));
     const first = leadership.coordinating !== null && leadership.quorum.held ? 1 : 0;
     const number = Math.max(this.#number, first, ...alike.map((one) => one.number));
@@ -407,7 +411,7 @@ export class ConfigChange {
     });
   }
 
-  #agrees({ inForce, number, next, joint }: SaidTerms): boolean {
+  #agrees({ inForce, number, next, joint }: AdvertisedQuorumConfig): boolean {
     if (this.#isNext(inForce)) return true;
     // The node was away, and no majority counts by its old terms any more. So it need not be joint.
     if (number < this.#number && !this.#isInForce(inForce)) return this.#isNext(next);
@@ -418,7 +422,7 @@ export class ConfigChange {
     return digest === digestOf(this.#loaded);
   }
 
-  #isInForceSoon({ inForce, next }: SaidTerms): boolean {
+  #isInForceSoon({ inForce, next }: AdvertisedQuorumConfig): boolean {
     return !this.#isInForce(inForce) && next !== null && this.#isInForce(next);
   }
 

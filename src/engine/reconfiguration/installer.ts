@@ -1,6 +1,6 @@
 /** Installs the committed revision on this node, but only over a file that it is known to follow. */
 import { hashOfText } from "../../config/mod.ts";
-import { clip, type Instant, later, LONGEST_REASON, type Millis } from "../../model/mod.ts";
+import { clip, type Instant, later, MAX_REASON, type Millis } from "../../model/mod.ts";
 import type { FileTasks } from "./file_tasks.ts";
 import type { LoadedRevision, SavedRevision } from "./loaded_revision.ts";
 import { COMMITTED, type Content, type Entry, installOf, openContent } from "./records.ts";
@@ -98,7 +98,7 @@ export class Installer {
   }
 
   #fail({ id, revision: { number } }: Entry, problem: string, now: Instant): void {
-    const why = clip(problem, LONGEST_REASON);
+    const why = clip(problem, MAX_REASON);
     if (this.#failure?.id !== id || this.#failure.why !== why) {
       this.replica.out.tell({ kind: "revisionNotInstalled", number, why });
     }

@@ -27,4 +27,4 @@ export {
   Transactions,
 } from "./transactions.ts";
 export { describeTwoNodePeer } from "./two_node_peer.ts";
-export { type GivenFileView } from "./two_step_requests.ts";
+export { type DistributedFileView } from "./two_step_requests.ts";

@@ -1,6 +1,6 @@
 /** Encrypts the committed entry again after its key is retired, so that a new node can read it. */
 import { openText } from "../../config/mod.ts";
-import { LONGEST_NAME } from "../../model/mod.ts";
+import { MAX_NAME } from "../../model/mod.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
 import { COMMITTED, type Content, type Entry, sealContent, stampOf } from "./records.ts";
 import type { Replica } from "./replica.ts";
@@ -14,7 +14,7 @@ export class Reencryption {
   settle(): void {
     const { settings, parts: { change } } = this.replica;
     const [entry, stamp] = [COMMITTED.read(settings), COMMITTED.stamp(settings)];
-    if (entry === null || stamp === null || stamp.by.length >= LONGEST_NAME) return;
+    if (entry === null || stamp === null || stamp.by.length >= MAX_NAME) return;
     const state = `${entry.id} ${change.toTell.keys}`;
     if (state === this.#checked) return;
     this.#checked = state;

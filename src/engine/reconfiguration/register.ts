@@ -3,7 +3,7 @@
  * follows the protocol and not the time of the write. A long value is split into several settings.
  */
 import * as v from "valibot";
-import { LONGEST_TEXT, mergeSettings, type Settings, type Stamp } from "../../model/mod.ts";
+import { MAX_TEXT, mergeSettings, type Settings, type Stamp } from "../../model/mod.ts";
 
 export class Register<Value> {
   /** Parsed values by their first setting, which changes with every write. */
@@ -30,8 +30,8 @@ export class Register<Value> {
   write(settings: Settings, value: Value | null, stamp: Stamp): Settings {
     const json = value === null ? "" : JSON.stringify(value);
     const entries: Record<string, Settings[string]> = {};
-    for (let at = 0; at * LONGEST_TEXT < json.length || this.#key(at) in settings; at++) {
-      const piece = json.slice(at * LONGEST_TEXT, (at + 1) * LONGEST_TEXT);
+    for (let at = 0; at * MAX_TEXT < json.length || this.#key(at) in settings; at++) {
+      const piece = json.slice(at * MAX_TEXT, (at + 1) * MAX_TEXT);
       entries[this.#key(at)] = { value: piece === "" ? null : piece, stamp };
     }
     return mergeSettings(settings, entries);

@@ -1,11 +1,11 @@
 /** This node's copy of the transaction records, and the cluster state that all roles read. */
 import type { Leadership } from "../coordinator/mod.ts";
-import { lastWord, type Membership } from "../membership/mod.ts";
+import { lastHeartbeat, type Membership } from "../membership/mod.ts";
 import {
   Effects,
   type Event,
   type Instant,
-  MOST_STAMP,
+  MAX_STAMP,
   type NodeName,
   nodesLacking,
   type Settings,
@@ -64,7 +64,7 @@ export class Replica {
   onlinePeersLacking(feature: Parameters<typeof nodesLacking>[0]): readonly NodeName[] {
     const peers = this.onlinePeers.map((name) => ({
       name,
-      hb: lastWord(this.parts.membership.peer(name))?.release ?? null,
+      hb: lastHeartbeat(this.parts.membership.peer(name))?.release ?? null,
     }));
     return nodesLacking(feature, peers);
   }
@@ -79,7 +79,7 @@ export class Replica {
   nextStamp(register: Register<unknown>, now: Instant): Stamp {
     const { self, generation, wall } = this.parts;
     const above = (register.stamp(this.settings)?.counter ?? 0) + 1;
-    const counter = Math.min(MOST_STAMP, Math.max(above, Math.floor(wall.at(now) / 1000)));
+    const counter = Math.min(MAX_STAMP, Math.max(above, Math.floor(wall.at(now) / 1000)));
     return stampOf(counter, `${self} ${generation}`);
   }
 

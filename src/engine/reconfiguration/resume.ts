@@ -5,7 +5,7 @@ import type { ClusterConfig } from "../../model/mod.ts";
 export interface ResumedConfig {
   /** The configuration in force in the last life; without a last life, the file's. */
   readonly config: ClusterConfig;
-  /** The number of its terms; see `SaidTerms`. */
+  /** The number of its terms; see `AdvertisedQuorumConfig`. */
   readonly number: number;
   /** The next configuration, as `resumeConfig` finds it; null: there is none. */
   readonly next: {
@@ -20,7 +20,7 @@ export interface ResumedConfig {
 /** The configuration as the last `config` effect had it written. */
 export interface KeptConfig {
   readonly inForce: ClusterConfig;
-  /** The number of its terms; see `SaidTerms`. */
+  /** The number of its terms; see `AdvertisedQuorumConfig`. */
   readonly number: number;
   /** A majority is needed by each of both; null: there is no next one. */
   readonly next: ClusterConfig | null;

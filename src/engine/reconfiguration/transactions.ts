@@ -29,7 +29,7 @@ import { Reencryption } from "./reencryption.ts";
 import { ReloadCommit } from "./reload_commit.ts";
 import { Replica, type ReplicaParts, type TransactionEffect } from "./replica.ts";
 import { TwoNodePeer } from "./two_node_peer.ts";
-import { type GivenFileView, TwoStepRequests } from "./two_step_requests.ts";
+import { type DistributedFileView, TwoStepRequests } from "./two_step_requests.ts";
 
 export type FileRequest =
   | { readonly kind: "changeConfig" } & ChangeRequest
@@ -179,7 +179,7 @@ export class Transactions {
     return this.#replica.out.drain();
   }
 
-  given(now: Instant): GivenFileView | null {
+  given(now: Instant): DistributedFileView | null {
     return this.#twoStep.view(now);
   }
 

@@ -5,7 +5,7 @@
  * two nodes has quorum alone, so the new guarantees hold only after that peer has activated the change.
  */
 import * as v from "valibot";
-import { lastWord } from "../membership/mod.ts";
+import { lastHeartbeat } from "../membership/mod.ts";
 import { type Instant, isPair, named, type NodeName } from "../../model/mod.ts";
 import { Register } from "./register.ts";
 import type { Replica } from "./replica.ts";
@@ -41,7 +41,7 @@ export class TwoNodePeer {
     const { outdated } = this;
     if (outdated === null) return;
     const { membership, change } = replica.parts;
-    const active = lastWord(membership.peer(outdated))?.terms?.inForce;
+    const active = lastHeartbeat(membership.peer(outdated))?.terms?.inForce;
     if (active === change.toTell.terms?.inForce) replica.publish(TWO_NODE_PEER, null, now);
   }
 

@@ -9,7 +9,7 @@ import { CONCURRENT } from "./proposer.ts";
 import { COMMITTED, committedId, installOf } from "./records.ts";
 import type { Replica } from "./replica.ts";
 
-export interface GivenFileView {
+export interface DistributedFileView {
   readonly digest: string;
   /** can: the node has validated the file. has: it has installed it. */
   readonly verdicts: readonly {
@@ -56,7 +56,7 @@ export class TwoStepRequests {
     return this.requests.outcomes.get(REQUEST.id)?.state === "conflict" ? CONCURRENT : null;
   }
 
-  view(now: Instant): GivenFileView | null {
+  view(now: Instant): DistributedFileView | null {
     const { settings, onlinePeers, parts: { self } } = this.replica;
     const outcome = this.requests.outcomes.get(REQUEST.id);
     if (!outcome?.entry || outcome.state === "committed") return this.#viewCommitted();
@@ -71,11 +71,11 @@ export class TwoStepRequests {
     return { digest, verdicts };
   }
 
-  #viewCommitted(): GivenFileView | null {
+  #viewCommitted(): DistributedFileView | null {
     const { settings, parts: { change } } = this.replica;
     const head = COMMITTED.read(settings);
     if (head === null) return null;
-    const verdicts = change.inForce.order.flatMap((node): GivenFileView["verdicts"] => {
+    const verdicts = change.inForce.order.flatMap((node): DistributedFileView["verdicts"] => {
       const install = installOf(node).read(settings);
       if (install?.id !== head.id) return [];
       return [{ node, word: install.state === "failed" ? "cannot" : "has", why: install.why }];

@@ -42,11 +42,11 @@
  * Comments name the corresponding Pacemaker function, for example `pcmk__create_graph`.
  */
 export {
+  activeNodesOf,
   describedState,
   firstInput,
   forecast,
   hasChangedOutside,
-  holdersOf,
   type Instance,
   instancesIn,
   isMultipleActive,

@@ -1,10 +1,10 @@
 /** What agents and operators say of nodes and of the cluster for good, in the settings of all nodes. */
-import { isWordOfObjects, ok, refuse, type Result } from "../../base/mod.ts";
+import { isPrototypeKey, ok, refuse, type Result } from "../../base/mod.ts";
 import {
   FACT_BYTES,
   jsonBytes,
-  LONGEST_NAME,
-  LONGEST_TEXT,
+  MAX_NAME,
+  MAX_TEXT,
   type NodeName,
   type Settings,
 } from "../../model/mod.ts";
@@ -61,7 +61,7 @@ function setFact<Names extends readonly [...string[], string]>(
   now: Now,
 ): Result<Settings, string> {
   const key = kind.keyOf(names);
-  if (key.length > LONGEST_NAME) return refuse(`The name is too long: ${key}`);
+  if (key.length > MAX_NAME) return refuse(`The name is too long: ${key}`);
   const problem = problemOfAttribute(names.at(-1) ?? "", value);
   if (problem !== null) return refuse(problem);
   const changed = kind.write(settings, names, value, ...now);
@@ -84,13 +84,13 @@ const UNKEPT = /[\0-\x08\v\f\x0e-\x1f\ufffe\uffff\p{Cs}]/u;
 
 /** Null: both can be kept and told. Other text in a value is kept as it is, and shown printable. */
 export function problemOfAttribute(name: string, value: string | null): string | null {
-  if (!NAME.test(name) || name.length > LONGEST_NAME || isWordOfObjects(name)) {
-    return `An attribute name must have 1 to ${LONGEST_NAME} characters, without spaces or ` +
+  if (!NAME.test(name) || name.length > MAX_NAME || isPrototypeKey(name)) {
+    return `An attribute name must have 1 to ${MAX_NAME} characters, without spaces or ` +
       "control characters, and must not be a reserved name such as __proto__";
   }
   if (value === null) return null;
-  if (value.length > LONGEST_TEXT) {
-    return `An attribute value is limited to ${LONGEST_TEXT} characters; ${name} would have ` +
+  if (value.length > MAX_TEXT) {
+    return `An attribute value is limited to ${MAX_TEXT} characters; ${name} would have ` +
       `${value.length}`;
   }
   return UNKEPT.test(value)

@@ -5,13 +5,13 @@
  *     exemption/n1/0 = "db vip"      a long list continues in exemption/n1/1
  */
 import {
-  LONGEST_NAME,
-  LONGEST_TEXT,
+  MAX_NAME,
+  MAX_TEXT,
   type NodeName,
   type ResourceId,
   type Settings,
 } from "../../model/mod.ts";
-import type { Life } from "../wire/mod.ts";
+import type { NodeGeneration } from "../wire/mod.ts";
 import { ANY, KINDS } from "./setting_kinds.ts";
 
 /** The resources that a node may keep running without a lease. */
@@ -47,7 +47,7 @@ export function writeExemption(
 /** Writes the exemption of the node itself. */
 export const publishExemption = (
   settings: Settings,
-  { node, generation }: Life,
+  { node, generation }: NodeGeneration,
   exemption: Exemption,
 ): Settings =>
   KINDS.exemptionAuthor.change(
@@ -59,13 +59,16 @@ export const publishExemption = (
   );
 
 /** Ignores an earlier generation's exemption, which a downgraded daemon would never withdraw. */
-export const currentExemptionOf = (settings: Settings, { node, generation }: Life): Exemption =>
+export const currentExemptionOf = (
+  settings: Settings,
+  { node, generation }: NodeGeneration,
+): Exemption =>
   KINDS.exemptionAuthor.valueIn(settings, node) === generation ? exemptionOf(settings, node) : [];
 
 function splitIntoValues(ids: readonly ResourceId[]): readonly string[] {
   const values: string[] = [];
   for (const id of ids) {
-    const hasRoom = (values.at(-1)?.length ?? Infinity) < LONGEST_TEXT - LONGEST_NAME;
+    const hasRoom = (values.at(-1)?.length ?? Infinity) < MAX_TEXT - MAX_NAME;
     values.push(hasRoom ? `${values.pop()} ${id}` : id);
   }
   return values;

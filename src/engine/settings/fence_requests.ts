@@ -3,11 +3,11 @@
  * node that took it: once that has ended nobody carries it out, for much may have happened since.
  */
 import type { FenceAction, NodeName, Settings } from "../../model/mod.ts";
-import type { Life } from "../wire/mod.ts";
+import type { NodeGeneration } from "../wire/mod.ts";
 import { KINDS } from "./setting_kinds.ts";
 
 /** Whether the life of the node that took a request goes on. */
-export type LivesOn = (asker: Life) => boolean;
+export type LivesOn = (asker: NodeGeneration) => boolean;
 
 export interface FenceRequest {
   readonly node: NodeName;
@@ -22,15 +22,15 @@ export interface AskedFence extends FenceRequest {
 export const askFence = (
   settings: Settings,
   { node, action }: FenceRequest,
-  by: Life,
+  by: NodeGeneration,
   wallSeconds: number,
 ): Settings => KINDS.fence.write(settings, [node], [action, by.generation], by.node, wallSeconds);
 
 /** An operator's word that a life of a node is over. */
 export const confirmOff = (
   settings: Settings,
-  { node, generation }: Life,
-  by: Life,
+  { node, generation }: NodeGeneration,
+  by: NodeGeneration,
   wallSeconds: number,
 ): Settings =>
   KINDS.confirmed.write(settings, [node], [generation, by.generation], by.node, wallSeconds);
@@ -40,7 +40,7 @@ export const fenceRequests = (settings: Settings, livesOn: LivesOn): readonly As
     .filter(({ value: [, generation], stamp }) => livesOn({ node: stamp.by, generation }))
     .map(({ names: [node], value: [action], stamp }) => ({ node, action, askedAt: stamp.counter }));
 
-export const confirmations = (settings: Settings, livesOn: LivesOn): readonly Life[] =>
+export const confirmations = (settings: Settings, livesOn: LivesOn): readonly NodeGeneration[] =>
   KINDS.confirmed.entriesIn(settings)
     .filter(({ value: [, generation], stamp }) => livesOn({ node: stamp.by, generation }))
     .map(({ names: [node], value: [generation] }) => ({ node, generation }));

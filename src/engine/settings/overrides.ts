@@ -2,7 +2,7 @@
 import {
   mergeSettings,
   type NodeName,
-  type OperatorWishes,
+  type Overrides,
   type ResourceId,
   type Settings,
   type Stamp,
@@ -101,7 +101,7 @@ export const setOverride: Writer<[wish: Override]> = (settings, wish, ...now) =>
 export const isInMaintenance = (settings: Settings, node: NodeName): boolean =>
   KINDS.nodeMaintenance.valueIn(settings, node) === true;
 
-export const overridesIn = (settings: Settings): OperatorWishes => ({
+export const overridesIn = (settings: Settings): Overrides => ({
   targetRoles: KINDS.target.valuesIn(settings),
   managed: KINDS.managed.valuesIn(settings),
   restarting: Object.keys(KINDS.restart.valuesIn(settings)).sort(),

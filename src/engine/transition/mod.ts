@@ -13,4 +13,4 @@
  * needs no recovery.
  */
 export { Notices } from "./notices.ts";
-export { type Limits, Orders } from "./orders.ts";
+export { InFlightActions, type Limits } from "./orders.ts";

@@ -11,7 +11,7 @@ import {
 import type { Action, Transition } from "../scheduler/mod.ts";
 import type { Order } from "../wire/mod.ts";
 
-interface Given {
+interface InFlightAction {
   readonly node: NodeName;
   readonly order: Order;
   /** The node has taken the order. It is not repeated any more. */
@@ -28,10 +28,10 @@ export interface Limits {
 
 const NO_LIMITS: Limits = { cluster: Infinity, node: Infinity };
 
-export class Orders {
+export class InFlightActions {
   #serial = 0;
   #finished = 0;
-  readonly #given = new Map<string, Given>();
+  readonly #given = new Map<string, InFlightAction>();
   /** The serial of the last order for each resource on each node. */
   readonly #latest = new Map<string, number>();
 
@@ -137,7 +137,10 @@ export class Orders {
 }
 
 /** The planner offers such a stop or demotion only while the operation waits for a health check. */
-const interrupts = (wanted: OrderAction, { acknowledged, order: { action } }: Given): boolean =>
+const interrupts = (
+  wanted: OrderAction,
+  { acknowledged, order: { action } }: InFlightAction,
+): boolean =>
   acknowledged && (wanted === "stop" || wanted === "demote") &&
   (action === "start" || action === "promote" || action === "migrate_from");
 

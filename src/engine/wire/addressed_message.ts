@@ -4,11 +4,11 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import { LEVEL, type Levels, type Millis, type Release, WHOLE } from "../../model/mod.ts";
 import { reads, RELEASE_SAID } from "./levels.ts";
 import {
-  type Keepalive,
+  type Heartbeat,
   LIFE,
-  type Life,
   MESSAGE,
   type Message,
+  type NodeGeneration,
   phaseOnWire,
   type SentMessage,
   shortHeard,
@@ -17,7 +17,7 @@ import {
 /** A message and its header. */
 export interface AddressedMessage<Kind extends SentMessage = Message> {
   /** The life that it is for, which alone acts on it; null: every node. */
-  readonly to: Life | null;
+  readonly to: NodeGeneration | null;
   /** The sender's boot clock, in whole milliseconds: words grow old by it. */
   readonly at: Millis;
   readonly message: Kind;
@@ -59,7 +59,7 @@ export function encodeMessage(
   return utf8.encode.encode(JSON.stringify({ ...message, ...changed, level, to, at }));
 }
 
-const keepaliveOnWire = ({ phase, hears }: Keepalive, level: number) => ({
+const keepaliveOnWire = ({ phase, hears }: Heartbeat, level: number) => ({
   phase: phaseOnWire(phase),
   ...level < 2 ? {} : { hears: hears.map(shortHeard) },
 });

@@ -1,6 +1,6 @@
 /** Puts the parts of long messages together again. */
 import type { Envelope } from "./envelope.ts";
-import { MOST_ASKED } from "./message.ts";
+import { MAX_ASKED } from "./message.ts";
 
 /** Messages half received at a time from one sender; the oldest is given up for a new one. */
 const PENDING_LIMIT = 8;
@@ -99,7 +99,7 @@ export class Assembler {
 /** Of the first `sent` parts. */
 const missingOf = ({ have, from }: Pending, sent: number): readonly number[] =>
   Array.from({ length: sent }, (_, part) => part).filter((part) => !have.has(part))
-    .slice(0, MOST_ASKED).map((part) => from + part);
+    .slice(0, MAX_ASKED).map((part) => from + part);
 
 const idOf = ({ generation, seq, part, parts }: Omit<Envelope, "cluster" | "from" | "body">) =>
   `${generation}/${seq - part}/${parts}`;

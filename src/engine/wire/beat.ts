@@ -1,6 +1,6 @@
 /** Keepalives that refer to an earlier one, and whether two say the same. */
 import type { Millis } from "../../model/mod.ts";
-import type { Beat, Keepalive, Message } from "./message.ts";
+import type { Heartbeat, Message, ShortHeartbeat } from "./message.ts";
 
 /** A keepalive that was sent with all that it says. */
 export interface Whole {
@@ -8,7 +8,7 @@ export interface Whole {
   readonly seq: number;
   /** The sender's clock. */
   readonly at: Millis;
-  readonly keepalive: Keepalive;
+  readonly keepalive: Heartbeat;
 }
 
 /**
@@ -18,7 +18,7 @@ export interface Whole {
 const REFERRED_FOR: Millis = 5000;
 
 /** What `message` says by referring to `whole`. Null: it says something else, or must be said with all. */
-export function beatOf(message: Message, at: Millis, whole: Whole | null): Beat | null {
+export function beatOf(message: Message, at: Millis, whole: Whole | null): ShortHeartbeat | null {
   const isRest = message.kind === "keepalive" && whole !== null &&
     at < whole.at + REFERRED_FOR && saysTheSame(message, whole.keepalive);
   if (!isRest) return null;
@@ -33,7 +33,10 @@ export function beatOf(message: Message, at: Millis, whole: Whole | null): Beat 
 }
 
 /** The inverse. Null: no hb says that. */
-export function keepaliveOf({ hears, listening, lent }: Beat, whole: Whole): Keepalive | null {
+export function keepaliveOf(
+  { hears, listening, lent }: ShortHeartbeat,
+  whole: Whole,
+): Heartbeat | null {
   const { keepalive } = whole;
   if (hears.length !== keepalive.hears.length) return null;
   const heard = keepalive.hears.map((each, at) => ({ ...each, seq: hears[at] ?? each.seq }));

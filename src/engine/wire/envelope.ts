@@ -12,7 +12,7 @@ import { createHmac, timingSafeEqual } from "node:crypto";
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 } from "@noble/hashes/sha2.js";
 import { assert, ok, refuse, type Result } from "../../base/mod.ts";
-import { type Key, type Keys, MOST_GENERATION, type NodeName } from "../../model/mod.ts";
+import { type Key, type Keys, MAX_GENERATION, type NodeName } from "../../model/mod.ts";
 import type { Refusal } from "./addressed_message.ts";
 import { decryptBody, encryptBody, SECRET_OVERHEAD } from "./secret_body.ts";
 import { RELAY_LENGTH } from "./relayed.ts";
@@ -34,7 +34,7 @@ export interface Envelope {
 }
 
 /** Why a datagram was thrown away; each kind is counted. */
-export type Junk =
+export type RejectReason =
   | "foreignProtocol"
   | "truncated"
   | "oversized"
@@ -105,7 +105,7 @@ export function openEnvelope(
   bytes: Uint8Array,
   cluster: string,
   keys: Keys,
-): Result<Opened, Junk> {
+): Result<Opened, RejectReason> {
   if (bytes.length > DATAGRAM_LIMIT) return refuse("oversized");
   if (MAGIC.some((byte, index) => bytes[index] !== byte)) return refuse("foreignProtocol");
   const form = bytes[MAGIC.length];
@@ -130,7 +130,7 @@ export function openEnvelope(
   const [generation, seq] = [Number(view.getBigUint64(0)), Number(view.getBigUint64(8))];
   const body = bytes.subarray(reader.at);
   // Nobody could repeat such a number to others.
-  const isGood = generation <= MOST_GENERATION && Number.isSafeInteger(seq) &&
+  const isGood = generation <= MAX_GENERATION && Number.isSafeInteger(seq) &&
     (form === PLAIN || body.length >= SECRET_OVERHEAD);
   if (!isGood) return refuse("malformed");
   return ok({

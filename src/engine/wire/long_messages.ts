@@ -3,7 +3,7 @@
 /** Milliseconds. */
 const KEPT_FOR = 10_000;
 /** Datagrams, of all messages together; about 5 MB. */
-const MOST_KEPT = 4096;
+const MAX_KEPT = 4096;
 
 interface Long {
   /** The sequence number of the first. */
@@ -17,7 +17,7 @@ export class LongMessages {
 
   /** @param at in milliseconds, of a clock that only goes forward. */
   keep(from: number, datagrams: readonly Uint8Array[], at: number): void {
-    let room = MOST_KEPT - datagrams.length;
+    let room = MAX_KEPT - datagrams.length;
     const others = this.#kept.filter((long) => {
       room -= long.datagrams.length;
       return room >= 0 && long.at > at - KEPT_FOR;

@@ -4,14 +4,15 @@
  */
 import * as v from "valibot";
 import {
+  ADVERTISED_QUORUM_CONFIG,
   byName,
   EPOCH,
   FENCE_ORDER,
   FENCE_PENDING,
   GENERATION,
-  MOST_ATTRIBUTES,
-  MOST_EPOCH,
-  MOST_INSTANCES,
+  MAX_ATTRIBUTES,
+  MAX_EPOCH,
+  MAX_INSTANCES,
   NAME,
   named,
   NODE_REPORT,
@@ -19,7 +20,6 @@ import {
   ORDER_ACTION,
   type Read,
   type ResourceId,
-  SAID_TERMS,
   SENTENCE,
   SETTINGS,
   type UnitName,
@@ -33,7 +33,7 @@ const node = named<NodeName>();
 
 /** A life of a node: its daemon's, from one start to the next. */
 export const LIFE = v.object({ node, generation: GENERATION });
-export interface Life extends Read<typeof LIFE> {}
+export interface NodeGeneration extends Read<typeof LIFE> {}
 
 /**
  * starting: waits for its peers. ready: may coordinate. left: the last word of this life. `releasing`
@@ -59,12 +59,12 @@ const HEARD = v.object({
   /** Whether two hosts have spoken as that life. */
   twins: v.boolean(),
 });
-export interface Heard extends Read<typeof HEARD> {}
+export interface PeerEcho extends Read<typeof HEARD> {}
 
 /** Node, generation, seq, and letters for what is unusual: `d` not alive, `i` not direct, `t` twins. */
 const SHORT_HEARD = v.pipe(
   v.tuple([node, GENERATION, WHOLE, v.string()]),
-  v.transform(([node, generation, seq, unusual]): Heard => ({
+  v.transform(([node, generation, seq, unusual]): PeerEcho => ({
     node,
     generation,
     seq,
@@ -75,7 +75,7 @@ const SHORT_HEARD = v.pipe(
 );
 /** The inverse, written from level 2 on. */
 export const shortHeard = (
-  { node, generation, seq, alive, direct, twins }: Heard,
+  { node, generation, seq, alive, direct, twins }: PeerEcho,
 ): v.InferInput<typeof SHORT_HEARD> => [
   node,
   generation,
@@ -98,7 +98,7 @@ const KEEPALIVE = v.object({
   /** Whom it follows now, itself included; null: no one. */
   coordinator: v.nullable(node),
   /** The highest epoch counter it has ever seen. */
-  highest: upTo(MOST_EPOCH),
+  highest: upTo(MAX_EPOCH),
   /** What the sender knows as coordinator of `epoch`; null where another is. */
   leads: v.nullable(v.object({ members: v.array(node), quorum: v.boolean() })),
   configDigest: NAME,
@@ -115,7 +115,7 @@ const KEEPALIVE = v.object({
    */
   lent: v.optional(v.nullable(duration), null),
   /** By which terms the sender counts votes; null: it is of a version that does not say so. */
-  terms: v.optional(v.nullable(SAID_TERMS), null),
+  terms: v.optional(v.nullable(ADVERTISED_QUORUM_CONFIG), null),
   /** Fingerprints of the keys that it takes, first the one it signs with; null: as `terms`. */
   keys: v.optional(v.nullable(v.array(NAME)), null),
   /** Peers whose keepalives reach the sender but whose reports do not. Absent if there are none. */
@@ -129,8 +129,8 @@ const KEEPALIVE = v.object({
   /** The sender's hb. */
   release: RELEASE_SAID,
 });
-export interface Keepalive extends Read<typeof KEEPALIVE> {}
-export type Leads = NonNullable<Keepalive["leads"]>;
+export interface Heartbeat extends Read<typeof KEEPALIVE> {}
+export type Leads = NonNullable<Heartbeat["leads"]>;
 
 /**
  * A keepalive that says what an earlier one of the same life has said, but for the numbers that always
@@ -145,7 +145,7 @@ const BEAT = v.object({
   listening: duration,
   lent: v.optional(v.nullable(duration), null),
 });
-export interface Beat extends Read<typeof BEAT> {}
+export interface ShortHeartbeat extends Read<typeof BEAT> {}
 
 const BLOCKED = v.object({
   unit: named<UnitName>(),
@@ -187,7 +187,7 @@ const ORDER = v.object({
    * What OCF agents are handed as `OCF_RESKEY_CRM_meta_NAME`; empty for most. A notification's has
    * lists of all resources and nodes that it is about.
    */
-  meta: byName(v.pipe(v.string(), v.maxLength(MOST_INSTANCES * 100))),
+  meta: byName(v.pipe(v.string(), v.maxLength(MAX_INSTANCES * 100))),
 });
 export interface Order extends Read<typeof ORDER> {}
 
@@ -216,17 +216,17 @@ export interface AttributeWrite extends Read<typeof ATTRIBUTE_WRITE> {}
  */
 const WRITE = v.object({
   kind: v.literal("write"),
-  attributes: v.pipe(v.array(ATTRIBUTE_WRITE), v.maxLength(2 * MOST_ATTRIBUTES)),
+  attributes: v.pipe(v.array(ATTRIBUTE_WRITE), v.maxLength(2 * MAX_ATTRIBUTES)),
 });
 
 /** So many fit into one datagram. */
-export const MOST_ASKED = 100;
+export const MAX_ASKED = 100;
 
 /** Asks for the receiver's whole report, or for lost datagrams of one, or of a keepalive. */
 const WANT = v.object({
   kind: v.literal("want"),
   /** Their sequence numbers. None: all is wanted. */
-  lost: v.optional(v.pipe(v.array(WHOLE), v.maxLength(MOST_ASKED)), []),
+  lost: v.optional(v.pipe(v.array(WHOLE), v.maxLength(MAX_ASKED)), []),
   /** Requests an immediate heartbeat instead. An older node sends its report. */
   heartbeat: v.optional(v.boolean()),
   /**
@@ -252,4 +252,4 @@ export const MESSAGE = v.variant("kind", [
 ]);
 export type SentMessage = Read<typeof MESSAGE>;
 /** As nodes understand each other. */
-export type Message = Exclude<SentMessage, Beat>;
+export type Message = Exclude<SentMessage, ShortHeartbeat>;

@@ -2,7 +2,13 @@
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Keys, LastHeard, LinkName, NodeName, Release } from "../../model/mod.ts";
 import { Assembler } from "./assembler.ts";
-import { bodyCapacity, type Envelope, type Junk, openEnvelope, sealEnvelope } from "./envelope.ts";
+import {
+  bodyCapacity,
+  type Envelope,
+  openEnvelope,
+  type RejectReason,
+  sealEnvelope,
+} from "./envelope.ts";
 import {
   type AddressedMessage,
   decodeMessage,
@@ -217,7 +223,7 @@ export class MessageCodec {
   }
 
   /** Reads a datagram that came over `link`. A node's own words, come back, are null. */
-  read(bytes: Uint8Array, link: LinkName): Result<Received | null, Junk> {
+  read(bytes: Uint8Array, link: LinkName): Result<Received | null, RejectReason> {
     const { hops, datagram } = readRelayed(bytes);
     const opened = openEnvelope(datagram, this.cluster, this.keys);
     if (!opened.ok) return opened;
@@ -269,7 +275,7 @@ export class MessageCodec {
   }
 
   /** Of a life that is not believed yet only short messages are read: one may be the proof. */
-  #readStranger(envelope: Envelope, hops: number): Result<Received, Junk> {
+  #readStranger(envelope: Envelope, hops: number): Result<Received, RejectReason> {
     const { from, generation, seq, parts } = envelope;
     if (parts > PROOF_PARTS_LIMIT) return refuse("unproven");
     const assembler = this.#strangers.get(from) ?? new Assembler(PROOF_PARTS_LIMIT);

@@ -7,7 +7,7 @@
  *     in:   datagram ─► signature ─► generation ───► replay check ─► reassembly ─► Received
  *           relayed     envelope     message_codec   replay_window   assembler     addressed_message
  *
- * A rejected datagram is `Junk` and is counted by its cause. Any other message from a verified
+ * A rejected datagram is `RejectReason` and is counted by its cause. Any other message from a verified
  * generation shows that the sender is alive, even if this version cannot decode it.
  *
  * Invariants
@@ -19,7 +19,7 @@
  * Messages are JSON because the traffic is low and packet captures stay readable.
  * `docs/protocol-versions.md` has the rules for changing them.
  */
-export type { Envelope, Junk } from "./envelope.ts";
+export type { Envelope, RejectReason } from "./envelope.ts";
 export {
   bodyCapacity,
   DATAGRAM_LIMIT,

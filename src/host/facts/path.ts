@@ -2,7 +2,7 @@
 import type { PathFacts } from "../../config/mod.ts";
 
 /** As many as the kernel follows (path_resolution(7)). */
-const MOST_LINKS = 40;
+const MAX_LINKS = 40;
 
 /**
  * All of them from the root folder on, and the file itself at the end; empty where one is missing.
@@ -28,7 +28,7 @@ export function wayTo(path: string): readonly PathFacts[] {
         continue;
       }
       links += 1;
-      if (links > MOST_LINKS) return [];
+      if (links > MAX_LINKS) return [];
       const target = Deno.readLinkSync(next);
       if (target.startsWith("/")) at = [];
       ahead.unshift(...partsOf(target));

@@ -1,6 +1,6 @@
 /** One run of a program: start, time limit, output, and the end with all its children. */
 import type { Invocation, Outcome } from "../../engine/executor/mod.ts";
-import { blotted, later, type Millis } from "../../model/mod.ts";
+import { later, type Millis, redact } from "../../model/mod.ts";
 import { KEPT_BYTES, ProgramInput, ProgramOutput } from "./stdio.ts";
 import { type Child, SHELL, type Start, startChild } from "./child.ts";
 import { bootNow } from "../system/clock.ts";
@@ -163,7 +163,7 @@ async function ending(
   const start = bootNow();
   const said = (inTime: boolean) => {
     const text = output.read(keptBytes);
-    return blotted(text, secrets, !inTime || new TextEncoder().encode(text).length >= keptBytes);
+    return redact(text, secrets, !inTime || new TextEncoder().encode(text).length >= keptBytes);
   };
   const status = await within(timeout, child.ended, signal);
   if (status !== null) {

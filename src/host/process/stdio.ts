@@ -20,7 +20,7 @@ import {
 export const KEPT_BYTES = 4096;
 
 /** The size above which the beginning of the output is dropped. */
-const LARGEST_BYTES = 1024 * 1024;
+const MAX_BYTES = 1024 * 1024;
 
 /** Sources: memfd_create(2), fcntl(2). */
 const MFD_ALLOW_SEALING = 2;
@@ -54,7 +54,7 @@ export class ProgramOutput {
    */
   trim(): void {
     if (this.#closed || this.#file === null) return;
-    if (this.#file.statSync().size < LARGEST_BYTES) return;
+    if (this.#file.statSync().size < MAX_BYTES) return;
     this.#removed = this.#end(KEPT_BYTES);
     this.#file.truncateSync(0);
   }

@@ -1,6 +1,6 @@
 /** The whole document: sections are read in the order in which they need each other. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { MOST_INSTANCES, stripNumber } from "../../model/mod.ts";
+import { MAX_INSTANCES, stripNumber } from "../../model/mod.ts";
 import type { ClusterOptions, SchedulerInput, Supposition } from "../../engine/scheduler/mod.ts";
 import { readClusterOptions, readProperties } from "./cluster_options.ts";
 import { readConstraints } from "./constraint/constraints.ts";
@@ -72,9 +72,9 @@ function excessOf({ resources, nodes }: SchedulerInput): readonly CibProblem[] {
     if (one.kind !== "clone") return [];
     const max = one.meta.cloneMax ?? one.defaults.cloneMax ?? nodes.length;
     all += max * (one.child.kind === "group" ? one.child.members.length : 1);
-    if (all <= MOST_INSTANCES) return [];
+    if (all <= MAX_INSTANCES) return [];
     const text = `Cannot use clone-max ${max} of ${one.id}: the total of ${all} clone ` +
-      `instances exceeds the limit of ${MOST_INSTANCES}`;
+      `instances exceeds the limit of ${MAX_INSTANCES}`;
     return [{ where: `clone ${one.id}`, text }];
   });
 }

@@ -50,12 +50,12 @@ export function readResources(reading: Reading, options: ClusterOptions): Resour
   };
 }
 
-interface Surroundings {
+interface DaemonServices {
   readonly parents: readonly Element[];
   readonly clone: CloneReading | null;
 }
 
-const OUTSIDE: Surroundings = { parents: [], clone: null };
+const OUTSIDE: DaemonServices = { parents: [], clone: null };
 
 class ResourceReader {
   readonly primitives = new Map<string, PrimitiveReading>();
@@ -113,7 +113,7 @@ class ResourceReader {
       unique: (effective.globallyUnique ?? false) && this.#canBeUnique(element),
       max: effective.cloneMax ?? null,
     };
-    const inside: Surroundings = { parents: [element], clone };
+    const inside: DaemonServices = { parents: [element], clone };
     const found = element.children.find(({ name }) => name === "primitive" || name === "group");
     const child = found === undefined
       ? null
@@ -137,8 +137,8 @@ class ResourceReader {
     });
   }
 
-  #readGroup(element: Element, { parents, clone }: Surroundings): GroupInput | null {
-    const inside: Surroundings = { parents: [element, ...parents], clone };
+  #readGroup(element: Element, { parents, clone }: DaemonServices): GroupInput | null {
+    const inside: DaemonServices = { parents: [element, ...parents], clone };
     const members = element.children.flatMap((child) =>
       child.name === "primitive" ? this.#readPrimitive(child, inside) ?? [] : []
     );
@@ -155,7 +155,7 @@ class ResourceReader {
     };
   }
 
-  #readPrimitive(original: Element, { parents, clone }: Surroundings): PrimitiveInput | null {
+  #readPrimitive(original: Element, { parents, clone }: DaemonServices): PrimitiveInput | null {
     const { reading } = this;
     const element = expandTemplate(reading, original, this.#resources);
     if (element === null) return null;

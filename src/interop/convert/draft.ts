@@ -1,6 +1,6 @@
 /** cluster.toml while it is made: tables in their order, keys with their origin. */
 import { parseNetwork, type TomlValue, tomlValue } from "../../config/mod.ts";
-import { isWordOfObjects, printable } from "../../base/mod.ts";
+import { isPrototypeKey, printable } from "../../base/mod.ts";
 import type { Account, Statement } from "./statement.ts";
 
 /** The old statements that a value comes from, or a text: why hb convert chose it. */
@@ -49,7 +49,7 @@ const NAMED: ReadonlySet<string> = new Set<Header>([
 ]);
 
 /** Leaves room for a number. */
-const LONGEST_NAME = 58;
+const MAX_NAME = 58;
 
 /** The longest line with a comment behind it. */
 const WIDEST = 100;
@@ -83,11 +83,11 @@ export class Draft {
 
   /** A free name for a resource, group, clone, template or tag, as near to `wanted` as possible. */
   freeName(wanted: string): string {
-    const plain = plainName(wanted, LONGEST_NAME);
+    const plain = plainName(wanted, MAX_NAME);
     const taken = new Set(
       this.#tables.flatMap((table) => NAMED.has(table.header) ? table.get("name") ?? [] : []),
     );
-    const isFree = (name: string) => name !== "" && !taken.has(name) && !isWordOfObjects(name);
+    const isFree = (name: string) => name !== "" && !taken.has(name) && !isPrototypeKey(name);
     let name = plain;
     for (let number = 2; !isFree(name); number += 1) name = `${plain || "resource"}-${number}`;
     return name;

@@ -13,7 +13,7 @@ export const AGENT_REF = v.variant("class", [
 export type AgentRef = Read<typeof AGENT_REF>;
 
 /** Whether hb contains the agent, so that nothing has to be installed for it. */
-export const isBroughtAlong = (agent: AgentRef): boolean =>
+export const isBuiltIn = (agent: AgentRef): boolean =>
   agent.class === "hb" ||
   (agent.class === "ocf" && agent.provider === "hb" && agent.type === "check");
 

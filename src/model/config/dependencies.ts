@@ -2,7 +2,7 @@
 import type { ClusterConfig } from "./cluster.ts";
 import type { OrderedAction } from "./constraint.ts";
 import type { UnitName } from "../names.ts";
-import type { OperatorWishes } from "../state/overrides.ts";
+import type { Overrides } from "../state/overrides.ts";
 import { metaOf, type Part, partsOf } from "./part.ts";
 import { INFINITY } from "../score.ts";
 import type { Unit } from "./unit.ts";
@@ -17,7 +17,7 @@ type Configured = Constrained & Pick<ClusterConfig, "groups" | "resources" | "cl
 export function lackingIn(
   config: Configured,
   units: readonly Unit[],
-  wishes: OperatorWishes,
+  wishes: Overrides,
 ): (unit: UnitName) => string | null {
   // Made when it is first needed, for most callers ask of no unit.
   let known: { readonly needs: Needs; readonly parts: ReadonlyMap<string, Part> } | null = null;

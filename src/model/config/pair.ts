@@ -1,11 +1,11 @@
 /** Properties of a two-node cluster, in which no majority survives the loss of a node. */
 import type { ClusterConfig } from "./cluster.ts";
 import type { NodeName } from "../names.ts";
-import type { Terms } from "./quorum_config.ts";
+import type { QuorumConfig } from "./quorum_config.ts";
 import type { Millis } from "../time.ts";
 
 /** Two nodes with one vote each, and no arbiter. */
-export const isPair = ({ nodes, arbiter }: Pick<Terms, "nodes" | "arbiter">): boolean =>
+export const isPair = ({ nodes, arbiter }: Pick<QuorumConfig, "nodes" | "arbiter">): boolean =>
   arbiter === null && nodes.length === 2 && nodes.every(({ votes }) => votes === 1);
 
 /** With a shorter deadtime, a healthy ping node could have less than 100 ms to reply. */

@@ -1,7 +1,7 @@
 /** The parts of a configuration by name: each resource, group and clone with its members and owners. */
 import type { ClusterConfig } from "./cluster.ts";
 import type { ResourceId } from "../names.ts";
-import { type OperatorWishes, wishedMeta } from "../state/overrides.ts";
+import { type Overrides, wishedMeta } from "../state/overrides.ts";
 import type { ResourceMeta } from "./resource_options.ts";
 
 export interface Part {
@@ -47,7 +47,7 @@ export function partsOf({ groups, resources, clones }: Configured): ReadonlyMap<
 }
 
 /** The part's meta attributes, with those that it inherits and operators' wishes. */
-export function metaOf(part: Part, defaults: ResourceMeta, wishes: OperatorWishes): ResourceMeta {
+export function metaOf(part: Part, defaults: ResourceMeta, wishes: Overrides): ResourceMeta {
   const [outer] = part.around;
   const inherited = outer === undefined ? defaults : metaOf(outer, defaults, wishes);
   const names = [part.name, ...part.around.map(({ name }) => name)];

@@ -3,7 +3,7 @@
  * Nodes with different terms do not count each other's votes. All other keys may differ between nodes.
  */
 import * as v from "valibot";
-import { MOST_EPOCH } from "./bounds.ts";
+import { MAX_EPOCH } from "./bounds.ts";
 import type { ArbiterConfig, ClusterConfig, NodeConfig } from "./cluster.ts";
 import type { LinkConfig, UcastLinkConfig } from "./link_config.ts";
 import type { LinkName } from "../names.ts";
@@ -11,7 +11,7 @@ import { NAME, type Read, upTo } from "../schema.ts";
 import type { Millis } from "../time.ts";
 
 /** The keys of `ClusterConfig` that all nodes must change together. */
-export const SHARED_TERMS = [
+export const QUORUM_KEYS = [
   "name",
   "nodes",
   "links",
@@ -24,7 +24,7 @@ export const SHARED_TERMS = [
 ] as const satisfies readonly (keyof ClusterConfig)[];
 
 /** The terms as votes are counted by them. */
-export interface Terms {
+export interface QuorumConfig {
   /** The digest that nodes compare; null: every node's vote counts by these terms. */
   readonly digest: string | null;
   readonly nodes: readonly Pick<NodeConfig, "name" | "votes">[];
@@ -33,22 +33,22 @@ export interface Terms {
 }
 
 /** What a node says of the terms that it counts by. */
-export const SAID_TERMS = v.object({
+export const ADVERTISED_QUORUM_CONFIG = v.object({
   /** The digest of those in force. */
   inForce: NAME,
   /** How often they have changed; 0: they are of a file, and nobody has had quorum by them yet. */
-  number: upTo(MOST_EPOCH),
+  number: upTo(MAX_EPOCH),
   /** Of those that its file has and that are to come; null: there are none. */
   next: v.nullable(NAME),
   /** It needs a majority by each of both (Raft: joint consensus). */
   joint: v.boolean(),
 });
-export interface SaidTerms extends Read<typeof SAID_TERMS> {}
+export interface AdvertisedQuorumConfig extends Read<typeof ADVERTISED_QUORUM_CONFIG> {}
 
 /** The shared keys for a digest. Of nodes and the arbiter it has only the fields that matter for votes. */
 export function sharedTerms(config: ClusterConfig): Readonly<Record<string, unknown>> {
   return {
-    ...Object.fromEntries(SHARED_TERMS.map((key) => [key, config[key]])),
+    ...Object.fromEntries(QUORUM_KEYS.map((key) => [key, config[key]])),
     nodes: config.nodes.map(({ name, votes, witness }) => ({ name, votes, witness })),
     arbiter: config.arbiter === null
       ? null
@@ -57,15 +57,17 @@ export function sharedTerms(config: ClusterConfig): Readonly<Record<string, unkn
 }
 
 /** Terms by which no node ever has a majority. */
-export const NO_MAJORITY: Omit<Terms, "deadtime"> = { digest: "", nodes: [], arbiter: null };
+export const NO_MAJORITY: Omit<QuorumConfig, "deadtime"> = { digest: "", nodes: [], arbiter: null };
 
 /**
  * Whether a node's vote counts by these terms: the node has them in force, or has read them.
  *
  * @param said null: the node's version does not tell its terms.
  */
-export const votesBy = (said: SaidTerms | null, { digest }: Pick<Terms, "digest">): boolean =>
-  said === null || digest === null || said.inForce === digest || said.next === digest;
+export const votesBy = (
+  said: AdvertisedQuorumConfig | null,
+  { digest }: Pick<QuorumConfig, "digest">,
+): boolean => said === null || digest === null || said.inForce === digest || said.next === digest;
 
 /** Whether both are the same key in the same kind of store; the addresses may differ. */
 export const isSameArbiter = (one: ArbiterConfig | null, other: ArbiterConfig | null): boolean =>

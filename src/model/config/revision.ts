@@ -1,12 +1,12 @@
 /** One version of cluster.toml. It contains no secret, so the status may show it. */
 import * as v from "valibot";
-import { MOST_SAVED_STAMP } from "./bounds.ts";
+import { MAX_SAVED_STAMP } from "./bounds.ts";
 import type { NodeName } from "../names.ts";
 import { NAME, named, type Read, SENTENCE, upTo, WALL_TIME } from "../schema.ts";
 
 export const REVISION = v.object({
   /** Higher than the parent's number. The file of a node's first start is revision 1. */
-  number: upTo(MOST_SAVED_STAMP),
+  number: upTo(MAX_SAVED_STAMP),
   /** A digest of the text, keyed with the cluster key of that time. */
   digest: NAME,
   /** The parent's digest, or null for the first revision. */

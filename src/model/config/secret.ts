@@ -66,7 +66,7 @@ const writtenWays = (secret: string): readonly string[] => {
 export const REDACTED = "****";
 
 /** The text without the secrets. @param cut a secret at an edge of the text may have been cut in two. */
-export function blotted(text: string, secrets: readonly string[], cut = false): string {
+export function redact(text: string, secrets: readonly string[], cut = false): string {
   const whole = secrets.reduce((rest, secret) => rest.replaceAll(secret, REDACTED), text);
   return cut ? withoutEdges(whole, secrets) : whole;
 }

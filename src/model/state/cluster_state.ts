@@ -6,18 +6,18 @@ import type { ResourceBan } from "./ban.ts";
 import type { ClusterConfig } from "../config/cluster.ts";
 import type { NodeName, ResourceId, UnitName } from "../names.ts";
 import type { NodeState } from "./node_state.ts";
-import type { OperatorWishes } from "./overrides.ts";
+import type { Overrides } from "./overrides.ts";
 import type { ReadinessReport } from "./readiness.ts";
 import type { UncleanReason } from "../reason.ts";
 import type { OrderAction, ResourceReport } from "./report.ts";
 import type { Departure } from "./stop_evidence.ts";
 
-export interface ClusterPicture {
+export interface ClusterState {
   readonly config: ClusterConfig;
   /** The coordinator, which is fenced after all other nodes; null: there is none. */
   readonly coordinator: NodeName | null;
   /** In the order of the configuration, which breaks ties. */
-  readonly nodes: readonly NodePicture[];
+  readonly nodes: readonly ClusterNodeState[];
   readonly quorum: boolean;
   /** Whether this partition has ever had quorum; only then does losing it ask for fencing (no_quorum = "fence"). */
   readonly hadQuorum: boolean;
@@ -25,7 +25,7 @@ export interface ClusterPicture {
   readonly now: number;
   /** The digest of each resource's definition as configured now. */
   readonly definitions: Readonly<Record<ResourceId, string>>;
-  readonly wishes: OperatorWishes;
+  readonly wishes: Overrides;
   /** Absent: none. */
   readonly bans?: readonly ResourceBan[];
   readonly moves: Readonly<Record<UnitName, Move>>;
@@ -43,7 +43,7 @@ export interface ClusterPicture {
 }
 
 /** True if a running resource may move to a node with a better score now. */
-export const failsBack = ({ config, isFailbackDue }: ClusterPicture): boolean =>
+export const failsBack = ({ config, isFailbackDue }: ClusterState): boolean =>
   config.autoFailback && (!config.failbackDelay || isFailbackDue === true);
 
 /** An operator's wish to move a unit once; `to` null: to any other node. */
@@ -52,7 +52,7 @@ export interface Move {
 }
 
 /** One node, as the node that made the picture sees it. */
-export interface NodePicture {
+export interface ClusterNodeState {
   readonly name: NodeName;
   readonly standing: NodeState;
   /** Whether it has the same configuration. */

@@ -3,12 +3,12 @@
  * nodes, and no two lives of one node, ever have the same epoch, even if a disk loses the counter.
  */
 import * as v from "valibot";
-import { MOST_EPOCH } from "../config/bounds.ts";
+import { MAX_EPOCH } from "../config/bounds.ts";
 import type { NodeName } from "../names.ts";
 import { GENERATION, ON_WIRE, type Read, type Strictness, upTo, WHOLE } from "../schema.ts";
 
 const epoch = ({ name }: Strictness) =>
-  v.object({ counter: upTo(MOST_EPOCH), node: name<NodeName>(), generation: GENERATION });
+  v.object({ counter: upTo(MAX_EPOCH), node: name<NodeName>(), generation: GENERATION });
 
 export const EPOCH = epoch(ON_WIRE);
 export interface Epoch extends Read<typeof EPOCH> {}

@@ -14,9 +14,9 @@ export const OPERATOR_WISHES = v.object({
   /** Of the whole cluster; null: as configured. */
   maintenance: v.nullable(v.boolean()),
 });
-export interface OperatorWishes extends Read<typeof OPERATOR_WISHES> {}
+export interface Overrides extends Read<typeof OPERATOR_WISHES> {}
 
-export const NO_WISHES: OperatorWishes = {
+export const NO_WISHES: Overrides = {
   targetRoles: {},
   managed: {},
   restarting: [],
@@ -31,7 +31,7 @@ export const NO_WISHES: OperatorWishes = {
 export function wishedMeta(
   meta: ResourceMeta,
   names: readonly string[],
-  { targetRoles, managed, restarting }: OperatorWishes,
+  { targetRoles, managed, restarting }: Overrides,
 ): ResourceMeta {
   const [own = ""] = names;
   const stopped = names.some((name) =>

@@ -4,7 +4,7 @@
  * associative and idempotent, so the nodes agree however their messages travel.
  */
 import * as v from "valibot";
-import { jsonBytes, MOST_STAMP, SETTINGS_BYTES } from "../config/bounds.ts";
+import { jsonBytes, MAX_STAMP, SETTINGS_BYTES } from "../config/bounds.ts";
 import type { NodeName } from "../names.ts";
 import { byName, NAME, type Read, SENTENCE, typed, upTo } from "../schema.ts";
 
@@ -25,7 +25,7 @@ export const setting = (
     /** Whose command it was, as the writer's host knows the user; absent: nobody's, or not known. */
     user: v.optional(name),
   });
-const SETTING = setting(SENTENCE, NAME, upTo(MOST_STAMP));
+const SETTING = setting(SENTENCE, NAME, upTo(MAX_STAMP));
 export interface Setting extends Read<typeof SETTING> {}
 export type Stamp = Setting["stamp"];
 
@@ -63,7 +63,7 @@ export function writeSetting(
   wallSeconds: number,
 ): Settings {
   const highest = Object.values(mine).reduce((top, { stamp }) => Math.max(top, stamp.counter), 0);
-  const counter = Math.min(MOST_STAMP, Math.max(highest + 1, Math.floor(wallSeconds)));
+  const counter = Math.min(MAX_STAMP, Math.max(highest + 1, Math.floor(wallSeconds)));
   return { ...mine, [key]: { value, stamp: { counter, by } } };
 }
 

@@ -1,5 +1,5 @@
 /** The state of a cluster at the moment at which it loads a new configuration. */
-import type { NodePicture, ResourceReport } from "../../model/mod.ts";
+import type { ClusterNodeState, ResourceReport } from "../../model/mod.ts";
 import { forecast, type ScheduleInput } from "../../engine/scheduler/mod.ts";
 
 type Redefinition = "reload" | "restart" | null;
@@ -17,7 +17,7 @@ export function afterChange(
   redefinitionOf: (resource: string) => Redefinition,
 ): ScheduleInput {
   const { outcome } = forecast(before);
-  const nodes = after.nodes.map((node): NodePicture => {
+  const nodes = after.nodes.map((node): ClusterNodeState => {
     const reports = outcome.nodes.find(({ name }) => name === node.name)?.resources ?? {};
     const resources = Object.entries(reports)
       .map(([id, report]) => [id, redefined(report, redefinitionOf(id))]);

@@ -32,7 +32,7 @@ export function executionOrder(working: WorkingSet): readonly GraphAction[] {
  * A circle of actions: each waits for the next, the last for the first. Empty: the plan can be
  * carried out. `order`: the actions that can be.
  */
-export function circleIn(
+export function findCycle(
   working: WorkingSet,
   order: readonly GraphAction[],
 ): readonly GraphAction[] {

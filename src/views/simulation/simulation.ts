@@ -11,7 +11,7 @@ import {
   unpack,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
-import { circleIn, executionLines, executionOrder } from "./execution.ts";
+import { executionLines, executionOrder, findCycle } from "./execution.ts";
 import { countInstances, nodeRows, unitRows } from "./rows.ts";
 import { transitionSummary } from "./summary.ts";
 
@@ -47,19 +47,19 @@ function simulationOf(input: SchedulerInput, plan: WorkingSet): Simulation {
 
 /** Why the plan cannot be carried out; null: it can. */
 export function whyStuck({ plan, order }: Simulation): string | null {
-  const circle = circleIn(plan, order);
+  const circle = findCycle(plan, order);
   if (circle.length === 0) return null;
   const real = circle.filter(({ pseudo }) => !pseudo);
   const steps = (real.length > 1 ? real : circle).map(({ task, node, resource, key }) =>
     resource === null ? key : `${task} ${resource.id}${node === null ? "" : ` on ${node.name}`}`
   );
-  const shown = steps.length > MOST_STEPS ? [...steps.slice(0, MOST_STEPS), "…"] : steps;
+  const shown = steps.length > MAX_STEPS ? [...steps.slice(0, MAX_STEPS), "…"] : steps;
   return "Cannot execute this transition: its actions form an ordering cycle " +
     `(${[...shown, steps[0]].join(" after ")}); check for an order constraint that contradicts ` +
     "a group or another order constraint";
 }
 
-const MOST_STEPS = 8;
+const MAX_STEPS = 8;
 
 /** crm_simulate's text. `date`: a line before each status. `scores`: lines of allocation scores. */
 export function simulationLines(

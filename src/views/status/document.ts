@@ -1,5 +1,5 @@
 /** The document that every view is made from, and the warnings on top of it. */
-import type { FaultPromise } from "../../config/mod.ts";
+import type { Guarantee } from "../../config/mod.ts";
 import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
 import type { Event, FailoverView, Snapshot } from "../../engine/node/mod.ts";
 import type { Activity } from "./events/activity.ts";
@@ -20,7 +20,7 @@ export interface StatusDocument {
   /** As configured. `loopTurnedAgo` and the peers' silences are compared with it. */
   readonly deadtime: Millis;
   /** What the configuration in force promises under each fault. */
-  readonly promises: readonly FaultPromise[];
+  readonly promises: readonly Guarantee[];
   /** The programs of [[run]] on `madeBy`. Absent: its hb has none yet. */
   readonly programs?: readonly ProgramView[];
   /** The number of virtual IPs that `madeBy` has restored, by resource. Absent in older versions. */

@@ -83,12 +83,12 @@ export const reportsOf = (
   resources.map(({ on }) => on.find((here) => here.node === node));
 
 /** The holders that are up. */
-export const holdersOf = (unit: UnitView, snapshot: Snapshot): readonly NodeName[] =>
+export const activeNodesOf = (unit: UnitView, snapshot: Snapshot): readonly NodeName[] =>
   snapshot.nodes.filter((node) => isUp(node) && isHeldBy(unit, node.name)).map(({ name }) => name);
 
 /** The first holder; null: no node has all of the unit. */
 export const holderOf = (unit: UnitView, snapshot: Snapshot): NodeName | null =>
-  holdersOf(unit, snapshot)[0] ?? null;
+  activeNodesOf(unit, snapshot)[0] ?? null;
 
 /** Units that run, or are promoted, on more nodes than they may. */
 export function heldTwice(

@@ -7,7 +7,7 @@
  * - `unavailable`: the database does not run, although a node could run it.
  */
 import type { Operation, Outcome } from "../../../src/engine/executor/mod.ts";
-import { type Fault as TableFault, promisesOf } from "../../../src/config/mod.ts";
+import { type Fault as TableFault, guaranteesOf } from "../../../src/config/mod.ts";
 import { isPair } from "../../../src/engine/membership/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../../src/model/mod.ts";
 import type { Effect } from "../../../src/engine/node/mod.ts";
@@ -23,7 +23,7 @@ import { MAKE, type Site, WEATHER } from "./site.ts";
 const PATIENCE: Millis = 4 * DEADTIME;
 
 export const isCovered = (config: ClusterConfig, fault: TableFault): boolean =>
-  promisesOf(config).some((row) => row.fault === fault && row.atMostOne);
+  guaranteesOf(config).some((row) => row.fault === fault && row.atMostOne);
 
 export class Judge {
   readonly #harm: HarmWatch;

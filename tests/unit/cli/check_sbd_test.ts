@@ -1,7 +1,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import example from "../../../config/sbd.toml" with { type: "text" };
 import { main } from "../../../src/cli/mod.ts";
-import { parseConfig, promisesOf } from "../../../src/config/mod.ts";
+import { guaranteesOf, parseConfig } from "../../../src/config/mod.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 Deno.test("hb check warns of a stopped sbd, a shared watchdog and the onoff method", async () => {
@@ -16,7 +16,7 @@ Deno.test("hb check warns of a stopped sbd, a shared watchdog and the onoff meth
 
 Deno.test("SBD covers neither a paused virtual machine nor the fencing of an unseen node", () => {
   const text = example.replace("[cluster]", "[cluster]\nwait_for_all = false");
-  const promises = promisesOf(parseConfig(text, "c.toml").config!);
+  const promises = guaranteesOf(parseConfig(text, "c.toml").config!);
   assertEquals(promises.filter((row) => !row.atMostOne).map((row) => row.fault), ["vmPause"]);
   assertEquals(promises.filter((row) => !row.atLeastOne).map((row) => row.fault), ["powerUp"]);
   assertMatch(promises.find((row) => row.fault === "cut")?.provided ?? "", /working sbd/);

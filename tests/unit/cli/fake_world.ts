@@ -4,7 +4,7 @@ import type { NewFile } from "../../../src/host/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { instant } from "../../../src/model/mod.ts";
 import type { Outside } from "../../../src/cli/world.ts";
-import type { ClusterPicture } from "../../../src/model/state/cluster_state.ts";
+import type { ClusterState } from "../../../src/model/state/cluster_state.ts";
 import { controlApp, type StatusDocument } from "../../../src/views/status/mod.ts";
 import type { Request as NodeRequest } from "../../../src/engine/node/mod.ts";
 
@@ -27,7 +27,7 @@ export interface Scene {
   /** The text of the configuration in force. */
   readonly inForce?: string;
   /** What the daemon knows; absent: it makes no plans. */
-  readonly picture?: ClusterPicture;
+  readonly picture?: ClusterState;
   /** Why the engine refuses. */
   readonly refusal?: string;
   readonly files?: Readonly<Record<string, string>>;

@@ -4,7 +4,7 @@ import { BUILD } from "../../../src/cli/build_info.ts";
 import { exampleAt } from "../../../src/cli/install/installed_files.ts";
 import { main } from "../../../src/cli/mod.ts";
 import { firstConfig, type Member } from "../../../src/cli/setup/first_config.ts";
-import { holdersIn, parseConfig, promisesOf } from "../../../src/config/mod.ts";
+import { guaranteesOf, holdersIn, parseConfig } from "../../../src/config/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
 import { codeBlocks, readPage, section } from "../../contracts/docs/markdown.ts";
 import { fakeShell, type Replies } from "./fake_shell.ts";
@@ -85,7 +85,7 @@ Deno.test("hb setup's timers detect faults within 2 s and weaken no guarantee", 
   const assess = (text: string) => {
     const { config, problems } = parseConfig(text, "cluster.toml");
     assert(config !== null, text);
-    const guarantees = promisesOf(config).map((row) => [row.fault, holdersIn(row)]);
+    const guarantees = guaranteesOf(config).map((row) => [row.fault, holdersIn(row)]);
     return { config, guarantees, warnings: problems.length };
   };
   for (const nodes of [members.slice(0, 2), members, withWitness]) {

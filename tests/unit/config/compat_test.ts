@@ -3,11 +3,11 @@ import "../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import {
   checkHost,
+  guaranteesOf,
   holdersIn,
   parseConfig,
   printConfig,
   problemOf,
-  promisesOf,
 } from "../../../src/config/mod.ts";
 import { type ClusterConfig, nodeName } from "../../../src/model/mod.ts";
 
@@ -51,7 +51,7 @@ Deno.test("what Heartbeat has nothing like is refused", () => {
 });
 
 Deno.test("a crash leaves one holder, and nearly everything else may leave two", () => {
-  const promises = promisesOf(read(`${BASE}\n${COMPAT}`));
+  const promises = guaranteesOf(read(`${BASE}\n${COMPAT}`));
   const held = Object.fromEntries(promises.map((each) => [each.fault, holdersIn(each)]));
   assertEquals(held["crash"], "exactly one");
   for (const fault of ["hang", "vmPause", "cut", "oneWayCut", "slowStop", "powerUp"]) {

@@ -3,7 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { isDeepStrictEqual } from "node:util";
 import { changesOf, type Difference, differenceOf } from "../../../src/config/mod.ts";
-import { type ClusterConfig, SHARED_TERMS } from "../../../src/model/mod.ts";
+import { type ClusterConfig, QUORUM_KEYS } from "../../../src/model/mod.ts";
 import { clusterConfig, nodes, type Shape } from "../../support/cluster_config.ts";
 import { runs } from "../../support/fuzz.ts";
 import { arbitraryConfig } from "./arbitrary_config.ts";
@@ -102,7 +102,7 @@ Deno.test("told as shared is what the engine has all nodes agree on, and nothing
         const difference = differenceOf(one, mixed);
         const { atOnce, redefined } = difference;
         assertEquals(isSilent(difference), changesOf(one, mixed).length === 0, key);
-        const isShared = SHARED_TERMS.some((term) => term === key);
+        const isShared = QUORUM_KEYS.some((term) => term === key);
         if (isShared && key !== "nodes" && key !== "arbiter") assertEquals(atOnce, []);
         if (key !== "resources") assertEquals(redefined.size, 0);
       }

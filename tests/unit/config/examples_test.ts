@@ -1,6 +1,6 @@
 /** The files that people copy are good. */
 import { assert, assertEquals } from "@std/assert";
-import { formatProblem, parseConfig, printConfig, promisesOf } from "../../../src/config/mod.ts";
+import { formatProblem, guaranteesOf, parseConfig, printConfig } from "../../../src/config/mod.ts";
 import { main } from "../../../src/cli/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
 import { fakeWorld } from "../cli/fake_world.ts";
@@ -120,7 +120,7 @@ for (const name of ["fencing.toml", "witness.toml", "arbiter.toml"]) {
     const text = Deno.readTextFileSync(new URL(name, folder));
     const { config, problems } = parseConfig(text, name);
     assertEquals(problems.map(formatProblem), []);
-    const cut = promisesOf(config as ClusterConfig).find(({ fault }) => fault === "cut");
+    const cut = guaranteesOf(config as ClusterConfig).find(({ fault }) => fault === "cut");
     assertEquals([cut?.atMostOne, cut?.atLeastOne], [true, true]);
   });
 }

@@ -1,9 +1,15 @@
 /**
- * The guarantee table in docs/split-brain.md must match `promisesOf`. To regenerate it, run
+ * The guarantee table in docs/split-brain.md must match `guaranteesOf`. To regenerate it, run
  * `deno test -A tests/unit/config/promises_table_test.ts -- --rewrite`, then `deno fmt`.
  */
 import { assertEquals } from "@std/assert";
-import { type Fault, FAULT_WORDS, FAULTS, holdersIn, promisesOf } from "../../../src/config/mod.ts";
+import {
+  type Fault,
+  FAULT_WORDS,
+  FAULTS,
+  guaranteesOf,
+  holdersIn,
+} from "../../../src/config/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
 
@@ -23,7 +29,7 @@ const COLUMNS: Readonly<Record<string, ClusterConfig>> = {
 };
 
 function cell(config: ClusterConfig, fault: Fault): string {
-  const found = promisesOf(config).find((promise) => promise.fault === fault);
+  const found = guaranteesOf(config).find((promise) => promise.fault === fault);
   return found === undefined ? "" : holdersIn(found);
 }
 

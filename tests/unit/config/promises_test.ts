@@ -1,7 +1,7 @@
 import "../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import fc from "fast-check";
-import { type Fault, holdersIn, promisesOf } from "../../../src/config/mod.ts";
+import { type Fault, guaranteesOf, holdersIn } from "../../../src/config/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
 import { clusterConfig, type Shape } from "../../support/cluster_config.ts";
 import { arbitraryConfig } from "./arbitrary_config.ts";
@@ -18,7 +18,7 @@ function cluster(shape: Shape & { readonly witness?: true }): ClusterConfig {
 }
 
 function promise(config: ClusterConfig, fault: Fault) {
-  const found = promisesOf(config).find((each) => each.fault === fault);
+  const found = guaranteesOf(config).find((each) => each.fault === fault);
   assert(found !== undefined, `${fault} can befall this cluster`);
   return found;
 }
@@ -122,7 +122,7 @@ Deno.test("a resource that does not wait for fencing has no promise of it", () =
 Deno.test("fencing takes no promise of one holder at most away", () => {
   fc.assert(fc.property(arbitraryConfig, (config) => {
     const without = { ...config, fencing: { ...config.fencing, devices: [] } };
-    for (const { fault, atMostOne } of promisesOf(without)) {
+    for (const { fault, atMostOne } of guaranteesOf(without)) {
       assert(!atMostOne || promise(config, fault).atMostOne, fault);
     }
   }));
@@ -130,7 +130,7 @@ Deno.test("fencing takes no promise of one holder at most away", () => {
 
 Deno.test("where more could be promised it is said by what, and every promise has its reason", () => {
   fc.assert(fc.property(arbitraryConfig, (config) => {
-    for (const { fault, atMostOne, because, strengthen } of promisesOf(config)) {
+    for (const { fault, atMostOne, because, strengthen } of guaranteesOf(config)) {
       assert(because !== "", fault);
       assert(atMostOne || strengthen.length > 0, fault);
     }

@@ -1,6 +1,6 @@
 /** Warnings about storage and databases that may stop too slowly for a takeover without fencing. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { parseConfig, promisesOf } from "../../../src/config/mod.ts";
+import { guaranteesOf, parseConfig } from "../../../src/config/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const CLUSTER = `[cluster]\nname = "c"\ndeadtime = "20s"\n${TWO_NODES}[[node]]\nname = "n3"\n`;
@@ -16,7 +16,7 @@ function check(...tables: readonly string[]): { warnings: string[]; condition: s
   if (config === null) throw new Error(messages.join("\n"));
   return {
     warnings: messages.filter((text) => text.startsWith("Slow stop")),
-    condition: promisesOf(config).find(({ fault }) => fault === "cut")?.provided ?? "",
+    condition: guaranteesOf(config).find(({ fault }) => fault === "cut")?.provided ?? "",
   };
 }
 

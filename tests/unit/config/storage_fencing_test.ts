@@ -1,6 +1,6 @@
 /** Storage fencing guarantees less than power fencing, because the victim keeps running. */
 import { assertEquals } from "@std/assert";
-import { holdersIn, promisesOf } from "../../../src/config/guarantees/guarantees.ts";
+import { guaranteesOf, holdersIn } from "../../../src/config/guarantees/guarantees.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
 
 const DISK = '[[fence]]\nname = "disk"\nagent = "fence_scsi"\nparams = { devices = "/dev/sda" }';
@@ -8,7 +8,7 @@ const POWER = '[[fence]]\nname = "power"\nagent = "fence_apc"';
 const [ONE, BLOCKED, SPLIT] = ["exactly one", "at most one", "split brain possible"];
 
 function guarantees(nodes: number, ...more: string[]): readonly string[] {
-  return promisesOf(clusterConfig({ nodes, groups: ["web: vip nginx"], more }))
+  return guaranteesOf(clusterConfig({ nodes, groups: ["web: vip nginx"], more }))
     .filter(({ fault }) => ["crash", "hang", "cut", "stopFails"].includes(fault)).map(holdersIn);
 }
 

@@ -2,7 +2,7 @@ import { assertEquals } from "@std/assert";
 import { workQueue } from "../../../src/host/system/work_queue.ts";
 import type { Interface } from "../../../src/host/net/interfaces.ts";
 import type { VipAddress } from "../../../src/daemon/vip/address.ts";
-import { Announcer } from "../../../src/daemon/vip/announcer.ts";
+import { GratuitousArpSender } from "../../../src/daemon/vip/announcer.ts";
 import { eventually } from "./namespaces.ts";
 
 const MAC = new Uint8Array([2, 0, 0, 0, 0, 1]);
@@ -31,7 +31,7 @@ function addressOf(tell: () => void): VipAddress {
 }
 
 Deno.test("periodic announcements are sent only while the engine allows them", async () => {
-  const announcer = new Announcer();
+  const announcer = new GratuitousArpSender();
   let told = 0;
   const address = addressOf(() => told += 1);
   let [queries, isAllowed] = [0, false];
@@ -48,7 +48,7 @@ Deno.test("periodic announcements are sent only while the engine allows them", a
 });
 
 Deno.test("an address is announced again once its card is connected again, or has a new MAC", async () => {
-  const announcer = new Announcer();
+  const announcer = new GratuitousArpSender();
   let told = 0;
   const address = addressOf(() => told += 1);
   const refresh = { interval: Infinity, delay: Infinity, isAllowed: () => true };

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { LeaseFile } from "../../../src/daemon/state/lease_file.ts";
 import { printSavedState, readSavedState } from "../../../src/daemon/state/saved_state.ts";
 import { openState } from "../../../src/daemon/state/state.ts";
-import { MOST_GENERATION, MOST_SAVED_EPOCH, MOST_SAVED_STAMP } from "../../../src/model/mod.ts";
+import { MAX_GENERATION, MAX_SAVED_EPOCH, MAX_SAVED_STAMP } from "../../../src/model/mod.ts";
 import { mutated, mutatedData, runs } from "../../support/fuzz.ts";
 
 const WALL = 1_700_000_000_000;
@@ -43,7 +43,7 @@ Deno.test("whatever a state directory holds, it is used, or kept and said", asyn
         assert(opened.ok);
         const { store, generation, saved, problems } = opened.value;
         await store.close();
-        assert(generation >= WALL && generation <= MOST_GENERATION);
+        assert(generation >= WALL && generation <= MAX_GENERATION);
         const found = await filesIn(directory);
         const written = new TextDecoder().decode(new TextEncoder().encode(text));
         assert(found.some(([, content]) => content === written));
@@ -76,9 +76,9 @@ Deno.test("what is read has counters that can go on, and is read again as it was
       if (!read.ok) return assert(read.problem !== "");
       good += 1;
       const { epoch, settings, cleaned } = read.value;
-      assert(epoch <= MOST_SAVED_EPOCH);
-      for (const { stamp } of Object.values(settings)) assert(stamp.counter <= MOST_SAVED_STAMP);
-      for (const counter of Object.values(cleaned)) assert(counter <= MOST_SAVED_STAMP);
+      assert(epoch <= MAX_SAVED_EPOCH);
+      for (const { stamp } of Object.values(settings)) assert(stamp.counter <= MAX_SAVED_STAMP);
+      for (const counter of Object.values(cleaned)) assert(counter <= MAX_SAVED_STAMP);
       assertEquals(readSavedState(printSavedState(read.value)), read);
     }),
     runs(500),

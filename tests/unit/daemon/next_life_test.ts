@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import {
   leaveNextLife,
-  type NextLife,
+  type RestartHint,
   takeNextLife,
 } from "../../../src/daemon/state/restart_hint.ts";
 import { linkName, type NodeName, nodeName } from "../../../src/model/mod.ts";
@@ -19,7 +19,7 @@ const MARK = {
   changed: 5,
 };
 
-const LEFT: NextLife = {
+const LEFT: RestartHint = {
   version: VERSION,
   generation: 1_790_000_000_001,
   succeeds: 1_790_000_000_000,

@@ -7,9 +7,9 @@ import {
   readSavedState,
 } from "../../../src/daemon/state/saved_state.ts";
 import {
-  MOST_GENERATION,
-  MOST_SAVED_EPOCH,
-  MOST_SAVED_STAMP,
+  MAX_GENERATION,
+  MAX_SAVED_EPOCH,
+  MAX_SAVED_STAMP,
   nodeName,
 } from "../../../src/model/mod.ts";
 import type { SavedState } from "../../../src/engine/node/mod.ts";
@@ -126,13 +126,13 @@ Deno.test("a counter that has hardly a successor is damage, wherever it stands",
   const last = Number.MAX_SAFE_INTEGER;
   const texts = [
     put((state: { epoch?: number }) => state.epoch = last),
-    put((state: { epoch?: number }) => state.epoch = MOST_SAVED_EPOCH + 1),
+    put((state: { epoch?: number }) => state.epoch = MAX_SAVED_EPOCH + 1),
     FORMAT_1.replace("1700000006", String(last)),
-    FORMAT_1.replace("1700000006", String(MOST_SAVED_STAMP + 1)),
+    FORMAT_1.replace("1700000006", String(MAX_SAVED_STAMP + 1)),
     FORMAT_1.replace(/("cleanup\/db\/n1": )1700000007/, `$1${last}`),
     FORMAT_1.replace('"counter": 41', `"counter": ${last}`),
     FORMAT_1.replace(`"generation": ${WALL}`, `"generation": ${last}`),
-    FORMAT_1.replace(`"generation": ${WALL + 1}`, `"generation": ${MOST_GENERATION + 1}`),
+    FORMAT_1.replace(`"generation": ${WALL + 1}`, `"generation": ${MAX_GENERATION + 1}`),
   ];
   for (const text of texts) {
     assert(text !== FORMAT_1);
@@ -143,26 +143,26 @@ Deno.test("a counter that has hardly a successor is damage, wherever it stands",
 
 Deno.test("the largest counters that are believed are read, and counted on from", () => {
   const { settings, ...rest } = read(FORMAT_1);
-  const stamp = { counter: MOST_SAVED_STAMP, by: nodeName("n1") };
+  const stamp = { counter: MAX_SAVED_STAMP, by: nodeName("n1") };
   const state = {
     ...rest,
-    epoch: MOST_SAVED_EPOCH,
+    epoch: MAX_SAVED_EPOCH,
     settings: { maintenance: { value: "on", stamp } },
   };
   assertEquals(read(printSavedState(state)), state);
-  const beyond = { value: "off", stamp: { ...stamp, counter: MOST_SAVED_STAMP + 1 } };
+  const beyond = { value: "off", stamp: { ...stamp, counter: MAX_SAVED_STAMP + 1 } };
   const next = {
     ...state,
-    epoch: MOST_SAVED_EPOCH + 5,
+    epoch: MAX_SAVED_EPOCH + 5,
     settings: { ...settings, maintenance: beyond },
-    cleaned: { "cleanup/db/n1": MOST_SAVED_STAMP + 1 },
+    cleaned: { "cleanup/db/n1": MAX_SAVED_STAMP + 1 },
   };
   const again = read(printSavedState(next));
-  assertEquals([again.epoch, again.settings, again.cleaned], [MOST_SAVED_EPOCH, settings, {}]);
+  assertEquals([again.epoch, again.settings, again.cleaned], [MAX_SAVED_EPOCH, settings, {}]);
 });
 
 Deno.test("a generation of a clock that was wrong once is counted on from", async () => {
-  for (const stored of [4 * WALL, 2 ** 47, MOST_GENERATION - 1]) {
+  for (const stored of [4 * WALL, 2 ** 47, MAX_GENERATION - 1]) {
     const { generation, problems, found } = await start({ generation: `${stored}\n` });
     assertEquals([generation, problems], [stored + 1, []]);
     assertEquals(found.generation, `${stored + 1}\n`);
@@ -170,7 +170,7 @@ Deno.test("a generation of a clock that was wrong once is counted on from", asyn
 });
 
 Deno.test("a generation that no clock can have said is set aside, and the clock gives the next", async () => {
-  for (const stored of [MOST_GENERATION, Number.MAX_SAFE_INTEGER, 2 ** 60, "9".repeat(400)]) {
+  for (const stored of [MAX_GENERATION, Number.MAX_SAFE_INTEGER, 2 ** 60, "9".repeat(400)]) {
     const { generation, problems, found } = await start({ generation: `${stored}\n` });
     assertEquals([generation, found["generation.bad"]], [WALL, `${stored}\n`]);
     assertMatch(

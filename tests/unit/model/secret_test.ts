@@ -1,9 +1,9 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { blotted, isSecretName, secretsAmong } from "../../../src/model/mod.ts";
+import { isSecretName, redact, secretsAmong } from "../../../src/model/mod.ts";
 
 const said = (text: string, params: Readonly<Record<string, string>>, named: string[] = []) =>
-  blotted(text, secretsAmong(params, named));
+  redact(text, secretsAmong(params, named));
 
 Deno.test("a parameter is known for a secret by its name", () => {
   const secret = ["passwd", "OCF_password", "admin_pass", "community", "api_key", "key", "secret"];
@@ -61,16 +61,16 @@ Deno.test("whatever is said around it, and wherever it was cut, no secret is lef
   const word = fc.string({ minLength: 6, maxLength: 12, unit: fc.constantFrom(..."abcXYZ019-_") });
   fc.assert(fc.property(word, fc.string(), fc.string(), fc.nat(5), (secret, before, after, cut) => {
     const secrets = secretsAmong({ password: secret });
-    assert(!blotted(before + secret + after, secrets).includes(secret));
+    assert(!redact(before + secret + after, secrets).includes(secret));
     const end = `${secret.slice(cut)} ${secret.slice(0, secret.length - cut)}`;
-    const left = blotted(end, secrets, true);
+    const left = redact(end, secrets, true);
     if (secret.length - cut >= 3) assertEquals(left, "**** ****");
   }));
-  assertEquals(blotted("\uFFFDcret is wrong", ["s3cret"], true), "**** is wrong");
-  assertEquals(blotted("log in with s3c", ["s3cret"], true), "log in with ****");
+  assertEquals(redact("\uFFFDcret is wrong", ["s3cret"], true), "**** is wrong");
+  assertEquals(redact("log in with s3c", ["s3cret"], true), "log in with ****");
 });
 
 Deno.test("a secret with a single quote is redacted from a shell trace", () => {
   const secrets = secretsAmong({ password: "it's-secret" });
-  assertEquals(blotted("+ login 'it'\\''s-secret'", secrets), "+ login '****'");
+  assertEquals(redact("+ login 'it'\\''s-secret'", secrets), "+ login '****'");
 });

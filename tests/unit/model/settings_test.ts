@@ -5,8 +5,8 @@ import fc from "fast-check";
 import {
   explainExcess,
   keepable,
+  MAX_STAMP,
   mergeSettings,
-  MOST_STAMP,
   nodeName,
   type Settings,
   writeSetting,
@@ -83,7 +83,7 @@ Deno.test("of saved settings those stay that can be told to others, the latest f
 Deno.test("a stamp beyond all numbers leaves one that others can read", () => {
   const forged = { "standby/n1": of("on", Number.MAX_SAFE_INTEGER) };
   const { stamp } = writeSetting(forged, "standby/n1", null, nodeName("n2"), 1)["standby/n1"]!;
-  assertEquals(stamp.counter, MOST_STAMP);
-  const kept = { "standby/n2": of("on", MOST_STAMP) };
+  assertEquals(stamp.counter, MAX_STAMP);
+  const kept = { "standby/n2": of("on", MAX_STAMP) };
   assertEquals(keepable({ ...forged, ...kept }), kept);
 });

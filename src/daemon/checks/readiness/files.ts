@@ -12,7 +12,7 @@ type Host = Pick<HostFacts, "fileExists" | "commandPath">;
 const SYSTEMCTL_TIMEOUT: Millis = 10_000;
 const PROPERTIES = "--property=LoadState,RootDirectory,RootImage,ExecStartPre,ExecStart";
 /** The kernel's limit; see path_resolution(7). */
-const MOST_LINKS = 40;
+const MAX_LINKS = 40;
 
 export async function verifyAgent(agent: AgentRef, host: Host): Promise<ReadinessProblem | null> {
   // Only systemd knows its generated and masked units.
@@ -64,7 +64,7 @@ export async function verifyProgram(name: string, host: Host): Promise<Readiness
 
 const fileProblem = async (path: string, reason: string): Promise<ReadinessProblem> => ({
   kind: "file",
-  path: await followLinks(path, MOST_LINKS),
+  path: await followLinks(path, MAX_LINKS),
   reason,
 });
 

@@ -15,7 +15,7 @@ export interface AgentMessage {
 }
 
 const MINUTE: Millis = 60_000;
-const LONGEST_LINE = 1000;
+const MAX_LINE = 1000;
 
 export class AgentLog {
   /** The limits are separate, so that a noisy monitor cannot hide the output of a failure. */
@@ -25,7 +25,7 @@ export class AgentLog {
 
   /** Returns the messages for a refused tool call, without the resource's `secrets`. */
   refusal(call: RefusedCall, secrets: readonly string[], now: Instant): readonly AgentMessage[] {
-    const text = clip(describeRefusal(call, secrets), LONGEST_LINE);
+    const text = clip(describeRefusal(call, secrets), MAX_LINE);
     return this.#refusals.apply(call.resource, { level: "warning", text }, now)
       .map((line) => ({ ...line, text: `Agent call refused (${call.resource}): ${line.text}` }));
   }
@@ -76,7 +76,7 @@ function parseLine(line: string, defaultLevel: Level): AgentMessage {
     : PREFIX.exec(line) ?? [];
   const level = LEVELS[priority];
   const text = level === undefined ? line : line.slice(prefix.length);
-  return { level: level ?? defaultLevel, text: clip(text.trim(), LONGEST_LINE) };
+  return { level: level ?? defaultLevel, text: clip(text.trim(), MAX_LINE) };
 }
 
 interface Quota {

@@ -2,19 +2,13 @@
  * The parameters of the built-in agent `ocf:hb:check`. It stores the result of a health check in a
  * node attribute for location rules. A failed check is not a resource failure.
  */
-import {
-  type AgentRef,
-  isBroughtAlong,
-  type Millis,
-  type ResourceConfig,
-} from "../../../model/mod.ts";
+import { type AgentRef, isBuiltIn, type Millis, type ResourceConfig } from "../../../model/mod.ts";
 import { baseOf } from "../clone_traits.ts";
 import type { Operation } from "../operation.ts";
 
 type Params = ResourceConfig["params"];
 
-export const isCheckAgent = (agent: AgentRef): boolean =>
-  agent.class === "ocf" && isBroughtAlong(agent);
+export const isCheckAgent = (agent: AgentRef): boolean => agent.class === "ocf" && isBuiltIn(agent);
 
 export const checkAttribute = ({ id, params }: ResourceConfig): string =>
   params["name"] || baseOf(id);

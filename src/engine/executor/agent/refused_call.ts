@@ -1,10 +1,10 @@
 /** A tool call by a resource agent that hb refused. Agents often discard the error message. */
 import * as v from "valibot";
 import {
-  blotted,
   isSecretName,
   named,
   type Read,
+  redact,
   type ResourceId,
   secretsAmong,
 } from "../../../model/mod.ts";
@@ -32,5 +32,5 @@ export function describeRefusal(
   const name = command.some(isSecretName) ? "secret" : "value";
   const passed = values.flatMap((value) => secretsAmong({ [name]: value }));
   const text = `${command.join(" ")} exited with ${status}: ${errors.join("; ")}`;
-  return blotted(text, [...secrets, ...passed].sort((one, other) => other.length - one.length));
+  return redact(text, [...secrets, ...passed].sort((one, other) => other.length - one.length));
 }

@@ -12,7 +12,7 @@ import {
   type HealthCheck,
   type HistoryEntry,
   type Instant,
-  LONGEST_REASON,
+  MAX_REASON,
   type Millis,
   type OnFail,
   type ResourceReport,
@@ -119,7 +119,7 @@ function countFailure(
   limit: { readonly mayBan: boolean },
 ): readonly Event[] {
   const interval = monitorsOf(record)[0]?.interval ?? check.interval;
-  const reason = clip(check.reason, LONGEST_REASON);
+  const reason = clip(check.reason, MAX_REASON);
   const result = { action: "monitor", meaning: "error", reason, took: check.took } as const;
   const entry = {
     ...result,

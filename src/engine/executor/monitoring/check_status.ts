@@ -1,12 +1,12 @@
 /** The status of a resource's health check, as this node reports it. */
-import { type CheckStatus, clip, type Event, LONGEST_REASON } from "../../../model/mod.ts";
+import { type CheckStatus, clip, type Event, MAX_REASON } from "../../../model/mod.ts";
 import type { ResourceRecord } from "../resource_record.ts";
 
 /** Stores the status. Returns an event if a problem begins or ends. */
 export function noteCheckStatus(record: ResourceRecord, status: CheckStatus): readonly Event[] {
   const before = record.check?.state ?? "pending";
   const { state } = status;
-  const [name, detail] = [clip(status.name, LONGEST_REASON), clip(status.detail, LONGEST_REASON)];
+  const [name, detail] = [clip(status.name, MAX_REASON), clip(status.detail, MAX_REASON)];
   record.check = { ...status, name, detail };
   const isRoutine = state === "pending" || (state === "passing" && before === "pending");
   return isRoutine || state === before

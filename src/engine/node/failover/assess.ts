@@ -13,11 +13,11 @@
 import { baseOf } from "../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
-  type ClusterPicture,
+  type ClusterNodeState,
+  type ClusterState,
   isMember,
   isWitness,
   type NodeName,
-  type NodePicture,
   type Reason,
   type ResourceId,
   type Unit,
@@ -71,12 +71,12 @@ function servicesIn({ view: { units }, picture: { config, nodes } }: FailoverInp
   });
 }
 
-function provides(node: NodePicture, { id, promoted }: Service): boolean {
+function provides(node: ClusterNodeState, { id, promoted }: Service): boolean {
   const report = node.resources?.[id];
   return isMember(node) && report?.state === "started" && (report.promoted || !promoted);
 }
 
-const providerOf = (service: Service, nodes: readonly NodePicture[]): NodeName | null =>
+const providerOf = (service: Service, nodes: readonly ClusterNodeState[]): NodeName | null =>
   nodes.find((node) => provides(node, service))?.name ?? null;
 
 function* assessLoss(
@@ -110,7 +110,7 @@ function* assessLoss(
   });
 }
 
-const missingIn = ({ nodes }: ClusterPicture, services: readonly Service[]): readonly Service[] =>
+const missingIn = ({ nodes }: ClusterState, services: readonly Service[]): readonly Service[] =>
   services.filter((one) => providerOf(one, nodes) === null);
 
 /** Some starts and promotions appear only in the plan that follows their prerequisites. */
@@ -118,7 +118,7 @@ const MAX_PLANS = 4;
 
 /** Plans until the services run or nothing is left to do. Returns the last plan. */
 function* project(
-  picture: ClusterPicture,
+  picture: ClusterState,
   services: readonly Service[],
 ): Generator<void, Projection> {
   let projection = yield* projectInStages(picture);
@@ -131,7 +131,7 @@ function* project(
   return projection;
 }
 
-function stateOf(unit: Unit, node: NodePicture): UnitFailover["state"] {
+function stateOf(unit: Unit, node: ClusterNodeState): UnitFailover["state"] {
   if (defectOf(unit, node) !== null) return "unready";
   const { readiness } = node;
   const isVerified = readiness?.state === "current" &&
@@ -192,12 +192,12 @@ class Loss {
     return [unexplained(lost, blocked?.reason), ...obstacles];
   }
 
-  #obstacleOn(node: NodePicture, unit: Unit): FailoverObstacle | null {
+  #obstacleOn(node: ClusterNodeState, unit: Unit): FailoverObstacle | null {
     const { bans = [] } = this.input.picture;
     return exclusionOf(unit, node, this.#objectionTo(node, unit), bans) ?? defectOf(unit, node);
   }
 
-  #objectionTo({ name, departure }: NodePicture, unit: Unit): Reason | null {
+  #objectionTo({ name, departure }: ClusterNodeState, unit: Unit): Reason | null {
     // The planner treats such a node as offline, but it may be running behind a network partition.
     if (departure?.evidence === "assumed" || departure?.evidence === "leaseExpired") {
       return { kind: "standing", node: name, standing: "silent" };
@@ -207,7 +207,7 @@ class Loss {
   }
 
   /** The other nodes on which the configuration allows the unit. */
-  #standbys({ members }: Unit): readonly NodePicture[] {
+  #standbys({ members }: Unit): readonly ClusterNodeState[] {
     const { lost, input } = this;
     const { config, nodes, now } = input.picture;
     return nodes.filter(({ name }) => {

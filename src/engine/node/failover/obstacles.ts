@@ -3,13 +3,13 @@ import { votesOf } from "../../membership/mod.ts";
 import {
   bansNode,
   clearCommand,
+  type ClusterNodeState,
   CONNECTIVITY_LOSSES,
   connectivityOf,
   describeBan,
   isMember,
   isPair,
   type NodeName,
-  type NodePicture,
   type Reason,
   reasonText,
   type ResourceBan,
@@ -25,7 +25,7 @@ import type { FailoverObstacle } from "./view.ts";
  */
 export function exclusionOf(
   unit: Unit,
-  { name: node }: NodePicture,
+  { name: node }: ClusterNodeState,
   objection: Reason | null,
   bans: readonly ResourceBan[],
 ): FailoverObstacle | null {
@@ -69,7 +69,7 @@ function remedyFor(objection: Reason): string | null {
 }
 
 /** A known defect of a node that the planner still uses as a last resort. */
-export function defectOf(unit: Unit, node: NodePicture): FailoverObstacle | null {
+export function defectOf(unit: Unit, node: ClusterNodeState): FailoverObstacle | null {
   const { name, attributes, readiness, resources } = node;
   for (const { id } of unit.members) {
     if (resources?.[id]?.retry?.cause === "check") {
@@ -95,7 +95,7 @@ export function defectOf(unit: Unit, node: NodePicture): FailoverObstacle | null
 /** Explains a node that is not excluded, but that the planner did not use although no other remained. */
 export function refusalOf(
   unit: Unit,
-  { name: node, resources }: NodePicture,
+  { name: node, resources }: ClusterNodeState,
   objection: Reason | null,
   lost: NodeName,
 ): FailoverObstacle | null {

@@ -2,13 +2,13 @@
 import type { SeenNode } from "../../coordinator/mod.ts";
 import { hasQuorum, votesOf } from "../../membership/mod.ts";
 import {
-  type ClusterPicture,
+  type ClusterNodeState,
+  type ClusterState,
   detectsIsolation,
   isMember,
   isPair,
   isWitness,
   type NodeName,
-  type NodePicture,
   type ResourceReport,
   STOPPED_REPORT,
 } from "../../../model/mod.ts";
@@ -18,7 +18,7 @@ import { nodeFacts } from "../../settings/mod.ts";
 
 export interface FailoverInput {
   readonly view: ClusterView;
-  readonly picture: ClusterPicture;
+  readonly picture: ClusterState;
   /** The versions of the nodes' reports. */
   readonly versions: readonly SeenNode["version"][];
   /** False if there is no arbiter, or if it could not grant its vote now. */
@@ -31,7 +31,7 @@ export interface FailoverInput {
  * The DC's memory is left out, because the DC may be the lost node. All nodes therefore reach the
  * same result. Retries are off, because a node that is only tried as a last resort is not ready.
  */
-export function afterLoss(lost: NodeName, input: FailoverInput): ClusterPicture {
+export function afterLoss(lost: NodeName, input: FailoverInput): ClusterState {
   const { picture } = input;
   return {
     ...picture,
@@ -67,10 +67,10 @@ export function votesWithout(lost: NodeName, { picture, hasArbiter }: FailoverIn
  * As `afterLoss`, but all other nodes are online and as healthy as `lost` was. A resource that cannot
  * fail over in this state is held back by the configuration, not by a fault.
  */
-export function healthyAfterLoss(lost: NodeName, input: FailoverInput): ClusterPicture {
+export function healthyAfterLoss(lost: NodeName, input: FailoverInput): ClusterState {
   const picture = afterLoss(lost, input);
   const { config } = picture;
-  const nodes = picture.nodes.map((node): NodePicture =>
+  const nodes = picture.nodes.map((node): ClusterNodeState =>
     node.name === lost || isWitness(config, node.name) ? node : {
       name: node.name,
       standing: "online",
@@ -108,8 +108,8 @@ export function healthyAttributes(
   node: NodeName,
   active: NodeName,
   { view: { config, settings }, picture }: FailoverInput,
-): NodePicture["attributes"] {
-  const permanent = (name: NodeName): NodePicture["attributes"] => {
+): ClusterNodeState["attributes"] {
+  const permanent = (name: NodeName): ClusterNodeState["attributes"] => {
     const configured = config.nodes.find((one) => one.name === name)?.attributes ?? {};
     return nodeFacts(settings, "attribute", name, configured);
   };

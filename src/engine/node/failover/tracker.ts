@@ -7,7 +7,7 @@
  */
 import {
   type ClusterConfig,
-  type ClusterPicture,
+  type ClusterState,
   type Event,
   type Instant,
   type Millis,
@@ -96,7 +96,7 @@ export const describeObstacles = ({ obstacles }: UnitFailover): string =>
     "; also, ",
   );
 
-const isInTransition = ({ nodes, moves }: ClusterPicture): boolean =>
+const isInTransition = ({ nodes, moves }: ClusterState): boolean =>
   Object.keys(moves).length > 0 ||
   nodes.some(({ ordered, resources }) =>
     Object.keys(ordered).length > 0 ||

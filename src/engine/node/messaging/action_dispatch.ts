@@ -25,7 +25,7 @@ interface Superior {
   readonly seq: number;
 }
 
-export class Instructions {
+export class ActionDispatch {
   /** Null: no orders are obeyed. */
   #superior: Superior | null = null;
 

@@ -4,14 +4,14 @@
  * A node relays what it hears to the nodes that hear it, and do not hear the sender. A relayed datagram
  * keeps its signature, number and date, so a broken link changes nothing.
  */
-import { hearsItself, lastWord, type Membership } from "../../membership/mod.ts";
+import { hearsItself, lastHeartbeat, type Membership } from "../../membership/mod.ts";
 import type { Event, Instant, LinkName, Millis, NodeName, Release } from "../../../model/mod.ts";
 import {
   handOn,
-  type Junk,
-  type Keepalive,
+  type Heartbeat,
   type MessageCodec,
   type Received,
+  type RejectReason,
 } from "../../wire/mod.ts";
 import type { Effect } from "../effect.ts";
 import { IncompatibleNodes, JunkLog } from "./limited_events.ts";
@@ -28,7 +28,7 @@ export interface InboxResult {
 /** So many nodes relay the same datagram, so that one of them may fail. */
 const RELAYS = 2;
 /** So often one datagram is relayed at most. */
-const MOST_HOPS = 2;
+const MAX_HOPS = 2;
 
 export class Inbox {
   readonly #junk = new JunkLog();
@@ -105,7 +105,7 @@ export class Inbox {
     return [...this.#count(refused.why, link, now), ...events.map(reported)];
   }
 
-  #count(junk: Junk, link: LinkName, now: Instant): readonly Effect[] {
+  #count(junk: RejectReason, link: LinkName, now: Instant): readonly Effect[] {
     const events = this.#junk.count(junk, link, now);
     // Every new life begins unproven, so that is counted and not told.
     return junk === "unproven" ? [] : events.map(reported);
@@ -117,7 +117,7 @@ export class Inbox {
     order: readonly NodeName[],
     now: Instant,
   ): readonly Effect[] {
-    if (!first || hops >= MOST_HOPS || this.membership.isFresh(from, now)) return [];
+    if (!first || hops >= MAX_HOPS || this.membership.isFresh(from, now)) return [];
     return this.membership.names.filter((to) =>
       to !== from && hearsItself(this.#lastKeepaliveOf(to), this.self) &&
       !hearsItself(this.#lastKeepaliveOf(to), from) && !this.membership.isFresh(to, now) &&
@@ -146,8 +146,8 @@ export class Inbox {
     return place >= 0 ? place < RELAYS : hops > 0 && able.length === 0;
   }
 
-  #lastKeepaliveOf(name: NodeName): Keepalive | null {
-    return lastWord(this.membership.peer(name));
+  #lastKeepaliveOf(name: NodeName): Heartbeat | null {
+    return lastHeartbeat(this.membership.peer(name));
   }
 }
 

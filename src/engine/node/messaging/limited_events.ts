@@ -12,7 +12,7 @@ import {
   type Release,
   since,
 } from "../../../model/mod.ts";
-import { haveCommon, type Junk, type Refused } from "../../wire/mod.ts";
+import { haveCommon, type Refused, type RejectReason } from "../../wire/mod.ts";
 
 const TOLD_EVERY: Millis = 60_000;
 
@@ -21,7 +21,7 @@ const DIFFERENT_FILES = {
   unknownKey: "are signed with an unknown key. Use the same keys file",
   badSignature: "have an invalid signature. Use the same keys file",
   unknownNode: "come from a node that is not configured. Use the same cluster.toml",
-} satisfies Partial<Record<Junk, string>>;
+} satisfies Partial<Record<RejectReason, string>>;
 
 /** When an event was last told for each key. */
 class LastTold<Key> {

@@ -17,11 +17,11 @@ import {
 } from "../../../model/mod.ts";
 import type {
   Fence,
+  Heartbeat,
   Instruct,
-  Keepalive,
-  Life,
   Message,
   MessageCodec,
+  NodeGeneration,
   ReportMessage,
   SentMessage,
   Want,
@@ -64,7 +64,7 @@ export class Outbox {
   /** Since when an operation has begun that is not told yet; null: there is none. */
   #begunAt: Instant | null = null;
   #lastKeepalive: string | null = null;
-  #said: Keepalive | null = null;
+  #said: Heartbeat | null = null;
   #keepaliveAt: Instant;
   #lastKeepaliveAt: Instant;
   readonly #wantedAt = new Map<NodeName, Instant>();
@@ -235,7 +235,7 @@ export class Outbox {
   }
 
   /** Whether a keepalive is to leave now: its time has come, or something in it has changed. */
-  #isToSay(message: Keepalive, now: Instant): boolean {
+  #isToSay(message: Heartbeat, now: Instant): boolean {
     const { hears: _, report: __, listening: ___, lent, ...rest } = message;
     const news = JSON.stringify([rest, lent !== null, this.membership.hearsSummary(now)]);
     if (!this.isDue(now)) {
@@ -251,7 +251,7 @@ export class Outbox {
     return true;
   }
 
-  #sayNow(message: Keepalive, interval: Millis, now: Instant): readonly Effect[] {
+  #sayNow(message: Heartbeat, interval: Millis, now: Instant): readonly Effect[] {
     this.#said = message;
     this.#lastKeepaliveAt = now;
     // Keepalives keep their rhythm: a late one does not delay those after it.
@@ -276,7 +276,7 @@ export class Outbox {
     if (this.isDue(now)) this.#keepaliveAt = later(now, interval);
   }
 
-  #keepaliveOf(ownState: OwnState, now: Instant): Keepalive {
+  #keepaliveOf(ownState: OwnState, now: Instant): Heartbeat {
     const { phase, epoch, coordinator, highest, leads, configDigest, succeeds, lent } = ownState;
     const { proxyFor } = this.membership;
     return {
@@ -429,7 +429,7 @@ export class Outbox {
     return to !== null && this.membership.isHeardDirectlyBy(to) ? to : null;
   }
 
-  #lifeOf(node: NodeName): Life {
+  #lifeOf(node: NodeName): NodeGeneration {
     const peer = this.membership.peer(node);
     return { node, generation: peer.kind === "unseen" ? 0 : peer.generation };
   }

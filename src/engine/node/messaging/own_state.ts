@@ -4,7 +4,7 @@ import {
   clip,
   type FencePending,
   type Following,
-  LONGEST_REASON,
+  MAX_REASON,
   type Millis,
   type NodeName,
   type NodeReport,
@@ -13,10 +13,10 @@ import {
   type Settings,
   type UnitName,
 } from "../../../model/mod.ts";
-import type { Blocked, Keepalive } from "../../wire/mod.ts";
+import type { Blocked, Heartbeat } from "../../wire/mod.ts";
 
 export interface OwnState
-  extends Omit<Keepalive, "kind" | "report" | "hears" | "listening" | "isolated" | "release"> {
+  extends Omit<Heartbeat, "kind" | "report" | "hears" | "listening" | "isolated" | "release"> {
   readonly self: NodeName;
   readonly generation: number;
   readonly settings: Settings;
@@ -61,11 +61,11 @@ type Led =
 
 /** Characters of all reasons together. Where there are very many, each is cut short. */
 const REASONS_LIMIT = 256 * 1024;
-const SHORTEST_REASON = 20;
+const MIN_REASON = 20;
 
 /** Receivers refuse longer texts. */
 const longestOf = (count: number): number =>
-  Math.max(SHORTEST_REASON, Math.min(LONGEST_REASON, Math.floor(REASONS_LIMIT / count)));
+  Math.max(MIN_REASON, Math.min(MAX_REASON, Math.floor(REASONS_LIMIT / count)));
 
 /** Blocked units with their reasons in words, for reports and for the status. */
 export const toldBlocked = (
@@ -93,7 +93,7 @@ export const ownStateOf = (
   blocked: toldBlocked(coordinating?.blocked ?? []),
   pending: coordinating?.fencing.progress.map(({ problem, because, ...rest }) => ({
     ...rest,
-    because: clip(because, LONGEST_REASON),
-    problem: problem === null ? null : clip(problem, LONGEST_REASON),
+    because: clip(because, MAX_REASON),
+    problem: problem === null ? null : clip(problem, MAX_REASON),
   })) ?? [],
 });

@@ -1,10 +1,10 @@
 /** Finds the resources that a node is not expected to run. Their readiness there is irrelevant. */
 import {
   bansNode,
+  type ClusterNodeState,
   INFINITY,
   type LocationConstraint,
   metaOf,
-  type NodePicture,
   partsOf,
   type ResourceId,
 } from "../../../model/mod.ts";
@@ -14,7 +14,7 @@ import { bansIn, overridesIn } from "../../settings/mod.ts";
 
 /** @param now seconds since 1970, for rules with dates. */
 export function excludedResources(
-  { name: node, attributes }: Pick<NodePicture, "name" | "attributes">,
+  { name: node, attributes }: Pick<ClusterNodeState, "name" | "attributes">,
   { config, units, settings }: ClusterView,
   now: number,
 ): ReadonlySet<ResourceId> {

@@ -1,7 +1,7 @@
 /** Refuses a command that would move a running resource to a node that is not ready for it. */
-import type { ClusterPicture, NodeName, UnitName } from "../../../model/mod.ts";
+import type { ClusterState, NodeName, UnitName } from "../../../model/mod.ts";
 import type { ClusterView } from "../../reconfiguration/mod.ts";
-import { firstInput, holdersOf, schedule } from "../../scheduler/mod.ts";
+import { activeNodesOf, firstInput, schedule } from "../../scheduler/mod.ts";
 import type { Request } from "../input.ts";
 import { viewReadiness } from "./view.ts";
 
@@ -22,8 +22,8 @@ export const needsFreshReadiness = (request: Request): boolean =>
 export function whyTargetUnready(
   { kind }: Request,
   view: ClusterView,
-  before: ClusterPicture,
-  after: () => ClusterPicture,
+  before: ClusterState,
+  after: () => ClusterState,
 ): string | null {
   const failures = before.nodes.flatMap((node) =>
     viewReadiness(node, view, before.now).readiness?.failed
@@ -32,7 +32,7 @@ export function whyTargetUnready(
   if (failures.length === 0) return null;
   const [current, planned] = [targetsOf(before), targetsOf(after())];
   const running = new Set(
-    view.units.filter((unit) => unit.clone === null && holdersOf(unit, before.nodes).length > 0)
+    view.units.filter((unit) => unit.clone === null && activeNodesOf(unit, before.nodes).length > 0)
       .map(({ name }) => name),
   );
   const failure = failures.find(({ unit, node }) =>
@@ -44,5 +44,5 @@ export function whyTargetUnready(
       `changed. Fix the cause, or use hb ${kind} with --force`;
 }
 
-const targetsOf = (picture: ClusterPicture): ReadonlyMap<UnitName, NodeName | null> =>
+const targetsOf = (picture: ClusterState): ReadonlyMap<UnitName, NodeName | null> =>
   new Map(schedule(firstInput(picture)).placements.map(({ unit, node }) => [unit, node]));

@@ -4,8 +4,8 @@ import {
   defaultBanId,
   hasDefaultId,
   isLiftedFor,
-  LONGEST_NAME,
-  LONGEST_TEXT,
+  MAX_NAME,
+  MAX_TEXT,
   mergeSettings,
   type Part,
   partsOf,
@@ -31,7 +31,7 @@ const CONSTRAINT_ID = /^[A-Za-z_][\w.-]*$/;
 
 /** The key of a time limit contains the key of its ban. */
 const isStorable = (ban: Pick<ResourceBan, "resource" | "id">): boolean =>
-  `lifetime/${banKey(ban)}`.length <= LONGEST_NAME;
+  `lifetime/${banKey(ban)}`.length <= MAX_NAME;
 
 /** A cloned resource or instance stands for its clone, because agents only know their own name. */
 function partNamed(name: string, { config }: WishView): Part | undefined {
@@ -70,8 +70,8 @@ export function acceptBan(
   const base = existing?.lifting ? amendBan(settings, ban, null, self) : settings;
   const banned = setBan(base, ban, scope, self, seconds);
   // Peers would reject every report that contains a longer setting.
-  if ((banned[banKey(ban)]?.value ?? "").length > LONGEST_TEXT) {
-    return refuse(`the list of nodes is too long; a ban is limited to ${LONGEST_TEXT} characters`);
+  if ((banned[banKey(ban)]?.value ?? "").length > MAX_TEXT) {
+    return refuse(`the list of nodes is too long; a ban is limited to ${MAX_TEXT} characters`);
   }
   if (validateOnly) return ok(settings);
   const current = existing === undefined || isLiftedFor(existing, self) ? null : existing;

@@ -17,9 +17,9 @@ import {
   isConnectivityAttribute,
   jsonBytes,
   type LastWrite,
+  MAX_ATTRIBUTES,
+  MAX_INSTANCES,
   type Millis,
-  MOST_ATTRIBUTES,
-  MOST_INSTANCES,
   type NodeName,
   type NodeReport,
 } from "../../../model/mod.ts";
@@ -128,7 +128,7 @@ export class Attributes {
     if (excess !== null) return `Cannot store attribute ${name} of ${node}: ${excess}`;
     const others = this.pendingFor(node).filter((pending) => pending.name !== name);
     const pending = [...others, write];
-    const isTooMuch = pending.length > 2 * MOST_ATTRIBUTES ||
+    const isTooMuch = pending.length > 2 * MAX_ATTRIBUTES ||
       jsonBytes(pending) > 2 * ATTRIBUTE_BYTES;
     if (node !== this.self && isTooMuch) {
       return `Too many pending attribute updates: ${node} has not acknowledged the earlier ones; ` +
@@ -230,13 +230,13 @@ function excessOf(all: AttributeValues, write: AttributeWrite): string | null {
   if (write.value === null) return null;
   // One lost carrier marks every virtual IP on the interface, so these marks have their own limit.
   if (isConnectivityMark([write.name, write.value])) {
-    const hasRoom = Object.keys(all).length < MOST_INSTANCES + MOST_ATTRIBUTES;
-    return hasRoom ? null : `a node is limited to ${MOST_INSTANCES} carrier attributes`;
+    const hasRoom = Object.keys(all).length < MAX_INSTANCES + MAX_ATTRIBUTES;
+    return hasRoom ? null : `a node is limited to ${MAX_INSTANCES} carrier attributes`;
   }
   const values = Object.fromEntries(Object.entries(all).filter((one) => !isConnectivityMark(one)));
   const after = changed(values, write);
-  if (Object.keys(after).length > MOST_ATTRIBUTES) {
-    return `a node is limited to ${MOST_ATTRIBUTES} attributes`;
+  if (Object.keys(after).length > MAX_ATTRIBUTES) {
+    return `a node is limited to ${MAX_ATTRIBUTES} attributes`;
   }
   const [bytes, before] = [jsonBytes(after), jsonBytes(values)];
   return bytes <= ATTRIBUTE_BYTES || bytes < before

@@ -233,7 +233,7 @@ export class CommandQueue {
 
   #hasEchoed(name: NodeName, since: Instant): boolean {
     const peer = this.parts.membership.peer(name);
-    return peer.kind === "alive" && peer.heardUsAt !== null && peer.heardUsAt >= since &&
+    return peer.kind === "alive" && peer.echoedSentAt !== null && peer.echoedSentAt >= since &&
       this.parts.reports.currentOf(name, peer) !== null;
   }
 

@@ -35,7 +35,7 @@ import {
   setTimeLimit,
   standbyKey,
 } from "../../settings/mod.ts";
-import type { Life } from "../../wire/mod.ts";
+import type { NodeGeneration } from "../../wire/mod.ts";
 import { acceptBan, acceptClear } from "./accept_ban.ts";
 import { overrideQuorum } from "./accept_override.ts";
 import { acceptWish } from "./accept_setting.ts";
@@ -411,4 +411,4 @@ function acceptOverride(
   return problem === null ? ok(settings) : refuse(problem);
 }
 
-const askerIn = ({ self, generation }: RequestView): Life => ({ node: self, generation });
+const askerIn = ({ self, generation }: RequestView): NodeGeneration => ({ node: self, generation });

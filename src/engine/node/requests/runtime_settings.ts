@@ -22,7 +22,7 @@ interface Asked {
   readonly counter: number;
 }
 
-export class Wishes {
+export class RuntimeSettings {
   /** What was carried out here of what is asked of each node once: by the setting's key its counter. */
   carriedOut: Readonly<Record<string, number>>;
   readonly unmanaged = new Unmanaged();

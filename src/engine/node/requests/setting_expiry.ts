@@ -22,7 +22,7 @@ import {
 } from "../../../model/mod.ts";
 import { expireOverride, type TimedOverride, timedOverrides } from "../../settings/mod.ts";
 import type { LimitedView } from "../snapshot/snapshot.ts";
-import type { Wishes } from "./runtime_settings.ts";
+import type { RuntimeSettings } from "./runtime_settings.ts";
 
 interface Lifetime extends TimedOverride {
   readonly end: Instant;
@@ -30,13 +30,13 @@ interface Lifetime extends TimedOverride {
   readonly latest: Instant;
 }
 
-export class Lifetimes {
+export class SettingExpiry {
   #settings: Settings | null = null;
   #known: readonly Lifetime[] = [];
 
   constructor(
     private readonly self: NodeName,
-    private readonly wishes: Pick<Wishes, "settings">,
+    private readonly wishes: Pick<RuntimeSettings, "settings">,
     private readonly leadership: Pick<Leadership, "coordinating" | "members">,
     private readonly wall: Pick<WallClock, "at">,
   ) {}

@@ -25,7 +25,7 @@ import {
 } from "../../../model/mod.ts";
 import { exemptionOf } from "../../settings/mod.ts";
 import type { SavedState } from "../saved_state.ts";
-import { Wishes } from "../requests/runtime_settings.ts";
+import { RuntimeSettings } from "../requests/runtime_settings.ts";
 
 export class LocalStop {
   readonly #executor: Executor;
@@ -49,7 +49,7 @@ export class LocalStop {
     this.#virtualIps = new Set(
       config.resources.filter(({ agent }) => isAddress(agent)).map(({ id }) => id),
     );
-    const { unmanaged, settings } = new Wishes(self, saved?.settings ?? {}, {}, now);
+    const { unmanaged, settings } = new RuntimeSettings(self, saved?.settings ?? {}, {}, now);
     unmanaged.update(config, settings, self);
     const exempt = exemptionOf(settings, self);
     const isPublished = (id: ResourceId) => exempt === "all" || exempt.includes(id);

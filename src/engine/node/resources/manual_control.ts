@@ -30,7 +30,7 @@ import {
 } from "../../../model/mod.ts";
 import { instancesIn } from "../../scheduler/mod.ts";
 import { currentExemptionOf, isInMaintenance } from "../../settings/mod.ts";
-import type { Wishes } from "../requests/runtime_settings.ts";
+import type { RuntimeSettings } from "../requests/runtime_settings.ts";
 
 /** No node starts the resource, so no probe is needed until this tag ends. */
 const UNMANAGED = "*";
@@ -52,7 +52,7 @@ export class ManualControl {
     private readonly self: NodeName,
     private readonly executor: Executor,
     private readonly reports: Reports,
-    private readonly wishes: Wishes,
+    private readonly wishes: RuntimeSettings,
   ) {}
 
   /** Tags this node's resources, and probes those whose state is outdated. */

@@ -5,7 +5,7 @@
  * later. A service that binds to the address then fails to start, and is banned from the node.
  */
 import type { Executor } from "../../executor/mod.ts";
-import { cableAttribute, type ClusterConfig } from "../../../model/mod.ts";
+import { carrierAttribute, type ClusterConfig } from "../../../model/mod.ts";
 
 /** @param attribute a transient attribute of this node that has just been deleted. */
 export function noteReconnection(
@@ -14,7 +14,7 @@ export function noteReconnection(
   executor: Pick<Executor, "noteReady">,
 ): void {
   for (const { members } of groups) {
-    const index = members.findIndex((id) => cableAttribute(id) === attribute);
+    const index = members.findIndex((id) => carrierAttribute(id) === attribute);
     if (index >= 0) executor.noteReady(new Set(members.slice(index + 1)));
   }
 }

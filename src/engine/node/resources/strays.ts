@@ -15,7 +15,7 @@ import {
   startsAtBoot,
   type Stray,
 } from "../../../model/mod.ts";
-import type { Wishes } from "../requests/runtime_settings.ts";
+import type { RuntimeSettings } from "../requests/runtime_settings.ts";
 
 /** Every report repeats the strays. Further ones appear when these are fixed. */
 const MAX_REPORTED = 16;
@@ -28,7 +28,7 @@ export class Strays {
   constructor(
     private readonly self: NodeName,
     private readonly executor: Executor,
-    private readonly wishes: Wishes,
+    private readonly wishes: RuntimeSettings,
   ) {}
 
   /** The same object until it changes. Undefined if there are no strays. */

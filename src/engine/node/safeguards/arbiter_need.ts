@@ -121,7 +121,7 @@ export class ArbiterNeed {
 
   /** Others may need the vote if this node is too few with it, too. */
   #isOfUse(now: Instant): boolean {
-    return this.leadership.lacksVote || this.membership.mayHold(now);
+    return this.leadership.lacksVote || this.membership.hasQuorumLease(now);
   }
 
   /** The coordinator asks for all its members: several would only take the vote from each other. */

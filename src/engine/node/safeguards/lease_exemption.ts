@@ -30,7 +30,7 @@ import {
   writeExemption,
 } from "../../settings/mod.ts";
 import { leftRunning } from "../resources/left_running.ts";
-import type { Wishes } from "../requests/runtime_settings.ts";
+import type { RuntimeSettings } from "../requests/runtime_settings.ts";
 
 /** The saved facts about the previous run of the daemon. */
 export interface PreviousRun {
@@ -54,7 +54,7 @@ export class LeaseExemption {
     private readonly membership: Membership,
     private readonly reports: Reports,
     private readonly executor: Executor,
-    private readonly wishes: Wishes,
+    private readonly wishes: RuntimeSettings,
     previous: PreviousRun,
   ) {
     this.#previous = previous;

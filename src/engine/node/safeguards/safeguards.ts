@@ -3,7 +3,12 @@
  * a class of its own; this one hands them their inputs and collects their effects.
  */
 import { ArbiterLease, type ArbiterView } from "../../arbiter/mod.ts";
-import { type EndedLife, type Leadership, Reach, type Reports } from "../../coordinator/mod.ts";
+import {
+  type EndedLife,
+  type Leadership,
+  PingScores,
+  type Reports,
+} from "../../coordinator/mod.ts";
 import {
   FenceExecutor,
   provesOff,
@@ -24,7 +29,7 @@ import {
   isQuorumBound,
   isStorageFencing,
   latestReset,
-  LONGEST_REASON,
+  MAX_REASON,
   type Millis,
   NEVER,
   type NodeName,
@@ -61,7 +66,7 @@ interface Parts {
 export class Safeguards {
   readonly #fenceExecutor: FenceExecutor;
   readonly #pings: PingNodes;
-  readonly #reach: Reach;
+  readonly #reach: PingScores;
   readonly #watchdog: WatchdogFeeding;
   readonly #arbiterNeed: ArbiterNeed;
   #arbiter: ArbiterLease | null = null;
@@ -96,7 +101,7 @@ export class Safeguards {
     );
     this.#seen = this.#fenceExecutor.report.attempts;
     this.#pings = new PingNodes(config.pings, now);
-    this.#reach = new Reach(config);
+    this.#reach = new PingScores(config);
     this.#watchdog = new WatchdogFeeding(now);
     this.#arbiterNeed = new ArbiterNeed(parts.membership, parts.leadership, now);
     this.#configureArbiter(config, now);
@@ -115,8 +120,8 @@ export class Safeguards {
     else if (this.#arbiter === null) {
       const left = this.#arbiterNeed.inheritedUntil(now);
       this.#arbiter = new ArbiterLease(arbiter, this.parts.self, left, now);
-      this.#tell(...this.#arbiter.tick(now));
-    } else this.#tell(...this.#arbiter.configure(arbiter, now));
+      this.#emit(...this.#arbiter.tick(now));
+    } else this.#emit(...this.#arbiter.configure(arbiter, now));
   }
 
   take(input: SafeguardInput, now: Instant): void {
@@ -126,7 +131,7 @@ export class Safeguards {
         return this.#fenceExecutor.finished(operation, outcome, wall, took, now);
       }
       case "arbiterAnswered":
-        return this.#tell(...this.#arbiter?.answered(input.request, input.answer, now) ?? []);
+        return this.#emit(...this.#arbiter?.answered(input.request, input.answer, now) ?? []);
       case "pingAnswered":
         this.parts.membership.isolation.noteReply(input.ping, now);
         return this.#pings.answered(input.ping, now);
@@ -140,7 +145,7 @@ export class Safeguards {
   #noteSbd(reports: readonly SbdReport[]): void {
     if (JSON.stringify(reports) === JSON.stringify(this.#sbd)) return;
     this.#sbd = reports;
-    for (const { device, problem } of reports) this.#tell({ kind: "sbd", device, problem });
+    for (const { device, problem } of reports) this.#emit({ kind: "sbd", device, problem });
   }
 
   /** The state of a node's sbd daemon, by its last report. */
@@ -170,17 +175,17 @@ export class Safeguards {
 
   /** After a long pause, the arbiter's vote may be lost. */
   startOver(now: Instant): void {
-    this.#tell(...this.#arbiter?.startOver(now) ?? []);
+    this.#emit(...this.#arbiter?.startOver(now) ?? []);
     this.parts.membership.setArbiter(null);
   }
 
   /** Notices the changes that time alone has made, before anything is decided by them. */
   tick(now: Instant): void {
     this.#fenceExecutor.tick(now);
-    this.#tell(...this.#pings.tick(now), ...this.#arbiter?.tick(now) ?? []);
+    this.#emit(...this.#pings.tick(now), ...this.#arbiter?.tick(now) ?? []);
     this.#lendVote();
     const { membership: { isolation, takeoverHold }, reports } = this.parts;
-    this.#tell(
+    this.#emit(
       ...isolation.tick(this.config, (node) => reports.lastOf(node)?.pings ?? {}, now),
       ...takeoverHold.tick(this.config, now),
     );
@@ -202,7 +207,7 @@ export class Safeguards {
     this.#noteOwnProofs(config, now);
     this.#compareReach(now);
     const wants = this.#arbiterNeed.settle({ config, leaves, runs }, now);
-    this.#tell(...this.#arbiter?.want(wants, now) ?? []);
+    this.#emit(...this.#arbiter?.want(wants, now) ?? []);
     this.#lendVote();
     const { quorum: { held: quorum }, hadQuorum } = leadership;
     this.#watchdog.settle({ config, overdue, quorum, hadQuorum }, now);
@@ -284,11 +289,11 @@ export class Safeguards {
     ];
   }
 
-  #tell(...events: readonly Event[]): void {
+  #emit(...events: readonly Event[]): void {
     this.#events.push(...events);
   }
 }
 
 /** Receivers refuse longer texts. */
 const clipped = (report: WatchdogReport): WatchdogReport =>
-  report.problem === null ? report : { ...report, problem: clip(report.problem, LONGEST_REASON) };
+  report.problem === null ? report : { ...report, problem: clip(report.problem, MAX_REASON) };

@@ -43,7 +43,7 @@ export class StorageAccess {
     const active = executor.active();
     if (active.length > 0) return lasting(`${active.join(", ")} must stop on the node first`);
     if (executor.isProbing) return passing("the node is probing its resources");
-    if (!leadership.quorum.held || !membership.mayHold(now)) {
+    if (!leadership.quorum.held || !membership.hasQuorumLease(now)) {
       return passing("the node is not in a partition with quorum");
     }
     const { members, pendingFences } = leadership;

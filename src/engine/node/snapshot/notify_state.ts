@@ -1,6 +1,6 @@
 /** Derives keepalived's states for `[[notify]]` scripts from the local node's view. */
 import {
-  cableAttribute,
+  carrierAttribute,
   INFINITY,
   isHeld,
   type LocationConstraint,
@@ -40,7 +40,7 @@ export function notifyObserver(
   const local = (view: ResourceView | undefined) =>
     view?.on.find(({ node }) => node === snapshot.node);
   const isFaulty = (view: ResourceView | undefined): boolean =>
-    view !== undefined && (attributes.has(cableAttribute(view.id)) ||
+    view !== undefined && (attributes.has(carrierAttribute(view.id)) ||
       (local(view)?.failcount ?? 0) >= (view.migrationThreshold || INFINITY));
   const isIsolated = snapshot.phase !== "starting" && snapshot.links.every(({ up }) => !up);
 

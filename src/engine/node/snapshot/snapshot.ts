@@ -18,7 +18,7 @@ import type {
   NodeName,
   NodeState,
   OperationFailures,
-  OperatorWishes,
+  Overrides,
   PingName,
   Release,
   ResourceBan,
@@ -32,7 +32,7 @@ import type {
   UnitName,
   WatchdogReport,
 } from "../../../model/mod.ts";
-import type { ConfigView, GivenFileView, RevisionsView } from "../../reconfiguration/mod.ts";
+import type { ConfigView, DistributedFileView, RevisionsView } from "../../reconfiguration/mod.ts";
 import type { SplitBrain } from "../../settings/mod.ts";
 import type { ReadinessView } from "../readiness/view.ts";
 
@@ -67,7 +67,7 @@ export interface Snapshot {
   readonly level: number;
   readonly config: ConfigView;
   /** The cluster.toml that `hb apply` has given to the nodes last; null: there is none. */
-  readonly given: GivenFileView | null;
+  readonly given: DistributedFileView | null;
   /** Absent in Heartbeat 3 mode and from an older daemon. */
   readonly revisions?: RevisionsView;
   readonly nodes: readonly NodeView[];
@@ -75,7 +75,7 @@ export interface Snapshot {
   /** The whole cluster is in maintenance: nothing is started, stopped or monitored. */
   readonly maintenance: boolean;
   /** Operators' wishes that hold until they are taken back. */
-  readonly wishes: OperatorWishes;
+  readonly wishes: Overrides;
   /** Standby and maintenance that end by themselves. */
   readonly limited: readonly LimitedView[];
   /** Absent: none. */

@@ -7,8 +7,8 @@ import {
   lackingIn,
   metaOf,
   type NodeName,
-  type OperatorWishes,
   overlappingIn,
+  type Overrides,
   type Part,
   partsOf,
   type ResourceConfig,
@@ -23,7 +23,7 @@ import type { CloneView, ResourceOnNode, ResourceView, UnitView } from "./snapsh
 export interface UnitSources {
   readonly config: ClusterConfig;
   readonly units: readonly Unit[];
-  readonly wishes: OperatorWishes;
+  readonly wishes: Overrides;
   /** By node its own report. */
   readonly resources: ReadonlyMap<NodeName, Readonly<Record<ResourceId, ResourceReport>>>;
   /** By node the resources that it left running when it left. */
@@ -74,7 +74,7 @@ function viewUnit(
   const idsOf = ({ id }: ResourceConfig) => instances.get(id)?.ids ?? [id];
   const [first] = unit.members;
   const traits = first === undefined ? null : instances.get(first.id)?.traits ?? null;
-  const holders = holdersOf(unit, unit.members.map(idsOf), sources);
+  const holders = activeNodesOf(unit, unit.members.map(idsOf), sources);
   const overlapping = overlappingIn(unit, sources.config);
   return {
     name: unit.name,
@@ -102,7 +102,7 @@ function viewUnit(
 }
 
 /** @param ids of each member the names of its instances. */
-function holdersOf(
+function activeNodesOf(
   { clone }: Unit,
   ids: readonly (readonly ResourceId[])[],
   { config, resources }: UnitSources,

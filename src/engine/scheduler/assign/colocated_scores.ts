@@ -36,7 +36,7 @@ const UNUSABLE = -100 * INFINITY;
  * other, there are too many ways to follow them all. Beyond this only direct colocations count: a
  * cluster that gets no plan is worse off than one with a less perfect plan.
  */
-const MOST_MERGES = 500_000;
+const MAX_MERGES = 500_000;
 
 /** C's `float`, so that scores are equal to Pacemaker's to the last digit. */
 const { fround } = Math;
@@ -91,7 +91,7 @@ function followOthers(
   let scores = own;
   if (isAnyFit(a, scores)) {
     const sign = merging.factor < 0 ? -1 : 1;
-    const others = a.merges > MOST_MERGES ? [] : followed(resource, merging.onward);
+    const others = a.merges > MAX_MERGES ? [] : followed(resource, merging.onward);
     for (const colocation of others) {
       if (!merging.onward && !hasInfluence(colocation)) continue;
       const other = merging.onward ? colocation.primary : colocation.dependent;

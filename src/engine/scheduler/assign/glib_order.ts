@@ -34,7 +34,7 @@ export function mergeSorted<Item>(
 
 /** For a table of 2^shift slots: the prime by which hashes are divided. Source: GLib 2.74. */
 const MODULI = [1, 2, 3, 7, 13, 31, 61, 127, 251, 509, 1021, 2039, 4093, 8191, 16381, 32749];
-const LEAST_SHIFT = 3;
+const MIN_SHIFT = 3;
 
 interface Slot {
   readonly node: SchedulerNode;
@@ -71,7 +71,7 @@ export function inTableOrder(
 }
 
 function fillTable(nodes: readonly SchedulerNode[]): readonly SchedulerNode[] {
-  const table: Table = { shift: LEAST_SHIFT, slots: empty(1 << LEAST_SHIFT), count: 0 };
+  const table: Table = { shift: MIN_SHIFT, slots: empty(1 << MIN_SHIFT), count: 0 };
   for (const node of nodes) insert(table, { node, hash: hashOf(node.input.id) });
   return table.slots.flatMap((slot) => slot === null ? [] : [slot.node]);
 }
@@ -103,7 +103,7 @@ function insert(table: Table, slot: Slot): void {
 function grow(table: Table): void {
   const before = table.slots.length;
   const wanted = Math.trunc(table.count * 1.333);
-  table.shift = Math.max(LEAST_SHIFT, 32 - Math.clz32(wanted));
+  table.shift = Math.max(MIN_SHIFT, 32 - Math.clz32(wanted));
   table.slots.push(...empty((1 << table.shift) - before));
   const mask = table.slots.length - 1;
   const settled = new Uint8Array(table.slots.length);

@@ -44,7 +44,7 @@ export { isMultipleActive } from "./rules/multiple_active.ts";
 export { hasChangedOutside, type MadePlan, nextInput } from "./input/next_input.ts";
 export { projectInStages, type Projection } from "./prediction/projection.ts";
 export { relatedTo } from "./input/related_resources.ts";
-export { holdersOf, isActive, statusOn } from "./input/resource_status.ts";
+export { activeNodesOf, isActive, statusOn } from "./input/resource_status.ts";
 export { schedule, scheduleInStages } from "./schedule.ts";
 export { firstInput, type ScheduleInput } from "./input/schedule_input.ts";
 export { suppose } from "./prediction/scenario.ts";

@@ -7,7 +7,7 @@ import type { Action, Blocked, Transition } from "../transition_plan.ts";
 import { filterActions, type Separated } from "./output/action_filter.ts";
 import { ActionReasons } from "./output/action_reasons.ts";
 import { blockedUnits } from "./output/blocked.ts";
-import { isAtRest, isNotice } from "./prediction/state_after_plan.ts";
+import { isIdle, isNotice } from "./prediction/state_after_plan.ts";
 import { copiesIn, overlappingUnits, withoutCopies } from "./rules/overlap.ts";
 import { withoutCircularMigrations, withoutWaitingInstances } from "./rules/corrected_input.ts";
 import { isBestOfCycle, retryDelay } from "./rules/cycles.ts";
@@ -43,7 +43,7 @@ interface Plan extends Transition {
 export function* checkedPlan(input: ScheduleInput): Generator<void, Plan> {
   const plan = yield* lastingPlan(input);
   // All targets are reached: the best nodes are looked for anew.
-  if (input.targets.length > 0 && isAtRest(plan)) {
+  if (input.targets.length > 0 && isIdle(plan)) {
     return yield* checkedPlan({ ...input, targets: [] });
   }
   const { schedulerInput } = plan;

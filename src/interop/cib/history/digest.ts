@@ -17,7 +17,7 @@ import type { LrmOperation } from "./entry.ts";
 export type Definition = "same" | "other" | "restart";
 
 /** What an agent is given for an operation. */
-interface Given {
+interface DigestedParams {
   readonly params: Pairs;
   readonly sum: string;
 }
@@ -27,7 +27,7 @@ interface Recorded {
   readonly task: string;
   readonly interval: Millis;
   /** By node, where rules may tell nodes apart; else the same for all, by "". */
-  readonly given: Map<string, Given>;
+  readonly given: Map<string, DigestedParams>;
   /** By node: whether the first entry looked at knows what needs a restart. */
   readonly fixed: Map<string, boolean>;
 }
@@ -100,7 +100,7 @@ export class Digests {
     });
   }
 
-  #givenFor(primitive: PrimitiveReading, operation: Recorded, node: NodeReading): Given {
+  #givenFor(primitive: PrimitiveReading, operation: Recorded, node: NodeReading): DigestedParams {
     const where = this.#isRuled(primitive) ? node.name : "";
     return getOrInsertComputed(operation.given, where, () => {
       const params = this.#collect(primitive, operation, node);

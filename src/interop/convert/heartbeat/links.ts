@@ -7,7 +7,7 @@ import { isCalled, readNumber, type Settings } from "./ha_cf.ts";
 import { type Media, type Medium, PORT, readMedia } from "./media.ts";
 import type { MovingAddress } from "./moving_address.ts";
 
-export interface Surroundings {
+export interface DaemonServices {
   readonly nodes: readonly string[];
   /** Addresses that resources bring up. */
   readonly moving: readonly MovingAddress[];
@@ -18,7 +18,7 @@ export interface Surroundings {
 /** The known addresses of the nodes on one card. */
 type Addresses = Readonly<Record<string, string>>;
 
-export function convertLinks(settings: Settings, draft: Draft, around: Surroundings): void {
+export function convertLinks(settings: Settings, draft: Draft, around: DaemonServices): void {
   const { account } = settings;
   const { media, ports } = readMedia(settings);
   // Multicast lines say their own.
@@ -110,7 +110,7 @@ interface Choice {
 function speakTo(
   table: Table,
   media: readonly Medium[],
-  around: Surroundings,
+  around: DaemonServices,
   isSure: boolean,
 ): void {
   const { account } = table;
@@ -133,7 +133,7 @@ function speakTo(
 function choose(
   card: string,
   peers: readonly string[],
-  around: Surroundings,
+  around: DaemonServices,
   isSure: boolean,
 ): Choice {
   const { nodes, moving } = around;
@@ -173,7 +173,7 @@ const isAddress = (text: string): boolean => /^\d+\.\d+\.\d+\.\d+$/.test(text);
 function addressesHere(
   card: string,
   peers: readonly string[],
-  { nodes, host, moving }: Surroundings,
+  { nodes, host, moving }: DaemonServices,
 ): Addresses | null {
   const self = nodes.find((node) => host !== null && isCalled(node, host.hostname));
   const other = nodes.find((node) => node !== self);

@@ -55,7 +55,7 @@ function writeTimes(instances: readonly Instance[], table: Table, judge: Judge):
   const counted = instances.flatMap(({ said }) => said.get("down_timer_adverts") ?? []);
   table.set(
     "keepalive",
-    formatMillis(Math.min(seconds * 1000, LONGEST_KEEPALIVE)),
+    formatMillis(Math.min(seconds * 1000, MAX_KEEPALIVE)),
     fastest?.length ? judge.cite(fastest) : `keepalived's default advert_int: ${USUAL_ADVERT} s`,
   ).set(
     "deadtime",
@@ -67,7 +67,7 @@ function writeTimes(instances: readonly Instance[], table: Table, judge: Judge):
 }
 
 /** Of keepalive and deadtime in cluster.toml. */
-const LONGEST_KEEPALIVE = 60_000;
+const MAX_KEEPALIVE = 60_000;
 const LONGEST = 3_600_000;
 
 function advertOf(instance: Instance, judge: Judge): number | null {

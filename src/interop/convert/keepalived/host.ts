@@ -1,5 +1,5 @@
 /** Whose files they are: keepalived has one for each host, or one with lines marked `@host`. */
-import { isWordOfObjects } from "../../../base/mod.ts";
+import { isPrototypeKey } from "../../../base/mod.ts";
 import { plainName } from "../draft.ts";
 import type { Account } from "../statement.ts";
 import type { Host as HostFacts, OldFile } from "../task.ts";
@@ -107,5 +107,5 @@ export const gap = (what: string): string => `<${what}>`;
 /** Null: nothing is left of it. Source: names in cluster.toml (`config/schema/cluster_values.ts`). */
 export function nameOrNull(text: string): string | null {
   const plain = plainName(text, 64);
-  return plain === "" || isWordOfObjects(plain) ? null : plain;
+  return plain === "" || isPrototypeKey(plain) ? null : plain;
 }

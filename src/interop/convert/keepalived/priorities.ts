@@ -67,7 +67,7 @@ function rangesOf(effects: readonly CheckEffect[], { ranks }: Place): readonly R
 }
 
 /** The number of combinations doubles with each weight. */
-const MOST_COMBINED = 4;
+const MAX_COMBINED = 4;
 
 /**
  * keepalived keeps a priority between 1 and 254, whereas a negative score bans a node in hb. Each
@@ -88,7 +88,7 @@ export function limitPriorities(
     ).set("score", score, comment);
   };
   const canEnumerate = ranges.every(({ weights }) =>
-    weights.length <= MOST_COMBINED && weights.every(({ score }) => score !== "attribute")
+    weights.length <= MAX_COMBINED && weights.every(({ score }) => score !== "attribute")
   );
   if (!canEnumerate) {
     const offset = scaled(1) - Math.min(...ranges.map(({ lowest }) => lowest));

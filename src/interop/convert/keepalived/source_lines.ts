@@ -19,7 +19,7 @@ export interface Source {
 }
 
 /** Nobody's own file comes near; a definition that names itself would go on for ever. */
-const MOST_LINES = 50_000;
+const MAX_LINES = 50_000;
 const DEEPEST = 10;
 const LONGEST = 10_000;
 
@@ -90,7 +90,7 @@ class SourceReader implements Source {
   }
 
   #add(line: SourceLine): void {
-    if (line.text.trim() !== "" && this.lines.length < MOST_LINES) this.lines.push(line);
+    if (line.text.trim() !== "" && this.lines.length < MAX_LINES) this.lines.push(line);
   }
 
   /** What is not defined stays as it is. */

@@ -1,5 +1,5 @@
 /** Collects the checks that an instance or a sync group tracks. */
-import { cableAttribute, resourceId } from "../../../model/mod.ts";
+import { carrierAttribute, resourceId } from "../../../model/mod.ts";
 import type { Table } from "../draft.ts";
 import { blocksOf } from "./host.ts";
 import type { Instance } from "./instance.ts";
@@ -48,7 +48,7 @@ export function requireCarrier({ routers }: Unit, table: Table, { draft }: Judge
   namedLocation(draft, `${name}-requires-carrier`).set("resource", name, "")
     .set(
       "rule",
-      `defined ${cableAttribute(resourceId(String(address)))}`,
+      `defined ${carrierAttribute(resourceId(String(address)))}`,
       "the interface has no carrier",
     )
     .set("score", "-INFINITY", "");

@@ -10,7 +10,7 @@ import {
   sortedSets,
 } from "../../cib/mod.ts";
 import type { TomlValue } from "../../../config/mod.ts";
-import { blotted, secretsAmong } from "../../../model/mod.ts";
+import { redact, secretsAmong } from "../../../model/mod.ts";
 import type { Table } from "../draft.ts";
 import type { Remark, Statement } from "../statement.ts";
 import type { Task } from "../task.ts";
@@ -216,4 +216,4 @@ function attributesOf(
 
 /** Without the secrets in them, which stay out of comments and messages. */
 export const safeText = (name: string, value: string): string =>
-  blotted(value, secretsAmong({ [name]: value }));
+  redact(value, secretsAmong({ [name]: value }));

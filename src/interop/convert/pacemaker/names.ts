@@ -1,5 +1,5 @@
 /** The names in cluster.toml of the ids in a CIB. */
-import { isWordOfObjects } from "../../../base/mod.ts";
+import { isPrototypeKey } from "../../../base/mod.ts";
 import { plainName } from "../draft.ts";
 
 /** What a constraint can name. */
@@ -21,7 +21,7 @@ export class Names {
   /** A free name of cluster.toml for an id. */
   make(id: string, longest = 64): string {
     const plain = plainName(id, longest);
-    const usable = plain === "" || isWordOfObjects(plain) ? `x-${plain}`.replace(/-$/, "") : plain;
+    const usable = plain === "" || isPrototypeKey(plain) ? `x-${plain}`.replace(/-$/, "") : plain;
     for (let count = 1;; count++) {
       const end = count === 1 ? "" : `-${count}`;
       const name = `${usable.slice(0, longest - end.length)}${end}`;

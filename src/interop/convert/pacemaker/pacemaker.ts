@@ -98,12 +98,12 @@ const OTHERS = /(^|\/)(ha\.cf|haresources|authkeys|keepalived\.conf)$/;
 
 /** By its first element. */
 function isCib({ text }: OldFile): boolean {
-  const start = text.slice(0, LONGEST_HEAD).replaceAll(/<!--.*?-->/gs, "");
+  const start = text.slice(0, MAX_HEAD).replaceAll(/<!--.*?-->/gs, "");
   return /^\s*(?:<\?xml[^>]*>\s*)?<(?:cib|configuration)[\s>]/.test(start);
 }
 
 /** What may stand before it: a licence, remarks. */
-const LONGEST_HEAD = 10_000;
+const MAX_HEAD = 10_000;
 
 function readFile(task: Task, file: OldFile): Entry | null {
   const { name, text } = file;

@@ -3,7 +3,7 @@ import type { Element } from "../../cib/mod.ts";
 import { readPairs, reject } from "./command_line.ts";
 import { element } from "./context.ts";
 
-const MOST_TOKENS = 400;
+const MAX_TOKENS = 400;
 
 /** @param words one word per token, or the whole expression in one word. */
 export function readRuleExpression(words: readonly string[]): Element {
@@ -11,7 +11,7 @@ export function readRuleExpression(words: readonly string[]): Element {
     ? [...words.join("").matchAll(/"([^"]*)"|'([^']*)'|[()]|[^\s()]+/g)]
       .map(([token, double, single]) => double ?? single ?? token)
     : words.flatMap((word) => word.split(/([()])/)).filter((token) => token !== "");
-  if (tokens.length > MOST_TOKENS) reject(`the rule has more than ${MOST_TOKENS} words`);
+  if (tokens.length > MAX_TOKENS) reject(`the rule has more than ${MAX_TOKENS} words`);
   const rule = expression(tokens);
   if (tokens.length > 0) reject(`invalid rule: unexpected '${tokens[0]}'`);
   return rule.name === "rule" ? rule : element("rule", {}, [rule]);

@@ -6,7 +6,7 @@
  *     giver   ask_resources me ─►            ─► resource none standby, ask_resources done ─►
  *     taker               ◄─ ask_resources other                       starts, ◄─ ask_resources done, resource
  */
-import { type Heard, valueOf } from "../protocol/mod.ts";
+import { type ReceivedMessage, valueOf } from "../protocol/mod.ts";
 import { earliest, type Instant, later, type Millis, NEVER } from "../../../model/mod.ts";
 import type { GroupRunner } from "./group_runner.ts";
 import {
@@ -89,7 +89,7 @@ export class Handshake implements Takeover {
     this.#hold(this.#held);
   }
 
-  hear(heard: Heard, now: Instant): void {
+  hear(heard: ReceivedMessage, now: Instant): void {
     if (this.#stage === "waiting" || this.#stage === "left") return;
     switch (heard.type) {
       case "starting":
@@ -199,7 +199,7 @@ export class Handshake implements Takeover {
     return isCalm ? null : "a resource transition is in progress; try again in a few seconds";
   }
 
-  #hearHeld({ message, generation, seq }: Heard, now: Instant): void {
+  #hearHeld({ message, generation, seq }: ReceivedMessage, now: Instant): void {
     const held = parseHoldings(valueOf(message, "rsc_hold"));
     const { generation: life, seq: last } = this.#latest;
     if (held === null || (generation === life && seq < last)) return;
@@ -232,7 +232,7 @@ export class Handshake implements Takeover {
     this.#sayHeld();
   }
 
-  #hearAsked({ message }: Heard, now: Instant): void {
+  #hearAsked({ message }: ReceivedMessage, now: Instant): void {
     const what = parseHoldings(valueOf(message, "rsc_hold")) ?? ALL;
     const info = valueOf(message, "info");
     const handover = this.#handover;

@@ -6,9 +6,9 @@ import { type Agents, Executor, executorRules } from "../../../engine/executor/m
 import {
   type AuthKeys,
   Exchange,
-  type Heard,
   type HeartbeatMessage,
   messageOf,
+  type ReceivedMessage,
 } from "../protocol/mod.ts";
 import { assert } from "../../../base/mod.ts";
 import {
@@ -131,7 +131,7 @@ export class HeartbeatMember {
       upgrade: () => ahead(this.#upgrade.deadline()),
       "list of nodes": () => ahead(this.#asksNodes ? this.#askNodesAt : NEVER),
     });
-    this.#tell({ kind: "started", generation: init.heartbeatGeneration });
+    this.#emit({ kind: "started", generation: init.heartbeatGeneration });
   }
 
   step(input: Input, now: Instant): readonly Effect[] {
@@ -202,7 +202,7 @@ export class HeartbeatMember {
       case "addressInterface":
         return takeHostNews(input, this.#executor, now);
       case "linkState":
-        return this.#tell(...this.#links.set(input.link, input.state === "up", input.why, now));
+        return this.#emit(...this.#links.set(input.link, input.state === "up", input.why, now));
       case "agents":
         this.#agents = input.agents;
         return this.#configure(this.#config, now);
@@ -215,7 +215,7 @@ export class HeartbeatMember {
       }
       case "leave":
         if (this.#phase === "leaving") return;
-        this.#tell({ kind: "leaving" });
+        this.#emit({ kind: "leaving" });
         if (this.#phase === "starting") this.#takeover.begin(now);
         this.#phase = "leaving";
         return;
@@ -240,17 +240,17 @@ export class HeartbeatMember {
     this.#agents = agents;
     this.#upgrade.read(config, keys);
     if (config.heartbeat === null) {
-      return this.#tell({ kind: "configProposed", changes: ["heartbeat3"] });
+      return this.#emit({ kind: "configProposed", changes: ["heartbeat3"] });
     }
     if (fixedOf(config) !== fixedOf(this.#config)) {
       const why =
         "in a Heartbeat 3 cluster, changing the nodes, authkeys or legacy_failback requires " +
         "a restart. Run: systemctl restart hb";
-      return this.#tell({ kind: "configRefused", why });
+      return this.#emit({ kind: "configRefused", why });
     }
     this.#configure(config, now);
     this.#out.push(inForce(config));
-    this.#tell({ kind: "reconfigured" });
+    this.#emit({ kind: "reconfigured" });
   }
 
   #configure(config: ClusterConfig, now: Instant): void {
@@ -272,12 +272,12 @@ export class HeartbeatMember {
     const { heard, answers, junk } = this.#exchange.read(bytes, now, this.#wall.at(now));
     answers.forEach((datagram) => this.#send(datagram));
     if (junk !== null && !(junk === "malformed" && this.#upgrade.hearOther(bytes))) {
-      this.#tell(...this.#junk.count(junk, link, now));
+      this.#emit(...this.#junk.count(junk, link, now));
     }
     if (heard !== null) this.#hear(heard, now);
   }
 
-  #hear(heard: Heard, now: Instant): void {
+  #hear(heard: ReceivedMessage, now: Instant): void {
     const silent = this.#partner.silentFor(now);
     const before = this.#partner.state;
     if (before === "silent" && heard.type !== "status") return;
@@ -286,7 +286,7 @@ export class HeartbeatMember {
     if (state !== "alive") return;
     if (before !== "alive" || sign === "newLife") {
       const after = before === "unseen" ? null : silent;
-      this.#tell({ kind: "peerAlive", node, generation, after });
+      this.#emit({ kind: "peerAlive", node, generation, after });
     }
     if (this.#phase !== "starting" && sign === "returned") {
       this.#takeover.partnerReturned();
@@ -306,7 +306,7 @@ export class HeartbeatMember {
         return;
       case "shutdone":
         this.#partner.leave();
-        this.#tell({ kind: "peerLeft", node });
+        this.#emit({ kind: "peerLeft", node });
         this.#groups.announce(0, now);
         return this.#takeover.partnerGone("left");
     }
@@ -316,11 +316,11 @@ export class HeartbeatMember {
   #settle(now: Instant): void {
     this.#exchange.wake(now, this.#wall.at(now)).forEach((datagram) => this.#send(datagram));
     this.#noticeSilence(now);
-    this.#tell(...this.#groups.settle(now));
+    this.#emit(...this.#groups.settle(now));
     if (this.#phase === "starting") this.#join(now);
     if (this.#phase !== "starting") this.#takeover.settle(now);
     // Begins at once what was just agreed on.
-    this.#tell(...this.#groups.settle(now));
+    this.#emit(...this.#groups.settle(now));
     this.#out.push(...this.#executor.drain(now));
     if (this.#beatAt <= now) this.#beat(now);
     if (this.#phase === "leaving") this.#leave(now);
@@ -333,11 +333,11 @@ export class HeartbeatMember {
     // A partner that may have changed to hb's own protocol is not judged here.
     if (this.#upgrade.mayHaveGone(now)) return;
     if (this.#partner.turnsLate(this.#config.warntime, now)) {
-      this.#tell({ kind: "peerLate", node, silent });
+      this.#emit({ kind: "peerLate", node, silent });
     }
     const wasSeen = this.#partner.state !== "unseen";
     if (!this.#partner.turnsSilent(now)) return;
-    this.#tell({ kind: "peerDead", node, silent: wasSeen ? silent : null });
+    this.#emit({ kind: "peerDead", node, silent: wasSeen ? silent : null });
     if (this.#phase !== "starting") this.#takeover.partnerGone("silent");
   }
 
@@ -365,7 +365,7 @@ export class HeartbeatMember {
     if (!this.#takeover.hasLeft) return;
     if (this.#endsAt === NEVER) {
       assert(this.#groups.running.length === 0, "a node that has left runs nothing");
-      this.#tell({ kind: "left" });
+      this.#emit({ kind: "left" });
       this.#endsAt = this.#partner.state === "alive" ? later(now, PATIENCE) : now;
     }
     if (this.#endsAt > now) return;
@@ -399,7 +399,7 @@ export class HeartbeatMember {
     this.#out.push({ kind: "send", datagram, to: null });
   }
 
-  #tell(...events: readonly Event[]): void {
+  #emit(...events: readonly Event[]): void {
     this.#out.tell(...events);
   }
 }

@@ -4,7 +4,7 @@
  *
  *     owner   ip-request ipaddr=FIRST RESOURCE ─►       ◄─ ip-request-resp, once it is stopped
  */
-import { type Heard, valueOf } from "../protocol/mod.ts";
+import { type ReceivedMessage, valueOf } from "../protocol/mod.ts";
 import { type Instant, later, type Millis, NEVER, type UnitName } from "../../../model/mod.ts";
 import type { GroupRunner } from "./group_runner.ts";
 import { ALL, type Holdings, LOCAL, mirrored, NONE } from "./holdings.ts";
@@ -58,7 +58,7 @@ export class LegacyTakeover implements Takeover {
     this.#askAt = now;
   }
 
-  hear({ type, message }: Heard): void {
+  hear({ type, message }: ReceivedMessage): void {
     if (this.#stage === "waiting" || this.#stage === "left") return;
     const key = valueOf(message, "ipaddr");
     const unit = key === null ? null : lineNamed(this.lines(), key);

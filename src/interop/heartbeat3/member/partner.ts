@@ -1,5 +1,5 @@
 /** The other node of a Heartbeat 3 cluster, and whether it is alive. */
-import { type Heard, hexOf, valueOf } from "../protocol/mod.ts";
+import { hexOf, type ReceivedMessage, valueOf } from "../protocol/mod.ts";
 import { type Instant, later, type Millis, type NodeName, since } from "../../../model/mod.ts";
 
 /**
@@ -26,7 +26,7 @@ export const HB_FIELD = "hb";
 export type HbWord = "member" | "leaves";
 
 /** More than any node announces. Heartbeat adds 30 s while it restarts. */
-const LONGEST_DEADTIME: Millis = 3_600_000;
+const MAX_DEADTIME: Millis = 3_600_000;
 
 export class Partner {
   #state: PartnerState = "unseen";
@@ -78,7 +78,7 @@ export class Partner {
     return this.#isLate;
   }
 
-  hear({ type, generation, message }: Heard, now: Instant): Sign {
+  hear({ type, generation, message }: ReceivedMessage, now: Instant): Sign {
     const isNew = generation > this.#generation;
     if (this.#state === "left" && !isNew) return "none";
     const wasDead = this.#state === "silent";
@@ -89,7 +89,7 @@ export class Partner {
     this.#generation = generation;
     if (isNew) this.#isActive = false;
     if (type === "status") {
-      this.#announced = Math.min(hexOf(message, "dt") ?? 0, LONGEST_DEADTIME);
+      this.#announced = Math.min(hexOf(message, "dt") ?? 0, MAX_DEADTIME);
       this.#isActive = valueOf(message, "st") === "active";
       const word = valueOf(message, HB_FIELD);
       this.#hb = word === "member" || word === "leaves" ? word : null;

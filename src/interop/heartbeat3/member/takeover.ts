@@ -2,14 +2,14 @@
  * How two nodes agree on who holds which groups, in Heartbeat's protocol: with `auto_failback on`
  * and `off` by `handshake.ts`, with `auto_failback legacy` by `legacy.ts`.
  */
-import type { Heard } from "../protocol/mod.ts";
+import type { ReceivedMessage } from "../protocol/mod.ts";
 import type { Instant, NodeName } from "../../../model/mod.ts";
 import type { Holdings } from "./holdings.ts";
 
 export interface Takeover {
   /** This node is a member from now on. What runs here goes on. */
   begin(now: Instant): void;
-  hear(heard: Heard, now: Instant): void;
+  hear(heard: ReceivedMessage, now: Instant): void;
   /** The partner is silent, or has left. Its groups are this node's. */
   partnerGone(how: "silent" | "left"): void;
   /** The partner was only cut off. Groups that were taken over are given back. */

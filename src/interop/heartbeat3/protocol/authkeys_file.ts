@@ -5,7 +5,7 @@ import type { AuthKey, AuthKeys } from "./authentication.ts";
 const METHODS = ["crc", "md5", "sha1"];
 
 /** Heartbeat 3.0.6 takes 0 to 15. */
-const MOST_NUMBER = 15;
+const MAX_NUMBER = 15;
 
 /** The problem is a clause with the line, and never has a secret. */
 export function parseAuthkeys(text: string): Result<AuthKeys, string> {
@@ -17,8 +17,8 @@ export function parseAuthkeys(text: string): Result<AuthKeys, string> {
     const wrong = (why: string) => refuse(`line ${index + 1}: ${why}`);
     const [first = "", second = "", ...rest] = words;
     const number = Number(first === "auth" ? second : first);
-    if (!Number.isInteger(number) || number < 0 || number > MOST_NUMBER) {
-      return wrong(`the key number must be between 0 and ${MOST_NUMBER}`);
+    if (!Number.isInteger(number) || number < 0 || number > MAX_NUMBER) {
+      return wrong(`the key number must be between 0 and ${MAX_NUMBER}`);
     }
     if (first === "auth") {
       signs = number;

@@ -12,7 +12,7 @@ import { Buffer } from "node:buffer";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { type Authenticity, type AuthKeys, sign, verify } from "./authentication.ts";
 import { type Field, FIELD_TYPES, type FieldType, type HeartbeatMessage } from "./message.ts";
-import { MOST_FIELDS } from "./message.ts";
+import { MAX_FIELDS } from "./message.ts";
 
 export type MessageForm = "netstring" | "classic" | "text";
 
@@ -22,7 +22,7 @@ export interface ReadMessage {
 }
 
 /** Why a datagram is refused: the name of a counter. */
-export type Junk = "malformed" | Exclude<Authenticity, "good">;
+export type RejectReason = "malformed" | Exclude<Authenticity, "good">;
 
 const AUTH = "auth";
 
@@ -40,19 +40,19 @@ export function writeDatagram(
 }
 
 /** Only authentic messages are returned. */
-export function readDatagram(bytes: Uint8Array, keys: AuthKeys): Result<ReadMessage, Junk> {
+export function readDatagram(bytes: Uint8Array, keys: AuthKeys): Result<ReadMessage, RejectReason> {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
   return text.startsWith(">>>\n") ? readText(text, keys) : readNetstrings(text, keys);
 }
 
-function readNetstrings(text: string, keys: AuthKeys): Result<ReadMessage, Junk> {
+function readNetstrings(text: string, keys: AuthKeys): Result<ReadMessage, RejectReason> {
   if (!text.startsWith("###\n")) return refuse("malformed");
   const fields: Field[] = [];
   let at = 4;
   while (!text.startsWith("%%%\n", at)) {
     const read = netstringAt(text, at);
     const field = read === null ? null : fieldOf(read.content);
-    if (read === null || field === null || fields.length === MOST_FIELDS) {
+    if (read === null || field === null || fields.length === MAX_FIELDS) {
       return refuse("malformed");
     }
     fields.push(field);
@@ -73,13 +73,13 @@ function readNetstrings(text: string, keys: AuthKeys): Result<ReadMessage, Junk>
   });
 }
 
-function readText(text: string, keys: AuthKeys): Result<ReadMessage, Junk> {
+function readText(text: string, keys: AuthKeys): Result<ReadMessage, RejectReason> {
   const [, lines, signature] = /^>>>\n(.*\n)auth=([^\n]*)\n<<<\n\0?$/s.exec(text) ?? [];
   if (lines === undefined || signature === undefined) return refuse("malformed");
   const authenticity = verify(lines, signature, keys);
   if (authenticity !== "good") return refuse(authenticity);
   const written = lines.slice(0, -1).split("\n");
-  const fields = written.length > MOST_FIELDS ? [] : written.flatMap((line) => ofLine(line) ?? []);
+  const fields = written.length > MAX_FIELDS ? [] : written.flatMap((line) => ofLine(line) ?? []);
   return fields.length === written.length
     ? ok({ message: fields, form: "text" })
     : refuse("malformed");

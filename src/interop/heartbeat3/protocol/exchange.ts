@@ -7,13 +7,13 @@ import {
   type WallTime,
 } from "../../../model/mod.ts";
 import type { AuthKeys } from "./authentication.ts";
-import { type Junk, type MessageForm, readDatagram } from "./datagram.ts";
+import { type MessageForm, readDatagram, type RejectReason } from "./datagram.ts";
 import { Incoming } from "./incoming.ts";
 import { decimalOf, type HeartbeatMessage, hexOf, messageOf, valueOf } from "./message.ts";
 import { Outgoing } from "./outgoing.ts";
 
 /** A message for this node, delivered once. */
-export interface Heard {
+export interface ReceivedMessage {
   readonly from: NodeName;
   readonly type: string;
   readonly generation: number;
@@ -23,17 +23,17 @@ export interface Heard {
 }
 
 export interface Reception {
-  readonly heard: Heard | null;
+  readonly heard: ReceivedMessage | null;
   /** Datagrams that are to be sent to all. */
   readonly answers: readonly Uint8Array[];
   /** Why the datagram was ignored, as a counter's name; null: it was not. */
-  readonly junk: Junk | "unknownNode" | "replay" | null;
+  readonly junk: RejectReason | "unknownNode" | "replay" | null;
 }
 
 const NOTHING: Reception = { heard: null, answers: [], junk: null };
 
 /** Messages that are sent again for one request. */
-const MOST_AGAIN = 50;
+const MAX_AGAIN = 50;
 
 export class Exchange {
   readonly #outgoing: Outgoing;
@@ -116,7 +116,7 @@ export class Exchange {
     const [first, last] = [decimalOf(message, "firstseq"), decimalOf(message, "lastseq")];
     if (type !== "NS_rexmit" || first === null || last === null) return [];
     const wanted = Array.from(
-      { length: Math.max(0, Math.min(last - first + 1, MOST_AGAIN)) },
+      { length: Math.max(0, Math.min(last - first + 1, MAX_AGAIN)) },
       (_, index) => first + index,
     );
     return wanted.flatMap((seq) =>

@@ -12,7 +12,7 @@ const FIRST_REQUEST: Millis = 100;
 const NEXT_REQUEST: Millis = 250;
 
 /** A larger gap is never filled, and the count begins anew (Heartbeat: FLOWCONTROL_LIMIT). */
-const MOST_MISSING = 250;
+const MAX_MISSING = 250;
 
 /** Heartbeat acknowledges each tenth message. Without acknowledgements it stops its clients. */
 const ACKNOWLEDGE_EVERY = 10;
@@ -36,7 +36,7 @@ export class Incoming {
   note(generation: number | null, seq: number, now: Instant): Novelty {
     if (generation !== null && generation < this.#generation) return "replay";
     const isNewLife = generation !== null && generation > this.#generation;
-    if (isNewLife || this.#last === 0 || seq > this.#last + MOST_MISSING) {
+    if (isNewLife || this.#last === 0 || seq > this.#last + MAX_MISSING) {
       this.#generation = generation ?? this.#generation;
       this.#missing.clear();
       this.#last = seq;

@@ -25,7 +25,7 @@ export interface Field {
 export type HeartbeatMessage = readonly Field[];
 
 /** More fields than any message has. */
-export const MOST_FIELDS = 100;
+export const MAX_FIELDS = 100;
 
 /** Null: the message has no such field. */
 export const valueOf = (message: HeartbeatMessage, name: string): string | null =>

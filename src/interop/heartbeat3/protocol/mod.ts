@@ -15,5 +15,5 @@
 export * from "./authentication.ts";
 export { parseAuthkeys } from "./authkeys_file.ts";
 export * from "./datagram.ts";
-export { Exchange, type Heard, type Reception } from "./exchange.ts";
+export { Exchange, type ReceivedMessage, type Reception } from "./exchange.ts";
 export * from "./message.ts";

@@ -6,7 +6,7 @@ import {
   type FenceDeviceConfig,
   fencesNodes,
   formatAgentRef,
-  isBroughtAlong,
+  isBuiltIn,
   type ResourceConfig,
 } from "../../../model/mod.ts";
 import { isAgentCall } from "../shown_config.ts";
@@ -93,7 +93,7 @@ function ofResource(resource: ResourceConfig): Lines {
       when(!IPADDR2_KEYS.includes(key), `params.${key} is omitted; IPaddr2 has no such parameter`)
     ),
     ...when(
-      !isVirtualIp && (isBroughtAlong(agent) || agent.class === "heartbeat"),
+      !isVirtualIp && (isBuiltIn(agent) || agent.class === "heartbeat"),
       `Pacemaker cannot run ${formatAgentRef(agent).split("::")[0]}; replace the agent`,
     ),
     ...ofParams(params),

@@ -3,7 +3,7 @@ import {
   type ClusterConfig,
   INFINITY,
   NO_WISHES,
-  type OperatorWishes,
+  type Overrides,
   type ResourceConfig,
   type ResourceMeta,
   wishedMeta,
@@ -26,7 +26,7 @@ interface Context {
   readonly autoFailback: boolean;
   /** The default of `clone-max`, if it differs from Pacemaker's, which counts witnesses. */
   readonly cloneMax: number | null;
-  readonly wishes: OperatorWishes;
+  readonly wishes: Overrides;
   readonly around: readonly string[];
   readonly inherited: ResourceMeta;
 }
@@ -40,7 +40,7 @@ export const defaultMeta = ({ defaults, autoFailback }: ClusterConfig): Resource
 /** Pacemaker places resources in the order of the CIB, so the order is that of hb's scheduler. */
 export function resourceElements(
   config: ClusterConfig,
-  wishes: OperatorWishes = NO_WISHES,
+  wishes: Overrides = NO_WISHES,
 ): readonly XmlElement[] {
   const context: Context = {
     autoFailback: config.autoFailback,

@@ -7,14 +7,14 @@ import * as v from "valibot";
 import type { Millis, WallTime } from "../../../model/mod.ts";
 import type { Snapshot, UnitView } from "../../../engine/node/mod.ts";
 import { doubtOn } from "../text/rows.ts";
-import { holdersOf, promotedOn } from "../queries.ts";
+import { activeNodesOf, promotedOn } from "../queries.ts";
 
 /** How far back it goes. */
 export const ACTIVITY_KEPT: Millis = 86_400_000;
 
 /** A unit that changes places all the time loses its oldest spans. */
-const MOST_SPANS = 200;
-const MOST_UNITS = 1000;
+const MAX_SPANS = 200;
+const MAX_UNITS = 1000;
 
 const SPAN = v.strictObject({
   from: v.number(),
@@ -25,9 +25,9 @@ const SPAN = v.strictObject({
 
 export const ACTIVITY = v.pipe(
   v.array(
-    v.strictObject({ unit: v.string(), spans: v.pipe(v.array(SPAN), v.maxLength(MOST_SPANS)) }),
+    v.strictObject({ unit: v.string(), spans: v.pipe(v.array(SPAN), v.maxLength(MAX_SPANS)) }),
   ),
-  v.maxLength(MOST_UNITS),
+  v.maxLength(MAX_UNITS),
 );
 
 export type Activity = Readonly<v.InferOutput<typeof ACTIVITY>>;
@@ -43,7 +43,7 @@ export const withLook = (
   now: WallTime,
   patience: Millis,
 ): Activity =>
-  snapshot.units.filter(hasOneHolder).slice(0, MOST_UNITS).map((unit) => {
+  snapshot.units.filter(hasOneHolder).slice(0, MAX_UNITS).map((unit) => {
     const known = before.find(({ unit: name }) => name === unit.name)?.spans ?? [];
     return { unit: unit.name, spans: withSpan(known, holding(unit, snapshot), now, patience) };
   });
@@ -53,7 +53,9 @@ const hasOneHolder = ({ clone }: UnitView): boolean => clone === null || clone.p
 
 /** The unit's holders; null: it is not known whether there are any. */
 export function holding(unit: UnitView, snapshot: Snapshot): Span["on"] {
-  const holders = unit.clone?.promotable ? promotedOn(unit, snapshot) : holdersOf(unit, snapshot);
+  const holders = unit.clone?.promotable
+    ? promotedOn(unit, snapshot)
+    : activeNodesOf(unit, snapshot);
   if (holders.length > 0) return [...holders];
   return unit.resources.some((resource) => doubtOn(resource, snapshot) !== null) ? null : [];
 }
@@ -75,7 +77,7 @@ function withSpan(
 
 const at = (now: WallTime, on: Span["on"]): Span => ({ from: now, to: now, on });
 
-const keepLatest = (spans: Span[]): Span[] => spans.slice(-MOST_SPANS);
+const keepLatest = (spans: Span[]): Span[] => spans.slice(-MAX_SPANS);
 
 const isSame = (one: Span["on"], other: Span["on"]): boolean =>
   one?.join("\n") === other?.join("\n");

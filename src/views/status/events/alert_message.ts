@@ -20,12 +20,12 @@ const LOOK: Readonly<Record<Alert["kind"], string>> = {
 };
 
 /** Characters; mail programs show less. */
-const LONGEST_SUBJECT = 200;
+const MAX_SUBJECT = 200;
 
 /** A whole mail for `sendmail -t`, which adds who sends it and when. Sources: RFC 5322, RFC 3834. */
 export function mailOf({ kind, facts, text }: Told, to: readonly string[]): string {
   const { node = "", rsc, timestamp = "" } = facts;
-  const subject = text.replaceAll(/[^ -~]/gu, "?").slice(0, LONGEST_SUBJECT);
+  const subject = text.replaceAll(/[^ -~]/gu, "?").slice(0, MAX_SUBJECT);
   return [
     `To: ${to.join(", ")}`,
     `Subject: ${subject}`,

@@ -2,7 +2,7 @@
 import * as v from "valibot";
 import {
   BAN_SCOPE,
-  type ClusterPicture,
+  type ClusterState,
   FENCE_ACTION,
   NAME,
   type NodeName,
@@ -32,7 +32,7 @@ export interface Inside {
   /** The text of the loaded revision. It differs from `config` while a quorum change is pending. */
   readonly loaded?: () => string;
   /** What plans are made from; null: none are made on this node. */
-  readonly picture: () => ClusterPicture | null;
+  readonly picture: () => ClusterState | null;
   /** The daemon's own user, which is root but in tests. */
   readonly uid: number | null;
 }

@@ -2,7 +2,7 @@
 import { failsCheck, type UnitName } from "../../../model/mod.ts";
 import type { ResourceOnNode, Snapshot, UnitView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { holdersOf, isBanned, isDisabled, isHeldBy, namesUp, selfOf } from "../queries.ts";
+import { activeNodesOf, isBanned, isDisabled, isHeldBy, namesUp, selfOf } from "../queries.ts";
 import { uncleanBecause } from "../fence_state.ts";
 import { formatAge, listOf, votesWord } from "../format.ts";
 
@@ -144,7 +144,7 @@ const PHASES: Readonly<Record<Snapshot["phase"], string>> = {
 };
 
 function whoHolds(unit: UnitView, snapshot: Snapshot): string {
-  const holders = holdersOf(unit, snapshot);
+  const holders = activeNodesOf(unit, snapshot);
   if (holders.length === 0 && isDisabled(unit)) return " because it is disabled";
   if (holders.length === 0 && unit.lacks !== null) return ` because it depends on ${unit.lacks}`;
   return holders.length === 0 ? " or any other node" : `; it is active on ${listOf(holders)}`;

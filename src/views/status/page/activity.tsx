@@ -10,13 +10,13 @@ import type { Screen } from "../text/section.ts";
 const STEP = 120_000;
 
 /** More strips are no overview. */
-const MOST_STRIPS = 12;
+const MAX_STRIPS = 12;
 
 export function ActivityStrips({ screen: { document } }: { screen: Screen }) {
   const { snapshot, activity = [], madeAt } = document;
   if (activity.length === 0) return null;
   const end = Math.ceil(madeAt / STEP) * STEP;
-  const shown = activity.slice(0, MOST_STRIPS);
+  const shown = activity.slice(0, MAX_STRIPS);
   return (
     <section id="activity">
       <h2>

@@ -9,7 +9,7 @@ import { isUp, selfOf } from "../queries.ts";
 import { Mark } from "./marks.tsx";
 
 /** More charts are no overview, and make the page long. */
-const MOST_CHARTS = 24;
+const MAX_CHARTS = 24;
 
 export function Links({ screen: { document } }: { screen: Screen }) {
   const { snapshot, deadtime } = document;
@@ -18,9 +18,9 @@ export function Links({ screen: { document } }: { screen: Screen }) {
   const down = snapshot.links.filter(({ up }) => !up);
   if (all.length + down.length === 0) return null;
   // Those that are down come first where not all have room.
-  const shown = all.length <= MOST_CHARTS
+  const shown = all.length <= MAX_CHARTS
     ? all
-    : all.toSorted((one, other) => Number(one.up) - Number(other.up)).slice(0, MOST_CHARTS);
+    : all.toSorted((one, other) => Number(one.up) - Number(other.up)).slice(0, MAX_CHARTS);
   return (
     <section id="links">
       <h2>

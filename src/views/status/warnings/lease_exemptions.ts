@@ -4,7 +4,7 @@ import type { Snapshot } from "../../../engine/node/mod.ts";
 import { type Warning, warning } from "../document.ts";
 import { listOf } from "../format.ts";
 
-const MOST_NAMED = 5;
+const MAX_NAMED = 5;
 
 export const warnOfExemptions = (snapshot: Snapshot): readonly Warning[] => [
   ...warnOfUnknownState(snapshot),
@@ -33,7 +33,5 @@ export function warnOfUnknownState({ nodes, units }: Snapshot): readonly Warning
 
 const named = (ids: readonly ResourceId[]): string =>
   listOf(
-    ids.length > MOST_NAMED
-      ? [...ids.slice(0, MOST_NAMED), `${ids.length - MOST_NAMED} more`]
-      : ids,
+    ids.length > MAX_NAMED ? [...ids.slice(0, MAX_NAMED), `${ids.length - MAX_NAMED} more`] : ids,
   );

@@ -4,7 +4,7 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { elect, type ElectionView } from "../../../../src/engine/coordinator/mod.ts";
 import { type Epoch, type NodeName, nodeName, reasonText } from "../../../../src/model/mod.ts";
-import type { Keepalive } from "../../../../src/engine/wire/mod.ts";
+import type { Heartbeat } from "../../../../src/engine/wire/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
 import { keepalive } from "../membership/talk.ts";
 
@@ -33,7 +33,7 @@ const ALONE: ElectionView = {
   peers: [],
 };
 
-const peer = (name: NodeName, words: Partial<Keepalive> = {}) => ({
+const peer = (name: NodeName, words: Partial<Heartbeat> = {}) => ({
   name,
   keepalive: { ...keepalive([]), ...words },
 });
@@ -47,7 +47,7 @@ const heard = (node: NodeName) => ({
   twins: false,
 });
 
-const leads = (at: Epoch): Partial<Keepalive> => ({
+const leads = (at: Epoch): Partial<Heartbeat> => ({
   epoch: at,
   coordinator: at.node,
   highest: at.counter,

@@ -1,6 +1,6 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { Reach } from "../../../../src/engine/coordinator/mod.ts";
+import { PingScores } from "../../../../src/engine/coordinator/mod.ts";
 import { instant, nodeName, type PingConfig, pingName } from "../../../../src/model/mod.ts";
 
 const N1 = nodeName("n1");
@@ -15,17 +15,17 @@ const ping = (name: typeof GATE): PingConfig => ({
 const CONFIG = { pings: [ping(GATE), ping(DNS)], deadtime: 2000 };
 
 /** Both reach both, and that is settled. */
-function settled(): Reach {
-  const reach = new Reach(CONFIG);
+function settled(): PingScores {
+  const reach = new PingScores(CONFIG);
   for (const node of [N1, N2]) reach.note(node, { [GATE]: true, [DNS]: true }, instant(0));
   reach.tick(instant(2000));
   return reach;
 }
 
-const numbers = (reach: Reach) => [reach.of(N1), reach.of(N2)];
+const numbers = (reach: PingScores) => [reach.of(N1), reach.of(N2)];
 
 Deno.test("nothing may be compared before all is known and nothing new has come for deadtime", () => {
-  const reach = new Reach(CONFIG);
+  const reach = new PingScores(CONFIG);
   reach.note(N1, { [GATE]: true }, instant(0));
   reach.tick(instant(2000));
   assertEquals(numbers(reach), [null, null]);

@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { instant, nodeName } from "../../../../src/model/mod.ts";
-import type { Heard, Keepalive } from "../../../../src/engine/wire/mod.ts";
+import type { Heartbeat, PeerEcho } from "../../../../src/engine/wire/mod.ts";
 import { IdentityCheck } from "../../../../src/engine/membership/identity_check.ts";
 import { type Alive, newlyHeard, type Peer } from "../../../../src/engine/membership/peer.ts";
 import { keepalive, LEASE, received } from "./talk.ts";
@@ -35,7 +35,7 @@ interface Visit {
   readonly generation?: number;
   readonly known?: Peer;
   readonly others?: readonly Peer[];
-  readonly words?: Partial<Keepalive>;
+  readonly words?: Partial<Heartbeat>;
 }
 
 function meet(
@@ -128,7 +128,7 @@ Deno.test("another host of this node's own name is noticed, and forgotten when i
 });
 
 /** n3, which hears n1, and has heard message 5 of n2's third life. */
-const vouching = (said: Partial<Heard> = {}, known: Partial<Alive> = {}): Peer => ({
+const vouching = (said: Partial<PeerEcho> = {}, known: Partial<Alive> = {}): Peer => ({
   ...newlyHeard(UNSEEN, 1, instant(1000), instant(1000)),
   hearsUs: true,
   keepalive: keepalive([

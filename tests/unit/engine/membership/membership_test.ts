@@ -3,7 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { Membership } from "../../../../src/engine/membership/mod.ts";
 import { instant, type LeaseLeft, linkName, NEVER, nodeName } from "../../../../src/model/mod.ts";
-import type { Keepalive, Received } from "../../../../src/engine/wire/mod.ts";
+import type { Heartbeat, Received } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { ETH0, keepalive, LEASE, received } from "./talk.ts";
 
@@ -22,7 +22,7 @@ class Ear {
     this.membership = new Membership(CONFIG, N1, GENERATION, instant(0), left);
   }
 
-  hear(at: number, seq: number, message: Keepalive | null = null, more: Partial<Received> = {}) {
+  hear(at: number, seq: number, message: Heartbeat | null = null, more: Partial<Received> = {}) {
     const word = { ...received({ from: N2, generation: 1, seq, message }, at), ...more };
     return this.membership.hear(word, ETH0, instant(at))?.map(shortly);
   }
@@ -53,7 +53,7 @@ Deno.test("a peer is late at warntime and dead at deadtime, not a moment earlier
   assertEquals(ear.peer, {
     kind: "silent",
     cause: "silence",
-    heardUsAt: null,
+    echoedSentAt: null,
     generation: 1,
     seq: 1,
     heardAt: instant(100),
@@ -121,8 +121,8 @@ Deno.test("of three, the lease of one peer is enough; it counts from when the ec
   const ear = new Ear();
   ear.membership.noteSent(10, instant(1000));
   ear.hear(2000, 1, echo(10));
-  assertEquals(ear.membership.mayHold(instant(1000 + LEASE)), true);
-  assertEquals(ear.membership.mayHold(instant(1001 + LEASE)), false);
+  assertEquals(ear.membership.hasQuorumLease(instant(1000 + LEASE)), true);
+  assertEquals(ear.membership.hasQuorumLease(instant(1001 + LEASE)), false);
 });
 
 Deno.test("what a peer's last life granted lasts until its next one has listened for a lease", () => {
@@ -137,11 +137,11 @@ Deno.test("what a peer's last life granted lasts until its next one has listened
       instant(at),
     );
   say(1, 10, 1300);
-  assertEquals(ear.membership.mayHold(instant(1000 + LEASE)), true);
-  assertEquals(ear.membership.mayHold(instant(1001 + LEASE)), false);
+  assertEquals(ear.membership.hasQuorumLease(instant(1000 + LEASE)), true);
+  assertEquals(ear.membership.hasQuorumLease(instant(1001 + LEASE)), false);
   // This host was paused with its clock, and the next life of the other one is there for long.
   say(2, LEASE, 1400);
-  assertEquals(ear.membership.mayHold(instant(1400)), false);
+  assertEquals(ear.membership.hasQuorumLease(instant(1400)), false);
 });
 
 Deno.test("an overtaken keepalive is not news", () => {
@@ -180,7 +180,7 @@ Deno.test("forgiving never lengthens the lease that peers have granted", () => {
   ear.membership.noteSent(10, instant(0));
   ear.hear(1, 1, echo(10));
   ear.membership.discountPause(5000, instant(5001));
-  assertEquals(ear.membership.mayHold(instant(5001)), false);
+  assertEquals(ear.membership.hasQuorumLease(instant(5001)), false);
 });
 
 Deno.test("after a long pause all peers are unseen, with a whole initdead to come back", () => {
@@ -284,7 +284,7 @@ Deno.test("a life goes on with the lease of the last, else with none", () => {
       ? null
       : { generation: 6, peers, arbiter: null, lent: null, heard: {} };
     const { membership } = new Ear(left);
-    assertEquals(membership.mayHold(instant(end)), true);
-    assertEquals(membership.mayHold(instant(end + 1)), false);
+    assertEquals(membership.hasQuorumLease(instant(end)), true);
+    assertEquals(membership.hasQuorumLease(instant(end + 1)), false);
   }
 });

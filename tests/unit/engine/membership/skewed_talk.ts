@@ -105,7 +105,9 @@ export class SkewedTalk {
 
   /** From now on each that may hold holds something of its own, until it must release it. */
   begin(): void {
-    for (const one of this.#speakers.values()) one.holds = one.membership.mayHold(this.#now(one));
+    for (const one of this.#speakers.values()) {
+      one.holds = one.membership.hasQuorumLease(this.#now(one));
+    }
   }
 
   cut(from: NodeName, to: NodeName): void {
@@ -216,7 +218,7 @@ export class SkewedTalk {
     const members = this.#members(one);
     if (hasQuorum(one.membership.votes(members, now))) one.absences.settle(members, true, now);
     else one.absences.clear();
-    if (!one.membership.mayHold(now)) one.holds = false;
+    if (!one.membership.hasQuorumLease(now)) one.holds = false;
   }
 
   /** All that could follow it. */

@@ -1,7 +1,7 @@
 /** Memberships that talk to each other over links that can be cut, each by a clock of its own. */
 import { type Instant, instant, linkName, type NodeName } from "../../../../src/model/mod.ts";
 import { Membership } from "../../../../src/engine/membership/mod.ts";
-import type { Keepalive, Received, SenderPhase } from "../../../../src/engine/wire/mod.ts";
+import type { Heartbeat, Received, SenderPhase } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig, nodes } from "../../../support/cluster_config.ts";
 
 export const KEEPALIVE = 200;
@@ -11,10 +11,10 @@ export const ETH0 = linkName("bcast:eth0");
 
 /** What a keepalive says that matters to membership, and the rest. */
 export const keepalive = (
-  hears: Keepalive["hears"],
+  hears: Heartbeat["hears"],
   phase: SenderPhase = "ready",
   listening = 0,
-): Keepalive => ({
+): Heartbeat => ({
   kind: "keepalive",
   phase,
   epoch: null,
@@ -91,7 +91,7 @@ export class Talk {
   }
 
   mayHold(name: NodeName): boolean {
-    return this.of(name).mayHold(this.now(name));
+    return this.of(name).hasQuorumLease(this.now(name));
   }
 
   /** Lets true time pass, one millisecond a step. */

@@ -47,7 +47,9 @@ class Voter {
   /** The last moment, of each millisecond up to `until`, at which it may hold; null: none. */
   holdsUntil(until: number): number | null {
     let last: number | null = null;
-    for (let at = 0; at <= until; at += 1) if (this.membership.mayHold(instant(at))) last = at;
+    for (let at = 0; at <= until; at += 1) {
+      if (this.membership.hasQuorumLease(instant(at))) last = at;
+    }
     return last;
   }
 }
@@ -55,7 +57,7 @@ class Voter {
 Deno.test("one with more than half of all votes needs nobody", () => {
   const one = new Voter(voters([3, 1, 1]));
   assertEquals(one.hasQuorum([], 0), true);
-  assertEquals(one.membership.mayHold(instant(1e9)), true);
+  assertEquals(one.membership.hasQuorumLease(instant(1e9)), true);
 });
 
 Deno.test("one without a vote holds while those with more than half of them hear it", () => {
@@ -114,7 +116,7 @@ Deno.test("with an arbiter, what is left of two nodes has quorum while it has th
   assertEquals(one.hasQuorum([], 6001), false);
   assertEquals(one.holdsUntil(9000), 6000);
   one.membership.setArbiter(null);
-  assertEquals(one.membership.mayHold(instant(4000)), false);
+  assertEquals(one.membership.hasQuorumLease(instant(4000)), false);
 });
 
 Deno.test("when the arbiter's vote ends there is something to do", () => {
@@ -153,7 +155,7 @@ Deno.test("one of two that waits for all does not go on alone", () => {
   one.membership.tick(instant(6000));
   assertEquals(one.membership.off(N2), true);
   assertEquals(one.hasQuorum([], 6000), false);
-  assertEquals(one.membership.mayHold(instant(6000)), false);
+  assertEquals(one.membership.hasQuorumLease(instant(6000)), false);
 });
 
 Deno.test("the wait is over when one that is there coordinates with quorum", () => {

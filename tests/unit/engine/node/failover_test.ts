@@ -1,7 +1,12 @@
 /** Failover readiness in simulated clusters, compared with the result of actually losing the node. */
 import { assert, assertEquals, assertMatch, assertNotMatch, assertStrictEquals } from "@std/assert";
 import { main } from "../../../../src/cli/mod.ts";
-import { cableAttribute, type NodeName, resourceId, unitName } from "../../../../src/model/mod.ts";
+import {
+  carrierAttribute,
+  type NodeName,
+  resourceId,
+  unitName,
+} from "../../../../src/model/mod.ts";
 import { type Event, FailoverTracker, type Request } from "../../../../src/engine/node/mod.ts";
 import { headlineOf } from "../../../../src/views/status/headline.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
@@ -230,7 +235,7 @@ Deno.test("a last-resort node with a failed verification or without a link is no
   broken.readiness.enable();
   broken.run(1000);
   const unplugged = cluster();
-  setAttribute(unplugged, n2, cableAttribute(resourceId("vip")), "out");
+  setAttribute(unplugged, n2, carrierAttribute(resourceId("vip")), "out");
   for (const document of [status(broken), status(unplugged)]) {
     assertEquals(states(document), ["web unready n2"]);
     assertEquals(headline(document), "web runs on n1; n2 is NOT ready to take over");

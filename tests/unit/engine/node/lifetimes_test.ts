@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { instant, type NodeName, nodeName, type Settings } from "../../../../src/model/mod.ts";
-import { Lifetimes } from "../../../../src/engine/node/requests/setting_expiry.ts";
+import { SettingExpiry } from "../../../../src/engine/node/requests/setting_expiry.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
 import {
   setOverride,
@@ -102,7 +102,7 @@ Deno.test("what was said last counts: with an end, or with none", () => {
 function follower(settings: Settings, ahead: number, members: readonly NodeName[]) {
   const leadership = { coordinating: {} as never, members };
   const wall = { at: () => 1_000_000 + ahead };
-  return new Lifetimes(N2, { settings }, leadership, wall);
+  return new SettingExpiry(N2, { settings }, leadership, wall);
 }
 
 Deno.test("clocks that differ matter only where the node that took the command is gone", () => {

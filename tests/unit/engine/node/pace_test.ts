@@ -2,27 +2,28 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { DEFAULT_OPTIONS, instant } from "../../../../src/model/mod.ts";
-import { Pace } from "../../../../src/engine/node/load_throttle.ts";
+import { LoadThrottle } from "../../../../src/engine/node/load_throttle.ts";
 
 const CONFIG = { keepalive: 200, deadtime: 1000, options: DEFAULT_OPTIONS };
 
-const note = (pace: Pace, late: number, now: number) =>
+const note = (pace: LoadThrottle, late: number, now: number) =>
   pace.note(late, CONFIG, instant(now)).map((event) => event.kind === "heldUp" ? event.by : event);
-const atOnce = (pace: Pace, now: number) => pace.agentsAtOnce("ready", CONFIG, instant(now));
+const atOnce = (pace: LoadThrottle, now: number) =>
+  pace.agentsAtOnce("ready", CONFIG, instant(now));
 
 Deno.test("agents at once are twice the processors, or as configured", () => {
-  const pace = new Pace(4);
+  const pace = new LoadThrottle(4);
   assertEquals(atOnce(pace, 0), 8);
   const options = { ...DEFAULT_OPTIONS, nodeActionLimit: 3 };
   assertEquals(pace.agentsAtOnce("ready", { ...CONFIG, options }, instant(0)), 3);
 });
 
 Deno.test("what must be released waits for nothing", () => {
-  assertEquals(new Pace(1).agentsAtOnce("releasing", CONFIG, instant(0)), Infinity);
+  assertEquals(new LoadThrottle(1).agentsAtOnce("releasing", CONFIG, instant(0)), Infinity);
 });
 
 Deno.test("a node that is late takes on half as much each time, and more again in calm", () => {
-  const pace = new Pace(2);
+  const pace = new LoadThrottle(2);
   note(pace, 60, 1000);
   assertEquals(atOnce(pace, 1000), 2);
   note(pace, 60, 1100);
@@ -34,7 +35,7 @@ Deno.test("a node that is late takes on half as much each time, and more again i
 });
 
 Deno.test("lateness that others may notice is told, the worst once a minute", () => {
-  const pace = new Pace(2);
+  const pace = new LoadThrottle(2);
   assertEquals(note(pace, 100, 1000), []);
   assertEquals(note(pace, 101, 2000), [101]);
   assertEquals(note(pace, 400, 3000), []);
@@ -43,7 +44,7 @@ Deno.test("lateness that others may notice is told, the worst once a minute", ()
 });
 
 Deno.test("the worst lateness is remembered for a day or two", () => {
-  const pace = new Pace(2);
+  const pace = new LoadThrottle(2);
   note(pace, 300, 0);
   note(pace, 40, 1000);
   const worst = (now: number) => pace.view("ready", CONFIG, instant(now)).worstLateness;

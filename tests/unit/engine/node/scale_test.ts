@@ -4,9 +4,9 @@ import { assert, assertEquals } from "@std/assert";
 import { Executor } from "../../../../src/engine/executor/mod.ts";
 import { Digests } from "../../../../src/config/mod.ts";
 import {
-  cableAttribute,
+  carrierAttribute,
   instant,
-  MOST_ATTRIBUTES,
+  MAX_ATTRIBUTES,
   type NodeName,
   nodeName,
   resourceId,
@@ -37,7 +37,7 @@ class BatchingRig extends Rig {
 }
 
 Deno.test("a lost carrier moves more virtual IPs than the attribute limit, with few plans and writes", () => {
-  const alone = Array.from({ length: MOST_ATTRIBUTES + 20 }, (_, at) => `v${at}`);
+  const alone = Array.from({ length: MAX_ATTRIBUTES + 20 }, (_, at) => `v${at}`);
   const resource = Object.fromEntries(alone.map((id, at) => [id, [
     'agent = "hb:vip"',
     `params = { address = "10.1.${at >> 7}.${1 + at % 128}/32", interface = "eth1" }`,
@@ -52,7 +52,7 @@ Deno.test("a lost carrier moves more virtual IPs than the attribute limit, with 
     kind: "request",
     id: 0,
     wall: rig.now,
-    request: { ...attribute, name: cableAttribute(resourceId(id)) },
+    request: { ...attribute, name: carrierAttribute(resourceId(id)) },
   }));
   rig.tell(N1, { kind: "batch", inputs });
   const plans = new Set<unknown>();

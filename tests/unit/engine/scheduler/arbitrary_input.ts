@@ -1,10 +1,10 @@
 /** Clusters in every state, for properties. */
 import fc from "fast-check";
 import {
+  type ClusterNodeState,
   INFINITY,
   NO_FENCING,
   type NodeName,
-  type NodePicture,
   type ResourceId,
   type ResourceMeta,
   type ResourceReport,
@@ -12,7 +12,7 @@ import {
   unitName,
 } from "../../../../src/model/mod.ts";
 import {
-  holdersOf,
+  activeNodesOf,
   isMultipleActive,
   type ScheduleInput,
 } from "../../../../src/engine/scheduler/mod.ts";
@@ -81,7 +81,7 @@ function node(
   name: NodeName,
   ids: readonly ResourceId[],
   reports: fc.Arbitrary<ResourceReport>,
-): fc.Arbitrary<NodePicture> {
+): fc.Arbitrary<ClusterNodeState> {
   return fc.record({
     standing: fc.constantFrom("online", "online", "online", "standby", "offline"),
     sameConfig: fc.constantFrom(true, true, true, true, false),
@@ -89,7 +89,7 @@ function node(
   }).map(({ standing, sameConfig, reports }) => ({
     ...DEFAULT_NODE,
     name,
-    standing: standing as NodePicture["standing"],
+    standing: standing as ClusterNodeState["standing"],
     sameConfig,
     resources: standing === "offline"
       ? {}
@@ -98,8 +98,8 @@ function node(
 }
 
 /** Out of reach: it takes no orders; it has said something, or nothing. */
-const perhapsPending = (known: NodePicture): fc.Arbitrary<NodePicture> =>
-  known.standing === "offline" ? fc.constant(known) : fc.constantFrom<NodePicture>(
+const perhapsPending = (known: ClusterNodeState): fc.Arbitrary<ClusterNodeState> =>
+  known.standing === "offline" ? fc.constant(known) : fc.constantFrom<ClusterNodeState>(
     known,
     known,
     known,
@@ -107,9 +107,9 @@ const perhapsPending = (known: NodePicture): fc.Arbitrary<NodePicture> =>
     { ...known, standing: "silent", resources: null },
   );
 
-const perhapsUnclean = (known: NodePicture): fc.Arbitrary<NodePicture> => {
+const perhapsUnclean = (known: ClusterNodeState): fc.Arbitrary<ClusterNodeState> => {
   const unclean = { ...known, standing: "unclean", unclean: { kind: "silent" } } as const;
-  return fc.constantFrom<NodePicture>(
+  return fc.constantFrom<ClusterNodeState>(
     known,
     known,
     known,
@@ -120,7 +120,7 @@ const perhapsUnclean = (known: NodePicture): fc.Arbitrary<NodePicture> => {
   );
 };
 
-const perhapsFar = (known: NodePicture): fc.Arbitrary<NodePicture> =>
+const perhapsFar = (known: ClusterNodeState): fc.Arbitrary<ClusterNodeState> =>
   fc.constantFrom(null, null, 0, 1, 2).map((reach) => ({ ...known, reach }));
 
 /** `calm`: nothing is under way, stuck or unknown, and all nodes can be reached or are off. */
@@ -155,7 +155,7 @@ export const arbitraryInput = (calm: boolean): fc.Arbitrary<ScheduleInput> =>
         const placed = configOf(all, names);
         const kept = all.flatMap((unit) => {
           const isSeveral = isMultipleActive(unit, more.nodes, { ...more, config: placed });
-          const holders = isSeveral ? holdersOf(unit, more.nodes) : [];
+          const holders = isSeveral ? activeNodesOf(unit, more.nodes) : [];
           return holders.length === 0
             ? []
             : [[unit.name, holders[keeps % holders.length]!] as const];

@@ -1,7 +1,7 @@
 /** Plans, carried out one after the other as a cluster without failures would. */
 import { assertEquals } from "@std/assert";
 import { LastActiveNodes } from "../../../../src/engine/coordinator/active_nodes.ts";
-import type { NodePicture, OrderAction, ResourceReport } from "../../../../src/model/mod.ts";
+import type { ClusterNodeState, OrderAction, ResourceReport } from "../../../../src/model/mod.ts";
 import {
   type Action,
   allBefore,
@@ -48,7 +48,7 @@ function after(
   serial: number,
 ): ScheduleInput {
   const instruction = { epoch: { counter: 1, node: "n1", generation: 1 }, serial, finished: true };
-  const nodes = input.nodes.map((node): NodePicture => ({
+  const nodes = input.nodes.map((node): ClusterNodeState => ({
     ...node,
     resources: actions.filter((action) => action.node === node.name).reduce(
       (all, action) => ({

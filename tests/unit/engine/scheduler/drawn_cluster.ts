@@ -2,7 +2,7 @@
 import { instancesOf } from "../../../../src/engine/executor/mod.ts";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import { Random } from "../../../../src/base/mod.ts";
-import { type NodePicture, type ResourceReport, unitsOf } from "../../../../src/model/mod.ts";
+import { type ClusterNodeState, type ResourceReport, unitsOf } from "../../../../src/model/mod.ts";
 import type { ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { drawMixture, withOverlaps } from "../../../sim/draw_mixture.ts";
 import { STOPPED } from "./story.ts";
@@ -33,7 +33,7 @@ export function drawCluster(seed: number): ScheduleInput | null {
   );
   const taken = new Set<string>();
   const isEmpty = random.chance(0.4);
-  const nodes = config.nodes.map(({ name, attributes }): NodePicture => {
+  const nodes = config.nodes.map(({ name, attributes }): ClusterNodeState => {
     const isIdle = isEmpty || random.chance(0.4);
     const resources = instances.map(([{ id }, clone]) => {
       const isUnique = clone?.unique ?? lone.has(id);

@@ -3,8 +3,8 @@ import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import {
   type ClusterConfig,
+  type ClusterNodeState,
   nodeName,
-  type NodePicture,
   resourceId,
   type ResourceReport,
   unitsOf,
@@ -24,7 +24,7 @@ const PROMOTED: ResourceReport = { ...RUNS, promoted: true };
 
 /** Each node's standing and the resources that run there; all others are stopped. */
 type Told = readonly (readonly [
-  NodePicture["standing"],
+  ClusterNodeState["standing"],
   Readonly<Record<string, ResourceReport>>,
 ])[];
 
@@ -34,7 +34,7 @@ function cluster(config: ClusterConfig, told: Told): ScheduleInput {
     ...DEFAULT_PICTURE,
     config: { ...config, fencing: fencingOf(names) },
     units: unitsOf(config),
-    nodes: told.map(([standing, runs], index): NodePicture => ({
+    nodes: told.map(([standing, runs], index): ClusterNodeState => ({
       ...DEFAULT_NODE,
       name: names[index]!,
       standing,
@@ -84,7 +84,7 @@ Deno.test("the only instance of a clone is started once every node has said that
     more: [CLONE("dbs", "db", "max = 1")],
   });
   const told = cluster(config, [["joining", {}], ["online", {}]]);
-  const [first, second] = told.nodes as [NodePicture, NodePicture];
+  const [first, second] = told.nodes as [ClusterNodeState, ClusterNodeState];
   assertEquals(plan({ ...told, nodes: [{ ...first, resources: null }, second] }), []);
   assertEquals(plan(told), ["start db on n2"]);
 });

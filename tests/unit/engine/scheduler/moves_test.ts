@@ -6,7 +6,7 @@ import "../../../support/pure.ts";
 import fc from "fast-check";
 import { assert, assertEquals } from "@std/assert";
 import { endMoves, settleMoves } from "../../../../src/engine/coordinator/moves_and_restarts.ts";
-import type { NodeName, NodePicture, Settings, Unit } from "../../../../src/model/mod.ts";
+import type { ClusterNodeState, NodeName, Settings, Unit } from "../../../../src/model/mod.ts";
 import type { ScheduleInput, Transition } from "../../../../src/engine/scheduler/mod.ts";
 import { askMove, pendingMoves } from "../../../../src/engine/settings/mod.ts";
 import { runs } from "../../../support/fuzz.ts";
@@ -15,7 +15,7 @@ import { drawCluster } from "./drawn_cluster.ts";
 import { readStory } from "./story.ts";
 
 /** Where the unit runs whole, or is promoted. */
-const placeOf = ({ members, clone }: Unit, nodes: readonly NodePicture[]): NodeName | null =>
+const placeOf = ({ members, clone }: Unit, nodes: readonly ClusterNodeState[]): NodeName | null =>
   nodes.find(({ resources }) =>
     members.every(({ id }) =>
       resources?.[id]?.state === "started" &&

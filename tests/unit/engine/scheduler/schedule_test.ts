@@ -3,8 +3,8 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import {
+  type ClusterNodeState,
   isAddress,
-  type NodePicture,
   overlappingIn,
   type ResourceReport,
 } from "../../../../src/model/mod.ts";
@@ -44,7 +44,7 @@ function after(
   actions: readonly Action[],
   fences: readonly FenceNeed[] = [],
 ): ScheduleInput {
-  const nodes = input.nodes.map((node): NodePicture => {
+  const nodes = input.nodes.map((node): ClusterNodeState => {
     if (fences.some((fence) => fence.node === node.name)) {
       return { ...node, standing: "offline", unclean: null, resources: {} };
     }

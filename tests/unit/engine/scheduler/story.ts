@@ -21,6 +21,7 @@
  *     coordinator n1                      last vip n1     where it was last seen
  */
 import {
+  type ClusterNodeState,
   DEFAULT_OPTIONS,
   type FencingConfig,
   formatScore,
@@ -29,7 +30,6 @@ import {
   NO_FENCING,
   type NodeName,
   nodeName,
-  type NodePicture,
   type NodeState,
   type NoQuorumPolicy,
   parseAgentRef,
@@ -290,7 +290,7 @@ function readNode(
   words: readonly string[],
   runs: string,
   members: readonly ResourceConfig[],
-): NodePicture {
+): ClusterNodeState {
   const standings = [
     "online",
     "standby",

@@ -4,12 +4,12 @@
  */
 import { instancesOf } from "../../../../src/engine/executor/mod.ts";
 import {
+  type ClusterNodeState,
   INFINITY,
   isMember,
   isQuorumBound,
   metaOf,
   type NodeName,
-  type NodePicture,
   overlappingIn,
   partsOf,
   type ResourceConfig,
@@ -233,7 +233,7 @@ function metaIn(id: string, { config, wishes }: ScheduleInput): ResourceMeta {
 
 function runsOrStarts(
   member: ResourceConfig,
-  node: NodePicture,
+  node: ClusterNodeState,
   action: Action,
   plan: Plan,
 ): boolean {
@@ -320,7 +320,7 @@ function besideNothing(
 }
 
 /** The unit's first member runs there once the plan is done, or is left alone there. */
-function isThere({ members }: Unit, node: NodePicture, actions: readonly Action[]): boolean {
+function isThere({ members }: Unit, node: ClusterNodeState, actions: readonly Action[]): boolean {
   const first = members[0];
   if (first === undefined) return false;
   const does = (kind: Action["kind"]) =>

@@ -2,7 +2,7 @@ import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { type Epoch, nodeName, resourceId } from "../../../../src/model/mod.ts";
 import type { Action, Transition } from "../../../../src/engine/scheduler/mod.ts";
-import { Orders } from "../../../../src/engine/transition/mod.ts";
+import { InFlightActions } from "../../../../src/engine/transition/mod.ts";
 import { STOPPED } from "../scheduler/story.ts";
 
 const N1 = nodeName("n1");
@@ -28,7 +28,7 @@ function plan(...texts: readonly string[]): Transition {
   return { actions, fences: [], blocked: [], placements: [] };
 }
 
-const begun = (orders: Orders, ...texts: readonly string[]) =>
+const begun = (orders: InFlightActions, ...texts: readonly string[]) =>
   orders.release(plan(...texts)).map(({ id }) => id);
 
 /** A node's report of the order that it took last for vip. */
@@ -39,11 +39,11 @@ const report = (serial: number, finished: boolean, counter = 3) => ({
   },
 });
 
-const untaken = (orders: Orders, node = N1) =>
+const untaken = (orders: InFlightActions, node = N1) =>
   orders.unacknowledged(node).map(({ serial }) => serial);
 
 Deno.test("only what waits for nothing is given", () => {
-  const orders = new Orders(EPOCH);
+  const orders = new InFlightActions(EPOCH);
   assertEquals(begun(orders, "stop vip on n2", "start vip on n1 after stop vip on n2"), [
     "stop vip on n2",
   ]);
@@ -57,7 +57,7 @@ Deno.test("only what waits for nothing is given", () => {
 });
 
 Deno.test("one order for a resource on a node at a time, whatever the next plan says", () => {
-  const orders = new Orders(EPOCH);
+  const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1");
   assertEquals(begun(orders, "start vip on n1"), []);
   assertEquals(begun(orders, "stop vip on n1"), []);
@@ -69,7 +69,7 @@ Deno.test("one order for a resource on a node at a time, whatever the next plan 
 });
 
 Deno.test("an order is said until it is seen to be taken, and is over when it is seen to be finished", () => {
-  const orders = new Orders(EPOCH);
+  const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1");
   orders.confirm(N1, {});
   orders.confirm(N1, { [resourceId("vip")]: STOPPED });
@@ -83,7 +83,7 @@ Deno.test("an order is said until it is seen to be taken, and is over when it is
 });
 
 Deno.test("what an earlier epoch, or an earlier order, has finished confirms nothing", () => {
-  const orders = new Orders(EPOCH);
+  const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1");
   orders.confirm(N1, report(1, true));
   begun(orders, "stop vip on n1");
@@ -94,7 +94,7 @@ Deno.test("what an earlier epoch, or an earlier order, has finished confirms not
 });
 
 Deno.test("an order that the node has passed over is over", () => {
-  const [later, newer] = [new Orders(EPOCH), new Orders(EPOCH)];
+  const [later, newer] = [new InFlightActions(EPOCH), new InFlightActions(EPOCH)];
   begun(later, "start vip on n1");
   later.confirm(N1, report(9, false));
   assertEquals([...later.underWay(N1)], []);
@@ -104,7 +104,7 @@ Deno.test("an order that the node has passed over is over", () => {
 });
 
 Deno.test("orders to a node that is gone are dropped, the others stand", () => {
-  const orders = new Orders(EPOCH);
+  const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1", "start db on n2");
   orders.drop(N1);
   assertEquals([untaken(orders), untaken(orders, N2)], [[], [2]]);

@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
 import { type Keys, linkName, nodeName } from "../../../../src/model/mod.ts";
-import { type Keepalive, LEVELS, MessageCodec } from "../../../../src/engine/wire/mod.ts";
+import { type Heartbeat, LEVELS, MessageCodec } from "../../../../src/engine/wire/mod.ts";
 import { messages } from "./arbitrary_message.ts";
 
 const KEYS: Keys = [{ id: "key", secret: new Uint8Array(32).fill(1) }];
@@ -22,14 +22,14 @@ class Pair {
   constructor() {
     this.b.admit(A, 1, 0);
     this.a.admit(B, 1, 0);
-    const [sample] = fc.sample(keepalives, 1) as [Keepalive];
+    const [sample] = fc.sample(keepalives, 1) as [Heartbeat];
     for (const datagram of this.#write(this.b, { ...sample, release: RELEASE })) {
       this.a.read(datagram, LINK);
     }
     assertEquals(this.a.level, LEVELS.highest);
   }
 
-  say(message: Keepalive): readonly Uint8Array[] {
+  say(message: Heartbeat): readonly Uint8Array[] {
     return this.#write(this.a, message);
   }
 
@@ -40,7 +40,7 @@ class Pair {
     return read.value;
   }
 
-  #write(codec: MessageCodec, message: Keepalive): readonly Uint8Array[] {
+  #write(codec: MessageCodec, message: Heartbeat): readonly Uint8Array[] {
     const written = codec.write({ to: null, at: this.now, message }, true);
     assert(written !== null);
     return written;
@@ -48,12 +48,12 @@ class Pair {
 }
 
 const keepalives = messages.keepalive.map((message) => ({
-  ...message as Keepalive,
+  ...message as Heartbeat,
   release: RELEASE,
 }));
 
 /** The next keepalive of a node at rest. */
-const next = (message: Keepalive, by: number): Keepalive => ({
+const next = (message: Heartbeat, by: number): Heartbeat => ({
   ...message,
   listening: Math.floor(message.listening) + by,
   lent: message.lent === null ? null : Math.floor(message.lent / 2),
@@ -76,10 +76,10 @@ Deno.test("what is said again is short, and read as if it were whole", () => {
 });
 
 Deno.test("news are said as a whole, and so is all from time to time, and where it must be", () => {
-  const [message] = fc.sample(keepalives, 1) as [Keepalive];
+  const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   const whole = lengthOf(pair.say(message));
-  const isShort = (said: Keepalive) => lengthOf(pair.say(said)) < whole / 2;
+  const isShort = (said: Heartbeat) => lengthOf(pair.say(said)) < whole / 2;
   assert(isShort(message));
   assert(!isShort({ ...message, report: message.report + 1 }));
   assert(isShort({ ...message, report: message.report + 1 }));
@@ -105,7 +105,7 @@ Deno.test("a keepalive that was lost is asked for, and then what refers to it is
 });
 
 Deno.test("a beat that comes late, after a newer keepalive, asks for nothing", () => {
-  const [message] = fc.sample(keepalives, 1) as [Keepalive];
+  const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   pair.hear(pair.say(message));
   const late = pair.say(message);
@@ -115,7 +115,7 @@ Deno.test("a beat that comes late, after a newer keepalive, asks for nothing", (
 });
 
 Deno.test("a node that may not read it gets no beat", () => {
-  const [message] = fc.sample(keepalives, 1) as [Keepalive];
+  const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   pair.a.configure(KEYS, new Set([B, nodeName("c")]), false);
   const [first, second] = [pair.say(message), pair.say(message)];
@@ -123,7 +123,7 @@ Deno.test("a node that may not read it gets no beat", () => {
 });
 
 Deno.test("a beat can refer to the keepalive that verified its sender", () => {
-  const [message] = fc.sample(keepalives, 1) as [Keepalive];
+  const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   pair.b.begin(2);
   const proof = pair.say(message).map((datagram) => pair.b.read(datagram, LINK)).at(-1);

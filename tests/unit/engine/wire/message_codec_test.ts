@@ -7,9 +7,9 @@ import {
   encodeMessage,
   handOn,
   LEVELS,
-  type Life,
   type Message,
   MessageCodec,
+  type NodeGeneration,
   type ReportMessage,
   sealEnvelope,
 } from "../../../../src/engine/wire/mod.ts";
@@ -40,7 +40,7 @@ const believing = (keys = KEYS): MessageCodec => {
 };
 
 /** The datagrams of a message that is not too long. */
-const written = (sender: MessageCodec, message: Message, to: Life | null = null) => {
+const written = (sender: MessageCodec, message: Message, to: NodeGeneration | null = null) => {
   const datagrams = sender.write({ to, at: 7, message });
   assert(datagrams !== null);
   return datagrams;

@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import fc from "fast-check";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { knownBy } from "../../../../src/cli/inspect/cluster_source.ts";
-import { type NodePicture, stripNumber } from "../../../../src/model/mod.ts";
+import { type ClusterNodeState, stripNumber } from "../../../../src/model/mod.ts";
 import {
   allBefore,
   instancesIn,
@@ -54,7 +54,7 @@ function simulatedOrder(simulation: Simulation): readonly string[] {
 
 const withNodes = (
   input: ScheduleInput,
-  change: (node: NodePicture, index: number) => Partial<NodePicture>,
+  change: (node: ClusterNodeState, index: number) => Partial<ClusterNodeState>,
 ): ScheduleInput => ({
   ...input,
   nodes: input.nodes.map((node, index) => ({ ...node, ...change(node, index) })),

@@ -6,12 +6,12 @@
 import {
   bansNode,
   clearCommand,
+  type ClusterNodeState,
   CONNECTIVITIES,
   connectivityOf,
   failsBack,
   INFINITY,
   type NodeName,
-  type NodePicture,
   type Role,
   type Score,
   type Unit,
@@ -77,7 +77,7 @@ function locationsOf(
  */
 function stayInDoubt(
   unit: Unit,
-  holders: readonly NodePicture[],
+  holders: readonly ClusterNodeState[],
   obstructed: ReadonlySet<string>,
 ): readonly AimedLocation[] {
   const [holder] = holders;
@@ -98,7 +98,7 @@ function stayInDoubt(
  */
 function comeBack(
   { clone, members }: Unit,
-  holders: readonly NodePicture[],
+  holders: readonly ClusterNodeState[],
   input: ScheduleInput,
   mayMove: (id: string) => boolean,
 ): readonly AimedLocation[] {
@@ -119,7 +119,7 @@ const MOVE_SCORE: Score = INFINITY / 2;
 /** An operator moves the unit to a node, or away from where it is. */
 function byMove(
   unit: Unit,
-  holders: readonly NodePicture[],
+  holders: readonly ClusterNodeState[],
   { moves, nodes }: ScheduleInput,
 ): readonly AimedLocation[] {
   const move = moves[unit.name];
@@ -155,7 +155,7 @@ const bansOfUnknown = (input: ScheduleInput): readonly AimedLocation[] =>
 function byPingNodes(
   unit: Unit,
   { nodes }: ScheduleInput,
-  holders: readonly NodePicture[],
+  holders: readonly ClusterNodeState[],
   stays: boolean,
 ): readonly AimedLocation[] {
   const best = bestIn(nodes);
@@ -163,7 +163,7 @@ function byPingNodes(
   if (worst === undefined || missingOn(worst, best.reach) === 0) return [];
   const roles: readonly (Role | null)[] = unit.clone?.meta.promotable ? [null, "promoted"] : [null];
   // A node that has not said what it reaches neither gets units for that nor loses them.
-  const isCompared = (node: NodePicture) => node.reach !== null || holders.includes(node);
+  const isCompared = (node: ClusterNodeState) => node.reach !== null || holders.includes(node);
   return nodes.filter((node) => node.standing === "online" && isCompared(node)).flatMap((node) => {
     const missing = missingOn(node, best.reach);
     const more = A_PING_NODE * (missingOn(worst, best.reach) - missing);
@@ -198,7 +198,7 @@ function byCables(unit: Unit, { nodes }: ScheduleInput): readonly AimedLocation[
 /** Online nodes on which the unit's virtual IPs have worse connectivity than on the best one. */
 export function nodesWithoutCable(
   { clone, members }: Unit,
-  nodes: readonly NodePicture[],
+  nodes: readonly ClusterNodeState[],
 ): ReadonlySet<NodeName> {
   if (clone !== null) return new Set();
   const ranked = nodes.filter(({ standing }) => standing === "online").map((
@@ -214,13 +214,16 @@ export function nodesWithoutCable(
 }
 
 /** Online nodes that reach fewer ping nodes than the best one. */
-export function nodesReachingFewer(nodes: readonly NodePicture[]): ReadonlySet<NodeName> {
+export function nodesReachingFewer(nodes: readonly ClusterNodeState[]): ReadonlySet<NodeName> {
   const { reach: most } = bestIn(nodes);
   return new Set(nodes.flatMap((node) => missingOn(node, most) > 0 ? node.name : []));
 }
 
 /** A node that reaches fewer ping nodes than `target`; null: there is none. */
-export function nodeReachingLess(target: string, nodes: readonly NodePicture[]): NodeName | null {
+export function nodeReachingLess(
+  target: string,
+  nodes: readonly ClusterNodeState[],
+): NodeName | null {
   const { reach: most } = bestIn(nodes);
   const node = nodes.find(({ name }) => name as string === target);
   const worst = worstIn(nodes, most);
@@ -234,16 +237,16 @@ export function nodeReachingLess(target: string, nodes: readonly NodePicture[]):
 const A_PING_NODE: Score = INFINITY / 10;
 const MOST = 4;
 
-const bestIn = (nodes: readonly NodePicture[]) =>
+const bestIn = (nodes: readonly ClusterNodeState[]) =>
   nodes.reduce(
     (best, { name, standing, reach }) =>
       standing === "online" && reach !== null && reach > best.reach ? { name, reach } : best,
     { name: "", reach: 0 },
   );
 
-const worstIn = (nodes: readonly NodePicture[], most: number): NodePicture | undefined =>
+const worstIn = (nodes: readonly ClusterNodeState[], most: number): ClusterNodeState | undefined =>
   nodes.toSorted((one, other) => missingOn(other, most) - missingOn(one, most))[0];
 
 /** How many ping nodes fewer than `most` it reaches, as far as that counts. */
-const missingOn = ({ standing, reach }: NodePicture, most: number): number =>
+const missingOn = ({ standing, reach }: ClusterNodeState, most: number): number =>
   standing === "online" && reach !== null ? Math.min(MOST, most - reach) : 0;

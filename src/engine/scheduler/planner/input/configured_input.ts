@@ -13,7 +13,7 @@ import {
   type LocationConstraint,
   type NodeName,
   type OperationOptions,
-  type OperatorWishes,
+  type Overrides,
   preferencesOf,
   type ResourceConfig,
   type ResourceId,
@@ -79,7 +79,7 @@ export function limitsOf(instances: readonly Instance[]): LimitOf {
 
 /** What the resources of a plan depend on besides the configuration. */
 export interface Circumstances {
-  readonly wishes: OperatorWishes;
+  readonly wishes: Overrides;
   /** Whether the resource may leave its node despite its stickiness, as during `hb move`. */
   readonly mayMove: (id: string) => boolean;
   /** Pacemaker's `requires`; undefined: as by default. */
@@ -231,7 +231,7 @@ export const atNode = (
 
 export const optionsOf = (
   config: ClusterConfig,
-  wishes: OperatorWishes,
+  wishes: Overrides,
 ): ClusterOptions => ({
   clusterName: config.name,
   noQuorumPolicy: config.noQuorum,

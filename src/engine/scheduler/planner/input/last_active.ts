@@ -4,11 +4,11 @@
  * Only `mayRunOn` uses it as evidence. All other uses are placement preferences. The memory ends with
  * the DC's epoch, so a new DC waits for every node whose state is unknown.
  */
-import type { ClusterPicture, NodeName, ResourceId, Unit } from "../../../../model/mod.ts";
+import type { ClusterState, NodeName, ResourceId, Unit } from "../../../../model/mod.ts";
 import type { Action } from "../../transition_plan.ts";
 import { instancesIn } from "./configured_input.ts";
 
-type Memory = Pick<ClusterPicture, "lastHolders">;
+type Memory = Pick<ClusterState, "lastHolders">;
 
 export const lastActiveNode = (id: ResourceId, { lastHolders }: Memory): NodeName | undefined =>
   Object.hasOwn(lastHolders, id) ? lastHolders[id] : undefined;
@@ -24,7 +24,7 @@ export const lastActiveNodes = ({ members }: Unit, memory: Memory): readonly Nod
 export const mayRunOn = (
   id: ResourceId,
   node: NodeName,
-  picture: Memory & Pick<ClusterPicture, "nodes">,
+  picture: Memory & Pick<ClusterState, "nodes">,
 ): boolean => (lastHolderOf(id, picture) ?? node) === node;
 
 /**
@@ -33,7 +33,7 @@ export const mayRunOn = (
  */
 export function lastHolderOf(
   id: ResourceId,
-  picture: Memory & Pick<ClusterPicture, "nodes">,
+  picture: Memory & Pick<ClusterState, "nodes">,
 ): NodeName | undefined {
   for (const { standing, resources } of picture.nodes) {
     if (standing === "offline") continue;
@@ -48,7 +48,7 @@ export function lastHolderOf(
 /** The memory after these actions have been dispatched. */
 export function memoryAfter(
   actions: readonly Action[],
-  picture: Memory & Pick<ClusterPicture, "config">,
+  picture: Memory & Pick<ClusterState, "config">,
 ): Memory {
   const lastHolders: Record<ResourceId, NodeName> = { ...picture.lastHolders };
   const limits = new Map(

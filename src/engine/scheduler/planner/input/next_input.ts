@@ -5,14 +5,14 @@
  */
 import { baseOf } from "../../../executor/mod.ts";
 import {
-  type ClusterPicture,
+  type ClusterNodeState,
+  type ClusterState,
   isPending,
-  type NodePicture,
   type ResourceId,
   type ResourceReport,
 } from "../../../../model/mod.ts";
 import type { Transition } from "../../transition_plan.ts";
-import { carriedOut, isAtRest, placesOf } from "../prediction/state_after_plan.ts";
+import { carriedOut, isIdle, placesOf } from "../prediction/state_after_plan.ts";
 import { continuedHistory, isPaused, newHistory } from "../rules/cycles.ts";
 import { firstInput, type ScheduleInput, type Target } from "./schedule_input.ts";
 import { readinessKey } from "../rules/unready_nodes.ts";
@@ -24,13 +24,13 @@ export interface MadePlan {
 }
 
 /** `last` null: no plan was made before. */
-export function nextInput(last: MadePlan | null, picture: ClusterPicture): ScheduleInput {
+export function nextInput(last: MadePlan | null, picture: ClusterState): ScheduleInput {
   const next = firstInput(picture);
   if (last === null || hasChangedOutside(last.input, next)) {
     return { ...next, history: newHistory(next) };
   }
   const { input, transition } = last;
-  const isResting = isAtRest(transition);
+  const isResting = isIdle(transition);
   // Only something from outside, a date for example, leads away from a state with nothing to do.
   const isNewStart = isResting && !isPaused(transition) && input.history.pending.length === 0;
   // An instance that has just started may be the best one to promote: its score is judged anew.
@@ -43,7 +43,7 @@ export function nextInput(last: MadePlan | null, picture: ClusterPicture): Sched
   };
 }
 
-const hasSameAttributes = (one: NodePicture, other: NodePicture | undefined): boolean =>
+const hasSameAttributes = (one: ClusterNodeState, other: ClusterNodeState | undefined): boolean =>
   textOf(one.attributes) === textOf(other?.attributes);
 
 /** A unit that waits, and has no node yet, has no target either. */
@@ -63,12 +63,12 @@ export const hasChangedOutside = (before: ScheduleInput, now: ScheduleInput): bo
   textOf(before.wishes) !== textOf(now.wishes) ||
   textOf(before.bans) !== textOf(now.bans) ||
   textOf(before.moves) !== textOf(now.moves) ||
-  now.nodes.some((node, index) => hasNodeChanged(before.nodes[index] as NodePicture, node));
+  now.nodes.some((node, index) => hasNodeChanged(before.nodes[index] as ClusterNodeState, node));
 
 const textOf = (value: unknown): string => JSON.stringify(value);
 
 /** A node that takes no orders for a moment has not changed: it reports afterwards. */
-function hasNodeChanged(before: NodePicture, now: NodePicture): boolean {
+function hasNodeChanged(before: ClusterNodeState, now: ClusterNodeState): boolean {
   if (before.name !== now.name) return true;
   if (isPending(before) || isPending(now)) return isGone(before) || isGone(now);
   return before.standing !== now.standing || before.sameConfig !== now.sameConfig ||
@@ -82,7 +82,7 @@ function hasNodeChanged(before: NodePicture, now: NodePicture): boolean {
  * An instance's promotion score (`master-db`) comes with its start and goes with its stop. It is no more
  * of a change than these are, or a circle of plans would never be noticed.
  */
-function hasOtherAttributes(before: NodePicture, now: NodePicture): boolean {
+function hasOtherAttributes(before: ClusterNodeState, now: ClusterNodeState): boolean {
   if (hasSameAttributes(before, now)) return false;
   const changing = new Set(
     Object.keys({ ...before.resources, ...now.resources }).flatMap((key) => {
@@ -93,12 +93,12 @@ function hasOtherAttributes(before: NodePicture, now: NodePicture): boolean {
       return isSame ? [] : [`master-${id}`, `master-${baseOf(id)}`];
     }),
   );
-  const others = ({ attributes }: NodePicture) =>
+  const others = ({ attributes }: ClusterNodeState) =>
     textOf(Object.entries(attributes).filter(([name]) => !changing.has(name)));
   return others(before) !== others(now);
 }
 
-const isGone = ({ standing }: NodePicture): boolean =>
+const isGone = ({ standing }: ClusterNodeState): boolean =>
   standing === "offline" || standing === "unclean";
 
 type Reports = Readonly<Record<string, ResourceReport>>;

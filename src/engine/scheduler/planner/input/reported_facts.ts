@@ -5,11 +5,11 @@
 import { baseOf } from "../../../executor/mod.ts";
 import {
   type AgentAction,
+  type ClusterNodeState,
   compareEpochs,
   INFINITY,
   type InstructionId,
   isPending,
-  type NodePicture,
   type OnFail,
   reasonText,
   type ResourceConfig,
@@ -30,7 +30,7 @@ import { type Fencing, isFencedWithoutQuorum } from "../rules/fencing.ts";
 import { isActive, statusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
-export const nodeInputOf = (node: NodePicture, input: ScheduleInput): NodeInput => {
+export const nodeInputOf = (node: ClusterNodeState, input: ScheduleInput): NodeInput => {
   const configured = input.config.nodes.find(({ name }) => name === node.name);
   const isUnclean = node.standing === "unclean";
   const withoutQuorum = isFencedWithoutQuorum(node, input) ? WITHOUT_QUORUM : null;
@@ -53,7 +53,7 @@ export const nodeInputOf = (node: NodePicture, input: ScheduleInput): NodeInput 
   };
 };
 
-const uncleanText = ({ unclean }: NodePicture): string =>
+const uncleanText = ({ unclean }: ClusterNodeState): string =>
   unclean === null ? "it is unclean" : reasonText(unclean);
 
 const WITHOUT_QUORUM = reasonText({ kind: "quorumLost" });
@@ -64,11 +64,11 @@ export interface Known {
   readonly limitOf: LimitOf;
   readonly fencing: Fencing;
   /** Whether another member of the resource's group is active on the node. */
-  readonly isGroupOn: (id: string, node: NodePicture) => boolean;
+  readonly isGroupOn: (id: string, node: ClusterNodeState) => boolean;
 }
 
 export function factsOf(
-  node: NodePicture,
+  node: ClusterNodeState,
   { byId, limitOf, fencing, isGroupOn }: Known,
   { definitions, nodes }: Pick<ScheduleInput, "definitions" | "nodes">,
 ): readonly ResourceFact[] {
@@ -202,7 +202,7 @@ export function definitionOf(
 const REMOVED: ResourceFact["agent"] = { class: "ocf", provider: null, type: "removed" };
 
 /** The node itself forgets failures after `failure_timeout`; all that it reports count. */
-export const failuresOf = (node: NodePicture): readonly FailureInput[] =>
+export const failuresOf = (node: ClusterNodeState): readonly FailureInput[] =>
   Object.entries(node.resources ?? {}).flatMap(([resource, { failcount }]) =>
     failcount === 0 ? [] : [{
       resource,
@@ -219,10 +219,10 @@ export const failuresOf = (node: NodePicture): readonly FailureInput[] =>
  * now: the scheduler would take it for being in two places.
  */
 export const uncleanFacts = (
-  node: NodePicture,
+  node: ClusterNodeState,
   instances: readonly Instance[],
   { limitOf, fencing }: Pick<Known, "limitOf" | "fencing">,
-  nodes: readonly NodePicture[],
+  nodes: readonly ClusterNodeState[],
 ): readonly ResourceFact[] =>
   instances.flatMap(({ resource }): readonly ResourceFact[] => {
     const { id, agent } = resource;
@@ -246,7 +246,7 @@ export const uncleanFacts = (
 
 /** Null: not known. */
 function lastRole(
-  { resources }: NodePicture,
+  { resources }: ClusterNodeState,
   id: ResourceId,
   promotable: boolean,
 ): Role | null {
@@ -268,10 +268,10 @@ interface Migration {
  * counts as running at both ends: so the migration goes on, and no third node gets the resource.
  */
 function migrationFrom(
-  source: NodePicture,
+  source: ClusterNodeState,
   id: ResourceId,
   report: ResourceReport,
-  nodes: readonly NodePicture[],
+  nodes: readonly ClusterNodeState[],
 ): Migration | null {
   const { migration, busy } = report;
   if (migration?.kind !== "to" || busy === "migrate_to") return null;

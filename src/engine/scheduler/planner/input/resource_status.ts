@@ -6,8 +6,8 @@ import { baseOf } from "../../../executor/mod.ts";
 import { stopEvidence } from "../../../../model/mod.ts";
 import type {
   AgentAction,
+  ClusterNodeState,
   NodeName,
-  NodePicture,
   ResourceConfig,
   ResourceId,
   ResourceReport,
@@ -32,7 +32,7 @@ const UNCHANGING: ReadonlySet<AgentAction> = new Set(["monitor", "notify", "anno
 const IDLE = { promoted: false, busy: false, changing: false, migratedAway: false };
 
 export function statusOn(
-  node: NodePicture,
+  node: ClusterNodeState,
   resource: Pick<ResourceConfig, "id">,
 ): ResourceStatus {
   const hasReport = node.standing !== "offline" && node.standing !== "witness" &&
@@ -76,7 +76,7 @@ const workOf = (
 });
 
 /** Instances with names of their own (`db:0`, `db:1`): each is reported for itself. */
-function instancesOn(node: NodePicture, base: ResourceId): readonly ResourceStatus[] {
+function instancesOn(node: ClusterNodeState, base: ResourceId): readonly ResourceStatus[] {
   const { resources } = node;
   if (resources === null) return [];
   let byBase = instances.get(resources);
@@ -107,13 +107,16 @@ export const isActive = ({ state, changing, migratedAway }: ResourceStatus): boo
   (changing && state !== "unknown" && !migratedAway);
 
 /** The agent has succeeded, and its operation waits only for the health check. A stop may interrupt it. */
-export function isAwaitingCheck({ resources, ordered }: NodePicture, id: ResourceId): boolean {
+export function isAwaitingCheck({ resources, ordered }: ClusterNodeState, id: ResourceId): boolean {
   const { busy = null, check } = resources?.[id] ?? {};
   return check?.state === "pending" && (ordered[id] ?? busy) === busy &&
     (busy === "start" || busy === "promote" || busy === "migrate_from");
 }
 
 /** Nodes on which any member of the unit is active, in the order of the configuration. */
-export const holdersOf = (unit: Unit, nodes: readonly NodePicture[]): readonly NodeName[] =>
+export const activeNodesOf = (
+  unit: Unit,
+  nodes: readonly ClusterNodeState[],
+): readonly NodeName[] =>
   nodes.filter((node) => unit.members.some((member) => isActive(statusOn(node, member))))
     .map((node) => node.name);

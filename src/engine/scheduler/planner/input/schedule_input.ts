@@ -1,8 +1,8 @@
 /** What a plan is made from: the picture of the cluster, and what the last plans leave to the next. */
 import {
-  type ClusterPicture,
+  type ClusterNodeState,
+  type ClusterState,
   type NodeName,
-  type NodePicture,
   type ResourceId,
   type Unit,
   type UnitName,
@@ -11,7 +11,7 @@ import {
 import type { Obstacle } from "../../input.ts";
 import type { Action } from "../../transition_plan.ts";
 
-export interface ScheduleInput extends ClusterPicture {
+export interface ScheduleInput extends ClusterState {
   /** The groups, clones and lone resources of the configuration. */
   readonly units: readonly Unit[];
   /** Where the last plan was bringing units. */
@@ -39,7 +39,7 @@ export interface StateSummary {
   readonly services: number;
 }
 
-export interface NodeSummary extends StateSummary, Pick<NodePicture, "resources"> {
+export interface NodeSummary extends StateSummary, Pick<ClusterNodeState, "resources"> {
   /** The node's external conditions when it last accepted orders; null: it has not yet. */
   readonly conditions: string | null;
 }
@@ -63,7 +63,7 @@ export const unitsByMember = ({ units }: ScheduleInput): ReadonlyMap<string, Uni
   new Map(units.flatMap((unit) => unit.members.map(({ id }) => [id as string, unit] as const)));
 
 /** For a plan that follows no other. */
-export const firstInput = (picture: ClusterPicture): ScheduleInput => ({
+export const firstInput = (picture: ClusterState): ScheduleInput => ({
   ...picture,
   units: unitsOf(picture.config),
   targets: [],

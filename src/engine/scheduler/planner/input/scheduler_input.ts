@@ -3,9 +3,9 @@
  * reports, and what hb adds to both.
  */
 import {
+  type ClusterNodeState,
   failsBack,
   isWitness,
-  type NodePicture,
   type ResourceConfig,
   stripNumber,
 } from "../../../../model/mod.ts";
@@ -29,7 +29,7 @@ import { lastResortsIn } from "../rules/last_resorts.ts";
 import { withoutDuplicates } from "../rules/multiple_active.ts";
 import { obstaclesIn } from "../rules/obstacles.ts";
 import { factsOf, failuresOf, nodeInputOf, uncleanFacts } from "./reported_facts.ts";
-import { holdersOf, isActive, statusOn } from "./resource_status.ts";
+import { activeNodesOf, isActive, statusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
 export interface LiveInput extends SchedulerInput {
@@ -136,7 +136,7 @@ function mayMoveIn(input: ScheduleInput) {
   const { config, units, nodes, moves } = input;
   const fewer = nodesReachingFewer(nodes);
   const moving = failsBack(input) ? [] : units.filter((unit) => {
-    const holders = holdersOf(unit, nodes);
+    const holders = activeNodesOf(unit, nodes);
     const last = lastActiveNodes(unit, input);
     const worse = fewer.union(nodesWithoutCable(unit, nodes));
     return holders.length > 1 || [...holders, ...last].some((name) => worse.has(name));
@@ -152,7 +152,7 @@ function runningFirst(
   last: ReadonlyMap<string, string>,
 ): readonly ResourceInput[] {
   const running = new Set<string>(
-    units.filter((unit) => holdersOf(unit, nodes).length > 0).map(({ name }) => name),
+    units.filter((unit) => activeNodesOf(unit, nodes).length > 0).map(({ name }) => name),
   );
   const runs = ({ id }: ResourceInput) => running.has(id) || last.has(id);
   return [...resources.filter(runs), ...resources.filter((one) => !runs(one))];
@@ -172,7 +172,7 @@ function lastPlaces(input: ScheduleInput): ReadonlyMap<string, string> {
 }
 
 /** Whether another member of the resource's group is active on the node. */
-function groupsIn({ units }: ScheduleInput): (id: string, node: NodePicture) => boolean {
+function groupsIn({ units }: ScheduleInput): (id: string, node: ClusterNodeState) => boolean {
   const groups = new Map(
     units.flatMap(({ clone, members }) =>
       clone === null ? members.map(({ id }) => [id as string, members] as const) : []

@@ -14,9 +14,9 @@
  */
 import { baseOf } from "../../../executor/mod.ts";
 import {
+  type ClusterNodeState,
   INFINITY,
   type NodeName,
-  type NodePicture,
   type Reason,
   type ResourceId,
   type Unit,
@@ -262,7 +262,7 @@ function holding(
   id: ResourceId,
   { state, promoted, changing }: ResourceStatus,
   promotes: boolean,
-  { name }: NodePicture,
+  { name }: ClusterNodeState,
   input: ScheduleInput,
 ): BlockReason | null {
   if (state === "unknown") {

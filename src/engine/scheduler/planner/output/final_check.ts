@@ -6,7 +6,7 @@
  * production the check withholds the action and reports the resource as blocked.
  */
 import { baseOf } from "../../../executor/mod.ts";
-import type { NodeName, NodePicture, OrderAction } from "../../../../model/mod.ts";
+import type { ClusterNodeState, NodeName, OrderAction } from "../../../../model/mod.ts";
 import { type Action, allBefore, type Blocked, type Transition } from "../../transition_plan.ts";
 import { overlappingUnits } from "../rules/overlap.ts";
 import type { LiveInput } from "../input/scheduler_input.ts";
@@ -84,7 +84,7 @@ function violationsIn(
 /** Whether the node may have the resource in the role that the action gives it elsewhere. */
 function mayConflict(
   { kind, resource }: Action,
-  node: NodePicture,
+  node: ClusterNodeState,
   mayOverlap: boolean,
   { fencing }: Rules,
   input: ScheduleInput,

@@ -1,10 +1,10 @@
 /** Where each unit is to run, and how each node was judged for it: for `hb explain` and the status. */
 import {
   addScores,
+  type ClusterNodeState,
   failsBack,
   INFINITY,
   type NodeName,
-  type NodePicture,
   type ResourceConfig,
   type ResourceReport,
   type Score,
@@ -62,7 +62,7 @@ function stickinessName(input: ScheduleInput): string {
 function judge(
   unit: Unit,
   instance: Resource | undefined,
-  node: NodePicture,
+  node: ClusterNodeState,
   stickiness: string,
 ): Candidate {
   const members = instance?.kind === "group" ? instance.children : instance ? [instance] : [];
@@ -107,7 +107,7 @@ function partsOf(
 function objectionTo(
   member: ResourceConfig,
   resource: Resource | undefined,
-  node: NodePicture,
+  node: ClusterNodeState,
 ): StandingReason | null {
   const { name, standing } = node;
   if (standing !== "online") return { kind: "standing", node: name, standing };

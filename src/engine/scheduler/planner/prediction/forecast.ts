@@ -5,7 +5,7 @@
  * supplies those results: fencing succeeds, and a resource that has no report is found stopped. All
  * resource actions and their order come from the daemon's planner.
  */
-import { isMember, type NodePicture, STOPPED_REPORT } from "../../../../model/mod.ts";
+import { type ClusterNodeState, isMember, STOPPED_REPORT } from "../../../../model/mod.ts";
 import type { SchedulerInput } from "../../input.ts";
 import { drain, run } from "../../run.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
@@ -68,7 +68,7 @@ export const describedState = (input: ScheduleInput): SchedulerInput =>
 /** Only hypothetical nodes and resources lack a report. A reported "unknown" stays unknown. */
 function afterProbes(input: ScheduleInput): ScheduleInput {
   const ids = instancesIn(input.config).map(({ resource }) => resource.id);
-  const isUnprobed = (node: NodePicture): boolean =>
+  const isUnprobed = (node: ClusterNodeState): boolean =>
     isMember(node) && node.standing !== "witness" && node.resources !== null &&
     ids.some((id) => node.resources?.[id] === undefined && !lacksDefinition(node, id));
   if (!input.nodes.some(isUnprobed)) return input;
@@ -89,7 +89,7 @@ function withProbes(live: LiveInput, { nodes }: ScheduleInput): LiveInput {
   return { ...live, facts };
 }
 
-const poweredOff = (node: NodePicture): NodePicture => ({
+const poweredOff = (node: ClusterNodeState): ClusterNodeState => ({
   ...node,
   standing: "offline",
   unclean: null,

@@ -1,5 +1,5 @@
 /** The cluster after the DC has carried out its plan, for the assessment of failover readiness. */
-import type { ClusterPicture } from "../../../../model/mod.ts";
+import type { ClusterState } from "../../../../model/mod.ts";
 import type { Transition } from "../../transition_plan.ts";
 import { carriedOut } from "./state_after_plan.ts";
 import { withPassedChecks } from "../rules/pending_checks.ts";
@@ -9,11 +9,11 @@ import { firstInput } from "../input/schedule_input.ts";
 export interface Projection {
   readonly transition: Transition;
   /** The cluster after all actions of the plan have succeeded. */
-  readonly outcome: ClusterPicture;
+  readonly outcome: ClusterState;
 }
 
 /** Yields between the stages of planning, so that the caller can send heartbeats. */
-export function* projectInStages(picture: ClusterPicture): Generator<void, Projection> {
+export function* projectInStages(picture: ClusterState): Generator<void, Projection> {
   const first = firstInput(picture);
   const planned = yield* scheduleInStages(first);
   const checked = withPassedChecks(planned.actions, first);

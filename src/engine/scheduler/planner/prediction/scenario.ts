@@ -1,10 +1,10 @@
 /** A running cluster as it would be after a change: `hb simulate --down n1`. The plan for it is the daemon's. */
 import {
+  type ClusterNodeState,
   fencesNodes,
   type HistoryEntry,
   INFINITY,
   type MonitorConfig,
-  type NodePicture,
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
@@ -24,7 +24,11 @@ function supposeOne(input: ScheduleInput, change: Supposition): ScheduleInput {
   return { ...input, nodes, coordinator: isLost ? null : input.coordinator };
 }
 
-function changed(node: NodePicture, change: Supposition, input: ScheduleInput): NodePicture {
+function changed(
+  node: ClusterNodeState,
+  change: Supposition,
+  input: ScheduleInput,
+): ClusterNodeState {
   if (node.standing === "witness") return node;
   switch (change.kind) {
     case "down":
@@ -47,7 +51,7 @@ function changed(node: NodePicture, change: Supposition, input: ScheduleInput): 
 }
 
 /** Where nodes are fenced it is to be fenced; else it counts as off. */
-function lost(node: NodePicture, { config }: ScheduleInput): NodePicture {
+function lost(node: ClusterNodeState, { config }: ScheduleInput): ClusterNodeState {
   if (node.standing === "offline" || node.standing === "unclean") return node;
   return fencesNodes(config.fencing)
     ? { ...node, standing: "unclean", unclean: { kind: "silent" } }

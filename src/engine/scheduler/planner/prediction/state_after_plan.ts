@@ -2,8 +2,8 @@
 import { baseOf } from "../../../executor/mod.ts";
 import type {
   AgentAction,
+  ClusterNodeState,
   NodeName,
-  NodePicture,
   ResourceId,
   ResourceReport,
   UnitName,
@@ -16,7 +16,7 @@ import type { ScheduleInput, Target } from "../input/schedule_input.ts";
 
 /** What is under way has ended, then these actions are done. */
 export function carriedOut(actions: readonly Action[], input: ScheduleInput): ScheduleInput {
-  const nodes = input.nodes.map((node): NodePicture => {
+  const nodes = input.nodes.map((node): ClusterNodeState => {
     if (node.resources === null) return { ...node, ordered: {} };
     const resources: Record<ResourceId, ResourceReport> = { ...node.resources };
     const carryOut = (id: ResourceId, kind: AgentAction) => {
@@ -142,9 +142,9 @@ export function placesOf(
 export const isNotice = ({ kind }: Action): boolean => kind === "notify" || kind === "announce";
 
 /** Whether the plan changes nothing. */
-export const isAtRest = ({ actions }: Transition): boolean => actions.every(isNotice);
+export const isIdle = ({ actions }: Transition): boolean => actions.every(isNotice);
 
 /** How many resources run on the node; a promoted one counts twice. */
-export const servicesOn = (node: NodePicture, instances: readonly Instance[]): number =>
+export const servicesOn = (node: ClusterNodeState, instances: readonly Instance[]): number =>
   instances.map(({ resource }) => statusOn(node, resource)).filter(isActive)
     .reduce((sum, { promoted }) => sum + (promoted ? 2 : 1), 0);

@@ -7,10 +7,10 @@
  * is the result of an action that was planned within that history. Any other change starts a new one.
  */
 import {
+  type ClusterNodeState,
   isPending,
   type Millis,
   type NodeName,
-  type NodePicture,
   type OrderAction,
   type ResourceId,
   type ResourceReport,
@@ -28,11 +28,11 @@ import {
 } from "../input/schedule_input.ts";
 
 /** A longer cycle is not detected. */
-const MOST_STATES = 1000;
+const MAX_STATES = 1000;
 
 const FIRST_RETRY: Millis = 30_000;
 /** Each retry of a real cycle restarts resources, so retries must become rare. */
-const LONGEST_RETRY: Millis = 86_400_000;
+const MAX_RETRY: Millis = 86_400_000;
 
 /** A history that begins with the current state. */
 export const newHistory = (input: ScheduleInput): PlanHistory => withState(NO_HISTORY, input);
@@ -68,7 +68,7 @@ export function continuedHistory(
   return withState({ ...history, pending }, input);
 }
 
-const conditionsOf = ({ standing, sameConfig, reach, unfencing }: NodePicture): string =>
+const conditionsOf = ({ standing, sameConfig, reach, unfencing }: ClusterNodeState): string =>
   `${standing} ${sameConfig} ${reach} ${unfencing}`;
 
 /** The actions whose success would explain the change; null if nothing has changed. */
@@ -85,7 +85,7 @@ function causesOf(
   return promoted ? ["promote"] : ["demote", "stop"];
 }
 
-function mayBeRunning(action: Action, nodes: ReadonlyMap<NodeName, NodePicture>): boolean {
+function mayBeRunning(action: Action, nodes: ReadonlyMap<NodeName, ClusterNodeState>): boolean {
   const node = nodes.get(action.node);
   if (node === undefined) return false;
   return node.resources === null || statusOn(node, { id: action.resource }).busy;
@@ -103,7 +103,7 @@ export function isBestOfCycle({ history: { states } }: ScheduleInput): boolean {
 
 /** How long the cluster pauses before it tries the plan again. */
 export const retryDelay = ({ history }: ScheduleInput): Millis =>
-  Math.min(LONGEST_RETRY, FIRST_RETRY * 2 ** history.retries);
+  Math.min(MAX_RETRY, FIRST_RETRY * 2 ** history.retries);
 
 /** Whether the plan withholds actions because of a cycle. */
 export const isPaused = ({ blocked }: Transition): boolean =>
@@ -131,11 +131,11 @@ function withState(history: PlanHistory, input: ScheduleInput): PlanHistory {
   };
   const { states } = history;
   const isSame = states.at(-1)?.hash === now.hash;
-  return { ...history, nodes, states: isSame ? states : [...states.slice(-MOST_STATES), now] };
+  return { ...history, nodes, states: isSame ? states : [...states.slice(-MAX_STATES), now] };
 }
 
 function summaryOf(
-  node: NodePicture,
+  node: ClusterNodeState,
   instances: readonly Instance[],
 ): Omit<NodeSummary, "conditions"> {
   const told = instances.map(({ resource: { id } }) => {

@@ -4,12 +4,12 @@
  */
 import { baseOf } from "../../../executor/mod.ts";
 import {
+  type ClusterNodeState,
   fencesNodes,
   isMember,
   metaOf,
   type Millis,
   type NodeName,
-  type NodePicture,
   partsOf,
   powerDevicesOf,
   type Reason,
@@ -26,9 +26,9 @@ import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
 export interface Fencing {
   /** Whether a failure of the resource there may lead to the fencing of the node. */
-  readonly mayFenceFor: (id: ResourceId, node: NodePicture) => boolean;
+  readonly mayFenceFor: (id: ResourceId, node: ClusterNodeState) => boolean;
   /** Whether no node may start or promote the resource before this unclean node is off. */
-  readonly isAwaited: (id: ResourceId, node: NodePicture) => boolean;
+  readonly isAwaited: (id: ResourceId, node: ClusterNodeState) => boolean;
   /** Pacemaker's `requires` for the resource, so that its start waits for these nodes only. */
   readonly requiresOf: (id: ResourceId) => ResourceMeta["requires"];
 }
@@ -50,7 +50,7 @@ export function fencingIn(input: ScheduleInput): Fencing {
   }));
   const unclean = nodes.filter(({ standing }) => standing === "unclean");
   const maintenance = wishes.maintenance ?? config.options.maintenanceMode;
-  const isAwaited = (id: ResourceId, node: NodePicture): boolean => {
+  const isAwaited = (id: ResourceId, node: ClusterNodeState): boolean => {
     const { requires, cloned } = metas.get(baseOf(id)) ?? { cloned: false };
     if (requires === "nothing" || requires === "quorum") return false;
     return requires === "fencing" || cloned || mayRunOn(id, node.name, input);
@@ -78,7 +78,7 @@ const isFenceable = ({ config: { fencing } }: ScheduleInput, name: NodeName): bo
  * With `no_quorum = "fence"` a partition that loses quorum fences its own members, the coordinator last.
  * One that never had quorum stops its resources instead.
  */
-export const isFencedWithoutQuorum = (node: NodePicture, input: ScheduleInput): boolean =>
+export const isFencedWithoutQuorum = (node: ClusterNodeState, input: ScheduleInput): boolean =>
   !input.quorum && noQuorumIn(input) === "fence" && node.standing !== "witness" && isMember(node);
 
 /** `no_quorum`; "stop" where it says "fence" and that cannot be done. */
@@ -89,7 +89,7 @@ export const noQuorumIn = ({ config, hadQuorum }: ScheduleInput) =>
 
 /** A resource that the unclean node may have does not start elsewhere yet. */
 export const uncleanOn = (
-  { name, unclean, fenceProblem }: NodePicture,
+  { name, unclean, fenceProblem }: ClusterNodeState,
   because: Reason | null = unclean,
 ): BlockReason => ({
   reason: { kind: "unclean", node: name, because, problem: fenceProblem },
@@ -115,7 +115,7 @@ export const fencesOf = (
   });
 
 /** The node is unclean, has lost quorum, or has a failure that only fencing ends. */
-function whyFenced({ name, unclean, resources }: NodePicture, live: SchedulerInput): Reason {
+function whyFenced({ name, unclean, resources }: ClusterNodeState, live: SchedulerInput): Reason {
   if (unclean !== null) return unclean;
   const withoutQuorum = live.nodes.find((node) => node.name === name)?.unclean ?? null;
   if (withoutQuorum !== null) return { kind: "quorumLost" };
@@ -149,7 +149,7 @@ export const blockedByFencing = (
  * node of the configuration is spared. With priorities the scheduler itself says the delay (Pacemaker:
  * priority-fencing-delay).
  */
-function halfDelay(target: NodePicture, input: ScheduleInput): Millis {
+function halfDelay(target: ClusterNodeState, input: ScheduleInput): Millis {
   const { nodes, config: { fencing: { priorityDelay } } } = input;
   const members = nodes.filter(isMember);
   const isHalf = members.length * 2 <= nodes.length && target.standing === "unclean";
@@ -166,7 +166,7 @@ const hasPriorities = ({ config: { defaults, resources, groups, clones } }: Sche
     .some(({ priority = 0 }) => priority !== 0);
 
 /** How many resources are active there; on a silent node by its last report. */
-const runningOn = (node: NodePicture, { config }: ScheduleInput): number =>
+const runningOn = (node: ClusterNodeState, { config }: ScheduleInput): number =>
   config.resources.filter((resource) => {
     const seen = node.standing === "unclean" ? { ...node, standing: "silent" as const } : node;
     return isActive(statusOn(seen, resource));

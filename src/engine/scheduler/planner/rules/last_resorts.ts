@@ -5,7 +5,7 @@
  * last of them. No rank forbids a node, so a check that fails everywhere never stops the resource.
  */
 import { baseOf } from "../../../executor/mod.ts";
-import type { NodeName, NodePicture, ResourceId, RetryStatus } from "../../../../model/mod.ts";
+import type { ClusterNodeState, NodeName, ResourceId, RetryStatus } from "../../../../model/mod.ts";
 import type { AimedLocation, SchedulerInput } from "../../input.ts";
 import { nodesReachingFewer, nodesWithoutCable } from "../input/added_locations.ts";
 import { tiedTo } from "../input/configured_input.ts";
@@ -56,7 +56,7 @@ export function lastResortsIn(
 function rankOf(
   id: ResourceId,
   { cause, stage }: RetryStatus,
-  node: NodePicture,
+  node: ClusterNodeState,
   input: ScheduleInput,
 ): number {
   const clone = cloneOf(id, input);

@@ -5,17 +5,17 @@
  */
 import { baseOf, stopOrder, type StopStep } from "../../../executor/mod.ts";
 import {
-  type ClusterPicture,
+  type ClusterNodeState,
+  type ClusterState,
   isMember,
   type NodeName,
-  type NodePicture,
   overlappingIn,
   type ResourceReport,
   type Unit,
   wishedMeta,
 } from "../../../../model/mod.ts";
 import { type Action, type ActionId, actionId, allBefore } from "../../transition_plan.ts";
-import { holdersOf, type ResourceStatus, statusOn } from "../input/resource_status.ts";
+import { activeNodesOf, type ResourceStatus, statusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 /**
@@ -24,12 +24,12 @@ import type { ScheduleInput } from "../input/schedule_input.ts";
  */
 export function isMultipleActive(
   unit: Unit,
-  nodes: readonly NodePicture[],
-  { config, quorum }: Pick<ClusterPicture, "config" | "quorum">,
+  nodes: readonly ClusterNodeState[],
+  { config, quorum }: Pick<ClusterState, "config" | "quorum">,
 ): boolean {
   if (unit.clone !== null) return false;
   const twice = unit.members.filter((member) =>
-    holdersOf({ ...unit, members: [member] }, nodes).length > 1
+    activeNodesOf({ ...unit, members: [member] }, nodes).length > 1
   );
   if (twice.length === 0) return false;
   const overlapping = quorum ? overlappingIn(unit, config) : [];
@@ -37,7 +37,7 @@ export function isMultipleActive(
 }
 
 /** The nodes' reports without the duplicates. */
-export const withoutDuplicates = (input: ScheduleInput): readonly NodePicture[] =>
+export const withoutDuplicates = (input: ScheduleInput): readonly ClusterNodeState[] =>
   input.nodes.map((node) => {
     const hidden = input.units.filter((unit) => isDuplicateOn(unit, node, input));
     if (hidden.length === 0 || node.resources === null) return node;
@@ -54,7 +54,7 @@ export const asStopped = (report: ResourceReport): ResourceReport =>
   report.state === "unknown" ? report : { ...report, state: "stopped", busy: null };
 
 /** False too where `multiple_active` says what to do: then the scheduler does it. */
-function isDuplicateOn(unit: Unit, node: NodePicture, input: ScheduleInput): boolean {
+function isDuplicateOn(unit: Unit, node: ClusterNodeState, input: ScheduleInput): boolean {
   const keeper = input.kept[unit.name];
   const configured = unit.members.some(({ meta }) => meta.multipleActive !== undefined);
   return keeper !== undefined && keeper !== node.name && !configured && mayStop(unit, node, input);
@@ -63,7 +63,7 @@ function isDuplicateOn(unit: Unit, node: NodePicture, input: ScheduleInput): boo
 /** Whether hb may stop the unit there: neither is in maintenance, and it is managed. */
 export function mayStop(
   unit: Unit,
-  { standing }: NodePicture,
+  { standing }: ClusterNodeState,
   { config, wishes }: ScheduleInput,
 ): boolean {
   if (standing === "maintenance" || (wishes.maintenance ?? config.options.maintenanceMode)) {
@@ -84,7 +84,7 @@ interface DuplicateStops {
 
 /** The stops follow groups and order constraints, like the stops without a DC. */
 function duplicateStopsOn(
-  node: NodePicture,
+  node: ClusterNodeState,
   planned: readonly Action[],
   input: ScheduleInput,
 ): DuplicateStops {

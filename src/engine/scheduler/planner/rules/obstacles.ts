@@ -5,9 +5,9 @@
  */
 import { baseOf } from "../../../executor/mod.ts";
 import {
+  type ClusterNodeState,
   isMember,
   type NodeName,
-  type NodePicture,
   type ResourceConfig,
   type ResourceId,
   type Unit,
@@ -77,7 +77,7 @@ function obstaclesOf(
 /** By resource without number: the first instance that may run on the node, as far as is known. */
 type UnknownInstances = ReadonlyMap<ResourceId, ResourceId>;
 
-const unknownInstancesOn = ({ resources }: NodePicture): UnknownInstances => {
+const unknownInstancesOn = ({ resources }: ClusterNodeState): UnknownInstances => {
   const ids = Object.keys(resources ?? {}) as ResourceId[];
   const unknown = ids.filter((id) => resources?.[id]?.state === "unknown");
   return new Map(unknown.toReversed().map((id) => [baseOf(id), id]));
@@ -88,7 +88,7 @@ function whyNowhere(
   id: ResourceId,
   { state }: ResourceStatus,
   changing: boolean,
-  node: NodePicture,
+  node: ClusterNodeState,
   input: ScheduleInput,
 ): BlockReason | null {
   if (state === "unknown") {

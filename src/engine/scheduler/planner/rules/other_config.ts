@@ -10,7 +10,7 @@
  */
 import { baseOf } from "../../../executor/mod.ts";
 import {
-  type NodePicture,
+  type ClusterNodeState,
   type ResourceId,
   type ResourceReport,
   sameDigest,
@@ -23,11 +23,13 @@ import { lastActiveNode } from "../input/last_active.ts";
 import { isActive, statusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
-export const lacksDefinition = ({ sameConfig, resources }: NodePicture, id: ResourceId): boolean =>
-  !sameConfig && resources?.[id] === undefined;
+export const lacksDefinition = (
+  { sameConfig, resources }: ClusterNodeState,
+  id: ResourceId,
+): boolean => !sameConfig && resources?.[id] === undefined;
 
 /** Whether the node's configuration rules out a start of the resource until an administrator acts. */
-export const cannotStart = (node: NodePicture, id: ResourceId): boolean =>
+export const cannotStart = (node: ClusterNodeState, id: ResourceId): boolean =>
   lacksDefinition(node, id) || (node.outdated === "failed" && !isActive(statusOn(node, { id })));
 
 export const outdatedObstacles = (
@@ -45,7 +47,7 @@ export const outdatedObstacles = (
   );
 
 /** A restarted daemon has no usable report at first. A node with another file may never probe. */
-export const willProbe = ({ standing, sameConfig, resources }: NodePicture): boolean =>
+export const willProbe = ({ standing, sameConfig, resources }: ClusterNodeState): boolean =>
   standing === "online" ? sameConfig : standing === "joining" && (sameConfig || resources === null);
 
 /** Translates the reports of such nodes, so that later stages can read them like any other. */
@@ -59,7 +61,10 @@ export function withTranslatedReports(input: ScheduleInput): ScheduleInput {
   return { ...input, nodes };
 }
 
-function translate(node: NodePicture, input: ScheduleInput): Record<ResourceId, ResourceReport> {
+function translate(
+  node: ClusterNodeState,
+  input: ScheduleInput,
+): Record<ResourceId, ResourceReport> {
   const { definitions } = input;
   const reports: Record<ResourceId, ResourceReport> = {};
   const foreign: string[] = [];
@@ -92,7 +97,7 @@ function translate(node: NodePicture, input: ScheduleInput): Record<ResourceId, 
  */
 export function bannedMembers(
   { members }: Unit,
-  node: NodePicture,
+  node: ClusterNodeState,
   input: ScheduleInput,
 ): readonly ResourceId[] {
   if (node.sameConfig || node.resources === null) return [];

@@ -10,8 +10,8 @@
  * `overlap_move.ts` puts in this order.
  */
 import {
+  type ClusterNodeState,
   type NodeName,
-  type NodePicture,
   overlappingIn,
   type ResourceConfig,
   type ResourceId,
@@ -20,13 +20,13 @@ import {
 import { asStopped } from "./multiple_active.ts";
 import { definitionOf } from "../input/reported_facts.ts";
 import { lastActiveNodes } from "../input/last_active.ts";
-import { holdersOf, isActive, statusOn } from "../input/resource_status.ts";
+import { activeNodesOf, isActive, statusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 export interface Copy {
   readonly unit: Unit;
   readonly resource: ResourceId;
-  readonly node: NodePicture;
+  readonly node: ClusterNodeState;
   /** It runs well, and as it is configured now; so do those that come before it. */
   readonly isGood: boolean;
 }
@@ -53,7 +53,7 @@ export const copiesIn = (
 ): readonly Copy[] =>
   overlapping.flatMap(({ unit, members }) => {
     const bound = unit.members.filter((member) => !members.includes(member));
-    const seats = holdersOf({ ...unit, members: bound }, input.nodes);
+    const seats = activeNodesOf({ ...unit, members: bound }, input.nodes);
     // Two nodes have all of it; which one keeps it is about to be decided.
     if (seats.length > 1) return [];
     const seat = seats[0] ?? seatOf(unit, input);
@@ -73,7 +73,7 @@ export const copiesIn = (
     );
   });
 
-function isGood(id: ResourceId, node: NodePicture, { definitions }: ScheduleInput): boolean {
+function isGood(id: ResourceId, node: ClusterNodeState, { definitions }: ScheduleInput): boolean {
   const report = node.resources?.[id];
   return report !== undefined && definitionOf(id, report, definitions) === "same" &&
     statusOn(node, { id }).state === "on";
@@ -85,7 +85,7 @@ function seatOf(
   input: ScheduleInput,
 ): NodeName | undefined {
   const { nodes, targets } = input;
-  const holders = holdersOf(unit, nodes);
+  const holders = activeNodesOf(unit, nodes);
   const target = targets.find((one) => one.unit === unit.name);
   const last = lastActiveNodes(unit, input);
   return holders.find((name) => target?.nodes.has(name)) ??
@@ -95,7 +95,7 @@ function seatOf(
 /** The picture as the scheduler is to see it: copies count as stopped. */
 export function withoutCopies(input: ScheduleInput, copies: readonly Copy[]): ScheduleInput {
   if (copies.length === 0) return input;
-  const nodes = input.nodes.map((node): NodePicture => {
+  const nodes = input.nodes.map((node): ClusterNodeState => {
     const hidden = new Set(copies.flatMap((copy) => copy.node === node ? copy.resource : []));
     if (hidden.size === 0 || node.resources === null) return node;
     const resources = Object.entries(node.resources).map((

@@ -9,10 +9,10 @@ import { baseOf } from "../../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../../base/mod.ts";
 import {
   type CloneConfig,
+  type ClusterNodeState,
   failsCheck,
   INFINITY,
   isAddress,
-  type NodePicture,
   type Reason,
   type ResourceId,
   type ResourceReport,
@@ -61,7 +61,7 @@ export function withNextAttempt(
 /** A location constraint bans the node, so no retry will use it. */
 function isForbidden(
   id: ResourceId,
-  { name }: NodePicture,
+  { name }: ClusterNodeState,
   { byId, nodeByName }: WorkingSet,
 ): boolean {
   const index = nodeByName.get(name)?.index ?? -1;
@@ -71,7 +71,7 @@ function isForbidden(
 }
 
 export const retriesOn = (
-  { resources }: NodePicture,
+  { resources }: ClusterNodeState,
 ): readonly (readonly [ResourceId, RetryStatus])[] => {
   const found: [ResourceId, RetryStatus][] = [];
   for (const key in resources) {
@@ -99,7 +99,7 @@ function isDown(
  * Whether an attempt on `target` could take a running resource from another node. A virtual IP
  * without its service serves nobody, so it moves unless the target is known to be unready.
  */
-function disturbs(id: ResourceId, target: NodePicture, input: ScheduleInput): boolean {
+function disturbs(id: ResourceId, target: ClusterNodeState, input: ScheduleInput): boolean {
   const { config, nodes } = input;
   const tied = tiedTo(config, [baseOf(id)]);
   const isReady = target.readiness?.failed[baseOf(id)] === undefined;

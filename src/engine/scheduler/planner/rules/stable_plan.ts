@@ -5,13 +5,13 @@
  */
 import type { Obstacle } from "../../input.ts";
 import type { Action, Transition } from "../../transition_plan.ts";
-import { carriedOut, isAtRest, placesOf, servicesOn } from "../prediction/state_after_plan.ts";
+import { carriedOut, isIdle, placesOf, servicesOn } from "../prediction/state_after_plan.ts";
 import { instancesIn } from "../input/configured_input.ts";
 import { isActive, statusOn } from "../input/resource_status.ts";
 import type { ScheduleInput, Target } from "../input/schedule_input.ts";
 
 /** After so many plans in a row a cluster counts as one that does not come to rest. */
-const MOST_PLANS = 6;
+const MAX_PLANS = 6;
 
 type PlanInStages = (input: ScheduleInput) => Generator<void, Transition>;
 
@@ -31,7 +31,7 @@ export function* targetsToStay(
   yield;
   // A move after which more runs is worth it where it can be held: that cannot go on for ever.
   const isMore = servicesIn(then) > servicesIn(now);
-  if (isMore && isAtRest(yield* planOf({ ...then, targets: placesOf(plan.actions, then) }))) {
+  if (isMore && isIdle(yield* planOf({ ...then, targets: placesOf(plan.actions, then) }))) {
     return [];
   }
   return placesOf(moves, now);
@@ -71,10 +71,10 @@ export function* shortLivedIn(
 /** Whether plans, each carried out whole, come to one with nothing to do. */
 function* comesToRest(first: ScheduleInput, planOf: PlanInStages): Generator<void, boolean> {
   let state = first;
-  for (let round = 0; round < MOST_PLANS; round += 1) {
+  for (let round = 0; round < MAX_PLANS; round += 1) {
     yield;
     const next = yield* planOf(state);
-    if (isAtRest(next)) return true;
+    if (isIdle(next)) return true;
     state = carriedOut(next.actions, state);
   }
   return false;

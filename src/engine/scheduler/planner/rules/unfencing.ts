@@ -2,7 +2,7 @@
 import { INFINITY } from "../../../../model/mod.ts";
 import type { AimedLocation, Obstacle } from "../../input.ts";
 import { atNode, type Instance } from "../input/configured_input.ts";
-import { holdersOf } from "../input/resource_status.ts";
+import { activeNodesOf } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 export const unfencingObstacles = (
@@ -30,7 +30,7 @@ export const unfencingObstacles = (
 export const unfencingBans = ({ nodes, units }: ScheduleInput): readonly AimedLocation[] =>
   nodes.flatMap(({ name, unfencing }) =>
     unfencing === undefined ? [] : units.filter((unit) => {
-      const active = holdersOf(unit, nodes);
+      const active = activeNodesOf(unit, nodes);
       return !active.includes(name) && (unfencing === "blocked" || active.length > 0);
     }).map((unit) => atNode(`${name} is not unfenced`, unit.name, name, -INFINITY))
   );

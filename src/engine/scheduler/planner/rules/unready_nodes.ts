@@ -7,7 +7,7 @@
  *
  * Clones are exempt. Their instances already run, and only the agent knows which one is safe to promote.
  */
-import { INFINITY, isHeld, type NodePicture, type Unit } from "../../../../model/mod.ts";
+import { type ClusterNodeState, INFINITY, isHeld, type Unit } from "../../../../model/mod.ts";
 import type { AimedLocation } from "../../input.ts";
 import { runInStages } from "../../run.ts";
 import type { Primitive } from "../../state/resource.ts";
@@ -17,7 +17,7 @@ import { atNode, tiedTo } from "../input/configured_input.ts";
 import type { LiveInput } from "../input/scheduler_input.ts";
 import { membersIn } from "../output/placements.ts";
 import { lastActiveNode } from "../input/last_active.ts";
-import { holdersOf } from "../input/resource_status.ts";
+import { activeNodesOf } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 /** Runs the scheduler. Returns its final input and the result. */
@@ -50,7 +50,7 @@ export function* runAvoidingUnready(
 }
 
 /** The part of a node's readiness that affects plans; empty if there is none. */
-export const readinessKey = ({ readiness }: Pick<NodePicture, "readiness">): string =>
+export const readinessKey = ({ readiness }: Pick<ClusterNodeState, "readiness">): string =>
   readiness?.state === "starting" ? "*" : Object.keys(readiness?.failed ?? {}).join();
 
 function bansFor(
@@ -63,7 +63,7 @@ function bansFor(
   const wanted = unit.members.filter((_, index) => planned[index]?.assignedTo);
   const [first] = wanted;
   if (first === undefined) return [];
-  const holders = holdersOf(unit, nodes);
+  const holders = activeNodesOf(unit, nodes);
   const current = holders.length > 0 ? holders : [lastActiveNode(first.id, input)];
   const others = nodes.filter(({ name }) => !current.includes(name));
   const target = others.find(({ name }) => name === planned[0]?.assignedTo?.name);
