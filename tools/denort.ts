@@ -23,7 +23,7 @@ export function fallbackWarning(now: Date): string {
     `  Source: the third-party npm package ${CARRIER}, not the Deno project.`,
     `  Age: released on ${RELEASE_DATE}, ${days} days ago. It lacks all later security fixes.`,
     "  To use the official runtime, build on a host with internet access, or set DENORT_BIN to",
-    `  the denort of Deno ${Deno.version.deno}. See docs/dependencies.md.`,
+    `  the denort of Deno ${Deno.version.deno}. See docs/internals/dependencies.md.`,
   ].join("\n");
 }
 

@@ -1,4 +1,4 @@
-# An example playbook; see docs/ansible.md. Put hb, cluster.toml and keys in files/, then run:
+# An example playbook; see docs/start/ansible.md. Put hb, cluster.toml and keys in files/, then run:
 #   ansible-playbook -i node1,node2 site.yml
 - name: Deploy the hb cluster
   hosts: all

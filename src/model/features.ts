@@ -1,4 +1,4 @@
-/** Features that work only if the other nodes support them. See docs/protocol-versions.md. */
+/** Features that work only if the other nodes support them. See docs/internals/protocol-versions.md. */
 import type { Release } from "./version.ts";
 
 /** The feature set of this hb. A node that reports none has feature set 0. */

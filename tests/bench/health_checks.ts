@@ -1,6 +1,6 @@
 /**
  * Compares hb with keepalived at equal timers and check settings: the CPU time of an HTTP check,
- * and the downtime after a removed virtual IP and a frozen service. See docs/benchmarks.md.
+ * and the downtime after a removed virtual IP and a frozen service. See docs/reference/benchmarks.md.
  */
 import {
   clusterFile,

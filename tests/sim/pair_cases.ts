@@ -1,6 +1,6 @@
 /**
  * Each lasting fault of the network with each further event, for each column of the table of promises
- * (docs/split-brain.md): not drawn, but all there are.
+ * (docs/operate/split-brain.md): not drawn, but all there are.
  */
 import type { ClusterConfig, NodeName } from "../../src/model/mod.ts";
 import { readConfig } from "./draw_config.ts";

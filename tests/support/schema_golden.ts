@@ -6,7 +6,7 @@
  *     lent?: number, at least 0, or null
  *
  * `--rewrite` writes a change down only where an earlier hb's words still have that form, and it would
- * pass over what is new; else the number on top must have been raised: see docs/protocol-versions.md.
+ * pass over what is new; else the number on top must have been raised: see docs/internals/protocol-versions.md.
  */
 import { assertEquals } from "@std/assert";
 import type { GenericSchema } from "valibot";

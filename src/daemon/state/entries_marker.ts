@@ -1,7 +1,7 @@
 /**
  * An empty file whose presence states that the node entries in state.json are up to date.
  *
- * An outdated entry could spare a running node from fencing (docs/safety.md, "Node entries"). A full
+ * An outdated entry could spare a running node from fencing (docs/internals/safety.md, "Node entries"). A full
  * disk prevents its correction, but not the removal of this file.
  */
 import type { SavedState } from "../../engine/node/mod.ts";

@@ -1,6 +1,6 @@
 /**
  * Decides whether a set of nodes speaks for the cluster. Commands, configuration transactions and
- * lease exemptions all use these rules; see docs/safety.md, "Acknowledgement".
+ * lease exemptions all use these rules; see docs/internals/safety.md, "Acknowledgement".
  */
 import { hasQuorum, type Membership } from "../membership/mod.ts";
 import { type ClusterConfig, type Instant, isPair, type NodeName } from "../../model/mod.ts";

@@ -27,7 +27,7 @@
  * - After each step, `deadline()` is later than the time of the step.
  * - The driver never reuses `init.generation`. Epochs contain it, so they need no disk write.
  *
- * `docs/safety.md` explains how the engine prevents split brain.
+ * `docs/internals/safety.md` explains how the engine prevents split brain.
  */
 export { ADDRESS_PING_INTERVAL } from "./safeguards/address_hold.ts";
 export * from "./effect.ts";

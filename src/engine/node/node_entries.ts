@@ -9,7 +9,7 @@
  * 2. the nodes that testify to it could not all have missed the node's return (`canVouch`).
  *
  * Testimony that remains on a disk after the node's return would be false, so the node gets no
- * resources until enough disks are corrected (`resources/rejoining.ts`). docs/safety.md has the argument.
+ * resources until enough disks are corrected (`resources/rejoining.ts`). docs/internals/safety.md has the argument.
  */
 import type { Leadership, Reports } from "../coordinator/mod.ts";
 import { type Membership, votesOf } from "../membership/mod.ts";

@@ -3,7 +3,7 @@
  *
  *     hb apply ─► Transactions ─► cluster.toml ─► reload ─► ConfigChange ─► ActiveConfig
  *
- * Changes that affect quorum use joint consensus; `docs/safety.md` has the argument.
+ * Changes that affect quorum use joint consensus; `docs/internals/safety.md` has the argument.
  */
 export { type ActiveConfig, type ClusterView } from "./active_config.ts";
 export { describeTrial, isRejected, type TrialResult } from "./check_trials.ts";

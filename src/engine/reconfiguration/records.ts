@@ -1,4 +1,4 @@
-/** The replicated records of configuration transactions. See docs/configuration-protocol.md. */
+/** The replicated records of configuration transactions. See docs/internals/configuration-protocol.md. */
 import * as v from "valibot";
 import { digestOfSealed, openText, sealText } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";

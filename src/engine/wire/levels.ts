@@ -2,7 +2,7 @@
  * How two versions of hb understand each other: each says in its keepalives which levels of the
  * language it speaks, and each writes in the highest level that all nodes are known to read.
  *
- * docs/protocol-versions.md lists the changes that need a new level.
+ * docs/internals/protocol-versions.md lists the changes that need a new level.
  */
 import * as v from "valibot";
 import { FEATURE_SET, type Levels, type NodeName, RELEASE, type Release } from "../../model/mod.ts";

@@ -17,7 +17,7 @@
  * - A duplicate that arrives on another link only shows that the link works.
  *
  * Messages are JSON because the traffic is low and packet captures stay readable.
- * `docs/protocol-versions.md` has the rules for changing them.
+ * `docs/internals/protocol-versions.md` has the rules for changing them.
  */
 export type { Envelope, RejectReason } from "./envelope.ts";
 export {

@@ -9,7 +9,7 @@ export const MAX_NODES = 64;
 /** Resources, with each instance of a clone: every node reports on every one of them. */
 export const MAX_INSTANCES = 10_000;
 
-/** A configuration with more resources gets a warning; see docs/limitations.md. */
+/** A configuration with more resources gets a warning; see docs/reference/limitations.md. */
 export const TESTED_INSTANCES = 2000;
 
 /** Characters of the name of an attribute or setting; receivers refuse longer ones. */

@@ -1,4 +1,4 @@
-/** The part of the cluster record that describes one node. See docs/safety.md, "Node entries". */
+/** The part of the cluster record that describes one node. See docs/internals/safety.md, "Node entries". */
 import * as v from "valibot";
 import { GENERATION, type Read } from "../schema.ts";
 

@@ -1,6 +1,6 @@
 /**
  * `deno task bench incidents`: the client's downtime in common incidents, with the cluster that
- * `hb setup` builds, with keepalived and with Pacemaker. See docs/benchmarks.md.
+ * `hb setup` builds, with keepalived and with Pacemaker. See docs/reference/benchmarks.md.
  */
 import { parseArgs } from "node:util";
 import { findProgram, type HbCommand, pause } from "../../../src/cli/demo/lab/mod.ts";

@@ -1,4 +1,4 @@
-/** The faults of the incident benchmark. docs/benchmarks.md describes them. */
+/** The faults of the incident benchmark. docs/reference/benchmarks.md describes them. */
 import { pause } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";

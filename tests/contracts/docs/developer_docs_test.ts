@@ -8,10 +8,10 @@ import { readSources } from "../sources.ts";
 const DOCUMENTS: readonly string[] = [
   "CONTRIBUTING.md",
   "src/README.md",
-  "docs/safety.md",
-  "docs/protocol-versions.md",
-  "docs/configuration-protocol.md",
-  "docs/dependencies.md",
+  "docs/internals/safety.md",
+  "docs/internals/protocol-versions.md",
+  "docs/internals/configuration-protocol.md",
+  "docs/internals/dependencies.md",
 ];
 
 /** A source file, a directory with a trailing slash, or a path under a top-level directory. */
@@ -68,7 +68,7 @@ Deno.test("the tasks and simulator loads in the developer documents exist", () =
 });
 
 Deno.test("the dependency page names every package and the fallback runtime", () => {
-  const page = textOf("docs/dependencies.md");
+  const page = textOf("docs/internals/dependencies.md");
   const packages = captures(Object.keys(imports).join("\n"), /^((?:@[\w-]+\/)?[\w-]+)/gm);
   assertEquals(packages.filter((name) => !page.includes(`| \`${name}\``)), []);
   assert(page.includes(`Deno ${CARRIED_DENO}`));

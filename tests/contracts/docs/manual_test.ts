@@ -43,7 +43,7 @@ Deno.test("complete TOML examples are valid configurations", () => {
 });
 
 Deno.test("messages quoted in troubleshooting.md occur in the source", () => {
-  const tables = section(readPage("docs/troubleshooting.md"), "## Log and status messages");
+  const tables = section(readPage("docs/operate/troubleshooting.md"), "## Log and status messages");
   const firstCells = tables.match(/^\|[^|]*/gm)?.join("") ?? "";
   const phrases = [...firstCells.matchAll(/`([^`]+)`/g)].map(([, phrase = ""]) => phrase);
   assert(phrases.length > 0);

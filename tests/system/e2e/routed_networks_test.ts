@@ -1,4 +1,4 @@
-/** The examples of docs/routed-networks.md, with a client that can reach only the active node. */
+/** The examples of docs/operate/routed-networks.md, with a client that can reach only the active node. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { must } from "../../../src/cli/demo/lab/command.ts";
 import {
@@ -17,7 +17,7 @@ import {
 } from "../../support/lab/routed_network.ts";
 import { ADDRESS, allSee, EVENTUALLY, kinds, scenario, UNIT } from "./scenario.ts";
 
-const PAGE = readPage("docs/routed-networks.md");
+const PAGE = readPage("docs/operate/routed-networks.md");
 const NGINX = { nginx: "nginx-light" };
 const LAB_ADDRESSES = { "192.168.1.": "10.77.0.", "192.168.2.": "10.77.1." };
 

@@ -21,7 +21,7 @@ onBareHosts("the Ansible role installs, validates and reloads, and is idempotent
   await Promise.all([n1, n2].map(serveHostName));
 
   const [config = ""] = codeBlocks(readmeSteps(), "toml");
-  const [prepare, preview, deploy] = codeBlocks(forLab(readPage("docs/ansible.md")), "sh");
+  const [prepare, preview, deploy] = codeBlocks(forLab(readPage("docs/start/ansible.md")), "sh");
   assert(prepare && preview && deploy, "the manual lacks a step");
   const role = await must(["sh", "-c", 'tar -cC "$0" config/ansible | base64', ROOT.pathname]);
   await control.write("/srv/role.tar", role);

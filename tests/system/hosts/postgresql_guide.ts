@@ -1,5 +1,5 @@
 /**
- * `deno task postgresql-guide`: runs the commands of docs/postgresql.md while a client inserts rows.
+ * `deno task postgresql-guide`: runs the commands of docs/operate/postgresql.md while a client inserts rows.
  * The lab replaces only names, addresses and the fence agent.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
@@ -12,7 +12,7 @@ import { forLab } from "./readme_steps.ts";
 import { enableSsh } from "./ssh_access.ts";
 import { onBareHosts } from "./stage.ts";
 
-const GUIDE = forLab(readPage("docs/postgresql.md"));
+const GUIDE = forLab(readPage("docs/operate/postgresql.md"));
 const stepsOf = (heading: string) => codeBlocks(section(GUIDE, `## ${heading}`), "sh");
 const [variables, configure, createUser, copy, share, start] = stepsOf("Set-up");
 const [switchover] = stepsOf("Planned switchover");

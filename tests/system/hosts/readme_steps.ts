@@ -8,4 +8,4 @@ export const forLab = (text: string): string =>
     .replaceAll(/\bnode(\d)\b/g, "n$1");
 
 export const readmeSteps = (): string =>
-  forLab(section(readPage("docs/installation.md"), "## Manual set-up"));
+  forLab(section(readPage("docs/start/installation.md"), "## Manual set-up"));

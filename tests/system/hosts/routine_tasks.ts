@@ -71,7 +71,7 @@ onBareHosts(
 
     console.log("the manual's backup is restored on wiped hosts");
     const [backup = "", restore = ""] = codeBlocks(
-      forLab(section(readPage("docs/operations.md"), "## Backup and restore")),
+      forLab(section(readPage("docs/operate/operations.md"), "## Backup and restore")),
       "sh",
     );
     await expect(sh(workstation, backup), 0);

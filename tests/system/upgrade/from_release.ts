@@ -1,5 +1,5 @@
 /**
- * `deno task upgrade [EXECUTABLE]`: the procedure of docs/upgrade.md on booted hosts, from the last
+ * `deno task upgrade [EXECUTABLE]`: the procedure of docs/operate/upgrade.md on booted hosts, from the last
  * release and back. CI does not run it, because building the release needs the git history.
  */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";

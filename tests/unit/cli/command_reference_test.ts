@@ -1,4 +1,4 @@
-/** Regenerate docs/commands.md: deno test -A tests/unit/cli/command_reference_test.ts -- --rewrite */
+/** Regenerate docs/reference/commands.md: deno test -A tests/unit/cli/command_reference_test.ts -- --rewrite */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { parseArguments } from "../../../src/cli/arguments.ts";
 import type { Command } from "../../../src/cli/command.ts";
@@ -8,7 +8,7 @@ import { allCommands, main } from "../../../src/cli/mod.ts";
 import { documentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 
-const PAGE = new URL("../../../docs/commands.md", import.meta.url);
+const PAGE = new URL("../../../docs/reference/commands.md", import.meta.url);
 
 const referenceOf = (commands: readonly Command[]): string =>
   [
@@ -37,7 +37,7 @@ const referenceOf = (commands: readonly Command[]): string =>
     ]),
   ].join("\n");
 
-Deno.test("docs/commands.md matches hb help", async () => {
+Deno.test("docs/reference/commands.md matches hb help", async () => {
   const expected = referenceOf(await allCommands());
   if (Deno.args.includes("--rewrite")) await Deno.writeTextFile(PAGE, expected);
   assertEquals(await Deno.readTextFile(PAGE), expected, "the page is stale; use -- --rewrite");

@@ -125,8 +125,8 @@ for (const name of ["fencing.toml", "witness.toml", "arbiter.toml"]) {
   });
 }
 
-Deno.test("docs/resources.md lists every example", () => {
-  const page = Deno.readTextFileSync(new URL("../docs/resources.md", folder));
+Deno.test("docs/operate/resources.md lists every example", () => {
+  const page = Deno.readTextFileSync(new URL("../docs/operate/resources.md", folder));
   const listed = [...page.matchAll(/^\| `([\w-]+\.toml)`/gm)].map(([, name]) => name);
   assertEquals(listed.toSorted(), examples.toSorted());
 });

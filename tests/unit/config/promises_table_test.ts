@@ -1,5 +1,5 @@
 /**
- * The guarantee table in docs/split-brain.md must match `guaranteesOf`. To regenerate it, run
+ * The guarantee table in docs/operate/split-brain.md must match `guaranteesOf`. To regenerate it, run
  * `deno test -A tests/unit/config/promises_table_test.ts -- --rewrite`, then `deno fmt`.
  */
 import { assertEquals } from "@std/assert";
@@ -48,7 +48,7 @@ const plain = (lines: readonly string[]): readonly string[] =>
     line.replaceAll(/ +\|/g, " |").replaceAll(/\| +/g, "| ")
   );
 
-const file = new URL("../../../docs/split-brain.md", import.meta.url);
+const file = new URL("../../../docs/operate/split-brain.md", import.meta.url);
 const shown = () => /^\| Fault[^\n]*\n(\|[^\n]*\n)+/m.exec(Deno.readTextFileSync(file));
 if (Deno.args.includes("--rewrite")) {
   const [head = "", ...rows] = table;

@@ -6,7 +6,7 @@
  *
  * `HeartbeatMember` replaces hb's engine (`node`). It has the same inputs, effects and snapshot, so
  * the daemon is unchanged. It uses none of hb's quorum or lease logic and gives only Heartbeat's
- * weaker guarantees. See `docs/protocol-versions.md`.
+ * weaker guarantees. See `docs/internals/protocol-versions.md`.
  *
  * Invariants
  * - The module is pure: no clock, no I/O.

@@ -8,7 +8,7 @@ import { type Warning, warning } from "../document.ts";
 import { everywhere, promotedOn } from "../queries.ts";
 
 const LOCK_FILE = "PGSQL.lock";
-const GUIDE = "docs/postgresql.md";
+const GUIDE = "docs/operate/postgresql.md";
 
 export function warnOfFormerPrimaries(snapshot: Snapshot): readonly Warning[] {
   return everywhere(snapshot).flatMap(({ unit, resource: { id, agent }, here }) => {

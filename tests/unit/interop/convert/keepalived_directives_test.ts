@@ -47,7 +47,7 @@ function complete(...hosts: Parameters<typeof converted>) {
   return { ...config, attachments };
 }
 
-/** Keep docs/from-keepalived.md in agreement with this list. */
+/** Keep docs/migrate/from-keepalived.md in agreement with this list. */
 const NO_EFFECT: readonly RegExp[] = [
   // keepalived's own processes, files and buffers.
   /process_names?$|_(no_swap|cpu_affinity|rlimit_rttime)$|_bufs?_|_bufs$|auto_priority/,

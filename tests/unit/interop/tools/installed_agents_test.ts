@@ -6,7 +6,7 @@ import { call } from "./desk.ts";
 import { extractCalls } from "./extract_calls.ts";
 
 const ROOT: string = Deno.env.get("OCF_ROOT") ?? "/usr/lib/ocf";
-const MANUAL: URL = new URL("../../../../docs/agent-tools.md", import.meta.url);
+const MANUAL: URL = new URL("../../../../docs/operate/agent-tools.md", import.meta.url);
 
 interface AgentCall {
   readonly agent: string;
