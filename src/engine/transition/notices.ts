@@ -17,9 +17,15 @@ interface Owed {
   given: boolean;
 }
 
+interface SentPreNotification {
+  readonly notice: Action;
+  /** The announced operations that have begun. A repetition of one needs a new notification. */
+  readonly operations: Action[];
+}
+
 export class Notices {
   /** The notifications before an operation that were given, with their content. */
-  readonly #given = new Map<ActionId, string>();
+  readonly #given = new Map<ActionId, SentPreNotification>();
   readonly #owed = new Map<ActionId, Owed>();
 
   /**
@@ -60,8 +66,19 @@ export class Notices {
     for (const action of begun) {
       const owed = this.#owed.get(action.id);
       if (owed !== undefined) owed.given = true;
-      else if (isBefore(action)) this.#given.set(action.id, sayingOf(action));
-      else this.#owe(action, notices, byId);
+      else if (isBefore(action)) this.#given.set(action.id, { notice: action, operations: [] });
+      else {
+        this.#recordAnnounced(action);
+        this.#owe(action, notices, byId);
+      }
+    }
+  }
+
+  #recordAnnounced(operation: Action): void {
+    for (const { notice, operations } of this.#given.values()) {
+      const isAnnounced = notice.resource === operation.resource &&
+        notice.meta["notify_operation"] === operation.kind;
+      if (isAnnounced) operations.push(operation);
     }
   }
 
@@ -83,12 +100,16 @@ export class Notices {
   }
 
   #isGiven(action: Action): boolean {
-    return isBefore(action) && this.#given.get(action.id) === sayingOf(action);
+    const sent = this.#given.get(action.id);
+    return sent !== undefined && sayingOf(sent.notice) === sayingOf(action);
   }
 
   #forget({ actions }: Transition, reportOf: ReportOf, isUnderWay: IsUnderWay): void {
     const planned = new Set(actions.map(({ id }) => id));
-    for (const id of this.#given.keys()) if (!planned.has(id)) this.#given.delete(id);
+    for (const [id, { operations }] of this.#given) {
+      const hasEnded = operations.some((one) => !isOpen(one, reportOf, isUnderWay));
+      if (hasEnded || !planned.has(id)) this.#given.delete(id);
+    }
     for (const [id, { notice, told, given }] of this.#owed) {
       const said = given && !isUnderWay(notice.resource, notice.node);
       const over = !told.some((one) => isOpen(one, reportOf, isUnderWay));

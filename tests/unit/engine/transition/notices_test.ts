@@ -151,3 +151,13 @@ Deno.test("a notice is given again when it says something else", () => {
   const other = { ...first, meta: { ...first.meta, notify_promote_uname: "n3" } };
   assertEquals(cluster.next(plan(other, ...rest)), ["notify pre-promote db on n1"]);
 });
+
+Deno.test("an operation that is planned again after it ended gets a new pre-notification", () => {
+  const cluster = new Cluster();
+  cluster.next(PROMOTION);
+  cluster.end(N1);
+  assertEquals(cluster.next(PROMOTION), ["promote db on n2"]);
+  assertEquals(cluster.next(PROMOTION), []);
+  cluster.end(N2, { promoted: false });
+  assertEquals(cluster.next(PROMOTION), ["notify pre-promote db on n1"]);
+});
