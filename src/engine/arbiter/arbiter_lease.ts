@@ -1,9 +1,9 @@
 /**
- * The arbiter's vote on one node: when to ask for it, and until when it counts.
+ * This node's lease on the arbiter's vote: when to send requests, and until when the vote counts.
  *
- *     sent: acquire, renew                ¾ ttl: does not count here any more
- *         ├──────── counts here ─────────────┤
- *               seen as ended by another node ├──────── waits a whole ttl ────────┤ may acquire it
+ *     acquire or renew sent              ¾ ttl: the vote stops counting here
+ *         ├──────── vote counts ─────────────┤
+ *            another node sees the expiry ├──────── waits a whole ttl ────────┤ may acquire it
  */
 import { assert } from "../../base/mod.ts";
 import {
@@ -20,35 +20,41 @@ import {
 import type { ArbiterAnswer, ArbiterRecord, ArbiterRequest } from "./arbiter_request.ts";
 
 /**
- * The vote counts for this part of `ttl`, from when the request was sent. Another node waits a
- * whole `ttl` from when it has seen the end. The last quarter is for releasing resources. Clocks
- * that differ by a thousandth, more than any that work, take 1/250 of it.
+ * The vote counts for this fraction of `ttl`, from when the request was sent. Another node waits a
+ * whole `ttl` after it sees the lease expire, which leaves a quarter for stopping resources. A
+ * clock drift of 0.1%, more than any working clock has, uses 1/250 of that quarter.
  */
 const COUNTED_PART = 0.75;
 
-/** Early enough for a second renewal if the first one takes its whole `timeout`. */
+/**
+ * The lease is renewed after this fraction of `ttl`, which leaves time for a second attempt if the
+ * first one times out.
+ */
 const RENEW_PART = 0.2;
 
 /**
- * How long the store keeps the lease without a renewal. It may end before the vote does: the holder
- * goes on, and is the first that may acquire it again. So this only decides how soon the others
- * begin to wait.
+ * The store keeps an unrenewed lease for this fraction of `ttl`. The vote may outlast the stored
+ * lease, because other nodes wait and the owner may reacquire it first. This value therefore only
+ * decides how soon the other nodes begin to wait.
  */
 const KEPT_PART = 0.5;
 
-/** How often a node that does not want the vote looks whether the arbiter answers. */
+/** A node that does not need the vote checks the arbiter's health at this fraction of `ttl`. */
 const LOOK_PART = 0.5;
 
-/** How often a node that wants the vote looks whether it is free, and repeats a failed request. */
+/** A node that needs the vote polls for it, and retries a failed request, at this interval. */
 const RETRY_EVERY: Millis = 250;
 
-/** `io` ends a request after `timeout`. Soon after that its answer counts as lost. */
+/**
+ * The daemon aborts a request after `timeout`. After this multiple of `timeout`, the response
+ * counts as lost.
+ */
 const GIVEN_UP_PART = 2;
 
-/** A single failure is not told. */
+/** The arbiter is reported as failing only after this many consecutive failures. */
 const FAILURES_TOLD = 2;
 
-/** The vote as this life has acquired it; null while it is being released. */
+/** The store's lease and revision for a vote that this generation has acquired. */
 interface OwnRecord {
   readonly lease: string;
   readonly revision: string;
@@ -60,11 +66,13 @@ export interface ArbiterView {
   readonly key: string;
   /** Whether this node has the vote. */
   readonly held: boolean;
-  /** For how long this node still has it, by its own clock; null: it does not have it. */
+  /**
+   * The remaining time of this node's vote, on its own clock. Null if it does not have the vote.
+   */
   readonly leaseFor: Millis | null;
-  /** The node that has it, by the last answer; null: none, or unknown. */
+  /** The node that has the vote, according to the last response. Null if none is known. */
   readonly holder: string | null;
-  /** Why the last request has failed; null: it has not. */
+  /** The error of the last request. Null if it succeeded. */
   readonly problem: string | null;
 }
 
@@ -74,7 +82,10 @@ export class ArbiterLease {
   #wanted = false;
   #own: OwnRecord | null = null;
   #until: Instant | null = null;
-  /** The store's last record, and since when it is the same; null: none yet. */
+  /**
+   * The last record read from the store, and when it was first seen. Null before the first
+   * response.
+   */
   #seen: { readonly record: ArbiterRecord; readonly since: Instant } | null = null;
   #pending: { readonly request: ArbiterRequest; readonly sentAt: Instant } | null = null;
   #askAt: Instant;
@@ -83,7 +94,10 @@ export class ArbiterLease {
   #failures = 0;
   #toldHeld = false;
 
-  /** @param left until when this node's last life may have counted on the vote; null: never. */
+  /**
+   * @param inheritedUntil the time until which this node's previous generation may have relied on
+   * the vote, or null if it never did.
+   */
   constructor(
     config: ArbiterConfig,
     private readonly self: NodeName,
@@ -94,7 +108,9 @@ export class ArbiterLease {
     this.#askAt = now;
   }
 
-  /** Another key is another vote. With the same key, a vote that is held stays so. */
+  /**
+   * Applies a new configuration. The node keeps its vote unless the store's kind or key changes.
+   */
   configure(config: ArbiterConfig, now: Instant): readonly Event[] {
     const isOther = config.kind !== this.#config.kind || config.key !== this.#config.key;
     this.#config = config;
@@ -104,11 +120,11 @@ export class ArbiterLease {
   }
 
   /**
-   * @param wanted true: the vote is acquired as soon as possible, and kept. False: it is given
-   * back.
+   * Sets whether this node needs the vote. If so, it acquires the vote as soon as possible and
+   * renews it. Otherwise it releases the vote.
    *
-   * Nobody should want it while the nodes' own votes are enough. Then the first node that needs it
-   * has it at once, and need not wait for the lease of a dead one.
+   * No node should request the vote while the nodes form a majority on their own. The first node
+   * that needs it then gets it immediately, without waiting for a dead node's lease to expire.
    */
   want(wanted: boolean, now: Instant): readonly Event[] {
     if (wanted === this.#wanted) return [];
@@ -117,7 +133,7 @@ export class ArbiterLease {
     return this.#settle("the vote is no longer needed", now);
   }
 
-  /** After a pause of this node the vote counts once the store has confirmed it again. */
+  /** Suspends the vote after a pause of this node, until the store confirms it again. */
   startOver(now: Instant): readonly Event[] {
     this.#until = null;
     this.#pending = null;
@@ -125,7 +141,10 @@ export class ArbiterLease {
     return this.#settle("this node stalled", now);
   }
 
-  /** Takes an answer. One to an older request is ignored: its effect will be found in the store. */
+  /**
+   * Handles a response. A response to an older request is ignored, because the next read shows its
+   * effect.
+   */
   answered(id: number, answer: ArbiterAnswer, now: Instant): readonly Event[] {
     if (this.#pending?.request.id !== id) return [];
     const { request, sentAt } = this.#pending;
@@ -145,7 +164,7 @@ export class ArbiterLease {
     return [...news, ...this.#settle(lossOf(answer), now)];
   }
 
-  /** Applies what the time alone has changed. */
+  /** Handles timeouts and sends the request that is due. */
   tick(now: Instant): readonly Event[] {
     if (this.#pending === null || now < this.#givenUpAt()) {
       return this.#settle(this.#problem ?? "the lease was not renewed in time", now);
@@ -154,20 +173,20 @@ export class ArbiterLease {
     return this.answered(id, { kind: "failed", why: "the request timed out" }, now);
   }
 
-  /** When `tick` is due. */
+  /** The time at which `tick` must be called next. */
   deadline(): Instant {
     const asking = this.#pending === null ? this.#askAt : this.#givenUpAt();
     return earliest(asking, this.#toldHeld ? this.until ?? NEVER : NEVER);
   }
 
-  /** The requests to be sent now. */
+  /** Returns and clears the requests that must be sent. */
   drain(): readonly ArbiterRequest[] {
     return this.#out.splice(0);
   }
 
   /**
-   * Until when the vote counts, which may be past; null: this node does not have it. Other nodes
-   * cannot have it before a quarter of `ttl` later.
+   * The time until which the vote counts, which may be in the past. No other node can acquire the
+   * vote until a quarter of `ttl` later. Null if this node does not have the vote.
    */
   get until(): Instant | null {
     return this.#wanted ? this.#until : null;
@@ -202,8 +221,9 @@ export class ArbiterLease {
   }
 
   /**
-   * If the store has ended the lease too early, the vote still counts here to its end: the others
-   * wait that long, and this node may acquire it first.
+   * Handles a record read from the store. If the store expired this node's lease early, the vote
+   * still counts for its full duration, because other nodes wait that long and this node may
+   * reacquire it first.
    */
   #find(record: ArbiterRecord, now: Instant): void {
     this.#own = null;
@@ -218,7 +238,7 @@ export class ArbiterLease {
     if (!isSame) this.#seen = { record, since: now };
   }
 
-  /** Sends the request that is due, and tells whether the vote was won or lost. */
+  /** Sends the request that is due. Returns an event if the vote was gained or lost. */
   #settle(lossBecause: string, now: Instant): readonly Event[] {
     if (this.#pending === null && now >= this.#askAt) this.#ask(this.#next(now), now);
     const held = this.holds(now);
@@ -236,9 +256,9 @@ export class ArbiterLease {
   }
 
   /**
-   * A vote that is this node's, but not in `#own`, belongs to an earlier life or to a lost answer.
-   * It is acquired again, which changes the revision: a late request to release it has no effect
-   * then.
+   * Chooses the next request. A vote in this node's name that is not in `#own` comes from an
+   * earlier generation or a lost response. It is acquired again, which changes the revision, so
+   * that a delayed release has no effect.
    */
   #next(now: Instant): ArbiterRequest {
     const id = ++this.#requests;
@@ -254,7 +274,9 @@ export class ArbiterLease {
     return { id, kind: "acquire", by: this.self, keep, ttl, after: record.revision };
   }
 
-  /** The vote does not count any more. One that the last life may count on is not given back. */
+  /**
+   * Stops counting the vote and releases it, unless the previous generation may still rely on it.
+   */
   #giveBack(id: number, record: ArbiterRecord | undefined, now: Instant): ArbiterRequest {
     const isLeft = this.#isLeft(now);
     this.#own = null;
@@ -264,15 +286,15 @@ export class ArbiterLease {
     return { id, kind: "release", lease: record.lease, revision: record.revision };
   }
 
-  /** Whether the last life has acquired the vote, and may still count on it. */
+  /** Whether the previous generation acquired the vote and may still rely on it. */
   #isLeft(now: Instant): boolean {
     return this.#own === null && this.left !== null && now <= this.left;
   }
 
   /**
-   * When this node may acquire the vote. The record may have ended just before this node saw that,
-   * so its holder may count on the vote for a whole `ttl` from then. So it does not matter if the
-   * store ends a lease too early (Chubby and Consul: lock-delay).
+   * The earliest time at which this node may acquire the vote. The lease may have expired just
+   * before this node saw that, so the node waits a whole `ttl` from then. This makes an early
+   * expiry in the store harmless (lock-delay in Chubby and Consul).
    */
   #replaceableAt(): Instant {
     if (this.#seen === null) return NEVER;
@@ -297,7 +319,9 @@ export class ArbiterLease {
     return at <= now ? now : earliest(later(now, RETRY_EVERY), at);
   }
 
-  /** This node has the vote, or had it last and has not given it back. */
+  /**
+   * Whether the store names this node as the current owner, or as the owner of the expired lease.
+   */
   get #isOurs(): boolean {
     const record = this.#seen?.record;
     if (record?.kind === "held") return record.by === this.self;
@@ -328,7 +352,7 @@ export class ArbiterLease {
   }
 }
 
-/** Why the vote is lost with this answer. */
+/** The reason to log if this response costs the node its vote. */
 function lossOf(answer: ArbiterAnswer): string {
   if (answer.kind === "failed") return answer.why;
   if (answer.kind === "held") return "the response arrived too late";

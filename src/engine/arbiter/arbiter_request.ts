@@ -1,19 +1,21 @@
-/** Requests to a consensus store, and its answers. They are the same for each kind of store. */
+/** The requests and responses that every kind of consensus store supports. */
 import type { OneOf } from "../../base/mod.ts";
 import type { Millis, NodeName } from "../../model/mod.ts";
 
 /**
- * The state of the vote. `revision` changes with each acquire and release, and each of them names
- * the revision that it expects. So a late request has no effect.
+ * The state of the vote in the store. Each acquire and release is a compare-and-swap on `revision`,
+ * so a delayed request has no effect.
  */
 export type ArbiterRecord =
   & { readonly revision: string }
   & OneOf<{
-    /** Nobody has it: the last holder has given it back. */
+    /** The last owner has released the vote. */
     free: null;
-    /** `lease`: its lease in the store. */
+    /** Node `by` has the vote. `lease` is the ID of its lease in the store. */
     held: { by: string; lease: string };
-    /** The lease has ended, or somebody has deleted the record; `last` null: nobody ever had it. */
+    /**
+     * The lease has expired or the record was deleted. `last` is null if no node ever had the vote.
+     */
     none: { last: { readonly by: string; readonly ttl: Millis } | null };
   }>;
 
@@ -22,25 +24,28 @@ export type ArbiterRequest =
   & OneOf<{
     look: null;
     /**
-     * Acquires the vote for `by`, if the revision is still `after`. The store ends the new lease if
-     * it is not renewed for `keep`. Other nodes wait for `ttl` after its end.
+     * Acquires the vote for `by` if the revision is still `after`. The store expires the new lease
+     * unless it is renewed within `keep`. Other nodes wait for `ttl` after that expiry.
      */
     acquire: { by: NodeName; keep: Millis; ttl: Millis; after: string };
-    /** Renews the lease, then checks that the vote still has it, with this revision. */
+    /** Renews the lease, then checks that the vote's record still has this lease and revision. */
     renew: { lease: string; revision: string };
-    /** Gives the vote back, so that another node need not wait for its end. */
+    /** Releases the vote, so that another node need not wait for it to expire. */
     release: { lease: string; revision: string };
   }>;
 
 export type ArbiterAnswer =
   /** Acquired or renewed, at some time after the request was sent. */
   | { readonly kind: "held"; readonly lease: string; readonly revision: string }
-  /** The present record: after a look, a release, or a request that had no effect. */
+  /** The current record, returned after a read, a release or a request that had no effect. */
   | { readonly kind: "found"; readonly record: ArbiterRecord }
-  /** No answer, or an unclear one. */
+  /** The store did not respond, or its response was ambiguous. */
   | { readonly kind: "failed"; readonly why: string };
 
-/** A consensus store, as `io` reaches it. Answers are linearizable; none is a rejection. */
+/**
+ * The daemon's client for a consensus store. Responses are linearizable, and the promise never
+ * rejects.
+ */
 export interface ArbiterStore {
   ask(request: ArbiterRequest): Promise<ArbiterAnswer>;
 }

@@ -1,6 +1,6 @@
 /**
- * Holders, as a coordinator remembers them in its epoch: the last holder of each resource, where each unit
- * runs, and of several holders the one that keeps the unit.
+ * The DC's memory, within one epoch, of where resources run: the last active node of each resource,
+ * the location of each unit, and the node that keeps a unit after a split brain.
  */
 import { baseOf } from "../executor/mod.ts";
 import {
@@ -29,7 +29,11 @@ import {
 } from "../scheduler/mod.ts";
 import { type Holder, keepOne, type Kept } from "./split_brain.ts";
 
-/** Of each resource that may be active once only: the node on which it was last seen or ordered. */
+/**
+ * Tracks the node on which each single-instance resource was last seen active or ordered to start.
+ * A node in an unknown state cannot have acquired the resource since (docs/safety.md, "Stop
+ * evidence").
+ */
 export class LastActiveNodes {
   readonly #holders = new Map<ResourceId, NodeName>();
   /** The nodes that reported each resource active, until there is evidence that it ended there. */
@@ -47,7 +51,10 @@ export class LastActiveNodes {
     this.#holders.clear();
   }
 
-  /** Reads the members' reports. The holder of a promotable resource is the promoted instance. */
+  /**
+   * Updates the last active nodes from the reports. For a promotable resource, only the promoted
+   * instance counts.
+   */
   see(
     nodes: readonly ClusterNodeState[],
     config: ClusterConfig,
@@ -89,8 +96,8 @@ export class LastActiveNodes {
   }
 
   /**
-   * An administrator may have moved an unmanaged resource to a node that is unreachable now. So the
-   * last holder proves nothing if the resource disappeared from it outside the cluster's control.
+   * Forgets the last active node of a resource that stopped there outside the cluster's control. An
+   * administrator may have moved it to a node that is now unreachable.
    */
   forgetMovedManually(
     exempt: ReadonlySet<ResourceId>,
@@ -114,7 +121,9 @@ export class LastActiveNodes {
     }
   }
 
-  /** Reads the orders that are given now. */
+  /**
+   * Records the target nodes of the starts, migrations and promotions that were just dispatched.
+   */
   begin(orders: readonly Action[]): void {
     if (orders.length === 0) return;
     const instances = new Map(this.#instances.map((one) => [one.resource.id, one]));
@@ -142,11 +151,14 @@ export class LastActiveNodes {
 
 interface Place {
   readonly node: NodeName | null;
-  /** False: that node says that it does not hold the unit any more. */
+  /** False if the node has reported that it no longer runs the unit. */
   readonly holds: boolean;
 }
 
-/** Where each unit runs of which one runs, or is promoted: tells when it runs again, or elsewhere. */
+/**
+ * Tracks where each unit runs or is promoted, and emits an event when it recovers or moves.
+ * Ordinary clones are ignored.
+ */
 export class Places {
   readonly #known = new Map<UnitName, Place>();
 
@@ -162,7 +174,7 @@ export class Places {
       if (known?.holds === true && last !== undefined && holds(last)) return [];
       const node = nodes.find((one) => isMember(one) && holds(one))?.name;
       if (node === undefined) {
-        // A silent node has said nothing of it.
+        // An unreachable node has not reported a stop, so its entry stays.
         const isSilent = known?.holds === true && last !== undefined && !isMember(last);
         if (!isSilent) this.#known.set(name, { node: known?.node ?? null, holds: false });
         return [];
@@ -185,27 +197,33 @@ export interface SplitBrainView {
   readonly config: ClusterConfig;
   readonly quorum: boolean;
   readonly units: readonly Unit[];
-  /** How long ago the node was cut off from the others; null: never. */
+  /** The time since the node was last disconnected from the others. Null if it never was. */
   readonly cutOffFor: (node: NodeName) => number | null;
 }
 
-/** Units that were found on several nodes: one node keeps each, and announces itself afterwards. */
+/**
+ * Resolves a split brain. It chooses the node that keeps each unit, and has that node send
+ * gratuitous ARP afterwards.
+ */
 export class SplitBrainResolver {
   readonly #kept = new Map<UnitName, Resolution>();
   readonly #announce = new Set<UnitName>();
   #units: readonly Unit[] = [];
 
-  /** The node that keeps each unit, until the others have released it. */
+  /** The node that keeps each unit, until the other nodes have stopped it. */
   get kept(): ReadonlyMap<UnitName, Resolution> {
     return this.#kept;
   }
 
-  /** Units whose holder has yet to announce its addresses. */
+  /** The units whose remaining node has yet to send gratuitous ARP. */
   get announce(): ReadonlySet<UnitName> {
     return this.#announce;
   }
 
-  /** Chooses a node for each unit that several have, and notices when one holder is left. */
+  /**
+   * Chooses a node for each unit that is active on several, and detects when the split brain has
+   * ended.
+   */
   resolve(
     view: SplitBrainView,
     nodes: readonly ClusterNodeState[],
@@ -234,7 +252,7 @@ export class SplitBrainResolver {
     });
   }
 
-  /** Reads the orders that are given now: an announcement is ordered once. */
+  /** Notes the dispatched actions, so that gratuitous ARP is ordered only once. */
   begin(orders: readonly Action[], units: readonly Unit[]): void {
     const announced = new Set(
       orders.filter(({ kind }) => kind === "announce").map(({ resource }) => resource),

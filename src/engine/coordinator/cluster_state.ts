@@ -1,6 +1,6 @@
 /**
- * The picture of the cluster, as this node has it. A coordinator plans from it. On other nodes it lacks the
- * last holders and the orders under way, which only the coordinator remembers.
+ * Builds this node's view of the cluster state, from which the DC plans. On other nodes it lacks
+ * the last active nodes and the outstanding orders, which only the DC tracks.
  */
 import type {
   ClusterConfig,
@@ -14,7 +14,9 @@ import type {
 } from "../../model/mod.ts";
 import { bansIn, overridesIn, pendingMoves } from "../settings/mod.ts";
 
-/** `version` changes whenever the node's resources change. */
+/**
+ * A node's state without its outstanding orders. `version` changes whenever its resources change.
+ */
 export type SeenNode = Omit<ClusterNodeState, "ordered"> & { readonly version: string };
 
 export interface PictureSources {
@@ -24,11 +26,14 @@ export interface PictureSources {
   readonly coordinator: NodeName | null;
   readonly quorum: boolean;
   readonly hadQuorum: boolean;
-  /** The time of day, in seconds since 1970, as this node was last told. */
+  /** The latest wall-clock time passed to the engine, in seconds since 1970. */
   readonly wallSeconds: number;
 }
 
-/** The holders that a coordinator remembers in its epoch; see `active_nodes.ts`. */
+/**
+ * The state that a DC accumulates during its epoch, in addition to the reports; see
+ * `active_nodes.ts`.
+ */
 export interface CoordinatorMemory {
   readonly kept: ReadonlyMap<UnitName, { readonly node: NodeName }>;
   readonly announce: ReadonlySet<UnitName>;

@@ -1,9 +1,9 @@
 /**
- * The coordinator's work in one epoch.
+ * The DC's work in one epoch.
  *
- *     nodes' reports ─► several holders? ─► moves, restarts ─► fencing ─► plan ─► orders, events
+ *     reports ─► split-brain check ─► moves, restarts ─► fencing ─► plan ─► orders, events
  *
- * Invariant: without a quorum it gives orders only where `no_quorum` permits that.
+ * Invariant: without quorum, the DC dispatches actions only if `no_quorum` permits it.
  */
 import { assert, type Random } from "../../base/mod.ts";
 import {
@@ -63,17 +63,17 @@ export interface CoordinatorView
   readonly units: readonly Unit[];
   readonly nodes: readonly SeenNode[];
   readonly cutOffFor: (node: NodeName) => number | null;
-  /** This node is about to leave. A resource that then runs nowhere is no news: the operator wanted it. */
+  /** This node is shutting down. Blocked resources are then expected, and are not logged. */
   readonly leaving: boolean;
 }
 
 export interface Decision {
-  /** The orders that are given now. */
+  /** The actions to dispatch now. */
   readonly begun: readonly Action[];
   readonly events: readonly Event[];
-  /** The settings without moves and restarts that are over. */
+  /** The runtime settings, with finished moves and restarts removed. */
   readonly settings: Settings;
-  /** The lives that fencing has now proved to be over. */
+  /** The generations that were just confirmed as fenced. */
   readonly ended: readonly EndedLife[];
 }
 
@@ -102,7 +102,7 @@ export class Coordinator {
     this.fencing = new CoordinatorFencing(epoch, random);
   }
 
-  /** Units that are blocked, without obstacles that are expected to pass by themselves. */
+  /** The blocked units, except those whose obstacle is expected to clear by itself. */
   get blocked(): readonly Blocked[] {
     return this.#blocked;
   }
@@ -111,17 +111,17 @@ export class Coordinator {
     return this.last?.transition.placements ?? [];
   }
 
-  /** The last plan, and the picture that it was made from. */
+  /** The last plan and its input. */
   get last(): Planned | null {
     return this.#planner.last;
   }
 
-  /** Goes on with a large plan. @returns whether all that is new is for a later look. */
+  /** Computes the next stage of a large plan. Returns true if `decide` can be skipped for now. */
   goOn(now: Instant): boolean {
     return this.#planner.goOn(now);
   }
 
-  /** When the plan goes on though nothing has changed. */
+  /** The time at which `decide` must run even if nothing changes. */
   deadline(now: Instant): Instant {
     return earliest(
       this.#planner.deadline(now),
@@ -147,7 +147,7 @@ export class Coordinator {
     this.#orders.giveUp(node, before);
   }
 
-  /** Whether anything was ordered there that is not known to be over. */
+  /** Whether the node has outstanding orders. */
   isBusy(node: NodeName): boolean {
     return this.underWay(node).size > 0;
   }
@@ -156,7 +156,10 @@ export class Coordinator {
     return this.#orders.unacknowledged(node);
   }
 
-  /** Reads all that is known now, and gives the orders that wait for nothing. */
+  /**
+   * Plans from the current cluster state, and dispatches the actions that have no pending
+   * prerequisites.
+   */
   decide(view: CoordinatorView, now: Instant): Decision {
     assert(
       view.quorum || !isQuorumBound(view.config),
@@ -178,7 +181,8 @@ export class Coordinator {
     const basis = this.#basisOf(known);
     if (this.#cleanups.hasNewRequest(settings, nodes)) this.#planner.retryNow(now);
     const isHeld = this.#cleanups.holds(view, nodes, view.config.deadtime, now);
-    // `nodes` predates these endings, so a plan would fence a node that was just confirmed off.
+    // `nodes` predates the confirmations in `ended`, so a plan would fence a node that was just
+    // confirmed off.
     const transition = isHeld || ended.length > 0 ? null : this.#planner.plan(
       basis,
       () => nextInput(this.last, pictureOf(known, nodes, this.memory)),
@@ -224,7 +228,7 @@ export class Coordinator {
       definitions,
       quorum,
       settings,
-      // Rules on dates are read again each minute.
+      // Date rules are evaluated again every minute.
       Math.floor(wallSeconds / 60),
       this.#orders.version,
       this.#failback.isDue,
@@ -253,12 +257,15 @@ export class Coordinator {
     return { kept, announce, lastHolders: this.#lastHolders.byResource, isFailbackDue };
   }
 
-  /** The orders to the node that its reports have not shown to be done. */
+  /** The node's outstanding orders: those whose results it has not reported yet. */
   underWay(node: NodeName): ReturnType<InFlightActions["underWay"]> {
     return this.#orders.underWay(node);
   }
 
-  /** Only with a quorum the last holders are certain, for then no other node gives orders. */
+  /**
+   * The last active nodes are reliable only with quorum, because otherwise another DC may start
+   * resources.
+   */
   #noteHolders(
     { config, quorum, settings }: CoordinatorView,
     nodes: readonly ClusterNodeState[],
@@ -276,7 +283,7 @@ export class Coordinator {
     }
   }
 
-  /** An obstacle that should pass by itself is told once it has lasted for deadtime. */
+  /** Filters out transient obstacles until they have lasted for `patience`. */
   #tellable(blocked: readonly Blocked[], patience: Millis, now: Instant): readonly Blocked[] {
     const units = new Set(blocked.map(({ unit }) => unit));
     for (const unit of this.#waitingSince.keys()) {
@@ -305,7 +312,9 @@ export class Coordinator {
   }
 }
 
-/** A slow start, stop or probe is no obstacle to be told of: it ends at its own timeout. */
+/**
+ * A running start, stop or probe is not reported as an obstacle, because its own timeout ends it.
+ */
 const isUnderWay = (reason: Reason, members: ReadonlySet<NodeName>): boolean =>
   reason.kind === "operation" || reason.kind === "before" ||
   (reason.kind === "unknown" && members.has(reason.node));
@@ -315,7 +324,10 @@ const limitsOf = ({ options }: ClusterConfig): Limits => ({
   node: options.nodeActionLimit === 0 ? Infinity : options.nodeActionLimit,
 });
 
-/** A node's resources as notifications need them: a node that is off runs none, a silent one is not asked. */
+/**
+ * A node's resources for clone notifications. Empty for an offline node, and null for an
+ * unreachable one, which is not notified.
+ */
 function reportsOf(node: ClusterNodeState | undefined): NodeReport["resources"] | null {
   if (node === undefined || node.standing === "offline") return {};
   return isMember(node) ? node.resources : null;

@@ -1,4 +1,7 @@
-/** The coordinator's fencing: the nodes that are to be fenced, how far that is, and what it has proved. */
+/**
+ * The DC's side of fencing: which nodes must be fenced, the progress of each, and the confirmed
+ * results.
+ */
 import { Fencer, type FencerNeed, type FencerView, provesOff } from "../fencing/mod.ts";
 import type { Random } from "../../base/mod.ts";
 import {
@@ -34,22 +37,28 @@ export interface CoordinatorFencingView extends Omit<FencerView, "fencing"> {
   readonly settings: Settings;
   readonly livesOn: LivesOn;
   readonly isHeard: (node: NodeName) => boolean;
-  /** No member hears the node, and its lease has surely ended. */
+  /**
+   * Whether the node is absent: no member receives its heartbeats, and its lease has certainly
+   * expired.
+   */
   readonly isGone: (node: NodeName) => boolean;
   /** The fencing reports of this node and the other members. */
   readonly told: readonly (readonly [NodeName, FencingReport])[];
 }
 
-/** A node's life that is known to be over, with all lives before it. */
+/** A generation of a node that is confirmed to have ended, together with all earlier ones. */
 export interface EndedLife {
   readonly node: NodeName;
   readonly generation: number;
-  /** Only a watchdog or storage fencing proves it. Neither ends resources in maintenance mode. */
+  /**
+   * Only a watchdog or storage fencing confirmed the end. Neither stops resources that are in
+   * maintenance mode.
+   */
   readonly mayBeRunning?: boolean;
 }
 
 export interface FencingDecision {
-  /** The settings without the requests that are done. */
+  /** The runtime settings, with completed fence requests removed. */
   readonly settings: Settings;
   readonly ended: readonly EndedLife[];
 }
@@ -58,8 +67,9 @@ export class CoordinatorFencing {
   readonly #fencer: Fencer;
   readonly #sent = new Set<number>();
   /**
-   * Operators' requests that no device has confirmed. The node may be off all the same. If it must be
-   * fenced later, that is done by the same action, so that no node is switched on against the request.
+   * Administrators' requests that no device has confirmed, although the node may be off. Later
+   * fencing of that node uses the same action, so that a reboot does not undo a requested
+   * power-off.
    */
   readonly #unconfirmed = new Map<
     NodeName,
@@ -71,7 +81,7 @@ export class CoordinatorFencing {
     this.#fencer = new Fencer(epoch, random);
   }
 
-  /** Reads what the devices and operators have proved by now, before a plan is made. */
+  /** Collects the results of fence devices and `hb fence confirm`. It runs before each plan. */
   conclude(view: CoordinatorFencingView, now: Instant): FencingDecision {
     const confirmed = this.#takeConfirmations(view);
     for (const [node, report] of view.told) this.#fencer.confirm(node, report);
@@ -99,12 +109,15 @@ export class CoordinatorFencing {
     return { settings, ended: over };
   }
 
-  /** Fences the nodes that a plan and operators ask for. @param fences by the last plan. */
+  /**
+   * Fences the nodes that administrators requested, and those in `fences`, which come from the last
+   * plan.
+   */
   pursue(fences: readonly FenceNeed[], view: CoordinatorFencingView, now: Instant): void {
     this.#needs = fences;
     const { fencing, deadtime } = view.config;
     for (const [node, { at }] of this.#unconfirmed) {
-      // The node has spoken since, so it is not off.
+      // The node still sends heartbeats after the request, so it is not off.
       if (view.isHeard(node) && since(at, now) >= deadtime) this.#unconfirmed.delete(node);
     }
     const meant = fences.map((need) => {
@@ -119,8 +132,8 @@ export class CoordinatorFencing {
   }
 
   /**
-   * Confirmations wait for a quorum, and until the node's lease is over. A confirmation of a node that is
-   * heard is dropped, for it cannot be true.
+   * Applies `hb fence confirm` once the DC has quorum and the node's lease has expired. A
+   * confirmation is discarded if the node still sends heartbeats, because it must be wrong.
    */
   #takeConfirmations(
     { settings, quorum, livesOn, isHeard, isGone, self }: CoordinatorFencingView,
@@ -138,7 +151,7 @@ export class CoordinatorFencing {
     return this.#fencer.progress;
   }
 
-  /** Awaits no more answers from a node that is gone. */
+  /** Stops waiting for fencing results from a node that has left the partition. */
   drop(node: NodeName): void {
     this.#fencer.drop(node);
   }
@@ -147,7 +160,10 @@ export class CoordinatorFencing {
     return this.#fencer.unacknowledged(node);
   }
 
-  /** The orders to send to another node now: the new ones; with `again` all that it has not taken. */
+  /**
+   * The fence orders to send to a peer: only new ones, or all unacknowledged ones if `again` is
+   * set.
+   */
   toSend(node: NodeName, again: boolean): readonly FenceOrder[] {
     const orders = this.unacknowledged(node);
     const news = orders.filter(({ serial }) => !this.#sent.has(serial));
@@ -155,14 +171,14 @@ export class CoordinatorFencing {
     return again ? orders : news;
   }
 
-  /** A call that is due already waits for the next plan. */
+  /** An overdue call sets no timer, because it waits for the next plan. */
   deadline(now: Instant): Instant {
     const due = this.#fencer.deadline();
     return due > now ? due : NEVER;
   }
 }
 
-/** Strikes out requests that an earlier coordinator has carried out and could not strike out itself. */
+/** Removes the fence requests that an earlier DC executed but could not remove. */
 function withoutDone(
   settings: Settings,
   { livesOn, told, self, config }: CoordinatorFencingView,

@@ -1,4 +1,7 @@
-/** The coordinator's election: one readable decision, made by each node for itself after every event. */
+/**
+ * The election of the DC, as a pure function that each node evaluates after every event. There are
+ * no vote requests: a node claims a higher epoch, and peers follow the highest claim.
+ */
 import { assert } from "../../base/mod.ts";
 import { type ApartReason, compareEpochs, type Epoch, type NodeName } from "../../model/mod.ts";
 import type { Heartbeat, SenderPhase } from "../wire/mod.ts";
@@ -7,34 +10,37 @@ export interface ElectionView {
   readonly self: NodeName;
   readonly generation: number;
   readonly phase: SenderPhase;
-  /** The latest epoch that this node has accepted in this life. */
+  /** The latest epoch that this generation has accepted. */
   readonly accepted: Epoch | null;
-  /** The highest epoch counter that it has ever seen. */
+  /** The highest epoch counter that this node has ever seen. */
   readonly highest: number;
   readonly leading: boolean;
-  /** A majority might follow this node, or it needs none. */
+  /** Whether a majority could follow this node, or `no_quorum` lets it lead without one. */
   readonly able: boolean;
   /** The nodes in the order of the configuration. */
   readonly order: readonly NodeName[];
-  /** This node has the arbiter's vote, and would be too few without it. */
+  /** This node has the arbiter's vote, and would lack a majority without it. */
   readonly hasVote: boolean;
   /** This node has the latest report of each of `peers`. */
   readonly hasAllReports: boolean;
   /** This node cannot install the latest configuration revision. */
   readonly lacksRevision: boolean;
-  /** How many other nodes this one hears. */
+  /** The number of peers from which this node receives heartbeats. */
   readonly hears: number;
-  /** The peers that are heard and hear this node, with their latest keepalives. */
+  /**
+   * The peers that exchange heartbeats with this node in both directions, each with its latest
+   * heartbeat.
+   */
   readonly peers: readonly { readonly name: NodeName; readonly keepalive: Heartbeat }[];
 }
 
 export type ElectionResult =
-  /** Go on leading in the epoch accepted. */
+  /** This node remains DC in its current epoch. */
   | { readonly kind: "lead" }
   | { readonly kind: "claim"; readonly epoch: Epoch }
   | { readonly kind: "follow"; readonly node: NodeName; readonly epoch: Epoch }
   | { readonly kind: "apart"; readonly because: ApartReason }
-  /** It would lead, but for want of votes. */
+  /** This node would be DC, but lacks the votes. */
   | { readonly kind: "unable" };
 
 /**
@@ -51,7 +57,7 @@ export type ElectionResult =
 export function elect(view: ElectionView): ElectionResult {
   const verdict = electAble(view);
   const isLater = !("epoch" in verdict) || compareEpochs(verdict.epoch, view.accepted) >= 0;
-  assert(isLater, "a life goes from one epoch to a later one only");
+  assert(isLater, "a generation never returns to an earlier epoch");
   const leads = verdict.kind === "lead" || verdict.kind === "claim";
   return leads && !view.able ? { kind: "unable" } : verdict;
 }
@@ -63,7 +69,8 @@ function electAble(view: ElectionView): ElectionResult {
   ).sort((one, other) => compareEpochs(other.epoch, one.epoch));
   const [best] = claims;
   if (best !== undefined && compareEpochs(best.epoch, accepted) > (leading ? 0 : -1)) {
-    // Its votes count only together with the arbiter's, which this node has, and which counts here.
+    // The claimant needs the arbiter's vote for quorum, but this node has that vote, and it counts
+    // only for its own DC.
     if (view.phase === "ready" && view.hasVote && view.able && !best.hasQuorum) return claim(view);
     if (shouldReplace(best.name, view)) return claim(view);
     return { kind: "follow", node: best.name, epoch: best.epoch };
@@ -76,7 +83,8 @@ function electAble(view: ElectionView): ElectionResult {
     const { follower, coordinator } = ofStranger;
     return { kind: "apart", because: { kind: "stranger", follower, coordinator } };
   }
-  // The claim is on its way here, by relays perhaps. To outbid it would be answered alike, without an end.
+  // A peer follows a later claim that has not arrived here yet, perhaps because it is relayed.
+  // Outbidding it could cause an endless series of claims.
   const ofLaterClaim = followers.find(({ coordinator, epoch }) =>
     epoch?.node === coordinator && compareEpochs(epoch, accepted) > 0
   );
@@ -112,7 +120,7 @@ function electWithoutClaims(view: ElectionView): ElectionResult {
   if (phase === "releasing") {
     return { kind: "apart", because: { kind: "releasing" } };
   }
-  // A node that is only to be added has no vote yet, and waits for a claim itself.
+  // A node that is still being added has no vote, and waits for another node's claim.
   const candidates = peers
     .filter(({ name, keepalive }) => keepalive.phase === "ready" && order.includes(name))
     .map(({ name, keepalive: { lent, hears, lacksRevision = false } }) => ({
@@ -133,7 +141,7 @@ function electWithoutClaims(view: ElectionView): ElectionResult {
     : { kind: "apart", because: { kind: "awaitsClaim", node: first } };
 }
 
-/** The peers that follow neither this node nor themselves. */
+/** The peers that follow a third node as DC. */
 const followersOfOthers = ({ self, peers }: ElectionView) =>
   peers.flatMap(({ name: follower, keepalive: { coordinator, epoch } }) =>
     coordinator === null || coordinator === self || coordinator === follower
@@ -141,7 +149,7 @@ const followersOfOthers = ({ self, peers }: ElectionView) =>
       : [{ follower, coordinator, epoch }]
   );
 
-/** A peer has accepted a later epoch than this node's, whose coordinator is no longer there. */
+/** Whether a peer has seen a later epoch than the one that this node accepted. */
 function isOutdated({ accepted, peers }: ElectionView): boolean {
   return peers.some(({ keepalive }) =>
     keepalive.highest > (accepted?.counter ?? 0) || compareEpochs(keepalive.epoch, accepted) > 0

@@ -39,7 +39,10 @@ export class FailbackDelay {
   }
 }
 
-/** Omits other attributes, because agents may update them at every monitor. */
+/**
+ * A fingerprint of the node conditions that restart the timer. It omits attributes that affect no
+ * placement, because agents may update them at every monitor.
+ */
 function conditionsOf({ locations }: ClusterConfig, nodes: readonly ClusterNodeState[]): string {
   const read = new Set(locations.flatMap(attributesReadBy));
   return JSON.stringify(nodes.map((node) => [

@@ -1,7 +1,8 @@
 /**
- * The coordinator that this node follows, the votes of their partition, and this node's own coordination.
+ * Tracks which DC this node follows and whether its partition has quorum. On the DC, it also owns
+ * the `Coordinator` of the current epoch.
  *
- * Invariants: a node that coordinates follows itself, in an epoch of its present life. Epochs only rise.
+ * Invariants: a DC follows itself, in an epoch of its current generation. Epochs only increase.
  */
 import { Absences, aliveIn, hasQuorum, lastHeartbeat, type Membership } from "../membership/mod.ts";
 import { assert, type Random } from "../../base/mod.ts";
@@ -37,25 +38,31 @@ const TWIN: ElectionResult = { kind: "apart", because: { kind: "twin" } };
 type MutualPeer = { readonly name: NodeName; readonly keepalive: Heartbeat };
 
 export class Leadership {
-  /** The latest epoch that this node has accepted in this life. */
+  /** The latest epoch that this generation has accepted. */
   accepted: Epoch | null = null;
   coordinator: NodeName | null = null;
   quorum: Quorum = { held: false, votes: 0, of: 0 };
   /** This node's partition has had quorum since the daemon's start. */
   hadQuorum = false;
   coordinating: Coordinator | null = null;
-  /** The last DC under which this node had quorum, and when; null: the loss has been reported. */
+  /**
+   * The last DC under which this node had quorum, and when. Null once the loss of quorum has been
+   * logged.
+   */
   #lastQuorum: { readonly dc: NodeName; readonly at: Instant } | null = null;
-  /** It has had a quorum since before another host with this node's name was heard. */
+  /** Whether this node had quorum before it detected another host with its name. */
   #isEstablished = false;
   /** The result of the last election. */
   #verdict: ElectionResult = { kind: "apart", because: { kind: "started" } };
-  /** The nodes that hear each other here have no quorum, and would with one vote more, as of the arbiter. */
+  /** Whether this partition lacks quorum but would have it with the arbiter's vote. */
   lacksVote = false;
   #members: readonly NodeName[] = [];
-  /** As coordinator: which silent nodes have surely released all. */
+  /** On the DC, tracks the unreachable nodes whose leases have certainly expired. */
   absences: Absences;
-  /** As DC: the absent nodes since whose departure it has read the record from a quorum. */
+  /**
+   * On the DC, the absent nodes for which it has read a quorum's cluster records since they became
+   * absent.
+   */
   #readSince: ReadonlySet<NodeName> = new Set();
   /** This node cannot install the latest configuration revision. */
   lacksRevision = false;
@@ -74,7 +81,7 @@ export class Leadership {
     this.missing = new MissingReports(self, membership, reports);
   }
 
-  /** The members of this node's partition, by its coordinator's word; empty without a coordinator. */
+  /** The members of this node's partition, as its DC lists them. Empty if there is no DC. */
   get members(): readonly NodeName[] {
     return this.coordinator === null ? [] : this.#members;
   }
@@ -83,7 +90,7 @@ export class Leadership {
     return this.coordinating === null ? null : { members: this.#members, quorum: this.quorum.held };
   }
 
-  /** The peers that are heard and hear this node. */
+  /** The peers that exchange heartbeats with this node in both directions. */
   mutualPeers(): readonly MutualPeer[] {
     return this.membership.names.flatMap((name) => {
       const peer = this.membership.peer(name);
@@ -93,12 +100,15 @@ export class Leadership {
     });
   }
 
-  /** Why this node follows no coordinator; null: it follows one, or has too few votes to coordinate. */
+  /**
+   * The reason why this node follows no DC. Null if it follows one, or only lacks the votes to
+   * become DC.
+   */
   get apart(): Reason | null {
     return this.#verdict.kind === "apart" ? this.#verdict.because : null;
   }
 
-  /** Why this node's partition gives no orders; null: it does. */
+  /** The reason why this node's partition cannot dispatch actions. Null if it can. */
   standstill(config: ClusterConfig): Reason | null {
     const verdict = this.#verdict;
     if (verdict.kind === "apart") return verdict;
@@ -111,7 +121,7 @@ export class Leadership {
     return isShort && isQuorumBound(config) ? { kind: "noQuorum", policy: config.noQuorum } : null;
   }
 
-  /** Elects a coordinator by what is known now, and counts the votes. */
+  /** Runs the election on the current membership, and updates the quorum. */
   settle(phase: SenderPhase, config: ClusterConfig, now: Instant): readonly Event[] {
     const { self, generation, accepted, highest } = this;
     const order = config.nodes.map(({ name }) => name);
@@ -150,7 +160,7 @@ export class Leadership {
       .filter((name) => this.membership.holdsLease(name, now));
   }
 
-  /** The invariants of this module's header. */
+  /** Asserts the invariants in this file's header. */
   #check(phase: SenderPhase): void {
     if (this.coordinating === null) return;
     const { node, generation } = this.coordinating.epoch;
@@ -161,7 +171,10 @@ export class Leadership {
     assert(phase !== "releasing", "a node that releases all resources coordinates nothing");
   }
 
-  /** Of two hosts with one name, the one that was in the cluster first stays. This is the other one. */
+  /**
+   * Whether this node must yield to another host with the same name. The host that had quorum first
+   * stays.
+   */
   #losesToTwin(now: Instant): boolean {
     const hasRival = this.membership.identity.hasDuplicate(this.membership.deadtime, now);
     if (this.quorum.held !== hasRival) this.#isEstablished = this.quorum.held;
@@ -172,13 +185,13 @@ export class Leadership {
     return this.#apply({ kind: "apart", because: { kind: "standingDown" } }, now);
   }
 
-  /** This node begins a new life, which has accepted no epoch yet. */
+  /** Starts a new generation, which has accepted no epoch yet. */
   begin(generation: number): void {
     this.generation = generation;
     this.accepted = null;
   }
 
-  /** The coordinator and epoch that this node's reports tell; null: it follows none. */
+  /** The DC and epoch that this node names in its reports. Null if it follows no DC. */
   get follows(): Following | null {
     const { coordinator: node, accepted: epoch } = this;
     return node === null || epoch === null ? null : { node, epoch };
@@ -243,7 +256,7 @@ export class Leadership {
       const leads = this.mutualPeers().find(({ name }) => name === this.coordinator)?.keepalive
         .leads;
       this.#members = leads?.members ?? [];
-      // The coordinator may not have counted this node yet.
+      // The DC may not list this node as a member yet.
       const others = this.#members.filter((name) => name !== this.self);
       return { held: leads?.quorum ?? false, votes: this.membership.presentVotes(others, now), of };
     }
@@ -251,12 +264,12 @@ export class Leadership {
       this.membership.mutual(name) && this.membership.holdsLease(name, now)
     );
     this.#members = [this.self, ...following];
-    // Within an epoch a quorum lasts as long as no other node can have taken over. So a member that is
-    // restarted, or a peer that comes back, stops no resource while it joins.
+    // The DC keeps quorum while its own lease lasts, because no other node can have taken over. A
+    // member that restarts or returns therefore stops no resource while it joins.
     const counted = hasQuorum(this.membership.votes(following, now));
     this.coordinating.hasQuorum = counted ||
       (this.coordinating.hasQuorum && this.membership.hasQuorumLease(now));
-    // With a quorum that is only remembered, no silent node counts as gone.
+    // While quorum rests on the DC's lease alone, no node is declared absent.
     if (counted || !this.coordinating.hasQuorum) this.absences.settle(following, counted, now);
     else this.absences.clear();
     this.#noteQuorumRead(following, now);
@@ -275,12 +288,15 @@ export class Leadership {
     this.#readSince = hasRead ? gone : gone.intersection(this.#readSince);
   }
 
-  /** As DC: true if the node is absent, and every change that it saw acknowledged has arrived here. */
+  /**
+   * On the DC, whether the node is absent and every change that it saw acknowledged has arrived
+   * here.
+   */
   hasRecordOf(name: NodeName): boolean {
     return this.#readSince.has(name);
   }
 
-  /** The generation of the node's last life that this node or a peer knows of; 0: none. */
+  /** The node's latest generation that this node or a peer knows of, or 0 if none does. */
   generationOf(name: NodeName): number {
     const peer = this.membership.peer(name);
     const own = peer.kind === "unseen" ? 0 : peer.generation;
@@ -290,46 +306,57 @@ export class Leadership {
     return Math.max(own, ...told);
   }
 
-  /** Nodes that are to be fenced, as their coordinator has them. */
+  /** The nodes that await fencing, according to the DC. */
   get pendingFences(): readonly FencePending[] {
     if (this.coordinating !== null) return this.coordinating.fencing.progress;
     return this.coordinator === null ? [] : this.reports.pendingBy(this.coordinator);
   }
 
-  /** Whether this node or one that it hears has heard it within deadtime. */
+  /**
+   * Whether this node or a connected peer has received a heartbeat from the node within deadtime.
+   */
   isHeard(name: NodeName): boolean {
     if (name === this.self || this.membership.peer(name).kind === "alive") return true;
     return this.mutualPeers().some(({ keepalive }) => aliveIn(keepalive, name) !== undefined);
   }
 
-  /** Nodes that are off by an operator's confirmation. It ends with the life of the node that took it. */
+  /**
+   * The nodes that an administrator has confirmed as off. A confirmation expires with the
+   * generation that accepted the command.
+   */
   confirmedOff(settings: Settings): readonly NodeName[] {
     return confirmations(settings, (asker) => this.livesOn(asker)).map(({ node }) => node);
   }
 
-  /** Whether that life of the node goes on, as far as this node can tell. */
+  /** Whether that generation of the node is still running, as far as this node knows. */
   livesOn({ node, generation }: NodeGeneration): boolean {
     if (node === this.self) return generation === this.generation;
     const peer = this.membership.peer(node);
     return peer.kind === "alive" && peer.generation === generation;
   }
 
-  /** The silent node has surely released all resources, by this coordinator's knowledge. */
+  /**
+   * On the DC, whether the node is absent: its lease expired long enough ago that it has stopped
+   * its resources.
+   */
   isGone(name: NodeName): boolean {
     return this.absences.isSure(name);
   }
 
-  /** Votes are counted by new terms now, and absences were judged by the old ones. */
+  /**
+   * Discards the absences after a change of the quorum configuration, because they were based on
+   * the old votes.
+   */
   recount(): void {
     this.absences.clear();
   }
 
-  /** The peers that obey this coordinator's orders. */
+  /** The peers that follow this node as DC in its current epoch. */
   followers(): readonly NodeName[] {
     return this.membership.names.filter((name) => this.isFollowedBy(name));
   }
 
-  /** By the node's last keepalive. */
+  /** Whether the node's last heartbeat names this node as DC in the current epoch. */
   isFollowedBy(name: NodeName): boolean {
     if (name === this.self) return true;
     const keepalive = lastHeartbeat(this.membership.peer(name));
@@ -338,6 +365,6 @@ export class Leadership {
   }
 }
 
-/** By its own keepalive the sender follows `coordinator` in this epoch. */
+/** Whether the heartbeat's sender follows `coordinator` in `epoch`. */
 export const saysToFollow = (keepalive: Heartbeat, coordinator: NodeName, epoch: Epoch): boolean =>
   keepalive.coordinator === coordinator && compareEpochs(keepalive.epoch, epoch) === 0;
