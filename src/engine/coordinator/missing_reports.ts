@@ -1,16 +1,20 @@
 /**
- * Detects peers whose keepalives arrive but whose resource reports do not.
+ * Detects peers whose heartbeats arrive but whose resource reports do not.
  *
- * Reports are much larger than keepalives, so the usual cause is an MTU black hole. The DC cannot start a
- * resource while it lacks a report. Each node lists these peers in its keepalives, which still get through,
- * so that every node can warn and a node that has all reports can replace the DC.
+ * Reports are much larger than heartbeats, so the usual cause is an MTU black hole. The DC cannot
+ * start a resource while it lacks a report. Each node lists these peers in its heartbeats, which
+ * still get through, so that every node can warn and a node that has all reports can replace the
+ * DC.
  */
 import { lastHeartbeat, type Membership } from "../membership/mod.ts";
 import { type Event, type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
 import { PACKET_LIMIT } from "../wire/mod.ts";
 import type { Reports } from "./reports.ts";
 
-/** With a shorter deadtime, a large report may need longer than deadtime on a healthy network. */
+/**
+ * The minimum wait for a report. Even on a healthy network, a large report can take longer than a
+ * short deadtime.
+ */
 const MINIMUM_WAIT: Millis = 5000;
 
 interface Wait {
@@ -35,12 +39,15 @@ export class MissingReports {
     return this.#overdue;
   }
 
-  /** This node has the latest report of every peer that it exchanges keepalives with. */
+  /** Whether this node has the latest report of every peer that it exchanges heartbeats with. */
   get hasAll(): boolean {
     return this.#waits.size === 0;
   }
 
-  /** Needs no timer: the keepalives of the affected peer cause the calls. */
+  /**
+   * Updates the overdue peers. It needs no timer, because each heartbeat of an affected peer causes
+   * a call.
+   */
   update(now: Instant): readonly Event[] {
     const { names, deadtime } = this.membership;
     for (const name of new Set([...names, ...this.#waits.keys()])) {

@@ -1,7 +1,7 @@
 /**
- * Operators' wishes that end by themselves. A move ends once the unit is on its new node, and what must be
- * near it has followed. A restart asks for a stop until nothing runs any more, then for a start where the
- * resource was.
+ * Completes the moves and restarts that administrators requested. A move ends once the unit and the
+ * resources colocated with it run on the new node. A restart stops the resource everywhere, then
+ * starts it on its previous node.
  */
 import { baseOf } from "../executor/mod.ts";
 import {
@@ -30,7 +30,7 @@ export interface OperatorWishView {
   readonly units: readonly Unit[];
 }
 
-/** The settings without moves whose target cannot take the unit. */
+/** Removes the moves whose unit no longer exists or whose target is not online. */
 export const endMoves = (
   settings: Settings,
   { units, self }: OperatorWishView,
@@ -58,9 +58,11 @@ const gainsPromotedRole = (
   );
 
 /**
- * The settings after a plan. A move ends that is done, or that no node has room for; a move to any node
- * gets its node. While anything tied to the unit is on its way neither is sure: there may be room in a
- * moment, and what has not followed yet would draw the unit back.
+ * Updates the pending moves after a plan. A move ends if it is complete or no node can accept the
+ * unit, and a move without a target gets the node that the plan chose.
+ *
+ * No move ends while a related resource has pending actions. Capacity may soon be free, and a
+ * colocated resource that has not followed yet would pull the unit back.
  */
 export const settleMoves = (
   settings: Settings,
@@ -94,7 +96,10 @@ export const settleMoves = (
     return askMove(all, name, chosen, self, 0);
   }, settings);
 
-/** The settings without restarts that wait for the start only, and without those of unknown resources. */
+/**
+ * Ends the stop phase of each restart whose resources are inactive or no longer configured, and
+ * requests a move back to the previous node.
+ */
 export function endRestarts(
   settings: Settings,
   { self, config, units }: OperatorWishView,
@@ -115,7 +120,10 @@ export function endRestarts(
   }, settings);
 }
 
-/** The place is online, and the unit has one place: an ordinary clone has several. */
+/**
+ * Whether a restarted unit can return to its node. The node must be online, and the unit must not
+ * be an ordinary clone.
+ */
 function canReturn(
   unit: Unit | undefined,
   place: NodeName,
@@ -127,7 +135,10 @@ function canReturn(
   return nodes.some(({ name, standing }) => name === place && standing === "online");
 }
 
-/** A silent node is not waited for: nothing that it may run is started elsewhere. */
+/**
+ * Whether the node runs or operates on one of the resources. An unreachable node does not count,
+ * because the planner blocks the start of anything that it may run.
+ */
 const isActiveOn = (
   { resources, ordered }: ClusterNodeState,
   wanted: ReadonlySet<ResourceId>,

@@ -1,6 +1,6 @@
 /**
- * The coordinator's last plan, and the next one while it is being made. A large cluster's plan is made in
- * stages, one in each step of the engine, so that keepalives leave on time.
+ * Caches the DC's last plan and computes the next one. A large cluster's plan is computed in
+ * stages, one for each step of the engine, so that heartbeats leave on time.
  */
 import { type Instant, later, type Millis, NEVER } from "../../model/mod.ts";
 import {
@@ -19,35 +19,47 @@ export interface Planned {
   readonly transition: Transition;
 }
 
-/** Short values that change whenever a new plan is needed. */
+/** The cache key of a plan: cheaply compared values that change whenever a new plan is needed. */
 export type Basis = readonly unknown[];
 
 interface Planning {
   readonly basis: Basis;
   readonly input: ScheduleInput;
   readonly stages: Generator<void, Transition>;
-  /** Null: it is not finished. */
+  /** Null until the last stage has finished. */
   made: Transition | null;
 }
 
-/** Resources times nodes: from here on a plan is made in stages. A smaller one takes at most tens of milliseconds. */
+/**
+ * Plans of at least this size (resources times nodes) are computed in stages. A smaller plan takes
+ * at most tens of milliseconds.
+ */
 const STAGED_FROM = 500;
 
-/** After a plan the next one waits so long, so that a burst of reports is planned for together. */
+/** The minimum time between plans, so that one plan covers a burst of reports. */
 const BURST: Millis = 5;
-/** Resources times nodes: from here on that is so. A smaller plan takes less than a millisecond. */
+/**
+ * Plans of at least this size (resources times nodes) are rate-limited. A smaller plan takes less
+ * than a millisecond.
+ */
 const BURSTS_FROM = 100;
 
 /**
- * Each plan is paid for with time, a few times as much as it takes. Some may be owed, so that a few steps in
- * a row follow at once; after that plans come as slowly as they are paid. Without that 200 resources that
- * start keep the coordinator busy for 14 s, and with it for 4.
+ * The cost of a plan in the leaky bucket that rate-limits planning: a few times its computing time.
+ * The bucket allows a short burst of plans. The limit cuts the DC's busy time for 200 starting
+ * resources from 14 s to 4 s.
  */
 const priceOf = (size: number): Millis => size < BURSTS_FROM ? 0 : Math.min(1000, size / 4);
-/** A move needs a plan for its stops, and one or two for its starts, at any size. */
+/**
+ * The bucket holds at least three plans, because a move needs one for its stops and up to two for
+ * its starts.
+ */
 const mostOwed = (size: number): Millis => Math.max(400, 3 * priceOf(size));
 
-/** A plan that was out of date so often when it was finished is made at once, though a keepalive waits. */
+/**
+ * After this many staged plans were outdated on completion, the next is computed in one step, even
+ * if that delays a heartbeat.
+ */
 const MAX_BEGINNINGS = 5;
 
 export class Planner {
@@ -55,11 +67,11 @@ export class Planner {
   #last: Planned | null = null;
   #planning: Planning | null = null;
   #begun = 0;
-  /** When the plans so far are paid for. */
+  /** The time at which the rate limiter's leaky bucket is empty. */
   #paidAt = -Infinity as Instant;
   /** When the next plan may begin. */
   #next = -Infinity as Instant;
-  /** The next plan is due at `#next`. */
+  /** Whether a plan was postponed until `#nextPlanAt`. */
   #waits = false;
   /** When a plan that is paused because of a cycle is tried again. */
   #retryAt: Instant = NEVER;
@@ -68,17 +80,17 @@ export class Planner {
     return this.#last;
   }
 
-  /** When to call `plan` again though nothing has changed. */
+  /** The time at which `plan` must be called even if nothing changes. */
   deadline(now: Instant): Instant {
     if (this.#planning !== null) return later(now, 1);
     const due = this.#waits ? this.#next : this.#retryAt;
-    // If it is due already, the coordinator still waits for nodes to join, and plans once they have.
+    // An overdue plan sets no timer: the DC is waiting for nodes to join, and plans once they have.
     return due > now ? due : NEVER;
   }
 
   /**
-   * Goes on with a large plan. @returns whether there is nothing to look at yet: it is not finished, or the
-   * next one waits for more changes. To look all the same would keep the coordinator busy.
+   * Computes the next stage of a large plan. Returns true if the plan is unfinished or the next one
+   * is rate-limited, so that the DC need not rebuild the cluster state yet.
    */
   goOn(now: Instant): boolean {
     if (this.#planning === null) return this.#mustWait(now);
@@ -95,7 +107,7 @@ export class Planner {
     return now < this.#next;
   }
 
-  /** The plan for what is known now; null: it is not finished yet, or waits. */
+  /** Returns the plan for the current state, or null if it is unfinished or rate-limited. */
   plan(basis: Basis, input: () => ScheduleInput, now: Instant): Transition | null {
     this.#waits = false;
     const isRetry = now >= this.#retryAt;
@@ -108,7 +120,7 @@ export class Planner {
       if (made === null) return null;
       if (!hasChangedOutside(planned, input())) {
         this.#finish(old, planned, made, now);
-        // What has been carried out meanwhile is for the next plan.
+        // Actions that completed during planning need another plan.
         this.#waits = !isSame(basis, old);
         return made;
       }
@@ -128,7 +140,10 @@ export class Planner {
     if (this.#retryAt !== NEVER) this.#retryAt = now;
   }
 
-  /** Orders of the last plan have begun, which it has counted on. */
+  /**
+   * Keeps the last plan valid after its actions were dispatched, which changes the cache key but
+   * not the plan.
+   */
   noteBegun(before: Basis, now: Basis): void {
     if (isSame(before, this.#basis)) this.#basis = now;
   }

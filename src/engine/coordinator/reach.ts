@@ -1,8 +1,9 @@
 /**
- * How many ping nodes each node reaches, as far as that may be compared.
+ * Counts the ping nodes that each node reaches, with dampening.
  *
- * Nodes notice a dead ping node a little apart, and meanwhile seem to differ. So their numbers count only
- * once none of them has changed for a while. Until then the last settled numbers stand, and nothing moves.
+ * Nodes detect a dead ping node at slightly different times, so their counts differ briefly. New
+ * counts therefore apply only after none has changed for deadtime. Until then the previous counts
+ * stay in effect, and no resource moves.
  */
 import {
   type ClusterConfig,
@@ -19,7 +20,7 @@ type Config = Pick<ClusterConfig, "pings" | "deadtime">;
 export class PingScores {
   readonly #said = new Map<NodeName, Pings>();
   #settled: ReadonlyMap<NodeName, number | null> = new Map();
-  /** When the latest numbers may be compared; `NEVER`: they are settled. */
+  /** The time at which the latest counts take effect. `NEVER` if they already have. */
   #settlesAt: Instant = NEVER;
 
   constructor(private config: Config) {}
@@ -29,7 +30,7 @@ export class PingScores {
     this.#settlesAt = later(now, config.deadtime);
   }
 
-  /** Takes in the last report of a node, this one or another. */
+  /** Records the ping results from a node's latest report. */
   note(node: NodeName, pings: Pings, now: Instant): void {
     const before = this.#said.get(node);
     this.#said.set(node, pings);
@@ -37,29 +38,29 @@ export class PingScores {
     this.#settlesAt = later(now, this.config.deadtime);
   }
 
-  /** The node is not there any more; the others' numbers may be compared as before. */
+  /** Removes a node that has left. This does not restart the dampening timer. */
   forget(node: NodeName): void {
     this.#said.delete(node);
   }
 
-  /** Numbers that have not changed for long enough count from now on. */
+  /** Applies the latest counts if they have been stable for long enough. */
   tick(now: Instant): void {
     if (now < this.#settlesAt) return;
     this.#settlesAt = NEVER;
     this.#settled = new Map([...this.#said].map(([node, pings]) => [node, this.#count(pings)]));
   }
 
-  /** When `tick` has something to do next. */
+  /** The time at which `tick` must be called next. */
   deadline(): Instant {
     return this.#settlesAt;
   }
 
-  /** Null: not known, or not fit to be compared yet. */
+  /** The number of ping nodes that the node reaches. Null if it is unknown or not stable yet. */
   of(node: NodeName): number | null {
     return this.#said.has(node) ? this.#settled.get(node) ?? null : null;
   }
 
-  /** Null until each ping node has answered it, or been silent for deadping. */
+  /** Null until every ping node has replied or timed out after deadping. */
   #count(pings: Pings): number | null {
     const known = this.config.pings.map(({ name }) => pings[name]);
     return known.includes(undefined) ? null : known.filter((reached) => reached).length;

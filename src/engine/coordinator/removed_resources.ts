@@ -70,8 +70,9 @@ export class RemovedResources {
   }
 
   /**
-   * A name that only this node lacks is not removed: another node may have a newer file. While a
-   * node is offline, only the removals that this DC has seen are certain.
+   * Clears the runtime settings of removed resources. A resource that only this node lacks is not
+   * removed, because another node may have a newer file. While a node is offline, only the removals
+   * that this DC has seen are certain.
    */
   clearSettings({ self, quorum, settings }: View, nodes: readonly ClusterNodeState[]): Settings {
     const agrees = (node: ClusterNodeState): boolean =>

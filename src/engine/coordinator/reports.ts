@@ -1,4 +1,4 @@
-/** The reports of the other nodes, put together from the changes that they send. */
+/** Stores the peers' reports, which it assembles from the deltas that they send. */
 import type { Peer } from "../membership/mod.ts";
 import {
   type FencePending,
@@ -23,10 +23,10 @@ const MAX_EARLY = 8;
 export class Reports {
   readonly #known = new Map<NodeName, Known>();
   readonly #last = new Map<NodeName, NodeReport>();
-  /** Changes that arrived before the version that they build on. */
+  /** Deltas that arrived before the version that they build on. */
   readonly #early = new Map<NodeName, readonly ReportMessage[]>();
 
-  /** Applies a change. Returns false if an earlier one is missing, so the whole report is needed. */
+  /** Applies a delta. Returns false if an earlier one is missing, so the full report is needed. */
   take(from: NodeName, generation: number, message: ReportMessage): boolean {
     if (message.report.node !== from || message.report.generation !== generation) return true;
     const waiting = [...this.#early.get(from) ?? [], message]
@@ -73,12 +73,12 @@ export class Reports {
     return this.#known.get(node)?.report ?? null;
   }
 
-  /** Its last report, though that may be true no longer. */
+  /** The node's last report, even if the node has since become unreachable. */
   lastOf(node: NodeName): NodeReport | null {
     return this.of(node) ?? this.#last.get(node) ?? null;
   }
 
-  /** The report, if it belongs to this life and is at least of this version. */
+  /** The node's report if it belongs to `generation` and has at least `version`, otherwise null. */
   current(node: NodeName, generation: number, version: number): NodeReport | null {
     const report = this.of(node);
     return report?.generation === generation && report.version >= version ? report : null;
@@ -115,7 +115,7 @@ export class Reports {
     return this.#known.get(node)?.blocked ?? [];
   }
 
-  /** The node is silent: its report may be true no longer. */
+  /** Marks the report of an unreachable node as stale. Only `lastOf` still returns it. */
   forget(node: NodeName): void {
     const report = this.of(node);
     if (report !== null) this.#last.set(node, report);

@@ -1,6 +1,6 @@
 /**
- * Whether a node's report tells the coordinator something to plan for. That an ordered operation has begun is
- * none: the plan that ordered it has counted on it.
+ * Decides whether a changed report requires a new plan. The start of an ordered operation does not,
+ * because the plan that ordered it already accounts for it.
  */
 import type { NodeName, OrderAction, ResourceId, ResourceReport } from "../../model/mod.ts";
 import type { SeenNode } from "./cluster_state.ts";
@@ -12,7 +12,9 @@ interface Known extends Pick<SeenNode, "version" | "resources"> {
 export class SeenResources {
   readonly #known = new Map<NodeName, Known>();
 
-  /** Rises whenever the node's resources have changed in a way that plans depend on. */
+  /**
+   * A counter that increases whenever the node's resources change in a way that affects planning.
+   */
   revisionOf(
     { name, version, resources }: SeenNode,
     ordered: ReadonlyMap<ResourceId, OrderAction>,
@@ -50,7 +52,7 @@ function hasNews(
 /** Fields that no plan depends on. */
 const TOLD = ["startedFor", "history", "remark"] as const;
 const NOT_PLANNED: ReadonlySet<string> = new Set(TOLD);
-/** Those that change as an ordered operation begins, too. */
+/** The fields to ignore when an ordered operation has just begun. */
 const BEGINNING: ReadonlySet<string> = new Set([
   ...TOLD,
   "busy",

@@ -1,4 +1,4 @@
-/** Which node keeps a unit that several hold, as after a partition. */
+/** Chooses the node that keeps a unit after a split brain. */
 import { assert } from "../../base/mod.ts";
 import type { Millis, NodeName, ResourceReport, Unit } from "../../model/mod.ts";
 
@@ -6,29 +6,34 @@ export interface Holder {
   readonly node: NodeName;
   /** The node is not unfenced. */
   readonly lacksStorage?: boolean;
-  /** It is to run nothing. */
+  /** A node in standby must run no resources. */
   readonly inStandby: boolean;
   readonly resources: Readonly<Record<string, ResourceReport>>;
-  /** How long ago it was cut off: no link of its own worked, or too few heard it. Null: never. */
+  /**
+   * The time since the node was last disconnected: all its links were down, or too few nodes
+   * received its heartbeats. Null if it never was.
+   */
   readonly cutOffFor: Millis | null;
 }
 
 export interface Kept {
   readonly node: NodeName;
-  /** Why this one, as a clause. */
+  /** The rule that chose this node, as a clause for the log. */
   readonly rule: string;
-  /** How long two nodes at least have had it. */
+  /** How long the unit has been active on at least two nodes. */
   readonly together: Millis;
 }
 
 /**
- * The rules, in this order:
- * 1. a node that is unfenced and not in standby: otherwise the unit would have to move at once;
- * 2. the node on which more of the unit runs;
- * 3. the one that had not been cut off: its clients had not lost it, and another took over by right;
- * 4. the one that has held it longer: it has the sessions and the data;
- * 5. the first in the configuration.
- * @param holders two or more, in the order of the configuration.
+ * Chooses the node that keeps the unit. In order of precedence, it prefers:
+ * 1. a node that is unfenced and not in standby, because the unit would otherwise move immediately;
+ * 2. the node that runs more of the unit's resources;
+ * 3. a node that was not disconnected, because its clients kept their service or it took over
+ *    legitimately;
+ * 4. the node that has run the unit longer, because it has the sessions and the data;
+ * 5. the first node in the configuration.
+ *
+ * @param copies two or more, in the order of the configuration.
  */
 export function keepOne(unit: Unit, holders: readonly Holder[]): Kept {
   const together = togetherFor(unit, holders);

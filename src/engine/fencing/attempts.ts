@@ -1,7 +1,7 @@
 /**
- * The calls of fence devices that this node has made, for its report. A failure that is the same as
- * an earlier one replaces it, because a device that is broken for a night is called a thousand
- * times. Else the oldest calls are dropped.
+ * The history of this node's fence device calls, for its report. A repeated failure replaces the
+ * identical earlier one, because a device that is broken overnight is called a thousand times.
+ * Beyond the size limit, the oldest calls are dropped.
  */
 import {
   clip,
@@ -13,17 +13,23 @@ import {
 } from "../../model/mod.ts";
 
 const KEPT = 24;
-/** Orders of the present epoch that are remembered. An older one is ignored. */
+/**
+ * The number of serials of the current epoch that are remembered to detect duplicates. Older orders
+ * are ignored.
+ */
 const REMEMBERED = 1000;
 
 export class Attempts {
   #all: readonly FenceAttempt[];
-  /** The latest order, and the serials of its epoch. */
+  /** The ID of the latest order. `#serials` holds the serials received in its epoch. */
   #latest: InstructionId | null = null;
   readonly #serials = new Set<number>();
   #forgotten = -1;
 
-  /** A call that was under way at the end of this node's last life has ended with it. */
+  /**
+   * Restores the saved history. Calls that were running when the previous generation exited count
+   * as failed.
+   */
   constructor(saved: readonly FenceAttempt[]) {
     this.#all = saved.slice(-KEPT).map((attempt) =>
       attempt.state === "underWay"
@@ -42,7 +48,7 @@ export class Attempts {
     return this.#all;
   }
 
-  /** Whether this order was taken already, or a later coordinator has given one. */
+  /** Whether the order is a duplicate, or comes from an earlier epoch than the latest order. */
   knows({ epoch, serial }: InstructionId): boolean {
     const order = compareEpochs(epoch, this.#latest?.epoch ?? null);
     return order < 0 || order === 0 && (serial <= this.#forgotten || this.#serials.has(serial));
@@ -69,7 +75,7 @@ export class Attempts {
     if (this.#all.length > KEPT) this.#all = this.#all.filter((each) => each !== oldest);
   }
 
-  /** The call with its result; null: it had ended before. */
+  /** Records the result of a call and returns its entry. Null if the call had already ended. */
   end(
     id: InstructionId,
     state: "done" | "failed",
@@ -87,7 +93,7 @@ export class Attempts {
   }
 }
 
-/** The other nodes refuse longer texts. */
+/** Truncates the texts to the length that peers accept. */
 const clipped = (attempt: FenceAttempt): FenceAttempt => ({
   ...attempt,
   why: clip(attempt.why, MAX_REASON),

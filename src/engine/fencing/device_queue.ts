@@ -1,4 +1,4 @@
-/** One fence device on the node that calls it: one call at a time, the others wait. */
+/** The queue of one fence device on the calling node. It runs one call at a time. */
 import type { Random } from "../../base/mod.ts";
 import {
   type Event,
@@ -13,7 +13,10 @@ import {
 } from "../../model/mod.ts";
 import type { FenceOperation, Judgement } from "./fence_operation.ts";
 
-/** `io` ends a call at its timeout. After this time more its answer counts as lost. */
+/**
+ * The daemon aborts a call at its timeout. If no result arrives within this extra time, it counts
+ * as lost.
+ */
 export const ANSWER_GRACE: Millis = 5000;
 /** The first monitor of each device runs within this time. */
 const FIRST_MONITOR: Millis = 10_000;
@@ -27,7 +30,7 @@ export interface FenceTask {
 
 interface Call {
   readonly operation: FenceOperation;
-  /** Null: a monitor of the device. */
+  /** Null if the call is a monitor of the device. */
   readonly task: FenceTask | null;
   readonly begunAt: Instant;
   readonly givenUpAt: Instant;
@@ -35,7 +38,7 @@ interface Call {
 
 export interface DeviceQueue {
   device: FenceDeviceConfig;
-  /** Removed from the configuration; the call that is under way is awaited. */
+  /** The device was removed from the configuration. Its queue stays until the running call ends. */
   isRemoved: boolean;
   call: Call | null;
   waiting: readonly FenceTask[];
@@ -54,7 +57,10 @@ export const newQueue = (device: FenceDeviceConfig, random: Random, now: Instant
   why: "",
 });
 
-/** At a random time: all nodes start with all devices, and some devices accept one login. */
+/**
+ * The first monitor runs at a random time, because all nodes start together and some devices accept
+ * only one login.
+ */
 const firstMonitor = (
   { monitor, unfencing }: FenceDeviceConfig,
   random: Random,
@@ -80,7 +86,7 @@ export function reconfigureQueue(
   line.monitorDueAt = firstMonitor(device, random, now);
 }
 
-/** A new call for `task`; null: a monitor of the device. */
+/** Creates the call for `task`, or a monitor of the device if `task` is null. */
 export function callFor(
   { device }: DeviceQueue,
   task: FenceTask | null,
@@ -94,9 +100,9 @@ export function callFor(
 }
 
 /**
- * What an answer says about the device itself. After any success it works. If it cannot fence one
- * node, that may be the node's fault.
- * @returns the event, if its state has changed.
+ * Updates the device's health from a result. Any success shows that the device works, but only a
+ * failed monitor marks it as failed, because a failure to fence may be specific to the target.
+ * @returns an event if the health has changed.
  */
 export function noteAnswer(
   line: DeviceQueue,
@@ -119,7 +125,7 @@ export function noteAnswer(
   return { kind: "fenceDevice", device, works: good, why };
 }
 
-/** When the queue needs attention. */
+/** The time of the running call's timeout, or else of the next monitor. */
 export function queueDueAt({ call, monitorDueAt, isRemoved }: DeviceQueue): Instant {
   if (call !== null) return call.givenUpAt;
   return isRemoved ? NEVER : monitorDueAt;

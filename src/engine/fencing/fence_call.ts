@@ -1,6 +1,6 @@
 /**
- * The calls that the coordinator has ordered in one epoch. An order is repeated until its node
- * acknowledges it, and ends with that node's report.
+ * Tracks the fence device calls that the DC has ordered in one epoch. An order is resent until the
+ * calling node acknowledges it, and ends when that node reports the result.
  */
 import { assert } from "../../base/mod.ts";
 import {
@@ -16,28 +16,31 @@ import {
   type NodeName,
 } from "../../model/mod.ts";
 
-/** The node may have one other call of the device before this one. Both end at their timeouts. */
+/**
+ * The DC waits for this many device timeouts, because one other call may be ahead in the node's
+ * queue.
+ */
 const CALLS_BEFORE_ANSWER = 2;
-/** Further time for the messages to the node and back. */
+/** Extra time for the order and the result to cross the network. */
 const ANSWER_MARGIN: Millis = 30_000;
 
 export interface FenceCall {
   readonly by: NodeName;
   readonly order: FenceOrder;
-  /** The node has begun the call. The order is not repeated any more. */
+  /** Whether the node has begun the call, so that the order need not be resent. */
   acknowledged: boolean;
   readonly givenUpAt: Instant;
 }
 
 export interface CallResult {
   readonly call: FenceCall;
-  /** Null: the call has succeeded. */
+  /** Null if the call succeeded. */
   readonly problem: string | null;
 }
 
 export class FenceCalls {
   readonly #underWay = new Map<number, FenceCall>();
-  /** Devices that each node still calls for another coordinator. */
+  /** The devices that each node is still calling for another DC. */
   readonly #foreign = new Map<NodeName, ReadonlySet<FenceDeviceName>>();
   readonly #failing = new Map<NodeName, ReadonlySet<FenceDeviceName>>();
   #serial = 0;
@@ -52,7 +55,7 @@ export class FenceCalls {
     this.#underWay.set(serial, { by, order: { ...order, serial }, acknowledged: false, givenUpAt });
   }
 
-  /** The call for this target; null: none. */
+  /** The outstanding call for this target, or null. */
   of(target: NodeName): FenceCall | null {
     return this.#all().find(({ order }) => order.target === target) ?? null;
   }
@@ -73,7 +76,7 @@ export class FenceCalls {
     ) => order);
   }
 
-  /** Takes a node's report. @returns the calls that have ended. */
+  /** Reads a node's fencing report, and returns the calls that have ended. */
   confirm(node: NodeName, { attempts, devices }: FencingReport): readonly CallResult[] {
     const failing = devices.filter(({ state }) => state === "failed");
     this.#failing.set(node, new Set(failing.map(({ device }) => device)));
@@ -93,7 +96,7 @@ export class FenceCalls {
     return over;
   }
 
-  /** The node is no member any more, so the results of its calls are unknown. */
+  /** Fails the calls of a node that is no longer a member, because their results are unknown. */
   drop(node: NodeName): readonly CallResult[] {
     this.#foreign.delete(node);
     this.#failing.delete(node);

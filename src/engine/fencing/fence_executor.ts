@@ -1,4 +1,4 @@
-/** The calls of fence devices that this node makes, for whichever coordinator. */
+/** Executes fence orders and device monitors on this node. It outlives a change of DC. */
 import type { Random } from "../../base/mod.ts";
 import {
   compareEpochs,
@@ -36,7 +36,7 @@ import {
 } from "./fence_operation.ts";
 import { Unfencer, type UnfencingObstacle } from "./unfencer.ts";
 
-/** Calls that may wait for one device. */
+/** The maximum number of queued calls for one device. */
 const MAX_WAITING = MAX_NODES;
 
 export class FenceExecutor {
@@ -47,11 +47,11 @@ export class FenceExecutor {
   /** Results of storage fencing that wait for a check of this node's own access. */
   readonly #unchecked: { id: InstructionId; judgement: Judgement; took: Millis }[] = [];
   #operations = 0;
-  /** The time of day minus this host's clock. */
+  /** The wall-clock time minus the engine's monotonic time. */
   #wallAhead = 0;
   #report: FencingReport | null = null;
 
-  /** @param saved the attempts of this node's last life. */
+  /** @param saved the fence attempts of this node's previous generation. */
   constructor(
     private readonly self: NodeName,
     private fencing: FencingConfig,
@@ -65,7 +65,7 @@ export class FenceExecutor {
     this.configure(fencing, now);
   }
 
-  /** Calls that are under way go on with the old definition. */
+  /** Applies a new configuration. Running calls continue with the old device definition. */
   configure(fencing: FencingConfig, now: Instant): void {
     this.fencing = fencing;
     this.unfencer.configure(fencing, now);
@@ -90,7 +90,7 @@ export class FenceExecutor {
     if (line.call === null) this.#queues.delete(line.device.name);
   }
 
-  /** For the other nodes; the same object until something changes. */
+  /** The fencing report for the peers. It is the same object until something changes. */
   get report(): FencingReport {
     return this.#report ??= this.#newReport();
   }
@@ -123,7 +123,7 @@ export class FenceExecutor {
     if (JSON.stringify(this.#report) !== JSON.stringify(this.#newReport())) this.#report = null;
   }
 
-  /** Carries out an order once, however often it arrives, as soon as its device is free. */
+  /** Queues an order, which runs as soon as its device is free. Duplicates are ignored. */
   order(order: FenceOrder, id: InstructionId, wall: WallTime, now: Instant): void {
     this.#wallAhead = wall - now;
     if (this.#isKnown(id)) return;
@@ -151,7 +151,7 @@ export class FenceExecutor {
       );
     }
     line.waiting = [...line.waiting, task];
-    // A monitor that hangs must not delay fencing: `io` ends it when this call begins.
+    // A hung monitor must not delay fencing. The daemon aborts it when this call begins.
     if (line.call?.task === null) line.call = null;
     this.#startNext(line, now);
   }
@@ -163,14 +163,14 @@ export class FenceExecutor {
       );
   }
 
-  /** Waiting calls of an earlier coordinator are dropped: the present one decides anew. */
+  /** Drops the queued calls of earlier epochs, because the current DC makes its own decisions. */
   #dropOverruled({ epoch }: InstructionId): void {
     for (const line of this.#queues.values()) {
       line.waiting = line.waiting.filter(({ id }) => compareEpochs(id.epoch, epoch) >= 0);
     }
   }
 
-  /** Takes the result of a call, unless it was given up before. */
+  /** Handles the result of a call, unless the call has already timed out. */
   finished(
     operation: number,
     outcome: FenceOutcome,
@@ -199,7 +199,7 @@ export class FenceExecutor {
     this.#startNext(line, now);
   }
 
-  /** Begins what is due, and gives up calls without an answer. */
+  /** Starts the calls that are due, and fails those that have timed out. */
   tick(now: Instant): void {
     for (const line of this.#queues.values()) {
       const { call } = line;
@@ -212,7 +212,7 @@ export class FenceExecutor {
     return earliest(this.unfencer.deadline(), ...[...this.#queues.values()].map(queueDueAt));
   }
 
-  /** What `io` is to do now. */
+  /** Returns and clears the effects for the daemon to execute. */
   drain(): readonly FenceExecutorEffect[] {
     return this.#effects.drain();
   }

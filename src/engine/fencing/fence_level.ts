@@ -18,15 +18,18 @@ export interface FenceStep {
   readonly verify: boolean;
 }
 
-/** One step after the other. */
+/** One level of the fencing topology. Its steps run in sequence. */
 export interface FenceLevel {
-  /** The level has succeeded once all of these have. */
+  /** The steps that must all succeed for the level to succeed. */
   readonly proving: readonly FenceStep[];
-  /** Further steps, whose failure does not matter. */
+  /** The power-on steps that complete a reboot. Their failure is ignored. */
   readonly after: readonly FenceStep[];
 }
 
-/** In the order in which they are tried; empty: no device is for the target. */
+/**
+ * The target's fencing levels, in the order in which they are tried. Empty if no device covers the
+ * target.
+ */
 export function levelsOf(
   { devices }: FencingConfig,
   target: NodeName,
@@ -45,8 +48,8 @@ export function withPowerLevels(fencing: FencingConfig, target: NodeName): Fenci
 }
 
 /**
- * A single device does what was asked. With several, a reboot is all off and then all on: a node
- * with two power supplies would survive a reboot of one after the other.
+ * A single device performs the requested action. With several, a reboot becomes "all off, then all
+ * on", because a node with two power supplies would survive their reboots in turn.
  */
 function levelOf(devices: readonly FenceDeviceConfig[], action: FenceAction): FenceLevel {
   const asked = devices.map((device) => ({ device, action: actionOf(device, action) }));
@@ -74,10 +77,10 @@ export const isCallable = ({ agent }: FenceDeviceConfig): boolean =>
   agent.kind !== "manual" && agent.kind !== "watchdog";
 
 /**
- * Whether one successful call proves by itself that its target is off.
+ * Whether one successful call is enough to prove that its target is off.
  *
- * Then the node that made the call knows it, too. If it coordinates next, it need not fence the
- * target again, which may be starting by then.
+ * If the calling node becomes DC next, it then need not fence the target again, which may be
+ * booting by then.
  */
 export function provesOff(
   { devices }: FencingConfig,

@@ -8,11 +8,11 @@ import type {
 } from "../../model/mod.ts";
 
 export interface FenceOperation {
-  /** Unique in this life of the node. */
+  /** Unique within this generation of the node. */
   readonly id: number;
   readonly device: FenceDeviceConfig;
   readonly action: FenceAction | "status" | "monitor";
-  /** Null: a monitor of the device itself. */
+  /** Null for a monitor of the device itself. */
   readonly target: NodeName | null;
   readonly timeout: Millis;
 }
@@ -21,11 +21,11 @@ export type FenceExecutorEffect =
   | { readonly kind: "runFence"; readonly operation: FenceOperation }
   | ReportEffect;
 
-/** `why`: one line of the agent's output, bounded. */
+/** The result of a fence agent. `why` is one truncated line of its output. */
 export type FenceOutcome =
-  /** After `status`: the target is on. */
+  /** The agent succeeded. For `status`, this means that the target is on. */
   | { readonly kind: "done" }
-  /** After `status` only. */
+  /** The target is off. Only `status` may return this. */
   | { readonly kind: "isOff" }
   | { readonly kind: "failed"; readonly why: string };
 
@@ -35,7 +35,9 @@ export interface Judgement {
   readonly why: string;
 }
 
-/** Whether the call has done what it was for. `status` is to confirm that the target is off. */
+/**
+ * Decides whether a call achieved its purpose. A `status` call succeeds only if the target is off.
+ */
 export function judge(action: FenceOperation["action"], outcome: FenceOutcome): Judgement {
   switch (outcome.kind) {
     case "done":

@@ -4,15 +4,19 @@ import { type FenceLevel, type FenceStep, levelsOf } from "./fence_level.ts";
 
 export interface FenceRound {
   readonly action: FenceAction;
-  /** The life of the target that is to end; null: no device was called yet. */
+  /** The target's generation that this round fences. Null until the first device is called. */
   readonly generation: number | null;
   readonly levels: readonly FenceLevel[];
   readonly level: number;
-  /** Counts through the proving steps of the level, then through those after. */
+  /**
+   * The index of the current step, counting the level's `proving` steps and then its `after` steps.
+   */
   readonly step: number;
   /** Failed calls in this step. */
   readonly tries: number;
-  /** The device has done its action, and is now asked whether the target is off. */
+  /**
+   * Whether the action has succeeded, and a `status` call must now confirm that the target is off.
+   */
   readonly verifying: boolean;
   /** All proving steps of one level have succeeded. */
   readonly passed: boolean;
@@ -32,7 +36,7 @@ export const beginRound = (
   ...{ devices: [], by: [], problems: new Map<string, string>() },
 });
 
-/** The next step; null: the round is over. */
+/** The next step, or null if the round is over. */
 export function stepOf({ levels, level, step }: FenceRound): FenceStep | null {
   const { proving, after } = levels[level] ?? NO_LEVEL;
   return [...proving, ...after][step] ?? null;
@@ -40,13 +44,15 @@ export function stepOf({ levels, level, step }: FenceRound): FenceStep | null {
 
 const NO_LEVEL: FenceLevel = { proving: [], after: [] };
 
-/** Notes the target's life at the first call of the round. */
+/** Records the target's generation at the first call of the round. */
 export const withGeneration = (round: FenceRound, generation: number): FenceRound => ({
   ...round,
   generation: round.generation ?? generation,
 });
 
-/** The call has succeeded, or its check. @param by null: no agent was called. */
+/**
+ * Advances the round after a successful call or verification. `by` is null if no agent was called.
+ */
 export function succeeded(round: FenceRound, by: NodeName | null): FenceRound {
   const now = stepOf(round);
   if (now === null) return round;
@@ -67,8 +73,8 @@ const join = (nodes: readonly NodeName[], more: NodeName | null): readonly NodeN
   more === null || nodes.includes(more) ? nodes : [...nodes, more];
 
 /**
- * The call has failed, or its result is unknown. The whole step is repeated, as often as its device
- * has retries. Then comes the next level.
+ * Advances the round after a call that failed or has an unknown result. The whole step is repeated
+ * until the device's retries are used up, and then the next level begins.
  */
 export function failed(round: FenceRound, by: NodeName | null, why: string): FenceRound {
   const now = stepOf(round);
@@ -78,7 +84,7 @@ export function failed(round: FenceRound, by: NodeName | null, why: string): Fen
   return { ...noted, tries: round.tries + 1, verifying: false };
 }
 
-/** Another try would not help. */
+/** Gives up the current device without a retry, because a retry would not help. */
 export const refused = (round: FenceRound, why: string): FenceRound =>
   givenUp(note(round, null, why));
 
@@ -90,14 +96,14 @@ function note(round: FenceRound, by: NodeName | null, why: string): FenceRound {
 
 function givenUp(round: FenceRound): FenceRound {
   if (round.passed) return { ...round, step: round.step + 1, tries: 0, verifying: false };
-  // An operator is to act now. The levels after that are not tried.
+  // A `manual` device waits for an administrator, so later levels are not tried.
   const level = stepOf(round)?.device.agent.kind === "manual"
     ? round.levels.length
     : round.level + 1;
   return { ...round, level, step: 0, tries: 0, verifying: false, devices: [], by: [] };
 }
 
-/** The problems as a clause; null: none. */
+/** Describes the round's failures for the log. Null if there are none. */
 export function problemOf({ problems, levels, action }: FenceRound): string | null {
   if (levels.length === 0) {
     return action === "on"

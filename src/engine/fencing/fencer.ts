@@ -1,4 +1,7 @@
-/** The coordinator's fencing in one epoch: turns needs into orders, and reports into results. */
+/**
+ * Drives fencing on the DC for one epoch. It turns fencing needs into orders, and reports into
+ * results.
+ */
 import type { Random } from "../../base/mod.ts";
 import {
   earliest,
@@ -24,7 +27,7 @@ export class Fencer {
     this.#calls = new FenceCalls(epoch);
   }
 
-  /** Takes all present needs, each time anew, and begins what can begin. */
+  /** Replaces the set of nodes that must be fenced, and orders the calls that can begin. */
   want(needs: readonly FencerNeed[], view: FencerView, now: Instant): void {
     const byNode = new Map<NodeName, FencerNeed>();
     for (const need of needs) {
@@ -43,12 +46,12 @@ export class Fencer {
     }
   }
 
-  /** Takes a node's report on its calls; this node's, too. */
+  /** Reads the results in the fencing report of a peer or of this node. */
   confirm(node: NodeName, report: FencingReport): void {
     for (const result of this.#calls.confirm(node, report)) this.#take(result);
   }
 
-  /** The node is no member any more: its calls count as failed. */
+  /** Fails the calls of a node that is no longer a member. */
   drop(node: NodeName): void {
     for (const result of this.#calls.drop(node)) this.#take(result);
   }
@@ -65,17 +68,17 @@ export class Fencer {
     this.#events.push(...events);
   }
 
-  /** The orders that are to be sent to this node, again if need be. */
+  /** The orders that the node has not acknowledged, which must be sent or resent. */
   unacknowledged(node: NodeName): readonly FenceOrder[] {
     return this.#calls.unacknowledged(node);
   }
 
-  /** The results since the last time, each once. */
+  /** Returns and clears the pending results. */
   drain(): readonly FenceResult[] {
     return this.#results.splice(0);
   }
 
-  /** The events since the last time. */
+  /** Returns and clears the pending events. */
   drainEvents(): readonly Event[] {
     return this.#events.splice(0);
   }
@@ -85,7 +88,7 @@ export class Fencer {
       .map(({ progress }) => progress);
   }
 
-  /** When `want` is to be called again, if nothing else happens. */
+  /** The time at which `want` must be called even if nothing changes. */
   deadline(): Instant {
     const targets = [...this.#targets.values()];
     return earliest(

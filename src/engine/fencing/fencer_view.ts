@@ -1,4 +1,4 @@
-/** The fencer's input and output: needs, the state of the cluster, results. */
+/** The types of the fencer's input and output. */
 import type {
   FenceAction,
   FenceDeviceName,
@@ -8,15 +8,20 @@ import type {
   SbdReport,
 } from "../../model/mod.ts";
 
-/** A node is to be fenced, for as long as this need is repeated. */
+/**
+ * A request to fence a node. It stays in effect as long as each call of `Fencer.want` repeats it.
+ */
 export interface FencerNeed {
   readonly node: NodeName;
   readonly action: FenceAction;
-  /** A clause that follows "because". */
+  /** The reason, as a clause that follows "because" in the log. */
   readonly because: string;
-  /** To wait before, besides the delays of the first device. */
+  /** The delay before fencing, in addition to the delays of the first device. */
   readonly delay: Millis;
-  /** Asked for by an operator: without delay, and by the target itself if it is the only node. */
+  /**
+   * An administrator requested it. There is then no delay, and the target may fence itself if it is
+   * the only node.
+   */
   readonly byOperator: boolean;
   /** A failed resource must end, so levels that revoke only storage access are skipped. */
   readonly needsPowerOff?: boolean;
@@ -24,36 +29,39 @@ export interface FencerNeed {
 
 export interface FencerView {
   readonly fencing: FencingConfig;
-  /** Members that can be given orders, this node first. */
+  /** The members that can execute fence orders, with this node first. */
   readonly usable: readonly NodeName[];
-  /** The latest life of a node that any member knows. */
+  /** The node's latest generation that any member knows of. */
   readonly generationOf: (target: NodeName) => number;
-  /** For how long no member has heard the node; null: a member hears it, or may. */
+  /**
+   * How long no member has received a heartbeat from the node. Null if a member may still receive
+   * them.
+   */
   readonly silentFor: (target: NodeName) => Millis | null;
   /**
-   * How long after the start of `silentFor` the node's watchdog resets it, by its last report. By
-   * then it has released its resources, or does not feed the watchdog any more. Null: the watchdog
-   * was not armed, or the node goes on without quorum.
+   * The time from the start of `unreachableFor` until the node's watchdog resets it, according to
+   * its last report. By then the node has stopped its resources or stopped feeding the watchdog.
+   * Null if the watchdog was not armed, or if the node keeps running without quorum.
    */
   readonly watchdogOf: (target: NodeName) => Millis | null;
-  /** The state of the node's sbd daemon, by its last report. */
+  /** The state of the node's sbd daemon, according to its last report. */
   readonly sbdOf: (target: NodeName) => readonly SbdReport[];
 }
 
-/** Confirmed by all devices of one level. */
+/** A fencing result that all devices of one level have confirmed. */
 export type FenceResult =
-  /** The target runs nothing any more. */
+  /** The target no longer runs any resources. */
   | {
     readonly kind: "fenced";
     readonly target: NodeName;
-    /** The latest life that was known at the first call. It is over. */
+    /** The generation that was fenced: the latest one known at the first call. */
     readonly generation: number;
     readonly action: "off" | "reboot";
     readonly devices: readonly FenceDeviceName[];
-    /** The nodes that have called the devices; empty: its own watchdog has reset it. */
+    /** The nodes that called the devices. Empty if the target's own watchdog reset it. */
     readonly by: readonly NodeName[];
   }
-  /** An operator has asked to switch the target on. */
+  /** The target was powered on at an administrator's request. */
   | {
     readonly kind: "switchedOn";
     readonly target: NodeName;
