@@ -1,8 +1,12 @@
-/** hb: high availability for Linux hosts in one executable. All that it does begins in `src/cli`. */
+/**
+ * The entry point of hb, which provides high availability for Linux hosts. `src/cli` dispatches the
+ * commands.
+ */
 import process from "node:process";
 import { main } from "./src/cli/mod.ts";
 
-// Deno 2.4 takes its own createHmac for a deprecated call, and would say so at every start.
+// Deno 2.4 wrongly flags its own createHmac as deprecated, and would print a warning at every
+// start.
 Object.assign(process, { noDeprecation: true });
 
 Deno.exit(await main(Deno.args));

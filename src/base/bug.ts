@@ -1,17 +1,17 @@
 /**
- * A bug in hb itself. Only the main loop catches it: the daemon logs it and ends, and the other nodes take
- * over after deadtime. Nothing that comes from outside may ever cause one.
+ * A violated invariant in hb itself. Only the main loop catches it: the daemon logs it and exits,
+ * and the other nodes take over after deadtime. External input must never cause one.
  */
 export class Bug extends Error {
   override name = "Bug";
 }
 
-/** States an invariant of the code. @throws {Bug} where it does not hold. */
+/** Checks an invariant. @throws {Bug} if the condition is false. */
 export function assert(holds: unknown, what: string): asserts holds {
   if (!holds) throw new Bug(what);
 }
 
-/** An error and its place in the code, on one line. */
+/** Formats an error and its top stack frame on one line. */
 export function describeBug(error: unknown): string {
   if (!(error instanceof Error)) return plain(`a ${typeof error} was thrown: ${String(error)}`);
   const place = /^\s*at (.*)$/m.exec(error.stack ?? "")?.[1];
@@ -20,5 +20,8 @@ export function describeBug(error: unknown): string {
 
 const LONGEST = 300;
 
-/** The message may quote foreign text. */
+/**
+ * Truncates an error message and removes unprintable characters, because it may quote untrusted
+ * text.
+ */
 const plain = (text: string): string => text.slice(0, LONGEST).replace(/[^\x20-\x7e]+/g, " ");

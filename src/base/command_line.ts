@@ -1,25 +1,34 @@
-/** The options of a command, as GLib and getopt read them: letters in a row, values attached or following. */
+/**
+ * Parses command-line options as GLib and getopt do: short options can be bundled, and a value is
+ * either attached or the next argument.
+ */
 import { own } from "./own.ts";
 import { ok, refuse, type Result } from "./result.ts";
 
-/** flag: has no value. value: has one. maybe: has one where the next word is no option. */
+/**
+ * `flag` takes no value, `value` requires one, and `maybe` takes the next argument unless that is
+ * an option.
+ */
 export type OptionKind = "flag" | "value" | "maybe";
 
-/** By every spelling without its dashes: what the option is called in `CommandLine`, and its kind. */
+/** Maps each spelling of an option, without dashes, to its canonical name and its kind. */
 export type KnownOptions = Readonly<Record<string, readonly [meaning: string, kind: OptionKind]>>;
 
 export interface CommandLine {
-  /** In the order given: of several that exclude each other the last counts. */
+  /** The options in command-line order, so that the last of several conflicting options can win. */
   readonly given: readonly (readonly [meaning: string, value: string | null])[];
   readonly operands: readonly string[];
 }
 
-/** An option that is not known, or one without the value that it needs; `word` has its dashes. */
+/** An unknown option, or an option that lacks its required value. `word` includes the dashes. */
 export type OptionFault =
   | { readonly kind: "unknown"; readonly word: string }
   | { readonly kind: "noValue"; readonly word: string; readonly meaning: string };
 
-/** A flag has a value only where one is attached: `--json=yes`. What is behind `--` are operands. */
+/**
+ * Splits arguments into options and operands. A flag has a value only if one is attached, as in
+ * `--json=yes`. All arguments after `--` are operands.
+ */
 export function readCommandLine(
   args: readonly string[],
   known: KnownOptions,

@@ -4,8 +4,8 @@ interface Store<Key, Value> {
 }
 
 /**
- * A map's value; if there is none it is computed and kept. It is `Map.prototype.getOrInsertComputed`
- * (ECMAScript 2026), which the runtime inside dist/hb does not have yet.
+ * Returns the key's value, and first computes and stores it if it is missing. This is
+ * `Map.prototype.getOrInsertComputed` (ECMAScript 2026), which the runtime in dist/hb lacks.
  */
 export function getOrInsertComputed<Key, Value>(
   map: Store<Key, Value>,

@@ -1,4 +1,7 @@
-/** A union told apart by `kind`. `Fields` has the other fields by kind; null: there are none. */
+/**
+ * A union discriminated by `kind`. `Fields` maps each kind to its other fields, or to null if it
+ * has none.
+ */
 export type OneOf<Fields> = {
   [Kind in keyof Fields]:
     & { readonly kind: Kind }

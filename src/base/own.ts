@@ -1,8 +1,8 @@
-/** Reads objects by names that come from outside. */
+/** Safe property lookup for keys that come from untrusted input. */
 
 /**
- * The record's own value of this name; undefined: it has none. A bare `record[name]` would also find what
- * every object of JavaScript inherits: `toString`, `constructor`, `__proto__`.
+ * Returns the record's own property of this name, or undefined. A plain `record[name]` would also
+ * find inherited properties such as `toString`, `constructor` and `__proto__`.
  */
 export const own = <Value>(
   record: Readonly<Partial<Record<string, Value>>>,
@@ -10,7 +10,8 @@ export const own = <Value>(
 ): Value | undefined => Object.hasOwn(record, name) ? record[name] : undefined;
 
 /**
- * Whether every object of JavaScript inherits a value of this name, so that the name cannot be a key. In some
- * versions of Deno objects have no `__proto__`, but setting it still has an effect.
+ * True if every JavaScript object inherits a property of this name, which makes the name unsafe as
+ * a key. In some versions of Deno, objects have no `__proto__`, but assigning to it still has an
+ * effect.
  */
 export const isPrototypeKey = (name: string): boolean => name === "__proto__" || name in {};

@@ -1,20 +1,20 @@
-/** Colours for a terminal, or none. */
+/** Optional ANSI colours for terminal output. */
 import { printable } from "./printable.ts";
 
 export type Colour = "bold" | "green" | "yellow" | "red" | "dim";
 
 export type Paint = (text: string, colour: Colour) => string;
 
-/** ECMA-48, "select graphic rendition". */
+/** SGR (select graphic rendition) parameters from ECMA-48. */
 const CODES: Readonly<Record<Colour, number>> = { bold: 1, dim: 2, red: 31, green: 32, yellow: 33 };
 
 export const plain: Paint = (text) => text;
 export const coloured: Paint = (text, colour) => `\x1b[${CODES[colour]}m${text}\x1b[0m`;
 
-/** The codes of `coloured`, and no other commands to a terminal. */
+/** Matches the escape sequences that `coloured` emits, and no others. */
 const OWN_CODES = new RegExp(`(\x1b\\[(?:0|${Object.values(CODES).join("|")})m)`);
 
-/** A line made printable, which keeps the colours of `coloured`. */
+/** Escapes a line like `printable`, but keeps the colour codes of `coloured`. */
 export const printableInColour = (line: string): string =>
   line.split(OWN_CODES).map((part, index) => index % 2 === 1 ? part : printable(part)).join("");
 

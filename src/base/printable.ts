@@ -1,21 +1,20 @@
 /**
- * Makes foreign text printable: that of agents, operators, peers and files.
+ * Escapes untrusted text from agents, administrators, peers and files.
  *
- * Terminals, logs, systemd and scripts obey some characters in a line. So every way out of hb makes each line
- * printable, and one line stays one line.
+ * Terminals, logs, systemd and scripts interpret control characters. All of hb's output is
+ * therefore escaped line by line, and one line always stays one line.
  */
 
-/** One line of text, or several. A line end within a line becomes `\n`. */
+/** One line of text, or several. A newline within a line is printed as `\n`. */
 export type Lines = string | readonly string[];
 
 /**
- * C0, DEL and C1 codes (a terminal's commands), line and paragraph separators, codes that turn the
- * direction of writing, and halves of surrogate pairs. Source: Unicode's general categories and
- * Bidi_Control.
+ * C0, DEL and C1 control codes, line and paragraph separators, bidirectional controls, and lone
+ * surrogates. Source: Unicode's general categories and Bidi_Control.
  */
 const UNPRINTABLE = /[\p{Cc}\p{Zl}\p{Zp}\p{Cs}\p{Bidi_Control}]/gu;
 
-/** A quick test that nearly all texts pass. */
+/** Printable ASCII, the fast path for nearly all text. */
 const PLAIN = /^[ -~]*$/;
 
 const SHORT: ReadonlyMap<string, string> = new Map([["\n", "\\n"], ["\r", "\\r"], ["\t", "\\t"]]);
@@ -24,21 +23,23 @@ const SHORT: ReadonlyMap<string, string> = new Map([["\n", "\\n"], ["\r", "\\r"]
 export const printable = (text: string): string =>
   PLAIN.test(text) ? text : text.replace(UNPRINTABLE, (code) => SHORT.get(code) ?? escaped(code));
 
-/** A line that a program wrote for a terminal, without its colours and other commands. */
+/** Strips colours and other terminal escape sequences from a line of a program's output. */
 export const withoutCodes = (line: string): string =>
   // deno-lint-ignore no-control-regex -- ECMA-48's commands begin with it
   line.replace(/\x1b\[[0-9;?]*[A-Za-z]/g, "").replace(UNPRINTABLE, " ").replace(/ +/g, " ").trim();
 
-/** Each line made printable. */
+/** Applies `printable` to each line. */
 export const printableLines = (lines: Lines): readonly string[] =>
   (typeof lines === "string" ? [lines] : lines).map(printable);
 
-/** The same data with every text in it made printable, the names of fields too. */
+/** Applies `printable` to every string in the data, including property names. */
 export function printableData<Data>(data: Data): Data {
   return shown(data) as Data;
 }
 
-/** Data without a change stays the same object, for a status may be large and seldom needs one. */
+/**
+ * Returns the same object if nothing needs escaping, because a status can be large and rarely does.
+ */
 function shown(data: unknown): unknown {
   if (typeof data === "string") return printable(data);
   if (typeof data !== "object" || data === null || isPrintable(data)) return data;
@@ -55,7 +56,10 @@ function isPrintable(data: unknown): boolean {
   return Object.keys(data).every(isPrintable) && Object.values(data).every(isPrintable);
 }
 
-/** The data as printable JSON; only `indent` brings line ends. */
+/**
+ * Serializes data as JSON with unprintable characters escaped. The result has newlines only if
+ * `indent` is set.
+ */
 export const printableJson = (data: unknown, indent?: number): string =>
   (JSON.stringify(data, null, indent) ?? "null")
     .replace(UNPRINTABLE, (code) => code === "\n" ? code : escaped(code));

@@ -30,12 +30,14 @@ export class Random {
     return this.next() < probability;
   }
 
-  /** One of `choices`, which is not empty. */
+  /** A random element of `choices`, which must not be empty. */
   pick<Choice>(choices: readonly Choice[]): Choice {
     return choices[this.between(0, choices.length - 1)] as Choice;
   }
 
-  /** A generator of its own whose run does not change this one's order of use. */
+  /**
+   * Returns an independent generator. Drawing from it does not affect this generator's sequence.
+   */
   fork(): Random {
     return new Random(Math.floor(this.next() * 4294967296));
   }

@@ -1,4 +1,7 @@
-/** The result of a function that may fail without a bug. No function throws across a module's border. */
+/**
+ * The result of an operation that can fail in normal use. Functions return this instead of throwing
+ * across module boundaries.
+ */
 export type Result<Value, Problem> =
   | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly problem: Problem };

@@ -1,15 +1,15 @@
 /** "Did you mean …?" for a mistyped word. */
 
-/** `; did you mean "deadtime"?`; empty where no candidate is similar. */
+/** Returns a suffix such as `; did you mean "deadtime"?`, or "" if no candidate is similar. */
 export function suggestion(word: string, candidates: readonly string[]): string {
   const near = nearest(word, candidates);
   return near === null ? "" : `; did you mean "${near}"?`;
 }
 
-/** Longer words are no typing errors. */
+/** Longer input is not treated as a typo. */
 const MAX_WORD = 200;
 
-/** The candidate that was probably meant; null: none is similar. */
+/** Returns the candidate that was probably meant, or null if none is similar. */
 export function nearest(word: string, candidates: readonly string[]): string | null {
   if (word.length > MAX_WORD) return null;
   const asked = normal(word);
@@ -21,18 +21,24 @@ export function nearest(word: string, candidates: readonly string[]): string | n
   return ranked[0]?.candidate ?? null;
 }
 
-/** The word without its case, and without `-`, `_` and spaces, which are no difference. */
+/** Normalizes a word for comparison, ignoring case, `-`, `_` and spaces. */
 const normal = (word: string): string => word.toLowerCase().replaceAll(/[-_ ]/g, "");
 
-/** A word of four letters or more within the other is one mistake at most: failback, auto_failback. */
+/**
+ * A substring of four or more letters counts as at most one edit, so failback matches
+ * auto_failback.
+ */
 function distanceTo(asked: string, candidate: string, tolerance: number): number {
   const [short, long] = asked.length < candidate.length ? [asked, candidate] : [candidate, asked];
   if (short.length >= 4 && long.includes(short)) return Math.min(1, long.length - short.length);
-  // The comparison takes time, so it is not made where the lengths differ too much.
+  // The edit distance is expensive, so skip it if the lengths alone exceed the tolerance.
   return long.length - short.length > tolerance ? Infinity : editDistance(asked, candidate);
 }
 
-/** How many letters are added, missing, changed or swapped with the next (optimal string alignment). */
+/**
+ * Counts insertions, deletions, substitutions and adjacent transpositions (optimal string alignment
+ * distance).
+ */
 export function editDistance(one: string, other: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: other.length + 1 }, (_, column) => column);

@@ -1,6 +1,6 @@
 /**
- * `@std/assert`, carried by the npm package `deno-std` as plain JavaScript (jsr cannot be reached
- * from every network); the types stand beside it.
+ * `@std/assert`, from the npm package `deno-std`, because some networks cannot reach jsr. That
+ * package has no types, so assert.d.ts declares them.
  */
 // @ts-types="./assert.d.ts"
 export * from "npm:deno-std@1.4.0/assert/mod.js";

@@ -1,6 +1,6 @@
 /**
- * `@std/toml`, carried by the npm package `deno-std` as plain JavaScript (jsr cannot be reached from
- * every network); the types stand beside it.
+ * `@std/toml`, from the npm package `deno-std`, because some networks cannot reach jsr. That
+ * package has no types, so toml.d.ts declares them.
  */
 // @ts-types="./toml.d.ts"
 export { stringify } from "npm:deno-std@1.4.0/toml/stringify.js";

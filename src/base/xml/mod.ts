@@ -9,7 +9,7 @@
 import { SaxesParser } from "saxes";
 import { ok, refuse, type Result } from "../mod.ts";
 
-/** Where an element begins. Both count from 1. */
+/** The position of an element's start tag. Lines and columns count from 1. */
 export interface Place {
   readonly line: number;
   readonly column: number;
@@ -17,11 +17,14 @@ export interface Place {
 
 export interface Element {
   readonly name: string;
-  /** Absent: it stands in no file. A changed copy keeps the place of what it is made from. */
+  /**
+   * Absent if the element was not parsed from a file. A modified copy keeps the original's
+   * position.
+   */
   readonly at?: Place;
   readonly attributes: Readonly<Record<string, string>>;
   readonly children: readonly Element[];
-  /** Its own, without that of its children; only `parseLooseXml` reads it. */
+  /** The element's own text, excluding that of its children. Only `parseLooseXml` sets it. */
   readonly text?: string;
 }
 
@@ -30,16 +33,16 @@ interface Open extends Element {
   text?: string;
 }
 
-/** Rules within rules have no bound of their own; what people and tools write has ten levels. */
+/** The nesting limit. Rules can nest arbitrarily, but real documents have about ten levels. */
 const DEEPEST = 100;
 
-/** The root element, or why there is none: a clause with line and column. Texts are passed over. */
+/** Returns the root element, or an error message with line and column. Text content is ignored. */
 export const parseXml = (xml: string): Result<Element, string> => parse(xml, false);
 
 /**
- * The same of what agents print, often by `echo`. Texts are read. Faults are forgiven that leave no
- * doubt of which elements there are: a bare `&`, a `<` in an attribute, unknown entities, words
- * before the first element.
+ * Parses the XML that agents print, often with `echo`, and keeps text content. It tolerates errors
+ * that leave the element structure unambiguous: a bare `&`, a `<` in an attribute, unknown
+ * entities, and text before the first element.
  */
 export const parseLooseXml = (xml: string): Result<Element, string> =>
   parse(
@@ -50,12 +53,13 @@ export const parseLooseXml = (xml: string): Result<Element, string> =>
 
 const START_TAG = /<[\w:-]+(?:\s+[\w:-]+\s*=\s*(?:"[^"]*"|'[^']*'))+/g;
 
-/** Of the parser's messages those that speak of elements. */
+/** Matches the parser errors that concern the element structure. */
 const OF_ELEMENTS = /\btag\b|unexpected end/;
 
 /**
- * They inherit nothing, so that any name can be an attribute's. Nor do the parser's own, but each of those
- * is a hash table: a large document takes half as long again with them, and more memory.
+ * Constructs attribute objects that inherit nothing, so that any attribute name is safe. The
+ * parser's own objects are safe too, but each is a hash table, which makes a large document 50%
+ * slower to parse and uses more memory.
  */
 const Attributes = function () {} as unknown as new () => Record<string, string>;
 Attributes.prototype = Object.create(null);
@@ -67,7 +71,8 @@ function parse(xml: string, isLoose: boolean): Result<Element, string> {
   let at: Place = { line: 1, column: 1 };
   parser.on("opentagstart", (tag) => {
     tag.attributes = new Attributes();
-    // The character after the name has been read; a line end there belongs to this line still.
+    // The parser has already consumed the character after the name. If that was a newline, the tag
+    // is on the previous line.
     const column = parser.columnIndex - tag.name.length - 1;
     at = column > 0 ? { line: parser.line, column } : { line: parser.line - 1, column: 1 };
   });
@@ -103,10 +108,10 @@ function parse(xml: string, isLoose: boolean): Result<Element, string> {
   return root === null ? refuse("the document has no root element") : ok(root);
 }
 
-/** The children of that name. */
+/** Returns the child elements with this name. */
 export const childrenOf = (element: Element | null, name: string): readonly Element[] =>
   element === null ? [] : element.children.filter((child) => child.name === name);
 
-/** The first child of that name; null: none. */
+/** Returns the first child element with this name, or null. */
 export const childOf = (element: Element | null, name: string): Element | null =>
   element?.children.find((child) => child.name === name) ?? null;

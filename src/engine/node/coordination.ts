@@ -1,7 +1,8 @@
 /**
- * What this node knows of the whole cluster, and its work as coordinator while it is one.
+ * Builds the cluster state from this node's knowledge, and runs the DC's planning while this node
+ * is DC.
  *
- *     reports, keepalives ─► seeNodes (their states) ─► picture ─► Coordinator.decide ─► orders
+ *     reports, heartbeats ─► deriveNodeStates ─► ClusterState ─► Coordinator.decide ─► orders
  */
 import {
   Coordinator,
@@ -32,10 +33,13 @@ import type { FailoverInput } from "./failover/suppositions.ts";
 import type { NodeParts } from "./node_parts.ts";
 import { seeNodes } from "./node_states.ts";
 
-/** In deadtimes: every receiver refuses an order that was sent so long ago, however wrong its clock is. */
+/** Every node rejects an order that is this many deadtimes old, even with the worst clock error. */
 const TOO_OLD = 1.5;
 
-/** V8 forgets the code of functions that have not run for long. */
+/**
+ * The rehearsal repeats because V8 discards the compiled code of functions that have not run
+ * recently.
+ */
 const REHEARSE_EVERY: Millis = 300_000;
 
 export class Coordination {
@@ -45,14 +49,16 @@ export class Coordination {
 
   constructor(private readonly parts: NodeParts) {}
 
-  /** Forgets what was known of peers that are gone, or begin a new life. @returns the events, to be told. */
+  /**
+   * Discards the state of peers that have died, shut down or restarted. Returns `events` unchanged.
+   */
   forgetPeers(events: readonly Event[]): readonly Event[] {
     const { reports, leadership, attributes } = this.parts;
     for (const event of events) {
       if (event.kind !== "peerDead" && event.kind !== "peerAlive" && event.kind !== "peerLeft") {
         continue;
       }
-      // The last report of a node that has left stays true.
+      // The final report of a node that shut down cleanly remains valid.
       if (event.kind !== "peerLeft") reports.forget(event.node);
       leadership.coordinating?.drop(event.node);
       attributes.drop(event.node);
@@ -60,7 +66,7 @@ export class Coordination {
     return events;
   }
 
-  /** All that plans are made from, as this node has it. */
+  /** The planner's input, as known to this node. */
   picture(view: ClusterView, now: Instant): ClusterState {
     return this.#pictureOf(seeNodes(this.parts, view, now), view, now);
   }
@@ -88,7 +94,10 @@ export class Coordination {
     return { ...view, coordinator, quorum: quorum.held, hadQuorum, wallSeconds };
   }
 
-  /** While this node coordinates: a plan from all that is known, and the orders that begin now. */
+  /**
+   * Plans and returns the orders that can begin now. Returns null if this node is not DC or must
+   * not plan yet.
+   */
   coordinate(view: ClusterView, now: Instant): Decision | null {
     const { leadership } = this.parts;
     const { coordinating } = leadership;
@@ -102,7 +111,8 @@ export class Coordination {
     }
     const isNew = since(coordinating.since, now) < config.deadtime;
     if (isNew && this.#isGathering(nodes, config)) return null;
-    // Its orders could stop resources that others keep. Each node releases all when its own lease ends.
+    // Without quorum, the DC's orders could stop resources that other nodes may keep. Each node
+    // stops its own resources when its lease expires.
     if (isQuorumBound(config) && !leadership.quorum.held) return null;
     // A plan from a superseded configuration could start a disabled resource, or skip fencing.
     if (this.parts.transactions.isBehind) return null;
@@ -110,8 +120,9 @@ export class Coordination {
   }
 
   /**
-   * Works out what to do if the coordinator died now, and forgets it. Code that has never run takes ten times
-   * as long at first, 30 ms, and a node that stands by would have that at a failover. To be called at rest.
+   * Warms up the planner on a standby node: plans for the failure of the DC and discards the
+   * result. The first run of this code takes ten times as long (30 ms), which would delay a real
+   * failover. Call this only while the node is idle.
    */
   rehearse(view: () => ClusterView, now: Instant): void {
     const { coordinating, coordinator, accepted, quorum } = this.parts.leadership;
@@ -140,7 +151,10 @@ export class Coordination {
     };
   }
 
-  /** Members that are not leaving run the agents of fence devices. */
+  /**
+   * Builds the DC's input for fencing. Only members that are not shutting down may run fence
+   * agents.
+   */
   #fencingView(
     config: ClusterConfig,
     now: Instant,
@@ -170,8 +184,8 @@ export class Coordination {
   }
 
   /**
-   * A new coordinator waits until the nodes that hear it have joined, so that resources are spread over
-   * all of them. That takes one exchange of messages, and longer where hosts are busy.
+   * A new DC waits until its connected peers have joined, so that it spreads resources over all of
+   * them. That takes one exchange of messages, or longer on busy hosts.
    */
   #isGathering(nodes: readonly SeenNode[], config: ClusterConfig): boolean {
     const peers = this.parts.leadership.mutualPeers();

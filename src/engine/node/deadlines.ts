@@ -1,28 +1,28 @@
-/** When an engine wants to be woken, and which of its parts asks for that. */
+/** Tracks when the engine must next be woken, and which component needs that. */
 import { earliest, type Instant, NEVER } from "../../model/mod.ts";
 
-/** By the part's name the moment at which it has something to do though nothing else happens. */
+/** Maps each component's name to a function that returns its next deadline. */
 export type DeadlineOf = Readonly<Record<string, () => Instant>>;
 
 export class Deadlines {
   constructor(private readonly parts: DeadlineOf) {}
 
-  /** The earliest of all. */
+  /** The earliest deadline of any component. */
   get next(): Instant {
     return this.besides([]);
   }
 
-  /** The earliest of these parts. */
+  /** The earliest deadline of the named components. */
   of(names: readonly string[]): Instant {
     return earliest(...names.map((name) => this.parts[name]?.() ?? NEVER));
   }
 
-  /** The earliest of all others. */
+  /** The earliest deadline of all components except the named ones. */
   besides(names: readonly string[]): Instant {
     return this.of(Object.keys(this.parts).filter((name) => !names.includes(name)));
   }
 
-  /** The part that has the earliest; null: no part wants to be woken. */
+  /** The name of the component with the earliest deadline, or null if none has a deadline. */
   get nextPart(): string | null {
     const { next } = this;
     if (next === NEVER) return null;

@@ -1,4 +1,4 @@
-/** All effects of the engine. `io` carries them out in order. */
+/** The side effects that the engine requests. The driver executes them in order. */
 import type { Operation } from "../executor/mod.ts";
 import type { ArbiterRequest } from "../arbiter/mod.ts";
 import type { FenceOperation } from "../fencing/mod.ts";
@@ -8,22 +8,25 @@ import type { EventTransfer, SentMessage } from "../wire/mod.ts";
 import type { SavedState } from "./saved_state.ts";
 
 export type Effect =
-  /** Sends over every link. `to` null: to every peer. */
+  /** Sends a datagram over every link, to all peers if `to` is null. */
   | {
     readonly kind: "send";
     readonly datagram: Uint8Array;
     readonly to: NodeName | null;
-    /** By this a slow link chooses what goes first; absent: it is another node's, and is handed on. */
+    /**
+     * The message kind, by which a slow link prioritizes. Absent if the datagram is relayed for
+     * another node.
+     */
     readonly says?: SentMessage["kind"];
   }
   | { readonly kind: "runAgent"; readonly operation: Operation }
-  /** Ends an operation with its process group; `agentFinished` follows all the same. */
+  /** Kills an operation's process group. An `agentFinished` input still follows. */
   | { readonly kind: "cancelAgent"; readonly operation: number }
   /** Calls a fence device's agent; `fenceFinished` follows. */
   | { readonly kind: "runFence"; readonly operation: FenceOperation }
-  /** Asks the arbiter's store; `arbiterAnswered` follows. */
+  /** Sends a request to the arbiter's store; `arbiterAnswered` follows. */
   | { readonly kind: "askArbiter"; readonly request: ArbiterRequest }
-  /** Feeds the watchdog device, which then waits for its whole timeout again. */
+  /** Feeds the watchdog device, which restarts its timeout. */
   | { readonly kind: "feedWatchdog" }
   /** Pings all ping nodes now, in addition to their interval; `pingAnswered` may follow. */
   | { readonly kind: "ping" }
@@ -31,7 +34,7 @@ export type Effect =
   | { readonly kind: "pingVirtualIps"; readonly resources: readonly ResourceConfig[] }
   /** Verifies that this host could start the resources; `readinessVerified` follows. */
   | { readonly kind: "verifyReadiness"; readonly resources: readonly ResourceConfig[] }
-  /** Ends this host at once, as `panic` in [fencing] says. */
+  /** Self-fences this host immediately, as configured by `panic` in [fencing]. */
   | { readonly kind: "panic"; readonly why: string }
   /** A peer's message of an event transfer, which the engine does not read. */
   | { readonly kind: "transferReceived"; readonly from: NodeName; readonly message: EventTransfer }
@@ -39,11 +42,12 @@ export type Effect =
   /** Writes the state to the disk; `persisted` follows. */
   | { readonly kind: "persist"; readonly state: SavedState }
   /**
-   * Writes the lease to /run, where it outlives the daemon and not the boot. It comes often, and may be lost.
-   * For so long the next life may keep the resources that it finds. Null: this node leaves none.
+   * Writes the lease to /run, where it survives a daemon restart but not a reboot. The next
+   * generation may keep running resources until that lease expires. These writes are frequent and
+   * may be lost. `left` is null if there is no lease to inherit.
    */
   | { readonly kind: "lease"; readonly left: LeaseLeft | null }
-  /** Tells an event to log, status and notifications. */
+  /** Publishes an event to the log, the status and notifications. */
   | { readonly kind: "report"; readonly event: Event }
   /** Answers a request. `problem` is the reason for a refusal; an accepted one may have a `warning`. */
   | {
@@ -53,8 +57,8 @@ export type Effect =
     readonly warning?: string;
   }
   /**
-   * Ends the daemon. 0: all resources are handed over. 1: one could not be stopped. again: the process starts
-   * anew at once, and its next engine adopts the resources that run.
+   * Exits the daemon. Code 0 means that all resources were handed over, and 1 that a stop failed.
+   * With "again", the process restarts immediately and its new engine adopts the running resources.
    */
   | { readonly kind: "exit"; readonly code: ExitCode };
 

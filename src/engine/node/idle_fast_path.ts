@@ -1,10 +1,11 @@
 /**
- * Steps in which nothing is new. In a cluster at rest nearly all are: a peer says what it has said before,
- * a monitor finds what it found last time, this node's own keepalive is due. Nothing is to be decided then,
- * so only the keepalive leaves. That takes a third of the time.
+ * Skips the full update for a step that changes nothing. In an idle cluster that is nearly every
+ * step: a repeated heartbeat, an unchanged monitor result, or this node's own heartbeat timer. Such
+ * a step only sends the heartbeat, and takes a third of the time.
  *
- * A node is at rest after a keepalive with which it had nothing else to do, while all nodes hear each other.
- * Silence, leases and all else that time alone changes have deadlines, and end the rest.
+ * A node becomes idle after a step that only sent a heartbeat, provided that all nodes are
+ * connected. New information ends the fast path. So does any timeout, such as a peer's deadtime or
+ * a lease, because each has a deadline.
  */
 import { earliest, type Instant, later, type Millis, NEVER } from "../../model/mod.ts";
 import { type Heartbeat, isEventTransfer, type Received, saysTheSame } from "../wire/mod.ts";
@@ -13,24 +14,27 @@ import type { Effect } from "./effect.ts";
 import type { Input } from "./input.ts";
 import type { NodeParts } from "./node_parts.ts";
 
-/** All is looked at this often though nothing is new, or with every fifth keepalive where that is later. */
+/**
+ * An idle node still runs a full step this often, or with every fifth heartbeat if that is less
+ * frequent.
+ */
 const LOOK_EVERY: Millis = 1000;
 const LOOK_BEATS = 5;
-/** Parts of the engine that have something to do at rest, too. */
+/** The components whose deadlines the fast path handles itself. */
 const ROUTINE = ["keepalive", "agents"];
-/** Each word of a peer puts it off. */
+/** The components whose deadlines each message from a peer postpones. */
 const SILENCE = ["membership"];
-/** Inputs that may tell nothing new. */
+/** The kinds of input that may carry no new information. */
 const MAY_REPEAT: readonly Input["kind"][] = ["wake", "datagram", "agentFinished"];
 
 export class IdleFastPath {
-  /** When all is to be looked at again; null: this node is not at rest. */
+  /** When the next full step is due. Null if this node is not idle. */
   #lookAt: Instant | null = null;
-  /** When a part of the engine is to be woken that does nothing at rest. */
+  /** The earliest deadline that the fast path cannot handle. */
   #due: Instant = NEVER;
-  /** The same of the parts for which nothing changes at rest. */
+  /** The earliest of the deadlines that cannot change while idle, cached at the last full step. */
   #others: Instant = NEVER;
-  /** A keepalive was due by its time when this step began. */
+  /** True if the heartbeat timer had expired when this step began. */
   #wasDue = false;
   #hasNews = false;
   /** Null if this step had no datagram. */
@@ -40,7 +44,7 @@ export class IdleFastPath {
 
   constructor(private readonly parts: NodeParts) {}
 
-  /** A step begins. */
+  /** Resets the per-step state. Call this at the start of each step. */
   begin(input: Input, now: Instant): void {
     const { executor, outbox } = this.parts;
     this.#wasDue = outbox.isDue(now);
@@ -49,7 +53,9 @@ export class IdleFastPath {
     this.#version = executor.version;
   }
 
-  /** @param last the sender's last keepalive before this message. */
+  /**
+   * Notes whether a message carries new information. @param last the sender's previous heartbeat.
+   */
   hear(message: Received, last: Heartbeat | null): void {
     this.#hasNews ||= !isRepetition(message, last);
     const isPart = message.proven && message.message === null && message.refused === null;
@@ -71,18 +77,23 @@ export class IdleFastPath {
     return this.#hasNoMessage === true;
   }
 
-  /** Whether this step has told something new. */
+  /** True if this step has brought new information. */
   get hasNews(): boolean {
     return this.#hasNews || this.parts.executor.version !== this.#version;
   }
 
-  /** All is looked at again with a keepalive, not between two: only then the next rest may begin. */
+  /**
+   * True if this step can take the fast path. The periodic full step waits for a heartbeat, because
+   * only a step that sends one can return to idle.
+   */
   lasts(now: Instant): boolean {
     return !this.hasNews && this.#lookAt !== null && now < this.#due &&
       (!this.#wasDue || now < this.#lookAt);
   }
 
-  /** The step is over. @param effects null: it was one at rest. @returns when the next one is due. */
+  /**
+   * Ends a step and returns the next deadline. @param effects null if the step took the fast path.
+   */
   end(effects: readonly Effect[] | null, deadlines: Deadlines, now: Instant): Instant {
     if (effects !== null) {
       this.#others = deadlines.besides([...ROUTINE, ...SILENCE]);
@@ -95,7 +106,10 @@ export class IdleFastPath {
     return earliest(deadlines.of(ROUTINE), this.#due);
   }
 
-  /** All nodes take part and hear each other. Else the next word of one may be what others wait for. */
+  /**
+   * True if this node has a DC and a lease, and all nodes are connected. Otherwise any message may
+   * unblock a decision.
+   */
   #isWhole(now: Instant): boolean {
     const { leadership, lifecycle, membership } = this.parts;
     return lifecycle.phase === "ready" && leadership.coordinator !== null &&
@@ -110,6 +124,6 @@ const isBeat = (effect: Effect): boolean =>
   effect.kind === "lease" ||
   (effect.kind === "send" && (effect.says === "beat" || effect.says === "keepalive"));
 
-/** Whether a message says nothing that the sender's last keepalive has not said. */
+/** True if a message adds nothing to the sender's last heartbeat. */
 const isRepetition = ({ message, first }: Received, last: Heartbeat | null): boolean =>
   message === null ? !first : saysTheSame(message, last);

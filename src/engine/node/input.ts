@@ -1,4 +1,4 @@
-/** All inputs of the engine. */
+/** The inputs that a driver passes to `Node.step`. */
 import type { Agents, OperationEnd } from "../executor/mod.ts";
 import type { ArbiterAnswer } from "../arbiter/mod.ts";
 import type { FenceOutcome } from "../fencing/mod.ts";
@@ -28,17 +28,17 @@ export interface Datagram {
 
 export type Input =
   /**
-   * The moment of `deadline()` has come. `heard`: after a late wake the datagrams that came meanwhile, so
-   * that they are read before the silence of any peer is judged.
+   * The time from `deadline()` has come. After a late wake, `queued` holds the datagrams that
+   * arrived meanwhile, so that the engine reads them before it declares a peer dead.
    */
   | { readonly kind: "wake"; readonly heard?: readonly Datagram[] }
   | { readonly kind: "datagram" } & Datagram
   /** Inputs from this host that share one step, because each step visits every resource. */
   | { readonly kind: "batch"; readonly inputs: readonly Input[] }
   | { readonly kind: "agentFinished" } & OperationEnd
-  /** A process of a resource that runs here has ended, though nobody has stopped it. */
+  /** A process of a locally running resource has exited unexpectedly. */
   | { readonly kind: "processEnded"; readonly resource: ResourceId }
-  /** The interface of an address that runs here, or could, has gone down or is up again. */
+  /** The interface of a virtual IP that runs or could run on this node has gone down or come up. */
   | {
     readonly kind: "addressInterface";
     readonly resource: ResourceId;
@@ -52,7 +52,7 @@ export type Input =
     readonly took: Millis;
   }
   | { readonly kind: "arbiterAnswered"; readonly request: number; readonly answer: ArbiterAnswer }
-  /** One address of a ping node or group has answered. */
+  /** An address of a ping node or ping group has replied. */
   | { readonly kind: "pingAnswered"; readonly ping: PingName }
   /** Another host has replied to `pingVirtualIps`. */
   | { readonly kind: "virtualIpAnswered"; readonly address: string }
@@ -67,7 +67,7 @@ export type Input =
   /** This host's readiness must be verified. The engine verifies nothing before the first such input. */
   | { readonly kind: "readinessDue" }
   | { readonly kind: "readinessVerified"; readonly findings: readonly ReadinessFinding[] }
-  /** This host's side of a link: whether it can send there. */
+  /** The local interface of a cluster link has gone down or come up. */
   | {
     readonly kind: "linkState";
     readonly link: LinkName;
@@ -79,7 +79,7 @@ export type Input =
     readonly kind: "request";
     readonly id: number;
     readonly request: Request;
-    /** The user who asks, e.g. `alice (uid 1001)`; absent: not known. */
+    /** The requesting user, such as `alice (uid 1001)`. Absent if unknown. */
     readonly by?: string;
     /** The reply waits for the other nodes' confirmation; see `requests/command_queue.ts`. */
     readonly confirm?: true;
@@ -88,36 +88,44 @@ export type Input =
   /** A message of an event transfer, which the engine only signs and sends. */
   | { readonly kind: "sendTransfer"; readonly to: NodeName; readonly message: EventTransfer }
   | ConfigInput
-  /** The agents' meta-data, where it was not known at the start. */
+  /** Supplies the agents' meta-data if it was not available at start-up. */
   | { readonly kind: "agents"; readonly agents: Agents }
-  /** The answer to a `persist` effect: null, or why the state could not be written. */
+  /** The result of a `persist` effect. `problem` is null if the write succeeded. */
   | {
     readonly kind: "persisted";
     readonly problem: string | null;
-    /** After a failed write: the node entries on the disk could not be invalidated either. */
+    /**
+     * True if the write failed and the node entries on the disk could not be invalidated either.
+     */
     readonly keepsEntries?: boolean;
   }
   /** SIGTERM: hand all resources over, then exit. */
   | { readonly kind: "leave" };
 
-/** A request of an operator or an agent. */
+/** A request from an administrator or a resource agent. */
 export type Request =
   | { readonly kind: "standby"; readonly node: NodeName; readonly on: boolean } & Limited & Forced
-  /** Moves a unit once, and leaves no constraint behind. `to` null: to the best other node. */
+  /**
+   * Moves a unit once, without leaving a constraint. If `to` is null, the best other node is
+   * chosen.
+   */
   | { readonly kind: "move"; readonly unit: UnitName; readonly to: NodeName | null } & Forced
-  /** Forgets failures. Null: of all resources, on all nodes. */
+  /** Clears failures. A null `resource` or `node` selects all resources or all nodes. */
   | {
     readonly kind: "cleanup";
     readonly resource: ResourceId | null;
     readonly node: NodeName | null;
   }
-  /** `value` null: the attribute is removed; `x++` and `x+=2` add to its value. */
+  /**
+   * Sets a node attribute, or removes it if `value` is null. Values such as `x++` and `x+=2`
+   * increment it.
+   */
   | {
     readonly kind: "attribute";
     readonly node: NodeName;
     readonly name: string;
     readonly value: string | null;
-    /** reboot: transient, as long as the node is up. forever: permanent. */
+    /** "reboot" is transient and lasts while the node is up. "forever" is permanent. */
     readonly scope: "reboot" | "forever" | "utilization";
     /** The dampening of a transient attribute. Absent if unchanged. */
     readonly delay?: Millis | undefined;
@@ -138,22 +146,28 @@ export type Request =
   /** Confirms that the nodes are off. If this partition has no quorum, this node casts their votes. */
   | { readonly kind: "overrideQuorum"; readonly nodes: readonly NodeName[] }
   | FileRequest
-  /** A property that agents keep for the whole cluster. */
+  /** Sets a cluster-wide property for a resource agent. */
   | { readonly kind: "property"; readonly name: string; readonly value: string | null } & FromAgent;
 
-/** A wish that holds until it is taken back. `name`: of a resource, group or clone. */
+/**
+ * A request for a runtime setting that lasts until it is undone. `name` is a resource, group or
+ * clone.
+ */
 export type WishRequest =
   | { readonly kind: "target"; readonly name: string; readonly role: "started" | "stopped" }
-  /** `on: false`: nothing is started or stopped, and monitors go on. */
+  /** With `on: false`, hb neither starts nor stops the resource, but still monitors it. */
   | { readonly kind: "manage"; readonly name: string; readonly on: boolean }
-  /** Stops the resource, then starts it where it was. */
+  /** Stops the resource, then starts it on the same node. */
   | { readonly kind: "restart"; readonly name: string }
-  /** `on: true`: nothing is started, stopped or monitored. `node` null: in the whole cluster. */
+  /**
+   * In maintenance mode, hb starts, stops and monitors nothing. A null `node` selects the whole
+   * cluster.
+   */
   | { readonly kind: "maintenance"; readonly node: NodeName | null; readonly on: boolean }
     & Limited;
 
 interface Limited {
-  /** After so long it ends by itself; absent: it holds until it is taken back. */
+  /** The setting expires after this time. If absent, it lasts until it is undone. */
   readonly lasts?: Millis | undefined;
 }
 
@@ -188,6 +202,6 @@ export interface ClearRequest {
   readonly promoted: boolean;
   /** Null selects the bans that have a default ID. */
   readonly id: string | null;
-  /** One stage of the lift of a ban with `except`; see lift_ban.ts. */
+  /** The stage of the two-phase removal of a ban with `except`; see lift_ban.ts. */
   readonly stage?: "announce" | "commit" | undefined;
 }

@@ -64,8 +64,8 @@ export function votesWithout(lost: NodeName, { picture, hasArbiter }: FailoverIn
 }
 
 /**
- * As `afterLoss`, but all other nodes are online and as healthy as `lost` was. A resource that cannot
- * fail over in this state is held back by the configuration, not by a fault.
+ * Like `stateAfterLoss`, but all other nodes are online and as healthy as `lost` was. A resource
+ * that cannot fail over in this state is held back by the configuration, not by a fault.
  */
 export function healthyAfterLoss(lost: NodeName, input: FailoverInput): ClusterState {
   const picture = afterLoss(lost, input);

@@ -87,7 +87,7 @@ export class FailoverTracker {
 export const cannotFailOver = ({ state }: UnitFailover): boolean =>
   state === "impossible" || state === "unready";
 
-/** Further obstacles of one unit are left out of a message. */
+/** A message lists at most this many obstacles for one unit. */
 const MAX_LISTED = 3;
 
 /** Lists the obstacles, each with its remedy. */

@@ -8,7 +8,7 @@ export interface FailoverView {
 
 export interface UnitFailover {
   readonly unit: UnitName;
-  /** The node whose loss is supposed. */
+  /** The node that is assumed to fail. */
   readonly from: NodeName;
   /** The node that would start or promote the unit; null if there is none. */
   readonly to: NodeName | null;
@@ -28,9 +28,9 @@ export interface UnitFailover {
 export interface FailoverObstacle {
   /** The node that cannot take over; null if the obstacle affects the whole cluster. */
   readonly node: NodeName | null;
-  /** A clause, for administrators. */
+  /** The cause, as a clause for a message to administrators. */
   readonly reason: string;
-  /** A clause that usually ends with a command. */
+  /** The fix, as a clause that usually ends with a command. */
   readonly remedy: string;
   /** Present if the obstacle is a node whose cluster.toml lacks the resource. */
   readonly isConfigMismatch?: true;
