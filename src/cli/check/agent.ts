@@ -5,6 +5,7 @@ import {
   type AgentAction,
   formatAgentRef,
   INFINITY,
+  isVirtualIp,
   type Millis,
   nodeName,
   parseAgentRef,
@@ -151,7 +152,7 @@ export async function installedAgents(world: World): Promise<readonly string[]> 
 }
 
 async function showMetadata({ resource, host, timeout }: Trial, world: World): Promise<ExitCode> {
-  if (resource.agent.class === "hb") {
+  if (isVirtualIp(resource.agent)) {
     world.print(["hb:vip: manages one or more virtual IP addresses", ""]);
     for (const [name, { help }] of Object.entries(VIP_PARAMS)) {
       world.print([`  ${name}`, ...inLines(help.split(" "), "      ")]);

@@ -1,6 +1,6 @@
 /** `hb reload`: a service reads its own files again, by its agent, without a restart. */
 import { meaningOf, timeoutOf, trial } from "../../engine/executor/mod.ts";
-import { formatAgentRef } from "../../model/mod.ts";
+import { formatAgentRef, isVirtualIp } from "../../model/mod.ts";
 import { listOf } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import { configInForce } from "../config_file.ts";
@@ -37,7 +37,7 @@ export const reload: Command = {
         `there is no such resource; the resources are ${listOf(resources.map(({ id }) => id))}`,
       );
     }
-    if (resource.agent.class === "hb") return cannot("a virtual IP does not support reload");
+    if (isVirtualIp(resource.agent)) return cannot("a virtual IP does not support reload");
     const { madeBy } = status.value;
     const places = runsOn(target, status.value);
     const others = places.filter((node) => node !== madeBy);

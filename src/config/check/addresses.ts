@@ -1,4 +1,5 @@
 /** Addresses that resources bring up: well-formed, and nobody else's. */
+import { isVirtualIp } from "../../model/mod.ts";
 import { own, suggestion } from "../../base/mod.ts";
 import { isIpv6, isLinkLocalIpv6, shortIpv6 } from "../schema/address.ts";
 import { type Check, numbered } from "./checking.ts";
@@ -11,7 +12,7 @@ import { addressWords, nodeInterfaces, VIP_PARAMS } from "../schema/vip_params.t
 export const checkVips: Check = (checking) => {
   for (const { index, value: resource } of numbered(checking.directory.resources)) {
     const { agent, params } = resource;
-    if (agent?.class !== "hb" || params === undefined) continue;
+    if (agent === undefined || !isVirtualIp(agent) || params === undefined) continue;
     const path = ["resource", index, "params"];
     for (const [name, text] of Object.entries(params)) {
       const param = own(VIP_PARAMS, name);

@@ -1,6 +1,6 @@
 /** Clones: what they copy, how often, and whether that can be promoted. */
 import { suggestion } from "../../base/mod.ts";
-import { MAX_INSTANCES, TESTED_INSTANCES } from "../../model/mod.ts";
+import { isVirtualIp, MAX_INSTANCES, TESTED_INSTANCES } from "../../model/mod.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
 import type { CloneDraft } from "../schema/resource_schema.ts";
 import type { Path } from "../toml/tree.ts";
@@ -81,7 +81,7 @@ function checkAgents(
   const members = directory.kindOf(of) === "group" ? directory.membersOf(of) : [of];
   for (const member of members) {
     const agent = directory.resource(member)?.agent;
-    if (agent?.class === "hb") {
+    if (agent !== undefined && isVirtualIp(agent)) {
       checking.error(
         [...path, "of"],
         `Cannot clone "${of}": ${member} is a virtual IP, which can run on only one node; ` +

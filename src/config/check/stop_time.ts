@@ -1,5 +1,5 @@
 /** Warns if a node that loses quorum may not remove all virtual IPs before its peers take over. */
-import { type ClusterConfig, formatMillis, type Millis } from "../../model/mod.ts";
+import { type ClusterConfig, formatMillis, isVirtualIp, type Millis } from "../../model/mod.ts";
 import { addressWords } from "../schema/vip_params.ts";
 import type { Checking } from "./checking.ts";
 
@@ -7,7 +7,7 @@ import type { Checking } from "./checking.ts";
 const DEADTIME_PER_ADDRESS: Millis = 3;
 
 export function checkStopTime(checking: Checking, { resources, deadtime }: ClusterConfig): void {
-  const { length: count } = resources.filter(({ agent }) => agent.class === "hb")
+  const { length: count } = resources.filter(({ agent }) => isVirtualIp(agent))
     .flatMap(({ params }) => addressWords(params["address"] ?? ""));
   const needed = Math.ceil(count * DEADTIME_PER_ADDRESS / 100) * 100;
   if (deadtime >= count * DEADTIME_PER_ADDRESS) return;

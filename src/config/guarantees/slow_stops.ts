@@ -11,6 +11,7 @@ import {
   type Millis,
   type ResourceConfig,
   type ResourceId,
+  runsInProcess,
   type Unit,
   unitsOf,
 } from "../../model/mod.ts";
@@ -60,7 +61,7 @@ function isExclusiveData({ id, agent, overlap }: ResourceConfig, { clone }: Unit
 /** The sum of the configured timeouts. Without a timeout, the file sets no bound. */
 function longestStop(units: readonly Unit[]): Millis {
   return units.flatMap(({ clone, members }) =>
-    members.filter(({ agent }) => agent.class !== "hb").flatMap(({ timeouts }) =>
+    members.filter(({ agent }) => !runsInProcess(agent)).flatMap(({ timeouts }) =>
       clone?.meta.promotable ? [timeouts.demote, timeouts.stop] : [timeouts.stop]
     )
   ).reduce((sum: Millis, timeout) => sum + (timeout ?? Infinity), 0);

@@ -1,6 +1,7 @@
 /** Whether the configuration fits the host that it is on. */
 import { suggestion } from "../../base/mod.ts";
 import {
+  isVirtualIp,
   type LinkConfig,
   linkInterface,
   LOOPBACK,
@@ -165,7 +166,7 @@ export function explainVip(
   node: NodeName,
   interfaces: readonly InterfaceFacts[],
 ): { readonly param: string; readonly reason: string } | null {
-  if (agent.class !== "hb") return null;
+  if (!isVirtualIp(agent)) return null;
   const { address: text = "" } = params;
   const name = vipInterface(params, node);
   if (name !== undefined) {

@@ -19,7 +19,13 @@ import {
   traitsOfScript,
   trial,
 } from "../../engine/executor/mod.ts";
-import { formatAgentRef, formatMillis, type Millis, type ResourceConfig } from "../../model/mod.ts";
+import {
+  formatAgentRef,
+  formatMillis,
+  type Millis,
+  type ResourceConfig,
+  runsInProcess,
+} from "../../model/mod.ts";
 import { readText } from "../../host/file/text_file.ts";
 import { within } from "../../host/system/time_limit.ts";
 import { runInquiry } from "./run_agent.ts";
@@ -62,7 +68,7 @@ export class AgentCatalog {
   async load(resources: readonly ResourceConfig[], host: AgentHost): Promise<Agents> {
     this.#isLoading = true;
     if (this.#disk === null) await (this.#disk = this.#restore());
-    const external = resources.filter(({ agent }) => agent.class !== "hb");
+    const external = resources.filter(({ agent }) => !runsInProcess(agent));
     const distinct = [...new Map(external.map((each) => [nameOf(each), each])).values()];
     const pending = new Set(distinct);
     await within(this.timing.wait, this.#queryAll(pending, host));

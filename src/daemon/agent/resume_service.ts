@@ -1,6 +1,6 @@
 /** Sends SIGCONT to a service. After SIGSTOP it would ignore its stop command until a timeout. */
 import type { Operation } from "../../engine/executor/mod.ts";
-import { wholeUnit } from "../../model/mod.ts";
+import { runsInProcess, wholeUnit } from "../../model/mod.ts";
 import { MARK } from "../../host/process/kill.ts";
 import { runTool } from "../../host/process/run_tool.ts";
 
@@ -12,7 +12,7 @@ export async function resumeService(
   { resource: { agent }, pidFiles = [] }: Operation,
   mark: string | undefined,
 ): Promise<void> {
-  if (agent.class === "hb") return;
+  if (runsInProcess(agent)) return;
   if (agent.class === "systemd") {
     await runTool(["systemctl", "kill", "--signal=SIGCONT", "--", wholeUnit(agent.type)]);
     return;

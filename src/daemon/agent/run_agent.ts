@@ -17,10 +17,12 @@ import {
 } from "../../engine/executor/mod.ts";
 import {
   type AgentAction,
+  isVirtualIp,
   later,
   type Millis,
   type ResourceConfig,
   type ResourceId,
+  runsInProcess,
   secretsAmong,
   since,
 } from "../../model/mod.ts";
@@ -100,10 +102,9 @@ export class AgentRunner {
         this.log({ level: "warning", text: `Cannot send SIGCONT to ${id}: ${error}` })
       );
     }
-    const isVip = operation.resource.agent.class === "hb";
-    if (isVip) batchVip(operation, signal, this.host.node);
+    if (isVirtualIp(operation.resource.agent)) batchVip(operation, signal, this.host.node);
     // A built-in agent has no processes to track.
-    const outcome = isVip
+    const outcome = runsInProcess(operation.resource.agent)
       ? await this.#runQueued(operation, { signal })
       : await this.#runAlone(operation, signal);
     for (const message of this.#output.messages(operation, outcome, bootNow())) this.log(message);
@@ -190,7 +191,7 @@ async function runOnce(
   host: AgentHost,
   options: RunOptions,
 ): Promise<Outcome> {
-  if (operation.resource.agent.class === "hb") {
+  if (isVirtualIp(operation.resource.agent)) {
     return await runBuiltIn(
       operation,
       (one, signal) => runVip(one, signal, host.node),

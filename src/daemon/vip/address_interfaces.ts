@@ -15,6 +15,7 @@ import {
   type Connectivity,
   type Instant,
   isAtLink,
+  isVirtualIp,
   linkInterface,
   type Millis,
   type NodeName,
@@ -72,7 +73,7 @@ export class AddressInterfaces {
   review(interfaces: Interfaces, config: ClusterConfig): void {
     this.#repeatReview = () => this.review(interfaces, config);
     const resources = config.resources.flatMap(({ id, agent, params }) => {
-      const vips = agent.class === "hb" ? readVipParams(params, this.self) : null;
+      const vips = isVirtualIp(agent) ? readVipParams(params, this.self) : null;
       return vips?.ok ? [{ id, vips: vips.value }] : [];
     });
     const versions = resources.flatMap(({ vips }) => vips.map(({ version }) => version));

@@ -5,6 +5,7 @@ import {
   type Event,
   type HistoryEntry,
   type Instant,
+  isVirtualIp,
   MAX_REASON,
   type Millis,
   type WallTime,
@@ -300,7 +301,7 @@ function applyStart(record: ResourceRecord, result: Result): void {
     return scheduleMonitors(record, now);
   }
   // The built-in agent may have added some of its addresses before it ran out of descriptors.
-  const isUntouched = notBegun && operation.resource.agent.class !== "hb";
+  const isUntouched = notBegun && !isVirtualIp(operation.resource.agent);
   if (isUntouched && operation.action === "start" && record.state === "stopped") {
     noteStopped(record);
     return noteFailure(record, entry, isFinal(meaning), now);

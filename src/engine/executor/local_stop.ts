@@ -22,7 +22,7 @@ export function nextLocalStopActions(
   const instances = Map.groupBy(remaining, ({ id }) => baseOf(id));
   const configured = new Set(order.map(({ resource }) => resource));
   const removed = [...instances.keys()].filter((id) => !configured.has(id));
-  const ready = new Set(remaining.filter(isVirtualIp));
+  const ready = new Set(remaining.filter(managesAddress));
   const unfinished = new Set<StopStep>();
   for (const step of [...order, ...stopSequence(removed)]) {
     const due = instances.get(step.resource)?.filter((each) => nextAction(each) === step.action);
@@ -50,7 +50,7 @@ const isProbingRole = (record: ResourceRecord): boolean =>
   isPromotable(record) && !record.promoted && busyWith(record) === "probe" &&
   record.monitorProblem === null;
 
-function isVirtualIp({ runningAs, config }: ResourceRecord): boolean {
+function managesAddress({ runningAs, config }: ResourceRecord): boolean {
   const agent = (runningAs ?? config)?.agent;
   return agent !== undefined && isAddress(agent);
 }

@@ -1,5 +1,5 @@
 /** Relates removed resources to new ones that may manage the same service under another name. */
-import { formatAgentRef, type ResourceConfig } from "../../model/mod.ts";
+import { formatAgentRef, isVirtualIp, type ResourceConfig } from "../../model/mod.ts";
 import { busyWith, isSameService, type ResourceRecord } from "./resource_record.ts";
 
 /** Whether a probe of `adopted` has found the service of this removed resource. */
@@ -12,5 +12,5 @@ export function isFormerName(record: ResourceRecord, adopted: ResourceConfig): b
 
 /** Whether the stop of `removed` may have hit this resource's service. hb watches virtual IPs itself. */
 export const mayShareService = ({ runningAs }: ResourceRecord, removed: ResourceConfig): boolean =>
-  runningAs !== null && removed.agent.class !== "hb" &&
+  runningAs !== null && !isVirtualIp(removed.agent) &&
   formatAgentRef(runningAs.agent) === formatAgentRef(removed.agent);

@@ -8,7 +8,15 @@
  * Orders go first. Built-in agents run no process and never wait. An agent that has run for a while
  * waits for something itself, so it does not count any more.
  */
-import { earliest, type Instant, later, type Millis, NEVER, since } from "../../model/mod.ts";
+import {
+  earliest,
+  type Instant,
+  later,
+  type Millis,
+  NEVER,
+  runsInProcess,
+  since,
+} from "../../model/mod.ts";
 import type { Operation } from "./operation.ts";
 
 /** An agent that has run for longer is taken to be waiting. */
@@ -75,4 +83,4 @@ function take(queue: Map<number, Operation>, count: number): Operation[] {
 const isMonitor = ({ action }: Operation): boolean => action === "probe" || action === "monitor";
 
 const isBuiltIn = ({ resource, action }: Operation): boolean =>
-  resource.agent.class === "hb" || action === "announce";
+  runsInProcess(resource.agent) || action === "announce";

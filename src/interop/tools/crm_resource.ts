@@ -1,6 +1,6 @@
 /** crm_resource: places, attributes, moves and cleanups of resources. */
 import { own, printableData } from "../../base/mod.ts";
-import { type ClusterConfig, stripNumber } from "../../model/mod.ts";
+import { type ClusterConfig, isVirtualIp, stripNumber } from "../../model/mod.ts";
 import type { ResourceView, UnitView } from "../../engine/node/mod.ts";
 import {
   forceField,
@@ -297,7 +297,7 @@ async function configuredOf(
     ]);
   }
   if (has(options, "utilization")) return Object.fromEntries(amounts(resource?.utilization ?? {}));
-  if (resource?.agent.class !== "hb") return resource?.params ?? {};
+  if (resource === undefined || !isVirtualIp(resource.agent)) return resource?.params ?? {};
   const { ipaddrParams } = await import("../convert/mod.ts");
   return { ...Object.fromEntries(ipaddrParams(resource.params) ?? []), ...resource.params };
 }

@@ -12,14 +12,22 @@ export const AGENT_REF = v.variant("class", [
 ]);
 export type AgentRef = Read<typeof AGENT_REF>;
 
+/** Whether the daemon performs the agent's actions itself, without starting a program. */
+export const runsInProcess = (agent: AgentRef): agent is Extract<AgentRef, { class: "hb" }> =>
+  agent.class === "hb";
+
+/** Whether the agent is `hb:vip`. `isAddress` also accepts the external address agents. */
+export const isVirtualIp = (agent: AgentRef): boolean =>
+  runsInProcess(agent) && agent.type === "vip";
+
 /** Whether hb contains the agent, so that nothing has to be installed for it. */
 export const isBuiltIn = (agent: AgentRef): boolean =>
-  agent.class === "hb" ||
+  runsInProcess(agent) ||
   (agent.class === "ocf" && agent.provider === "hb" && agent.type === "check");
 
 /** Whether it brings up an address, and nothing else. */
 export const isAddress = (agent: AgentRef): boolean =>
-  agent.class === "hb" || /^(IPaddr2?|IPv6addr)$/.test(agent.type);
+  isVirtualIp(agent) || /^(IPaddr2?|IPv6addr)$/.test(agent.type);
 
 /** Source: systemd.unit(5). */
 const UNIT_TYPE = /\.(service|socket|device|mount|automount|swap|target|path|timer|slice|scope)$/;

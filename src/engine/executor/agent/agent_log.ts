@@ -1,6 +1,13 @@
 /** Converts the output of resource agents to log messages, and limits their rate. */
 import { withoutCodes } from "../../../base/mod.ts";
-import { clip, type Instant, type Millis, type ResourceId, since } from "../../../model/mod.ts";
+import {
+  clip,
+  type Instant,
+  type Millis,
+  type ResourceId,
+  runsInProcess,
+  since,
+} from "../../../model/mod.ts";
 import { meaningOf } from "./exit_status.ts";
 import type { Operation, Outcome } from "../operation.ts";
 import { EXIT_REASON } from "./output.ts";
@@ -42,12 +49,13 @@ export class AgentLog {
     }
     const failed = meaningOf(agent, action, outcome).severity !== "none";
     // The built-in agent prints only problems, and the engine reports those of a failure.
-    const isBuiltIn = agent.class === "hb";
-    if (isBuiltIn && (failed || action === "probe")) return [];
+    if (runsInProcess(agent) && (failed || action === "probe")) return [];
     const isHealthyMonitor = action === "monitor" && !failed;
     const limit = isHealthyMonitor ? this.#monitors : this.#others;
     return outcome.output.split("\n")
-      .map((line) => parseLine(withoutCodes(line), failed || isBuiltIn ? "warning" : "info"))
+      .map((line) =>
+        parseLine(withoutCodes(line), failed || runsInProcess(agent) ? "warning" : "info")
+      )
       .filter(({ text }) => text !== "")
       .map((line) => isHealthyMonitor && line.level === "info" ? asDebug(line) : line)
       .flatMap((line) => line.level === "debug" ? [line] : limit.apply(id, line, now))

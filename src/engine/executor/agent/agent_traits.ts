@@ -2,8 +2,10 @@
 import {
   type AgentAction,
   formatAgentRef,
+  isVirtualIp,
   type Millis,
   type ResourceConfig,
+  runsInProcess,
   TIMED_ACTIONS,
   type TimedAction,
 } from "../../../model/mod.ts";
@@ -109,7 +111,7 @@ export function pidFilesOf(
   { agent, params }: Pick<ResourceConfig, "agent" | "params">,
   traits: AgentTraits | undefined,
 ): readonly string[] {
-  if (agent.class === "hb" || agent.class === "systemd") return [];
+  if (runsInProcess(agent) || agent.class === "systemd") return [];
   const said = Object.entries(params).flatMap(([name, value]) => pidFileBy(name, value));
   const { type } = agent;
   return [
@@ -164,7 +166,7 @@ function reloadOf({ actions, parameters, ocfVersion = "" }: AgentMetadata): Relo
 export function isReloadable(old: ResourceConfig, wanted: ResourceConfig, agents: Agents): boolean {
   const agent = formatAgentRef(wanted.agent);
   if (formatAgentRef(old.agent) !== agent) return false;
-  if (wanted.agent.class === "hb") return true;
+  if (isVirtualIp(wanted.agent)) return true;
   const reload = agents.get(agent)?.reload ?? null;
   if (reload === null) return false;
   const names = new Set([...Object.keys(old.params), ...Object.keys(wanted.params)]);

@@ -1,5 +1,5 @@
 /** What the result of an agent's run says about the resource. */
-import type { AgentAction, AgentRef } from "../../../model/mod.ts";
+import { type AgentAction, type AgentRef, runsInProcess } from "../../../model/mod.ts";
 import type { Operation, Outcome } from "../operation.ts";
 import { readHeartbeatStatus, readSystemdState, reasonIn } from "./output.ts";
 
@@ -125,7 +125,7 @@ export function ocfStatusesOf(
   { verdict, status }: Meaning,
   isPromoted: boolean,
 ): { readonly rc: number; readonly targetRc: number } {
-  const isOcf = agent.class === "ocf" || agent.class === "hb";
+  const isOcf = agent.class === "ocf" || runsInProcess(agent);
   const targetRc = action === "monitor" && isPromoted ? RUNNING_PROMOTED : OK;
   if (verdict === "stopped") return { rc: NOT_RUNNING, targetRc };
   const isUsable = (isOcf || !isQuestion(action)) && status !== null && status !== targetRc;

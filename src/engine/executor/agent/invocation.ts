@@ -4,6 +4,7 @@ import {
   type AgentRef,
   type NodeName,
   type ResourceConfig,
+  runsInProcess,
   wholeUnit,
 } from "../../../model/mod.ts";
 import type { Operation } from "../operation.ts";
@@ -42,7 +43,7 @@ export type Inquiry = "meta-data" | "validate-all";
 export function invocationOf(operation: Operation, host: AgentHost): Invocation | null {
   const { resource, action } = operation;
   const { agent } = resource;
-  if (action === "announce" || agent.class === "hb") return null;
+  if (action === "announce" || runsInProcess(agent)) return null;
   // Only OCF agents understand notifications.
   if (action === "notify" && agent.class !== "ocf") return null;
   switch (agent.class) {

@@ -15,6 +15,7 @@ import {
   type Instant,
   isPair,
   isQuorumBound,
+  isVirtualIp,
   isWitness,
   later,
   type Millis,
@@ -73,7 +74,7 @@ export class AddressHold {
     return this.membership.names.find((node) =>
       this.membership.peer(node).kind === "unseen" && !isWitness(config, node) &&
       this.entries.endingOf(node, config, now) === null &&
-      config.resources.some(({ agent }) => agent.class === "hb")
+      config.resources.some(({ agent }) => isVirtualIp(agent))
     );
   }
 
@@ -84,7 +85,7 @@ export class AddressHold {
     // A cloned address may be an anycast address that other hosts also serve.
     const single = singleInstanceResources(config, node);
     const resources = config.resources.filter(({ id, agent }) =>
-      agent.class === "hb" && single.has(id)
+      isVirtualIp(agent) && single.has(id)
     );
     return [{ kind: "pingVirtualIps", resources }];
   }

@@ -8,7 +8,7 @@ import {
   VIP_PARAMS,
 } from "../../../config/mod.ts";
 import { own } from "../../../base/mod.ts";
-import { formatAgentRef, parseAgentRef } from "../../../model/mod.ts";
+import { formatAgentRef, parseAgentRef, runsInProcess } from "../../../model/mod.ts";
 import { type Table, widthOf } from "../draft.ts";
 import type { Configuration, Pair } from "./configuration.ts";
 
@@ -19,7 +19,7 @@ export function agentText({ attributes }: Element): string | null {
     ? `ocf:${provider}:${type}`
     : `${standard === "service" ? "systemd" : standard}:${type}`;
   const parsed = parseAgentRef(text);
-  return parsed.ok && parsed.value.class !== "hb" ? formatAgentRef(parsed.value) : null;
+  return parsed.ok && !runsInProcess(parsed.value) ? formatAgentRef(parsed.value) : null;
 }
 
 /** Whose parameters hb:vip has as well, and what they are called there. */

@@ -8,6 +8,7 @@ import {
   earliest,
   type Event,
   type Instant,
+  isVirtualIp,
   later,
   type Millis,
   NEVER,
@@ -169,7 +170,7 @@ export class GroupRunner {
     this.#announceAt = next <= this.#announceUntil ? next : NEVER;
     for (const { agent, id } of this.lines.flatMap(({ unit }) => unit.members)) {
       const { state, busy } = this.#reports[id] ?? {};
-      if (agent.class === "hb" && state === "started" && busy === null) this.#order(id, "announce");
+      if (isVirtualIp(agent) && state === "started" && busy === null) this.#order(id, "announce");
     }
   }
 

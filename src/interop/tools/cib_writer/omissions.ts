@@ -7,6 +7,7 @@ import {
   fencesNodes,
   formatAgentRef,
   isBuiltIn,
+  isVirtualIp,
   type ResourceConfig,
 } from "../../../model/mod.ts";
 import { isAgentCall } from "../shown_config.ts";
@@ -84,16 +85,15 @@ function omissionsOf(config: ClusterConfig): Lines {
 
 function ofResource(resource: ResourceConfig): Lines {
   const { agent, params } = resource;
-  const isVirtualIp = agent.class === "hb";
   return [
     ...(["check", "preflight", "overlap"] as const).flatMap((key) =>
       when(resource[key], `${key} is omitted`)
     ),
-    ...Object.keys(isVirtualIp ? params : {}).flatMap((key) =>
+    ...Object.keys(isVirtualIp(agent) ? params : {}).flatMap((key) =>
       when(!IPADDR2_KEYS.includes(key), `params.${key} is omitted; IPaddr2 has no such parameter`)
     ),
     ...when(
-      !isVirtualIp && (isBuiltIn(agent) || agent.class === "heartbeat"),
+      !isVirtualIp(agent) && (isBuiltIn(agent) || agent.class === "heartbeat"),
       `Pacemaker cannot run ${formatAgentRef(agent).split("::")[0]}; replace the agent`,
     ),
     ...ofParams(params),

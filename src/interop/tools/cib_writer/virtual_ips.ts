@@ -4,6 +4,7 @@ import {
   type ClusterConfig,
   type ColocationConstraint,
   INFINITY,
+  isVirtualIp,
   type ResourceConfig,
   resourceId,
 } from "../../../model/mod.ts";
@@ -40,7 +41,7 @@ export function withIpaddr2(config: ClusterConfig): ClusterConfig {
 }
 
 function split(resource: ResourceConfig): readonly ResourceConfig[] {
-  if (resource.agent.class !== "hb") return [resource];
+  if (!isVirtualIp(resource.agent)) return [resource];
   const { address = "", interface: nic, label: iflabel, preferred_lft } = resource.params;
   return addressWords(address).map((word, index) => {
     const [ip = "", cidr_netmask] = word.split("/");

@@ -8,6 +8,7 @@ import {
   type ClusterNodeState,
   type ClusterState,
   isMember,
+  isVirtualIp,
   type NodeName,
   overlappingIn,
   type ResourceReport,
@@ -180,7 +181,7 @@ export function announcements(
     if (node === undefined) return [];
     if (!isMember(node) || node.standing === "maintenance") return [];
     return unit.members.flatMap((member): readonly Action[] => {
-      if (member.agent.class !== "hb") return [];
+      if (!isVirtualIp(member.agent)) return [];
       const { state, busy } = statusOn(node, member);
       const mine = actionsOf.get(member.id) ?? [];
       if (state !== "on" || busy || mine.some((one) => one.node === node.name)) return [];
