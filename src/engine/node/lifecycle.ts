@@ -1,8 +1,9 @@
 /**
- * This node's own phase: it starts, takes part, releases all resources, or leaves.
+ * This node's phase: starting, ready, stopping its resources locally ("releasing"), or shutting
+ * down.
  *
- * Invariants: a node that nobody counts on releases all that it runs. While it releases, it coordinates
- * nothing and starts nothing.
+ * Invariants (Lease, in docs/safety.md): a node without leases from a majority stops all resources
+ * that are not exempt. During that local stop it is not DC and starts nothing.
  */
 import { baseOf, type Executor, stopOrder, type StopStep } from "../executor/mod.ts";
 import type { Leadership } from "../coordinator/mod.ts";
@@ -24,12 +25,15 @@ import { leftRunning } from "./resources/left_running.ts";
 import type { ShutdownProgress } from "./shutdown_progress.ts";
 import type { RuntimeSettings } from "./requests/runtime_settings.ts";
 
-/** A stop of all resources here, by this node's own decision. */
+/** A local stop: this node stops its resources without orders from a DC. */
 interface Releasing {
   readonly since: Instant;
-  /** No message is sent until it is done: the others may have taken over long ago. */
+  /**
+   * If true, the node neither sends nor receives until the stop ends, because peers may have taken
+   * over long ago.
+   */
   readonly mute: boolean;
-  /** Resources that are not stopped. */
+  /** Selects the resources that keep running. */
   readonly keeps: Which;
   /** Set if the node still had a lease. Until it loses that, the stops have no deadline and spare these. */
   readonly keepsWithLease?: () => Which;
@@ -56,19 +60,22 @@ export class Lifecycle {
     private readonly progress: ShutdownProgress,
   ) {}
 
-  /** A panic that was decided since the last call. */
+  /** Returns the panic effect, if a panic was decided since the last call. */
   drain(): readonly Effect[] {
     const why = this.#panic;
     this.#panic = null;
     return why === null ? [] : [{ kind: "panic", why }];
   }
 
-  /** The phase that keepalives tell. */
+  /** The phase that this node's heartbeats advertise. */
   get phase(): SenderPhase {
     return this.#releasing === null ? this.#phase : "releasing";
   }
 
-  /** The release takes longer than the others wait, or a resource that must stop here does not. */
+  /**
+   * True if the local stop has exceeded the stop budget, or if a stop has failed and this node may
+   * not run resources.
+   */
   overdue(config: ClusterConfig, now: Instant): boolean {
     if (this.#releasing?.keepsWithLease && this.isCountedOn(config, now)) return false;
     if (this.#releasing !== null) {
@@ -81,21 +88,29 @@ export class Lifecycle {
     return this.#releasing?.mute ?? false;
   }
 
-  /** Whether a shutdown is in progress and leaves the resource running. */
+  /**
+   * Returns a predicate for the resources that the current shutdown leaves running. It matches none
+   * outside a shutdown.
+   */
   leftByShutdown(config: ClusterConfig): Which {
     if (!this.#leaving) return () => false;
     const ids = new Set(leftRunning(config, this.executor, this.wishes.unmanaged.here));
     return (id) => ids.has(id) || this.wishes.unmanaged.here(id);
   }
 
-  /** Begins to leave: the node says good-bye once its resources run elsewhere or have stopped. */
+  /**
+   * Begins a shutdown. The node sends its final heartbeat once its resources have moved or stopped.
+   */
   leave(): readonly Event[] {
     if (this.#leaving) return [];
     this.#leaving = true;
     return [{ kind: "leaving" }];
   }
 
-  /** Goes on as after a start, because nothing is known of the others any more. */
+  /**
+   * Returns to the start-up phase and stops the resources, because this node's knowledge of its
+   * peers is obsolete.
+   */
   startOver(why: string, now: Instant): readonly Event[] {
     this.#phase = "starting";
     this.membership.startOver(now);
@@ -130,7 +145,10 @@ export class Lifecycle {
     return this.#releasing === null && this.isCountedOn(config, now);
   }
 
-  /** No other node can have taken over this node's resources; or `no_quorum` accepts that. */
+  /**
+   * True if no other node can have taken over this node's resources, or if `no_quorum` accepts that
+   * risk.
+   */
   isCountedOn(config: ClusterConfig, now: Instant): boolean {
     return !isQuorumBound(config) || this.membership.hasQuorumLease(now);
   }
@@ -144,7 +162,10 @@ export class Lifecycle {
     this.#hadLease = hasLease;
   }
 
-  /** Too few nodes hear this one, and the others are about to take over. It releases all before that. */
+  /**
+   * Begins a local stop if the lease has expired, so that the resources are down before peers take
+   * over.
+   */
   #releaseIfUnheard(config: ClusterConfig, units: readonly Unit[], now: Instant): readonly Event[] {
     if (this.#releasing !== null || this.mayRun(config, now)) return [];
     // A daemon that starts without a lease gets one round of heartbeats to obtain one.
@@ -158,7 +179,8 @@ export class Lifecycle {
       : isPair(config)
       ? "the peer is not receiving this node's heartbeats and is about to take over"
       : "too few nodes acknowledge this node's heartbeats to keep quorum";
-    // Pacemaker: no-quorum-policy=suicide. The release is for a panic command that spares the host.
+    // Pacemaker: no-quorum-policy=suicide. The local stop also runs, in case the panic command
+    // leaves the host up.
     if (config.noQuorum === "fence") this.#panic = why;
     return this.#release(why, false, keeps, now);
   }
@@ -174,7 +196,10 @@ export class Lifecycle {
       (promotable.has(baseOf(id)) && this.executor.isUnpromoted(id));
   }
 
-  /** The resources here that this node is to stop, without those whose stop has failed. */
+  /**
+   * The active resources that a local stop must stop, excluding those whose stop has already
+   * failed.
+   */
   #releasable(keeps: Which = this.exemption.covers): readonly ResourceId[] {
     const stuck = this.executor.stuck();
     return this.executor.active().filter((id) => !keeps(id) && !stuck.includes(id));
@@ -205,14 +230,15 @@ export class Lifecycle {
     if (!this.executor.release(this.#stopSteps(config), spared)) return [];
     const took = since(start, now);
     this.#releasing = null;
-    // It has listened to nobody meanwhile, so its wait for the others begins now.
+    // The node ignored all messages during the stop, so its wait for peers restarts now.
     if (mute) this.membership.startOver(now);
     return [{ kind: "released", took }];
   }
 
   /**
-   * Whether the start is over: all peers hear this node or are off, or a coordinator is heard, or initdead
-   * has passed. With `wait_for_all` all peers must have been there first.
+   * True if start-up is complete: a DC is connected, or all peers are connected or off, or initdead
+   * has passed and all peers are alive or off. With `wait_for_all`, all nodes must first have been
+   * online together.
    */
   #knowsItsPeers(now: Instant): boolean {
     const { membership } = this;

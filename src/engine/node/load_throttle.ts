@@ -1,8 +1,8 @@
 /**
- * How late this node is with its own work, and how many agents it runs at a time because of that.
+ * Limits the number of concurrent agents when the engine runs late.
  *
- * Lateness is the time between the engine's deadline and its wake. A late node runs half as many agents at
- * a time, down to one. After each deadtime without lateness it runs twice as many again.
+ * Lateness is the time from the engine's deadline to its actual wake. Each delay halves the limit,
+ * down to one agent. Each deadtime without a delay doubles it again.
  */
 import {
   type ClusterConfig,
@@ -19,16 +19,19 @@ import type { PaceView } from "./snapshot/snapshot.ts";
 
 type Config = Pick<ClusterConfig, "keepalive" | "deadtime" | "options">;
 
-/** Parts of keepalive: lateness that peers may notice, and lateness that slows this node down. */
+/**
+ * Lateness thresholds, as fractions of `keepalive`: the first logs a warning, and the second halves
+ * the limit.
+ */
 const NOTICED = 0.5;
 const SLOWING = 0.25;
 
-/** How often lateness is told at most. */
+/** The minimum interval between warnings about lateness. */
 const TOLD_EVERY: Millis = 60_000;
 
 export class LoadThrottle {
   readonly #worst = new RecentWorst();
-  /** How often the number of agents is halved now. */
+  /** The number of times that the agent limit is currently halved. */
   #halves = 0;
   #changedAt: Instant = NEVER;
   #toldAt: Instant = NEVER;
@@ -36,7 +39,7 @@ export class LoadThrottle {
 
   constructor(private readonly processors: number) {}
 
-  /** The node was woken `late` after its deadline. */
+  /** Records that the engine woke `late` milliseconds after its deadline. */
   note(late: Millis, { keepalive }: Config, now: Instant): readonly Event[] {
     if (late <= 0) return [];
     this.#worst.note(late, now);
@@ -60,8 +63,8 @@ export class LoadThrottle {
   }
 
   /**
-   * How many agents may run at a time: `node_action_limit`, or twice the processors, as in Pacemaker; fewer
-   * while the node is late. A node that releases all has no limit.
+   * The limit on concurrent agents: `node_action_limit`, or two per processor as in Pacemaker,
+   * reduced while the engine runs late. A local stop has no limit.
    */
   agentsAtOnce(phase: SenderPhase, { deadtime, options }: Config, now: Instant): number {
     if (phase === "releasing") return Infinity;

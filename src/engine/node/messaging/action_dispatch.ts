@@ -1,8 +1,9 @@
 /**
- * Orders: a coordinator gives them to all members, and a member carries them out.
+ * Sends the DC's orders to the members, and executes the orders that this node receives.
  *
- * Invariant: a node obeys the coordinator that it follows, in the epoch that it has accepted. It obeys
- * only orders that were sent since the others have counted on it without a break.
+ * Invariant (Obedience, in docs/safety.md): a node executes orders only from the DC that it
+ * follows, in the epoch that it has accepted. It rejects orders that were sent before a gap in its
+ * lease.
  */
 import {
   type ClusterConfig,
@@ -19,19 +20,22 @@ const NEEDS_STORAGE: readonly Order["action"][] = ["start", "promote", "migrate_
 
 type Sender = Pick<Received, "from" | "seq">;
 
-/** The coordinator, and the number of its keepalive since which its orders count. */
+/** The DC whose orders are accepted, and the lowest sequence number that an order may have. */
 interface Superior {
   readonly node: NodeName;
   readonly seq: number;
 }
 
 export class ActionDispatch {
-  /** Null: no orders are obeyed. */
+  /** Null while this node accepts no orders. */
   #superior: Superior | null = null;
 
   constructor(private readonly parts: NodeParts) {}
 
-  /** Carries out this node's own orders, and sends the other members the orders that they have not taken. */
+  /**
+   * On the DC, executes this node's own orders and sends the other members their unacknowledged
+   * orders.
+   */
   give(begun: readonly Action[], now: Instant): readonly Effect[] {
     const { self, leadership, safeguards, outbox, wall } = this.parts;
     const { coordinating } = leadership;
@@ -57,8 +61,8 @@ export class ActionDispatch {
   }
 
   /**
-   * While nobody can have given this node up, its coordinator gives the same order to no other node. An
-   * order from before that time may have been given to another node since.
+   * Updates which orders are accepted. While this node's lease is unbroken, the DC gives none of
+   * its orders to another node. An order from before a gap may have been reassigned.
    */
   settle(config: ClusterConfig, now: Instant): void {
     const { leadership: { coordinator }, membership, lifecycle } = this.parts;
@@ -69,7 +73,10 @@ export class ActionDispatch {
     }
   }
 
-  /** From the coordinator that this node follows, in the epoch it has accepted. */
+  /**
+   * Executes orders if they come from the DC that this node follows, in the epoch that it has
+   * accepted.
+   */
   obey({ from, seq }: Sender, order: Instruct | Fence, config: ClusterConfig, now: Instant): void {
     if (this.#superior?.node !== from || seq < this.#superior.seq) return;
     const { leadership: { coordinator, accepted }, lifecycle, safeguards, wall } = this.parts;
@@ -78,7 +85,7 @@ export class ActionDispatch {
       case "instruct":
         if (lifecycle.mayRun(config, now)) this.#carryOut(order.orders, order);
         return;
-      // A node that may run nothing itself can still switch another one off.
+      // A node that may not run resources can still fence another node.
       case "fence":
         return safeguards.order(order.orders, order.epoch, wall.at(now), now);
     }

@@ -1,8 +1,9 @@
 /**
- * Datagrams that come in over the links. Each is read, and counts once its sender's life is accepted.
+ * Decodes incoming datagrams. A message is accepted only once its sender's generation is verified.
  *
- * A node relays what it hears to the nodes that hear it, and do not hear the sender. A relayed datagram
- * keeps its signature, number and date, so a broken link changes nothing.
+ * A node also relays datagrams to peers that receive from it but not from the sender. A relayed
+ * datagram keeps its signature, sequence number and timestamp, so a failed link needs no special
+ * rules.
  */
 import { hearsItself, lastHeartbeat, type Membership } from "../../membership/mod.ts";
 import type { Event, Instant, LinkName, Millis, NodeName, Release } from "../../../model/mod.ts";
@@ -18,16 +19,16 @@ import { IncompatibleNodes, JunkLog } from "./limited_events.ts";
 
 /** The result of one datagram. */
 export interface InboxResult {
-  /** The message, where it counts; null: it does not. */
+  /** The accepted message, or null if there is none. */
   readonly word: Received | null;
-  /** The message of a life that is not accepted yet. */
+  /** A message from a generation that is not verified yet. */
   readonly unproven?: Received;
   readonly effects: readonly Effect[];
 }
 
-/** So many nodes relay the same datagram, so that one of them may fail. */
+/** The number of nodes that relay each datagram, so that one of them may fail. */
 const RELAYS = 2;
-/** So often one datagram is relayed at most. */
+/** The maximum number of times that a datagram is relayed. */
 const MAX_HOPS = 2;
 
 export class Inbox {
@@ -43,7 +44,7 @@ export class Inbox {
     this.#incompatible = new IncompatibleNodes(codec.release);
   }
 
-  /** How many datagrams have come, good or bad. */
+  /** The number of datagrams received, including rejected ones. */
   get received(): number {
     return this.#received;
   }
@@ -56,12 +57,12 @@ export class Inbox {
     return this.#junk.counters();
   }
 
-  /** Sentences on datagrams that are refused; see `JunkLog`. */
+  /** Warnings about recently rejected datagrams; see `RejectedDatagramLog`. */
   suspicions(patience: Millis, now: Instant): readonly string[] {
     return this.#junk.suspicions(patience, now);
   }
 
-  /** Reads one datagram. @param order all nodes, in the order of the configuration. */
+  /** Decodes, verifies and relays one datagram. @param order all nodes, in configuration order. */
   receive(
     bytes: Uint8Array,
     link: LinkName,
@@ -88,13 +89,16 @@ export class Inbox {
     return accepted ? { word, effects } : { word: null, unproven: word, effects };
   }
 
-  /** This node's own hb, and the level of the language that it writes now. */
+  /** This node's hb release, and the protocol level that it currently sends. */
   get own(): { readonly release: Release; readonly level: number } {
     const { release, level } = this.codec;
     return { release, level };
   }
 
-  /** The hb of a node whose messages of the last `patience` were not understood; null: there were none. */
+  /**
+   * The release of a node that sent an incompatible message within `maxAge`, or null if it sent
+   * none.
+   */
   incompatibleRelease(node: NodeName, patience: Millis, now: Instant): Release | null {
     return this.#incompatible.releaseOf(node, patience, now);
   }
@@ -107,7 +111,7 @@ export class Inbox {
 
   #count(junk: RejectReason, link: LinkName, now: Instant): readonly Effect[] {
     const events = this.#junk.count(junk, link, now);
-    // Every new life begins unproven, so that is counted and not told.
+    // Every new generation is unverified at first, so such datagrams are counted but not logged.
     return junk === "unproven" ? [] : events.map(reported);
   }
 
@@ -126,8 +130,9 @@ export class Inbox {
   }
 
   /**
-   * The first nodes that hear the sender and are heard by the receiver relay. Where there is no such node,
-   * every node relays what was relayed to it.
+   * True if this node should relay from `from` to `to`. The relays are the first nodes in
+   * configuration order that have a direct path from the sender and to the recipient. If there is
+   * none, every node forwards the datagrams that were relayed to it.
    */
   #isRelay(
     from: NodeName,

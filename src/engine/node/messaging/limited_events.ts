@@ -1,6 +1,6 @@
 /**
- * Events of which a flood may come from outside: datagrams that are thrown away, nodes whose hb is not
- * understood, values that are too much. Each is told at most once a minute.
+ * Rate-limits the events that a remote host can trigger in floods: rejected datagrams, incompatible
+ * releases and oversized values. Each is logged at most once a minute.
  */
 import { own } from "../../../base/mod.ts";
 import {
@@ -16,18 +16,18 @@ import { haveCommon, type Refused, type RejectReason } from "../../wire/mod.ts";
 
 const TOLD_EVERY: Millis = 60_000;
 
-/** Datagrams that two configurations or two keys files explain. */
+/** Advice for the rejections that a mismatched cluster.toml or keys file would explain. */
 const DIFFERENT_FILES = {
   unknownKey: "are signed with an unknown key. Use the same keys file",
   badSignature: "have an invalid signature. Use the same keys file",
   unknownNode: "come from a node that is not configured. Use the same cluster.toml",
 } satisfies Partial<Record<RejectReason, string>>;
 
-/** When an event was last told for each key. */
+/** Allows one event per key in each `LOG_INTERVAL`. */
 class LastTold<Key> {
   readonly #toldAt = new Map<Key, Instant>();
 
-  /** Whether it may be told now, which then counts as done. */
+  /** Returns true if the event may be logged now, and if so begins a new interval. */
   mayTell(key: Key, now: Instant): boolean {
     const toldAt = this.#toldAt.get(key);
     if (toldAt !== undefined && since(toldAt, now) < TOLD_EVERY) return false;
@@ -37,20 +37,20 @@ class LastTold<Key> {
 }
 
 interface Thrown {
-  /** All since the start. */
+  /** The total since the daemon started. */
   readonly count: number;
   readonly told: number;
   readonly at: Instant;
   readonly link: LinkName;
 }
 
-/** Counts the datagrams that are thrown away, by the reason. */
+/** Counts rejected datagrams by reason. */
 export class JunkLog {
   readonly #thrown = new Map<string, Thrown>();
   readonly #lastTold = new LastTold<string>();
   #total = 0;
 
-  /** All since the start. */
+  /** The number of datagrams rejected since the daemon started. */
   get total(): number {
     return this.#total;
   }
@@ -64,7 +64,7 @@ export class JunkLog {
     return isTold ? [{ kind: "junk", junk, link, count: count - told }] : [];
   }
 
-  /** Sentences on why a node may not be heard, from the datagrams of the last `patience`. */
+  /** Warnings that may explain an offline node, based on the datagrams rejected within `maxAge`. */
   suspicions(patience: Millis, now: Instant): readonly string[] {
     return [...this.#thrown].flatMap(([junk, { at, link }]) => {
       const found = own<string>(DIFFERENT_FILES, junk);
@@ -83,7 +83,7 @@ export class JunkLog {
   }
 }
 
-/** Nodes whose hb speaks no level that this node speaks. They are alive, and stay apart. */
+/** Tracks the nodes that share no protocol level with this node. They are alive but cannot join. */
 export class IncompatibleNodes {
   readonly #heard = new Map<NodeName, { readonly release: Release; readonly at: Instant }>();
   readonly #lastTold = new LastTold<NodeName>();
@@ -98,20 +98,23 @@ export class IncompatibleNodes {
       : [];
   }
 
-  /** The hb of such a node that has spoken within `patience`; null: the node has not. */
+  /** The node's release if it sent an incompatible message within `maxAge`, otherwise null. */
   releaseOf(node: NodeName, patience: Millis, now: Instant): Release | null {
     const heard = this.#heard.get(node);
     return heard !== undefined && since(heard.at, now) < patience ? heard.release : null;
   }
 }
 
-/** Values that could not be kept or sent because they are too many or too long. */
+/** Reports values that could not be stored or sent because they exceed a size limit. */
 export class OversizeLog {
   readonly #lastTold = new LastTold<NodeName>();
 
   constructor(private readonly what: Extract<Event, { readonly kind: "excess" }>["what"]) {}
 
-  /** @param by the node whose values they are. @param why null: they are not too much. */
+  /**
+   * @param by the node that the values came from. @param why the exceeded limit, or null if there
+   * is none.
+   */
   note(by: NodeName, why: string | null, now: Instant): readonly Event[] {
     return why !== null && this.#lastTold.mayTell(by, now)
       ? [{ kind: "excess", what: this.what, by, why }]

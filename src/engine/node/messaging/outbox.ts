@@ -1,7 +1,9 @@
 /**
- * The messages that this node sends, and when: keepalives, reports, orders, attributes for other nodes.
+ * Decides which messages this node sends, and when: heartbeats, reports, orders, and attributes for
+ * other nodes.
  *
- * A report tells only the changes since the last one. A node that has missed one asks for the whole report.
+ * A report carries only the changes since the previous one. A node that misses one requests the
+ * full report.
  */
 import type { Executor } from "../../executor/mod.ts";
 import type { Membership } from "../../membership/mod.ts";
@@ -33,55 +35,61 @@ import type { NodeInit } from "../node_init.ts";
 import type { OwnState } from "./own_state.ts";
 import { changesOf, isSame, type LastReport, type Told, withoutHistories } from "./report_delta.ts";
 
-/** A second request for the same report waits for this part of `keepalive`. */
+/** The minimum interval between requests for a node's report, as a fraction of `keepalive`. */
 const WANT_PART = 0.25;
 
 /**
- * At a cold start each node hears all others within milliseconds, and each of them is news. With more nodes
- * than this a keepalive that tells news waits for more of it: a millisecond for each further node.
+ * At a cold start each node discovers all peers within milliseconds, and each discovery changes its
+ * heartbeat. Above this cluster size, changed heartbeats are batched for one millisecond per
+ * additional node.
  */
 const AT_ONCE_UP_TO = 8;
 
 /**
- * An operation that has only begun is told after this time, or with its result where that comes first. So what
- * takes a moment, such as an address, costs the coordinator one look and not two, the first of which would
- * hold up the second.
+ * The report that an operation has begun waits this long for the result. A fast operation, such as
+ * adding an address, then costs the DC one update instead of two, of which the first would delay
+ * the second.
  */
 const RESULT_WITHIN: Millis = 5;
-/** Many operations take longer, and their long report would delay them. */
+/**
+ * Extra wait per change. Many operations take longer, and sending their large report would delay
+ * them.
+ */
 const WAIT_PER_CHANGE: Millis = 0.1;
 
-/** Requests for a report that come within so long of each other have one answer. */
+/** Requests for a report that arrive within this window share one answer. */
 const ANSWERS_TOGETHER: Millis = 20;
 
-/** Keepalives between two whole reports that are sent to all without a request. */
+/** The number of heartbeats between unrequested broadcasts of the full report. */
 const REPEAT_AFTER = 5;
 
 export class Outbox {
-  /** Counts the changes in reports besides the executor's. */
+  /** Counts the report's changes that do not come from the executor. */
   #otherChanges = 0;
   #lastReport: LastReport | null = null;
-  /** Since when an operation has begun that is not told yet; null: there is none. */
+  /** When the oldest unreported operation began, or null if there is none. */
   #begunAt: Instant | null = null;
   #lastKeepalive: string | null = null;
   #said: Heartbeat | null = null;
   #keepaliveAt: Instant;
   #lastKeepaliveAt: Instant;
   readonly #wantedAt = new Map<NodeName, Instant>();
-  /** Since when a report of each node is missing. */
+  /** When each node's report was first found missing. */
   readonly #missedAt = new Map<NodeName, Instant>();
-  /** When the whole report was last sent to all, since somebody had asked for it. */
+  /** When the full report was last broadcast in response to a request. */
   #answeredAllAt = -Infinity as Instant;
-  /** The sequence number that ended the last whole report for each node. */
+  /**
+   * For each node, the sequence number of the last datagram of the latest full report sent to it.
+   */
   readonly #wholeReportEnd = new Map<NodeName, number>();
   /** Peers discard all reports of a generation until it has echoed them or succeeds a verified one. */
   #mayBeVerified = false;
   /** The serial of the last attribute that was sent to each node. */
   readonly #passedOn = new Map<NodeName, number>();
   #sent = 0;
-  /** Keepalives since the whole report was last sent to all. */
+  /** Heartbeats since the last unrequested broadcast of the full report. */
   #beats = 0;
-  /** Why the last report could not be sent; null: it was sent. */
+  /** Why the last report could not be sent, or null if it was sent. */
   #tooLong: string | null = null;
   readonly #oversize = new OversizeLog("report");
 
@@ -100,12 +108,12 @@ export class Outbox {
     return this.#lastKeepaliveAt;
   }
 
-  /** When the next keepalive must leave though nothing has changed. */
+  /** When the next heartbeat is due, even if nothing changes. */
   get deadline(): Instant {
     return this.#keepaliveAt;
   }
 
-  /** When a report must leave that waits for a result. */
+  /** When a report that is waiting for an operation's result must be sent. */
   get reportDeadline(): Instant {
     if (this.#begunAt === null) return NEVER;
     const changes = this.executor.version - (this.#lastReport?.executor ?? 0);
@@ -116,12 +124,15 @@ export class Outbox {
     return this.#sent;
   }
 
-  /** Whether a keepalive is due by the time alone; orders are repeated with it. */
+  /** True if the heartbeat timer has expired. Orders are retransmitted on the same timer. */
   isDue(now: Instant): boolean {
     return now >= this.#keepaliveAt;
   }
 
-  /** All that others need to hear now: changes, attributes that agents here have set for them, a keepalive. */
+  /**
+   * Sends everything that is due: report changes, attributes that local agents set for peers, and a
+   * heartbeat.
+   */
   speak(
     ownState: OwnState,
     attributes: Attributes,
@@ -142,9 +153,10 @@ export class Outbox {
   }
 
   /**
-   * A report of the changes, to all nodes; nothing where there are none.
+   * Broadcasts the changes since the last report, if there are any.
    *
-   * @param isNamed a keepalive follows at once. It names the latest version, so the report must not wait.
+   * @param heartbeatFollows if true, the report must not wait, because the heartbeat advertises its
+   * version.
    */
   #reportChanges(ownState: OwnState, isNamed: boolean, now: Instant): readonly Effect[] {
     const { settings, reported, blocked, pending, follows } = ownState;
@@ -155,7 +167,7 @@ export class Outbox {
       isSame(last.reported, reported);
     const isUnchanged = areOthersSame && last.reported.unsaved === reported.unsaved;
     if (isUnchanged && last.executor === executor) return this.#repeatReport(ownState, now);
-    // A command's save ends during its first operation, and shares the report with that result.
+    // A command's disk write finishes during its first operation, so both results share one report.
     const hasOnlyBegun = areOthersSame && last.executor !== executor &&
       this.executor.hasOnlyBegun(last.executor);
     if (hasOnlyBegun && !isNamed) {
@@ -169,7 +181,7 @@ export class Outbox {
     const changes: Told = {
       base: last?.version ?? 0,
       executor: last?.executor ?? 0,
-      // All settings or none: a node with only some of them would act on half of the wishes.
+      // Send all settings or none, so that no node acts on a partial set.
       settings: last?.settings === settings ? {} : settings,
       attributes: changesOf(last?.reported.attributes ?? {}, attributes),
       delays: last?.reported.delays === delays ? undefined : delays,
@@ -180,8 +192,8 @@ export class Outbox {
   }
 
   /**
-   * A node that follows no coordinator may be deaf, so that no request for a lost report reaches it. So it
-   * repeats the whole report from time to time.
+   * Periodically rebroadcasts the full report while this node has no DC. Such a node may be unable
+   * to receive, so requests for a lost report would not reach it.
    */
   #repeatReport(ownState: OwnState, now: Instant): readonly Effect[] {
     if (ownState.coordinator !== null || !this.isDue(now) || !this.#mayBeVerified) return [];
@@ -191,7 +203,7 @@ export class Outbox {
     return this.reportAll(ownState, null, now);
   }
 
-  /** The whole report, to a node that has asked for it; null: to all. */
+  /** Sends the full report to one node, or to all if `to` is null. */
   reportAll(ownState: OwnState, to: NodeName | null, now: Instant): readonly Effect[] {
     const { settings, reported: { attributes, delays, fencing } } = ownState;
     const all: Told = { base: 0, executor: 0, settings, attributes, delays, fencing };
@@ -227,14 +239,16 @@ export class Outbox {
     return sent ?? [];
   }
 
-  /** The last keepalive once more, from a node for which nothing has changed since. */
+  /** Repeats the last heartbeat with fresh echoes. Only valid if nothing else has changed. */
   beat(lent: Millis | null, interval: Millis, now: Instant): readonly Effect[] {
     if (this.#said === null) return [];
     const heard = { hears: this.membership.hears(now), listening: this.membership.listening(now) };
     return this.#sayNow({ ...this.#said, ...heard, lent }, interval, now);
   }
 
-  /** Whether a keepalive is to leave now: its time has come, or something in it has changed. */
+  /**
+   * True if a heartbeat must be sent now, because its timer has expired or its content has changed.
+   */
   #isToSay(message: Heartbeat, now: Instant): boolean {
     const { hears: _, report: __, listening: ___, lent, ...rest } = message;
     const news = JSON.stringify([rest, lent !== null, this.membership.hearsSummary(now)]);
@@ -254,7 +268,7 @@ export class Outbox {
   #sayNow(message: Heartbeat, interval: Millis, now: Instant): readonly Effect[] {
     this.#said = message;
     this.#lastKeepaliveAt = now;
-    // Keepalives keep their rhythm: a late one does not delay those after it.
+    // Heartbeats keep a fixed schedule, so a late one does not delay the following ones.
     const beat = later(this.#keepaliveAt, interval);
     this.#keepaliveAt = this.isDue(now)
       ? (beat > now ? beat : later(now, interval))
@@ -262,7 +276,7 @@ export class Outbox {
     return this.send(message, null, now);
   }
 
-  /** The whole report and a keepalive once more, for datagrams that are lost. */
+  /** Repeats the full report and a heartbeat, in case datagrams are lost. */
   repeat(ownState: OwnState, times: number, now: Instant): readonly Effect[] {
     return Array.from({ length: times }).flatMap(() => [
       ...this.reportAll(ownState, null, now),
@@ -270,7 +284,7 @@ export class Outbox {
     ]);
   }
 
-  /** Leaves out what is due, while this node must be silent. */
+  /** Advances the timers without sending, while this node must not send. */
   skip(interval: Millis, now: Instant): void {
     this.#begunAt = null;
     if (this.isDue(now)) this.#keepaliveAt = later(now, interval);
@@ -303,11 +317,12 @@ export class Outbox {
   }
 
   /**
-   * Sends datagrams once more, or the whole report where they are not kept. At a cold start of many all ask
-   * for it: then it goes to all, and soon only those ask again that have not taken it.
+   * Answers a retransmission request with the lost datagrams, or with the full report if they are
+   * no longer buffered. In a large cluster all peers ask at a cold start, so the answer is
+   * broadcast, and only peers that missed it ask again.
    *
-   * A request that crossed a whole report needs no answer. If that report is lost, the next heartbeat
-   * causes a new request.
+   * A request that crossed a full report needs no answer. If that report is lost, the next
+   * heartbeat causes a new request.
    */
   answer(
     { lost, heartbeat, received }: Want,
@@ -335,7 +350,10 @@ export class Outbox {
     return this.send({ kind: "want", lost: [], heartbeat: true }, null, now);
   }
 
-  /** A node tells of a report that has not come. Asks for it, unless it may still be under way. */
+  /**
+   * Handles a heartbeat that advertises a missing report. Requests the report unless it may still
+   * be in flight.
+   */
   missReport(from: NodeName, interval: Millis, now: Instant): readonly Effect[] {
     const missedAt = this.#missedAt.get(from) ?? now;
     this.#missedAt.set(from, missedAt);
@@ -343,14 +361,15 @@ export class Outbox {
     return isLost ? this.askForReport(from, interval, now) : [];
   }
 
-  /** Asks a node for its whole report, or for what was lost of it. */
+  /** Requests a node's full report, or the lost datagrams of it. */
   askForReport(from: NodeName, interval: Millis, now: Instant): readonly Effect[] {
     const before = this.#wantedAt.get(from);
     const pause = Math.max(interval * WANT_PART, this.membership.links.delay(from));
     if (before !== undefined && since(before, now) < pause) return [];
     const lost = this.codec.lostFrom(from);
     if (lost === null) return [];
-    // At a cold start of many all reports are missing: the second request goes to all.
+    // At a cold start of a large cluster all reports are missing, so the second request is
+    // broadcast.
     const isForAll = lost.length === 0 && this.membership.names.length >= AT_ONCE_UP_TO &&
       [...this.#wantedAt.values()].some((at) => since(at, now) < ANSWERS_TOGETHER);
     const asked = isForAll ? this.membership.names : [from];
@@ -359,17 +378,20 @@ export class Outbox {
     return this.send({ kind: "want", lost, received }, isForAll ? null : from, now);
   }
 
-  /** A report of the node has come, and none before it is missing. */
+  /** Records that the node's report has arrived with no earlier change missing. */
   noteReport(from: NodeName): void {
     this.#missedAt.delete(from);
   }
 
-  /** Asks a node for datagrams without which the last one is not understood. */
+  /** Requests the lost datagrams that are needed to decode the node's last message. */
   askAgain(from: NodeName, lost: readonly number[], now: Instant): readonly Effect[] {
     return lost.length === 0 ? [] : this.send({ kind: "want", lost }, from, now);
   }
 
-  /** Sends each node the attributes that agents here have set for it: at once, then with each keepalive. */
+  /**
+   * Sends each peer the attributes that local agents have set for it: immediately, then again with
+   * each heartbeat.
+   */
   #passOn(attributes: Attributes, now: Instant): readonly Effect[] {
     return this.membership.names.flatMap((name) => {
       const pending = attributes.pendingFor(name);
@@ -382,12 +404,15 @@ export class Outbox {
     });
   }
 
-  /** The event that a report is too long to be sent. */
+  /** Returns a rate-limited event if the last report was too large to send. */
   tooLong(self: NodeName, now: Instant): readonly Event[] {
     return this.#oversize.note(self, this.#tooLong, now);
   }
 
-  /** Sends orders, in several messages where they are too many for one. Each order stands for itself. */
+  /**
+   * Sends orders, split over several messages if necessary. The orders are independent of each
+   * other.
+   */
   sendOrders(message: Instruct | Fence, to: NodeName, now: Instant): readonly Effect[] {
     const sent = this.#trySend(message, to, now);
     const { orders } = message;
@@ -398,16 +423,20 @@ export class Outbox {
     );
   }
 
-  /** Sends a message that always fits into its datagrams. */
+  /** Sends a message that cannot exceed the size limit. */
   send(message: Exclude<Message, ReportMessage>, to: NodeName | null, now: Instant) {
     return this.#trySend(message, to, now) ?? [];
   }
 
-  /** Null: the message is too long. It is addressed to the receiver's present life. */
+  /**
+   * Sends a message, addressed to the recipient's current generation. Returns null if it is too
+   * large.
+   */
   #trySend(message: Message, to: NodeName | null, now: Instant): readonly Effect[] | null {
     const life = to === null ? null : this.#lifeOf(to);
-    // All must have heard the last one, or be able to ask for it. Nobody can ask a node that has left, nor can a
-    // life that is not believed yet, such as another host with a node's name.
+    // A short heartbeat refers to the last full one, so every peer must have that or be able to
+    // request it. A node that has shut down answers no requests, and an unverified generation, such
+    // as a second host with a node's name, cannot make any.
     const mayRefer = message.kind === "keepalive" && message.phase === "ready" &&
       this.membership.areAllMutual && this.membership.identity.answers().length === 0;
     const datagrams = this.codec.write({ to: life, at: Math.round(now), message }, mayRefer);
@@ -424,7 +453,10 @@ export class Outbox {
     return { kind: "send", datagram, to, says };
   }
 
-  /** A node that does not hear this one directly gets it by relay, so it goes to all: null. */
+  /**
+   * Returns `to` if that node receives directly from this one. Otherwise returns null, so that the
+   * message is broadcast and relayed.
+   */
   #straightTo(to: NodeName | null): NodeName | null {
     return to !== null && this.membership.isHeardDirectlyBy(to) ? to : null;
   }

@@ -1,4 +1,4 @@
-/** This host's side of each link, and when this node was last cut off from the others. */
+/** Tracks the local state of each link, and when this node was last partitioned from its peers. */
 import {
   type Event,
   type Instant,
@@ -17,7 +17,10 @@ interface OwnLink {
 
 export class OwnLinks {
   readonly #links = new Map<LinkName, OwnLink>();
-  /** The last moment at which every link was down, or too few nodes heard this one; null: never. */
+  /**
+   * The last time at which all links were down or this node had no quorum lease. Null if that has
+   * never happened.
+   */
   #cutOffAt: Instant | null = null;
 
   constructor(private readonly self: NodeName, links: readonly LinkConfig[]) {
@@ -41,12 +44,12 @@ export class OwnLinks {
     return before.up === up ? [] : [{ kind: "link", link, node: null, up, why }];
   }
 
-  /** Too few nodes hear this one now, so others may have taken over its resources. */
+  /** Records that this node has no quorum lease, so peers may have taken over its resources. */
   noteUnheard(now: Instant): void {
     this.#cutOffAt = now;
   }
 
-  /** How long ago this node was cut off; 0: it is now; null: never. */
+  /** The time since this node was last partitioned: 0 if it is now, or null if it never was. */
   cutOffFor(now: Instant): Millis | null {
     this.#noteCutOff(now);
     return this.#cutOffAt === null ? null : Math.floor(since(this.#cutOffAt, now));

@@ -1,4 +1,4 @@
-/** This node's own state, as its keepalives and reports tell it. */
+/** The state that this node publishes in its heartbeats and reports. */
 import type { Leadership } from "../../coordinator/mod.ts";
 import {
   clip,
@@ -59,15 +59,17 @@ type Led =
   | "lacksRevision"
   | "missingReports";
 
-/** Characters of all reasons together. Where there are very many, each is cut short. */
+/** The character limit for all reasons together. If there are many, each is truncated. */
 const REASONS_LIMIT = 256 * 1024;
 const MIN_REASON = 20;
 
-/** Receivers refuse longer texts. */
+/**
+ * The length limit for each of `count` reasons. Receivers reject more than `MAX_REASON` characters.
+ */
 const longestOf = (count: number): number =>
   Math.max(MIN_REASON, Math.min(MAX_REASON, Math.floor(REASONS_LIMIT / count)));
 
-/** Blocked units with their reasons in words, for reports and for the status. */
+/** Formats the reasons of blocked units for reports and the status. */
 export const toldBlocked = (
   blocked: readonly { readonly unit: UnitName; readonly reason: Reason }[],
 ): readonly Blocked[] =>

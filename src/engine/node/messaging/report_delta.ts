@@ -1,18 +1,18 @@
-/** What of a report has changed since the last one. */
+/** Computes the difference between this node's state and its last report. */
 import type { NodeReport } from "../../../model/mod.ts";
 import type { ReportMessage, SentReport } from "../../wire/mod.ts";
 import type { OwnState, Reported } from "./own_state.ts";
 
-/** The sources of the last report, by which changes are found. */
+/** The inputs of the last report, kept to detect changes. */
 export interface LastReport extends Pick<OwnState, "settings"> {
   readonly reported: Reported;
-  /** The blocked units, the nodes to be fenced, and the coordinator, as JSON. */
+  /** The blocked units, the pending fencings and the followed DC, as JSON. */
   readonly others: string;
   readonly executor: number;
   readonly version: number;
 }
 
-/** The parts of a report that tell only changes: those since version `base`. */
+/** The delta-encoded parts of a report: the changes since version `base`. */
 export interface Told
   extends
     Pick<SentReport, "attributes" | "delays" | "fencing" | "readiness">,
@@ -22,7 +22,7 @@ export interface Told
   readonly executor: number;
 }
 
-/** The changed attributes by name; null: removed. */
+/** Returns the attributes that changed. A removed attribute has the value null. */
 export function changesOf(
   before: NodeReport["attributes"],
   now: NodeReport["attributes"],
@@ -33,7 +33,9 @@ export function changesOf(
   return Object.fromEntries([...gone, ...news]);
 }
 
-/** The histories are for people to read, so they are left out first. */
+/**
+ * Shrinks an oversized report by dropping the operation histories, which are only informational.
+ */
 export const withoutHistories = (report: SentReport): SentReport => ({
   ...report,
   resources: Object.fromEntries(
@@ -44,7 +46,10 @@ export const withoutHistories = (report: SentReport): SentReport => ({
   ),
 });
 
-/** Each part is the same object until it changes. `unsaved` is less urgent, and not compared. */
+/**
+ * Compares by identity, because each field is the same object until it changes. `unsaved` is less
+ * urgent and is not compared.
+ */
 export const isSame = (one: Reported, other: Reported): boolean =>
   one.attributes === other.attributes && one.delays === other.delays &&
   one.written === other.written && one.readiness === other.readiness &&
