@@ -1,4 +1,4 @@
-/** One node of the cluster: every input comes in here, and every effect goes out. */
+/** The state machine of one cluster node. `step` takes every input and returns every effect. */
 import { executorRules } from "../executor/mod.ts";
 import type { Coordinator } from "../coordinator/mod.ts";
 import { lastHeartbeat } from "../membership/mod.ts";
@@ -47,7 +47,7 @@ import { takeSnapshot } from "./snapshot/take_snapshot.ts";
 
 export class Node {
   #generation: number;
-  /** The generation of the last life in this boot, which this one continues; null: there was none. */
+  /** The previous generation in this boot, which this one succeeds. Null if there was none. */
   #succeeds: number | null;
   readonly #parts: NodeParts;
   readonly #commands: CommandQueue;
@@ -57,7 +57,7 @@ export class Node {
   readonly #deadlines: Deadlines;
   readonly #rest: IdleFastPath;
   readonly #storage: StorageAccess;
-  /** When the next step is due. By it a late wake is noticed. */
+  /** When the next step is due. A later step reveals that the process was delayed or paused. */
   #expected: Instant;
   #now: Instant = NEVER;
   readonly #out = new Effects<Effect>();
@@ -85,9 +85,9 @@ export class Node {
       lifetimes: () => lifetimes.deadline(this.#now),
       "virtual IP pings": () => this.#parts.addressHold.deadline,
       ...safeguards.deadlines,
-      // While this node releases all resources it waits for their agents only.
+      // During a local stop, the executor only waits for its agents and needs no timer.
       agents: () => lifecycle.phase === "releasing" ? NEVER : executor.deadline(),
-      // A plan that is made in stages goes on at once, after everything else that is due.
+      // A staged plan continues immediately, after all other work that is due.
       plan: () => leadership.coordinating?.deadline(this.#now) ?? NEVER,
       fencing: () => leadership.coordinating?.fencing.deadline(this.#now) ?? NEVER,
     });
@@ -95,9 +95,9 @@ export class Node {
   }
 
   /**
-   * Takes one input, and returns the effects, to be carried out in order.
+   * Processes one input and returns the effects, which the driver must execute in order.
    *
-   * @param now never goes back.
+   * @param now must never decrease.
    */
   step(input: Input, now: Instant): readonly Effect[] {
     this.#now = now;
@@ -120,17 +120,20 @@ export class Node {
     return this.#expected;
   }
 
-  /** The part of this node that asks for that, e.g. `membership`; null: no part does. */
+  /** The component that has the next deadline, such as `membership`, or null if none has one. */
   get nextPart(): string | null {
     return this.#deadlines.nextPart;
   }
 
-  /** While this node coordinates: its last plan, and the picture that it was made from. */
+  /**
+   * The DC's last plan and the cluster state that it was computed from. Null if this node is not
+   * DC.
+   */
   get lastPlan(): Coordinator["last"] {
     return this.#parts.leadership.coordinating?.last ?? null;
   }
 
-  /** All that plans are made from, as this node has it. */
+  /** The planner's input, as known to this node. */
   picture(now: Instant): ClusterState {
     return this.#coordination.picture(this.#view(now), now);
   }
@@ -186,7 +189,7 @@ export class Node {
       case "agentFinished": {
         wall.note(input.wall, now);
         executor.finished(storeAttribute(input, this.#parts.attributes, this.#parts.self), now);
-        // The result is told before its consequences.
+        // Emit the result before the events that it causes.
         const effects = executor.drain(now);
         this.#parts.readiness.noteResults(effects);
         return void this.#out.push(...effects);
@@ -275,7 +278,10 @@ export class Node {
     this.#read(word, now);
   }
 
-  /** Another copy of this host speaks, or has spoken, as this life. So this node begins a new one. */
+  /**
+   * Begins a new generation because a clone or a restored snapshot of this host has used the
+   * current one (Unique identity, in docs/safety.md).
+   */
   #restartAsNewGeneration(now: Instant): void {
     this.#beginGeneration(null, now);
     this.#parts.entries.discardEndings();
@@ -331,7 +337,7 @@ export class Node {
     leadership.highest = Math.max(leadership.highest, highest);
     const isMissed = reports.current(from, generation, report) === null;
     const likeness = change.likenessOf(keepalive);
-    // The report brings the records of a transaction that may explain the difference.
+    // The missing report may contain a transaction that explains the different configuration.
     const isExpected = likeness === "other" &&
       (isMissed || this.#parts.transactions.isInstalling(from));
     if (!isExpected) this.#emit(...this.#mismatches.note(from, likeness));
@@ -339,7 +345,7 @@ export class Node {
     this.#out.push(...outbox.missReport(from, this.#inForce.config.keepalive, now));
   }
 
-  /** Returns null, or the reason for the refusal. */
+  /** Validates and applies a request. Returns the reason if it is refused, otherwise null. */
   #store({ request, by, wall }: Input & { kind: "request" }, now: Instant): string | null {
     if (isFileRequest(request)) return this.#parts.transactions.request(request, by ?? null, now);
     let made: Snapshot | undefined;
@@ -375,7 +381,7 @@ export class Node {
     safeguards.configure(config, now);
   }
 
-  /** Runs every phase. A second run at the same instant changes nothing. */
+  /** The full step, which runs every phase. A second run at the same instant changes nothing. */
   #settle(now: Instant): void {
     this.#updateConfiguration(now);
     this.#detectFailures(now);
@@ -394,7 +400,10 @@ export class Node {
     this.#save(now);
   }
 
-  /** First, because all later phases read the configuration. A change needs the arbiter's current vote. */
+  /**
+   * Runs first, because all later phases read the configuration. A change needs the arbiter's
+   * current vote.
+   */
   #updateConfiguration(now: Instant): void {
     const { change, safeguards, transactions } = this.#parts;
     safeguards.tick(now);
@@ -404,7 +413,9 @@ export class Node {
     this.#out.push(...change.drain());
   }
 
-  /** Before any decision, so that none relies on an expired lease or on a dead peer's report. */
+  /**
+   * Runs before any decision, so that none relies on an expired lease or on a dead peer's report.
+   */
   #detectFailures(now: Instant): void {
     const { entries, leadership, membership, wishes } = this.#parts;
     membership.expectNoHeartbeats([...this.#inForce.added, ...entries.endedAs("added")]);
@@ -420,7 +431,10 @@ export class Node {
     ]);
   }
 
-  /** Before the role, because maintenance mode decides which resources survive a loss of quorum. */
+  /**
+   * Runs before `#updateRole`, because maintenance mode decides which resources survive a loss of
+   * quorum.
+   */
   #applySettings(now: Instant): void {
     const { self, executor, lifetimes, manualControl, wishes } = this.#parts;
     this.#out.push(...this.#commands.settle(now));
@@ -429,7 +443,7 @@ export class Node {
     manualControl.update(this.#inForce.config, now);
   }
 
-  /** Before the role, because a generation that was fenced must not remain DC. */
+  /** Runs before `#updateRole`, because a generation that was fenced must not remain DC. */
   #checkStorageAccess(now: Instant): void {
     const { leadership, lifecycle, safeguards } = this.#parts;
     if (this.#storage.detectFencing(this.#generation, now)) {
@@ -453,13 +467,13 @@ export class Node {
     if (!membership.hasQuorumLease(now)) links.noteUnheard(now);
   }
 
-  /** After the role, because a transaction needs the current quorum. */
+  /** Runs after `#updateRole`, because a transaction needs the current quorum. */
   #runTransactions(now: Instant): void {
     const { persistence, transactions } = this.#parts;
     this.#out.push(...transactions.settle(persistence.written, now));
   }
 
-  /** After the role, because only the testimony of members counts. */
+  /** Runs after `#updateRole`, because only the testimony of members counts. */
   #updateEntries(now: Instant): void {
     const { entries, persistence, rejoining } = this.#parts;
     const { config, added, isJoint } = this.#inForce;
@@ -493,7 +507,10 @@ export class Node {
     this.#out.push(...executor.drain(now), ...safeguards.drain());
   }
 
-  /** What is done at rest. False: something is new, so all must be looked at. */
+  /**
+   * The fast path of an idle node. Returns false if something has changed and a full step is
+   * needed.
+   */
   #beat(now: Instant): boolean {
     const { executor, outbox, safeguards } = this.#parts;
     const { config } = this.#inForce;
@@ -516,7 +533,7 @@ export class Node {
     this.#adoptSettings(work.settings);
     safeguards.note(work.ended, now);
     this.#out.push(...this.#instructions.give(work.begun, now));
-    // A node that is known to be off now may permit more starts.
+    // A fencing has finished, which may unblock more starts.
     if (work.ended.length > 0) this.#coordinate(now);
   }
 
@@ -557,12 +574,15 @@ export class Node {
     this.#out.push(...outbox.speak(ownState, attributes, keepalive, now));
     this.#emit(...outbox.tooLong(self, now));
     if (lifecycle.phase !== "left") return;
-    // The good-bye is sent three times, for nobody can ask this node again.
+    // The final heartbeat is sent three times, because peers cannot request it again.
     this.#out.push(...outbox.repeat(ownState, 2, now));
     this.#out.push({ kind: "exit", code: executor.stuck().length === 0 ? 0 : 1 });
   }
 
-  /** Writes what the next life needs. A node that has left leaves neither attributes nor a lease. */
+  /**
+   * Saves the state for the next generation. A clean shutdown leaves neither transient attributes
+   * nor a lease.
+   */
   #save(now: Instant): void {
     const { attributes, executor, leadership, lifecycle } = this.#parts;
     const { membership, persistence, safeguards, wishes } = this.#parts;

@@ -43,17 +43,17 @@ export interface EntriesView {
   readonly config: ClusterConfig;
   /** The nodes that a configuration change adds with this node's participation. */
   readonly added: readonly NodeName[];
-  /** True if the node's final report shows nothing that fencing would have to end. */
+  /** True if the node's final report shows no resource that would require fencing. */
   readonly hasLeftCleanly: (node: NodeName) => boolean;
 }
 
 const NOTHING_TO_REPORT: ReportedEntries = { fenced: {} };
 
-/** Messages that a node sent before it was powered off arrive within this part of deadtime. */
+/** Messages that a node sent before it was powered off arrive within this fraction of deadtime. */
 const GRACE_PART = 0.25;
 
 export class NodeEntries {
-  /** Replaced on each change. */
+  /** Immutable and replaced on each change, so that callers can compare it by identity. */
   #entries: SavedEntries;
   /** The nodes whose endings are valid. */
   readonly #valid = new Set<NodeName>();
@@ -84,13 +84,19 @@ export class NodeEntries {
     return this.#reported;
   }
 
-  /** This host rebooted or stalled. One of two nodes may have been fenced by the other meanwhile. */
+  /**
+   * Invalidates all endings after this host has rebooted or stalled. In a two-node cluster it also
+   * discards them, because the peer may have fenced this node meanwhile.
+   */
   noteInterruption(): void {
     this.#valid.clear();
     if (this.parts.membership.names.length === 1) this.discardEndings();
   }
 
-  /** This node's memory has a gap, as after a snapshot rollback, so it can testify to nothing. */
+  /**
+   * Discards all endings. A node whose memory has a gap, as after a snapshot rollback, cannot
+   * testify.
+   */
   discardEndings(): void {
     for (const [node, { generation }] of entriesOf(this.#entries)) this.#set(node, { generation });
   }
@@ -102,7 +108,7 @@ export class NodeEntries {
     this.#validate(node, { generation: latest, ending }, now);
   }
 
-  /** The valid ending of the node's last generation, or null. */
+  /** Returns how the node's last generation ended, or null if there is no valid entry for that. */
   endingOf(node: NodeName, { keepalive }: ClusterConfig, now: Instant): NodeEnding | null {
     const entry = this.#entries[node];
     if (entry === undefined || !this.#valid.has(node)) return null;
@@ -130,7 +136,10 @@ export class NodeEntries {
     return entriesOf(this.#entries).flatMap(([node, entry]) => entry.ending === ending ? node : []);
   }
 
-  /** The peer of two nodes, if an earlier daemon in this boot knew how it ended. */
+  /**
+   * In a two-node cluster with fencing, returns the unseen peer if an earlier daemon in this boot
+   * recorded its ending.
+   */
   presumedOff(config: ClusterConfig): readonly NodeName[] {
     const { self, membership } = this.parts;
     if (!fencesNodes(config.fencing) || !canVouch([self], config)) return [];
@@ -178,7 +187,7 @@ export class NodeEntries {
       entry.ending === undefined && members.every(({ fenced }) => fenced[node] === undefined);
   }
 
-  /** Follows the node's generations and its shutdown. */
+  /** Updates the entry when the node begins a new generation or shuts down cleanly. */
   #observe(node: NodeName, { added, hasLeftCleanly }: EntriesView, now: Instant): void {
     const peer = this.parts.membership.peer(node);
     const entry = this.#entries[node];
@@ -199,7 +208,7 @@ export class NodeEntries {
     }
   }
 
-  /** Takes a member's valid ending, or an ending to which enough nodes testify. */
+  /** Validates an ending that a member already holds as valid, or to which enough nodes testify. */
   #adopt(
     node: NodeName,
     members: readonly NodeReport[],
@@ -288,7 +297,10 @@ export class NodeEntries {
   }
 }
 
-/** True if an absent node cannot have run resources without one of these other nodes knowing it. */
+/**
+ * True if the testimony of `nodes` suffices: an absent node cannot have run resources without one
+ * of them knowing.
+ */
 export function canVouch(nodes: readonly NodeName[], config: ClusterConfig): boolean {
   const voters = config.nodes.filter(({ name }) => nodes.includes(name));
   // One of two nodes runs resources alone only after it has fenced the other. That causes a reboot,

@@ -1,4 +1,4 @@
-/** The data that a node is made with: its configuration, and the state that an earlier life has saved. */
+/** The arguments of `Node`: its configuration, and the state that an earlier generation saved. */
 import type { Agents } from "../executor/mod.ts";
 import type { Random } from "../../base/mod.ts";
 import type { Instant, Keys, LeaseLeft, NodeName, Release, WallTime } from "../../model/mod.ts";
@@ -7,24 +7,30 @@ import type { SavedState } from "./saved_state.ts";
 
 export interface NodeInit extends ResumedConfig {
   readonly self: NodeName;
-  /** Higher than in any earlier life of this node. */
+  /** Must be higher than every earlier generation of this node. */
   readonly generation: number;
   readonly keys: Keys;
   /** The text of the cluster.toml that the daemon loaded. */
   readonly text: string;
-  /** The version of hb, and the levels that it reads. */
+  /** The version of hb and the protocol levels that it supports. */
   readonly release: Release;
-  /** When `daemon/core/early_heartbeat.ts` sent this life's first datagram; absent: it sent none. */
+  /**
+   * When `daemon/core/early_heartbeat.ts` sent this generation's first datagram. Absent if it sent
+   * none.
+   */
   readonly spokenAt?: Instant;
-  /** The state that the last life saved; null: there is none. */
+  /** The state that the previous generation saved, or null. */
   readonly saved: SavedState | null;
-  /** The last `lease` effect of the last life in this boot; null: there is none. */
+  /**
+   * The lease inherited from the previous generation in this boot (its last `lease` effect), or
+   * null.
+   */
   readonly lease: LeaseLeft | null;
   /** The kernel's boot id. */
   readonly boot: string;
-  /** The agents' meta-data; null: an `agents` input brings it, and nothing is probed before. */
+  /** The agents' meta-data. If null, probes wait until an `agents` input supplies it. */
   readonly agents: Agents | null;
-  /** The host's number of processors, from which follows how many agents run at a time. */
+  /** The host's processor count, which determines the default limit on concurrent agents. */
   readonly processors: number;
   /** For random delays, which should differ between nodes. */
   readonly random: Random;
@@ -32,6 +38,9 @@ export interface NodeInit extends ResumedConfig {
   readonly wall: WallTime;
 }
 
-/** The saved state, if it is of this boot; null: resources and transient attributes are of another one. */
+/**
+ * Returns the saved state if it was written in this boot, otherwise null. Resource states and
+ * transient attributes do not survive a reboot.
+ */
 export const savedInThisBoot = ({ saved, boot }: NodeInit): SavedState | null =>
   saved?.boot === boot ? saved : null;

@@ -1,4 +1,4 @@
-/** The parts of one node, and how they are made. `Node` hands them the inputs, each in its turn. */
+/** Constructs and connects the components of a node. `Node` passes each input to them in turn. */
 import { Executor, executorRules } from "../executor/mod.ts";
 import { Leadership, Reports } from "../coordinator/mod.ts";
 import { Membership } from "../membership/mod.ts";

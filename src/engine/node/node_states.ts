@@ -1,7 +1,8 @@
 /**
- * How this node sees each node: the one place where a node's state is derived.
+ * Derives the state of every node from this node's knowledge. No other code does so.
  *
- * Invariant: only `departed` makes a node offline, and it requires evidence (`model/state/stop_evidence.ts`).
+ * Invariant: only `departed` makes a node offline, and it requires stop evidence
+ * (`model/state/stop_evidence.ts`).
  */
 import { instancesOf } from "../executor/mod.ts";
 import { saysToFollow, type SeenNode } from "../coordinator/mod.ts";
@@ -30,7 +31,7 @@ import { exemptionOf, isInMaintenance, isStandby, nodeFacts } from "../settings/
 import type { Heartbeat, SenderPhase } from "../wire/mod.ts";
 import type { NodeParts } from "./node_parts.ts";
 
-/** This node's parts, and all else that is known at the moment. */
+/** This node's components, the cluster view and the current time. */
 interface Sources extends NodeParts, ClusterView {
   readonly now: Instant;
 }
@@ -78,7 +79,10 @@ function seeUnfencing(
   return state === "done" ? {} : { unfencing: state };
 }
 
-/** Attributes of the configuration; over them those that operators have set; over those the transient ones. */
+/**
+ * Merges a node's attributes. Transient ones override those set by an administrator, which override
+ * the configuration.
+ */
 function attributesOf(
   name: NodeName,
   { config, settings, attributes }: Sources,
@@ -114,7 +118,8 @@ type SeenResources =
 function seeResources(name: NodeName, sources: Sources): SeenResources {
   const absence = absenceOf(name, sources);
   const peer = sources.membership.peer(name);
-  // With this policy each part of a divided cluster runs all resources, and waits for no lease.
+  // With `no_quorum = "ignore"`, each partition runs all resources and does not wait for leases to
+  // expire.
   const isSure = absence.isSure ||
     (sources.config.noQuorum === "ignore" && !isBackElsewhere(name, peer, sources));
   const report = sources.reports.of(name);
@@ -134,7 +139,7 @@ function seeResources(name: NodeName, sources: Sources): SeenResources {
           const isGone = isSure || absence.hasLeftForGood || !isQuorumBound(sources.config);
           return isGone ? seeLeft(name, leftBehind(report), sources) : unknown(name, sources);
         }
-        // The good-bye may have overtaken the report.
+        // The final heartbeat may have overtaken the final report.
         if (since(peer.heardAt, sources.now) < sources.membership.deadtime) {
           return unknown(name, sources);
         }
@@ -146,11 +151,17 @@ function seeResources(name: NodeName, sources: Sources): SeenResources {
   }
 }
 
-/** A member hears a later life of the node than this one has heard. Soon it will be heard here, too. */
+/**
+ * True if a member has seen a later generation of the node than this node has. Its heartbeats
+ * should arrive soon.
+ */
 const isBackElsewhere = (name: NodeName, peer: Peer, { leadership }: Sources): boolean =>
   leadership.generationOf(name) > (peer.kind === "unseen" ? 0 : peer.generation);
 
-/** A node whose lease has ended: offline, or with fencing unclean until it is proved to be off. */
+/**
+ * The state of a node whose lease has expired: offline, or with fencing, unclean until it is
+ * confirmed off.
+ */
 function gone(name: NodeName, why: UncleanReason, sources: Sources): SeenResources {
   const { config, reports, leadership: { pendingFences } } = sources;
   if (isWitness(sources.config, name)) return departed(name, "neverEligible");
@@ -160,7 +171,10 @@ function gone(name: NodeName, why: UncleanReason, sources: Sources): SeenResourc
   return { name, standing: "unclean", sameConfig: true, resources, unclean: why, fenceProblem };
 }
 
-/** A node that has left. If a stop had failed there, fencing ends that resource. */
+/**
+ * The state of a node that has shut down. If a stop failed there and fencing is configured, the
+ * node is unclean.
+ */
 function seeLeft(
   name: NodeName,
   left: Readonly<Record<ResourceId, ResourceReport>>,
@@ -173,7 +187,9 @@ function seeLeft(
   return departed(name, "reported", Object.keys(left) as ResourceId[], left);
 }
 
-/** The last report of a node that has left is here. Nothing in it can change any more. */
+/**
+ * True if the final report of a node that shut down has arrived. That report can no longer change.
+ */
 const hasLastReport = (
   name: NodeName,
   { generation, report }: Silent,
@@ -181,14 +197,14 @@ const hasLastReport = (
 ) => report !== null && sources.reports.current(name, generation, report) !== null;
 
 /**
- * A report counts while only this coordinator's orders can make it untrue. So a member's report counts
- * from when the member followed this coordinator in this epoch. The report of a node that follows no
- * coordinator counts if it is the latest.
+ * The state of a reachable peer (Current reports, in docs/safety.md). A report is usable only while
+ * nothing but this DC's orders can invalidate it. A member must therefore have written it while
+ * following this DC in this epoch. For a node that follows no DC, only the latest report is usable.
  */
 function seeAlive(name: NodeName, peer: Alive, sources: Sources): SeenResources {
   const { keepalive, generation } = peer;
   const report = sources.reports.of(name);
-  // A report made by another configuration cannot be judged by this one.
+  // A report that was written under another configuration cannot be interpreted under this one.
   const sameConfig = [keepalive?.configDigest, report?.configDigest].every((digest) =>
     digest !== undefined && sameDigest(digest, sources.configDigest)
   );
@@ -221,7 +237,7 @@ function withoutOutdatedProbes(
     : { ...report.resources, ...Object.fromEntries(outdated) };
 }
 
-/** The node followed the same coordinator in the same epoch when it reported. */
+/** True if the node followed this node's DC, in the current epoch, when it wrote its report. */
 const isInThisEpoch = (
   followed: Following | null,
   { leadership: { coordinator, accepted } }: Sources,
@@ -229,7 +245,7 @@ const isInThisEpoch = (
   followed !== null && followed.node === coordinator &&
   compareEpochs(followed.epoch, accepted) === 0;
 
-/** The node is a member that follows the same coordinator. */
+/** True if the node is a member that follows the same DC as this node. */
 const isFollower = (
   name: NodeName,
   keepalive: Heartbeat,
@@ -269,7 +285,7 @@ function standingBy(
   }
 }
 
-/** The resources that a node left running when it said good-bye; empty for all other nodes. */
+/** The resources that a node left running when it shut down. Empty if it has not shut down. */
 export function leftOn(
   name: NodeName,
   sources: Pick<Sources, "membership" | "reports">,
@@ -303,7 +319,7 @@ function leftBehind(report: NodeReport | null): Readonly<Record<ResourceId, Reso
   );
 }
 
-/** An unreachable node whose lease has expired and that is not fenced. */
+/** The state of an unreachable node whose lease has expired and that is not fenced. */
 function timedOut(name: NodeName, sources: Sources): SeenResources {
   const { config } = sources;
   return absent(
@@ -314,8 +330,8 @@ function timedOut(name: NodeName, sources: Sources): SeenResources {
 }
 
 /**
- * The evidence does not cover the resources in the node's lease exemption. An assumption covers no
- * resource while a virtual IP shows that it is wrong.
+ * The state of an absent node. The stop evidence does not cover the resources in the node's lease
+ * exemption. `assumed` evidence covers no resource while a virtual IP's ping replies refute it.
  */
 function absent(name: NodeName, evidence: StopEvidence, sources: Sources): SeenResources {
   const isRefuted = evidence === "assumed" && sources.addressHold.current?.node === name;
@@ -334,7 +350,7 @@ function departed(
   return { name, standing, sameConfig: false, resources, departure: { evidence, except } };
 }
 
-/** A node whose resources are not known; a witness has none. */
+/** The state of a node whose resources are unknown. A witness runs none, so it blocks nothing. */
 function unknown(name: NodeName, sources: Sources): SeenResources {
   const peer = sources.membership.peer(name);
   const isAwaited = peer.kind === "alive" || (peer.kind === "unseen" && !peer.dead);
@@ -345,7 +361,10 @@ function unknown(name: NodeName, sources: Sources): SeenResources {
   return { name, standing, sameConfig: true, resources: null, unclean: dueFencing(name, sources) };
 }
 
-/** Why a node that is not heard will be fenced unless it comes back soon; null: it will not. */
+/**
+ * The reason why an unreachable node will be fenced unless it returns soon, or null if it will not
+ * be.
+ */
 function dueFencing(name: NodeName, { membership, config }: Sources): UncleanReason | null {
   const peer = membership.peer(name);
   const isMissing = peer.kind === "silent"

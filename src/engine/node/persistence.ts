@@ -1,4 +1,6 @@
-/** The state that outlives the daemon: when to write it, and whether the disk takes it. */
+/**
+ * Decides when to save the state that outlives the daemon, and tracks which writes have succeeded.
+ */
 import type { Executor } from "../executor/mod.ts";
 import {
   clip,
@@ -30,13 +32,13 @@ export class Persistence {
   #executorVersion = -1;
   /** Needs no timer, because `save` runs with every heartbeat. */
   #retryAt: Instant = NEVER;
-  /** The lease as last written; undefined: none was written yet. */
+  /** The lease as last written. Undefined before the first write. */
   #lease: LeaseLeft | null | undefined;
-  /** Why the state could not be saved last; null: it was saved. */
+  /** The error of the last write, or null if it succeeded. */
   problem: string | null = null;
   /** The writes in progress. They end in the order in which they began. */
   readonly #writing: Contents[] = [];
-  /** The last write that has ended. */
+  /** The result of the last completed write. */
   written: { readonly settings: Settings; readonly problem: string | null } | null = null;
   /** The settings on the disk. Null until this daemon has saved them. */
   savedSettings: Settings | null = null;
@@ -62,7 +64,7 @@ export class Persistence {
     }];
   }
 
-  /** The nodes whose endings no longer hold, but may still be on the disk. */
+  /** The nodes that have returned, but whose obsolete endings may still be on the disk. */
   unsavedReturns(entries: SavedEntries): readonly NodeName[] {
     const onDisk = [this.savedEntries, ...this.#writing.map(({ nodes }) => nodes)];
     return (Object.keys(entries) as NodeName[]).filter((node) =>
@@ -71,7 +73,10 @@ export class Persistence {
     );
   }
 
-  /** For the report: the same object until its content changes, or undefined if all is saved. */
+  /**
+   * Lists what is not on the disk yet, for the report, or returns undefined if all is saved. The
+   * result is the same object until its content changes.
+   */
   unsaved(settings: Settings, entries: SavedEntries): Unsaved | undefined {
     const { savedSettings: saved, written } = this;
     const returns = this.unsavedReturns(entries);
@@ -89,7 +94,10 @@ export class Persistence {
     return value;
   }
 
-  /** The effect that writes the lease for the next life, if it is shorter now, or longer by a keepalive. */
+  /**
+   * Returns the effect that saves the lease for the next generation, if the lease has shrunk or has
+   * grown by a `keepalive`.
+   */
   saveLease(left: LeaseLeft | null, keepalive: Millis): readonly Effect[] {
     const before = this.#lease;
     if (before !== undefined && isMuchTheSame(before, left, keepalive)) return [];
@@ -110,7 +118,10 @@ export class Persistence {
   }
 }
 
-/** The written lease ends no later than the present one, and at most a keepalive earlier. */
+/**
+ * True if the saved lease needs no rewrite: it expires no later than the current one, and less than
+ * a `keepalive` earlier.
+ */
 function isMuchTheSame(
   before: LeaseLeft | null,
   now: LeaseLeft | null,

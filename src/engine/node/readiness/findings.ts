@@ -22,7 +22,7 @@ const FILE_SYSTEM = /^(Filesystem|ZFS|symlink)$|\.(auto)?mount$/;
 const BLOCK_DEVICE = /^(LVM|LVM-activate|drbd|drbddisk|iscsi|Raid1|mdraid|crypt)$/;
 const INTERFACE = /^(iface-|openvpn|wg-quick@)/;
 
-/** Characters of one reason, and of all reasons in a report. */
+/** The character limits for one reason, and for all reasons in a report. */
 const REASON_LIMIT = 400;
 const TOTAL_LIMIT = 32 * 1024;
 
