@@ -1,4 +1,4 @@
-/** Records that are deleted: the history of a resource on a node, and its failures. */
+/** Actions that clear a resource's operation history or fail count on a node. */
 import {
   effectiveFailcount,
   failcount,
@@ -12,9 +12,9 @@ import {
 import { newAction, newOrdering } from "../graph/mod.ts";
 
 /**
- * Deletes a resource's history on a node, after its stop and before its start: it is configured no
- * more, or has another agent. The history of a failed resource stays, for people to see. Source:
- * pcmk__schedule_cleanup.
+ * Schedules the deletion of a resource's history on a node, between its stop and its start. It is
+ * used for orphans and for resources whose agent has changed. A failed resource keeps its history,
+ * so that administrators can see the failure. Source: pcmk__schedule_cleanup.
  */
 export function scheduleCleanup(
   working: WorkingSet,
@@ -24,14 +24,14 @@ export function scheduleCleanup(
 ): void {
   if (resource.failed || node.unclean || !node.online) return;
   newAction(working, { resource, node, task: "delete", optional });
-  // A cleanup that is done anyway only keeps its place. An optional one becomes required with the
-  // stop, and requires the start.
+  // A required cleanup only needs ordering. An optional cleanup becomes required if the stop is,
+  // and then makes the start required.
   const flags = optional ? ORDER.impliesThen : ORDER.optional;
   newOrdering(working, { resource, task: "stop" }, { resource, task: "delete" }, flags);
   newOrdering(working, { resource, task: "delete" }, { resource, task: "start" }, flags);
 }
 
-/** Forgets the failures of a resource on a node (pe__clear_failcount). */
+/** Schedules an action that clears a resource's fail count on a node (pe__clear_failcount). */
 export function clearFailcount(
   working: WorkingSet,
   resource: Primitive,
@@ -44,8 +44,8 @@ export function clearFailcount(
 }
 
 /**
- * Forgets failures that have expired, and those of an earlier definition. This comes before
- * failures are compared with migration-threshold.
+ * Clears fail counts that have expired or that belong to an earlier resource definition. This must
+ * run before fail counts are compared with migration-threshold.
  */
 export function clearPastFailures(working: WorkingSet): void {
   for (const resource of working.byId.values()) {
@@ -64,7 +64,7 @@ const isOver = (working: WorkingSet, resource: Primitive, node: SchedulerNode): 
   resource.meta.failureTimeout > 0 && failcount(working, resource, node) > 0 &&
   effectiveFailcount(working, resource, node) === 0;
 
-/** Forgets the failures of resources that are configured no more, before they are stopped. */
+/** Clears the fail counts of orphaned resources, ordered before their stops. */
 export function clearFailcounts(working: WorkingSet): void {
   if (!working.input.options.stopOrphanResources || working.input.failures.length === 0) return;
   for (const resource of working.resources) {

@@ -20,7 +20,10 @@ import { reschedule, scheduleCancel } from "./recurring.ts";
 
 const BECAUSE = "resource definition change";
 
-/** Compares the records of each node with the configuration. */
+/**
+ * Compares each node's resource history with the configuration, and schedules the restarts, reloads
+ * and cleanups that the differences require.
+ */
 export function applyConfigChanges(working: WorkingSet): void {
   const primitives = [...working.byId.values()].filter((one) => one.kind === "primitive");
   const named = Map.groupBy(primitives, ({ id }) => id);
@@ -30,7 +33,7 @@ export function applyConfigChanges(working: WorkingSet): void {
   }
   const facts = Map.groupBy(working.input.facts, ({ node }) => node);
   for (const node of working.nodes) {
-    // In maintenance, monitors that still run have to end.
+    // Nodes in maintenance mode are included, because their recurring monitors must be cancelled.
     if (!node.maintenance && !isAvailable(node)) continue;
     for (const fact of facts.get(node.name) ?? []) {
       for (const primitive of named.get(fact.resource) ?? []) {
@@ -40,7 +43,10 @@ export function applyConfigChanges(working: WorkingSet): void {
   }
 }
 
-/** The name in records, where it is not the id. Instances of an anonymous clone share theirs. */
+/**
+ * The resource's name in the history, or null if that is its id. Instances of an anonymous clone
+ * share one name.
+ */
 function recordedName({ id, baseId, recordedAs, unique, facts }: Primitive): string | null {
   if (recordedAs !== null && recordedAs !== id) return recordedAs;
   return unique || facts.size === 0 || baseId === id ? null : baseId;
@@ -78,8 +84,8 @@ const isOtherAgent = (one: AgentName, other: AgentName): boolean =>
   one.class !== other.class || one.provider !== other.provider || one.type !== other.type;
 
 /**
- * The record is of another agent. The old agent stops the resource, the record is deleted, and the
- * new agent starts it. Source: pcmk__rsc_agent_changed.
+ * Handles a changed resource agent: the old agent stops the resource, its history is deleted, and
+ * the new agent starts it. Source: pcmk__rsc_agent_changed.
  */
 function replaceAgent(
   working: WorkingSet,
@@ -95,14 +101,16 @@ function replaceAgent(
   scheduleCleanup(working, resource, node, false);
 }
 
-/** The start has no node yet, for nothing has been assigned. */
+/**
+ * Forces a restart by requiring a start. The start has no node, because assignment has not run yet.
+ */
 function restart(working: WorkingSet, resource: Primitive, node: SchedulerNode): void {
   const start = newAction(working, { resource, node: null, task: "start", optional: false });
   start.reason = BECAUSE;
   triggerUnfencing(working, resource, node, "Device parameters changed");
 }
 
-/** A stop or demote that is done anyway makes the reload needless. */
+/** Schedules a reload. A required stop or demote cancels the reload. */
 function reload(working: WorkingSet, resource: Primitive, node: SchedulerNode): void {
   triggerUnfencing(working, resource, node, "Device parameters changed (reload)");
   if (!resource.managed || resource.failed) return;
@@ -119,7 +127,10 @@ function reload(working: WorkingSet, resource: Primitive, node: SchedulerNode): 
   }
 }
 
-/** True: the operation is configured otherwise now, or no more (pcmk__check_action_config). */
+/**
+ * Cancels or reschedules a recurring operation as needed. Returns true if its definition was
+ * changed or removed (pcmk__check_action_config).
+ */
 function applyRecurring(
   working: WorkingSet,
   resource: Primitive,

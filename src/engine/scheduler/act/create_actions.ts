@@ -1,4 +1,6 @@
-/** All actions that resources may need, and the points around those of groups and clones. */
+/**
+ * Creates all actions that resources may need, including the pseudo actions of groups and clones.
+ */
 import {
   byNumber,
   type Clone,
@@ -13,7 +15,7 @@ import { createPrimitiveActions } from "./primitive.ts";
 import { actionsOf, orderActions, resourcePseudo } from "../graph/mod.ts";
 import { notificationPoints } from "./notifications.ts";
 
-/** Makes the actions of a resource and of all that is in it (method `create_actions`). */
+/** Creates the actions of a resource and of its children (Pacemaker's method `create_actions`). */
 export function createActions(working: WorkingSet, resource: Resource): void {
   switch (resource.kind) {
     case "primitive":
@@ -35,8 +37,9 @@ function createGroupActions(working: WorkingSet, group: Group): void {
 }
 
 /**
- * The clone's points go by its instances' actions: `start` is required if one instance starts.
- * Source: clone_create_actions.
+ * Creates the actions of a clone's instances, then derives the clone's pseudo actions from them.
+ * For example, the clone's `start` is required if any instance starts. Source:
+ * clone_create_actions.
  */
 function createCloneActions(working: WorkingSet, clone: Clone): void {
   const states: State[] = [];
@@ -61,7 +64,10 @@ function createCloneActions(working: WorkingSet, clone: Clone): void {
   if (clone.promotable) createRoleActions(working, clone);
 }
 
-/** An instance that cannot start must not make others restart. */
+/**
+ * Makes the start and promote of a deferred instance optional and unrunnable, so that they do not
+ * force dependent resources to restart.
+ */
 function forgo(working: WorkingSet, resource: Resource): void {
   const { forgone = [] } = working.input;
   if (forgone.length === 0) return;
@@ -94,13 +100,13 @@ function collectStates(resource: Resource, states: State[]): void {
   for (const { task, optional, pseudo, runnable } of resource.actions) {
     if (optional) continue;
     if (task === "start" && runnable) starting = true;
-    // A pseudo stop is done by fencing.
+    // A stop is a pseudo action if fencing implies it.
     if (task === "stop" && (pseudo || runnable)) stopping = true;
   }
   states.push({ starting, stopping, active: resource.runningOn.length > 0 });
 }
 
-/** Notifications of the first operation end before those of the second begin. */
+/** Orders the notifications of `first` before those of `then`. */
 function follow(first: NotificationPoints | null, then: NotificationPoints | null): void {
   const pre = then?.pre ?? null;
   if (first === null || pre === null) return;
@@ -146,7 +152,7 @@ function createRoleActions(working: WorkingSet, clone: Clone): void {
   follow(notifications.demote, notifications.promote);
   follow(notifications.demote, notifications.start);
   follow(notifications.demote, notifications.stop);
-  // While roles were chosen, the priority held the promotion score.
+  // During role selection, `priority` held the promotion score. Restore it.
   for (const instance of clone.children) instance.priority = clone.priority;
 }
 

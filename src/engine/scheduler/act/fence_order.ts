@@ -1,6 +1,6 @@
 /**
- * What the fencing of a node means for resources: it does their stops there, and starts wait for
- * it. Source: pcmk__order_vs_fence.
+ * Orders resource actions relative to fencing. Fencing a node implies the stops on that node, and
+ * starts wait for it. Source: pcmk__order_vs_fence.
  */
 import {
   ABSENT,
@@ -52,7 +52,10 @@ function orderStarts(primitive: Primitive, fencing: GraphAction, node: Scheduler
   }
 }
 
-/** Instances of an anonymous clone are probed together: one that is known counts for all. */
+/**
+ * Whether the resource's state on the node is known. Instances of an anonymous clone share one
+ * probe, so a result for any instance counts for all.
+ */
 function isKnown(primitive: Primitive, node: SchedulerNode): boolean {
   if (primitive.known[node.index] === 1) return true;
   const { parent } = primitive;
@@ -88,6 +91,9 @@ function implyDemotes(primitive: Primitive, fencing: GraphAction, node: Schedule
   }
 }
 
-/** An action without a node takes the node that is asked for, as in all look-ups of actions. */
+/**
+ * The primitive's actions for a task on a node. As in every action lookup, an action that has no
+ * node yet is bound to `node`.
+ */
 const actionsOn = (primitive: Primitive, task: string, node: SchedulerNode): GraphAction[] =>
   actionsOf(primitive, task).filter((action) => (action.node ??= node) === node);

@@ -9,7 +9,10 @@ import {
 import { newAction, orderTasks } from "../graph/mod.ts";
 import { scheduleCleanup } from "./cleanup.ts";
 
-/** Both nodes and the resource must be well (pcmk__rsc_can_migrate). */
+/**
+ * Whether live migration is possible: the resource must allow it and be managed and healthy, and
+ * neither node may be unclean (pcmk__rsc_can_migrate).
+ */
 export function canMigrate(primitive: Primitive, current: SchedulerNode): boolean {
   const { assignedTo: next } = primitive;
   return primitive.meta.allowMigrate && primitive.managed && !primitive.failed &&
@@ -17,9 +20,9 @@ export function canMigrate(primitive: Primitive, current: SchedulerNode): boolea
 }
 
 /**
- * Makes `migrate_to` on the old node and `migrate_from` on the new one. The stop and start, which
- * exist already, close the migration: the stop follows it, and the start becomes a pseudo action.
- * Source: pcmk__create_migration_actions.
+ * Creates `migrate_to` on the source node and `migrate_from` on the target. The existing stop is
+ * ordered after the migration, and the existing start becomes a pseudo action. Source:
+ * pcmk__create_migration_actions.
  */
 export function scheduleMigration(
   working: WorkingSet,
@@ -56,7 +59,9 @@ export function scheduleMigration(
   }
 }
 
-/** Stops what half a migration has left on a node (pcmk__abort_dangling_migration). */
+/**
+ * Stops the resource on the source nodes of dangling migrations (pcmk__abort_dangling_migration).
+ */
 export function abortDanglingMigrations(working: WorkingSet, primitive: Primitive): void {
   for (const node of primitive.danglingMigrations) {
     const stop = newAction(working, { resource: primitive, node, task: "stop", optional: false });

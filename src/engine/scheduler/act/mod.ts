@@ -6,7 +6,7 @@
  *     each node           scheduleProbes · scheduleFencingAndShutdowns
  *     each resource       createActions: role changes, monitors, migrations, and the
  *                         pseudo actions of groups and clones
- *     orphans             clearFailcounts
+ *     orphans             clearOrphanFailcounts
  *     the finished plan   createNotifications
  *
  * Input: resources with `role`, `runningOn`, `nextRole` and `assignedTo`. Output: the graph's

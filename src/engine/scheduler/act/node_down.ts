@@ -1,4 +1,4 @@
-/** Nodes that go: fencing of unclean nodes, and shutdowns. */
+/** Schedules the fencing of unclean nodes and the shutdown of leaving nodes. */
 import {
   childrenOf,
   type GraphAction,
@@ -11,8 +11,8 @@ import { canFence, fenceAction, newOrdering, nodeAction, orderActions } from "..
 import { orderAgainstFencing } from "./fence_order.ts";
 
 /**
- * Fences unclean nodes, if any resource is managed, and shuts down nodes that have asked for it.
- * The coordinator is last, so that nobody has to take over before. Source:
+ * Fences unclean nodes, if any resource is managed, and shuts down nodes that have requested it.
+ * The DC goes last, so that no election interrupts the transition. Source:
  * schedule_fencing_and_shutdowns.
  */
 export function scheduleFencingAndShutdowns(working: WorkingSet): void {
@@ -33,8 +33,8 @@ export function scheduleFencingAndShutdowns(working: WorkingSet): void {
     }
   }
   if (last === null) return;
-  // The coordinator's fencing must not wait for shutdowns: stops may stand between them that wait
-  // for the fencing.
+  // Fencing of the DC must not wait for shutdowns, because a shutdown may depend on stops that wait
+  // for that fencing.
   if (last.task === "do_shutdown") {
     for (const shutdown of shutdowns) orderActions(shutdown, last, ORDER.optional);
   }
@@ -45,7 +45,7 @@ export function scheduleFencingAndShutdowns(working: WorkingSet): void {
 const isManaged = (resource: Resource): boolean =>
   resource.managed || childrenOf(resource).some(isManaged);
 
-/** One fencing after the other, unless concurrent-fencing is on. */
+/** Serializes fencing actions, unless concurrent-fencing is enabled. */
 function addFencing(working: WorkingSet, fencings: GraphAction[], fencing: GraphAction): void {
   const before = fencings.at(-1);
   if (!working.input.options.concurrentFencing && before !== undefined) {
@@ -60,7 +60,7 @@ function newShutdown(working: WorkingSet, node: SchedulerNode): GraphAction {
   for (const action of working.actions) {
     if (action.node !== node || action.task !== "stop" || node.maintenance) continue;
     const { resource } = action;
-    // A resource that is not managed must not hold up the shutdown.
+    // An unmanaged resource must not block the shutdown.
     if (resource === null || resource.maintenance) continue;
     if (!resource.managed && !resource.blocked) continue;
     action.optional = false;

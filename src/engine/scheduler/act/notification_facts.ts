@@ -1,6 +1,7 @@
 /**
- * What instances are told in a notification: which are in which state, which are about to do what,
- * and where. The names are Pacemaker's: `notify_start_resource`, `notify_start_uname`, …
+ * The notification variables that clone instances receive: the current role and node of each
+ * instance, and its planned actions. The names are Pacemaker's: `notify_start_resource`,
+ * `notify_start_uname`, …
  */
 import {
   ABSENT,
@@ -19,7 +20,7 @@ interface Entry {
 }
 
 export interface NotificationFacts {
-  /** Instances that will start, stop, be promoted and demoted. */
+  /** The instances that will be started, stopped, promoted or demoted, by operation. */
   readonly doing: Readonly<Record<NotificationPoints["operation"], Entry[]>>;
   readonly active: Entry[];
   readonly inactive: Entry[];
@@ -27,7 +28,7 @@ export interface NotificationFacts {
   readonly unpromoted: Entry[];
 }
 
-/** `withActions`: also what the instances are about to do. */
+/** Collects the instances' roles, and also their planned actions if `withActions` is set. */
 export function collectFacts(resource: Resource, withActions: boolean): NotificationFacts {
   const facts: NotificationFacts = {
     doing: { start: [], stop: [], promote: [], demote: [] },
@@ -68,7 +69,7 @@ function collectState(facts: NotificationFacts, entry: Entry): void {
 function collectAction(facts: NotificationFacts, instance: Primitive, action: GraphAction): void {
   const { task, node, optional, runnable } = action;
   if (optional || node === null || !isTold(task)) return;
-  // A stop on a node that is to be fenced happens anyway.
+  // A stop on an unclean node counts even if it is unrunnable, because fencing implies it.
   if (!runnable && !(task === "stop" && node.unclean)) return;
   facts.doing[task].push({ instance, node });
 }
@@ -76,7 +77,9 @@ function collectAction(facts: NotificationFacts, instance: Primitive, action: Gr
 export const isTold = (task: string): task is NotificationPoints["operation"] =>
   task === "start" || task === "stop" || task === "promote" || task === "demote";
 
-/** The facts as agents get them. An empty list is one space. */
+/**
+ * Formats the data as the `notify_*` meta attributes for agents. An empty list is a single space.
+ */
 export function factsAsMeta(
   working: WorkingSet,
   resource: Resource,
@@ -109,7 +112,7 @@ export function factsAsMeta(
 
 const words = (list: readonly string[]): string => list.length === 0 ? " " : list.join(" ");
 
-/** Sorted by name, each instance once. */
+/** Sorts the entries by instance id and keeps one entry per instance. */
 function distinct(entries: readonly Entry[]): Entry[] {
   const sorted = [...entries].sort((one, other) =>
     compare(one.instance.id, other.instance.id) ||

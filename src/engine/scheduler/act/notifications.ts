@@ -1,5 +1,5 @@
 /**
- * Notifications (notify = true): all instances of a clone are told before an action, and after it.
+ * Clone notifications (notify = true): every instance is notified before and after an action.
  *
  *     pre ─► notify … ─► confirmed-pre ─► ACTION ─► its end ─► post ─► notify … ─► confirmed-post
  */
@@ -19,8 +19,9 @@ import { latestAction, newAction, orderActions } from "../graph/mod.ts";
 import { collectFacts, factsAsMeta, isTold, type NotificationFacts } from "./notification_facts.ts";
 
 /**
- * Makes the four points around an action and its end. `action` null: fencing does it, so nobody can
- * be told before. null: this resource's instances are not told. Source: pe__clone_notif_pseudo_ops.
+ * Creates the four notification pseudo actions around `action` and `end`. If `action` is null,
+ * fencing implies the operation, so there is no pre-notification. Returns null if the resource does
+ * not use notifications. Source: pe__clone_notif_pseudo_ops.
  */
 export function notificationPoints(
   working: WorkingSet,
@@ -71,7 +72,7 @@ function newPoint(
 const notificationKey = (resource: Resource, type: string, operation: string): string =>
   `${resource.id}_${type}_notify_${operation}_0`;
 
-/** Makes the notify actions of a clone, whose other actions are settled. */
+/** Creates a clone's notify actions. The flags of its other actions must be final. */
 export function createNotifications(working: WorkingSet, clone: Clone): void {
   const { start, stop, promote, demote } = clone.notifications;
   for (const points of [start, stop, promote, demote]) {
@@ -82,7 +83,7 @@ export function createNotifications(working: WorkingSet, clone: Clone): void {
   }
 }
 
-/** Tells the other instances of a stop that fencing has done (pe__order_notifs_after_fencing). */
+/** Notifies the other instances of a stop that fencing implies (pe__order_notifs_after_fencing). */
 export function notifyAfterFencing(
   working: WorkingSet,
   stop: GraphAction,
@@ -102,7 +103,7 @@ function require({ pre, preDone, post, postDone }: NotificationPoints): void {
   for (const point of [pre, preDone, post, postDone]) if (point !== null) point.optional = false;
 }
 
-/** What instances are told, and between which points of the order. */
+/** The meta attributes of a notification, and the pseudo actions that order it. */
 interface Notice {
   readonly working: WorkingSet;
   readonly points: NotificationPoints;
@@ -111,7 +112,7 @@ interface Notice {
 
 function notifyAll(notice: Notice, resource: Resource, facts: NotificationFacts): void {
   const { operation } = notice.points;
-  // A stop may be done by fencing, so the actions do not say whether there is one.
+  // Stop notifications are never skipped, because a stop implied by fencing may have no action.
   const needless = operation !== "stop" && facts.doing[operation].length === 0;
   for (const instance of primitivesOf(resource)) {
     for (const action of instance.actions) {
@@ -124,7 +125,10 @@ function notifyAll(notice: Notice, resource: Resource, facts: NotificationFacts)
   }
 }
 
-/** Of a stop or demote, instances are told where they are: after a stop nobody is left there. */
+/**
+ * Sends stop or demote notifications to the instance's current nodes. An instance that itself stops
+ * gets no post-notification.
+ */
 function notifyOfEnd(notice: Notice, instance: Primitive): void {
   if (instance.role === "stopped") return;
   const stop = latestAction(instance, "stop", null);
@@ -137,7 +141,10 @@ function notifyOfEnd(notice: Notice, instance: Primitive): void {
   }
 }
 
-/** Of a start or promote, instances are told where they are to be: before it nobody is there. */
+/**
+ * Sends start or promote notifications to the instance's assigned node. An instance that itself
+ * starts gets no pre-start notification.
+ */
 function notifyOfBeginning(notice: Notice, instance: Primitive): void {
   const node = instance.assignedTo;
   if (instance.nextRole === "stopped" || node === null) return;
@@ -162,7 +169,7 @@ function notifyAfter(notice: Notice, instance: Primitive, node: SchedulerNode): 
   }
 }
 
-/** Makes nothing where the node is offline. */
+/** Creates a notify action, unless the node is offline or the pseudo action is unrunnable. */
 function newNotify(
   { working, meta }: Notice,
   resource: Primitive,

@@ -1,4 +1,6 @@
-/** The actions of a primitive: from where and what it is, to where and what it is to be. */
+/**
+ * Creates the actions that take a primitive from its current node and role to the assigned ones.
+ */
 import {
   activeNode,
   needsFencing,
@@ -13,8 +15,8 @@ import { nextOnTheWay, type Steps, takeStep } from "./role_step.ts";
 import { scheduleRecurring } from "./recurring.ts";
 
 /**
- * Makes every action that the primitive may need. Those that turn out needless stay optional.
- * Source: pcmk__primitive_create_actions.
+ * Creates every action that the primitive may need. Unneeded actions stay optional. Source:
+ * pcmk__primitive_create_actions.
  */
 export function createPrimitiveActions(working: WorkingSet, primitive: Primitive): void {
   if (primitive.nextRole === "unknown") {
@@ -49,10 +51,10 @@ export function createPrimitiveActions(working: WorkingSet, primitive: Primitive
 }
 
 interface Activity {
-  /** The node that counts, of all where it is active: see `activeNode`. */
+  /** The node that is treated as the resource's current one; see `activeNode`. */
   readonly current: SchedulerNode | null;
   readonly nodes: number;
-  /** How many of them are online and clean. */
+  /** The number of active nodes that are online and clean. */
   readonly clean: number;
 }
 
@@ -63,25 +65,34 @@ function activityOf(primitive: Primitive): Activity {
   return { current: activeNode(primitive), nodes: runningOn.length, clean };
 }
 
-/** A migration that is under way goes on only if nothing else has changed. */
+/**
+ * A partial migration continues only if its source and target are unchanged and the resource is
+ * active nowhere else.
+ */
 function keepsMigration(primitive: Primitive, current: SchedulerNode, nodes: number): boolean {
   const under = primitive.partialMigration;
   return under === null ||
     nodes === 2 && current === under.source && primitive.assignedTo === under.target;
 }
 
-/** Gives up a migration that cannot go on. Both nodes then need a stop. */
+/**
+ * Aborts a partial migration that cannot continue. Returns true if it did; the resource must then
+ * stop on both nodes.
+ */
 function severMigration(primitive: Primitive, migrating: boolean): boolean {
   if (primitive.partialMigration === null || migrating) return false;
   primitive.partialMigration = null;
   return true;
 }
 
-/** Whether it is active on several nodes. Unclean ones count only if it waits for their fencing. */
+/** Whether the resource is multiply active. Unclean nodes count only if it requires fencing. */
 const isSeveral = (primitive: Primitive, { nodes, clean }: Activity): boolean =>
   (needsFencing(primitive) ? nodes : clean) > 1;
 
-/** What a resource that stays needs: a stop because of its failure, or another promote. */
+/**
+ * Whether a resource that stays on its node needs a restart or a repeated promote, for example
+ * after a failure.
+ */
 function whatStayingNeeds(
   working: WorkingSet,
   primitive: Primitive,
@@ -101,8 +112,8 @@ function whatStayingNeeds(
 }
 
 /**
- * Down to a stop on the old node, and up again on the new one. The actions are optional unless the
- * restart is needed. Source: schedule_restart_actions.
+ * Creates the actions that stop the resource on its current node and restore its role on the
+ * assigned node. They are optional unless a restart is needed. Source: schedule_restart_actions.
  */
 function restart(
   steps: Steps,

@@ -1,4 +1,4 @@
-/** Probes: before anything starts, each node is asked whether the resource runs there already. */
+/** Probes: before a resource starts, each node checks whether it is already running there. */
 import {
   ABSENT,
   byNumber,
@@ -16,14 +16,14 @@ import {
 } from "../state/mod.ts";
 import { newAction, newOrdering, orderAfterUnfencing } from "../graph/mod.ts";
 
-/** Makes the missing probes on all nodes that can be asked (pcmk__schedule_probes). */
+/** Creates the missing probes on all online, clean nodes (pcmk__schedule_probes). */
 export function scheduleProbes(working: WorkingSet): void {
   if (!working.input.options.enableStartupProbes) return;
   const nodes = working.nodes.filter(({ online, unclean, input }) =>
     online && !unclean && input.probes
   );
   if (nodes.length === 0) return;
-  // From here on instances are visited by number, and no longer in the order of assignment.
+  // From here on, instances are visited by instance number instead of in assignment order.
   for (const one of working.resources) if (one.kind === "clone") one.children.sort(byNumber);
   for (const node of nodes) {
     for (const resource of working.resources) probeResource(working, resource, node);
@@ -42,12 +42,14 @@ function probeResource(working: WorkingSet, resource: Resource, node: SchedulerN
   }
 }
 
-/** Instances of an anonymous clone are alike, so one probe finds any of them. */
+/**
+ * Instances of an anonymous clone are interchangeable, so one probe per node covers all of them.
+ */
 function probeClone(working: WorkingSet, clone: Clone, node: SchedulerNode): void {
   const discovery = discoveryOf(clone);
   if (discovery?.exclusive === true && clone.allowed.scores[node.index] !== ABSENT) {
     if (discovery.modes.get(node.index) !== "exclusive") {
-      // Notifications name only nodes on which it might ever run.
+      // Exclude the node, so that notifications list only nodes on which the clone could ever run.
       clone.allowed.scores[node.index] = ABSENT;
       return;
     }
@@ -72,14 +74,14 @@ function probePrimitive(working: WorkingSet, primitive: Primitive, node: Schedul
   if (working.byId.has(primitive.input.container ?? "")) return;
   if (!isToBeDiscovered(primitive, node)) return;
   const probe = newAction(working, { resource: primitive, node, task: "monitor", optional: false });
-  // It is good to know where a resource runs, even if it is not managed.
+  // Unmanaged resources are probed too, although `newAction` makes their actions optional.
   probe.optional = false;
   orderAfterUnfencing(working, primitive, node, probe, ORDER.optional);
   if (!primitive.runningOn.includes(node)) probe.expects = OCF.notRunning;
   else if (primitive.role === "promoted") probe.expects = OCF.promoted;
   const top = topOf(primitive);
   const whole = top.kind === "clone" ? top : primitive;
-  // A resource that cannot be probed must not start. One that is active need not stop for that.
+  // An unrunnable probe blocks the start of an inactive resource, but does not stop an active one.
   const blocks = !probe.runnable && primitive.runningOn.length === 0;
   const flags = blocks ? ORDER.optional | ORDER.needsFirst : ORDER.optional;
   newOrdering(working, { action: probe }, { resource: whole, task: "start" }, flags);
@@ -92,7 +94,10 @@ function probePrimitive(working: WorkingSet, primitive: Primitive, node: Schedul
   );
 }
 
-/** Constraints can forbid a probe on a node (resource-discovery), or allow it only on some. */
+/**
+ * Whether resource-discovery allows a probe on the node. `never` forbids it, and `exclusive` limits
+ * probes to the named nodes.
+ */
 function isToBeDiscovered(primitive: Primitive, node: SchedulerNode): boolean {
   const own = discoveryOf(primitive);
   const top = topOf(primitive);

@@ -1,5 +1,5 @@
 /**
- * Recurring operations, which go by the role: started, kept, cancelled, set up again. Source:
+ * Creates, cancels and reschedules recurring operations according to the resource's role. Source:
  * pcmk__create_recurring_actions.
  */
 import {
@@ -28,7 +28,10 @@ export interface Recurring {
   readonly interval: Millis;
 }
 
-/** Makes the operations for the next role, and on other nodes those for the role `stopped`. */
+/**
+ * Creates the recurring operations for the next role on the assigned node, and those for the role
+ * `stopped` on the other nodes.
+ */
 export function scheduleRecurring(working: WorkingSet, resource: Primitive): void {
   if (resource.blocked || resource.maintenance) return;
   const { assignedTo: node, nextRole, managed } = resource;
@@ -55,7 +58,10 @@ const NEVER_RECURRING: ReadonlySet<string> = new Set([
   "migrate_from",
 ]);
 
-/** Of two operations with one name and interval neither is used: their results look the same. */
+/**
+ * Whether the operation should recur. Operations with the same name and interval are all ignored,
+ * because their results cannot be distinguished.
+ */
 function isRecurring({ input }: Primitive, operation: OperationOptions): boolean {
   const { name, interval, enabled } = operation;
   if (interval <= 0 || enabled === false || NEVER_RECURRING.has(name)) return false;
@@ -90,7 +96,7 @@ function monitorActive(
   else if (resource.role === "promoted") after("demote", ORDER.optional | ORDER.needsFirst);
 }
 
-/** The monitor is for another role, so it ends before the role changes. */
+/** Cancels a monitor that belongs to another role, before the role changes. */
 function cancelForRole(working: WorkingSet, recurring: Recurring): void {
   const { resource } = recurring;
   const action = newCancel(working, recurring);
@@ -122,8 +128,8 @@ function monitorStopped(
   task: string,
   interval: Millis,
 ): void {
-  // Instances of an anonymous clone run on some nodes and not on others, so the monitor would say
-  // nothing.
+  // Anonymous clone instances are interchangeable, so a monitor for the role `stopped` would be
+  // meaningless for them.
   if (!resource.unique) return;
   for (const node of working.nodes) {
     const recurring = { resource, node, task, interval };
@@ -169,21 +175,23 @@ function orderAfterStops(
 const findRecurring = ({ resource, node, task, interval }: Recurring): GraphAction | undefined =>
   actionsOf(resource, task, interval).find((one) => one.node === node);
 
-/** Ends a recurring operation on a node. */
+/** Creates an action that cancels a recurring operation on a node. */
 function newCancel(working: WorkingSet, recurring: Recurring): GraphAction {
   const action = newAction(working, { ...recurring, optional: false });
   action.turnIntoCancel();
   return action;
 }
 
-/** Ends an operation that is no longer wanted, after the stop that ends it too. */
+/**
+ * Cancels a recurring operation that is no longer wanted, ordered after any stop of the resource.
+ */
 export function scheduleCancel(working: WorkingSet, recurring: Recurring): void {
   const action = newCancel(working, recurring);
   const { resource } = recurring;
   newOrdering(working, { resource, task: "stop" }, { action }, ORDER.optional);
 }
 
-/** Sets up an operation again whose definition has changed (pcmk__reschedule_recurring). */
+/** Reschedules a recurring operation whose definition has changed (pcmk__reschedule_recurring). */
 export function reschedule(working: WorkingSet, recurring: Recurring): void {
   const { resource, node } = recurring;
   triggerUnfencing(working, resource, node, "Device parameters changed (reschedule)");

@@ -1,4 +1,4 @@
-/** One step from a role to the next, with its actions. */
+/** The role state machine: the actions that take a primitive from one role to an adjacent one. */
 import type { Role } from "../../../model/mod.ts";
 import {
   needsUnfencing,
@@ -16,7 +16,10 @@ import {
 } from "../graph/mod.ts";
 import { scheduleCleanup } from "./cleanup.ts";
 
-/** The next role on the way to another. Up: start, promote; down: demote, stop. */
+/**
+ * The next role on the path from `from` to `to`. Going up is start, then promote; going down is
+ * demote, then stop.
+ */
 export function nextOnTheWay(from: Role, to: Role): Role {
   if (from === to) return from;
   switch (from) {
@@ -34,15 +37,21 @@ export function nextOnTheWay(from: Role, to: Role): Role {
   }
 }
 
-/** What stays the same while the actions of one primitive are made. */
+/** The context shared by all role changes of one primitive. */
 export interface Steps {
   readonly working: WorkingSet;
   readonly primitive: Primitive;
-  /** Active on several nodes, it stops on all but one (multiple-active = stop_unexpected). */
+  /**
+   * The resource is multiply active and stops on all nodes but the assigned one (multiple-active =
+   * stop_unexpected).
+   */
   readonly stopUnexpected: boolean;
 }
 
-/** Makes the actions of one step. False: nothing can be done, and the way ends here. */
+/**
+ * Creates the actions for a change between adjacent roles. Returns false if the change is
+ * impossible.
+ */
 export function takeStep(
   steps: Steps,
   from: Role,
@@ -79,7 +88,7 @@ export function takeStep(
   }
 }
 
-/** The node on which a resource that is active on several nodes stays. */
+/** Whether a multiply active resource keeps running on this node under stop_unexpected. */
 const isExpected = ({ primitive, stopUnexpected }: Steps, node: SchedulerNode): boolean =>
   stopUnexpected && primitive.restarting && primitive.nextRole !== "stopped" &&
   primitive.nextRole !== "unknown" && primitive.assignedTo === node;
@@ -89,7 +98,7 @@ function stopEverywhere(steps: Steps, optional: boolean): void {
   for (const node of primitive.runningOn) {
     if (isExpected(steps, node)) continue;
     const target = primitive.partialMigration?.target ?? null;
-    // A migration to this node is under way, and goes on.
+    // A partial migration to this node continues, so the resource does not stop here.
     if (target !== null && node === target && node === primitive.assignedTo) continue;
     const needless = optional && target === null;
     const stop = newAction(working, {

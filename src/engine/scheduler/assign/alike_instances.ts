@@ -1,7 +1,7 @@
 /**
- * Instances of an anonymous clone are alike. If one runs on a node that another is to have, it
- * stays there instead of the other. Pacemaker exchanges them, one in each transition. A running
- * cluster makes a new plan after every step, and would go on for ever.
+ * Keeps interchangeable instances of an anonymous clone on their nodes. If an instance runs on the
+ * node assigned to another instance, the two exchange assignments. Pacemaker swaps the instances
+ * instead, one per transition. hb plans again after every step, so it would swap them forever.
  */
 import { type Clone, type Primitive, primitivesOf, type WorkingSet } from "../state/mod.ts";
 

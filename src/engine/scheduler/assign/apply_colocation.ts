@@ -1,6 +1,6 @@
 /**
- * Colocations, once the primary has its place: they change the dependent's scores, or its promotion
- * score. Source: Pacemaker's method `apply_coloc_score`.
+ * Applies a colocation after its primary has been assigned. This changes the dependent's node
+ * scores or its promotion score. Source: Pacemaker's method `apply_coloc_score`.
  */
 import {
   type Assignment,
@@ -29,7 +29,10 @@ import { effectOf } from "./new_colocation.ts";
 import { compatibleInstance } from "./compatible_instance.ts";
 import { finishAssignment } from "./finish_assignment.ts";
 
-/** `primary` and `dependent` are those of the colocation, or members or instances of them. */
+/**
+ * Applies a colocation to `dependent`. Both resources may be members or instances of those that the
+ * colocation names.
+ */
 export function applyColocation(
   a: Assignment,
   dependent: Instance,
@@ -43,7 +46,9 @@ export function applyColocation(
   noteParts(a, dependent, copy, colocation);
 }
 
-/** Its first member takes the scores, and the others follow that one. */
+/**
+ * In a colocated group only the first member gets the scores, because the other members follow it.
+ */
 function applyToGroup(
   a: Assignment,
   group: Group,
@@ -89,7 +94,7 @@ function applyWithPrimitive(
   }
 }
 
-/** A resource that must be with a group must be with all of it, and so with its last member. */
+/** A mandatory colocation with a group needs the whole group, so it applies to the last member. */
 function applyWithGroup(
   a: Assignment,
   dependent: Primitive,
@@ -131,7 +136,10 @@ function applyToScores(
   if (mandatory || isAnyFit(a, scores)) replaceScores(dependent, scores);
 }
 
-/** Changes the promotion score, which the priority holds for now. */
+/**
+ * Applies a colocation to the dependent's promotion score, which `priority` holds during role
+ * selection.
+ */
 function applyToPriority(
   a: Assignment,
   dependent: Primitive,
@@ -172,7 +180,10 @@ function applyWithClone(
   for (const child of clone.children) applyToPrimitive(a, dependent, child, colocation);
 }
 
-/** Whether each instance goes with one instance of the other clone (the dependent's interleave). */
+/**
+ * Whether the dependent clone is interleaved, so that each instance pairs with one instance of the
+ * primary.
+ */
 function isInterleaved({ dependent, primary }: Colocation): boolean {
   return dependent.kind === "clone" && dependent.meta.interleave &&
     copiesPerNode(dependent) === copiesPerNode(primary);
@@ -192,7 +203,10 @@ function applyInterleaved(
   if (colocation.score >= INFINITY) finishAssignment(a, dependent, null, true);
 }
 
-/** Allows the dependent only where these instances are. `merged`: with their scores added. */
+/**
+ * Restricts the dependent to the nodes of these instances. If `merged` is set, their scores are
+ * added to the dependent's.
+ */
 function keepTo(
   a: Assignment,
   dependent: Primitive,
@@ -219,13 +233,13 @@ function keepTo(
   }
 }
 
-/** The score with which the instance got its node; of a group, its first member's with a node. */
+/** The instance's score on its assigned node. A group uses its first assigned member. */
 function scoreAtPlace(a: Assignment, instance: Instance): number {
   const placed = primitivesOf(instance).find(({ assignedTo }) => assignedTo !== null);
   return placed === undefined ? 0 : a.assignedScore[placed.index] as number;
 }
 
-/** Draws it to the instances that will have a certain role. */
+/** Colocates the dependent with the instances that will have the colocation's primary role. */
 function applyWithPromotable(
   a: Assignment,
   dependent: Primitive,
@@ -245,7 +259,7 @@ function applyWithPromotable(
       scores[node.index] = addScores(old, score);
     }
   }
-  // Instances that are not promoted may run elsewhere.
+  // If both roles are promoted, the dependent's unpromoted instances may still run on other nodes.
   if (dependentRole === "promoted" && primaryRole === "promoted") return;
   if (score >= INFINITY) keepTo(a, dependent, meant, true);
 }

@@ -1,4 +1,4 @@
-/** Assignment: each resource gets its node. */
+/** Assigns resources to nodes. */
 import type { Resource, SchedulerNode, WorkingSet } from "../state/mod.ts";
 import { type Assignment, newAssignment } from "./assignment.ts";
 import { sortForAssignment } from "./resource_order.ts";
@@ -6,14 +6,19 @@ import { assignPrimitive } from "./primitive.ts";
 import { assignGroup } from "./group.ts";
 import { assignClone } from "./clone.ts";
 
-/** Gives every resource its node, and instances their roles (allocate_resources). */
+/**
+ * Assigns a node to every resource and a role to every promotable instance (allocate_resources).
+ */
 export function assignAll(working: WorkingSet): void {
   const a = newAssignment(working);
   if (working.input.options.placementStrategy !== "default") sortForAssignment(a);
   for (const resource of working.resources) assign(a, resource, null);
 }
 
-/** The node that the resource gets. null: none, or several. Source: Pacemaker's method `assign`. */
+/**
+ * Assigns one resource. Returns its node, or null if it has none or several. Source: Pacemaker's
+ * method `assign`.
+ */
 export function assign(
   a: Assignment,
   resource: Resource,

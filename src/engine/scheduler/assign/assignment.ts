@@ -1,4 +1,7 @@
-/** What assignment needs beside the working set. It is made for one run. */
+/**
+ * The state of the assignment stage, in addition to the working set. It lasts for one scheduler
+ * run.
+ */
 import {
   ABSENT,
   type Clone,
@@ -14,19 +17,22 @@ import { INFINITY } from "../../../model/mod.ts";
 
 export interface Assignment {
   readonly working: WorkingSet;
-  /** By node index: 1 where the node could run anything new. */
+  /** By node index: 1 if the node is available to run resources. */
   readonly usable: Uint8Array;
-  /** By resource index: 1 while its scores are merged. A circle of colocations ends there. */
+  /**
+   * By resource index: 1 while the resource's scores are being merged. This breaks colocation
+   * cycles.
+   */
   readonly merging: Uint8Array;
-  /** By resource index: its score for the node that it got. */
+  /** By resource index: the resource's score on its assigned node. */
   readonly assignedScore: Int32Array;
   /** Promotable clones whose promotion scores have been added. */
   readonly scored: Set<Clone>;
   /** Promotable clones whose instances are sorted by promotion score. */
   readonly ranked: Set<Clone>;
-  /** By node attribute: a number for each node. Nodes with the same value have the same number. */
+  /** Cache for `nodeClassesByAttribute`, by attribute name. */
   readonly places: Map<string, Int32Array>;
-  /** How often scores have been merged. */
+  /** The number of score merges so far, which `MAX_MERGES` limits. */
   merges: number;
 }
 
@@ -45,11 +51,11 @@ export function newAssignment(working: WorkingSet): Assignment {
   };
 }
 
-/** Whether the node is allowed for the resource, and could run it. */
+/** Whether the node is available and the resource's score on it is not negative. */
 export const isFit = (a: Assignment, { scores }: Weights, node: SchedulerNode): boolean =>
   a.usable[node.index] === 1 && (scores[node.index] as number) >= 0;
 
-/** Whether any node is left (pcmk__any_node_available). */
+/** Whether any available node has a non-negative score (pcmk__any_node_available). */
 export function isAnyFit(a: Assignment, scores: Int32Array): boolean {
   for (let node = 0; node < scores.length; node += 1) {
     if (a.usable[node] === 1 && (scores[node] as number) >= 0) return true;
@@ -58,8 +64,8 @@ export function isAnyFit(a: Assignment, scores: Int32Array): boolean {
 }
 
 /**
- * A copy that may be changed. With utilization the copying itself is noted, for it can change the
- * order of nodes: see `noteCopy`.
+ * Returns a mutable copy of the scores. With a utilization strategy the copy is recorded, because
+ * copying a hash table can change Pacemaker's node order; see `recordTableCopy`.
  */
 export function copyScores({ working }: Assignment, scores: Int32Array): Int32Array {
   const copy = scores.slice();
@@ -67,14 +73,14 @@ export function copyScores({ working }: Assignment, scores: Int32Array): Int32Ar
   return copy;
 }
 
-/** Replaces a resource's scores. */
 export function replaceScores(resource: Resource, scores: Int32Array): void {
   resource.allowed = { ...resource.allowed, scores };
 }
 
 /**
- * Which nodes are one place for a colocation by this attribute. null: each node is a place of its
- * own. Case does not matter, and nodes without the attribute are one place.
+ * Numbers the nodes so that those with the same attribute value share a number, and so count as one
+ * location in a colocation. Values are case-insensitive, and all nodes without the attribute share
+ * a number. Returns null if the attribute is unique to each node.
  */
 export function placesBy(a: Assignment, attribute: string): Int32Array | null {
   if (attribute === "#uname" || attribute === "#id") return null;
@@ -91,7 +97,7 @@ export function placesBy(a: Assignment, attribute: string): Int32Array | null {
   return places;
 }
 
-/** Whether two nodes are the same place. */
+/** Whether two nodes count as one location for a colocation on this node attribute. */
 export function isSamePlace(
   a: Assignment,
   attribute: string,
@@ -102,7 +108,7 @@ export function isSamePlace(
   return places === null ? one === other : places[one.index] === places[other.index];
 }
 
-/** Names what a colocation has changed in a resource's scores, for `hb explain`. */
+/** Records a colocation's changes to a resource's scores, for `hb explain`. */
 export function noteParts(
   a: Assignment,
   resource: Resource,
