@@ -1,4 +1,4 @@
-/** Clones: their instances are spread over the nodes. Source: pcmk__clone_allocate. */
+/** Distributes a clone's instances over the nodes. Source: pcmk__clone_allocate. */
 import { type Assignment, copyScores, replaceScores } from "./assignment.ts";
 import {
   ABSENT,
@@ -68,13 +68,16 @@ function spread(a: Assignment, clone: Clone): void {
 interface Distribution {
   readonly a: Assignment;
   readonly clone: Clone;
-  /** By node index: how many instances it has. */
+  /** By node index: the number of instances assigned to the node. */
   readonly counts: Int32Array;
-  /** All colocations of the clone count, not only mandatory ones. */
+  /** True if optional colocations of the clone apply too, not only mandatory and negative ones. */
   readonly all: boolean;
 }
 
-/** An instance stays on its node if it may, up to the node's fair share: none moves for nothing. */
+/**
+ * Tries to keep an instance on its current node, up to `optimal` instances per node, to avoid
+ * needless moves. Returns true on success.
+ */
 function staysWhereItIs(d: Distribution, instance: Instance, optimal: number): boolean {
   if (instance.runningOn.length === 0 || !instance.unassigned || instance.failed) return false;
   const current = activeNode(instance);
@@ -84,7 +87,10 @@ function staysWhereItIs(d: Distribution, instance: Instance, optimal: number): b
   return assignInstance(d, instance, current) !== null;
 }
 
-/** With `preferred`: that node or none. Source: allocate_instance. */
+/**
+ * Assigns one instance. If `preferred` is set, the instance gets that node or stays unassigned.
+ * Source: allocate_instance.
+ */
 function assignInstance(
   d: Distribution,
   instance: Instance,
@@ -116,8 +122,8 @@ function assignInstance(
 }
 
 /**
- * A group that was to stay, and got another node, gives that node back. Pacemaker 2.1.5 does not do
- * so, and a node can get two instances. A running cluster would then never come to rest.
+ * Unassigns a cloned group that should have kept its node but was assigned another. Pacemaker 2.1.5
+ * does not, so a node can get two instances, and a running cluster would never converge.
  */
 function takeBack(
   group: Group,
@@ -132,7 +138,7 @@ function takeBack(
   group.assignedTo = null;
 }
 
-/** Colocations of a clone hold for each instance. */
+/** Copies the clone's colocations to an instance. */
 function handDown({ clone, all }: Distribution, instance: Instance): void {
   for (const colocation of clone.thisWith) {
     const { score } = colocation;
@@ -144,7 +150,7 @@ function handDown({ clone, all }: Distribution, instance: Instance): void {
   }
 }
 
-/** Bans nodes that cannot run the instance, or have as many as clone-node-max. */
+/** Bans nodes that cannot run the instance or have reached clone-node-max. */
 function banFull({ a, clone, counts }: Distribution, instance: Instance): void {
   const { scores } = clone.allowed;
   for (const node of a.working.nodes) {

@@ -1,7 +1,7 @@
 /**
- * Preferences of colocated resources: a resource is drawn to nodes that suit the resources that are
- * to be with it. Each preference is weakened by the score of the colocation, and further on by that
- * of the next. Source: pcmk__add_colocated_node_scores.
+ * Merges the node scores of colocated resources, so that a resource prefers nodes that also suit
+ * the resources colocated with it. Each colocation along a chain scales the scores by its own
+ * score. Source: pcmk__add_colocated_node_scores.
  */
 import { addScores, INFINITY } from "../../../model/mod.ts";
 import { ABSENT, type Colocation, type Group, type Resource } from "../state/mod.ts";
@@ -16,32 +16,34 @@ import {
 import { hasInfluence } from "./new_colocation.ts";
 
 interface Merging {
-  /** The node attribute of the colocation that led here. */
+  /** The node attribute of the colocation being followed. */
   readonly attribute: string;
-  /** The part of each score that counts. Below 0: it counts against the node. */
+  /** The factor applied to each merged score. It is negative for an anti-colocation. */
   readonly factor: number;
-  /** Follow the resources on which this one depends, instead of those that depend on it. */
+  /** Follow colocations to their primaries instead of to their dependents. */
   readonly onward: boolean;
-  /** A good node must not become a bad one. */
+  /** Merging must not turn a non-negative score into a negative one. */
   readonly positive: boolean;
-  /** If no node would be left, the scores stay as they were. */
+  /** Undo the merge if it would leave no eligible node. */
   readonly revertible: boolean;
 }
 
-/** A node that must not be used, while scores are merged. */
+/** A temporary score that marks a node as unusable during a merge. */
 const UNUSABLE = -100 * INFINITY;
 
 /**
- * The most steps from one colocation to the next. Where many resources are to be apart from each
- * other, there are too many ways to follow them all. Beyond this only direct colocations count: a
- * cluster that gets no plan is worse off than one with a less perfect plan.
+ * Limits the number of merges in one run. Many mutual anti-colocations create too many paths to
+ * follow. Beyond the limit only direct colocations count, because a suboptimal plan is better than
+ * no plan.
  */
 const MAX_MERGES = 500_000;
 
-/** C's `float`, so that scores are equal to Pacemaker's to the last digit. */
+/** Rounds to C's `float`, so that scores match Pacemaker's exactly. */
 const { fround } = Math;
 
-/** A copy of `scores`, with those of `resource` and of all that is colocated with it added. */
+/**
+ * Returns a copy of `scores` plus the scores of `resource` and of the resources colocated with it.
+ */
 function addColocatedScores(
   a: Assignment,
   resource: Resource,
@@ -51,14 +53,17 @@ function addColocatedScores(
   if (a.merging[resource.index] === 1) return scores;
   a.merging[resource.index] = 1;
   a.merges += 1;
-  // Copied once more, as Pacemaker does.
+  // The extra copy matches Pacemaker, whose node order depends on the number of copies.
   const merged = isNonemptyGroup(resource)
     ? addColocatedScores(a, firstOf(resource), copyScores(a, scores), merging)
     : addOwnScores(a, resource, scores, merging);
   return followOthers(a, resource, scores, merged, merging);
 }
 
-/** A resource's scores with those of all that it is colocated with, for the order of assignment. */
+/**
+ * A resource's scores merged with those of its colocation primaries. They determine the assignment
+ * order.
+ */
 export function ownColocatedScores(a: Assignment, resource: Resource): Int32Array {
   const merging: Merging = {
     attribute: "#uname",
@@ -135,7 +140,7 @@ function addOwnScores(
     const theirs = best === null || places === null
       ? a.usable[node] === 1 ? Math.max(allowed.scores[node] as number, -INFINITY) : -INFINITY
       : best[places[node] as number] as number;
-    // A node that they avoid is no better for a resource that is to be apart from them.
+    // In an anti-colocation, the other resource's negative score does not become a bonus.
     if (factor < 0 && theirs < 0) continue;
     const now = addScores(weakened(theirs, factor), old);
     if (positive && now < 0 && old >= 0) {
@@ -147,7 +152,7 @@ function addOwnScores(
   return merged;
 }
 
-/** By place: the highest score of its nodes. */
+/** The highest score among the available nodes of each attribute value. */
 function bestByPlace(a: Assignment, scores: Int32Array, places: Int32Array): Int32Array {
   const best = new Int32Array(places.length).fill(-INFINITY);
   for (let node = 0; node < places.length; node += 1) {
@@ -158,7 +163,10 @@ function bestByPlace(a: Assignment, scores: Int32Array, places: Int32Array): Int
   return best;
 }
 
-/** Rounded, but never to 0: a small preference still counts. */
+/**
+ * Scales and rounds a score. A non-zero score never rounds to 0, so a small preference still
+ * counts.
+ */
 function weakened(score: number, factor: number): number {
   const exact = fround(factor * score);
   const rounded = Math.trunc(exact < 0 ? exact - 0.5 : exact + 0.5);
@@ -166,8 +174,8 @@ function weakened(score: number, factor: number): number {
 }
 
 /**
- * `scores`, with those of the dependent or primary of a colocation, and of all that is colocated with
- * that one. By default a dependent's preferences never make a good node a bad one.
+ * Returns `scores` plus those of the colocation's dependent or primary, and of the resources
+ * colocated with that one. By default, a dependent cannot make a non-negative score negative.
  */
 export const addScoresOf = (
   a: Assignment,

@@ -1,4 +1,4 @@
-/** Colocation constraints, plain and of sets, and those inside groups (pcmk__unpack_colocation). */
+/** Unpacks colocation constraints, including those with resource sets (pcmk__unpack_colocation). */
 import { constraintResource, type Resource, type WorkingSet } from "../state/mod.ts";
 import {
   type ColocationConstraint,
@@ -32,7 +32,8 @@ function unpackPlain(working: WorkingSet, constraint: ColocationConstraint): voi
 }
 
 /**
- * Colocates members in each set, and sets with each other. An unknown member ends the constraint.
+ * Colocates the members of each sequential set, and adjacent sets with each other. An unknown
+ * member skips the remaining members.
  */
 function unpackSets(working: WorkingSet, constraint: ColocationSets): void {
   let last: ResourceSet | null = null;
@@ -51,7 +52,7 @@ function unpackSet(working: WorkingSet, constraint: ColocationSets, set: Resourc
   for (const member of set.resources) {
     const dependent = constraintResource(working, member);
     if (dependent === null) return;
-    // Where all are to be apart from each other, that takes one colocation for every two.
+    // Anti-colocation is not transitive, so it needs one colocation for every pair of members.
     for (const primary of score > 0 ? earlier.slice(-1) : earlier) {
       const roles = { dependentRole: role, primaryRole: role };
       newColocation(working, { id, dependent, primary, ...roles, score, influence });
@@ -60,7 +61,10 @@ function unpackSet(working: WorkingSet, constraint: ColocationSets, set: Resourc
   }
 }
 
-/** Of a sequential set, the first member stands for it as dependent, the last as primary. */
+/**
+ * Colocates two sets. A sequential set is represented by its first member if it is the dependent,
+ * and by its last member if it is the primary.
+ */
 function relateSets(
   working: WorkingSet,
   { id, score, influence }: ColocationSets,
@@ -81,7 +85,7 @@ function relateSets(
   }
 }
 
-/** Each member of a group must be with the member before it. */
+/** Colocates each group member with the previous member. */
 export function colocateMembers(working: WorkingSet): void {
   for (const group of working.byId.values()) {
     if (group.kind !== "group" || !group.colocated) continue;

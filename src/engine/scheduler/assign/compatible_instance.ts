@@ -1,4 +1,4 @@
-/** The instance of a clone that goes with another clone's instance: the one on the same node. */
+/** Finds the clone instance that pairs with another resource, as interleaving requires. */
 import {
   type Clone,
   type Instance,
@@ -13,9 +13,9 @@ import type { Role } from "../../../model/mod.ts";
 import { sortedNodes } from "./node_order.ts";
 
 /**
- * The instance on the node of `resource` (`now` or `next`). If `resource` has no node, the first
- * instance on any node that it may have, the best first. `role`: the role that the instance must
- * have; null: any.
+ * Returns the clone's instance on the current (`now`) or assigned (`next`) node of `resource`. If
+ * `resource` has no node, its allowed nodes are searched, best first. If `role` is not null, the
+ * instance must have that role.
  */
 export function compatibleInstance(
   working: WorkingSet,

@@ -1,16 +1,16 @@
-/** The end of an assignment: a primitive gets its node, or none (pcmk__finalize_assignment). */
+/** Assigns a primitive to its chosen node, or unassigns it (pcmk__finalize_assignment). */
 import { clearFlag, type Touch } from "../graph/mod.ts";
 import { type Assignment, isFit } from "./assignment.ts";
 import { OCF, type Primitive, type Resource, type SchedulerNode } from "../state/mod.ts";
 import type { Score } from "../../../model/mod.ts";
 import { consume, release } from "./utilization.ts";
 
-/** During assignment nobody counts changes of flags. */
+/** Flag changes need no tracking during assignment, because propagation has not begun. */
 const untracked: Touch = () => {};
 
 /**
- * `node` null: it has no place, and is stopped; so too if the node cannot take it, unless `forced`.
- * `score`: its score for the node.
+ * Assigns the primitive to `node`, on which it has `score`. The primitive is stopped instead if
+ * `node` is null, or if the node is ineligible and `forced` is false.
  */
 export function finishAssignment(
   a: Assignment,
@@ -41,7 +41,7 @@ export function finishAssignment(
   consume(chosen.capacity, resource.input.utilization);
 }
 
-/** Takes its node from it, so that it can get another (pcmk__unassign_resource). */
+/** Undoes a primitive's assignment, so that it can be assigned again (pcmk__unassign_resource). */
 export function withdraw(resource: Primitive): void {
   const { assignedTo: old } = resource;
   if (old === null) return;
@@ -58,7 +58,10 @@ function stop(resource: Primitive, because: string | null): void {
   resource.nextRoleBecause = because;
 }
 
-/** Requires its stop, and forbids its start and all monitors but those for the role `stopped`. */
+/**
+ * Makes the primitive's stop required, and makes its start and monitors unrunnable. Monitors for
+ * the role `stopped` are exempt.
+ */
 function stopInstead({ actions }: Primitive, touch: Touch): void {
   for (const action of actions) {
     const watches = action.interval !== 0 && action.expects !== OCF.notRunning;
@@ -67,7 +70,10 @@ function stopInstead({ actions }: Primitive, touch: Touch): void {
   }
 }
 
-/** Takes the node from a resource that lacks what it depends on there. False: it had none. */
+/**
+ * Unassigns and stops a resource whose dependency is missing on its node. Returns false if it had
+ * no node.
+ */
 export function unassign(resource: Resource, touch: Touch): boolean {
   if (resource.kind !== "primitive") {
     let changed = false;

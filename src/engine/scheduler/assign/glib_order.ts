@@ -1,13 +1,13 @@
 /**
- * Orders that Pacemaker gets from GLib, of lists and of hash tables. They decide ties, so that hb
- * chooses the same node.
+ * Reproduces GLib's list sorting and hash table iteration order. These break ties in Pacemaker, so
+ * hb needs them to choose the same node.
  */
 import type { SchedulerNode } from "../state/mod.ts";
 import { compareNames } from "../../../model/mod.ts";
 
 /**
- * Sorts as GLib sorts lists: halves are sorted, then merged. Instances can compare in a circle, and
- * then the way of sorting decides.
+ * GLib's merge sort for lists. The comparison of instances is not transitive, so the result depends
+ * on the algorithm.
  */
 export function mergeSorted<Item>(
   items: readonly Item[],
@@ -32,7 +32,7 @@ export function mergeSorted<Item>(
   return [...merged, ...left.slice(at), ...right.slice(beside)];
 }
 
-/** For a table of 2^shift slots: the prime by which hashes are divided. Source: GLib 2.74. */
+/** The prime modulus for a hash table of 2^shift slots, indexed by shift. Source: GLib 2.74. */
 const MODULI = [1, 2, 3, 7, 13, 31, 61, 127, 251, 509, 1021, 2039, 4093, 8191, 16381, 32749];
 const MIN_SHIFT = 3;
 
@@ -50,14 +50,17 @@ interface Table {
 const copies = new WeakMap<Int32Array, number>();
 const orders = new WeakMap<readonly SchedulerNode[], (readonly SchedulerNode[])[]>();
 
-/** Notes that Pacemaker copies its hash table here. A copy can have another order. */
+/**
+ * Records that Pacemaker would copy its hash table here. A copy can have a different iteration
+ * order.
+ */
 export function noteCopy(scores: Int32Array, copy: Int32Array): void {
   copies.set(copy, (copies.get(scores) ?? 0) + 1);
 }
 
 /**
- * All nodes, in the order of the hash table that holds these scores. Pacemaker has this order
- * wherever it does not sort nodes.
+ * Returns the nodes in the iteration order of the GLib hash table that would hold these scores.
+ * Pacemaker uses this order wherever it does not sort nodes.
  */
 export function inTableOrder(
   nodes: readonly SchedulerNode[],
@@ -78,7 +81,7 @@ function fillTable(nodes: readonly SchedulerNode[]): readonly SchedulerNode[] {
 
 const empty = (size: number): (Slot | null)[] => new Array(size).fill(null);
 
-/** Pacemaker's hash of texts. 0 and 1 mark free slots. */
+/** Pacemaker's string hash. The values 0 and 1 are reserved for free slots. */
 function hashOf(text: string): number {
   let hash = 0;
   for (const byte of new TextEncoder().encode(text)) {
@@ -99,7 +102,7 @@ function insert(table: Table, slot: Slot): void {
   if (table.slots.length <= table.count + Math.floor(table.count / 16)) grow(table);
 }
 
-/** Grows in place: a slot that is in the way is moved next. */
+/** Resizes the table in place, as GLib does: an entry that is displaced is rehashed next. */
 function grow(table: Table): void {
   const before = table.slots.length;
   const wanted = Math.trunc(table.count * 1.333);
@@ -122,6 +125,9 @@ function grow(table: Table): void {
   }
 }
 
-/** Numbers in names count as numbers. Tables are filled in this order. */
+/**
+ * Compares node names, with embedded numbers compared numerically. Hash tables are filled in this
+ * order.
+ */
 export const byName = (one: SchedulerNode, other: SchedulerNode): number =>
   compareNames(one.name, other.name);

@@ -1,4 +1,7 @@
-/** Groups: the first member gets its node, and the others follow. Source: pcmk__group_assign. */
+/**
+ * Assigns a group: the first member chooses a node, and the other members follow it. Source:
+ * pcmk__group_assign.
+ */
 import type { Assignment } from "./assignment.ts";
 import type { Group, SchedulerNode } from "../state/mod.ts";
 import { showScores } from "./score_lines.ts";
@@ -6,7 +9,10 @@ import { assignPrimitive } from "./primitive.ts";
 import { addThisWith, addWithThis } from "./new_colocation.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
-/** The node of the first member that gets one. null: none, or members need not be together. */
+/**
+ * Returns the node of the first assigned member. Returns null if there is none or the group is not
+ * colocated.
+ */
 export function assignGroup(
   a: Assignment,
   group: Group,
@@ -35,15 +41,17 @@ export function assignGroup(
 }
 
 /**
- * Hands the group's colocations down. The first member takes those in which the group is the
- * dependent, for the others follow it. The last member takes those in which it is the primary.
+ * Moves the group's colocations to its members. The first member gets those in which the group is
+ * the dependent, because the other members follow it. The last member gets those in which the group
+ * is the primary.
  */
 function handDown(group: Group): void {
   const [first, ...others] = group.children;
   const last = group.children.at(-1);
   if (first === undefined || last === undefined) return;
   for (const colocation of group.thisWith) addThisWith(first.thisWith, colocation);
-  // A member that is not managed stays where it is. Members after it would follow that one.
+  // An unmanaged member cannot move, and later members would follow it. They therefore get the
+  // group's mandatory colocations directly.
   let broken = !first.managed;
   for (const member of others) {
     if (broken) {

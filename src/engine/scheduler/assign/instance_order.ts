@@ -1,4 +1,4 @@
-/** The order in which instances of a clone get their nodes (pcmk__cmp_instance). */
+/** The order in which clone instances are assigned (pcmk__cmp_instance). */
 import type { Assignment } from "./assignment.ts";
 import {
   ABSENT,
@@ -14,7 +14,9 @@ import { initialScore } from "./node_order.ts";
 import { addScoresOf } from "./colocated_scores.ts";
 import { hasInfluence } from "./new_colocation.ts";
 
-/** Sorts in place. `before`: a comparison that comes before all others. */
+/**
+ * Sorts the instances in place. The comparison `before` takes precedence over the usual criteria.
+ */
 export function sortInstances(
   a: Assignment,
   instances: Instance[],
@@ -31,20 +33,20 @@ export function sortInstances(
 interface Standing {
   readonly a: Assignment;
   readonly instance: Instance;
-  /** How many nodes it is active on. */
+  /** The number of nodes on which the instance is active. */
   readonly places: number;
-  /** The node where it is active, if it may stay there. */
+  /** The instance's current node, or null if it is inactive or must leave that node. */
   readonly node: SchedulerNode | null;
-  /** It is active on a node that it must leave. */
+  /** The instance is active on a node on which its score is negative. */
   readonly misplaced: boolean;
-  /** Its node could run anything new. */
+  /** The instance's node is available to run resources. */
   readonly usable: boolean;
-  /** The clone is allowed on its node. */
+  /** The clone is allowed on the instance's node. */
   readonly allowed: boolean;
-  /** How many instances its node has already. */
+  /** The number of instances already assigned to the instance's node. */
   readonly others: number;
   readonly failed: boolean;
-  /** Its score for its node by colocations. null: not asked for yet. */
+  /** The colocation score of the instance's node. Null until it is first needed. */
   attraction: number | null;
 }
 
@@ -71,9 +73,9 @@ const isFailed = (resource: Resource): boolean =>
   resource.failed || childrenOf(resource).some(isFailed);
 
 /**
- * First come instances that are active on fewer nodes, need not move, and have a higher priority.
- * Then active ones: on usable nodes, on allowed ones, on nodes with few instances. Then instances
- * that have not failed, that colocations hold on their node, and that have the lower number.
+ * Prefers, in this order, the instance that is active on fewer nodes, need not move, has the higher
+ * priority, is active, is on an available node, is on an allowed node, is on a node with fewer
+ * instances, has not failed, has the higher colocation score, and has the lower number.
  */
 function compare(one: Standing, other: Standing): number {
   if (one.places > 0 && other.places > 0 && one.places !== other.places) {
@@ -93,7 +95,10 @@ function compare(one: Standing, other: Standing): number {
   return attractions !== 0 ? attractions : byNumber(one.instance, other.instance);
 }
 
-/** The score of its node, by the clone's colocations (cmp_instance_by_colocation). */
+/**
+ * The score that the clone's colocations give the instance's current node
+ * (cmp_instance_by_colocation).
+ */
 function attractionOf(standing: Standing): number {
   standing.attraction ??= attraction(standing);
   return standing.attraction;

@@ -1,6 +1,6 @@
 /**
- * Intended nodes: a resource keeps to its target, although another node may look better by now.
- * (Only running clusters have targets; Pacemaker has none.)
+ * Keeps a resource on the target that an earlier plan chose, even if another node now scores
+ * higher. Only a running hb cluster has targets; Pacemaker has no equivalent.
  */
 import { type Assignment, isFit } from "./assignment.ts";
 import {
@@ -15,8 +15,9 @@ import {
 import type { Intended } from "../input.ts";
 
 /**
- * The first of `rather` that is intended and can run it; else the best such node. null: no node,
- * for the resource would take room that others need on their way. undefined: any node is fine.
+ * Returns the first node in `preferences` that is an eligible target, or else the best eligible
+ * target. Returns null if the resource must stay stopped, because it would use capacity that moving
+ * resources need. Returns undefined if normal assignment applies.
  */
 export function intendedNode(
   a: Assignment,
@@ -38,7 +39,7 @@ export function intendedNode(
   return best === null && !isToBeOff ? undefined : best;
 }
 
-/** Whether it is to be promoted on its node, if it may be promoted at all. */
+/** Whether the instance is eligible for promotion and its assigned node is a promotion target. */
 export function isIntendedPromotion(working: WorkingSet, instance: Instance): boolean {
   const place = placeOf(instance, "next");
   return place !== null && instance.sortIndex >= 0 &&

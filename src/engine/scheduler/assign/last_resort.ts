@@ -24,7 +24,8 @@ import { hasInfluence } from "./new_colocation.ts";
 export function scoresOfBestRank(a: Assignment, resource: Primitive): Int32Array {
   const { working } = a;
   const { scores } = resource.allowed;
-  // An instance that fails its check may still be useful, and has no better node to go to.
+  // Clone instances are exempt: one that fails its check may still be useful, and has no better
+  // node.
   if (!working.input.lastResorts?.size || cloneOf(resource) !== null) return scores;
   const rankOn = rankingOf(working, resource);
   const fit = working.nodes.filter((node) => isFit(a, resource.allowed, node));
@@ -55,7 +56,10 @@ export function promotionRank(working: WorkingSet, instance: Instance): number {
   return rankingOf(working, instance, followers)(node);
 }
 
-/** A node ranks as badly as it does for any resource that must share it with `first`. */
+/**
+ * Returns a function that gives a node's worst rank among `first` and all resources that must run
+ * on the same node.
+ */
 function rankingOf(
   { input: { lastResorts } }: WorkingSet,
   first: Resource,

@@ -1,4 +1,7 @@
-/** Location constraints, and nodes' health (pcmk__unpack_location, pcmk__apply_node_health). */
+/**
+ * Attaches location constraints and node health to resources (pcmk__unpack_location,
+ * pcmk__apply_node_health).
+ */
 import {
   ABSENT,
   childrenOf,
@@ -30,7 +33,7 @@ export function unpackLocations(working: WorkingSet): void {
   }
 }
 
-/** By node index. null: the constraint names an unknown node. */
+/** The constraint's scores by node index. Null if it names an unknown node. */
 function scoresOf(
   working: WorkingSet,
   { where }: LocationConstraint,
@@ -47,15 +50,15 @@ function scoresOf(
     const isMeant = holds(where.rule, params === undefined ? context : { ...context, params });
     if (!isMeant) continue;
     const score = ruleScore(working, where.score, node);
-    // For a rule with alternatives, Pacemaker adds the node's own score: no rule helps a node that
-    // is off.
+    // For an `or` rule, Pacemaker adds the node's initial score, so an offline node stays at
+    // -INFINITY.
     const own = where.rule.kind === "any" ? initialScore(node) : 0;
     scores.set(node.index, addScores(own, score));
   }
   return scores;
 }
 
-/** A node without the attribute that holds the score is banned. */
+/** Resolves a rule's score or score-attribute. A node that lacks the attribute gets -INFINITY. */
 function ruleScore(
   working: WorkingSet,
   score: Score | { readonly attribute: string },
@@ -68,13 +71,16 @@ function ruleScore(
 const scoreOf = ({ input: { options } }: WorkingSet, text: string): Score =>
   readScore(text, healthScores(options.nodeHealth));
 
-/** A resource has to be started before it is promoted, so a lower role means any role. */
+/**
+ * The role to which a location constraint is limited, or null for all roles. A resource must start
+ * before it is promoted, so a constraint on a lower role applies to all roles.
+ */
 function filterOf({ role, where }: LocationConstraint): Role | null {
   if (role === "unpromoted" || role === "unknown") return null;
   return role === "started" && where.kind === "node" ? null : role;
 }
 
-/** Adds nodes' health as a location of each top-level resource. */
+/** Adds each node's health score as a location constraint on every top-level resource. */
 export function addHealth(working: WorkingSet): void {
   const { strategy, base } = working.input.options.nodeHealth;
   if (strategy === "none") return;
@@ -101,7 +107,7 @@ function healthOf(working: WorkingSet, node: SchedulerNode, base: Score): Score 
   return health;
 }
 
-/** The latest constraint first, as Pacemaker does. */
+/** Applies location scores in reverse order of creation, as Pacemaker does. */
 export function applyLocations(working: WorkingSet): void {
   for (const resource of working.byId.values()) {
     const { locations } = resource;
@@ -111,7 +117,10 @@ export function applyLocations(working: WorkingSet): void {
   }
 }
 
-/** `scored`: false for members of a group after the first, which follow that one anyway. */
+/**
+ * Applies a location to a resource and its children. `scored` is false for group members after the
+ * first, because they follow the first member.
+ */
 function applyLocation(
   working: WorkingSet,
   resource: Resource,

@@ -1,9 +1,12 @@
-/** Colocations: how they are made, in which order they count, and what they can still change. */
+/** Creates colocations, keeps them sorted, and determines what they can still affect. */
 import { type Colocation, ORDER, rank, type Resource, type WorkingSet } from "../state/mod.ts";
 import { INFINITY, type Role } from "../../../model/mod.ts";
 import { orderTasks } from "../graph/mod.ts";
 
-/** By default it is for any role and for places that are nodes, and `critical` says its influence. */
+/**
+ * The arguments of `newColocation`. By default a colocation applies to all roles, compares node
+ * names, and takes its influence from the dependent's `critical`.
+ */
 interface WantedColocation extends Pick<Colocation, "id" | "dependent" | "primary" | "score"> {
   readonly dependentRole?: Role | null;
   readonly primaryRole?: Role | null;
@@ -12,7 +15,7 @@ interface WantedColocation extends Pick<Colocation, "id" | "dependent" | "primar
   readonly influence?: boolean | null;
 }
 
-/** Adds it to both resources, unless its score is 0 (pcmk__new_colocation). */
+/** Adds a colocation to both of its resources, unless its score is 0 (pcmk__new_colocation). */
 export function newColocation(working: WorkingSet, wanted: WantedColocation): void {
   if (wanted.score === 0) return;
   const colocation: Colocation = {
@@ -27,19 +30,25 @@ export function newColocation(working: WorkingSet, wanted: WantedColocation): vo
   if (colocation.score <= -INFINITY) keepApart(working, colocation);
 }
 
-/** Every active resource is started, so the role `started` says nothing. */
+/** Normalizes the role `started` to null (any role), because every active resource is started. */
 const roleOf = (role: Role | null): Role | null =>
   role === "started" || role === "unknown" ? null : role;
 
-/** Sorted by the order in which the primaries get their nodes. */
+/**
+ * Inserts a "this with" colocation. The list is sorted in the order in which the primaries are
+ * assigned.
+ */
 export const addThisWith = (list: Colocation[], colocation: Colocation): void =>
   insert(list, colocation, ({ primary }) => primary);
 
-/** Sorted by the order in which the dependents' preferences count. */
+/**
+ * Inserts a "with this" colocation. The list is sorted in the order in which the dependents' scores
+ * are merged.
+ */
 export const addWithThis = (list: Colocation[], colocation: Colocation): void =>
   insert(list, colocation, ({ dependent }) => dependent);
 
-/** Puts it before all that do not come before it: of equals, the latest is first. */
+/** Inserts into a sorted list. Among equal colocations, the newest comes first. */
 function insert(
   list: Colocation[],
   colocation: Colocation,
@@ -49,7 +58,10 @@ function insert(
   list.splice(at === -1 ? list.length : at, 0, colocation);
 }
 
-/** By priority, the highest first. Then promotable clones, clones, groups, primitives. */
+/**
+ * Sorts by descending priority, then by kind (promotable clones, clones, groups, primitives), then
+ * by id.
+ */
 function compareSides(one: Resource, other: Resource): number {
   if (one.priority !== other.priority) return other.priority - one.priority;
   const levels = levelOf(other) - levelOf(one);
@@ -68,7 +80,9 @@ function levelOf(resource: Resource): number {
   }
 }
 
-/** Neither resource gets to a node before the other has left it. */
+/**
+ * Adds anti-colocation orderings: neither resource starts on a node before the other has left it.
+ */
 function keepApart(working: WorkingSet, colocation: Colocation): void {
   const { dependent, dependentRole, primary, primaryRole } = colocation;
   orderApart(working, dependent, dependentRole, primary, primaryRole);
@@ -100,9 +114,9 @@ function gaining(role: Role | null): readonly string[] {
 }
 
 /**
- * Whether the dependent's preferences count for the primary's node: by default until the primary is
- * active. `primary`: the instance that is meant, of a clone. Source:
- * pcmk__colocation_has_influence.
+ * Whether the dependent's preferences affect the primary's placement. Without `influence`, they do
+ * so only while the primary is inactive. If the primary is a clone, `primary` selects the instance.
+ * Source: pcmk__colocation_has_influence.
  */
 export const hasInfluence = (
   colocation: Colocation,
@@ -112,8 +126,9 @@ export const hasInfluence = (
 type ColocationEffect = "nothing" | "location" | "role";
 
 /**
- * What the colocation can still change: the node of a dependent that has none yet, then the role of
- * an instance. `preview`: as if both had none yet. Source: pcmk__colocation_affects.
+ * Returns what the colocation can still affect: the location of an unassigned dependent, or the
+ * role of an assigned promotable instance. With `preview`, both resources may still be unassigned.
+ * Source: pcmk__colocation_affects.
  */
 export function effectOf(
   dependent: Resource,

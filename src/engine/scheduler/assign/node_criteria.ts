@@ -1,4 +1,4 @@
-/** Scores that each resource has by itself, before others matter (apply_node_criteria). */
+/** The node scores of each resource that do not depend on other resources (apply_node_criteria). */
 import {
   ABSENT,
   addScore,
@@ -18,7 +18,7 @@ import { unpackTickets } from "./tickets.ts";
 import { addScores, formatScore, INFINITY } from "../../../model/mod.ts";
 import { newAction } from "../graph/mod.ts";
 
-/** Puts constraints on places on the resources that they name, and health on all. */
+/** Attaches node health, location, colocation and ticket constraints to the resources. */
 export function unpackPlacement(working: WorkingSet): void {
   addHealth(working);
   unpackLocations(working);
@@ -52,8 +52,8 @@ function applyStickiness(resource: Primitive): void {
 }
 
 /**
- * Bans nodes where the failcount has reached migration-threshold. Failures of what runs inside a
- * container count for the container, too. Source: pcmk__threshold_reached.
+ * Bans nodes on which the fail count has reached migration-threshold. Failures of resources inside
+ * a container also count for the container. Source: pcmk__threshold_reached.
  */
 function banAfterFailures(working: WorkingSet): void {
   const primitives = [...working.byId.values()].filter((one) => one.kind === "primitive");
@@ -79,7 +79,7 @@ function banAfterFailures(working: WorkingSet): void {
 const isToBeForgotten = ({ actions }: Primitive, node: SchedulerNode): boolean =>
   actions.some((action) => action.task === "clear_failcount" && action.node === node);
 
-/** With resource-discovery = exclusive, it may run only on nodes that the constraint names. */
+/** With resource-discovery = exclusive, bans all nodes that no exclusive constraint names. */
 function banUndiscovered(working: WorkingSet, resource: Resource): void {
   for (const child of childrenOf(resource)) banUndiscovered(working, child);
   const modes = discoveryOf(resource)?.modes;
@@ -92,8 +92,8 @@ function banUndiscovered(working: WorkingSet, resource: Resource): void {
 }
 
 /**
- * A resource waits for its node after a shutdown, and starts nowhere else meanwhile. Clones and
- * fence devices do not wait. Source: Pacemaker Explained, `shutdown-lock`.
+ * Locks a resource to its node during a clean shutdown, so that it does not start elsewhere. Clones
+ * and fence devices are exempt. Source: Pacemaker Explained, `shutdown-lock`.
  */
 function applyShutdownLocks(working: WorkingSet): void {
   if (working.input.options.shutdownLock === null) return;
@@ -108,7 +108,10 @@ function applyShutdownLocks(working: WorkingSet): void {
   }
 }
 
-/** A recorded lock ends if the resource runs anyway. A new one begins when its only node leaves. */
+/**
+ * Clears the shutdown lock of a resource that is active anyway. Sets a new lock if the resource's
+ * only node is shutting down.
+ */
 function settleLock(working: WorkingSet, resource: Primitive): void {
   const { lockedTo, runningOn } = resource;
   const [node] = runningOn;

@@ -1,20 +1,20 @@
-/** The order of nodes, the best first. */
+/** Sorts nodes by preference for a resource, best first. */
 import { ABSENT, isAvailable, type SchedulerNode, type WorkingSet } from "../state/mod.ts";
 import { byName, inTableOrder, mergeSorted } from "./glib_order.ts";
 import { INFINITY, type Score } from "../../../model/mod.ts";
 
 /**
- * Sorted by score, by free capacity (only `balanced`), by how few resources the node has, by
- * whether it is `active`, by name. With placement-strategy = "minimal" only score and name count.
- * Nodes that are not allowed are left out. Source: pcmk__sort_nodes.
+ * Sorts the allowed nodes by score, then free capacity (only for `balanced`), then fewest assigned
+ * resources, then the `active` node, then name. With placement-strategy = "minimal", only score and
+ * name count. Source: pcmk__sort_nodes.
  */
 export function sortedNodes(
   working: WorkingSet,
   scores: Int32Array,
   active: SchedulerNode | null,
 ): SchedulerNode[] {
-  // With several kinds of capacity A can beat B, B beat C, and C beat A. Then the way of sorting
-  // decides.
+  // With several kinds of capacity the comparison is not transitive, so the result depends on the
+  // initial order, which must match Pacemaker's.
   const isBalanced = working.input.options.placementStrategy === "balanced";
   const listed = isBalanced ? [...inTableOrder(working.nodes, scores)].reverse() : working.nodes;
   return sorted(working, listed, scores, active);
@@ -46,7 +46,7 @@ function sorted(
   );
 }
 
-/** The first of `sortedNodes`, found without sorting. null: no node is allowed. */
+/** Returns the first node of `sortedNodes`, usually without sorting. Null if no node is allowed. */
 export function bestNode(
   working: WorkingSet,
   usable: Uint8Array,
@@ -91,8 +91,8 @@ function compareRoom(
 }
 
 /**
- * Below 0: `one` has more capacity left. A kind that a node does not name counts as 0. Source:
- * pcmk__compare_node_capacities.
+ * Returns a negative number if `one` has more free capacity. A missing utilization attribute counts
+ * as 0. Source: pcmk__compare_node_capacities.
  */
 export function compareCapacities(
   one: ReadonlyMap<string, number>,
@@ -104,6 +104,6 @@ export function compareCapacities(
   return result;
 }
 
-/** By the bytes of the name: the last tie. */
+/** The final tie-breaker: a plain string comparison of the node names. */
 const compareNames = (one: SchedulerNode, other: SchedulerNode): number =>
   one.name < other.name ? -1 : one.name === other.name ? 0 : 1;

@@ -1,4 +1,7 @@
-/** Primitives: colocations and bans, then the best node that is left (pcmk__primitive_assign). */
+/**
+ * Assigns a primitive: applies its colocations and bans, then picks the best remaining node
+ * (pcmk__primitive_assign).
+ */
 import { type Assignment, copyScores, isAnyFit, isFit, replaceScores } from "./assignment.ts";
 import {
   ABSENT,
@@ -21,7 +24,7 @@ import { banWithoutRoom } from "./utilization.ts";
 import { intendedNode } from "./intended.ts";
 import { scoresOfBestRank } from "./last_resort.ts";
 
-/** `preferred`: taken if no other node is better. Returns the node that it gets; null: none. */
+/** Returns the assigned node, or null. `preferred` is chosen unless another node scores higher. */
 export function assignPrimitive(
   a: Assignment,
   resource: Primitive,
@@ -43,7 +46,10 @@ export function assignPrimitive(
   return resource.assignedTo;
 }
 
-/** The primary gets its node first. An optional colocation that would leave no node is undone. */
+/**
+ * Assigns the primary, then applies the colocation. An optional colocation is undone if it would
+ * leave no eligible node.
+ */
 function applyThisWith(a: Assignment, resource: Primitive, colocation: Colocation): void {
   const { score, dependentRole, primary } = colocation;
   const revertible = dependentRole === "promoted" || (score < 0 && score > -INFINITY);
@@ -104,7 +110,7 @@ function chooseNode(
     const score = scores[preferred.index] as number;
     if (score >= highest && isFit(a, resource.allowed, preferred)) return preferred;
   }
-  // Unique instances that could stay on their node have done so already.
+  // Unique instances need no tie-breaker here, because those that can stay are already assigned.
   const unique = resource.parent?.kind === "clone" && cloneOf(resource)?.unique === true;
   if (unique || highest <= 0 || a.usable[best.index] === 0 || current === null) return best;
   const stays = a.usable[current.index] === 1 && scores[current.index] === highest;

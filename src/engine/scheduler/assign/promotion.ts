@@ -1,6 +1,6 @@
 /**
- * Promotion: which instances of a promotable clone are promoted, once all have their nodes. Source:
- * pcmk__set_instance_roles.
+ * Chooses which instances of a promotable clone to promote, after all instances are assigned.
+ * Source: pcmk__set_instance_roles.
  */
 import { type Assignment, replaceScores } from "./assignment.ts";
 import {
@@ -46,7 +46,10 @@ export function chooseRoles(a: Assignment, clone: Clone): void {
   }
 }
 
-/** The promotion score with constraints on the promoted role. The priority holds it for now. */
+/**
+ * Computes an instance's promotion priority from its promotion score and the constraints on the
+ * promoted role, and stores it in `priority`.
+ */
 function setWillingness(a: Assignment, clone: Clone, instance: Instance): void {
   if (roleOf(instance, "now") === "started") startUnpromoted(instance);
   const place = placeOf(instance, "next");
@@ -55,7 +58,7 @@ function setWillingness(a: Assignment, clone: Clone, instance: Instance): void {
   switch (wanted) {
     case "started":
     case "unknown":
-      // -1: it is promoted only if a constraint asks for it.
+      // Without a promotion score, -1 prevents promotion unless a constraint raises the priority.
       instance.priority = promotionScore(a.working, instance, place) ?? -1;
       break;
     case "unpromoted":
@@ -94,8 +97,8 @@ function addPromotedLocations(
 }
 
 /**
- * The highest promotion score first. Colocations of the promoted role change the scores. Source:
- * sort_promotable_instances.
+ * Sorts the instances by promotion priority, highest first, after applying the colocations of the
+ * promoted role. Source: sort_promotable_instances.
  */
 function sortByWillingness(a: Assignment, clone: Clone): void {
   if (a.ranked.has(clone)) return;
@@ -153,7 +156,10 @@ function settleWillingness(clone: Clone, instance: Instance): void {
   }
 }
 
-/** The node where it is promoted. null: it is not promoted. Source: node_to_be_promoted_on. */
+/**
+ * Returns the node on which to promote the instance, or null if it stays unpromoted. Source:
+ * node_to_be_promoted_on.
+ */
 function promotionPlace(
   { working, usable }: Assignment,
   clone: Clone,
@@ -168,7 +174,10 @@ function promotionPlace(
   return frozen && rank(instance.role) < rank("promoted") ? null : place;
 }
 
-/** All members of a group must be eligible. */
+/**
+ * Returns the instance's assigned node if it may be promoted there, or null. For a group, all
+ * members must be eligible.
+ */
 function eligiblePlace(
   usable: Uint8Array,
   clone: Clone,

@@ -1,6 +1,6 @@
 /**
- * Promotion scores: node attributes (`master-RESOURCE`) by which agents say how good an instance is
- * as the promoted one.
+ * Promotion scores: node attributes (`master-RESOURCE`) that agents set to rank the instances for
+ * promotion.
  */
 import type { Assignment } from "./assignment.ts";
 import {
@@ -39,7 +39,10 @@ export function addPromotionScores(a: Assignment, clone: Clone): void {
   }
 }
 
-/** Of a group, the sum of its members' scores. null: no agent has set one. */
+/**
+ * The instance's promotion score on the node; for a group, the sum over its members. Null if no
+ * agent has set one.
+ */
 export function promotionScore(
   working: WorkingSet,
   instance: Instance,
@@ -69,8 +72,9 @@ function scoreOfPrimitive(
 }
 
 /**
- * Whether the node's attribute counts for this instance: it does for the one that is active there.
- * If none is active there, it counts for each that could be. Source: promotion_score_applies.
+ * Whether the node's promotion score applies to this instance. It applies to the instance that is
+ * active on the node or, if none is, to every instance that could run there. Source:
+ * promotion_score_applies.
  */
 function counts(instance: Primitive, node: SchedulerNode): boolean {
   const isAllowed = (instance.allowed.scores[node.index] as number) >= 0;
