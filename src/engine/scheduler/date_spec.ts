@@ -1,9 +1,12 @@
-/** Whether a moment fits a date specification, as in cron: `hours="9-16" weekdays="1-5"`; in UTC */
+/**
+ * Matches a time against a cron-like date specification, such as `hours="9-16" weekdays="1-5"`, in
+ * UTC.
+ */
 import { own } from "../../base/mod.ts";
 
 const DAY = 86_400;
 
-/** `spec` holds ranges by the name of their unit; `now` is in seconds since 1970. */
+/** `spec` maps field names such as `hours` to ranges. `now` is in seconds since 1970. */
 export function matchesSpec(spec: Readonly<Record<string, string>>, now: number): boolean {
   const fields = fieldsOf(now);
   return Object.entries(spec).every(([unit, range]) => {
@@ -17,7 +20,7 @@ function fieldsOf(now: number): Readonly<Record<string, number>> {
   const year = date.getUTCFullYear();
   const yearDay = Math.floor((now - Date.UTC(year, 0, 1) / 1000) / DAY) + 1;
   const weekday = (date.getUTCDay() + 6) % 7 + 1;
-  // A week belongs to the year in which its Thursday lies.
+  // ISO 8601: a week belongs to the year that contains its Thursday.
   const thursday = new Date((now + (4 - weekday) * DAY) * 1000);
   const weekYear = thursday.getUTCFullYear();
   const sinceNewYear = (thursday.getTime() - Date.UTC(weekYear, 0, 1)) / 1000 / DAY;
@@ -36,7 +39,10 @@ function fieldsOf(now: number): Readonly<Record<string, number>> {
   };
 }
 
-/** `5`, `1-5`, `3-`, `-7`. A text that is no range restricts nothing. */
+/**
+ * Whether `field` is in a range such as `5`, `1-5`, `3-` or `-7`. An invalid range matches every
+ * value.
+ */
 function isWithin(range: string, field: number): boolean {
   const found = /^\s*(\d+)?(\s*-\s*(\d+)?)?\s*$/.exec(range);
   if (found === null) return true;
@@ -45,7 +51,10 @@ function isWithin(range: string, field: number): boolean {
   return field >= low && field <= high;
 }
 
-/** 0: new moon, 4: full moon. The phases fall on the same days again after 19 years. */
+/**
+ * Returns the lunar phase from 0 (new moon) to 7; 4 is full moon. It uses the 19-year Metonic
+ * cycle.
+ */
 function phaseOfTheMoon(year: number, yearDay: number): number {
   const golden = year % 19 + 1;
   let epact = (11 * golden + 18) % 30;

@@ -1,4 +1,4 @@
-/** Everything that a decision is made from: the configuration, and what is known of the cluster. */
+/** The scheduler's complete input: the configuration and the cluster state. */
 import type {
   ColocationConstraint,
   ColocationSets,
@@ -16,109 +16,120 @@ import type {
 } from "../../model/mod.ts";
 
 export interface SchedulerInput {
-  /** Wall clock, in seconds since 1970, for rules on dates and failures that expire. */
+  /** The wall clock time in seconds since 1970, for date rules and failure expiry. */
   readonly now: number;
   readonly options: ClusterOptions;
-  /** Whether this partition may act. */
+  /** Whether this partition has quorum. */
   readonly quorum: boolean;
-  /** In the order of the configuration. */
+  /** The nodes, in configuration order. */
   readonly nodes: readonly NodeInput[];
-  /** In the order of the configuration, which breaks ties. */
+  /** The top-level resources in configuration order, which breaks ties. */
   readonly resources: readonly ResourceInput[];
-  /** The cluster's defaults for a resource that is configured no more; absent: none. */
+  /** Returns the resource defaults for an orphaned resource. If absent, there are no defaults. */
   readonly defaultsOf?: (agent: AgentName) => ResourceMeta;
   readonly constraints: Constraints;
   readonly tickets: readonly TicketInput[];
-  /** What is known of resources on nodes, in the order in which it was recorded. */
+  /** The state of each resource on each node, in the order in which it was recorded. */
   readonly facts: readonly ResourceFact[];
-  /** Nodes in the order in which there are facts of them, those without any included. */
+  /** The nodes in the order of their histories, including nodes whose history is empty. */
   readonly reported?: readonly string[];
   readonly failures: readonly FailureInput[];
-  /** Where the facts come from, if they can be told anew once more has been done. */
+  /**
+   * The operation histories behind `facts`, if they are available. A simulation appends to them to
+   * derive new facts.
+   */
   readonly histories?: Histories;
-  /** What must not be begun now, though nothing else speaks against it. */
+  /** Actions that must not begin now, even if they are otherwise runnable. */
   readonly obstacles?: readonly Obstacle[];
-  /** Instances that have a node, and will not start there for now. */
+  /** Clone instances that are assigned to a node but will not start there in this plan. */
   readonly forgone?: readonly Forgone[];
   /**
-   * Clones are judged so that a running cluster comes to rest, which Pacemaker 2.1.5 does not
-   * always do: instances that are alike do not change places, no node gets two, and a resource that
-   * is to be apart from another clone is kept from each of its instances.
+   * Enables rules for clones that make a running cluster converge, which Pacemaker 2.1.5 does not
+   * always do. Interchangeable instances do not swap nodes, no node gets two of them, and an
+   * anti-colocation with a clone applies to each of its instances.
    */
   readonly comesToRest?: boolean;
   /**
-   * By group or lone resource that runs nowhere: where it ran last, if that node could have it
-   * again. It gets its turn as if it still ran there. Otherwise the order would change with every
-   * plan.
+   * The last node of each inactive group or ungrouped resource, if that node could still run it.
+   * The assignment order treats the resource as still running there; otherwise the order would
+   * change with every plan.
    */
   readonly ranOn?: ReadonlyMap<string, string>;
   /**
-   * By lone resource, group, clone or unique instance: where it is to be if it may, even if another
-   * node is better.
+   * The target nodes of ungrouped resources, groups, clones and unique instances, by id. An
+   * eligible target wins even if another node scores higher.
    */
   readonly intended?: ReadonlyMap<string, Intended>;
   /** By resource and node: a rank above 0 makes the node a last resort for that resource. */
   readonly lastResorts?: ReadonlyMap<string, ReadonlyMap<string, number>>;
-  /** Whether there are fence devices that are no resources. */
+  /** Whether any fence devices are configured outside of `resources`. */
   readonly hasFenceDevices?: boolean;
 }
 
-/** Names of nodes. */
+/** The names of the nodes on which a resource should run and should be promoted. */
 export interface Intended {
   readonly nodes: ReadonlySet<string>;
   readonly promoted: ReadonlySet<string>;
 }
 
-/** What nodes have recorded of resources. */
+/** The resource operation histories of all nodes. */
 export interface Histories {
   readonly facts: () => readonly ResourceFact[];
-  /** With what has been done since, in its order. */
+  /** Returns the histories with these steps appended in order. */
   readonly after: (steps: readonly HistoryStep[]) => Histories;
 }
 
-/** What has been done since, as far as nodes record it. */
+/** An executed action that changes a node's history. */
 export type HistoryStep =
   | { readonly kind: "fenced"; readonly node: string }
   | {
-    /** It ended as it should. */
+    /** The operation completed with the expected result. */
     readonly kind: "done";
     readonly node: string;
-    /** What its history there may be called, the name of a new one last. */
+    /**
+     * The names that the resource may have in the node's history. A new history uses the last name.
+     */
     readonly names: readonly string[];
     readonly agent: AgentName;
     readonly task: string;
     readonly interval: Millis;
-    /** The exit status that it was to have. */
+    /** The expected exit status. */
     readonly expects: number;
     readonly migration?: { readonly source: string; readonly target: string };
   };
 
-/** Why something is not begun. */
+/** The reason why an action cannot begin. */
 export interface BlockReason {
   readonly reason: Reason;
-  /** It will end by itself: an operation or a first look is under way. */
+  /** True if the block is temporary, because it waits for a running operation or probe. */
   readonly passing: boolean;
 }
 
 export interface Obstacle extends BlockReason {
-  /** A primitive's id, without `:N` where instances are not unique. */
+  /** A primitive's id, without the `:N` suffix for anonymous clone instances. */
   readonly resource: string;
-  /** `start` or `promote`. */
+  /** The blocked task: `start` or `promote`. */
   readonly task: string;
-  /** null: anywhere. */
+  /** The node on which the task is blocked, or null for all nodes. */
   readonly node: string | null;
 }
 
 export interface Forgone {
-  /** An instance, by the name that the scheduler gives it. */
+  /** The scheduler's id of the clone instance. */
   readonly resource: string;
   readonly node: string;
 }
 
-/** `aim`: hb has added it for one plan, to move a unit or to have it stay. */
+/**
+ * A location constraint. `aim` is set if hb added it for one plan, to move a unit or to keep it in
+ * place.
+ */
 export interface AimedLocation extends LocationConstraint {
   readonly aim?: "move" | "stay";
-  /** The score ranks the instances that could be promoted anyway, and makes no other eligible. */
+  /**
+   * The score only ranks instances that are already eligible for promotion; it makes no other
+   * instance eligible.
+   */
   readonly onlyIfEligible?: true;
 }
 
@@ -131,7 +142,7 @@ export interface Constraints {
   readonly tickets: readonly TicketConstraint[];
 }
 
-/** Pacemaker's cluster properties, by its names. */
+/** Pacemaker's cluster properties. */
 export interface ClusterOptions {
   readonly clusterName: string | null;
   readonly noQuorumPolicy: "stop" | "freeze" | "ignore" | "demote" | "fence";
@@ -159,45 +170,48 @@ export interface ClusterOptions {
   };
   readonly placementStrategy: "default" | "utilization" | "minimal" | "balanced";
   /**
-   * How long resources wait for their node after its shutdown (shutdown-lock, shutdown-lock-limit).
-   * 0: until it is back; null: not at all.
+   * How long resources stay locked to a node after its shutdown (shutdown-lock,
+   * shutdown-lock-limit). 0 means until the node returns, and null disables the lock.
    */
   readonly shutdownLock: Millis | null;
-  /** Whether a resource asks for unfencing, or a device does it: then all nodes are unfenced. */
+  /** True if a resource requires unfencing or a device provides it. All nodes are then unfenced. */
   readonly unfencing: boolean;
 }
 
 export interface NodeInput {
   readonly id: string;
   readonly name: string;
-  /** ping nodes and the like run nothing. */
+  /** A ping node runs no resources. */
   readonly kind: "member" | "ping";
   readonly online: boolean;
-  /** Why it must be fenced before its resources may run elsewhere. null: its state is known. */
+  /**
+   * The reason why the node must be fenced before its resources may run elsewhere. Null if the node
+   * is clean.
+   */
   readonly unclean: string | null;
-  /** It is joining the cluster, and takes no actions yet. */
+  /** The node is joining the cluster and cannot run actions yet. */
   readonly pending: boolean;
   readonly standby: boolean;
   readonly maintenance: boolean;
-  /** It has asked to leave: everything stops there. */
+  /** The node has requested a shutdown, so all its resources stop. */
   readonly shutdown: boolean;
-  /** Whether it has been seen since the cluster started. */
+  /** Whether the node has been seen since the cluster started. */
   readonly seen: boolean;
-  /** The coordinator. */
+  /** Whether the node is the DC. */
   readonly dc: boolean;
-  /** What every resource's score for it begins with. 0 by default. */
+  /** The initial score of every resource on this node. Defaults to 0. */
   readonly score: Score;
   /** Permanent attributes, overlaid by transient ones. */
   readonly attributes: ReadonlyMap<string, string>;
-  /** The attributes that are left after a reboot. Absent: all. */
+  /** The attributes that survive a reboot. If absent, all attributes do. */
   readonly permanent?: ReadonlyMap<string, string>;
   readonly utilization: ReadonlyMap<string, number>;
-  /** False: nothing is probed there. */
+  /** False if no probes are scheduled on this node. */
   readonly probes: boolean;
 }
 
 export interface AgentName {
-  /** `ocf`, `lsb`, `systemd`, `stonith`, `hb`, … */
+  /** The agent standard, such as `ocf`, `lsb`, `systemd`, `stonith` or `hb`. */
   readonly class: string;
   readonly provider: string | null;
   readonly type: string;
@@ -207,24 +221,27 @@ export type ResourceInput = PrimitiveInput | GroupInput | CloneInput;
 
 interface ResourceBase {
   readonly id: string;
-  /** What the resource itself sets. */
+  /** The meta attributes set on the resource itself. */
   readonly meta: ResourceMeta;
-  /** The cluster's defaults that hold for it. */
+  /** The resource defaults (rsc_defaults) that apply to this resource. */
   readonly defaults: ResourceMeta;
 }
 
 export interface PrimitiveInput extends ResourceBase {
   readonly kind: "primitive";
   readonly agent: AgentName;
-  /** The resource inside which it runs, and can only be probed while that runs. Absent: none. */
+  /**
+   * The id of the container resource that this resource runs in, if any. It can be probed only
+   * while the container runs.
+   */
   readonly container?: string;
-  /** The target-role as it was written, where roles have had other names. */
+  /** The target-role as written in the configuration, which may use a legacy role name. */
   readonly targetRoleText?: string;
   readonly operations: readonly OperationOptions[];
-  /** Options of an operation that is not among `operations`, by rules in op_defaults. */
+  /** Returns the options that op_defaults gives an operation that is not listed in `operations`. */
   readonly operationDefaults: (name: string, interval: Millis) => Partial<OperationOptions>;
   readonly utilization: ReadonlyMap<string, number>;
-  /** Parameters, for rules that name them. */
+  /** The resource's parameters, which rules can refer to. */
   readonly params: ReadonlyMap<string, string>;
 }
 
@@ -245,67 +262,79 @@ export interface TicketInput {
 }
 
 /**
- * What is known of one resource on one node. `resource` is the name in the history: a primitive's
- * id; for an instance the id of what is cloned, with `:N` if instances are unique.
+ * The state of one resource on one node. `resource` is the name in the history: a primitive's id
+ * or, for a clone instance, the id of the cloned primitive, with `:N` if the clone is globally
+ * unique.
  */
 export interface ResourceFact {
-  /** A simulation assumes this result of a probe, and still shows the probe. */
+  /** True if a simulation assumed this probe result. The probe is still scheduled. */
   readonly assumed?: boolean;
   readonly resource: string;
   readonly node: string;
-  /** Needed for a resource that is configured no more. */
+  /** The agent in the history, which is needed to stop an orphaned resource. */
   readonly agent: AgentName;
-  /** `unknown`: it has not been probed there yet. */
+  /** `unknown` if the resource has not been probed on this node. */
   readonly role: Role;
-  /** Its failure is shown, and nothing else is done (on-fail = ignore). */
+  /** The resource has a failure that is displayed but not recovered (on-fail = ignore). */
   readonly failureIgnored: boolean;
-  /** What its failure asks for. null: nothing. `recover`: a restart; `ban`: a fatal start. */
+  /**
+   * The response that a failure requires, or null. `recover` means a restart, and `ban` follows a
+   * fatal start failure.
+   */
   readonly reaction: Reaction | null;
-  /** The role to which a failure holds it. null: none. */
+  /** The next role that a failure forces on the resource, or null. */
   readonly nextRole: Role | null;
-  /** Why a probe could not be done, in words: `not installed`. Absent: it could. */
+  /** The reason why the probe could not run, such as `not installed`. Absent if it ran. */
   readonly probeFailure?: string;
-  /** Nodes where it can never run, by the agent's answer. */
+  /** Bans that result from the agent's hard and fatal errors. */
   readonly bans: readonly Ban[];
-  /** The operation under way: `start`, `stop`, `monitor`, `migrate_to`, … */
+  /**
+   * The pending operation, such as `start`, `stop`, `monitor` or `migrate_to`. Null if there is
+   * none.
+   */
   readonly pending: string | null;
-  /** Recurring operations that are active there. */
+  /** The recurring operations that are active on this node. */
   readonly recurring: readonly RecurringFact[];
-  /** What the configuration has changed since it was started. */
+  /**
+   * Whether the definition has changed since the start, and if so whether it needs a reload or a
+   * restart.
+   */
   readonly definition: "same" | "reload" | "restart";
-  /** It is no longer held to a role by earlier facts: only `nextRole` counts. */
+  /**
+   * Discards any next role that earlier facts forced, so that only this fact's `nextRole` counts.
+   */
   readonly nextRoleCleared?: boolean;
-  /** Why its failures are forgotten: they expired, or its definition has changed. */
+  /** The reason to clear the fail count: the failures expired, or the definition changed. */
   readonly clearFailures?: string | null;
-  /** Nothing more can be done with it before an administrator has looked. */
+  /** The resource is blocked until an administrator intervenes. */
   readonly blocked?: boolean;
-  /** A live migration that is half done. */
+  /** An incomplete live migration. */
   readonly migrating?: MigrationFact;
-  /** It waits for this node after a shutdown, or has waited too long. Absent: neither. */
+  /** The state of the resource's shutdown lock on this node. Absent if there is no lock. */
   readonly shutdownLock?: "held" | "expired";
 }
 
 export interface Ban {
-  /** null: nowhere. */
+  /** The banned node, or null for all nodes. */
   readonly node: string | null;
   readonly why: string;
-  /** It holds for this instance only. Others may run there. */
+  /** The ban applies only to this instance; other instances may run on the node. */
   readonly instance?: boolean;
-  /** It holds for the clone itself, and for instances once they get their nodes. */
+  /** The ban applies to the clone itself, and reaches the instances when they are assigned. */
   readonly whole?: boolean;
 }
 
-/** A migration from or to this node that has not ended well. */
+/** A live migration from or to this node that is incomplete or has failed. */
 export interface MigrationFact {
-  /** A node where it is active as well, or may be. */
+  /** Another node on which the resource is or may be active. */
   readonly alsoOn?: string;
-  /** It is under way, and may go on. */
+  /** The migration is in progress and may continue (a partial migration). */
   readonly partial?: { readonly source: string; readonly target: string };
-  /** It has arrived. What is left on this node must still be stopped. */
+  /** The resource has reached the target, but must still be stopped on this node. */
   readonly dangling?: boolean;
-  /** It failed, and is not tried again before a restart. */
+  /** The migration failed, so the resource must restart instead of migrating again. */
   readonly failed?: boolean;
-  /** A node where it must be stopped in any case. */
+  /** A node on which the resource must be stopped in any case. */
   readonly stopOn?: string;
 }
 
@@ -314,35 +343,35 @@ export type Reaction = OnFail | "ban" | "recover" | "restart-container";
 export interface RecurringFact {
   readonly name: string;
   readonly interval: Millis;
-  /** False: it has another definition, and must be set up again. */
+  /** False if the operation's definition has changed, so that it must be rescheduled. */
   readonly same: boolean;
-  /** It starts again in any case, for its failure is forgotten. */
+  /** The operation must be restarted, because its failure is being cleared. */
   readonly again?: boolean;
-  /** It was recorded after a stop, and need not be ended. */
+  /** The operation was recorded after a stop, and need not be cancelled. */
   readonly sinceStop?: boolean;
-  /** The exit status that it expects (OCF): 0 started, 8 promoted, 7 stopped. */
+  /** The expected OCF exit status: 0 for started, 8 for promoted, 7 for stopped. */
   readonly expects: number;
-  /** It has not answered yet. */
+  /** The operation is pending and has no result yet. */
   readonly underWay?: boolean;
 }
 
 /** Failures of one operation of one resource on one node. */
 export interface FailureInput {
-  /** As for facts, without `:N` where instances are not unique. */
+  /** The resource's name in the history, without `:N` for anonymous clone instances. */
   readonly resource: string;
   readonly node: string;
-  /** null: recorded without one. */
+  /** The failed operation, or null if the fail count does not name one. */
   readonly operation: { readonly name: string; readonly interval: Millis } | null;
-  /** INFINITY: fatal. */
+  /** The fail count. INFINITY marks a fatal failure. */
   readonly count: number;
-  /** Seconds since 1970 of the last one; null: not known. */
+  /** The time of the last failure in seconds since 1970, or null if it is unknown. */
   readonly last: number | null;
-  /** It does not expire, for failures of this operation block the resource (on-fail = block). */
+  /** The failure never expires, because the operation has on-fail = block. */
   readonly lasting?: boolean;
 }
 
 export type Supposition =
-  /** down: suddenly gone. up: a full member. */
+  /** `down` is a sudden node failure, and `up` makes the node a full member. */
   | { readonly kind: "down" | "up" | "standby"; readonly node: string }
-  /** Its monitor has found that it has failed there, once more than before. */
+  /** A monitor fails on this node, which increments the resource's fail count. */
   | { readonly kind: "failed"; readonly resource: string; readonly node: string };

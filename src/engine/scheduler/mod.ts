@@ -2,33 +2,34 @@
  * The scheduler places resources and plans the actions that move them there. It is pure and follows
  * the rules of Pacemaker 2.1.5.
  *
- *     running cluster ─ live/ ─┐                                        ┌─ live/ ─────► Transition
- *                              ├─► SchedulerInput ─► run ─► WorkingSet ─┤
- *     Pacemaker's CIB ─ cib ───┘                                        └─ simulation ► text, JSON
+ *     running cluster ─ planner/ ─┐                                        ┌─ planner/ ─► Transition
+ *                                 ├─► SchedulerInput ─► run ─► WorkingSet ─┤
+ *     Pacemaker's CIB ─ cib ──────┘                                        └─ simulation ► text, JSON
  *
  * `run.ts` runs these steps on one `WorkingSet`:
  *
- *     unpack/  unpack               build nodes and resource trees, with their state and failures
- *     act/     clearPastFailures    clear expired failures
- *     assign/  unpackPlacement      attach locations, colocations and tickets to resources
- *     order/   unpackOrders         turn order constraints into orderings
- *     assign/  applyNodeCriteria    score nodes by locations, stickiness and failures
- *     order/   internalConstraints  add orderings inside resources, groups and clones
- *     act/     applyConfigChanges   restart or reload resources whose definition changed
- *     assign/  assignAll            choose a node for each resource and a role for each instance
- *     assign/  keepAlikeInPlace     in a running cluster, avoid swapping identical instances
- *     act/     scheduleProbes       probe resources whose state is unknown
- *     act/     clearFailcounts      clear the fail counts of removed resources
- *     act/     createActions        create the actions from the current role to the next
- *     run.ts   holdUp               make actions with an obstacle unrunnable
- *     act/     scheduleFencing…     fence unclean nodes and shut down leaving nodes
- *     order/   applyOrderings       turn orderings into edges and propagate flags
- *     order/   markPlan             select the required, runnable actions
+ *     unpack/  unpack                  build nodes and resources, with their state and failures
+ *     act/     clearPastFailures       clear expired failures
+ *     assign/  unpackPlacement         attach locations, colocations and tickets to resources
+ *     order/   unpackOrders            turn order constraints into orderings
+ *     assign/  applyNodeCriteria       score nodes by locations, stickiness and failures
+ *     order/   addInternalConstraints  add orderings inside resources, groups and clones
+ *     act/     applyConfigChanges      restart or reload resources whose definition changed
+ *     assign/  assignAll               choose each resource's node and each instance's role
+ *     assign/  avoidInstanceSwaps      in a running cluster, keep identical instances in place
+ *     act/     scheduleProbes          probe resources whose state is unknown
+ *     act/     clearOrphanFailcounts   clear the fail counts of removed resources
+ *     act/     createActions           create the actions from the current role to the next
+ *     run.ts   applyObstacles          make actions with an obstacle unrunnable
+ *     act/     scheduleFencing…        fence unclean nodes and shut down leaving nodes
+ *     order/   applyOrderings          turn orderings into edges and propagate flags
+ *     order/   markPlan                select the required, runnable actions
  *
  * Imports between directories: order ─► assign, act ─► graph ─► state; unpack ─► graph.
  *
  * A `GraphAction` is any action that the cluster could run, in the plan or not. An `Action` is a
- * planned operation on a node of the running cluster, with its prerequisites; `planner/` extracts it.
+ * planned operation on a node of the running cluster, with its prerequisites; `planner/` extracts
+ * it.
  *
  * Invariants, which `tests/unit/engine/scheduler/verify.ts` checks
  * - Each plan is computed from the whole cluster state. `nextInput` carries over the previous

@@ -1,4 +1,7 @@
-/** The order in which resources get their nodes, where capacity counts (pcmk__sort_resources). */
+/**
+ * The order in which resources are assigned if a placement strategy uses utilization
+ * (pcmk__sort_resources).
+ */
 import {
   ABSENT,
   activeNode,
@@ -17,7 +20,10 @@ interface Turn {
   readonly scores: Int32Array;
 }
 
-/** By priority, by the score for the node where it runs, by the scores for the best nodes. */
+/**
+ * Sorts resources by priority, then by their score on their current node, then by their scores on
+ * each node, best node first.
+ */
 export function sortForAssignment(a: Assignment): void {
   const { working } = a;
   const nodes = initialOrder(working);

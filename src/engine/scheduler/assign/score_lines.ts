@@ -10,10 +10,10 @@ import type { Assignment } from "./assignment.ts";
 import { byName } from "./glib_order.ts";
 import { formatScore, type Score } from "../../../model/mod.ts";
 
-/** The lines that were collected during assignment. Empty unless scores are collected. */
+/** The score lines collected during assignment. Empty unless `collectScores` is set. */
 export const allocationScores = (working: WorkingSet): readonly string[] => working.scoreLines;
 
-/** A resource's scores for all nodes at this moment, and those of all that is in it. */
+/** Records the current node scores of a resource and of its children. */
 export function showScores(a: Assignment, resource: Resource, when: string): void {
   if (!a.working.collectScores || resource.orphan) return;
   const { scores } = resource.allowed;
@@ -27,7 +27,7 @@ export function showScores(a: Assignment, resource: Resource, when: string): voi
   for (const child of childrenOf(resource)) showScores(a, child, when);
 }
 
-/** The promotion score of an instance. */
+/** Records the promotion score of an instance. */
 export function showPromotion(
   { working }: Assignment,
   resource: Resource,

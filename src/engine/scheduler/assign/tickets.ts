@@ -34,7 +34,7 @@ export function unpackTickets(working: WorkingSet): void {
   }
 }
 
-/** The ticket is granted, and is not on standby. */
+/** Whether the ticket is granted and not on standby. */
 export const isGranted = (state: TicketInput | null): boolean =>
   state !== null && state.granted && !state.standby;
 
@@ -55,7 +55,7 @@ function applyLoss(working: WorkingSet, resource: Resource, ticket: Ticket): voi
     case "stop":
       return ban(working, resource, ticket);
     case "demote":
-      // For the promoted role, the ban comes when roles are chosen.
+      // A constraint on the promoted role is applied later, when roles are chosen.
       if (role !== "promoted") ban(working, resource, ticket);
       return;
     case "fence":

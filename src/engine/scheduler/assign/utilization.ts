@@ -1,4 +1,4 @@
-/** Utilization: the capacity of nodes, what resources take of it, and where there is too little. */
+/** Utilization: tracks the free capacity of nodes, and bans nodes that have too little. */
 import { type Assignment, isFit } from "./assignment.ts";
 import {
   addScore,
@@ -16,8 +16,8 @@ import { effectOf } from "./new_colocation.ts";
 type Amounts = ReadonlyMap<string, number>;
 
 /**
- * A capacity that the node does not name becomes 0, and only the next resource takes it below
- * (pcmk__consume_node_capacity).
+ * Subtracts a resource's utilization from a node's capacity. As in Pacemaker, an attribute that the
+ * node lacks is set to 0 instead of becoming negative (pcmk__consume_node_capacity).
  */
 export function consume(capacity: Map<string, number>, used: Amounts): void {
   for (const [name, amount] of used) {
@@ -31,9 +31,10 @@ export function release(capacity: Map<string, number>, used: Amounts): void {
 }
 
 /**
- * Bans nodes without room for the resource and all that must be with it. If no node has so much
- * room, it bans those without room for the resource alone, and returns the node with the most room.
- * Source: pcmk__ban_insufficient_capacity.
+ * Bans nodes that lack the capacity for the resource and its mandatory colocations. If no node has
+ * that much, it bans only nodes that lack the capacity for the resource itself, and returns the
+ * node with the most free capacity. Otherwise it returns null. Source:
+ * pcmk__ban_insufficient_capacity.
  */
 export function banWithoutRoom(a: Assignment, resource: Primitive): SchedulerNode | null {
   if (a.working.input.options.placementStrategy === "default") return null;
@@ -67,7 +68,7 @@ function roomiestOf(nodes: readonly SchedulerNode[]): SchedulerNode | null {
   return roomiest;
 }
 
-/** What all resources without a node need together. */
+/** The total utilization of those resources that are still unassigned. */
 function sumOf(resources: ReadonlySet<Resource>): Amounts {
   const sum = new Map<string, number>();
   for (const resource of resources) addNeed(resource, resources, sum);
@@ -97,7 +98,7 @@ function addGroupNeed(group: Group, all: ReadonlySet<Resource>, sum: Map<string,
   }
 }
 
-/** One instance needs room, unless one of the resources is an instance already. */
+/** Adds the utilization of one instance, unless `all` already contains an instance of the clone. */
 function addCloneNeed(clone: Clone, all: ReadonlySet<Resource>, sum: Map<string, number>): void {
   let existing = false;
   for (const child of clone.children) {
@@ -112,7 +113,7 @@ function addCloneNeed(clone: Clone, all: ReadonlySet<Resource>, sum: Map<string,
   if (!existing && first !== undefined) addNeed(first, all, sum);
 }
 
-/** All resources that must be on one node with this one (pcmk__colocated_resources). */
+/** All resources that must run on the same node as this one (pcmk__colocated_resources). */
 function colocatedResources(resource: Resource): ReadonlySet<Resource> {
   const found = new Set<Resource>();
   collect(resource, resource, found);
@@ -138,7 +139,7 @@ function collect(resource: Resource, origin: Resource, found: Set<Resource>): vo
   for (const colocation of resource.withThis) {
     const { dependent, score } = colocation;
     if (dependent === origin || score < INFINITY) continue;
-    // Nobody can say yet which instance of the clone the other resource will be with.
+    // It is not yet known which instance of the clone the dependent will be colocated with.
     if (resource.kind === "clone" && dependent.kind !== "clone") continue;
     if (effectOf(dependent, resource, colocation, true) === "location") {
       collect(dependent, origin, found);

@@ -1,16 +1,18 @@
 /**
- * Flags of actions, while they settle: a required action is no longer optional, an impossible one
- * no longer runnable.
+ * Reads and clears action flags. Clearing `optional` makes an action required, and clearing
+ * `runnable` blocks it.
  */
 import type { Clone, GraphAction, Group, SchedulerNode } from "../state/mod.ts";
 import { instanceTask, latestAction, partOf } from "./find_action.ts";
 
-/** Called after a flag of the action has changed, for `Settling` counts the changes. */
+/**
+ * Called after a flag of the action has changed, so that `FlagPropagation` can track the change.
+ */
 export type Touch = (action: GraphAction) => void;
 
 export type Flag = "optional" | "runnable" | "migrateRunnable";
 
-/** True: the flag was set until now. */
+/** Clears a flag. Returns true if it was set. */
 export function clearFlag(action: GraphAction, flag: Flag, touch: Touch): boolean {
   if (!action[flag]) return false;
   action[flag] = false;
@@ -18,7 +20,9 @@ export function clearFlag(action: GraphAction, flag: Flag, touch: Touch): boolea
   return true;
 }
 
-/** Clears a flag because of another action: the reason, if that is another resource's. */
+/**
+ * Clears a flag, and records the action `because` as the reason if it belongs to another resource.
+ */
 export function clearBecause(
   action: GraphAction,
   flag: Flag,
@@ -41,8 +45,9 @@ export const ownFlags = (action: GraphAction): number =>
   (action.migrateRunnable ? FLAG.migrateRunnable : 0);
 
 /**
- * The flags of an action; with `node`, only as far as that node is concerned. The action of a group
- * or clone takes over the flags of its members' actions. Source: Pacemaker's method `action_flags`.
+ * Returns an action's flags as `FLAG` bits, considering only `node` if one is given. A group's or
+ * clone's action derives its flags from its children's actions. Source: Pacemaker's method
+ * `action_flags`.
  */
 export function actionFlags(action: GraphAction, node: SchedulerNode | null, touch: Touch): number {
   const { resource } = action;

@@ -1,12 +1,15 @@
 /** Edges of the graph: one action comes before another. */
 import { type Follower, type GraphAction, ORDER } from "../state/mod.ts";
 
-/** With more edges than this, doubles are looked up in an index. */
+/**
+ * If both actions have more edges than this, duplicate edges are found through an index instead of
+ * a linear search.
+ */
 const FEW = 16;
 
 /**
- * Puts `first` before `then`. False: nothing was added, for an edge between them has one of the
- * flags already. Source: order_actions.
+ * Adds an edge from `first` to `then`. Returns false and adds nothing if an existing edge between
+ * them already has one of the flags. Source: order_actions.
  */
 export function orderActions(first: GraphAction, then: GraphAction, flags: number): boolean {
   if (flags === ORDER.none || first === then) return false;
@@ -25,7 +28,7 @@ export function orderActions(first: GraphAction, then: GraphAction, flags: numbe
   return true;
 }
 
-/** All flags that the edges between two actions were given. */
+/** The union of the original flags of all edges between two actions. */
 function kindsBetween(first: GraphAction, then: GraphAction): number {
   if (first.after.length <= FEW) return kindsAmong(first.after, then);
   if (then.before.length <= FEW) return kindsAmong(then.before, first);

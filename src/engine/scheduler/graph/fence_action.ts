@@ -1,4 +1,4 @@
-/** Actions that fence a node (STONITH), or switch it on again (unfencing). */
+/** Actions that fence (STONITH) or unfence a node. */
 import {
   ABSENT,
   type GraphAction,
@@ -18,8 +18,8 @@ import type { Millis } from "../../../model/mod.ts";
 type FenceTask = "reboot" | "off" | "on";
 
 /**
- * The action that fences a node, made if there is none yet. `task` null: as stonith-action says. It
- * becomes required only where fencing is possible. Source: pe_fence_op.
+ * Finds or creates the action that fences a node. If `task` is null, stonith-action applies. The
+ * action becomes required only if the node can be fenced. Source: pe_fence_op.
  */
 export function fenceAction(
   working: WorkingSet,
@@ -35,7 +35,7 @@ export function fenceAction(
     action = nodeAction(working, node, "stonith", key);
     action.meta.set("stonith_action", kind);
     node.fencing.set(kind, action);
-    // The first reason is why the node became unclean while facts were read.
+    // The reason why the node became unclean takes precedence over later reasons.
     if (kind === working.input.options.fencingAction) action.reason ??= node.uncleanBecause;
   }
   if (!optional && canFence(working, node)) action.optional = false;
@@ -55,7 +55,7 @@ export function fenceNode(working: WorkingSet, node: SchedulerNode, because: str
 }
 
 /**
- * Whether this partition may fence the node. Without quorum it may fence only nodes of its own,
+ * Whether this partition may fence the node. Without quorum it may fence only its own members,
  * unless no-quorum-policy is `ignore`. Source: pe_can_fence.
  */
 export const canFence = (working: WorkingSet, node: SchedulerNode): boolean =>
@@ -63,8 +63,8 @@ export const canFence = (working: WorkingSet, node: SchedulerNode): boolean =>
   (working.quorum || working.input.options.noQuorumPolicy === "ignore" || node.online);
 
 /**
- * Requires that nodes are unfenced: `node`, or without a usable one all nodes on which the fence
- * device `resource` may run. Source: trigger_unfencing.
+ * Schedules the unfencing of `node`. If `node` is null or unusable, it unfences all nodes on which
+ * the fence device `resource` is allowed. Source: trigger_unfencing.
  */
 export function triggerUnfencing(
   working: WorkingSet,
@@ -88,9 +88,9 @@ export function triggerUnfencing(
 const isUsable = (node: SchedulerNode): boolean => node.online && !node.unclean && !node.shutdown;
 
 /**
- * Puts an action after the unfencing of its node, for resources with requires = "unfencing" and for
- * fence devices: agents of fence devices often know too little before. A node that was never
- * unfenced is to be unfenced now. Source: pcmk__order_vs_unfence.
+ * Orders an action after the unfencing of its node, and schedules that unfencing if the node was
+ * never unfenced. This applies to resources with requires = "unfencing", and to fence devices,
+ * whose agents often cannot determine their state earlier. Source: pcmk__order_vs_unfence.
  */
 export function orderAfterUnfencing(
   working: WorkingSet,
@@ -108,9 +108,9 @@ export function orderAfterUnfencing(
 }
 
 /**
- * How long to wait before the node is fenced (priority-fencing-delay). In a split with equal halves
- * the node with the more important resources has a head start. So there is a delay only without a
- * majority, and for a node with the highest priority. Source: Pacemaker Explained,
+ * The priority-fencing-delay for the target. In an even split, the node with the more important
+ * resources should win the fence race. The delay therefore applies only without a majority, and
+ * only to a target with the highest priority. Source: Pacemaker Explained,
  * "priority-fencing-delay".
  */
 function fencingDelay(working: WorkingSet, target: SchedulerNode): Millis {
@@ -125,7 +125,7 @@ function fencingDelay(working: WorkingSet, target: SchedulerNode): Millis {
   return priorityOf(target) < top ? 0 : delay;
 }
 
-/** The priorities of all that runs there and has not failed. A promoted instance adds one. */
+/** The sum of the priorities of the node's healthy resources. A promoted instance adds 1. */
 const priorityOf = ({ running }: SchedulerNode): number =>
   running.reduce((sum, { priority, role, failed }) => {
     if (priority === 0 || failed) return sum;

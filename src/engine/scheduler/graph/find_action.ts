@@ -1,13 +1,18 @@
-/** Finds a resource's actions by task, and tasks by each other: `running` ends a group's `start` */
+/**
+ * Finds a resource's actions, and maps between a task such as `start` and its completion task,
+ * `running`.
+ */
 import type { GraphAction, Resource, SchedulerNode } from "../state/mod.ts";
 import { own } from "../../../base/mod.ts";
 
-/** Pacemaker keeps what it makes in stacks: what was made last is visited first. */
+/**
+ * Visits the items in reverse. Pacemaker prepends to its lists, so it visits the newest item first.
+ */
 export function latestFirst<Item>(items: readonly Item[], visit: (item: Item) => void): void {
   for (let index = items.length - 1; index >= 0; index -= 1) visit(items[index] as Item);
 }
 
-/** The latest action for this task; with `node`, the latest on that node. */
+/** The most recently created action for this task, on `node` if one is given. */
 export function latestAction(
   resource: Resource,
   task: string,
@@ -21,7 +26,7 @@ export function latestAction(
   return null;
 }
 
-/** All actions for this task and interval, in the order in which they were made. */
+/** All of the resource's actions for this task and interval, in creation order. */
 export function actionsOf(resource: Resource, task: string, interval = 0): GraphAction[] {
   const found: GraphAction[] = [];
   for (const action of resource.actions) {
@@ -34,7 +39,7 @@ export function actionsOf(resource: Resource, task: string, interval = 0): Graph
 export const actionsAt = (resource: Resource, task: string, node: SchedulerNode): GraphAction[] =>
   actionsOf(resource, task).filter((one) => one.node === node);
 
-/** The probes of a resource: monitors that are made once. */
+/** The probes of a resource, which are monitors with interval 0. */
 export const probesOf = (resource: Resource): GraphAction[] => actionsOf(resource, "monitor");
 
 const WHOLES: Readonly<Record<string, string>> = {
@@ -51,20 +56,25 @@ const PARTS: Readonly<Record<string, string>> = {
   demoted: "demote",
 };
 
-/** The end of a group's or clone's task: `running` of `start`. null: the task has none. */
+/**
+ * The completion task of a group's or clone's task, such as `running` for `start`. Null if there is
+ * none.
+ */
 export const endOf = (task: string): string | null =>
   own(WHOLES, task) ?? (Object.hasOwn(PARTS, task) ? task : null);
 
-/** The task of a member for a task of its group or clone: `start` for `running`. */
+/** The member task that corresponds to a group's or clone's task, such as `start` for `running`. */
 export const partOf = (task: string): string => own(PARTS, task) ?? task;
 
-/** The task beside which a notification's point stands; of any other action its own task. */
+/**
+ * For a notification pseudo action, the task that it announces. For any other action, its own task.
+ */
 export const pointOf = (action: GraphAction): string =>
   action.task === "notify" || action.task === "notified"
     ? action.meta.get("notify_key_operation") ?? action.task
     : action.task;
 
-/** The task of an instance for an action of its clone. */
+/** The instance task that corresponds to an action of the clone. */
 export function instanceTask(action: GraphAction): string {
   const point = pointOf(action);
   const resource = action.resource;

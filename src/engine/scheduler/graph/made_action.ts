@@ -1,21 +1,21 @@
-/** Every action of the graph is made here, once. It is optional and runnable until that changes. */
+/** Creates each action of the graph exactly once. A new action is optional and runnable. */
 import { GraphAction, type Resource, type SchedulerNode, type WorkingSet } from "../state/mod.ts";
 import type { Millis } from "../../../model/mod.ts";
 
-/** What an action is found by. */
+/** The fields that identify an action. */
 export interface ActionName {
   readonly resource: Resource | null;
   readonly node: SchedulerNode | null;
   readonly task: string;
-  /** Default 0. */
+  /** The interval of a recurring action. Defaults to 0. */
   readonly interval?: Millis;
-  /** Default `RESOURCE_TASK_INTERVAL`; without a resource the task. */
+  /** Defaults to `RESOURCE_TASK_INTERVAL`, or to the task if there is no resource. */
   readonly key?: string;
 }
 
 /**
- * The action for this task, interval and node; it is made if there is none yet. An action without a
- * node takes the node that is asked for.
+ * Finds or creates the action for this task, interval and node. A matching action that has no node
+ * yet is bound to the requested node.
  */
 export function findOrMake(working: WorkingSet, name: ActionName): GraphAction {
   const { resource, node, task, interval = 0 } = name;
@@ -31,14 +31,14 @@ export function findOrMake(working: WorkingSet, name: ActionName): GraphAction {
   working.actions.push(action);
   if (resource === null) working.singles.set(action.key, [...among, action]);
   else resource.actions.push(action);
-  // Only an action that gives a resource more than it has needs quorum or fencing.
+  // Only starts and promotes need quorum or fencing.
   if (resource?.kind === "primitive" && (task === "start" || task === "promote")) {
     action.needs = resource.requires === "unfencing" ? "fencing" : resource.requires;
   }
   return action;
 }
 
-/** An action of a node and of no resource: a fencing or a shutdown. It is made optional. */
+/** Finds or creates a node action: a fencing or a shutdown. A new action is optional. */
 export const nodeAction = (
   working: WorkingSet,
   node: SchedulerNode,
@@ -46,7 +46,10 @@ export const nodeAction = (
   key: string,
 ): GraphAction => findOrMake(working, { resource: null, node, task, key });
 
-/** A point in the order that belongs to no resource. It is made optional. Source: get_pseudo_op. */
+/**
+ * Finds or creates a pseudo action that belongs to no resource. A new action is optional. Source:
+ * get_pseudo_op.
+ */
 export function pseudoAction(working: WorkingSet, name: string): GraphAction {
   const action = findOrMake(working, { resource: null, node: null, task: name });
   action.pseudo = true;

@@ -1,4 +1,4 @@
-/** Actions of resources: whether one is required, and whether it can be done (custom_action). */
+/** Creates resource actions and sets their initial optional and runnable flags (custom_action). */
 import { type GraphAction, rank, type Resource, type WorkingSet } from "../state/mod.ts";
 import { type ActionName, findOrMake } from "./made_action.ts";
 import { fenceNode } from "./fence_action.ts";
@@ -9,9 +9,8 @@ interface ActionSpec extends ActionName {
 }
 
 /**
- * The action that the spec names, made if there is none yet. An optional action becomes required if
- * it is asked for as required; it never becomes optional again, except on a resource that is not
- * managed.
+ * Finds or creates a resource action. A request with `optional: false` makes it required. It never
+ * becomes optional again here, unless its resource is unmanaged.
  */
 export function newAction(working: WorkingSet, spec: ActionSpec): GraphAction {
   const { resource, optional } = spec;
@@ -25,7 +24,7 @@ export function newAction(working: WorkingSet, spec: ActionSpec): GraphAction {
   return action;
 }
 
-/** A point in the order of a group or clone, around its members' actions. */
+/** Finds or creates a pseudo action of a group or clone, which brackets its children's actions. */
 export function resourcePseudo(
   working: WorkingSet,
   resource: Resource,
@@ -45,7 +44,7 @@ function judgeRunnable(working: WorkingSet, resource: Resource, action: GraphAct
   if (node === null) {
     action.runnable = false;
   } else if (action.task === "lrm_delete") {
-    // The coordinator deletes a history without asking the node.
+    // The DC deletes a history without contacting the node.
     action.runnable = true;
   } else if (!node.online) {
     action.runnable = false;
@@ -81,8 +80,8 @@ function judgeQuorum(working: WorkingSet, resource: Resource, action: GraphActio
 }
 
 /**
- * What lost quorum means for this resource. With no-quorum-policy = "demote" a promoted instance
- * goes on unpromoted.
+ * The effective no-quorum-policy for this resource. With "demote", a promotable instance keeps
+ * running unpromoted, and other resources stop.
  */
 function quorumPolicy(
   working: WorkingSet,
@@ -99,7 +98,10 @@ function quorumPolicy(
   return "ignore";
 }
 
-/** Whether it is active on any node. A managed resource is not active on a node that is off. */
+/**
+ * Whether the resource is active on any node. A cleanly offline node counts only for an unmanaged
+ * resource.
+ */
 function isActive(resource: Resource): boolean {
   if (resource.kind !== "primitive") return resource.children.some(isActive);
   return resource.runningOn.some((node) => node.unclean || node.online || !resource.managed);

@@ -1,6 +1,6 @@
 /**
- * Orderings between actions that may still have to be made: "start of A before start of B". Live
- * migrations follow from them.
+ * Creates orderings between actions that may not exist yet, such as "start A before start B", and
+ * the equivalent orderings for live migrations.
  */
 import {
   type GraphAction,
@@ -11,7 +11,7 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 
-/** One end of an ordering: an action, or the name that a resource's actions will have. */
+/** One end of an ordering: an existing action, or a resource and a task to look up later. */
 type End =
   | { readonly action: GraphAction }
   | {
@@ -22,8 +22,8 @@ type End =
   };
 
 /**
- * Says that `first` comes before `then`; `flags` (of ORDER) say what else follows. An end that
- * names a task is looked up when all actions are made, on each node. Source: pcmk__new_ordering.
+ * Orders `first` before `then`, with `flags` from `ORDER`. An end that names a task is resolved
+ * after all actions exist, and matches that task on every node. Source: pcmk__new_ordering.
  */
 export function newOrdering(working: WorkingSet, first: End, then: End, flags: number): void {
   if (flags === ORDER.none) return;
@@ -42,7 +42,7 @@ export function newOrdering(working: WorkingSet, first: End, then: End, flags: n
   orderMigrations(working, ordering);
 }
 
-/** One task of a resource comes before one of another. Neither is recurring. */
+/** Orders a non-recurring task of one resource before a non-recurring task of another. */
 export const orderTasks = (
   working: WorkingSet,
   first: Resource,
@@ -68,9 +68,8 @@ const taskOf = (end: End): string | null => "action" in end ? null : end.task;
 const intervalOf = (end: End): number => "action" in end ? 0 : end.interval ?? 0;
 
 /**
- * An ordering of starts or stops must hold for live migrations, too: `migrate_to` comes before the
- * stop of a resource, `migrate_from` stands for its start. Source:
- * pcmk__order_migration_equivalents.
+ * Extends an ordering of starts or stops to live migrations: `migrate_to` precedes a resource's
+ * stop, and `migrate_from` replaces its start. Source: pcmk__order_migration_equivalents.
  */
 function orderMigrations(working: WorkingSet, ordering: Ordering): void {
   const { firstResource: first, thenResource: then } = ordering;
@@ -80,7 +79,7 @@ function orderMigrations(working: WorkingSet, ordering: Ordering): void {
   if (!thenMoves || isInside(first, then) || isInside(then, first)) return;
   const firstTask = ordering.firstAction?.task ?? ordering.firstTask;
   const thenTask = ordering.thenAction?.task ?? ordering.thenTask;
-  // If the first resource migrates as well, its own migration stands for its start or stop.
+  // If the first resource also migrates, its migration replaces its start or stop in the ordering.
   const unlessMigrated = firstMoves ? ORDER.optional | ORDER.unlessFirstMigrates : ORDER.optional;
   if (firstTask === "start" && thenTask === "start") {
     if (firstMoves) orderTasks(working, first, "migrate_from", then, "migrate_to", ORDER.optional);
@@ -94,7 +93,10 @@ function orderMigrations(working: WorkingSet, ordering: Ordering): void {
   }
 }
 
-/** Where a migration has begun already, only its second half is still to come. */
+/**
+ * Orders a task before the migration of `then`. A partial migration has only `migrate_from` left,
+ * so that is ordered too.
+ */
 function orderBefore(
   working: WorkingSet,
   first: Resource,

@@ -1,4 +1,4 @@
-/** Orderings become edges between actions, and flags follow along the edges. */
+/** Turns orderings into edges between actions, and propagates flags along the edges. */
 import {
   type GraphAction,
   ORDER,
@@ -14,10 +14,13 @@ import { blockDependents } from "./block_dependents.ts";
 import { orderProbes } from "./probe_order.ts";
 import { breakLoadLoops } from "./plan.ts";
 
-/** Needs all actions, and makes their flags agree with each other (pcmk__apply_orderings). */
+/**
+ * Resolves all orderings and propagates flags to a fixed point. All actions must already exist
+ * (pcmk__apply_orderings).
+ */
 export function applyOrderings(working: WorkingSet): void {
-  // In the order in which they were made: an ordering that needs a missing action makes it, and
-  // later ones find it.
+  // Creation order matters: an ordering may create a missing action, which later orderings then
+  // find.
   for (const ordering of working.orderings) resolve(working, ordering);
   const settling = new Settling(working, scan);
   latestFirst(working.actions, (action) => blockDependents(settling, action));
@@ -44,11 +47,14 @@ function firstActions(
   if (task === null) return [];
   const found = actionsOf(resource, task, interval);
   if (found.length > 0 || resource === thenResource || isDone(resource, task)) return found;
-  // An action that will never be done holds up the actions after it.
+  // Create the missing action without a node. It is unrunnable, so it blocks the actions that need
+  // it.
   return [newAction(working, { resource, node: null, task, interval, optional: true })];
 }
 
-/** The resource is down already, so nothing has to wait for that. */
+/**
+ * Whether the resource is already stopped or demoted, so that no action needs to wait for the task.
+ */
 function isDone(resource: Resource, task: string): boolean {
   if (task === "stop") return roleOf(resource, "now") === "stopped";
   return task === "demote" && roleOf(resource, "now") === "unpromoted";

@@ -4,7 +4,10 @@ import { type GraphAction, type Resource, topOf } from "../state/mod.ts";
 import { clearFlag, latestAction, latestFirst } from "../graph/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
-/** Does nothing if another instance can still do the start or promote. */
+/**
+ * Blocks the colocation dependents of an unrunnable start or promote, unless another instance can
+ * still run that task.
+ */
 export function blockDependents(s: Settling, action: GraphAction): void {
   const { resource, task, runnable } = action;
   if (runnable || resource === null || (task !== "start" && task !== "promote")) return;

@@ -1,6 +1,6 @@
 /**
- * Orderings and colocations that every resource brings with it: between its own actions, inside
- * groups and clones, and with its container. Source: pcmk__create_internal_constraints.
+ * Implicit orderings and colocations: between a resource's own actions, inside groups and clones,
+ * and with a container. Source: pcmk__create_internal_constraints.
  */
 import {
   ABSENT,
@@ -25,12 +25,15 @@ import { INFINITY } from "../../../model/mod.ts";
 const { optional, impliesFirst, impliesThen, needsFirst, restart, sameNode } = ORDER;
 const { showsFirst, showsThen, cancelsFirst } = ORDER;
 
-/** Adds them for all resources. */
+/** Adds the implicit constraints of all resources. */
 export function internalConstraints(working: WorkingSet): void {
   for (const resource of working.resources) orderInside(working, resource);
 }
 
-/** Adds them for one resource and all that is in it (method `internal_constraints`). */
+/**
+ * Adds the implicit constraints of a resource and its children (Pacemaker's method
+ * `internal_constraints`).
+ */
 function orderInside(working: WorkingSet, resource: Resource): void {
   switch (resource.kind) {
     case "primitive":
@@ -74,7 +77,10 @@ function orderUnfencing(working: WorkingSet, resource: Primitive): void {
   }
 }
 
-/** It starts beside its container, after it, and stops before it (meta attribute `container`). */
+/**
+ * Colocates a resource with its container (meta attribute `container`). It starts after the
+ * container and stops before it.
+ */
 function tieToContainer(working: WorkingSet, resource: Primitive): void {
   const container = working.byId.get(resource.input.container ?? "");
   if (container === undefined) return;
@@ -89,7 +95,10 @@ function tieToContainer(working: WorkingSet, resource: Primitive): void {
   });
 }
 
-/** The group's points stand around its members, and each member starts after the one before it. */
+/**
+ * Orders the members between the group's pseudo actions, and each member's start after that of the
+ * previous member.
+ */
 function orderGroup(working: WorkingSet, group: Group): void {
   orderTasks(working, group, "stop", group, "stopped", needsFirst);
   orderTasks(working, group, "stopped", group, "start", optional);
@@ -105,7 +114,7 @@ function orderGroup(working: WorkingSet, group: Group): void {
       orderAfter(working, previous, member);
     }
     if (member.runningOn.length > 0) {
-      // A member between them may be inactive: active ones still stop in order.
+      // Active members must stop in order even if a member between them is inactive.
       const gap = group.ordered && previous?.runningOn.length === 0;
       if (gap && lastActive !== null) {
         orderTasks(working, member, "stop", lastActive, "stop", optional);
@@ -116,7 +125,7 @@ function orderGroup(working: WorkingSet, group: Group): void {
   }
 }
 
-/** The group's point before a task, the member's task, the group's point after it. */
+/** Orders a member's actions between the group's pseudo actions, such as `start` and `running`. */
 function orderAround(
   working: WorkingSet,
   group: Group,
@@ -139,7 +148,7 @@ function orderAround(
   orderTasks(working, member, "start", group, "running", upDone);
 }
 
-/** Members without an order depend on the group alone. */
+/** In an unordered group, each member's start depends only on the group's start. */
 function startFromGroup(working: WorkingSet, group: Group, member: Primitive): void {
   const flags = impliesThen | needsFirst | showsFirst;
   orderTasks(working, group, "start", member, "start", flags);
@@ -154,7 +163,10 @@ function orderAfter(working: WorkingSet, previous: Primitive, member: Primitive)
   orderTasks(working, member, "demote", previous, "demote", optional);
 }
 
-/** The clone's points stand around its instances. Ordered instances follow each other. */
+/**
+ * Orders the instances between the clone's pseudo actions. In an ordered clone, they also run in
+ * sequence.
+ */
 function orderClone(working: WorkingSet, clone: Clone): void {
   orderTasks(working, clone, "stopped", clone, "start", optional);
   orderTasks(working, clone, "start", clone, "running", needsFirst);

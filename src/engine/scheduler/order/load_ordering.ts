@@ -9,7 +9,10 @@ import {
 } from "../state/mod.ts";
 import { newOrdering, pseudoAction } from "../graph/mod.ts";
 
-/** Adds these orderings, if utilization counts at all. */
+/**
+ * Orders a resource's stops and starts around the `load_stopped` pseudo actions, if the placement
+ * strategy uses utilization.
+ */
 export function orderLoad(working: WorkingSet, resource: Primitive): void {
   if (working.input.options.placementStrategy === "default") return;
   if (resource.input.utilization.size === 0) return;
@@ -25,7 +28,7 @@ export function orderLoad(working: WorkingSet, resource: Primitive): void {
   }
 }
 
-/** The point after which a node has room: everything that is to stop there has stopped. */
+/** The pseudo action that completes when all stops on the node have freed their capacity. */
 function loadStopped(working: WorkingSet, node: SchedulerNode): GraphAction {
   const action = pseudoAction(working, `load_stopped_${node.name}`);
   if (action.node === null) {

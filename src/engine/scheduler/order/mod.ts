@@ -1,16 +1,16 @@
 /**
  * Orders the actions and decides which of them enter the plan.
  *
- *     unpackOrders         order constraints ─► orderings
- *     internalConstraints  implicit orders of resources, groups and clones ─► orderings
- *     applyOrderings       orderings ─► edges; propagates flags to a fixed point (`Settling`)
- *     markPlan             selects the required, runnable actions and their prerequisites
+ *     unpackOrders            order constraints ─► orderings
+ *     addInternalConstraints  implicit orders of resources, groups and clones ─► orderings
+ *     applyOrderings          orderings ─► edges; propagates flags (`FlagPropagation`)
+ *     markPlan                selects the required, runnable actions and their prerequisites
  *
  * Input: constraints and the actions from `act/`. Output: `inPlan` of actions and edges.
  *
  * Invariants
- * - Propagation terminates because a required or unrunnable action stays so. The exception is an
- *   action that needs only some of its predecessors (`requiresAny`).
+ * - Propagation reaches a fixed point because a required or unrunnable action stays so. The
+ *   exception is an action that needs only some of its predecessors (`requiresAny`).
  * - An ordering is evaluated again only if one of its actions has changed.
  * - An action in the plan waits only for actions in the plan.
  */
