@@ -1,4 +1,4 @@
-/** What the end of an operation changes in the record of its resource. */
+/** Applies the result of a finished operation to its resource's record. */
 import {
   type AgentAction,
   clip,
@@ -33,7 +33,7 @@ import { wasAwaitingSystemd } from "./agent/systemd_scripts.ts";
 
 export interface Conclusion {
   readonly events: readonly Event[];
-  /** False for a monitor with the same result as the last time. */
+  /** Whether the report has changed. False for a monitor that repeats its previous result. */
   readonly news: boolean;
 }
 
@@ -50,11 +50,11 @@ interface Result {
   readonly meaning: Meaning;
   readonly entry: HistoryEntry;
   readonly ended: Ended;
-  /** The agent was not even started. */
+  /** True if the agent could not be executed. */
   readonly notBegun: boolean;
 }
 
-/** The result of a cancelled operation is unknown: a part of it may have been done. */
+/** Applies a cancelled operation. Its result is unknown, and it may have been partly executed. */
 export function concludeCancelled(record: ResourceRecord, action: AgentAction): Conclusion {
   const changed = PARTIAL_IF_CANCELLED.has(action);
   if (changed) record.state = "failed";
@@ -126,8 +126,9 @@ export function conclude(
 }
 
 /**
- * Why a probe or monitor has no result; null: it has one. A running resource has not failed because
- * its agent cannot be executed any more. Where nothing was started, the software is not installed.
+ * Returns the reason why a probe or monitor produced no result, or null if it produced one. A
+ * running resource does not fail just because its agent can no longer be executed. If the resource
+ * was never started here, a missing agent is a result: "not installed".
  */
 function whyUnanswered(
   { startedAt }: ResourceRecord,
@@ -143,7 +144,10 @@ function whyUnanswered(
   return isSilent ? reasonIn(outcome.output) : null;
 }
 
-/** The resource goes on without a monitor's result. The event is told once, not each time. */
+/**
+ * Handles a probe or monitor that produced no result. The resource keeps running, and the event is
+ * emitted only the first time.
+ */
 function concludeUnanswered(
   record: ResourceRecord,
   operation: Operation,
@@ -163,7 +167,10 @@ function concludeUnanswered(
   };
 }
 
-/** A unit that crashes right after its start has failed to start, though a monitor reports it. */
+/**
+ * Treats a systemd unit that crashes right after its start as a start failure, although a monitor
+ * detects the crash.
+ */
 function checkCrash(
   record: ResourceRecord,
   { action, resource }: Operation,
@@ -183,20 +190,26 @@ function checkCrash(
     : meaning;
 }
 
-/** Replaces systemd's start limit, whose default is five starts in ten seconds. */
+/**
+ * The threshold of a crash loop. It replaces systemd's start limit, whose default is five starts in
+ * ten seconds.
+ */
 const CRASH_LOOP: { readonly failures: number; readonly uptime: Millis } = {
   failures: 5,
   uptime: 2000,
 };
 
-/** Unlike `crashedAtStart`, this also covers SIGKILL and a clean exit. The failure is not counted yet. */
+/**
+ * Unlike `crashedAtStart`, this also covers SIGKILL and a clean exit. The fail count does not
+ * include the current failure yet.
+ */
 const isCrashLoop = (record: ResourceRecord, now: Instant): boolean =>
   record.startedAt !== null && now - record.startedAt < CRASH_LOOP.uptime &&
   failcountOf(record) + 1 >= CRASH_LOOP.failures;
 
 const stateOf = ({ state, promoted }: ResourceRecord): string => `${state} ${promoted}`;
 
-/** An instance that is found in the wrong role has failed. */
+/** Fails a monitor that finds a promotable instance in the wrong role. */
 function checkRole(record: ResourceRecord, { action }: Operation, meaning: Meaning): Meaning {
   if (action !== "monitor" || meaning.verdict !== "running" || !isPromotable(record)) {
     return meaning;
@@ -237,7 +250,7 @@ function apply(record: ResourceRecord, result: Result, repeated: boolean): reado
       else applyFailure(record, result);
       return [];
     case "notify":
-      // As with Pacemaker a failed notification is shown, and has no other effect.
+      // As in Pacemaker, a failed notification is recorded in the history but has no other effect.
       if (!good) record.history = [...record.history.filter((old) => old.action !== action), entry];
       return [];
     case "announce":
@@ -260,7 +273,8 @@ function applyProbe(record: ResourceRecord, { meaning, entry, ended }: Result): 
       return [{ kind: "adopted", resource: record.id }];
     case "stopped":
       noteStopped(record);
-      // The software is not installed here. The failure is counted now, and not at a takeover.
+      // The software is not installed on this node. Counting the failure now avoids a failed
+      // takeover later.
       if (isFinal(meaning)) noteFailure(record, entry, true, now);
       return [];
     case "failed":
@@ -271,7 +285,7 @@ function applyProbe(record: ResourceRecord, { meaning, entry, ended }: Result): 
   }
 }
 
-/** A failure that is found again and again counts once. */
+/** A monitor that keeps reporting the same failure increases the fail count only once. */
 function applyMonitor(record: ResourceRecord, result: Result, repeated: boolean): void {
   const { operation, meaning, entry, ended: { now } } = result;
   rescheduleMonitor(record, operation, now);
@@ -286,9 +300,9 @@ function applyMonitor(record: ResourceRecord, result: Result, repeated: boolean)
 }
 
 /**
- * Pacemaker's start-failure-is-fatal: after a failed start the resource is not started here again.
- * A start whose agent could not be run leaves the resource stopped; where memory was short, it
- * counts as one failure.
+ * Implements Pacemaker's start-failure-is-fatal: a failed start bans the resource from this node.
+ * If the agent could not be executed, the resource stays stopped; a temporary cause, such as a lack
+ * of memory, counts as a single failure.
  */
 function applyStart(record: ResourceRecord, result: Result): void {
   const { operation, meaning, entry, ended, notBegun } = result;
@@ -324,9 +338,9 @@ function applyStop(record: ResourceRecord, { meaning, entry, ended }: Result): v
 }
 
 /**
- * After a failed demotion the resource counts as demoted, unless its failure blocks it. It is
- * stopped next, and would else be demoted for ever. An earlier failure remains, unless a demotion
- * is all that it asks for.
+ * After a failed demotion the resource counts as demoted, unless `on_fail` blocks it. The next
+ * action is then a stop; otherwise the demotion would repeat forever. A successful demotion ends an
+ * earlier failure only if that failure's `on_fail` is "demote".
  */
 function applyDemote(record: ResourceRecord, result: Result): void {
   const { meaning, entry, ended: { now } } = result;

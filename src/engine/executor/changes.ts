@@ -1,19 +1,22 @@
-/** What has changed of the resources here, by version: a report tells what is newer than the last one. */
+/**
+ * Tracks changes to the local resources by version, so that a report contains only the changes
+ * since the previous one.
+ */
 import type { ResourceId } from "../../model/mod.ts";
 import { busyWith, type ResourceRecord } from "./resource_record.ts";
 
 interface Changed {
   readonly records: readonly ResourceRecord[];
-  /** Removed from the configuration, and stopped. */
+  /** Resources that were removed from the configuration and have stopped. */
   readonly gone: readonly ResourceId[];
 }
 
 export class Changes {
-  /** Never 0, because the changes since 0 are all resources. */
+  /** Starts at 1, because a base version of 0 requests the full report. */
   #version = 1;
   readonly #gone = new Map<ResourceId, number>();
 
-  /** Rises with each change that the other nodes need. */
+  /** Increases with each change that must be reported to the other nodes. */
   get version(): number {
     return this.#version;
   }
@@ -30,7 +33,7 @@ export class Changes {
     this.#gone.delete(id);
   }
 
-  /** The changes since version `base`; 0: all there is. */
+  /** Returns the changes since version `base`, or all records if `base` is 0. */
   since(base: number, records: Iterable<ResourceRecord>): Changed {
     return {
       records: [...records].filter(({ changedIn }) => base === 0 || changedIn > base),
@@ -39,6 +42,6 @@ export class Changes {
   }
 }
 
-/** Whether nothing has changed but that operations have begun. */
+/** Whether every change is to a resource whose operation has begun but not finished. */
 export const haveOnlyBegun = ({ records, gone }: Changed): boolean =>
   gone.length === 0 && records.every((record) => busyWith(record) !== null);

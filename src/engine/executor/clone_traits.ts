@@ -1,4 +1,4 @@
-/** What the executor and the agents must know about a clone. */
+/** The clone settings that the executor and the agents need. */
 import type {
   CloneConfig,
   ClusterConfig,
@@ -10,20 +10,23 @@ import type {
 export interface CloneTraits {
   readonly max: number;
   readonly nodeMax: number;
-  /** The instances differ, and have names of their own: `web:0`, `web:1`, … */
+  /** True for a globally unique clone, whose instances have their own names: `web:0`, `web:1`, … */
   readonly unique: boolean;
   readonly notify: boolean;
-  /** Null: not promotable. */
+  /** The limits for promoted instances. Null if the clone is not promotable. */
   readonly promoted: { readonly max: number; readonly nodeMax: number } | null;
 }
 
-/** The resource without the number of its instance. Configured names have no colon. */
+/**
+ * Returns the resource id without its clone instance number. Configured names never contain a
+ * colon.
+ */
 export const baseOf = (id: ResourceId): ResourceId =>
   id.includes(":") ? id.replace(/:\d+$/, "") as ResourceId : id;
 
 /**
- * All that a node can be ordered to run, under the names that it has there. A clone with instances
- * that differ has one entry for each.
+ * Returns every resource that a node can be ordered to run, under its local name. A globally unique
+ * clone has one entry per instance.
  */
 export function instancesOf(
   config: Pick<ClusterConfig, "resources" | "clones" | "groups" | "nodes" | "defaults">,
@@ -65,7 +68,10 @@ function traitsOfClone({ meta }: CloneConfig, defaults: ResourceMeta, nodes: num
   };
 }
 
-/** The variables that Pacemaker gives to agents, with the names from before 2.0, too. */
+/**
+ * Returns the clone variables that Pacemaker passes to agents, including their names from before
+ * Pacemaker 2.0.
+ */
 export function metaOfClone(id: ResourceId, clone: CloneTraits): Readonly<Record<string, string>> {
   const { max, nodeMax, unique, notify, promoted } = clone;
   return {

@@ -1,4 +1,7 @@
-/** The operations on this node (Pacemaker: local executor), and the report on its resources. */
+/**
+ * Runs the resource operations on this node (Pacemaker: local executor), and builds the node's
+ * report.
+ */
 import { assert } from "../../base/mod.ts";
 import {
   type AgentAction,
@@ -70,7 +73,7 @@ export class Executor {
   readonly #changes = new Changes();
   readonly #paused = new PausedMonitors();
   readonly #workload = new Workload();
-  /** How many agents may work at a time. */
+  /** The maximum number of agents that run concurrently. */
   agentsAtOnce = Infinity;
   readonly #effects = new Effects<ExecutorEffect>();
   readonly #checks: HealthChecks = new HealthChecks({
@@ -113,7 +116,10 @@ export class Executor {
     this.#records.set(id, record);
   }
 
-  /** Takes a new configuration. New resources are probed; removed ones wait for their stop. */
+  /**
+   * Applies a new configuration. New resources are probed, and removed ones are kept until they
+   * stop.
+   */
   configure(rules: ExecutorRules, now: Instant): void {
     this.#rules = rules;
     const wanted = new Map(rules.instances.map((each) => [each[0].id, each]));
@@ -123,7 +129,8 @@ export class Executor {
       record.config = config;
       record.clone = clone;
       keepDefinition(record, before);
-      // The digests may have changed, and whether a reload is enough.
+      // The reported digests may have changed, and so may whether a reload can apply the new
+      // definition.
       if (record.runningAs !== null) this.#changes.note(record);
       if (record.config !== before && record.state === "started") scheduleMonitors(record, now);
     }
@@ -138,17 +145,17 @@ export class Executor {
     this.#checks.configure(this.#records.values());
   }
 
-  /** Rises with each change that the other nodes need. */
+  /** Increases with each change that must be reported to the other nodes. */
   get version(): number {
     return this.#changes.version;
   }
 
-  /** Rises with each change that is saved for the next life. */
+  /** Increases with each change that must be saved to survive a daemon restart. */
   get savedVersion(): number {
     return this.#saved;
   }
 
-  /** Carries out an order once, however often it arrives. */
+  /** Executes an action that the DC has dispatched. Duplicate and outdated orders are ignored. */
   order(
     id: ResourceId,
     action: OrderAction,
@@ -170,7 +177,10 @@ export class Executor {
     this.#changes.note(record);
   }
 
-  /** Continues to stop all resources but the spared ones. @returns true once none is left to stop. */
+  /**
+   * Advances the local stop of all resources except the spared ones. @returns true once no resource
+   * is left to stop.
+   */
   release(order: readonly StopStep[], spared: ResourceFilter): boolean {
     const records = [...this.#records.values()].filter(({ id }) => !spared(id));
     for (const [record, action] of nextLocalStopActions(order, records)) {
@@ -184,7 +194,7 @@ export class Executor {
     return [...this.#records.values()].filter(isActive).map(({ id }) => id);
   }
 
-  /** All resources and clone instances that this node knows. */
+  /** Returns the ids of all resources and clone instances that this node knows. */
   ids(): readonly ResourceId[] {
     return [...this.#records.keys()];
   }
@@ -195,7 +205,7 @@ export class Executor {
       .filter((record) => record.state === "unknown" || isActive(record)).map(({ id }) => id);
   }
 
-  /** Whether the state of some resource is unknown. */
+  /** Whether any resource is still in the state "unknown". */
   get isProbing(): boolean {
     return this.#records.values().some(({ state }) => state === "unknown");
   }
@@ -214,7 +224,10 @@ export class Executor {
     }
   }
 
-  /** Sets the tag that is reported with each stopped resource (`node/resources/manual_control.ts`). */
+  /**
+   * Sets the tag that is reported with each stopped resource
+   * (`engine/node/resources/manual_control.ts`).
+   */
   tagManualControl(tagOf: (id: ResourceId) => string | undefined): void {
     for (const record of this.#records.values()) {
       const tag = tagOf(record.id);
@@ -223,7 +236,10 @@ export class Executor {
     }
   }
 
-  /** Marks the started resources whose monitors are paused, and probes each once if it is in doubt. */
+  /**
+   * Marks the started resources whose monitors are paused. If the state of such a resource is in
+   * doubt, it is probed once.
+   */
   verifyUnmonitored(isInDoubt: (id: ResourceId) => boolean): void {
     for (const record of this.#records.values()) {
       const wasUnmonitored = record.isUnmonitored;
@@ -241,7 +257,7 @@ export class Executor {
     return record && reportOf(record, this.#rules.agents, this.digest, now);
   }
 
-  /** Whether it runs well, and is neither promoted nor being promoted. */
+  /** Whether the resource is running and healthy, and is neither promoted nor being promoted. */
   isUnpromoted(id: ResourceId): boolean {
     const record = this.#records.get(id);
     return record !== undefined && isUnpromoted(record);
@@ -257,12 +273,15 @@ export class Executor {
       (busy === null || busy === "announce" || busy === "notify" || busy === "reload");
   }
 
-  /** Resources that could not be stopped, and have no operation under way. */
+  /** Returns the resources whose stop has failed and that have no operation in progress. */
   stuck(): readonly ResourceId[] {
     return [...this.#records.values()].filter(isStuck).map(({ id }) => id);
   }
 
-  /** Forgets failures, and probes what was not well. @param id null: all resources. */
+  /**
+   * Clears the failures of a resource, and probes it again unless it is healthy. @param id null for
+   * all resources.
+   */
   cleanUp(id: ResourceId | null, why: ForgottenWhy = "cleanup"): void {
     const named = id === null ? undefined : this.#records.get(id);
     if (named !== undefined) return this.#failures.cleanUp(named, why);
@@ -272,7 +291,7 @@ export class Executor {
     }
   }
 
-  /** A process of the resource has ended: its monitor is due now. */
+  /** Makes the resource's monitor due immediately, because one of its processes has exited. */
   suspect(id: ResourceId, now: Instant): void {
     const record = this.#records.get(id);
     if (record === undefined) return;
@@ -280,7 +299,10 @@ export class Executor {
     this.#checks.suspect(record, now);
   }
 
-  /** These resources have passed a readiness verification after they had failed one. */
+  /**
+   * Retries these resources, which have passed a readiness verification after failing an earlier
+   * one.
+   */
   noteReady(resources: ReadonlySet<string>): void {
     for (const record of this.#records.values()) {
       if (resources.has(baseOf(record.id))) this.#failures.noteReady(record);
@@ -294,7 +316,7 @@ export class Executor {
     }
   }
 
-  /** Pauses the monitors of these resources. Those that are no longer paused are probed. */
+  /** Pauses the monitors of the matching resources. Resources whose pause ends are probed. */
   pauseMonitors(which: ResourceFilter): void {
     const resumed = new Set(this.#paused.pause(which, this.#records.values()).map(({ id }) => id));
     this.reprobe((id) => resumed.has(id));
@@ -345,7 +367,7 @@ export class Executor {
     this.#workload.submit(operation);
   }
 
-  /** Runs an operation whose result goes to the health checks. */
+  /** Runs an operation for the health checks, concurrently with the resource's own operation. */
   #runBeside(operation: Operation): number {
     this.#effects.push({ kind: "runAgent", operation });
     return operation.id;
@@ -368,7 +390,8 @@ export class Executor {
     if (cancelled || record.config?.check === undefined) return this.#conclude(record, end, now);
     const succeeded = meaningOf(done.resource.agent, done.action, outcome).verdict === "done";
     if (succeeded && this.#checks.withhold(record, done, end, now)) return;
-    // A daemon restart may have interrupted the start. A demotion or reload may restart the service.
+    // The service may still be starting: a daemon restart may have interrupted its start, and a
+    // demotion or reload may restart it.
     const mayBeStarting = done.action === "probe"
       ? record.runningAs !== null && record.startedAt === null
       : done.action === "demote" || done.action === "reload";
@@ -426,7 +449,7 @@ export class Executor {
     this.#dropRemoved([record]);
   }
 
-  /** Begins the waiting operation. Without one the order has been carried out. */
+  /** Begins the queued operation. If there is none, marks the order as finished. */
   #goOn(record: ResourceRecord, done: AgentAction): void {
     if (record.next !== null) {
       const next = record.next;
@@ -444,7 +467,7 @@ export class Executor {
     this.#lastInput = now;
     for (const record of this.#records.values()) {
       this.#failures.tick(record, now);
-      // The agents' meta-data has the timeouts of probes and monitors.
+      // Probes and monitors wait for the agents' meta-data, which provides their timeouts.
       if (this.#rules.areAgentsKnown) this.#monitorIfDue(record, now);
     }
     this.#checks.tick(now);
@@ -479,7 +502,7 @@ export class Executor {
     return Math.min(earliest, this.#workload.deadline, this.#checks.deadline()) as Instant;
   }
 
-  /** The changes since version `base`; 0: all there is. */
+  /** Returns the changes since version `base`, or the full report if `base` is 0. */
   changesSince(base: number, now: Instant): {
     readonly resources: Readonly<Record<ResourceId, ResourceReport>>;
     readonly gone: readonly ResourceId[];
@@ -491,7 +514,10 @@ export class Executor {
     return { resources: Object.fromEntries(reports), gone };
   }
 
-  /** Whether all that has changed since version `base` is that operations have begun. */
+  /**
+   * Whether every change since version `base` is to a resource whose operation has begun but not
+   * finished.
+   */
   hasOnlyBegun(base: number): boolean {
     return haveOnlyBegun(this.#changes.since(base, this.#records.values()));
   }
@@ -506,7 +532,7 @@ export class Executor {
     return this.#effects.drain();
   }
 
-  /** Forgets resources that are not configured any more and do not run here. */
+  /** Deletes the records of resources that were removed from the configuration and have stopped. */
   #dropRemoved(records: Iterable<ResourceRecord>): void {
     for (const record of records) {
       if (record.config !== null || record.state !== "stopped" || record.running !== null) continue;

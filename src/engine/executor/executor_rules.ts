@@ -1,4 +1,4 @@
-/** What the executor needs from the configuration and from the agents' meta-data. */
+/** The executor's settings, derived from the configuration and the agents' meta-data. */
 import { virtualIpsOf } from "../../config/mod.ts";
 import {
   type ClusterConfig,
@@ -10,17 +10,23 @@ import { type Agents, PROVISIONAL_TRAITS } from "./agent/agent_traits.ts";
 import { type CloneTraits, instancesOf } from "./clone_traits.ts";
 
 export interface ExecutorRules {
-  /** All that can be ordered here, each with the clone that it is an instance of. */
+  /**
+   * Every resource that this node can run, each with the traits of its clone, or null if it is not
+   * cloned.
+   */
   readonly instances: readonly (readonly [ResourceConfig, CloneTraits | null])[];
   readonly agents: Agents;
-  /** No probe runs before the agents' meta-data is known: it has the timeouts. */
+  /** No probe runs until the agents' meta-data is known, because it provides the timeouts. */
   readonly areAgentsKnown: boolean;
   readonly startFailureIsFatal: boolean;
   readonly retryFailed: boolean;
   readonly virtualIps?: ReadonlySet<string>;
 }
 
-/** A witness runs nothing. @param agents null: their meta-data is not known yet. */
+/**
+ * Derives the executor's settings. A witness has no resources. @param agents null if their
+ * meta-data is not known yet.
+ */
 export const executorRules = (
   config: ClusterConfig,
   agents: Agents | null,

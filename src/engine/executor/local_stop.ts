@@ -12,12 +12,13 @@ import { stopSequence, type StopStep } from "./stop_order.ts";
 
 type Action = StopStep["action"];
 
-/** The operations that can begin now. @param records the resources that must stop. */
+/** Returns the operations that can begin now. @param records the resources that must stop. */
 export function nextLocalStopActions(
   order: readonly StopStep[],
   records: readonly ResourceRecord[],
 ): ReadonlyMap<ResourceRecord, Action> {
-  // A resource that has not been probed is not at rest, so its dependencies wait for it.
+  // A resource that has not been probed may be running, so the resources that it depends on wait
+  // for it.
   const remaining = records.filter((record) => !isIdle(record));
   const instances = Map.groupBy(remaining, ({ id }) => baseOf(id));
   const configured = new Set(order.map(({ resource }) => resource));
@@ -45,7 +46,10 @@ function canBegin(record: ResourceRecord): boolean {
   return busy !== "stop" && busy !== "demote" && !isProbingRole(record);
 }
 
-/** The running probe will show whether the instance needs a demotion. It gets one attempt. */
+/**
+ * Whether a running probe will show if the instance needs a demotion. The stop waits for only one
+ * such probe.
+ */
 const isProbingRole = (record: ResourceRecord): boolean =>
   isPromotable(record) && !record.promoted && busyWith(record) === "probe" &&
   record.monitorProblem === null;

@@ -1,15 +1,21 @@
 /**
  * Resource agents: calling conventions, exit statuses, and the local executor.
  *
- *     Operation ─► invocationOf ─► (io runs it) ─► Outcome ─► meaningOf ─► Meaning
- *     meta-data ─► parseMetadata ─► traitsOf ─► timeoutOf, isReloadable
+ *     Operation ─► invocationOf ─► (daemon runs it) ─► Outcome ─► interpretOutcome
+ *     meta-data ─► parseMetadata ─► agentTraitsOf ─► actionTimeoutOf, isReloadable
  *
  *     order, monitor due ─► Executor ─► Operation …   Outcome ─► Executor ─► ResourceReport
  *
- * Invariants
+ * Layout:
+ * - `agent/`: command lines, environments, meta-data, exit statuses and output of agents.
+ * - `monitoring/`: recurring monitors and health checks.
+ * - `failure/`: fail counts, back-off and retries.
+ * - The top level: the executor, its records and reports, and stops without a DC.
+ *
+ * Invariants:
  * - A resource has one operation at a time.
  * - Only the local executor writes the report on this node's resources.
- * - Every output and exit status of an agent maps to a `Meaning`.
+ * - Every output and exit status of an agent maps to an `InterpretedResult`.
  *
  * The rest of the engine does not depend on the agent class (OCF, LSB, systemd and others).
  */

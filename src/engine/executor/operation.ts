@@ -1,4 +1,4 @@
-/** What a resource agent is asked to do, and how its run ends. */
+/** The types for one run of a resource agent: the operation and its outcome. */
 import type {
   AgentAction,
   CheckRequest,
@@ -13,27 +13,29 @@ import type {
 
 /** One run of an agent. */
 export interface Operation {
-  /** Unique in one life of the daemon. */
+  /** Unique within one run of the daemon. */
   readonly id: number;
   readonly resource: ResourceConfig;
   readonly action: AgentAction;
   /** OCF_CHECK_LEVEL of a monitor; 0 otherwise. */
   readonly depth: number;
-  /** The interval of a recurring monitor in milliseconds; 0 for all else. */
+  /** The interval of a recurring monitor in milliseconds; 0 for other operations. */
   readonly interval: Millis;
   /** The role that a monitor expects. */
   readonly role: OperationRole;
-  /** For OCF agents, as `OCF_RESKEY_CRM_meta_NAME`. */
+  /** Variables that an OCF agent receives as `OCF_RESKEY_CRM_meta_NAME`. */
   readonly meta: Readonly<Record<string, string>>;
-  /** The agent's own name for a reload. */
+  /** The name of the agent's reload action. */
   readonly reloadAs?: ReloadAction;
-  /** Only of a reload: the definition by which the resource runs. */
+  /** Only for a reload: the definition with which the resource is running. */
   readonly before?: ResourceConfig;
-  /** Parameters that the agent calls private. Others are known by their names. */
+  /**
+   * The parameters that the agent declares private. Other secrets are recognized by their names.
+   */
   readonly secrets?: readonly string[];
-  /** Where the service may note its main process, the likeliest first. */
+  /** The service's candidate PID files, the most likely first. */
   readonly pidFiles?: readonly string[];
-  /** See `AgentTraits`. */
+  /** True if the start job of this systemd unit finishes only when the service is ready. */
   readonly signalsReadiness?: boolean;
   /** A start restarts a systemd service that was active before this time of CLOCK_MONOTONIC. */
   readonly staleBefore?: Millis;
@@ -41,7 +43,7 @@ export interface Operation {
   readonly attempt?: CheckAttempt;
   /** The service may be frozen, so it receives SIGCONT. */
   readonly resumesService?: true;
-  /** See `RequestedAction`. */
+  /** True if the node is stopping its resources without a DC; see `RequestedAction`. */
   readonly isLocal?: true;
   /** After this time the agent's process group is killed. */
   readonly timeout: Millis;
@@ -53,24 +55,24 @@ export interface CheckAttempt {
   readonly virtualIps: ReadonlySet<string>;
 }
 
-/** `reload-agent`: OCF 1.1. `reload`: older agents, as with Pacemaker. */
+/** OCF 1.1 agents reload with `reload-agent`, and older agents with `reload`, as in Pacemaker. */
 export type ReloadAction = "reload-agent" | "reload";
 
-/** An operation that a command runs, without an order or a configured monitor. */
+/** Builds a one-off operation that belongs to no order and no configured monitor. */
 export const trial = (
   resource: ResourceConfig,
   action: AgentAction,
   timeout: Millis,
 ): Operation => ({ id: 0, resource, action, depth: 0, interval: 0, role: null, meta: {}, timeout });
 
-/** How a run ended. `meaningOf` says what that means. */
+/** The raw result of an agent run. `interpretOutcome` maps it to a resource state. */
 export type Outcome =
   | {
     readonly kind: "exited";
     readonly status: number;
-    /** The end of its output, bounded. */
+    /** The last part of the agent's output, with a limited length. */
     readonly output: string;
-    /** What the agent has noticed for the administrator. */
+    /** Address conflicts that the agent has detected. */
     readonly notes: readonly AgentNote[];
     /** The status of `ocf:hb:check`; absent if it is unchanged or not reported. */
     readonly checkStatus?: CheckStatus;
@@ -81,9 +83,9 @@ export type Outcome =
   }
   | { readonly kind: "timedOut"; readonly after: Millis; readonly output: string }
   /**
-   * No program was started, which says nothing about the resource. The agent is missing, or cannot
-   * be executed; `forbidden`: for want of permission. `transient`: the host has no descriptor,
-   * process or memory left just now.
+   * The agent was not executed, so the resource's state is unknown. The agent is missing or not
+   * executable. `forbidden` is set if permission was denied, and `transient` if the host is
+   * temporarily out of descriptors, processes or memory.
    */
   | {
     readonly kind: "notSpawned";
@@ -92,7 +94,7 @@ export type Outcome =
     readonly transient?: true;
   };
 
-/** The end of an operation, as the engine is told of it. */
+/** The input that reports a finished operation to the engine. */
 export interface OperationEnd {
   /** The operation's id. */
   readonly operation: number;
@@ -101,16 +103,16 @@ export interface OperationEnd {
   readonly took: Millis;
 }
 
-/** What the executor wants done. */
+/** The effects that the executor asks the daemon to perform. */
 export type ExecutorEffect =
   | { readonly kind: "runAgent"; readonly operation: Operation }
   | { readonly kind: "cancelAgent"; readonly operation: number }
   | ReportEffect;
 
-/** Another host answers for an address that is held here, too. */
+/** An address conflict: another host replies for a virtual IP that is active on this node. */
 export interface AgentNote {
   readonly kind: "addressAnswered";
   readonly address: string;
-  /** Null: it does so no more. */
+  /** The other host's MAC address. Null if the conflict has ended. */
   readonly mac: string | null;
 }

@@ -2,7 +2,10 @@
 import { formatAgentRef, isVirtualIp, type ResourceConfig } from "../../model/mod.ts";
 import { busyWith, isSameService, type ResourceRecord } from "./resource_record.ts";
 
-/** Whether a probe of `adopted` has found the service of this removed resource. */
+/**
+ * Whether `record` is a removed resource whose service a probe has just found under the new name
+ * `adopted`.
+ */
 export function isFormerName(record: ResourceRecord, adopted: ResourceConfig): boolean {
   const { config, runningAs, state } = record;
   const busy = busyWith(record);
@@ -10,7 +13,10 @@ export function isFormerName(record: ResourceRecord, adopted: ResourceConfig): b
     state !== "stopFailed" && (busy === null || busy === "probe");
 }
 
-/** Whether the stop of `removed` may have hit this resource's service. hb watches virtual IPs itself. */
+/**
+ * Whether the stop of `removed` may also have stopped this resource's service. Virtual IPs are
+ * excluded, because hb watches them directly.
+ */
 export const mayShareService = ({ runningAs }: ResourceRecord, removed: ResourceConfig): boolean =>
   runningAs !== null && !isVirtualIp(removed.agent) &&
   formatAgentRef(runningAs.agent) === formatAgentRef(removed.agent);

@@ -25,12 +25,15 @@ const MINUTE: Millis = 60_000;
 const MAX_LINE = 1000;
 
 export class AgentLog {
-  /** The limits are separate, so that a noisy monitor cannot hide the output of a failure. */
+  /**
+   * Monitors have their own rate limit, so that a noisy monitor cannot hide the output of a
+   * failure.
+   */
   readonly #monitors = new RateLimit({ lines: 20, minutes: 60, dropsRepeats: true });
   readonly #others = new RateLimit({ lines: 200, minutes: 5, dropsRepeats: false });
   readonly #refusals = new RateLimit({ lines: 20, minutes: 60, dropsRepeats: true });
 
-  /** Returns the messages for a refused tool call, without the resource's `secrets`. */
+  /** Returns the log messages for a refused tool call, with the resource's `secrets` redacted. */
   refusal(call: RefusedCall, secrets: readonly string[], now: Instant): readonly AgentMessage[] {
     const text = clip(describeRefusal(call, secrets), MAX_LINE);
     return this.#refusals.apply(call.resource, { level: "warning", text }, now)
@@ -41,14 +44,16 @@ export class AgentLog {
   messages(operation: Operation, outcome: Outcome, now: Instant): readonly AgentMessage[] {
     const { resource: { id, agent }, action } = operation;
     if (outcome.kind === "notSpawned") return [];
-    // A unit logs to the journal itself. The output here is the list of its properties.
+    // A systemd unit logs to the journal itself. The output here is only the list of its
+    // properties.
     if (agent.class === "systemd") {
       const text = `Stray copy restarted: ${id} was already active on this node outside of ` +
         "hb, and may have an outdated configuration";
       return hasRestartedStray(outcome.output) ? [{ level: "warning", text }] : [];
     }
     const failed = meaningOf(agent, action, outcome).severity !== "none";
-    // The built-in agent prints only problems, and the engine reports those of a failure.
+    // The built-in agent prints only problems. If the operation failed, the engine already logs
+    // them.
     if (runsInProcess(agent) && (failed || action === "probe")) return [];
     const isHealthyMonitor = action === "monitor" && !failed;
     const limit = isHealthyMonitor ? this.#monitors : this.#others;

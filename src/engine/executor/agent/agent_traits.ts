@@ -1,4 +1,7 @@
-/** What the cluster uses of an agent's meta-data: timeouts, reloads, private parameters. */
+/**
+ * The parts of an agent's meta-data that the cluster uses: timeouts, reload support, private
+ * parameters.
+ */
 import {
   type AgentAction,
   formatAgentRef,
@@ -13,33 +16,39 @@ import type { AgentMetadata } from "./metadata.ts";
 import type { ReloadAction } from "../operation.ts";
 
 export interface AgentTraits {
-  /** The timeouts that the agent's author advises. */
+  /** The timeouts that the agent's meta-data recommends. */
   readonly timeouts: Readonly<Partial<Record<TimedAction, Millis>>>;
   readonly reload: Reload | null;
-  /** The agent's private parameters; absent: it names none. */
+  /** The names of the agent's private parameters. Absent if it declares none. */
   readonly secrets?: readonly string[];
-  /** Where the service notes its main process unless a parameter says otherwise. */
+  /** The service's default PID files. A resource parameter can override them. */
   readonly pidFiles?: readonly string[];
-  /** The start job of this systemd unit ends only when the service is ready. */
+  /** True if the start job of this systemd unit finishes only when the service is ready. */
   readonly signalsReadiness?: boolean;
-  /** Why the meta-data is unavailable, so that the timeouts are provisional. */
+  /** The reason why the meta-data is unavailable. If it is set, the timeouts are provisional. */
   readonly problem?: string;
 }
 
-/** How a running resource takes new values of some parameters. */
+/** An agent's support for applying changed parameters without a restart. */
 export interface Reload {
   readonly action: ReloadAction;
-  /** The parameters for which a reload is enough. */
+  /** The parameters that a reload can change. */
   readonly parameters: ReadonlySet<string>;
 }
 
-/** The key is `formatAgentRef` of the agent. */
+/** The traits of each agent, keyed by the result of `formatAgentRef`. */
 export type Agents = ReadonlyMap<string, AgentTraits>;
 
-/** Pacemaker's default-action-timeout, where neither the file nor the agent has another one. */
+/**
+ * Pacemaker's default-action-timeout. It applies if neither cluster.toml nor the agent sets a
+ * timeout.
+ */
 const DEFAULT_TIMEOUT: Millis = 20_000;
 
-/** How long one run of `action` may take: by cluster.toml, else by the agent, else 20 s. */
+/**
+ * Returns the timeout of `action`: the value in cluster.toml, else the agent's recommendation, else
+ * 20 s.
+ */
 export function timeoutOf(
   resource: Pick<ResourceConfig, "agent" | "timeouts">,
   action: AgentAction,
@@ -51,7 +60,10 @@ export function timeoutOf(
     DEFAULT_TIMEOUT;
 }
 
-/** Long, because a stop that is killed too early gets a healthy node fenced. */
+/**
+ * The timeout of an agent whose meta-data is unknown. It is long, because a stop that is killed too
+ * early gets a healthy node fenced.
+ */
 export const PROVISIONAL_TIMEOUT: Millis = 300_000;
 
 /** The traits of an agent whose meta-data has not been read yet. */
@@ -67,10 +79,13 @@ export const traitsOf = (metadata: AgentMetadata): AgentTraits =>
     signalsReadiness: ["forking", "notify", "notify-reload", "dbus"].includes(metadata.unitType),
   };
 
-/** Lets systemd's timeout expire first, so that systemd can clean up and report the cause. */
+/**
+ * Added to a unit's own timeout, so that systemd times out first and can clean up and report the
+ * cause.
+ */
 const UNIT_MARGIN: Millis = 20_000;
 
-/** For a unit whose timeout is `infinity`, or whose type has none. */
+/** The timeout that hb uses if a unit's own timeout is `infinity`, or if its unit type has none. */
 const UNLIMITED_UNIT_TIMEOUT: Millis = 900_000;
 
 /** TimeoutStopSec applies to ExecStop, and again to SIGTERM. Source: systemd.service(5). */
@@ -88,7 +103,10 @@ const traitsOfOcfAgent = (metadata: AgentMetadata): AgentTraits => ({
   ),
 });
 
-/** Of an init script, or one of Heartbeat's: they have no meta-data. */
+/**
+ * Returns the traits of an init script or a Heartbeat script. These have no meta-data, so the
+ * script's text is searched for PID files.
+ */
 export const traitsOfScript = (script: string): AgentTraits => ({
   timeouts: {},
   reload: null,
@@ -97,15 +115,19 @@ export const traitsOfScript = (script: string): AgentTraits => ({
   ),
 });
 
-/** The comment for chkconfig(8), and what most scripts call the variable. */
+/**
+ * Patterns that find a PID file in a script: the chkconfig(8) comment, and the usual variable
+ * names.
+ */
 const PID_FILE_IN = [
   /^#\s*pidfile:\s*(\/\S+)/gim,
   /^\s*(?:\w+_)?pid_?file=["']?(?:\$\{\w+:?-)?(\/[\w./-]+)["'}\s;]/gim,
 ];
 
 /**
- * Where a service may note its main process, the likeliest first: as its parameters say, or its agent's defaults,
- * or in /run by its name (Filesystem Hierarchy Standard 3.0, 3.15).
+ * Returns the candidate PID files of a service, the most likely first: those in its parameters, or
+ * else its agent's defaults, and then the conventional paths in /run (Filesystem Hierarchy Standard
+ * 3.0, 3.15).
  */
 export function pidFilesOf(
   { agent, params }: Pick<ResourceConfig, "agent" | "params">,
@@ -121,14 +143,20 @@ export function pidFilesOf(
   ];
 }
 
-/** By a parameter such as `pid`, `pidfile` or `named_pidfile`; by PostgreSQL's data directory. */
+/**
+ * Returns the PID file that a parameter names, such as `pid`, `pidfile`, `named_pidfile` or
+ * PostgreSQL's `pgdata`.
+ */
 function pidFileBy(name: string, value: string): readonly string[] {
   if (!value.startsWith("/")) return [];
   if (name === "pgdata") return [`${value}/postmaster.pid`];
   return /^(\w+_)?pid(_?file)?$/.test(name) ? [value] : [];
 }
 
-/** Of several monitors the one with the least depth counts. */
+/**
+ * Returns the recommended timeout of each action. If there are several monitors, the one with the
+ * lowest depth is used.
+ */
 function advisedTimeouts(metadata: AgentMetadata): AgentTraits["timeouts"] {
   const timeouts: Partial<Record<TimedAction, Millis>> = {};
   for (const name of TIMED_ACTIONS) {
@@ -141,8 +169,8 @@ function advisedTimeouts(metadata: AgentMetadata): AgentTraits["timeouts"] {
 }
 
 /**
- * An agent of OCF 1.1 names the parameters that it can reload. With an older agent that has the
- * action `reload`, these are all parameters that need not be unique, as with Pacemaker.
+ * An OCF 1.1 agent declares its reloadable parameters. If an older agent has the action `reload`,
+ * every parameter that is not `unique` is reloadable, as in Pacemaker.
  */
 function reloadOf({ actions, parameters, ocfVersion = "" }: AgentMetadata): Reload | null {
   const knows = (name: string) => actions.some((action) => action.name === name);
@@ -160,8 +188,8 @@ function reloadOf({ actions, parameters, ocfVersion = "" }: AgentMetadata): Relo
 }
 
 /**
- * Whether a reload is enough to turn the definition `old` into `wanted`. hb's own agent leaves what has not
- * changed, whichever parameter has.
+ * Whether a reload can change the definition `old` into `wanted`. The built-in agent can reload
+ * every parameter, and does not touch the parts that are unchanged.
  */
 export function isReloadable(old: ResourceConfig, wanted: ResourceConfig, agents: Agents): boolean {
   const agent = formatAgentRef(wanted.agent);

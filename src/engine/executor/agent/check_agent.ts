@@ -13,11 +13,14 @@ export const isCheckAgent = (agent: AgentRef): boolean => agent.class === "ocf" 
 export const checkAttribute = ({ id, params }: ResourceConfig): string =>
   params["name"] || baseOf(id);
 
-/** If this is not 0, the attribute holds a score instead of 1 or 0. */
+/**
+ * Returns the weight of a tracked file. If it is not 0, the attribute holds a score instead of 1 or
+ * 0.
+ */
 export const fileWeight = (params: Params): number =>
   params["file"] ? Number(params["weight"] ?? 0) : 0;
 
-/** Returns null if the parameters are valid. */
+/** Returns the error in the parameters of `ocf:hb:check`, or null if they are valid. */
 export function checkParamsProblem(params: Params): string | null {
   if (!params["command"] && !params["file"]) return "command is missing";
   if (params["command"] && params["file"]) return "specify either command or file, not both";
@@ -38,7 +41,10 @@ const FORMATS: readonly (readonly [readonly string[], RegExp, string])[] = [
   ],
 ];
 
-/** The check ends before its operation times out, because that would fail the resource. */
+/**
+ * Returns the check's timeout. It expires before the operation's timeout, which would fail the
+ * resource.
+ */
 export function checkTimeout({ resource: { params }, interval, timeout }: Operation): Millis {
   const wanted = params["timeout"] ? Number(params["timeout"]) * 1000 : interval;
   const longest = Math.max(1000, timeout - 1000);

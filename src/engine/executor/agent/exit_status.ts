@@ -1,37 +1,47 @@
-/** What the result of an agent's run says about the resource. */
+/** Interprets an agent's exit status and output as a resource state and a failure severity. */
 import { type AgentAction, type AgentRef, runsInProcess } from "../../../model/mod.ts";
 import type { Operation, Outcome } from "../operation.ts";
 import { readHeartbeatStatus, readSystemdState, reasonIn } from "./output.ts";
 
 export interface Meaning {
   /**
-   * For a probe or monitor: running, stopped, or failed (it may run, and is not well). For all
-   * other actions: done or failed.
+   * A probe or monitor yields running, stopped or failed (unhealthy, and possibly still running).
+   * Every other action yields done or failed.
    */
   readonly verdict: "running" | "stopped" | "done" | "failed";
   /** The agent reports the resource as promoted, healthy or not. */
   readonly promoted: boolean;
   readonly severity: Severity;
-  /** The agent's exit status; null: it timed out, or could not be run for want of memory. */
+  /**
+   * The agent's exit status. Null if the agent timed out, or if the host lacked the resources to
+   * run it.
+   */
   readonly status: number | null;
-  /** The verdict in crm_mon's words: `ok`, `not running`, `timed out`. */
+  /** The result as crm_mon prints it: `ok`, `not running`, `timed out`. */
   readonly text: string;
-  /** One line of the agent's output, bounded; empty where all is well. */
+  /** One line of the agent's output, with a limited length. Empty if there is no problem. */
   readonly reason: string;
 }
 
 /**
- * none: as expected. soft: another try may help. hard: it cannot work on this node. fatal: it
- * cannot work on any node. A probe that finds a stopped resource has `none`, or `hard` where the
- * software is missing.
+ * The severity of a failure, as in Pacemaker:
+ * - none: the result is the expected one.
+ * - soft: a retry may succeed.
+ * - hard: the resource cannot run on this node.
+ * - fatal: the resource cannot run on any node.
+ *
+ * A probe that finds a stopped resource yields `none`, or `hard` if the software is not installed.
  */
 export type Severity = "none" | "soft" | "hard" | "fatal";
 
-/** Whether another attempt on this node cannot help. */
+/** Whether a retry on this node cannot succeed. */
 export const isFinal = ({ severity }: Meaning): boolean =>
   severity === "hard" || severity === "fatal";
 
-/** Sources: OCF resource agent API 1.1, LSB 5 "Init Script Actions". */
+/**
+ * Interprets the outcome of an agent run. Sources: OCF resource agent API 1.1, LSB 5 "Init Script
+ * Actions".
+ */
 export function meaningOf(agent: AgentRef, action: AgentAction, outcome: Outcome): Meaning {
   const meaning = judge(agent, action, outcome);
   return { ...meaning, promoted: agent.class === "ocf" && PROMOTED.has(meaning.status ?? OK) };
@@ -63,9 +73,10 @@ const isQuestion = (action: AgentAction): action is "probe" | "monitor" =>
   action === "probe" || action === "monitor";
 
 /**
- * The agent is missing. hb cannot have started anything with it, so a probe finds the resource
- * stopped. A stop fails: a service that was started before the agent vanished may still run. The
- * statuses are Pacemaker's for ENOENT and EACCES.
+ * Interprets an agent that could not be executed. hb cannot have started anything with a missing
+ * agent, so a probe reports "stopped". A stop fails, because a service that was started before the
+ * agent disappeared may still run. The exit statuses are those that Pacemaker uses for ENOENT and
+ * EACCES.
  */
 function notSpawned(
   action: AgentAction,
@@ -79,7 +90,10 @@ function notSpawned(
   return { verdict, ...wordsFor(status), status, reason: why };
 }
 
-/** The result of an action that changes something. All classes have the same exit statuses. */
+/**
+ * Interprets the result of an action other than a probe or monitor. All agent classes use the same
+ * exit statuses for these.
+ */
 function judgeChange(action: AgentAction, status: number, output: string): Judgement {
   const { text, severity } = wordsFor(status);
   const alreadyStopped = action === "stop" && status === NOT_RUNNING;
@@ -90,7 +104,7 @@ function judgeChange(action: AgentAction, status: number, output: string): Judge
   return { verdict: "failed", severity: failed, status, text, reason: why(status, output) };
 }
 
-/** The result of a probe or monitor. */
+/** Interprets the result of a probe or monitor. */
 function judgeCheck(
   agent: AgentRef,
   action: "probe" | "monitor",
@@ -132,7 +146,10 @@ export function ocfStatusesOf(
   return { rc: isUsable ? status : GENERIC, targetRc };
 }
 
-/** Many scripts fail to stop a service that is stopped already. Then `status` is asked. */
+/**
+ * Whether a failed stop must be verified with `status`. Many scripts report an error if the service
+ * is already stopped.
+ */
 export const isDoubtfulStop = (
   { resource: { agent }, action }: Operation,
   outcome: Outcome,
@@ -141,8 +158,8 @@ export const isDoubtfulStop = (
   outcome.kind === "exited" && meaningOf(agent, action, outcome).verdict === "failed";
 
 /**
- * The result of a failed stop, with the answer to `status` after it. The answer must say clearly
- * that nothing runs; a script without `status` prints how it is to be used.
+ * Turns a failed stop into "not running" if the following `status` call clearly reports a stopped
+ * service. A usage message proves nothing, because it means that the script has no `status` action.
  */
 export function judgeStopByStatus(agent: AgentRef, stop: Outcome, status: Outcome): Outcome {
   if (stop.kind !== "exited" || status.kind !== "exited" || /usage/i.test(status.output)) {
@@ -158,7 +175,7 @@ export function judgeStopByStatus(agent: AgentRef, stop: Outcome, status: Outcom
   return isStopped ? { ...stop, status: NOT_RUNNING } : stop;
 }
 
-/** @param like the OCF exit status that means the same as the answer. */
+/** @param like the OCF exit status that is equivalent to the agent's result. */
 function judgeStatus(
   action: "probe" | "monitor",
   like: number,
@@ -187,8 +204,9 @@ function judgeStatus(
 }
 
 /**
- * The agent cannot work on this node, and has not checked the service. As in Pacemaker
- * (pcmk_is_masked_probe), such a probe counts as "stopped"; `stop_evidence.ts` limits that.
+ * Whether the exit status means that the agent cannot work on this node, and has not checked the
+ * service. As in Pacemaker (pcmk_is_masked_probe), such a probe counts as "stopped".
+ * `stop_evidence.ts` has the exceptions.
  */
 export const isUnavailable = (status: number | null): boolean =>
   status === INVALID_PARAMETER || status === NOT_INSTALLED;
@@ -197,7 +215,7 @@ function why(status: number, output: string): string {
   const said = reasonIn(output);
   if (said !== "") return said;
   if (status in OCF_STATUS) return "";
-  // Shells, and `io/process`, return 128 + N after signal N.
+  // Shells and `host/process` return 128 + N if signal N killed the process.
   return status > 128 && status <= 192
     ? `killed by signal ${status - 128}`
     : `exit status ${status}`;
@@ -211,10 +229,13 @@ const NOT_INSTALLED = 5;
 const NOT_RUNNING = 7;
 const RUNNING_PROMOTED = 8;
 
-/** From here on the status is the shell's, not the script's: not found, a signal. */
+/**
+ * Exit statuses from 126 up come from the shell, not from the script: command not found, killed by
+ * a signal.
+ */
 const CANNOT_RUN = 126;
 
-/** Promoted and degraded resources run. */
+/** The exit statuses of a running resource, which include promoted and degraded. */
 const RUNNING: ReadonlySet<number> = new Set([OK, 8, 190, 191]);
 
 const PROMOTED: ReadonlySet<number> = new Set([8, 9, 191]);
@@ -237,8 +258,9 @@ const OCF_STATUS: Readonly<Record<number, Pick<Judgement, "text" | "severity">>>
 const wordsFor = (status: number) => OCF_STATUS[status] ?? { text: "error", severity: "soft" };
 
 /**
- * Exit statuses of `status`, which differ from those of start and stop. A dead program is stopped,
- * whatever files it has left (Pacemaker: services_result2ocf): many scripts return 1 for LSB's 3.
+ * The exit statuses of LSB's `status` action, which differ from those of start and stop. A dead
+ * program counts as stopped even if it left a PID or lock file (Pacemaker: services_result2ocf),
+ * because many scripts return 1 instead of LSB's 3.
  */
 const LSB_STATUS: Readonly<Record<number, { like: number; reason: string }>> = {
   0: { like: OK, reason: "" },

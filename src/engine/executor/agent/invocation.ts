@@ -1,4 +1,4 @@
-/** How an agent is called: program, arguments, environment. */
+/** Builds the command line and the environment with which a resource agent is executed. */
 import {
   type AgentAction,
   type AgentRef,
@@ -14,32 +14,43 @@ export interface Invocation {
   /** The first program that exists is run. If none exists, the agent is not installed here. */
   readonly programs: readonly [string, ...string[]];
   readonly args: readonly string[];
-  /** The whole environment: nothing is inherited from the daemon. */
+  /** The complete environment. The agent inherits no variable from the daemon. */
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** What agents are told about this host, and where they are found. */
+/**
+ * The host's settings for running agents: their directories, and the values in their environment.
+ */
 export interface AgentHost {
   readonly cluster: string;
   readonly node: NodeName;
-  /** HA_RSCTMP: here agents keep what must not survive a reboot. */
+  /** HA_RSCTMP: the directory for agent state that must not survive a reboot. */
   readonly stateDir: string;
   /** OCF_ROOT, `/usr/lib/ocf`. */
   readonly ocfRoot: string;
-  /** `/etc/init.d` */
+  /** The directory of init scripts, `/etc/init.d`. */
   readonly initDir: string;
-  /** Heartbeat's scripts, `/etc/ha.d/resource.d`. A script that is not there is an init script. */
+  /**
+   * The directory of Heartbeat's scripts, `/etc/ha.d/resource.d`. A script that is missing there is
+   * looked up in `initDir`.
+   */
   readonly heartbeatDir: string;
-  /** The folder with Pacemaker's tools for agents; null: no daemon would answer them. */
+  /**
+   * The directory of the Pacemaker-compatible tools that agents call. Null if no daemon runs to
+   * serve them.
+   */
   readonly tools: string | null;
-  /** The control socket of the daemon that answers them. */
+  /** The daemon's control socket, which those tools connect to. */
   readonly socket: string | null;
 }
 
-/** Actions that change nothing: questions about the agent or its parameters. */
+/** The read-only actions that describe an agent or validate its parameters. */
 export type Inquiry = "meta-data" | "validate-all";
 
-/** Null: no program is run. The agent is built in, or its class has no such action. */
+/**
+ * Returns the command for an operation. Null if no program runs, because the agent is built in or
+ * its class lacks the action.
+ */
 export function invocationOf(operation: Operation, host: AgentHost): Invocation | null {
   const { resource, action } = operation;
   const { agent } = resource;
@@ -72,14 +83,17 @@ export function invocationOf(operation: Operation, host: AgentHost): Invocation 
   }
 }
 
-/** Null: the class does not support the inquiry. The meta-data of a unit are its properties. */
+/**
+ * Returns the command for `meta-data` or `validate-all`. Null if the agent class does not support
+ * it. A systemd unit's properties serve as its meta-data.
+ */
 export function inquiryOf(
   resource: ResourceConfig,
   inquiry: Inquiry,
   host: AgentHost,
 ): Invocation | null {
   const { agent } = resource;
-  // Meta-data describes the agent. Given parameters, exportfs fails unless its disk is mounted.
+  // `meta-data` runs without parameters. With them, exportfs fails unless its disk is mounted.
   const params = inquiry === "meta-data" ? {} : resource.params;
   if (agent.class === "ocf") return ocf({ ...resource, params }, agent, inquiry, host, {});
   if (agent.class !== "systemd" || inquiry !== "meta-data") return null;
@@ -93,14 +107,14 @@ export function inquiryOf(
 
 type Called = Exclude<AgentAction, "announce">;
 
-/** A probe is a monitor, too. */
+/** OCF agents receive a probe as the action `monitor`. */
 const ocfAction = (action: Called): string => action === "probe" ? "monitor" : action;
 
-/** For init scripts and Heartbeat's scripts, which refuse unknown actions. */
+/** Init scripts and Heartbeat's scripts reject `monitor`, so they receive `status` instead. */
 const scriptAction = (action: Called): string =>
   ocfAction(action) === "monitor" ? "status" : action;
 
-/** Names and units are Pacemaker's. */
+/** Returns the `OCF_RESKEY_CRM_meta_*` variables, with Pacemaker's names and time units. */
 function metaOf(operation: Operation, name: string): Readonly<Record<string, string>> {
   const { action, interval, timeout, depth, role } = operation;
   const meta = {
@@ -117,10 +131,16 @@ function metaOf(operation: Operation, name: string): Readonly<Record<string, str
   return { ...depth === 0 ? {} : { [CHECK_LEVEL]: String(depth) }, ...Object.fromEntries(entries) };
 }
 
-/** The depth of a monitor. As with Pacemaker a parameter of this name sets it for all actions. */
+/**
+ * The variable for a monitor's depth. As in Pacemaker, a resource parameter with this name sets it
+ * for all actions.
+ */
 const CHECK_LEVEL = "OCF_CHECK_LEVEL";
 
-/** The feature set of Pacemaker 2.1. Agents choose by it which of its tools to call, and how. */
+/**
+ * The feature set of Pacemaker 2.1. Agents use it to decide which tools to call, and with which
+ * options.
+ */
 const FEATURE_SET = "3.16.1";
 
 /** Sources: OCF resource agent API 1.1, "Environment variables"; Pacemaker for CRM_meta. */
@@ -158,7 +178,10 @@ function ocf(
   };
 }
 
-/** Messages in English, and of the daemon's environment no more than the path. */
+/**
+ * The environment of every agent class: a fixed PATH, an English locale, and the cluster and node
+ * names.
+ */
 const commonEnv = ({ cluster, node }: AgentHost): Readonly<Record<string, string>> => ({
   PATH,
   LANG: "C.UTF-8",
@@ -168,7 +191,10 @@ const commonEnv = ({ cluster, node }: AgentHost): Readonly<Record<string, string
 
 const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** Where an OCF agent finds Pacemaker's tools, and these find the daemon. */
+/**
+ * The variables with which an OCF agent finds the Pacemaker-compatible tools, and the tools find
+ * the daemon.
+ */
 const toolsEnv = ({ tools, socket }: AgentHost): Readonly<Record<string, string>> =>
   tools === null || socket === null ? {} : {
     PATH: `${tools}:${PATH}`,

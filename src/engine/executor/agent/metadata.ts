@@ -1,4 +1,4 @@
-/** What an OCF agent says of itself: its parameters, and how long its actions may take. */
+/** Parses an OCF agent's meta-data: its parameters and its recommended timeouts. */
 import { ok, own, refuse, type Result } from "../../../base/mod.ts";
 import type { Millis } from "../../../model/mod.ts";
 import { childOf, childrenOf, type Element, parseLooseXml } from "../../../base/xml/mod.ts";
@@ -19,38 +19,47 @@ export interface AgentMetadata {
 export interface AgentParameter {
   readonly name: string;
   readonly required: boolean;
-  /** `string`, `integer`, `boolean`, … as the agent wrote it. */
+  /** The type as the agent spells it, such as `string`, `integer` or `boolean`. */
   readonly type: string;
-  /** Null: it has none. */
+  /** Null if the parameter has no default. */
   readonly default: string | null;
   /** No two instances may have the same value (OCF 1.0: `unique`; 1.1: `unique-group`). */
   readonly unique: boolean;
-  /** A running resource can take a new value by `reload-agent` (OCF 1.1). */
+  /** `reload-agent` can apply a new value to a running resource (OCF 1.1). */
   readonly reloadable: boolean;
-  /** Its value is not to be told (Pacemaker: `private`). */
+  /** The value must be redacted in output (Pacemaker: `private`). */
   readonly secret: boolean;
-  /** Not to be used any more (OCF 1.1: `deprecated`; before that by its description). */
+  /** OCF 1.1 marks this with `deprecated`. For older agents it is inferred from the description. */
   readonly deprecated: boolean;
-  /** Its old name, which the agent still takes (fence-agents: `obsoletes`); empty: it has none. */
+  /**
+   * The parameter's former name, which the agent still accepts (fence-agents: `obsoletes`). Empty
+   * if there is none.
+   */
   readonly oldName: string;
   readonly shortdesc: string;
   readonly longdesc: string;
 }
 
-/** The least that the agent's author advises for one action. */
+/** An `<action>` element of the meta-data, with the minimum values that the agent recommends. */
 export interface AdvisedAction {
   readonly name: string;
   readonly timeout: Millis | null;
   readonly interval: Millis | null;
   readonly depth: number;
-  /** As the agent spells it, for example Promoted or Master. */
+  /** The role as the agent spells it, for example Promoted or Master. */
   readonly role?: string;
   readonly startDelay?: Millis;
-  /** Of a fence agent's `on`: to be called at each start of a node (Pacemaker: unfencing). */
+  /**
+   * Set on a fence agent's `on` action if it must run whenever a node starts (Pacemaker:
+   * unfencing).
+   */
   readonly automatic: boolean;
 }
 
-/** Reads what an agent prints for `meta-data`. The problem is a sentence. */
+/**
+ * Parses the output of an agent's `meta-data` action. On failure, returns an error message for the
+ * user.
+ */
 export function parseMetadata(xml: string): Result<AgentMetadata, string> {
   const root = parseLooseXml(xml);
   if (!root.ok) return refuse(`Cannot read the agent's meta-data: ${root.problem}`);
@@ -104,14 +113,20 @@ function readAction(element: Element): AdvisedAction {
   };
 }
 
-/** `20`, `20s`, `20000ms`, `1m`, `2min`, `1h`; a number alone is seconds. */
+/**
+ * Parses a duration such as `20`, `20s`, `20000ms`, `1m`, `2min` or `1h`. A bare number means
+ * seconds.
+ */
 function readTime(words: string): Millis | null {
   const found = /^\s*(\d+(?:\.\d+)?)\s*(ms|msec|s|sec|m|min|h|hr)?\s*$/.exec(words);
   if (found === null) return null;
   return Math.min(LONGEST, Number(found[1]) * MILLIS_IN[found[2] ?? "s"]!);
 }
 
-/** A timer of more than 24 days would ring at once. */
+/**
+ * Durations are capped at one day, because a timer of more than 24 days overflows and fires
+ * immediately.
+ */
 const LONGEST: Millis = 24 * 3_600_000;
 
 const MILLIS_IN: Readonly<Record<string, Millis>> = {
@@ -128,5 +143,5 @@ const MILLIS_IN: Readonly<Record<string, Millis>> = {
 const attribute = (element: Element | null, name: string): string =>
   own(element?.attributes ?? {}, name) ?? "";
 
-/** The text of a child; of several (one a language) the first. */
+/** Returns the text of a child element. If there is one child per language, the first is used. */
 const text = (element: Element, name: string): string => childOf(element, name)?.text?.trim() ?? "";

@@ -23,7 +23,10 @@ export function metadataFrom(agent: AgentRef, outcome: Outcome): Result<AgentMet
     : parseMetadata(outcome.output);
 }
 
-/** Mount, swap and socket units have one timeout for both actions. */
+/**
+ * Converts a systemd unit's properties to meta-data. Mount, swap and socket units have one timeout
+ * for both start and stop.
+ */
 function unitMetadata(name: string, output: string): AgentMetadata {
   const properties = unitProperties(output);
   const action = (name: string, property: string): AdvisedAction => ({
@@ -51,7 +54,10 @@ const TIME_UNITS: ReadonlyMap<string, Millis> = new Map(Object.entries(
   { ms: 1, s: 1000, min: 60_000, h: 3_600_000, d: DAY, w: 7 * DAY, month: 30 * DAY, y: 365 * DAY },
 ));
 
-/** Parses `1min 30s`, up to a week because timers overflow after 24 days. Null: `infinity`. */
+/**
+ * Parses a systemd time span such as `1min 30s`. The result is capped at a week, because timers
+ * overflow after 24 days. Returns null for `infinity`.
+ */
 export function parseTimespan(text: string): Millis | null {
   const total = [...text.matchAll(/([\d.]+)([a-z]+)/g)]
     .reduce((sum, [, count, unit = ""]) => sum + Number(count) * (TIME_UNITS.get(unit) ?? 0), 0);

@@ -1,8 +1,8 @@
-/** What is read from the text that agents print. */
+/** Parses the output of agents and of `systemctl show`. */
 import { withoutCodes } from "../../../base/mod.ts";
 import { clip } from "../../../model/mod.ts";
 
-/** `like`: the OCF exit status with the same meaning. */
+/** A service's state. `like` is the equivalent OCF exit status. */
 export interface ServiceState {
   readonly like: 0 | 1 | 5 | 6 | 7;
   readonly reason: string;
@@ -22,7 +22,10 @@ const START_PHASE_MICROSECONDS = 2_000_000;
 
 const SIGKILL = "9";
 
-/** Whether a unit failed right after it became active. SIGKILL has a cause outside of the service. */
+/**
+ * Whether a unit failed right after it became active. A SIGKILL does not count, because its cause
+ * is outside the service.
+ */
 export function crashedAtStart(output: string): boolean {
   const properties = unitProperties(output);
   const activeFor = Number(properties.get("ActiveExitTimestampMonotonic")) -
@@ -34,12 +37,12 @@ export function crashedAtStart(output: string): boolean {
 }
 
 /**
- * Reads `systemctl show --property=LoadState,ActiveState,SubState,Result`.
+ * Parses the output of `systemctl show --property=LoadState,ActiveState,SubState,Result`.
  *
- * ActiveState counts first: a unit still runs if its file was removed or masked meanwhile. After
- * `failed` systemd does not start the unit again, so unless a process has survived it is
- * stopped; Result has the reason. A unit that is still activating at the end of the timeout
- * restarts again and again: it may run, and is not well.
+ * ActiveState takes precedence, because a unit keeps running if its file is removed or masked.
+ * systemd does not restart a `failed` unit, so it counts as stopped unless a process has survived;
+ * Result gives the reason. A unit that is still activating when the timeout ends is in a restart
+ * loop, so it counts as failed and possibly running.
  */
 export function readSystemdState(output: string): ServiceState {
   const properties = unitProperties(output);
@@ -73,22 +76,25 @@ export function readSystemdState(output: string): ServiceState {
 }
 
 /**
- * Whether a Heartbeat script reports a running resource. Heartbeat reads its text alone, so the
- * exit status means nothing.
+ * Whether a Heartbeat script reports a running resource. Heartbeat evaluates only the output, so
+ * the exit status is ignored.
  */
 export function readHeartbeatStatus(output: string): boolean {
   if (/not\s+running|stopped/i.test(output)) return false;
   return /running/i.test(output) || /\bOK\b/.test(output);
 }
 
-/** The prefix of the line that is meant for people. Source: ocf-shellfuncs, ocf_exit_reason. */
+/**
+ * The prefix of the line in which an agent explains its failure. Source: ocf-shellfuncs,
+ * ocf_exit_reason.
+ */
 export const EXIT_REASON = "ocf-exit-reason:";
 
 const LONGEST = 200;
 
 /**
- * The line of an agent's output that people should see: the last exit reason, else the last line.
- * At most 200 characters.
+ * Returns the line of an agent's output to show to the user: the last exit reason, or else the last
+ * line. It has at most 200 characters.
  */
 export function reasonIn(output: string): string {
   const lines = output.split("\n").map(withoutCodes).filter((line) => line !== "");

@@ -18,10 +18,13 @@ export const REFUSED_CALL = v.object({
 });
 export interface RefusedCall extends Read<typeof REFUSED_CALL> {}
 
-/** The options with which the tools receive a value to store. */
+/** Matches the tool options whose argument is a value to store. */
 const VALUE_OPTION = /^(?:-[vUB]|--(?:update(?:-both)?|attr-value|parameter-value)=?)/;
 
-/** @param secrets those in the resource's parameters. */
+/**
+ * Describes a refused call for the log, with secrets redacted. @param secrets the secret values in
+ * the resource's parameters.
+ */
 export function describeRefusal(
   { command, status, errors }: RefusedCall,
   secrets: readonly string[],

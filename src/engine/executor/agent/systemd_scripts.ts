@@ -30,7 +30,10 @@ export function systemdScript({ action, signalsReadiness, staleBefore }: Operati
   }
 }
 
-/** Lines that hb's own code reads. Each precedes a sentence for people, which may be the last line. */
+/**
+ * Marker lines that hb parses. The scripts print a human-readable line after each, because the last
+ * line becomes the failure's reason.
+ */
 const NO_RESPONSE = "Responding=no";
 const RESTARTED_STRAY = "RestartedStray=yes";
 
@@ -42,13 +45,19 @@ export const wasAwaitingSystemd = (output: string): boolean =>
 export const hasRestartedStray = (output: string): boolean =>
   output.split("\n").includes(RESTARTED_STRAY);
 
-/** Without systemd (sd_booted(3)) the agent is not installed: OCF's exit status 5. */
+/**
+ * If the host does not run systemd (sd_booted(3)), the script exits with OCF's status 5, "not
+ * installed".
+ */
 const SYSTEMD_RUNS = `[ -d /run/systemd/system ] || {
   echo "this host does not run systemd"; exit 5
 }
 `;
 
-/** If systemctl loses its connection, the job may be done or not. Repeating it does no harm. */
+/**
+ * Runs a systemd job. If systemctl loses its connection, the job's result is unknown, so the job is
+ * repeated. That is harmless.
+ */
 const RUN_JOB = `no_answer() {
   echo ${NO_RESPONSE}
   set -f; echo "systemd is not responding\${1:+:}" $1; set +f
@@ -202,7 +211,10 @@ const START = `run_job || {
 }
 `;
 
-/** The job has waited for the service to be ready, unless a condition skipped the start. */
+/**
+ * For a unit that signals readiness, the start job has already waited for the service. The check
+ * for processes detects a start that an unmet condition skipped.
+ */
 const READY = `find_group && has_processes && exit 0
 `;
 
@@ -230,9 +242,9 @@ exit 7
 `;
 
 /**
- * At shutdown systemd has its own stop job for the unit, which waits for hb to exit
- * (`daemon/agent/unit_overrides.ts`), and hb's stop is merged into it. This loop releases the job from
- * that ordering as soon as a shutdown begins.
+ * During a host shutdown, systemd has its own stop job for the unit, which waits for hb to exit
+ * (`daemon/agent/unit_overrides.ts`), and hb's stop is merged into that job. To prevent a deadlock,
+ * this loop removes the job's ordering as soon as a shutdown begins.
  */
 const GOING_DOWN = `while :; do
   [ "$(systemctl is-system-running)" != stopping ] ||
@@ -243,8 +255,9 @@ trap 'kill $!' EXIT
 `;
 
 /**
- * Surviving processes hold the service's port or write to its disk, so they are killed. systemctl
- * exits with 5 for a unit that is not loaded; the unit's state decides then.
+ * Stops the unit and kills surviving processes, because they may hold the service's port or write
+ * to its disk. systemctl exits with 5 if the unit is not loaded; the unit's state then decides the
+ * result.
  */
 const STOP = `find_group || { read_state; find_group; }
 while :; do
@@ -268,7 +281,10 @@ done
 exit 0
 `;
 
-/** `Survivor` is not one of systemd's properties. A second reading rules out a concurrent start. */
+/**
+ * Prints the unit's state. `Survivor` is added by hb and names a process that outlived its unit.
+ * The state is read twice to rule out a concurrent start.
+ */
 const MONITOR = `is_orphaned() { is_down && find_group && has_survivors; }
 settle
 if is_orphaned; then

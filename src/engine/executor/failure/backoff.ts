@@ -1,13 +1,14 @@
 /**
  * Exponential back-off after a series of failures.
  *
- * An attempt that disturbs nothing follows the short delay. An attempt that stops a running service
- * follows the long one, so that a lasting fault does not bounce the service between nodes.
+ * A retry that disturbs no running service uses the short delay. A retry that must stop a running
+ * service uses the long delay, so that a persistent fault does not bounce the service between
+ * nodes.
  */
 import { type Instant, type Millis, since, type WallTime } from "../../../model/mod.ts";
 
 export interface Backoff {
-  /** The length of the series. Unlike the fail count, a retry does not reset it. */
+  /** The number of failures in the series. Unlike the fail count, it is not reset by a retry. */
   readonly failures: number;
   /** The time of the last failure. */
   readonly at: Instant;

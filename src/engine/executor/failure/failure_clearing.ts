@@ -19,7 +19,7 @@ import { cleanupConfirmsStop } from "../stop_evidence.ts";
 /** The parts of the executor that this class uses. */
 export interface FailureOwner {
   isRetryEnabled(): boolean;
-  /** The record has changed. A change with an event is also saved. */
+  /** Reports a change of the record. A change with an event is also saved to disk. */
   changed(record: ResourceRecord, events: readonly Event[]): void;
   save(): void;
 }
@@ -43,7 +43,9 @@ export class FailureClearing {
     if (cause === "failures" && stage !== "waiting") this.#clear(record, "retry");
   }
 
-  /** A readiness verification that had failed has passed, so a probe or start may work now. */
+  /**
+   * Clears a failed probe or start, because a readiness verification that had failed now passes.
+   */
   noteReady(record: ResourceRecord): void {
     const action = record.lastFailure?.action;
     const isExplained = action === "probe" || action === "start";
@@ -60,7 +62,10 @@ export class FailureClearing {
     noteStartTime(record, report.history);
   }
 
-  /** A failure keeps the ban and lengthens the back-off. Any other result needs a regular probe. */
+  /**
+   * Handles the retry of a failed probe. Another failure keeps the ban and lengthens the back-off.
+   * Any other result clears the failure, and a regular probe follows.
+   */
   noteRepeatedProbe(record: ResourceRecord, { outcome, wall }: OperationEnd, now: Instant): void {
     const meaning = meaningOf(definitionOf(record, "probe").agent, "probe", outcome);
     if (!isFinal(meaning) && meaning.verdict !== "failed") return this.cleanUp(record, "verified");
@@ -70,7 +75,8 @@ export class FailureClearing {
 
   tick(record: ResourceRecord, now: Instant): void {
     if (record.failedAs === null && record.retry === null) return;
-    // A failure that still needs its recovery keeps its `on_fail`, and a failed stop its block.
+    // A new definition clears failures only after their recovery, so that `on_fail` still applies
+    // and a failed stop still blocks.
     const isSettled = record.state === "started" || record.state === "stopped";
     if (isSettled && busyWith(record) === null && hasNewDefinition(record)) {
       record.hasFailedCheck = false;

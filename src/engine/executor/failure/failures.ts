@@ -1,4 +1,4 @@
-/** The failures of a resource on this node, counted for each operation (Pacemaker: fail-count). */
+/** Counts the failures of a resource on this node, per operation (Pacemaker: fail-count). */
 import { digestOfDefinition } from "../../../config/mod.ts";
 import {
   type Event,
@@ -31,8 +31,8 @@ export const failuresEvent = (record: ResourceRecord): Event => ({
 });
 
 /**
- * Counts a failure. One that is configured to be ignored is kept, and not counted.
- * @param final another try on this node cannot help, so the count is INFINITY at once.
+ * Records a failure and increases the fail count, unless `on_fail` is "ignore".
+ * @param final true if a retry on this node cannot succeed, which sets the count to INFINITY.
  * @param mayBan if false, the count stays below migration_threshold.
  */
 export function noteFailure(
@@ -58,7 +58,10 @@ export function noteFailure(
   ];
 }
 
-/** The agent keeps the definition of its start, but a changed check applies immediately. */
+/**
+ * Returns the digest of the definition that has failed. The agent keeps the parameters of its
+ * start, but a changed health check applies immediately.
+ */
 export function failingDefinition({ running, runningAs, config }: ResourceRecord): string | null {
   const used = running?.operation.resource ?? runningAs ?? config;
   if (used === null) return null;
@@ -83,13 +86,17 @@ export function forgetFailures(record: ResourceRecord): void {
   record.failures = [];
   record.failedAt = null;
   record.lastFailure = null;
-  // A check that still fails keeps its mark; otherwise this node would look better than it is.
+  // `hasFailedCheck` stays set while the check fails; otherwise the DC would consider this node
+  // healthy.
   if (record.check?.state === "failing" && record.hasFailedCheck) return;
   record.hasFailedCheck = false;
   record.failedAs = null;
 }
 
-/** When the failures expire (Pacemaker: failure-timeout); never while one blocks the resource. */
+/**
+ * Returns the time at which the failures expire (Pacemaker: failure-timeout). They never expire
+ * while one of them blocks the resource.
+ */
 export function failuresExpireAt(record: ResourceRecord): Instant {
   const after = record.config?.failureTimeout ?? 0;
   if (record.failedAt === null || after === 0 || record.state === "stopFailed") return NEVER;
@@ -102,7 +109,7 @@ export function failuresExpireAt(record: ResourceRecord): Instant {
   return blocks ? NEVER : later(record.failedAt, after);
 }
 
-/** The configured `on_fail` of this operation; null: none. */
+/** Returns the configured `on_fail` of an operation, or null if there is none. */
 export function failureAsks(record: ResourceRecord, failed: FailedOperation): OnFail | null {
   const config = record.config ?? record.runningAs;
   if (config === null || failed.action === "announce") return null;

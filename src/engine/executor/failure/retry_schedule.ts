@@ -22,7 +22,7 @@ export function mayRecoverAutomatically(record: ResourceRecord): boolean {
 interface Schedule {
   readonly cause: RetryStatus["cause"];
   readonly backoff: Backoff;
-  /** The delays after the last failure. */
+  /** The delays from the last failure until the retry is due and until it is overdue. */
   readonly due: Millis;
   readonly overdue: Millis;
 }
@@ -45,7 +45,7 @@ function scheduleOf(record: ResourceRecord, isEnabled: boolean): Schedule | null
   return { cause: "check", backoff, due, overdue: Infinity };
 }
 
-/** Null if the resource has no failure that hb retries. */
+/** Returns the resource's retry status. Null if it has no failure that hb retries. */
 export function retryStatusOf(
   record: ResourceRecord,
   isEnabled: boolean,
@@ -60,7 +60,7 @@ export function retryStatusOf(
   return { cause, stage, dueAt: wallAfter(due), overdueAt: wallAfter(overdue) };
 }
 
-/** When the stage in `record.retry` ends. */
+/** Returns the time at which the stage in `record.retry` ends. */
 export function retryStageEndsAt(record: ResourceRecord, isEnabled: boolean): Instant {
   const schedule = scheduleOf(record, isEnabled);
   const stage = record.retry?.stage ?? "overdue";

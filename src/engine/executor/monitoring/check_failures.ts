@@ -1,9 +1,10 @@
 /**
  * The effect of a failed or recovered health check on the resource's record.
  *
- * A check can fail on all nodes at once, for example while a backend is down. By default a failure
- * therefore never bans a node. It marks the node, and the DC prefers nodes without a mark
- * (`scheduler/planner/rules/last_resorts.ts`). A configured `on_fail` replaces that rule.
+ * A check can fail on all nodes at the same time, for example while a backend is down. By default a
+ * failure therefore never bans a node. It sets `hasFailedCheck`, and the DC prefers nodes without
+ * that flag (`engine/scheduler/planner/rules/last_resorts.ts`). A configured `on_fail` replaces
+ * this rule.
  */
 import {
   type CheckResult,
@@ -28,7 +29,10 @@ export interface CheckFailure extends Pick<HistoryEntry, "reason" | "interval" |
   readonly isStarting: boolean;
 }
 
-/** The service has responded, so it is neither frozen nor dead, and a restart seldom helps. */
+/**
+ * Failure causes that show that the service has responded. It is neither frozen nor dead, so a
+ * restart seldom helps.
+ */
 const WRONG_RESPONSES: ReadonlySet<CheckResult["cause"]> = new Set(["status", "body", "tls"]);
 
 /**
@@ -45,7 +49,7 @@ export function endsStartup(
   if (result.verdict !== "failed" || result.isTemporary || !WRONG_RESPONSES.has(result.cause)) {
     return false;
   }
-  // Waiting does not repair a certificate.
+  // A TLS error will not go away by waiting.
   if (result.cause === "tls") return true;
   return waited >= unusualStartTime(record, interval);
 }
@@ -67,13 +71,13 @@ export function hasOutlastedFailure(
     start.took >= unusualStartTime(record, record.config?.check?.interval ?? 0);
 }
 
-/** Learns the start time from the history of a node on which the check passes. */
+/** Learns the usual start duration from the history of a node on which the check passes. */
 export function noteStartTime(record: ResourceRecord, history: readonly HistoryEntry[]): void {
   const starts = history.filter(({ action }) => action === "start" || action === "promote");
   if (starts.length > 0) record.usualStartTime = Math.max(...starts.map(({ took }) => took));
 }
 
-/** A check counts as the first monitor of the current role. */
+/** A health check uses the `on_fail` of the first monitor of the current role. */
 const onFailOf = (record: ResourceRecord): OnFail =>
   monitorsOf(record)[0]?.onFail ?? record.config?.onFail.monitor ?? "restart";
 
@@ -139,7 +143,10 @@ function countFailure(
   ];
 }
 
-/** A pass removes the node's mark. Like a monitor, it ends only a failure that needs no recovery. */
+/**
+ * Clears `hasFailedCheck` after the check passes. As with a monitor, this ends a failure only if it
+ * needs no recovery.
+ */
 export function concludeCheckRecovery(record: ResourceRecord): void {
   if (!isWatched(record)) return;
   record.hasFailedCheck = false;

@@ -1,10 +1,11 @@
 /**
  * Schedules the health checks of the resources on this node, and applies their results.
  *
- * An attempt runs beside the resource's agent operations, so neither waits for the other. Probes
- * never include it: a failed check does not prove that a service is stopped. A successful start or
- * promotion stays unfinished until the check passes or the operation's timeout expires. During that
- * wait the agent's monitor runs between the attempts, to notice a service that has exited.
+ * A check attempt runs concurrently with the resource's agent operations, so neither waits for the
+ * other. Probes never run the check, because a failed check does not prove that a service is
+ * stopped. A successful start or promotion stays unfinished until the check passes or the
+ * operation's timeout expires. During that wait, the agent's monitor runs between the attempts to
+ * detect a service that has exited.
  */
 import {
   type CheckCount,
@@ -37,9 +38,12 @@ import { busyWith, definitionOf, type ResourceRecord } from "../resource_record.
 
 /** The parts of the executor that health checks use. */
 export interface CheckOwner {
-  /** Begins an attempt, and returns its operation id. */
+  /** Begins a check attempt, and returns its operation id. */
   run(record: ResourceRecord, check: HealthCheck): number;
-  /** Begins the agent's monitor beside a waiting operation, and returns its operation id. */
+  /**
+   * Runs the agent's monitor while an operation waits for the check, and returns the monitor's
+   * operation id.
+   */
   monitor(record: ResourceRecord, monitor: MonitorConfig): number;
   cancel(operation: number): void;
   isPaused(record: ResourceRecord): boolean;
@@ -55,11 +59,14 @@ interface Watch {
   dueAt: Instant;
   attempt: { readonly id: number; readonly kind: "check" | "monitor" } | null;
   startup: Startup | null;
-  /** Identifies the reported result. Varying output of a failing command is not reported again. */
+  /**
+   * A key of the last reported result. It keeps a failing command with varying output from being
+   * reported repeatedly.
+   */
   reported: string;
 }
 
-/** The time in which a starting service may fail its check. */
+/** The grace period in which a starting service may fail its check. */
 interface Startup {
   readonly from: Instant;
   readonly until: Instant;
@@ -88,7 +95,10 @@ export class HealthChecks {
     this.#records = [...records].filter((each) => each.config?.check || this.#watches.has(each));
   }
 
-  /** Takes over a successful operation that the check applies to. Returns false for any other. */
+  /**
+   * Holds back the result of a successful start, migration or promotion until the check passes.
+   * Returns false if the caller must finish the operation itself.
+   */
   withhold(record: ResourceRecord, done: Operation, end: OperationEnd, now: Instant): boolean {
     const { action, timeout } = done;
     if (action !== "start" && action !== "migrate_from" && action !== "promote") return false;
@@ -161,7 +171,9 @@ export class HealthChecks {
     return Math.max(next, this.#nextBatchAt) as Instant;
   }
 
-  /** Returns false if the operation is not a current attempt. */
+  /**
+   * Handles the result of a check attempt. Returns false if the operation is not a current attempt.
+   */
   finished(end: OperationEnd, now: Instant): boolean {
     const watch = this.#attempts.get(end.operation);
     if (watch === undefined) return false;
@@ -180,7 +192,10 @@ export class HealthChecks {
     return true;
   }
 
-  /** Follows changes of the resource's state, role and configuration. */
+  /**
+   * Creates, updates or removes a resource's watch after a change of its state, role or
+   * configuration.
+   */
   #update(record: ResourceRecord, now: Instant): Watch | null {
     const check = applicableCheck(record);
     const watch = this.#watches.get(record);
@@ -197,7 +212,8 @@ export class HealthChecks {
     if (isChanged) {
       this.#cancelAttempt(watch);
       watch.count = { healthy: watch.startup === null && !record.failedByCheck, streak: 0 };
-      // The same change may also restart the service, for example on another port.
+      // The first attempt waits, because the same change may also restart the service, for example
+      // on another port.
       if (watch.startup === null) watch.dueAt = later(now, check.interval);
       watch.reported = "";
       this.#report(watch, "pending", NO_RESULT);
@@ -242,7 +258,10 @@ export class HealthChecks {
     watch.attempt = null;
   }
 
-  /** Fails the waiting operation if the service has exited. Other results may be part of its start. */
+  /**
+   * Fails the waiting operation if the service has exited. Other monitor failures are tolerated
+   * during a start.
+   */
   #applyMonitor({ record, startup }: Watch, end: OperationEnd, now: Instant): void {
     if (startup === null) return;
     startup.monitorDueAt = later(now, shallowestMonitor(record)?.interval ?? Infinity);
@@ -280,11 +299,11 @@ export class HealthChecks {
       return this.#finishWaiting(record, startup, failureText(check, result), end, now);
     }
     this.#finishWaiting(record, startup, null, end, now);
-    // A queued operation may have begun.
+    // Finishing the operation may have begun a queued one, which resets the watch.
     if (this.#watches.get(record) === watch) this.#apply(watch, result, end, now, true);
   }
 
-  /** @param failure why the operation has failed; null if the agent's result stands. */
+  /** @param failure the reason why the operation has failed, or null to keep the agent's result. */
   #finishWaiting(
     record: ResourceRecord,
     { from, waiting }: Startup,
@@ -326,7 +345,10 @@ export class HealthChecks {
     this.#report(watch, "failing", result, concludeCheckFailure(record, failure, now));
   }
 
-  /** @param failure the events of a failed monitor, which already name the check. */
+  /**
+   * @param failure the events of a counted failure. They already name the check, so they replace
+   * the status event.
+   */
   #report(
     watch: Watch,
     state: CheckStatus["state"],

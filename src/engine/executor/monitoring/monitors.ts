@@ -1,4 +1,4 @@
-/** Which monitors of a resource run, and when. */
+/** Schedules the recurring monitors of a resource. */
 import {
   type Instant,
   later,
@@ -12,7 +12,10 @@ import { isPromotable, type ResourceRecord } from "../resource_record.ts";
 
 type MonitorKey = Pick<MonitorConfig, "interval" | "depth" | "role">;
 
-/** A monitor that is configured without a role runs with the role `unpromoted`; both have one key. */
+/**
+ * Returns the key that identifies a monitor. A monitor without a role has the same key as one with
+ * the role `unpromoted`.
+ */
 export const keyOf = ({ interval, depth, role }: MonitorKey): string =>
   `${interval} ${depth} ${role ?? "unpromoted"}`;
 
@@ -20,15 +23,18 @@ export const keyOf = ({ interval, depth, role }: MonitorKey): string =>
 export const roleOf = (record: ResourceRecord): OperationRole =>
   !isPromotable(record) ? null : record.promoted ? "promoted" : "unpromoted";
 
-/** The monitors for the present role. Those without a role are for unpromoted instances. */
+/**
+ * Returns the enabled monitors for the current role. Monitors without a role apply to unpromoted
+ * instances.
+ */
 export const monitorsOf = (record: ResourceRecord): readonly MonitorConfig[] =>
   ((record.config ?? record.runningAs)?.monitors ?? []).filter(({ role, enabled }) =>
     enabled !== false && (role === "promoted") === record.promoted
   );
 
 /**
- * Starts all intervals anew. A promotable clone is monitored at once, because many agents set their
- * promotion score only then.
+ * Restarts all monitor intervals. A promotable clone is monitored immediately, because many agents
+ * set their promotion score only in a monitor.
  */
 export function scheduleMonitors(record: ResourceRecord, now: Instant): void {
   clearMonitors(record);
@@ -43,7 +49,9 @@ export function clearMonitors(record: ResourceRecord): void {
   record.monitorSaid.clear();
 }
 
-/** A new configuration may have removed the monitor while it ran. */
+/**
+ * Schedules the next run of a monitor, unless a new configuration removed the monitor while it ran.
+ */
 export function rescheduleMonitor(record: ResourceRecord, key: MonitorKey, now: Instant): void {
   const monitor = monitorsOf(record).find((each) => keyOf(each) === keyOf(key));
   if (monitor !== undefined) record.monitorDueAt.set(keyOf(key), later(now, monitor.interval));
@@ -52,24 +60,24 @@ export function rescheduleMonitor(record: ResourceRecord, key: MonitorKey, now: 
 export const shallowestMonitor = (record: ResourceRecord): MonitorConfig | undefined =>
   monitorsOf(record).toSorted((one, other) => one.depth - other.depth)[0];
 
-/** Makes the shallowest monitor of a started resource due now, or after the running operation. */
+/** Makes the lowest-depth monitor of a started resource due now, or after the running operation. */
 export function hastenMonitor(record: ResourceRecord, now: Instant): void {
   const { running, state } = record;
-  // A start replaces the process that has exited.
+  // A running start needs no recheck, because it replaces the process that has exited.
   if (running !== null) running.needsRecheck = running.operation.action !== "start";
   if (running !== null || state !== "started") return;
   const first = shallowestMonitor(record);
   if (first !== undefined) record.monitorDueAt.set(keyOf(first), now);
 }
 
-/** The monitor that is due and may run now. */
+/** Returns a monitor that is due and may run now, or null. */
 export function dueMonitor(record: ResourceRecord, now: Instant): MonitorConfig | null {
   if (monitorsDueAt(record) > now || record.next !== null) return null;
   const due = (monitor: MonitorConfig) => (record.monitorDueAt.get(keyOf(monitor)) ?? NEVER) <= now;
   return monitorsOf(record).find(due) ?? null;
 }
 
-/** When the next monitor is due. */
+/** Returns the time at which the next monitor is due. */
 export function monitorsDueAt(record: ResourceRecord): Instant {
   let first = NEVER;
   if (!isWatched(record) || record.running !== null) return first;
@@ -77,7 +85,10 @@ export function monitorsDueAt(record: ResourceRecord): Instant {
   return first;
 }
 
-/** A failed resource is monitored only if its failure does not lead to a restart. */
+/**
+ * Whether the resource's monitors run. A failed resource is monitored only if its failure does not
+ * lead to a restart.
+ */
 export function isWatched(record: ResourceRecord): boolean {
   if (record.state === "started") return true;
   if (record.state !== "failed" || record.lastFailure?.action !== "monitor") return false;

@@ -1,4 +1,7 @@
-/** Resources whose monitors are paused (maintenance), and those to be probed after that. */
+/**
+ * Tracks the resources whose monitors are paused for maintenance, and those that need a probe
+ * afterwards.
+ */
 import type { ResourceId } from "../../../model/mod.ts";
 import type { ResourceRecord } from "../resource_record.ts";
 
@@ -16,17 +19,25 @@ export class PausedMonitors {
     return resumed;
   }
 
-  /** Whether no monitor may run: they are paused, or the probe after that has not run yet. */
+  /**
+   * Whether the resource's monitors are paused, or still wait for the probe that ends the pause.
+   */
   isPaused(record: ResourceRecord): boolean {
     return this.#isPausedNow(record.id) || this.#toProbe.has(record);
   }
 
-  /** Whether the probe is due. After a failed stop an administrator has to clean up first. */
+  /**
+   * Whether the probe after a pause is due. After a failed stop, an administrator must clean up
+   * first.
+   */
   needsProbe(record: ResourceRecord): boolean {
     return this.#toProbe.has(record) && record.state !== "stopFailed";
   }
 
-  /** A probe begins, or a start or stop has shown the state as well. */
+  /**
+   * Records that no probe is needed any more: one has begun, or a start or stop has established the
+   * state.
+   */
   noteProbe(record: ResourceRecord): void {
     this.#toProbe.delete(record);
   }
